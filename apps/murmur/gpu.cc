@@ -13,9 +13,9 @@
 #include <limits>
 #include <memory>
 #include <system_error>
-#include <thread>
 #include <vector>
 
+#include "engine/core_use.h"
 #include "gpu_choice.h"
 
 // The program is linked so that llama.cpp's calls of its own function arrive here. That one loads
@@ -141,8 +141,7 @@ int measure_gpu() {
   const Backend gpu(ggml_backend_dev_init(device, nullptr));
   const Backend processor(ggml_backend_cpu_init());
   if (gpu == nullptr || processor == nullptr) { return 1; }
-  ggml_backend_cpu_set_n_threads(
-      processor.get(), static_cast<int>(std::max(1U, std::thread::hardware_concurrency())));
+  ggml_backend_cpu_set_n_threads(processor.get(), static_cast<int>(engine::CoreUse().cores()));
   std::printf("%.2f %s\n", speedup(gpu.get(), processor.get()),
               ggml_backend_dev_description(device));
   return 0;

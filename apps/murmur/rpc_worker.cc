@@ -12,9 +12,9 @@
 #include <string>
 #include <string_view>
 #include <system_error>
-#include <thread>
 #include <vector>
 
+#include "engine/core_use.h"
 #include "gpu.h"
 
 namespace murmur {
@@ -106,8 +106,7 @@ int serve(const Options& options) {
   std::error_code error;
   if (!options.cache.empty()) { std::filesystem::create_directories(options.cache, error); }
   if (error) { return wrong_usage("--cache " + options.cache + ": " + error.message()); }
-  const unsigned threads =
-      options.threads > 0 ? options.threads : std::max(1U, std::thread::hardware_concurrency());
+  const unsigned threads = options.threads > 0 ? options.threads : engine::CoreUse().cores();
   const std::string endpoint = options.host + ":" + std::to_string(options.port);
   std::setvbuf(stdout, nullptr, _IOLBF, 0);  // connections are reported at once, even in a log
   // Returns only if it could not listen.

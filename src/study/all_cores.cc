@@ -8,6 +8,8 @@
 #include <thread>
 #include <vector>
 
+#include "engine/core_use.h"
+
 namespace murmur::study {
 namespace {
 
@@ -29,7 +31,7 @@ void on_all_cores(std::size_t count, const std::function<void(std::size_t)>& job
       changed.notify_one();
     }
   };
-  const std::size_t cores = std::max(std::thread::hardware_concurrency(), 1U);
+  const std::size_t cores = engine::CoreUse().cores();
   std::vector<std::jthread> threads;
   for (std::size_t i = 0; i < std::min(cores, count); ++i) { threads.emplace_back(work); }
   for (std::size_t said = 0; said < count; on_tick(said)) {

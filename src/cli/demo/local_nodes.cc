@@ -5,7 +5,6 @@
 #include <chrono>
 #include <string>
 #include <string_view>
-#include <thread>
 #include <utility>
 
 #include "base/overloaded.h"
@@ -16,6 +15,7 @@
 #include "cli/terminal/ticker.h"
 #include "cli/terminal/units.h"
 #include "crypto/random_key.h"
+#include "engine/core_use.h"
 #include "engine/spawn.h"
 #include "files/private_file.h"
 #include "gossip/join_token.h"
@@ -225,7 +225,7 @@ Result<LocalNodesPlan> plan_local_nodes(std::uint32_t nodes, const std::vector<s
   plan.nodes = nodes;
   plan.scripted = !scripts.empty();
   plan.sources = plan.scripted ? scripts : models;
-  plan.threads = std::max(1U, std::thread::hardware_concurrency() / nodes);
+  plan.threads = std::max(1U, engine::CoreUse().cores() / nodes);
   if (!plan.scripted) {
     for (std::string& source : plan.sources) {
       auto file = model_file(source, "");

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <fstream>
 #include <iterator>
-#include <thread>
 
 #include "base/trim.h"
+#include "engine/core_use.h"
 
 namespace murmur::study {
 
@@ -24,7 +24,7 @@ std::string hardware() {
       processor_in({std::istreambuf_iterator<char>(file), std::istreambuf_iterator<char>()});
   utsname system{};
   if (processor.empty() && ::uname(&system) == 0) { processor = system.machine; }
-  const unsigned cores = std::max(std::thread::hardware_concurrency(), 1U);
+  const unsigned cores = engine::CoreUse().cores();
   return processor + ", " + std::to_string(cores) + (cores == 1 ? " core" : " cores");
 }
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include <string_view>
-#include <thread>
 
+#include "engine/core_use.h"
 #include "sim/swarm.h"
 
 namespace murmur::study {
@@ -12,7 +12,7 @@ Result<SimSwarmOptions, cli::Stop> parse_sim_swarm(const cli::CommandLine& line)
   constexpr std::uint64_t kSeedsMax = 100'000'000;
   constexpr std::size_t kJobsMax = 1024;
   SimSwarmOptions asked;
-  asked.jobs = std::clamp<std::size_t>(std::thread::hardware_concurrency(), 1, kJobsMax);
+  asked.jobs = std::clamp<std::size_t>(engine::CoreUse().cores(), 1, kJobsMax);
   cli::Options options(
       {"sim swarm",
        "Simulates a small cluster for each seed, with random nodes, load, network, limits and\n"
