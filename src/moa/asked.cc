@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <array>
 #include <initializer_list>
+#include <utility>
 
 #include "base/trim.h"
 #include "moa/characters.h"
 #include "moa/number_form.h"
+#include "moa/option_form.h"
 #include "moa/plain_text.h"
 
 namespace murmur::moa {
@@ -18,14 +20,21 @@ bool has_any(std::string_view text, std::initializer_list<std::string_view> word
   });
 }
 
-bool lists_options(std::string_view question) {
-  constexpr std::array<std::array<std::string_view, 2>, 4> kFirstTwo{
-      {{" a) ", " b) "}, {" (a) ", " (b) "}, {" a. ", " b. "}, {" a: ", " b: "}}};
-  return std::any_of(kFirstTwo.begin(), kFirstTwo.end(), [&](const auto& two) {
-    const std::size_t first = question.find(two[0]);
-    return first != std::string_view::npos &&
-           question.find(two[1], first) != std::string_view::npos;
-  });
+/// Returns whether a text has an operator between two numbers. A minus or a slash needs spaces, to
+/// differ from those in "1914-1918" and "9/11".
+bool has_formula(std::string_view text) {
+  for (const std::string_view sign : {"+", "*", "^", "×", "÷", " x ", " - ", " / ", " plus ",
+                                      " minus ", " times ", " divided by "}) {
+    for (std::size_t at = text.find(sign); at != std::string_view::npos;
+         at = text.find(sign, at + 1)) {
+      const std::string_view left = trimmed(text.substr(0, at));
+      const std::string_view right = trimmed(text.substr(at + sign.size()));
+      if (!left.empty() && !right.empty() && is_digit(left.back()) && is_digit(right[0])) {
+        return true;
+      }
+    }
+  }
+  return false;
 }
 
 /// Returns whether a question gives several numbers, so that it wants another one. Years are none.
@@ -63,13 +72,23 @@ bool asks_for_number(std::string_view words) {
                   "how heavy", "calculate", "percent", "the total", "the average", "the sum of"});
 }
 
+/// Returns a request from its verb on: "write it" of "could you please write it".
+std::string_view without_courtesy(std::string_view sentence) {
+  sentence = trimmed(sentence);
+  for (const std::string_view words : {"now ", "can you ", "could you ", "would you ", "please "}) {
+    if (sentence.starts_with(words)) { sentence.remove_prefix(words.size()); }
+  }
+  return sentence;
+}
+
 /// Returns whether a sentence asks for a text: to write one, or for reasons and ways.
 bool asks_for_text(std::string_view sentence) {
-  constexpr std::array<std::string_view, 20> kVerbs{
-      "write",     "explain",  "describe", "compare", "translate", "rewrite", "summari",
-      "refactor",  "correct ", "improve ", "tell me", "suggest",   "draft ",  "discuss",
-      "proofread", "imagine ", "create ",  "outline", "give me",   "please "};
-  const std::string_view begin = trimmed(sentence);
+  constexpr std::array<std::string_view, 25> kVerbs{
+      "write",     "explain",  "describe", "compare", "translate", "rewrite",   "summari",
+      "refactor",  "correct ", "improve ", "tell me", "suggest",   "draft ",    "discuss",
+      "proofread", "imagine ", "create ",  "outline", "give me",   "implement", "generate ",
+      "fix ",      "make ",    "change ",  "show me"};
+  const std::string_view begin = without_courtesy(sentence);
   return std::ranges::any_of(kVerbs, [&](auto verb) { return begin.starts_with(verb); }) ||
          has_any(sentence,
                  {" why", " how do", " how can ", " how should ", " how would ", " how is ",
@@ -81,7 +100,7 @@ bool asks_for_result(std::string_view sentence) {
   constexpr std::array<std::string_view, 13> kVerbs{
       "multiply", "add ",  "subtract", "divide",    "sort ",    "arrange", "count ",
       "convert",  "solve", "compute",  "calculate", "evaluate", "round "};
-  const std::string_view begin = trimmed(sentence);
+  const std::string_view begin = without_courtesy(sentence);
   return std::ranges::any_of(kVerbs, [&](auto verb) { return begin.starts_with(verb); });
 }
 
@@ -97,7 +116,8 @@ bool asks_for_fact(std::string_view question) {
   if (what == std::string_view::npos ||
       has_any(question, {" what are ", " what happens", " what do you", " what makes ",
                          " what can ", " what could ", " what if ", " what causes", " difference",
-                         " advantages", " best way", " pros and cons", " meaning of "})) {
+                         " advantages", " best way", " pros and cons", " meaning of ", " a good ",
+                         " wrong with ", " going on", " my ", " your "})) {
     return false;
   }
   constexpr std::string_view kDefinition = " what is ";
@@ -111,18 +131,47 @@ bool asks_for_order(std::string_view words) {
   return has_any(words, {" sort ", " arrange ", " in order", " ascending", " descending"});
 }
 
-/// Requires a folded question in lower case.
-Wanted wanted_by(std::string_view words) {
+/// Returns a question without what its client has added in tags, such as <chat_history> or
+/// <system-reminder>. Questions in there are not the one that is asked.
+std::string without_tagged_parts(std::string text) {
+  constexpr int kPartsMax = 32;
+  constexpr std::size_t kNameBytesMax = 32;
+  for (int part = 0; part < kPartsMax; ++part) {
+    const std::size_t close = text.rfind("</");
+    const std::size_t end = text.find('>', close);
+    if (end == std::string::npos || end - close > kNameBytesMax) { break; }
+    const std::size_t open = text.rfind("<" + text.substr(close + 2, end - close - 2), close);
+    if (open == std::string::npos) { break; }
+    text.replace(open, end + 1 - open, " ");
+  }
+  return text;
+}
+
+/// Returns a question in lower case as wanted_by() requires it.
+std::string as_one_line(const std::string& question) {
+  std::string words = " " + folded(question) + " ";
+  for (const std::string_view short_form : {" what's ", " what’s ", " whats "}) {
+    const std::size_t at = words.rfind(short_form);
+    if (at != std::string::npos) { words.replace(at, short_form.size(), " what is "); }
+  }
+  return words;
+}
+
+/// Requires a folded question in lower case, between spaces.
+Wanted wanted_by(std::string_view words, bool lists_options) {
   constexpr std::size_t kShortBytes = 200;
+  constexpr std::size_t kFormulaBytes = 48;  // of a question that is little more than a formula
   const std::string_view last = last_question(words);
   const std::string_view first = words.substr(0, words.find_first_of(".?!:"));
   const bool is_question = has_any(last, {"?"}) || begins_as_question(last);
-  if (lists_options(words) && is_question) { return Wanted::Option; }
+  if (lists_options && is_question) { return Wanted::Option; }
   const bool wants_number = asks_for_number(is_question ? last : words);
   if (asks_for_text(first) || (asks_for_text(last) && !wants_number)) { return Wanted::Anything; }
-  if (lists_options(words)) { return Wanted::Option; }
+  if (lists_options) { return Wanted::Option; }
+  if (last.size() <= kFormulaBytes && has_formula(last)) { return Wanted::Number; }
   if (asks_for_order(last) && gives_numbers(words)) { return Wanted::Fact; }
-  const bool wants_result = is_question || asks_for_result(last);
+  const bool wants_result =
+      (is_question && has_any(words, {" what", " how ", " when"})) || asks_for_result(last);
   const bool names_something = has_any(last, {" who ", " which ", " where ", " whose ", " name"});
   if (wants_number || (wants_result && gives_numbers(words) && !names_something)) {
     return Wanted::Number;
@@ -135,8 +184,13 @@ Wanted wanted_by(std::string_view words) {
 }  // namespace
 
 Asked asked_by(std::string_view question) {
-  const std::string lower = plain(question);
-  return {wanted_by(" " + folded(lower) + " "), words_of(lower)};
+  constexpr std::size_t kKeptBytes = 2048;  // each word of an answer is looked up in them
+  std::string lower = without_tagged_parts(plain(question));
+  if (trimmed(lower).empty()) { lower = plain(question); }
+  std::vector<std::string> options = listed_options(lower);
+  const Wanted wanted = wanted_by(as_one_line(lower), !options.empty());
+  lower.erase(0, lower.size() - std::min(lower.size(), kKeptBytes));
+  return {wanted, words_of(lower), std::move(options)};
 }
 
 std::string_view in_words(Wanted kind) {

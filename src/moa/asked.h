@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace murmur::moa {
 
@@ -17,15 +18,20 @@ enum class Wanted {
 inline constexpr std::size_t kWantedCount = 4;
 /// The kinds of questions whose answers can be compared.
 inline constexpr std::array kClosedKinds{Wanted::Fact, Wanted::Number, Wanted::Option};
+/// The closed kinds on which models rarely agree by chance.
+inline constexpr std::array kUnguessableKinds{Wanted::Fact, Wanted::Number};
 /// Returns "open questions", "facts", "numbers" or "multiple choice".
 [[nodiscard]] std::string_view in_words(Wanted kind);
 
 /// The properties of a question that are needed to read its answers.
 struct Asked {
   Wanted wanted = Wanted::Anything;
-  std::string words = {};  ///< all of its words, in lower case, each between spaces
+  std::string words = {};  ///< its last 2 KiB of words, in lower case, each between spaces
+  std::vector<std::string> options = {};  ///< as listed_options() gives them
 };
 
+/// Classifies a question by its English words. In other languages it recognises only options and
+/// formulas such as "17 * 24"; all other questions are open.
 [[nodiscard]] Asked asked_by(std::string_view question);
 
 }  // namespace murmur::moa

@@ -38,5 +38,23 @@ TEST(AskedBy, RecognisesQuestionsForNumbersAndOptions) {
   EXPECT_EQ(asked_by("").wanted, Wanted::Anything);
 }
 
+TEST(AskedBy, ASumIsOneHoweverItIsTyped) {
+  for (const char* sum : {"What is 17*24?", "What's 1234 + 5678", "Please calculate 17 times 24.",
+                          "17 × 24 等于多少？"}) {
+    EXPECT_EQ(asked_by(sum).wanted, Wanted::Number) << sum;
+  }
+  EXPECT_EQ(asked_by("What's the capital of Peru?").wanted, Wanted::Fact);
+}
+
+TEST(AskedBy, ARequestForATextIsOpenWhateverItMentions) {
+  for (const char* open :
+       {"Can you make it work when the list is empty?", "Implement a function to calculate a mean.",
+        "What's wrong with my code?", "What is a good recipe for tonight?",
+        "Warum hat ein Tag 24 Stunden und nicht 10?",
+        "Task: a title for <chat_history>How many are 2 and 3?</chat_history>"}) {
+    EXPECT_EQ(asked_by(open).wanted, Wanted::Anything) << open;
+  }
+}
+
 }  // namespace
 }  // namespace murmur::moa

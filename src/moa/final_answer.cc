@@ -7,19 +7,28 @@
 #include "base/utf8.h"
 #include "moa/characters.h"
 #include "moa/number_form.h"
+#include "moa/option_form.h"
 #include "moa/plain_text.h"
 
 namespace murmur::moa {
 namespace {
 
+constexpr std::string_view kBox = "\\boxed{";
 constexpr std::size_t kWordsMax = 5;
 /// Only this many bytes of a sentence are searched for an answer.
 constexpr std::size_t kSentenceBytesMax = 300;
 /// How many mentions of "answer" are checked, from the last one: a text may repeat itself.
 constexpr int kMentionsMax = 100;
 
-/// Returns the first sentence or line. A point after a single letter does not end a sentence: "b.
-/// Paris".
+/// Returns whether a point after this text belongs to its last word: "b. Paris", "Dr. Watson".
+bool ends_abbreviated(std::string_view text) {
+  constexpr std::array<std::string_view, 5> kTitles{"dr", "mr", "mrs", "mt", "st"};
+  const auto begin = std::find_if_not(text.rbegin(), text.rend(), is_word).base();
+  const std::string_view word(begin, text.end());
+  return (word.size() == 1 && is_letter(word[0])) || std::ranges::count(kTitles, word) > 0;
+}
+
+/// Returns the first sentence or line.
 std::string_view first_sentence(std::string_view text) {
   text = text.substr(std::min(text.find_first_not_of(" \t\r\n:"), text.size()));
   text = utf8_prefix(text, kSentenceBytesMax);
@@ -27,21 +36,19 @@ std::string_view first_sentence(std::string_view text) {
     if (text[i] == '\n') { return text.substr(0, i); }
     if (text[i] != '.' && text[i] != '!' && text[i] != '?') { continue; }
     const bool ends = i + 1 == text.size() || is_space(text[i + 1]);
-    const bool initial = i > 0 && is_letter(text[i - 1]) && (i == 1 || !is_letter(text[i - 2]));
-    if (ends && !initial) { return text.substr(0, i); }
+    if (ends && !ends_abbreviated(text.substr(0, i))) { return text.substr(0, i); }
   }
   return text;
 }
 
-/// "b", "(b)", "b) paris", "b: paris" and "option b" are the option "b".
-std::optional<std::string> as_option(std::string_view text) {
-  if (text.starts_with("option ")) { text.remove_prefix(7); }
-  if (text.starts_with('(')) { text.remove_prefix(1); }
-  if (text.empty() || !is_letter(text[0])) { return std::nullopt; }
-  const bool marked = text.size() > 1 && (text[1] == ')' || text[1] == '.' || text[1] == ':') &&
-                      (text.size() == 2 || is_space(text[2]));
-  if (text.size() > 1 && !marked) { return std::nullopt; }
-  return std::string(1, text[0]);
+/// Returns a text without an opening such as "Sure!" or "Great question!".
+std::string_view without_opener(std::string_view text) {
+  constexpr std::array<std::string_view, 6> kOpeners{"sure", "certainly",      "of course",
+                                                     "okay", "great question", "good question"};
+  const std::size_t end = text.find_first_of("!,.");
+  const bool has_opener =
+      end != std::string_view::npos && std::ranges::count(kOpeners, text.substr(0, end)) > 0;
+  return has_opener ? without_punctuation(text.substr(end + 1)) : text;
 }
 
 std::string_view behind_last(std::string_view text, std::string_view mark) {
@@ -90,7 +97,7 @@ bool repeats(std::string_view part, const Asked& asked) {
 /// Returns what a sentence adds to its question. In doubt, that is all of it: "he is late" differs
 /// from "she is late".
 std::string_view added_by(std::string_view sentence, const Asked& asked) {
-  for (const std::string_view lead_in : {"it is ", "it's "}) {
+  for (const std::string_view lead_in : {"it is ", "it was ", "it's "}) {
     if (sentence.starts_with(lead_in)) { return sentence.substr(lead_in.size()); }
   }
   const auto [subject, predicate] = parts_of(sentence);
@@ -121,6 +128,7 @@ std::string without_numbers_of(const Asked& asked, std::string_view sentence) {
 /// Returns the number that a sentence concludes: "3 boxes hold 4 pens each, so there are 12 pens in
 /// 3 boxes", "12 times 12 equals 144".
 std::optional<std::string> number_in(std::string_view sentence, const Asked& asked) {
+  if (auto number = as_number(without_punctuation(sentence))) { return number; }
   bool concludes = false;
   for (const std::string_view mark : {" so ", "=", " equals ", " equal ", " gives ", " makes ",
                                       " leaves ", " comes to ", " adds up to ", " to get "}) {
@@ -162,16 +170,14 @@ bool asks_with(const Asked& asked, std::string_view word) {
   return false;
 }
 
-/// Returns the words of a sentence's first clause that its question does not have, for example
-/// "miss marple" of "She starred as the detective Miss Marple, who ...". Empty: there are none, or
-/// too many for an answer.
-std::string new_words(std::string_view sentence, const Asked& asked) {
+/// Returns the words of a clause that its question does not have, for example "miss marple" of "she
+/// starred as the detective miss marple".
+std::string new_words(std::string_view clause, const Asked& asked) {
   constexpr std::string_view kAnywhere =
       " the a an of in s is are was were be been by on at to and for with from as it its this that "
-      "he she they his her their who which ";
-  const std::string words = words_of(sentence.substr(0, sentence.find(", ")));
+      "he she they his her their who which whose called known located refers referring ";
+  const std::string words = words_of(clause);
   std::string out;
-  std::size_t count = 0;
   for (std::size_t at = 0; at + 1 < words.size();) {
     const std::size_t end = words.find(' ', at + 1);
     const std::string_view spaced = std::string_view(words).substr(at, end + 1 - at);
@@ -180,7 +186,6 @@ std::string new_words(std::string_view sentence, const Asked& asked) {
     const bool is_deed = std::string_view(words).substr(end).starts_with(" by ");  // "written by"
     const bool is_usual = kAnywhere.find(spaced) != std::string_view::npos;
     if (is_deed || is_usual || asks_with(asked, word)) { continue; }
-    if (++count > kWordsMax) { return {}; }
     if (!out.empty()) { out += ' '; }
     out += word;
   }
@@ -192,10 +197,26 @@ std::size_t word_count(std::string_view text) {
   return 1 + static_cast<std::size_t>(std::count(text.begin(), text.end(), ' '));
 }
 
+/// Returns the new words of the first clause that has any, unless they are too many for an answer.
+std::optional<std::string> fact_in(std::string_view sentence, const Asked& asked) {
+  while (!sentence.empty()) {
+    const std::size_t end = std::min(sentence.find(", "), sentence.size());
+    const std::string added = new_words(sentence.substr(0, end), asked);
+    if (word_count(added) > kWordsMax) { break; }
+    if (!added.empty()) { return added; }
+    sentence.remove_prefix(std::min(end + 1, sentence.size()));
+  }
+  return std::nullopt;
+}
+
 /// Returns the normal form of a phrase or a sentence.
 std::optional<std::string> form_of(std::string_view sentence, const Asked& asked) {
   sentence = without_punctuation(sentence);
   if (auto option = as_option(sentence)) { return option; }
+  if (asked.wanted == Wanted::Option) {
+    if (auto option = last_option(sentence)) { return option; }
+    if (auto option = quoted_option(sentence, asked.options)) { return option; }
+  }
   const std::string_view first_word = sentence.substr(0, sentence.find(','));
   if (asked.wanted == Wanted::Fact && (first_word == "yes" || first_word == "no")) {
     return std::string(first_word);
@@ -214,12 +235,13 @@ std::optional<std::string> form_of(std::string_view sentence, const Asked& asked
 
 /// Returns the normal form of a sentence that the text marks as its answer.
 std::optional<std::string> marked_form(std::string_view sentence, const Asked& asked) {
-  return asked.wanted == Wanted::Number ? number_in(sentence, asked) : form_of(sentence, asked);
+  if (asked.wanted != Wanted::Number) { return form_of(sentence, asked); }
+  const auto number = as_number(sentence.substr(0, sentence.find(", ")));  // "12, which leaves 3"
+  return number ? number : number_in(sentence, asked);
 }
 
 /// Returns the answer in the last \boxed{...}.
 std::optional<std::string> boxed(std::string_view text, const Asked& asked) {
-  constexpr std::string_view kBox = "\\boxed{";
   const std::size_t at = text.rfind(kBox);
   if (at == std::string_view::npos) { return std::nullopt; }
   text = text.substr(at + kBox.size(), kSentenceBytesMax);
@@ -245,6 +267,8 @@ std::optional<std::string> marked(std::string_view text, const Asked& asked) {
     if (!is && !behind.starts_with(':')) { continue; }
     const std::string_view said = first_sentence(behind.substr(is ? 3 : 1));
     if (said.starts_with("not ") || said.starts_with("correct")) { continue; }
+    const bool begins_list = said == "1" && behind.find("\n2. ") != std::string_view::npos;
+    if (begins_list) { continue; }
     if (auto form = marked_form(said, asked)) { return form; }
   }
   return std::nullopt;
@@ -260,18 +284,59 @@ std::optional<std::string> hashed(std::string_view text, const Asked& asked) {
   return marked_form(line.substr(kHashes.size()), asked);
 }
 
-/// Returns the option that the last line names last: "b)", "(b)" or "option b".
-std::optional<std::string> last_option(std::string_view text) {
+/// Returns the last line that says something. Skips a closing offer of more help.
+std::string_view closing_line(std::string_view text) {
   const std::string_view line = last_line(text);
-  for (std::size_t at = line.rfind(')'); at != std::string_view::npos && at > 0;
-       at = line.rfind(')', at - 1)) {
-    const bool alone = at == 1 || line[at - 2] == '(' || is_space(line[at - 2]);
-    if (alone && is_letter(line[at - 1])) { return std::string(1, line[at - 1]); }
-  }
-  const std::size_t named = line.rfind("option ");
-  if (named == std::string_view::npos) { return std::nullopt; }
-  const std::string_view word = line.substr(named + 7);
-  return as_option(without_punctuation(word.substr(0, word.find(' '))));
+  const bool is_courtesy = std::ranges::any_of(
+      std::array{"let me know", "hope this", "hope that", "feel free", "would you like",
+                 "do you want"},
+      [&](std::string_view words) { return line.find(words) != std::string_view::npos; });
+  const auto before = static_cast<std::size_t>(line.data() - text.data());
+  return is_courtesy && before > 0 ? last_line(text.substr(0, before)) : line;
+}
+
+/// Returns the number of a reasoned text that marks no answer. An open answer seldom ends with a
+/// line that has a number, so earlier lines do not count, except for an answer before its reasons.
+std::optional<std::string> unmarked_number(std::string_view text, const Asked& asked) {
+  const std::string_view first = first_sentence(text);
+  // "A spider has 8 legs." adds little to its question but the number.
+  const std::string added = fact_in(first, asked).value_or("");
+  const bool opens = first_number(added) || first_number_word(added);
+  const auto opening = opens ? number_in(first, asked) : as_number(first);
+  // A question that gives no numbers asks for knowledge, and more numbers are only remarks.
+  const bool is_recalled = asked.words.size() > 1 && !first_number(asked.words) &&
+                           !first_number_word(asked.words) &&
+                           text.find('=') == std::string_view::npos && first != "1";
+  if (opening && is_recalled && word_count(added) <= 2) { return opening; }
+  std::string_view line = closing_line(text);
+  line.remove_prefix(line.size() - std::min(line.size(), kSentenceBytesMax));
+  if (auto number = last_number(behind_last(line, ". "), asked.words)) { return number; }
+  if (auto number = last_number(line, asked.words)) { return number; }
+  return opening;
+}
+
+/// Returns the option of a reasoned text that marks no answer.
+std::optional<std::string> unmarked_option(std::string_view text, const Asked& asked) {
+  const std::string_view first = first_sentence(text);
+  const std::string_view line = closing_line(text);
+  const auto opening = as_option(first);
+  if (opening && line.size() == text.size()) { return opening; }
+  // A last line that begins with a letter may only end a list that discusses each option.
+  if (opening && as_option(line)) { return opening; }
+  if (auto option = last_option(line)) { return option; }
+  if (opening) { return opening; }
+  if (auto option = last_option(first)) { return option; }
+  if (auto option = quoted_option(first, asked.options)) { return option; }
+  return quoted_option(behind_last(line, ". "), asked.options);
+}
+
+/// Returns a text without the further questions that a model makes up after its answer.
+std::string_view without_sequel(std::string_view text) {
+  const std::size_t sequel = std::min(text.find("\n\nQuestion:"), text.find("\n\nQ:"));
+  const std::string_view before = text.substr(0, sequel);
+  const bool has_answered = before.find("answer is") != std::string_view::npos ||
+                            before.find("#### ") != std::string_view::npos;
+  return has_answered ? before : text;
 }
 
 }  // namespace
@@ -282,25 +347,26 @@ Wanted wanted_for(std::string_view form) {
 }
 
 std::optional<std::string> final_answer(std::string_view text, const Asked& asked) {
-  if (auto form = boxed(text, asked)) { return form; }
+  text = without_sequel(text);
+  if (auto form = boxed(text, asked)) {
+    // A box may hold a step on the way to a closing "Answer: B".
+    const std::string closing = plain(last_line(behind_last(text, kBox)));
+    const bool is_answer = closing.starts_with("answer:") || closing.starts_with("final answer:");
+    return is_answer ? marked(closing, asked).value_or(*form) : form;
+  }
   const std::string lower = plain(text);
   if (auto form = hashed(lower, asked)) { return form; }
   if (auto form = marked(lower, asked)) { return form; }
-  const std::string_view whole = without_punctuation(lower);
+  const std::string_view whole = without_opener(without_punctuation(lower));
   const std::string_view first = first_sentence(whole);
   if (first.size() == whole.size()) {
     if (auto form = form_of(first, asked)) { return form; }
   }
   if (asked.wanted == Wanted::Fact && asked.words.size() > 1) {  // reasons may follow the answer
-    std::string added = new_words(first, asked);
-    return added.empty() ? std::nullopt : std::optional(std::move(added));
+    return fact_in(first, asked);
   }
-  if (asked.wanted == Wanted::Anything) { return std::nullopt; }
-  const bool number = asked.wanted == Wanted::Number;
-  // An open answer seldom ends with a line that has a number, so no other line is looked at.
-  const auto last = number ? last_number(last_line(lower)) : last_option(lower);
-  if (last) { return last; }
-  return number ? as_number(first) : as_option(first);  // the reasons may follow the answer
+  if (asked.wanted == Wanted::Number) { return unmarked_number(whole, asked); }
+  return asked.wanted == Wanted::Option ? unmarked_option(whole, asked) : std::nullopt;
 }
 
 bool first_sentence_gives(std::string_view text, std::string_view form) {

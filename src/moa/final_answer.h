@@ -17,7 +17,8 @@ namespace murmur::moa {
 /// The final answer is what the text marks as its answer (`\boxed{42}`, "The answer is 42.",
 /// "Answer: 42", "#### 42"), or all of a short text. If the question asks for a fact, a single
 /// sentence also has one ("The capital of Australia is Canberra."). If it asks for a number or an
-/// option, the last one in the last line of a reasoned text counts.
+/// option, the last one in the last line of a reasoned text counts. An option's text stands for its
+/// letter.
 ///
 /// Case, markup, LaTeX, currency, units, articles and surrounding punctuation do not matter. "(B)",
 /// "b." and "B) Paris" are the option "b"; "1,200.50" and "1200.5" are one number, as are "15/2"

@@ -152,5 +152,62 @@ TEST(FinalAnswer, IsNotANumberThatTheQuestionGives) {
   }
 }
 
+TEST(FinalAnswer, IsAWholeNumberHoweverItIsWritten) {
+  const Case cases[] = {
+      {"\\boxed{2\\frac{1}{2}}", "2.5"},
+      {"She needs 2 1/2 cups.", "2.5"},
+      {"The answer is 2½.", "2.5"},
+      {"\\boxed{\\frac12}", "0.5"},
+      {"It takes .5 hours.", "0.5"},
+      {"The answer is −5.", "-5"},
+      {"About 2.5 million people.", "2500000"},
+      {"\\boxed{3 \\times 10^8}", "300000000"},
+      {"It arrives at 3:45 pm.", "3:45"},
+      {"\\boxed{2^{10}}", "2^10"},
+  };
+  for (const Case& c : cases) {
+    EXPECT_EQ(final_answer(c.text, {Wanted::Number}), c.form) << c.text;
+  }
+}
+
+TEST(FinalAnswer, IsTheConclusionWhateverSurroundsIt) {
+  const Asked asked = asked_by("How many pens are in 3 boxes of 4 pens?");
+  for (const char* text : {
+           "3 * 4 = 12.\nSo there are 12 pens in 3 boxes.",
+           "There are 12 pens.\n\nLet me know if you need more help!",
+           "There are 12 pens in the boxes.\n\nEach box is full.",
+           "We multiply:\n\\[\n3 \\times 4 = 12\n\\]",
+           "Answer:\n1. Take 3 boxes.\n2. Multiply by 4 to get 12.",
+           "\\boxed{7}\nNo, I have to multiply.\nFinal answer: 12",
+           "#### 12\n\nQuestion: What is 2 + 5?\n#### 7",
+       }) {
+    EXPECT_EQ(final_answer(text, asked), "12") << text;
+  }
+}
+
+TEST(FinalAnswer, IsAnOptionHoweverItIsNamed) {
+  const Asked asked = asked_by("Which planet is the largest? A) Mars B) Jupiter C) Venus");
+  for (const char* text : {
+           "The answer is B because I compared their sizes.",
+           "B) Jupiter is the largest. Mars (A) is much smaller.",
+           "B) Jupiter\n\nA) Mars is small.\nC) Venus is small too.",
+           "The largest planet is Jupiter. It is far larger than Mars.",
+           "Er ist am größten.\n\nAntwort: B",
+           "Its radius is \\boxed{69911} km.\n\n**Answer: B**",
+       }) {
+    EXPECT_EQ(final_answer(text, asked), "b") << text;
+  }
+}
+
+TEST(FinalAnswer, IsNotTheSmallTalkAroundIt) {
+  const Asked bones = asked_by("How many bones has an adult?");
+  EXPECT_EQ(final_answer("An adult has 206 bones. Babies have about 270.", bones), "206");
+  EXPECT_EQ(final_answer("The answer is 206, which leaves 64 that fuse.", bones), "206");
+  EXPECT_EQ(final_answer("An adult has eight. They are hard.", bones), "8");
+  const Asked author = asked_by("Who wrote the book?");
+  EXPECT_EQ(final_answer("Sure! It was Seuss.", author), "seuss");
+  EXPECT_EQ(final_answer("Great question! Dr. Seuss wrote it. He drew, too.", author), "dr seuss");
+}
+
 }  // namespace
 }  // namespace murmur::moa

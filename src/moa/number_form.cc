@@ -5,9 +5,11 @@
 #include <charconv>
 #include <cstdint>
 #include <numeric>
+#include <utility>
 
 #include "base/trim.h"
 #include "moa/characters.h"
+#include "moa/plain_text.h"
 
 namespace murmur::moa {
 namespace {
@@ -45,8 +47,8 @@ std::optional<std::string> as_decimal(std::string_view text) {
   return (negative && digits != "0" ? "-" : "") + digits;
 }
 
-/// Reads a fraction of two short integers, as in "15/2". Returns a decimal if that has few digits,
-/// else the reduced fraction.
+/// Reads a fraction of two short integers, as in "15/2" or "7 1/2". Returns a decimal if that has
+/// few digits, else the reduced fraction.
 std::optional<std::string> as_fraction(std::string_view above, std::string_view below) {
   constexpr std::size_t kDigitsMax = 9;
   constexpr std::size_t kDecimalsMax = 6;
@@ -59,7 +61,13 @@ std::optional<std::string> as_fraction(std::string_view above, std::string_view 
            text.find_first_not_of(kDigits) == std::string_view::npos &&
            std::from_chars(text.data(), text.data() + text.size(), number).ec == std::errc();
   };
+  std::int64_t whole = 0;
+  if (const std::size_t space = above.find(' '); space != std::string_view::npos) {
+    if (!read(above.substr(0, space), whole)) { return std::nullopt; }
+    above.remove_prefix(space + 1);
+  }
   if (!read(above, over) || !read(below, under) || under == 0) { return std::nullopt; }
+  over += whole * under;
   const std::int64_t common = std::gcd(over, under);
   over /= common;
   under /= common;
@@ -75,18 +83,66 @@ std::optional<std::string> as_fraction(std::string_view above, std::string_view 
   return sign + std::to_string(over) + "/" + std::to_string(under);
 }
 
-/// Returns the number that begins at `at`, if there is one, and moves `at` past it.
+/// Returns the digits at the start of a text, with the signs between them: "1,200.5", "3:45".
+std::string_view numeral_at(std::string_view text) {
+  text = text.substr(0, text.find_first_not_of("0123456789.,/:^"));
+  return text.substr(0, text.find_last_of(kDigits) + 1);
+}
+
+/// Reads a factor such as " million" or " x 10^8" from the start of `text`, and removes it. Returns
+/// its power of ten; 0: there is none.
+std::size_t take_power_of_ten(std::string_view& text) {
+  constexpr std::array<std::string_view, 4> kNames{" thousand", " million", " billion",
+                                                   " trillion"};
+  for (std::size_t i = 0; i < kNames.size(); ++i) {
+    if (!text.starts_with(kNames[i]) || text.substr(kNames[i].size()).starts_with("th")) {
+      continue;
+    }
+    text.remove_prefix(kNames[i].size());
+    return 3 * (i + 1);
+  }
+  for (const std::string_view times : {" times 10^", " x 10^", " × 10^", " * 10^"}) {
+    if (!text.starts_with(times)) { continue; }
+    std::uint8_t power = 0;
+    const auto read = std::from_chars(text.data() + times.size(), text.data() + text.size(), power);
+    if (read.ec == std::errc()) {
+      text.remove_prefix(static_cast<std::size_t>(read.ptr - text.data()));
+    }
+    return power;
+  }
+  return 0;
+}
+
+/// Moves the point of a decimal to the right.
+std::optional<std::string> times_power_of_ten(std::string decimal, std::size_t power) {
+  const std::size_t point = std::min(decimal.find('.'), decimal.size());
+  decimal.erase(point, 1).append(power, '0').insert(point + power, ".");
+  return as_decimal(decimal);
+}
+
+/// Returns the number whose first digit is at `at`, if there is one, and moves `at` past it.
 std::optional<std::string> number_at(std::string_view text, std::size_t& at) {
-  const bool in_word = at > 0 && (is_letter(text[at - 1]) || is_digit(text[at - 1]));
-  const std::size_t first = at;
-  at = std::min(text.find_first_not_of("0123456789.,/", at), text.size());
-  if (in_word) { return std::nullopt; }
-  const bool negative = first > 0 && text[first - 1] == '-' &&
-                        (first == 1 || is_space(text[first - 2]) || text[first - 2] == '(');
-  std::string_view token = text.substr(first, at - first);
-  token = token.substr(0, token.find_last_of(kDigits) + 1);
-  auto number = as_number(token);
-  return number && negative && *number != "0" ? "-" + *number : number;
+  std::size_t first = at;
+  const std::string_view numeral = numeral_at(text.substr(at));
+  at += numeral.size();
+  if (first > 0 && is_letter(text[first - 1])) { return std::nullopt; }
+  // A time or a power stays as it is written: its first number alone would be another answer.
+  if (numeral.find_first_of(":^") != std::string_view::npos) { return std::string(numeral); }
+  const auto stands_before = [&](char sign, std::string_view after_one_of) {
+    return first > 0 && text[first - 1] == sign &&
+           (first == 1 || after_one_of.find(text[first - 2]) != std::string_view::npos);
+  };
+  if (stands_before('.', " \t\n(=-")) { --first; }
+  if (stands_before('-', " \t\n(=")) { --first; }
+  if (text.substr(at).starts_with(' ')) {
+    const std::size_t end = at + 1 + numeral_at(text.substr(at + 1)).size();
+    if (end > at + 1 && as_number(text.substr(first, end - first))) { at = end; }  // "7 1/2"
+  }
+  const auto number = as_number(text.substr(first, at - first));
+  std::string_view rest = text.substr(at);
+  const std::size_t power = take_power_of_ten(rest);
+  at = text.size() - rest.size();
+  return number && power > 0 ? times_power_of_ten(*number, power) : number;
 }
 
 /// Returns whether `word` is the name of a month or its beginning.
@@ -142,16 +198,23 @@ std::optional<std::string> first_number_word(std::string_view part) {
   return std::nullopt;
 }
 
-std::optional<std::string> last_number(std::string_view text) {
-  while (!text.empty()) {
-    const std::size_t end = text.find_last_of(kDigits);
-    if (end == std::string_view::npos) { return std::nullopt; }
-    std::size_t at = text.find_last_not_of("0123456789.,/", end) + 1;
+std::optional<std::string> last_number(std::string_view text, std::string_view given) {
+  std::optional<std::string> last;
+  bool last_is_result = false;
+  std::size_t at = 0;
+  while ((at = text.find_first_of(kDigits, at)) != std::string_view::npos) {
     const std::size_t first = at;
-    if (auto number = number_at(text, at)) { return number; }
-    text = text.substr(0, first);
+    auto number = number_at(text, at);
+    if (!number) { continue; }
+    const std::string_view before = text.substr(0, first);
+    const bool is_result =
+        before.ends_with("=") || before.ends_with("= ") || before.ends_with(" is ") ||
+        given.find(words_of(text.substr(first, at - first))) == std::string_view::npos;
+    if (last_is_result && !is_result) { continue; }
+    last = std::move(number);
+    last_is_result = is_result;
   }
-  return std::nullopt;
+  return last;
 }
 
 }  // namespace murmur::moa

@@ -2,21 +2,25 @@
 
 #include <algorithm>
 #include <array>
+#include <optional>
+#include <string>
+#include <utility>
 
 #include "moa/characters.h"
 
 namespace murmur::moa {
 namespace {
 
-/// The length of a LaTeX command, including its backslash, and the text that it stands for.
-struct Command {
+/// A LaTeX command or a piece of markup: its length, and the text that it stands for.
+struct Sign {
   std::size_t size;
-  std::string_view meaning;
+  std::string meaning;
+  bool is_fraction = false;
 };
 
-Command command_at(std::string_view text) {
-  constexpr std::array<std::string_view, 9> kOfTypeOnly{
-      "frac", "dfrac", "tfrac", "text", "textbf", "mathrm", "mathbf", "left", "right"};
+Sign command_at(std::string_view text) {
+  constexpr std::array<std::string_view, 6> kOfTypeOnly{"text",   "textbf", "mathrm",
+                                                        "mathbf", "left",   "right"};
   std::size_t end = 1;
   while (end < text.size() && is_letter(text[end])) { ++end; }
   const std::string_view name = text.substr(1, end - 1);
@@ -24,32 +28,54 @@ Command command_at(std::string_view text) {
     const bool counts = text.size() > 1 && (text[1] == '%' || is_word(text[1]));
     return {std::min<std::size_t>(counts ? 1 : 2, text.size()), ""};
   }
+  if (name.ends_with("frac")) {
+    const std::string_view parts = text.substr(end, 2);  // single digits need no braces
+    const bool is_short = parts.size() == 2 && std::ranges::all_of(parts, is_digit);
+    return is_short ? Sign{end + 2, {parts[0], '/', parts[1]}, true} : Sign{end, "", true};
+  }
   const bool of_type = std::find(kOfTypeOnly.begin(), kOfTypeOnly.end(), name) != kOfTypeOnly.end();
-  return {end, of_type ? "" : name};
+  return {end, std::string(of_type ? "" : name)};
+}
+
+std::optional<Sign> sign_at(std::string_view text) {
+  using Replacement = std::pair<std::string_view, const char*>;
+  // "}{" is the middle of \frac{15}{2}.
+  constexpr std::array<Replacement, 12> kMarkup{{{"}{", "/"},
+                                                 {"−", "-"},
+                                                 {"**", ""},
+                                                 {"`", ""},
+                                                 {"\"", ""},
+                                                 {"$", ""},
+                                                 {"{", ""},
+                                                 {"}", ""},
+                                                 {"“", ""},
+                                                 {"”", ""},
+                                                 {"€", ""},
+                                                 {"£", ""}}};
+  constexpr std::array<Replacement, 5> kFractions{
+      {{"½", "1/2"}, {"⅓", "1/3"}, {"⅔", "2/3"}, {"¼", "1/4"}, {"¾", "3/4"}}};
+  if (is_letter(text[0]) || text[0] == ' ') { return std::nullopt; }
+  if (text[0] == '\\') { return command_at(text); }
+  for (const auto& [sign, meaning] : kMarkup) {
+    if (text.starts_with(sign)) { return Sign{sign.size(), meaning}; }
+  }
+  for (const auto& [sign, meaning] : kFractions) {
+    if (text.starts_with(sign)) { return Sign{sign.size(), meaning, true}; }
+  }
+  return std::nullopt;
 }
 
 }  // namespace
 
 std::string plain(std::string_view text) {
-  constexpr std::array<std::string_view, 10> kMarkup{"**", "`", "\"", "$", "{",
-                                                     "}",  "“", "”",  "€", "£"};
   std::string out;
   while (!text.empty()) {
-    if (text[0] == '\\') {
-      const Command command = command_at(text);
-      out += command.meaning;
-      text.remove_prefix(command.size);
-      continue;
-    }
-    if (text.starts_with("}{")) {  // from \frac{15}{2}
-      out += '/';
-      text.remove_prefix(2);
-      continue;
-    }
-    const auto markup = std::find_if(kMarkup.begin(), kMarkup.end(),
-                                     [&](std::string_view sign) { return text.starts_with(sign); });
-    if (markup != kMarkup.end()) {
-      text.remove_prefix(markup->size());
+    const std::optional<Sign> sign = sign_at(text);
+    if (sign) {
+      // The fraction in "2½" is not another digit of its whole number.
+      if (sign->is_fraction && !out.empty() && is_digit(out.back())) { out += ' '; }
+      out += sign->meaning;
+      text.remove_prefix(sign->size);
       continue;
     }
     const char c = text[0];

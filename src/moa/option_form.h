@@ -1,0 +1,27 @@
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace murmur::moa {
+
+// These read the options of multiple choice from lower-case text. The normal form of an option is
+// its letter.
+
+/// Returns the texts of the options that a question lists, from "a)" on, each as words_of() gives
+/// it. Returns none if there are fewer than two.
+[[nodiscard]] std::vector<std::string> listed_options(std::string_view question);
+
+/// Reads the start of a phrase: "b", "(b)", "b) paris", "b - paris", "b because" or "option b".
+[[nodiscard]] std::optional<std::string> as_option(std::string_view phrase);
+/// Returns the option whose letter a line names last: "b)", "(b)", "option b" or "antwort: b".
+[[nodiscard]] std::optional<std::string> last_option(std::string_view line);
+/// Returns the option whose text a sentence contains. If it contains several, one of them must
+/// include the others, as "red and blue" includes "red".
+[[nodiscard]] std::optional<std::string> quoted_option(std::string_view sentence,
+                                                       std::span<const std::string> options);
+
+}  // namespace murmur::moa

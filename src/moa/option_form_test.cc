@@ -1,0 +1,29 @@
+#include "moa/option_form.h"
+
+#include <gtest/gtest.h>
+
+namespace murmur::moa {
+namespace {
+
+TEST(OptionForm, ReadsTheOptionsOfAQuestion) {
+  const std::vector<std::string> both{" red ", " dark blue "};
+  EXPECT_EQ(listed_options("which?\na) red\nb) dark blue.\nbe brief."), both);
+  EXPECT_EQ(listed_options("which? (a) red (b) dark blue"), both);
+  EXPECT_TRUE(listed_options("is f(a) less than f(b) here?").empty());
+}
+
+TEST(OptionForm, AnArticleOrAnArgumentIsNoOption) {
+  EXPECT_EQ(as_option("a red one"), std::nullopt);
+  EXPECT_EQ(last_option("it is b) the value of f(x)"), "b");
+}
+
+TEST(OptionForm, AnOptionsTextStandsForItUnlessThatIsAmbiguous) {
+  const auto options = listed_options("a) red b) blue c) red and blue");
+  EXPECT_EQ(quoted_option("the sky is blue", options), "b");
+  EXPECT_EQ(quoted_option("it is red and blue", options), "c");
+  EXPECT_EQ(quoted_option("blue or red", options), std::nullopt);
+  EXPECT_EQ(quoted_option("it is not red", options), std::nullopt);
+}
+
+}  // namespace
+}  // namespace murmur::moa
