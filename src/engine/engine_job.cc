@@ -8,12 +8,18 @@
 #include "openai/chat_request.h"
 #include "openai/json_reader.h"
 #include "openai/member_edit.h"
+#include "openai/truncation.h"
 
 namespace murmur::engine {
 namespace {
 
 /// Checks the whole body, because a client will parse it.
 bool is_json_object(const std::string& body) { return !openai::JsonReader(body, {}).problem(); }
+
+bool may_be_truncated(const EngineJob& job) {
+  if (const prompt::ChatGeneration* const chat = chat_of(job)) { return chat->sampling.truncates; }
+  return is_chat(job) && openai::allows_truncation(plain_of(job)->body);
+}
 
 }  // namespace
 
@@ -79,6 +85,17 @@ bool mentions(const EngineJob& job, std::string_view words) {
          (chat.form && has_them(chat.form->fields));
 }
 
+std::string fitted_body(const EngineJob& job, std::string body, std::uint32_t context_tokens) {
+  constexpr std::uint32_t kAnswerTokens = 1024;
+  constexpr std::size_t kEnglishBytesPerToken = 4;  // halved whenever that was too optimistic
+  if (may_be_truncated(job)) {
+    const std::size_t tokens = context_tokens - std::min(kAnswerTokens, context_tokens / 4);
+    const std::size_t bytes = (tokens * kEnglishBytesPerToken) >> job.misjudged;
+    body = openai::truncated(body, context_tokens == 0 ? SIZE_MAX : bytes);
+  }
+  return openai::body_in_shape(std::move(body), job.shape);
+}
+
 net::HttpRequest generation_request(const EngineJob& job, std::string body) {
   const openai::PlainRequest* const plain = plain_of(job);
   return {.method = "POST",
@@ -130,10 +147,14 @@ bool may_take_another_shape(EngineJob& job, unsigned status, const Failure& fail
 
 bool may_be_cut_shorter(EngineJob& job, const Failure& failure, Counting counting) {
   const prompt::ChatGeneration* const chat = chat_of(job);
-  const bool is_cuttable = chat != nullptr && chat->prompt.proposals &&
-                           !chat->prompt.proposals->empty() && counting == Counting::Estimate &&
-                           job.misjudged + 1 < TokenCounter::kBytesPerToken;
-  if (!is_cuttable || failure.kind != FailureKind::ContextExceeded) { return false; }
+  if (failure.kind != FailureKind::ContextExceeded ||
+      job.misjudged + 1 >= TokenCounter::kBytesPerToken) {
+    return false;
+  }
+  const bool has_estimated_proposals = chat != nullptr && chat->prompt.proposals &&
+                                       !chat->prompt.proposals->empty() &&
+                                       counting == Counting::Estimate;
+  if (!has_estimated_proposals && !may_be_truncated(job)) { return false; }
   ++job.misjudged;
   return true;
 }

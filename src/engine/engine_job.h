@@ -75,6 +75,10 @@ struct EngineJob {
 [[nodiscard]] bool is_whole(const prompt::Generation& generation);
 /// Returns whether `words` appear anywhere in the client's request.
 [[nodiscard]] bool mentions(const EngineJob& job, std::string_view words);
+/// Returns `body` with its conversation in the job's shape and, if the client allows truncation,
+/// short enough for the context by estimate. 0 tokens: the context's size is not known.
+[[nodiscard]] std::string fitted_body(const EngineJob& job, std::string body,
+                                      std::uint32_t context_tokens);
 /// Returns the request that sends `body` to the generation's route.
 [[nodiscard]] net::HttpRequest generation_request(const EngineJob& job, std::string body);
 /// Returns why the server refused the job. A client whose own request was sent also gets the
@@ -86,8 +90,8 @@ struct EngineJob {
 /// Returns whether the model's chat template may be the reason. If so, the conversation is sent in
 /// another form next time. Every server words this error differently.
 [[nodiscard]] bool may_take_another_shape(EngineJob& job, unsigned status, const Failure& failure);
-/// Returns whether the prompt was too long because the tokens of its proposals were underestimated.
-/// If so, they are cut shorter next time.
+/// Returns whether the prompt was too long because the tokens of its proposals, or of turns that
+/// may be dropped, were underestimated. If so, it is cut shorter next time.
 [[nodiscard]] bool may_be_cut_shorter(EngineJob& job, const Failure& failure, Counting counting);
 
 }  // namespace murmur::engine

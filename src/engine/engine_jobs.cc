@@ -230,7 +230,7 @@ class EngineJobs::Impl {
   }
 
   asio::awaitable<void> generate(JobPtr job, std::string body) {
-    body = openai::body_in_shape(std::move(body), job->shape);
+    body = fitted_body(*job, std::move(body), info_->context_tokens);
     if (is_chat(*job) && !traits_.forces_calls) {
       job->forced_call = openai::ForcedCall::demanded_by(body);
       if (job->forced_call) { body = job->forced_call->request(); }

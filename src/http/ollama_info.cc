@@ -128,6 +128,8 @@ Response ollama_info(const Request& request, const NodeService::Status& status,
   if (!has(name) && unknown_model.empty()) {
     return error_response(model_not_found(status), openai::ApiFormat::OllamaChat);
   }
+  // Some clients pull a model before each use. Only `murmur pull` gets new ones.
+  if (request.path == "/api/pull") { return {.body = "{\"status\":\"success\"}\n"}; }
   return {.body = show_json(name, status, started_s)};
 }
 

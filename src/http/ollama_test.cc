@@ -139,6 +139,9 @@ TEST_F(OllamaTest, TheModelsAreThePlansAndTheLocalOne) {
   EXPECT_EQ(shown.at("capabilities").at(1), "tools");
   EXPECT_EQ(answer_to(post_to("/api/show", R"({"name":"murmur:moa"})")).status, 200U);
   EXPECT_EQ(answer_to(post_to("/api/show", R"({"model":"llama3.2"})")).status, 404U);
+  EXPECT_EQ(json_of(answer_to(post_to("/api/pull", R"({"model":"tiny"})"))).at("status"),
+            "success");
+  EXPECT_EQ(answer_to(post_to("/api/pull", R"({"model":"llama3.2"})")).status, 404U);
   EXPECT_TRUE(json_of(answer_to(get("/api/version"))).at("version").is_string());
 }
 

@@ -45,14 +45,16 @@ Response failure_response(const Failure& failure, openai::ApiFormat api_format) 
 }
 
 Response engine_failure_response(const Failure& failure, openai::ApiFormat api_format) {
-  if (failure.said == nullptr || openai::is_ollama(api_format)) {
+  const bool is_too_long = failure.kind == FailureKind::ContextExceeded;
+  if (failure.said == nullptr || openai::is_ollama(api_format) ||
+      (is_too_long && api_format == openai::ApiFormat::Messages)) {
     return failure_response(failure, api_format);
   }
   Response response{.status = failure.said->status,
                     .body = failure.said->body,
                     .retry_after = failure.retry_after};
   // OpenAI's clients expect a code here, where llama-server's chat repeats the status.
-  if (api_format == openai::ApiFormat::Chat && failure.kind == FailureKind::ContextExceeded) {
+  if (api_format == openai::ApiFormat::Chat && is_too_long) {
     auto coded = openai::with_code(response.body, to_string(failure.kind));
     if (!coded) { return failure_response(failure, api_format); }
     response.body = *std::move(coded);

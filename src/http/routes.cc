@@ -34,6 +34,7 @@ constexpr std::array kRoutes{
     Route{"/api/tags", Endpoint::Ollama, "GET, HEAD"},
     Route{"/api/ps", Endpoint::Ollama, "GET, HEAD"},
     Route{"/api/show", Endpoint::Ollama, "POST"},
+    Route{"/api/pull", Endpoint::Ollama, "POST"},
     Route{"/murmur/peers", Endpoint::Peers, "GET, HEAD"},
     Route{"/murmur/events", Endpoint::Events, "GET, HEAD"},
     Route{"/murmur/keys", Endpoint::Keys, "GET, HEAD"},

@@ -205,5 +205,12 @@ TEST(ChatTranslation, AnErrorNamesTheFieldInTheClientsOwnRequest) {
             "input[0].type");
 }
 
+TEST(ChatTranslation, ClaudeCodesChangingHeaderDoesNotReachTheModel) {
+  const json::value chat = chat_of(ApiFormat::Messages, R"({"system":[
+        {"type":"text","text":"x-anthropic-billing-header: cch=a1b2c;"},
+        {"type":"text","text":"Be brief."}],"messages":[{"role":"user","content":"Hi"}]})");
+  EXPECT_EQ(chat.at("messages").at(0).at("content"), "Be brief.");
+}
+
 }  // namespace
 }  // namespace murmur::openai

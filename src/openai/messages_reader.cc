@@ -45,6 +45,16 @@ void add_blocks(std::string_view role, const Field& content, Attachments in_text
   if (has_text) { messages.add_text(role, text); }
 }
 
+/// Returns the system text without Claude Code's first line, which is meant for Anthropic's
+/// servers. It differs in every request, so the engine would read the whole conversation again each
+/// time.
+std::string system_text(const Field& system) {
+  std::string text = text_in(system, Attachments::Refused);
+  if (!text.starts_with("x-anthropic-billing-header:")) { return text; }
+  const std::size_t end = text.find('\n');
+  return end == std::string::npos ? "" : text.substr(end + 1);
+}
+
 void write_messages_tools(JsonWriter& chat, const Field& tools) {
   chat.key("tools").begin_array();
   for (const Field& tool : tools.items(kEntriesMax)) {
@@ -80,9 +90,7 @@ void write_messages_choice(JsonWriter& chat, const Field& choice) {
 
 void translate_messages(const Field& body, Attachments attachments, JsonWriter& chat) {
   ChatMessages messages;
-  if (body["system"].exists()) {
-    messages.add_text("system", text_in(body["system"], Attachments::Refused));
-  }
+  if (body["system"].exists()) { messages.add_text("system", system_text(body["system"])); }
   const std::vector<Field> given = body["messages"].items(kEntriesMax);
   const std::size_t newest = newest_question(given);
   for (std::size_t i = 0; i < given.size(); ++i) {

@@ -196,6 +196,7 @@ void translate_ollama(ApiFormat api_format, const Field& body, Attachments attac
     write_prompt(body, attachments, chat);
   } else {
     write_messages(body, attachments, chat);
+    if (body["truncate"].boolean().value_or(true)) { chat.member("truncation", "auto"); }
   }
   if (body["tools"].size() > 0) { chat.key("tools").raw(body["tools"].json()); }
   write_ollama_format(chat, body["format"], body["raw"].boolean().value_or(false));

@@ -49,6 +49,7 @@ TEST(OllamaReader, AChatBecomesAnEquivalentChatCompletion) {
         {"role":"tool","content":"ok","tool_call_id":"call_1"},
         {"role":"tool","content":"9","tool_call_id":"call_0"},
         {"role":"user","content":"So?"}],
+        "truncation":"auto",
         "temperature":0.5,"stop":["END"],"max_tokens":9,"model":"murmur","stream":true})"));
 }
 

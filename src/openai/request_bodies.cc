@@ -49,6 +49,7 @@ std::string proposal_body(const wire::Propose& propose) {
   write_messages(out, *propose.prompt.conversation);
   write_stream(out);
   write_sampling(out, propose.sampling);
+  if (propose.sampling.truncates) { out.member("truncation", "auto"); }
   if (propose.form) { out.raw_members(propose.form->fields); }
   if (propose.prompt.proposals && !propose.prompt.proposals->empty()) {
     out.key("murmur").begin_object();
@@ -86,6 +87,7 @@ std::string engine_body(const prompt::Conversation& messages, const prompt::Samp
   if (fields.progress) { out.member("return_progress", true); }
   if (fields.continuation) { write_continuation(out, messages); }
   write_sampling(out, sampling);
+  if (sampling.truncates) { out.member("truncation", "auto"); }
   if (form) { out.raw_members(form->fields); }
   out.end_object();
   return out.take();

@@ -257,6 +257,7 @@ prompt::Sampling read_sampling(const Field& body) {
                             .top_p = read_top_p(body["top_p"]),
                             .seed = body["seed"].seed(),
                             .stop = read_stop(body["stop"])};
+  sampling.truncates = body["truncation"].text() == "auto";
   refuse_token_numbers(body["logit_bias"]);
   add_fields(body, kSamplerFields, sampling.sampler_fields);
   add_fields(body, kTemplateFields, sampling.template_fields);

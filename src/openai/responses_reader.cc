@@ -70,6 +70,10 @@ void add_item(const Field& item, Attachments in_texts, Attachments in_results,
     if (in_results == Attachments::Kept) { add_pictures(item["output"], messages); }
   } else if (type == "reasoning") {
     messages.add_reasoning(item["content"].first()["text"].text().value_or(""));
+  } else if (type == "item_reference") {
+    item["type"].complain(
+        "must not be item_reference, because a node stores nothing: set store to false, so that "
+        "the client sends whole items");
   } else if (!says_nothing(type)) {
     item["type"].complain(
         "must be message, function_call, function_call_output, custom_tool_call, "
@@ -178,7 +182,7 @@ void translate_response(const Field& body, Attachments attachments, JsonWriter& 
   write_same_members(chat, body,
                      {"input", "instructions", "messages", "tools", "tool_choice", "text",
                       "response_format", "max_output_tokens", "max_tokens", "reasoning", "metadata",
-                      "n", "stream_options", "include", "top_logprobs", "truncation", "store"});
+                      "n", "stream_options", "include", "top_logprobs", "store"});
 }
 
 }  // namespace murmur::openai

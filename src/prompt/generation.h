@@ -57,6 +57,7 @@ struct Sampling {
   // The client's further fields, which every model that is asked gets. Only engines read them.
   std::string sampler_fields = {};   ///< for the choice of tokens
   std::string template_fields = {};  ///< for the chat template
+  bool truncates = false;  ///< the oldest turns are dropped if the context has no room for them
 };
 
 /// The form that a client requires of its answer, beyond text: tools, a grammar, log-probabilities.

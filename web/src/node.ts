@@ -82,7 +82,7 @@ export async function* ask(question: Question, signal: AbortSignal): AsyncGenera
     method: 'POST',
     signal,
     headers: { 'Content-Type': 'application/json' },
-    body: JSON.stringify({ ...question, stream: true }),
+    body: JSON.stringify({ ...question, stream: true, truncation: 'auto' }),
   });
   for await (const { data } of eventsOf(response)) {
     if (data === '[DONE]') return;

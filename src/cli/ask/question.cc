@@ -50,6 +50,7 @@ std::string chat_body(const Question& question) {
   }
   write_message(out, "user", question.prompt);
   out.end_array();
+  if (!question.before.empty()) { out.member("truncation", "auto"); }
   out.member("stream", true);
   out.key("stream_options").begin_object().member("include_usage", true).end_object();
   if (question.max_tokens) { out.member("max_tokens", *question.max_tokens); }

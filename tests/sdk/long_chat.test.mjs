@@ -1,0 +1,47 @@
+// A conversation that outgrows the context of a real engine.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { startNode, tinyModel } from './murmur.mjs';
+
+const turn = (i) => [
+  { role: 'user', content: `What is ${i} plus 1?` },
+  { role: 'assistant', content: `That is ${i + 1}.` },
+];
+const messages = Array.from({ length: 200 }, (_, i) => turn(i)).flat().slice(0, -1);
+const model = () => ['--model', tinyModel(1), '--ctx', '512', '--threads', '1'];
+
+async function post(node, path, body) {
+  const response = await fetch(node.url + path, { method: 'POST', body: JSON.stringify(body) });
+  return { status: response.status, body: await response.json() };
+}
+
+test('a long conversation loses its oldest turns only if its client allows that', async (t) => {
+  const node = await startNode(t, 'a', model());
+  for (const name of ['local', 'murmur']) {
+    const request = { model: name, messages, max_tokens: 4 };
+    await assert.rejects(node.client.chat.completions.create(request), {
+      code: 'context_length_exceeded',
+    });
+    const { usage } = await node.client.chat.completions.create({ ...request, truncation: 'auto' });
+    assert.ok(usage.prompt_tokens > 80, `${usage.prompt_tokens} tokens: several turns stay`);
+
+    const ollama = { model: name, messages, stream: false, options: { num_predict: 4 } };
+    assert.equal((await post(node, '/api/chat', ollama)).status, 200);
+    assert.equal((await post(node, '/api/chat', { ...ollama, truncate: false })).status, 400);
+    const response = { model: name, input: messages, max_output_tokens: 4, truncation: 'auto' };
+    assert.equal((await post(node, '/v1/responses', response)).status, 200);
+    const refused = await post(node, '/v1/messages', request);
+    assert.match(refused.body.error.message, /^prompt is too long/);
+  }
+});
+
+test('a peer drops the turns that its own context has no room for', async (t) => {
+  const peer = await startNode(t, 'b', model());
+  const node = await startNode(t, 'a', [...model(), '--peer', `b=${peer.url}`]);
+  const answer = await node.client.chat.completions.create({
+    ...{ model: 'murmur', messages, max_tokens: 4, truncation: 'auto' },
+    murmur: { trace: true, wait_for_all: true },
+  });
+  const proposal = answer.murmur.layers[0].proposals.find((it) => it.node === 'b');
+  assert.ok(proposal.prompt_tokens > 80, JSON.stringify(proposal));
+});
