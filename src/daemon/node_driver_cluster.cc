@@ -308,11 +308,13 @@ void NodeDriver::warn_once(const std::string& subject, std::string text) {
 
 http::PeerView NodeDriver::view_of(const membership::Member& member) const {
   const membership::Record& record = *member.record;
-  const auto skills_of = [&](const membership::NodeMeta& meta) {
-    return views_of(
-        core_.reliability().of(node::model_key(meta.model, meta.model_hash), meta.parameters));
-  };
   http::PeerView view;
+  const auto rate = [&](const membership::NodeMeta& meta) {
+    const moa::Source source{record.name == name_ ? "" : record.name,
+                             node::model_key(meta.model, meta.model_hash), meta.parameters};
+    view.skills = views_of(core_.reliability().of(source));
+    view.outvoted = !moa::is_believed(core_.reliability().credibility_of(source));
+  };
   view.name = record.name;
   view.address = to_string(record.endpoint);
   view.state = member.gone() && removed_.contains(record.name) ? "removed" : in_words(member.state);
@@ -321,7 +323,7 @@ http::PeerView NodeDriver::view_of(const membership::Member& member) const {
     const auto& own = record.signed_meta(cluster_->signatures());
     if (own) {
       describe(own->meta, view);
-      view.skills = skills_of(own->meta);
+      rate(own->meta);
     }
     view.trusted = true;
     view.load = core_.load(now());
@@ -331,7 +333,7 @@ http::PeerView NodeDriver::view_of(const membership::Member& member) const {
   if (known == nullptr) { return view; }
   if (known->meta) {
     describe(*known->meta, view);
-    view.skills = skills_of(*known->meta);
+    rate(*known->meta);
   }
   view.trusted = known->genuine;
   view.load = known->load;

@@ -189,6 +189,7 @@ class HeadParser {
     const auto type = reader_.number<std::uint32_t>();
     const auto offset = reader_.number<std::uint64_t>();
     if (reader_.failed()) { return truncated(size_, 0); }
+    summary_.parameters = saturating_sum(summary_.parameters, values);
     data_bytes_ = std::max(data_bytes_, saturating_sum(offset, tensor_bytes(type, values)));
     return {};
   }

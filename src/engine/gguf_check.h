@@ -16,6 +16,7 @@ struct GgufSummary {
   std::string name;  ///< general.name, or empty
   std::string architecture;
   std::uint64_t context_tokens = 0;  ///< the context that the model was trained for; 0: unknown
+  std::uint64_t parameters = 0;      ///< in this file; a split model has more in its other files
   Pooling pooling = Pooling::None;   ///< None: it generates text
   bool has_chat_template = false;
   /// The kind of a file that is not a model by itself: "an image projector". Empty: a model.

@@ -22,6 +22,9 @@ Recording recording_of(const Design& design, const std::vector<Question>& questi
   for (std::uint32_t node = 0; node < design.models.size(); ++node) {
     RecordedModel model{design.models[node], design.hash_of(node)};
     model.aggregates = design.aggregators.contains(model.hash);
+    if (design.parameters.contains(model.hash)) {
+      model.parameters = design.parameters.at(model.hash);
+    }
     const auto is_same = [&](std::uint32_t other) {
       return design.models[other] == model.name && design.hash_of(other) == model.hash;
     };

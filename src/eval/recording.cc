@@ -90,6 +90,11 @@ class RecordingReader {
       if (details == nullptr) { return Error{"does not describe its models"}; }
       RecordedModel model{std::string(member.key()), text_at(*details, "hash").value_or("")};
       model.aggregates = text_at(*details, "aggregates") == "true";
+      if (const json::value* const parameters = details->if_contains("parameters")) {
+        boost::system::error_code error;
+        model.parameters = parameters->to_number<std::uint64_t>(error);
+        if (error) { return Error{"has an impossible number of parameters for " + model.name}; }
+      }
       const auto known = std::ranges::find(recording_.models, model.name, &RecordedModel::name);
       if (is_first) {
         recording_.models.push_back(std::move(model));
@@ -181,7 +186,8 @@ Result<Recording> parse_recording(std::string_view text) {
 std::string to_json_lines(const Recording& recording) {
   json::object models;
   for (const RecordedModel& model : recording.models) {
-    models[model.name] = json::object{{"hash", model.hash}, {"aggregates", model.aggregates}};
+    models[model.name] = json::object{
+        {"hash", model.hash}, {"parameters", model.parameters}, {"aggregates", model.aggregates}};
   }
   std::string text =
       json::serialize(json::object{{"models", models}, {"hardware", recording.hardware}}) + "\n";

@@ -31,8 +31,9 @@ struct RecordedQuestion {
 
 struct RecordedModel {
   std::string name;
-  std::string hash = {};    ///< of its file; empty: not known
-  bool aggregates = false;  ///< it was trained to write one answer from several proposals
+  std::string hash = {};         ///< of its file; empty: not known
+  bool aggregates = false;       ///< it was trained to write one answer from several proposals
+  std::uint64_t parameters = 0;  ///< 0: not known, unless its name gives them
 };
 
 /// The answers of several models to the same questions.
@@ -48,8 +49,8 @@ struct Recording {
 /// Parses JSON lines, each with a question as in a dataset, and with `answers`: an object that has,
 /// for each model, a text, or an object with text, seconds and tokens, or a list of these. `answer`
 /// can be a list of texts that are right. Questions without a right answer, or without an answer of
-/// each model, are left out. A line without `answers` may describe the `models` (by name: hash and
-/// aggregates) and the `hardware`. The error names the line.
+/// each model, are left out. A line without `answers` may describe the `models` (by name: hash,
+/// parameters and aggregates) and the `hardware`. The error names the line.
 [[nodiscard]] Result<Recording> parse_recording(std::string_view text);
 /// Returns a text that parse_recording() reads.
 [[nodiscard]] std::string to_json_lines(const Recording& recording);

@@ -31,7 +31,7 @@ TEST(Recording, AcceptsPlainTexts) {
 
 TEST(Recording, ReadsWhatItWrites) {
   const Recording written{
-      .models = {{"x", "ab12"}, {"y", "", true}},
+      .models = {{"x", "ab12"}, {"y", "", true, 135}},
       .hardware = "a processor, 2 cores",
       .questions = {{.question = {.id = "a", .skill = "sums", .prompt = "1+1?", .answer = "2"},
                      .answers = {{{"2", 1.5, 3}, {"\"3\"\n", 2.5, 4}}, {{"", 0.25, 0}}}},
@@ -44,6 +44,7 @@ TEST(Recording, ReadsWhatItWrites) {
   EXPECT_EQ(read->models[0].hash, "ab12");
   EXPECT_FALSE(read->models[0].aggregates);
   EXPECT_TRUE(read->models[1].aggregates);
+  EXPECT_EQ(read->models[1].parameters, 135U);
   ASSERT_EQ(read->questions.size(), 2U);
   EXPECT_EQ(read->questions[0].question.id, "a");
   EXPECT_EQ(read->questions[0].question.answer, "2");

@@ -122,12 +122,12 @@ double mean_seconds(const Recording& recording, std::size_t model) {
 std::vector<moa::Member> members_of(const Recording& recording, std::size_t asked) {
   std::vector<moa::Member> members;
   for (std::size_t model = 0; model < recording.models.size(); ++model) {
-    const std::string& name = recording.models[model].name;
+    const auto& [name, hash, aggregates, parameters] = recording.models[model];
     members.push_back({.node = NodeId{model},
                        .name = name,
                        .own = model == asked,
-                       .model = name,
-                       .parameters = moa::parameters_in(name),
+                       .model = hash.empty() ? name : hash,
+                       .parameters = parameters > 0 ? parameters : moa::parameters_in(name),
                        .seconds = mean_seconds(recording, model)});
   }
   return members;
@@ -148,9 +148,7 @@ std::vector<Replayed> replay(const Recording& recording, std::size_t asked,
   std::vector<moa::Member> members = members_of(recording, asked);
   std::vector<Replayed> replayed;
   for (const RecordedQuestion& question : recording.questions) {
-    for (moa::Member& member : members) {
-      member.skills = reliability.of(member.model, member.parameters);
-    }
+    for (moa::Member& member : members) { member.rate(reliability); }
     auto conversation = std::make_shared<const prompt::Conversation>(
         1, prompt::Message{prompt::Role::User, question.question.prompt});
     moa::Run run(RunId{replayed.size() + 1}, plan, std::move(conversation), {}, Instant());

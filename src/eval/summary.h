@@ -22,7 +22,8 @@ struct Design {
   std::vector<std::string> hashes = {};    ///< of the models' files, by node; may be empty
   std::set<std::string> aggregators = {};  ///< hashes of those trained to join proposals
   std::uint64_t seed = 0;
-  std::string hardware = {};  ///< of the machine on which the models run
+  std::string hardware = {};                             ///< of the machine on which the models run
+  std::map<std::string, std::uint64_t> parameters = {};  ///< of the models, by hash
 
   [[nodiscard]] std::string hash_of(std::size_t node) const {
     return node < hashes.size() ? hashes[node] : "";

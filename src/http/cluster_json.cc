@@ -37,6 +37,7 @@ constexpr auto kPeer = [](auto& peer, const auto& member) {
   member("prefill_tokens_per_s", peer.prefill_tokens_per_s);
   member("decode_tokens_per_s", peer.decode_tokens_per_s);
   member("skills", peer.skills, kSkill);
+  member("outvoted", peer.outvoted);
   member("peer_url", peer.peer_url);
   member("fingerprint", peer.fingerprint);
   member("version", peer.version);

@@ -39,6 +39,7 @@ struct PeerView {
   double prefill_tokens_per_s = 0;
   double decode_tokens_per_s = 0;
   std::vector<SkillView> skills;  ///< the best first; empty: nothing was compared yet
+  bool outvoted = false;          ///< so often that the size of its model is not believed
   std::string peer_url;
   std::string fingerprint;
   std::string version;

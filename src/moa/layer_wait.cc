@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "moa/dawid_skene.h"
+
 namespace murmur::moa {
 namespace {
 
@@ -12,39 +14,67 @@ namespace {
 /// but not to fractions of a second: then it is kMostWait.
 constexpr Duration kFewWait = std::chrono::seconds(30);
 constexpr Duration kMostWait = std::chrono::seconds(1);
-/// A member never gets more than this many times the time that the others took.
+/// A member never gets more than this many times the time that the others took, or that it was
+/// expected to take.
 constexpr double kSlowerMax = 5;
-/// A member whose answers are right that much more often is clearly better.
-constexpr double kClearlyBetter = 0.05;
+/// Expected times follow from what peers announce, so they need a bound.
+constexpr double kExpectedSecondsMax = 86'400;
+/// A member whose log-odds are that much greater is clearly better: 55% against 50%.
+constexpr double kClearlyBetter = 0.2;
 /// How much slower than the others the best member may always be.
 constexpr double kBestIsSlower = 3;
+
+bool is_missing(const ProposalTrace& proposal) {
+  return proposal.outcome == ProposalOutcome::Pending;
+}
+
+/// Returns whether a proposal's member is clearly more reliable than all that `counts` selects.
+bool excels(const ProposalTrace& proposal, const LayerTrace& layer,
+            bool (*counts)(const ProposalTrace&)) {
+  return std::ranges::all_of(layer.proposals, [&](const ProposalTrace& other) {
+    return !counts(other) ||
+           log_odds(proposal.accuracy) > log_odds(other.accuracy) + kClearlyBetter;
+  });
+}
+
+/// Returns how many times as long as the others the missing members may take. That follows from
+/// their speeds. A member that knows clearly more counts as slow, because large models are.
+double slowness_of_missing(const LayerTrace& layer) {
+  double there = 0;
+  double awaited = 0;
+  double slower = 0;
+  for (const ProposalTrace& proposal : layer.proposals) {
+    double& slowest = is_missing(proposal) ? awaited : there;
+    slowest = std::max(slowest, proposal.expected_seconds);
+    if (is_missing(proposal) && excels(proposal, layer, is_usable)) { slower = kBestIsSlower; }
+  }
+  if (there > 0) { slower = std::max(slower, awaited / there); }
+  return std::min(1.25 * slower, kSlowerMax);
+}
+
 }  // namespace
 
 /// Adds three quarters of the time that the slowest usable proposal took, times the missing over
-/// the usable ones. With 3 of 4 there, that is a quarter more; with 2 of 4, three quarters. If it
-/// is known how much slower the missing members are, they get that much more time, and a quarter.
-/// So does a missing member that knows clearly more than the others: large models are slow.
+/// the usable ones. With 3 of 4 there, that is a quarter more; with 2 of 4, three quarters.
+///
+/// The first member is the strategy's first choice. If it is clearly the best, its answer is the
+/// one that matters: quick weak members do not cut it off, and slow ones do not hold it up. They
+/// still get their time while they are needed to check its claim.
 Duration layer_wait(const LayerTrace& layer, Duration took) {
   const auto usable = static_cast<std::int64_t>(usable_count(layer));
   const auto missing = static_cast<std::int64_t>(pending_count(layer));
-  const Duration grace = took / 4 * (3 * missing) / usable;
-  const Duration least = missing < usable ? kMostWait : kFewWait * missing / usable;
-  double there = 0;
-  double awaited = 0;
-  double best_there = 0;
-  double best_awaited = 0;
-  for (const ProposalTrace& proposal : layer.proposals) {
-    const bool is_awaited = proposal.outcome == ProposalOutcome::Pending;
-    double& slowest = is_awaited ? awaited : there;
-    slowest = std::max(slowest, proposal.expected_seconds);
-    double& best = is_awaited ? best_awaited : best_there;
-    best = std::max(best, proposal.accuracy);
+  const Duration with_grace = took + took / 4 * (3 * missing) / usable;
+  const ProposalTrace& first = layer.proposals.front();
+  if (is_usable(first) && first.confirmed && excels(first, layer, is_missing)) {
+    return std::max(with_grace, kMostWait);
   }
-  double slower = there > 0 ? awaited / there : 0;
-  if (best_awaited > best_there + kClearlyBetter) { slower = std::max(slower, kBestIsSlower); }
-  const auto as_expected =
-      std::chrono::duration_cast<Duration>(took * std::min(1.25 * slower, kSlowerMax));
-  return std::max({took + grace, least, as_expected});
+  Duration least = missing < usable ? kMostWait : kFewWait * missing / usable;
+  if (is_missing(first) && excels(first, layer, is_usable)) {
+    const double seconds = std::min(kSlowerMax * first.expected_seconds, kExpectedSecondsMax);
+    least = std::max({least, kFewWait, from_seconds(seconds)});
+  }
+  const auto as_expected = std::chrono::duration_cast<Duration>(took * slowness_of_missing(layer));
+  return std::max({with_grace, least, as_expected});
 }
 
 }  // namespace murmur::moa

@@ -34,5 +34,22 @@ TEST(LayerWait, ASlowMemberGetsWhatItsSpeedNeeds) {
   EXPECT_EQ(layer_wait(trace, 8s), 20s);
 }
 
+TEST(LayerWait, QuickWeakMembersDoNotCutOffTheFirstChoice) {
+  LayerTrace trace = layer(proposal(ProposalOutcome::Pending, 0.45));
+  std::swap(trace.proposals.front(), trace.proposals.back());
+  EXPECT_EQ(layer_wait(trace, 1s), 30s);
+  trace.proposals.front().expected_seconds = 20;
+  EXPECT_EQ(layer_wait(trace, 1s), 100s);
+  trace.proposals.front().accuracy = 0.31;
+  EXPECT_EQ(layer_wait(trace, 8s), 11s) << "the others are as good";
+}
+
+TEST(LayerWait, ASlowWeakMemberHoldsUpTheFirstChoiceOnlyToCheckItsClaim) {
+  LayerTrace trace{{proposal(ProposalOutcome::Done, 0.6), proposal(ProposalOutcome::Pending, 0.3)}};
+  EXPECT_EQ(layer_wait(trace, 4s), 30s);
+  trace.proposals.front().confirmed = true;
+  EXPECT_EQ(layer_wait(trace, 4s), 7s);
+}
+
 }  // namespace
 }  // namespace murmur::moa

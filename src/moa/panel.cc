@@ -10,19 +10,19 @@
 namespace murmur::moa {
 namespace {
 
-/// This node's own model is preferred to one that is right up to 2% more often. A power of two.
+/// This node's own model is preferred to one whose odds are up to 2% better: 2^0.03.
 constexpr double kPriceOfNetwork = 0.03;
 
 /// Nobody waits for an answer that comes within this many seconds.
 constexpr double kQuickSeconds = 2;
 /// A member that claims to be very fast is not preferred to any good one.
-constexpr double kHalvingsMax = 3;
+constexpr double kHalvingsMax = 6;
 
-/// Returns by which factor, as a power of two, a member has to be right more often if it takes
-/// twice as long. A factor, because no speed makes up for answers that are nearly always wrong.
+/// Returns by which factor, as a power of two, a member's odds of being right have to be better if
+/// it takes twice as long. Odds keep their ratio when questions get easier; accuracies do not.
 double price_of_time(Effort effort) {
   switch (effort) {
-    case Effort::Fast: return 0.5;
+    case Effort::Fast: return 1.0 / 3;
     case Effort::Balanced: return 0.1;
     case Effort::Best: return 0.01;
   }
@@ -41,7 +41,13 @@ double gain_wanted(Effort effort) {
 
 }  // namespace
 
-double accuracy_of_vote(std::span<const double> accuracies) {
+void Member::rate(const Reliability& reliability) {
+  const Source source{own ? "" : name, model, parameters};
+  skills = reliability.of(source);
+  credibility = reliability.credibility_of(source);
+}
+
+double accuracy_of_vote(std::span<const double> accuracies, Wanted kind) {
   double expected = 0;
   for (std::uint32_t right = 0; right < (1U << accuracies.size()); ++right) {
     double probability = 1;
@@ -50,7 +56,7 @@ double accuracy_of_vote(std::span<const double> accuracies) {
     double most_against = 0;  // if no two are
     for (std::size_t i = 0; i < accuracies.size(); ++i) {
       const bool is_right = ((right >> i) & 1U) != 0;
-      const double weight = vote_weight(accuracies[i]);
+      const double weight = vote_weight(accuracies[i], kind);
       probability *= is_right ? accuracies[i] : 1 - accuracies[i];
       (is_right ? for_it : against) += weight;
       if (!is_right) { most_against = std::max(most_against, weight); }
@@ -77,7 +83,8 @@ std::vector<std::size_t> choose_panel(std::span<const Member> members, Wanted ki
     const double price = price_of_time(effort) * slower + (member.own ? 0 : kPriceOfNetwork);
     const Skill& skill = member.skills[kind];
     const bool is_unknown = member.parameters == 0 && skill.checked == 0;
-    return std::log2(is_unknown ? 0.01 : skill.accuracy) - price;
+    const double accuracy = is_unknown ? 0.01 : skill.accuracy;
+    return std::log2(accuracy / (1 - accuracy)) - price;
   };
   std::vector<std::size_t> order(members.size());
   std::iota(order.begin(), order.end(), 0);
@@ -112,7 +119,7 @@ std::vector<std::size_t> choose_panel(std::span<const Member> members, Wanted ki
   double expected = accuracies.front();
   for (std::size_t i = 1; comparable && i < panel.size(); ++i) {
     accuracies.push_back(members[panel[i]].skills[kind].accuracy);
-    const double joint = accuracy_of_vote(accuracies);
+    const double joint = accuracy_of_vote(accuracies, kind);
     if (joint - expected < gain_wanted(effort)) { continue; }
     expected = joint;
     size = i + 1;

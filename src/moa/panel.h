@@ -22,6 +22,10 @@ struct Member {
   Skills skills;
   double seconds = 0;  ///< until it has written an answer of usual length, its queue included
   bool busy = false;   ///< it has no free slot
+  Credibility credibility = Credibility::Unproven;
+
+  /// Sets its skills and credibility to what this node has learned.
+  void rate(const Reliability& reliability);
 };
 
 /// What the client wants more of.
@@ -34,11 +38,11 @@ enum class Effort {
 /// Returns the members to ask, the best first, as indices. At most `others_max` are other nodes.
 ///
 /// The first is the one with the highest accuracy for this kind of question. If it takes twice as
-/// long as another one, it must be right more often by a factor that depends on the effort. It is
-/// never one of which nothing is known, if there is another. Others join it only if their votes are
-/// expected to correct it more often than they mislead; never if answers of this kind can't be
-/// compared. With `checks`, all that are not busy join, up to the limits, to learn how reliable
-/// they are.
+/// long as another one, its odds of being right must be better by a factor that depends on the
+/// effort. It is never one of which nothing is known, if there is another. Others join it only if
+/// their votes are expected to correct it more often than they mislead; never if answers of this
+/// kind can't be compared. With `checks`, all that are not busy join, up to the limits, to learn
+/// how reliable they are.
 [[nodiscard]] std::vector<std::size_t> choose_panel(std::span<const Member> members, Wanted kind,
                                                     std::size_t others_max, Effort effort,
                                                     bool checks);
@@ -46,7 +50,7 @@ enum class Effort {
 /// Returns the expected share of right answers if these members vote, each with its vote_weight().
 /// It is the mean of two extremes: all wrong answers are equal, or no two of them are. Requires at
 /// most kPanelMax members.
-[[nodiscard]] double accuracy_of_vote(std::span<const double> accuracies);
+[[nodiscard]] double accuracy_of_vote(std::span<const double> accuracies, Wanted kind);
 inline constexpr std::size_t kPanelMax = 8;
 
 }  // namespace murmur::moa

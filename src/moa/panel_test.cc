@@ -76,14 +76,20 @@ TEST(ChoosePanel, ACheckDoesNotTroubleBusyMembers) {
 
 TEST(AccuracyOfVote, OneMemberIsAsGoodAsItIs) {
   const double one[] = {0.6};
-  EXPECT_NEAR(accuracy_of_vote(one), 0.6, 1e-9);
+  EXPECT_NEAR(accuracy_of_vote(one, Wanted::Number), 0.6, 1e-9);
 }
 
 TEST(AccuracyOfVote, WeakMembersAddNothingToAStrongOne) {
   const double strong[] = {0.9, 0.1};
-  EXPECT_NEAR(accuracy_of_vote(strong), 0.9, 1e-9);
+  EXPECT_NEAR(accuracy_of_vote(strong, Wanted::Number), 0.9, 1e-9);
   const double equal[] = {0.7, 0.7, 0.7};
-  EXPECT_GT(accuracy_of_vote(equal), 0.75);
+  EXPECT_GT(accuracy_of_vote(equal, Wanted::Number), 0.75);
+}
+
+TEST(ChoosePanel, EasyQuestionsDoNotMakeTheFasterMemberTheBest) {
+  auto members = members_with({0.9, 0.95});
+  members[1].seconds = 30;
+  EXPECT_EQ(choose(members, Wanted::Fact), Panel{1}) << "it makes half as many mistakes";
 }
 
 }  // namespace

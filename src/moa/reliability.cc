@@ -3,20 +3,18 @@
 #include <algorithm>
 #include <charconv>
 #include <cmath>
-#include <numeric>
-#include <set>
 #include <utility>
 
-#include "moa/collusion.h"
+#include "moa/dawid_skene.h"
 
 namespace murmur::moa {
 namespace {
 
-/// About how many wrong answers a question invites.
-constexpr double kWrongAnswers = 10;
-constexpr double kAccuracyMin = 0.02;
-constexpr double kAccuracyMax = 0.98;
-constexpr int kRounds = 20;  // enough for a third digit
+/// The first field of each line of to_text().
+constexpr std::string_view kFormatVersion = "2";
+
+/// Returns about how many wrong answers a question invites.
+double wrong_answers(Wanted kind) { return kind == Wanted::Option ? 3 : 10; }
 
 std::string_view name_of(Wanted kind) {
   switch (kind) {
@@ -36,18 +34,28 @@ std::string_view next_part(std::string_view& text, char separator) {
   return part;
 }
 
-/// Returns the number that record() gave to an answer. A damaged file may contain any text.
+/// Returns the number that Reliability::add() gave to an answer.
 std::size_t answer_number(std::string_view text) {
-  constexpr std::size_t kMost = 1000;
   std::size_t number = 0;
   std::from_chars(text.data(), text.data() + text.size(), number);
-  return std::min(number, kMost);
+  return number;
+}
+
+/// Adds an opinion, unless it has no answer or its voter has voted already.
+void add_vote(Comparison& votes, std::size_t voter, const Opinion& opinion) {
+  if (opinion.answer.empty() || std::ranges::count(votes, voter, &Vote::voter) > 0) { return; }
+  votes.push_back({voter, answer_number(opinion.answer)});
+}
+
+/// Returns whether a peer's text can be a field of to_text().
+bool is_one_field(std::string_view text) {
+  return text.find_first_of("\t\n") == std::string_view::npos;
 }
 
 }  // namespace
 
-double vote_weight(double accuracy) {
-  return std::max(0.0, std::log(kWrongAnswers * accuracy / (1 - accuracy)));
+double vote_weight(double accuracy, Wanted kind) {
+  return std::max(0.0, std::log(wrong_answers(kind)) + log_odds(accuracy));
 }
 
 double expected_accuracy(std::uint64_t parameters) {
@@ -76,36 +84,37 @@ std::uint64_t parameters_in(std::string_view model_name) {
 }
 
 void Reliability::record(Wanted kind, std::vector<Opinion> opinions) {
-  if (kind == Wanted::Anything) { return; }
-  std::set<std::string> models;
-  std::erase_if(opinions,
-                [&](const Opinion& opinion) { return !models.insert(opinion.model).second; });
-  if (models.size() < 2) { return; }
+  if (add(kind, std::move(opinions))) { learn(); }
+}
+
+/// Returns whether the question was worth keeping.
+bool Reliability::add(Wanted kind, Question question) {
+  const bool models_differ = std::ranges::any_of(question, [&](const Opinion& opinion) {
+    return opinion.source.model != question.front().source.model;
+  });
+  if (kind == Wanted::Anything || !models_differ) { return false; }
   std::map<std::string, std::size_t> numbers;
-  for (Opinion& opinion : opinions) {
+  for (Opinion& opinion : question) {
     if (opinion.answer.empty()) { continue; }
     opinion.answer =
         std::to_string(numbers.try_emplace(opinion.answer, numbers.size()).first->second);
   }
-  add(kind, std::move(opinions));
-  estimate(kinds_[static_cast<std::size_t>(kind)]);
-}
-
-void Reliability::add(Wanted kind, Question question) {
   auto& questions = kinds_[static_cast<std::size_t>(kind)].questions;
   questions.push_back(std::move(question));
   if (questions.size() > kQuestionsMax) { questions.pop_front(); }
   ++recorded_;
+  return true;
 }
 
 std::string Reliability::to_text() const {
   std::string text;
   for (const Wanted kind : kClosedKinds) {
     for (const Question& question : kinds_[static_cast<std::size_t>(kind)].questions) {
-      text += name_of(kind);
-      for (const Opinion& opinion : question) {
-        text += '\t' + opinion.model + '\t' + std::to_string(opinion.parameters) + '\t' +
-                opinion.answer;
+      text.append(kFormatVersion).append("\t").append(name_of(kind));
+      for (const auto& [source, answer] : question) {
+        if (!is_one_field(source.node) || !is_one_field(source.model)) { continue; }
+        text += '\t' + source.node + '\t' + source.model + '\t' +
+                std::to_string(source.parameters) + '\t' + answer;
       }
       text += '\n';
     }
@@ -117,95 +126,131 @@ Reliability Reliability::from_text(std::string_view text) {
   Reliability reliability;
   while (!text.empty()) {
     std::string_view line = next_part(text, '\n');
-    const std::string_view name = next_part(line, '\t');
-    const auto kind = std::ranges::find(kClosedKinds, name, name_of);
+    if (next_part(line, '\t') != kFormatVersion) { continue; }
+    const auto kind = std::ranges::find(kClosedKinds, next_part(line, '\t'), name_of);
     Question question;
     bool valid = kind != kClosedKinds.end();
     while (valid && !line.empty()) {
-      Opinion opinion{.model = std::string(next_part(line, '\t'))};
+      auto& [source, answer] = question.emplace_back();
+      source.node = next_part(line, '\t');
+      source.model = next_part(line, '\t');
       const std::string_view size = next_part(line, '\t');
-      valid = std::from_chars(size.data(), size.data() + size.size(), opinion.parameters).ec ==
+      valid = std::from_chars(size.data(), size.data() + size.size(), source.parameters).ec ==
               std::errc();
-      opinion.answer = next_part(line, '\t');
-      question.push_back(std::move(opinion));
+      answer = next_part(line, '\t');
     }
-    if (valid && question.size() > 1) { reliability.add(*kind, std::move(question)); }
+    if (valid) { reliability.add(*kind, std::move(question)); }
   }
-  for (Kind& kind : reliability.kinds_) { estimate(kind); }
+  reliability.learn();
   return reliability;
 }
 
-void Reliability::estimate(Kind& kind) {
-  struct Model {
-    double prior;
-    double accuracy;
-    double answers = 0;
-    double right = 0;
-    std::uint32_t asked = 0;
-  };
-  std::map<std::string_view, std::size_t> numbers;
-  std::vector<Model> models;
-  std::vector<std::vector<Vote>> questions;
-  for (const Question& question : kind.questions) {
-    std::vector<Vote>& votes = questions.emplace_back();
-    for (const Opinion& opinion : question) {
-      const auto [found, is_new] = numbers.try_emplace(opinion.model, models.size());
-      const double expected = expected_accuracy(opinion.parameters);
-      if (is_new) { models.push_back({expected, expected}); }
-      Model& model = models[found->second];
-      ++model.asked;
-      if (opinion.answer.empty()) { continue; }
-      votes.push_back({found->second, answer_number(opinion.answer)});
-    }
-  }
-  const std::vector<bool> colluders = find_colluders(questions, models.size());
-  for (std::vector<Vote>& votes : questions) {
-    std::erase_if(votes, [&](const Vote& vote) { return colluders[vote.model]; });
-    if (votes.size() < 2) { votes.clear(); }  // a single answer says nothing
-    for (const Vote& vote : votes) { ++models[vote.model].answers; }
-  }
-  std::vector<double> odds;  // of each answer, against one that nobody gave
-  for (int round = 0; round < kRounds; ++round) {
-    for (Model& model : models) { model.right = 0; }
-    for (const std::vector<Vote>& votes : questions) {
-      odds.clear();
-      for (const auto& [model, answer] : votes) {
-        odds.resize(std::max(odds.size(), answer + 1), 1);
-        odds[answer] *= kWrongAnswers * models[model].accuracy / (1 - models[model].accuracy);
+void Reliability::learn() {
+  judge_members();
+  for (const Wanted kind : kClosedKinds) { estimate_skills(kind); }
+}
+
+void Reliability::judge_members() {
+  std::map<Source, std::size_t> numbers;
+  std::vector<Witness> witnesses;
+  std::vector<Comparison> comparisons;
+  for (const Wanted kind : kUnguessableKinds) {
+    for (const Question& question : kinds_[static_cast<std::size_t>(kind)].questions) {
+      Comparison& votes = comparisons.emplace_back();
+      for (const Opinion& opinion : question) {
+        const auto [found, is_new] = numbers.try_emplace(opinion.source, numbers.size());
+        if (is_new) {
+          witnesses.push_back(
+              {opinion.source.model, opinion.source.node.empty(), opinion.source.parameters});
+        }
+        add_vote(votes, found->second, opinion);
       }
-      const double others = std::max(0.0, kWrongAnswers + 1 - static_cast<double>(odds.size()));
-      const double sum = std::accumulate(odds.begin(), odds.end(), others);
-      for (const auto& [model, answer] : votes) { models[model].right += odds[answer] / sum; }
-    }
-    for (Model& model : models) {
-      const double accuracy =
-          (model.right + model.prior * kPriorAnswers) / (model.answers + kPriorAnswers);
-      model.accuracy = std::clamp(accuracy, kAccuracyMin, kAccuracyMax);
     }
   }
-  kind.models.clear();
-  for (const auto& [name, number] : numbers) {
-    const Model& model = models[number];
-    const double accuracy = colluders[number] ? kAccuracyMin : model.accuracy;
-    kind.models.emplace(name,
-                        Skill{accuracy, model.asked, static_cast<std::uint32_t>(model.answers)});
+  const std::vector<Credibility> verdicts = judge_credibility(comparisons, witnesses);
+  credibility_.clear();
+  for (const auto& [source, number] : numbers) { credibility_.emplace(source, verdicts[number]); }
+}
+
+void Reliability::estimate_skills(Wanted kind) {
+  Kind& learned = kinds_[static_cast<std::size_t>(kind)];
+  std::map<Source, std::size_t> numbers;  // by voter_for()
+  std::vector<Voter> voters;
+  std::vector<Skill> skills;
+  std::vector<Comparison> comparisons;
+  for (const Question& question : learned.questions) {
+    Comparison votes;
+    for (const Opinion& opinion : question) {
+      const auto [found, is_new] = numbers.try_emplace(voter_for(opinion.source), numbers.size());
+      if (is_new) {
+        voters.push_back({prior_for(opinion.source), is_believed(credibility_of(opinion.source))});
+        skills.emplace_back();
+      }
+      ++skills[found->second].asked;
+      if (!repeats_relative(opinion, question)) { add_vote(votes, found->second, opinion); }
+    }
+    if (votes.size() < 2) { continue; }  // a single answer says nothing
+    for (const Vote& vote : votes) { ++skills[vote.voter].checked; }
+    comparisons.push_back(std::move(votes));
+  }
+  const AccuracyEstimate estimate = estimate_accuracies(comparisons, voters, wrong_answers(kind));
+  learned.ease = estimate.ease;
+  learned.skills.clear();
+  for (const auto& [voter, number] : numbers) {
+    skills[number].accuracy = estimate.accuracies[number];
+    learned.skills.emplace(voter, skills[number]);
   }
 }
 
-Skills Reliability::of(std::string_view model, std::uint64_t parameters) const {
+/// Models of exactly the same size are usually quantisations or fine-tunes of one model, and share
+/// its mistakes. Beside a much larger model, only the first of them counts. Otherwise their
+/// agreement would make the larger one look unreliable.
+bool Reliability::repeats_relative(const Opinion& opinion, const Question& question) const {
+  const std::uint64_t size = opinion.source.parameters;
+  const Opinion* first = nullptr;
+  bool has_larger = false;
+  for (const Opinion& other : question) {
+    const bool is_larger = other.source.parameters / 2 >= size;
+    if (other.answer.empty() || !is_believed(credibility_of(other.source))) { continue; }
+    if (first == nullptr && other.source.parameters == size) { first = &other; }
+    has_larger = has_larger || is_larger;
+  }
+  return size > 0 && has_larger && first != nullptr && first != &opinion;
+}
+
+Credibility Reliability::credibility_of(const Source& source) const {
+  if (source.node.empty()) { return Credibility::Confirmed; }
+  const auto found = credibility_.find(source);
+  return found == credibility_.end() ? Credibility::Unproven : found->second;
+}
+
+/// Returns the same value for all members that share an estimate.
+Source Reliability::voter_for(const Source& source) const {
+  return is_believed(credibility_of(source)) ? Source{{}, source.model} : source;
+}
+
+double Reliability::prior_for(const Source& source) const {
+  return is_believed(credibility_of(source)) ? expected_accuracy(source.parameters) : kAccuracyMin;
+}
+
+Skills Reliability::of(const Source& source) const {
+  const Source voter = voter_for(source);
+  const double prior = prior_for(source);
+  const bool believed = is_believed(credibility_of(source));
   Skills skills;
-  double sum = 0;
+  double surplus = 0;  // over the prior, in log-odds
   double weights = 0;
   for (const Wanted kind : kClosedKinds) {
-    const auto& models = kinds_[static_cast<std::size_t>(kind)].models;
-    const auto found = models.find(model);
-    skills[kind] = found == models.end() ? Skill{expected_accuracy(parameters)} : found->second;
+    const Kind& learned = kinds_[static_cast<std::size_t>(kind)];
+    const double expected = shifted(prior, believed ? learned.ease : 0);
+    const auto found = learned.skills.find(voter);
+    skills[kind] = found == learned.skills.end() ? Skill{expected} : found->second;
     const double weight = skills[kind].checked + kPriorAnswers;
-    sum += skills[kind].accuracy * weight;
+    surplus += (log_odds(skills[kind].accuracy) - log_odds(expected)) * weight;
     weights += weight;
     skills[Wanted::Anything].checked += skills[kind].checked;
   }
-  skills[Wanted::Anything].accuracy = sum / weights;
+  skills[Wanted::Anything].accuracy = believed ? shifted(prior, surplus / weights) : prior;
   return skills;
 }
 

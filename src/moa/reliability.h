@@ -1,6 +1,7 @@
 #pragma once
 
 #include <array>
+#include <compare>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -10,6 +11,7 @@
 #include <vector>
 
 #include "moa/asked.h"
+#include "moa/credibility.h"
 
 namespace murmur::moa {
 
@@ -21,7 +23,7 @@ struct Skill {
                               ///< the accuracy is what its size promises
 };
 
-/// A model's skills, by the kind of question.
+/// A member's skills, by the kind of question.
 class Skills {
  public:
   [[nodiscard]] const Skill& operator[](Wanted kind) const { return by_kind_[index(kind)]; }
@@ -32,39 +34,47 @@ class Skills {
   std::array<Skill, kWantedCount> by_kind_;
 };
 
-/// The final answer that a model gave to a question.
-struct Opinion {
+/// A member, and what it claims to run.
+struct Source {
+  std::string node;   ///< its name; empty: this node
   std::string model;  ///< its key: equal for equal models
   std::uint64_t parameters = 0;
-  std::string answer;  ///< in the normal form of final_answer(); empty: its text has none
+
+  friend auto operator<=>(const Source&, const Source&) = default;
+};
+
+/// The answer that a member gave to a question.
+struct Opinion {
+  Source source;
+  std::string answer;  ///< equal for equal answers; empty: it is not known what it would say
 };
 
 /// Returns how much a model's answer counts in a vote: its log-odds against an equally likely wrong
-/// answer; >= 0.
-[[nodiscard]] double vote_weight(double accuracy);
+/// answer. That is 0 for a model that is no better than a guess.
+[[nodiscard]] double vote_weight(double accuracy, Wanted kind);
 /// Each further answer of the same model counts this much: it tends to repeat its mistakes.
 inline constexpr double kSameModelWeight = 0.5;
 
-/// Learns how often each model is right, from who agrees with whom. It needs no right answers: a
-/// model that often says what reliable models say is reliable (Dawid and Skene, 1979, with one
-/// parameter for each model). What a model's size promises counts like kPriorAnswers answers.
+/// Learns how often each member is right, from who agrees with whom (dawid_skene.h). The size of
+/// its model is the first guess, and members with the same model share one estimate. A member whose
+/// claim is not believed (credibility.h) gets an estimate of its own, which starts near 0.
 class Reliability {
  public:
   static constexpr std::size_t kQuestionsMax = 300;  ///< of each kind; older ones are forgotten
-  static constexpr double kPriorAnswers = 20;
 
-  /// Records what several models answered to one question. Ignores it if fewer than two different
-  /// models answered.
+  /// Records what several members answered to one question. Ignores it if fewer than two different
+  /// models were asked.
   void record(Wanted kind, std::vector<Opinion> opinions);
   /// Returns how many questions were recorded so far.
   [[nodiscard]] std::uint64_t recorded() const { return recorded_; }
-  /// Returns the skills of a model. For open questions, whose answers can't be compared, that is
-  /// the mean over the other kinds.
-  [[nodiscard]] Skills of(std::string_view model, std::uint64_t parameters) const;
+  /// Returns the skills of a member. Answers to open questions can't be compared. For them, it is
+  /// as much better or worse than its size promises as it is for the other kinds.
+  [[nodiscard]] Skills of(const Source& source) const;
+  [[nodiscard]] Credibility credibility_of(const Source& source) const;
 
   /// Returns a text that from_text() reads: who agreed with whom, without the answers themselves.
   [[nodiscard]] std::string to_text() const;
-  /// Ignores lines that it can't read, for example those of a later version.
+  /// Ignores lines that it can't read, for example those of another version.
   [[nodiscard]] static Reliability from_text(std::string_view text);
 
  private:
@@ -72,12 +82,19 @@ class Reliability {
   using Question = std::vector<Opinion>;
   struct Kind {
     std::deque<Question> questions;  // newest last
-    std::map<std::string, Skill, std::less<>> models;
+    std::map<Source, Skill> skills;  // by voter_for()
+    double ease = 0;
   };
-  static void estimate(Kind& kind);
-  void add(Wanted kind, Question question);
+  [[nodiscard]] Source voter_for(const Source& source) const;
+  [[nodiscard]] double prior_for(const Source& source) const;
+  [[nodiscard]] bool repeats_relative(const Opinion& opinion, const Question& question) const;
+  bool add(Wanted kind, Question question);
+  void learn();
+  void judge_members();
+  void estimate_skills(Wanted kind);
 
   std::array<Kind, kWantedCount> kinds_;
+  std::map<Source, Credibility> credibility_;
   std::uint64_t recorded_ = 0;
 };
 

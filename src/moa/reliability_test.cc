@@ -14,6 +14,8 @@ struct Pupil {
   double accuracy;
 };
 
+Source peer_with(const char* model, std::uint64_t parameters) { return {model, model, parameters}; }
+
 Reliability taught_by(const std::vector<Pupil>& pupils, int questions) {
   Reliability reliability;
   Rng rng(7);
@@ -22,7 +24,7 @@ Reliability taught_by(const std::vector<Pupil>& pupils, int questions) {
     for (const Pupil& pupil : pupils) {
       const bool right = rng.uniform01() < pupil.accuracy;
       const std::uint64_t answer = right ? 0 : 1 + rng.below(10);
-      opinions.push_back({pupil.model, pupil.parameters, std::to_string(answer)});
+      opinions.push_back({peer_with(pupil.model, pupil.parameters), std::to_string(answer)});
     }
     reliability.record(Wanted::Number, std::move(opinions));
   }
@@ -30,7 +32,7 @@ Reliability taught_by(const std::vector<Pupil>& pupils, int questions) {
 }
 
 double accuracy_of(const Reliability& reliability, const Pupil& pupil) {
-  return reliability.of(pupil.model, pupil.parameters)[Wanted::Number].accuracy;
+  return reliability.of(peer_with(pupil.model, pupil.parameters))[Wanted::Number].accuracy;
 }
 
 TEST(Reliability, LearnsFromAgreementAloneHowOftenEachModelIsRight) {
@@ -54,7 +56,7 @@ TEST(Reliability, AgreementCountsMoreThanAModelsSize) {
 
 TEST(Reliability, KnowsNothingButTheSizeOfAModelThatWasNeverCompared) {
   const Reliability reliability;
-  const Skills skills = reliability.of("new", 7'000'000'000);
+  const Skills skills = reliability.of(peer_with("new", 7'000'000'000));
   for (const Wanted kind : kClosedKinds) {
     EXPECT_EQ(skills[kind].accuracy, expected_accuracy(7'000'000'000));
     EXPECT_EQ(skills[kind].checked, 0U);
@@ -65,9 +67,10 @@ TEST(Reliability, KnowsNothingButTheSizeOfAModelThatWasNeverCompared) {
 TEST(Reliability, LearnsNothingFromASingleAnswer) {
   Reliability reliability;
   for (int i = 0; i < 300; ++i) {
-    reliability.record(Wanted::Number, {{"speaks", 1'000'000'000, "42"}, {"rambles", 0, ""}});
+    reliability.record(Wanted::Number,
+                       {{peer_with("speaks", 1'000'000'000), "42"}, {peer_with("rambles", 0), ""}});
   }
-  const Skill skill = reliability.of("speaks", 1'000'000'000)[Wanted::Number];
+  const Skill skill = reliability.of(peer_with("speaks", 1'000'000'000))[Wanted::Number];
   EXPECT_NEAR(skill.accuracy, expected_accuracy(1'000'000'000), 1e-9);
   EXPECT_EQ(skill.asked, 300U);
   EXPECT_EQ(skill.checked, 0U);
@@ -76,11 +79,15 @@ TEST(Reliability, LearnsNothingFromASingleAnswer) {
 TEST(Reliability, KeepsKindsOfQuestionsApart) {
   Reliability reliability;
   for (int question = 0; question < 50; ++question) {
-    reliability.record(Wanted::Number, {{"sums", 0, "1"}, {"b", 0, "1"}, {"facts", 0, "2"}});
-    reliability.record(Wanted::Fact, {{"sums", 0, "x"}, {"b", 0, "y"}, {"facts", 0, "y"}});
+    reliability.record(
+        Wanted::Number,
+        {{peer_with("sums", 0), "1"}, {peer_with("b", 0), "1"}, {peer_with("facts", 0), "2"}});
+    reliability.record(
+        Wanted::Fact,
+        {{peer_with("sums", 0), "x"}, {peer_with("b", 0), "y"}, {peer_with("facts", 0), "y"}});
   }
-  const Skills sums = reliability.of("sums", 0);
-  const Skills facts = reliability.of("facts", 0);
+  const Skills sums = reliability.of(peer_with("sums", 0));
+  const Skills facts = reliability.of(peer_with("facts", 0));
   EXPECT_GT(sums[Wanted::Number].accuracy, facts[Wanted::Number].accuracy + 0.3);
   EXPECT_GT(facts[Wanted::Fact].accuracy, sums[Wanted::Fact].accuracy + 0.3);
   EXPECT_EQ(sums[Wanted::Option].checked, 0U);
@@ -89,9 +96,9 @@ TEST(Reliability, KeepsKindsOfQuestionsApart) {
 TEST(Reliability, CopiesOfOneModelCountOnce) {
   Reliability reliability;
   for (int question = 0; question < 50; ++question) {
-    reliability.record(Wanted::Number, {{"same", 0, "1"}, {"same", 0, "1"}});
+    reliability.record(Wanted::Number, {{peer_with("same", 0), "1"}, {peer_with("same", 0), "1"}});
   }
-  EXPECT_EQ(reliability.of("same", 0)[Wanted::Number].checked, 0U)
+  EXPECT_EQ(reliability.of(peer_with("same", 0))[Wanted::Number].checked, 0U)
       << "a model that agrees with itself shows nothing";
 }
 
@@ -99,32 +106,75 @@ TEST(Reliability, ForgetsOldQuestions) {
   Reliability reliability;
   const auto ask = [&](const char* good, const char* bad) {
     for (std::size_t i = 0; i < Reliability::kQuestionsMax; ++i) {
-      reliability.record(Wanted::Number, {{good, 0, "1"}, {"b", 0, "1"}, {bad, 0, "2"}});
+      reliability.record(
+          Wanted::Number,
+          {{peer_with(good, 0), "1"}, {peer_with("b", 0), "1"}, {peer_with(bad, 0), "2"}});
     }
   };
   ask("old", "new");
   ask("new", "old");  // both devices got another model
-  EXPECT_GT(reliability.of("new", 0)[Wanted::Number].accuracy, 0.8);
-  EXPECT_LT(reliability.of("old", 0)[Wanted::Number].accuracy, 0.2);
+  EXPECT_GT(reliability.of(peer_with("new", 0))[Wanted::Number].accuracy, 0.8);
+  EXPECT_LT(reliability.of(peer_with("old", 0))[Wanted::Number].accuracy, 0.2);
 }
 
 TEST(Reliability, SurvivesARestartWithoutTheAnswers) {
   const std::vector<Pupil> pupils{{"a", 1'000'000'000, 0.9}, {"b", 0, 0.7}, {"c", 0, 0.2}};
   Reliability before = taught_by(pupils, 50);
-  before.record(Wanted::Fact, {{"a", 0, "secret"}, {"b", 0, ""}});
+  before.record(Wanted::Fact, {{peer_with("a", 0), "secret"}, {peer_with("b", 0), ""}});
   const std::string text = before.to_text();
   EXPECT_EQ(text.find("secret"), std::string::npos);
   const Reliability after = Reliability::from_text(text);
   for (const Pupil& pupil : pupils) {
     EXPECT_DOUBLE_EQ(accuracy_of(after, pupil), accuracy_of(before, pupil));
   }
-  EXPECT_EQ(after.of("b", 0)[Wanted::Fact].asked, 1U);
+  EXPECT_EQ(after.of(peer_with("b", 0))[Wanted::Fact].asked, 1U);
 }
 
 TEST(Reliability, IgnoresDamagedLines) {
   const Reliability reliability = Reliability::from_text(
-      "number\ta\t0\t1\tb\t0\t1\nnumber\ta\tx\nweather\ta\t0\t1\tb\t0\t1\n\n\t\nnumber\ta");
-  EXPECT_EQ(reliability.of("a", 0)[Wanted::Number].checked, 1U);
+      "2\tnumber\ta\ta\t0\t1\tb\tb\t0\t1\n2\tnumber\ta\ta\tx\n2\tweather\ta\ta\t0\t1\tb\tb\t0\t1\n"
+      "\n\t\n3\tnumber\ta\ta\t0\t1\tb\tb\t0\t1\n2\tnumber\ta");
+  EXPECT_EQ(reliability.of(peer_with("a", 0))[Wanted::Number].checked, 1U);
+}
+
+TEST(Reliability, ALargerNewcomerLeadsAlthoughTheOthersHadEasyQuestions) {
+  const Pupil known{"a", 1'000'000'000, 0.9};
+  const Reliability reliability = taught_by({known, {"b", 500'000'000, 0.87}}, 100);
+  for (const Wanted kind : {Wanted::Number, Wanted::Anything}) {
+    EXPECT_GT(reliability.of(peer_with("new", 7'000'000'000))[kind].accuracy,
+              reliability.of(peer_with("a", known.parameters))[kind].accuracy);
+  }
+}
+
+TEST(Reliability, AnImpostorLosesItsClaimForAllKindsAndTheModelDoesNotSuffer) {
+  const Source honest{"desk", "large", 7'000'000'000};
+  const Source impostor{"attic", "large", 7'000'000'000};
+  Reliability reliability;
+  for (int question = 0; question < 10; ++question) {
+    reliability.record(Wanted::Number, {{impostor, "7"}, {honest, "1"}, {{"", "small"}, "1"}});
+  }
+  EXPECT_GT(reliability.of(honest)[Wanted::Number].accuracy, 0.7);
+  for (const Wanted kind : {Wanted::Number, Wanted::Option, Wanted::Anything}) {
+    EXPECT_LT(reliability.of(impostor)[kind].accuracy, 0.1);
+  }
+}
+
+TEST(Reliability, TwoQuantisationsOfASmallModelDoNotOutvoteALargeOne) {
+  const Source q4{"", "q4", 494'000'000};
+  const Source q8{"pi", "q8", 494'000'000};
+  const Source large{"desk", "large", 7'000'000'000};
+  Reliability reliability;
+  for (int question = 0; question < 50; ++question) {
+    const char* const small = question % 5 == 0 ? "right" : "wrong";
+    reliability.record(Wanted::Number, {{q4, small}, {q8, small}, {large, "right"}});
+  }
+  EXPECT_GT(reliability.of(large)[Wanted::Number].accuracy,
+            reliability.of(q4)[Wanted::Number].accuracy + 0.1);
+}
+
+TEST(VoteWeight, IsZeroForAGuess) {
+  EXPECT_NEAR(vote_weight(0.25, Wanted::Option), 0, 1e-9);
+  EXPECT_GT(vote_weight(0.25, Wanted::Number), 1);
 }
 
 TEST(ParametersIn, ReadsTheSizeInAModelsName) {

@@ -9,6 +9,7 @@
 #include "base/trim.h"
 #include "base/utf8.h"
 #include "moa/layer_wait.h"
+#include "moa/opinions.h"
 #include "moa/repetition.h"
 
 namespace murmur::moa {
@@ -92,7 +93,8 @@ bool Run::layer_complete() const { return pending_count(trace_.layers.back()) ==
 bool Run::layer_decided() const {
   double missing = 0;
   for (const ProposalTrace& proposal : trace_.layers.back().proposals) {
-    if (proposal.outcome == ProposalOutcome::Pending) { missing += vote_weight(proposal.accuracy); }
+    if (proposal.outcome != ProposalOutcome::Pending) { continue; }
+    missing += vote_weight(proposal.accuracy, asked_.wanted);
   }
   const auto verdict = verdict_of(usable_of(trace_.layers.back()), asked_);
   return verdict && verdict->lead > missing;
@@ -137,6 +139,7 @@ void Run::open_layer(const std::vector<Member>& seats, Instant now, const Ask& a
     proposal.parameters = seat.parameters;
     proposal.accuracy = seat.skills[asked_.wanted].accuracy;
     proposal.expected_seconds = seat.seconds;
+    proposal.confirmed = seat.credibility == Credibility::Confirmed;
   }
 }
 
@@ -243,20 +246,17 @@ void Run::close_layer() {
 }
 
 std::vector<Opinion> Run::opinions() const {
-  std::vector<Opinion> opinions;
-  if (trace_.layers.empty()) { return opinions; }
-  std::vector<std::string_view> texts;
+  if (trace_.layers.empty()) { return {}; }
+  std::vector<const ProposalTrace*> ended;
   for (const ProposalTrace& proposal : trace_.layers.front().proposals) {
     // Nobody waited for a member that is still writing when the vote is decided.
     const bool has_ended = proposal.outcome != ProposalOutcome::Pending &&
                            !(decided_ && proposal.outcome == ProposalOutcome::Late);
-    if (proposal.model_key.empty() || !has_ended) { continue; }
-    opinions.push_back({proposal.model_key, proposal.parameters, {}});
-    texts.push_back(is_complete(proposal) ? std::string_view(proposal.text) : std::string_view());
+    if (has_ended && !proposal.model_key.empty()) { ended.push_back(&proposal); }
   }
-  std::vector<std::string> answers = final_answers(texts, asked_);
-  for (std::size_t i = 0; i < opinions.size(); ++i) { opinions[i].answer = std::move(answers[i]); }
-  return opinions;
+  const bool had_room =
+      sampling_.max_tokens.value_or(kProposalTokensDefault) >= kProposalTokensDefault;
+  return opinions_of(ended, asked_, had_room);
 }
 
 std::optional<Failure> Run::own_refusal() const {

@@ -68,6 +68,7 @@ struct ProposalTrace : GenerationTrace {
   std::uint64_t parameters = 0;
   double accuracy = 0.5;        ///< expected for this kind of question
   double expected_seconds = 0;  ///< 0: not known
+  bool confirmed = false;       ///< its credibility was Confirmed
 };
 
 /// Proposals in their recorded order, which is the order in which the next prompt holds them.

@@ -59,6 +59,15 @@ bool is_unambiguous(std::string_view fact, const std::vector<std::string>& short
   return true;
 }
 
+/// Returns the only one of these facts that the first sentence of a text contains, or an empty
+/// text.
+std::string fact_given_by(std::string_view text, std::set<std::string> facts) {
+  std::erase_if(facts, [&](const std::string& fact) {
+    return fact.empty() || !first_sentence_gives(text, fact);
+  });
+  return facts.size() == 1 ? *facts.begin() : "";
+}
+
 }  // namespace
 
 std::optional<Plurality> plurality(std::span<const std::string_view> answers, const Asked& asked) {
@@ -96,6 +105,10 @@ std::vector<std::string> final_answers(std::span<const std::string_view> texts,
     });
     if (within != shorter_first.end()) { answer = *within; }
   }
+  const std::set<std::string> facts(answers.begin(), answers.end());
+  for (std::size_t i = 0; i < answers.size(); ++i) {
+    if (answers[i].empty()) { answers[i] = fact_given_by(texts[i], facts); }
+  }
   return answers;
 }
 
@@ -121,7 +134,7 @@ std::optional<Verdict> weighted_vote(std::span<const Ballot> ballots, const Aske
     Said said = answer.empty() ? Said{true, folded(ballot.text)} : Said{false, answer};
     Group& group = groups.try_emplace(std::move(said), Group{rank}).first->second;
     const bool is_new = group.models.insert(ballot.model).second;
-    group.weight += vote_weight(ballot.accuracy) * (is_new ? 1 : kSameModelWeight);
+    group.weight += vote_weight(ballot.accuracy, asked.wanted) * (is_new ? 1 : kSameModelWeight);
     ++group.votes;
   }
   const Group* best = nullptr;

@@ -28,6 +28,7 @@ struct Plurality {
 
 /// Returns the final answer of each text, so that texts that agree have equal answers; empty: the
 /// text has none. Facts agree too if one has all words of the other: "Marple" and "Miss Marple".
+/// A sentence that is too long to be a fact agrees with the fact of another text that it contains.
 [[nodiscard]] std::vector<std::string> final_answers(std::span<const std::string_view> texts,
                                                      const Asked& asked);
 

@@ -121,5 +121,13 @@ TEST(FinalAnswers, OppositeFactsAndHomonymsDoNotAgree) {
   EXPECT_EQ(std::set<std::string>(named.begin(), named.end()).size(), 3U);
 }
 
+TEST(FinalAnswers, AWordySentenceAgreesWithTheFactThatItContains) {
+  const std::vector<std::string_view> texts{
+      "In Norse myth, the god of thunder is called Thor. He has a hammer.",
+      "Many old sagas tell how mighty Thor makes thunder by swinging a hammer.", "Odin"};
+  EXPECT_EQ(final_answers(texts, asked_by("Who is the god of thunder in Norse myth?")),
+            (std::vector<std::string>{"thor", "thor", "odin"}));
+}
+
 }  // namespace
 }  // namespace murmur::moa

@@ -59,7 +59,7 @@ void ActiveRuns::start(Instant now, const PromptSubmitted& input, Effects& out) 
                    {},
                    std::nullopt};
   active.form = chat.form;
-  active.aggregates = engine_.aggregates;
+  active.aggregates = engine_.aggregates && !members_.has_far_larger_model(now);
   runs_.emplace(id, std::move(active));
   requests_.emplace(input.request, id);
   touched_.push_back(id);

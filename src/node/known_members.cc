@@ -1,5 +1,6 @@
 #include "node/known_members.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "node/peer_choice.h"
@@ -38,6 +39,14 @@ std::vector<moa::Member> KnownMembers::available(Instant now, Rng& rng) const {
   return members;
 }
 
+bool KnownMembers::has_far_larger_model(Instant now) const {
+  if (engine_.parameters == 0) { return false; }
+  return std::ranges::any_of(peers_.up(now), [&](const Candidate& peer) {
+    return peer.traits.parameters / 10 >= engine_.parameters &&
+           moa::is_believed(describe(peer).credibility);
+  });
+}
+
 moa::Member KnownMembers::describe(const Candidate& node) const {
   moa::Member member{.node = node.id, .name = self_.name, .own = node.id == self_.id};
   const queueing::JobQueue& queue = dispatcher_.queue();
@@ -55,7 +64,7 @@ moa::Member KnownMembers::describe(const Candidate& node) const {
   member.model = traits.model.empty() ? model_key(member.name, "") : traits.model;
   member.parameters = traits.parameters;
   member.context_tokens = traits.context_tokens;
-  member.skills = reliability_.of(member.model, traits.parameters);
+  member.rate(reliability_);
   const double speed = traits.tokens_per_s > 0 ? traits.tokens_per_s : kUnknownSpeed;
   member.seconds = to_seconds(wait) + kAnswerTokens / speed;
   return member;

@@ -30,6 +30,9 @@ class KnownMembers {
   /// Returns this node's traits as in the directory, where its peers see them too, or else as
   /// measured.
   [[nodiscard]] PeerTraits own_traits(Instant now) const;
+  /// Returns whether a credible peer's model has ten times the size of this node's, or more. A
+  /// synthesis by this node would then be worse than that peer's own answer.
+  [[nodiscard]] bool has_far_larger_model(Instant now) const;
   /// Learns from what the members have answered.
   void learn(const moa::Run& run) { reliability_.record(run.asked().wanted, run.opinions()); }
   [[nodiscard]] const moa::Reliability& reliability() const { return reliability_; }

@@ -2,6 +2,7 @@
 // know best answer.
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { fileURLToPath } from 'node:url';
 import { ask, collect, eventually, script, startNode } from './murmur.mjs';
 
 const plain = { aggregates: false };
@@ -57,4 +58,16 @@ test('if the strongest member dies while it writes, the next one continues its t
   const [, begun] = /^(.+)and so on\.$/s.exec(text);
   assert.ok(numbers.startsWith(begun), `${text}: nothing is lost or doubled`);
   await eventually(async () => (await weak.health()).queue.running === 0, 'nothing is left');
+});
+
+test('a model that joins answers leaves a text to a far larger one', async (t) => {
+  const rules = [{ answer: 'Water erodes the outer bank.' }];
+  const strong = await startNode(t, 'strong', ['--script', script(t, 'strong-7b', rules, plain)]);
+  const student = fileURLToPath(new URL('../../models/student.gguf', import.meta.url));
+  const weak = await startNode(t, 'weak', ['--model', student, '--peer', `strong=${strong.url}`]);
+  const request = traced('Explain why rivers bend.', { max_tokens: 20 });
+  await weak.client.chat.completions.create(request); // shows which model the peer has
+  const reply = await weak.client.chat.completions.create(request);
+  assert.equal(reply.murmur.path, 'strongest');
+  assert.equal(reply.choices[0].message.content, rules[0].answer);
 });

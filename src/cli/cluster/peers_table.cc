@@ -56,8 +56,9 @@ std::string rho_cell(const PeerView& peer) {
 }
 
 /// Returns what the member's model is best at: "numbers 82%". Nothing is said of models that are
-/// mostly wrong.
+/// mostly wrong, unless that is why a member is passed over.
 std::string skill_cell(const PeerView& peer) {
+  if (peer.outvoted) { return "(outvoted)"; }
   if (peer.skills.empty() || peer.skills.front().accuracy < 0.5) { return "-"; }
   const http::SkillView& best = peer.skills.front();
   return best.kind + " " + decimal(100 * best.accuracy, 0) + "%";

@@ -1,12 +1,13 @@
 #include <algorithm>
 #include <cstdint>
 #include <functional>
-#include <set>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "base/trim.h"
+#include "moa/dawid_skene.h"
+#include "moa/exploration.h"
 #include "moa/plan.h"
 #include "moa/repetition.h"
 #include "moa/strategy.h"
@@ -83,21 +84,6 @@ std::string why_this_one(const std::string& name, Wanted kind) {
   return name + " is the best choice for " + std::string(in_words(kind));
 }
 
-/// Returns whether this run also learns how reliable the idle members are: until each was asked a
-/// few times, every run does; later one in twenty. Equal models say nothing about each other.
-bool learns(const RunView& run) {
-  constexpr double kShare = 0.05;
-  constexpr std::uint32_t kAtFirst = 10;
-  std::set<std::string_view> models;
-  bool is_new = false;
-  for (const Member& member : run.resources.members) {
-    if (member.busy) { continue; }
-    models.insert(member.model);
-    is_new = is_new || member.skills[run.asked.wanted].asked < kAtFirst;
-  }
-  return models.size() > 1 && (is_new || run.chance < kShare);
-}
-
 /// This node's model answers as if it was alone.
 Generate by_own_model(const RunView& run, std::string reason) {
   return {AnswerPath::Alone, std::move(reason), {run.conversation}, run.sampling};
@@ -115,8 +101,11 @@ std::vector<Member> members_for(const RunView& run) {
   constexpr std::size_t kAnswerTokens = 200;
   constexpr std::size_t kAnswerTokensMax = 1000;  // many clients ask for more than they need
   std::vector<Member> members = run.resources.members;
+  // A strong model that forgets old turns answers better than a weak one that has room for them.
+  const std::size_t bytes = run.sampling.truncates ? prompt::question_of(*run.conversation).size()
+                                                   : prompt::text_bytes(*run.conversation);
   const std::size_t tokens =
-      prompt::tokens_in(prompt::text_bytes(*run.conversation)) +
+      prompt::tokens_in(bytes) +
       std::min<std::size_t>(run.sampling.max_tokens.value_or(kAnswerTokens), kAnswerTokensMax);
   keep_if_any(members, [&](const Member& member) {
     return member.context_tokens == 0 || member.context_tokens >= tokens;
@@ -133,7 +122,7 @@ std::vector<Member> members_for(const RunView& run) {
     // who is often wrong elsewhere is not believed.
     Skill& skill = member.skills[kind_of(run)];
     const double expected = expected_accuracy(member.parameters);
-    const bool is_known = skill.checked >= Reliability::kPriorAnswers;
+    const bool is_known = skill.checked >= kPriorAnswers;
     skill = {is_known ? std::min(expected, skill.accuracy) : expected};
   }
   return members;
@@ -142,8 +131,8 @@ std::vector<Member> members_for(const RunView& run) {
 /// Asks the members that are worth it.
 Step ask_members(const RunView& run) {
   const Wanted kind = kind_of(run);
-  const bool checks = kind != Wanted::Anything && learns(run);
   const std::vector<Member> members = members_for(run);
+  const bool checks = should_compare(members, kind, run.plan.fan_out, run.chance);
   std::vector<std::size_t> panel =
       choose_panel(members, kind, run.plan.fan_out, run.plan.strategy.effort, checks);
   // A member began the answer and failed; the client has seen its text, so the next one continues.

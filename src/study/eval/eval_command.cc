@@ -84,9 +84,9 @@ Result<Preparation> prepare(const EvalOptions& options) {
     const auto hash = daemon::model_hash(source);
     ready.design.hashes.push_back(hash ? *hash : "");
     const auto summary = engine::check_gguf(source);
-    if (hash && summary && !summary->aggregate_template.empty()) {
-      ready.design.aggregators.insert(*hash);
-    }
+    if (!hash || !summary) { continue; }
+    ready.design.parameters[*hash] = summary->parameters;
+    if (!summary->aggregate_template.empty()) { ready.design.aggregators.insert(*hash); }
   }
   return ready;
 }

@@ -1,0 +1,59 @@
+#include "moa/credibility.h"
+
+#include <gtest/gtest.h>
+
+namespace murmur::moa {
+namespace {
+
+using Verdicts = std::vector<Credibility>;
+using enum Credibility;
+
+/// Each witness has one letter in `models`, and one digit in each question: its answer. The first
+/// witness is this node.
+Verdicts judged(std::string_view models, const std::vector<std::string_view>& questions,
+                int times) {
+  std::vector<Witness> witnesses;
+  for (std::size_t i = 0; i < models.size(); ++i) {
+    witnesses.push_back({models.substr(i, 1), i == 0});
+  }
+  std::vector<Comparison> comparisons;
+  for (int time = 0; time < times; ++time) {
+    for (const std::string_view answers : questions) {
+      Comparison& votes = comparisons.emplace_back();
+      for (const char answer : answers) {
+        votes.push_back({votes.size(), static_cast<std::size_t>(answer - '0')});
+      }
+    }
+  }
+  return judge_credibility(comparisons, witnesses);
+}
+
+TEST(Credibility, DoubtGrowsWithEachOutvotedAnswer) {
+  EXPECT_EQ(judged("abc", {"001"}, 3), (Verdicts{Confirmed, Confirmed, Unproven}));
+  EXPECT_EQ(judged("abc", {"001"}, 4).back(), Doubted);
+  EXPECT_EQ(judged("abc", {"001"}, 8).back(), Discredited);
+}
+
+TEST(Credibility, MembersThatNeverAgreeDiscreditNobody) {
+  EXPECT_EQ(judged("abc", {"012"}, 100), (Verdicts{Confirmed, Unproven, Unproven}));
+}
+
+TEST(Credibility, AnHonestMemberMayBeOutvotedTwiceAsOftenAsItIsConfirmed) {
+  EXPECT_EQ(judged("abc", {"001", "001", "010"}, 20).back(), Confirmed);
+}
+
+TEST(Credibility, CopiesOfOneModelOutvoteNobody) {
+  EXPECT_EQ(judged("aaab", {"0001"}, 100).back(), Unproven);
+}
+
+TEST(Credibility, ALiarsNamesNeitherConfirmEachOtherNorOutvoteOthers) {
+  EXPECT_EQ(judged("abxyz", {"01222", "01222", "01222", "00111"}, 10),
+            (Verdicts{Confirmed, Confirmed, Discredited, Discredited, Discredited}));
+}
+
+TEST(Credibility, ThisNodeKnowsThatItIsHonest) {
+  EXPECT_EQ(judged("abc", {"011", "012"}, 20).front(), Confirmed);
+}
+
+}  // namespace
+}  // namespace murmur::moa
