@@ -85,13 +85,15 @@ bool mentions(const EngineJob& job, std::string_view words) {
          (chat.form && has_them(chat.form->fields));
 }
 
-std::string fitted_body(const EngineJob& job, std::string body, std::uint32_t context_tokens) {
+std::string fitted_body(EngineJob& job, std::string body, std::uint32_t context_tokens) {
   constexpr std::uint32_t kAnswerTokens = 1024;
   constexpr std::size_t kEnglishBytesPerToken = 4;  // halved whenever that was too optimistic
   if (may_be_truncated(job)) {
     const std::size_t tokens = context_tokens - std::min(kAnswerTokens, context_tokens / 4);
     const std::size_t bytes = (tokens * kEnglishBytesPerToken) >> job.misjudged;
-    body = openai::truncated(body, context_tokens == 0 ? SIZE_MAX : bytes);
+    auto chat = openai::truncated(body, context_tokens == 0 ? SIZE_MAX : bytes);
+    body = std::move(chat.body);
+    job.prompt_cut = job.prompt_cut || chat.lost_turns;
   }
   return openai::body_in_shape(std::move(body), job.shape);
 }

@@ -76,8 +76,9 @@ struct EngineJob {
 /// Returns whether `words` appear anywhere in the client's request.
 [[nodiscard]] bool mentions(const EngineJob& job, std::string_view words);
 /// Returns `body` with its conversation in the job's shape and, if the client allows truncation,
-/// short enough for the context by estimate. 0 tokens: the context's size is not known.
-[[nodiscard]] std::string fitted_body(const EngineJob& job, std::string body,
+/// short enough for the context by estimate. Notes a cut in the job. 0 tokens: the context's size
+/// is not known.
+[[nodiscard]] std::string fitted_body(EngineJob& job, std::string body,
                                       std::uint32_t context_tokens);
 /// Returns the request that sends `body` to the generation's route.
 [[nodiscard]] net::HttpRequest generation_request(const EngineJob& job, std::string body);

@@ -44,9 +44,10 @@ Failure engine_failed(const Error& error) { return {FailureKind::EngineFailed, e
 
 Failure question_too_long(std::uint32_t tokens, std::uint32_t context) {
   return {FailureKind::ContextExceeded,
-          "the question alone needs " + std::to_string(tokens) + " tokens and an answer at least " +
-              std::to_string(prompt::kAnswerTokensMin) + ", but the model's context holds " +
-              std::to_string(context) + "; ask in fewer words"};
+          "the conversation alone needs " + std::to_string(tokens) +
+              " tokens and an answer at least " + std::to_string(prompt::kAnswerTokensMin) +
+              ", but the model's context holds " + std::to_string(context) +
+              "; shorten it, or raise --ctx"};
 }
 
 using Pieces = std::vector<std::string>;

@@ -115,9 +115,8 @@ ActiveChat submit_plain(openai::PlainRequest request, std::size_t generations,
 
 openai::ApiError no_run_here(const std::string& path) {
   return {.status = 404,
-          .message =
-              "only /v1/chat/completions, /v1/responses and /v1/messages can ask several models; " +
-              path + " takes \"local\" or the local model's name",
+          .message = "only the routes for chats can ask several models; " + path +
+                     " takes \"local\" or the local model's name",
           .param = "model",
           .code = "model_not_found"};
 }

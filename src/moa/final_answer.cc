@@ -129,6 +129,7 @@ std::string without_numbers_of(const Asked& asked, std::string_view sentence) {
 /// 3 boxes", "12 times 12 equals 144".
 std::optional<std::string> number_in(std::string_view sentence, const Asked& asked) {
   if (auto number = as_number(without_punctuation(sentence))) { return number; }
+  if (parts_of(sentence).predicate.starts_with("not ")) { return std::nullopt; }
   bool concludes = false;
   for (const std::string_view mark : {" so ", "=", " equals ", " equal ", " gives ", " makes ",
                                       " leaves ", " comes to ", " adds up to ", " to get "}) {

@@ -204,6 +204,7 @@ TEST(FinalAnswer, IsNotTheSmallTalkAroundIt) {
   EXPECT_EQ(final_answer("An adult has 206 bones. Babies have about 270.", bones), "206");
   EXPECT_EQ(final_answer("The answer is 206, which leaves 64 that fuse.", bones), "206");
   EXPECT_EQ(final_answer("An adult has eight. They are hard.", bones), "8");
+  EXPECT_NE(final_answer("The answer is not 206.", bones), "206");
   const Asked author = asked_by("Who wrote the book?");
   EXPECT_EQ(final_answer("Sure! It was Seuss.", author), "seuss");
   EXPECT_EQ(final_answer("Great question! Dr. Seuss wrote it. He drew, too.", author), "dr seuss");

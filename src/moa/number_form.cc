@@ -207,6 +207,7 @@ std::optional<std::string> last_number(std::string_view text, std::string_view g
     auto number = number_at(text, at);
     if (!number) { continue; }
     const std::string_view before = text.substr(0, first);
+    if (before.ends_with(" not ")) { continue; }
     const bool is_result =
         before.ends_with("=") || before.ends_with("= ") || before.ends_with(" is ") ||
         given.find(words_of(text.substr(first, at - first))) == std::string_view::npos;

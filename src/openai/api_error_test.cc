@@ -50,7 +50,7 @@ TEST(ApiError, UnderstandsLlamaServersErrors) {
       "");
   EXPECT_EQ(context.kind, FailureKind::ContextExceeded);
   EXPECT_EQ(context.message,
-            "the question has 9041 tokens, but the model's context holds 512 (--ctx)");
+            "the conversation has 9041 tokens, but the model's context holds 512 (--ctx)");
   EXPECT_EQ(context.retry_after, 0s);
   const Failure loading = to_failure(
       503, R"({"error":{"message":"Loading model","type":"unavailable_error","code":503}})", "");

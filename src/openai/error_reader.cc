@@ -28,8 +28,8 @@ std::string message_of(const Field& error) {
   const auto tokens = error["n_prompt_tokens"].whole_number(1, UINT32_MAX);
   const auto context = error["n_ctx"].whole_number(1, UINT32_MAX);
   if (!tokens || !context) { return text_or_empty(error["message"], kMessageBytesMax); }
-  return "the question has " + std::to_string(*tokens) + " tokens, but the model's context holds " +
-         std::to_string(*context) + " (--ctx)";
+  return "the conversation has " + std::to_string(*tokens) +
+         " tokens, but the model's context holds " + std::to_string(*context) + " (--ctx)";
 }
 
 }  // namespace

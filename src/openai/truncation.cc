@@ -54,20 +54,20 @@ bool allows_truncation(std::string_view body) {
   return JsonReader(body, kTranslationLimits).root()["truncation"].text() == "auto";
 }
 
-std::string truncated(std::string_view body, std::size_t bytes_max) {
+TruncatedChat truncated(std::string_view body, std::size_t bytes_max) {
   JsonReader reader(body, kTranslationLimits);
   const std::vector<Field> messages = reader.root()["messages"].items(kEntriesMax);
   const std::size_t first = first_kept(messages, json_bytes(reader.root()["tools"]), bytes_max);
   MemberEdit edit;
   edit.remove("truncation");
-  if (first == 0) { return edit.apply(body); }
+  if (first == 0) { return {edit.apply(body)}; }
   JsonWriter kept;
   kept.begin_array();
   for (std::size_t i = 0; i < messages.size(); ++i) {
     if (i >= first || is_system_message(messages[i])) { kept.raw(messages[i].json()); }
   }
   kept.end_array();
-  return edit.set("messages", kept.take()).apply(body);
+  return {edit.set("messages", kept.take()).apply(body), true};
 }
 
 }  // namespace murmur::openai

@@ -23,7 +23,7 @@ std::string kept_of(std::string_view roles, std::size_t bytes_max) {
     }
   }
   out.end_array().end_object();
-  const std::string body = truncated(out.take(), bytes_max);
+  const std::string body = truncated(out.take(), bytes_max).body;
   JsonReader reader(body, {});
   EXPECT_FALSE(reader.root()["truncation"].exists()) << "other servers may refuse it";
   std::string names;

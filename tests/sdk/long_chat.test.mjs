@@ -44,4 +44,5 @@ test('a peer drops the turns that its own context has no room for', async (t) =>
   });
   const proposal = answer.murmur.layers[0].proposals.find((it) => it.node === 'b');
   assert.ok(proposal.prompt_tokens > 80, JSON.stringify(proposal));
+  assert.equal(proposal.prompt_cut, true);
 });

@@ -98,7 +98,9 @@ std::string trace_text(const Answer& answer, std::size_t columns) {
   std::string texts;
   if (answer.report) {
     for (const openai::GenerationReport& proposal : answer.report->proposals) {
-      if (trimmed(proposal.text).empty()) { continue; }
+      const bool is_the_answer =
+          answer.report->proposals.size() == 1 && proposal.text == answer.text;
+      if (is_the_answer || trimmed(proposal.text).empty()) { continue; }
       WordWrap wrap;
       texts += "layer " + std::to_string(proposal.layer) + ", " + one_line(proposal.node) + ":\n";
       texts += wrap.add(without_controls(trimmed(proposal.text)), columns);
@@ -132,6 +134,16 @@ std::string continued_line(const Answer& answer) {
     }
   }
   return {};
+}
+
+bool forgot_turns(const Answer& answer) {
+  if (!answer.report) { return false; }
+  // In later steps, a cut prompt means that proposals were cut.
+  const auto& own = answer.report->aggregation;
+  if (answer.report->path == "alone") { return own && own->prompt_cut; }
+  return std::ranges::any_of(answer.report->proposals, [](const openai::GenerationReport& it) {
+    return it.layer == 1 && it.agrees && it.prompt_cut;
+  });
 }
 
 std::string summary_line(const Answer& answer) {

@@ -21,6 +21,9 @@ namespace murmur::cli {
 /// model may know less; else nothing.
 [[nodiscard]] std::string continued_line(const Answer& answer);
 
+/// Returns whether a model that gave the answer had no room for the whole conversation.
+[[nodiscard]] bool forgot_turns(const Answer& answer);
+
 /// Returns one line: path, reason, latency, ttft, bytes between nodes.
 [[nodiscard]] std::string summary_line(const Answer& answer);
 

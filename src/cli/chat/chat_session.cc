@@ -149,6 +149,9 @@ void ChatSession::ask_open_question() {
     return;
   }
   if (const std::string line = continued_line(*answer); !line.empty()) { note(line); }
+  if (forgot_turns(*answer)) {
+    note("the model's context is full, so it has not read the oldest turns");
+  }
   if (is_cut_off(*answer, settings_)) { note(std::string(kCutOff)); }
   conversation_.answer(answer->text);
   last_answer_ = std::move(*answer);

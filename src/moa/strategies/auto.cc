@@ -101,11 +101,8 @@ std::vector<Member> members_for(const RunView& run) {
   constexpr std::size_t kAnswerTokens = 200;
   constexpr std::size_t kAnswerTokensMax = 1000;  // many clients ask for more than they need
   std::vector<Member> members = run.resources.members;
-  // A strong model that forgets old turns answers better than a weak one that has room for them.
-  const std::size_t bytes = run.sampling.truncates ? prompt::question_of(*run.conversation).size()
-                                                   : prompt::text_bytes(*run.conversation);
   const std::size_t tokens =
-      prompt::tokens_in(bytes) +
+      prompt::tokens_in(prompt::text_bytes(*run.conversation)) +
       std::min<std::size_t>(run.sampling.max_tokens.value_or(kAnswerTokens), kAnswerTokensMax);
   keep_if_any(members, [&](const Member& member) {
     return member.context_tokens == 0 || member.context_tokens >= tokens;
@@ -144,7 +141,9 @@ Step ask_members(const RunView& run) {
   if (is_begun) { panel.resize(1); }
   const Member& first = members[panel.front()];
   if (panel.size() == 1 && first.own && !is_begun) {
-    return by_own_model(run, why_this_one(first.name, kind));
+    const bool is_alone = run.resources.members.size() == 1;
+    return by_own_model(run,
+                        is_alone ? "no other node can be asked" : why_this_one(first.name, kind));
   }
   // To learn, it waits for all; but not if the client is in a hurry.
   const bool is_urgent = run.plan.strategy.effort == Effort::Fast || run.plan.deadline;
@@ -166,6 +165,7 @@ Answer rest_of_shown(const RunView& run) {
   answer.text = loops && run.shown->anything_sent() ? "" : std::string(without_loop(held));
   // Another member may have written the beginning.
   const std::size_t before = text.size() - std::min(text.size(), proposal.text.size());
+  if (before > 0) { answer.reason = proposal.node + " continued the text of a member that failed"; }
   answer.written.usage.completion_tokens += static_cast<std::uint32_t>(prompt::tokens_in(before));
   return answer;
 }
