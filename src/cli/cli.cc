@@ -133,7 +133,9 @@ int run(const CommandLine& line, std::span<const Command> commands, const BuildI
   for (const Command& command : commands) {
     if (name == command.name) { return written(command.run(rest)); }
   }
-  if (name == "version" || name == "--version") { return written(version_command(rest, build)); }
+  if (name == "version" || name == "--version" || name == "-v") {
+    return written(version_command(rest, build));
+  }
   if (name == "--help" || name == "-h" || name == "help") {
     std::cout << help(commands);
     return written(kDone);

@@ -99,7 +99,7 @@ Result<DataFolder> DataFolder::open(const std::string& path) {
   if (!lock) { return with_cure(lock.error().message); }
   if (!*lock) {
     return Error{"another node is using " + folder +
-                 "; stop it, or choose another folder with --data"};
+                 " (murmur ps shows it); stop it, or choose another folder with --data"};
   }
   return DataFolder(std::move(folder), std::move(**lock));
 }

@@ -77,7 +77,8 @@ TEST_F(DataFolderTest, IsUsedByOneNodeAtATime) {
     const DataFolder first = open();
     EXPECT_TRUE(in_use(path_));
     EXPECT_EQ(refusal(),
-              "another node is using " + path_ + "; stop it, or choose another folder with --data");
+              "another node is using " + path_ +
+                  " (murmur ps shows it); stop it, or choose another folder with --data");
   }
   EXPECT_FALSE(in_use(path_));
   EXPECT_EQ(refusal(), "opened");

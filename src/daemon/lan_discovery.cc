@@ -47,14 +47,9 @@ std::optional<gossip::Endpoint> endpoint_in(std::string_view text) {
 }  // namespace
 
 LanAnnouncement::LanAnnouncement(const boost::asio::any_io_executor& executor,
-                                 const std::string& node, const gossip::Endpoint& endpoint,
-                                 bool suggests_avahi) {
+                                 const std::string& node, const gossip::Endpoint& endpoint) {
   if (!endpoint_in(to_string(endpoint))) { return; }  // on loopback
   const auto program = find_program("avahi-publish-service");
-  if (!program && suggests_avahi) {
-    spdlog::info(
-        "optional: install avahi-utils, so that other devices find this one by themselves");
-  }
   if (!program) { return; }
   auto started = engine::ChildProcess::start(
       executor,

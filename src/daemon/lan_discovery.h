@@ -21,10 +21,9 @@ namespace murmur::daemon {
 /// Publishes a node's gossip address for as long as it exists.
 class LanAnnouncement {
  public:
-  /// Does not publish a node on loopback. With `suggests_avahi`, logs that Avahi would help if it
-  /// is not installed.
+  /// Does not publish a node on loopback, or if Avahi is not installed.
   LanAnnouncement(const boost::asio::any_io_executor& executor, const std::string& node,
-                  const gossip::Endpoint& endpoint, bool suggests_avahi);
+                  const gossip::Endpoint& endpoint);
 
  private:
   std::unique_ptr<engine::ChildProcess> publisher_;  // null: the program is not installed

@@ -109,7 +109,7 @@ void NodeDriver::moved(std::uint16_t peer_port) {
 std::optional<Error> NodeDriver::no_cluster() const {
   if (cluster_ == nullptr) {
     return Error{
-        "this node does not gossip and asks only its --peer nodes; to join a cluster, start it "
+        "this node is not in a cluster and asks only its --peer nodes; to join a cluster, start it "
         "with murmur up or murmur join"};
   }
   if (core_.cluster() == nullptr) {

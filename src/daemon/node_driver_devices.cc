@@ -33,7 +33,8 @@ void NodeDriver::remove_member(std::string name, std::function<void(Result<http:
   const node::ClusterState& cluster = *core_.cluster();
   // One that has left may still have the key on its disk.
   if (cluster.membership().find(name) == nullptr && !cluster.away().contains(name)) {
-    return done(Error{"the cluster has no member " + printable(name)});
+    return done(
+        Error{"the cluster has no member " + printable(name) + "; murmur peers lists the names"});
   }
   std::vector<MemberRemoval::Recipient> recipients;
   for (const Member& member : cluster.membership().members()) {

@@ -49,7 +49,6 @@ net::PeerConfig peer_config(const PeerOption& peer, const moa::Plan& plan) {
 }
 
 constexpr auto kLookForAddressEvery = std::chrono::seconds(5);
-
 constexpr int kStopped = 0;
 constexpr int kCannotStart = 2;
 
@@ -353,8 +352,7 @@ class NodeProcess {
                             .seeds = [this] { return cluster_->seeds(); },
                             .join = [this](auto through) { driver_.join(std::move(through)); }});
     tasks_.spawn(seeker_->run());
-    announcement_.emplace(io_.get_executor(), config_.name, cluster_->endpoint(),
-                          cluster_->has_new_key());
+    announcement_.emplace(io_.get_executor(), config_.name, cluster_->endpoint());
     if (config_.cluster.follows_address) { tasks_.spawn(follow_address()); }
   }
 
@@ -378,7 +376,7 @@ class NodeProcess {
     if (!moved) { return spdlog::warn("{}; trying again", moved.error().message); }
     driver_.moved(peer_server_->port());
     device_.moved();
-    announcement_.emplace(io_.get_executor(), config_.name, cluster_->endpoint(), false);
+    announcement_.emplace(io_.get_executor(), config_.name, cluster_->endpoint());
   }
 
   /// Closes a server whose address is gone, or which would block the next attempt.
@@ -421,8 +419,15 @@ class NodeProcess {
     if (entry_) { entry_->note_stop(); }
     if (seeker_) { seeker_->stop(); }
     tasks_.spawn(bound_stop());
-    // Say goodbye last: members that hear it drop the proposals that this node still writes.
-    driver_.drain([this] { driver_.say_goodbye([this] { tasks_.spawn(stop()); }); });
+    const Duration delay = jobs() > 0 && cluster_ != nullptr ? 1s : 0s;
+    driver_.drain([this, delay] { tasks_.spawn(say_goodbye(delay)); });
+  }
+
+  /// Members that hear the goodbye drop this node's proposals, so it must not overtake their ends.
+  asio::awaitable<void> say_goodbye(Duration delay) {
+    asio::steady_timer timer(io_, delay);
+    co_await timer.async_wait(net::kNoThrow);
+    driver_.say_goodbye([this] { tasks_.spawn(stop()); });
   }
 
   [[nodiscard]] std::size_t jobs() const {

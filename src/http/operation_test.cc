@@ -49,11 +49,11 @@ TEST_F(OperationTest, TheNodesOwnErrorIsReturned) {
   Client client = connect();
   client.send(post_nothing("/murmur/keys/rotate", kJson));
   ASSERT_TRUE(eventually([&] { return service_.rotating != nullptr; }));
-  service_.rotating(Error{"this node does not gossip"});
+  service_.rotating(Error{"this node is not in a cluster"});
   const Seen seen = client.read_response();
   EXPECT_EQ(seen.status, 409U);
   EXPECT_EQ(json_of(seen).at("error").at("code"), "cluster_refused");
-  EXPECT_EQ(json_of(seen).at("error").at("message"), "this node does not gossip");
+  EXPECT_EQ(json_of(seen).at("error").at("message"), "this node is not in a cluster");
 }
 
 TEST_F(OperationTest, AKeyChangeIsReportedStepByStep) {

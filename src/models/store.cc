@@ -145,14 +145,22 @@ Result<void> Store::keep(const Manifest& manifest) {
   return {};
 }
 
+void Store::link(const std::string& path) {
+  const std::string file = fs::path(path).filename().string();
+  if (file != stem_of(file) + ".gguf" || find(file) || !make_private_folders(folder_)) { return; }
+  std::error_code ignored;
+  if (fs::is_symlink(path_of(file), ignored)) { fs::remove(path_of(file), ignored); }  // it dangles
+  fs::create_symlink(fs::absolute(path, ignored), path_of(file), ignored);
+}
+
 Result<std::uint64_t> Store::remove(const std::string& name) {
   std::uint64_t bytes = 0;
   for (const File& file : files_in(folder_)) {
     if (!is_of(file.name, name)) { continue; }
     std::error_code ec;
+    if (!fs::is_symlink(path_of(file.name), ec)) { bytes += file.bytes; }
     fs::remove(path_of(file.name), ec);
     if (ec) { return cannot_remove(path_of(file.name), ec); }
-    bytes += file.bytes;
   }
   return bytes;
 }

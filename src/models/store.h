@@ -52,8 +52,11 @@ class Store {
   [[nodiscard]] Result<std::optional<FileLock>> lock(const std::string& name);
   /// Registers a model whose files are complete. Deletes the files of its previous version.
   [[nodiscard]] Result<void> keep(const Manifest& manifest);
+  /// Lists a model file that lies elsewhere, by a symbolic link. Does nothing if the name is taken,
+  /// if the model has several files, or if the folder can't be written: the path still works.
+  void link(const std::string& path);
   /// Deletes everything of a model, including an incomplete pull. Returns the number of deleted
-  /// bytes. Requires its lock.
+  /// bytes. Of a linked model, deletes only the link. Requires its lock.
   [[nodiscard]] Result<std::uint64_t> remove(const std::string& name);
   /// Returns the free space on the disk.
   [[nodiscard]] Result<std::uint64_t> free_bytes() const;

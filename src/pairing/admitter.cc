@@ -112,7 +112,9 @@ Result<JoinRequest> Admitter::admit(Instant now, std::string_view digits) {
     found = &device;
   }
   if (found == nullptr) {
-    return Error{"no device with these digits is waiting; is murmur join still running there?"};
+    return Error{
+        "no device with these digits is waiting; compare them with those that murmur join shows "
+        "there"};
   }
   found->admitted = true;
   return *found->request;

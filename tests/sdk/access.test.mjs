@@ -78,7 +78,7 @@ test("murmur's own commands show a key from a file or the environment", async (t
   const peers = await run(['peers', '--json', '--node', node.url], { env });
   assert.equal(JSON.parse(peers.stdout).self, 'a', peers.stderr);
   const keys = await run(['keys', 'list', '--node', node.url], { env });
-  assert.match(keys.stderr, /does not gossip/);
+  assert.match(keys.stderr, /is not in a cluster/);
 });
 
 test('HTTPS: streams, the owner, and clients that are told who to trust', async (t) => {
@@ -93,7 +93,7 @@ test('HTTPS: streams, the owner, and clients that are told who to trust', async 
   const asked = await run(['ask', 'Why?', '--node', node.url, '--ca-file', cert], { env });
   assert.equal(asked.stdout.trim(), 'forty-two', asked.stderr);
   const owner = await run(['keys', 'list', '--node', node.url, '--ca-file', cert], { env });
-  assert.match(owner.stderr, /does not gossip/);
+  assert.match(owner.stderr, /is not in a cluster/);
   const distrustful = await run(['ask', 'Why?', '--node', node.url], { env });
   assert.equal(distrustful.code, 1);
   assert.match(distrustful.stderr, /certificate is not trusted/);

@@ -308,5 +308,17 @@ test('serve without gossip answers the cluster commands clearly', async (t) => {
   const alone = await startNode(t, 'a', ['--script', script(t, 'model-a', open('a'))]);
   const { code, stderr } = await run(['keys', 'rotate', '--url', alone.url]);
   assert.notEqual(code, 0);
-  assert.match(stderr, /does not gossip/);
+  assert.match(stderr, /is not in a cluster/);
+});
+
+test('the goodbye of a stopped node does not overtake the end of its proposal', async (t) => {
+  const writing = [{ answer: 'one two three four five six seven eight', tokens_per_s: 5 }];
+  const { a, ...others } = await house(t, { a: open('a'), b: writing, c: writing, d: writing });
+  const answer = a.client.chat.completions.create(traced('Why?', { wait_for_all: true }));
+  const stopWhileItWrites = async (node) => {
+    await eventually(async () => (await node.health()).queue.running === 1, `${node.name} writes`);
+    node.signal('SIGTERM');
+  };
+  await Promise.all(Object.values(others).map(stopWhileItWrites));
+  assert.deepEqual(outcomes(await answer), { a: 'done', b: 'done', c: 'done', d: 'done' });
 });

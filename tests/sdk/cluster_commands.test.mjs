@@ -36,17 +36,17 @@ test('a token that is cut, mistyped or none is one line, and is not repeated', a
   }
 });
 
-test('a node with named peers says that it does not gossip', async (t) => {
+test('a node with named peers says that it is not in a cluster', async (t) => {
   const node = await startNode(t, 'attic', ['--script', script(t, 'm', [{ answer: 'hi' }])]);
   const peers = await run(['peers', '--node', node.url]);
   assert.equal(peers.code, 0, peers.stderr);
-  assert.match(peers.stdout, /^attic does not gossip/);
+  assert.match(peers.stdout, /^attic is not in a cluster/);
   const json = JSON.parse((await run(['peers', '--json', '--url', node.url])).stdout);
   assert.deepEqual([json.self, json.gossips, json.members], ['attic', false, []]);
   for (const args of [['keys', 'list'], ['keys', 'rotate'], ['leave']]) {
     const { code, stderr } = await run([...args, '--node', node.url]);
     assert.equal(code, 1, args.join(' '));
-    assert.match(stderr, /does not gossip/);
+    assert.match(stderr, /is not in a cluster/);
     oneLine(stderr);
   }
   assert.equal((await node.health()).status, 'ok', 'and it serves as before');

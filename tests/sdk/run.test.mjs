@@ -1,7 +1,7 @@
 // `murmur run` pulls a model, starts a node in the background and asks it; `ps` and `stop` find it.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { Hub } from './hub.mjs';
@@ -45,6 +45,19 @@ test('run pulls a model once, and one node answers until it is stopped', async (
   const again = await murmur('stop', 'small-Q8_0');
   assert.equal(again.code, 1);
   assert.match(again.stderr, /no node (runs|is called)/);
+});
+
+test('a file that was run is listed by its name, and rm leaves it alone', async (t) => {
+  const { murmur } = await setUp(t);
+  const file = join(scratch(t), 'small-Q8_0.gguf');
+  writeFileSync(file, model);
+  for (const name of [file, 'small-Q8_0']) {
+    assert.equal((await murmur('run', name, 'Hi', '--max-tokens', '4')).code, 0);
+  }
+  assert.equal((await murmur('ps')).stdout.match(/^small-Q8_0/gm).length, 1, 'one node for both');
+  assert.match((await murmur('list')).stdout, /^small-Q8_0/m);
+  assert.match((await murmur('rm', 'small-Q8_0')).stdout, /from the list/);
+  assert.ok(existsSync(file));
 });
 
 test('a node that stays takes the place of an idle one of run, if it can start', async (t) => {

@@ -29,7 +29,8 @@ Result<ChatOptions, Stop> parse_chat(const CommandLine& line) {
   if (!arguments) { return arguments.error(); }
   for (const auto& words : {arguments->words, arguments->after_dashes}) {
     if (!words.empty()) {
-      return options.wrong_usage("unexpected argument \"" + words.front() + "\"");
+      return options.wrong_usage("unexpected argument \"" + words.front() +
+                                 "\"; murmur ask takes a question, and murmur run a model");
     }
   }
   return chat;

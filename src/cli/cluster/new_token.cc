@@ -23,7 +23,7 @@ void add_seed(const http::PeerView& peer, gossip::JoinToken& token) {
 }  // namespace
 
 Result<gossip::JoinToken> new_token(const http::ClusterView& view, const std::string& data_folder) {
-  if (!view.gossips) { return Error{view.self + " does not gossip: there is nothing to join"}; }
+  if (!view.gossips) { return Error{view.self + " is not in a cluster: there is nothing to join"}; }
   if (view.members.empty()) {
     return Error{view.self + " is still loading its model; try again later"};
   }

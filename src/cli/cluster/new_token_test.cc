@@ -88,7 +88,7 @@ TEST_F(NewToken, WithoutAClusterOrAKeyThereIsNone) {
   view_.members.clear();
   EXPECT_NE(refusal().find("still loading"), std::string::npos) << refusal();
   view_.gossips = false;
-  EXPECT_NE(refusal().find("does not gossip"), std::string::npos) << refusal();
+  EXPECT_NE(refusal().find("is not in a cluster"), std::string::npos) << refusal();
 }
 
 }  // namespace

@@ -44,7 +44,8 @@ std::string model_cell(const PeerView& peer) {
 }
 
 std::string queue_cell(const PeerView& peer) {
-  return peer.load ? std::to_string(peer.load->waiting + peer.load->running) : "-";
+  const bool is_here = peer.state == "alive" || peer.state == "suspect";
+  return peer.load && is_here ? std::to_string(peer.load->waiting + peer.load->running) : "-";
 }
 
 std::string rho_cell(const PeerView& peer) {
@@ -55,13 +56,14 @@ std::string rho_cell(const PeerView& peer) {
   return std::to_string(hundredths / 100) + "." + (digits.size() < 2 ? "0" : "") + digits;
 }
 
-/// Returns what the member's model is best at: "numbers 82%". Nothing is said of models that are
-/// mostly wrong, unless that is why a member is passed over.
+/// Returns what the member's model is best at: "numbers 82%".
 std::string skill_cell(const PeerView& peer) {
   if (peer.outvoted) { return "(outvoted)"; }
-  if (peer.skills.empty() || peer.skills.front().accuracy < 0.5) { return "-"; }
-  const http::SkillView& best = peer.skills.front();
-  return best.kind + " " + decimal(100 * best.accuracy, 0) + "%";
+  constexpr std::uint32_t kCheckedMin = 5;  // with fewer, the figure is little more than a guess
+  const auto best = std::ranges::find_if(
+      peer.skills, [](const http::SkillView& skill) { return skill.checked >= kCheckedMin; });
+  return best == peer.skills.end() ? "-"
+                                   : best->kind + " " + decimal(100 * best->accuracy, 0) + "%";
 }
 
 /// A column, and the screen width that it needs.
@@ -125,9 +127,7 @@ std::string headline(const ClusterView& view) {
   if (view.datagrams_dropped > 0) {
     text += ", " + counted(view.datagrams_dropped, "datagram", "datagrams") + " not understood";
   }
-  if (view.awareness > 0) {
-    text += "; this node is slow (awareness " + std::to_string(view.awareness) + ")";
-  }
+  if (view.awareness > 0) { text += "; this node has recently missed replies from others"; }
   return one_line(text);
 }
 
@@ -201,9 +201,10 @@ std::string change(const PeerView* before, const PeerView& now) {
 
 /// Returns why a node has no members, not even itself.
 std::string reason_without_members(const ClusterView& view) {
-  return view.self + (view.gossips ? " is still loading its model, and will then join its cluster"
-                                   : " does not gossip: it asks only the peers given with --peer "
-                                     "(murmur up and join use gossip)");
+  return view.self + (view.gossips
+                          ? " is still loading its model, and will then join its cluster"
+                          : " is not in a cluster: it asks only the peers given with --peer "
+                            "(murmur up or join starts a node in a cluster)");
 }
 
 std::vector<std::string> member_lines(const ClusterView& view, const PeersLook& look) {

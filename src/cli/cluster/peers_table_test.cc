@@ -59,7 +59,7 @@ TEST(PeersTable, ShowsThisNodeThenLivingMembersThenTheOthers) {
       "-          -\n"
       "   cellar  10.0.0.8:7946  ◐ suspect  qwen3-0.6b          31  numbers 82%      3  0.31  0.42 "
       "ms     0.40 s\n"
-      "   gone    10.0.0.8:7946  ○ left     qwen3-0.6b          31  numbers 82%      3  0.31  0.42 "
+      "   gone    10.0.0.8:7946  ○ left     qwen3-0.6b          31  numbers 82%      -  0.31  0.42 "
       "ms     0.40 s\n");
 }
 
@@ -68,6 +68,12 @@ TEST(PeersTable, ARecordWithoutASignatureIsMarked) {
   view.members[3].trusted = false;
   EXPECT_NE(joined(peers_lines(view, {.columns = 120})).find("qwen3-0.6b (unsigned)"),
             std::string::npos);
+}
+
+TEST(PeersTable, SaysWhyAMemberIsPassedOver) {
+  ClusterView view = cluster();
+  view.members[3].outvoted = true;
+  EXPECT_NE(joined(peers_lines(view, {.columns = 120})).find("(outvoted)"), std::string::npos);
 }
 
 TEST(PeersTable, FitsIntoTheScreen) {
@@ -108,7 +114,7 @@ TEST(PeersTable, ANodesTextCannotControlTheTerminal) {
 TEST(PeersTable, ANodeWithConfiguredPeersSaysThatItDoesNotGossip) {
   const auto lines = peers_lines({.self = "attic"}, {});
   ASSERT_EQ(lines.size(), 1U);
-  EXPECT_TRUE(lines[0].starts_with("attic does not gossip")) << lines[0];
+  EXPECT_TRUE(lines[0].starts_with("attic is not in a cluster")) << lines[0];
 }
 
 TEST(PeersTable, ANodeThatHasNotEnteredItsClusterIsLoading) {

@@ -42,8 +42,9 @@ Result<std::string> remove(models::Store& store, const std::string& name) {
   }
   const auto bytes = store.remove(stored);
   if (!bytes) { return bytes.error(); }
-  return Result<std::string>(boost::system::in_place_value,
-                             "removed " + stored + "; " + bytes_text(*bytes) + " are free again");
+  const std::string freed =
+      *bytes == 0 ? " from the list" : "; " + bytes_text(*bytes) + " are free again";
+  return Result<std::string>(boost::system::in_place_value, "removed " + stored + freed);
 }
 
 }  // namespace
@@ -51,9 +52,10 @@ Result<std::string> remove(models::Store& store, const std::string& name) {
 int models_command(const CommandLine& line) {
   std::string data_folder;
   bool json = false;
-  Options options({"models",
-                   "Lists the models that were pulled, and GGUF files that you put beside them.",
-                   "[FLAGS]", "murmur models\nmurmur models --json"});
+  Options options(
+      {"models",
+       "Lists the models that were pulled or run, and GGUF files that you put beside them.",
+       "[FLAGS]", "murmur models\nmurmur models --json"});
   options.add({"--data", "FOLDER", kDataHelp}, text_into(data_folder));
   options.add_switch("--json", json, "Print one JSON object instead");
   const Result<Arguments, Stop> arguments = options.parse(line);

@@ -25,7 +25,8 @@ Error not_there(const std::string& name, const models::Store& store) {
     return Error{"the model " + name + " is not here yet; get it with murmur pull " + name};
   }
   return Error{"there is no file " + name + ", and no model of that name" +
-               did_you_mean(name, known) + " (murmur models lists those that were pulled)"};
+               did_you_mean(name, known) +
+               " (murmur models lists those on this device, murmur pull those to download)"};
 }
 
 }  // namespace

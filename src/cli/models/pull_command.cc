@@ -97,7 +97,13 @@ Result<models::Pulled, int> pull_model(const PullOptions& options, const std::st
   if (command.interrupt.raised()) {
     return report(options.command, stopped_text(progress), killed_by(command.interrupt.signal()));
   }
-  return report(options.command, pulled.error().message, kFailed);
+  // Other commands pull by themselves, perhaps a model that the user has not named.
+  const std::string cure =
+      options.command == "pull"
+          ? ""
+          : " (" + options.what +
+                " was not downloaded; the path of a GGUF file works as a model, too)";
+  return report(options.command, pulled.error().message + cure, kFailed);
 }
 
 int pull_command(const CommandLine& line) {

@@ -92,7 +92,10 @@ class BackgroundNode {
 /// unknown which authority signed their certificates.
 std::optional<std::string> url_of_node_with(const std::string& source, const std::string& folder) {
   for (const daemon::RunningNode& node : daemon::running_nodes(folder)) {
-    if (node.source == source && node.url.starts_with("http://")) { return node.url; }
+    std::error_code ignored;
+    const bool is_same =
+        node.source == source || std::filesystem::equivalent(node.source, source, ignored);
+    if (is_same && node.url.starts_with("http://")) { return node.url; }
   }
   return std::nullopt;
 }

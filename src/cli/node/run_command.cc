@@ -6,10 +6,14 @@
 #include "cli/ask/talk.h"
 #include "cli/command.h"
 #include "cli/models/find_model.h"
+#include "cli/models/models_folder.h"
 #include "cli/node/background_node.h"
 #include "cli/options/exit_code.h"
 #include "cli/options/options.h"
 #include "cli/options/stop.h"
+#include "cli/terminal/output.h"
+#include "daemon/data_folder.h"
+#include "models/store.h"
 
 namespace murmur::cli {
 namespace {
@@ -32,7 +36,7 @@ Result<RunOptions, Stop> parse_run(const CommandLine& line, bool stdin_is_termin
        "Chats with a model on this device. With a prompt, prints one answer and exits. Pulls\n"
        "the model first if it is not here, and starts a node in the background if no node runs\n"
        "the model yet. That node stops five minutes after the last question; murmur ps shows it,\n"
-       "and murmur stop stops it.",
+       "and murmur stop stops it. Other devices are asked only with --plan, --layers or --fan-out.",
        "[FLAGS] MODEL [PROMPT]... [-]", kRunExample});
   options.add(
       {"--data", "FOLDER", "Data folder, which holds models/; default: ~/.local/share/murmur"},
@@ -59,6 +63,16 @@ Result<RunOptions, Stop> parse_run(const CommandLine& line, bool stdin_is_termin
   return run;
 }
 
+/// Tells a person whose device is in a cluster that the other devices are not asked.
+void mention_cluster(const std::string& data_folder) {
+  const Result<std::string> folder = data_folder_or_default(data_folder);
+  Output errors(STDERR_FILENO);
+  if (!folder || !errors.is_terminal()) { return; }
+  const Result<gossip::Keyring> keyring = daemon::keyring_in(*folder);
+  if (!keyring || keyring->empty()) { return; }
+  errors.write("(only this model answers; murmur chat asks your cluster while murmur up runs)\n");
+}
+
 }  // namespace
 
 int run_command(const CommandLine& line) {
@@ -66,9 +80,13 @@ int run_command(const CommandLine& line) {
   if (!run) { return report(run.error()); }
   const Result<std::string, int> file = find_or_pull("run", run->model, run->data_folder);
   if (!file) { return file.error(); }
-  const FindNode find_node = [&file](AskPlace place) -> Result<NodeAddress> {
+  if (run->ask.question.layers == 0U) { mention_cluster(run->data_folder); }
+  const Result<std::string> folder = models_folder(run->data_folder);
+  const FindNode find_node = [&](AskPlace place) -> Result<NodeAddress> {
     const Result<std::string> url = node_with(*file, place);
     if (!url) { return url.error(); }
+    // The model works, so from now on its name is enough.
+    if (folder) { models::Store(*folder).link(*file); }
     return node_address({.url = *url});
   };
   const bool has_prompt = !run->ask.question.prompt.empty() || run->ask.reads_stdin;

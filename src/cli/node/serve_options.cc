@@ -49,7 +49,6 @@ Result<void> check_peers(const daemon::NodeConfig& config) {
   return {};
 }
 
-/// Takes the model and the API's port of the last start in a cluster if none is given.
 /// Returns the model of a device that never had one: the largest that is here, or a small one,
 /// which is then pulled.
 std::string first_model(const std::string& data_folder) {
@@ -58,6 +57,7 @@ std::string first_model(const std::string& data_folder) {
   return largest == models.end() ? "qwen2.5-0.5b-instruct" : largest->path;
 }
 
+/// Takes the model and the API's port of the last start in a cluster if none is given.
 void recall_last_start(const std::optional<std::uint16_t>& port, daemon::NodeConfig& config) {
   if (port) { config.port = *port; }
   const Result<std::string> folder = data_folder_or_default(config.cluster.data_folder);
