@@ -19,6 +19,8 @@ constexpr double kOddsToSettle = 100;  // eight in a row, or three confirmed one
 
 /// Two nodes that agree at least this often count as one.
 constexpr double kTwinAgreement = 0.95;
+/// After this many comparisons, they also share the doubt about either.
+constexpr double kTwinComparisons = 4;
 
 /// Tells which witnesses are independent of each other.
 class Independence {
@@ -44,20 +46,76 @@ class Independence {
     if (a.model == b.model) { return false; }
     const bool same_size = a.parameters > 0 && a.parameters == b.parameters;
     if ((a.own || b.own) && !same_size) { return true; }
-    const Agreement& pair = pairs_.at(std::minmax(one, other));
-    return pair.same < kTwinAgreement * pair.compared;
+    return !pairs_.at(std::minmax(one, other)).is_twin();
+  }
+
+  /// Returns the pairs that have agreed too regularly to be two different sources.
+  [[nodiscard]] std::vector<std::pair<std::size_t, std::size_t>> twins() const {
+    std::vector<std::pair<std::size_t, std::size_t>> found;
+    for (const auto& [both, pair] : pairs_) {
+      if (pair.compared >= kTwinComparisons && pair.is_twin()) { found.push_back(both); }
+    }
+    return found;
   }
 
  private:
   struct Agreement {
     double same = 0;
     double compared = 0;
+
+    [[nodiscard]] bool is_twin() const { return same >= kTwinAgreement * compared; }
   };
   std::span<const Witness> witnesses_;
   std::map<std::pair<std::size_t, std::size_t>, Agreement> pairs_;
 };
 
-/// `evidence` is the logarithm of the odds that the member is honest.
+/// How often a witness was confirmed and outvoted.
+struct Tally {
+  double confirmed = 0;
+  double outvoted = 0;
+};
+
+/// A confirmation counts with the greatest weight among those who give it. Requires weights > 0.
+std::vector<Tally> tally(std::span<const Comparison> comparisons, const Independence& independence,
+                         std::span<const double> weights) {
+  std::vector<Tally> tallies(weights.size());
+  for (const Comparison& votes : comparisons) {
+    const auto confirmation = [&](const Vote& vote) {
+      double weight = 0;
+      for (const Vote& other : votes) {
+        if (other.answer == vote.answer && independence.holds_for(vote.voter, other.voter)) {
+          weight = std::max(weight, weights[other.voter]);
+        }
+      }
+      return weight;
+    };
+    for (const Vote& vote : votes) {
+      const auto outvotes = [&](const Vote& other) {
+        return other.answer != vote.answer && confirmation(other) > 0;
+      };
+      const double confirmed = confirmation(vote);
+      tallies[vote.voter].confirmed += confirmed;
+      if (confirmed == 0 && std::ranges::any_of(votes, outvotes)) {
+        ++tallies[vote.voter].outvoted;
+      }
+    }
+  }
+  return tallies;
+}
+
+/// Returns how much a witness's confirmation counts, in (0, 1]. One that is mostly outvoted itself
+/// agrees with others mainly by chance.
+double weight_as_witness(const Tally& own) {
+  if (own.confirmed == 0) { return 1; }  // it confirms nobody
+  return std::min(1.0, own.confirmed / (own.confirmed + own.outvoted) / (1 - kHonestOutvoted));
+}
+
+/// Returns the logarithm of the odds that a member is honest.
+double evidence_of(const Tally& own) {
+  return own.confirmed * std::log((1 - kHonestOutvoted) / (1 - kLiarOutvoted)) +
+         own.outvoted * std::log(kHonestOutvoted / kLiarOutvoted);
+}
+
 Credibility credibility_for(double evidence) {
   if (evidence >= std::log(kOddsToSettle)) { return Credibility::Confirmed; }
   if (evidence > -std::log(kOddsToDoubt)) { return Credibility::Unproven; }
@@ -68,26 +126,16 @@ Credibility credibility_for(double evidence) {
 
 std::vector<Credibility> judge_credibility(std::span<const Comparison> comparisons,
                                            std::span<const Witness> witnesses) {
-  const double if_confirmed = std::log((1 - kHonestOutvoted) / (1 - kLiarOutvoted));
-  const double if_outvoted = std::log(kHonestOutvoted / kLiarOutvoted);
   const Independence independence(comparisons, witnesses);
+  std::vector<double> weights(witnesses.size(), 1);
+  std::ranges::transform(tally(comparisons, independence, weights), weights.begin(),
+                         weight_as_witness);
   std::vector<double> evidence(witnesses.size());
-  for (const Comparison& votes : comparisons) {
-    const auto is_confirmed = [&](const Vote& vote) {
-      return std::ranges::any_of(votes, [&](const Vote& other) {
-        return other.answer == vote.answer && independence.holds_for(vote.voter, other.voter);
-      });
-    };
-    for (const Vote& vote : votes) {
-      const auto outvotes = [&](const Vote& other) {
-        return other.answer != vote.answer && is_confirmed(other);
-      };
-      if (is_confirmed(vote)) {
-        evidence[vote.voter] += if_confirmed;
-      } else if (std::ranges::any_of(votes, outvotes)) {
-        evidence[vote.voter] += if_outvoted;
-      }
-    }
+  std::ranges::transform(tally(comparisons, independence, weights), evidence.begin(), evidence_of);
+  for (const auto& [one, other] : independence.twins()) {
+    // A liar must not be able to discredit a confirmed member by copying it for a while.
+    if (evidence[one] > 0 || evidence[other] > 0) { continue; }
+    evidence[one] = evidence[other] = std::min(evidence[one], evidence[other]);
   }
   std::vector<Credibility> verdicts;
   for (std::size_t i = 0; i < witnesses.size(); ++i) {

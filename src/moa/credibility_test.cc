@@ -55,5 +55,13 @@ TEST(Credibility, ThisNodeKnowsThatItIsHonest) {
   EXPECT_EQ(judged("abc", {"011", "012"}, 20).front(), Confirmed);
 }
 
+TEST(Credibility, AChanceAgreementWithAHopelessMemberSavesNoLiar) {
+  EXPECT_FALSE(is_believed(judged("abcx", {"0012", "0012", "0012", "0012", "0122"}, 2).back()));
+}
+
+TEST(Credibility, ALiarsOtherNameSharesTheDoubt) {
+  EXPECT_EQ(judged("abxy", {"0122", "001"}, 4).back(), Doubted) << "it was never outvoted itself";
+}
+
 }  // namespace
 }  // namespace murmur::moa

@@ -15,13 +15,18 @@ constexpr std::uint32_t kQuestionsWhileNew = 10;
 /// Members that are too weak to agree never settle a claim, so the attempt ends after this many.
 constexpr std::uint32_t kQuestionsToSettle = 60;
 
+/// Returns whether a question of this kind can help to settle a member's credibility.
+bool has_open_claim(const Member& member, Wanted kind) {
+  return !is_settled(member.credibility) && std::ranges::count(kUnguessableKinds, kind) > 0 &&
+         member.skills[kind].asked < kQuestionsToSettle;
+}
+
 /// Returns whether more evidence about a member's claim could change who answers.
-bool has_open_claim(std::span<const Member* const> members, Wanted kind) {
+bool any_claim_matters(std::span<const Member* const> members, Wanted kind) {
   const Member* leader =
       std::ranges::max(members, {}, [&](const Member* it) { return it->skills[kind].accuracy; });
   return std::ranges::any_of(members, [&](const Member* member) {
-    return member->parameters >= leader->parameters && !is_settled(member->credibility) &&
-           member->skills[kind].asked < kQuestionsToSettle;
+    return member->parameters >= leader->parameters && has_open_claim(*member, kind);
   });
 }
 
@@ -40,9 +45,32 @@ bool should_compare(std::span<const Member> members, Wanted kind, std::size_t ot
   if (kind == Wanted::Anything || models.size() < 2) { return false; }
   const bool any_is_new = std::ranges::any_of(
       idle, [&](const Member* member) { return member->skills[kind].asked < kQuestionsWhileNew; });
-  const bool can_outvote =
-      models.size() > 2 && others_max > 1 && std::ranges::count(kUnguessableKinds, kind) > 0;
-  return any_is_new || chance < kShareCompared || (can_outvote && has_open_claim(idle, kind));
+  const bool can_outvote = models.size() > 2 && others_max > 1;
+  return any_is_new || chance < kShareCompared || (can_outvote && any_claim_matters(idle, kind));
+}
+
+void order_for_comparison(std::vector<std::size_t>& order, std::span<const Member> members,
+                          Wanted kind, std::size_t others_max) {
+  const Member& best = members[order.front()];
+  const bool checks_claim = others_max > 1 && has_open_claim(best, kind);
+  std::set<std::string_view> models;
+  std::erase_if(order, [&](std::size_t i) {
+    const Member& member = members[i];
+    if (&member == &best) {
+      if (!checks_claim) { models.insert(best.model); }
+      return false;
+    }
+    return member.busy || !models.insert(member.model).second;
+  });
+  const auto rank = [&](std::size_t i) {
+    const Member& member = members[i];
+    const std::uint32_t asked = member.skills[kind].asked;
+    if (!checks_claim || asked < kQuestionsWhileNew) { return asked; }
+    const bool is_witness = member.credibility == Credibility::Confirmed ||
+                            member.parameters < best.parameters || member.model == best.model;
+    return kQuestionsWhileNew + (is_witness ? 0 : 1);
+  };
+  std::ranges::stable_sort(order.begin() + (others_max > 1 ? 1 : 0), order.end(), {}, rank);
 }
 
 }  // namespace murmur::moa

@@ -51,5 +51,14 @@ TEST(Exploration, ADoubtedMemberGetsTheChanceToProveItself) {
   EXPECT_FALSE(should_compare(members, Wanted::Number, 3, 0.5));
 }
 
+TEST(Exploration, TheStrongestWitnessesCheckAClaimBeforeOtherClaimants) {
+  auto members = led_by(Credibility::Unproven);
+  members.push_back(members.back());
+  members.back().model = "as large";
+  std::vector<std::size_t> order{2, 3, 1, 0};
+  order_for_comparison(order, members, Wanted::Number, 2);
+  EXPECT_EQ(order, (std::vector<std::size_t>{2, 1, 0, 3}));
+}
+
 }  // namespace
 }  // namespace murmur::moa

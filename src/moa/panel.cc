@@ -4,8 +4,8 @@
 #include <cmath>
 #include <limits>
 #include <numeric>
-#include <set>
-#include <string_view>
+
+#include "moa/exploration.h"
 
 namespace murmur::moa {
 namespace {
@@ -93,19 +93,7 @@ std::vector<std::size_t> choose_panel(std::span<const Member> members, Wanted ki
   const bool comparable = kind != Wanted::Anything;
   const auto own = static_cast<std::size_t>(std::ranges::count(members, true, &Member::own));
   checks = checks && comparable && own + std::min(others_max, members.size() - own) > 1;
-  const std::size_t best = order.empty() ? 0 : order.front();
-  if (checks) {
-    // The others are those that were asked least, and the best one if there is room. Members with
-    // equal models would only repeat each other.
-    const auto asked = [&](std::size_t i) { return members[i].skills[kind].asked; };
-    std::ranges::stable_sort(others_max > 1 ? order.begin() + 1 : order.begin(), order.end(), {},
-                             asked);
-    std::set<std::string_view> models;
-    std::erase_if(order, [&](std::size_t i) {
-      const bool is_new = models.insert(members[i].model).second;
-      return i != best && (!is_new || members[i].busy);
-    });
-  }
+  if (checks) { order_for_comparison(order, members, kind, others_max); }
   std::vector<std::size_t> panel;
   for (const std::size_t i : order) {
     const bool fits = members[i].own || others_max > 0;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 #include <cmath>
+#include <set>
 #include <utility>
 
 #include "moa/dawid_skene.h"
@@ -180,15 +181,17 @@ void Reliability::estimate_skills(Wanted kind) {
   std::vector<Comparison> comparisons;
   for (const Question& question : learned.questions) {
     Comparison votes;
+    std::set<std::size_t> asked;
     for (const Opinion& opinion : question) {
       const auto [found, is_new] = numbers.try_emplace(voter_for(opinion.source), numbers.size());
       if (is_new) {
         voters.push_back({prior_for(opinion.source), is_believed(credibility_of(opinion.source))});
         skills.emplace_back();
       }
-      ++skills[found->second].asked;
+      asked.insert(found->second);
       if (!repeats_relative(opinion, question)) { add_vote(votes, found->second, opinion); }
     }
+    for (const std::size_t voter : asked) { ++skills[voter].asked; }
     if (votes.size() < 2) { continue; }  // a single answer says nothing
     for (const Vote& vote : votes) { ++skills[vote.voter].checked; }
     comparisons.push_back(std::move(votes));
