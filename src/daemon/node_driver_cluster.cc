@@ -369,6 +369,10 @@ http::ClusterView NodeDriver::cluster() const {
     view.troubles.push_back(trouble.text);
     view.missed_key_change = view.missed_key_change || subject == kKey;
   }
+  if (view.members.size() == 1 && view.troubles.empty() && cluster_->remembers_others()) {
+    view.troubles.emplace_back(
+        "no other device of this cluster can be reached; they appear here when they are back");
+  }
   if (join_requests_) {
     for (const pairing::JoinRequest& device : join_requests_->waiting()) {
       view.join_requests.push_back({device.name, device.digits});

@@ -153,6 +153,7 @@ void ChatSession::ask_open_question() {
     note("the model's context is full, so it has not read the oldest turns");
   }
   if (is_cut_off(*answer, settings_)) { note(std::string(kCutOff)); }
+  if (answer->finish_reason == "length" && settings_.max_tokens) { note("cut at the token limit"); }
   conversation_.answer(answer->text);
   last_answer_ = std::move(*answer);
   if (traces_) { show_trace(); }

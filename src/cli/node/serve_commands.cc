@@ -5,13 +5,16 @@
 
 #include "cli/command.h"
 #include "cli/models/find_model.h"
+#include "cli/models/models_folder.h"
 #include "cli/node/nearby_cluster.h"
 #include "cli/node/serve_options.h"
 #include "cli/node/stop_node.h"
 #include "cli/options/stop.h"
 #include "daemon/lan_discovery.h"
 #include "daemon/run_node.h"
+#include "engine/gguf_check.h"
 #include "gossip/join_token.h"
+#include "models/store.h"
 #include "net/own_address.h"
 
 namespace murmur::cli {
@@ -53,6 +56,11 @@ Result<void, int> get_model(const std::string& command, daemon::NodeConfig& conf
       find_or_pull(command, config.model_path, config.cluster.data_folder);
   if (!file) { return file.error(); }
   config.model_path = *std::move(file);
+  // As with `murmur run`, its name is enough from now on. `serve` has no data folder.
+  const Result<std::string> folder = models_folder(config.cluster.data_folder);
+  if (command == "serve" || !folder) { return {}; }
+  const auto summary = engine::check_gguf(config.model_path);
+  if (summary && summary->accessory.empty()) { models::Store(*folder).link(config.model_path); }
   return {};
 }
 

@@ -26,6 +26,10 @@ Result<void> stop_node(const daemon::RunningNode& node) {
                  " cannot be stopped: " + std::strerror(errno)};
   }
   pollfd ended{process, POLLIN, 0};
+  constexpr int kSilentMilliseconds = 2000;
+  if (::poll(&ended, 1, kSilentMilliseconds) == 0) {
+    Output(STDERR_FILENO).write("waiting for the node to finish its answers\n");
+  }
   while (::poll(&ended, 1, -1) < 0 && errno == EINTR) {}
   ::close(process);
   return {};

@@ -142,6 +142,8 @@ Result<void> conclude(cli::CommandContext& command, const EvalOptions& options,
   if (!written) { return written; }
   command.output.write(options.json ? to_json(summary) + "\n"
                                     : eval_table(summary, command.output.table_columns()));
+  const std::string recording = options.record.empty() ? "" : " and " + options.record;
+  command.errors.write("wrote " + options.folder + recording + "\n");
   return {};
 }
 

@@ -59,7 +59,8 @@ Result<void> evaluate_recordings(const EvalOptions& options, cli::Output& output
   const std::size_t questions = loaded->questions.size();
   if (options.learn >= questions) {
     return Error{"--learn: there are only " + std::to_string(questions) +
-                 " questions, and those for learning do not count"};
+                 " questions, and the first " + std::to_string(options.learn) +
+                 " are for learning; --learn 0 counts them all"};
   }
   const auto others = static_cast<std::uint32_t>(loaded->models.size() - 1);
   const auto settings =
