@@ -38,7 +38,7 @@ TEST(Report, TheTableHasARowPerGenerationAndShowsFailures) {
   EXPECT_EQ(report_table(the_answer(), 120),
             "node    model   layer  class      tokens  queue wait    ttft  tokens/s   bytes\n"
             "node-1  tiny-1      1  propose         7        0 ms   32 ms        93       -\n"
-            "node-2  tiny-2      1  propose         0           -       -         -   310 B\n"
+            "node-2  tiny-2      1  propose         -           -       -         -   310 B\n"
             "node-3  tiny-3      2  refine          5      1.20 s  1.40 s       8.4  3.0 kB\n"
             "node-1  tiny-1      -  aggregate      20           -   80 ms        90       -\n"
             "node-2 (layer 1): peer_failed, connection refused\n");
