@@ -42,7 +42,7 @@ asio::awaitable<std::optional<Failure>> embed_next(net::HttpClient& client,
   std::string tokens_path = "/tokenize";
   auto answer = co_await ask(client, std::move(tokens_path), work.tokens_wanted());
   if (!answer) { co_return answer.error(); }
-  const auto tokens = work.take_tokens(*answer);
+  const auto tokens = work.take_tokens(*answer, context_tokens);
   if (!tokens) { co_return unreadable_answer(); }
   if (*tokens > context_tokens) { co_return too_long(*tokens, context_tokens); }
   std::string vectors_path = "/v1/embeddings";

@@ -205,18 +205,16 @@ std::optional<Result<ActiveChat, Response>> start_translated(const Request& requ
   if (!asked) { return error_response(asked.error(), api_format); }
   const ClientApi api{api_format, request.body};
   if (plan) { return start_run(body, api, *plan, model, place); }
-  const bool is_raw = openai::is_raw_prompt(api_format, sent.root());
-  const auto good = is_raw ? Result<void, openai::ApiError>() : body.check_messages();
+  const openai::ApiFormat format = openai::engine_format(api_format, sent.root());
+  const bool is_chat = format == openai::ApiFormat::Chat;
+  const auto good = is_chat ? body.check_messages() : Result<void, openai::ApiError>();
   if (!good) { return error_response(good.error(), api_format); }
   if (!is_always && !demands_form(*chat)) { return std::nullopt; }
 
   ActiveChat active;
   active.reply = reply_to(api, *asked, model, place);
-  openai::PlainRequest plain{std::move(*chat)};
-  if (is_raw) {
-    plain.api_format = openai::ApiFormat::Text;
-    plain.path = "/v1/completions";
-  }
+  openai::PlainRequest plain{std::move(*chat), format};
+  if (!is_chat) { plain.path = format == openai::ApiFormat::Text ? "/v1/completions" : "/infill"; }
   active.request = place.service.submit_plain(wrapped(std::move(plain)), *active.reply);
   return active;
 }

@@ -25,6 +25,7 @@ void AnswerWriter::add(const prompt::Delta& delta) {
 
 void AnswerWriter::end(const End& end) {
   begin_once();
+  if (!blocks_.empty()) { blocks_.back().is_cut = end.finish == prompt::FinishReason::Length; }
   close_last();
   conclude(end);
 }
@@ -85,11 +86,12 @@ void AnswerWriter::add_calls(std::string_view chunk) {
   }
 }
 
-/// The text of an older completion is only in its event.
+/// The text of an older completion, and of llama.cpp's own, is only in its event.
 void AnswerWriter::add_completion(std::string_view chunk) {
-  if (chunk.find("\"text_completion\"") == chunk.npos) { return; }
+  const bool is_older = chunk.find("\"text_completion\"") != chunk.npos;
+  if (!is_older && chunk.find("\"tokens_predicted\"") == chunk.npos) { return; }
   JsonReader reader(chunk, kPieceLimits);
-  const Field text = reader.root()["choices"].first()["text"];
+  const Field text = is_older ? reader.root()["choices"].first()["text"] : reader.root()["content"];
   add_piece({.kind = Kind::Text}, text.text().value_or(""));
 }
 

@@ -51,6 +51,7 @@ class AnswerWriter {
     std::string call_id = {};  ///< for tool calls
     std::string tool = {};     ///< the called tool's name
     std::string text = {};     ///< everything so far; for a tool call its arguments
+    bool is_cut = false;       ///< it ended at the token limit
   };
 
   virtual void begin() = 0;

@@ -168,6 +168,7 @@ TEST(AnswerWriter, AnAnswerThatWasCutIsMarked) {
     } else {
       EXPECT_EQ(written.names.back(), "response.incomplete");
       EXPECT_EQ(whole.at("incomplete_details").at("reason"), "max_output_tokens");
+      EXPECT_EQ(whole.at("output").as_array().back().at("status"), "incomplete");
     }
   }
 }

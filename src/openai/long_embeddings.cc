@@ -13,16 +13,14 @@ namespace {
 constexpr JsonReader::Limits kInputLimits{.depth = 16, .values = 4'000'000};
 constexpr std::size_t kInputsMax = 1'000'000;
 
-/// Returns the batch size in llama-server's message: "input (420 tokens) is too large to process.
-/// increase the physical batch size (current batch size: 256)"; 0 for other messages.
-std::size_t batch_in(std::string_view refusal) {
-  constexpr std::string_view kBefore = "current batch size: ";
-  const std::size_t at = refusal.find(kBefore);
-  std::size_t batch = 0;
-  if (at == refusal.npos) { return batch; }
-  const std::string_view number = refusal.substr(at + kBefore.size());
-  std::from_chars(number.data(), number.data() + number.size(), batch);
-  return batch;
+/// Returns the number that follows `label` in llama-server's message, or 0.
+std::size_t limit_in(std::string_view refusal, std::string_view label) {
+  const std::size_t at = refusal.find(label);
+  std::size_t limit = 0;
+  if (at == refusal.npos) { return limit; }
+  const std::string_view number = refusal.substr(at + label.size());
+  std::from_chars(number.data(), number.data() + number.size(), limit);
+  return limit;
 }
 
 /// Returns the texts of an input, which is one text or a list of them. A text is a string or a list
@@ -44,9 +42,11 @@ std::vector<std::string> inputs_in(const Field& input) {
 std::optional<LongEmbeddings> LongEmbeddings::after(std::string_view request,
                                                     std::string_view refusal) {
   LongEmbeddings work;
-  work.batch_ = batch_in(refusal);
+  work.batch_ = limit_in(refusal, "current batch size: ");
   JsonReader reader(request, kInputLimits);
   const Field body = reader.root();
+  work.truncates_ = body["truncate"].boolean().value_or(false);
+  if (work.batch_ == 0 && work.truncates_) { work.batch_ = limit_in(refusal, "context size ("); }
   if (work.batch_ == 0 || !body["input"].exists()) { return std::nullopt; }
   work.texts_ = inputs_in(body["input"]);
   work.is_base64_ = body["encoding_format"].text() == "base64";
@@ -61,11 +61,17 @@ std::string LongEmbeddings::tokens_wanted() const {
   return out.take();
 }
 
-std::optional<std::size_t> LongEmbeddings::take_tokens(std::string_view answer) {
+std::optional<std::size_t> LongEmbeddings::take_tokens(std::string_view answer,
+                                                       std::size_t context_tokens) {
   JsonReader reader(answer, kInputLimits);
   tokens_.clear();
   for (const Field& token : reader.root()["tokens"].items(kInputsMax)) {
     tokens_.push_back(token.json());
+  }
+  if (truncates_ && context_tokens > 1 && tokens_.size() >= context_tokens) {
+    // The server needs one free place. The last token stays, because it may mark the end.
+    tokens_[context_tokens - 2] = tokens_.back();
+    tokens_.resize(context_tokens - 1);
   }
   if (reader.problem() || tokens_.empty()) { return std::nullopt; }
   return tokens_.size();

@@ -23,8 +23,10 @@ class LongEmbeddings {
   [[nodiscard]] bool done() const { return vectors_.size() == texts_.size(); }
   /// Returns the body for /tokenize. Requires !done().
   [[nodiscard]] std::string tokens_wanted() const;
-  /// Returns how many tokens the text has, or nothing if the answer cannot be read.
-  [[nodiscard]] std::optional<std::size_t> take_tokens(std::string_view answer);
+  /// Returns how many tokens the text has, or nothing if the answer cannot be read. Cuts the text
+  /// to fit `context_tokens` if the request has `"truncate": true`.
+  [[nodiscard]] std::optional<std::size_t> take_tokens(std::string_view answer,
+                                                       std::size_t context_tokens = SIZE_MAX);
   /// Returns the body for /v1/embeddings.
   [[nodiscard]] std::string vectors_wanted() const;
   /// Returns false if the answer cannot be read.
@@ -36,6 +38,7 @@ class LongEmbeddings {
  private:
   std::vector<std::string> texts_;  // JSON: a string, or a list of tokens
   bool is_base64_ = false;
+  bool truncates_ = false;
   std::size_t batch_ = 0;
   std::string model_;
   std::vector<std::string> tokens_;  // of the current text

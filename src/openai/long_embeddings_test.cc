@@ -68,5 +68,17 @@ TEST(LongEmbeddings, ReportsAnInvalidAnswer) {
   EXPECT_FALSE(work->take_vectors("no JSON"));
 }
 
+TEST(LongEmbeddings, CutsATextToTheContextOnlyIfAskedTo) {
+  constexpr std::string_view kTokens = R"({"tokens":[10,11,12,13,14]})";
+  EXPECT_EQ(LongEmbeddings::after(R"({"input":"x"})", kTooLong)->take_tokens(kTokens, 4), 5U);
+  auto work = LongEmbeddings::after(R"({"input":"x","truncate":true})", kTooLong);
+  EXPECT_EQ(work->take_tokens(kTokens, 4), 3U);
+  EXPECT_EQ(json::parse(work->vectors_wanted()).at("input"), json::parse("[[10],[11,14]]"));
+  constexpr std::string_view kFull =
+      "request (5 tokens) exceeds the available context size (4 tokens)";
+  EXPECT_TRUE(LongEmbeddings::after(R"({"input":"x","truncate":true})", kFull));
+  EXPECT_FALSE(LongEmbeddings::after(R"({"input":"x"})", kFull));
+}
+
 }  // namespace
 }  // namespace murmur::openai

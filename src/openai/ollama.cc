@@ -48,7 +48,7 @@ std::optional<std::string> answer_to_load(ApiFormat api_format, const Field& bod
   const Field question = body[is_chat ? "messages" : "prompt"];
   const bool is_empty = !question.exists() || (question.is_text() && question.size() == 0) ||
                         (question.is_list() && question.size() == 0);
-  if (!is_empty || body["images"].size() > 0) { return std::nullopt; }
+  if (!is_empty || body["images"].size() > 0 || body["suffix"].size() > 0) { return std::nullopt; }
   JsonWriter out;
   out.begin_object().member("model", body["model"].text().value_or(""));
   out.member("created_at", ollama_time(now_s));
@@ -63,8 +63,10 @@ std::optional<std::string> answer_to_load(ApiFormat api_format, const Field& bod
   return out.take();
 }
 
-bool is_raw_prompt(ApiFormat api_format, const Field& body) {
-  return api_format == ApiFormat::OllamaPrompt && body["raw"].boolean().value_or(false);
+ApiFormat engine_format(ApiFormat api_format, const Field& body) {
+  if (api_format != ApiFormat::OllamaPrompt) { return ApiFormat::Chat; }
+  if (body["raw"].boolean().value_or(false)) { return ApiFormat::Text; }
+  return body["suffix"].size() > 0 ? ApiFormat::Native : ApiFormat::Chat;
 }
 
 }  // namespace murmur::openai

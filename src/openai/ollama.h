@@ -34,9 +34,9 @@ namespace murmur::openai {
 [[nodiscard]] std::optional<std::string> answer_to_load(ApiFormat api_format, const Field& body,
                                                         std::int64_t now_s);
 
-/// Returns whether the request is for a prompt that the client has already put into the model's
-/// template. Its translation is a text completion, not a chat.
-[[nodiscard]] bool is_raw_prompt(ApiFormat api_format, const Field& body);
+/// Returns the format of a request's translation: Native (/infill) for a prompt with a suffix, Text
+/// for one that the client has already put into the model's template, else Chat.
+[[nodiscard]] ApiFormat engine_format(ApiFormat api_format, const Field& body);
 
 /// Converts a body of /api/embed or of the older /api/embeddings into one of /v1/embeddings.
 [[nodiscard]] Result<std::string, ApiError> to_embeddings_body(std::string_view body);

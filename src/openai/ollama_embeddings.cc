@@ -57,6 +57,7 @@ Result<std::string, ApiError> to_embeddings_body(std::string_view body) {
   JsonWriter out;
   out.begin_object().key("input").raw(input.json());
   if (root["dimensions"].exists()) { out.key("dimensions").raw(root["dimensions"].json()); }
+  if (root["truncate"].boolean().value_or(true)) { out.member("truncate", true); }
   out.end_object();
   if (!input.exists()) { input.complain("must be text or a list of texts"); }
   if (const auto& problem = reader.problem()) {

@@ -2,6 +2,7 @@
 #include <array>
 
 #include "openai/chat_translation.h"
+#include "openai/ollama.h"
 #include "openai/request_fields.h"
 
 // Ollama's documentation, "Generate a chat completion" and "Generate a completion".
@@ -153,16 +154,19 @@ void write_thinking(JsonWriter& chat, const Field& think) {
 }
 
 void write_prompt(const Field& body, Attachments attachments, JsonWriter& chat) {
-  for (const std::string_view name : {"suffix", "template"}) {
-    if (body[name].size() > 0) { body[name].complain("is not supported: it must be empty"); }
+  if (body["template"].size() > 0) {
+    body["template"].complain("is not supported: it must be empty");
   }
   const std::string_view text = body["prompt"].text().value_or("");
-  if (body["raw"].boolean().value_or(false)) {
+  const ApiFormat format = engine_format(ApiFormat::OllamaPrompt, body);
+  if (format != ApiFormat::Chat) {
+    const bool fills_gap = format == ApiFormat::Native;
     if (attachments == Attachments::Told) {
-      body["raw"].complain(
+      body[fills_gap ? "suffix" : "raw"].complain(
           "works only with the model local: the other models have other templates");
     }
-    chat.member("prompt", text);
+    chat.member(fills_gap ? "input_prefix" : "prompt", text);
+    if (fills_gap) { chat.member("input_suffix", body["suffix"].text().value_or("")); }
     return;
   }
   ChatMessages messages;
@@ -199,7 +203,7 @@ void translate_ollama(ApiFormat api_format, const Field& body, Attachments attac
     if (body["truncate"].boolean().value_or(true)) { chat.member("truncation", "auto"); }
   }
   if (body["tools"].size() > 0) { chat.key("tools").raw(body["tools"].json()); }
-  write_ollama_format(chat, body["format"], body["raw"].boolean().value_or(false));
+  write_ollama_format(chat, body["format"], engine_format(api_format, body) != ApiFormat::Chat);
   write_ollama_options(chat, body["options"]);
   write_thinking(chat, body["think"]);
   for (const std::string_view name : {"model", "murmur"}) {

@@ -77,8 +77,9 @@ TEST(OllamaReader, ASchemaIsTheFormOfTheAnswer) {
 
 TEST(OllamaReader, ARawPromptReachesOnlyTheLocalModelAndWithoutAChat) {
   const std::string body = R"({"prompt":"<s>Hi","raw":true,"format":{"type":"object"}})";
-  EXPECT_TRUE(is_raw_prompt(ApiFormat::OllamaPrompt, RequestBody(body).root()));
-  EXPECT_FALSE(is_raw_prompt(ApiFormat::OllamaPrompt, RequestBody(R"({"prompt":"Hi"})").root()));
+  EXPECT_EQ(engine_format(ApiFormat::OllamaPrompt, RequestBody(body).root()), ApiFormat::Text);
+  EXPECT_EQ(engine_format(ApiFormat::OllamaPrompt, RequestBody(R"({"prompt":"Hi"})").root()),
+            ApiFormat::Chat);
   EXPECT_EQ(chat_from(ApiFormat::OllamaPrompt, body, Attachments::Kept),
             json::parse(R"({"prompt":"<s>Hi","json_schema":{"type":"object"},"stream":true})"));
   EXPECT_EQ(refused_field(ApiFormat::OllamaPrompt, body), "raw");
@@ -204,7 +205,7 @@ TEST(Ollama, AModelWithoutATagIsTheLatest) {
 TEST(Ollama, EmbeddingsAreTranslatedBothWays) {
   const std::string request = R"({"model":"m","input":["a","b"],"dimensions":4,"truncate":true})";
   EXPECT_EQ(json::parse(*to_embeddings_body(request)),
-            json::parse(R"({"input":["a","b"],"dimensions":4})"));
+            json::parse(R"({"input":["a","b"],"dimensions":4,"truncate":true})"));
   const std::string answer =
       R"({"data":[{"embedding":[0.5,1]},{"embedding":[2]}],"usage":{"prompt_tokens":3}})";
   const auto newer = make_assembler(ApiFormat::OllamaEmbeddings, request);
@@ -213,11 +214,23 @@ TEST(Ollama, EmbeddingsAreTranslatedBothWays) {
             json::parse(R"({"model":"m","embeddings":[[0.5,1],[2]],"prompt_eval_count":3})"));
 
   const std::string older_request = R"({"model":"m","prompt":"a"})";
-  EXPECT_EQ(*to_embeddings_body(older_request), R"({"input":"a"})");
+  EXPECT_EQ(*to_embeddings_body(older_request), R"({"input":"a","truncate":true})");
   const auto older = make_assembler(ApiFormat::OllamaEmbeddings, older_request);
   ASSERT_TRUE(older->add(answer));
   EXPECT_EQ(json::parse(older->finish()), json::parse(R"({"embedding":[0.5,1]})"));
   EXPECT_EQ(to_embeddings_body("{}").error().param, "input");
+}
+
+TEST(Ollama, APromptWithASuffixIsTranslatedBothWays) {
+  const std::string body = R"({"prompt":"a","suffix":"c"})";
+  EXPECT_EQ(chat_from(ApiFormat::OllamaPrompt, body, Attachments::Kept),
+            json::parse(R"({"input_prefix":"a","input_suffix":"c","stream":true})"));
+  std::string line;
+  make_answer_writer(ApiFormat::OllamaPrompt, {}, body,
+                     [&](std::string_view, const std::string& json) { line = json; })
+      ->add({.event = std::make_shared<const std::string>(
+                 R"({"content":"b","stop":false,"tokens_predicted":1})")});
+  EXPECT_EQ(json::parse(line).at("response"), "b");
 }
 
 }  // namespace

@@ -181,7 +181,8 @@ class ResponsesWriter final : public AnswerWriter {
 
   void write_item(JsonWriter& out, const Block& block, bool is_done) const {
     out.begin_object().member("id", id_of(block));
-    out.member("status", is_done ? "completed" : "in_progress");
+    const std::string_view ending = block.is_cut ? "incomplete" : "completed";
+    out.member("status", is_done ? ending : "in_progress");
     if (block.kind == Kind::Call) {
       const bool is_text = takes_text(block);
       out.member("type", is_text ? "custom_tool_call" : "function_call");
