@@ -162,7 +162,9 @@ TEST(FinalAnswer, IsAWholeNumberHoweverItIsWritten) {
       {"The answer is −5.", "-5"},
       {"About 2.5 million people.", "2500000"},
       {"\\boxed{3 \\times 10^8}", "300000000"},
-      {"It arrives at 3:45 pm.", "3:45"},
+      {"It arrives at 3:45 pm.", "15:45"},
+      {"It arrives at 3:45 AM.", "3:45"},
+      {"It arrives at 12:05am.", "0:05"},
       {"\\boxed{2^{10}}", "2^10"},
   };
   for (const Case& c : cases) {

@@ -120,14 +120,29 @@ std::optional<std::string> times_power_of_ten(std::string decimal, std::size_t p
   return as_decimal(decimal);
 }
 
+/// Converts a time to the 24-hour clock if `behind` begins with "am" or "pm".
+std::string as_time(std::string_view numeral, std::string_view behind) {
+  behind = trimmed(behind);
+  const auto follows = [&](std::string_view word) {
+    return behind.starts_with(word) &&
+           (behind.size() == word.size() || !is_letter(behind[word.size()]));
+  };
+  const bool is_pm = follows("pm") || follows("p.m");
+  if (!is_pm && !follows("am") && !follows("a.m")) { return std::string(numeral); }
+  unsigned hour = 0;
+  std::from_chars(numeral.data(), numeral.data() + numeral.size(), hour);
+  return std::to_string(hour % 12 + (is_pm ? 12 : 0)).append(numeral.substr(numeral.find(':')));
+}
+
 /// Returns the number whose first digit is at `at`, if there is one, and moves `at` past it.
 std::optional<std::string> number_at(std::string_view text, std::size_t& at) {
   std::size_t first = at;
   const std::string_view numeral = numeral_at(text.substr(at));
   at += numeral.size();
   if (first > 0 && is_letter(text[first - 1])) { return std::nullopt; }
-  // A time or a power stays as it is written: its first number alone would be another answer.
-  if (numeral.find_first_of(":^") != std::string_view::npos) { return std::string(numeral); }
+  // A time or a power stays whole: its first number alone would be another answer.
+  if (numeral.find(':') != std::string_view::npos) { return as_time(numeral, text.substr(at)); }
+  if (numeral.find('^') != std::string_view::npos) { return std::string(numeral); }
   const auto stands_before = [&](char sign, std::string_view after_one_of) {
     return first > 0 && text[first - 1] == sign &&
            (first == 1 || after_one_of.find(text[first - 2]) != std::string_view::npos);
