@@ -113,7 +113,8 @@ TEST(Replay, AMemberThatIsAskedAgainGivesItsNextAnswer) {
                           {},
                           {{{"1"}, {"5"}}, {{"2"}, {"5"}}, {{"3"}, {"5"}}}}});
   EXPECT_TRUE(replay(recording, 0, {moa::Strategy::kBest, 1, 2}).front().right);
-  EXPECT_FALSE(replay(recording, 0, {moa::Strategy::kAuto, 1, 2}).front().right);
+  EXPECT_TRUE(replay(recording, 0, {moa::Strategy::kAuto, 1, 2}).front().right);
+  EXPECT_FALSE(replay(recording, 0, {moa::Strategy::kFast, 1, 2}).front().right);
 }
 
 TEST(Replay, WithoutLayersTheAskedModelAnswersAlone) {

@@ -23,6 +23,7 @@ struct Member {
   double seconds = 0;  ///< until it has written an answer of usual length, its queue included
   bool busy = false;   ///< it has no free slot
   Credibility credibility = Credibility::Unproven;
+  std::string model_name = {};  ///< for people; empty: not known
 
   /// Sets its skills and credibility to what this node has learned.
   void rate(const Reliability& reliability);

@@ -135,6 +135,7 @@ void Run::open_layer(const std::vector<Member>& seats, Instant now, const Ask& a
     proposal.node = seat.name;
     proposal.proposer = seat.node;
     proposal.own = seat.own;
+    proposal.model = seat.model_name;
     proposal.model_key = seat.model;
     proposal.parameters = seat.parameters;
     proposal.accuracy = seat.skills[asked_.wanted].accuracy;
@@ -224,6 +225,7 @@ void Run::end(std::size_t seat, GenerationResult result, Instant now) {
   if (is_usable(proposal)) { last_usable_ = now; }
   proposal.detail = result.failure ? result.failure->message : std::move(result.detail);
   if (result.failure) { proposal.failure = result.failure->kind; }
+  if (result.end.model.empty()) { result.end.model = proposal.model; }
   static_cast<prompt::GenerationEnd&>(proposal) = std::move(result.end);
   decided_ = ask_.decides_early && layer_decided();
 }
@@ -293,7 +295,7 @@ std::vector<const ProposalTrace*> Run::best_proposals() const {
 
 /// Returns whether a member could not write anything in this run.
 bool Run::failed(const Member& member) const {
-  if (member.own && !texts_.empty() && texts_.back().failure) { return true; }
+  if (member.own && !texts_.empty() && texts_.back().is_useless()) { return true; }
   return std::ranges::any_of(trace_.layers, [&](const LayerTrace& layer) {
     return std::ranges::any_of(layer.proposals, [&](const ProposalTrace& proposal) {
       return proposal.proposer == member.node && !is_usable(proposal);

@@ -67,6 +67,11 @@ struct OwnText {
   ProposalOutcome outcome = ProposalOutcome::Pending;  ///< Done, Cut, EngineFailed or Late
   std::optional<Failure> failure;
   GenerationTrace trace;
+
+  /// Returns whether the model failed, or ended without any text.
+  [[nodiscard]] bool is_useless() const {
+    return failure || (outcome == ProposalOutcome::Done && gate.text().empty());
+  }
 };
 
 /// What a node's runs can use: its own model, and the members of its cluster.

@@ -52,9 +52,12 @@ moa::Member KnownMembers::describe(const Candidate& node) const {
   const queueing::JobQueue& queue = dispatcher_.queue();
   Duration wait = queue.wait_estimate();
   member.busy = queue.running() >= queue.slots();
-  if (!member.own) {
+  if (member.own) {
+    member.model_name = engine_.model;
+  } else {
     member.name = peers_.name(node.id);
     const PeerInfo* info = cluster_ ? cluster_->peer_info(member.name) : nullptr;
+    if (info != nullptr && info->meta) { member.model_name = info->meta->model; }
     const std::optional<wire::Load> load = info != nullptr ? info->load : std::nullopt;
     wait = load ? load->wait_estimate : Duration{0};
     member.busy = load && load->free_slots == 0;

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <functional>
+#include <iterator>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -170,14 +171,22 @@ Answer rest_of_shown(const RunView& run) {
   return answer;
 }
 
-/// Has the two best members answer once more. A model that is right more often than not repeats its
+/// Returns whether more samples can settle a vote in which no two answers agree.
+bool is_worth_asking_again(const RunView& run, const std::vector<const ProposalTrace*>& voters) {
+  const auto readable = std::ranges::count_if(voters, [&](const ProposalTrace* voter) {
+    return voter->outcome == ProposalOutcome::Done && final_answer(voter->text, run.asked);
+  });
+  const bool samples_differ = run.sampling.temperature != 0.0;
+  return run.can_ask_again && run.plan.strategy.effort != Effort::Fast &&
+         run.asked.wanted != Wanted::Anything && readable > 1 && samples_differ;
+}
+
+/// Has the two best voters answer once more. A model that is right more often than not repeats its
 /// right answers, but rarely a slip.
-Ask ask_again(const RunView& run) {
+Ask ask_again(const RunView& run, const std::vector<const ProposalTrace*>& voters) {
   Ask ask{.members = run.resources.members, .again = true};
   std::erase_if(ask.members, [&](const Member& member) {
-    return std::ranges::none_of(run.proposals, [&](const ProposalTrace* proposal) {
-      return proposal->proposer == member.node;
-    });
+    return std::ranges::count(voters, member.node, &ProposalTrace::proposer) == 0;
   });
   std::ranges::stable_sort(ask.members, std::greater(), [&](const Member& member) {
     return member.skills[run.asked.wanted].accuracy;
@@ -193,7 +202,9 @@ std::vector<const ProposalTrace*> proposals_that_count(const RunView& run) {
   std::vector<Member> answered;
   for (const ProposalTrace* proposal : run.proposals) {
     if (proposal->parameters == 0) { return run.proposals; }
+    if (std::ranges::count(answered, proposal->proposer, &Member::node) > 0) { continue; }
     Member& member = answered.emplace_back();
+    member.node = proposal->proposer;
     member.own = proposal->own;
     member.parameters = proposal->parameters;
     member.seconds = proposal->expected_seconds;
@@ -202,7 +213,8 @@ std::vector<const ProposalTrace*> proposals_that_count(const RunView& run) {
   std::vector<const ProposalTrace*> counted;
   for (const std::size_t i :
        choose_panel(answered, kind_of(run), answered.size(), run.plan.strategy.effort, false)) {
-    counted.push_back(run.proposals[i]);
+    std::ranges::copy_if(run.proposals, std::back_inserter(counted),
+                         [&](const ProposalTrace* it) { return it->proposer == answered[i].node; });
   }
   return counted;
 }
@@ -212,10 +224,8 @@ Step winner(const RunView& run) {
   const auto proposals = proposals_that_count(run);
   const auto verdict = verdict_of(proposals, run.asked);
   const bool differ = proposals.size() > 1 && (!verdict || verdict->votes < 2);
-  const bool is_worth_it =
-      run.plan.strategy.effort == Effort::Best && run.asked.wanted != Wanted::Anything;
-  if (differ && is_worth_it && run.can_ask_again && !run.resources.members.empty()) {
-    return ask_again(run);
+  if (differ && is_worth_asking_again(run, proposals)) {
+    if (Ask ask = ask_again(run, proposals); !ask.members.empty()) { return ask; }
   }
   if (verdict && verdict->votes > 1) {
     return as_answer(*proposals[verdict->winner], AnswerPath::Vote,
@@ -234,8 +244,9 @@ Step next_of_auto(const RunView& run) {
   if (!run.proposals.empty()) { return run.shown != nullptr ? rest_of_shown(run) : winner(run); }
   if (run.texts.empty()) { return ask_members(run); }
   const OwnText& own = run.texts.back();
-  const bool may_be_replaced = own.failure && own.failure->kind != FailureKind::BadRequest &&
-                               !own.gate.anything_sent() && !run.plan.formed && run.can_ask;
+  const bool is_refused = own.failure && own.failure->kind == FailureKind::BadRequest;
+  const bool may_be_replaced = own.is_useless() && !is_refused && !own.gate.anything_sent() &&
+                               !run.plan.formed && run.can_ask;
   if (may_be_replaced) {
     Step others = ask_members(run);
     if (std::holds_alternative<Ask>(others)) { return others; }

@@ -16,12 +16,11 @@ constexpr const char* kEssay = "Explain why rivers bend.";
 class AutoAmongMembers : public testing::Test {
  protected:
   void ask(const char* question, const std::vector<double>& accuracies, Plan plan = {},
-           std::optional<std::uint32_t> max_tokens = {}) {
+           prompt::Sampling sampling = {}) {
     members_ = members_with(accuracies);
     auto conversation = std::make_shared<const prompt::Conversation>(
         1, prompt::Message{prompt::Role::User, question});
-    run_.emplace(RunId{7}, plan, std::move(conversation),
-                 prompt::Sampling{.max_tokens = max_tokens}, at(0s));
+    run_.emplace(RunId{7}, plan, std::move(conversation), std::move(sampling), at(0s));
   }
   /// Node-2 has the largest model, although others know more.
   void ask_for_tools() {
@@ -154,8 +153,8 @@ TEST_F(AutoAmongMembers, TheLayerClosesOnceTheMissingVotesChangeNothing) {
   EXPECT_EQ(in_words(step()), "vote: 42");
 }
 
-TEST_F(AutoAmongMembers, IfAllDifferTheMostReliableIsRight) {
-  ask(kSum, {0.7, 0.69, 0.75});
+TEST_F(AutoAmongMembers, IfAllDifferAndWouldRepeatThemselvesTheMostReliableIsRight) {
+  ask(kSum, {0.7, 0.69, 0.75}, {}, {.temperature = 0});
   ASSERT_EQ(open(), "node-3 node-1 node-2");
   for (std::size_t seat = 0; seat < 3; ++seat) {
     say(seat, seat == 0 ? "42" : seat == 1 ? "41" : "40");
@@ -164,7 +163,7 @@ TEST_F(AutoAmongMembers, IfAllDifferTheMostReliableIsRight) {
   EXPECT_EQ(in_words(step()), "strongest: 42");
 }
 
-TEST_F(AutoAmongMembers, ForTheBestAnswerTheTwoBestAnswerAgainIfAllDiffer) {
+TEST_F(AutoAmongMembers, TheTwoBestAnswerAgainIfAllDiffer) {
   for (const Strategy& plan : {Strategy::kBest, Strategy::kAuto}) {
     ask(kSum, {0.5, 0.7, 0.69}, {.strategy = plan});
     ASSERT_EQ(open(), "node-2 node-3 node-1") << plan.name;
@@ -172,7 +171,6 @@ TEST_F(AutoAmongMembers, ForTheBestAnswerTheTwoBestAnswerAgainIfAllDiffer) {
       say(seat, seat == 0 ? "32" : seat == 1 ? "41" : "42");
       finish(seat);
     }
-    if (plan == Strategy::kAuto) { break; }
     ASSERT_EQ(open(at(1s)), "node-2 node-3");
     EXPECT_EQ(run_->prompt().proposals, nullptr) << "they do not see the others' answers";
     EXPECT_FALSE(run_->due(at(2s)));
@@ -182,7 +180,6 @@ TEST_F(AutoAmongMembers, ForTheBestAnswerTheTwoBestAnswerAgainIfAllDiffer) {
     finish(1, Done, at(4s));
     EXPECT_EQ(in_words(step(at(4s))), "vote: 42");
   }
-  EXPECT_EQ(in_words(step()), "strongest: 32");
 }
 
 TEST_F(AutoAmongMembers, WaitsForASlowMemberAsLongAsItsSpeedPromises) {
@@ -240,7 +237,7 @@ TEST_F(AutoAmongMembers, ACompleteAnswerIsOneAlthoughItsWriterDies) {
 }
 
 TEST_F(AutoAmongMembers, WhoContinuesATextGetsTheTokensThatAreLeft) {
-  ask(kEssay, {0.3, 0.7, 0.5}, {}, 100);
+  ask(kEssay, {0.3, 0.7, 0.5}, {}, {.max_tokens = 100});
   ASSERT_EQ(open(), "node-2");
   EXPECT_EQ(run_->sampling_for(0).max_tokens, 100U);
   say(0, std::string(320, 'x').c_str());  // about 80 tokens
@@ -288,6 +285,33 @@ TEST_F(AutoAmongMembers, AToolCallIsAskedElsewhereOnlyIfItHasNotBegun) {
   say(0, "");
   finish(0, ProposalOutcome::PeerFailed);
   EXPECT_EQ(in_words(step()), "no_proposals");
+}
+
+TEST_F(AutoAmongMembers, NobodyAnswersAgainIfTheAnswersCannotBeRead) {
+  ask(kSum, {0.7, 0.69, 0.75});
+  ASSERT_EQ(open(), "node-3 node-1 node-2");
+  for (std::size_t seat = 0; seat < 3; ++seat) {
+    say(seat, seat == 0   ? "42"
+              : seat == 1 ? "That depends on many things.\nTell me more."
+                          : "I am not sure what you mean.\nPlease explain it.");
+    finish(seat);
+  }
+  EXPECT_EQ(in_words(step()), "strongest: 42");
+}
+
+TEST_F(AutoAmongMembers, TheTraceNamesTheModelOfAMemberThatFailed) {
+  ask(kEssay, {0.3, 0.7});
+  members_[1].model_name = "large";
+  ASSERT_EQ(open(), "node-2");
+  run_->end(0, {.outcome = ProposalOutcome::PeerFailed}, at(1s));
+  EXPECT_EQ(run_->trace().layers[0].proposals[0].model, "large");
+}
+
+TEST_F(AutoAmongMembers, IfItsOwnModelSaysNothingOthersAreAsked) {
+  ask(kEssay, {0.7, 0.5});
+  run_->begin_text(std::get<Generate>(step()), "node-1");
+  run_->end_text(end_as(Done));
+  EXPECT_EQ(open(at(1s)), "node-2");
 }
 
 }  // namespace
