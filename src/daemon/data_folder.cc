@@ -232,33 +232,13 @@ Result<void> DataFolder::save_incarnation(std::uint32_t incarnation) {
 }
 
 LastStart last_start_in(const std::string& folder) {
-  LastStart last;
   const Result<std::string> text = read_file(folder + "/" + kLastStart, kFileBytesMax);
   const auto lines = text ? from_lines(*text) : std::nullopt;
-  for (const std::string& line : lines.value_or(std::vector<std::string>())) {
-    const std::string key = line.substr(0, line.find(' '));
-    const std::string value = line.substr(std::min(key.size() + 1, line.size()));
-    if (key == "name") { last.name = value; }
-    if (key == "gossip_port") {
-      std::from_chars(value.data(), value.data() + value.size(), last.gossip_port);
-    }
-    if (key == "model") { last.model = value; }
-    if (key == "gossip_address") { last.gossip_address = value; }
-    std::uint16_t port = 0;
-    const char* const end = value.data() + value.size();
-    const bool is_port = std::from_chars(value.data(), end, port).ec == std::errc();
-    if (key == "api_port" && is_port) { last.api_port = port; }
-  }
-  return last;
+  return lines ? LastStart::from_lines(*lines) : LastStart();
 }
 
 Result<void> DataFolder::save_last_start(const LastStart& start) {
-  std::vector<std::string> lines{"name " + start.name,
-                                 "gossip_port " + std::to_string(start.gossip_port),
-                                 "model " + start.model};
-  if (!start.gossip_address.empty()) { lines.push_back("gossip_address " + start.gossip_address); }
-  if (start.api_port) { lines.push_back("api_port " + std::to_string(*start.api_port)); }
-  return write(kLastStart, to_lines(lines));
+  return write(kLastStart, to_lines(start.to_lines()));
 }
 
 std::string DataFolder::reliability() const {

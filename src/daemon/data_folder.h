@@ -9,7 +9,7 @@
 
 #include "base/result.h"
 #include "crypto/identity.h"
-#include "daemon/cluster_config.h"
+#include "daemon/last_start.h"
 #include "files/file_lock.h"
 #include "gossip/endpoint.h"
 #include "gossip/keyring.h"
@@ -29,15 +29,6 @@ namespace murmur::daemon {
 /// are none, and that the file is ignored.
 [[nodiscard]] Result<std::vector<gossip::Endpoint>> known_members_in(const std::string& folder);
 
-/// Holds the settings with which a node comes back as it was.
-struct LastStart {
-  std::string name;  ///< empty: not known
-  std::uint16_t gossip_port = kGossipPort;
-  std::string model;  ///< absolute path; empty: not known, or the node had no model file
-  /// As it was configured, so 0 means any free one; empty: not known.
-  std::optional<std::uint16_t> api_port;
-  std::string gossip_address;  ///< if it was configured; empty: it was detected
-};
 /// Returns the defaults if there was no start, or for what is damaged.
 [[nodiscard]] LastStart last_start_in(const std::string& folder);
 
@@ -51,7 +42,7 @@ struct LastStart {
 ///   past_keys     fingerprints of all the cluster's keys that this node has known
 ///   members       HOST:PORT of members, through which the node rejoins
 ///   incarnation   the last one used
-///   last_start    name, ports and model
+///   last_start    name, ports, and the model with its settings
 ///   reliability   which models agreed with each other, without their answers
 ///   lock          held while a node runs
 ///   models/       pulled models (models/store.h); they are usable without a node

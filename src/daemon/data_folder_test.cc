@@ -283,5 +283,21 @@ TEST(DefaultDataFolder, IsWhereDesktopsStoreData) {
   ::setenv("HOME", before.c_str(), 1);
 }
 
+TEST_F(DataFolderTest, TheLastStartKeepsAnEngineAndItsSettings) {
+  const NodeConfig before{.engine_url = "http://desk:11434",
+                          .engine_model = "my model",
+                          .engine_key_path = "/key",
+                          .slots = 2,
+                          .context_tokens = 8192,
+                          .threads = 3,
+                          .gpu = "off"};
+  ASSERT_TRUE(open().save_last_start(LastStart::of(before)));
+  const auto settings = [](const NodeConfig& it) {
+    return std::tuple(it.model_path, it.engine_url, it.engine_model, it.engine_key_path, it.slots,
+                      it.context_tokens, it.threads, it.gpu);
+  };
+  EXPECT_EQ(settings(last_start_in(path_).engine_config()), settings(before));
+}
+
 }  // namespace
 }  // namespace murmur::daemon

@@ -362,6 +362,13 @@ http::ClusterView NodeDriver::cluster() const {
   for (const membership::Member& member : cluster.membership().members()) {
     view.members.push_back(view_of(member));
   }
+  for (const auto& [name, record] : cluster.away()) {
+    const bool is_listed = std::ranges::count(view.members, name, &http::PeerView::name) > 0;
+    if (is_listed || removed_.contains(name)) { continue; }
+    view.away.push_back({.name = name});
+    const auto& last = record->signed_meta(cluster_->signatures());
+    if (last) { describe(last->meta, view.away.back()); }
+  }
   for (const auto& [subject, trouble] : trouble_) {
     const bool is_shown =
         subject.starts_with(kName) || subject.starts_with(kDatagrams) || subject == kKey;
@@ -409,8 +416,7 @@ void NodeDriver::rotate_key(std::function<void(Result<http::KeyRotation>)> done)
   if (!cluster_->keyed()) { return done(no_key()); }
   key_operations_->rotate(crypto::random_key(), cluster_->keys().primary(),
                           [this, done = std::move(done)](Result<http::KeyRotation> rotation) {
-                            const auto& away = core_.cluster()->away();
-                            if (rotation) { rotation->away.assign(away.begin(), away.end()); }
+                            if (rotation) { rotation->away = core_.cluster()->names_away(); }
                             done(std::move(rotation));
                           });
 }

@@ -48,7 +48,7 @@ void NodeDriver::remove_member(std::string name, std::function<void(Result<http:
     }
     recipients.push_back({other, cluster_->client_for(executor_, *known->meta)});
   }
-  std::vector<std::string> away(cluster.away().begin(), cluster.away().end());
+  std::vector<std::string> away = cluster.names_away();
   std::erase(away, name);
   http::NewKey order{std::move(name), to_base64(crypto::random_key().bytes())};
   auto change_own = [this, order] { return change_key(order); };

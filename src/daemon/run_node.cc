@@ -241,14 +241,8 @@ class NodeProcess {
     entry_.reset();  // it locks its file
     write_itself_down();
     if (cluster_ == nullptr) { return; }
-    const auto kept = cluster_->keep(last_start());
+    const auto kept = cluster_->keep(LastStart::of(config_));
     if (!kept) { spdlog::warn("{}", kept.error().message); }
-  }
-
-  [[nodiscard]] LastStart last_start() const {
-    return {.name = config_.name,
-            .model = config_.model_path.empty() ? "" : source(),
-            .api_port = config_.port};
   }
 
   /// Uses any free port if the usual one is in use and none was configured.
@@ -284,7 +278,7 @@ class NodeProcess {
     const std::string data = cluster_ == nullptr ? "" : cluster_->data_folder();
     auto entry = RunningNodeEntry::write(
         *folder, {::getpid(), url(), source(), now / std::chrono::seconds(1), data,
-                  config_.idle_max.has_value()});
+                  config_.idle_max.has_value(), config_.context_tokens});
     if (!entry) {
       return spdlog::debug("murmur ps will not show this node: {}", entry.error().message);
     }
@@ -319,7 +313,7 @@ class NodeProcess {
     loading_ = false;
     if (cluster_ != nullptr && !stopping_) {
       // Not earlier: a failed start must not leave a cluster behind.
-      const auto kept = cluster_->keep(last_start());
+      const auto kept = cluster_->keep(LastStart::of(config_));
       if (!kept) { co_return give_up(kept.error()); }
       enter_cluster();
     }

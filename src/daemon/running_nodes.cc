@@ -28,10 +28,10 @@ void remove_files(const std::string& entry) {
 }
 
 Result<void> write_entry(const std::string& path, const RunningNode& node) {
-  const json::object object{{"pid", node.pid},          {"url", node.url},
-                            {"source", node.source},    {"since", node.since_s},
-                            {"data", node.data_folder}, {"stops_when_idle", node.stops_when_idle},
-                            {"stopping", node.stopping}};
+  const json::object object{{"pid", node.pid},           {"url", node.url},
+                            {"source", node.source},     {"since", node.since_s},
+                            {"data", node.data_folder},  {"stops_when_idle", node.stops_when_idle},
+                            {"stopping", node.stopping}, {"ctx", node.context_tokens}};
   return write_private_file(path, json::serialize(object));
 }
 
@@ -64,6 +64,7 @@ std::optional<RunningNode> read_entry(const std::string& path) {
     return found != nullptr && *found == json::value(true);
   };
   node.stops_when_idle = is_set("stops_when_idle");
+  node.context_tokens = static_cast<std::uint32_t>(number("ctx"));
   node.stopping = is_set("stopping");
   return node.pid > 0 ? std::optional(std::move(node)) : std::nullopt;
 }

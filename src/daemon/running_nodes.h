@@ -15,12 +15,13 @@ namespace murmur::daemon {
 /// A node that runs on this device, as it registered itself.
 struct RunningNode {
   pid_t pid = 0;
-  std::string url;               ///< of its API for users
-  std::string source;            ///< absolute path of its model or script, or the engine's URL
-  std::int64_t since_s = 0;      ///< Unix time
-  std::string data_folder = {};  ///< absolute path; empty: not in a cluster
-  bool stops_when_idle = false;  ///< as a node of `murmur run` does
-  bool stopping = false;         ///< it ends soon, and may not answer any more
+  std::string url;                   ///< of its API for users
+  std::string source;                ///< absolute path of its model or script, or the engine's URL
+  std::int64_t since_s = 0;          ///< Unix time
+  std::string data_folder = {};      ///< absolute path; empty: not in a cluster
+  bool stops_when_idle = false;      ///< as a node of `murmur run` does
+  std::uint32_t context_tokens = 0;  ///< as configured; 0: not known
+  bool stopping = false;             ///< it ends soon, and may not answer any more
 };
 
 /// An entry in the list of running nodes. It ends with this object, or with the process, even if

@@ -64,6 +64,7 @@ constexpr auto kCluster = [](auto& view, const auto& member) {
   member("missed_key_change", view.missed_key_change);
   member("troubles", view.troubles);
   member("join_requests", view.join_requests, kJoinRequest);
+  member("away", view.away, kPeer);
   member("gone", view.gone);
 };
 

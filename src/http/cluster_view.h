@@ -74,6 +74,7 @@ struct ClusterView {
   bool missed_key_change = false;
   std::vector<std::string> troubles;  ///< problems for the owner, each with its remedy, on one line
   std::vector<JoinRequestView> join_requests;
+  std::vector<PeerView> away;     ///< they failed or left, and are no longer among `members`
   std::vector<std::string> gone;  ///< only in events: members that the node has forgotten
 
   friend bool operator==(const ClusterView&, const ClusterView&) = default;

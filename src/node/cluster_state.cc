@@ -154,7 +154,7 @@ void ClusterState::note(Instant /*now*/, const MemberChanged& changed,
   const std::string& name = changed.record->name;
   if (name == name_) { return; }
   const bool went = changed.what == What::Failed || changed.what == What::Left;
-  if (went && away_.size() < kAwayMax) { away_.insert(name); }
+  if (went && away_.size() < kAwayMax) { away_[name] = changed.record; }
   switch (changed.what) {
     case What::Joined: away_.erase(name); return read_record(changed.record, out);
     case What::Updated: return read_record(changed.record, out);
@@ -211,6 +211,12 @@ void ClusterState::lose(std::string_view name, std::string reason, std::vector<P
   if (found == peer_infos_.end() || !found->second.asked_by) { return; }
   found->second.asked_by.reset();
   out.push_back(PeerWent{std::string(name), std::move(reason)});
+}
+
+std::vector<std::string> ClusterState::names_away() const {
+  std::vector<std::string> names;
+  for (const auto& [name, record] : away_) { names.push_back(name); }
+  return names;
 }
 
 }  // namespace murmur::node

@@ -3,7 +3,6 @@
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -92,9 +91,10 @@ class ClusterState {
   [[nodiscard]] const membership::Membership& membership() const { return membership_; }
   /// Returns null if there is no such member.
   [[nodiscard]] const PeerInfo* peer_info(std::string_view name) const;
-  /// Returns the names of members that failed or left and have not come back. Unlike the list of
-  /// members, it does not forget them after a while.
-  [[nodiscard]] const std::set<std::string>& away() const { return away_; }
+  /// Returns the last records of members that failed or left and have not come back. Unlike the
+  /// list of members, it does not forget them after a while.
+  [[nodiscard]] const std::map<std::string, membership::RecordPtr>& away() const { return away_; }
+  [[nodiscard]] std::vector<std::string> names_away() const;
   /// Returns the longest delay of a probe so far. A probe is late if this process did not get the
   /// processor in time.
   [[nodiscard]] Duration probe_late_max() const { return probe_late_max_; }
@@ -133,7 +133,7 @@ class ClusterState {
   membership::Membership membership_;
   membership::Config config_;
   std::map<std::string, PeerInfo, std::less<>> peer_infos_;
-  std::set<std::string> away_;
+  std::map<std::string, membership::RecordPtr> away_;
   Duration probe_late_max_{0};
 };
 

@@ -5,7 +5,9 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { Hub } from './hub.mjs';
-import { binary, buildDir, eventually, run, scratch, script } from './murmur.mjs';
+import {
+  binary, buildDir, eventually, gossipNode, run, scratch, script, tinyModel,
+} from './murmur.mjs';
 
 const model = readFileSync(join(buildDir, 'models', 'specialist-1.gguf'));
 
@@ -114,4 +116,27 @@ test('commands that other programs have lead to ours', async () => {
   assert.match(await suggested('show'), /try murmur models/);
   assert.match(await suggested('chta'), /did you mean chat\?/);
   assert.equal((await run(['help', 'up'])).stdout, (await run(['up', '--help'])).stdout);
+});
+
+test('run --ctx replaces its node only if that has a shorter context', async (t) => {
+  const { murmur } = await setUp(t);
+  const long = ['run', 'acme/small-GGUF', 'x '.repeat(200), '--max-tokens', '1'];
+  assert.match((await murmur(...long, '--ctx', '256')).stderr, /--ctx N of murmur run/);
+  assert.equal((await murmur(...long, '--ctx', '1024')).code, 0);
+  assert.equal((await murmur(...long, '--ctx', '256')).code, 0);
+  assert.equal((await murmur('ps')).stdout.match(/^small-Q8_0/gm).length, 1);
+});
+
+test('up remembers the settings of its model, and flags override them', async (t) => {
+  const data = scratch(t);
+  const slotsAfter = async (...flags) => {
+    const node = await gossipNode(t, 'desk', ['up'], flags, data);
+    const { total_slots: slots } = await (await fetch(`${node.url}/props`)).json();
+    await node.stop();
+    return slots;
+  };
+  assert.equal(await slotsAfter('--model', tinyModel(1), '--slots', '3'), 3);
+  assert.equal(await slotsAfter(), 3);
+  assert.equal(await slotsAfter('--slots', '2'), 2);
+  assert.equal(await slotsAfter('--model', tinyModel(2)), 1);
 });

@@ -5,6 +5,7 @@
 #include <cerrno>
 #include <memory>
 
+#include "cli/ask/absent_member.h"
 #include "cli/ask/answer_json.h"
 #include "cli/ask/ask_node.h"
 #include "cli/ask/ask_options.h"
@@ -85,6 +86,10 @@ int ask_once(AskOptions ask, const FindNode& find_node) {
   show(*answer, ask, output, errors);
   const std::string continued = continued_line(*answer);
   if (!continued.empty()) { errors.write("(" + continued + ")\n"); }
+  if (errors.is_terminal()) {
+    const std::string absence = fetch_absence_note(place, *node, ask.question);
+    if (!absence.empty()) { errors.write("(" + absence + ")\n"); }
+  }
   if (is_cut_off(*answer, ask.question)) { errors.write("(" + std::string(kCutOff) + ")\n"); }
   return output.closed() ? output.exit_code_of_closed() : kDone;
 }

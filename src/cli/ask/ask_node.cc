@@ -43,7 +43,7 @@ std::string refusal_text(const net::HttpResponse& response) {
   }
   std::string message = error_message(response.body);
   if (response.body.find("\"context_length_exceeded\"") != std::string::npos) {
-    message += "; --ctx N of murmur up or serve sets the context size";
+    message += "; --ctx N of murmur run, up or serve sets the context size";
   }
   if (!response.retry_after.empty()) {
     message += " (try again in " + response.retry_after + " s)";

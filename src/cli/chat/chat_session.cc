@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/trim.h"
+#include "cli/ask/absent_member.h"
 #include "cli/ask/ask_options.h"
 #include "cli/ask/report_text.h"
 #include "cli/ask/views.h"
@@ -117,8 +118,8 @@ Question ChatSession::next_question() const {
   return question;
 }
 
-Result<Answer, AskFailure> ChatSession::ask_watched(const Question& question) const {
-  const Result<NodeAddress> node = find_node_(place_);
+Result<Answer, AskFailure> ChatSession::ask_watched(const Result<NodeAddress>& node,
+                                                    const Question& question) const {
   if (!node) { return AskFailure{node.error().message}; }
   if (!screen_.is_live) {
     PlainView view(screen_.answers, 0, 0);
@@ -130,7 +131,8 @@ Result<Answer, AskFailure> ChatSession::ask_watched(const Question& question) co
 }
 
 void ChatSession::ask_open_question() {
-  Result<Answer, AskFailure> answer = ask_watched(next_question());
+  const Result<NodeAddress> node = find_node_(place_);
+  Result<Answer, AskFailure> answer = ask_watched(node, next_question());
   if (place_.output.closed()) { return; }
   if (place_.interrupt.raised()) {
     if (!screen_.is_live) { return; }  // this failure ends the chat
@@ -149,14 +151,21 @@ void ChatSession::ask_open_question() {
     return;
   }
   if (const std::string line = continued_line(*answer); !line.empty()) { note(line); }
-  if (forgot_turns(*answer)) {
+  if (forgot_turns(*answer) && !(last_answer_ && forgot_turns(*last_answer_))) {
     note("the model's context is full, so it has not read the oldest turns");
   }
+  if (screen_.is_live) { note_absence(*node); }
   if (is_cut_off(*answer, settings_)) { note(std::string(kCutOff)); }
   if (answer->finish_reason == "length" && settings_.max_tokens) { note("cut at the token limit"); }
   conversation_.answer(answer->text);
   last_answer_ = std::move(*answer);
   if (traces_) { show_trace(); }
+}
+
+/// Says once that the strongest member is away.
+void ChatSession::note_absence(const NodeAddress& node) {
+  const std::string absence = fetch_absence_note(place_, node, settings_);
+  if (std::exchange(absence_, absence) != absence && !absence.empty()) { note(absence); }
 }
 
 void ChatSession::retry() {

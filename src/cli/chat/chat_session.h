@@ -35,7 +35,8 @@ class ChatSession {
  private:
   void ask(const std::string& question);
   void ask_open_question();
-  [[nodiscard]] Result<Answer, AskFailure> ask_watched(const Question& question) const;
+  [[nodiscard]] Result<Answer, AskFailure> ask_watched(const Result<NodeAddress>& node,
+                                                       const Question& question) const;
   void run(const ChatCommand& command);
   void trace(const std::string& argument);
   void show_trace();
@@ -45,6 +46,7 @@ class ChatSession {
   [[nodiscard]] bool change(const std::string& name, const FlagValue& value,
                             const std::string& argument);
   void set_system(const std::string& text);
+  void note_absence(const NodeAddress& node);
   void retry();
   void undo();
   void clear();
@@ -61,6 +63,7 @@ class ChatSession {
   bool traces_;
   Conversation conversation_;
   std::optional<Answer> last_answer_;
+  std::string absence_;  // absence_note() after the last answer
   bool has_failed_ = false;
 };
 

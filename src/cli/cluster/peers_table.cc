@@ -229,6 +229,9 @@ std::vector<std::string> member_lines(const ClusterView& view, const PeersLook& 
 
 std::vector<std::string> peers_lines(const ClusterView& view, const PeersLook& look) {
   std::vector<std::string> lines = member_lines(view, look);
+  std::string away;
+  for (const PeerView& peer : view.away) { away += (away.empty() ? "away: " : ", ") + peer.name; }
+  if (!away.empty()) { lines.push_back(cut_end(one_line(away), look.columns)); }
   for (const std::string& trouble : view.troubles) {
     // Not cut, unless the screen is redrawn in place.
     const std::string line = one_line("! " + trouble);

@@ -17,6 +17,7 @@
 #include "base/trim.h"
 #include "cli/ask/node_health.h"
 #include "cli/models/installation.h"
+#include "cli/node/stop_node.h"
 #include "cli/terminal/live_block.h"
 #include "cli/terminal/progress_line.h"
 #include "cli/terminal/ticker.h"
@@ -42,11 +43,12 @@ class BackgroundNode {
       : model_path_(std::move(model_path)),
         log_path_(std::move(log_path)) {}
 
-  Result<void> start(const std::string& port) {
+  Result<void> start(const std::string& port, std::optional<std::uint32_t> context_tokens) {
     const std::string idle = std::to_string(kBackgroundIdle / std::chrono::seconds(1));
     const std::string program = own_program().string();
     std::vector<std::string> words{program,  "serve", "--model",          model_path_,
                                    "--port", port,    "--stop-when-idle", idle};
+    if (context_tokens) { words.insert(words.end(), {"--ctx", std::to_string(*context_tokens)}); }
     std::vector<char*> argv;
     for (std::string& word : words) { argv.push_back(word.data()); }
     argv.push_back(nullptr);
@@ -88,16 +90,26 @@ class BackgroundNode {
   pid_t pid_ = -1;
 };
 
-/// Returns the URL of a running node with this source. Ignores nodes with HTTPS, because it is
+/// Returns a running node with this source. Ignores nodes with HTTPS, because it is
 /// unknown which authority signed their certificates.
-std::optional<std::string> url_of_node_with(const std::string& source, const std::string& folder) {
+std::optional<daemon::RunningNode> running_node_with(const std::string& source,
+                                                     const std::string& folder) {
   for (const daemon::RunningNode& node : daemon::running_nodes(folder)) {
     std::error_code ignored;
     const bool is_same =
         node.source == source || std::filesystem::equivalent(node.source, source, ignored);
-    if (is_same && node.url.starts_with("http://")) { return node.url; }
+    if (is_same && node.url.starts_with("http://")) { return node; }
   }
   return std::nullopt;
+}
+
+/// Stops a background node whose context is too short.
+Result<void> stop_if_too_short(const daemon::RunningNode& node, std::uint32_t context_tokens) {
+  if (node.context_tokens >= context_tokens) { return {}; }
+  if (node.stops_when_idle) { return stop_node(node); }
+  return Error{"the node at " + node.url +
+               " runs this model with a shorter context; start it again with --ctx " +
+               std::to_string(context_tokens)};
 }
 
 bool is_ready(const std::string& url, AskPlace place) {
@@ -114,12 +126,16 @@ void pause(AskPlace place) {
 
 }  // namespace
 
-Result<std::string> node_with(const std::string& model_path, AskPlace place) {
+Result<std::string> node_with(const std::string& model_path,
+                              std::optional<std::uint32_t> context_tokens, AskPlace place) {
   const Result<std::string> folder = daemon::running_nodes_folder();
   if (!folder) { return folder.error(); }
   if (const auto made = make_private_folders(*folder); !made) { return made.error(); }
   const std::string source = std::filesystem::absolute(model_path).string();
   const std::string name = models::stem_of(models::base_name(source));
+  if (const auto node = running_node_with(source, *folder); node && context_tokens) {
+    if (const auto done = stop_if_too_short(*node, *context_tokens); !done) { return done.error(); }
+  }
   std::vector<std::string> ports_to_try{"0", "8411"};  // the last one is tried first
   std::optional<BackgroundNode> started;
   Output errors(STDERR_FILENO);
@@ -130,26 +146,28 @@ Result<std::string> node_with(const std::string& model_path, AskPlace place) {
       if (started) { started->terminate(); }
       return Error{"stopped"};
     }
-    const std::optional<std::string> url = url_of_node_with(source, *folder);
-    if (url && is_ready(*url, place)) {
-      return Result<std::string>(boost::system::in_place_value, *url);
+    const auto node = running_node_with(source, *folder);
+    if (node && is_ready(node->url, place)) {
+      return Result<std::string>(boost::system::in_place_value, node->url);
     }
-    if (started ? started->has_ended() : !url) {
+    if (started ? started->has_ended() : !node) {
       if (ports_to_try.empty()) {
         return Error{"could not start a node with " + name + ": " + started->last_words()};
       }
       started.emplace(source, *folder + "/" + name + ".log");
-      if (const auto done = started->start(ports_to_try.back()); !done) { return done.error(); }
+      if (const auto done = started->start(ports_to_try.back(), context_tokens); !done) {
+        return done.error();
+      }
       ports_to_try.pop_back();
     }
-    const bool is_another = url && !started;
+    const bool is_another = node && !started;
     if (is_another && waited > kOtherNodeMax) {
-      return Error{"the node at " + *url + " has " + name +
+      return Error{"the node at " + node->url + " has " + name +
                    " but is not ready; stop it with `murmur stop`, or see its log"};
     }
     if (errors.is_terminal()) {
       const std::string what =
-          is_another ? " waiting for the node at " + *url + ", " : " starting " + name + ", ";
+          is_another ? " waiting for the node at " + node->url + ", " : " starting " + name + ", ";
       progress.show(spinner_frame(to_seconds(waited)) + what + seconds_text(waited));
     }
   }

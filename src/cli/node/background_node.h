@@ -1,5 +1,7 @@
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string>
 
 #include "base/result.h"
@@ -15,6 +17,11 @@ inline constexpr Duration kBackgroundIdle = std::chrono::minutes(5);
 /// starts one in the background, at the usual port, or at any free one if that is taken; it
 /// outlives this process. Shows on the terminal that it waits. The error says why there is no node,
 /// or that the user cancelled.
-[[nodiscard]] Result<std::string> node_with(const std::string& model_path, AskPlace place);
+///
+/// With `context_tokens`, a background node that has fewer is replaced after its answers are done.
+/// Any other node that has fewer is an error.
+[[nodiscard]] Result<std::string> node_with(const std::string& model_path,
+                                            std::optional<std::uint32_t> context_tokens,
+                                            AskPlace place);
 
 }  // namespace murmur::cli

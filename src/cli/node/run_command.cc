@@ -26,6 +26,7 @@ const char* const kRunExample =
 struct RunOptions {
   std::string model;
   std::string data_folder;
+  std::optional<std::uint32_t> context_tokens;
   AskOptions ask;  ///< without a prompt: chat
 };
 
@@ -41,6 +42,10 @@ Result<RunOptions, Stop> parse_run(const CommandLine& line, bool stdin_is_termin
   options.add(
       {"--data", "FOLDER", "Data folder, which holds models/; default: ~/.local/share/murmur"},
       text_into(run.data_folder));
+  options.add({"--ctx", "TOKENS",
+               "Least context length, for long texts; a new node has " +
+                   std::to_string(daemon::NodeConfig().context_tokens)},
+              integer_into(run.context_tokens, 64, 1U << 20U));
   add_plan_flag(options, run.ask.question);
   add_question_flags(options, run.ask.question);
   options.add_switch("--trace", run.ask.trace,
@@ -83,7 +88,7 @@ int run_command(const CommandLine& line) {
   if (run->ask.question.layers == 0U) { mention_cluster(run->data_folder); }
   const Result<std::string> folder = models_folder(run->data_folder);
   const FindNode find_node = [&](AskPlace place) -> Result<NodeAddress> {
-    const Result<std::string> url = node_with(*file, place);
+    const Result<std::string> url = node_with(*file, run->context_tokens, place);
     if (!url) { return url.error(); }
     // The model works, so from now on its name is enough.
     if (folder) { models::Store(*folder).link(*file); }

@@ -57,16 +57,17 @@ std::string first_model(const std::string& data_folder) {
   return largest == models.end() ? "qwen2.5-0.5b-instruct" : largest->path;
 }
 
-/// Takes the model and the API's port of the last start in a cluster if none is given.
-void recall_last_start(const std::optional<std::uint16_t>& port, daemon::NodeConfig& config) {
-  if (port) { config.port = *port; }
-  const Result<std::string> folder = data_folder_or_default(config.cluster.data_folder);
-  if (config.cluster.start == daemon::ClusterConfig::Start::Serve || !folder) { return; }
-  const daemon::LastStart last = daemon::last_start_in(*folder);
-  if (!port) { config.port = last.api_port.value_or(config.port); }
-  const bool has_source =
-      !config.model_path.empty() || !config.script_path.empty() || !config.engine_url.empty();
-  if (!has_source) { config.model_path = last.model.empty() ? first_model(*folder) : last.model; }
+bool names_source(const daemon::NodeConfig& config) {
+  return !config.model_path.empty() || !config.script_path.empty() || !config.engine_url.empty();
+}
+
+/// Returns the last start in a cluster, always with a model or an engine; nothing for `serve`.
+std::optional<daemon::LastStart> recall_last_start(const daemon::ClusterConfig& cluster) {
+  const Result<std::string> folder = data_folder_or_default(cluster.data_folder);
+  if (cluster.start == daemon::ClusterConfig::Start::Serve || !folder) { return std::nullopt; }
+  daemon::LastStart last = daemon::last_start_in(*folder);
+  if (last.model.empty() && last.engine_url.empty()) { last.model = first_model(*folder); }
+  return last;
 }
 
 /// Finds a model by its name, and keeps the name of one that must be pulled. The data folder then
@@ -295,11 +296,11 @@ Result<void> take_words(const Arguments& arguments, Typed& typed, daemon::NodeCo
   return Error{"unexpected argument \"" + arguments.words.front() + "\""};
 }
 
-Result<daemon::NodeConfig, Stop> parse_node(const CommandHelp& help,
-                                            daemon::ClusterConfig::Start start,
-                                            const CommandLine& line,
-                                            const std::vector<std::string>& own_addresses) {
-  daemon::NodeConfig config;
+Result<daemon::NodeConfig, Stop> parse_node(
+    const CommandHelp& help, daemon::ClusterConfig::Start start, const CommandLine& line,
+    const std::vector<std::string>& own_addresses,
+    const std::optional<daemon::NodeConfig>& defaults = {}) {
+  daemon::NodeConfig config = defaults.value_or(daemon::NodeConfig());
   config.cluster.start = start;
   Typed typed;
   Options options(help);
@@ -318,11 +319,17 @@ Result<daemon::NodeConfig, Stop> parse_node(const CommandHelp& help,
 
   const Result<Arguments, Stop> arguments = options.parse(line);
   if (!arguments) { return arguments.error(); }
+  const auto last = recall_last_start(config.cluster);
+  if (last && !defaults && !names_source(config)) {
+    // Parses again, so that flags override the settings of the last model.
+    return parse_node(help, start, line, own_addresses, last->engine_config());
+  }
+  if (last && !typed.port) { typed.port = last->api_port; }
+  config.port = typed.port.value_or(config.port);
   // Valid: it is one of the choices.
   config.plan.strategy = *moa::strategy_from(typed.plan.strategy);
   config.plan.choice = *moa::peer_choice_from(typed.plan.choice);
   Result<void> good = take_words(*arguments, typed, config);
-  recall_last_start(typed.port, config);
   if (good) { good = check_source(config); }
   if (good) { good = check_peers(config); }
   if (good) { good = locate_model(config, typed.cluster); }
@@ -350,6 +357,7 @@ Result<daemon::NodeConfig, Stop> parse_up(const CommandLine& line,
       "Starts this device's node in its cluster, with its last name and model unless you give\n"
       "others. If the device belongs to no cluster yet, makes a new one and prints the command\n"
       "with which other devices join it, including the join token (later: murmur keys token).\n"
+      "Without --model or --engine, the last --ctx, --slots, --threads and --gpu apply too.\n"
       "Otherwise it works like murmur serve.",
       "[FLAGS] [-- FLAGS OF LLAMA.CPP'S SERVER]", kUpExample};
   return parse_node(help, daemon::ClusterConfig::Start::Up, line, own_addresses);

@@ -33,9 +33,9 @@ std::string as_operand(const std::string& text) {
   return is_single ? text : "(" + text + ")";
 }
 
-class Reader {
+class FormulaReader {
  public:
-  explicit Reader(std::string_view latex) : rest_(latex) {}
+  explicit FormulaReader(std::string_view latex) : rest_(latex) {}
 
   /// Reads up to the end of the group or of the formula.
   std::string read() {
@@ -109,7 +109,7 @@ class Reader {
 }  // namespace
 
 std::string plain_formula(std::string_view latex) {
-  Reader reader(trimmed(latex));
+  FormulaReader reader(trimmed(latex));
   std::string text;
   do { text += reader.read(); } while (reader.skip_brace());
   return text;
