@@ -10,6 +10,7 @@ from murmur_study import machine, report
 from murmur_study.lab import LabError, enter_namespaces
 from murmur_study.records import Records, keep_settings
 from murmur_study.say import say
+from murmur_study.section import Section
 from murmur_study.study import BUNDLED, BUNDLED_QUESTIONS, PROMPTS, ROOT, Study
 from murmur_study.weights import models_in
 
@@ -17,6 +18,9 @@ from murmur_study.weights import models_in
 EXPERIMENTS = {
     "map": "The map",
     "peers": "Speed and network",
+    "larger": "A larger model",
+    "poor_link": "A poor link",
+    "throughput": "Several users",
     "failures": "When a device fails",
     "scaling": "More devices",
     "quality": "Quality of the answers",
@@ -109,8 +113,8 @@ def study_of(options):
         },
         prompts=PROMPTS[: options.prompts or (5 if options.quick else None)],
         tokens=options.tokens or (32 if options.quick else 64),
-        peers=options.peers,
-        datasets=options.dataset or [BUNDLED_QUESTIONS],
+        peers=options.peers and options.peers.resolve(),
+        datasets=options.dataset or ([] if options.recorded else [BUNDLED_QUESTIONS]),
         recorded=options.recorded,
         judge=options.judge,
         reference=options.reference,
@@ -130,24 +134,29 @@ def main():
     about = machine.describe(study)
     keep_settings(study.out, about["settings"])
     peers = Records(study.out, "peers")  # the map is made of these, too
-    sections = {}
     for name in options.chosen:
         experiment = importlib.import_module(f"murmur_study.experiments.{name}")
         records = peers if name in ("map", "peers") else Records(study.out, name)
         say(f"{EXPERIMENTS[name]}: {experiment.__doc__}")
         experiment.measure(study, records)
-        sections[EXPERIMENTS[name]] = experiment.show(study, records)
-        write(options, sections, about)  # a later error must not cost this
+        experiment.show(study, records).save(study.out / "sections" / f"{name}.json")
+        write(options, about)  # a later error must not cost this
     say(f"The report: {study.out / 'report.html'}")
 
 
-def write(options, sections, about):
+def write(options, about):
+    """Writes the report of all experiments in the folder, also those of earlier runs."""
+    sections = {
+        title: Section.load(file)
+        for name, title in EXPERIMENTS.items()
+        if (file := options.out / "sections" / f"{name}.json").exists()
+    }
     files = sorted(options.out.glob("*.jsonl"))
     (options.out / "report.html").write_text(
         report.html_report(sections, about, files, options.remark)
     )
     if options.markdown:
-        report.write_markdown(options.markdown, sections, about, options.remark)
+        report.write_markdown(options.markdown, sections, about, files, options.remark)
 
 
 if __name__ == "__main__":

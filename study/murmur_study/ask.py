@@ -59,7 +59,8 @@ def text_of(chunk):
     if not chunk.choices:
         return ""
     delta = chunk.choices[0].delta
-    return delta.content or getattr(delta, "reasoning_content", None) or ""
+    parts = ("content", "reasoning_content", "reasoning")
+    return next((text for part in parts if (text := getattr(delta, part, None))), "")
 
 
 def with_proposals(prompt, proposals):
@@ -123,7 +124,9 @@ def answer(client, order, number):
                 tokens = chunk.usage.completion_tokens
         if first_s is None:
             error = "no text"
-    except (openai.OpenAIError, TimeoutError) as failure:
+        elif not tokens:
+            error = "the stream ended early"
+    except Exception as failure:  # in a stream, the client passes on its HTTP library's errors
         error = str(failure) or type(failure).__name__
     signal.setitimer(signal.ITIMER_REAL, 0)
     return Answer(number, first_s, time.perf_counter() - started, tokens, text, error)

@@ -1,6 +1,7 @@
 """What the measurements depend on: hardware, versions, and the models' hashes."""
 
 import hashlib
+import json
 import os
 import pathlib
 import platform
@@ -27,6 +28,11 @@ def describe(study):
             "models": {file.name: sha256(file) for file in study.models},
             "split": study.split.name,
             "16 bits for each weight": study.peers is not None,
+            "cores of a device": study.cores_each,
+            **{
+                f"contents of {file.name}": sha256(file)
+                for file in (study.split, *study.datasets, *study.recorded)
+            },
         },
     }
 
@@ -46,7 +52,7 @@ def peer_versions(environment):
         "print(json.dumps({n: known[n] for n in names if n in known}))"
     )
     command = [environment / "bin/python", "-c", program]
-    return subprocess.run(command, capture_output=True, text=True, check=True).stdout.strip()
+    return json.loads(subprocess.run(command, capture_output=True, check=True).stdout)
 
 
 def sha256(path):

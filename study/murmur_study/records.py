@@ -21,9 +21,10 @@ class Records:
 
     def add(self, rows):
         """Adds these rows together: a cell of an experiment is there as a whole or not at all."""
-        with open(self.path, "a", encoding="utf-8") as file:
-            file.write("".join(json.dumps(row) + "\n" for row in rows))
         self.rows += rows
+        part = self.path.with_suffix(".part")
+        part.write_text("".join(json.dumps(row) + "\n" for row in self.rows))
+        part.replace(self.path)
 
     def frame(self):
         return pandas.DataFrame(self.rows)
@@ -34,10 +35,10 @@ def keep_settings(folder, settings):
     of different settings must not become one table."""
     file = folder / "settings.json"
     before = json.loads(file.read_text()) if file.exists() else settings
-    changed = [name for name in settings if before.get(name) != settings[name]]
+    changed = [name for name in settings if before.get(name, settings[name]) != settings[name]]
     if changed:
         sys.exit(
             f"error: {folder} has results with other {', '.join(changed)}; "
             "choose another folder with --out, or remove it"
         )
-    file.write_text(json.dumps(settings, indent=2) + "\n")
+    file.write_text(json.dumps(before | settings, indent=2) + "\n")

@@ -4,6 +4,7 @@ import base64
 import html
 import json
 import re
+import shutil
 
 STYLE = """
 body { font: 16px/1.5 system-ui, sans-serif; max-width: 60rem; margin: 2rem auto; padding: 0 1rem }
@@ -61,11 +62,14 @@ def slug(text):
     return re.sub(r"[^a-z0-9]+", "_", text.lower()).strip("_")
 
 
-def write_markdown(folder, sections, about, remark):
-    """Writes README.md and its figures."""
-    folder.mkdir(parents=True, exist_ok=True)
+def write_markdown(folder, sections, about, files, remark):
+    """Writes README.md, its figures, and a copy of the raw records."""
+    (folder / "records").mkdir(parents=True, exist_ok=True)
+    for file in files:
+        shutil.copy(file, folder / "records")
     parts = ["# Many small models together, or one big model split up"]
     parts.append("`study/run` wrote this page. [How to repeat it](../../study/README.md)")
+    parts[-1] += " · [Raw records](records)"
     parts += [*INTRODUCTION, remark]
     parts.append("## Summary")
     parts.append(

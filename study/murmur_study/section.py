@@ -2,8 +2,10 @@
 
 import dataclasses
 import io
+import json
 
 import matplotlib
+import pandas
 
 matplotlib.use("svg")
 import matplotlib.pyplot as plt
@@ -33,6 +35,17 @@ class Section:
     tables: dict = dataclasses.field(default_factory=dict)  # data frames by caption
     notes: list = dataclasses.field(default_factory=list)  # how it was measured, what is missing
 
+    def save(self, file):
+        file.parent.mkdir(exist_ok=True)
+        tables = {caption: frame.to_dict("list") for caption, frame in self.tables.items()}
+        file.write_text(json.dumps(vars(self) | {"tables": tables}))
+
+    @classmethod
+    def load(cls, file):
+        section = cls(**json.loads(file.read_text()))
+        section.tables = {name: pandas.DataFrame(table) for name, table in section.tables.items()}
+        return section
+
 
 def svg(figure):
     """The figure as text; closes it."""
@@ -41,3 +54,14 @@ def svg(figure):
     plt.close(figure)
     whole = text.getvalue()
     return whole[whole.index("<svg") :]
+
+
+def intervals(estimates, unit, reference=0):
+    """Returns a figure with a row for each estimate, by its name, and a line at `reference`."""
+    figure, axes = plt.subplots(figsize=(5.5, 1 + 0.35 * len(estimates)))
+    means, lows, highs = zip(*estimates.values(), strict=True)
+    axes.hlines(list(estimates), lows, highs)
+    axes.plot(means, list(estimates), "o")
+    axes.axvline(reference, color="#777777", lw=1)
+    axes.set(xlabel=unit, ylim=(len(estimates) - 0.5, -0.5))
+    return svg(figure)

@@ -26,6 +26,9 @@ class Estimate:
             return short(self.mean)
         return f"{short(self.mean)} [{short(self.low)} .. {short(self.high)}]"
 
+    def __iter__(self):
+        return iter((self.mean, self.low, self.high))
+
     def times(self, factor):
         return Estimate(self.mean * factor, self.low * factor, self.high * factor)
 
@@ -52,21 +55,6 @@ def estimate(values):
         return Estimate(mean, -math.inf, math.inf)
     half = student(len(values) - 1) * statistics.stdev(values) / math.sqrt(len(values))
     return Estimate(mean, mean - half, mean + half)
-
-
-def line(points):
-    """The least-squares line through (x, y): its estimates at x = 0, and of its slope."""
-    xs, ys = zip(*points, strict=True)
-    slope, start = statistics.linear_regression(xs, ys)
-    middle, freedom = statistics.fmean(xs), len(points) - 2
-    spread = sum((x - middle) ** 2 for x in xs)
-    left = sum((y - start - slope * x) ** 2 for x, y in points) / freedom
-    slope_half = student(freedom) * math.sqrt(left / spread)
-    start_half = student(freedom) * math.sqrt(left * (1 / len(points) + middle**2 / spread))
-    return (
-        Estimate(start, start - start_half, start + start_half),
-        Estimate(slope, slope - slope_half, slope + slope_half),
-    )
 
 
 def share(successes, trials):

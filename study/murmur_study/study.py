@@ -43,6 +43,7 @@ class Study:
     reference: pathlib.Path | None  # AlpacaEval's
     murmur: pathlib.Path
     devices: int = 4
+    slots: int = 1  # requests that an engine works on at the same time
 
     @functools.cached_property
     def model(self):

@@ -5,6 +5,7 @@ safetensors, and llama.cpp's converter turns these into a GGUF file with 16 bits
 """
 
 import dataclasses
+import functools
 import os
 import pathlib
 import re
@@ -39,8 +40,7 @@ def models_in(folder):
 def weights_of(file, models, out, peers):
     """`models`: in which a smaller one that guesses tokens may be. `peers`: the Python environment
     that has transformers; None leaves the model as it is."""
-    architecture = field(file, "general.architecture")
-    layers = int(field(file, f"{architecture}.block_count"))
+    layers = size_of(file, "block_count")
     draft = draft_for(file, models)
     if peers is None:
         return Weights(file, None, draft, layers)
@@ -52,8 +52,23 @@ def weights_of(file, models, out, peers):
     return Weights(whole, folder, draft or (file if is_smaller else None), layers)
 
 
+def heads_of(file):
+    """The number of attention heads in each layer."""
+    return size_of(file, "attention.head_count")
+
+
+def size_of(file, name):
+    return int(field(file, f"{field(file, 'general.architecture')}.{name}"))
+
+
 def field(file, name):
-    return gguf.GGUFReader(file).get_field(name).contents()
+    return header_of(file)[name]
+
+
+@functools.cache
+def header_of(file):
+    """Cached, because the library takes seconds to read a vocabulary."""
+    return {name: each.contents() for name, each in gguf.GGUFReader(file).fields.items()}
 
 
 def draft_for(file, models):

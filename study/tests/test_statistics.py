@@ -1,7 +1,7 @@
 import math
 import unittest
 
-from murmur_study.statistics import Estimate, estimate, line, share, short
+from murmur_study.statistics import Estimate, estimate, share, short
 
 
 class StatisticsTest(unittest.TestCase):
@@ -22,14 +22,6 @@ class StatisticsTest(unittest.TestCase):
         ratio = Estimate(10, 9, 11) / Estimate(5, 4.5, 5.5)
         self.assertAlmostEqual(ratio.mean, 2)
         self.assertAlmostEqual(ratio.high, 2 * (1 + math.hypot(0.1, 0.1)))
-
-    def test_a_line_has_the_textbooks_intervals(self):
-        start, slope = line([(0, 1), (1, 2), (2, 4), (3, 4)])
-        self.assertAlmostEqual(start.mean, 1.1)
-        self.assertAlmostEqual(slope.mean, 1.1)
-        deviation = math.sqrt(0.7 / 2 / 5)  # of the slope: squares left, by freedom and by spread
-        self.assertAlmostEqual(slope.high, 1.1 + 4.303 * deviation)
-        self.assertAlmostEqual(start.high, 1.1 + 4.303 * math.sqrt(0.35 * (1 / 4 + 1.5**2 / 5)))
 
     def test_figures_have_three_digits(self):
         shown = [short(value) for value in (0, 0.01234, 1.005, 12.34, 123.4, 12345)]

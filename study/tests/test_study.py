@@ -46,6 +46,14 @@ class StudyTest(unittest.TestCase):
             again = (out / "peers.jsonl").read_text().splitlines()
             self.assertEqual(len(again), len(rows), "what is there is not measured again")
 
+            self.run_study("--only", "throughput", "--out", folder, "--markdown", folder + "/page")
+            rounds = (out / "throughput.jsonl").read_text().splitlines()
+            self.assertEqual([json.loads(line)["tokens"] for line in rounds], 4 * 2 * [3 * 4])
+            page = (out / "page/README.md").read_text()
+            self.assertIn("## Speed and network", page, "the report keeps earlier experiments")
+            for finding in (line for line in page.splitlines() if line.startswith("- ")):
+                self.assertRegex(finding, r"\[\S+ \.\. \S+\]")
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -1,8 +1,8 @@
 """A device fails while a user on another one asks: how many answers come, and how much later?"""
 
 import contextlib
-import functools
 import itertools
+import random
 import signal
 import threading
 import time
@@ -10,18 +10,18 @@ import time
 import matplotlib.pyplot as plt
 import pandas
 
+from murmur_study.experiments import peers
 from murmur_study.lab import Lab, LabError
 from murmur_study.links import Link
 from murmur_study.say import say
 from murmur_study.section import Section, svg
-from murmur_study.statistics import share, short
-from murmur_study.systems import central_moa, llama_cpp, murmur, vllm
+from murmur_study.statistics import estimate, share, short
 
-BEGINS_S = 6.0
 LASTS_S = 10.0  # until a device that comes back is there again
-PATIENCE_S = 10.0  # at least; also three times what a calm answer takes
-RETRY_S = 2.0
+RECOVERY_S = 5.0  # from then until the next question
 RTT_MS = 5.0
+CALM = "none"  # the fault in the records of undisturbed answers
+CURRENT, NEXT = "current", "next"  # the two questions of a trial
 
 
 def die(lab, host):
@@ -40,9 +40,6 @@ def nothing(_lab, _host):
 
 
 FAULTS = {  # what happens at first, and what after LASTS_S
-    "works": (nothing, nothing),
-    "dies": (die, nothing),
-    "dies and comes back": (die, come_back),
     "stalls": (
         lambda lab, host: host.signal(signal.SIGSTOP),
         lambda lab, host: host.signal(signal.SIGCONT),
@@ -51,77 +48,89 @@ FAULTS = {  # what happens at first, and what after LASTS_S
         lambda lab, host: host.share.set(lab.cores_each / 10),
         lambda lab, host: host.share.set(lab.cores_each),
     ),
+    "dies and comes back": (die, come_back),
+    "dies": (die, nothing),
 }
-CALM = "works"
 
 
-def systems(study):
-    """vLLM takes minutes to start, for each fault anew, so a quick study leaves it out."""
-    slow = {"vLLM, pipeline over 2 devices": functools.partial(vllm.vllm, how="pipeline")}
-    return {
-        "llama.cpp RPC, 2 devices": functools.partial(llama_cpp.split, workers=2),
-        **({} if study.is_quick else slow),
-        "central MoA, 3 devices": functools.partial(central_moa.central, proposers=3),
-        "Murmur (moa), 3 devices": functools.partial(
-            murmur.cluster, nodes=3, plan="murmur:moa", fan_out=2
-        ),
-    }
+def repeats(study):
+    """Returns how often each system meets each fault. vLLM and DeepSpeed take minutes to start."""
+    light = (peers.SPLIT, peers.CENTRAL, peers.JOINED)
+    if study.is_quick:
+        return dict.fromkeys(light, 1)
+    return dict.fromkeys(light, 2) | dict.fromkeys((peers.PIPELINE, peers.GATHERED), 1)
 
 
 def measure(study, records):
-    for name, start in systems(study).items():
-        for fault in FAULTS:
-            is_done = records.having(system=name, fault=fault) or name in records.failures
-            if is_done or study.systems not in name:
-                continue
-            try:
-                with Lab(3, study.cores_each, study.seed) as lab, start(study, lab) as service:
-                    if not lab.has_shares():
-                        continue  # nobody can be slowed down, and speeds mean nothing
-                    lab.connect(study.link(RTT_MS))
-                    list(service.ask(["Hello!"], study.tokens))
-                    lab.slow_down()
-                    patience_s = patience(records, name)
-                    rows = ask(study, lab, service, fault, patience_s)
-            except LabError as error:
-                say(f"  {name}: {error}")
-                records.failures[name] = str(error)
-                continue
-            records.add([{"system": name, "fault": fault, **row} for row in rows])
-            answered = sum(not row["error"] for row in rows)
-            say(f"  {name}, a device {fault}: {answered} of {len(rows)} answers")
+    for name, count in repeats(study).items():
+        trials = [
+            {"system": name, "fault": fault, "trial": number}
+            for number in range(count)
+            for fault in FAULTS
+            if study.systems in name
+        ]
+        try:
+            while missing := [trial for trial in trials if not records.having(**trial)]:
+                run_until_broken(study, records, name, missing)
+        except LabError as error:
+            say(f"  {name}: {error}")
+            records.failures[name] = str(error)
 
 
-def patience(records, name):
-    calm_s = [row["total_s"] for row in records.having(system=name, fault=CALM)]
-    return max([PATIENCE_S, *(3 * each for each in calm_s)])
+def run_until_broken(study, records, name, trials):
+    """Starts the system and runs trials, until one of them kills a device or costs an answer."""
+    questions = [f"({n}) {prompt}" for n, prompt in zip(range(99), itertools.cycle(study.prompts))]
+    with Lab(3, study.cores_each, study.seed) as lab, peers.systems()[name](study, lab) as service:
+        if not lab.has_shares():
+            raise LabError("only root can give each device a share of the processor")
+        lab.connect(study.link(RTT_MS))
+        list(service.ask(["Hello!"], 2))  # reads the weights
+        lab.slow_down()
+        if not records.having(system=name, fault=CALM):
+            records.add([calm(name, it) for it in service.ask(study.prompts[:2], study.tokens)])
+        usual_s = usual_seconds(records, name)
+        timeout_s = LASTS_S + 3 * usual_s
+        with contextlib.closing(service.ask(questions, study.tokens, timeout_s)) as answers:
+            records.add([calm(name, next(answers))])
+            for trial in trials:
+                begins_s = usual_s * random.Random(f"{study.seed} {trial}").uniform(0.05, 0.3)
+                rows = disturb(lab, answers, trial["fault"], begins_s)
+                records.add([trial | row for row in rows])
+                came = sum(not row["error"] for row in rows)
+                say(f"  {name}, a device {trial['fault']}: {came} of {len(rows)} answers")
+                if came < len(rows) or FAULTS[trial["fault"]][0] is die:
+                    return
 
 
-def ask(study, lab, service, fault, patience_s):
-    """A user asks one question after the other for a while."""
-    victim = lab.hosts[1]
-    times = (BEGINS_S, BEGINS_S + LASTS_S)
+def calm(name, answer):
+    if answer.error:
+        raise LabError(f"it fails without any fault: {answer.error}")
+    return {"system": name, "fault": CALM, "total_s": answer.total_s, "error": ""}
+
+
+def usual_seconds(records, name):
+    return estimate(row["total_s"] for row in records.having(system=name, fault=CALM)).mean
+
+
+def disturb(lab, answers, fault, begins_s):
+    """Asks one question during which the fault begins, and one after its end."""
     timers = [
-        threading.Timer(at_s, act, [lab, victim])
-        for at_s, act in zip(times, FAULTS[fault], strict=True)
+        threading.Timer(at_s, act, [lab, lab.hosts[1]])
+        for at_s, act in zip((begins_s, begins_s + LASTS_S), FAULTS[fault], strict=True)
     ]
-    questions = [f"({n}) {prompt}" for n, prompt in zip(range(500), itertools.cycle(study.prompts))]
-    lasts_s = 30 if study.is_quick else 90
-    rows = []
-    with contextlib.closing(service.ask(questions, study.tokens, patience_s)) as answers:
-        began = time.monotonic()
-        for timer in timers:
-            timer.start()
-        while (asked_at := time.monotonic() - began) < lasts_s:
-            answer = next(answers)
-            took_s = patience_s if answer.error else answer.total_s  # its user has lost the time
-            rows.append({"asked_at_s": asked_at, "total_s": took_s, "error": answer.error})
-            if answer.error:
-                time.sleep(RETRY_S)  # as a person does who was refused at once
+    next_at = time.monotonic() + begins_s + LASTS_S + RECOVERY_S
     for timer in timers:
-        timer.cancel()
-        timer.join()
-    return rows
+        timer.start()
+    try:
+        current = next(answers)
+    finally:
+        for timer in timers:
+            timer.join()
+    time.sleep(max(0, next_at - time.monotonic()))
+    return [
+        {"question": question, "total_s": answer.total_s, "error": answer.error}
+        for question, answer in ((CURRENT, current), (NEXT, next(answers)))
+    ]
 
 
 # --- The report ----------------------------------------------------------------------------------
@@ -129,79 +138,69 @@ def ask(study, lab, service, fault, patience_s):
 
 def show(study, records):
     section = Section(__doc__)
-    section.notes.append(
-        f"A user asks one question after the other. The fault comes after {BEGINS_S:g} s and "
-        f"lasts {LASTS_S:g} s, or for good. Only questions that were open then or later count. "
-        "Who gets no answer gives up after three times the usual time, and at least after "
-        f"{PATIENCE_S:g} s; that wait counts. The intervals take the answers as independent, but "
-        "one broken connection can cost several."
-    )
-    section.notes.append(
-        "If a worker dies, llama.cpp's server on the user's device ends, too, and nobody restarts "
-        "it here. With the plan auto, Murmur would have the user's own device answer, which never "
-        "fails here; so only the plan moa is tested."
-    )
-    outcomes = {
-        (name, fault): outcome(records, name, fault)
-        for name in systems(study)
-        for fault in FAULTS
-        if records.having(system=name, fault=fault)
-    }
-    for name in systems(study):
-        cells = [outcomes[name, fault] for fault in FAULTS if (name, fault) in outcomes]
-        cells = cells[1:]  # without the calm one
-        came, asked = sum(cell["came"] for cell in cells), sum(cell["asked"] for cell in cells)
-        if asked:
+    names = [name for name in repeats(study) if records.having(system=name, question=CURRENT)]
+    for name in names:
+        rows = records.having(system=name, question=CURRENT)
+        if came := [not row["error"] for row in rows if FAULTS[row["fault"]][0] is die]:
             section.findings.append(
-                f"{name}: of the answers after a fault {share(came, asked).times(100)}% came."
+                f"{name}: {sum(came)} of {len(came)} answers survive the death of a device, or "
+                f"{share(sum(came), len(came)).times(100)}%."
             )
-    if outcomes:
-        section.figures["Answers that came, and how long they took"] = plot(outcomes)
-    rows = [
-        {
-            "system": name,
-            "a device ...": fault,
-            "answers": f"{cell['came']} of {cell['asked']}",
-            "mean seconds": short(cell["mean_s"]) if cell["came"] else "no answer",
-            "longest": short(cell["longest_s"]) if cell["came"] else "",
-        }
-        for (name, fault), cell in outcomes.items()
+    if names:
+        section.figures["What a fault costs the current answer"] = plot(records, names)
+        section.tables["Answers that came"] = table(records, names)
+    section.notes += [
+        "Each trial has two questions. The fault begins in the first third of the current answer "
+        f"and lasts {LASTS_S:g} s, or for good. The next question comes at least {RECOVERY_S:g} s "
+        "after that. The user waits for the fault's length plus three times the usual time. The "
+        "table has the time lost in each trial. DeepSpeed's answers have only a few tokens.",
+        "A device that comes back starts its programs again; vLLM and DeepSpeed may need longer "
+        "for that than the user waits. Nobody restarts the programs on the user's device, as a "
+        "supervisor could. An answer counts even if the device that came back had no part in it.",
+        "The user's own device never fails here, and the central MoA's script runs on it. That "
+        "script waits for a proposal half as long as the user does, which sets its lost time. With "
+        "the plan auto, Murmur would ask only the user's device, so the plan moa is tested.",
     ]
-    section.tables["Answers from the moment of the fault"] = pandas.DataFrame(rows)
     section.notes += [f"{name} did not run: {error}" for name, error in records.failures.items()]
     return section
 
 
-def outcome(records, name, fault):
-    rows = [
-        row
-        for row in records.having(system=name, fault=fault)
-        if row["asked_at_s"] + row["total_s"] > BEGINS_S
-    ]
-    seconds = [row["total_s"] for row in rows]
-    return {
-        "asked": len(rows),
-        "came": sum(not row["error"] for row in rows),
-        "mean_s": sum(seconds) / len(seconds),
-        "longest_s": max(seconds),
-    }
+def counts(records, **cell):
+    """Returns how many answers came, and how many were asked for."""
+    return len(records.having(**cell, error="")), len(records.having(**cell))
 
 
-def plot(outcomes):
-    names = list(dict.fromkeys(name for name, _ in outcomes))
-    figure, panels = plt.subplots(1, 2, figsize=(9, 4), sharey=True)
-    height = 0.8 / len(names)
-    for number, name in enumerate(names):
-        cells = [outcomes.get((name, fault)) for fault in FAULTS]
-        places = [at + number * height for at in range(len(FAULTS))]
-        shares = [100 * cell["came"] / cell["asked"] if cell else 0 for cell in cells]
-        panels[0].barh(places, shares, height, label=name)
-        panels[1].barh(places, [cell["mean_s"] if cell else 0 for cell in cells], height)
-    middle = 0.4 - height / 2
-    panels[0].set(xlabel="answers that came, %", yticks=[at + middle for at in range(len(FAULTS))])
-    panels[0].set_yticklabels([f"a device {fault}" for fault in FAULTS])
+def delays_s(records, **cell):
+    """Returns how much later than usual each answer came."""
+    usual_s = usual_seconds(records, cell["system"])
+    return [row["total_s"] - usual_s for row in records.having(**cell, error="")]
+
+
+def table(records, names):
+    rows = []
+    for name, fault in itertools.product(names, FAULTS):
+        row = {"system": name, "usual, s": short(usual_seconds(records, name)), "a device": fault}
+        for question in (CURRENT, NEXT):
+            cell = {"system": name, "fault": fault, "question": question}
+            late_s = delays_s(records, **cell)
+            row[f"{question} answer"] = "{} of {}".format(*counts(records, **cell))
+            row[f"{question}: seconds lost"] = ", ".join(f"{each:.1f}" for each in late_s)
+        rows.append(row)
+    return pandas.DataFrame(rows)
+
+
+def plot(records, names):
+    figure, panels = plt.subplots(1, len(FAULTS), figsize=(11, 2.8), sharex=True, sharey=True)
+    for axes, fault in zip(panels, FAULTS, strict=True):
+        for place, name in enumerate(names):
+            cell = {"system": name, "fault": fault, "question": CURRENT}
+            came, asked = counts(records, **cell)
+            bar = axes.barh(place, max(0, sum(delays_s(records, **cell))) / max(1, came))
+            if came < asked:
+                axes.bar_label(bar, [f" {asked - came} of {asked} answers lost"])
+        axes.set_title(f"a device {fault}", fontsize=10)
+        axes.set_xlabel("seconds lost")
+    panels[0].set_yticks(range(len(names)), names)
     panels[0].invert_yaxis()
-    panels[1].set_xlabel("mean seconds for a question")
-    figure.legend(loc="lower center", ncols=2, bbox_to_anchor=(0.5, -0.2))
     figure.tight_layout()
     return svg(figure)

@@ -1,87 +1,91 @@
-"""Which way is best for your devices: each with its own model, one model for all, or a server?"""
+"""Which way is best for your devices: alone, together, one model split up, or a server?"""
 
 import matplotlib.pyplot as plt
 import numpy
-from matplotlib.colors import ListedColormap
 
-from murmur_study.experiments.peers import ALONE, cost_of, measure  # noqa: F401 (it has no other)
-from murmur_study.section import COLOURS, Section, svg
-from murmur_study.statistics import short
+from murmur_study.experiments import peers
+from murmur_study.section import Section, svg
+from murmur_study.statistics import Estimate
 
 READING_TOKENS_PER_S = 5.0  # about 230 words a minute, as fast as people read
-SPEEDS = numpy.geomspace(1, 100, 160)
-ROUND_TRIPS_MS = numpy.linspace(0, 150, 160)
-WAYS = (
-    "split the big model",
-    "use models that fit on one device",
-    "use a smaller model, or a server",
-)
+HOME_MS = 5.0
+SLOWEST, FASTEST = 1, 100  # tokens/s on the map
+ROUND_TRIPS_MS = numpy.linspace(0, 150, 76)
+SPLIT = {"label": "split: one big model over all devices", "color": "#66aad1"}
+TOGETHER = {"label": "together: a model on each device, and ask several", "color": "#66c5ab"}
+ALONE = {"label": "alone: ask the best model that fits on one device", "color": "#f0c566"}
+SERVER = {"label": "a distant server, or a smaller model", "color": "#c2c2c2"}
+
+measure = peers.measure
 
 
 def show(study, records):
     section = Section(__doc__)
-    alone = cost_of(records, ALONE)
-    ways = {}
-    for devices in (2, 4):
-        name = f"llama.cpp RPC, {devices} devices"
-        costs = [cost_of(records, each) for each in (name, f"{name}, speculative")]
-        if costs[0] and alone:
-            ways[devices] = [(cost[0] / alone[0], cost[1]) for cost in costs if cost]
-    if not ways:
-        section.notes.append("There is no map, because llama.cpp RPC was not measured.")
+    two, four = (peers.relative_cost(records, name) for name in (peers.SPLIT, peers.SPLIT_WIDER))
+    joined = peers.cost_of_joining(records)
+    if not (two and four and joined):
+        section.notes.append("The map needs llama.cpp and Murmur at two round-trip times.")
         return section
+    costs = {2: two, 3: tuple(map(halfway, two, four)), 4: four}
     caption = f"The best way to an answer, with links of {study.link(0).mbit_per_s:g} Mbit/s"
-    section.figures[caption] = plot(ways)
-    for devices, costs in ways.items():
-        work, waits = costs[0]
-        needed = [
-            short(devices * each / (1 / READING_TOKENS_PER_S - wait * 0.005))
-            for each, wait in ((work.low, waits.low), (work.high, waits.high))
-        ]
+    section.figures[caption] = plot(costs, joined.mean)
+    for devices in (2, 4):
         section.findings.append(
-            f"In a home network (5 ms) a model that needs {devices} devices writes as fast as "
-            f"people read if each device alone writes {needed[0]} to {needed[1]} tokens/s with the "
-            "largest model that fits on it."
+            f"In a home network ({HOME_MS:g} ms), a model that needs {devices} devices writes as "
+            f"fast as people read if each device writes {border(devices, *costs[devices], HOME_MS)}"
+            " tokens/s with the largest model that fits on it."
         )
     section.notes += [
-        f"The map shows where a big model writes at least {READING_TOKENS_PER_S:g} tokens/s if it "
-        "is split, as fast as people read: larger models usually know more. It is calculated from "
-        "measurements with one small model. Dashed lines are the border's 95% interval, and the "
-        "dotted line is the border with speculative decoding.",
-        "The speed is that of the largest model that fits on one device, on that device. A model "
-        "that needs 2 devices takes twice as long for a token, and also waits for the network.",
-        "With a model on each device, one of them can answer, or several can vote. Text then "
-        "streams at a device's own speed, whatever the network does.",
+        "To use the map, measure how fast one device writes with the largest model that fits on "
+        "it, and ping another device. The map shows the first of these ways that gives "
+        f"{READING_TOKENS_PER_S:g} tokens/s, as fast as people read: split, together, alone, a "
+        "server.",
+        "That order is an assumption, not a result: a larger model usually knows more, and you "
+        "prefer your own devices to a server. Asking several models pays only if they know "
+        "different things, as the section on quality shows. No server was measured.",
+        "The borders are calculated from measurements with one small model. A model that needs n "
+        "devices takes n times as long for a token, and also waits for the network. Dashed lines "
+        "take both costs at the ends of their 95% intervals; 3 devices are interpolated between 2 "
+        "and 4. Speculative decoding is left out, because its gain depends on the draft model.",
+        "Asking together is priced as the plan moa, with the wait for all proposals. That is an "
+        "upper bound: a vote needs no second generation.",
     ]
     return section
 
 
-def speed_of(devices, work, waits):
-    """Tokens per second of the split model, for all speeds and round-trip times."""
-    round_trip_s, speed = numpy.meshgrid(ROUND_TRIPS_MS / 1000, SPEEDS)
-    return 1 / (devices * work / speed + numpy.maximum(waits, 0) * round_trip_s)
+def halfway(one, other):
+    return Estimate(*((a + b) / 2 for a, b in zip(one, other, strict=True)))
 
 
-def plot(ways):
-    figure, panels = plt.subplots(1, len(ways), figsize=(4.6 * len(ways), 4), sharey=True)
-    colours = ListedColormap([COLOURS[0], COLOURS[2], COLOURS[7]])
-    alone = numpy.broadcast_to(SPEEDS[:, None], (len(SPEEDS), len(ROUND_TRIPS_MS)))
-    for axes, (devices, costs) in zip(numpy.atleast_1d(panels), ways.items(), strict=True):
-        work, waits = costs[0]
-        is_split = speed_of(devices, work.mean, waits.mean) >= READING_TOKENS_PER_S
-        best = numpy.where(is_split, 0, numpy.where(alone >= READING_TOKENS_PER_S, 1, 2))
-        place, border = (ROUND_TRIPS_MS, SPEEDS), {"levels": [READING_TOKENS_PER_S], "colors": "k"}
-        axes.contourf(*place, best, [-0.5, 0.5, 1.5, 2.5], colors=colours.colors, alpha=0.6)
-        for ends in ((work.low, waits.low), (work.high, waits.high)):
-            axes.contour(*place, speed_of(devices, *ends), linestyles="dashed", **border)
-        for work, waits in costs[1:]:
-            speeds = speed_of(devices, work.mean, waits.mean)
-            axes.contour(*place, speeds, linestyles="dotted", **border)
-        axes.set(yscale="log", xlabel="round-trip time between devices, ms")
+def border(devices, work, waits, rtt_ms):
+    """Returns the tokens/s that each device needs for the split model to reach reading speed."""
+
+    def needed(its_work, its_waits):
+        left_s = 1 / READING_TOKENS_PER_S - max(its_waits, 0) * rtt_ms / 1000
+        return devices * max(its_work, 0) / left_s if left_s > 0 else numpy.inf
+
+    return Estimate(*map(needed, work, waits))
+
+
+def plot(costs, joined):
+    """`joined`: how many times as long an answer takes if several devices are asked."""
+    figure, panels = plt.subplots(1, len(costs), figsize=(10, 3.8), sharey=True)
+    for axes, (devices, cost) in zip(panels, costs.items(), strict=True):
+        borders = [tuple(border(devices, *cost, rtt_ms)) for rtt_ms in ROUND_TRIPS_MS]
+        mean, *ends = numpy.clip(borders, SLOWEST, 10 * FASTEST).T
+        # Each way covers the less preferred ones.
+        axes.axhspan(SLOWEST, FASTEST, **SERVER)
+        axes.axhspan(READING_TOKENS_PER_S, FASTEST, **ALONE)
+        axes.axhspan(READING_TOKENS_PER_S * joined, FASTEST, **TOGETHER)
+        axes.fill_between(ROUND_TRIPS_MS, mean, 10 * FASTEST, **SPLIT)
+        for end in ends:
+            axes.plot(ROUND_TRIPS_MS, end, "k--", lw=0.8)
+        axes.set(yscale="log", xlim=ROUND_TRIPS_MS[[0, -1]], ylim=(SLOWEST, FASTEST))
         axes.set_yticks([1, 2, 5, 10, 20, 50, 100], ["1", "2", "5", "10", "20", "50", "100"])
-        axes.set_title(f"a model that needs {devices} devices", fontsize=10)
-    numpy.atleast_1d(panels)[0].set_ylabel("a device's speed with its own model, tokens/s")
-    patches = [plt.Rectangle((0, 0), 1, 1, color=colours(way), alpha=0.6) for way in range(3)]
-    figure.legend(patches, WAYS, loc="lower center", ncols=3, bbox_to_anchor=(0.5, -0.08))
+        axes.set_title(f"the big model needs {devices} devices", fontsize=10)
+    panels[0].set_ylabel("a device's speed with its own model, tokens/s")
+    panels[1].set_xlabel("round-trip time between devices, ms")
+    place = {"loc": "lower center", "bbox_to_anchor": (0.5, -0.13)}
+    figure.legend(*panels[0].get_legend_handles_labels(), ncols=2, reverse=True, **place)
     figure.tight_layout()
     return svg(figure)

@@ -19,7 +19,7 @@ from murmur_study.systems.service import Service
 
 PROMPTS = 10  # as in the paper, from the users of four devices
 SERVICE_S = 0.2  # of a generation here; the paper's took 43 s to 194 s
-BOTH_SIDES = "0.9,1.1"
+NEAR_LIMIT, FURTHER = (0.9, 1.1), (0.8, 1.2)  # loads
 
 
 def measure(study, records):
@@ -28,8 +28,9 @@ def measure(study, records):
     for seed in range(study.seed, study.seed + (1 if study.is_quick else 5)):
         if not records.having(kind="processes", seed=seed):
             records.add(with_processes(study, records.having(kind="simulated"), seed))
-    if not records.having(kind="theorem"):
-        records.add([{"kind": "theorem", **load} for load in both_sides(study)])
+    for load in NEAR_LIMIT if study.is_quick else NEAR_LIMIT + FURTHER:
+        if not records.having(kind="theorem", rho=load):
+            records.add([{"kind": "theorem", **under_load(study, load)}])
 
 
 def simulated(study):
@@ -94,14 +95,14 @@ def replay(hosts, setting, rate_per_s, seed):
     return sum(latencies_s) / PROMPTS, sum(waiting) / max(1, len(waiting))
 
 
-def both_sides(study):
-    """Real nodes whose users ask a little less and a little more than Theorem 1 allows."""
-    horizon, warmup, service = (60, 10, "const:0.05") if study.is_quick else (600, 60, "const:0.1")
-    say(f"  Theorem 1, {horizon} s for each load")
-    flags = ["--rho", BOTH_SIDES, "--horizon", horizon, "--warmup", warmup, "--service", service]
+def under_load(study, load):
+    """Runs real nodes whose users ask `load` times as often as Theorem 1 allows."""
+    horizon, warmup, service = (60, 10, "const:0.05") if study.is_quick else (300, 30, "const:0.1")
+    say(f"  Theorem 1, {horizon} s at a load of {load:g}")
+    flags = ["--rho", load, "--horizon", horizon, "--warmup", warmup, "--service", service]
     command = [ROOT / "bench/load.py", *flags, "--seed", study.seed, "--json"]
     done = subprocess.run(list(map(str, command)), stdout=subprocess.PIPE, check=True)
-    return json.loads(done.stdout)["loads"]
+    return json.loads(done.stdout)["loads"][0]
 
 
 # --- The report ----------------------------------------------------------------------------------
@@ -134,21 +135,23 @@ def show(study, records):
     section.tables["Tables I and II: ten prompts at four devices"] = pandas.DataFrame(rows)
     section.figures["Latency of real processes and of the paper"] = plot(settings, records)
     loads = [setting["rho_theorem"] for setting in settings]
-    section.findings += [
-        f"Real nodes take {estimate(ratios)} times the paper's latencies. Their models are scripts "
-        "that take as long for a text as these latencies imply, on a smaller scale.",
-        f"The paper's loads lie between {short(min(loads))} and {short(max(loads))}. Theorem 1 "
-        "needs a load below 1, so the paper's experiments do not test it.",
-    ]
-    for load in records.having(kind="theorem"):
-        real = load["real"]
-        growth = Estimate(real["growth_per_s"], *real["growth_per_s_ci95"])
-        side = "Below" if load["rho"] < 1 else "Above"
+    section.findings.append(
+        f"Real nodes with scripted models take {estimate(ratios)} times as long as the simulator, "
+        "which is fitted to the paper's latencies."
+    )
+    theorem = {row["rho"]: row for row in records.having(kind="theorem")}
+    section.figures["Theorem 1: growth of a queue against the load"] = plot_theorem(theorem)
+    for side, load in zip(("Below", "Above"), NEAR_LIMIT, strict=True):
         section.findings.append(
-            f"{side} Theorem 1's limit, at a load of {load['rho']:g}, a queue of real nodes grows "
-            f"by {growth} jobs/s."
+            f"{side} Theorem 1's limit, at a load of {load:g}, a queue of real nodes grows "
+            f"by {growth_of(theorem[load]['real'])} jobs/s."
         )
     section.notes += [
+        f"The paper's loads lie between {short(min(loads))} and {short(max(loads))}. Theorem 1 "
+        "needs a load below 1, so the paper's experiments do not test it.",
+        "The models of the real nodes are scripts. They take as long for a text as the paper's "
+        "latencies imply, on a smaller scale. Each load of Theorem 1 is one run; its interval is "
+        "the spread of simulated runs of the same length.",
         "The paper does not say how long a generation took. The simulator finds the time that "
         "gives the paper's latency in each setting. So the simulated latencies agree by "
         "construction; those of the processes and all queues do not have to.",
@@ -156,6 +159,23 @@ def show(study, records):
         "30 points, and the published script samples greedily, so equal models say the same.",
     ]
     return section
+
+
+def growth_of(run):
+    return Estimate(run["growth_per_s"], *run["growth_per_s_ci95"])
+
+
+def plot_theorem(theorem):
+    """`theorem`: the records by load."""
+    figure, axes = plt.subplots(figsize=(5, 3.4))
+    for key, label, mark in (("real", "real nodes", "o"), ("simulated_seeds", "simulated", "x")):
+        values = [growth_of(row[key]) for row in theorem.values()]
+        means, margins = [v.mean for v in values], [v.high - v.mean for v in values]
+        axes.errorbar(list(theorem), means, margins, fmt=mark, label=label)
+    axes.axvline(1, color="#777777", lw=1, label="the theorem's limit")
+    axes.set(xlabel="load", ylabel="growth of a queue, jobs/s")
+    axes.legend()
+    return svg(figure)
 
 
 def plot(settings, records):

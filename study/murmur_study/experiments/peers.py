@@ -3,6 +3,7 @@
 import contextlib
 import functools
 import random
+import statistics
 
 import matplotlib.pyplot as plt
 import pandas
@@ -11,14 +12,21 @@ from murmur_study import machine
 from murmur_study.lab import Lab, LabError
 from murmur_study.say import say
 from murmur_study.section import Section, svg
-from murmur_study.statistics import estimate, line, short
+from murmur_study.statistics import estimate, short
 from murmur_study.systems import central_moa, costs, llama_cpp, murmur, vllm, zero
 
 ALONE = "one device"
 SPLIT, SPLIT_WIDER = "llama.cpp RPC, 2 devices", "llama.cpp RPC, 4 devices"
 SPECULATIVE = f"{SPLIT_WIDER}, speculative"
-JOINED = "Murmur (moa), 3 devices"
+AUTO = "Murmur (auto), 3 devices"
+CENTRAL, JOINED = "central MoA, 3 devices", "Murmur (moa), 3 devices"
 GATHERED = "DeepSpeed ZeRO-3, 2 devices"
+VLLM_ALONE, TENSORS = "vLLM, one device", "vLLM, tensors over 2 devices"
+PIPELINE = "vLLM, pipeline over 2 devices"
+FROM_DISK = "DeepSpeed ZeRO-3, from disk"
+# One round-trip time is enough for these. ALONE is measured at all of them, as a control.
+WITHOUT_NETWORK = (VLLM_ALONE, FROM_DISK)
+CLAIMED_MS = 25.5  # said to leave llama.cpp RPC 5 to 7 tokens/s
 
 
 def systems():
@@ -32,29 +40,35 @@ def systems():
         ),
         SPLIT_WIDER: functools.partial(split, workers=4),
         SPECULATIVE: functools.partial(split, workers=4, is_speculative=True),
-        "vLLM, one device": functools.partial(vllm.vllm, how=None),
-        "vLLM, pipeline over 2 devices": functools.partial(vllm.vllm, how="pipeline"),
-        "vLLM, tensors over 2 devices": functools.partial(vllm.vllm, how="tensor"),
+        VLLM_ALONE: functools.partial(vllm.vllm, how=None),
+        PIPELINE: functools.partial(vllm.vllm, how="pipeline"),
+        TENSORS: functools.partial(vllm.vllm, how="tensor"),
         GATHERED: functools.partial(zero.zero, ranks=2),
-        "DeepSpeed ZeRO-3, from disk": functools.partial(zero.zero, ranks=1, from_disk=True),
-        "central MoA, 3 devices": functools.partial(central_moa.central, proposers=3),
-        "Murmur (auto), 3 devices": functools.partial(murmur.cluster, nodes=3),
+        FROM_DISK: functools.partial(zero.zero, ranks=1, from_disk=True),
+        CENTRAL: functools.partial(central_moa.central, proposers=3),
+        AUTO: functools.partial(murmur.cluster, nodes=3),
         JOINED: functools.partial(murmur.cluster, nodes=3, plan="murmur:moa", fan_out=2),
     }
 
 
-def measure(study, records):
-    for name, start in systems().items():
-        known = {row["rtt_ms"] for row in records.having(system=name)}
-        missing = [rtt for rtt in study.round_trips_ms if rtt not in known]
+def measure(study, records, names=None):
+    """`names`: of the systems to measure; by default all."""
+    for name in names or systems():
+        start = systems()[name]
+        known = {row["rtt_ms"] for row in records.having(system=name, error="")}
+        wanted = study.round_trips_ms[: 1 if name in WITHOUT_NETWORK else None]
+        missing = [rtt for rtt in wanted if rtt not in known]
         if not missing or study.systems not in name or name in records.failures:
             continue
+        say(f"  {name}: starting")
         try:
             with (
                 Lab(study.devices, study.cores_each, study.seed) as lab,
                 start(study, lab) as service,
             ):
-                list(service.ask(["Hello!"], study.tokens))  # reads the weights
+                [first] = service.ask(["Hello!"], study.tokens)  # reads the weights
+                if first.error:
+                    raise LabError(first.error)
                 lab.slow_down()
                 records.add(ask(study, lab, service, name, missing))
         except LabError as error:
@@ -79,9 +93,12 @@ def ask(study, lab, service, name, round_trips_ms):
             lab.connect(study.link(rtt_ms))
             sent, worked_s, energy_j = lab.bytes(), lab.processor_s(), machine.energy_j()
             answer = next(answers)
+            if answer.error and rows and rows[-1]["error"]:
+                raise LabError(f"two answers in a row failed: {answer.error}")
             rows.append(
                 {
                     "system": name,
+                    "model": study.split.stem,
                     "rtt_ms": rtt_ms,
                     "prompt": prompt,
                     "tokens": answer.tokens,
@@ -97,7 +114,8 @@ def ask(study, lab, service, name, round_trips_ms):
                 }
             )
     for rtt_ms in round_trips_ms:
-        speeds = [row["tokens_per_s"] or 0 for row in rows if row["rtt_ms"] == rtt_ms]
+        speeds = [row["tokens_per_s"] for row in rows if row["rtt_ms"] == rtt_ms]
+        speeds = list(filter(None, speeds))
         say(f"  {name}, {rtt_ms:g} ms: {sum(speeds) / max(1, len(speeds)):.1f} tokens/s")
     return rows
 
@@ -115,11 +133,47 @@ def cells(records, column):
 
 
 def cost_of(records, system):
-    """Seconds for a token without a delay, and how many round trips it waits for."""
-    rows = [row for row in records.having(system=system) if row["tokens_per_s"]]
-    if len(rows) < 3 or len({row["rtt_ms"] for row in rows}) < 2:
+    """Seconds for a token without a delay, and how many round trips it waits for. Each prompt gets
+    its own line, because its answers were measured one after the other and are not independent."""
+    points = {}
+    for row in records.having(system=system):
+        if row["tokens_per_s"]:
+            points.setdefault(row["prompt"], {})[row["rtt_ms"] / 1000] = 1 / row["tokens_per_s"]
+    lines = [
+        statistics.linear_regression(list(seconds), list(seconds.values()))
+        for seconds in points.values()
+        if len(seconds) > 1
+    ]
+    if len(lines) < 2:
         return None
-    return line([(row["rtt_ms"] / 1000, 1 / row["tokens_per_s"]) for row in rows])
+    return estimate(line.intercept for line in lines), estimate(line.slope for line in lines)
+
+
+def relative_cost(records, system):
+    """As cost_of(), with the seconds as a multiple of one device's. None if it was not measured."""
+    alone, cost = cost_of(records, ALONE), cost_of(records, system)
+    return (cost[0] / alone[0], cost[1]) if alone and cost else None
+
+
+def cost_of_joining(records):
+    """Returns how many times as long as one device the plan moa takes for an answer, or None.
+    AUTO stands for one device: it is the same program, and is measured just before."""
+    joined, alone = (per_prompt(records, name, "answer_s") for name in (JOINED, AUTO))
+    return joined / alone if joined and alone else None
+
+
+def per_prompt(records, system, column):
+    """Estimates a column over all round-trip times. Each prompt counts once."""
+    values = {}
+    for row in records.having(system=system, error=""):
+        if row[column] is not None:
+            values.setdefault(row["prompt"], []).append(row[column])
+    return estimate(map(statistics.fmean, values.values())) if values else None
+
+
+def kilobytes_per_token(records, system):
+    rows = records.having(system=system, error="")
+    return estimate(row["bytes"] / 1e3 / row["tokens"] for row in rows) if rows else None
 
 
 def show(study, records):
@@ -129,7 +183,7 @@ def show(study, records):
     modelled = by_theory(study, records)
     caption = f"Seconds for an answer of {study.tokens} tokens, against the round-trip time"
     section.figures[caption] = plot(answers, names, modelled)
-    section.findings += findings(records, answers)
+    section.findings += findings(records)
     section.tables["For how many round trips each token waits"] = waits(records, names)
     section.tables["Means with their 95% intervals over the questions"] = table(records, names)
     for name, error in records.failures.items():
@@ -138,8 +192,13 @@ def show(study, records):
     section.notes += [
         f"All systems run {study.model.gguf.name}, which also fits on one device. That a split "
         "costs time is no surprise; how much is the question.",
-        "One device needs no network. What its row in the first table differs from 0 is how far "
-        "the others can be off.",
+        "One device needs no network, so its row in the first table should be 0. It shows the "
+        "error of the method. Systems are measured one after the other, and the intervals do not "
+        "cover a drift of the machine's speed between them.",
+        f"DeepSpeed writes {zero.TOKENS} tokens for each of {zero.ZeroInference.most} questions; "
+        "the time of a whole answer is extrapolated, but not its bytes.",
+        "By default, llama.cpp puts the output layer on a worker. Most of its bytes are the scores "
+        "of the whole vocabulary, which that worker returns for each token.",
         "With the plan auto, Murmur has one device answer such questions. Here all are equal, so "
         "the user's own device does. The plan moa asks all and joins their answers, as the paper "
         "does. The central MoA does the same from a script.",
@@ -151,11 +210,13 @@ def show(study, records):
         "Memory includes the parts of the model's file that are mapped. The first device of a "
         "split has read the whole file.",
     ]
+    if not cells(records, "energy_j"):
+        section.notes.append("This machine has no readable energy counter; see the processor time.")
     return section
 
 
-def findings(records, answers):
-    speeds, size = cells(records, "tokens_per_s"), cells(records, "bytes")
+def findings(records):
+    speeds = cells(records, "tokens_per_s")
     far = max((rtt for name, rtt in speeds if name == SPLIT_WIDER), default=None)
     said = []
     if {(ALONE, far), (SPLIT, far), (SPLIT_WIDER, far)} <= speeds.keys():
@@ -175,16 +236,29 @@ def findings(records, answers):
             f"At {far:g} ms, speculative decoding makes 4 devices "
             f"{speeds[SPECULATIVE, far] / speeds[SPLIT_WIDER, far]} times as fast."
         )
-    joined = max((rtt for name, rtt in answers if name == JOINED), default=None)
-    if (ALONE, joined) in answers:
+    if {(SPLIT, CLAIMED_MS), (SPLIT_WIDER, CLAIMED_MS)} <= speeds.keys():
+        said.append(
+            f"A latency of {CLAIMED_MS} ms is said to leave llama.cpp RPC 5 to 7 tokens/s; at that "
+            f"round-trip time, 2 devices write {speeds[SPLIT, CLAIMED_MS]} and 4 devices "
+            f"{speeds[SPLIT_WIDER, CLAIMED_MS]}."
+        )
+    if cost := cost_of(records, PIPELINE):
+        said.append(f"In vLLM's pipeline of 2 devices each token waits for {cost[1]} round trips.")
+    if joined := cost_of_joining(records):
         said.append(
             "If 3 devices are asked and one joins their answers (Murmur's plan moa), an answer "
-            f"takes {answers[JOINED, joined] / answers[ALONE, joined]} times as long as from one."
+            f"takes {joined} times as long as from one (the plan auto)."
         )
-    if (GATHERED, 0) in size:
+    sent = {name: kilobytes_per_token(records, name) for name in (JOINED, SPLIT, GATHERED)}
+    if sent[JOINED] and sent[SPLIT]:
         said.append(
-            f"DeepSpeed ZeRO-3 sends the weights to and fro for each token, and writes "
-            f"{speeds[GATHERED, 0]} tokens/s."
+            f"For each token, the plan moa sends {sent[JOINED]} kB, and llama.cpp RPC over 2 "
+            f"devices {sent[SPLIT]} kB."
+        )
+    if sent[GATHERED]:
+        said.append(
+            "DeepSpeed ZeRO-3 exchanges the weights for each token, which takes "
+            f"{sent[GATHERED]} kB."
         )
     return said
 
@@ -198,11 +272,12 @@ def waits(records, names):
 
 def by_theory(study, records):
     """(ms, seconds for an answer) of the systems that did not run, where theory has a formula."""
-    alone = cost_of(records, ALONE)
+    alone, vllm_alone = (per_prompt(records, name, "tokens_per_s") for name in (ALONE, VLLM_ALONE))
     points = {}
     for name in records.failures if alone else ():
+        speed = vllm_alone if vllm_alone and name in (PIPELINE, TENSORS) else alone
         for rtt_ms in study.round_trips_ms:
-            token_s = costs.token_s(name, alone[0].mean, study.link(rtt_ms), study.model)
+            token_s = costs.token_s(name, 1 / speed.mean, study.link(rtt_ms), study.model)
             if token_s:
                 points.setdefault(name, []).append((rtt_ms, token_s * study.tokens))
     return points
@@ -235,8 +310,10 @@ def table(records, names):
         "first token, s": ("first_token_s", 1),
         "tokens/s": ("tokens_per_s", 1),
         "kB for each token": ("bytes", 1e-3),
+        "kB for an answer": ("bytes", 1e-3),
         "processor s for each token": ("processor_s", 1),
         "J for each token": ("energy_j", 1),
+        "J for an answer": ("energy_j", 1),
     }
     rows = []
     for name in names:

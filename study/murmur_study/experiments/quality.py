@@ -3,10 +3,12 @@
 import json
 import os
 import subprocess
+import sys
 
 import pandas
 
-from murmur_study.section import Section
+from murmur_study.report import slug
+from murmur_study.section import Section, intervals
 from murmur_study.statistics import Estimate, estimate
 from murmur_study.study import BUNDLED_QUESTIONS
 from murmur_study.say import say
@@ -17,14 +19,27 @@ def measure(study, records):
         if not records.having(kind="answers", dataset=name_of(dataset)):
             records.add([evaluated(study, dataset)])
             say(f"  {name_of(dataset)}")
-    together = [study.recorded] if len(study.recorded) > 1 else []
-    for files in [*([file] for file in study.recorded), *together]:
+    for files in sets_of(study.recorded):
         name = " and ".join(file.stem for file in files)
         if not records.having(kind="recorded", dataset=name):
             records.add([{"kind": "recorded", "dataset": name, **replayed(study, files)}])
             say(f"  {name}")
-    if study.judge and not records.having(kind="judged"):
+    if study.judge and not records.having(kind="judged", judge=study.judge.partition("#")[2]):
         records.add(judged(study))
+
+
+def sets_of(recordings):
+    """Returns each recording alone, and then those of the same models together."""
+    by_models = {}
+    for file in recordings:
+        by_models.setdefault(models_of(file), []).append(file)
+    return [[file] for file in recordings] + [mix for mix in by_models.values() if len(mix) > 1]
+
+
+def models_of(recording):
+    with open(recording, encoding="utf-8") as lines:
+        rows = (json.loads(line) for line in lines if line.strip())
+        return frozenset(model for row in rows for model in row.get("answers", ()))
 
 
 def name_of(dataset):
@@ -50,7 +65,8 @@ def evaluated(study, dataset):
 
 def replayed(study, files):
     """No model runs: `murmur eval` has Murmur's plan choose among the recorded answers."""
-    what = ["--recorded", *files, "--sweep", "M=1,k=3", "--plan", "auto", "--seed", study.seed]
+    sweep = f"M=1,k={min(3, len(models_of(files[0])) - 1)}"
+    what = ["--recorded", *files, "--sweep", sweep, "--plan", "auto", "--seed", study.seed]
     command = [str(word) for word in (study.murmur, "eval", *what, "--json")]
     return json.loads(subprocess.run(command, stdout=subprocess.PIPE, check=True).stdout)
 
@@ -60,6 +76,7 @@ def judged(study):
     import alpaca_eval  # only if asked for: it needs a judge
 
     folder = study.out / "eval" / "alpaca"
+    folder.parent.mkdir(exist_ok=True)
     questions = min(study.questions, len(json.loads(study.reference.read_text())))
     sweep = f"M=0,k=0;M=1,k={max(1, min(3, len(study.models) - 1))}"
     dataset = folder.with_suffix(".jsonl")
@@ -83,7 +100,9 @@ def judged(study):
             is_return_instead_of_print=True,
             output_path=None,
         )
-        wins = [each["preference"] - 1 for each in annotations if each["preference"] is not None]
+        wins = [each["preference"] - 1 for each in annotations if pandas.notna(each["preference"])]
+        if not wins:
+            sys.exit(f"error: {model} gave no readable verdict; the judge must return logprobs")
         rows.append(
             {"kind": "judged", "setting": outputs.name[12:-5], "judge": model, "wins": wins}
         )
@@ -103,7 +122,7 @@ def judge_config(folder, model):
         '"alpaca_eval_clf_gpt4_turbo/alpaca_eval_clf.txt"', json.dumps(str(prompt))
     )
     config = config.replace('"gpt-4-1106-preview"', json.dumps(model))
-    own = folder / "judge"
+    own = folder / f"judge-{slug(model)}"  # the package caches its verdicts there
     own.mkdir(parents=True, exist_ok=True)
     (own / "configs.yaml").write_text(config)
     return own
@@ -111,6 +130,7 @@ def judge_config(folder, model):
 
 def show(study, records):
     section = Section(__doc__)
+    gains = {}
     for row in records.rows:
         is_one = row["kind"] != "judged" and len({m["model"] for m in row["members"]}) == 1
         if row["kind"] == "judged" or row["best_member"] is None or is_one:
@@ -119,24 +139,37 @@ def show(study, records):
         section.tables[f"{row['dataset']}, {row['questions']} questions{how}"] = table(row)
         best = next(m["model"] for m in row["members"] if m["node"] == row["best_member"])
         together = [config for config in row["configs"] if config["layers"]]
+        where = "at the device where it does worst, " if row["kind"] == "recorded" else ""
         for plan in dict.fromkeys(config["plan"] for config in together):
             over = min(
                 (config["over_best_member"] for config in together if config["plan"] == plan),
                 key=lambda each: each["mean"],
             )
+            gains[f"{row['dataset']}, {plan}"] = points(over)
             section.findings.append(
-                f"{row['dataset']}: with the plan {plan}, {points(over)} points more answers are "
-                f"right than from the best model alone ({best}), whichever device is asked."
+                f"{row['dataset']}: {where}the plan {plan} gains "
+                f"{points(over)} points of accuracy over the best model alone ({best})."
             )
+    if gains:
+        section.figures["Gain over the best model"] = intervals(gains, "points of accuracy")
+    else:
+        section.notes.append("A comparison needs several models, or their answers (--recorded).")
+    if records.having(kind="recorded"):
+        section.notes.append(
+            "Recorded answers are replayed in one order. The nodes learn from the first questions, "
+            "which do not count."
+        )
     won = [
         {
             "AlpacaEval 2.0": row["setting"],
+            "judge": row["judge"],
+            "readable verdicts": len(row["wins"]),
             "won against the reference, %": str(estimate(row["wins"]).times(100)),
         }
         for row in records.having(kind="judged")
     ]
     if won:
-        judge = records.having(kind="judged")[0]["judge"]
+        judge = " and ".join(dict.fromkeys(row["judge"] for row in won))
         section.tables[f"Judged by {judge}"] = pandas.DataFrame(won)
     else:
         section.notes.append("AlpacaEval was not run, because no judge was named (--judge).")
@@ -147,8 +180,11 @@ def points(one):
     return Estimate(*(100 * one[name] for name in ("mean", "ci_low", "ci_high")))
 
 
-def percent(one):
-    return str(Estimate(*(100 * one[name] for name in ("accuracy", "ci_low", "ci_high"))))
+def scores(who, one):
+    """Returns a row: the accuracy in all, and for each skill if there are several."""
+    whole = Estimate(*(100 * one[name] for name in ("accuracy", "ci_low", "ci_high")))
+    skills = {skill: f"{100 * share:.1f}" for skill, share in one["by_skill"].items()}
+    return {"who answers": who, "right, %": str(whole), **(skills if len(skills) > 1 else {})}
 
 
 def table(row):
@@ -158,10 +194,8 @@ def table(row):
         asked = f", asked at {models[config['asked']]}" if config["asked"] else ""
         return f"{config['plan']}, M={config['layers']}, k={config['fan_out']}{asked}"
 
-    rows = [{"who answers": f"{m['model']} alone", "right, %": percent(m)} for m in row["members"]]
-    rows += [
-        {"who answers": name(c), "right, %": percent(c)} for c in row["configs"] if c["layers"]
-    ]
-    rows.append({"who answers": "a plain vote", "right, %": percent(row["plain_vote"])})
-    rows.append({"who answers": "any of them right", "right, %": percent(row["any_right"])})
+    rows = [scores(f"{member['model']} alone", member) for member in row["members"]]
+    rows += [scores(name(config), config) for config in row["configs"] if config["layers"]]
+    rows.append(scores("a plain vote", row["plain_vote"]))
+    rows.append(scores("any of them right", row["any_right"]))
     return pandas.DataFrame(rows)

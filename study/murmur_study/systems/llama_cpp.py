@@ -13,7 +13,8 @@ DRAFTED_TOKENS = 8  # what one round trip can confirm
 
 
 def server(study, host, *flags):
-    threads = ["--threads", study.threads, "--ctx-size", 1024, "--parallel", 1, "--poll", 0]
+    threads = ["--threads", study.threads, "--poll", 0]
+    threads += ["--ctx-size", 1024 * study.slots, "--parallel", study.slots]
     place = ["--host", "0.0.0.0", "--port", PORT, "--alias", "model"]
     # Before a new question it would fetch what the workers know of the last one, to keep it.
     quiet = ["--cache-ram", 0, "--no-warmup", "--no-ui", "--offline"]

@@ -21,12 +21,14 @@ def cluster(study, lab, nodes, plan="murmur", sources=None, **options):
         flags = ["--data", data, "--name", host.name, "--port", PORT, "--gossip", host.address]
         flags += [*sources[number % len(sources)], "--threads", study.threads]
         flags += ["--ctx", 1024, "--gpu", "off", "--seed", study.seed, "--log-level", "warn"]
+        flags += ["--slots", study.slots]
         how = ["join", token] if token else ["up"]
         host.start([study.murmur, *how, *flags], study.log(f"murmur-{host.name}"))
         Service(host, "local").wait()
         token = token or _token(study, host, data)
     service = Service(hosts[0], plan, {"ignore_eos": True, "murmur": options})
-    _wait_for_peers(service, nodes - 1)
+    for host in hosts:
+        _wait_for_peers(Service(host, plan), nodes - 1)
     yield service
 
 

@@ -5,6 +5,7 @@ import pathlib
 
 from murmur_study.lab import LabError
 from murmur_study.systems.service import PORT, Service
+from murmur_study.weights import heads_of
 
 MASTER_PORT = 29501
 # vLLM uses shared memory between processes of one machine; these are to be two machines.
@@ -26,6 +27,8 @@ def vllm(study, lab, how):
     None: one host has all."""
     if study.peers is None:
         raise LabError("not installed (study/install_peers)")
+    if how == "tensor" and heads_of(study.split) % 2:
+        raise LabError(f"two devices cannot share {heads_of(study.split)} attention heads equally")
     hosts = lab.hosts[: 2 if how else 1]
     split = []
     if how:
@@ -33,7 +36,7 @@ def vllm(study, lab, how):
         split += ["--master-addr", hosts[0].address, "--master-port", MASTER_PORT]
     has_16_bits = "avx512" in pathlib.Path("/proc/cpuinfo").read_text()
     size = ["--dtype", "float16" if has_16_bits else "float32"]
-    size += ["--max-model-len", 1024, "--max-num-seqs", 1]
+    size += ["--max-model-len", 1024, "--max-num-seqs", study.slots]
     # Its compiler takes minutes. A pipeline fails without any, so it gets the simplest one.
     compiler = ["-cc.mode=2", "-cc.backend=eager"] if how == "pipeline" else ["--enforce-eager"]
     command = [*OWN_MEMORY, study.peers / "bin/vllm", "serve", study.model.folder]

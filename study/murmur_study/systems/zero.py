@@ -3,7 +3,10 @@
 import contextlib
 import json
 import pathlib
+import queue
 import shutil
+import threading
+import time
 
 from murmur_study.ask import Answer
 from murmur_study.lab import LabError
@@ -11,6 +14,7 @@ from murmur_study.lab import LabError
 PORT = 29500
 PROGRAM = pathlib.Path(__file__).parents[1] / "zero_inference.py"
 TOKENS = 3  # all weights cross the network for each one
+ENDED = "DeepSpeed ended; its logs say why"
 
 
 class ZeroInference:
@@ -19,21 +23,38 @@ class ZeroInference:
     most = 2
 
     def __init__(self, program):
+        """Returns when the program has loaded its model; raises LabError if it ends instead."""
+        if not any(line.startswith("ready") for line in program.stdout):
+            raise LabError(ENDED)
         self.program = program
+        self.replies = queue.Queue()  # None after the last one
+        self.unanswered = 0
+        threading.Thread(target=self._read, daemon=True).start()
 
-    def ask(self, prompts, _tokens):
+    def ask(self, prompts, _tokens, timeout_s=300.0):
         for number, prompt in enumerate(prompts):
-            self.program.stdin.write(json.dumps([prompt, TOKENS]) + "\n")
-            self.program.stdin.flush()
-            yield Answer(prompt=number, **json.loads(said(self.program, "{")))
+            began = time.monotonic()
+            try:
+                yield Answer(prompt=number, **self._reply_to(prompt, began + timeout_s))
+            except (queue.Empty, BrokenPipeError) as failure:
+                error = "the user gave up" if isinstance(failure, queue.Empty) else ENDED
+                yield Answer(number, None, time.monotonic() - began, 0, "", error)
 
+    def _reply_to(self, prompt, deadline):
+        print(json.dumps([prompt, TOKENS]), file=self.program.stdin, flush=True)
+        self.unanswered += 1
+        while self.unanswered:  # skips late replies to earlier prompts
+            reply = self.replies.get(timeout=max(0, deadline - time.monotonic()))
+            if reply is None:
+                raise BrokenPipeError
+            self.unanswered -= 1
+        return reply
 
-def said(program, beginning):
-    """The next line that begins like this; DeepSpeed writes lines of its own in between."""
-    for line in program.stdout:
-        if line.startswith(beginning):
-            return line
-    raise LabError("DeepSpeed ended; its logs say why")
+    def _read(self):
+        for line in self.program.stdout:
+            if line.startswith('{"text"'):  # DeepSpeed writes lines of its own in between
+                self.replies.put(json.loads(line))
+        self.replies.put(None)
 
 
 @contextlib.contextmanager
@@ -50,7 +71,6 @@ def zero(study, lab, ranks, from_disk=False):
             log, its = study.log(f"zero-{host.name}"), environment(study, hosts, rank)
             start = host.start if rank else host.talk
             program = start(words, log, **its)
-        said(program, "ready")
         yield ZeroInference(program)
     finally:
         shutil.rmtree(disk, ignore_errors=True)
