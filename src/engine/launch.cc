@@ -24,11 +24,14 @@ std::string with_commas(const std::vector<std::string>& words) {
 
 /// Returns the flags for embeddings. An embedding model has its own kind of pooling, which usually
 /// needs the whole text in one batch. It does not chat, so a long batch delays nobody.
-std::vector<std::string> embedding_arguments(Pooling pooling, std::uint64_t context) {
+std::vector<std::string> embedding_arguments(Pooling pooling, std::uint64_t context,
+                                             std::uint32_t slots) {
   // A prefill batch delays every decoding slot for its whole duration.
   constexpr std::uint64_t kChatBatch = 256;
   const bool splits = pooling == Pooling::None || pooling == Pooling::Last;
-  const std::string batch = std::to_string(splits ? kChatBatch : std::max(context, kChatBatch));
+  const std::uint64_t least = splits ? kChatBatch : std::max(context, kChatBatch);
+  // With mean pooling, llama.cpp aborts at its start unless the slots share a batch equally.
+  const std::string batch = std::to_string((least + slots - 1) / slots * slots);
   std::vector<std::string> arguments{"--batch-size", batch, "--ubatch-size", batch};
   arguments.emplace_back(pooling == Pooling::Rank ? "--reranking" : "--embeddings");
   if (pooling == Pooling::None) { arguments.insert(arguments.end(), {"--pooling", "mean"}); }
@@ -76,7 +79,7 @@ std::vector<std::string> engine_arguments(const EngineConfig& config, const Gguf
       // The first prompt does the work of a warm-up, and the node starts sooner (measured: 0.1 to
       // 0.3 s for the smallest models, growing with the size).
       "--no-warmup", "--no-ui", "--offline", "--log-colors", "off"};
-  const auto embedding = embedding_arguments(model.pooling, context);
+  const auto embedding = embedding_arguments(model.pooling, context, config.slots);
   arguments.insert(arguments.end(), embedding.begin(), embedding.end());
   if (config.threads > 0) {
     arguments.insert(arguments.end(), {"--threads", std::to_string(config.threads)});

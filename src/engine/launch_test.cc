@@ -77,5 +77,9 @@ TEST(ExtraArguments, ArgumentsThatTheNodeDependsOnAreRefused) {
   }
 }
 
+TEST(Launch, TheBatchIsAMultipleOfTheSlots) {
+  EXPECT_EQ(value_of(engine_arguments({.slots = 3}, {}, "/s.sock"), "--ubatch-size"), "258");
+}
+
 }  // namespace
 }  // namespace murmur::engine
