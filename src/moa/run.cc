@@ -437,6 +437,7 @@ void Run::text_started(Instant now) {
 }
 
 std::string Run::push_text(std::string_view piece, Instant now) {
+  texts_.back().has_begun = true;
   std::string sent = texts_.back().gate.push(piece);
   text_started(now);
   return sent;

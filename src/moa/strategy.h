@@ -67,6 +67,7 @@ struct OwnText {
   ProposalOutcome outcome = ProposalOutcome::Pending;  ///< Done, Cut, EngineFailed or Late
   std::optional<Failure> failure;
   GenerationTrace trace;
+  bool has_begun = false;  ///< a piece has come, even one without text, such as a tool call
 
   /// Returns whether the model failed, or ended without any text.
   [[nodiscard]] bool is_useless() const {

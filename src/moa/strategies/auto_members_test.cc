@@ -314,5 +314,17 @@ TEST_F(AutoAmongMembers, IfItsOwnModelSaysNothingOthersAreAsked) {
   EXPECT_EQ(open(at(1s)), "node-2");
 }
 
+TEST_F(AutoAmongMembers, AToolCallOfItsOwnModelIsAskedElsewhereOnlyIfItHasNotBegun) {
+  for (const bool has_begun : {false, true}) {
+    ask_for_tools();
+    members_[0].parameters *= 30;
+    members_[0].skills = members_[2].skills;
+    run_->begin_text(std::get<Generate>(step()), "node-1");
+    if (has_begun) { (void)run_->push_text("", at(1s)); }
+    run_->end_text(end_as(EngineFailed));
+    EXPECT_EQ(open(at(1s)), has_begun ? "engine_failed" : "node-2");
+  }
+}
+
 }  // namespace
 }  // namespace murmur::moa
