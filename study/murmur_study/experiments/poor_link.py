@@ -8,18 +8,22 @@ from murmur_study.section import Section, intervals
 
 RTT_MS = 25.5
 POOR = {"jitter_ms": 3, "loss": 0.01, "mbit_per_s": 50}
-SYSTEMS = (peers.SPLIT, peers.SPLIT_WIDER, peers.JOINED)
+SYSTEMS = (peers.SPLIT, peers.JOINED)
+PROMPTS = 3
 
 
 def measure(study, records):
-    if not study.is_quick:
-        poor = dataclasses.replace(study, network=POOR, round_trips_ms=[RTT_MS])
-        peers.measure(poor, records, SYSTEMS)
+    """Measures the good link again right before the poor one, because a machine's speed drifts."""
+    good = dataclasses.replace(study, prompts=study.prompts[:PROMPTS], round_trips_ms=[RTT_MS])
+    for name in () if study.is_quick else SYSTEMS:
+        peers.measure(good, Records(study.out, "good_link"), [name])
+        peers.measure(dataclasses.replace(good, network=POOR), records, [name])
 
 
 def show(study, records):
     section = Section(__doc__)
-    poor, good = (peers.cells(each, "answer_s") for each in (records, Records(study.out, "peers")))
+    poor = peers.cells(records, "answer_s")
+    good = peers.cells(Records(study.out, "good_link"), "answer_s")
     slower = {cell[0]: poor[cell] / good[cell] for cell in poor if cell in good}
     if {peers.SPLIT, peers.JOINED} <= slower.keys():
         section.findings.append(

@@ -23,15 +23,15 @@ WITH_USERS, WITHOUT = "each device brings a user", "only the devices are more"
 
 
 def measure(study, records):
+    for nodes in range(2, study.devices + 1):
+        if not records.having(kind="processes", nodes=nodes):
+            records.add([{"kind": "processes", **row} for row in with_processes(study, nodes)])
     for nodes in SIZES:
         for users in (WITH_USERS, WITHOUT):
             for seed in range(study.seed, study.seed + (5 if study.is_quick else 10)):
                 if not records.having(users=users, nodes=nodes, seed=seed):
                     records.add([simulated(study, users, nodes, seed)])
         say(f"  {nodes} simulated devices")
-    for nodes in range(2, study.devices + 1):
-        if not records.having(kind="processes", nodes=nodes):
-            records.add([{"kind": "processes", **row} for row in with_processes(study, nodes)])
 
 
 def simulated(study, users, nodes, seed):
@@ -92,7 +92,7 @@ def show(study, records):
     section.findings += [
         f"If each device brings a user who asks as much as the others, an answer with {many} "
         f"simulated devices takes {grown} times as long as with {few}.",
-        f"If only the devices are more, it takes {relieved} times as long: nobody waits in line.",
+        f"If {many} devices serve the users of {few}, an answer takes {relieved} times as long.",
     ]
     real = frame[(frame["kind"] == "processes") & (frame["error"] == "")]
     rows = []
