@@ -14,6 +14,10 @@ import { keys, onTerminal, pasted } from './terminal.mjs';
 async function notetaker(t) {
   const node = { asked: [], bodies: [], hungUp: 0 };
   const server = createServer(async (request, response) => {
+    if (request.method !== 'POST') {
+      response.writeHead(404).end(); // on a terminal, a chat also asks for the members
+      return;
+    }
     let text = '';
     for await (const piece of request) text += piece;
     const body = JSON.parse(text);
