@@ -117,6 +117,18 @@ def simulate(plan, schedule, seed):
         return Seen(queues, prompts, service_s)
 
 
+async def read_body(reader, head):
+    """A node sends a slow answer in chunks, because it keeps the connection alive with spaces."""
+    if length := re.search(r"\r\ncontent-length: (\d+)", head, re.IGNORECASE):
+        return await reader.readexactly(int(length[1]))
+    body = b""
+    while True:
+        size = int(await reader.readuntil(b"\r\n"), 16)
+        body += (await reader.readexactly(size + len(b"\r\n")))[:size]
+        if size == 0:
+            return body
+
+
 class Connection:
     """A client's connection to a node."""
 
@@ -134,8 +146,7 @@ class Connection:
         kind = f"Content-Type: application/json\r\nContent-Length: {len(payload)}\r\n\r\n"
         writer.write((head + kind + payload).encode())
         answer = (await reader.readuntil(b"\r\n\r\n")).decode("latin-1")
-        length = re.search(r"\r\ncontent-length: (\d+)", answer, re.IGNORECASE)
-        return int(answer.split()[1]), json.loads(await reader.readexactly(int(length[1])))
+        return int(answer.split()[1]), json.loads(await read_body(reader, answer))
 
     def close(self):
         if self.streams is not None:
@@ -165,7 +176,7 @@ class Users:
             return "failed", f"node-{node + 1}: {error}", []
         finally:
             connection.close()
-        if status != 200:
+        if "error" in answer:  # a late error has the status 200
             return "refused" if status == 429 else "failed", answer["error"]["message"], []
         trace = answer["murmur"]
         done = [it for layer in trace["layers"] for it in layer["proposals"]]
@@ -220,7 +231,8 @@ async def play(ports, plan, schedule, users, seed):
         asking.append(asyncio.create_task(ask(node)))
     await watching
     if asking:
-        _, unfinished = await asyncio.wait(asking, timeout=plan.horizon + 60)
+        finished, unfinished = await asyncio.wait(asking, timeout=plan.horizon + 60)
+        await asyncio.gather(*finished)  # raises their exceptions, so no prompt goes uncounted
         counts["unfinished"] = len(unfinished)
         for task in unfinished:
             task.cancel()

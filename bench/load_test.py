@@ -1,9 +1,11 @@
 #!/usr/bin/env python3
 """Tests of the figures of load.py and calibrate.py, which need no nodes."""
+import asyncio
 import math
 import unittest
 
 from calibrate import Mark, batch_speeds, mark_of
+from load import read_body
 from load_figures import (
     Estimate,
     Plan,
@@ -93,6 +95,16 @@ class Speeds(unittest.TestCase):
         self.assertEqual(mark_of(event, 3), Mark(3, 120, 0.6005, 7, 0.25))
         for other in (b"[DONE]", b'{"choices":[]}', b'{"timings":{"predicted_n":0}}'):
             self.assertIsNone(mark_of(other, 3))
+
+
+class BodyTest(unittest.IsolatedAsyncioTestCase):
+    async def test_a_slow_answer_is_read_to_its_last_chunk(self):
+        reader = asyncio.StreamReader()
+        reader.feed_data(b'1\r\n \r\nb\r\n{"id": 123}\r\n0\r\n\r\nHTTP')
+        reader.feed_eof()
+        head = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n"
+        self.assertEqual(await read_body(reader, head), b' {"id": 123}')
+        self.assertEqual(await reader.read(), b"HTTP")
 
 
 if __name__ == "__main__":

@@ -1,10 +1,12 @@
 """Do the paper's figures come out again, and does its theorem hold on both sides of 1?"""
 
+import itertools
 import json
 import random
 import subprocess
-import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
+from statistics import fmean
 
 import matplotlib.pyplot as plt
 import pandas
@@ -73,26 +75,24 @@ def replay(hosts, setting, rate_per_s, seed):
     plan = {"layers": setting["layers"], "fan_out": setting["fan_out"]}
     question = {"role": "user", "content": "a question"}
     body = {"model": "murmur:moa", "messages": [question], "murmur": plan}
-    latencies_s, waiting = [], []
+    arrivals_s = itertools.accumulate(draw.expovariate(4 * rate_per_s) for _ in range(PROMPTS))
 
-    def ask(host):
+    def ask(after_s, host):
+        time.sleep(after_s)
         began = time.monotonic()
-        status, answer = Service(host, "").request("POST", "/v1/chat/completions", body)
-        if status != 200:
+        _, answer = Service(host, "").request("POST", "/v1/chat/completions", body)
+        if "error" in json.loads(answer):
             raise RuntimeError(answer)
-        latencies_s.append(time.monotonic() - began)
+        return time.monotonic() - began
 
-    asking = []
-    for _ in range(PROMPTS):
-        time.sleep(draw.expovariate(4 * rate_per_s))
-        asking.append(threading.Thread(target=ask, args=[draw.choice(hosts)]))
-        asking[-1].start()
-    while any(thread.is_alive() for thread in asking):
-        for host in hosts:
-            queue = json.loads(Service(host, "").get("/health"))["queue"]
-            waiting.append(queue["waiting"])
-        time.sleep(0.05)
-    return sum(latencies_s) / PROMPTS, sum(waiting) / max(1, len(waiting))
+    waiting = []
+    with ThreadPoolExecutor(PROMPTS) as pool:
+        asking = [pool.submit(ask, after_s, draw.choice(hosts)) for after_s in arrivals_s]
+        while not all(user.done() for user in asking):
+            for host in hosts:
+                waiting.append(json.loads(Service(host, "").get("/health"))["queue"]["waiting"])
+            time.sleep(0.05)
+    return fmean(user.result() for user in asking), fmean(waiting)
 
 
 def under_load(study, load):
