@@ -43,6 +43,24 @@ ProposalOutcome outcome_of(const GenerationResult& result) {
   return is_cut ? ProposalOutcome::Cut : ProposalOutcome::Done;
 }
 
+bool is_too_long_here(const ProposalTrace& proposal) {
+  return proposal.own && proposal.failure == FailureKind::ContextExceeded;
+}
+
+/// Returns what became of each proposal, except one that is too long for this node's context.
+std::string outcomes_of(const std::vector<LayerTrace>& layers) {
+  std::string text;
+  for (const LayerTrace& layer : layers) {
+    for (const ProposalTrace& proposal : layer.proposals) {
+      if (is_too_long_here(proposal)) { continue; }
+      if (!text.empty()) { text += "; "; }
+      text += proposal.node + " " + std::string(to_string(proposal.outcome));
+      if (!proposal.detail.empty()) { text += " (" + proposal.detail + ")"; }
+    }
+  }
+  return text;
+}
+
 std::uint32_t mixed_seed(std::uint32_t seed, std::uint32_t layer, std::size_t seat) {
   return static_cast<std::uint32_t>(
       Rng((std::uint64_t{seed} << 32U) ^ (layer * 1000U + seat)).next());
@@ -317,7 +335,7 @@ Step Run::next(Instant now, Resources resources) const {
   } else if (!trace_.layers.empty() && (nobody_is_left || form_begun_ || obstacle(now))) {
     return no_proposals(now);
   }
-  if (ask_.shown) { view.shown = &shown_; }
+  if (ask_.shown || shown_.anything_sent()) { view.shown = &shown_; }
   view.chance = Rng(draw_seed().value_or(trace_.run.value)).uniform01();
   view.draft = draft();
   view.can_ask = can_ask(now);
@@ -325,6 +343,10 @@ Step Run::next(Instant now, Resources resources) const {
                        !trace_.layers.back().again && !obstacle(now);
   view.obstacle = obstacle(now);
   Step step = plan_.strategy.next(view);
+  auto* failure = std::get_if<Failure>(&step);
+  if (failure != nullptr && view.proposals.empty() && !trace_.layers.empty()) {
+    failure->message += "; also asked: " + outcomes_of(trace_.layers);
+  }
   const auto* task = std::get_if<Generate>(&step);
   const bool by_own_model = task != nullptr && task->path == AnswerPath::Alone;
   const bool has_form = by_own_model || ask_.shown || std::holds_alternative<Ask>(step);
@@ -387,20 +409,12 @@ FailureKind Run::kind_of_nothing(Instant now) const {
 
 Failure Run::no_proposals(Instant now) const {
   const auto& proposals = trace_.layers.back().proposals;
-  const auto is_too_long = [](const ProposalTrace& proposal) {
-    return proposal.own && proposal.failure == FailureKind::ContextExceeded;
-  };
-  const auto own = std::find_if(proposals.begin(), proposals.end(), is_too_long);
-  Failure failure{kind_of_nothing(now),
-                  own == proposals.end() ? "there is no usable proposal:" : own->detail + ";"};
-  for (const ProposalTrace& proposal : proposals) {
-    if (is_too_long(proposal)) { continue; }  // this reason comes first
-    failure.message += " " + proposal.node + " " + std::string(to_string(proposal.outcome));
-    if (!proposal.detail.empty()) { failure.message += " (" + proposal.detail + ")"; }
-    failure.message += ";";
+  const auto own = std::ranges::find_if(proposals, is_too_long_here);
+  const std::string others = outcomes_of(trace_.layers);
+  if (own == proposals.end()) {
+    return {kind_of_nothing(now), "there is no usable proposal: " + others};
   }
-  failure.message.pop_back();
-  return failure;
+  return {kind_of_nothing(now), others.empty() ? own->detail : own->detail + "; " + others};
 }
 
 /// Returns the newest own proposal or, if there is none, the first usable one of a peer.
@@ -450,6 +464,8 @@ void Run::end_text(GenerationResult result) {
   text.failure = std::move(result.failure);
   static_cast<prompt::GenerationEnd&>(text.trace) = std::move(result.end);
   trace_.aggregations.push_back(text.trace);
+  // Another member may continue what the client has seen.
+  if (text.failure && text.task.path == AnswerPath::Alone) { shown_ = text.gate; }
 }
 
 bool Run::writing() const {

@@ -245,8 +245,8 @@ Step next_of_auto(const RunView& run) {
   if (run.texts.empty()) { return ask_members(run); }
   const OwnText& own = run.texts.back();
   const bool is_refused = own.failure && own.failure->kind == FailureKind::BadRequest;
-  const bool is_seen = run.plan.formed ? own.has_begun : own.gate.anything_sent();
-  if (own.is_useless() && !is_refused && !is_seen && run.can_ask) {
+  const bool can_continue = !run.plan.formed || !own.has_begun;
+  if (own.is_useless() && !is_refused && can_continue && run.can_ask) {
     Step others = ask_members(run);
     if (std::holds_alternative<Ask>(others)) { return others; }
   }

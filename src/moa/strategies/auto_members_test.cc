@@ -111,6 +111,20 @@ TEST_F(AutoAmongMembers, WithoutAnyWorkingMemberTheRunFails) {
   run_->begin_text(std::get<Generate>(step()), "node-1");
   run_->end_text(end_as(EngineFailed));
   EXPECT_EQ(in_words(step()), "engine_failed");
+  EXPECT_TRUE(std::get<Failure>(step()).message.ends_with("; also asked: node-2 peer_failed"));
+}
+
+TEST_F(AutoAmongMembers, IfItsOwnEngineFailsMidwayTheNextOneContinuesItsText) {
+  ask(kEssay, {0.7, 0.5});
+  run_->begin_text(std::get<Generate>(step()), "node-1");
+  seen_ = run_->push_text("Water erodes ", at(1s));
+  run_->end_text(end_as(EngineFailed));
+  ASSERT_EQ(open(at(1s)), "node-2");
+  EXPECT_EQ(run_->prompt().conversation->back().content, "Water erodes ");
+  say(0, "the outer bank.");
+  finish(0);
+  EXPECT_EQ(in_words(step()), "strongest: ");
+  EXPECT_EQ(seen_, "Water erodes the outer bank.");
 }
 
 TEST_F(AutoAmongMembers, IfItsOwnEngineFailsOthersAreAsked) {
