@@ -48,6 +48,7 @@ void Member::rate(const Reliability& reliability) {
 }
 
 double accuracy_of_vote(std::span<const double> accuracies, Wanted kind) {
+  const double coincide = 1 / wrong_answers(kind);
   double expected = 0;
   for (std::uint32_t right = 0; right < (1U << accuracies.size()); ++right) {
     double probability = 1;
@@ -65,7 +66,8 @@ double accuracy_of_vote(std::span<const double> accuracies, Wanted kind) {
     const auto wins = [&](double other) {
       return for_it > other || (for_it == other && first_is_right);
     };
-    expected += probability * (0.5 * (wins(against) ? 1 : 0) + 0.5 * (wins(most_against) ? 1 : 0));
+    if (wins(against)) { expected += probability * coincide; }
+    if (wins(most_against)) { expected += probability * (1 - coincide); }
   }
   return expected;
 }

@@ -49,8 +49,8 @@ enum class Effort {
                                                     bool checks);
 
 /// Returns the expected share of right answers if these members vote, each with its vote_weight().
-/// It is the mean of two extremes: all wrong answers are equal, or no two of them are. Requires at
-/// most kPanelMax members.
+/// It weighs two extremes: all wrong answers are equal, with a chance of one in wrong_answers(), or
+/// no two of them are. Requires at most kPanelMax members.
 [[nodiscard]] double accuracy_of_vote(std::span<const double> accuracies, Wanted kind);
 inline constexpr std::size_t kPanelMax = 8;
 

@@ -26,6 +26,12 @@ TEST(ChoosePanel, EqualMembersVote) {
   EXPECT_GE(choose(members_with({0.7, 0.7, 0.7, 0.7})).size(), 3U);
 }
 
+TEST(ChoosePanel, EqualWeakMembersVoteOnlyWhereWrongAnswersRarelyCoincide) {
+  const auto members = members_with({0.3, 0.3, 0.3});
+  EXPECT_EQ(choose(members, Wanted::Number).size(), 3U);
+  EXPECT_EQ(choose(members, Wanted::Option).size(), 1U);
+}
+
 TEST(ChoosePanel, AnOpenQuestionIsForOneMember) {
   EXPECT_EQ(choose(members_with({0.6, 0.7, 0.7, 0.7}), Wanted::Anything), Panel{1});
 }

@@ -14,9 +14,6 @@ namespace {
 /// The first field of each line of to_text().
 constexpr std::string_view kFormatVersion = "2";
 
-/// Returns about how many wrong answers a question invites.
-double wrong_answers(Wanted kind) { return kind == Wanted::Option ? 3 : 10; }
-
 std::string_view name_of(Wanted kind) {
   switch (kind) {
     case Wanted::Anything: return "open";
@@ -58,6 +55,8 @@ bool is_one_field(std::string_view text) {
 double vote_weight(double accuracy, Wanted kind) {
   return std::max(0.0, std::log(wrong_answers(kind)) + log_odds(accuracy));
 }
+
+double wrong_answers(Wanted kind) { return kind == Wanted::Option ? 3 : 10; }
 
 double expected_accuracy(std::uint64_t parameters) {
   constexpr double kUnknown = 0.25;

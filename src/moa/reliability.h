@@ -49,6 +49,9 @@ struct Opinion {
   std::string answer;  ///< equal for equal answers; empty: it is not known what it would say
 };
 
+/// Returns about how many wrong answers a question invites.
+[[nodiscard]] double wrong_answers(Wanted kind);
+
 /// Returns how much a model's answer counts in a vote: its log-odds against an equally likely wrong
 /// answer. That is 0 for a model that is no better than a guess.
 [[nodiscard]] double vote_weight(double accuracy, Wanted kind);
