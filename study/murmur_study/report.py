@@ -24,15 +24,19 @@ INTRODUCTION = [
 ]
 
 
+def summary(sections):
+    return {title: section.findings for title, section in sections.items() if section.findings}
+
+
 def html_report(sections, about, files, remark):
     """`sections`: by title. `about`: what the measurements depend on. `files`: the raw records,
     which the page offers as downloads."""
     parts = ["<h1>Many small models together, or one big model split up</h1>"]
     parts += [f"<p>{html.escape(text)}</p>" for text in [*INTRODUCTION, remark]]
-    parts.append("<h2>Summary</h2><ul>")
-    for section in sections.values():
-        parts += [f"<li>{html.escape(finding)}</li>" for finding in section.findings]
-    parts.append("</ul>")
+    parts.append("<h2>Summary</h2>")
+    for title, findings in summary(sections).items():
+        items = "".join(f"<li>{html.escape(finding)}</li>\n" for finding in findings)
+        parts.append(f"<h3>{html.escape(title)}</h3><ul>\n{items}</ul>")
     for title, section in sections.items():
         parts.append(
             f"<h2>{html.escape(title)}</h2><p><em>{html.escape(section.question)}</em></p>"
@@ -72,9 +76,8 @@ def write_markdown(folder, sections, about, files, remark):
     parts[-1] += " · [Raw records](records)"
     parts += [*INTRODUCTION, remark]
     parts.append("## Summary")
-    parts.append(
-        "\n".join(f"- {finding}" for each in sections.values() for finding in each.findings)
-    )
+    for title, findings in summary(sections).items():
+        parts += [f"**{title}**", "\n".join(f"- {finding}" for finding in findings)]
     for title, section in sections.items():
         parts += [f"## {title}", section.question]
         for number, (caption, svg) in enumerate(section.figures.items()):

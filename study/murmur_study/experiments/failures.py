@@ -198,7 +198,8 @@ def plot(records, names):
             bar = axes.barh(place, max(0, sum(delays_s(records, **cell))) / max(1, came))
             if came < asked:
                 axes.bar_label(bar, [f" {asked - came} of {asked} answers lost"])
-        axes.set_title(f"a device {fault}", fontsize=10)
+        axes.set_title(f"a device\n{fault}", fontsize=10)
+        axes.grid(False)
         axes.set_xlabel("seconds lost")
     panels[0].set_yticks(range(len(names)), names)
     panels[0].invert_yaxis()

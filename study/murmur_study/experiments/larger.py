@@ -6,12 +6,12 @@ import math
 import matplotlib.pyplot as plt
 
 from murmur_study.experiments import peers
-from murmur_study.experiments.peers import ALONE, SPECULATIVE, SPLIT, SPLIT_WIDER, TENSORS
+from murmur_study.experiments.peers import ALONE, CAUTIOUS, SPECULATIVE, SPLIT, SPLIT_WIDER, TENSORS
 from murmur_study.records import Records
 from murmur_study.section import Section, svg
 from murmur_study.weights import heads_of
 
-LLAMA_CPP = (ALONE, SPLIT, SPLIT_WIDER, SPECULATIVE)
+LLAMA_CPP = (ALONE, SPLIT, SPLIT_WIDER, SPECULATIVE, CAUTIOUS)
 VLLM = (peers.VLLM_ALONE, TENSORS)
 PROMPTS = 3
 TOKENS, ROUND_TRIPS_MS = 24, [0, 25.5, 150]
@@ -68,10 +68,11 @@ def show_llama_cpp(section, records, small):
             f"{ratios[name, rtt_ms]} times as fast as predicted."
         )
     far = ROUND_TRIPS_MS[-1]
-    if {(SPECULATIVE, far), (SPLIT_WIDER, far)} <= speeds.keys():
+    if {(SPECULATIVE, far), (CAUTIOUS, far), (SPLIT_WIDER, far)} <= speeds.keys():
         section.findings.append(
             f"With {model} on 4 devices at {far} ms, speculative decoding gives "
-            f"{speeds[SPECULATIVE, far] / speeds[SPLIT_WIDER, far]} times the speed."
+            f"{speeds[SPECULATIVE, far] / speeds[SPLIT_WIDER, far]} times the speed, or "
+            f"{speeds[CAUTIOUS, far] / speeds[SPLIT_WIDER, far]} if it guesses only when sure."
         )
     caption = f"{model}: measured speeds (points) and the map's predictions (lines)"
     section.figures[caption] = plot(speeds, predicted)

@@ -17,7 +17,7 @@ from murmur_study.systems import central_moa, costs, llama_cpp, murmur, vllm, ze
 
 ALONE = "one device"
 SPLIT, SPLIT_WIDER = "llama.cpp RPC, 2 devices", "llama.cpp RPC, 4 devices"
-SPECULATIVE = f"{SPLIT_WIDER}, speculative"
+SPECULATIVE, CAUTIOUS = f"{SPLIT_WIDER}, speculative", f"{SPLIT_WIDER}, speculative if sure"
 AUTO = "Murmur (auto), 3 devices"
 CENTRAL, JOINED = "central MoA, 3 devices", "Murmur (moa), 3 devices"
 GATHERED = "DeepSpeed ZeRO-3, 2 devices"
@@ -26,6 +26,7 @@ PIPELINE = "vLLM, pipeline over 2 devices"
 FROM_DISK = "DeepSpeed ZeRO-3, from disk"
 # One round-trip time is enough for these. ALONE is measured at all of them, as a control.
 WITHOUT_NETWORK = (VLLM_ALONE, FROM_DISK)
+SURE = 0.75  # the probability from which a cautious draft model guesses a token
 CLAIMED_MS = 25.5  # said to leave llama.cpp RPC 5 to 7 tokens/s
 
 
@@ -40,6 +41,7 @@ def systems():
         ),
         SPLIT_WIDER: functools.partial(split, workers=4),
         SPECULATIVE: functools.partial(split, workers=4, is_speculative=True),
+        CAUTIOUS: functools.partial(split, workers=4, is_speculative=True, confidence=SURE),
         VLLM_ALONE: functools.partial(vllm.vllm, how=None),
         PIPELINE: functools.partial(vllm.vllm, how="pipeline"),
         TENSORS: functools.partial(vllm.vllm, how="tensor"),
@@ -204,7 +206,8 @@ def show(study, records):
         "does. The central MoA does the same from a script.",
         "Speculative decoding: a smaller model guesses several tokens, which one round trip then "
         "confirms. If there is no smaller one, the same model in fewer bits guesses, which costs "
-        "nearly as much as it saves.",
+        f"nearly as much as it saves. It guesses {llama_cpp.DRAFTED_TOKENS} tokens; \"if sure\", it "
+        f"stops at the first one with a probability below {SURE}.",
         "vLLM is made for GPUs: compare its rows only with each other. It computes with 32 bits on "
         "processors without AVX-512, and its compiler is off, or at its simplest in a pipeline.",
         "Memory includes the parts of the model's file that are mapped. The first device of a "

@@ -105,9 +105,14 @@ def show(study, records):
                 "kB for it": str(answer_bytes.times(1e-3)),
                 "idle: bytes/s of a device": short(group["idle_bytes_per_s"].mean()),
                 "idle: processor, %": short(100 * group["idle_processor_share"].mean()),
+                "most MB of a device": short(group["memory_bytes"].max() / 1e6),
             }
         )
     section.tables["Real nodes, all of which are asked"] = pandas.DataFrame(rows)
+    section.notes.append(
+        "The simulation counts neither bytes nor memory. An answer involves k other devices, "
+        "however many there are. docs/gossip.md has the cost of membership up to 10,000 devices."
+    )
     return section
 
 

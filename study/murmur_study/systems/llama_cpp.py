@@ -33,9 +33,10 @@ def alone(study, lab):
 
 
 @contextlib.contextmanager
-def split(study, lab, workers, is_speculative=False):
+def split(study, lab, workers, is_speculative=False, confidence=0):
     """The layers lie on `workers` hosts, the user's among them. If it is speculative, that host
-    guesses several tokens with a smaller model, which one round trip then confirms."""
+    guesses several tokens with a smaller model, which one round trip then confirms. It stops
+    guessing at a token whose probability is below `confidence`."""
     user, others = lab.hosts[0], lab.hosts[1:workers]
     for host in others:
         flags = ["--host", host.address, "--port", RPC_PORT, "--threads", study.threads]
@@ -51,7 +52,7 @@ def split(study, lab, workers, is_speculative=False):
             raise LabError("there is no smaller form of the model that could guess tokens")
         flags += ["--spec-type", "draft-simple", "--spec-draft-model", study.model.draft]
         flags += ["--spec-draft-device", "none", "--spec-draft-n-max", DRAFTED_TOKENS]
-        flags += ["--spec-draft-threads", study.threads]
+        flags += ["--spec-draft-threads", study.threads, "--spec-draft-p-min", confidence]
     server(study, user, *flags)
     service = Service(user, "model", {"ignore_eos": True})
     service.wait()
