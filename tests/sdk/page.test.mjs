@@ -214,7 +214,8 @@ test('a device gets another model while its node runs', { skip }, async (t) => {
 
   const wanted = row('qwen2.5-0.5b-instruct');
   await wanted.getByRole('button', { name: 'Download' }).click();
-  await page.getByRole('button', { name: 'Use it' }).nth(1).waitFor();
+  const downloaded = row(/^qwen2\.5-0\.5b/);
+  await downloaded.getByRole('button', { name: 'Use it' }).waitFor();
   assert.ok(existsSync(join(data, 'models', 'qwen2.5-0.5b-instruct-q4_k_m.gguf')));
   await page.getByRole('link', { name: 'Ask' }).click();
   await put(page, 'Explain it.');
