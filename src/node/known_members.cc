@@ -28,13 +28,15 @@ KnownMembers::KnownMembers(const Identity& self, const EngineReady& engine, cons
 
 std::vector<moa::Member> KnownMembers::available(Instant now, Rng& rng) const {
   std::vector<moa::Member> members;
-  if (dispatcher_.engine_is_ready()) { members.push_back(describe({self_.id, own_traits(now)})); }
+  if (dispatcher_.engine_is_ready()) {
+    members.push_back(describe(now, {self_.id, own_traits(now)}));
+  }
   if (peers_.size() <= kSampleMax) {
-    for (const Candidate& peer : peers_.up(now)) { members.push_back(describe(peer)); }
+    for (const Candidate& peer : peers_.up(now)) { members.push_back(describe(now, peer)); }
     return members;
   }
   for (const NodeId peer : peers_.sample_up(now, kSampleMax, rng)) {
-    members.push_back(describe({peer, peers_.traits(peer)}));
+    members.push_back(describe(now, {peer, peers_.traits(peer)}));
   }
   return members;
 }
@@ -43,14 +45,14 @@ bool KnownMembers::has_far_larger_model(Instant now) const {
   if (engine_.parameters == 0) { return false; }
   return std::ranges::any_of(peers_.up(now), [&](const Candidate& peer) {
     return peer.traits.parameters / 10 >= engine_.parameters &&
-           moa::is_believed(describe(peer).credibility);
+           moa::is_believed(describe(now, peer).credibility);
   });
 }
 
-moa::Member KnownMembers::describe(const Candidate& node) const {
+moa::Member KnownMembers::describe(Instant now, const Candidate& node) const {
   moa::Member member{.node = node.id, .name = self_.name, .own = node.id == self_.id};
   const queueing::JobQueue& queue = dispatcher_.queue();
-  Duration wait = queue.wait_estimate();
+  Duration wait = queue.wait_estimate() + queue.overrun(now);
   member.busy = queue.running() >= queue.slots();
   if (member.own) {
     member.model_name = engine_.model;

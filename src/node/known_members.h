@@ -38,7 +38,7 @@ class KnownMembers {
   [[nodiscard]] const moa::Reliability& reliability() const { return reliability_; }
 
  private:
-  [[nodiscard]] moa::Member describe(const Candidate& node) const;
+  [[nodiscard]] moa::Member describe(Instant now, const Candidate& node) const;
 
   const Identity& self_;
   const EngineReady& engine_;

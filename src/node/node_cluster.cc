@@ -100,7 +100,7 @@ wire::Load NodeCore::load(Instant now) const {
   load.running = static_cast<std::uint32_t>(queue.running());
   const bool takes_jobs = dispatcher_.engine_is_ready() && !draining_;
   load.free_slots = takes_jobs ? static_cast<std::uint32_t>(queue.slots() - queue.running()) : 0;
-  load.wait_estimate = queue.wait_estimate();
+  load.wait_estimate = queue.wait_estimate() + queue.overrun(now);
   load.offered_load = queue.measured_load(now);
   return load;
 }

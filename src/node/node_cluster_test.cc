@@ -178,6 +178,11 @@ TEST_F(ClusterNodeTest, ReportsAFailedCallEvenIfItsPeerGoesInTheSameStep) {
   EXPECT_EQ(orders<DetachPeer>().size(), 1U);
 }
 
+TEST_F(ClusterNodeTest, TellsOthersOfAJobThatTakesLong) {
+  (void)ask(1);
+  EXPECT_EQ(core_->load(now_ + 90s).wait_estimate, 90s);
+}
+
 TEST_F(ClusterNodeTest, WithoutAnEngineOffersNothing) {
   tell(EngineLost{"killed"});
   EXPECT_EQ(announced().model, "small");  // a restart follows

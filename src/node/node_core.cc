@@ -1,5 +1,6 @@
 #include "node/node_core.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/assert.h"
@@ -12,7 +13,13 @@ namespace {
 prompt::GenerationEnd completed(prompt::GenerationEnd end, const prompt::Timings& measured) {
   const Duration decode_time = end.timings.decode_time;
   end.timings = measured;
-  if (decode_time > Duration::zero()) { end.timings.decode_time = decode_time; }
+  if (decode_time <= Duration::zero()) { return end; }
+  end.timings.decode_time = decode_time;
+  // An engine may hold tokens back, as for a tool call. That time is not spent on the prompt.
+  if (decode_time < measured.service_time) {
+    const Duration first_token = measured.queue_wait + measured.service_time - decode_time;
+    end.timings.ttft = std::min(measured.ttft, first_token);
+  }
   return end;
 }
 

@@ -127,5 +127,14 @@ TEST_F(FormTest, ARefusalOfTheOwnEngineEndsTheRunWithoutBlamingPeers) {
   }
 }
 
+TEST_F(FormTest, AToolCallThatIsHeldBackDoesNotCountAsReadingThePrompt) {
+  submit({.layers = 0});
+  const JobId job = started().job;
+  now_ = now_ + 4999ms;
+  tell(JobEnded{job, prompt::GenerationEnd{.timings = {.decode_time = 3s}}});
+  const auto end = of_kind<ReplyEnd>(out_).at(0).end;
+  EXPECT_EQ(std::get<0>(end).timings.ttft, 2s);
+}
+
 }  // namespace
 }  // namespace murmur::node

@@ -169,6 +169,16 @@ Duration JobQueue::wait_estimate() const {
   return work / static_cast<std::int64_t>(slots_);
 }
 
+Duration JobQueue::overrun(Instant now) const {
+  if (running_.size() < slots_) { return Duration::zero(); }
+  Duration least = Duration::max();
+  for (const Entry& entry : running_) {
+    const Duration usual = static_cast<std::int64_t>(entry.generations) * estimate(entry.job_class);
+    least = std::min(least, now - entry.since - usual);
+  }
+  return std::max(least, Duration::zero());
+}
+
 Duration JobQueue::estimate(JobClass job_class) const {
   return service_times_.estimate(job_class).value_or(Duration::zero());
 }

@@ -95,6 +95,10 @@ class JobQueue {
   [[nodiscard]] std::vector<JobId> waiting_jobs() const;
   /// Returns how long a job that arrives now would wait; zero while nothing was measured.
   [[nodiscard]] Duration wait_estimate() const;
+  /// Returns by how much every slot's job has exceeded its usual time; zero if a slot is free. Such
+  /// a job, for example with a long prompt, will probably go on for as long again. The usual
+  /// time is zero until it was measured. This guess helps to choose a node, but refuses no job.
+  [[nodiscard]] Duration overrun(Instant now) const;
   [[nodiscard]] const ServiceTimes& service_times() const { return service_times_; }
   /// Returns the recent arrival rate, in generations per second.
   [[nodiscard]] double arrival_rate_per_s(Instant now) const { return arrivals_.per_second(now); }

@@ -127,6 +127,21 @@ TEST(JobQueue, EstimatesTheWaitFromWhatItMeasured) {
   EXPECT_EQ(queue.wait_estimate(), 6s);  // half of the running one, all of the waiting one
 }
 
+TEST(JobQueue, NoticesWhenEverySlotTakesLongerThanUsual) {
+  JobQueue queue({}, 2);
+  const auto start = [&](std::uint64_t job, Duration at) {
+    ASSERT_TRUE(admitted(queue.offer(JobId{job}, JobClass::Local, 1, Instant(at))));
+    ASSERT_TRUE(queue.start_next(Instant(at)));
+  };
+  start(1, 0s);
+  queue.end(JobId{1}, Instant(4s), true);
+  start(2, 4s);
+  EXPECT_EQ(queue.overrun(Instant(50s)), 0s);  // a slot is free
+  start(3, 50s);
+  EXPECT_EQ(queue.overrun(Instant(53s)), 0s);
+  EXPECT_EQ(queue.overrun(Instant(60s)), 6s);
+}
+
 TEST(JobQueue, EstimatesTheWaitByGenerations) {
   JobQueue queue({}, 1);
   ASSERT_TRUE(admitted(queue.offer(JobId{1}, JobClass::Local, 1, Instant(0s), 10)));
