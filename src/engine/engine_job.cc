@@ -43,6 +43,16 @@ std::uint64_t fingerprint_of(const prompt::Generation& generation) {
   return hash.value();
 }
 
+std::optional<Failure> unsupported(const prompt::Generation& generation,
+                                   const ServerTraits& traits) {
+  const openai::PlainRequest* const plain = openai::plain_request_of(generation);
+  const bool is_text = plain != nullptr && plain->api_format == openai::ApiFormat::Text;
+  if (!is_text || traits.kind != "llama-server") { return std::nullopt; }
+  if (openai::JsonReader(plain->body, {}).root()["suffix"].size() == 0) { return std::nullopt; }
+  return Failure{FailureKind::BadRequest,
+                 "suffix: llama.cpp fills a gap only at /infill and /api/generate"};
+}
+
 bool may_have_media(const prompt::Generation& generation) {
   const auto* const plain = openai::plain_request_of(generation);
   if (plain == nullptr) { return false; }

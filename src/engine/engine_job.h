@@ -11,6 +11,7 @@
 #include "base/failure.h"
 #include "base/ids.h"
 #include "engine/event_reader.h"
+#include "engine/server_traits.h"
 #include "engine/token_counter.h"
 #include "net/http_client.h"
 #include "openai/conversation_shape.h"
@@ -27,6 +28,10 @@ namespace murmur::engine {
 /// Returns whether the client's own request may contain pictures or sounds. llama-server sends no
 /// progress while it reads them.
 [[nodiscard]] bool may_have_media(const prompt::Generation& generation);
+
+/// Returns a refusal if the server would silently ignore a part of the prompt.
+[[nodiscard]] std::optional<Failure> unsupported(const prompt::Generation& generation,
+                                                 const ServerTraits& traits);
 
 /// One running generation on an engine's server.
 struct EngineJob {

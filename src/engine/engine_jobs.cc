@@ -47,9 +47,8 @@ constexpr std::size_t kWholeBytesMax = 16U << 20U;
 /// A server is silent while it works on such an answer.
 constexpr Duration kWholeSilenceMax = std::chrono::minutes(15);
 
-const Failure kNotAgain{
-    FailureKind::BadRequest,
-    "the engine died twice while it worked on this request, so it is not tried again"};
+const Failure kNotAgain{FailureKind::BadRequest,
+                        "the engine died twice on this request; change it, or restart the node"};
 
 Failure broke_off(const Error& error) {
   return {FailureKind::EngineFailed, "the request to the engine failed: " + error.message};
@@ -190,8 +189,9 @@ class EngineJobs::Impl {
   }
 
   asio::awaitable<void> begin(JobPtr job) {
-    if (deaths_.is_guilty(job->fingerprint)) {
-      end(*job, kNotAgain);
+    const bool is_guilty = deaths_.is_guilty(job->fingerprint);
+    if (const auto refusal = is_guilty ? kNotAgain : unsupported(*job->generation, traits_)) {
+      end(*job, *refusal);
       co_return;
     }
     co_await write_choice(job);

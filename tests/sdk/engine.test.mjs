@@ -88,6 +88,8 @@ test('a request that would crash or block the engine is refused', async (t) => {
       prompt: Array(length).fill('a'),
       max_tokens: 1,
     });
+  const gap = { model: 'local', prompt: 'a', suffix: 'c' };
+  await assert.rejects(node.client.completions.create(gap), /400 suffix: .*infill/);
   await assert.rejects(list(100_000), /needs 100000 generations/);
   assert.equal((await list(20)).choices.length, 20);
   const metrics = await (await fetch(`${node.url}/metrics`)).text();
