@@ -401,7 +401,7 @@ class NodeProcess {
       io_.stop();
       return;
     }
-    spdlog::info("stopping when {} jobs have ended, or after {} s; a second signal stops at once",
+    spdlog::info("stopping when {} jobs have ended, or after {} s; Ctrl-C now stops at once",
                  jobs(), std::chrono::ceil<std::chrono::seconds>(config_.drain_max).count());
     wait_for_signal();
     begin_stop();

@@ -127,6 +127,7 @@ Response health_response(const NodeService::Status& status) {
       {"node", status.node},
       {"model", status.local_model},
       {"slots", status.slots},
+      {"context_tokens", status.context_tokens},
       {"queue", json::object{{"waiting", status.queue_waiting}, {"running", status.queue_running}}},
       {"peers",
        json::object{{"up", to_array(status.peers_up)}, {"down", to_array(status.peers_down)}}}};

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <string>
 #include <string_view>
@@ -23,6 +24,8 @@ class AnswerGate {
       : held_bytes_(held_bytes),
         is_replaceable_(is_replaceable) {}
 
+  /// From now on, holds back text that repeats itself.
+  void guard() { held_bytes_ = std::max<std::size_t>(held_bytes_, 1); }
   /// Takes the next piece and returns what may be sent now, possibly nothing.
   [[nodiscard]] std::string push(std::string_view piece);
   /// Returns the text that is held back.

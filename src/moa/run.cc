@@ -47,12 +47,13 @@ bool is_too_long_here(const ProposalTrace& proposal) {
   return proposal.own && proposal.failure == FailureKind::ContextExceeded;
 }
 
-/// Returns what became of each proposal, except one that is too long for this node's context.
-std::string outcomes_of(const std::vector<LayerTrace>& layers) {
+/// Returns what became of each proposal but `except`.
+std::string outcomes_of(const std::vector<LayerTrace>& layers,
+                        const ProposalTrace* except = nullptr) {
   std::string text;
   for (const LayerTrace& layer : layers) {
     for (const ProposalTrace& proposal : layer.proposals) {
-      if (is_too_long_here(proposal)) { continue; }
+      if (&proposal == except) { continue; }
       if (!text.empty()) { text += "; "; }
       text += proposal.node + " " + std::string(to_string(proposal.outcome));
       if (!proposal.detail.empty()) { text += " (" + proposal.detail + ")"; }
@@ -140,6 +141,10 @@ void Run::open_layer(const std::vector<Member>& seats, Instant now, const Ask& a
   if (ask.shown && shown_.text().empty() && !plan_.formed) {
     shown_ = AnswerGate(plan_.streams ? 1 : SIZE_MAX, false);
   }
+  if (ask.shown && !shown_.text().empty() && trace_.begun_by.empty()) {
+    const bool is_own = !texts_.empty() && texts_.back().gate.anything_sent();
+    trace_.begun_by = is_own ? texts_.back().trace.node : trace_.layers.back().proposals[0].node;
+  }
   ask_ = ask;
   decided_ = false;
   step_deadline_ = now + layer_share(now);
@@ -165,7 +170,10 @@ void Run::open_layer(const std::vector<Member>& seats, Instant now, const Ask& a
 prompt::Prompt Run::prompt() const {
   if (!ask_.shown || shown_.text().empty()) { return {conversation_, references_}; }
   auto continued = std::make_shared<prompt::Conversation>(*conversation_);
-  continued->push_back({prompt::Role::Assistant, shown_.text()});
+  if (continued->back().role != prompt::Role::Assistant) {
+    continued->push_back({prompt::Role::Assistant, ""});
+  }
+  continued->back().content += shown_.text();
   return {std::move(continued), references_};
 }
 
@@ -329,10 +337,10 @@ Step Run::next(Instant now, Resources resources) const {
   RunView view{plan_, conversation_, asked_, sampling_, resources, texts_};
   // A strategy that chose the own model at last says why that failed.
   const bool own_was_last = !texts_.empty() && plan_.strategy.chooses_members;
-  const bool nobody_is_left = resources.members.empty() && !own_was_last;
+  const bool nobody_is_left = (resources.members.empty() || ends_engines()) && !own_was_last;
   if (best_layer() != nullptr) {
     view.proposals = best_proposals();
-  } else if (!trace_.layers.empty() && (nobody_is_left || form_begun_ || obstacle(now))) {
+  } else if (!trace_.layers.empty() && (nobody_is_left || form_begun_ || out_of_time(now))) {
     return no_proposals(now);
   }
   if (ask_.shown || shown_.anything_sent()) { view.shown = &shown_; }
@@ -378,6 +386,10 @@ bool Run::ends_engines() const {
     return proposal.outcome == ProposalOutcome::EngineFailed &&
            proposal.failure.value_or(FailureKind::EngineFailed) == FailureKind::EngineFailed;
   };
+  if (plan_.strategy.chooses_members && !texts_.empty() && texts_.back().failure &&
+      texts_.back().failure->kind == FailureKind::EngineFailed) {
+    return std::ranges::any_of(proposals, failed);
+  }
   return std::count_if(proposals.begin(), proposals.end(), failed) > 1 &&
          std::any_of(proposals.begin(), proposals.end(), [&](const ProposalTrace& proposal) {
            return proposal.own && failed(proposal);
@@ -410,10 +422,10 @@ FailureKind Run::kind_of_nothing(Instant now) const {
 Failure Run::no_proposals(Instant now) const {
   const auto& proposals = trace_.layers.back().proposals;
   const auto own = std::ranges::find_if(proposals, is_too_long_here);
-  const std::string others = outcomes_of(trace_.layers);
   if (own == proposals.end()) {
-    return {kind_of_nothing(now), "there is no usable proposal: " + others};
+    return {kind_of_nothing(now), "there is no usable proposal: " + outcomes_of(trace_.layers)};
   }
+  const std::string others = outcomes_of(trace_.layers, &*own);
   return {kind_of_nothing(now), others.empty() ? own->detail : own->detail + "; " + others};
 }
 
@@ -429,7 +441,10 @@ const ProposalTrace* Run::draft() const {
 }
 
 void Run::record_answer(const Answer& answer) {
-  record_path(answer.path, answer.reason);
+  record_path(answer.path,
+              trace_.begun_by.empty()
+                  ? answer.reason
+                  : answer.written.node + " continued the text of a member that failed");
   if (answer.path != AnswerPath::Synthesis) { mark_agreement(trace_, asked_, answer.written.node); }
 }
 
@@ -465,7 +480,10 @@ void Run::end_text(GenerationResult result) {
   static_cast<prompt::GenerationEnd&>(text.trace) = std::move(result.end);
   trace_.aggregations.push_back(text.trace);
   // Another member may continue what the client has seen.
-  if (text.failure && text.task.path == AnswerPath::Alone) { shown_ = text.gate; }
+  if (text.failure && text.task.path == AnswerPath::Alone) {
+    shown_ = text.gate;
+    shown_.guard();
+  }
 }
 
 bool Run::writing() const {

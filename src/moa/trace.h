@@ -99,6 +99,7 @@ struct RunTrace {
   std::string reason;  ///< why this path, in words
   std::vector<LayerTrace> layers;
   std::vector<GenerationTrace> aggregations;  ///< our model's texts after the layers
+  std::string begun_by = {};  ///< the member that began the answer and failed; else empty
 };
 
 /// Returns whether the proposal left text that the next step may use.

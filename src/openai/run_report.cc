@@ -121,6 +121,7 @@ std::string trace_json(const moa::RunTrace& trace) {
   JsonWriter out;
   out.begin_object().member("run", wire::to_hex(trace.run));
   out.member("path", to_string(trace.path)).member("reason", trace.reason);
+  if (!trace.begun_by.empty()) { out.member("begun_by", trace.begun_by); }
   write_layers(out, trace.layers);
   write_aggregation(out, trace);
   const Totals totals = sum(trace);
@@ -137,6 +138,7 @@ RunReport read_run_report(const Field& murmur) {
   member("run", report.run);
   member("path", report.path);
   member("reason", report.reason);
+  member("begun_by", report.begun_by);
   member("bytes_sent", report.bytes_sent);
   member("bytes_received", report.bytes_received);
   for (const Field& layer : first_items(murmur["layers"], kLayersShownMax)) {

@@ -69,6 +69,7 @@ struct RunReport {
   std::optional<GenerationReport> aggregation;
   std::uint64_t bytes_sent = 0;  ///< from the asked node to others
   std::uint64_t bytes_received = 0;
+  std::string begun_by = {};  ///< as in moa::RunTrace
 };
 
 /// Returns the `murmur` object for a run: run, path, reason, layers[].proposals[], aggregation,

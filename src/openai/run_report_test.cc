@@ -70,8 +70,11 @@ TEST(TraceJson, ARunThatVotedHasNoAggregation) {
 }
 
 TEST(TraceJson, IsReadBackAsItWasWritten) {
-  JsonReader json(trace_json(a_trace()), {});
+  moa::RunTrace trace = a_trace();
+  trace.begun_by = "b";
+  JsonReader json(trace_json(trace), {});
   const RunReport report = read_run_report(json.root());
+  EXPECT_EQ(report.begun_by, "b");
   EXPECT_EQ(report.run, "0000000000000abc");
   EXPECT_EQ(report.path, "synthesis");
   EXPECT_EQ(report.layers, 2U);

@@ -125,6 +125,8 @@ test('run --ctx replaces its node only if that has a shorter context', async (t)
   assert.equal((await murmur(...long, '--ctx', '1024')).code, 0);
   assert.equal((await murmur(...long, '--ctx', '256')).code, 0);
   assert.equal((await murmur('ps')).stdout.match(/^small-Q8_0/gm).length, 1);
+  const [, name] = (await murmur('ps')).stdout.match(/^small-Q8_0 +\S+ +1024 .* (\S+)$/m);
+  assert.match((await murmur('stop', name)).stdout, /has stopped/);
 });
 
 test('up remembers the settings of its model, and flags override them', async (t) => {
@@ -137,6 +139,7 @@ test('up remembers the settings of its model, and flags override them', async (t
   };
   assert.equal(await slotsAfter('--model', tinyModel(1), '--slots', '3'), 3);
   assert.equal(await slotsAfter(), 3);
+  assert.equal(await slotsAfter('--model', tinyModel(1)), 3);
   assert.equal(await slotsAfter('--slots', '2'), 2);
   assert.equal(await slotsAfter('--model', tinyModel(2)), 1);
 });

@@ -14,6 +14,7 @@ struct NodeHealth {
   std::string model;       ///< empty: unknown
   std::string name;        ///< the node's, as others see it; empty: unknown
   std::uint64_t jobs = 0;  ///< running and waiting
+  std::uint64_t context_tokens = 0;  ///< 0: unknown
 };
 [[nodiscard]] NodeHealth fetch_health(AskPlace place, const NodeAddress& node);
 

@@ -10,6 +10,7 @@
 namespace murmur::cli {
 namespace {
 
+constexpr Duration kUsualSilenceMax = std::chrono::seconds(10);  // before an answer begins
 constexpr std::size_t kSeatsMax = 256;             // the seat number comes from another program
 constexpr std::size_t kTextBytesMax = 64U << 10U;  // the most that a node accepts of a proposal
 constexpr std::size_t kNameColumnsMax = 20;
@@ -87,8 +88,10 @@ std::string ProposalBoard::live_headline(Duration elapsed) const {
       return !seat.text.empty() && failure_text(seat.state).empty();
     };
     const std::string read = count(is_read);
+    if (read != "0") { return front + reader_ + " reads the proposals (" + read + ")"; }
+    const bool is_late = elapsed - read_after_ > kUsualSilenceMax;
     return front + reader_ +
-           (read == "0" ? " writes the answer" : " reads the proposals (" + read + ")");
+           (is_late ? " has no text yet: it is busy, reading or thinking" : " writes the answer");
   }
   return front + layer_text() + ": " +
          count([](const Seat& seat) { return has_ended(seat.state); }) + " of " +

@@ -82,6 +82,7 @@ TEST(ProposalBoard, OneNodeMayWriteTheAnswerWithoutProposals) {
   const auto lines = board.lines({60, 24}, 2s);
   ASSERT_EQ(lines.size(), 1U);
   EXPECT_NE(lines[0].find("2.00 s, attic writes the answer"), std::string::npos);
+  EXPECT_NE(board.lines({80, 24}, 20s)[0].find("attic has no text yet"), std::string::npos);
   EXPECT_EQ(board.final_lines({60, 24}, 3s), std::vector<std::string>{"attic answers"});
 }
 

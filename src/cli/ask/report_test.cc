@@ -68,11 +68,8 @@ TEST(Report, ShowsTheAskedNodesOwnProposal) {
 TEST(Report, SaysWhoWroteTheRestOfAnAnswer) {
   Answer answer = the_answer();
   EXPECT_EQ(continued_line(answer), "");  // made of both proposals
-  answer.report->proposals[0].text = "The Rhine ";
-  answer.text = "The Rhine Elbe";
+  answer.report->begun_by = "node-1";
   EXPECT_EQ(continued_line(answer), "node-1 failed while it wrote; node-3 wrote the rest");
-  answer.text = "The Rhine";
-  EXPECT_EQ(continued_line(answer), "");
   answer.report.reset();
   EXPECT_EQ(continued_line(answer), "");
 }

@@ -123,19 +123,10 @@ std::string alone_line(const Answer& answer) {
 }
 
 std::string continued_line(const Answer& answer) {
-  if (!answer.report) { return {}; }
-  const std::vector<openai::GenerationReport>& proposals = answer.report->proposals;
-  std::string_view rest = trimmed(answer.text);
-  for (const openai::GenerationReport& proposal : proposals) {
-    const std::string_view part = trimmed(proposal.text);
-    if (part.empty() || part == rest || !rest.starts_with(part)) { continue; }
-    rest = trimmed(rest.substr(part.size()));
-    for (const openai::GenerationReport& next : proposals) {
-      if (trimmed(next.text) != rest) { continue; }
-      return one_line(proposal.node + " failed while it wrote; " + next.node + " wrote the rest");
-    }
-  }
-  return {};
+  const auto& report = answer.report;
+  if (!report || report->begun_by.empty() || report->proposals.empty()) { return {}; }
+  return one_line(report->begun_by + " failed while it wrote; " + report->proposals.back().node +
+                  " wrote the rest");
 }
 
 bool forgot_turns(const Answer& answer) {

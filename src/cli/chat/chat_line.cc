@@ -22,8 +22,7 @@ const std::array<CommandForm, 13> kForms{{
     {"/help", ChatVerb::Help, "", "Show this list"},
     {"/trace", ChatVerb::Trace, "[on|off]",
      "Show the proposals behind the last answer; on: after each answer"},
-    {"/plan", ChatVerb::Plan, "[NAME]",
-     plan_help() + "; empty: the node's default"},
+    {"/plan", ChatVerb::Plan, "[NAME]", plan_help() + "; empty: the node's default"},
     {"/layers", ChatVerb::Layers, "[N]", "Layers of proposals; empty: the node's default"},
     {"/fan-out", ChatVerb::FanOut, "[N]",
      "Other nodes asked in each layer; empty: the node's default"},
@@ -55,6 +54,9 @@ std::string_view own_name(std::string_view name) {
 }
 
 Error unknown(std::string_view name) {
+  if (name == "/set") {  // Ollama's
+    return Error{"there is no /set (see /help); --ctx N of murmur run or up sets the context"};
+  }
   std::vector<std::string> known;
   for (const CommandForm& form : kForms) { known.emplace_back(form.name); }
   return Error{"there is no command " + std::string(name) + did_you_mean(name, known) +

@@ -36,12 +36,19 @@ std::string state_text(const daemon::RunningNode& node, const NodeHealth& health
   return health.jobs == 0 ? "idle" : "busy (" + std::to_string(health.jobs) + ")";
 }
 
-/// Returns the node with this model or address, or the only one if `wanted` is empty.
-Result<daemon::RunningNode> choose_node(const std::vector<daemon::RunningNode>& nodes,
+NodeHealth health_of(AskPlace place, const daemon::RunningNode& node) {
+  const Result<NodeAddress> address = node_address({.url = node.url});
+  return address ? fetch_health(place, *address) : NodeHealth();
+}
+
+/// Returns the node with this model, address or name, or the only one if `wanted` is empty.
+Result<daemon::RunningNode> choose_node(AskPlace place,
+                                        const std::vector<daemon::RunningNode>& nodes,
                                         const std::string& wanted) {
   std::vector<daemon::RunningNode> found;
   std::copy_if(nodes.begin(), nodes.end(), std::back_inserter(found), [&](const auto& node) {
-    return wanted.empty() || node.url == wanted || models::is_same_name(model_name(node), wanted);
+    return wanted.empty() || node.url == wanted || models::is_same_name(model_name(node), wanted) ||
+           health_of(place, node).name == wanted;
   });
   if (found.size() == 1) { return found.front(); }
   if (found.empty()) {
@@ -63,12 +70,13 @@ int ps_command(const CommandLine& line) {
   const Interrupt interrupt(context);
   Output output(STDOUT_FILENO);
   const AskPlace place{context, interrupt, output};
-  Table table({{"model"}, {"address"}, {"runs for"}, {"state"}, {"name"}});
+  Table table({{"model"}, {"address"}, {"context"}, {"runs for"}, {"state"}, {"name"}});
   for (const daemon::RunningNode& node : nodes_here(place)) {
-    const Result<NodeAddress> address = node_address({.url = node.url});
-    const NodeHealth health = address ? fetch_health(place, *address) : NodeHealth();
-    table.add(
-        {model_name(node), node.url, since_text(node), state_text(node, health), health.name});
+    const NodeHealth health = health_of(place, node);
+    const std::string tokens =
+        health.context_tokens > 0 ? std::to_string(health.context_tokens) : "-";
+    table.add({model_name(node), node.url, tokens, since_text(node), state_text(node, health),
+               health.name});
   }
   if (interrupt.raised()) { return killed_by(interrupt.signal()); }
   output.write(table.render(output.table_columns()));
@@ -79,8 +87,8 @@ int stop_command(const CommandLine& line) {
   Options options(
       {"stop",
        "Stops a node on this device once it has answered the requests that it accepted. If\n"
-       "several are running, name one by its model or address (see murmur ps).",
-       "[--all] [MODEL|ADDRESS]", "murmur stop\nmurmur stop qwen3-0.6b\nmurmur stop --all"});
+       "several are running, give its model, address or name (see murmur ps).",
+       "[--all] [MODEL|ADDRESS|NAME]", "murmur stop\nmurmur stop qwen3-0.6b\nmurmur stop --all"});
   bool all = false;
   options.add_switch("--all", all, "Stop all nodes on this device");
   const Result<Arguments, Stop> arguments = options.parse(line);
@@ -98,7 +106,9 @@ int stop_command(const CommandLine& line) {
   }
   if (nodes.empty()) { return report("stop", "no node runs on this device", kFailed); }
   if (!all) {
-    const Result<daemon::RunningNode> chosen = choose_node(nodes, wanted);
+    const Interrupt interrupt(context);
+    const auto chosen = choose_node({context, interrupt, output}, nodes, wanted);
+    if (interrupt.raised()) { return killed_by(interrupt.signal()); }
     if (!chosen) { return report("stop", chosen.error().message, kFailed); }
     nodes = {*chosen};
   }

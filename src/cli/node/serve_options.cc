@@ -1,5 +1,6 @@
 #include "cli/node/serve_options.h"
 
+#include <filesystem>
 #include <limits>
 #include <optional>
 #include <string_view>
@@ -59,6 +60,14 @@ std::string first_model(const std::string& data_folder) {
 
 bool names_source(const daemon::NodeConfig& config) {
   return !config.model_path.empty() || !config.script_path.empty() || !config.engine_url.empty();
+}
+
+/// Returns whether the flags name the model of the last start, or nothing at all.
+bool keeps_model(const daemon::NodeConfig& config, const daemon::LastStart& last) {
+  if (config.model_path.empty()) { return !names_source(config); }
+  const Result<std::string> file = find_model(config.model_path, config.cluster.data_folder);
+  std::error_code missing;
+  return file && std::filesystem::equivalent(*file, last.model, missing);
 }
 
 /// Returns the last start in a cluster, always with a model or an engine; nothing for `serve`.
@@ -320,7 +329,7 @@ Result<daemon::NodeConfig, Stop> parse_node(
   const Result<Arguments, Stop> arguments = options.parse(line);
   if (!arguments) { return arguments.error(); }
   const auto last = recall_last_start(config.cluster);
-  if (last && !defaults && !names_source(config)) {
+  if (last && !defaults && keeps_model(config, *last)) {
     // Parses again, so that flags override the settings of the last model.
     return parse_node(help, start, line, own_addresses, last->engine_config());
   }

@@ -166,7 +166,6 @@ Answer rest_of_shown(const RunView& run) {
   answer.text = loops && run.shown->anything_sent() ? "" : std::string(without_loop(held));
   // Another member may have written the beginning.
   const std::size_t before = text.size() - std::min(text.size(), proposal.text.size());
-  if (before > 0) { answer.reason = proposal.node + " continued the text of a member that failed"; }
   answer.written.usage.completion_tokens += static_cast<std::uint32_t>(prompt::tokens_in(before));
   return answer;
 }

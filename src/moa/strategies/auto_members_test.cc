@@ -84,6 +84,7 @@ TEST_F(AutoAmongMembers, IfTheStrongestIsGoneTheNextOneContinuesItsText) {
   const prompt::Conversation& prompt = *run_->prompt().conversation;
   EXPECT_EQ(prompt.back().role, prompt::Role::Assistant);
   EXPECT_EQ(prompt.back().content, "Water erodes ");
+  EXPECT_EQ(run_->trace().begun_by, "node-2");
   say(0, "the outer bank.");
   finish(0);
   EXPECT_EQ(in_words(step()), "strongest: ");
@@ -121,6 +122,7 @@ TEST_F(AutoAmongMembers, IfItsOwnEngineFailsMidwayTheNextOneContinuesItsText) {
   run_->end_text(end_as(EngineFailed));
   ASSERT_EQ(open(at(1s)), "node-2");
   EXPECT_EQ(run_->prompt().conversation->back().content, "Water erodes ");
+  EXPECT_EQ(run_->trace().begun_by, "node-1");
   say(0, "the outer bank.");
   finish(0);
   EXPECT_EQ(in_words(step()), "strongest: ");
@@ -338,6 +340,15 @@ TEST_F(AutoAmongMembers, AToolCallOfItsOwnModelIsAskedElsewhereOnlyIfItHasNotBeg
     run_->end_text(end_as(EngineFailed));
     EXPECT_EQ(open(at(1s)), has_begun ? "engine_failed" : "node-2");
   }
+}
+
+TEST_F(AutoAmongMembers, APromptThatEndedItsOwnEngineAndAnotherGoesNoFurther) {
+  ask(kEssay, {0.7, 0.5, 0.4});
+  run_->begin_text(std::get<Generate>(step()), "node-1");
+  run_->end_text(end_as(EngineFailed));
+  ASSERT_EQ(open(), "node-2");
+  finish(0, EngineFailed);
+  EXPECT_EQ(in_words(step()), "engine_failed");
 }
 
 }  // namespace
