@@ -143,7 +143,7 @@ def show(study, records):
         rows = records.having(system=name, question=CURRENT)
         if came := [not row["error"] for row in rows if FAULTS[row["fault"]][0] is die]:
             section.findings.append(
-                f"{name}: {sum(came)} of {len(came)} answers survive the death of a device, or "
+                f"{name}: {sum(came)} of {len(came)} answers survive another device's death, or "
                 f"{share(sum(came), len(came)).times(100)}%."
             )
     if names:

@@ -237,7 +237,8 @@ def findings(records):
     if {(SPECULATIVE, far), (SPLIT_WIDER, far)} <= speeds.keys():
         said.append(
             f"At {far:g} ms, speculative decoding makes 4 devices "
-            f"{speeds[SPECULATIVE, far] / speeds[SPLIT_WIDER, far]} times as fast."
+            f"{speeds[SPECULATIVE, far] / speeds[SPLIT_WIDER, far]} times as fast with this "
+            "model; the gain depends on how well the draft model guesses."
         )
     if {(SPLIT, CLAIMED_MS), (SPLIT_WIDER, CLAIMED_MS)} <= speeds.keys():
         said.append(
@@ -256,7 +257,7 @@ def findings(records):
     if sent[JOINED] and sent[SPLIT]:
         said.append(
             f"For each token, the plan moa sends {sent[JOINED]} kB, and llama.cpp RPC over 2 "
-            f"devices {sent[SPLIT]} kB."
+            f"devices {sent[SPLIT]} kB, mostly because a worker holds the output layer."
         )
     if sent[GATHERED]:
         said.append(
