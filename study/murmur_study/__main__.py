@@ -134,10 +134,10 @@ def main():
     about = machine.describe(study)
     keep_settings(study.out, about["settings"])
     peers = Records(study.out, "peers")  # the map is made of these, too
-    for name in options.chosen:
+    for number, name in enumerate(options.chosen, 1):
         experiment = importlib.import_module(f"murmur_study.experiments.{name}")
         records = peers if name in ("map", "peers") else Records(study.out, name)
-        say(f"{EXPERIMENTS[name]}: {experiment.__doc__}")
+        say(f"[{number}/{len(options.chosen)}] {EXPERIMENTS[name]}: {experiment.__doc__}")
         experiment.measure(study, records)
         experiment.show(study, records).save(study.out / "sections" / f"{name}.json")
         write(options, about)  # a later error must not cost this

@@ -78,8 +78,12 @@ class Share:
         return ["sh", "-c", f'echo $$ > {self.folder}/cgroup.procs && exec "$@"', "sh", *words]
 
     def close(self):
-        with contextlib.suppress(OSError):  # a killed process may take a moment to leave
-            self.folder and self.folder.rmdir()
+        end = time.monotonic() + 2  # a killed process takes a moment to leave
+        while self.folder and self.folder.exists() and time.monotonic() < end:
+            try:
+                self.folder.rmdir()
+            except OSError:
+                time.sleep(0.05)
 
 
 def remove_old_groups(parent):

@@ -238,7 +238,7 @@ def findings(records):
         said.append(
             f"At {far:g} ms, speculative decoding makes 4 devices "
             f"{speeds[SPECULATIVE, far] / speeds[SPLIT_WIDER, far]} times as fast with this "
-            "model; the gain depends on how well the draft model guesses."
+            "model; it pays only with a slow network and a draft model that guesses well."
         )
     if {(SPLIT, CLAIMED_MS), (SPLIT_WIDER, CLAIMED_MS)} <= speeds.keys():
         said.append(
@@ -270,7 +270,9 @@ def findings(records):
 def waits(records, names):
     costs_of = {name: cost_of(records, name) for name in names}
     return pandas.DataFrame(
-        {"system": name, "round trips": str(cost[1])} for name, cost in costs_of.items() if cost
+        {"system": name, "round trips": str(cost[1]) + ("" if cost[1].low > 0 else ", may be 0")}
+        for name, cost in costs_of.items()
+        if cost
     )
 
 

@@ -153,7 +153,9 @@ def show(study, records):
     if gains:
         section.figures["Gain over the best model"] = intervals(gains, "points of accuracy")
     else:
-        section.notes.append("A comparison needs several models, or their answers (--recorded).")
+        section.notes.append(
+            "A comparison needs several models, of which --quick takes only one, or --recorded."
+        )
     if records.having(kind="recorded"):
         section.notes.append(
             "Recorded answers are replayed in one order. The nodes learn from the first questions, "
