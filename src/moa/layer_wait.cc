@@ -22,7 +22,9 @@ constexpr double kExpectedSecondsMax = 86'400;
 /// A member whose log-odds are that much greater is clearly better: 55% against 50%.
 constexpr double kClearlyBetter = 0.2;
 /// How much slower than the others the best member may always be.
-constexpr double kBestIsSlower = 3;
+constexpr double kBestIsSlower = 3.75;
+/// A member may take this much longer than its speed suggests.
+constexpr double kSpeedMargin = 1.125;
 
 bool is_missing(const ProposalTrace& proposal) {
   return proposal.outcome == ProposalOutcome::Pending;
@@ -48,14 +50,14 @@ double slowness_of_missing(const LayerTrace& layer) {
     slowest = std::max(slowest, proposal.expected_seconds);
     if (is_missing(proposal) && excels(proposal, layer, is_usable)) { slower = kBestIsSlower; }
   }
-  if (there > 0) { slower = std::max(slower, awaited / there); }
-  return std::min(1.25 * slower, kSlowerMax);
+  if (there > 0) { slower = std::max(slower, kSpeedMargin * awaited / there); }
+  return std::min(slower, kSlowerMax);
 }
 
 }  // namespace
 
-/// Adds three quarters of the time that the slowest usable proposal took, times the missing over
-/// the usable ones. With 3 of 4 there, that is a quarter more; with 2 of 4, three quarters.
+/// Adds half of the time that the slowest usable proposal took, times the missing over
+/// the usable ones. With 3 of 4 there, that is a sixth more; with 2 of 4, a half.
 ///
 /// The first member is the strategy's first choice. If it is clearly the best, its answer is the
 /// one that matters: quick weak members do not cut it off, and slow ones do not hold it up. They
@@ -63,7 +65,7 @@ double slowness_of_missing(const LayerTrace& layer) {
 Duration layer_wait(const LayerTrace& layer, Duration took) {
   const auto usable = static_cast<std::int64_t>(usable_count(layer));
   const auto missing = static_cast<std::int64_t>(pending_count(layer));
-  const Duration with_grace = took + took / 4 * (3 * missing) / usable;
+  const Duration with_grace = took + took / 2 * missing / usable;
   const ProposalTrace& first = layer.proposals.front();
   if (is_usable(first) && first.confirmed && excels(first, layer, is_missing)) {
     return std::max(with_grace, kMostWait);

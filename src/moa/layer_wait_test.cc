@@ -21,7 +21,7 @@ LayerTrace layer(ProposalTrace last) {
 }
 
 TEST(LayerWait, AMissingMemberGetsAPartOfTheTimeThatTheOthersTook) {
-  EXPECT_EQ(layer_wait(layer(proposal(ProposalOutcome::Pending, 0.3)), 8s), 11s);
+  EXPECT_EQ(layer_wait(layer(proposal(ProposalOutcome::Pending, 0.3)), 8s), 10s);
 }
 
 TEST(LayerWait, AMemberThatKnowsClearlyMoreGetsMore) {
@@ -31,7 +31,7 @@ TEST(LayerWait, AMemberThatKnowsClearlyMoreGetsMore) {
 TEST(LayerWait, ASlowMemberGetsWhatItsSpeedNeeds) {
   LayerTrace trace = layer(proposal(ProposalOutcome::Pending, 0.3, 20));
   trace.proposals.front().expected_seconds = 10;
-  EXPECT_EQ(layer_wait(trace, 8s), 20s);
+  EXPECT_EQ(layer_wait(trace, 8s), 18s);
 }
 
 TEST(LayerWait, QuickWeakMembersDoNotCutOffTheFirstChoice) {
@@ -41,14 +41,14 @@ TEST(LayerWait, QuickWeakMembersDoNotCutOffTheFirstChoice) {
   trace.proposals.front().expected_seconds = 20;
   EXPECT_EQ(layer_wait(trace, 1s), 100s);
   trace.proposals.front().accuracy = 0.31;
-  EXPECT_EQ(layer_wait(trace, 8s), 11s) << "the others are as good";
+  EXPECT_EQ(layer_wait(trace, 8s), 10s) << "the others are as good";
 }
 
 TEST(LayerWait, ASlowWeakMemberHoldsUpTheFirstChoiceOnlyToCheckItsClaim) {
   LayerTrace trace{{proposal(ProposalOutcome::Done, 0.6), proposal(ProposalOutcome::Pending, 0.3)}};
   EXPECT_EQ(layer_wait(trace, 4s), 30s);
   trace.proposals.front().confirmed = true;
-  EXPECT_EQ(layer_wait(trace, 4s), 7s);
+  EXPECT_EQ(layer_wait(trace, 4s), 6s);
 }
 
 }  // namespace

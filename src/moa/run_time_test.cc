@@ -73,10 +73,10 @@ TEST(RunTime, ALayerWaitsInProportionToTheTimeOfTheOthers) {
   for (const Strategy strategy : {Strategy::kAuto, Strategy::kSelect}) {
     auto run = make_run({.strategy = strategy});
     run.open_layer(seats(3), at(100s));
-    write(run, 0, at(108s)), write(run, 1, at(120s)), write(run, 3, at(140s));
-    EXPECT_EQ(run.deadline(), at(150s));  // three took 40 s: a quarter of that longer
-    EXPECT_FALSE(run.due(at(150s) + Duration(-1)));
-    EXPECT_TRUE(run.due(at(150s)));
+    write(run, 0, at(108s)), write(run, 1, at(120s)), write(run, 3, at(142s));
+    EXPECT_EQ(run.deadline(), at(149s));  // three took 42 s: a sixth of that longer
+    EXPECT_FALSE(run.due(at(149s) + Duration(-1)));
+    EXPECT_TRUE(run.due(at(149s)));
   }
 }
 
@@ -84,11 +84,11 @@ TEST(RunTime, ALayerWaitsLongerWhileFewProposalsAreThere) {
   auto run = make_run({.layer_deadline = 1h});
   run.open_layer(seats(3), at(0s));
   write(run, 0, at(40s));
-  EXPECT_EQ(run.deadline(), at(40s + 90s));
+  EXPECT_EQ(run.deadline(), at(40s + 60s));
   write(run, 1, at(40s));
-  EXPECT_EQ(run.deadline(), at(40s + 30s));
+  EXPECT_EQ(run.deadline(), at(40s + 20s));
   run.end(2, {.outcome = Refused}, at(41s));  // it is not missing any more
-  EXPECT_EQ(run.deadline(), at(40s + 15s));
+  EXPECT_EQ(run.deadline(), at(40s + 10s));
 }
 
 TEST(RunTime, AnInstantAnswerDoesNotCutOffTheOthers) {

@@ -206,8 +206,8 @@ TEST_F(AutoAmongMembers, WaitsForASlowMemberAsLongAsItsSpeedPromises) {
     say(seat, seat == 0 ? "41" : "42", at(10s));
     finish(seat, Done, at(10s));
   }
-  EXPECT_FALSE(run_->due(at(35s)));
-  EXPECT_TRUE(run_->due(at(38s)));
+  EXPECT_FALSE(run_->due(at(33s)));
+  EXPECT_TRUE(run_->due(at(34s)));
 }
 
 TEST_F(AutoAmongMembers, ADeadlineIsForThoseWhoKeepIt) {
