@@ -160,4 +160,8 @@ def write(options, about):
 
 
 if __name__ == "__main__":
-    main()
+    try:
+        main()
+    except KeyboardInterrupt:
+        say("Interrupted. The same command continues the study.")
+        sys.exit(130)

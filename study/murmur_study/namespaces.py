@@ -3,6 +3,7 @@
 They end with the process that made them, however that ends.
 """
 
+import contextlib
 import os
 import shutil
 import signal
@@ -41,6 +42,8 @@ def enter(command, tools=None):
     try:
         sys.exit(inside.wait())
     except KeyboardInterrupt:
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            inside.wait(timeout=5)  # it got the signal too, and cleans up
         sys.exit(130)
     finally:
         inside.kill()  # and with it all that lives inside
