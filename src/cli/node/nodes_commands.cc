@@ -47,9 +47,12 @@ Result<daemon::RunningNode> choose_node(AskPlace place,
                                         const std::string& wanted) {
   std::vector<daemon::RunningNode> found;
   std::copy_if(nodes.begin(), nodes.end(), std::back_inserter(found), [&](const auto& node) {
-    return wanted.empty() || node.url == wanted || models::is_same_name(model_name(node), wanted) ||
-           health_of(place, node).name == wanted;
+    return wanted.empty() || node.url == wanted || models::is_same_name(model_name(node), wanted);
   });
+  if (found.empty()) {  // only a node knows its name, and it may be slow to tell
+    std::ranges::copy_if(nodes, std::back_inserter(found),
+                         [&](const auto& node) { return health_of(place, node).name == wanted; });
+  }
   if (found.size() == 1) { return found.front(); }
   if (found.empty()) {
     return Error{"no node is called '" + wanted + "'; running: " + listed(nodes)};
