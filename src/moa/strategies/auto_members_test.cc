@@ -351,5 +351,19 @@ TEST_F(AutoAmongMembers, APromptThatEndedItsOwnEngineAndAnotherGoesNoFurther) {
   EXPECT_EQ(in_words(step()), "engine_failed");
 }
 
+TEST_F(AutoAmongMembers, ALoopIsHeldBackAlsoWhenAPeerContinuesItsOwnModel) {
+  ask(kEssay, {0.7, 0.5});
+  run_->begin_text(std::get<Generate>(step()), "node-1");
+  seen_ = run_->push_text("Water erodes. ", at(1s));
+  run_->end_text(end_as(EngineFailed));
+  ASSERT_EQ(open(at(1s)), "node-2");
+  std::string written = seen_;
+  for (int i = 0; i < 40 && run_->pending(0); ++i) {
+    say(0, "The river bends again. ");
+    written += "The river bends again. ";
+  }
+  EXPECT_LT(seen_.size(), written.size());
+}
+
 }  // namespace
 }  // namespace murmur::moa
