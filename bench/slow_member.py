@@ -16,11 +16,12 @@ import json
 import pathlib
 import random
 import statistics
+import sys
 import tempfile
 import time
 
 from serving import Server, figure, free_port
-from who_knows import load
+from who_knows import first_sample, load
 
 WORDS = "the sky is blue since air scatters short waves of light more than long ones and so".split()
 SPEEDS = (20, 24, 28, 32)  # tokens/s, about a small model on four old laptops
@@ -39,9 +40,11 @@ def replayed(model, questions):
     """Returns the script of a node that answers as a recorded model did."""
     rules = []
     for question in questions:
-        answer = question["answers"][model]
-        answer = answer[0] if isinstance(answer, list) else answer
-        speed = len(answer["text"].split()) / answer["seconds"]  # a script's tokens are words
+        answer = first_sample(question["answers"][model])
+        if not answer.get("seconds"):
+            sys.exit(f"error: the recording has no time for an answer of {model}")
+        tokens = max(1, len(answer["text"].split()))  # a script's tokens are words
+        speed = tokens / answer["seconds"]
         rule = {"when": question["question"], "answer": answer["text"], "tokens_per_s": speed}
         rules.append(rule | {"ttft_ms": 1000 / speed})
     return {"model": model, "aggregates": False, "rules": rules}

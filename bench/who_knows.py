@@ -48,10 +48,15 @@ def percent(shares):
     return 100 * statistics.mean(shares)
 
 
+def first_sample(answer):
+    """Returns a recorded answer as an object with its "text" and, if known, its "seconds"."""
+    first = answer[0] if isinstance(answer, list) else answer
+    return first if isinstance(first, dict) else {"text": first}
+
+
 def seconds_of(answer):
     """Returns how long a model took for a recorded answer, or None."""
-    first = answer[0] if isinstance(answer, list) else answer
-    return first.get("seconds") if isinstance(first, dict) else None
+    return first_sample(answer).get("seconds")
 
 
 def best_model(summaries):
