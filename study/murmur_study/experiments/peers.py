@@ -238,7 +238,7 @@ def findings(records):
         said.append(
             f"At {far:g} ms, speculative decoding makes 4 devices "
             f"{speeds[SPECULATIVE, far] / speeds[SPLIT_WIDER, far]} times as fast with this "
-            "model; it pays only with a slow network and a draft model that guesses well."
+            "model; the factor depends on the round-trip time and on the draft model."
         )
     if {(SPLIT, CLAIMED_MS), (SPLIT_WIDER, CLAIMED_MS)} <= speeds.keys():
         said.append(
@@ -257,7 +257,7 @@ def findings(records):
     if sent[JOINED] and sent[SPLIT]:
         said.append(
             f"For each token, the plan moa sends {sent[JOINED]} kB, and llama.cpp RPC over 2 "
-            f"devices {sent[SPLIT]} kB, mostly because a worker holds the output layer."
+            f"devices {sent[SPLIT]} kB, with the output layer on a worker."
         )
     if sent[GATHERED]:
         said.append(
