@@ -11,6 +11,7 @@
 #include "moa/layer_wait.h"
 #include "moa/opinions.h"
 #include "moa/repetition.h"
+#include "moa/run_failure.h"
 
 namespace murmur::moa {
 namespace {
@@ -41,25 +42,6 @@ ProposalOutcome outcome_of(const GenerationResult& result) {
   if (result.failure) { return ProposalOutcome::EngineFailed; }
   const bool is_cut = result.end.finish == prompt::FinishReason::Length;
   return is_cut ? ProposalOutcome::Cut : ProposalOutcome::Done;
-}
-
-bool is_too_long_here(const ProposalTrace& proposal) {
-  return proposal.own && proposal.failure == FailureKind::ContextExceeded;
-}
-
-/// Returns what became of each proposal but `except`.
-std::string outcomes_of(const std::vector<LayerTrace>& layers,
-                        const ProposalTrace* except = nullptr) {
-  std::string text;
-  for (const LayerTrace& layer : layers) {
-    for (const ProposalTrace& proposal : layer.proposals) {
-      if (&proposal == except) { continue; }
-      if (!text.empty()) { text += "; "; }
-      text += proposal.node + " " + std::string(to_string(proposal.outcome));
-      if (!proposal.detail.empty()) { text += " (" + proposal.detail + ")"; }
-    }
-  }
-  return text;
 }
 
 std::uint32_t mixed_seed(std::uint32_t seed, std::uint32_t layer, std::size_t seat) {
@@ -341,7 +323,7 @@ Step Run::next(Instant now, Resources resources) const {
   if (best_layer() != nullptr) {
     view.proposals = best_proposals();
   } else if (!trace_.layers.empty() && (nobody_is_left || form_begun_ || out_of_time(now))) {
-    return no_proposals(now);
+    return no_proposals(trace_.layers, out_of_time(now));
   }
   if (ask_.shown || shown_.anything_sent()) { view.shown = &shown_; }
   view.chance = Rng(draw_seed().value_or(trace_.run.value)).uniform01();
@@ -406,27 +388,6 @@ std::optional<Failure> Run::obstacle(Instant now) const {
         "the engines of several nodes failed on this prompt, so no engine is asked again"};
   }
   return std::nullopt;
-}
-
-FailureKind Run::kind_of_nothing(Instant now) const {
-  for (const ProposalTrace& proposal : trace_.layers.back().proposals) {
-    // The client can fix this, whatever the peers said.
-    if (proposal.failure == FailureKind::ContextExceeded ||
-        proposal.failure == FailureKind::BadRequest) {
-      return *proposal.failure;
-    }
-  }
-  return out_of_time(now) ? FailureKind::DeadlineExceeded : FailureKind::NoProposals;
-}
-
-Failure Run::no_proposals(Instant now) const {
-  const auto& proposals = trace_.layers.back().proposals;
-  const auto own = std::ranges::find_if(proposals, is_too_long_here);
-  if (own == proposals.end()) {
-    return {kind_of_nothing(now), "there is no usable proposal: " + outcomes_of(trace_.layers)};
-  }
-  const std::string others = outcomes_of(trace_.layers, &*own);
-  return {kind_of_nothing(now), others.empty() ? own->detail : own->detail + "; " + others};
 }
 
 /// Returns the newest own proposal or, if there is none, the first usable one of a peer.

@@ -153,8 +153,6 @@ class Run {
   /// Returns whether both the node's own engine and another one failed on this prompt, so that the
   /// prompt may be the cause. Then no node is asked again.
   [[nodiscard]] bool ends_engines() const;
-  [[nodiscard]] FailureKind kind_of_nothing(Instant now) const;
-  [[nodiscard]] Failure no_proposals(Instant now) const;
   [[nodiscard]] bool failed(const Member& member) const;
   [[nodiscard]] Step alone() const;
 

@@ -52,7 +52,7 @@ void ActiveRuns::start(Instant now, const PromptSubmitted& input, Effects& out) 
   while (runs_.contains(id)) { id = RunId{rng_.next()}; }
   moa::Plan plan = input.plan;
   plan.formed = chat.form != nullptr;
-  ActiveRun active{input.request,
+  ActiveRun active{RunClient(input.request, plan),
                    now,
                    bytes,
                    moa::Run(id, plan, chat.prompt.conversation, chat.sampling, now),
@@ -85,9 +85,7 @@ void ActiveRuns::add_text(Instant now, const TextOfRun& to, const prompt::Delta&
   ActiveRun& active = runs_.at(to.run);
   prompt::Delta sent = delta;
   sent.text = active.run.push_text(delta.text, now);
-  if (!sent.text.empty() || !sent.reasoning.empty() || sent.event) {
-    out.actions.push_back(ReplyPiece{active.request, std::move(sent)});
-  }
+  active.client.send(std::move(sent), out);
   touched_.push_back(to.run);
 }
 
@@ -212,7 +210,7 @@ void ActiveRuns::check_invariants() const {
     MURMUR_ASSERT(active.run.pending(call.seat));
   }
   for (const auto& [id, active] : runs_) {
-    MURMUR_ASSERT(requests_.at(active.request) == id);
+    MURMUR_ASSERT(requests_.at(active.client.request()) == id);
     MURMUR_ASSERT(active.job || !active.calls.empty());  // else nothing would ever end it
     MURMUR_ASSERT(active.due == active.run.deadline());
     MURMUR_ASSERT(deadlines_.contains({active.due, id}) == (active.due != Instant::never()));
@@ -238,28 +236,10 @@ void ActiveRuns::note_deadline(ActiveRun& active) {
   if (due != Instant::never()) { deadlines_.emplace(due, id); }
 }
 
-/// Tells a client that watches which proposals have begun or ended since it was last told.
-void ActiveRuns::tell_progress(ActiveRun& active, Effects& out) {
-  const moa::Run& run = active.run;
-  const bool watched = run.plan().trace == moa::TraceLevel::Stream && !run.shows_layer();
-  if (!watched || run.layer() == 0) { return; }
-  const auto& proposals = run.trace().layers.back().proposals;
-  for (std::size_t seat = 0; seat < proposals.size(); ++seat) {
-    const moa::ProposalOutcome state = proposals[seat].outcome;
-    const bool is_new = seat == active.told.size();
-    if (!is_new && active.told[seat] == state) { continue; }
-    if (is_new) { active.told.push_back(state); }
-    active.told[seat] = state;
-    const auto number = static_cast<std::uint32_t>(seat);
-    out.actions.push_back(
-        ReplyProgress{active.request, {run.layer(), number, proposals[seat].node, state}});
-  }
-}
-
 void ActiveRuns::advance(Instant now, RunId id, Effects& out) {
   for (auto found = runs_.find(id); found != runs_.end(); found = runs_.find(id)) {
     ActiveRun& active = found->second;
-    tell_progress(active, out);
+    active.client.tell_states(active.run, out);
     if (!active.run.due(now)) { return note_deadline(active); }
     stop_waiting(now, active, out);
     moa::Step step = active.run.next(now, resources(now, active));
@@ -296,7 +276,7 @@ void ActiveRuns::stop_waiting(Instant now, ActiveRun& active, Effects& out) {
     }
     drop_pending(active, out);
     active.run.close_layer();
-    return tell_progress(active, out);
+    return active.client.tell_states(active.run, out);
   }
   prompt::GenerationEnd so_far = dispatcher_.so_far(now, *active.job).end;
   so_far.model = engine_.model;
@@ -348,10 +328,7 @@ void ActiveRuns::open_layer(Instant now, ActiveRun& active, const moa::Ask& ask,
     return active.run.go_alone("no other node is known to be up");
   }
   active.run.open_layer(seats, now, ask);
-  active.told.clear();
-  if (ask.shown && plan.trace == moa::TraceLevel::Stream) {
-    out.actions.push_back(ReplyProgress{active.request, {0, 0, seats.front().name}});
-  }
+  if (ask.shown) { active.client.tell({0, 0, seats.front().name}, out); }
   for (std::size_t seat = 0; seat < seats.size(); ++seat) {
     if (seats[seat].own) {
       ask_own_model(now, active, seat, out);
@@ -398,21 +375,16 @@ void ActiveRuns::add_proposal_text(Instant now, ActiveRun& active, std::size_t s
   moa::Run& run = active.run;
   if (run.shows_layer() && delta.text.empty() && !delta.event) {
     run.note_work(now, !delta.reasoning.empty());
-    if (!delta.reasoning.empty()) { out.actions.push_back(ReplyPiece{active.request, delta}); }
-    return;
+    return active.client.send(delta, out);
   }
   const std::string_view taken =
       run.append(seat, delta.text, now, delta.event ? delta.event->size() : 0);
   if (run.shows_layer()) {
     prompt::Delta shown = delta;
     shown.text = run.show(taken, now);
-    if (!shown.text.empty() || shown.event) {
-      out.actions.push_back(ReplyPiece{active.request, std::move(shown)});
-    }
-  } else if (run.plan().trace == moa::TraceLevel::Stream && !taken.empty()) {
-    const std::string& node = run.trace().layers.back().proposals[seat].node;
-    out.actions.push_back(ReplyProposalPiece{
-        active.request, {run.layer(), static_cast<std::uint32_t>(seat), node, std::string(taken)}});
+    active.client.send(std::move(shown), out);
+  } else {
+    active.client.send_proposal(run, seat, taken, out);
   }
   if (run.pending(seat)) { return; }
   // The proposal is too long: stop it.
@@ -430,9 +402,7 @@ void ActiveRuns::add_proposal_text(Instant now, ActiveRun& active, std::size_t s
 void ActiveRuns::generate(Instant now, ActiveRun& active, const moa::Generate& task, Effects& out) {
   moa::Run& run = active.run;
   run.begin_text(task, self_.name);
-  if (run.plan().trace == moa::TraceLevel::Stream && run.layer() > 0) {
-    out.actions.push_back(ReplyProgress{active.request, {0, 0, self_.name}});
-  }
+  if (run.layer() > 0) { active.client.tell({0, 0, self_.name}, out); }
   const auto job_class = task.path == moa::AnswerPath::Alone ? queueing::JobClass::Local
                                                              : queueing::JobClass::Aggregate;
   auto offered = dispatcher_.offer_reserved(
@@ -447,20 +417,13 @@ void ActiveRuns::generate(Instant now, ActiveRun& active, const moa::Generate& t
 
 void ActiveRuns::answer(Instant now, ActiveRun& active, moa::Answer answer, Effects& out) {
   active.run.record_answer(answer);
-  if (!answer.text.empty()) {
-    out.actions.push_back(ReplyPiece{active.request, {std::move(answer.text), {}, 0, nullptr}});
-  }
-  prompt::GenerationEnd& end = answer.written;
-  end.finish = answer.finish;
-  ReplyEnd reply{active.request, std::move(end)};
-  if (active.run.plan().trace != moa::TraceLevel::Off) { reply.trace = active.run.trace(); }
-  out.actions.push_back(std::move(reply));
+  active.client.finish(active.run, std::move(answer), out);
   forget_run(now, active, std::nullopt, out);
 }
 
 void ActiveRuns::give_up(Instant now, ActiveRun& active, Failure failure, Effects& out) {
   const FailureKind kind = failure.kind;
-  out.actions.push_back(ReplyEnd{active.request, std::move(failure)});
+  out.actions.push_back(ReplyEnd{active.client.request(), std::move(failure)});
   forget_run(now, active, kind, out);
 }
 
@@ -474,7 +437,7 @@ void ActiveRuns::forget_run(Instant now, ActiveRun& active, std::optional<Failur
   out.notices.push_back(news_of_end(active.run.trace(), now - active.submitted_at, failure));
   dispatcher_.release(active.reserved_bytes, prompt::generations_in(active.form));
   deadlines_.erase({active.due, id});
-  requests_.erase(active.request);
+  requests_.erase(active.client.request());
   runs_.erase(id);
 }
 

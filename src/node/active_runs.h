@@ -18,6 +18,7 @@
 #include "node/job_dispatcher.h"
 #include "node/known_members.h"
 #include "node/peer_table.h"
+#include "node/run_client.h"
 
 namespace murmur::node {
 
@@ -70,7 +71,7 @@ class ActiveRuns {
  private:
   /// A run with its open calls and its job.
   struct ActiveRun {
-    RequestId request;
+    RunClient client;
     Instant submitted_at;
     std::size_t reserved_bytes;
     moa::Run run;
@@ -81,7 +82,6 @@ class ActiveRuns {
     /// Whether the node's own model joins the proposals. It may become ready during the run, which
     /// then stays as it began.
     bool aggregates = false;
-    std::vector<moa::ProposalOutcome> told = {};  // by open seat, as its client knows them
   };
   struct Call {
     RunId run;
@@ -98,7 +98,6 @@ class ActiveRuns {
   void open_layer(Instant now, ActiveRun& active, const moa::Ask& ask, Effects& out);
   void ask_own_model(Instant now, ActiveRun& active, std::size_t seat, Effects& out);
   void ask_peer(Instant now, ActiveRun& active, std::size_t seat, NodeId peer, Effects& out);
-  void tell_progress(ActiveRun& active, Effects& out);
   void add_proposal_text(Instant now, ActiveRun& active, std::size_t seat,
                          const prompt::Delta& delta, Effects& out);
   /// Ends a call. Returns the run that waits for it, or null if none does.
