@@ -34,7 +34,6 @@ namespace {
 /// A broken connection usually means that the engine died; its exit status follows within this
 /// time.
 constexpr Duration kVerdictMax = std::chrono::seconds(1);
-constexpr Duration kSlotPoll = std::chrono::milliseconds(5);
 constexpr Duration kSlotsSilenceMax = std::chrono::seconds(10);
 
 using JobEnd = std::variant<prompt::GenerationEnd, Failure>;
@@ -420,7 +419,7 @@ class EngineJobs::Impl {
         ++events_;  // the server answers, so it is not stuck
         co_return;
       }
-      co_await sleep(job->pause, kSlotPoll);
+      co_await sleep(job->pause, slot_poll_pause(std::chrono::steady_clock::now() - begin));
     }
   }
 

@@ -51,4 +51,12 @@ namespace murmur::engine {
 [[nodiscard]] Result<std::vector<std::string>> parse_tokens(std::string_view json);
 [[nodiscard]] Result<std::uint32_t> parse_busy_slots(std::string_view json);
 
+/// Returns the pause before the next count_busy_slots(), after waiting so long for a cancelled job.
+/// llama-server notices the closed connection of a silent job only after a second without any
+/// result, and each count is a result. So quick polls would keep such a job alive.
+[[nodiscard]] constexpr Duration slot_poll_pause(Duration waited) {
+  if (waited < std::chrono::seconds(1)) { return std::chrono::milliseconds(5); }
+  return std::chrono::milliseconds(1200);
+}
+
 }  // namespace murmur::engine
