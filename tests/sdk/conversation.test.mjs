@@ -161,6 +161,17 @@ test('on a terminal proposals are seen to grow, and the answer below them', asyn
   assert.equal(await user.ended, 0);
 });
 
+test('Ctrl-D during an answer ends the chat after it', async (t) => {
+  const { a } = await cluster(t, { a: [{ answer: 'one two three four five', tokens_per_s: 3 }] });
+  const user = userAt(t, a);
+  await user.sees('> ');
+  user.type(`Count.${keys.enter}`);
+  await user.sees('one');
+  user.type(keys.ctrlD);
+  await user.sees('five');
+  assert.equal(await user.ended, 0);
+});
+
 test('the arrow key brings back what was typed, in the next chat too', async (t) => {
   const node = await notetaker(t);
   const state = { XDG_STATE_HOME: scratch(t) };

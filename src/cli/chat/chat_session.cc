@@ -28,6 +28,7 @@ class EchoOff {
     if (::tcgetattr(STDIN_FILENO, &settings) != 0) { return; }
     before_ = settings;
     settings.c_lflag &= ~static_cast<tcflag_t>(ECHO | ECHONL);
+    settings.c_cc[VEOF] = _POSIX_VDISABLE;  // keeps Ctrl-D for the line editor
     ::tcsetattr(STDIN_FILENO, TCSADRAIN, &settings);
   }
   ~EchoOff() {
