@@ -17,6 +17,9 @@ constexpr double kLiarOutvoted = 0.9;
 constexpr double kOddsToDoubt = 10;    // four outvoted answers in a row
 constexpr double kOddsToSettle = 100;  // eight in a row, or three confirmed ones
 
+/// A model repeats its mistakes, so an answer that only its copies outvote counts this much.
+constexpr double kOutvotedByCopies = 0.25;
+
 /// Two nodes that agree at least this often count as one.
 constexpr double kTwinAgreement = 0.95;
 /// After this many comparisons, they also share the doubt about either.
@@ -47,6 +50,21 @@ class Independence {
     const bool same_size = a.parameters > 0 && a.parameters == b.parameters;
     if ((a.own || b.own) && !same_size) { return true; }
     return !pairs_.at(std::minmax(one, other)).is_twin();
+  }
+
+  /// Returns whether this node and a copy of its model agree against a vote of another model. The
+  /// two must differ at other times, which shows that each draws a sample of its own.
+  [[nodiscard]] bool copies_contradict(const Vote& vote, const Comparison& votes) const {
+    const auto own =
+        std::ranges::find_if(votes, [&](const Vote& it) { return witnesses_[it.voter].own; });
+    if (own == votes.end() || own->answer == vote.answer) { return false; }
+    const std::string_view model = witnesses_[own->voter].model;
+    return witnesses_[vote.voter].model != model &&
+           std::ranges::any_of(votes, [&](const Vote& copy) {
+             return copy.voter != own->voter && copy.answer == own->answer &&
+                    witnesses_[copy.voter].model == model &&
+                    !pairs_.at(std::minmax(own->voter, copy.voter)).is_twin();
+           });
   }
 
   /// Returns the pairs that have agreed too regularly to be two different sources.
@@ -95,8 +113,11 @@ std::vector<Tally> tally(std::span<const Comparison> comparisons, const Independ
       };
       const double confirmed = confirmation(vote);
       tallies[vote.voter].confirmed += confirmed;
-      if (confirmed == 0 && std::ranges::any_of(votes, outvotes)) {
+      if (confirmed > 0) { continue; }
+      if (std::ranges::any_of(votes, outvotes)) {
         ++tallies[vote.voter].outvoted;
+      } else if (independence.copies_contradict(vote, votes)) {
+        tallies[vote.voter].outvoted += kOutvotedByCopies;
       }
     }
   }

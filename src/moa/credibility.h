@@ -38,7 +38,8 @@ struct Witness {
 /// weak members do not discredit a strong one unless they share their mistakes.
 ///
 /// Two witnesses are not independent if they have the same model. Nor are they if they nearly
-/// always agree, and may be one liar's names or two quantisations of one model.
+/// always agree, and may be one liar's names or two quantisations of one model. But if this node
+/// and a copy of its model agree, that is weak evidence against another model.
 ///
 /// Requires voters < witnesses.size(), and questions on which agreement by chance is rare.
 [[nodiscard]] std::vector<Credibility> judge_credibility(std::span<const Comparison> comparisons,

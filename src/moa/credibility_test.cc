@@ -42,7 +42,7 @@ TEST(Credibility, AnHonestMemberMayBeOutvotedTwiceAsOftenAsItIsConfirmed) {
   EXPECT_EQ(judged("abc", {"001", "001", "010"}, 20).back(), Confirmed);
 }
 
-TEST(Credibility, CopiesOfOneModelOutvoteNobody) {
+TEST(Credibility, CopiesThatAlwaysAgreeOutvoteNobody) {
   EXPECT_EQ(judged("aaab", {"0001"}, 100).back(), Unproven);
 }
 
@@ -61,6 +61,21 @@ TEST(Credibility, AChanceAgreementWithAHopelessMemberSavesNoLiar) {
 
 TEST(Credibility, ALiarsOtherNameSharesTheDoubt) {
   EXPECT_EQ(judged("abxy", {"0122", "001"}, 4).back(), Doubted) << "it was never outvoted itself";
+}
+
+TEST(Credibility, SamplesOfThisNodesModelExposeALiarSlowly) {
+  EXPECT_EQ(judged("aax", {"002", "012"}, 15).back(), Unproven);
+  EXPECT_EQ(judged("aax", {"002", "012"}, 16).back(), Doubted);
+}
+
+TEST(Credibility, CopiesThatMostlyShareAMistakeDoNotDiscreditAStrongModel) {
+  std::vector<std::string_view> questions(9, "002");
+  questions.push_back("010");
+  EXPECT_TRUE(is_believed(judged("aab", questions, 30).back()));
+}
+
+TEST(Credibility, CopiesOfAnotherModelOutvoteNobody) {
+  EXPECT_EQ(judged("axxb", {"0112", "0132"}, 100).back(), Unproven) << "one liar may run both";
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <set>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace murmur::moa {
@@ -30,6 +31,12 @@ bool any_claim_matters(std::span<const Member* const> members, Wanted kind) {
   });
 }
 
+/// Returns whether a member is another node with this node's model.
+bool is_copy_of_own(const Member& member, std::span<const Member> members) {
+  const auto own = std::ranges::find(members, true, &Member::own);
+  return !member.own && own != members.end() && own->model == member.model;
+}
+
 }  // namespace
 
 bool should_compare(std::span<const Member> members, Wanted kind, std::size_t others_max,
@@ -45,7 +52,9 @@ bool should_compare(std::span<const Member> members, Wanted kind, std::size_t ot
   if (kind == Wanted::Anything || models.size() < 2) { return false; }
   const bool any_is_new = std::ranges::any_of(
       idle, [&](const Member* member) { return member->skills[kind].asked < kQuestionsWhileNew; });
-  const bool can_outvote = models.size() > 2 && others_max > 1;
+  const bool has_copy =
+      std::ranges::any_of(idle, [&](const Member* it) { return is_copy_of_own(*it, members); });
+  const bool can_outvote = (models.size() > 2 || has_copy) && others_max > 1;
   return any_is_new || chance < kShareCompared || (can_outvote && any_claim_matters(idle, kind));
 }
 
@@ -60,15 +69,20 @@ void order_for_comparison(std::vector<std::size_t>& order, std::span<const Membe
       if (!checks_claim) { models.insert(best.model); }
       return false;
     }
-    return member.busy || !models.insert(member.model).second;
+    if (member.busy) { return true; }
+    // Copies check a claim, or vote if their model leads.
+    if (is_copy_of_own(member, members)) { return !checks_claim && best.model != member.model; }
+    return !member.own && !models.insert(member.model).second;
   });
+  enum class Turn { LeastAsked, Witness, Copy, Claimant };
   const auto rank = [&](std::size_t i) {
     const Member& member = members[i];
     const std::uint32_t asked = member.skills[kind].asked;
-    if (!checks_claim || asked < kQuestionsWhileNew) { return asked; }
+    if (is_copy_of_own(member, members)) { return std::pair(Turn::Copy, 0U); }
+    if (!checks_claim || asked < kQuestionsWhileNew) { return std::pair(Turn::LeastAsked, asked); }
     const bool is_witness = member.credibility == Credibility::Confirmed ||
                             member.parameters < best.parameters || member.model == best.model;
-    return kQuestionsWhileNew + (is_witness ? 0 : 1);
+    return std::pair(is_witness ? Turn::Witness : Turn::Claimant, 0U);
   };
   std::ranges::stable_sort(order.begin() + (others_max > 1 ? 1 : 0), order.end(), {}, rank);
 }

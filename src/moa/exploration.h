@@ -23,7 +23,7 @@ namespace murmur::moa {
 ///
 /// While the best one's claim is open, the strongest witnesses follow instead: members that are
 /// confirmed, claim less, or claim the same model. Otherwise equal models would only repeat each
-/// other.
+/// other. Copies of this node's model take the seats that are left (see credibility.h).
 void order_for_comparison(std::vector<std::size_t>& order, std::span<const Member> members,
                           Wanted kind, std::size_t others_max);
 

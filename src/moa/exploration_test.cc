@@ -60,5 +60,14 @@ TEST(Exploration, TheStrongestWitnessesCheckAClaimBeforeOtherClaimants) {
   EXPECT_EQ(order, (std::vector<std::size_t>{2, 1, 0, 3}));
 }
 
+TEST(Exploration, ACopyOfThisNodesModelHelpsToCheckAClaim) {
+  auto members = led_by(Credibility::Unproven);
+  members[1].model = members[0].model;
+  EXPECT_TRUE(should_compare(members, Wanted::Number, 3, 0.5));
+  std::vector<std::size_t> order{2, 1, 0};
+  order_for_comparison(order, members, Wanted::Number, 3);
+  EXPECT_EQ(order, (std::vector<std::size_t>{2, 0, 1}));
+}
+
 }  // namespace
 }  // namespace murmur::moa
