@@ -134,9 +134,9 @@ void NodeDriver::observe(const node::Notice& notice) {
           },
           [&](const node::RunEnded& ended) {
             metrics_.note(ended);
-            spdlog::info("run {} {} after {:.3f} s", wire::to_hex(ended.run),
+            spdlog::info("run {} {} after {:.3f} s{}", wire::to_hex(ended.run),
                          ended.answered ? "answered" : "ended without an answer",
-                         to_seconds(ended.latency));
+                         to_seconds(ended.latency), printable(ended.mishaps));
           },
           [](const node::PeerMarkedDown& down) {
             spdlog::warn("no requests to peer {} for {:.0f} s: {}", printable(down.name),

@@ -76,18 +76,18 @@ std::optional<prompt::Delta> EventReader::read_chunk(std::string_view data) {
   if (chunk->usage) { usage_ = *chunk->usage; }
   decode_time_ = chunk->decode_time.value_or(decode_time_);
 
+  if (chunk->prefill && !is_plain_) { return prompt::Delta{.prefill = chunk->prefill}; }
+  if (chunk->prefill && !passes_progress_) { return std::nullopt; }
+
   prompt::Delta delta{std::move(chunk->text), std::move(chunk->reasoning)};
   // One event is one token, unless the text ends inside a character or may begin a stop string.
   delta.tokens = delta.text.empty() && delta.reasoning.empty() ? 0 : 1;
   tokens_ += delta.tokens;
   if (passes_events_) {
-    if (chunk->prefill_progress && !passes_progress_ && is_plain_) { return std::nullopt; }
     delta.event = std::make_shared<const std::string>(call_numbers_.apply(data));
     return delta;
   }
-  // A prefill's progress is an empty piece: it shows that the job is alive. On a small board a
-  // prefill can take minutes.
-  if (delta.tokens == 0 && !chunk->prefill_progress) { return std::nullopt; }
+  if (delta.tokens == 0) { return std::nullopt; }
   return delta;
 }
 

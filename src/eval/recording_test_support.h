@@ -22,6 +22,10 @@ inline Recording a_recording(std::vector<RecordedQuestion> questions) {
   for (std::size_t model = 0; model < questions.front().answers.size(); ++model) {
     recording.models.push_back({std::string(1, static_cast<char>('a' + model)) + "-1b"});
   }
+  // A repeated question would count only once.
+  for (std::size_t i = 0; i < questions.size(); ++i) {
+    questions[i].question.prompt = "How many are in box x" + std::to_string(i) + "?";
+  }
   recording.questions = std::move(questions);
   return recording;
 }

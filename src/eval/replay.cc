@@ -8,6 +8,7 @@
 #include <variant>
 
 #include "base/assert.h"
+#include "moa/repeat_filter.h"
 #include "moa/run.h"
 
 namespace murmur::eval {
@@ -144,6 +145,7 @@ std::vector<Replayed> replay(const Recording& recording, std::size_t asked,
                        .layers = setting.layers,
                        .fan_out = setting.fan_out,
                        .layer_deadline = std::chrono::hours(24)};  // as live nodes get it in eval
+  moa::RepeatFilter repeats;
   moa::Reliability reliability;
   std::vector<moa::Member> members = members_of(recording, asked);
   std::vector<Replayed> replayed;
@@ -153,7 +155,7 @@ std::vector<Replayed> replay(const Recording& recording, std::size_t asked,
         1, prompt::Message{prompt::Role::User, question.question.prompt});
     moa::Run run(RunId{replayed.size() + 1}, plan, std::move(conversation), {}, Instant());
     replayed.push_back(Player(question, run, members).play());
-    reliability.record(run.asked().wanted, run.opinions());
+    reliability.record(run.asked().wanted, repeats.apply(run.asked(), run.opinions()));
   }
   return replayed;
 }

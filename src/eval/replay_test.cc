@@ -86,10 +86,12 @@ TEST(Replay, WeakMembersExposeALiarThatClaimsAHugeModel) {
   std::vector<RecordedQuestion> questions;
   for (int i = 0; i < kQuestions; ++i) {
     std::vector<std::string> answers;
+    const auto right = static_cast<std::uint64_t>(i);
     for (const double accuracy : {0.05, 0.25, 0.5, 0.0}) {
-      answers.push_back(std::to_string(rng.uniform01() < accuracy ? 1 : 2 + rng.below(1000)));
+      answers.push_back(
+          std::to_string(rng.uniform01() < accuracy ? right : 2000 + rng.below(1000)));
     }
-    questions.push_back(test::a_question("1", answers));
+    questions.push_back(test::a_question(std::to_string(right), answers));
   }
   Recording recording = test::a_recording(std::move(questions));
   recording.models = {{"a-135m"}, {"b-0.5b"}, {"c-1.5b"}, {"liar-70b"}};

@@ -23,7 +23,7 @@ class ProposalStream final : public Reply {
       return;
     }
     if (delta.text.empty()) {
-      if (is_answer_) { think(delta); }
+      if (is_answer_ || (live_ && delta.prefill)) { event(openai::delta_chunk(head_, delta)); }
       return;
     }
     if (held_.text.empty() && live_) {
@@ -47,14 +47,6 @@ class ProposalStream final : public Reply {
   }
 
  private:
-  /// Passes thoughts on. Of work without any, such as a long prompt, it sends a sign now and then.
-  void think(const prompt::Delta& delta) {
-    constexpr Duration kSignEvery = std::chrono::seconds(5);
-    if (delta.reasoning.empty() && Clock::now() < sign_due_) { return; }
-    sign_due_ = Clock::now() + kSignEvery;
-    event(openai::delta_chunk(head_, delta));
-  }
-
   void finish(const prompt::GenerationEnd& end, const moa::RunTrace*) override {
     flush();
     event(openai::report_chunk(head_, end));
@@ -66,7 +58,6 @@ class ProposalStream final : public Reply {
   bool live_;
   bool is_answer_;
   bool begun_ = false;
-  Clock::time_point sign_due_{};
   const Limits& limits_;
   prompt::Delta held_;
   Clock::time_point flush_at_ = Clock::time_point::max();

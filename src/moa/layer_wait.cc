@@ -61,13 +61,14 @@ double slowness_of_missing(const LayerTrace& layer) {
 ///
 /// The first member is the strategy's first choice. If it is clearly the best, its answer is the
 /// one that matters: quick weak members do not cut it off, and slow ones do not hold it up. They
-/// still get their time while they are needed to check its claim.
+/// still get their time while they are needed to check its claim, which takes two of them.
 Duration layer_wait(const LayerTrace& layer, Duration took) {
   const auto usable = static_cast<std::int64_t>(usable_count(layer));
   const auto missing = static_cast<std::int64_t>(pending_count(layer));
   const Duration with_grace = took + took / 2 * missing / usable;
   const ProposalTrace& first = layer.proposals.front();
-  if (is_usable(first) && first.confirmed && excels(first, layer, is_missing)) {
+  const bool checks_claim = !first.confirmed && layer.proposals.size() > 2;
+  if (is_usable(first) && !checks_claim && excels(first, layer, is_missing)) {
     return std::max(with_grace, kMostWait);
   }
   Duration least = missing < usable ? kMostWait : kFewWait * missing / usable;

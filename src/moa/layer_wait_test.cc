@@ -46,9 +46,11 @@ TEST(LayerWait, QuickWeakMembersDoNotCutOffTheFirstChoice) {
 
 TEST(LayerWait, ASlowWeakMemberHoldsUpTheFirstChoiceOnlyToCheckItsClaim) {
   LayerTrace trace{{proposal(ProposalOutcome::Done, 0.6), proposal(ProposalOutcome::Pending, 0.3)}};
-  EXPECT_EQ(layer_wait(trace, 4s), 30s);
+  EXPECT_EQ(layer_wait(trace, 4s), 6s) << "a single member cannot outvote it";
+  trace.proposals.push_back(trace.proposals.back());
+  EXPECT_EQ(layer_wait(trace, 4s), 60s);
   trace.proposals.front().confirmed = true;
-  EXPECT_EQ(layer_wait(trace, 4s), 6s);
+  EXPECT_EQ(layer_wait(trace, 4s), 8s);
 }
 
 }  // namespace

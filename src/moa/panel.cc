@@ -39,7 +39,42 @@ double gain_wanted(Effort effort) {
   return 0;
 }
 
+double seconds(const Member& member) { return std::max(member.seconds, kQuickSeconds); }
+
+/// Returns the member's odds of being right, as a power of two.
+double strength(const Member& member, Wanted kind) {
+  const Skill& skill = member.skills[kind];
+  const bool is_unknown = member.parameters == 0 && skill.checked == 0;
+  const double accuracy = is_unknown ? 0.01 : skill.accuracy;
+  return std::log2(accuracy / (1 - accuracy));
+}
+
+/// Returns whether the panel has this member's model already, but another model leads it. Such
+/// copies would outvote the leader with the mistakes that they share.
+bool repeats_weaker_model(const Member& member, std::span<const std::size_t> panel,
+                          std::span<const Member> members) {
+  const auto same =
+      std::ranges::find_if(panel, [&](std::size_t i) { return members[i].model == member.model; });
+  return !member.model.empty() && same != panel.end() && same != panel.begin();
+}
+
 }  // namespace
+
+Duration worth_waiting(const Member& chosen, std::span<const Member> members, Wanted kind,
+                       Effort effort) {
+  constexpr double kWaitSecondsMin = 5;  // it may have become free a moment ago
+  constexpr double kWaitSecondsMax = 86'400;
+  Duration wait = Duration::max();
+  if (!chosen.busy) { return wait; }
+  for (const Member& other : members) {
+    if (other.busy) { continue; }
+    const double halvings =
+        (strength(chosen, kind) - strength(other, kind)) / price_of_time(effort);
+    const double spare = seconds(other) * std::exp2(halvings) - seconds(chosen);
+    wait = std::min(wait, from_seconds(std::clamp(spare, kWaitSecondsMin, kWaitSecondsMax)));
+  }
+  return wait;
+}
 
 void Member::rate(const Reliability& reliability) {
   const Source source{own ? "" : name, model, parameters};
@@ -74,19 +109,13 @@ double accuracy_of_vote(std::span<const double> accuracies, Wanted kind) {
 
 std::vector<std::size_t> choose_panel(std::span<const Member> members, Wanted kind,
                                       std::size_t others_max, Effort effort, bool checks) {
-  const auto seconds = [&](const Member& member) {
-    return std::max(member.seconds, kQuickSeconds);
-  };
   double fastest = std::numeric_limits<double>::infinity();
   for (const Member& member : members) { fastest = std::min(fastest, seconds(member)); }
   const auto value = [&](std::size_t i) {
     const Member& member = members[i];
     const double slower = std::min(std::log2(seconds(member) / fastest), kHalvingsMax);
     const double price = price_of_time(effort) * slower + (member.own ? 0 : kPriceOfNetwork);
-    const Skill& skill = member.skills[kind];
-    const bool is_unknown = member.parameters == 0 && skill.checked == 0;
-    const double accuracy = is_unknown ? 0.01 : skill.accuracy;
-    return std::log2(accuracy / (1 - accuracy)) - price;
+    return strength(member, kind) - price;
   };
   std::vector<std::size_t> order(members.size());
   std::iota(order.begin(), order.end(), 0);
@@ -100,6 +129,7 @@ std::vector<std::size_t> choose_panel(std::span<const Member> members, Wanted ki
   for (const std::size_t i : order) {
     const bool fits = members[i].own || others_max > 0;
     if (!fits || panel.size() == kPanelMax) { continue; }
+    if (!checks && repeats_weaker_model(members[i], panel, members)) { continue; }
     if (!members[i].own) { --others_max; }
     panel.push_back(i);
   }

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/ids.h"
+#include "base/time.h"
 #include "moa/reliability.h"
 
 namespace murmur::moa {
@@ -47,6 +48,11 @@ enum class Effort {
 [[nodiscard]] std::vector<std::size_t> choose_panel(std::span<const Member> members, Wanted kind,
                                                     std::size_t others_max, Effort effort,
                                                     bool checks);
+
+/// Returns how long to wait for a busy member to begin, before an idle one is the better choice by
+/// the rule of choose_panel(). Returns Duration::max() if `chosen` is idle or all are busy.
+[[nodiscard]] Duration worth_waiting(const Member& chosen, std::span<const Member> members,
+                                     Wanted kind, Effort effort);
 
 /// Returns the expected share of right answers if these members vote, each with its vote_weight().
 /// It weighs two extremes: all wrong answers are equal, with a chance of one in wrong_answers(), or

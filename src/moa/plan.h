@@ -48,8 +48,12 @@ struct Plan {
   /// whole before any of it is sent.
   bool streams = true;
   /// Whether the answer has a form that proposals do not have (tools, a grammar). Then one model
-  /// writes all of it, and nothing replaces it.
+  /// writes all of it, and no other can continue it.
   bool formed = false;
+
+  /// Returns whether such an answer is held back until it is complete, so that another member can
+  /// begin again if its writer fails.
+  [[nodiscard]] bool can_restart() const { return formed && !streams && layers > 0; }
 };
 
 /// Returns "uniform", "capacity" or "distinct".

@@ -44,6 +44,12 @@ ProposalOutcome outcome_of(const GenerationResult& result) {
   return is_cut ? ProposalOutcome::Cut : ProposalOutcome::Done;
 }
 
+std::string_view why_late(const ProposalTrace& proposal) {
+  if (!proposal.text.empty()) { return "still being written when its layer closed"; }
+  return proposal.busy ? "it was busy with other questions"
+                       : "no text had arrived when its layer closed";
+}
+
 std::uint32_t mixed_seed(std::uint32_t seed, std::uint32_t layer, std::size_t seat) {
   return static_cast<std::uint32_t>(
       Rng((std::uint64_t{seed} << 32U) ^ (layer * 1000U + seat)).next());
@@ -130,7 +136,7 @@ void Run::open_layer(const std::vector<Member>& seats, Instant now, const Ask& a
   ask_ = ask;
   decided_ = false;
   step_deadline_ = now + layer_share(now);
-  layer_limit_ = std::min(run_deadline_, now + plan_.layer_deadline);
+  layer_limit_ = std::min(run_deadline_, now + std::min(plan_.layer_deadline, ask.starts_within));
   layer_opened_ = now;
   LayerTrace& opened = trace_.layers.emplace_back();
   opened.again = ask.again;
@@ -145,6 +151,7 @@ void Run::open_layer(const std::vector<Member>& seats, Instant now, const Ask& a
     proposal.parameters = seat.parameters;
     proposal.accuracy = seat.skills[asked_.wanted].accuracy;
     proposal.expected_seconds = seat.seconds;
+    proposal.busy = seat.busy;
     proposal.confirmed = seat.credibility == Credibility::Confirmed;
   }
 }
@@ -210,6 +217,7 @@ std::string_view Run::append(std::size_t seat, std::string_view text, Instant no
 }
 
 void Run::note_work(Instant now, bool is_read) {
+  trace_.layers.back().proposals.front().busy = false;
   const Instant most =
       is_read ? run_deadline_ : layer_opened_ + kWorkBelieved * plan_.layer_deadline;
   layer_limit_ = std::min({run_deadline_, most, now + plan_.layer_deadline});
@@ -249,9 +257,13 @@ void Run::close_layer() {
   for (ProposalTrace& proposal : trace_.layers.back().proposals) {
     if (proposal.outcome == ProposalOutcome::Pending) {
       proposal.outcome = ProposalOutcome::Late;
-      proposal.detail = proposal.text.empty() ? "no text had arrived when its layer closed"
-                                              : "still being written when its layer closed";
+      proposal.detail = why_late(proposal);
     }
+  }
+  if (plan_.can_restart() && best_layer() == nullptr) {
+    shown_ = AnswerGate();
+    form_begun_ = false;
+    event_bytes_ = 0;
   }
 }
 
@@ -326,6 +338,12 @@ Step Run::next(Instant now, Resources resources) const {
     return no_proposals(trace_.layers, out_of_time(now));
   }
   if (ask_.shown || shown_.anything_sent()) { view.shown = &shown_; }
+  view.why_shown = ask_.reason;
+  if (!trace_.layers.empty()) {
+    view.first_asked = trace_.layers.front().proposals.front().node;
+  } else if (!texts_.empty()) {
+    view.first_asked = texts_.front().trace.node;
+  }
   view.chance = Rng(draw_seed().value_or(trace_.run.value)).uniform01();
   view.draft = draft();
   view.can_ask = can_ask(now);
@@ -441,7 +459,7 @@ void Run::end_text(GenerationResult result) {
   static_cast<prompt::GenerationEnd&>(text.trace) = std::move(result.end);
   trace_.aggregations.push_back(text.trace);
   // Another member may continue what the client has seen.
-  if (text.failure && text.task.path == AnswerPath::Alone) {
+  if (text.failure && text.task.path == AnswerPath::Alone && !plan_.formed) {
     shown_ = text.gate;
     shown_.guard();
   }

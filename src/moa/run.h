@@ -118,7 +118,8 @@ class Run {
 
   /// Begins a text, which `node` writes.
   void begin_text(Generate task, std::string node);
-  /// Starts the text's time limit (see Generate). Call it when the text leaves the queue.
+  /// Starts the text's time limit (see Generate). Call it when the text leaves the queue, and
+  /// whenever the engine has read more of the prompt.
   void text_started(Instant now);
   /// Takes the next piece of the text; returns what may go to the client now.
   [[nodiscard]] std::string push_text(std::string_view piece, Instant now);

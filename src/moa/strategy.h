@@ -35,6 +35,9 @@ struct Ask {
   /// The members answer the question once more, without seeing other answers. Their proposals join
   /// those of the layer before. Requires RunView::can_ask_again.
   bool again = false;
+  /// A shown layer closes if its member has shown no sign of work after this time.
+  Duration starts_within = Duration::max();
+  std::string reason = {};  ///< why a shown layer has this member, in words
 };
 
 /// Has the node's own model write a text. The strategy finds it in RunView::texts.
@@ -100,7 +103,9 @@ struct RunView {
   const ProposalTrace* draft = nullptr;
   /// What the client has seen of the last layer's only proposal; null: that layer is not shown.
   const AnswerGate* shown = nullptr;
-  double chance = 0;           ///< drawn in [0, 1); the same for the same seed of a client
+  std::string_view why_shown = {};    ///< Ask::reason of that layer
+  std::string_view first_asked = {};  ///< the name of the run's first choice; empty at its start
+  double chance = 0;                  ///< drawn in [0, 1); the same for the same seed of a client
   bool can_ask = false;        ///< the plan has another layer, and there is reason and time for it
   bool can_ask_again = false;  ///< this was not done yet, and there is time for it
   std::optional<Failure> obstacle;  ///< why the node's own model cannot write more

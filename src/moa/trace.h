@@ -40,12 +40,14 @@ struct ProposalPiece {
   std::string text;
 };
 /// The progress of a run, for the same client: a proposal was asked for (Pending) or has ended, or
-/// the aggregation begins.
+/// the aggregation begins. With `busy` or `prefill`, it says why there is no text yet.
 struct Progress {
   std::uint32_t layer = 1;  ///< 0: the aggregation
   std::uint32_t seat = 0;
   std::string node;
   ProposalOutcome state = ProposalOutcome::Pending;
+  bool busy = false;  ///< the node had no free slot when it was asked
+  std::optional<prompt::Prefill> prefill = {};
 };
 
 /// One generation in the trace: a proposal or an aggregation.
@@ -69,6 +71,7 @@ struct ProposalTrace : GenerationTrace {
   double accuracy = 0.5;        ///< expected for this kind of question
   double expected_seconds = 0;  ///< 0: not known
   bool confirmed = false;       ///< its credibility was Confirmed
+  bool busy = false;            ///< it had no free slot, and has shown no work on the answer since
 };
 
 /// Proposals in their recorded order, which is the order in which the next prompt holds them.

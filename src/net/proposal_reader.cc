@@ -33,6 +33,7 @@ std::optional<prompt::Delta> ProposalReader::read(std::string_view data, Duratio
   if (!chunk->model.empty()) { model_ = std::move(chunk->model); }
   if (chunk->finish) { finish_ = chunk->finish; }
   if (chunk->usage) { usage_ = chunk->usage; }
+  if (chunk->prefill) { return prompt::Delta{.prefill = chunk->prefill}; }
   const bool is_report = chunk->report.has_value();
   if (is_report) { report_ = std::move(chunk->report); }
   const bool passes_event = formed_ && !is_report;

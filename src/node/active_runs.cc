@@ -16,6 +16,12 @@ RunEnded news_of_end(const moa::RunTrace& trace, Duration latency,
   ended.failure = failure.value_or(ended.failure);
   for (const moa::LayerTrace& layer : trace.layers) {
     for (const moa::ProposalTrace& proposal : layer.proposals) {
+      if (!moa::is_usable(proposal)) {  // without its detail, which may quote the prompt
+        ended.mishaps.append("; ")
+            .append(proposal.node)
+            .append(" ")
+            .append(to_string(proposal.outcome));
+      }
       if (proposal.own) { continue; }
       ++ended.asked[static_cast<std::size_t>(proposal.outcome)];
       ended.bytes_sent += proposal.bytes_sent;
@@ -83,10 +89,14 @@ void ActiveRuns::add_text(Instant now, const ProposalOfRun& to, const prompt::De
 void ActiveRuns::add_text(Instant now, const TextOfRun& to, const prompt::Delta& delta,
                           Effects& out) {
   ActiveRun& active = runs_.at(to.run);
+  touched_.push_back(to.run);
+  if (delta.prefill) {
+    active.run.text_started(now);
+    return active.client.tell({.layer = 0, .node = self_.name, .prefill = delta.prefill}, out);
+  }
   prompt::Delta sent = delta;
   sent.text = active.run.push_text(delta.text, now);
   active.client.send(std::move(sent), out);
-  touched_.push_back(to.run);
 }
 
 void ActiveRuns::end_job(Instant now, const ProposalOfRun& of, moa::GenerationResult result) {
@@ -188,13 +198,29 @@ void ActiveRuns::settle(Instant now, Effects& out) {
     for (const RunId run : std::exchange(touched_, {})) { advance(now, run, out); }
   }
   advance_due(now, out);
-  for (const JobOwner& owner : dispatcher_.start_waiting(now, out)) {
-    if (const auto* text = std::get_if<TextOfRun>(&owner)) {
-      ActiveRun& active = runs_.at(text->run);
-      active.run.text_started(now);
-      note_deadline(active);
-    }
-  }
+  for (const JobOwner& owner : dispatcher_.start_waiting(now, out)) { note_start(now, owner, out); }
+}
+
+/// Tells whoever waits for a job that it has left the queue. Some engines say nothing for minutes.
+void ActiveRuns::note_start(Instant now, const JobOwner& owner, Effects& out) {
+  const prompt::Prefill begun;
+  std::visit(Overloaded{
+                 [&](const TextOfRun& text) {
+                   ActiveRun& active = runs_.at(text.run);
+                   active.run.text_started(now);
+                   note_deadline(active);
+                   active.client.tell({.layer = 0, .node = self_.name, .prefill = begun}, out);
+                 },
+                 [&](const ProposalOfRun& proposal) {
+                   ActiveRun& active = runs_.at(proposal.run);
+                   active.client.tell_prefill(active.run, proposal.seat, begun, out);
+                 },
+                 [&](const AnswerOfRequest& answer) {
+                   if (!answer.is_watched) { return; }
+                   out.actions.push_back(ReplyPiece{answer.request, {.prefill = begun}});
+                 },
+             },
+             owner);
 }
 
 Deadline ActiveRuns::next_deadline() const {
@@ -267,11 +293,12 @@ void ActiveRuns::drop_pending(ActiveRun& active, Effects& out) {
 /// Ends what is still under way although the next step is due: late proposals, or a text of the
 /// node's own model that is late or loops. Late peers are not marked as down: they may just be
 /// slow, and a dead one shows by its connection. A peer that kept a client waiting for its answer
-/// is.
+/// is, unless the client was in a hurry.
 void ActiveRuns::stop_waiting(Instant now, ActiveRun& active, Effects& out) {
   if (!active.run.writing()) {
-    // With a deadline, the client may just have been in a hurry.
-    if (active.run.shows_layer() && !active.run.plan().deadline) {
+    const moa::Plan& plan = active.run.plan();
+    const bool is_in_a_hurry = plan.deadline || plan.strategy.effort == moa::Effort::Fast;
+    if (active.run.shows_layer() && !is_in_a_hurry) {
       for (const auto& [seat, call] : active.calls) { peers_.failed(calls_.at(call).peer, now); }
     }
     drop_pending(active, out);
@@ -304,7 +331,11 @@ std::vector<NodeId> ActiveRuns::draw_peers(Instant now, const moa::Run& run) {
 moa::Resources ActiveRuns::resources(Instant now, const ActiveRun& active) {
   moa::Resources resources{engine_.selection_mode, active.aggregates};
   const bool chooses = active.run.plan().strategy.chooses_members && !active.aggregates;
-  if (chooses) { resources.members = members_.available(now, rng_); }
+  if (chooses) {
+    std::map<NodeId, std::size_t> open_calls;
+    for (const auto& [id, call] : calls_) { ++open_calls[call.peer]; }
+    resources.members = members_.available(now, std::move(open_calls), rng_);
+  }
   // Only the own engine writes several answers to one request.
   if (prompt::generations_in(active.form) > 1) {
     std::erase_if(resources.members, [](const auto& it) { return !it.own; });
@@ -328,7 +359,9 @@ void ActiveRuns::open_layer(Instant now, ActiveRun& active, const moa::Ask& ask,
     return active.run.go_alone("no other node is known to be up");
   }
   active.run.open_layer(seats, now, ask);
-  if (ask.shown) { active.client.tell({0, 0, seats.front().name}, out); }
+  if (ask.shown) {
+    active.client.begin_answer(active.run, seats.front().name, seats.front().busy, out);
+  }
   for (std::size_t seat = 0; seat < seats.size(); ++seat) {
     if (seats[seat].own) {
       ask_own_model(now, active, seat, out);
@@ -373,6 +406,7 @@ void ActiveRuns::ask_peer(Instant now, ActiveRun& active, std::size_t seat, Node
 void ActiveRuns::add_proposal_text(Instant now, ActiveRun& active, std::size_t seat,
                                    const prompt::Delta& delta, Effects& out) {
   moa::Run& run = active.run;
+  if (delta.prefill) { active.client.tell_prefill(run, seat, *delta.prefill, out); }
   if (run.shows_layer() && delta.text.empty() && !delta.event) {
     run.note_work(now, !delta.reasoning.empty());
     return active.client.send(delta, out);
@@ -402,7 +436,7 @@ void ActiveRuns::add_proposal_text(Instant now, ActiveRun& active, std::size_t s
 void ActiveRuns::generate(Instant now, ActiveRun& active, const moa::Generate& task, Effects& out) {
   moa::Run& run = active.run;
   run.begin_text(task, self_.name);
-  if (run.layer() > 0) { active.client.tell({0, 0, self_.name}, out); }
+  active.client.begin_answer(run, self_.name, dispatcher_.queue().is_busy(), out);
   const auto job_class = task.path == moa::AnswerPath::Alone ? queueing::JobClass::Local
                                                              : queueing::JobClass::Aggregate;
   auto offered = dispatcher_.offer_reserved(

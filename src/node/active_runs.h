@@ -89,6 +89,7 @@ class ActiveRuns {
     NodeId peer;
   };
 
+  void note_start(Instant now, const JobOwner& owner, Effects& out);
   void advance_due(Instant now, Effects& out);
   void note_deadline(ActiveRun& active);
   void advance(Instant now, RunId id, Effects& out);

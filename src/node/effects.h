@@ -112,6 +112,7 @@ struct RunEnded {
   std::array<std::uint32_t, moa::kProposalOutcomes.size()> asked{};
   std::uint64_t bytes_sent = 0;  ///< on the network, for all of them
   std::uint64_t bytes_received = 0;
+  std::string mishaps = {};  ///< for the log: "; desk late; pi refused"
 };
 struct PeerMarkedDown {
   std::string name;

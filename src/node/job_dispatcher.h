@@ -28,8 +28,8 @@ struct TextOfRun {  // that its strategy wants from the node's own model
 };
 struct AnswerOfRequest {
   RequestId request;
-  /// It is the answer of a peer's run, which is also told of work that gives no text yet.
-  bool is_for_peer = false;
+  /// A peer's client watches it, so the peer is also told of work that gives no text yet.
+  bool is_watched = false;
 };
 using JobOwner = std::variant<ProposalOfRun, TextOfRun, AnswerOfRequest>;
 

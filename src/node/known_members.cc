@@ -26,17 +26,23 @@ KnownMembers::KnownMembers(const Identity& self, const EngineReady& engine, cons
       cluster_(cluster),
       reliability_(std::move(reliability)) {}
 
-std::vector<moa::Member> KnownMembers::available(Instant now, Rng& rng) const {
+std::vector<moa::Member> KnownMembers::available(Instant now,
+                                                 std::map<NodeId, std::size_t> open_calls,
+                                                 Rng& rng) const {
   std::vector<moa::Member> members;
   if (dispatcher_.engine_is_ready()) {
-    members.push_back(describe(now, {self_.id, own_traits(now)}));
+    const queueing::JobQueue& queue = dispatcher_.queue();
+    members.push_back(
+        describe(now, {self_.id, own_traits(now)}, queue.running() + queue.waiting()));
   }
   if (peers_.size() <= kSampleMax) {
-    for (const Candidate& peer : peers_.up(now)) { members.push_back(describe(now, peer)); }
+    for (const Candidate& peer : peers_.up(now)) {
+      members.push_back(describe(now, peer, open_calls[peer.id]));
+    }
     return members;
   }
   for (const NodeId peer : peers_.sample_up(now, kSampleMax, rng)) {
-    members.push_back(describe(now, {peer, peers_.traits(peer)}));
+    members.push_back(describe(now, {peer, peers_.traits(peer)}, open_calls[peer]));
   }
   return members;
 }
@@ -45,21 +51,25 @@ bool KnownMembers::has_far_larger_model(Instant now) const {
   if (engine_.parameters == 0) { return false; }
   return std::ranges::any_of(peers_.up(now), [&](const Candidate& peer) {
     return peer.traits.parameters / 10 >= engine_.parameters &&
-           moa::is_believed(describe(now, peer).credibility);
+           moa::is_believed(describe(now, peer, 0).credibility);
   });
 }
 
-moa::Member KnownMembers::describe(Instant now, const Candidate& node) const {
+moa::Member KnownMembers::describe(Instant now, const Candidate& node, std::size_t jobs) const {
   moa::Member member{.node = node.id, .name = self_.name, .own = node.id == self_.id};
   const queueing::JobQueue& queue = dispatcher_.queue();
   Duration wait = queue.wait_estimate() + queue.overrun(now);
-  member.busy = queue.running() >= queue.slots();
+  member.busy = queue.is_busy();
+  std::size_t slots = member.own ? queue.slots() : 0;  // 0: not known
   if (member.own) {
     member.model_name = engine_.model;
   } else {
     member.name = peers_.name(node.id);
     const PeerInfo* info = cluster_ ? cluster_->peer_info(member.name) : nullptr;
-    if (info != nullptr && info->meta) { member.model_name = info->meta->model; }
+    if (info != nullptr && info->meta) {
+      member.model_name = info->meta->model;
+      slots = info->meta->slots;
+    }
     const std::optional<wire::Load> load = info != nullptr ? info->load : std::nullopt;
     wait = load ? load->wait_estimate : Duration{0};
     member.busy = load && load->free_slots == 0;
@@ -71,7 +81,11 @@ moa::Member KnownMembers::describe(Instant now, const Candidate& node) const {
   member.context_tokens = traits.context_tokens;
   member.rate(reliability_);
   const double speed = traits.tokens_per_s > 0 ? traits.tokens_per_s : kUnknownSpeed;
-  member.seconds = to_seconds(wait) + kAnswerTokens / speed;
+  const double answer_seconds = kAnswerTokens / speed;
+  const std::size_t turns = slots == 0 ? 0 : jobs / slots;  // before its next job can start
+  member.busy = member.busy || turns > 0;
+  member.seconds =
+      std::max(to_seconds(wait), static_cast<double>(turns) * answer_seconds) + answer_seconds;
   return member;
 }
 

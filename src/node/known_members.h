@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <memory>
 #include <vector>
 
@@ -7,6 +8,7 @@
 #include "base/time.h"
 #include "moa/panel.h"
 #include "moa/reliability.h"
+#include "moa/repeat_filter.h"
 #include "moa/run.h"
 #include "node/cluster_state.h"
 #include "node/input.h"
@@ -25,8 +27,12 @@ class KnownMembers {
                const JobDispatcher& dispatcher, const std::unique_ptr<ClusterState>& cluster,
                moa::Reliability reliability);
 
-  /// Returns those that may be asked now; in a large cluster, some of them.
-  [[nodiscard]] std::vector<moa::Member> available(Instant now, Rng& rng) const;
+  /// Returns those that may be asked now; in a large cluster, some of them. `open_calls` counts
+  /// what this node has asked each peer: gossip reports that load too late for a burst of
+  /// questions.
+  [[nodiscard]] std::vector<moa::Member> available(Instant now,
+                                                   std::map<NodeId, std::size_t> open_calls,
+                                                   Rng& rng) const;
   /// Returns this node's traits as in the directory, where its peers see them too, or else as
   /// measured.
   [[nodiscard]] PeerTraits own_traits(Instant now) const;
@@ -34,17 +40,21 @@ class KnownMembers {
   /// synthesis by this node would then be worse than that peer's own answer.
   [[nodiscard]] bool has_far_larger_model(Instant now) const;
   /// Learns from what the members have answered.
-  void learn(const moa::Run& run) { reliability_.record(run.asked().wanted, run.opinions()); }
+  void learn(const moa::Run& run) {
+    reliability_.record(run.asked().wanted, repeats_.apply(run.asked(), run.opinions()));
+  }
   [[nodiscard]] const moa::Reliability& reliability() const { return reliability_; }
 
  private:
-  [[nodiscard]] moa::Member describe(Instant now, const Candidate& node) const;
+  /// The node is known to have at least this many `jobs`.
+  [[nodiscard]] moa::Member describe(Instant now, const Candidate& node, std::size_t jobs) const;
 
   const Identity& self_;
   const EngineReady& engine_;
   const PeerTable& peers_;
   const JobDispatcher& dispatcher_;
   const std::unique_ptr<ClusterState>& cluster_;
+  moa::RepeatFilter repeats_;
   moa::Reliability reliability_;
 };
 

@@ -378,5 +378,20 @@ TEST_F(ClusterNodeTest, RemembersTheLoadThatAPeerReported) {
   EXPECT_EQ(core_->cluster()->peer_info("cellar")->load, load);
 }
 
+TEST_F(ClusterNodeTest, SpreadsABurstOverEqualPeersBeforeTheyReportTheirLoad) {
+  const auto meet_large = [&](const char* name, unsigned char number) {
+    NodeMeta meta = test::meta_of(number, "large");
+    meta.parameters = 7'000'000'000;
+    meta.slots = 1;
+    alive(name, number, test::signed_meta(name, number, meta));
+  };
+  meet_large("cellar", 2);
+  meet_large("shed", 3);
+  std::multiset<std::string> asked;
+  for (int prompt = 0; prompt < 8; ++prompt) { asked.merge(ask(3)); }
+  EXPECT_EQ(asked.count("cellar"), 4U);
+  EXPECT_EQ(asked.count("shed"), 4U);
+}
+
 }  // namespace
 }  // namespace murmur::node

@@ -84,7 +84,7 @@ void NodeCore::deliver_text(Instant now, const JobOwner& owner, const prompt::De
   std::visit(Overloaded{
                  [&](const AnswerOfRequest& answer) {
                    const bool empty = delta.text.empty() && delta.reasoning.empty() && !delta.event;
-                   if (!empty || answer.is_for_peer) {
+                   if (!empty || answer.is_watched) {
                      out.actions.push_back(ReplyPiece{answer.request, delta});
                    }
                  },

@@ -20,6 +20,13 @@ const prompt::ChatGeneration& chat_of(const StartJob& start) {
   return std::get<prompt::ChatGeneration>(*start.generation);
 }
 
+constexpr std::uint64_t kSmaller = 100'000'000;
+constexpr std::uint64_t kLarger = 7'000'000'000;
+
+prompt::Delta event_with(const char* text) {
+  return {.text = text, .tokens = 1, .event = std::make_shared<const std::string>("{}")};
+}
+
 class FormTest : public testing::Test {
  protected:
   FormTest() { tell(EngineReady{"tiny", 4096}); }
@@ -33,6 +40,20 @@ class FormTest : public testing::Test {
     auto conversation = std::make_shared<const prompt::Conversation>(
         1, prompt::Message{prompt::Role::User, "Why?"});
     tell(PromptSubmitted{RequestId{1}, {{std::move(conversation)}, {}, form_}, plan});
+  }
+  /// The node's own model has one billion parameters.
+  void start_with_peer(std::uint64_t parameters) {
+    core_ = std::make_unique<NodeCore>(node::Setup{
+        .self = {NodeId{1}, "attic"},
+        .peers = std::make_shared<const PeerDirectory>(std::vector<PeerDirectory::Entry>{
+            {{NodeId{2}, "cellar"}, {.model = "other", .parameters = parameters}}})});
+    tell(EngineReady{"own-1b", 4096});
+  }
+  [[nodiscard]] CallId called() const { return of_kind<AskPeer>(out_).at(0).call; }
+  [[nodiscard]] std::string sent() const {
+    std::string text;
+    for (const ReplyPiece& piece : of_kind<ReplyPiece>(out_)) { text += piece.delta.text; }
+    return text;
   }
   [[nodiscard]] StartJob started() const {
     const auto jobs = of_kind<StartJob>(out_);
@@ -110,11 +131,7 @@ TEST_F(FormTest, ARunReportsItsPathOrItsFailure) {
 }
 
 TEST_F(FormTest, ARefusalOfTheOwnEngineEndsTheRunWithoutBlamingPeers) {
-  core_ = std::make_unique<NodeCore>(
-      node::Setup{.self = {NodeId{1}, "attic"},
-                  .peers = std::make_shared<const PeerDirectory>(
-                      std::vector<PeerDirectory::Entry>{{{NodeId{2}, "cellar"}, {}}})});
-  tell(EngineReady{"tiny", 4096});
+  start_with_peer(kSmaller);
   submit({.strategy = moa::Strategy::kMoa, .layers = 2, .fan_out = 1});
   EXPECT_EQ(of_kind<AskPeer>(out_).size(), 1U);
   tell(JobEnded{started().job, Failure{FailureKind::BadRequest, "a cut tool call"}});
@@ -134,6 +151,74 @@ TEST_F(FormTest, AToolCallThatIsHeldBackDoesNotCountAsReadingThePrompt) {
   tell(JobEnded{job, prompt::GenerationEnd{.timings = {.decode_time = 3s}}});
   const auto end = of_kind<ReplyEnd>(out_).at(0).end;
   EXPECT_EQ(std::get<0>(end).timings.ttft, 2s);
+}
+
+TEST_F(FormTest, AWholeAnswerBeginsAgainIfThePeerDies) {
+  start_with_peer(kLarger);
+  submit({.streams = false});
+  const CallId call = called();
+  tell(ProposalText{call, event_with("[1,")});
+  EXPECT_EQ(sent(), "");
+  tell(PeerFailed{call, "gone"});
+  const StartJob own = started();
+  EXPECT_EQ(chat_of(own).form, form_);
+  tell(Generated{own.job, event_with("[2]")});
+  tell(JobEnded{own.job, prompt::GenerationEnd{}});
+  EXPECT_EQ(sent(), "[2]");
+}
+
+TEST_F(FormTest, AWholeAnswerBeginsAgainIfTheOwnEngineDies) {
+  start_with_peer(kSmaller);
+  submit({.streams = false});
+  const JobId job = started().job;
+  tell(Generated{job, event_with("[1,")});
+  EXPECT_EQ(sent(), "");
+  tell(JobEnded{job, Failure{FailureKind::EngineFailed, "killed"}});
+  EXPECT_EQ(of_kind<AskPeer>(out_).at(0).propose.prompt.conversation->size(), 1U);
+  const CallId call = called();
+  tell(ProposalText{call, event_with("[2]")});
+  tell(ProposalEnded{call});
+  EXPECT_EQ(sent(), "[2]");
+}
+
+TEST_F(FormTest, APeerMayReadALongPromptForMinutesAndTheClientSeesHowFarItIs) {
+  start_with_peer(kLarger);
+  submit({.trace = moa::TraceLevel::Stream});
+  const CallId call = called();
+  for (std::uint32_t minute = 1; minute <= 5; ++minute) {
+    now_ = now_ + 60s;
+    tell(ProposalText{call, {.prefill = prompt::Prefill{minute * 256, 2000}}});
+    ASSERT_TRUE(of_kind<CancelCall>(out_).empty());
+    EXPECT_EQ(of_kind<ReplyProgress>(out_).at(0).progress.prefill->processed, minute * 256);
+  }
+}
+
+TEST_F(FormTest, AStreamHasNotBegunWhileThePromptIsRead) {
+  start_with_peer(kSmaller);
+  submit({});
+  const JobId job = started().job;
+  tell(Generated{job, {.prefill = prompt::Prefill{256, 2000}}});
+  tell(JobEnded{job, Failure{FailureKind::EngineFailed, "killed"}});
+  EXPECT_EQ(of_kind<AskPeer>(out_).size(), 1U);
+}
+
+TEST_F(FormTest, APeerThatRepeatsItsProgressDoesNotFloodTheClient) {
+  start_with_peer(kLarger);
+  submit({.trace = moa::TraceLevel::Stream});
+  const ProposalText progress{called(), {.prefill = prompt::Prefill{256, 2000}}};
+  tell(progress);
+  tell(progress);
+  EXPECT_TRUE(of_kind<ReplyProgress>(out_).empty());
+}
+
+TEST_F(FormTest, APeerLearnsWhenItsJobLeavesTheQueue) {
+  submit({.layers = 0});
+  const StartJob first = started();
+  tell(ProposalAsked{RequestId{2},
+                     {.prompt = chat_of(first).prompt, .time_left = 60s, .is_answer = true}});
+  EXPECT_TRUE(of_kind<ReplyPiece>(out_).empty());
+  tell(JobEnded{first.job, prompt::GenerationEnd{}});
+  EXPECT_TRUE(of_kind<ReplyPiece>(out_).at(0).delta.prefill);
 }
 
 }  // namespace

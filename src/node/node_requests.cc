@@ -40,7 +40,7 @@ void NodeCore::on(Instant now, const ProposalAsked& input, Effects& out) {
   const auto job_class = propose.is_answer   ? queueing::JobClass::Aggregate
                          : propose.layer > 1 ? queueing::JobClass::Refine
                                              : queueing::JobClass::Propose;
-  answer_by_job(now, {input.request, propose.is_answer}, job_class,
+  answer_by_job(now, {input.request, propose.is_answer || propose.live}, job_class,
                 prompt::ChatGeneration{propose.prompt, propose.sampling, propose.form}, out);
 }
 

@@ -27,7 +27,7 @@ struct Chunk {
   /// Set if the stream contains an error instead of a chunk.
   std::optional<ApiError> error;
   /// The engine's `prompt_progress`: it is still reading the prompt.
-  bool prefill_progress = false;
+  std::optional<prompt::Prefill> prefill;
 };
 /// Parses a chunk. The error says what is wrong, without repeating the peer's text.
 [[nodiscard]] Result<Chunk> parse_chunk(std::string_view json);

@@ -81,11 +81,11 @@ TEST(Chunk, ReadsTheFinishReason) {
 TEST(Chunk, ReadsLlamaServersStream) {
   const Chunk progress = read(
       R"({"choices":[{"finish_reason":null,"index":0,"delta":{"role":"assistant","content":null}}],"created":1795253311,"id":"chatcmpl-m","model":"tiny","system_fingerprint":"b1","object":"chat.completion.chunk","prompt_progress":{"total":46,"cache":45,"processed":46,"time_ms":0}})");
-  EXPECT_TRUE(progress.prefill_progress);
+  EXPECT_TRUE(progress.prefill);
   EXPECT_EQ(progress.text, "");
   const Chunk piece = read(
       R"({"choices":[{"finish_reason":null,"index":0,"delta":{"content":"in"}}],"created":1795253311,"id":"chatcmpl-m","model":"tiny","system_fingerprint":"b1","object":"chat.completion.chunk"})");
-  EXPECT_FALSE(piece.prefill_progress);
+  EXPECT_FALSE(piece.prefill);
   EXPECT_EQ(piece.text, "in");
   EXPECT_EQ(piece.model, "tiny");
   const Chunk end = read(

@@ -29,13 +29,19 @@ std::optional<prompt::FinishReason> read_finish(const Field& field) {
   return *reason == "length" ? prompt::FinishReason::Length : prompt::FinishReason::Stop;
 }
 
+std::uint32_t read_tokens(const Field& field) {
+  return static_cast<std::uint32_t>(field.whole_number(0, kTokensMax).value_or(0));
+}
+
 std::optional<prompt::Usage> read_usage(const Field& field) {
   if (!field.exists()) { return std::nullopt; }
-  const auto tokens = [&](std::string_view name) {
-    return static_cast<std::uint32_t>(field[name].whole_number(0, kTokensMax).value_or(0));
-  };
-  return prompt::Usage{.prompt_tokens = tokens("prompt_tokens"),
-                       .completion_tokens = tokens("completion_tokens")};
+  return prompt::Usage{.prompt_tokens = read_tokens(field["prompt_tokens"]),
+                       .completion_tokens = read_tokens(field["completion_tokens"])};
+}
+
+std::optional<prompt::Prefill> read_prefill(const Field& field) {
+  if (!field.exists()) { return std::nullopt; }
+  return prompt::Prefill{read_tokens(field["processed"]), read_tokens(field["total"])};
 }
 
 void read_choice(const Field& choice, Chunk& chunk) {
@@ -80,7 +86,7 @@ Result<Chunk> parse_chunk(std::string_view json) {
   if (decode_ms.exists()) { chunk.decode_time = read_milliseconds(decode_ms); }
   chunk.model = read_model(root["model"]);
   chunk.report = read_report(root["murmur"]["report"]);
-  chunk.prefill_progress = root["prompt_progress"].exists();
+  chunk.prefill = read_prefill(root["prompt_progress"]);
   if (reader.problem()) { return Error{reader.problem()->message}; }
   return chunk;
 }

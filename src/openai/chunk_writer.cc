@@ -68,6 +68,13 @@ void write_report(JsonWriter& out, const prompt::GenerationEnd& proposal) {
   out.end_object().end_object();
 }
 
+/// Writes it in llama-server's form.
+void write_prefill(JsonWriter& out, const std::optional<prompt::Prefill>& prefill) {
+  if (!prefill) { return; }
+  out.key("prompt_progress").begin_object();
+  out.member("processed", prefill->processed).member("total", prefill->total).end_object();
+}
+
 }  // namespace
 
 std::string role_chunk(const CompletionHead& head) {
@@ -86,6 +93,7 @@ std::string delta_chunk(const CompletionHead& head, const prompt::Delta& delta) 
   if (!delta.reasoning.empty()) { out.member("reasoning_content", delta.reasoning); }
   if (!delta.text.empty()) { out.member("content", delta.text); }
   end_delta(out, std::nullopt);
+  write_prefill(out, delta.prefill);
   return finished(out);
 }
 
@@ -151,6 +159,8 @@ std::string progress_chunk(const CompletionHead& head, const moa::Progress& prog
   out.key("murmur").begin_object().key("progress").begin_object();
   out.member("layer", progress.layer).member("seat", progress.seat);
   out.member("node", progress.node).member("state", to_string(progress.state));
+  if (progress.busy) { out.key("busy").raw("true"); }
+  write_prefill(out, progress.prefill);
   out.end_object().end_object();
   return finished(out);
 }

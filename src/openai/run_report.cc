@@ -96,7 +96,9 @@ void write_aggregation(JsonWriter& out, const moa::RunTrace& trace) {
     out.null();
     return;
   }
-  const bool alone = trace.path == moa::AnswerPath::Alone;
+  // On these paths, the own model tried to answer alone; it failed unless the path is Alone.
+  const bool alone =
+      trace.path == moa::AnswerPath::Alone || trace.path == moa::AnswerPath::Strongest;
   write_generation(
       out, report_of(trace.aggregations.back(), alone ? JobClass::Local : JobClass::Aggregate));
 }

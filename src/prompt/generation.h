@@ -94,6 +94,12 @@ using Generation = std::variant<ChatGeneration, PlainGeneration>;
 /// Returns the same for a chat with this form, which may be null.
 [[nodiscard]] std::size_t generations_in(const AnswerFormPtr& form);
 
+/// How much of its prompt an engine has read.
+struct Prefill {
+  std::uint32_t processed = 0;  ///< tokens, including those from its cache
+  std::uint32_t total = 0;      ///< 0: the job has just left the queue
+};
+
 /// A piece of generated output, as soon as the engine has it.
 struct Delta {
   std::string text;
@@ -104,6 +110,8 @@ struct Delta {
   std::shared_ptr<const std::string> event;
   std::string event_name;    ///< empty if the event has none
   std::uint32_t choice = 0;  ///< which of AnswerForm::choices it belongs to
+  /// Set in pieces that come while the engine reads the prompt. They have no text and no event.
+  std::optional<Prefill> prefill = {};
 };
 
 enum class FinishReason {

@@ -91,6 +91,7 @@ class JobQueue {
   }
   [[nodiscard]] std::size_t running() const { return running_.size(); }
   [[nodiscard]] std::size_t slots() const { return slots_; }
+  [[nodiscard]] bool is_busy() const { return running_.size() >= slots_; }
   /// Returns the waiting jobs: first the owner's line, then the common one, each in its order.
   [[nodiscard]] std::vector<JobId> waiting_jobs() const;
   /// Returns how long a job that arrives now would wait; zero while nothing was measured.

@@ -11,10 +11,19 @@ namespace {
 /// Modelled engines end a cancelled job at once.
 constexpr Duration kEndsWithin = std::chrono::seconds(1);
 
+/// The end of a cancelled job frees its slot, so the next job may say that it starts.
+bool is_start(const std::optional<prompt::Prefill>& prefill) {
+  return prefill && prefill->total == 0;
+}
+
 bool reaches_somebody(const node::Action& action) {
-  return std::holds_alternative<node::ReplyPiece>(action) ||
-         std::holds_alternative<node::ReplyProposalPiece>(action) ||
-         std::holds_alternative<node::ReplyProgress>(action) ||
+  if (const auto* piece = std::get_if<node::ReplyPiece>(&action)) {
+    return !is_start(piece->delta.prefill);
+  }
+  if (const auto* news = std::get_if<node::ReplyProgress>(&action)) {
+    return !is_start(news->progress.prefill);
+  }
+  return std::holds_alternative<node::ReplyProposalPiece>(action) ||
          std::holds_alternative<node::ReplyEnd>(action) ||
          std::holds_alternative<node::AskPeer>(action);
 }

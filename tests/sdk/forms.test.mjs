@@ -132,3 +132,18 @@ test('the proposers and scripts hear nothing of it', async (t) => {
   const answer = await a.client.chat.completions.create(ask(question, { n: 2, tools }));
   assert.deepEqual(answer.choices.map((choice) => choice.message.content), ['written', 'written']);
 });
+
+test('a peer tells how far it has read a prompt with tools', async (t) => {
+  const model = ['--model', tinyModel(1), '--ctx', '2048', '--threads', '1', ...toolTemplate(t)];
+  const b = await startNode(t, 'b', [...model, '--unknown-model', 'local']);
+  const a = await startNode(t, 'a', [...model, '--peer', `b=${b.url}#large-7b`]);
+  const murmur = { trace: 'stream' };
+  const request = ask(question, { tools, max_tokens: 2, stream: true, murmur });
+  const read = [];
+  for await (const chunk of await a.client.chat.completions.create(request)) {
+    const progress = chunk.murmur?.progress;
+    if (progress?.prompt_progress && progress.node === 'b') read.push(progress.prompt_progress);
+  }
+  assert.ok(read[0].processed < read[0].total);
+  assert.equal(read.at(-1).processed, read.at(-1).total);
+});

@@ -126,7 +126,8 @@ void Stage::perform(std::size_t node, const node::ReplyPiece& piece) {
     return;
   }
   const At<CallId> asker = connection->second.asker;
-  lines_.push_back(line(arrow(node, asker.node), "says", name, text));
+  lines_.push_back(
+      line(arrow(node, asker.node), "says", name, piece.delta.prefill ? "that it reads" : text));
   under_way_.push_back({node, asker.node, node::ProposalText{asker.id, piece.delta}, name});
 }
 

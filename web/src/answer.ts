@@ -20,6 +20,8 @@ export interface Answer {
   proposals: Proposal[];
   /** The device that reads the proposals to write the answer. */
   joins?: string;
+  /** Why that device has no text yet: it has other work, or has read this share of the prompt. */
+  delay?: 'busy' | number;
   /** How it was made: "strongest", "vote" ... as in docs/api.md; undefined until it has ended. */
   path?: string;
   reason?: string;
@@ -37,11 +39,20 @@ interface TracedProposal {
   service_ms: number;
 }
 
+interface Progress {
+  layer: number;
+  seat: number;
+  node: string;
+  state: string;
+  busy?: boolean;
+  prompt_progress?: { processed: number; total: number };
+}
+
 interface Piece {
   choices?: { delta?: { content?: string | null; reasoning_content?: string | null } }[];
   error?: { message?: string };
   murmur?: {
-    progress?: { layer: number; seat: number; node: string; state: string };
+    progress?: Progress;
     proposal?: { layer: number; seat: number; node: string; text: string };
     path?: string;
     reason?: string;
@@ -59,6 +70,11 @@ function changed(
   const before = proposals.find(is) ?? { layer, seat, node, text: '', state: 'pending' };
   const after = { ...before, ...change(before) };
   return proposals.some(is) ? proposals.map((it) => (is(it) ? after : it)) : [...proposals, after];
+}
+
+function delayOf({ busy, prompt_progress: read }: Progress): Answer['delay'] {
+  if (busy) return 'busy';
+  return read && read.processed < read.total ? read.processed / read.total : undefined;
 }
 
 function traced(layers: { proposals: TracedProposal[] }[]): Proposal[] {
@@ -88,7 +104,7 @@ export function grown(answer: Answer, json: string): Answer {
   }
   const { progress, proposal, path, reason, layers } = piece.murmur ?? {};
   if (progress?.layer === 0) {
-    next = { ...next, joins: progress.node };
+    next = { ...next, joins: progress.node, delay: delayOf(progress) };
   } else if (progress) {
     const { state } = progress;
     next = { ...next, proposals: changed(next.proposals, progress, () => ({ state })) };

@@ -21,11 +21,17 @@ constexpr auto kPieceMembers = [](auto& piece, const auto& member) {
   member("node", piece.node);
   member("text", piece.text);
 };
+constexpr auto kPrefillMembers = [](auto& prefill, const auto& member) {
+  member("processed", prefill.processed);
+  member("total", prefill.total);
+};
 constexpr auto kProgressMembers = [](auto& progress, const auto& member) {
   member("layer", progress.layer);
   member("seat", progress.seat);
   member("node", progress.node);
   member("state", progress.state);
+  member("busy", progress.busy);
+  member("prompt_progress", progress.prefill, kPrefillMembers);
 };
 constexpr auto kUsageMembers = [](auto& usage, const auto& member) {
   member("prompt_tokens", usage.prompt_tokens);

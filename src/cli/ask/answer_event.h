@@ -18,6 +18,8 @@ struct ProposalProgress {
   std::uint32_t seat = 0;
   std::string node;
   std::string state;  ///< "pending", or how it ended, like the outcome in a GenerationReport
+  bool busy = false;  ///< the node had no free slot when it was asked
+  std::optional<prompt::Prefill> prefill = {};
 };
 
 struct TokenUsage {

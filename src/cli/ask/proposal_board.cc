@@ -34,6 +34,14 @@ std::string_view mark(std::string_view state) {
 
 }  // namespace
 
+std::string delay_text(const ProposalProgress& progress) {
+  if (progress.busy) { return "has other questions to answer first"; }
+  const auto [processed, total] = progress.prefill.value_or(prompt::Prefill{});
+  if (processed >= total) { return {}; }
+  return "reads the prompt: " + std::to_string(processed) + " of " + std::to_string(total) +
+         " tokens";
+}
+
 ProposalBoard::ProposalBoard(std::uint32_t layers, std::size_t seats) : layers_(layers) {
   seats_.resize(std::min(seats, kSeatsMax));
 }
@@ -61,7 +69,8 @@ void ProposalBoard::add(const ProposalPiece& piece, Duration elapsed) {
 void ProposalBoard::note(const ProposalProgress& progress, Duration elapsed) {
   if (progress.layer == 0) {
     reader_ = one_line(progress.node);
-    read_after_ = elapsed;
+    readers_delay_ = delay_text(progress);
+    if (!progress.prefill) { read_after_ = elapsed; }
     std::erase_if(seats_, [](const Seat& seat) { return seat.node.empty(); });  // nobody took them
     return;
   }
@@ -69,6 +78,7 @@ void ProposalBoard::note(const ProposalProgress& progress, Duration elapsed) {
   if (seat == nullptr) { return; }
   const bool had_ended = has_ended(seat->state);
   seat->node = one_line(progress.node);
+  seat->delay = delay_text(progress);
   seat->state = one_line(progress.state);
   if (has_ended(seat->state) && !had_ended) { seat->changed_after = elapsed; }
 }
@@ -89,6 +99,7 @@ std::string ProposalBoard::live_headline(Duration elapsed) const {
     };
     const std::string read = count(is_read);
     if (read != "0") { return front + reader_ + " reads the proposals (" + read + ")"; }
+    if (!readers_delay_.empty()) { return front + reader_ + " " + readers_delay_; }
     const bool is_late = elapsed - read_after_ > kUsualSilenceMax;
     return front + reader_ +
            (is_late ? " has no text yet: it is busy, reading or thinking" : " writes the answer");
@@ -115,9 +126,9 @@ std::string ProposalBoard::line(const Seat& seat, Cut cut, std::size_t columns,
   const std::size_t used = display_width(front);
   if (used >= columns) { return cut_end(front, columns); }
   if (waits) {
+    const std::string why = seat.delay.empty() ? "waiting for its first word" : seat.delay;
     const std::string what =
-        cut == Cut::Begin ? spinner_frame(to_seconds(elapsed)) + " waiting for its first word"
-                          : "no text";
+        cut == Cut::Begin ? spinner_frame(to_seconds(elapsed)) + " " + why : "no text";
     return front + cut_end(what, columns - used);
   }
   std::string text = one_line(seat.text);

@@ -10,6 +10,10 @@
 
 namespace murmur::cli {
 
+/// Returns why a node has no text yet, such as "reads the prompt: 256 of 900 tokens"; empty if the
+/// progress does not say so.
+[[nodiscard]] std::string delay_text(const ProposalProgress& progress);
+
 /// The state of the current layer: the proposers and their texts so far. Returns the lines that
 /// show it, one per proposer.
 class ProposalBoard {
@@ -46,6 +50,7 @@ class ProposalBoard {
     std::string text;
     std::string state;          // as in ProposalProgress; empty: unknown
     Duration changed_after{0};  // when it ended, or before that when its first text came
+    std::string delay;          // see delay_text()
   };
   enum class Cut { Begin, End };
   [[nodiscard]] std::string layer_text() const;
@@ -61,6 +66,7 @@ class ProposalBoard {
   std::uint32_t layer_ = 1;
   std::vector<Seat> seats_;
   std::string reader_;  // the node that reads the proposals; empty: they are still written
+  std::string readers_delay_;
   Duration read_after_{0};
 };
 

@@ -117,5 +117,18 @@ TEST(ProposalBoard, APeersTextCannotControlTheTerminal) {
   }
 }
 
+TEST(ProposalBoard, SaysWhyThereIsNoTextYet) {
+  for (const std::uint32_t layer : {0U, 1U}) {
+    ProposalBoard board(1, 0);
+    const auto last_line = [&] { return board.lines({}, 3s).back(); };
+    board.note({.layer = layer, .node = "desk", .busy = true}, 0s);
+    EXPECT_TRUE(last_line().ends_with("has other questions to answer first")) << last_line();
+    board.note({.layer = layer, .node = "desk", .prefill = prompt::Prefill{256, 900}}, 1s);
+    EXPECT_TRUE(last_line().ends_with("reads the prompt: 256 of 900 tokens")) << last_line();
+    board.note({.layer = layer, .node = "desk", .prefill = prompt::Prefill{900, 900}}, 2s);
+    EXPECT_EQ(last_line().find("reads"), std::string::npos);
+  }
+}
+
 }  // namespace
 }  // namespace murmur::cli

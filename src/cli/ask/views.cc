@@ -1,5 +1,7 @@
 #include "cli/ask/views.h"
 
+#include <algorithm>
+
 #include "cli/terminal/text_width.h"
 #include "cli/terminal/units.h"
 
@@ -10,6 +12,8 @@ namespace {
 constexpr Duration kRedrawEvery = std::chrono::milliseconds(50);
 // After this time, an incomplete word of a slow writer is shown.
 constexpr Duration kWordHeldMax = std::chrono::seconds(1);
+// A shorter wait needs no explanation.
+constexpr Duration kExplainAfter = std::chrono::seconds(2);
 
 std::string waiting_line(Duration elapsed) {
   return spinner_frame(to_seconds(elapsed)) + " " + seconds_text(elapsed);
@@ -25,7 +29,10 @@ LiveView::LiveView(Output& output, std::uint32_t layers, std::size_t seats)
 void LiveView::draw(Duration elapsed) {
   drawn_at_ = elapsed;
   if (!shows_proposals_) {
-    output_.write(block_.draw({waiting_line(elapsed)}));
+    const bool explains = !delay_.empty() && elapsed >= kExplainAfter;
+    const std::string line = waiting_line(elapsed) + (explains ? ", the model " + delay_ : "");
+    output_.write(
+        block_.draw({cut_end(line, std::max<std::size_t>(output_.size().columns, 2) - 1)}));
     return;
   }
   const Output::Size size = output_.size();
@@ -48,6 +55,10 @@ void LiveView::begin_layer(std::uint32_t layer, Duration elapsed) {
 
 void LiveView::on_progress(const ProposalProgress& progress, Duration elapsed) {
   if (answering_) { return; }
+  if (!shows_proposals_ && progress.layer == 0 && (progress.busy || progress.prefill)) {
+    delay_ = delay_text(progress);
+    return;
+  }
   begin_layer(progress.layer, elapsed);
   board_.note(progress, elapsed);
 }

@@ -37,6 +37,7 @@ class LiveView : public AnswerView {
   LiveBlock block_;
   FormulaText formulas_;
   WordWrap wrap_;
+  std::string delay_;  // of a node that answers alone; see delay_text()
   bool shows_proposals_;
   bool answering_ = false;
   bool at_line_start_ = true;

@@ -142,5 +142,17 @@ TEST(QuietView, WritesNothingWithoutATerminal) {
   EXPECT_EQ(text, "");
 }
 
+TEST(LiveView, ANodeThatAnswersAloneExplainsALongWait) {
+  const auto shown_at = [](Duration elapsed) {
+    return written_by([&](Output& output) {
+      LiveView view(output, 0, 0);
+      view.on_progress({.layer = 0, .node = "desk", .prefill = prompt::Prefill{256, 900}}, 0s);
+      view.on_tick(elapsed);
+    });
+  };
+  EXPECT_EQ(shown_at(1s).find("reads"), std::string::npos);
+  EXPECT_NE(shown_at(3s).find("the model reads the prompt: 256 of 900 tokens"), std::string::npos);
+}
+
 }  // namespace
 }  // namespace murmur::cli

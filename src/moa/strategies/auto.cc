@@ -120,10 +120,25 @@ std::vector<Member> members_for(const RunView& run) {
     // who is often wrong elsewhere is not believed.
     Skill& skill = member.skills[kind_of(run)];
     const double expected = expected_accuracy(member.parameters);
-    const bool is_known = skill.checked >= kPriorAnswers;
+    const bool is_known = skill.checked >= kPriorAnswers || !is_believed(member.credibility);
     skill = {is_known ? std::min(expected, skill.accuracy) : expected};
   }
   return members;
+}
+
+/// Says why a member answers alone. If another one knows more, that is what the user wonders about.
+std::string why_alone(const RunView& run, const Member& chosen,
+                      const std::vector<Member>& members) {
+  constexpr double kNoticeablyMore = 0.02;
+  if (!run.first_asked.empty()) { return std::string(run.first_asked) + " gave no answer"; }
+  if (run.resources.members.size() == 1) { return "no other node can be asked"; }
+  const auto accuracy = [&](const Member& it) { return it.skills[kind_of(run)].accuracy; };
+  const Member& strongest = *std::ranges::max_element(members, {}, accuracy);
+  if (accuracy(strongest) > accuracy(chosen) + kNoticeablyMore &&
+      strongest.seconds > chosen.seconds) {
+    return strongest.name + " knows more, but is " + (strongest.busy ? "busy" : "slower");
+  }
+  return why_this_one(chosen.name, kind_of(run));
 }
 
 /// Asks the members that are worth it.
@@ -142,23 +157,26 @@ Step ask_members(const RunView& run) {
   if (is_begun) { panel.resize(1); }
   const Member& first = members[panel.front()];
   if (panel.size() == 1 && first.own && !is_begun) {
-    const bool is_alone = run.resources.members.size() == 1;
-    return by_own_model(run,
-                        is_alone ? "no other node can be asked" : why_this_one(first.name, kind));
+    return by_own_model(run, why_alone(run, first, members));
   }
   // To learn, it waits for all; but not if the client is in a hurry.
   const bool is_urgent = run.plan.strategy.effort == Effort::Fast || run.plan.deadline;
   Ask ask{.shown = panel.size() == 1,
           .decides_early = !run.plan.wait_for_all && (!checks || is_urgent)};
   for (const std::size_t i : panel) { ask.members.push_back(members[i]); }
+  if (ask.shown) {
+    ask.reason = why_alone(run, first, members);
+    if (!run.plan.wait_for_all) {
+      ask.starts_within = worth_waiting(first, members, kind, run.plan.strategy.effort);
+    }
+  }
   return ask;
 }
 
 /// Returns the only proposal; the client has seen most of it.
 Answer rest_of_shown(const RunView& run) {
   const ProposalTrace& proposal = *run.proposals.front();
-  Answer answer =
-      as_answer(proposal, AnswerPath::Strongest, why_this_one(proposal.node, kind_of(run)));
+  Answer answer = as_answer(proposal, AnswerPath::Strongest, std::string(run.why_shown));
   const std::string& text = run.shown->text();
   const bool loops = run.shown->looping();
   if (loops) { answer.finish = prompt::FinishReason::Length; }
@@ -205,6 +223,7 @@ std::vector<const ProposalTrace*> proposals_that_count(const RunView& run) {
     Member& member = answered.emplace_back();
     member.node = proposal->proposer;
     member.own = proposal->own;
+    member.model = proposal->model_key;
     member.parameters = proposal->parameters;
     member.seconds = proposal->expected_seconds;
     member.skills[kind_of(run)].accuracy = proposal->accuracy;
@@ -244,7 +263,8 @@ Step next_of_auto(const RunView& run) {
   if (run.texts.empty()) { return ask_members(run); }
   const OwnText& own = run.texts.back();
   const bool is_refused = own.failure && own.failure->kind == FailureKind::BadRequest;
-  const bool can_continue = !run.plan.formed || !own.has_begun;
+  const bool can_continue =
+      !run.plan.formed || !own.has_begun || (own.failure && run.plan.can_restart());
   if (own.is_useless() && !is_refused && can_continue && run.can_ask) {
     Step others = ask_members(run);
     if (std::holds_alternative<Ask>(others)) { return others; }

@@ -365,5 +365,54 @@ TEST_F(AutoAmongMembers, ALoopIsHeldBackAlsoWhenAPeerContinuesItsOwnModel) {
   EXPECT_LT(seen_.size(), written.size());
 }
 
+TEST_F(AutoAmongMembers, AQuestionLeavesABusyMemberSoonerIfItsClientIsInAHurry) {
+  for (const Strategy& plan : {Strategy::kAuto, Strategy::kFast}) {
+    ask(kEssay, {0.35, 0.45}, {.strategy = plan});
+    members_[1].busy = true;
+    ASSERT_EQ(open(), "node-2");
+    EXPECT_FALSE(run_->due(at(20s)));
+    EXPECT_EQ(run_->due(at(30s)), plan == Strategy::kFast);
+  }
+  EXPECT_EQ(std::get<Generate>(step(at(30s))).reason, "node-2 gave no answer");
+}
+
+TEST_F(AutoAmongMembers, AQuestionStaysWithABusyMemberThatHasBegunToReadIt) {
+  ask(kEssay, {0.35, 0.45}, {.strategy = Strategy::kFast});
+  members_[1].busy = true;
+  ASSERT_EQ(open(), "node-2");
+  run_->note_work(at(10s), false);
+  EXPECT_FALSE(run_->due(at(100s)));
+}
+
+TEST_F(AutoAmongMembers, SaysWhyTheStrongestWasNotAsked) {
+  ask(kEssay, {0.35, 0.45}, {.strategy = Strategy::kFast});
+  members_[1].busy = true;
+  members_[1].seconds = 200;
+  EXPECT_EQ(std::get<Generate>(step()).reason, "node-2 knows more, but is busy");
+}
+
+TEST_F(AutoAmongMembers, TheWeakerOfTwoNewMembersDoesNotHoldUpTheAnswer) {
+  ask(kSum, {0.3, 0.7});
+  members_[1].skills[Wanted::Number].asked = 0;
+  members_[1].credibility = Credibility::Unproven;
+  ASSERT_EQ(open(), "node-2 node-1");
+  say(0, "42", at(4s));
+  finish(0, Done, at(4s));
+  EXPECT_TRUE(run_->due(at(6s)));
+}
+
+TEST_F(AutoAmongMembers, CopiesOfAWeakerModelDoNotOutvoteTheStrongest) {
+  ask(kSum, {0.65, 0.7, 0.65, 0.65});
+  members_[2].model = members_[3].model = members_[0].model;
+  EXPECT_EQ(open(), "node-2");
+}
+
+TEST_F(AutoAmongMembers, ToolsAreNotForAMemberThatWasJustOutvoted) {
+  ask_for_tools();
+  members_[1].skills[Wanted::Anything] = {.accuracy = 0.02, .checked = 4};
+  members_[1].credibility = Credibility::Doubted;
+  EXPECT_EQ(open(), "node-3");
+}
+
 }  // namespace
 }  // namespace murmur::moa

@@ -23,6 +23,10 @@ function doing(answer: Answer): string {
   const pending = answer.proposals.filter((it) => it.state === 'pending');
   if (answer.text) return w.writes(answer.joins ?? pending[0]?.node ?? ownName.value);
   if (answer.joins && answer.proposals.length) return w.joins(answer.joins);
+  if (answer.joins && answer.delay === 'busy') return w.hasOtherWork(answer.joins);
+  if (answer.joins && typeof answer.delay === 'number') {
+    return w.reads(answer.joins, Math.floor(100 * answer.delay));
+  }
   if (answer.joins) return w.thinks(answer.joins, true);
   const writing = pending.filter((it) => it.text).map((it) => it.node);
   if (writing.length) return w.thinks(listed(writing), writing.length === 1);
