@@ -150,7 +150,7 @@ std::string without_tagged_parts(std::string text) {
 /// Returns a question in lower case as wanted_by() requires it.
 std::string as_one_line(const std::string& question) {
   std::string words = " " + folded(question) + " ";
-  for (const std::string_view short_form : {" what's ", " what’s ", " whats "}) {
+  for (const std::string_view short_form : {" what's ", " whats "}) {
     const std::size_t at = words.rfind(short_form);
     if (at != std::string::npos) { words.replace(at, short_form.size(), " what is "); }
   }

@@ -214,6 +214,7 @@ std::optional<std::string> fact_in(std::string_view sentence, const Asked& asked
 std::optional<std::string> form_of(std::string_view sentence, const Asked& asked) {
   sentence = without_punctuation(sentence);
   if (auto option = as_option(sentence)) { return option; }
+  if (auto several = as_options(sentence, asked.options.size())) { return several; }
   if (asked.wanted == Wanted::Option) {
     if (auto option = last_option(sentence)) { return option; }
     if (auto option = quoted_option(sentence, asked.options)) { return option; }
@@ -241,6 +242,16 @@ std::optional<std::string> marked_form(std::string_view sentence, const Asked& a
   return number ? number : number_in(sentence, asked);
 }
 
+/// Returns a result that is more than one number, such as "1 + 1/e" or "pm 2", without its spaces.
+std::optional<std::string> as_formula(std::string_view text) {
+  std::string result(trimmed(behind_last(text, "=")));
+  const bool is_formula = result.find_first_of("+-", 1) != std::string::npos ||
+                          result.starts_with("pm") || result.starts_with("sqrt");
+  if (!is_formula) { return std::nullopt; }
+  std::erase(result, ' ');
+  return result;
+}
+
 /// Returns the answer in the last \boxed{...}.
 std::optional<std::string> boxed(std::string_view text, const Asked& asked) {
   const std::size_t at = text.rfind(kBox);
@@ -253,7 +264,9 @@ std::optional<std::string> boxed(std::string_view text, const Asked& asked) {
     if (text[end] == '}') { --open; }
   }
   if (open > 0) { return std::nullopt; }
-  return marked_form(plain(text.substr(0, end - 1)), asked);
+  const std::string content = plain(text.substr(0, end - 1));
+  const auto formula = asked.wanted == Wanted::Number ? as_formula(content) : std::nullopt;
+  return formula ? formula : marked_form(content, asked);
 }
 
 /// Returns the answer after the last "answer is" or "answer:".
@@ -340,6 +353,23 @@ std::string_view without_sequel(std::string_view text) {
   return has_answered ? before : text;
 }
 
+/// Returns what follows a model's thoughts. Some servers leave them in the text, between tags.
+std::string_view without_thoughts(std::string_view text) {
+  text = behind_last(text, "</think>");
+  return trimmed(text).starts_with("<think>") ? std::string_view() : text;
+}
+
+/// Requires plain() text.
+bool begins_with_refusal(std::string_view text) {
+  constexpr std::array<std::string_view, 11> kRefusals{
+      " i don t know ", " i do not know ", " i don t have ", " i do not have ",
+      " i can t ",      " i cannot ",      " i m unable ",   " i am unable ",
+      " i m not able ", " i am not able ", " i m not sure "};
+  const std::string words = words_of(first_sentence(text));
+  return std::ranges::any_of(kRefusals,
+                             [&](std::string_view it) { return words.find(it) != words.npos; });
+}
+
 }  // namespace
 
 Wanted wanted_for(std::string_view form) {
@@ -348,7 +378,7 @@ Wanted wanted_for(std::string_view form) {
 }
 
 std::optional<std::string> final_answer(std::string_view text, const Asked& asked) {
-  text = without_sequel(text);
+  text = without_sequel(without_thoughts(text));
   if (auto form = boxed(text, asked)) {
     // A box may hold a step on the way to a closing "Answer: B".
     const std::string closing = plain(last_line(behind_last(text, kBox)));
@@ -358,6 +388,7 @@ std::optional<std::string> final_answer(std::string_view text, const Asked& aske
   const std::string lower = plain(text);
   if (auto form = hashed(lower, asked)) { return form; }
   if (auto form = marked(lower, asked)) { return form; }
+  if (declines(text)) { return std::nullopt; }
   const std::string_view whole = without_opener(without_punctuation(lower));
   const std::string_view first = first_sentence(whole);
   if (first.size() == whole.size()) {
@@ -370,8 +401,16 @@ std::optional<std::string> final_answer(std::string_view text, const Asked& aske
   return asked.wanted == Wanted::Option ? unmarked_option(whole, asked) : std::nullopt;
 }
 
-bool first_sentence_gives(std::string_view text, std::string_view form) {
+bool declines(std::string_view text) {
+  constexpr std::size_t kRefusalBytesMax = 2 * kSentenceBytesMax;
+  text = without_thoughts(text);
+  if (text.size() > kRefusalBytesMax) { return trimmed(text).empty(); }
   const std::string lower = plain(text);
+  return std::ranges::none_of(lower, is_word) || begins_with_refusal(lower);
+}
+
+bool first_sentence_gives(std::string_view text, std::string_view form) {
+  const std::string lower = plain(without_thoughts(text));
   const Asked fact{Wanted::Fact};
   if (marked(lower, fact)) { return false; }
   const std::string sentence = folded(without_punctuation(first_sentence(lower)));

@@ -22,9 +22,12 @@ namespace murmur::moa {
 ///
 /// Case, markup, LaTeX, currency, units, articles and surrounding punctuation do not matter. "(B)",
 /// "b." and "B) Paris" are the option "b"; "1,200.50" and "1200.5" are one number, as are "15/2"
-/// and "7.5".
+/// and "7.5". Thoughts in `<think>` tags do not count.
 [[nodiscard]] std::optional<std::string> final_answer(std::string_view text,
                                                       const Asked& asked = {});
+
+/// Returns whether a text has no word, or is a short refusal in English: "I don't know."
+[[nodiscard]] bool declines(std::string_view text);
 
 /// Returns whether the first sentence of a text contains this answer of a few words, given in its
 /// normal form: "Canberra is the capital of Australia."

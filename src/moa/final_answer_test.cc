@@ -212,5 +212,32 @@ TEST(FinalAnswer, IsNotTheSmallTalkAroundIt) {
   EXPECT_EQ(final_answer("Great question! Dr. Seuss wrote it. He drew, too.", author), "dr seuss");
 }
 
+TEST(FinalAnswer, KeepsAFormulaWhole) {
+  const Case cases[] = {
+      {"\\boxed{2\\sqrt{3}}", "2sqrt3"},      {"The diagonal is 2√3.", "2sqrt3"},
+      {"The answer is 2π cm.", "2pi"},        {"She bakes 2 pies.", "2"},
+      {"\\boxed{1 - \\frac{1}{e}}", "1-1/e"}, {"\\boxed{\\pm 2}", "pm2"},
+      {"\\boxed{3 - 5 = -2}", "-2"},
+  };
+  for (const Case& c : cases) {
+    EXPECT_EQ(final_answer(c.text, {Wanted::Number}), c.form) << c.text;
+  }
+}
+
+TEST(FinalAnswer, IsNotInTheThoughts) {
+  const Asked asked = asked_by("What is 17 * 24?");
+  EXPECT_EQ(final_answer("<think>Maybe the answer is 398. No.</think>\n408", asked), "408");
+  EXPECT_EQ(final_answer("<think>Maybe the answer is 398. But wait,", asked), std::nullopt);
+  EXPECT_TRUE(first_sentence_gives("<think>\nEasy.\n</think>\n\nIt is Canberra.", "canberra"));
+}
+
+TEST(FinalAnswer, IsMissingInARefusal) {
+  const Asked asked = asked_by("What is the capital of Australia?");
+  for (const char* text : {"I don’t know.", "-", "I'm sorry, but I can't assist with that."}) {
+    EXPECT_EQ(final_answer(text, asked), std::nullopt) << text;
+  }
+  EXPECT_EQ(final_answer("I'm not sure. I think the answer is Canberra.", asked), "canberra");
+}
+
 }  // namespace
 }  // namespace murmur::moa

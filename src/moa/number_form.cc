@@ -134,15 +134,25 @@ std::string as_time(std::string_view numeral, std::string_view behind) {
   return std::to_string(hour % 12 + (is_pm ? 12 : 0)).append(numeral.substr(numeral.find(':')));
 }
 
+/// Returns the factor at the start of a text that no decimal can stand for: "pi", "sqrt2".
+std::string_view irrational_factor(std::string_view text) {
+  const std::string_view word(text.begin(), std::ranges::find_if_not(text, is_word));
+  return word == "pi" || word.starts_with("sqrt") ? word : std::string_view();
+}
+
 /// Returns the number whose first digit is at `at`, if there is one, and moves `at` past it.
 std::optional<std::string> number_at(std::string_view text, std::size_t& at) {
   std::size_t first = at;
   const std::string_view numeral = numeral_at(text.substr(at));
   at += numeral.size();
   if (first > 0 && is_letter(text[first - 1])) { return std::nullopt; }
-  // A time or a power stays whole: its first number alone would be another answer.
+  // A time, a power or a product stays whole: its first number alone would be another answer.
   if (numeral.find(':') != std::string_view::npos) { return as_time(numeral, text.substr(at)); }
   if (numeral.find('^') != std::string_view::npos) { return std::string(numeral); }
+  if (const std::string_view factor = irrational_factor(text.substr(at)); !factor.empty()) {
+    at += factor.size();
+    return std::string(text.substr(first, at - first));
+  }
   const auto stands_before = [&](char sign, std::string_view after_one_of) {
     return first > 0 && text[first - 1] == sign &&
            (first == 1 || after_one_of.find(text[first - 2]) != std::string_view::npos);

@@ -14,7 +14,7 @@ namespace murmur::moa {
 /// A text without a final answer counts as a wrong answer, so that a member can't escape comparison
 /// by writing nonsense or by never stopping. A text counts as no answer if no text has one, if it
 /// was cut and had no room to finish, or if it may have been misread: it mentions another text's
-/// answer.
+/// answer. A refusal is a wrong answer that nobody else shares.
 [[nodiscard]] std::vector<Opinion> opinions_of(std::span<const ProposalTrace* const> proposals,
                                                const Asked& asked, bool had_room);
 

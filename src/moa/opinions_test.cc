@@ -39,5 +39,18 @@ TEST(Opinions, ARamblerIsWrongButAMemberWithoutTimeOrRoomIsNot) {
   EXPECT_EQ(opinion_beside("42", "and so on", ProposalOutcome::Late), "");
 }
 
+TEST(Opinions, RefusalsAreWrongAndDoNotConfirmEachOther) {
+  std::array<ProposalTrace, 3> all;
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    all[i].node = "node-" + std::to_string(i);
+    all[i].text = i == 0 ? "42" : "I don't know.";
+    all[i].outcome = ProposalOutcome::Done;
+  }
+  const std::array<const ProposalTrace*, 3> proposals{&all[0], &all[1], &all[2]};
+  const auto opinions = opinions_of(proposals, {Wanted::Number}, true);
+  EXPECT_NE(opinions[1].answer, "");
+  EXPECT_NE(opinions[1].answer, opinions[2].answer);
+}
+
 }  // namespace
 }  // namespace murmur::moa

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <initializer_list>
 #include <utility>
 
 #include "base/trim.h"
@@ -12,6 +13,8 @@ namespace murmur::moa {
 namespace {
 
 constexpr std::size_t kOptionBytesMax = 300;
+/// Only the end of a longer line is searched, because the time grows with the square of its labels.
+constexpr std::size_t kLineBytesMax = 2000;
 
 /// Returns where a label such as "b)" stands between white space, or npos.
 std::size_t find_label(std::string_view text, std::string_view label, std::size_t from) {
@@ -40,6 +43,20 @@ std::vector<std::string> options_labelled(std::string_view question, std::string
   return options;
 }
 
+/// Returns whether this text rejects the option that follows it: "it is b, not (a) or".
+bool rejects_next(std::string_view text) {
+  const std::size_t point = text.rfind(". ");
+  std::string words = words_of(point == std::string_view::npos ? text : text.substr(point));
+  const auto ends_with_any = [&](std::initializer_list<std::string_view> ends) {
+    return std::ranges::any_of(ends, [&](std::string_view end) { return words.ends_with(end); });
+  };
+  while (words.size() > 2 && (words[words.size() - 3] == ' ' ||  // a single letter
+                              ends_with_any({" or ", " nor ", " and ", " option ", " options "}))) {
+    words.resize(words.rfind(' ', words.size() - 2) + 1);
+  }
+  return ends_with_any({" not ", " than ", " instead of ", " eliminated ", " rules out "});
+}
+
 }  // namespace
 
 std::vector<std::string> listed_options(std::string_view question) {
@@ -63,12 +80,27 @@ std::optional<std::string> as_option(std::string_view phrase) {
   return is_label ? std::optional(std::string(1, phrase[0])) : std::nullopt;
 }
 
+std::optional<std::string> as_options(std::string_view phrase, std::size_t listed) {
+  const std::string words = words_of(phrase);
+  std::string letters;
+  for (std::size_t at = 1; at < words.size(); at = words.find(' ', at) + 1) {
+    if (words.compare(at, 4, "and ") == 0) { continue; }
+    const bool is_label = is_letter(words[at]) && words[at + 1] == ' ';
+    if (!is_label || static_cast<std::size_t>(words[at] - 'a') >= listed) { return std::nullopt; }
+    letters.append(letters.empty() ? "" : ", ").push_back(words[at]);
+  }
+  return letters.size() > 1 ? std::optional(letters) : std::nullopt;
+}
+
 std::optional<std::string> last_option(std::string_view line) {
+  line.remove_prefix(line.size() - std::min(line.size(), kLineBytesMax));
   for (std::size_t at = line.rfind(')'); at != std::string_view::npos && at > 0;
        at = line.rfind(')', at - 1)) {
     const std::size_t begin = at > 1 && line[at - 2] == '(' ? at - 2 : at - 1;
     const bool alone = begin == 0 || is_space(line[begin - 1]);  // unlike in "f(x)"
-    if (alone && is_letter(line[at - 1])) { return std::string(1, line[at - 1]); }
+    if (alone && is_letter(line[at - 1]) && !rejects_next(line.substr(0, begin))) {
+      return std::string(1, line[at - 1]);
+    }
   }
   if (const std::size_t named = line.rfind("option "); named != std::string_view::npos) {
     const std::string_view word = line.substr(named + 7);

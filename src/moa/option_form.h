@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstddef>
 #include <optional>
 #include <span>
 #include <string>
@@ -17,7 +18,10 @@ namespace murmur::moa {
 
 /// Reads the start of a phrase: "b", "(b)", "b) paris", "b - paris", "b because" or "option b".
 [[nodiscard]] std::optional<std::string> as_option(std::string_view phrase);
+/// Reads a phrase of only two or more of the first `listed` letters. "a,b and (d)" gives "a, b, d".
+[[nodiscard]] std::optional<std::string> as_options(std::string_view phrase, std::size_t listed);
 /// Returns the option whose letter a line names last: "b)", "(b)", "option b" or "antwort: b".
+/// Skips labels that the line rejects: "not (d)".
 [[nodiscard]] std::optional<std::string> last_option(std::string_view line);
 /// Returns the option whose text a sentence contains. If it contains several, one of them must
 /// include the others, as "red and blue" includes "red".

@@ -40,7 +40,11 @@ Sign command_at(std::string_view text) {
 std::optional<Sign> sign_at(std::string_view text) {
   using Replacement = std::pair<std::string_view, const char*>;
   // "}{" is the middle of \frac{15}{2}.
-  constexpr std::array<Replacement, 12> kMarkup{{{"}{", "/"},
+  constexpr std::array<Replacement, 16> kMarkup{{{"}{", "/"},
+                                                 {"’", "'"},
+                                                 {"√", "sqrt"},
+                                                 {"π", "pi"},
+                                                 {"±", "pm"},
                                                  {"−", "-"},
                                                  {"**", ""},
                                                  {"`", ""},

@@ -20,10 +20,10 @@ namespace {
 /// final answer or that text. So an open answer never equals a final one.
 using Said = std::pair<bool, std::string>;
 
-/// Returns nothing for a blank text.
+/// Returns nothing for a text that declines to answer.
 std::optional<Said> said_by(std::string_view text, const Asked& asked) {
   if (auto form = final_answer(text, asked)) { return Said{false, *std::move(form)}; }
-  if (trimmed(text).empty()) { return std::nullopt; }
+  if (declines(text)) { return std::nullopt; }
   return Said{true, folded(text)};
 }
 
@@ -132,6 +132,8 @@ std::optional<Verdict> weighted_vote(std::span<const Ballot> ballots, const Aske
     const std::string& answer = answers[order[rank]];
     if (trimmed(ballot.text).empty()) { continue; }
     Said said = answer.empty() ? Said{true, folded(ballot.text)} : Said{false, answer};
+    // Two members that do not know the answer are no evidence against one that does.
+    if (answer.empty() && declines(ballot.text)) { said.second += std::to_string(rank); }
     Group& group = groups.try_emplace(std::move(said), Group{rank}).first->second;
     const bool is_new = group.models.insert(ballot.model).second;
     group.weight += vote_weight(ballot.accuracy, asked.wanted) * (is_new ? 1 : kSameModelWeight);

@@ -47,7 +47,8 @@ struct Verdict {
 
 /// Returns the answer with the greatest weight behind it; in a tie, that of the most reliable
 /// member. Each member counts by vote_weight(), further ones with the same model less. Answers
-/// agree if their final_answers() do, or their whole texts. Returns nothing if all texts are blank.
+/// agree if their final_answers() do, or their whole texts; refusals never agree. Returns nothing
+/// if all texts are blank.
 [[nodiscard]] std::optional<Verdict> weighted_vote(std::span<const Ballot> ballots,
                                                    const Asked& asked);
 

@@ -102,6 +102,18 @@ TEST(WeightedVote, ATieGoesToTheFirstOfTheMostReliable) {
   EXPECT_EQ(weigh({{"", "a", 0.9}, {" ", "b", 0.9}}), std::nullopt);
 }
 
+TEST(WeightedVote, RefusalsDoNotAddUp) {
+  for (const char* refusal : {"I don't know.", "..."}) {
+    const auto verdict = weigh({{refusal, "a", 0.5}, {refusal, "b", 0.5}, {"42", "c", 0.6}});
+    EXPECT_EQ(verdict->winner, 2U) << refusal;
+    EXPECT_FALSE(vote({refusal, refusal, "42"})) << refusal;
+  }
+}
+
+TEST(WeightedVote, AWeakMembersGuessDoesNotReplaceTheStrongestOnesRefusal) {
+  EXPECT_EQ(weigh({{"42", "a", 0.3}, {"I cannot know that.", "b", 0.6}})->winner, 1U);
+}
+
 TEST(FinalAnswers, FactsAgreeIfOneHasAllWordsOfTheOther) {
   const std::vector<std::string_view> texts{"Jane Austen\n\nShe wrote it in 1813.",
                                             "It was written by Austen, an English novelist.",
