@@ -139,5 +139,19 @@ TEST(Replay, OnlyPlansThatWriteNothingNewCanBeReplayed) {
   EXPECT_FALSE(can_replay(moa::Strategy::kSelect));
 }
 
+TEST(Replay, EasyQuestionsDoNotLetTwoTinyModelsOutvoteALargeOne) {
+  for (const int easy : {0, 1, 5, 30}) {
+    std::vector<RecordedQuestion> questions;
+    for (int i = 0; i < easy; ++i) {
+      const std::string right = std::to_string(i);
+      questions.push_back(test::a_question(right, {right, right, right}));
+    }
+    questions.push_back(test::a_question("408", {"398", "398", "408"}));
+    Recording recording = test::a_recording(std::move(questions));
+    recording.models = {{"a-0.5b"}, {"b-0.6b"}, {"c-32b"}};
+    EXPECT_TRUE(replay(recording, 0, {moa::Strategy::kAuto, 1, 2}).back().right) << easy;
+  }
+}
+
 }  // namespace
 }  // namespace murmur::eval

@@ -22,7 +22,7 @@ constexpr double kHalvingsMax = 6;
 /// it takes twice as long. Odds keep their ratio when questions get easier; accuracies do not.
 double price_of_time(Effort effort) {
   switch (effort) {
-    case Effort::Fast: return 1.0 / 3;
+    case Effort::Fast: return 0.5;
     case Effort::Balanced: return 0.1;
     case Effort::Best: return 0.01;
   }

@@ -61,8 +61,12 @@ double wrong_answers(Wanted kind) { return kind == Wanted::Option ? 3 : 10; }
 double expected_accuracy(std::uint64_t parameters) {
   constexpr double kUnknown = 0.25;
   if (parameters == 0) { return kUnknown; }
-  // Small models of one generation gain about 20 points with each tenfold size.
-  return std::clamp(0.4 + 0.2 * std::log10(static_cast<double>(parameters) / 1e9), 0.1, 0.7);
+  // Models of 0.135 B and 1.5 B had 16% and 48% right (docs/gains.md). With a smaller slope, two
+  // tiny models would outvote one of 32 B.
+  constexpr double kAtOneBillion = 0.4;
+  constexpr double kLogOddsPerTenfold = 1.5;
+  const double tenfolds = std::log10(static_cast<double>(parameters) / 1e9);
+  return std::clamp(shifted(kAtOneBillion, kLogOddsPerTenfold * tenfolds), 0.1, 0.9);
 }
 
 std::uint64_t parameters_in(std::string_view model_name) {

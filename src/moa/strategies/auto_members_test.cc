@@ -367,7 +367,7 @@ TEST_F(AutoAmongMembers, ALoopIsHeldBackAlsoWhenAPeerContinuesItsOwnModel) {
 
 TEST_F(AutoAmongMembers, AQuestionLeavesABusyMemberSoonerIfItsClientIsInAHurry) {
   for (const Strategy& plan : {Strategy::kAuto, Strategy::kFast}) {
-    ask(kEssay, {0.35, 0.45}, {.strategy = plan});
+    ask(kEssay, {0.3, 0.45}, {.strategy = plan});  // models of 0.5 B and 1.5 B
     members_[1].busy = true;
     ASSERT_EQ(open(), "node-2");
     EXPECT_FALSE(run_->due(at(20s)));
