@@ -30,6 +30,11 @@ bool is_missing(const ProposalTrace& proposal) {
   return proposal.outcome == ProposalOutcome::Pending;
 }
 
+/// A stranger may be the best member. If it is always cut off, the node never finds that out.
+bool is_missing_stranger(const ProposalTrace& proposal) {
+  return is_missing(proposal) && proposal.is_stranger;
+}
+
 /// Returns whether a proposal's member is clearly more reliable than all that `counts` selects.
 bool excels(const ProposalTrace& proposal, const LayerTrace& layer,
             bool (*counts)(const ProposalTrace&)) {
@@ -75,6 +80,9 @@ Duration layer_wait(const LayerTrace& layer, Duration took) {
   if (is_missing(first) && excels(first, layer, is_usable)) {
     const double seconds = std::min(kSlowerMax * first.expected_seconds, kExpectedSecondsMax);
     least = std::max({least, kFewWait, from_seconds(seconds)});
+  }
+  if (std::ranges::any_of(layer.proposals, is_missing_stranger)) {
+    least = std::max(least, kFewWait);
   }
   const auto as_expected = std::chrono::duration_cast<Duration>(took * slowness_of_missing(layer));
   return std::max({with_grace, least, as_expected});

@@ -53,5 +53,11 @@ TEST(LayerWait, ASlowWeakMemberHoldsUpTheFirstChoiceOnlyToCheckItsClaim) {
   EXPECT_EQ(layer_wait(trace, 4s), 8s);
 }
 
+TEST(LayerWait, AStrangerGetsTimeToShowItsModel) {
+  LayerTrace trace = layer(proposal(ProposalOutcome::Pending, 0.25));
+  trace.proposals.back().is_stranger = true;
+  EXPECT_EQ(layer_wait(trace, 1s), 30s);
+}
+
 }  // namespace
 }  // namespace murmur::moa

@@ -25,6 +25,7 @@ struct Member {
   bool busy = false;   ///< it has no free slot
   Credibility credibility = Credibility::Unproven;
   std::string model_name = {};  ///< for people; empty: not known
+  bool is_stranger = false;     ///< nothing is known of its model until it has finished an answer
 
   /// Sets its skills and credibility to what this node has learned.
   void rate(const Reliability& reliability);

@@ -152,6 +152,7 @@ void Run::open_layer(const std::vector<Member>& seats, Instant now, const Ask& a
     proposal.accuracy = seat.skills[asked_.wanted].accuracy;
     proposal.expected_seconds = seat.seconds;
     proposal.busy = seat.busy;
+    proposal.is_stranger = seat.is_stranger;
     proposal.confirmed = seat.credibility == Credibility::Confirmed;
   }
 }

@@ -75,8 +75,8 @@ moa::Member KnownMembers::describe(Instant now, const Candidate& node, std::size
     member.busy = load && load->free_slots == 0;
   }
   const PeerTraits& traits = node.traits;
-  // A peer of which nothing is known yet is told from others by its name.
-  member.model = traits.model.empty() ? model_key(member.name, "") : traits.model;
+  member.is_stranger = traits.model.empty();
+  member.model = member.is_stranger ? model_key(member.name, "") : traits.model;
   member.parameters = traits.parameters;
   member.context_tokens = traits.context_tokens;
   member.rate(reliability_);
