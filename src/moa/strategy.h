@@ -40,6 +40,9 @@ struct Ask {
   std::string reason = {};  ///< why a shown layer has this member, in words
 };
 
+/// The most members that are asked to answer once more (Ask::again).
+inline constexpr std::size_t kAskedAgainMax = 2;
+
 /// Has the node's own model write a text. The strategy finds it in RunView::texts.
 struct Generate {
   AnswerPath path = AnswerPath::Synthesis;  ///< what the text is for

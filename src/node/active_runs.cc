@@ -34,10 +34,11 @@ RunEnded news_of_end(const moa::RunTrace& trace, Duration latency,
 /// Returns the most bytes that a run can hold: its conversation, and every proposal at its longest.
 std::size_t bytes_of_run(const PromptSubmitted& input, std::size_t peers) {
   const std::size_t per_layer = std::min<std::size_t>(input.plan.fan_out, peers) + 1;
-  const bool may_ask_again = input.plan.strategy.effort == moa::Effort::Best;
-  const std::size_t layers = input.plan.layers + (may_ask_again ? 1 : 0);
+  const bool may_ask_again = input.plan.strategy.chooses_members && per_layer > 1;
+  const std::size_t proposals =
+      input.plan.layers * per_layer + (may_ask_again ? moa::kAskedAgainMax : 0);
   const std::size_t form = input.chat.form ? input.chat.form->fields.size() : 0;
-  return prompt::text_bytes(input.chat.prompt) + form + layers * per_layer * moa::kProposalBytesMax;
+  return prompt::text_bytes(input.chat.prompt) + form + proposals * moa::kProposalBytesMax;
 }
 
 /// The owner's runs go before the work of others, except as in the paper.

@@ -208,7 +208,7 @@ Ask ask_again(const RunView& run, const std::vector<const ProposalTrace*>& voter
   std::ranges::stable_sort(ask.members, std::greater(), [&](const Member& member) {
     return member.skills[run.asked.wanted].accuracy;
   });
-  ask.members.resize(std::min<std::size_t>(ask.members.size(), 2));
+  ask.members.resize(std::min(ask.members.size(), kAskedAgainMax));
   return ask;
 }
 
