@@ -64,16 +64,20 @@ class RemoteEngine::Impl {
 
  private:
   using Found = Result<RemoteServer, RemoteRefusal>;
+  using Cause = RemoteRefusal::Cause;
 
   asio::awaitable<Found> find_loaded() {
-    const auto give_up_at = Clock::now() + config_.loading_max;
+    const auto began = Clock::now();
     Duration pause = kRetryFirst;
     bool told = false;
     while (true) {
       auto found = co_await discover(client_, config_.options);
-      if (found || !found.error().may_pass || stopping_) { co_return found; }
-      if (Clock::now() > give_up_at) { co_return found; }
-      if (!std::exchange(told, true)) { on_line_(about(found.error().message)); }
+      if (found || found.error().cause == Cause::Lasting || stopping_) { co_return found; }
+      const bool loads = found.error().cause == Cause::Loading;
+      if (Clock::now() - began > (loads ? config_.loading_max : config_.starting_max)) {
+        co_return found;
+      }
+      if (loads && !std::exchange(told, true)) { on_line_(about(found.error().message)); }
       co_await wait(pause);
       pause = std::min(pause * 2, kRetryMax);
     }

@@ -23,6 +23,8 @@ struct RemoteConfig {
   prompt::PromptTemplates templates;
   /// A server may load its model at the first request, and is silent while it reads a prompt.
   Duration silence_max = std::chrono::minutes(5);
+  /// A server that was started together with the node may not listen yet.
+  Duration starting_max = std::chrono::seconds(3);
   Duration loading_max = std::chrono::minutes(15);
   Duration look_every = std::chrono::seconds(5);  ///< interval of the health checks
 };
@@ -38,8 +40,8 @@ class RemoteEngine final : public Engine {
                std::function<void(const std::string& line)> on_line);
   ~RemoteEngine() override;  ///< Requires that stop() has ended, or that the executor runs no more.
 
-  /// Waits for a server that is loading; on_engine_ready() is called before this ends. An error is
-  /// final: one line for the person who started the node.
+  /// Waits for a server that starts or loads; on_engine_ready() is called before this ends. An
+  /// error is final: one line for the person who started the node.
   [[nodiscard]] boost::asio::awaitable<Result<EngineInfo>> launch();
   /// Ends all remaining jobs, and sends the server nothing more.
   [[nodiscard]] boost::asio::awaitable<void> stop();

@@ -127,6 +127,7 @@ class RemoteEngineTest : public ::testing::Test {
     options.has_key = !key.empty();
     config.options = std::move(options);
     config.key = key;
+    if (!server_) { config.starting_max = Duration::zero(); }
     config.look_every = std::chrono::milliseconds(50);
     engine_.emplace(io_.get_executor(), std::move(config), sink_,
                     [this](const std::string& line) { log_ += line + "\n"; });
@@ -251,6 +252,13 @@ TEST_F(RemoteEngineTest, SaysThatNoServerIsThere) {
   const std::string nobody = launch();
   EXPECT_NE(nobody.find("http://127.0.0.1:9: cannot connect"), std::string::npos) << nobody;
   EXPECT_EQ(nobody.find("http://127.0.0.1:9", 1), std::string::npos) << "said once";
+}
+
+TEST_F(RemoteEngineTest, WaitsForAServerThatIsStarting) {
+  serve([asked = 0](const FakeRequest& request) mutable {
+    return asked++ == 0 ? FakeReply{"no HTTP yet\r\n\r\n"} : vllm(request);
+  });
+  EXPECT_EQ(launch(), "");
 }
 
 TEST_F(RemoteEngineTest, WaitsForAServerThatIsLoading) {

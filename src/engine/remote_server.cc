@@ -94,7 +94,9 @@ class Discovery {
   asio::awaitable<Result<ServedModel, RemoteRefusal>> find_model() {
     net::HttpRequest request{.target = "/v1/models"};
     const auto response = co_await client_.fetch(std::move(request), kAnswerBytesMax);
-    if (!response) { co_return RemoteRefusal{response.error().message}; }
+    if (!response) {
+      co_return RemoteRefusal{response.error().message, RemoteRefusal::Cause::Unreachable};
+    }
     if (response->status != 200) { co_return refusal(response->status); }
     const auto served = parse_served_models(response->body);
     if (!served) { co_return RemoteRefusal{served.error().message}; }
@@ -111,7 +113,7 @@ class Discovery {
         return {options_.has_key
                     ? "it rejects the key in --engine-key-file (" + status + ")"
                     : "it requires a key (" + status + "): give it with --engine-key-file"};
-      case 503: return {"it is still loading (" + status + ")", true};
+      case 503: return {"it is still loading (" + status + ")", RemoteRefusal::Cause::Loading};
       default: break;
     }
     return {"it answers /v1/models with " + status + ": it is not a server with an OpenAI API"};

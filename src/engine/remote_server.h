@@ -31,7 +31,7 @@ struct RemoteServer {
 /// Why the server cannot be used, as one line for users.
 struct RemoteRefusal {
   std::string message;
-  bool may_pass = false;  ///< it is loading its model: waiting is enough
+  enum class Cause { Lasting, Unreachable, Loading } cause = Cause::Lasting;
 };
 
 /// Identifies the server and its features by requests that generate nothing.
