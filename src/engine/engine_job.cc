@@ -48,7 +48,11 @@ std::optional<Failure> unsupported(const prompt::Generation& generation,
   const openai::PlainRequest* const plain = openai::plain_request_of(generation);
   const bool is_text = plain != nullptr && plain->api_format == openai::ApiFormat::Text;
   if (!is_text || traits.kind != "llama-server") { return std::nullopt; }
-  if (openai::JsonReader(plain->body, {}).root()["suffix"].size() == 0) { return std::nullopt; }
+  openai::JsonReader reader(plain->body, {});
+  if (reader.root()["echo"].boolean().value_or(false)) {
+    return Failure{FailureKind::BadRequest, "echo: llama.cpp cannot return or score the prompt"};
+  }
+  if (reader.root()["suffix"].size() == 0) { return std::nullopt; }
   return Failure{FailureKind::BadRequest,
                  "suffix: llama.cpp fills a gap only at /infill and /api/generate"};
 }

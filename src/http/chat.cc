@@ -1,5 +1,7 @@
 #include "http/chat.h"
 
+#include <algorithm>
+#include <array>
 #include <optional>
 #include <utility>
 
@@ -166,18 +168,20 @@ bool is_always_translated(openai::ApiFormat api_format) {
 
 /// Returns whether one of Anthropic's messages has a field that llama-server ignores, at least in
 /// part.
-bool may_demand_form(std::string_view body) {
-  return body.find("\"tool_choice\"") != body.npos || body.find("\"output_config\"") != body.npos ||
-         body.find("\"output_format\"") != body.npos;
+bool may_need_translation(std::string_view body) {
+  return std::ranges::any_of(
+      std::array{R"("tool_choice")", R"("output_config")", R"("output_format")", R"("disabled")"},
+      [&](std::string_view word) { return body.find(word) != body.npos; });
 }
 
-/// Returns whether a chat completion demands a tool call or JSON.
-bool demands_form(std::string_view chat) {
-  return chat.find("\"response_format\"") != chat.npos || openai::ForcedCall::demanded_by(chat);
+/// Returns whether a translated message demands a tool call, JSON, or an answer without thoughts.
+bool needs_translation(std::string_view chat) {
+  return chat.find(R"("response_format")") != chat.npos ||
+         chat.find(R"("enable_thinking")") != chat.npos || openai::ForcedCall::demanded_by(chat);
 }
 
 /// Starts a request of another API as a chat completion: one that names a plan, any of OpenAI's
-/// responses and of Ollama's API, and one of Anthropic's messages that demands a tool call or JSON.
+/// responses and of Ollama's API, and one of Anthropic's messages that needs_translation().
 /// Returns nothing for other requests. llama-server's own responses lack fields that OpenAI's
 /// clients need, say "completed" when they were cut off, and ignore `text.format`. `sent` is the
 /// request's body.
@@ -189,7 +193,9 @@ std::optional<Result<ActiveChat, Response>> start_translated(const Request& requ
   const auto plan = plan_named(model, place.service.default_plan());
   const bool is_always = is_always_translated(api_format);
   const bool is_here = is_local(model, place.service.status());
-  if (!plan && !(is_here && (is_always || may_demand_form(request.body)))) { return std::nullopt; }
+  if (!plan && !(is_here && (is_always || may_need_translation(request.body)))) {
+    return std::nullopt;
+  }
   if (openai::is_ollama(api_format)) {
     auto loaded = openai::answer_to_load(api_format, sent.root(), place.now_s);
     if (loaded) { return Response{.body = *std::move(loaded)}; }
@@ -209,7 +215,7 @@ std::optional<Result<ActiveChat, Response>> start_translated(const Request& requ
   const bool is_chat = format == openai::ApiFormat::Chat;
   const auto good = is_chat ? body.check_messages() : Result<void, openai::ApiError>();
   if (!good) { return error_response(good.error(), api_format); }
-  if (!is_always && !demands_form(*chat)) { return std::nullopt; }
+  if (!is_always && !needs_translation(*chat)) { return std::nullopt; }
 
   ActiveChat active;
   active.reply = reply_to(api, *asked, model, place);

@@ -16,8 +16,9 @@ namespace {
 
 using openai::JsonWriter;
 
-/// The version of Ollama whose API this is. Clients compare it with the oldest one that they need.
-constexpr std::string_view kOllamaVersion = "0.12.0";
+/// The first version of Ollama with /v1/responses and /v1/messages. Clients such as Codex compare
+/// it with the oldest one that they need.
+constexpr std::string_view kOllamaVersion = "0.14.0";
 /// When a model leaves the memory. Clients expect a time, but a node keeps its model.
 constexpr std::int64_t kNeverS = 10'000'000'000;  // in the year 2286
 

@@ -80,6 +80,14 @@ std::optional<ReceiveFailure> ambiguity_of(const Head& head) {
   return std::nullopt;
 }
 
+/// Rejects a compressed body, which would otherwise be reported as invalid JSON.
+std::optional<ReceiveFailure> compression_of(const Head& head) {
+  const auto encoding = head[bhttp::field::content_encoding];
+  if (encoding.empty() || beast::iequals(encoding, "identity")) { return std::nullopt; }
+  return answer_with(head, 415, "Content-Encoding is not supported: send the body uncompressed",
+                     "unsupported_media_type");
+}
+
 std::string header(const Head& head, std::string_view name) {
   return text_of(head[beast::string_view(name.data(), name.size())]);
 }
@@ -176,6 +184,7 @@ asio::awaitable<Result<Request, ReceiveFailure>> receive_from(Source& source) {
   const auto head_ec = co_await read_until(&Parser::is_header_done, parser, source);
   if (head_ec) { co_return failure_of(head_ec, parser.get(), limits); }
   if (auto ambiguity = ambiguity_of(parser.get())) { co_return std::move(*ambiguity); }
+  if (auto compressed = compression_of(parser.get())) { co_return std::move(*compressed); }
 
   Request request = to_request(parser.get());
   if (auto stranger = stranger_told_off(request, source.context)) {

@@ -201,6 +201,7 @@ TEST_F(ServerTest, AnErrorBeforeTheEndOfTheRequestHasTheRoutesForm) {
   for (const auto& [headers, status] :
        {std::pair("Content-Length: 2000\r\n\r\n", 413U), std::pair("Host: b\r\n\r\n", 400U),
         std::pair("Transfer-Encoding: gzip\r\n\r\n", 501U),
+        std::pair("Content-Encoding: zstd\r\n\r\n", 415U),
         std::pair("Content-Length: 10\r\n\r\n{", 408U)}) {
     Client client = connect();
     client.send("POST /v1/messages HTTP/1.1\r\nHost: localhost\r\n" + std::string(headers));

@@ -20,7 +20,7 @@ TEST(ChatTranslation, AMessagesRequestBecomesAnEquivalentChat) {
   EXPECT_EQ(
       chat_of(ApiFormat::Messages, R"({"model":"murmur","max_tokens":9,"stop_sequences":["END"],
         "system":[{"type":"text","text":"Be"},{"type":"text","text":"brief."}],
-        "metadata":{"user_id":"u"},"thinking":{"type":"disabled"},"murmur":{"layers":1},
+        "metadata":{"user_id":"u"},"thinking":{"type":"adaptive"},"murmur":{"layers":1},
         "messages":[
           {"role":"user","content":"4 plus 5?"},
           {"role":"assistant","content":[{"type":"thinking","thinking":"hm","signature":""},
@@ -210,6 +210,15 @@ TEST(ChatTranslation, ClaudeCodesChangingHeaderDoesNotReachTheModel) {
         {"type":"text","text":"x-anthropic-billing-header: cch=a1b2c;"},
         {"type":"text","text":"Be brief."}],"messages":[{"role":"user","content":"Hi"}]})");
   EXPECT_EQ(chat.at("messages").at(0).at("content"), "Be brief.");
+}
+
+TEST(ChatTranslation, AnthropicsSettingsForThinkingReachTheModel) {
+  const auto with = [](const std::string& thinking) {
+    return chat_of(ApiFormat::Messages,
+                   R"({"messages":[{"role":"user","content":"Hi"}],"thinking":)" + thinking + "}");
+  };
+  EXPECT_EQ(with(R"({"type":"disabled"})").at("chat_template_kwargs").at("enable_thinking"), false);
+  EXPECT_EQ(with(R"({"type":"enabled","budget_tokens":99})").at("thinking_budget_tokens"), 99);
 }
 
 }  // namespace

@@ -86,6 +86,16 @@ void write_messages_choice(JsonWriter& chat, const Field& choice) {
   }
 }
 
+void write_messages_thinking(JsonWriter& chat, const Field& body) {
+  const Field thinking = body["thinking"];
+  if (thinking["type"].text() == "disabled" && !body["chat_template_kwargs"].exists()) {
+    chat.key("chat_template_kwargs").begin_object().member("enable_thinking", false).end_object();
+  }
+  if (thinking["budget_tokens"].exists() && !body["thinking_budget_tokens"].exists()) {
+    chat.key("thinking_budget_tokens").raw(thinking["budget_tokens"].json());
+  }
+}
+
 }  // namespace
 
 void translate_messages(const Field& body, Attachments attachments, JsonWriter& chat) {
@@ -110,6 +120,7 @@ void translate_messages(const Field& body, Attachments attachments, JsonWriter& 
   if (body["tools"].exists()) { write_messages_tools(chat, body["tools"]); }
   if (body["tool_choice"].exists()) { write_messages_choice(chat, body["tool_choice"]); }
   if (body["stop_sequences"].exists()) { chat.key("stop").raw(body["stop_sequences"].json()); }
+  write_messages_thinking(chat, body);
   const Field format = body["output_config"]["format"];
   const Field older = body["output_format"];
   if (format.exists() || older.exists()) { write_format(chat, format.exists() ? format : older); }

@@ -2,12 +2,15 @@
 // with the bundled engine, and compares each answer with that of a bare llama-server with the same
 // model.
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import test from 'node:test';
 import Anthropic from '@anthropic-ai/sdk';
 import OpenAI from 'openai';
 import {
   endlessModel,
   eventually,
+  scratch,
   script,
   startForeignServer,
   startNode,
@@ -201,6 +204,22 @@ test("messages, by Anthropic's SDK: whole, streamed, with a tool", async (t) => 
   const tooled = await client.messages.create({ ...request, tools });
   const read = ({ usage }) => usage.input_tokens + usage.cache_read_input_tokens;
   assert.ok(read(tooled) > read(whole) + 50, 'the model has read the tools');
+});
+
+test("Anthropic's switch for thinking reaches the model's template", async (t) => {
+  const path = join(scratch(t), 'thinking.jinja');
+  const skip = '{% if enable_thinking is false %}Answer without thinking.{% endif %}';
+  writeFileSync(path, `{% for message in messages %}{{ message.content }}{% endfor %}${skip}`);
+  const flags = ['--chat-template-file', path, '--reasoning', 'on'];
+  const node = await startSolo(t, ...flags.map((flag) => `--engine-arg=${flag}`));
+  for (const model of ['local', 'murmur']) {
+    const read = async (fields) => {
+      const request = { model, max_tokens: 1, messages: chat, ...fields };
+      const { usage } = await anthropic(node).messages.create(request);
+      return usage.input_tokens + (usage.cache_read_input_tokens ?? 0);
+    };
+    assert.ok((await read({ thinking: { type: 'disabled' } })) > (await read({})), model);
+  }
 });
 
 test("a node's own errors are Anthropic's on its route, OpenAI's elsewhere", async (t) => {

@@ -90,6 +90,8 @@ test('a request that would crash or block the engine is refused', async (t) => {
     });
   const gap = { model: 'local', prompt: 'a', suffix: 'c' };
   await assert.rejects(node.client.completions.create(gap), /400 suffix: .*infill/);
+  const scored = { model: 'local', prompt: 'a', echo: true, logprobs: 1 };
+  await assert.rejects(node.client.completions.create(scored), /400 echo: /);
   await assert.rejects(list(100_000), /needs 100000 generations/);
   assert.equal((await list(20)).choices.length, 20);
   const metrics = await (await fetch(`${node.url}/metrics`)).text();
