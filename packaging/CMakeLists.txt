@@ -11,7 +11,8 @@ add_custom_target(man_page DEPENDS ${man_page})
 
 install(TARGETS murmur RUNTIME)
 file(GLOB bundled_models CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/models/*.gguf)
-install(FILES ${bundled_models} DESTINATION ${CMAKE_INSTALL_DATADIR}/murmur/models)
+# Not in share/murmur: below ~/.local, that is the user's private data folder.
+install(FILES ${bundled_models} DESTINATION ${CMAKE_INSTALL_DATADIR}/murmur-models)
 install(FILES ${man_page} DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
 install(FILES completion.bash DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions
   RENAME murmur)

@@ -42,8 +42,20 @@ Error with_cure(const std::string& what) {
   return Error{what + "; fix that, or choose another folder with --data"};
 }
 
-/// Otherwise others could read the node's secrets or replace its keys.
-Result<void> check_private(const std::string& path) {
+/// Returns whether a folder has at most models and logs: no secrets, and no files of its user.
+bool is_unused(const std::string& path) {
+  std::error_code ec;
+  for (fs::directory_iterator it(path, ec); !ec && it != fs::directory_iterator();
+       it.increment(ec)) {
+    const fs::path name = it->path().filename();
+    if (name != "models" && name != "nodes") { return false; }
+  }
+  return !ec;
+}
+
+/// Otherwise others could read the node's secrets or replace its keys. An unused folder, such as
+/// one from mkdir, is made private.
+Result<void> ensure_private(const std::string& path) {
   struct stat status {};
   if (::stat(path.c_str(), &status) != 0) {
     return with_cure("cannot access " + path + ": " + std::strerror(errno));
@@ -51,10 +63,11 @@ Result<void> check_private(const std::string& path) {
   if (status.st_uid != ::geteuid()) {
     return Error{path + " belongs to another user; choose your own folder with --data"};
   }
-  if ((status.st_mode & (S_IRWXG | S_IRWXO)) != 0) {
-    return Error{"other users can access " + path + ", which holds secrets; run chmod 700 " + path};
-  }
-  return {};
+  if ((status.st_mode & (S_IRWXG | S_IRWXO)) == 0) { return {}; }
+  // Looks twice, because others may be able to add a file until the mode has changed.
+  if (is_unused(path) && ::chmod(path.c_str(), S_IRWXU) == 0 && is_unused(path)) { return {}; }
+  return Error{"cannot keep secrets in " + path +
+               ", because other users can access it; run chmod 700 " + path};
 }
 
 bool is_there(const std::string& path) {
@@ -94,7 +107,7 @@ Result<DataFolder> DataFolder::open(const std::string& path) {
   if (const Result<void> made = make_private_folders(folder); !made) {
     return with_cure(made.error().message);
   }
-  if (const Result<void> safe = check_private(folder); !safe) { return safe.error(); }
+  if (const Result<void> safe = ensure_private(folder); !safe) { return safe.error(); }
   Result<std::optional<FileLock>> lock = FileLock::take(folder + kLock);
   if (!lock) { return with_cure(lock.error().message); }
   if (!*lock) {
@@ -142,8 +155,8 @@ Result<gossip::Keyring> keyring_in(const std::string& folder) {
   if (!text) { return text.error(); }
   Result<gossip::Keyring> read = keyring_from_json(*text);
   if (!read) {
-    return Error{path + ": " + read.error().message +
-                 "; run murmur leave to remove it, then murmur join TOKEN to get a new one"};
+    return Error{path + ": " + read.error().message + "; run " + leave_command_for(folder) +
+                 " to remove it, then murmur join TOKEN to get a new one"};
   }
   return read;
 }
@@ -257,6 +270,13 @@ Result<void> DataFolder::forget_cluster() {
     }
   }
   return {};
+}
+
+std::string leave_command_for(const std::string& folder) {
+  const Result<std::string> usual = default_data_folder();
+  std::error_code ec;
+  const bool is_usual = usual && fs::equivalent(*usual, folder, ec);
+  return is_usual ? "murmur leave" : "murmur leave --data " + folder;
 }
 
 Result<std::string> default_data_folder() {

@@ -92,6 +92,13 @@ TEST_F(DataFolderTest, IsRefusedIfOthersMayEnter) {
   }
 }
 
+TEST_F(DataFolderTest, IsMadePrivateIfItHasOnlyModels) {
+  std::filesystem::create_directories(path_ + "/models");
+  ASSERT_EQ(::chmod(path_.c_str(), 0755), 0);
+  EXPECT_EQ(refusal(), "opened");
+  EXPECT_EQ(std::filesystem::status(path_).permissions(), std::filesystem::perms::owner_all);
+}
+
 TEST_F(DataFolderTest, IsRefusedIfItBelongsToAnotherUser) {
   // Only root can give a folder away; other users test with one of root's.
   std::string of_another = "/";

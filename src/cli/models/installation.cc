@@ -36,7 +36,7 @@ fs::path own_program() {
 
 Result<std::vector<std::string>> find_models(const fs::path& binary_folder) {
   std::string looked_in;
-  for (const fs::path place : {"models", "share/murmur/models"}) {
+  for (const fs::path place : {"models", "share/murmur-models"}) {
     const fs::path folder = binary_folder.parent_path() / place;
     std::vector<std::string> models = models_in(folder);
     if (!models.empty()) { return models; }

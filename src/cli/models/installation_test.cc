@@ -36,7 +36,7 @@ TEST_F(ModelFolder, TheModelsBesideTheBinaryAreSortedByName) {
 }
 
 TEST_F(ModelFolder, AnInstallationHasThemUnderShare) {
-  touch("share/murmur/models/a.gguf");
+  touch("share/murmur-models/a.gguf");
   EXPECT_EQ(find_models(root / "bin")->size(), 1U);
 }
 
