@@ -39,7 +39,7 @@ const std::array<CommandForm, 13> kForms{{
 }};
 
 const char* const kOtherInput =
-    "End a line with \\ to continue on the next one. Pasted lines are one question. Type a\n"
+    "For several lines, put them between \"\"\", end each with \\, or paste them. Type a\n"
     "space first if a question begins with /. Ctrl-C stops an answer, or clears the line.\n";
 
 std::string usage_of(const CommandForm& form) {
@@ -55,7 +55,9 @@ std::string_view own_name(std::string_view name) {
 
 Error unknown(std::string_view name) {
   if (name == "/set") {  // Ollama's
-    return Error{"there is no /set (see /help); --ctx N of murmur run or up sets the context"};
+    return Error{
+        "there is no /set; /system sets the system prompt, and --ctx N of murmur run or up the "
+        "context"};
   }
   std::vector<std::string> known;
   for (const CommandForm& form : kForms) { known.emplace_back(form.name); }

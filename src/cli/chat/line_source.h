@@ -20,7 +20,8 @@ class LineSource {
 };
 
 /// Returns the next line, joined with those that continue it: a backslash at the end of a line
-/// stands for the line feed. An interrupt drops all of them.
+/// stands for the line feed, and a line that begins with `"""` goes on until the next `"""`, as in
+/// Ollama. An interrupt drops all of them.
 [[nodiscard]] TypedLine next_input(LineSource& lines);
 
 }  // namespace murmur::cli

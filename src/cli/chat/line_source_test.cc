@@ -38,6 +38,13 @@ TEST(LineSource, ABackslashAtTheEndContinuesTheLine) {
   EXPECT_EQ(lines.went_on, (std::vector{false, true, true, false}));
 }
 
+TEST(LineSource, LinesBetweenTripleQuotesAreOneInput) {
+  FixedLines lines(
+      {{Kind::Text, R"("""one\)"}, {Kind::Text, R"(two""")"}, {Kind::Text, R"("""three""")"}});
+  EXPECT_EQ(next_input(lines).text, "one\\\ntwo");
+  EXPECT_EQ(next_input(lines).text, "three");
+}
+
 TEST(LineSource, AContinuedLineMayEndWithTheInput) {
   FixedLines lines({{Kind::Text, "one\\"}});
   const TypedLine input = next_input(lines);
