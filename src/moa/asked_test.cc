@@ -56,5 +56,13 @@ TEST(AskedBy, ARequestForATextIsOpenWhateverItMentions) {
   }
 }
 
+TEST(AskedBy, AdviceHasNoSingleRightAnswer) {
+  for (const char* advice :
+       {"What is a good name for a cat?", "How many days should I spend in Rome?",
+        "Which is better for a beginner, guitar or piano?"}) {
+    EXPECT_EQ(asked_by(advice).wanted, Wanted::Anything) << advice;
+  }
+}
+
 }  // namespace
 }  // namespace murmur::moa

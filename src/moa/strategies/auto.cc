@@ -252,9 +252,13 @@ Step winner(const RunView& run) {
   }
   const auto strongest = std::ranges::max_element(proposals, {}, &ProposalTrace::accuracy);
   const ProposalTrace& chosen = verdict ? *proposals[verdict->winner] : **strongest;
-  return as_answer(
-      chosen, AnswerPath::Strongest,
-      (differ ? "the answers differ, and " : "") + why_this_one(chosen.node, run.asked.wanted));
+  std::string reason = why_this_one(chosen.node, run.asked.wanted);
+  if (differ) {
+    reason.insert(0, "the answers differ, and ");
+  } else if (proposals.size() < run.proposals.size()) {
+    reason += "; the others were asked to learn how reliable they are";
+  }
+  return as_answer(chosen, AnswerPath::Strongest, std::move(reason));
 }
 
 Step next_of_auto(const RunView& run) {
