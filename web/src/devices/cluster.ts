@@ -7,6 +7,7 @@ import { seen } from '../visible.ts';
 export interface Skill {
   kind: string;
   accuracy: number;
+  checked: number; // how many answers the accuracy rests on
 }
 
 /** A member as GET /murmur/peers lists it; only what the page shows. */
