@@ -336,7 +336,8 @@ class NodeProcess {
     const std::array here{cluster_->endpoint()};
     const bool is_seen = ::isatty(STDOUT_FILENO) != 0 && !cluster_->remembers_others();
     const bool tells_all = is_seen || cluster_->has_new_key() || !cluster_->keyed();
-    return tells_all ? up_banner(cluster_->keys(), here) : up_line(here.front());
+    const std::string news = cluster_->has_new_key() ? "made a new cluster\n" : "";
+    return news + (tells_all ? up_banner(cluster_->keys(), here) : up_line(here.front()));
   }
 
   void enter_cluster() {

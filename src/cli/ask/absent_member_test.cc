@@ -29,5 +29,11 @@ TEST(AbsentMember, IsNamedAfterGossipHasForgottenIt) {
             "desk is away; it has the largest model, large");
 }
 
+TEST(AbsentMember, ADeviceThatIsShutOutDoesNotBlameTheOthers) {
+  http::ClusterView view{.away = {{.name = "desk", .model = "large", .parameters = 1500}}};
+  view.missed_key_change = true;
+  EXPECT_TRUE(absence_note(view).starts_with("this device was removed"));
+}
+
 }  // namespace
 }  // namespace murmur::cli

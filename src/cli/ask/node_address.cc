@@ -38,12 +38,25 @@ Result<std::string> api_key(const std::string& path) {
   return Result<std::string>(boost::system::in_place_value, std::move(key));
 }
 
+/// Returns the URL for what a user gave as --node.
+Result<std::string> meant_url(const std::string& node) {
+  std::string url = full_url(node);
+  if (node.empty()) {
+    const Result<daemon::RunningNode> usual = find_usual_node();
+    if (!usual) { return usual.error(); }
+    url = usual->url;
+  } else if (url.find_first_of(":/") == std::string::npos) {
+    if (const auto named = nodes_named(node); named.size() == 1) { url = named.front().url; }
+  }
+  return Result<std::string>(boost::system::in_place_value, std::move(url));
+}
+
 }  // namespace
 
 void add_node_flags(Options& options, NodeFlags& flags) {
   options.add({"--node,--url", "URL",
-               "Address of the node; a port alone means this device; default: the node that runs "
-               "on this device"},
+               "Address of the node, or the port or name of one on this device; default: the node "
+               "that runs on this device"},
               text_into(flags.url));
   options.add(
       {"--api-key-file", "FILE",
@@ -60,14 +73,9 @@ std::string full_url(const std::string& node) {
 }
 
 Result<NodeAddress> node_address(const NodeFlags& flags) {
-  if (flags.url.empty()) {
-    const Result<daemon::RunningNode> usual = find_usual_node();
-    if (!usual) { return usual.error(); }
-    NodeFlags named = flags;
-    named.url = usual->url;
-    return node_address(named);
-  }
-  const Result<net::ServerUrl> url = net::parse_server_url(full_url(flags.url));
+  const Result<std::string> meant = meant_url(flags.url);
+  if (!meant) { return meant.error(); }
+  const Result<net::ServerUrl> url = net::parse_server_url(*meant);
   if (!url) { return Error{"--node " + flags.url + ": " + url.error().message}; }
   NodeAddress address{.endpoint = url->endpoint};
   if (url->is_secure) {

@@ -6,10 +6,10 @@
 #include <boost/asio/io_context.hpp>
 #include <csignal>
 #include <filesystem>
+#include <functional>
 #include <string_view>
 #include <utility>
 
-#include "cli/ask/node_health.h"
 #include "daemon/data_folder.h"
 #include "models/names.h"
 
@@ -33,6 +33,19 @@ Likelihood likelihood(const daemon::RunningNode& node, const std::string& device
   };
   return normal(node.data_folder) == normal(device_folder) ? Likelihood::OfDevice
                                                            : Likelihood::InCluster;
+}
+
+/// Gives `look` a place from which it can ask nodes. Ctrl-C meanwhile ends the command.
+void look_around(const std::function<void(AskPlace)>& look) {
+  int signal = 0;
+  {
+    boost::asio::io_context context;
+    const Interrupt interrupt(context);
+    const Output output(STDOUT_FILENO);
+    look({context, interrupt, output});
+    signal = interrupt.signal();
+  }
+  if (signal != 0) { (void)std::raise(signal); }  // nothing catches it any more
 }
 
 }  // namespace
@@ -73,21 +86,29 @@ Result<daemon::RunningNode> choose_usual_node(std::vector<daemon::RunningNode> n
   return Error{"several nodes run on this device; choose one with --node URL: " + listed(nodes)};
 }
 
+std::vector<daemon::RunningNode> nodes_here() {
+  std::vector<daemon::RunningNode> nodes;
+  look_around([&](AskPlace place) { nodes = nodes_here(place); });
+  return nodes;
+}
+
 Result<daemon::RunningNode> find_usual_node() {
   const Result<std::string> device_folder = daemon::default_data_folder();
+  return choose_usual_node(nodes_here(), device_folder ? *device_folder : "");
+}
+
+NodeHealth health_of(AskPlace place, const daemon::RunningNode& node) {
+  const Result<NodeAddress> address = node_address({.url = node.url});
+  return address ? fetch_health(place, *address) : NodeHealth();
+}
+
+std::vector<daemon::RunningNode> nodes_named(const std::string& name) {
   std::vector<daemon::RunningNode> nodes;
-  int signal = 0;
-  {
-    boost::asio::io_context context;
-    const Interrupt interrupt(context);
-    const Output output(STDOUT_FILENO);
-    nodes = nodes_here({context, interrupt, output});
-    signal = interrupt.signal();
-  }
-  if (signal != 0) {
-    (void)std::raise(signal);
-  }  // nothing catches it any more: it ends the command
-  return choose_usual_node(std::move(nodes), device_folder ? *device_folder : "");
+  look_around([&](AskPlace place) {
+    nodes = nodes_here(place);
+    std::erase_if(nodes, [&](const auto& node) { return health_of(place, node).name != name; });
+  });
+  return nodes;
 }
 
 }  // namespace murmur::cli

@@ -5,6 +5,7 @@
 
 #include "base/result.h"
 #include "cli/ask/ask_node.h"
+#include "cli/ask/node_health.h"
 #include "daemon/running_nodes.h"
 
 namespace murmur::cli {
@@ -12,6 +13,11 @@ namespace murmur::cli {
 /// Returns this user's nodes, and the one at the default address, which may belong to another user
 /// or the system: its `pid` is 0, and its data folder is unknown.
 [[nodiscard]] std::vector<daemon::RunningNode> nodes_here(AskPlace place);
+[[nodiscard]] std::vector<daemon::RunningNode> nodes_here();
+/// Returns those with this name. Only a node knows its name, and it may be slow to tell.
+[[nodiscard]] std::vector<daemon::RunningNode> nodes_named(const std::string& name);
+/// Returns an empty status if the node does not answer.
+[[nodiscard]] NodeHealth health_of(AskPlace place, const daemon::RunningNode& node);
 
 /// Lists nodes with their models and addresses, for an error.
 [[nodiscard]] std::string listed(const std::vector<daemon::RunningNode>& nodes);

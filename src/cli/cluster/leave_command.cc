@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "cli/ask/node_request.h"
 #include "cli/ask/usual_node.h"
@@ -29,13 +30,13 @@ Result<LeaveOptions, Stop> parse_leave(const CommandLine& line) {
   LeaveOptions leave;
   Options options(
       {"leave",
-       "Tells the running node to leave its cluster, forget the cluster's key, and stop. If no\n"
-       "node is running, or with --data, removes the key from the data folder instead. The\n"
-       "node keeps its identity.",
+       "Tells the running node to leave its cluster, forget the cluster's key, and stop. If it\n"
+       "is not running, removes the key from its data folder instead. The node keeps its\n"
+       "identity. If several nodes run on this device, name one with --node or --data.",
        "[FLAGS]", kLeaveExample});
   add_node_flags(options, leave.node);
   options.add({"--data", "FOLDER",
-               "Data folder of a node that is not running; with --node, used only if that node "
+               "Data folder of the node; with --node, used only if that node "
                "does not answer; default: ~/.local/share/murmur"},
               text_into(leave.data_folder));
   const Result<Arguments, Stop> arguments = options.parse(line);
@@ -84,6 +85,17 @@ Result<void, AskFailure> leave_node(const NodeAddress& node, int& signal) {
   return {};
 }
 
+/// Returns the running nodes that have this data folder; if it is empty, those that have any.
+std::vector<daemon::RunningNode> members_here(const std::string& folder) {
+  std::vector<daemon::RunningNode> nodes = nodes_here();
+  std::erase_if(nodes, [&](const daemon::RunningNode& node) {
+    std::error_code ec;
+    return node.stopping || node.data_folder.empty() ||
+           (!folder.empty() && !std::filesystem::equivalent(node.data_folder, folder, ec));
+  });
+  return nodes;
+}
+
 }  // namespace
 
 int leave_command(const CommandLine& line) {
@@ -91,8 +103,16 @@ int leave_command(const CommandLine& line) {
   if (!leave) { return report(leave.error()); }
   const bool names_node = !leave->node.url.empty();
   const bool names_folder = !leave->data_folder.empty();
-  if (names_folder && !names_node) { return leave_folder(leave->data_folder, ""); }
-  if (!names_node) {
+  if (names_folder && !names_node) {
+    const std::vector<daemon::RunningNode> users = members_here(leave->data_folder);
+    if (users.empty()) { return leave_folder(leave->data_folder, ""); }
+    leave->node.url = users.front().url;
+  } else if (!names_node) {
+    // Leaving is not undone by a restart, so this command does not guess.
+    if (const auto all = members_here(""); all.size() > 1) {
+      return report("leave", "name the node that leaves with --node; running: " + listed(all),
+                    kUsage);
+    }
     const Result<daemon::RunningNode> usual = find_usual_node();
     if (!usual) { return report("leave", usual.error().message, kFailed); }
     const bool is_outside = usual->pid != 0 && usual->data_folder.empty();
@@ -110,7 +130,8 @@ int leave_command(const CommandLine& line) {
   if (signal != 0) { return killed_by(signal); }
   if (left) {
     Output(STDOUT_FILENO)
-        .write("the node has left its cluster and is stopping; to return, run murmur join here\n");
+        .write("the node at " + leave->node.url +
+               " has left its cluster and is stopping; murmur join brings it back\n");
     return kDone;
   }
   const Result<std::string> folder =

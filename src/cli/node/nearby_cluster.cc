@@ -21,6 +21,7 @@
 #include "crypto/key_agreement.h"
 #include "crypto/random_key.h"
 #include "daemon/data_folder.h"
+#include "daemon/running_nodes.h"
 #include "daemon/start.h"
 #include "net/asio.h"
 #include "net/pairing_sockets.h"
@@ -178,17 +179,33 @@ class AdmissionDialog {
   bool asked_again_ = false;
 };
 
+/// Finds the usual reasons why a node cannot start, before a person is asked to admit it.
+Result<void> check_ready_to_join(const daemon::NodeConfig& config) {
+  const std::string& path = config.cluster.data_folder;
+  if (const auto keys = daemon::keyring_in(path); keys && !keys->empty()) {
+    return Error{
+        "this device belongs to a cluster already, where murmur up starts it. If the cluster has a "
+        "new key since then, or you want another cluster, run " +
+        daemon::leave_command_for(path) + " first"};
+  }
+  if (const auto folder = daemon::DataFolder::open(path); !folder) { return folder.error(); }
+  const Result<std::string> entries = daemon::running_nodes_folder();
+  if (!entries) { return {}; }
+  const std::string port = std::to_string(config.port);
+  for (const daemon::RunningNode& node : daemon::running_nodes(*entries)) {
+    if (!node.stops_when_idle && node.url.ends_with(":" + port)) {
+      return Error{"another node has port " + port + "; choose another with --port"};
+    }
+  }
+  return {};
+}
+
 }  // namespace
 
 Result<gossip::JoinToken, int> token_from_nearby(const daemon::NodeConfig& config,
                                                  const std::vector<std::string>& own_addresses) {
-  const auto keys = daemon::keyring_in(config.cluster.data_folder);
-  if (keys && !keys->empty()) {
-    return report("join",
-                  "this device belongs to a cluster already, where murmur up starts it. If the "
-                  "cluster has a new key since then, or you want another cluster, run murmur leave "
-                  "first",
-                  kUsage);
+  if (const Result<void> ready = check_ready_to_join(config); !ready) {
+    return report("join", ready.error().message, kUsage);
   }
   std::vector<std::string> addresses = own_addresses;
   addresses.emplace_back("127.0.0.1");  // for a cluster on this machine only

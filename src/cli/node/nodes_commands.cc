@@ -36,28 +36,21 @@ std::string state_text(const daemon::RunningNode& node, const NodeHealth& health
   return health.jobs == 0 ? "idle" : "busy (" + std::to_string(health.jobs) + ")";
 }
 
-NodeHealth health_of(AskPlace place, const daemon::RunningNode& node) {
-  const Result<NodeAddress> address = node_address({.url = node.url});
-  return address ? fetch_health(place, *address) : NodeHealth();
-}
-
 /// Returns the node with this model, address or name, or the only one if `wanted` is empty.
-Result<daemon::RunningNode> choose_node(AskPlace place,
-                                        const std::vector<daemon::RunningNode>& nodes,
+Result<daemon::RunningNode> choose_node(const std::vector<daemon::RunningNode>& nodes,
                                         const std::string& wanted) {
   std::vector<daemon::RunningNode> found;
   std::copy_if(nodes.begin(), nodes.end(), std::back_inserter(found), [&](const auto& node) {
     return wanted.empty() || node.url == wanted || models::is_same_name(model_name(node), wanted);
   });
-  if (found.empty()) {  // only a node knows its name, and it may be slow to tell
-    std::ranges::copy_if(nodes, std::back_inserter(found),
-                         [&](const auto& node) { return health_of(place, node).name == wanted; });
-  }
+  if (found.empty()) { found = nodes_named(wanted); }
   if (found.size() == 1) { return found.front(); }
   if (found.empty()) {
     return Error{"no node is called '" + wanted + "'; running: " + listed(nodes)};
   }
-  return Error{"name one node, by its model or address, or use --all; running: " + listed(found)};
+  return Error{
+      "name one node, by its model, address or name (see murmur ps), or use --all; running: " +
+      listed(found)};
 }
 
 }  // namespace
@@ -100,18 +93,10 @@ int stop_command(const CommandLine& line) {
     return report(options.wrong_usage("unexpected argument \"" + arguments->words.back() + "\""));
   }
   const std::string wanted = arguments->words.empty() ? "" : arguments->words.front();
-  boost::asio::io_context context;
-  Output output(STDOUT_FILENO);
-  std::vector<daemon::RunningNode> nodes;
-  {
-    const Interrupt interrupt(context);
-    nodes = nodes_here({context, interrupt, output});
-  }
+  std::vector<daemon::RunningNode> nodes = nodes_here();
   if (nodes.empty()) { return report("stop", "no node runs on this device", kFailed); }
   if (!all) {
-    const Interrupt interrupt(context);
-    const auto chosen = choose_node({context, interrupt, output}, nodes, wanted);
-    if (interrupt.raised()) { return killed_by(interrupt.signal()); }
+    const auto chosen = choose_node(nodes, wanted);
     if (!chosen) { return report("stop", chosen.error().message, kFailed); }
     nodes = {*chosen};
   }
@@ -119,7 +104,8 @@ int stop_command(const CommandLine& line) {
     if (const Result<void> stopped = stop_node(node); !stopped) {
       return report("stop", stopped.error().message, kFailed);
     }
-    output.write("the node with " + model_name(node) + " has stopped\n");
+    Output(STDOUT_FILENO)
+        .write("the node with " + model_name(node) + " has stopped (" + node.url + ")\n");
   }
   return kDone;
 }
