@@ -93,7 +93,7 @@ bool asks_for_text(std::string_view sentence) {
          has_any(sentence,
                  {" why", " how do", " how can ", " how should ", " how would ", " how is ",
                   " how are ", " how to ", " what should ", " essay", " story ", " should i ",
-                  " should we ", " what is a good ", " which is better", " you recommend"});
+                  " should we ", " which is better", " a good name", " you recommend"});
 }
 
 /// Returns whether a sentence gives a task that has one result: "Multiply 62 by 9."

@@ -130,6 +130,7 @@ std::string without_numbers_of(const Asked& asked, std::string_view sentence) {
 std::optional<std::string> number_in(std::string_view sentence, const Asked& asked) {
   if (auto number = as_number(without_punctuation(sentence))) { return number; }
   if (parts_of(sentence).predicate.starts_with("not ")) { return std::nullopt; }
+  if (auto formula = as_formula(behind_last(parts_of(sentence).predicate, "="))) { return formula; }
   bool concludes = false;
   for (const std::string_view mark : {" so ", "=", " equals ", " equal ", " gives ", " makes ",
                                       " leaves ", " comes to ", " adds up to ", " to get "}) {
@@ -213,8 +214,8 @@ std::optional<std::string> fact_in(std::string_view sentence, const Asked& asked
 /// Returns the normal form of a phrase or a sentence.
 std::optional<std::string> form_of(std::string_view sentence, const Asked& asked) {
   sentence = without_punctuation(sentence);
+  if (auto several = as_options(sentence, asked.options)) { return several; }
   if (auto option = as_option(sentence)) { return option; }
-  if (auto several = as_options(sentence, asked.options.size())) { return several; }
   if (asked.wanted == Wanted::Option) {
     if (auto option = last_option(sentence)) { return option; }
     if (auto option = quoted_option(sentence, asked.options)) { return option; }
@@ -242,16 +243,6 @@ std::optional<std::string> marked_form(std::string_view sentence, const Asked& a
   return number ? number : number_in(sentence, asked);
 }
 
-/// Returns a result that is more than one number, such as "1 + 1/e" or "pm 2", without its spaces.
-std::optional<std::string> as_formula(std::string_view text) {
-  std::string result(trimmed(behind_last(text, "=")));
-  const bool is_formula = result.find_first_of("+-", 1) != std::string::npos ||
-                          result.starts_with("pm") || result.starts_with("sqrt");
-  if (!is_formula) { return std::nullopt; }
-  std::erase(result, ' ');
-  return result;
-}
-
 /// Returns the answer in the last \boxed{...}.
 std::optional<std::string> boxed(std::string_view text, const Asked& asked) {
   const std::size_t at = text.rfind(kBox);
@@ -264,9 +255,7 @@ std::optional<std::string> boxed(std::string_view text, const Asked& asked) {
     if (text[end] == '}') { --open; }
   }
   if (open > 0) { return std::nullopt; }
-  const std::string content = plain(text.substr(0, end - 1));
-  const auto formula = asked.wanted == Wanted::Number ? as_formula(content) : std::nullopt;
-  return formula ? formula : marked_form(content, asked);
+  return marked_form(plain(text.substr(0, end - 1)), asked);
 }
 
 /// Returns the answer after the last "answer is" or "answer:".
@@ -359,15 +348,25 @@ std::string_view without_thoughts(std::string_view text) {
   return trimmed(text).starts_with("<think>") ? std::string_view() : text;
 }
 
-/// Requires plain() text.
-bool begins_with_refusal(std::string_view text) {
+/// Returns whether a plain() text begins by saying that its writer cannot answer, and does not try
+/// after all.
+bool is_refusal(std::string_view text) {
+  constexpr std::array<std::string_view, 4> kOpenings{" i ", " sorry ", " unfortunately ",
+                                                      " as an ai "};
   constexpr std::array<std::string_view, 11> kRefusals{
       " i don t know ", " i do not know ", " i don t have ", " i do not have ",
       " i can t ",      " i cannot ",      " i m unable ",   " i am unable ",
       " i m not able ", " i am not able ", " i m not sure "};
-  const std::string words = words_of(first_sentence(text));
-  return std::ranges::any_of(kRefusals,
-                             [&](std::string_view it) { return words.find(it) != words.npos; });
+  const std::string opening = words_of(first_sentence(text));
+  if (std::ranges::none_of(kOpenings, [&](auto it) { return opening.starts_with(it); })) {
+    return false;
+  }
+  const std::string words = words_of(text);
+  return std::ranges::any_of(kRefusals, [&](std::string_view refusal) {
+    const std::size_t at = opening.find(refusal);
+    return at != opening.npos && words.find(" but ", at) == words.npos &&
+           words.find(" however ", at) == words.npos;
+  });
 }
 
 }  // namespace
@@ -406,7 +405,7 @@ bool declines(std::string_view text) {
   text = without_thoughts(text);
   if (text.size() > kRefusalBytesMax) { return trimmed(text).empty(); }
   const std::string lower = plain(text);
-  return std::ranges::none_of(lower, is_word) || begins_with_refusal(lower);
+  return lower.find_first_not_of(" \t\r\n.-?!") == std::string::npos || is_refusal(lower);
 }
 
 bool first_sentence_gives(std::string_view text, std::string_view form) {

@@ -26,7 +26,7 @@ namespace murmur::moa {
 [[nodiscard]] std::optional<std::string> final_answer(std::string_view text,
                                                       const Asked& asked = {});
 
-/// Returns whether a text has no word, or is a short refusal in English: "I don't know."
+/// Returns whether a text is only dots or dashes, or is a short refusal in English: "I don't know."
 [[nodiscard]] bool declines(std::string_view text);
 
 /// Returns whether the first sentence of a text contains this answer of a few words, given in its

@@ -214,9 +214,18 @@ TEST(FinalAnswer, IsNotTheSmallTalkAroundIt) {
 
 TEST(FinalAnswer, KeepsAFormulaWhole) {
   const Case cases[] = {
-      {"\\boxed{2\\sqrt{3}}", "2sqrt3"},      {"The diagonal is 2√3.", "2sqrt3"},
-      {"The answer is 2π cm.", "2pi"},        {"She bakes 2 pies.", "2"},
-      {"\\boxed{1 - \\frac{1}{e}}", "1-1/e"}, {"\\boxed{\\pm 2}", "pm2"},
+      {"\\boxed{2\\sqrt{3}}", "2sqrt3"},
+      {"The diagonal is 2√3.", "2sqrt3"},
+      {"The answer is 2π cm.", "2pi"},
+      {"The answer is 2*sqrt(3).", "2sqrt3"},
+      {"\\boxed{-\\frac{2 \\pi}{3}}", "-2pi/3"},
+      {"She bakes 2 pies.", "2"},
+      {"\\boxed{7\\text{ t-shirts}}", "7"},
+      {"\\boxed{x \\approx -2}", "-2"},
+      {"It is 3 pm.", "3"},
+      {"The answer is 350 (500 - 150)", "350"},
+      {"\\boxed{1 - \\frac{1}{e}}", "1-1/e"},
+      {"\\boxed{\\pm 2}", "pm2"},
       {"\\boxed{3 - 5 = -2}", "-2"},
   };
   for (const Case& c : cases) {
@@ -237,6 +246,21 @@ TEST(FinalAnswer, IsMissingInARefusal) {
     EXPECT_EQ(final_answer(text, asked), std::nullopt) << text;
   }
   EXPECT_EQ(final_answer("I'm not sure. I think the answer is Canberra.", asked), "canberra");
+}
+
+TEST(FinalAnswer, MayFollowADoubt) {
+  EXPECT_EQ(final_answer("I can't see them, but 3 + 4 = 7.\nSo he has 7.", {Wanted::Number}), "7");
+  EXPECT_FALSE(declines("Elvis sang I Can't Help Falling in Love."));
+  EXPECT_EQ(final_answer("+"), "+");
+}
+
+TEST(FinalAnswer, MayBeSeveralOptions) {
+  const Asked asked = asked_by("Which are red? A) Mars B) blood C) snow D) A and C");
+  for (const char* text : {"Answer: A,B", "(A) and (B)", "B and A"}) {
+    EXPECT_EQ(final_answer(text, asked), "a, b") << text;
+  }
+  EXPECT_EQ(final_answer("A and C", asked), "d");
+  EXPECT_EQ(final_answer("The answer is B, not option D", asked), "b");
 }
 
 }  // namespace

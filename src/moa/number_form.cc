@@ -134,25 +134,15 @@ std::string as_time(std::string_view numeral, std::string_view behind) {
   return std::to_string(hour % 12 + (is_pm ? 12 : 0)).append(numeral.substr(numeral.find(':')));
 }
 
-/// Returns the factor at the start of a text that no decimal can stand for: "pi", "sqrt2".
-std::string_view irrational_factor(std::string_view text) {
-  const std::string_view word(text.begin(), std::ranges::find_if_not(text, is_word));
-  return word == "pi" || word.starts_with("sqrt") ? word : std::string_view();
-}
-
 /// Returns the number whose first digit is at `at`, if there is one, and moves `at` past it.
 std::optional<std::string> number_at(std::string_view text, std::size_t& at) {
   std::size_t first = at;
   const std::string_view numeral = numeral_at(text.substr(at));
   at += numeral.size();
   if (first > 0 && is_letter(text[first - 1])) { return std::nullopt; }
-  // A time, a power or a product stays whole: its first number alone would be another answer.
+  // A time or a power stays whole: its first number alone would be another answer.
   if (numeral.find(':') != std::string_view::npos) { return as_time(numeral, text.substr(at)); }
   if (numeral.find('^') != std::string_view::npos) { return std::string(numeral); }
-  if (const std::string_view factor = irrational_factor(text.substr(at)); !factor.empty()) {
-    at += factor.size();
-    return std::string(text.substr(first, at - first));
-  }
   const auto stands_before = [&](char sign, std::string_view after_one_of) {
     return first > 0 && text[first - 1] == sign &&
            (first == 1 || after_one_of.find(text[first - 2]) != std::string_view::npos);
@@ -195,6 +185,29 @@ std::optional<std::string> as_number(std::string_view text) {
   const std::size_t slash = text.find('/');
   if (slash == std::string_view::npos) { return as_decimal(text); }
   return as_fraction(text.substr(0, slash), text.substr(slash + 1));
+}
+
+std::optional<std::string> as_formula(std::string_view text) {
+  std::string formula;
+  bool has_operation = false;
+  text = without_punctuation(text.substr(0, text.find(" (")));  // a remark: "350 (500 - 150)"
+  while (!text.empty()) {
+    const std::string_view word(text.begin(), std::ranges::find_if_not(text, is_letter));
+    const std::string_view part = word.empty() ? text.substr(0, 1) : word;
+    text.remove_prefix(part.size());
+    const bool is_name = word == "pi" || word == "pm" || word == "sqrt";
+    if (word.size() > 1 && !is_name) {
+      if (text.empty() && !formula.ends_with('-')) { break; }  // a unit
+      return std::nullopt;
+    }
+    if (word.empty() && part.find_first_of("0123456789.+-*/^() ") != 0) { return std::nullopt; }
+    const bool is_time = word == "pm" && text.empty();
+    const bool joins = (part == "+" || part == "-") && !formula.empty();
+    has_operation = has_operation || (is_name && !is_time) || joins;
+    if (part.find_first_of("*() ") != 0) { formula += part; }
+  }
+  const bool has_digit = std::ranges::any_of(formula, is_digit);
+  return has_operation && has_digit ? std::optional(formula) : std::nullopt;
 }
 
 std::optional<std::string> first_number(std::string_view part) {

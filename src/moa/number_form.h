@@ -11,6 +11,9 @@ namespace murmur::moa {
 
 /// Reads all of a text as a number: "1,200.50" is "1200.5", "15/2" is "7.5", "25%" is "25".
 [[nodiscard]] std::optional<std::string> as_number(std::string_view text);
+/// Reads a result that no decimal stands for, such as "2 sqrt(3) cm" or "1 - 1/e". Returns it
+/// without its spaces, brackets and unit.
+[[nodiscard]] std::optional<std::string> as_formula(std::string_view text);
 /// Returns the first number in a part of a sentence. Skips the day of a date. "2 million" is
 /// "2000000"; "3:45" and "2^10" stay as they are, but "3:45 pm" is "15:45".
 [[nodiscard]] std::optional<std::string> first_number(std::string_view part);

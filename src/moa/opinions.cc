@@ -22,7 +22,6 @@ std::string answer_of(const ProposalTrace& proposal, const std::string& read,
                       std::span<const std::string> answers, Wanted kind, bool had_room) {
   if (!is_usable(proposal) || std::ranges::all_of(answers, &std::string::empty)) { return {}; }
   if (proposal.outcome != ProposalOutcome::Done) { return had_room ? proposal.text : ""; }
-  if (read.empty() && declines(proposal.text)) { return proposal.node + " declines"; }
   const bool may_be_misread =
       read.empty() || (kind == Wanted::Fact && std::ranges::count(answers, read) == 1);
   if (!may_be_misread) { return read; }
@@ -30,7 +29,8 @@ std::string answer_of(const ProposalTrace& proposal, const std::string& read,
   const bool may_agree = std::ranges::any_of(answers, [&](const std::string& other) {
     return !other.empty() && other != read && mentions(text, other);
   });
-  return may_agree ? "" : proposal.text;
+  if (may_agree) { return {}; }
+  return declines(proposal.text) ? proposal.node + " declines" : proposal.text;
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <initializer_list>
+#include <set>
 #include <utility>
 
 #include "base/trim.h"
@@ -50,11 +51,14 @@ bool rejects_next(std::string_view text) {
   const auto ends_with_any = [&](std::initializer_list<std::string_view> ends) {
     return std::ranges::any_of(ends, [&](std::string_view end) { return words.ends_with(end); });
   };
-  while (words.size() > 2 && (words[words.size() - 3] == ' ' ||  // a single letter
-                              ends_with_any({" or ", " nor ", " and ", " option ", " options "}))) {
-    words.resize(words.rfind(' ', words.size() - 2) + 1);
+  const auto drop_word = [&] { words.resize(words.rfind(' ', words.size() - 2) + 1); };
+  if (words.ends_with(" option ")) { drop_word(); }
+  while (ends_with_any({" or ", " nor "})) {
+    drop_word();
+    if (words.size() > 1) { drop_word(); }  // the option before it
   }
-  return ends_with_any({" not ", " than ", " instead of ", " eliminated ", " rules out "});
+  return words.starts_with(" eliminated ") ||
+         ends_with_any({" not ", " isn t ", " rather than ", " instead of ", " rules out "});
 }
 
 }  // namespace
@@ -68,8 +72,8 @@ std::vector<std::string> listed_options(std::string_view question) {
 }
 
 std::optional<std::string> as_option(std::string_view phrase) {
-  constexpr std::array<std::string_view, 8> kAfterLetter{
-      ") ", ". ", ": ", " - ", "), ", " because ", ", because ", " since "};
+  constexpr std::array<std::string_view, 9> kAfterLetter{
+      ") ", ". ", ": ", " - ", "), ", " because ", ", because ", " since ", ", not "};
   if (phrase.starts_with("option ")) { phrase.remove_prefix(7); }
   if (phrase.starts_with('(')) { phrase.remove_prefix(1); }
   if (phrase.empty() || !is_letter(phrase[0])) { return std::nullopt; }
@@ -80,16 +84,22 @@ std::optional<std::string> as_option(std::string_view phrase) {
   return is_label ? std::optional(std::string(1, phrase[0])) : std::nullopt;
 }
 
-std::optional<std::string> as_options(std::string_view phrase, std::size_t listed) {
+std::optional<std::string> as_options(std::string_view phrase,
+                                      std::span<const std::string> options) {
   const std::string words = words_of(phrase);
-  std::string letters;
+  if (std::ranges::count(options, words) > 0) { return std::nullopt; }  // "d) a and b"
+  std::set<char> letters;
   for (std::size_t at = 1; at < words.size(); at = words.find(' ', at) + 1) {
     if (words.compare(at, 4, "and ") == 0) { continue; }
-    const bool is_label = is_letter(words[at]) && words[at + 1] == ' ';
-    if (!is_label || static_cast<std::size_t>(words[at] - 'a') >= listed) { return std::nullopt; }
-    letters.append(letters.empty() ? "" : ", ").push_back(words[at]);
+    const bool is_label = is_letter(words[at]) && words[at + 1] == ' ' &&
+                          static_cast<std::size_t>(words[at] - 'a') < options.size();
+    if (!is_label) { return std::nullopt; }
+    letters.insert(words[at]);
   }
-  return letters.size() > 1 ? std::optional(letters) : std::nullopt;
+  if (letters.size() < 2) { return std::nullopt; }
+  std::string form;
+  for (const char letter : letters) { form.append(form.empty() ? "" : ", ").push_back(letter); }
+  return form;
 }
 
 std::optional<std::string> last_option(std::string_view line) {
@@ -103,6 +113,7 @@ std::optional<std::string> last_option(std::string_view line) {
     }
   }
   if (const std::size_t named = line.rfind("option "); named != std::string_view::npos) {
+    if (rejects_next(line.substr(0, named))) { return std::nullopt; }
     const std::string_view word = line.substr(named + 7);
     return as_option(without_punctuation(word.substr(0, word.find(' '))));
   }

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <cstddef>
 #include <optional>
 #include <span>
 #include <string>
@@ -18,8 +17,9 @@ namespace murmur::moa {
 
 /// Reads the start of a phrase: "b", "(b)", "b) paris", "b - paris", "b because" or "option b".
 [[nodiscard]] std::optional<std::string> as_option(std::string_view phrase);
-/// Reads a phrase of only two or more of the first `listed` letters. "a,b and (d)" gives "a, b, d".
-[[nodiscard]] std::optional<std::string> as_options(std::string_view phrase, std::size_t listed);
+/// Reads a phrase that names several options and nothing else. "b,a and (d)" gives "a, b, d".
+[[nodiscard]] std::optional<std::string> as_options(std::string_view phrase,
+                                                    std::span<const std::string> options);
 /// Returns the option whose letter a line names last: "b)", "(b)", "option b" or "antwort: b".
 /// Skips labels that the line rejects: "not (d)".
 [[nodiscard]] std::optional<std::string> last_option(std::string_view line);

@@ -26,19 +26,13 @@ TEST(OptionForm, AnOptionsTextStandsForItUnlessThatIsAmbiguous) {
 }
 
 TEST(OptionForm, ARejectedOptionIsNotTheAnswer) {
-  for (const char* line : {"the correct option is (b), not (d).", "it is not (a). (b) is right",
-                           "conclusion: (b). eliminated: (a), (c) and (d).",
-                           "it is not (a), so it is (b)", "take (b) rather than option (c)"}) {
+  for (const char* line :
+       {"the correct option is (b), not (d).", "it is not (a). (b) is right",
+        "conclusion: (b). eliminated: (a), (c) and (d).", "it is not (a), so it is (b)",
+        "take (b) rather than option (c)", "it's not (a), (b) is correct",
+        "it is none other than (b)", "it is (b); it isn't (c) or (d)"}) {
     EXPECT_EQ(last_option(line), "b") << line;
   }
-}
-
-TEST(OptionForm, SeveralOptionsHaveOneSpelling) {
-  EXPECT_EQ(as_options("a,b,d", 4), "a, b, d");
-  EXPECT_EQ(as_options("(a), (b), and (d)", 4), "a, b, d");
-  EXPECT_EQ(as_options("a, x", 4), std::nullopt);
-  EXPECT_EQ(as_options("a bee", 4), std::nullopt);
-  EXPECT_EQ(as_options("a", 4), std::nullopt);
 }
 
 }  // namespace

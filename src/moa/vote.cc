@@ -132,8 +132,11 @@ std::optional<Verdict> weighted_vote(std::span<const Ballot> ballots, const Aske
     const std::string& answer = answers[order[rank]];
     if (trimmed(ballot.text).empty()) { continue; }
     Said said = answer.empty() ? Said{true, folded(ballot.text)} : Said{false, answer};
-    // Two members that do not know the answer are no evidence against one that does.
-    if (answer.empty() && declines(ballot.text)) { said.second += std::to_string(rank); }
+    // Each refusal is a group of its own: two members that do not know the answer are no evidence
+    // against one that does.
+    if (answer.empty() && declines(ballot.text)) {
+      said.second = "refusal " + std::to_string(rank);
+    }
     Group& group = groups.try_emplace(std::move(said), Group{rank}).first->second;
     const bool is_new = group.models.insert(ballot.model).second;
     group.weight += vote_weight(ballot.accuracy, asked.wanted) * (is_new ? 1 : kSameModelWeight);
