@@ -71,18 +71,17 @@ Duration layer_wait(const LayerTrace& layer, Duration took) {
   const auto usable = static_cast<std::int64_t>(usable_count(layer));
   const auto missing = static_cast<std::int64_t>(pending_count(layer));
   const Duration with_grace = took + took / 2 * missing / usable;
+  const bool awaits_stranger = std::ranges::any_of(layer.proposals, is_missing_stranger);
+  const Duration floor = awaits_stranger ? kFewWait : kMostWait;
   const ProposalTrace& first = layer.proposals.front();
   const bool checks_claim = !first.confirmed && layer.proposals.size() > 2;
   if (is_usable(first) && !checks_claim && excels(first, layer, is_missing)) {
-    return std::max(with_grace, kMostWait);
+    return std::max(with_grace, floor);
   }
-  Duration least = missing < usable ? kMostWait : kFewWait * missing / usable;
+  Duration least = missing < usable ? floor : kFewWait * missing / usable;
   if (is_missing(first) && excels(first, layer, is_usable)) {
     const double seconds = std::min(kSlowerMax * first.expected_seconds, kExpectedSecondsMax);
     least = std::max({least, kFewWait, from_seconds(seconds)});
-  }
-  if (std::ranges::any_of(layer.proposals, is_missing_stranger)) {
-    least = std::max(least, kFewWait);
   }
   const auto as_expected = std::chrono::duration_cast<Duration>(took * slowness_of_missing(layer));
   return std::max({with_grace, least, as_expected});

@@ -57,6 +57,9 @@ TEST(LayerWait, AStrangerGetsTimeToShowItsModel) {
   LayerTrace trace = layer(proposal(ProposalOutcome::Pending, 0.25));
   trace.proposals.back().is_stranger = true;
   EXPECT_EQ(layer_wait(trace, 1s), 30s);
+  trace.proposals.front().accuracy = 0.6;
+  trace.proposals.front().confirmed = true;
+  EXPECT_EQ(layer_wait(trace, 1s), 30s) << "also if the best known member has answered";
 }
 
 }  // namespace

@@ -25,7 +25,7 @@ struct Member {
   bool busy = false;   ///< it has no free slot
   Credibility credibility = Credibility::Unproven;
   std::string model_name = {};  ///< for people; empty: not known
-  bool is_stranger = false;     ///< nothing is known of its model until it has finished an answer
+  bool is_stranger = false;     ///< its model is not known, and it was never asked beside others
 
   /// Sets its skills and credibility to what this node has learned.
   void rate(const Reliability& reliability);

@@ -71,7 +71,7 @@ struct ProposalTrace : GenerationTrace {
   double accuracy = 0.5;        ///< expected for this kind of question
   double expected_seconds = 0;  ///< 0: not known
   bool confirmed = false;       ///< its credibility was Confirmed
-  bool is_stranger = false;     ///< nothing was known of its model
+  bool is_stranger = false;     ///< see Member
   bool busy = false;            ///< it had no free slot, and has shown no work on the answer since
 };
 

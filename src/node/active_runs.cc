@@ -294,12 +294,13 @@ void ActiveRuns::drop_pending(ActiveRun& active, Effects& out) {
 /// Ends what is still under way although the next step is due: late proposals, or a text of the
 /// node's own model that is late or loops. Late peers are not marked as down: they may just be
 /// slow, and a dead one shows by its connection. A peer that kept a client waiting for its answer
-/// is, unless the client was in a hurry.
+/// is, unless the client was in a hurry or the peer was known to be busy.
 void ActiveRuns::stop_waiting(Instant now, ActiveRun& active, Effects& out) {
   if (!active.run.writing()) {
     const moa::Plan& plan = active.run.plan();
     const bool is_in_a_hurry = plan.deadline || plan.strategy.effort == moa::Effort::Fast;
-    if (active.run.shows_layer() && !is_in_a_hurry) {
+    if (active.run.shows_layer() && !is_in_a_hurry &&
+        !active.run.trace().layers.back().proposals.front().busy) {
       for (const auto& [seat, call] : active.calls) { peers_.failed(calls_.at(call).peer, now); }
     }
     drop_pending(active, out);

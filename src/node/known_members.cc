@@ -75,11 +75,15 @@ moa::Member KnownMembers::describe(Instant now, const Candidate& node, std::size
     member.busy = load && load->free_slots == 0;
   }
   const PeerTraits& traits = node.traits;
-  member.is_stranger = traits.model.empty();
-  member.model = member.is_stranger ? model_key(member.name, "") : traits.model;
+  // A peer of which nothing is known yet is told from others by its name.
+  member.model = traits.model.empty() ? model_key(member.name, "") : traits.model;
   member.parameters = traits.parameters;
   member.context_tokens = traits.context_tokens;
   member.rate(reliability_);
+  member.is_stranger =
+      traits.model.empty() && std::ranges::all_of(moa::kClosedKinds, [&](moa::Wanted kind) {
+        return member.skills[kind].asked == 0;
+      });
   const double speed = traits.tokens_per_s > 0 ? traits.tokens_per_s : kUnknownSpeed;
   const double answer_seconds = kAnswerTokens / speed;
   const std::size_t turns = slots == 0 ? 0 : jobs / slots;  // before its next job can start

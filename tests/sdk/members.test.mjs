@@ -40,6 +40,17 @@ test('a text is the strongest member\'s, whichever node is asked', async (t) => 
   }
 });
 
+test('a slow named peer gets the time to show that it is the strongest', async (t) => {
+  const slow = script(t, 'strong-32b', [{ answer: '408', ttft_ms: 1500 }], plain);
+  const strong = await startNode(t, 'strong', ['--script', slow]);
+  const own = ['--script', script(t, 'own-1.5b', [{ answer: '398' }], plain)];
+  const node = await startNode(t, 'own', [...own, '--peer', `strong=${strong.url}`]);
+  const first = await node.client.chat.completions.create(traced('What is 17 * 24?'));
+  assert.ok(first.murmur.layers[0].proposals.every(({ outcome }) => outcome === 'done'));
+  const second = await node.client.chat.completions.create(traced('What is 24 * 17?'));
+  assert.equal(second.choices[0].message.content, '408');
+});
+
 test('if the strongest member dies while it writes, the next one continues its text', async (t) => {
   const numbers = Array.from({ length: 100 }, (_, i) => `${i} `).join('');
   const essay = {
