@@ -218,6 +218,9 @@ TEST(ChatTranslation, AnthropicsSettingsForThinkingReachTheModel) {
                    R"({"messages":[{"role":"user","content":"Hi"}],"thinking":)" + thinking + "}");
   };
   EXPECT_EQ(with(R"({"type":"disabled"})").at("chat_template_kwargs").at("enable_thinking"), false);
+  EXPECT_EQ(
+      with(R"({"type":"disabled"},"chat_template_kwargs":{"a":1})").at("chat_template_kwargs"),
+      json::parse(R"({"a":1,"enable_thinking":false})"));
   EXPECT_EQ(with(R"({"type":"enabled","budget_tokens":99})").at("thinking_budget_tokens"), 99);
 }
 

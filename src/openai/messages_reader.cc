@@ -88,8 +88,14 @@ void write_messages_choice(JsonWriter& chat, const Field& choice) {
 
 void write_messages_thinking(JsonWriter& chat, const Field& body) {
   const Field thinking = body["thinking"];
-  if (thinking["type"].text() == "disabled" && !body["chat_template_kwargs"].exists()) {
-    chat.key("chat_template_kwargs").begin_object().member("enable_thinking", false).end_object();
+  const Field given = body["chat_template_kwargs"];
+  const bool turns_off =
+      thinking["type"].text() == "disabled" && !given["enable_thinking"].exists();
+  if (turns_off || given.exists()) {
+    chat.key("chat_template_kwargs").begin_object();
+    for (const std::string_view name : given.keys()) { chat.key(name).raw(given[name].json()); }
+    if (turns_off) { chat.member("enable_thinking", false); }
+    chat.end_object();
   }
   if (thinking["budget_tokens"].exists() && !body["thinking_budget_tokens"].exists()) {
     chat.key("thinking_budget_tokens").raw(thinking["budget_tokens"].json());
@@ -127,7 +133,7 @@ void translate_messages(const Field& body, Attachments attachments, JsonWriter& 
   write_same_members(
       chat, body,
       {"messages", "system", "tools", "tool_choice", "stop_sequences", "stop", "output_config",
-       "output_format", "thinking", "metadata", "n", "stream_options"});
+       "output_format", "thinking", "chat_template_kwargs", "metadata", "n", "stream_options"});
 }
 
 }  // namespace murmur::openai
