@@ -31,8 +31,10 @@ Result<StartingKeys> without_keys(const DataFolder& folder, const gossip::Keyrin
                  config.address};
   }
   if (!kept.empty()) {
-    return Error{folder.path() + " belongs to a cluster with a key; leave that cluster first (" +
-                 leave_command_for(folder.path()) + "), or choose another folder with --data"};
+    return Error{
+        folder.path() +
+        " belongs to a cluster with a key; leave that cluster first (murmur leave --data " +
+        folder.path() + "), or choose another folder with --data"};
   }
   return StartingKeys();
 }

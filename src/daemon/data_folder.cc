@@ -53,8 +53,8 @@ bool is_unused(const std::string& path) {
   return !ec;
 }
 
-/// Otherwise others could read the node's secrets or replace its keys. An unused folder, such as
-/// one from mkdir, is made private.
+/// Fails if others could read the node's secrets or replace its keys. Makes an unused folder, such
+/// as one from mkdir, private instead.
 Result<void> ensure_private(const std::string& path) {
   struct stat status {};
   if (::stat(path.c_str(), &status) != 0) {
@@ -155,7 +155,7 @@ Result<gossip::Keyring> keyring_in(const std::string& folder) {
   if (!text) { return text.error(); }
   Result<gossip::Keyring> read = keyring_from_json(*text);
   if (!read) {
-    return Error{path + ": " + read.error().message + "; run " + leave_command_for(folder) +
+    return Error{path + ": " + read.error().message + "; run murmur leave --data " + folder +
                  " to remove it, then murmur join TOKEN to get a new one"};
   }
   return read;
@@ -270,13 +270,6 @@ Result<void> DataFolder::forget_cluster() {
     }
   }
   return {};
-}
-
-std::string leave_command_for(const std::string& folder) {
-  const Result<std::string> usual = default_data_folder();
-  std::error_code ec;
-  const bool is_usual = usual && fs::equivalent(*usual, folder, ec);
-  return is_usual ? "murmur leave" : "murmur leave --data " + folder;
 }
 
 Result<std::string> default_data_folder() {

@@ -101,9 +101,6 @@ class DataFolder {
   FileLock lock_;
 };
 
-/// Returns the command that takes the node with this folder out of its cluster, and no other node.
-[[nodiscard]] std::string leave_command_for(const std::string& folder);
-
 /// Returns $XDG_DATA_HOME/murmur, or ~/.local/share/murmur. The error says that there is neither,
 /// and what to do.
 [[nodiscard]] Result<std::string> default_data_folder();

@@ -57,8 +57,9 @@ test('of two nodes on one device, each command reaches the one that is meant', a
   const third = ['--data', join(home, 'third'), '--port', desk.port];
   assert.match((await murmur('join', ...flags('third'), ...third)).stderr, /another node has port/);
 
-  assert.match((await murmur('leave')).stderr, /name the node that leaves/);
+  assert.match((await murmur('leave')).stderr, /choose the one that leaves/);
+  assert.equal((await murmur('stop', `http://127.0.0.1:${desk.port}`)).code, 0);
+  assert.match((await murmur('leave')).stderr, /choose the one that leaves/, 'desk is only off');
   assert.ok((await murmur('leave', '--data', folder)).stdout.includes(attic.port));
   await attic.ended;
-  assert.equal((await murmur('ask', 'Who?')).stdout.trim(), 'I am desk');
 });

@@ -39,8 +39,9 @@ const std::array<CommandForm, 13> kForms{{
 }};
 
 const char* const kOtherInput =
-    "For several lines, put them between \"\"\", end each with \\, or paste them. Type a\n"
-    "space first if a question begins with /. Ctrl-C stops an answer, or clears the line.\n";
+    "A question may have several lines: enclose it in \"\"\", or paste it. A line that ends\n"
+    "with \\ continues, too. Type a space first if a question begins with /. Ctrl-C stops\n"
+    "an answer, or clears the line.\n";
 
 std::string usage_of(const CommandForm& form) {
   const std::string gap = form.argument.empty() ? "" : " ";
@@ -56,7 +57,7 @@ std::string_view own_name(std::string_view name) {
 Error unknown(std::string_view name) {
   if (name == "/set") {  // Ollama's
     return Error{
-        "there is no /set; /system sets the system prompt, and --ctx N of murmur run or up the "
+        "there is no /set; /system sets the system prompt, and murmur run --ctx N sets the "
         "context"};
   }
   std::vector<std::string> known;

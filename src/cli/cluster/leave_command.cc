@@ -3,6 +3,7 @@
 #include <boost/asio/io_context.hpp>
 #include <filesystem>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -96,23 +97,41 @@ std::vector<daemon::RunningNode> members_here(const std::string& folder) {
   return nodes;
 }
 
+/// Returns the data folder of this user's only member, running or in the default folder; empty if
+/// there is none. Fails if there are several: a restart does not undo a wrong guess.
+Result<std::string> only_cluster_folder() {
+  std::set<std::string> folders;
+  for (const daemon::RunningNode& node : members_here("")) { folders.insert(node.data_folder); }
+  if (const auto usual = daemon::default_data_folder(); usual && !daemon::in_use(*usual)) {
+    const auto keys = daemon::keyring_in(*usual);
+    if (!keys || !keys->empty()) { folders.insert(*usual); }
+  }
+  if (folders.size() < 2) {
+    return Result<std::string>(boost::system::in_place_value,
+                               folders.empty() ? "" : *folders.begin());
+  }
+  std::string choices;
+  for (const std::string& folder : folders) { choices += "\n  murmur leave --data " + folder; }
+  return Error{"this device has several nodes; choose the one that leaves:" + choices};
+}
+
 }  // namespace
 
 int leave_command(const CommandLine& line) {
   Result<LeaveOptions, Stop> leave = parse_leave(line);
   if (!leave) { return report(leave.error()); }
   const bool names_node = !leave->node.url.empty();
+  if (!names_node && leave->data_folder.empty()) {
+    const Result<std::string> only = only_cluster_folder();
+    if (!only) { return report("leave", only.error().message, kUsage); }
+    leave->data_folder = *only;
+  }
   const bool names_folder = !leave->data_folder.empty();
   if (names_folder && !names_node) {
     const std::vector<daemon::RunningNode> users = members_here(leave->data_folder);
     if (users.empty()) { return leave_folder(leave->data_folder, ""); }
     leave->node.url = users.front().url;
   } else if (!names_node) {
-    // Leaving is not undone by a restart, so this command does not guess.
-    if (const auto all = members_here(""); all.size() > 1) {
-      return report("leave", "name the node that leaves with --node; running: " + listed(all),
-                    kUsage);
-    }
     const Result<daemon::RunningNode> usual = find_usual_node();
     if (!usual) { return report("leave", usual.error().message, kFailed); }
     const bool is_outside = usual->pid != 0 && usual->data_folder.empty();

@@ -179,14 +179,15 @@ class AdmissionDialog {
   bool asked_again_ = false;
 };
 
-/// Finds the usual reasons why a node cannot start, before a person is asked to admit it.
+}  // namespace
+
 Result<void> check_ready_to_join(const daemon::NodeConfig& config) {
   const std::string& path = config.cluster.data_folder;
   if (const auto keys = daemon::keyring_in(path); keys && !keys->empty()) {
     return Error{
         "this device belongs to a cluster already, where murmur up starts it. If the cluster has a "
-        "new key since then, or you want another cluster, run " +
-        daemon::leave_command_for(path) + " first"};
+        "new key since then, or you want another cluster, run murmur leave --data " +
+        path + " first"};
   }
   if (const auto folder = daemon::DataFolder::open(path); !folder) { return folder.error(); }
   const Result<std::string> entries = daemon::running_nodes_folder();
@@ -200,13 +201,8 @@ Result<void> check_ready_to_join(const daemon::NodeConfig& config) {
   return {};
 }
 
-}  // namespace
-
 Result<gossip::JoinToken, int> token_from_nearby(const daemon::NodeConfig& config,
                                                  const std::vector<std::string>& own_addresses) {
-  if (const Result<void> ready = check_ready_to_join(config); !ready) {
-    return report("join", ready.error().message, kUsage);
-  }
   std::vector<std::string> addresses = own_addresses;
   addresses.emplace_back("127.0.0.1");  // for a cluster on this machine only
   const std::string name = config.name.empty() ? daemon::host_name() : config.name;

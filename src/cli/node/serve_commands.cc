@@ -91,7 +91,10 @@ int join_command(const CommandLine& line) {
   Result<daemon::NodeConfig, Stop> config = parse_join(line, in_figures(addresses));
   if (!config) { return report(config.error()); }
   if (!config->cluster.token) {
-    // Before a person is asked to admit a device that may then lack its model.
+    // Before a person is asked to admit a device that then cannot start.
+    if (const Result<void> ready = check_ready_to_join(*config); !ready) {
+      return report("join", ready.error().message, kUsage);
+    }
     if (const auto got = get_model("join", *config); !got) { return got.error(); }
     const Result<gossip::JoinToken, int> token = token_from_nearby(*config, in_figures(addresses));
     if (!token) { return token.error(); }

@@ -56,7 +56,7 @@ function Remove({ name }: { name: string }) {
 
 function Card({ device }: { device: Device }) {
   const w = words.value;
-  // As in `murmur peers`: with fewer than five answers, the figure is little more than a guess.
+  // With fewer than five answers, the figure is little more than a guess.
   const best = device.skills.find(({ accuracy, checked }) => accuracy >= 0.5 && checked >= 5);
   const model = device.model ? `${device.model}${device.onGpu ? `, ${w.onGpu}` : ''}` : w.noModel;
   return (
