@@ -88,6 +88,7 @@ struct Resources {
   bool aggregates = false;  ///< the node's own model was trained to aggregate
   /// Who may be asked now, this node included. Only for a strategy that chooses members.
   std::vector<Member> members = {};
+  bool needs_own_model = false;  ///< the client wants several answers, so `members` has no others
 };
 
 /// Shows a strategy the state of its run.

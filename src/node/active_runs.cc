@@ -339,7 +339,8 @@ moa::Resources ActiveRuns::resources(Instant now, const ActiveRun& active) {
     resources.members = members_.available(now, std::move(open_calls), rng_);
   }
   // Only the own engine writes several answers to one request.
-  if (prompt::generations_in(active.form) > 1) {
+  resources.needs_own_model = prompt::generations_in(active.form) > 1;
+  if (resources.needs_own_model) {
     std::erase_if(resources.members, [](const auto& it) { return !it.own; });
   }
   return resources;

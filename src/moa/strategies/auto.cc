@@ -131,6 +131,7 @@ std::string why_alone(const RunView& run, const Member& chosen,
                       const std::vector<Member>& members) {
   constexpr double kNoticeablyMore = 0.02;
   if (!run.first_asked.empty()) { return std::string(run.first_asked) + " gave no answer"; }
+  if (run.resources.needs_own_model) { return "only the asked node writes several answers (n)"; }
   if (run.resources.members.size() == 1) { return "no other node can be asked"; }
   const auto accuracy = [&](const Member& it) { return it.skills[kind_of(run)].accuracy; };
   const Member& strongest = *std::ranges::max_element(members, {}, accuracy);
@@ -138,7 +139,24 @@ std::string why_alone(const RunView& run, const Member& chosen,
       strongest.seconds > chosen.seconds) {
     return strongest.name + " knows more, but is " + (strongest.busy ? "busy" : "slower");
   }
-  return why_this_one(chosen.name, kind_of(run));
+  return run.plan.formed ? chosen.name + " is the best choice for tools and formats"
+                         : why_this_one(chosen.name, kind_of(run));
+}
+
+/// Returns how long a member that answers alone may show no sign of work. A client in a hurry gets
+/// the answer of an idle member in time, even if the news that the first one is busy has not come.
+Duration start_limit(const RunView& run, const Member& chosen, const std::vector<Member>& members) {
+  constexpr Duration kFastWaitMax = std::chrono::seconds(10);
+  if (run.plan.wait_for_all) { return Duration::max(); }
+  const Effort effort = run.plan.strategy.effort;
+  Duration limit = worth_waiting(chosen, members, kind_of(run), effort);
+  const bool has_substitute = std::ranges::any_of(run.resources.members, [&](const Member& it) {
+    return it.node != chosen.node && !it.busy && is_believed(it.credibility);
+  });
+  if (!has_substitute) { return limit; }
+  if (effort == Effort::Fast) { limit = std::min(limit, kFastWaitMax); }
+  if (run.plan.deadline) { limit = std::min(limit, *run.plan.deadline / 2); }
+  return limit;
 }
 
 /// Asks the members that are worth it.
@@ -166,9 +184,7 @@ Step ask_members(const RunView& run) {
   for (const std::size_t i : panel) { ask.members.push_back(members[i]); }
   if (ask.shown) {
     ask.reason = why_alone(run, first, members);
-    if (!run.plan.wait_for_all) {
-      ask.starts_within = worth_waiting(first, members, kind, run.plan.strategy.effort);
-    }
+    ask.starts_within = start_limit(run, first, members);
   }
   return ask;
 }

@@ -370,10 +370,25 @@ TEST_F(AutoAmongMembers, AQuestionLeavesABusyMemberSoonerIfItsClientIsInAHurry) 
     ask(kEssay, {0.3, 0.45}, {.strategy = plan});  // models of 0.5 B and 1.5 B
     members_[1].busy = true;
     ASSERT_EQ(open(), "node-2");
-    EXPECT_FALSE(run_->due(at(20s)));
-    EXPECT_EQ(run_->due(at(30s)), plan == Strategy::kFast);
+    EXPECT_FALSE(run_->due(at(9s)));
+    EXPECT_EQ(run_->due(at(10s)), plan == Strategy::kFast);
   }
   EXPECT_EQ(std::get<Generate>(step(at(30s))).reason, "node-2 gave no answer");
+}
+
+TEST_F(AutoAmongMembers, AMemberThatDoesNotBeginLeavesHalfOfADeadlineToAnIdleOne) {
+  ask(kEssay, {0.3, 0.7}, {.deadline = 12s});
+  ASSERT_EQ(open(), "node-2");
+  EXPECT_FALSE(run_->due(at(5s)));
+  ASSERT_TRUE(run_->due(at(6s)));
+  EXPECT_EQ(open(at(6s)), "generate alone");
+}
+
+TEST_F(AutoAmongMembers, AHurriedQuestionWaitsIfAllOthersAreBusy) {
+  ask(kEssay, {0.3, 0.7}, {.strategy = Strategy::kFast});
+  members_[0].busy = true;
+  ASSERT_EQ(open(), "node-2");
+  EXPECT_FALSE(run_->due(at(60s)));
 }
 
 TEST_F(AutoAmongMembers, AQuestionStaysWithABusyMemberThatHasBegunToReadIt) {
