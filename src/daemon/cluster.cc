@@ -75,9 +75,7 @@ Result<std::unique_ptr<Cluster>> Cluster::open(boost::asio::any_io_executor exec
   return cluster;
 }
 
-std::string Cluster::usual_name() const {
-  return check_name(last_start_.name) ? last_start_.name : cluster_name(fingerprint_);
-}
+std::string Cluster::usual_name() const { return cluster_name(last_start_.name, fingerprint_); }
 
 Result<void> Cluster::keep(LastStart start) {
   if (forgotten_) { return {}; }

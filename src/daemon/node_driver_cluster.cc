@@ -54,7 +54,7 @@ const char* in_words(What what) {
     case What::Recovered: return "answers again";
     case What::Failed: return "is dead: no member can reach it";
     case What::Left: return "left";
-    case What::Forgotten: return "was removed from the list of members";
+    case What::Forgotten: return "is no longer listed";
   }
   return "";
 }
@@ -394,6 +394,7 @@ void NodeDriver::leave(std::function<void(Result<void>)> done) {
   if (cluster_ == nullptr) { return done(*no_cluster()); }
   if (on_forgotten_ || gone_) { return done(Error{"this node is already leaving"}); }
   on_forgotten_ = std::move(done);
+  spdlog::info("asked to leave the cluster (murmur leave): deleting its key and stopping");
   // Say goodbye after the work: members that hear it drop the proposals that this node still
   // writes.
   drain([this] { say_goodbye([this] { finish_leaving(); }); });

@@ -402,8 +402,13 @@ class NodeProcess {
       io_.stop();
       return;
     }
-    spdlog::info("stopping when {} jobs have ended, or after {} s; Ctrl-C now stops at once",
-                 jobs(), std::chrono::ceil<std::chrono::seconds>(config_.drain_max).count());
+    if (jobs() > 0) {
+      spdlog::info(
+          "stopping when all jobs have ended ({} now), or after {} s; Ctrl-C now stops at once",
+          jobs(), std::chrono::ceil<std::chrono::seconds>(config_.drain_max).count());
+    } else {
+      spdlog::info("stopping");
+    }
     wait_for_signal();
     begin_stop();
   }

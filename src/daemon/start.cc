@@ -54,7 +54,8 @@ std::string default_name(const NodeConfig& config) {
   return host_name() + "-" + std::to_string(config.port);
 }
 
-std::string cluster_name(std::string_view fingerprint) {
+std::string cluster_name(const std::string& last_name, std::string_view fingerprint) {
+  if (check_name(last_name)) { return last_name; }
   constexpr std::size_t kDigits = 4;
   return host_name() + "-" + std::string(fingerprint.substr(0, kDigits));
 }

@@ -32,9 +32,9 @@ inline constexpr NodeId kSelf{1};
 [[nodiscard]] std::string host_name();
 /// Returns the default name of a node: host name and port.
 [[nodiscard]] std::string default_name(const NodeConfig& config);
-/// Returns the default name in a cluster, where names must be unique: host name, and the beginning
-/// of the fingerprint.
-[[nodiscard]] std::string cluster_name(std::string_view fingerprint);
+/// Returns the default name in a cluster, where names must be unique: that of the last start if
+/// there was one, else the host name and the beginning of the fingerprint.
+[[nodiscard]] std::string cluster_name(const std::string& last_name, std::string_view fingerprint);
 
 /// Checks the configuration. The error is one line for the person who starts the node.
 [[nodiscard]] Result<StartPlan> plan_start(const NodeConfig& config);

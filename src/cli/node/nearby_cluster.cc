@@ -179,6 +179,17 @@ class AdmissionDialog {
   bool asked_again_ = false;
 };
 
+/// Returns the name that the node will have in its cluster.
+std::string coming_name(const daemon::NodeConfig& config) {
+  if (!config.name.empty()) { return config.name; }
+  auto folder = daemon::DataFolder::open(config.cluster.data_folder);
+  if (!folder) { return daemon::host_name(); }
+  const Result<crypto::Identity> identity = folder->identity();
+  if (!identity) { return daemon::host_name(); }
+  return daemon::cluster_name(daemon::last_start_in(folder->path()).name,
+                              crypto::fingerprint(identity->public_key()));
+}
+
 }  // namespace
 
 Result<void> check_ready_to_join(const daemon::NodeConfig& config) {
@@ -205,8 +216,7 @@ Result<gossip::JoinToken, int> token_from_nearby(const daemon::NodeConfig& confi
                                                  const std::vector<std::string>& own_addresses) {
   std::vector<std::string> addresses = own_addresses;
   addresses.emplace_back("127.0.0.1");  // for a cluster on this machine only
-  const std::string name = config.name.empty() ? daemon::host_name() : config.name;
-  auto token = AdmissionDialog(name).run(addresses);
+  auto token = AdmissionDialog(coming_name(config)).run(addresses);
   if (!token) { return report("join", token.error().message, kUsage); }
   return *std::move(token);
 }
