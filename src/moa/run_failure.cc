@@ -38,6 +38,10 @@ std::string outcomes_of(const std::vector<LayerTrace>& layers, const ProposalTra
 Failure no_proposals(const std::vector<LayerTrace>& layers, bool out_of_time) {
   const FailureKind kind = kind_of_failure(layers.back(), out_of_time);
   const auto& proposals = layers.back().proposals;
+  const bool was_writing = proposals.size() == 1 && !proposals.front().text.empty();
+  if (kind == FailureKind::DeadlineExceeded && was_writing) {
+    return {kind, "the answer of " + proposals.front().node + " was not complete in time"};
+  }
   const auto own = std::ranges::find_if(proposals, is_too_long_here);
   if (own == proposals.end()) {
     return {kind, "there is no usable proposal: " + outcomes_of(layers)};

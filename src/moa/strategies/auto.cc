@@ -134,10 +134,15 @@ std::string why_alone(const RunView& run, const Member& chosen,
   if (run.resources.needs_own_model) { return "only the asked node writes several answers (n)"; }
   if (run.resources.members.size() == 1) { return "no other node can be asked"; }
   const auto accuracy = [&](const Member& it) { return it.skills[kind_of(run)].accuracy; };
-  const Member& strongest = *std::ranges::max_element(members, {}, accuracy);
-  if (accuracy(strongest) > accuracy(chosen) + kNoticeablyMore &&
-      strongest.seconds > chosen.seconds) {
-    return strongest.name + " knows more, but is " + (strongest.busy ? "busy" : "slower");
+  const Member& strongest = *std::ranges::max_element(run.resources.members, {}, accuracy);
+  if (!run.plan.formed && accuracy(strongest) > accuracy(chosen) + kNoticeablyMore) {
+    const std::string but = strongest.name + " knows more, but ";
+    const bool fits = std::ranges::count(members, strongest.node, &Member::node) > 0;
+    const bool is_slower = strongest.seconds > chosen.seconds;
+    if (is_slower && strongest.busy) { return but + "is busy"; }
+    if (is_slower && fits) { return but + "is slower"; }
+    if (is_slower && run.plan.deadline) { return but + "might not finish before the deadline"; }
+    if (!fits) { return but + "its context is too small"; }
   }
   return run.plan.formed ? chosen.name + " is the best choice for tools and formats"
                          : why_this_one(chosen.name, kind_of(run));

@@ -384,6 +384,22 @@ TEST_F(AutoAmongMembers, AMemberThatDoesNotBeginLeavesHalfOfADeadlineToAnIdleOne
   EXPECT_EQ(open(at(6s)), "generate alone");
 }
 
+TEST_F(AutoAmongMembers, SaysIfTheDeadlineRulesOutTheStrongest) {
+  ask(kEssay, {0.3, 0.7}, {.deadline = 12s});
+  members_[0].seconds = 10;
+  members_[1].seconds = 20;
+  EXPECT_EQ(std::get<Generate>(step()).reason,
+            "node-2 knows more, but might not finish before the deadline");
+}
+
+TEST_F(AutoAmongMembers, SaysWhoseAnswerTheDeadlineCutOff) {
+  ask(kEssay, {0.3, 0.7}, {.deadline = 12s});
+  ASSERT_EQ(open(), "node-2");
+  say(0, "Water ");
+  EXPECT_EQ(std::get<Failure>(step(at(12s))).message,
+            "the answer of node-2 was not complete in time");
+}
+
 TEST_F(AutoAmongMembers, AHurriedQuestionWaitsIfAllOthersAreBusy) {
   ask(kEssay, {0.3, 0.7}, {.strategy = Strategy::kFast});
   members_[0].busy = true;
