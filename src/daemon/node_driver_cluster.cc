@@ -235,6 +235,7 @@ void NodeDriver::note(const MemberChanged& changed) {
     members_came_ = true;
     removed_.erase(name);
   }
+  if (!is_alone()) { trouble_.erase(kKey); }
 }
 
 void NodeDriver::note(const membership::NameConflict& conflict) {
@@ -276,10 +277,11 @@ void NodeDriver::note(const membership::ProbeAnswered& answered) {
 void NodeDriver::note(const membership::JoinFailed& failed) {
   const std::string seed = to_string(failed.through);
   const bool has_other_key = failed.reason == to_string(gossip::DecodeError::CannotDecrypt);
-  if (has_other_key && cluster_->remembers(failed.through)) {
-    return warn_once(kKey,
-                     "this device was removed from the cluster, or was away when its key changed: "
-                     "to come back, type murmur leave and then murmur join here");
+  if (has_other_key && cluster_->remembers(failed.through) && is_alone()) {
+    return warn_once(kKey, "the device at " + seed +
+                               " has another key now. Either it is in a new cluster, or this "
+                               "device was removed or missed a change of the key. To be with it "
+                               "again, type murmur leave and then murmur join here");
   }
   const std::string why =
       has_other_key ? "it has another key; get a new token from that node with murmur keys token"

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
-import { ask, eventually, gossipNode, run, scratch, script, startNode } from './murmur.mjs';
+import { ask, eventually, gossipNode, memberNode, run, scratch, script, startNode } from './murmur.mjs';
 
 const open = (text) => [{ answer: `${text}, which is an answer that is open and long` }];
 const slowly = (text) => [{ answer: `${text} `.repeat(200), tokens_per_s: 10 }];
@@ -216,6 +216,23 @@ test('who was off while the key was changed comes back with a new token', async 
   const again = await gossipNode(t, 'b', verb, ['--script', nodes.b.script], nodes.b.data);
   await seesUp(again, ['a']);
   await seesUp(nodes.a, ['b']);
+});
+
+test('the warning about another key ends when a member with the same key comes', async (t) => {
+  const nodes = await house(t, { a: open('a'), b: open('b') });
+  const { address } = await member(nodes.b, 'a');
+  const ended = new Promise((resolve) => nodes.a.child.once('exit', resolve));
+  await run(['leave', '--node', nodes.a.url]);
+  await ended;
+  const model = ['--script', nodes.a.script];
+  await memberNode(t, 'a', ['up'], [...model, '--gossip', address, '--peer-port', '0', '--port', '0']);
+  await eventually(async () => (await view(nodes.b)).missed_key_change, 'b notices', 60_000);
+  const token = await run(['keys', 'token', '--node', nodes.b.url, '--data', nodes.b.data]);
+  assert.equal(token.code, 1, 'its own key may be the old one');
+
+  const { address: atB } = await member(nodes.b, 'b');
+  await gossipNode(t, 'c', ['join', nodes.a.token], [...model, '--join-at', atB]);
+  await eventually(async () => !(await view(nodes.b)).missed_key_change, 'b has company');
 });
 
 test('who leaves forgets the key and stops', async (t) => {

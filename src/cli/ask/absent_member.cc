@@ -11,8 +11,7 @@ namespace murmur::cli {
 
 std::string absence_note(const http::ClusterView& view) {
   if (view.missed_key_change) {
-    return "this device was removed from its cluster, or missed a change of the key; see murmur "
-           "peers";
+    return "this device is alone, because the others have another key; see murmur peers";
   }
   const auto size = [](const http::PeerView& it) {
     return it.state == "removed" || it.outvoted ? 0 : it.parameters;

@@ -32,7 +32,7 @@ TEST(AbsentMember, IsNamedAfterGossipHasForgottenIt) {
 TEST(AbsentMember, ADeviceThatIsShutOutDoesNotBlameTheOthers) {
   http::ClusterView view{.away = {{.name = "desk", .model = "large", .parameters = 1500}}};
   view.missed_key_change = true;
-  EXPECT_TRUE(absence_note(view).starts_with("this device was removed"));
+  EXPECT_TRUE(absence_note(view).starts_with("this device is alone"));
 }
 
 }  // namespace

@@ -111,8 +111,10 @@ Result<std::string> only_cluster_folder() {
                                folders.empty() ? "" : *folders.begin());
   }
   std::string choices;
-  for (const std::string& folder : folders) { choices += "\n  murmur leave --data " + folder; }
-  return Error{"this device has several nodes; choose the one that leaves:" + choices};
+  for (const std::string& folder : folders) {
+    choices += (choices.empty() ? "--data " : " or --data ") + folder;
+  }
+  return Error{"this device has several nodes; choose the one that leaves with " + choices};
 }
 
 }  // namespace

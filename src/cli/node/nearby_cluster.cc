@@ -198,7 +198,7 @@ Result<void> check_ready_to_join(const daemon::NodeConfig& config) {
     return Error{
         "this device belongs to a cluster already, where murmur up starts it. If the cluster has a "
         "new key since then, or you want another cluster, run murmur leave --data " +
-        path + " first"};
+        path + " first. A second node on this device needs its own --data and --port"};
   }
   if (const auto folder = daemon::DataFolder::open(path); !folder) { return folder.error(); }
   const Result<std::string> entries = daemon::running_nodes_folder();
