@@ -139,7 +139,8 @@ double evidence_of(const Tally& own) {
 
 Credibility credibility_for(double evidence) {
   if (evidence >= std::log(kOddsToSettle)) { return Credibility::Confirmed; }
-  if (evidence > -std::log(kOddsToDoubt)) { return Credibility::Unproven; }
+  if (evidence >= 0) { return Credibility::Unproven; }
+  if (evidence > -std::log(kOddsToDoubt)) { return Credibility::Questioned; }
   return evidence > -std::log(kOddsToSettle) ? Credibility::Doubted : Credibility::Discredited;
 }
 

@@ -12,13 +12,14 @@ namespace murmur::moa {
 /// Whether a member's answers support what it claims about its model.
 enum class Credibility {
   Unproven,     ///< there is too little evidence, so its claim is believed
+  Questioned,   ///< as Unproven, but the evidence so far is against it
   Confirmed,    ///< others often give its answers
   Doubted,      ///< others outvote it so often that its claim is not believed
   Discredited,  ///< as Doubted, and no more evidence is needed
 };
 
 [[nodiscard]] constexpr bool is_believed(Credibility credibility) {
-  return credibility == Credibility::Unproven || credibility == Credibility::Confirmed;
+  return credibility != Credibility::Doubted && credibility != Credibility::Discredited;
 }
 [[nodiscard]] constexpr bool is_settled(Credibility credibility) {
   return credibility == Credibility::Confirmed || credibility == Credibility::Discredited;

@@ -29,7 +29,7 @@ Verdicts judged(std::string_view models, const std::vector<std::string_view>& qu
 }
 
 TEST(Credibility, DoubtGrowsWithEachOutvotedAnswer) {
-  EXPECT_EQ(judged("abc", {"001"}, 3), (Verdicts{Confirmed, Confirmed, Unproven}));
+  EXPECT_EQ(judged("abc", {"001"}, 3), (Verdicts{Confirmed, Confirmed, Questioned}));
   EXPECT_EQ(judged("abc", {"001"}, 4).back(), Doubted);
   EXPECT_EQ(judged("abc", {"001"}, 8).back(), Discredited);
 }
@@ -64,7 +64,7 @@ TEST(Credibility, ALiarsOtherNameSharesTheDoubt) {
 }
 
 TEST(Credibility, SamplesOfThisNodesModelExposeALiarSlowly) {
-  EXPECT_EQ(judged("aax", {"002", "012"}, 15).back(), Unproven);
+  EXPECT_EQ(judged("aax", {"002", "012"}, 15).back(), Questioned);
   EXPECT_EQ(judged("aax", {"002", "012"}, 16).back(), Doubted);
 }
 

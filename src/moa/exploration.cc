@@ -15,11 +15,15 @@ constexpr double kShareCompared = 0.05;
 constexpr std::uint32_t kQuestionsWhileNew = 10;
 /// Members that are too weak to agree never settle a claim, so the attempt ends after this many.
 constexpr std::uint32_t kQuestionsToSettle = 60;
+/// It goes on for longer if the evidence is against the claim. Otherwise one lucky answer would let
+/// a liar outlast the attempt.
+constexpr std::uint32_t kQuestionsIfQuestioned = 240;
 
 /// Returns whether a question of this kind can help to settle a member's credibility.
 bool has_open_claim(const Member& member, Wanted kind) {
+  const bool is_questioned = member.credibility == Credibility::Questioned;
   return !is_settled(member.credibility) && std::ranges::count(kUnguessableKinds, kind) > 0 &&
-         member.skills[kind].asked < kQuestionsToSettle;
+         member.skills[kind].asked < (is_questioned ? kQuestionsIfQuestioned : kQuestionsToSettle);
 }
 
 /// Returns whether more evidence about a member's claim could change who answers.

@@ -42,6 +42,14 @@ TEST(Exploration, ComparesAnUnprovenLeaderWhileThatCanSettleItsClaim) {
   EXPECT_FALSE(should_compare(members, Wanted::Number, 3, 0.5));
 }
 
+TEST(Exploration, ChecksAClaimForLongerIfTheEvidenceIsAgainstIt) {
+  auto members = led_by(Credibility::Questioned);
+  members.back().skills[Wanted::Number].asked = 60;
+  EXPECT_TRUE(should_compare(members, Wanted::Number, 3, 0.5));
+  members.back().skills[Wanted::Number].asked = 240;
+  EXPECT_FALSE(should_compare(members, Wanted::Number, 3, 0.5));
+}
+
 TEST(Exploration, ADoubtedMemberGetsTheChanceToProveItself) {
   auto members = led_by(Credibility::Doubted);
   members[1].credibility = Credibility::Confirmed;
