@@ -61,8 +61,8 @@ double wrong_answers(Wanted kind) { return kind == Wanted::Option ? 3 : 10; }
 double expected_accuracy(std::uint64_t parameters) {
   constexpr double kUnknown = 0.25;
   if (parameters == 0) { return kUnknown; }
-  // Models of 0.135 B and 1.5 B had 16% and 48% right (docs/gains.md). With a smaller slope, two
-  // tiny models would outvote one of 32 B.
+  // Models of 0.135 B and 1.5 B had about 15% and 47% right in our recordings. With a smaller
+  // slope, two tiny models would outvote one of 32 B.
   constexpr double kAtOneBillion = 0.4;
   constexpr double kLogOddsPerTenfold = 1.5;
   const double tenfolds = std::log10(static_cast<double>(parameters) / 1e9);
