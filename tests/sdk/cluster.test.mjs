@@ -3,7 +3,16 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
-import { ask, eventually, gossipNode, memberNode, run, scratch, script, startNode } from './murmur.mjs';
+import {
+  ask,
+  eventually,
+  gossipNode,
+  memberNode,
+  run,
+  scratch,
+  script,
+  startNode,
+} from './murmur.mjs';
 
 const open = (text) => [{ answer: `${text}, which is an answer that is open and long` }];
 const slowly = (text) => [{ answer: `${text} `.repeat(200), tokens_per_s: 10 }];
@@ -205,7 +214,7 @@ test('who was off while the key was changed comes back with a new token', async 
   assert.equal(rotated.code, 0, rotated.stderr);
   assert.match(rotated.stdout, /need a new join token to come back: b\n/);
   const lost = await gossipNode(t, 'b', ['up'], ['--script', nodes.b.script], nodes.b.data);
-  const told = () => /was away when its key changed/.test(lost.log.join(''));
+  const told = () => /was removed or missed a change of the key/.test(lost.log.join(''));
   await eventually(told, 'b says why it is alone');
   const dead = await run(['keys', 'token', '--url', lost.url, '--data', lost.data]);
   assert.deepEqual([dead.code, dead.stdout], [1, '']);
@@ -225,7 +234,8 @@ test('the warning about another key ends when a member with the same key comes',
   await run(['leave', '--node', nodes.a.url]);
   await ended;
   const model = ['--script', nodes.a.script];
-  await memberNode(t, 'a', ['up'], [...model, '--gossip', address, '--peer-port', '0', '--port', '0']);
+  const place = ['--gossip', address, '--peer-port', '0', '--port', '0'];
+  await memberNode(t, 'a', ['up'], [...model, ...place]);
   await eventually(async () => (await view(nodes.b)).missed_key_change, 'b notices', 60_000);
   const token = await run(['keys', 'token', '--node', nodes.b.url, '--data', nodes.b.data]);
   assert.equal(token.code, 1, 'its own key may be the old one');
