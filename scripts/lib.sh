@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# What scripts/setup, scripts/demo and scripts/test share. Sourced, never run.
+# What the scripts of this folder share. Sourced, never run.
 # Words for people go to stderr: stdout belongs to the answer (`scripts/demo --json`).
 
 ROOT="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
@@ -26,13 +26,14 @@ VULKAN_SHA512+=483e41215e1fbf1ccc11d7f053ef13f4f182b4864b3e90cf1f825111d0ff0912
 # Debian 12 packages by purpose; what cmake/dependencies.cmake looks for is here.
 readonly BUILD_PACKAGES=(g++ cmake ninja-build ccache git ca-certificates
   libboost1.81-dev libboost-json1.81-dev libboost-url1.81-dev libcli11-dev libspdlog-dev libssl-dev
-  libcurl4-openssl-dev libedit-dev)
+  libcurl4-openssl-dev libedit-dev libtomlplusplus-dev libutf8proc-dev)
 readonly TEST_PACKAGES=(libgtest-dev librapidcheck-dev curl openssl python3 python3-pip
   mesa-vulkan-drivers chromium)
 readonly ALL_PACKAGES=(clang-14 libclang-rt-14-dev mmdebstrap
   python3-pytest python3-pytest-timeout python3-requests python3-filelock python3-wget)
 readonly CROSS_PACKAGES=(g++-12-aarch64-linux-gnu qemu-user) # not on 64-bit ARM itself
 readonly BENCH_PACKAGES=(libbenchmark-dev iproute2 nftables gnuplot-nox)
+readonly LINT_PACKAGES=(clang-format-14 clang-tidy-14 shellcheck)
 readonly STUDY_PACKAGES=(python3 python3-venv iproute2)
 
 # --- Saying what happens ------------------------------------------------------------------------
@@ -176,9 +177,10 @@ missing_packages() {
 packages_for() {
   printf '%s\n' "${BUILD_PACKAGES[@]}"
   case $1 in
-    test) printf '%s\n' "${TEST_PACKAGES[@]}" "${STUDY_PACKAGES[@]}" ;;
+    test) printf '%s\n' "${TEST_PACKAGES[@]}" "${STUDY_PACKAGES[@]}" "${LINT_PACKAGES[@]}" ;;
     all)
-      printf '%s\n' "${TEST_PACKAGES[@]}" "${STUDY_PACKAGES[@]}" "${ALL_PACKAGES[@]}"
+      printf '%s\n' "${TEST_PACKAGES[@]}" "${STUDY_PACKAGES[@]}" "${LINT_PACKAGES[@]}" \
+        "${ALL_PACKAGES[@]}"
       if ! is_aarch64; then printf '%s\n' "${CROSS_PACKAGES[@]}"; fi
       ;;
     bench) printf '%s\n' "${TEST_PACKAGES[@]}" "${BENCH_PACKAGES[@]}" ;;
@@ -334,19 +336,35 @@ fetch_aarch64_sysroot() {
   rm -rf "$temp"
 }
 
-# --- The study's Python packages -----------------------------------------------------------------
+# --- Packages of npm and pip ---------------------------------------------------------------------
 
-study_python() { printf '%s/build/study/python/bin/python' "$ROOT"; }
-install_study_python() {
-  local wanted="$ROOT/study/requirements.txt" dir="$ROOT/build/study/python" sum
+# Installs what FOLDER/package-lock.json pins. cmake/make_page.cmake keeps the same stamp for web/.
+install_node_modules() {  # install_node_modules FOLDER
+  local dir="$ROOT/$1" sum
+  sum=$(sha256sum <"$dir/package-lock.json")
+  sum=${sum%% *}
+  if [[ $(cat "$dir/node_modules/.installed" 2>/dev/null) == "$sum" ]]; then return; fi
+  run_step npm-ci "Installing the npm packages of $1" \
+    npm --prefix "$dir" ci --ignore-scripts --no-audit --no-fund || return
+  mkdir -p "$dir/node_modules"
+  printf '%s' "$sum" >"$dir/node_modules/.installed"
+}
+
+# Makes build/NAME/python, an environment with the packages that the file pins by their hashes.
+install_python_environment() {  # install_python_environment NAME REQUIREMENTS
+  local wanted="$ROOT/$2" dir="$ROOT/build/$1/python" sum
   sum="$(python3 --version) $(sha256sum <"$wanted")" # some are compiled for one version
   if [[ $(cat "$dir/.installed" 2>/dev/null) == "$sum" ]]; then return; fi
   rm -rf "$dir"
-  run_step study-venv "Making a Python environment for the study" python3 -m venv "$dir" || return
-  run_step study-pip "Installing the study's Python packages" \
+  run_step "$1-venv" "Making the Python environment build/$1/python" python3 -m venv "$dir" ||
+    return
+  run_step "$1-pip" "Installing the Python packages of $2" \
     "$dir/bin/pip" install --only-binary :all: --require-hashes -r "$wanted" || return
   printf '%s\n' "$sum" >"$dir/.installed"
 }
+
+study_python() { printf '%s/build/study/python/bin/python' "$ROOT"; }
+install_study_python() { install_python_environment study study/requirements.txt; }
 
 install_alpaca_eval() {
   run_step alpaca-eval "Installing AlpacaEval" \
@@ -393,14 +411,13 @@ switch() {  # switch NAME WANTED
 }
 
 release_options() {  # release_options PURPOSE
-  local tests=ON study=ON benchmarks=OFF
+  local tests=ON benchmarks=OFF
   if [[ $1 == demo || $1 == install || $1 == study ]]; then tests=OFF; fi
-  if [[ $1 == demo ]]; then study=OFF; fi
   if [[ $1 == bench ]]; then benchmarks=ON; fi
   printf -- '-DMURMUR_LLAMA_CPP_DIR=%s\n' "$(llama_cpp_dir)"
   vulkan_option
   switch MURMUR_TESTS "$tests"
-  switch MURMUR_STUDY "$study"
+  switch MURMUR_STUDY ON
   switch MURMUR_BENCHMARKS "$benchmarks"
 }
 

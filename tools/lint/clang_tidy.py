@@ -1,0 +1,126 @@
+"""Runs clang-tidy on some files of a unity build.
+
+Nearly all of clang-tidy's time goes to the headers of Boost and GoogleTest. So the files of one
+unit of the build are checked together, without the unit's other files. A clean result is kept
+until the tool, its configuration, the flags or an included file changes.
+"""
+
+import hashlib
+import json
+import os
+import re
+import shlex
+import subprocess
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
+from pathlib import Path
+
+from tree import is_test
+
+PROGRAM = "clang-tidy-14"
+DIAGNOSTIC = re.compile(r"^(?=\S.*:\d+:\d+: (?:warning|error): )", re.MULTILINE)
+
+
+@dataclass(frozen=True)
+class Command:
+    """One entry of compile_commands.json."""
+
+    output: str
+    folder: Path
+    compiler: str
+    flags: tuple[str, ...]
+
+
+@dataclass(frozen=True)
+class Unit:
+    """A generated source file that includes the files to check."""
+
+    command: Command
+    source: Path
+    includes: frozenset[Path]
+
+
+def read_commands(build: Path) -> dict[Path, Command]:
+    """Returns the command that compiles each source file, alone or as a part of a unit."""
+    commands = {}
+    for entry in json.loads((build / "compile_commands.json").read_text()):
+        compiler, *words = shlex.split(entry["command"])
+        end = words.index("-o")
+        # Warnings are the compilers' business, and clang does not know all of g++'s.
+        flags = tuple(word for word in words[:end] if not word.startswith("-W"))
+        command = Command(words[end + 1], Path(entry["directory"]), compiler, flags)
+        file = Path(entry["file"])
+        is_unit = file.parent.name == "Unity"
+        members = re.findall(r'#include "(.*)"', file.read_text()) if is_unit else [file]
+        commands.update({Path(member).resolve(): command for member in members})
+    return commands
+
+
+class ClangTidy:
+    def __init__(self, root: Path, build: Path) -> None:
+        self.root = root
+        self.work = build / "clang-tidy"
+        self.commands = read_commands(build)
+        self.version = subprocess.check_output([PROGRAM, "--version"])
+        self.work.mkdir(exist_ok=True)
+
+    def command_for(self, file: Path) -> Command:
+        """A header, or a file that this build leaves out, borrows its nearest neighbour's."""
+
+        def nearness(other: Path) -> tuple[int, bool]:
+            shared = Path(os.path.commonpath([file, other]))
+            return len(shared.parts), is_test(other) == is_test(file)
+
+        return self.commands.get(file) or self.commands[max(self.commands, key=nearness)]
+
+    def make_unit(self, command: Command, files: list[Path]) -> Unit:
+        text = "".join(f'#include "{file}"\n' for file in files)
+        source = self.work / f"unit-{hashlib.sha256(text.encode()).hexdigest()[:16]}.cc"
+        source.write_text(text)
+        # With -MG a missing header is no error here; clang-tidy reports it.
+        rule = subprocess.run([command.compiler, *command.flags, "-M", "-MG", source],
+                              cwd=command.folder, capture_output=True, text=True, check=False)
+        names = shlex.split(rule.stdout.replace("\\\n", " "))[1:]
+        includes = {(command.folder / name).resolve() for name in names}
+        return Unit(command, source, frozenset({*includes, *files}))
+
+    def make_units(self, files: list[Path]) -> list[Unit]:
+        groups: dict[Command, list[Path]] = {}
+        for file in files:
+            groups.setdefault(self.command_for(file), []).append(file)
+        return [self.make_unit(command, members) for command, members in groups.items()]
+
+    def clean_mark(self, unit: Unit, checked: set[Path]) -> Path:
+        """Returns the file whose presence says that this very input had no findings."""
+        digest = hashlib.sha256(self.version + repr((unit.command.flags, sorted(checked))).encode())
+        for file in sorted({*unit.includes, self.root / ".clang-tidy", Path(__file__)}):
+            digest.update(bytes(file) + (file.read_bytes() if file.is_file() else b""))
+        return self.work / f"{digest.hexdigest()}.clean"
+
+    def check_unit(self, unit: Unit, files: set[Path]) -> list[str]:
+        checked = files & unit.includes
+        mark = self.clean_mark(unit, checked)
+        if mark.exists():
+            return []
+        done = subprocess.run(
+            [PROGRAM, "--quiet", f"--config-file={self.root / '.clang-tidy'}", "--header-filter=.*",
+             unit.source, "--", *unit.command.flags, "-w"],
+            cwd=unit.command.folder, capture_output=True, text=True, check=False)
+        diagnostics = DIAGNOSTIC.split(done.stdout)[1:]
+        if done.returncode:  # it does not compile, wherever the cause is
+            return [text for text in diagnostics if ": error: " in text] or [done.stderr]
+        findings = [text for text in diagnostics if Path(text.split(":")[0]).resolve() in checked]
+        if not findings:
+            mark.touch()
+        return findings
+
+    def check(self, paths: list[Path], jobs: int) -> list[str]:
+        """Returns the findings in these files, but none in other files that they include."""
+        files = [(self.root / path).resolve() for path in paths]
+        units = self.make_units([file for file in files if file.suffix == ".cc"])
+        reached = {file for unit in units for file in unit.includes}
+        units += self.make_units([file for file in files if file not in reached])
+        units.sort(key=lambda unit: len(unit.includes), reverse=True)  # the slowest start first
+        with ThreadPoolExecutor(jobs) as pool:
+            results = pool.map(lambda unit: self.check_unit(unit, set(files)), units)
+        return sorted({finding for findings in results for finding in findings})
