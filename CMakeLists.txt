@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(murmur VERSION 0.1.0 LANGUAGES C CXX)
+project(murmur VERSION 0.2.0 LANGUAGES C CXX)
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
@@ -14,7 +14,7 @@ option(MURMUR_BUNDLED_ENGINE "Build llama.cpp into the binary as `murmur engine`
 option(MURMUR_PORTABLE "Build an engine for each kind of processor, not just for this machine's" OFF)
 option(MURMUR_TESTS "Build the tests" ON)
 option(MURMUR_UNITY_BUILD "Compile several files of a module at once: much faster from nothing" OFF)
-option(MURMUR_STUDY "Build the commands that measure and simulate nodes: eval and sim" ON)
+option(MURMUR_STUDY "Build the commands that measure and simulate nodes: eval, bench and sim" ON)
 option(MURMUR_BENCHMARKS "Build the micro-benchmarks" OFF)
 option(MURMUR_FUZZ "Build the fuzzers (clang only)" OFF)
 set(MURMUR_LLAMA_CPP_DIR "" CACHE PATH "llama.cpp's source tree; scripts/setup fetches the pinned one")

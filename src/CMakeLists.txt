@@ -1,6 +1,7 @@
 # The module table. An edge that is not here does not link, and tests/layering_test says why.
 # Pure: no I/O, no clock, no thread, no JSON.
 add_subdirectory(base)
+add_subdirectory(version)
 add_subdirectory(prompt)
 add_subdirectory(wire)
 add_subdirectory(gossip)

@@ -1,5 +1,5 @@
 add_executable(murmur main.cc)
-target_link_libraries(murmur PRIVATE murmur_flags murmur_cli)
+target_link_libraries(murmur PRIVATE murmur_flags murmur_cli murmur_version)
 if(MURMUR_STUDY)
   target_link_libraries(murmur PRIVATE murmur_study)
   target_compile_definitions(murmur PRIVATE MURMUR_HAS_STUDY)
@@ -99,7 +99,6 @@ if(MURMUR_BUNDLED_ENGINE)
 endif()
 
 target_compile_definitions(murmur PRIVATE
-  MURMUR_VERSION="${PROJECT_VERSION}"
   MURMUR_LLAMA_CPP_VERSION="${llama_cpp_version}"
   MURMUR_COMPILER="${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}")
 

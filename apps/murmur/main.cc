@@ -14,6 +14,7 @@
 
 #include "cli/command.h"
 #include "cli/options/exit_code.h"
+#include "version/version.h"
 
 #ifdef MURMUR_HAS_ENGINE
 #include "engine.h"
@@ -91,7 +92,8 @@ int main(int argc, char** argv) {
   if (argc > 1 && std::string_view(argv[1]) == "sim") { begin_again_with_huge_pages(argv); }
   // A closed pipe must only fail the write, not end a node.
   std::signal(SIGPIPE, SIG_IGN);
-  const murmur::cli::BuildInfo build{MURMUR_VERSION, engine_version(), MURMUR_COMPILER};
+  const murmur::cli::BuildInfo build{std::string(murmur::build_version()), engine_version(),
+                                     MURMUR_COMPILER};
   try {
     return murmur::cli::run({argv + 1, argv + argc}, all_commands(), build);
   } catch (const std::exception& bug) {

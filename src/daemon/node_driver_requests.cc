@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "daemon/node_driver.h"
+#include "version/version.h"
 
 namespace murmur::daemon {
 
@@ -65,7 +66,7 @@ std::string NodeDriver::metrics() const {
                         .now = now(),
                         .node = name_,
                         .model = state.local_model,
-                        .version = MURMUR_VERSION,
+                        .version = std::string(build_version()),
                         .engine_ready = engine_ready_,
                         .peers_up = state.peers_up.size(),
                         .peers_down = state.peers_down.size(),

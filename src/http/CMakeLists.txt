@@ -1,5 +1,5 @@
 murmur_module(http MOSTLY_WAITS
-  DEPENDS base prompt wire moa openai crypto net
+  DEPENDS base version prompt wire moa openai crypto net
   LIBRARIES Boost::headers Boost::json Threads::Threads
   TEST_LABELS unit net)
 
