@@ -9,9 +9,7 @@ using openai::JsonWriter;
 
 void write_generation(JsonWriter& out, const openai::GenerationReport& generation) {
   const auto member = [&](std::string_view name, const auto& value) {
-    // The trace has no text of the aggregation: that is the answer, unless a proposal replaced it.
-    const bool is_left_out = (name == "text" && generation.layer == 0) ||
-                             (name == "outcome" && generation.outcome.empty()) ||
+    const bool is_left_out = (name == "outcome" && generation.outcome.empty()) ||
                              (name == "detail" && generation.detail.empty());
     if (!is_left_out) { out.member(name, value); }
   };
@@ -21,7 +19,15 @@ void write_generation(JsonWriter& out, const openai::GenerationReport& generatio
   out.end_object();
 }
 
-void write_report(JsonWriter& out, const openai::RunReport& report) {
+/// Returns the aggregation with its text, which the trace does not repeat: it is the answer. The
+/// text stays empty if the answer is a proposal.
+openai::GenerationReport aggregation_of(const openai::RunReport& report, std::string_view answer) {
+  openai::GenerationReport aggregation = *report.aggregation;
+  if (report.path == "synthesis" || report.path == "alone") { aggregation.text = answer; }
+  return aggregation;
+}
+
+void write_report(JsonWriter& out, const openai::RunReport& report, std::string_view answer) {
   out.member("run", report.run).member("path", report.path).member("reason", report.reason);
   out.key("proposals").begin_array();
   for (const openai::GenerationReport& proposal : report.proposals) {
@@ -29,7 +35,7 @@ void write_report(JsonWriter& out, const openai::RunReport& report) {
   }
   out.end_array().key("aggregation");
   if (report.aggregation) {
-    write_generation(out, *report.aggregation);
+    write_generation(out, aggregation_of(report, answer));
   } else {
     out.null();
   }
@@ -44,7 +50,7 @@ std::string answer_json(const Answer& answer, const AskedFor& asked) {
   if (!answer.reasoning.empty()) { out.member("reasoning", answer.reasoning); }
   out.member("finish_reason", answer.finish_reason);
   // A request for the local model alone has no run and no report.
-  write_report(out, answer.report.value_or(openai::RunReport{.path = "local"}));
+  write_report(out, answer.report.value_or(openai::RunReport{.path = "local"}), answer.text);
   out.member("layers", asked.layers.value_or(answer.report ? answer.report->layers : 0));
   if (asked.fan_out) { out.member("fan_out", *asked.fan_out); }
   if (asked.nodes) { out.member("nodes", *asked.nodes); }

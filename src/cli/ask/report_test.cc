@@ -102,7 +102,14 @@ TEST(Report, TheJsonHasTheDocumentedNames) {
   EXPECT_EQ(proposals[1].at("detail").as_string(), "connection refused");
   EXPECT_EQ(proposals[2].at("text").as_string(), "Elbe");
   EXPECT_EQ(object.at("aggregation").at("class").as_string(), "aggregate");
-  EXPECT_FALSE(object.at("aggregation").as_object().contains("text"));  // it is the answer
+  EXPECT_EQ(object.at("aggregation").at("text").as_string(), "Rhine and Elbe");
+}
+
+TEST(Report, AnAggregationThatAProposalReplacedHasAnEmptyText) {
+  Answer answer = the_answer();
+  answer.report->path = "draft";
+  const auto value = boost::json::parse(answer_json(answer, {}));
+  EXPECT_EQ(value.at("aggregation").at("text").as_string(), "");
 }
 
 TEST(Report, WithoutARunThePathIsLocal) {
