@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <string_view>
 #include <tuple>
 
@@ -225,10 +226,30 @@ std::vector<std::string> member_lines(const ClusterView& view, const PeersLook& 
   return lines;
 }
 
+/// Returns a line for each version with the living members that run it; none if all run the same.
+std::vector<std::string> version_lines(const ClusterView& view, const PeersLook& look) {
+  std::map<std::string, std::string> names_by_version;
+  for (const PeerView& peer : in_order(view.members)) {
+    if (peer.version.empty() || (peer.state != "alive" && peer.state != "suspect")) { continue; }
+    std::string& names = names_by_version[peer.version];
+    names += (names.empty() ? ": " : ", ") + peer.name;
+  }
+  std::vector<std::string> lines;
+  if (names_by_version.size() < 2) { return lines; }
+  for (const auto& [version, names] : names_by_version) {
+    lines.push_back(cut_end(one_line("version " + version + names), look.columns));
+  }
+  return lines;
+}
+
 }  // namespace
 
 std::vector<std::string> peers_lines(const ClusterView& view, const PeersLook& look) {
-  std::vector<std::string> lines = member_lines(view, look);
+  const std::vector<std::string> versions = version_lines(view, look);
+  PeersLook above = look;
+  above.rows -= std::min(above.rows, versions.size());
+  std::vector<std::string> lines = member_lines(view, above);
+  lines.insert(lines.end(), versions.begin(), versions.end());
   std::string away;
   for (const PeerView& peer : view.away) { away += (away.empty() ? "away: " : ", ") + peer.name; }
   if (!away.empty()) { lines.push_back(cut_end(one_line(away), look.columns)); }

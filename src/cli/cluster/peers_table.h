@@ -16,7 +16,8 @@ struct PeersLook {
 };
 
 /// Returns the cluster as a headline and a table: this node first, then living members. A narrow
-/// screen has fewer columns, a low one fewer members. The view's problems follow below.
+/// screen has fewer columns, a low one fewer members. Below follow the members' versions, if they
+/// differ, and the view's problems.
 [[nodiscard]] std::vector<std::string> peers_lines(const http::ClusterView& view,
                                                    const PeersLook& look);
 

@@ -63,6 +63,16 @@ TEST(PeersTable, ShowsThisNodeThenLivingMembersThenTheOthers) {
       "ms     0.40 s\n");
 }
 
+TEST(PeersTable, NamesTheVersionsOfLivingMembersIfTheyDiffer) {
+  ClusterView view = cluster();
+  view.members[0].version = "0.0.1";  // it has left
+  view.members[2].version = view.members[3].version = "0.2.0+g1a2b3c4";
+  EXPECT_EQ(joined(peers_lines(view, {})).find("version"), std::string::npos);
+  view.members[3].version = "0.1.0";
+  EXPECT_TRUE(joined(peers_lines(view, {}))
+                  .ends_with("\nversion 0.1.0: cellar\nversion 0.2.0+g1a2b3c4: zoo\n"));
+}
+
 TEST(PeersTable, ARecordWithoutASignatureIsMarked) {
   ClusterView view = cluster();
   view.members[3].trusted = false;
