@@ -54,15 +54,17 @@ std::span<const murmur::cli::Command> study_commands() { return murmur::study::c
 #else
 int explain_missing_study(const murmur::cli::CommandLine& /*line*/) {
   std::fputs(
-      "murmur: this binary was built without the commands eval and sim "
+      "murmur: this binary was built without the commands eval, bench and sim "
       "(-DMURMUR_STUDY=OFF); scripts/install builds them\n",
       stderr);
   return murmur::cli::kUsage;
 }
 
 std::span<const murmur::cli::Command> study_commands() {
-  static constexpr std::array<murmur::cli::Command, 2> kMissing{
-      {{"eval", "", explain_missing_study}, {"sim", "", explain_missing_study}}};
+  static constexpr std::array<murmur::cli::Command, 3> kMissing{
+      {{"eval", "", explain_missing_study},
+       {"bench", "", explain_missing_study},
+       {"sim", "", explain_missing_study}}};
   return kMissing;
 }
 #endif

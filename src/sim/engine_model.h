@@ -12,7 +12,7 @@
 
 namespace murmur::sim {
 
-/// How fast a device reads and writes, as bench/calibrate.py measures it. Entry [b - 1] is
+/// How fast a device reads and writes, as `murmur bench calibrate` measures it. Entry [b - 1] is
 /// the speed of each of b jobs that all read, or all write, at the same time, in tokens per second.
 /// More jobs than were measured share the total speed of the largest measured number.
 struct TokenProfile {

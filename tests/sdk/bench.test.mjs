@@ -1,12 +1,13 @@
-// bench/load.py with real nodes: bounded queues, every prompt counted, no leftover processes.
+// murmur bench load with real nodes: bounded queues, every prompt counted, no leftover processes.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import test from 'node:test';
-import { benchScript, eventually, runProgram, scratch } from './murmur.mjs';
+import { benchScript, binary, eventually, runProgram, scratch } from './murmur.mjs';
 
+const command = [binary, 'bench', 'load'];
 const brief = [
-  ...benchScript('load'),
+  ...command,
   ...['--horizon', '6', '--warmup', '1', '--service', 'const:0.02'],
   ...['--simulations', '5', '--json'],
 ];
@@ -68,10 +69,9 @@ const processesWith = (text) =>
     }
   });
 
-test('a bench that is broken off ends its nodes and takes its files away', async (t) => {
+async function breakOff(t, [program, ...words]) {
   const dir = scratch(t);
-  const [python, ...script] = benchScript('load');
-  const child = spawn(python, [...script, '--horizon', '600'], {
+  const child = spawn(program, [...words, '--horizon', '600'], {
     stdio: ['ignore', 'ignore', 'pipe'],
     env: { ...process.env, TMPDIR: dir },
   });
@@ -84,11 +84,11 @@ test('a bench that is broken off ends its nodes and takes its files away', async
   assert.equal(await ended, 130);
   assert.deepEqual(processesWith(dir), []);
   assert.deepEqual(readdirSync(dir), []);
-});
+}
 
-test('what cannot be is refused with the flag and its range', async () => {
+async function refusals(words) {
   const says = async (...args) => {
-    const { code, stdout, stderr } = await runProgram([...benchScript('load'), ...args]);
+    const { code, stdout, stderr } = await runProgram([...words, ...args]);
     assert.equal(code, 2);
     assert.equal(stdout, '');
     return stderr;
@@ -99,4 +99,22 @@ test('what cannot be is refused with the flag and its range', async () => {
     /--horizon must be from 21 to 86400 seconds, with --warmup 20/,
   );
   assert.match(await says('-k', '4'), /--fan-out must be from 0 to 3, with --nodes 4/);
+}
+
+for (const [name, words] of Object.entries({ command, script: benchScript('load') })) {
+  test(`the ${name}, broken off, ends its nodes and takes its files away`, (t) =>
+    breakOff(t, words));
+  test(`the ${name} refuses what cannot be, with the flag and its range`, () => refusals(words));
+}
+
+test('the script prints the figures as a Markdown table', async () => {
+  const flags = ['--horizon', '2', '--warmup', '0', '--service', 'const:0.02', '--rho', '0.3'];
+  const { code, stdout, stderr } = await runProgram([...benchScript('load'), ...flags]);
+  assert.equal(code, 0, stderr);
+  const rows = stdout.split('\n').filter((line) => line.startsWith('| 0.3 |'));
+  assert.deepEqual(
+    rows.map((row) => row.split(' | ')[1]),
+    ['processes', 'simulated, same arrivals', 'simulated, 20 seeds'],
+  );
+  assert.match(stdout, /rho 0\.3: 3 prompts per second from each user; (\d+) asked, \1 answered/);
 });

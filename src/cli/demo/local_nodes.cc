@@ -96,6 +96,7 @@ std::vector<std::string> node_arguments(const LocalNodesPlan& plan, std::size_t 
     arguments.insert(arguments.end(),
                      {"--engine-arg", "--no-cache-prompt", "--engine-arg", "--fixed-threads"});
   }
+  arguments.insert(arguments.end(), plan.flags.begin(), plan.flags.end());
   std::visit(Overloaded{[&](const NamedPeers& peers) { name_peers(peers, index, arguments); },
                         [&](const GossipPlace& place) { place_in_cluster(place, arguments); }},
              how);

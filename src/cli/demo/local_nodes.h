@@ -34,6 +34,7 @@ struct LocalNodesPlan {
   /// The nodes form their own cluster, with a key and identities. Otherwise each one gets a list of
   /// all others, so that their choice does not depend on apparent failures on a busy machine.
   bool gossips = false;
+  std::vector<std::string> flags;  ///< additional flags for every node
 };
 
 /// How a node finds the others.

@@ -32,7 +32,7 @@ enum class DatasetText { Prompt, Answer };
 /// `answer_tokens`.
 [[nodiscard]] Result<sim::EngineModel> read_engine(const std::string& text,
                                                    const sim::Distribution& answer_tokens);
-/// Reads the output of bench/calibrate.py: `prefill_tokens_per_s` and `decode_tokens_per_s`,
+/// Reads the output of `murmur bench calibrate`: `prefill_tokens_per_s` and `decode_tokens_per_s`,
 /// each a list with a value for one simultaneous job, for two, and so on.
 [[nodiscard]] Result<sim::TokenProfile> read_profile(const std::string& path);
 /// Parses a profile's name, or a latency in the forms of read_distribution().
