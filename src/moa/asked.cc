@@ -57,13 +57,50 @@ bool begins_as_question(std::string_view sentence) {
   return std::ranges::any_of(kFirst, [&](std::string_view it) { return sentence.starts_with(it); });
 }
 
-/// Returns the last sentence that asks something; without one, all of the text.
+/// Returns the last sentence. A point after a very short word may be that of "Mr.", and ends none.
+std::string_view last_sentence(std::string_view words) {
+  constexpr std::size_t kAbbreviationMax = 3;
+  std::string_view before = words.substr(0, words.find_last_not_of(" .!"));
+  for (std::size_t stop = before.rfind(". "); stop != before.npos; stop = before.rfind(". ")) {
+    before = before.substr(0, stop);
+    if (stop - (before.rfind(' ') + 1) > kAbbreviationMax) { return words.substr(stop + 1); }
+  }
+  return words;
+}
+
+/// Returns the last sentence that asks something; without one, the last sentence.
 std::string_view last_question(std::string_view words) {
   const std::size_t end = words.rfind('?');
-  if (end == std::string_view::npos) { return words; }
+  if (end == std::string_view::npos) { return last_sentence(words); }
   const std::size_t before = words.substr(0, end).find_last_of(".?!");
   const std::size_t begin = before == std::string_view::npos ? 0 : before + 1;
   return words.substr(begin, end + 1 - begin);
+}
+
+/// Returns whether a clause begins with an auxiliary verb, as a question for yes or no does.
+bool begins_with_auxiliary(std::string_view clause) {
+  constexpr std::array<std::string_view, 12> kVerbs{"is ",   "are ",  "was ",   "were ",
+                                                    "do ",   "does ", "did ",   "has ",
+                                                    "have ", "can ",  "could ", "will "};
+  clause = trimmed(clause);
+  return std::ranges::any_of(kVerbs, [&](std::string_view it) { return clause.starts_with(it); });
+}
+
+/// Returns a question without the circumstances before it: "can you help?" of "when i run make it
+/// crashes, can you help?".
+std::string_view without_circumstances(std::string_view question) {
+  const std::size_t comma = question.rfind(", ");
+  if (comma == std::string_view::npos) { return question; }
+  const std::string_view clause = question.substr(comma + 1);
+  const bool has_subject = has_any(clause, {" you ", " i ", " it ", " that ", " this "});
+  return begins_with_auxiliary(clause) && has_subject ? clause : question;
+}
+
+/// Returns whether a question for yes or no is about the world. One with a pronoun is about the
+/// people who talk or about something said before, and wants advice or an explanation.
+bool is_impersonal(std::string_view question) {
+  return !has_any(words_of(question), {" i ", " me ", " my ", " we ", " our ", " you ", " your ",
+                                       " it ", " this ", " that ", " these ", " they ", " there "});
 }
 
 bool asks_for_number(std::string_view words) {
@@ -103,6 +140,15 @@ bool asks_for_result(std::string_view sentence) {
       "convert",  "solve", "compute",  "calculate", "evaluate", "round "};
   const std::string_view begin = without_courtesy(sentence);
   return std::ranges::any_of(kVerbs, [&](auto verb) { return begin.starts_with(verb); });
+}
+
+/// Returns whether a sentence without a question mark asks for a number. A statement does not,
+/// whatever it mentions: "Sales rose by five percent."
+bool demands_number(std::string_view sentence) {
+  const bool demands =
+      begins_as_question(sentence) || asks_for_result(sentence) ||
+      has_any(sentence, {" how ", " what ", " calculate ", " find ", " determine "});
+  return demands && asks_for_number(sentence);
 }
 
 /// Returns whether a question wants a few words that name something. "What is a monad?" wants a
@@ -158,21 +204,43 @@ std::string as_one_line(const std::string& question) {
   return words;
 }
 
-/// Requires a folded question in lower case, between spaces.
+constexpr std::size_t kShortBytes = 200;
+
+/// Returns whether a text is a plain question for yes or no: "Is Canberra in Australia?" Requires
+/// it in the form of as_one_line().
+bool asks_yes_or_no(std::string_view words) {
+  if (words.size() >= kShortBytes) { return false; }
+  if (has_any(words, {" yes or no", " yes/no"})) { return !asks_for_text(words); }
+  return trimmed(words) == trimmed(last_question(words)) && trimmed(words).ends_with('?') &&
+         begins_with_auxiliary(words) && is_impersonal(words) && !has_any(words, {" or "});
+}
+
+/// Only the first sentence and the last question say what is wanted; the rest is material. Requires
+/// a folded question in lower case, between spaces.
 Wanted wanted_by(std::string_view words, bool lists_options) {
-  constexpr std::size_t kShortBytes = 200;
   constexpr std::size_t kFormulaBytes = 48;  // of a question that is little more than a formula
-  const std::string_view last = last_question(words);
+  // A longer text is a document. Several members would have to read it, and none could stream.
+  constexpr std::size_t kDocumentBytes = 2048;
+  const std::string_view last = without_circumstances(last_question(words));
   const std::string_view first = words.substr(0, words.find_first_of(".?!:"));
-  const bool is_question = has_any(last, {"?"}) || begins_as_question(last);
+  const bool has_mark = has_any(last, {"?"});
+  const bool is_question =
+      has_mark || begins_as_question(last) || (!has_any(words, {"?"}) && begins_as_question(first));
   if (lists_options && is_question) { return Wanted::Option; }
-  const bool wants_number = asks_for_number(is_question ? last : words);
-  if (asks_for_text(first) || (asks_for_text(last) && !wants_number)) { return Wanted::Anything; }
+  if (!lists_options && words.size() > kDocumentBytes) { return Wanted::Anything; }
+  const bool wants_number =
+      has_mark ? asks_for_number(last) : demands_number(last) || demands_number(first);
+  const bool wants_text = asks_for_text(last) || (!has_mark && asks_for_text(words));
+  if (asks_for_text(first) || (wants_text && !wants_number)) { return Wanted::Anything; }
+  // A question about a situation wants advice, whatever question words describe the situation.
+  const bool is_about_situation =
+      begins_with_auxiliary(last) && !has_any(last, {" you name ", " you know "});
+  if (is_about_situation && !wants_number && !lists_options) { return Wanted::Anything; }
   if (lists_options) { return Wanted::Option; }
   if (last.size() <= kFormulaBytes && has_formula(last)) { return Wanted::Number; }
   if (asks_for_order(last) && gives_numbers(words)) { return Wanted::Fact; }
-  const bool wants_result =
-      (is_question && has_any(words, {" what", " how ", " when"})) || asks_for_result(last);
+  const bool wants_result = (is_question && has_any(words, {" what", " how ", " when"})) ||
+                            asks_for_result(last) || (!has_mark && asks_for_result(first));
   const bool names_something = has_any(last, {" who ", " which ", " where ", " whose ", " name"});
   if (wants_number || (wants_result && gives_numbers(words) && !names_something)) {
     return Wanted::Number;
@@ -189,9 +257,11 @@ Asked asked_by(std::string_view question) {
   std::string lower = without_tagged_parts(plain(question));
   if (trimmed(lower).empty()) { lower = plain(question); }
   std::vector<std::string> options = listed_options(lower);
-  const Wanted wanted = wanted_by(as_one_line(lower), !options.empty());
+  const std::string words = as_one_line(lower);
+  const bool yes_or_no = options.empty() && asks_yes_or_no(words);
+  const Wanted wanted = yes_or_no ? Wanted::Option : wanted_by(words, !options.empty());
   lower.erase(0, lower.size() - std::min(lower.size(), kKeptBytes));
-  return {wanted, words_of(lower), std::move(options)};
+  return {wanted, words_of(lower), std::move(options), yes_or_no};
 }
 
 std::string_view in_words(Wanted kind) {

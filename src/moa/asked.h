@@ -13,7 +13,7 @@ enum class Wanted {
   Anything,
   Fact,    ///< any other question
   Number,  ///< "How many ...?", "Calculate ..."
-  Option,  ///< it lists options: "A) ... B) ..."
+  Option,  ///< it lists options: "A) ... B) ...", or asks for yes or no
 };
 inline constexpr std::size_t kWantedCount = 4;
 /// The kinds of questions whose answers can be compared.
@@ -28,6 +28,7 @@ struct Asked {
   Wanted wanted = Wanted::Anything;
   std::string words = {};  ///< its last 2 KiB of words, in lower case, each between spaces
   std::vector<std::string> options = {};  ///< as listed_options() gives them
+  bool yes_or_no = false;                 ///< its options are these two, which it need not list
 };
 
 /// Classifies a question by its English words. In other languages it recognises only options and

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "moa/final_answer.h"
+
 namespace murmur::moa {
 namespace {
 
@@ -62,6 +64,39 @@ TEST(AskedBy, AdviceHasNoSingleRightAnswer) {
         "Which is better for a beginner, guitar or piano?"}) {
     EXPECT_EQ(asked_by(advice).wanted, Wanted::Anything) << advice;
   }
+}
+
+TEST(AskedBy, OnlyTheRequestCountsAndNotWhatItsMaterialMentions) {
+  for (const char* open : {"Sales rose by five percent last year. Summarise this in French.",
+                           "The total of all orders fell sharply. Bitte auf Deutsch.",
+                           "When I run make it crashes, can you help?",
+                           "Does the program crash when the list is empty, or only later?",
+                           "The boiler which we bought leaks, is that dangerous?"}) {
+    EXPECT_EQ(asked_by(open).wanted, Wanted::Anything) << open;
+  }
+  EXPECT_EQ(
+      asked_by("Ann buys 3 pens, then another 4. Calculate the total that Mr. Lee gets.").wanted,
+      Wanted::Number);
+}
+
+TEST(AskedBy, AQuestionAboutADocumentIsOpen) {
+  std::string minutes;
+  while (minutes.size() < 3000) { minutes += "The board met, and 7 of its 9 members agreed. "; }
+  EXPECT_EQ(asked_by(minutes + "How many agreed?").wanted, Wanted::Anything);
+}
+
+TEST(AskedBy, YesAndNoAreTheOptionsOfAPlainQuestion) {
+  for (const char* closed : {"Is Canberra the capital of Australia?", "Do whales lay eggs?",
+                             "Can it swim? Answer yes or no."}) {
+    EXPECT_EQ(asked_by(closed).wanted, Wanted::Option) << closed;
+  }
+  for (const char* open : {"Can you help?", "Is my plan good?", "Is tea or coffee healthier?"}) {
+    EXPECT_EQ(asked_by(open).wanted, Wanted::Anything) << open;
+  }
+  const Asked asked = asked_by("Do whales lay eggs?");
+  EXPECT_EQ(final_answer("No, whales are mammals. They bear live young.", asked), "no");
+  EXPECT_EQ(final_answer("No. A whale is a mammal.", asked), "no");
+  EXPECT_EQ(final_answer("Yes", asked), "yes");
 }
 
 }  // namespace

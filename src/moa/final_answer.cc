@@ -221,7 +221,8 @@ std::optional<std::string> form_of(std::string_view sentence, const Asked& asked
     if (auto option = quoted_option(sentence, asked.options)) { return option; }
   }
   const std::string_view first_word = sentence.substr(0, sentence.find(','));
-  if (asked.wanted == Wanted::Fact && (first_word == "yes" || first_word == "no")) {
+  const bool may_be_yes_or_no = asked.wanted == Wanted::Fact || asked.yes_or_no;
+  if (may_be_yes_or_no && (first_word == "yes" || first_word == "no")) {
     return std::string(first_word);
   }
   if (asked.wanted == Wanted::Number) {
@@ -390,14 +391,15 @@ std::optional<std::string> final_answer(std::string_view text, const Asked& aske
   if (declines(text)) { return std::nullopt; }
   const std::string_view whole = without_opener(without_punctuation(lower));
   const std::string_view first = first_sentence(whole);
-  if (first.size() == whole.size()) {
+  if (first.size() == whole.size() || asked.yes_or_no) {
     if (auto form = form_of(first, asked)) { return form; }
   }
   if (asked.wanted == Wanted::Fact && asked.words.size() > 1) {  // reasons may follow the answer
     return fact_in(first, asked);
   }
   if (asked.wanted == Wanted::Number) { return unmarked_number(whole, asked); }
-  return asked.wanted == Wanted::Option ? unmarked_option(whole, asked) : std::nullopt;
+  const bool has_letters = asked.wanted == Wanted::Option && !asked.yes_or_no;
+  return has_letters ? unmarked_option(whole, asked) : std::nullopt;
 }
 
 bool declines(std::string_view text) {
