@@ -1,8 +1,16 @@
 #include "prompt/generation.h"
 
+#include <algorithm>
+
 #include "base/overloaded.h"
 
 namespace murmur::prompt {
+
+void Truncated::add(const Truncated& other) {
+  messages = std::max(messages, other.messages);
+  tokens = std::max(tokens, other.tokens);
+  attachments = std::max(attachments, other.attachments);
+}
 
 std::size_t text_bytes(const Prompt& prompt) {
   std::size_t bytes = text_bytes(*prompt.conversation);

@@ -100,6 +100,19 @@ struct Prefill {
   std::uint32_t total = 0;      ///< 0: the job has just left the queue
 };
 
+/// The parts of a client's input that the model did not get.
+struct Truncated {
+  std::uint32_t messages = 0;     ///< the oldest of a conversation, for want of room in the context
+  std::uint32_t tokens = 0;       ///< the ends of texts to embed, likewise
+  std::uint32_t attachments = 0;  ///< pictures and files of earlier turns that it cannot read
+
+  [[nodiscard]] bool any() const { return *this != Truncated{}; }
+  /// Adds what another model of the same run did not get: keeps the larger of each number.
+  void add(const Truncated& other);
+
+  friend bool operator==(const Truncated&, const Truncated&) = default;
+};
+
 /// A piece of generated output, as soon as the engine has it.
 struct Delta {
   std::string text;
@@ -112,6 +125,11 @@ struct Delta {
   std::uint32_t choice = 0;  ///< which of AnswerForm::choices it belongs to
   /// Set in pieces that come while the engine reads the prompt. They have no text and no event.
   std::optional<Prefill> prefill = {};
+  /// Set once, no later than in the first piece with output, if the prompt was truncated.
+  Truncated truncated = {};
+
+  /// Returns whether it has something for the client to read.
+  [[nodiscard]] bool has_output() const { return !text.empty() || !reasoning.empty() || event; }
 };
 
 enum class FinishReason {
@@ -138,7 +156,8 @@ struct GenerationEnd {
   FinishReason finish = FinishReason::Stop;
   Usage usage;
   Timings timings;
-  bool prompt_cut = false;  ///< the proposals in its prompt were cut to fit the context
+  bool prompt_cut = false;  ///< proposals or turns of its prompt were cut to fit the context
+  Truncated truncated = {};
 };
 
 /// Returns the decode speed over the tokens after the first, or 0 if there were fewer than two.
