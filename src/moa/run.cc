@@ -135,6 +135,7 @@ void Run::open_layer(const std::vector<Member>& seats, Instant now, const Ask& a
   }
   ask_ = ask;
   decided_ = false;
+  thought_bytes_ = 0;
   step_deadline_ = now + layer_share(now);
   layer_limit_ = std::min(run_deadline_, now + std::min(plan_.layer_deadline, ask.starts_within));
   layer_opened_ = now;
@@ -149,6 +150,7 @@ void Run::open_layer(const std::vector<Member>& seats, Instant now, const Ask& a
     proposal.model = seat.model_name;
     proposal.model_key = seat.model;
     proposal.parameters = seat.parameters;
+    proposal.votes = std::ranges::count(ask.learners, seat.node) == 0;
     proposal.accuracy = seat.skills[asked_.wanted].accuracy;
     proposal.expected_seconds = seat.seconds;
     proposal.busy = seat.busy;
@@ -224,6 +226,12 @@ void Run::note_work(Instant now, bool is_read) {
   layer_limit_ = std::min({run_deadline_, most, now + plan_.layer_deadline});
 }
 
+void Run::count_thoughts(std::size_t bytes, Instant now) {
+  thought_bytes_ += bytes;
+  if (thought_bytes_ <= kThoughtBytesMax) { return; }
+  end(0, {.outcome = ProposalOutcome::TooLong, .detail = "its thoughts did not end"}, now);
+}
+
 std::string Run::show(std::string_view taken, Instant now) {
   std::string passed = shown_.push(taken);
   if (shown_.looping() && pending(0)) { end(0, {.outcome = ProposalOutcome::Cut}, now); }
@@ -243,6 +251,8 @@ void Run::end(std::size_t seat, GenerationResult result, Instant now) {
   proposal.detail = result.failure ? result.failure->message : std::move(result.detail);
   if (result.failure) { proposal.failure = result.failure->kind; }
   if (result.end.model.empty()) { result.end.model = proposal.model; }
+  // Version 0.1.0 says that it dropped turns, but not how many.
+  if (result.end.prompt_cut && depth() == 1) { result.end.truncated.add({.messages = 1}); }
   static_cast<prompt::GenerationEnd&>(proposal) = std::move(result.end);
   decided_ = ask_.decides_early && layer_decided();
 }
@@ -328,7 +338,9 @@ Step Run::next(Instant now, Resources resources) const {
   MURMUR_ASSERT(!writing());
   if (plan_.layers == 0) { return alone(); }
   if (auto refusal = own_refusal()) { return *std::move(refusal); }
-  std::erase_if(resources.members, [&](const Member& member) { return failed(member); });
+  const bool only_own = is_suspect() && best_layer() == nullptr;
+  std::erase_if(resources.members,
+                [&](const Member& member) { return failed(member) || (only_own && !member.own); });
   RunView view{plan_, conversation_, asked_, sampling_, resources, texts_};
   // A strategy that chose the own model at last says why that failed.
   const bool own_was_last = !texts_.empty() && plan_.strategy.chooses_members;
@@ -377,24 +389,17 @@ bool Run::can_ask(Instant now) const {
   if (trace_.layers.empty()) { return true; }
   if (obstacle(now)) { return false; }
   if (best_layer() == nullptr) { return true; }  // others may do better
-  return layers_used() < plan_.layers && usable_count(trace_.layers.back()) > 0;
+  return layers_used() < plan_.layers && usable_count(trace_.layers.back()) > 0 && !is_suspect();
+}
+
+bool Run::is_suspect() const {
+  const auto [own, others] = engines_that_failed(trace_.layers, texts_);
+  return (own ? 1 : 0) + others > 1;
 }
 
 bool Run::ends_engines() const {
-  if (trace_.layers.empty()) { return false; }
-  const auto& proposals = trace_.layers.back().proposals;
-  const auto failed = [](const ProposalTrace& proposal) {  // not for a reason like a full context
-    return proposal.outcome == ProposalOutcome::EngineFailed &&
-           proposal.failure.value_or(FailureKind::EngineFailed) == FailureKind::EngineFailed;
-  };
-  if (plan_.strategy.chooses_members && !texts_.empty() && texts_.back().failure &&
-      texts_.back().failure->kind == FailureKind::EngineFailed) {
-    return std::ranges::any_of(proposals, failed);
-  }
-  return std::count_if(proposals.begin(), proposals.end(), failed) > 1 &&
-         std::any_of(proposals.begin(), proposals.end(), [&](const ProposalTrace& proposal) {
-           return proposal.own && failed(proposal);
-         });
+  const auto [own, others] = engines_that_failed(trace_.layers, texts_);
+  return own && others > 0;
 }
 
 std::optional<Failure> Run::obstacle(Instant now) const {
@@ -425,7 +430,7 @@ void Run::record_answer(const Answer& answer) {
               trace_.begun_by.empty()
                   ? answer.reason
                   : answer.written.node + " continued the text of a member that failed");
-  if (answer.path != AnswerPath::Synthesis) { mark_agreement(trace_, asked_, answer.written.node); }
+  mark_agreement(trace_, asked_, answer.proposal);
 }
 
 void Run::begin_text(Generate task, std::string node) {

@@ -31,6 +31,8 @@ struct GenerationResult {
 inline constexpr std::size_t kProposalBytesMax = 64U << 10U;
 /// The same for the events of an answer with a form. Each token has one, with some hundred bytes.
 inline constexpr std::size_t kEventBytesMax = 16U << 20U;
+/// The same for the thoughts of a member that writes the answer: some 250,000 tokens.
+inline constexpr std::size_t kThoughtBytesMax = 1U << 20U;
 /// The token limit of a proposal if the client sets none: enough for a long answer, or for a short
 /// one after some reasoning.
 inline constexpr std::uint32_t kProposalTokensDefault = 2048;
@@ -52,6 +54,7 @@ class Run {
       Instant now);
 
   [[nodiscard]] const Plan& plan() const { return plan_; }
+  [[nodiscard]] const prompt::Sampling& sampling() const { return sampling_; }
   [[nodiscard]] const RunTrace& trace() const { return trace_; }
 
   /// Returns whether next() is due: nothing is under way, or it is late or useless.
@@ -104,6 +107,9 @@ class Run {
   /// Notes that the member of a shown layer works, although it has no text yet. `is_read`: the
   /// client gets its thoughts. Without those, a peer is believed for a while only.
   void note_work(Instant now, bool is_read);
+  /// Counts the thoughts of a shown layer's pending proposal. Beyond kThoughtBytesMax, the proposal
+  /// ends as TooLong.
+  void count_thoughts(std::size_t bytes, Instant now);
   /// Ends a pending proposal. If it was cut in a loop, only the first round of the loop stays.
   void end(std::size_t seat, GenerationResult result, Instant now);
   void add_traffic(std::size_t seat, std::uint64_t bytes_sent, std::uint64_t bytes_received);
@@ -151,8 +157,10 @@ class Run {
   /// It would refuse the synthesis too, so the run ends with this failure, even if peers are still
   /// writing.
   [[nodiscard]] std::optional<Failure> own_refusal() const;
-  /// Returns whether both the node's own engine and another one failed on this prompt, so that the
-  /// prompt may be the cause. Then no node is asked again.
+  /// Returns whether the engines of several nodes failed on this prompt or refused it, so that the
+  /// prompt may be the cause. Then no further peer is asked.
+  [[nodiscard]] bool is_suspect() const;
+  /// Returns whether the node's own engine is among those. Then no engine is asked again.
   [[nodiscard]] bool ends_engines() const;
   [[nodiscard]] bool failed(const Member& member) const;
   [[nodiscard]] Step alone() const;
@@ -171,10 +179,11 @@ class Run {
   Instant step_deadline_ = Instant::never();  // of the layer's share, or of our model's text
   Instant layer_limit_ = Instant::never();    // if there is no proposal yet and our model failed
   Instant layer_opened_;
-  Instant last_usable_;          // when the open layer's latest usable proposal ended
-  Ask ask_;                      // how the open layer was asked for
-  bool decided_ = false;         // its missing proposals can't change its vote
-  std::size_t event_bytes_ = 0;  // of an answer with a form
+  Instant last_usable_;            // when the open layer's latest usable proposal ended
+  Ask ask_;                        // how the open layer was asked for
+  bool decided_ = false;           // its missing proposals can't change its vote
+  std::size_t event_bytes_ = 0;    // of an answer with a form
+  std::size_t thought_bytes_ = 0;  // of the open layer
   bool form_begun_ = false;  // another model writes the answer's form, and nobody can continue it
   AnswerGate shown_;         // what the client has seen of the shown layers' proposals
   RunTrace trace_;

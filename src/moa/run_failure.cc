@@ -1,12 +1,19 @@
 #include "moa/run_failure.h"
 
 #include <algorithm>
+#include <set>
 
 namespace murmur::moa {
 namespace {
 
 bool is_too_long_here(const ProposalTrace& proposal) {
   return proposal.own && proposal.failure == FailureKind::ContextExceeded;
+}
+
+/// A reason such as a full context does not count.
+bool ended_engine(const ProposalTrace& proposal) {
+  return proposal.outcome == ProposalOutcome::EngineFailed &&
+         proposal.failure.value_or(FailureKind::EngineFailed) == FailureKind::EngineFailed;
 }
 
 FailureKind kind_of_failure(const LayerTrace& layer, bool out_of_time) {
@@ -33,6 +40,24 @@ std::string outcomes_of(const std::vector<LayerTrace>& layers, const ProposalTra
     }
   }
   return text;
+}
+
+FailedEngines engines_that_failed(const std::vector<LayerTrace>& layers,
+                                  const std::vector<OwnText>& texts) {
+  bool own = std::ranges::any_of(texts, [](const OwnText& text) {
+    return text.failure && text.failure->kind == FailureKind::EngineFailed;
+  });
+  std::set<NodeId> others;
+  for (const LayerTrace& layer : layers) {
+    for (const ProposalTrace& proposal : layer.proposals) {
+      if (proposal.own) {
+        own = own || ended_engine(proposal);
+      } else if (ended_engine(proposal) || proposal.failure == FailureKind::BadRequest) {
+        others.insert(proposal.proposer);
+      }
+    }
+  }
+  return {own, others.size()};
 }
 
 Failure no_proposals(const std::vector<LayerTrace>& layers, bool out_of_time) {

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "base/failure.h"
+#include "moa/strategy.h"
 #include "moa/trace.h"
 
 namespace murmur::moa {
@@ -14,5 +15,15 @@ namespace murmur::moa {
 
 /// Returns the failure of a run whose layers brought nothing usable. Requires at least one layer.
 [[nodiscard]] Failure no_proposals(const std::vector<LayerTrace>& layers, bool out_of_time);
+
+/// The engines that failed on a run's prompt.
+struct FailedEngines {
+  bool own = false;
+  /// Includes peers that refused the request as bad: a node does that after its engine has died of
+  /// the request twice, and a client that repeats it must not reach further engines.
+  std::size_t others = 0;
+};
+[[nodiscard]] FailedEngines engines_that_failed(const std::vector<LayerTrace>& layers,
+                                                const std::vector<OwnText>& texts);
 
 }  // namespace murmur::moa

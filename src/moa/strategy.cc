@@ -13,8 +13,8 @@ std::optional<Strategy> strategy_from(std::string_view name) {
 
 Answer as_answer(const ProposalTrace& proposal, AnswerPath path, std::string reason) {
   const bool complete = proposal.outcome == ProposalOutcome::Done;
-  return {proposal.text, path, std::move(reason),
-          complete ? prompt::FinishReason::Stop : prompt::FinishReason::Length, proposal};
+  const auto finish = complete ? prompt::FinishReason::Stop : prompt::FinishReason::Length;
+  return {proposal.text, path, std::move(reason), finish, proposal, &proposal};
 }
 
 Step as_answer(const OwnText& text) {

@@ -27,6 +27,8 @@ struct Plan;
 struct Ask {
   /// Who writes them. Empty: this node and others, drawn as the plan says.
   std::vector<Member> members = {};
+  /// Those of them that are asked only to learn how reliable they are, and do not vote.
+  std::vector<NodeId> learners = {};
   /// The client sees the text of the only member as it is written. If that member fails, the next
   /// one continues its text.
   bool shown = false;
@@ -62,6 +64,8 @@ struct Answer {
   std::string reason;
   prompt::FinishReason finish = prompt::FinishReason::Stop;
   GenerationTrace written;  ///< the generation that the answer came from
+  /// That generation in the run's trace, if it is a proposal; otherwise null.
+  const ProposalTrace* proposal = nullptr;
 };
 
 using Step = std::variant<Ask, Generate, Answer, Failure>;

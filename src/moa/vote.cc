@@ -154,14 +154,14 @@ std::optional<Verdict> weighted_vote(std::span<const Ballot> ballots, const Aske
   return Verdict{order[best->rank], best->votes, best->weight - second};
 }
 
-void mark_agreement(RunTrace& trace, const Asked& asked, std::string_view writer) {
+void mark_agreement(RunTrace& trace, const Asked& asked, const ProposalTrace* answer) {
   std::vector<ProposalTrace*> proposals;
   std::vector<std::string_view> texts;
   std::optional<std::size_t> chosen;
   for (LayerTrace& layer : trace.layers) {
     for (ProposalTrace& proposal : layer.proposals) {
       const bool is_complete = proposal.outcome == ProposalOutcome::Done;
-      if (proposal.node == writer && !proposal.text.empty()) { chosen = proposals.size(); }
+      if (&proposal == answer) { chosen = proposals.size(); }
       proposals.push_back(&proposal);
       texts.push_back(is_complete ? std::string_view(proposal.text) : std::string_view());
     }

@@ -52,8 +52,8 @@ struct Verdict {
 [[nodiscard]] std::optional<Verdict> weighted_vote(std::span<const Ballot> ballots,
                                                    const Asked& asked);
 
-/// Sets ProposalTrace::agrees in all proposals that come to the same answer as the last one by
-/// `writer`.
-void mark_agreement(RunTrace& trace, const Asked& asked, std::string_view writer);
+/// Sets ProposalTrace::agrees in all proposals that come to the same answer as `answer`, which is
+/// one of them. Does nothing if it is null.
+void mark_agreement(RunTrace& trace, const Asked& asked, const ProposalTrace* answer);
 
 }  // namespace murmur::moa

@@ -10,6 +10,9 @@
 namespace murmur::node {
 namespace {
 
+constexpr std::string_view kTooOld =
+    "its Murmur is too old for tools, formats and further sampler settings; upgrade it";
+
 RunEnded news_of_end(const moa::RunTrace& trace, Duration latency,
                      std::optional<FailureKind> failure) {
   RunEnded ended{trace.run, latency, !failure, trace.path};
@@ -91,6 +94,7 @@ void ActiveRuns::add_text(Instant now, const TextOfRun& to, const prompt::Delta&
                           Effects& out) {
   ActiveRun& active = runs_.at(to.run);
   touched_.push_back(to.run);
+  if (delta.truncated.any() && !delta.has_output()) { return active.client.send(delta, out); }
   if (delta.prefill) {
     active.run.text_started(now);
     return active.client.tell({.layer = 0, .node = self_.name, .prefill = delta.prefill}, out);
@@ -148,6 +152,11 @@ void ActiveRuns::on(Instant now, const ProposalRefused& input, Effects& out) {
   ActiveRun* active = take_call(input.call, input.traffic, call);
   if (active == nullptr) { return; }
   Failure failure = input.failure;
+  if (failure.kind == FailureKind::BadRequest &&
+      failure.message.find(wire::kAbilityProbe) != std::string::npos) {
+    peers_.lacks_abilities(call.peer);
+    return active->run.end(call.seat, {moa::ProposalOutcome::Refused, std::string(kTooOld)}, now);
+  }
   const bool is_engines =
       failure.kind == FailureKind::EngineFailed || failure.kind == FailureKind::EngineUnavailable;
   if (is_engines) {  // others are better asked for a while
@@ -318,10 +327,13 @@ void ActiveRuns::stop_waiting(Instant now, ActiveRun& active, Effects& out) {
 std::vector<NodeId> ActiveRuns::draw_peers(Instant now, const moa::Run& run) {
   const auto draw = [&](Rng& rng) {
     const moa::Plan& plan = run.plan();
-    if (plan.choice == moa::PeerChoice::Uniform) {
+    const wire::Abilities needed = wire::needed_for(run.sampling(), nullptr);
+    if (plan.choice == moa::PeerChoice::Uniform && !needed.any()) {
       return peers_.sample_up(now, plan.fan_out, rng);
     }
-    return choose_peers(plan.choice, peers_.up(now), members_.own_traits(now), plan.fan_out, rng);
+    std::vector<Candidate> able = peers_.up(now);
+    std::erase_if(able, [&](const Candidate& peer) { return !peers_.may_get(peer.id, needed); });
+    return choose_peers(plan.choice, able, members_.own_traits(now), plan.fan_out, rng);
   };
   const auto seed = run.draw_seed();
   if (!seed) { return draw(rng_); }
@@ -340,9 +352,10 @@ moa::Resources ActiveRuns::resources(Instant now, const ActiveRun& active) {
   }
   // Only the own engine writes several answers to one request.
   resources.needs_own_model = prompt::generations_in(active.form) > 1;
-  if (resources.needs_own_model) {
-    std::erase_if(resources.members, [](const auto& it) { return !it.own; });
-  }
+  const wire::Abilities needed = wire::needed_for(active.run.sampling(), active.form);
+  std::erase_if(resources.members, [&](const moa::Member& it) {
+    return !it.own && (resources.needs_own_model || !peers_.may_get(it.node, needed));
+  });
   return resources;
 }
 
@@ -410,6 +423,8 @@ void ActiveRuns::add_proposal_text(Instant now, ActiveRun& active, std::size_t s
                                    const prompt::Delta& delta, Effects& out) {
   moa::Run& run = active.run;
   if (delta.prefill) { active.client.tell_prefill(run, seat, *delta.prefill, out); }
+  if (run.shows_layer()) { run.count_thoughts(delta.reasoning.size(), now); }
+  if (!run.pending(seat)) { return stop_proposal(active, seat, out); }
   if (run.shows_layer() && delta.text.empty() && !delta.event) {
     run.note_work(now, !delta.reasoning.empty());
     return active.client.send(delta, out);
@@ -423,8 +438,11 @@ void ActiveRuns::add_proposal_text(Instant now, ActiveRun& active, std::size_t s
   } else {
     active.client.send_proposal(run, seat, taken, out);
   }
-  if (run.pending(seat)) { return; }
-  // The proposal is too long: stop it.
+  if (!run.pending(seat)) { stop_proposal(active, seat, out); }
+}
+
+/// Cancels the call or the job of a proposal that has become too long.
+void ActiveRuns::stop_proposal(ActiveRun& active, std::size_t seat, Effects& out) {
   const auto call = active.calls.find(seat);
   if (call == active.calls.end()) {
     dispatcher_.cancel(*active.job, out);

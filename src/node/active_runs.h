@@ -109,6 +109,7 @@ class ActiveRuns {
   void answer(Instant now, ActiveRun& active, moa::Answer answer, Effects& out);
   void give_up(Instant now, ActiveRun& active, Failure failure, Effects& out);
   /// `failure`: why there is no answer; empty if there is one.
+  void stop_proposal(ActiveRun& active, std::size_t seat, Effects& out);
   void forget_run(Instant now, ActiveRun& active, std::optional<FailureKind> failure, Effects& out);
 
   const Identity& self_;

@@ -4,6 +4,8 @@
 #include <cmath>
 #include <utility>
 
+#include "wire/abilities.h"
+
 namespace murmur::node {
 namespace {
 
@@ -19,14 +21,14 @@ std::uint32_t percent(double share) {
   return static_cast<std::uint32_t>(std::lround(100 * std::clamp(share, 0.0, 1.0)));
 }
 
-constexpr const char* kFeatures = "load";  // features of this version
+std::string own_features() { return "load," + wire::to_feature(wire::kOwnAbilities); }
 
 NodeMeta first_meta(const ClusterEntered& entered, std::uint32_t slots) {
   NodeMeta meta;
   meta.version = entered.version;
   meta.peer_url = entered.peer_url;
   meta.public_key = entered.public_key;
-  meta.features = kFeatures;
+  meta.features = own_features();
   meta.slots = slots;
   return meta;
 }
@@ -106,8 +108,7 @@ void ClusterState::report(Instant now, const SelfReport& report, Effects& out) {
   wanted_.model_hash = report.model_hash;
   wanted_.parameters = report.parameters;
   wanted_.context_tokens = report.context_tokens;
-  wanted_.features =
-      std::string(kFeatures) + (report.on_gpu ? "," + std::string(membership::kOnGpu) : "");
+  wanted_.features = own_features() + (report.on_gpu ? "," + std::string(membership::kOnGpu) : "");
   wanted_.prefill_tokens_per_s = rounded(report.prefill_tokens_per_s);
   wanted_.decode_tokens_per_s = rounded(report.decode_tokens_per_s);
   wanted_.own_percent = percent(report.own_share);

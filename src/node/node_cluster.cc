@@ -14,7 +14,8 @@ PeerTraits traits_of(const membership::NodeMeta& meta) {
            .own_share = meta.own_percent / 100.0},
           meta.parameters,
           static_cast<double>(meta.decode_tokens_per_s),
-          meta.context_tokens};
+          meta.context_tokens,
+          wire::abilities_in(meta.features)};
 }
 
 }  // namespace

@@ -83,8 +83,7 @@ void NodeCore::deliver_text(Instant now, const JobOwner& owner, const prompt::De
                             Effects& out) {
   std::visit(Overloaded{
                  [&](const AnswerOfRequest& answer) {
-                   const bool empty = delta.text.empty() && delta.reasoning.empty() && !delta.event;
-                   if (!empty || answer.is_watched) {
+                   if (delta.has_output() || delta.truncated.any() || answer.is_watched) {
                      out.actions.push_back(ReplyPiece{answer.request, delta});
                    }
                  },

@@ -10,6 +10,7 @@
 
 #include "base/ids.h"
 #include "moa/spare_weights.h"
+#include "wire/abilities.h"
 
 namespace murmur::node {
 
@@ -21,11 +22,12 @@ struct Identity {
 
 /// The known properties by which peers are chosen.
 struct PeerTraits {
-  std::string model;                 ///< model_key(); empty: not known
-  moa::Capacity capacity{};          ///< in tokens per second
-  std::uint64_t parameters = 0;      ///< of the model; 0: not known
-  double tokens_per_s = 0;           ///< of one generation; 0: not known
-  std::uint32_t context_tokens = 0;  ///< 0: not known
+  std::string model;                              ///< model_key(); empty: not known
+  moa::Capacity capacity{};                       ///< in tokens per second
+  std::uint64_t parameters = 0;                   ///< of the model; 0: not known
+  double tokens_per_s = 0;                        ///< of one generation; 0: not known
+  std::uint32_t context_tokens = 0;               ///< 0: not known
+  std::optional<wire::Abilities> abilities = {};  ///< empty: it announces none
 
   friend bool operator==(const PeerTraits&, const PeerTraits&) = default;
 };

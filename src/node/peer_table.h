@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -56,6 +57,13 @@ class PeerTable {
   [[nodiscard]] std::vector<NodeId> all() const;
   [[nodiscard]] std::size_t size() const;
 
+  /// Returns whether a peer may get a request that needs these abilities. One that announces none
+  /// may, until it has shown that it lacks them.
+  [[nodiscard]] bool may_get(NodeId peer, wire::Abilities needed) const;
+  /// Records that a peer refused wire::kAbilityProbe. This holds until contact with it fails, since
+  /// it may come back with another version.
+  void lacks_abilities(NodeId peer) { unable_.insert(peer); }
+
   /// Records a failed contact. Returns how long the peer is excluded.
   Duration failed(NodeId peer, Instant now);
   /// Records that the peer answered.
@@ -81,6 +89,7 @@ class PeerTable {
   std::map<std::string, NodeId, std::less<>> found_by_name_;
   std::map<NodeId, PeerTraits> learned_;  // of named peers, from their answers
   std::map<NodeId, Backoff> backoffs_;    // of those whose last contact failed
+  std::set<NodeId> unable_;               // see lacks_abilities()
   NodeId last_id_;                        // the highest that was ever assigned
 };
 

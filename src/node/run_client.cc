@@ -68,7 +68,7 @@ void RunClient::begin_answer(const moa::Run& run, const std::string& node, bool 
 }
 
 void RunClient::send(prompt::Delta piece, Effects& out) {
-  if (piece.text.empty() && piece.reasoning.empty() && !piece.event) { return; }
+  if (!piece.has_output() && !piece.truncated.any()) { return; }
   if (holds_) { return held_.push_back(std::move(piece)); }
   out.actions.push_back(ReplyPiece{request_, std::move(piece)});
 }

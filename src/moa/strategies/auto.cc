@@ -13,6 +13,7 @@
 #include "moa/repetition.h"
 #include "moa/strategy.h"
 #include "moa/vote.h"
+#include "prompt/token_estimate.h"
 
 namespace murmur::moa {
 namespace {
@@ -103,7 +104,7 @@ std::vector<Member> members_for(const RunView& run) {
   constexpr std::size_t kAnswerTokensMax = 1000;  // many clients ask for more than they need
   std::vector<Member> members = run.resources.members;
   const std::size_t tokens =
-      prompt::tokens_in(prompt::text_bytes(*run.conversation)) +
+      prompt::estimated_tokens(*run.conversation) +
       std::min<std::size_t>(run.sampling.max_tokens.value_or(kAnswerTokens), kAnswerTokensMax);
   keep_if_any(members, [&](const Member& member) {
     return member.context_tokens == 0 || member.context_tokens >= tokens;
@@ -164,6 +165,19 @@ Duration start_limit(const RunView& run, const Member& chosen, const std::vector
   return limit;
 }
 
+/// Returns the members of a comparison whose votes are not worth having. All vote if the size of
+/// any model is not known.
+std::vector<NodeId> learners_among(const RunView& run, const std::vector<Member>& asked) {
+  std::vector<NodeId> learners;
+  if (std::ranges::count(asked, 0U, &Member::parameters) > 0) { return learners; }
+  const std::vector<std::size_t> voters =
+      choose_panel(asked, kind_of(run), asked.size(), run.plan.strategy.effort, false);
+  for (std::size_t i = 0; i < asked.size(); ++i) {
+    if (std::ranges::count(voters, i) == 0) { learners.push_back(asked[i].node); }
+  }
+  return learners;
+}
+
 /// Asks the members that are worth it.
 Step ask_members(const RunView& run) {
   const Wanted kind = kind_of(run);
@@ -187,6 +201,7 @@ Step ask_members(const RunView& run) {
   Ask ask{.shown = panel.size() == 1,
           .decides_early = !run.plan.wait_for_all && (!checks || is_urgent)};
   for (const std::size_t i : panel) { ask.members.push_back(members[i]); }
+  if (checks) { ask.learners = learners_among(run, ask.members); }
   if (ask.shown) {
     ask.reason = why_alone(run, first, members);
     ask.starts_within = start_limit(run, first, members);
@@ -233,29 +248,11 @@ Ask ask_again(const RunView& run, const std::vector<const ProposalTrace*>& voter
   return ask;
 }
 
-/// Returns the proposals of members that were worth asking. A run that also learns has asked
-/// others. They count, too, if the size of any model is not known. Members that have left since
-/// then stay.
+/// Returns the proposals of the members that vote. If none of those has answered, all count.
 std::vector<const ProposalTrace*> proposals_that_count(const RunView& run) {
-  std::vector<Member> answered;
-  for (const ProposalTrace* proposal : run.proposals) {
-    if (proposal->parameters == 0) { return run.proposals; }
-    if (std::ranges::count(answered, proposal->proposer, &Member::node) > 0) { continue; }
-    Member& member = answered.emplace_back();
-    member.node = proposal->proposer;
-    member.own = proposal->own;
-    member.model = proposal->model_key;
-    member.parameters = proposal->parameters;
-    member.seconds = proposal->expected_seconds;
-    member.skills[kind_of(run)].accuracy = proposal->accuracy;
-  }
   std::vector<const ProposalTrace*> counted;
-  for (const std::size_t i :
-       choose_panel(answered, kind_of(run), answered.size(), run.plan.strategy.effort, false)) {
-    std::ranges::copy_if(run.proposals, std::back_inserter(counted),
-                         [&](const ProposalTrace* it) { return it->proposer == answered[i].node; });
-  }
-  return counted;
+  std::ranges::copy_if(run.proposals, std::back_inserter(counted), &ProposalTrace::votes);
+  return counted.empty() ? run.proposals : counted;
 }
 
 /// Returns the answer that has the most weight behind it, or asks again if no two agree.

@@ -445,5 +445,60 @@ TEST_F(AutoAmongMembers, ToolsAreNotForAMemberThatWasJustOutvoted) {
   EXPECT_EQ(open(), "node-3");
 }
 
+TEST_F(AutoAmongMembers, APromptThatEndedTwoEnginesGoesOnlyToItsOwnOne) {
+  ask(kEssay, {0.2, 0.8, 0.7, 0.6, 0.5});
+  ASSERT_EQ(open(), "node-2");
+  finish(0, EngineFailed);
+  ASSERT_EQ(open(), "node-3");
+  finish(0, EngineFailed);
+  ASSERT_EQ(open(), "generate alone");
+  run_->begin_text(std::get<Generate>(step()), "node-1");
+  run_->end_text(end_as(EngineFailed));
+  EXPECT_EQ(in_words(step()), "engine_failed");
+}
+
+TEST_F(AutoAmongMembers, ARepeatedPromptThatTwoNodesRefuseReachesNoFurtherPeer) {
+  ask(kEssay, {0.2, 0.8, 0.7, 0.6});
+  for (const char* node : {"node-2", "node-3"}) {
+    ASSERT_EQ(open(), node);
+    const Failure died_twice{FailureKind::BadRequest, "the engine died twice on this request"};
+    run_->end(0, {.outcome = Refused, .failure = died_twice}, at(1s));
+  }
+  EXPECT_EQ(open(), "generate alone");
+}
+
+TEST_F(AutoAmongMembers, TwoOfThreeSimilarMembersThatAgreeAreAVote) {
+  ask(kSum, {0.7, 0.7, 0.7});
+  for (Member& member : members_) { member.parameters = 8'000'000'000 + member.node.value; }
+  ASSERT_EQ(open(), "node-1 node-2 node-3");
+  for (const std::size_t seat : {0U, 1U}) {
+    say(seat, "42");
+    finish(seat);
+  }
+  ASSERT_TRUE(run_->due(at(1s)));
+  const auto answer = std::get<Answer>(step());
+  EXPECT_EQ(answer.path, AnswerPath::Vote);
+  EXPECT_EQ(answer.reason, "2 of 2 answers agree");
+}
+
+TEST_F(AutoAmongMembers, OnlyProposalsWithTheAnswerAgreeWhenMembersWereAskedTwice) {
+  ask(kSum, {0.7, 0.7, 0.7});
+  for (const std::vector<const char*>& layer : {std::vector{"1", "2", "3"}, {"4", "1"}}) {
+    ASSERT_TRUE(open().starts_with("node-1 node-2"));
+    for (std::size_t seat = 0; seat < layer.size(); ++seat) {
+      say(seat, layer[seat]);
+      finish(seat);
+    }
+  }
+  const auto answer = std::get<Answer>(step());
+  ASSERT_EQ(answer.text, "1");
+  run_->record_answer(answer);
+  for (const LayerTrace& layer : run_->trace().layers) {
+    for (const ProposalTrace& proposal : layer.proposals) {
+      EXPECT_EQ(proposal.agrees, proposal.text == "1") << proposal.node << ": " << proposal.text;
+    }
+  }
+}
+
 }  // namespace
 }  // namespace murmur::moa
