@@ -16,12 +16,12 @@ namespace {
 /// Checks the whole body, because a client will parse it.
 bool is_json_object(const std::string& body) { return !openai::JsonReader(body, {}).problem(); }
 
+}  // namespace
+
 bool may_be_truncated(const EngineJob& job) {
   if (const prompt::ChatGeneration* const chat = chat_of(job)) { return chat->sampling.truncates; }
   return is_chat(job) && openai::allows_truncation(plain_of(job)->body);
 }
-
-}  // namespace
 
 std::uint64_t fingerprint_of(const prompt::Generation& generation) {
   TraceHash hash;
@@ -97,19 +97,6 @@ bool mentions(const EngineJob& job, std::string_view words) {
   return std::ranges::any_of(*chat.prompt.conversation, has_them, &prompt::Message::content) ||
          (proposals && std::ranges::any_of(*proposals, has_them)) ||
          (chat.form && has_them(chat.form->fields));
-}
-
-std::string fitted_body(EngineJob& job, std::string body, std::uint32_t context_tokens) {
-  constexpr std::uint32_t kAnswerTokens = 1024;
-  constexpr std::size_t kEnglishBytesPerToken = 4;  // halved whenever that was too optimistic
-  if (may_be_truncated(job)) {
-    const std::size_t tokens = context_tokens - std::min(kAnswerTokens, context_tokens / 4);
-    const std::size_t bytes = (tokens * kEnglishBytesPerToken) >> job.misjudged;
-    auto chat = openai::truncated(body, context_tokens == 0 ? SIZE_MAX : bytes);
-    body = std::move(chat.body);
-    job.prompt_cut = job.prompt_cut || chat.lost_turns;
-  }
-  return openai::body_in_shape(std::move(body), job.shape);
 }
 
 net::HttpRequest generation_request(const EngineJob& job, std::string body) {

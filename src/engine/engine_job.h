@@ -55,7 +55,9 @@ struct EngineJob {
   std::optional<openai::ForcedCall> forced_call;
   std::uint32_t choice = 0;             // index of the current answer
   std::uint32_t completion_tokens = 0;  // of the earlier answers
-  bool prompt_cut = false;
+  bool proposals_cut = false;
+  prompt::Truncated truncated;
+  bool told_truncated = false;
   /// How often the server found the prompt too long although it fitted by estimate.
   std::uint32_t misjudged = 0;
   openai::Shape shape = openai::Shape::AsItIs;  ///< the form in which its conversation is sent
@@ -80,11 +82,8 @@ struct EngineJob {
 [[nodiscard]] bool is_whole(const prompt::Generation& generation);
 /// Returns whether `words` appear anywhere in the client's request.
 [[nodiscard]] bool mentions(const EngineJob& job, std::string_view words);
-/// Returns `body` with its conversation in the job's shape and, if the client allows truncation,
-/// short enough for the context by estimate. Notes a cut in the job. 0 tokens: the context's size
-/// is not known.
-[[nodiscard]] std::string fitted_body(EngineJob& job, std::string body,
-                                      std::uint32_t context_tokens);
+/// Returns whether the client prefers losing the oldest turns to an error.
+[[nodiscard]] bool may_be_truncated(const EngineJob& job);
 /// Returns the request that sends `body` to the generation's route.
 [[nodiscard]] net::HttpRequest generation_request(const EngineJob& job, std::string body);
 /// Returns why the server refused the job. A client whose own request was sent also gets the

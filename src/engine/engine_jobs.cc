@@ -17,8 +17,8 @@
 #include "engine/embed_long.h"
 #include "engine/engine_job.h"
 #include "engine/engine_queries.h"
+#include "engine/job_body.h"
 #include "engine/llama_api.h"
-#include "engine/prompt_fitting.h"
 #include "net/asio.h"
 #include "net/task_group.h"
 #include "openai/api_error.h"
@@ -197,7 +197,8 @@ class EngineJobs::Impl {
   }
 
   asio::awaitable<void> write_choice(JobPtr job) {
-    auto body = co_await body_of(job);
+    const FittingContext context{templates_, info_->context_tokens, template_tokens_};
+    auto body = co_await body_for(*job, traits_, context);
     if (job->ended) { co_return; }
     if (job->starts_over) {
       co_await start_over(job);
@@ -211,25 +212,8 @@ class EngineJobs::Impl {
     }
   }
 
-  /// Returns the body to send to the server.
-  asio::awaitable<Result<std::string, Failure>> body_of(JobPtr job) {
-    if (const openai::PlainRequest* const plain = plain_of(*job)) {
-      co_return openai::streaming_body(plain->body, plain->api_format, traits_.fields);
-    }
-    const auto& chat = std::get<prompt::ChatGeneration>(*job->generation);
-    const FittingContext context{templates_, info_->context_tokens, template_tokens_};
-    TokenCounter counter(job->client, traits_.counting, traits_.fields.model,
-                         TokenCounter::kBytesPerToken - job->misjudged);
-    const auto fitted = co_await fit_prompt(counter, chat, context);
-    if (!fitted) { co_return fitted.error(); }
-    job->prompt_cut = fitted->proposals_cut;
-    prompt::Sampling sampling = chat.sampling;
-    if (sampling.seed) { *sampling.seed += job->choice; }  // otherwise all answers are the same
-    co_return openai::engine_body(fitted->messages, sampling, chat.form, traits_.fields);
-  }
-
   asio::awaitable<void> generate(JobPtr job, std::string body) {
-    body = fitted_body(*job, std::move(body), info_->context_tokens);
+    body = openai::body_in_shape(std::move(body), job->shape);
     if (is_chat(*job) && !traits_.forces_calls) {
       job->forced_call = openai::ForcedCall::demanded_by(body);
       if (job->forced_call) { body = job->forced_call->request(); }
@@ -306,6 +290,7 @@ class EngineJobs::Impl {
       }
       ++events_;
     }
+    job->truncated.tokens = static_cast<std::uint32_t>(work.tokens_cut());
     conclude_whole(*job, work.response());
   }
 
@@ -331,6 +316,10 @@ class EngineJobs::Impl {
     if (job.ended || job.cancelled) { return false; }
     auto delta = job.forced_call ? job.reader.read(name, job.forced_call->translate(data))
                                  : job.reader.read(name, data);
+    if (job.truncated.any() && !std::exchange(job.told_truncated, true)) {
+      sink_.on_generated(job.id, {.truncated = job.truncated});
+      if (job.ended || job.cancelled) { return false; }
+    }
     if (delta) {
       job.was_heard = job.was_heard || delta->event || delta->tokens > 0;
       delta->choice = job.choice;
@@ -349,14 +338,15 @@ class EngineJobs::Impl {
     prompt::Delta delta;
     delta.event = std::make_shared<const std::string>(std::move(body));
     sink_.on_generated(job.id, std::move(delta));
-    end(job, prompt::GenerationEnd{});
+    end(job, prompt::GenerationEnd{.truncated = job.truncated});
   }
 
   /// Handles the regular end of a stream.
   asio::awaitable<void> conclude(JobPtr job) {
     JobEnd how = job->reader.end();
     if (auto* const done = std::get_if<prompt::GenerationEnd>(&how)) {
-      done->prompt_cut = job->prompt_cut;
+      done->prompt_cut = job->proposals_cut || job->truncated.any();
+      done->truncated = job->truncated;
       if (!job->reader.has_usage() && !std::exchange(told_no_usage_, true)) {
         callbacks_.on_line(traits_.kind +
                            " reports no usage: the node counts tokens as they arrive");

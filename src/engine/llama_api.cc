@@ -147,11 +147,9 @@ boost::asio::awaitable<Result<std::vector<std::string>>> tokenize(net::HttpClien
 }
 
 boost::asio::awaitable<Result<std::uint32_t>> count_tokens(net::HttpClient& client,
-                                                           prompt::Conversation messages,
-                                                           prompt::AnswerFormPtr form) {
-  net::HttpRequest request{.method = "POST",
-                           .target = "/v1/chat/completions/input_tokens",
-                           .body = openai::counting_body(messages, form)};
+                                                           std::string chat) {
+  net::HttpRequest request{
+      .method = "POST", .target = "/v1/chat/completions/input_tokens", .body = std::move(chat)};
   const auto answer = co_await fetch_json(client, std::move(request));
   if (!answer) { co_return answer.error(); }
   const auto tokens = number(at(&*answer, "input_tokens"));
@@ -160,10 +158,9 @@ boost::asio::awaitable<Result<std::uint32_t>> count_tokens(net::HttpClient& clie
 }
 
 boost::asio::awaitable<Result<std::uint32_t>> count_rendered(net::HttpClient& client,
-                                                             prompt::Conversation messages) {
-  net::HttpRequest template_request{.method = "POST",
-                                    .target = "/apply-template",
-                                    .body = openai::counting_body(messages, nullptr)};
+                                                             std::string chat) {
+  net::HttpRequest template_request{
+      .method = "POST", .target = "/apply-template", .body = std::move(chat)};
   const auto rendered = co_await fetch_json(client, std::move(template_request));
   if (!rendered) { co_return rendered.error(); }
   const json::value* const text = at(&*rendered, "prompt");

@@ -26,15 +26,14 @@ namespace murmur::engine {
 [[nodiscard]] boost::asio::awaitable<Result<std::vector<std::string>>> tokenize(
     net::HttpClient& client, std::string text);
 
-/// Returns how many tokens the model reads for these messages, including its template and the tools
-/// of `form`, which may be null.
-[[nodiscard]] boost::asio::awaitable<Result<std::uint32_t>> count_tokens(
-    net::HttpClient& client, prompt::Conversation messages, prompt::AnswerFormPtr form);
+/// Returns how many tokens the model reads for the body of a chat completion, including its
+/// template and the tools.
+[[nodiscard]] boost::asio::awaitable<Result<std::uint32_t>> count_tokens(net::HttpClient& client,
+                                                                         std::string chat);
 
-/// Does the same for an older server, by counting the tokens of the rendered template. Does not
-/// count the tools of `form`.
-[[nodiscard]] boost::asio::awaitable<Result<std::uint32_t>> count_rendered(
-    net::HttpClient& client, prompt::Conversation messages);
+/// Does the same for an older server, by counting the tokens of the rendered template.
+[[nodiscard]] boost::asio::awaitable<Result<std::uint32_t>> count_rendered(net::HttpClient& client,
+                                                                           std::string chat);
 
 /// Returns how many slots are busy.
 [[nodiscard]] boost::asio::awaitable<Result<std::uint32_t>> count_busy_slots(

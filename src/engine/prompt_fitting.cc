@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "engine/token_cut.h"
+#include "openai/overflow.h"
 #include "prompt/fit.h"
 
 namespace murmur::engine {
@@ -44,10 +45,9 @@ Failure engine_failed(const Error& error) { return {FailureKind::EngineFailed, e
 
 Failure question_too_long(std::uint32_t tokens, std::uint32_t context) {
   return {FailureKind::ContextExceeded,
-          "the conversation alone needs " + std::to_string(tokens) +
-              " tokens and an answer at least " + std::to_string(prompt::kAnswerTokensMin) +
-              ", but the model's context holds " + std::to_string(context) +
-              "; shorten it, or raise --ctx"};
+          openai::to_message({std::uint64_t{tokens} + prompt::kAnswerTokensMin, context}) +
+              "; that includes " + std::to_string(prompt::kAnswerTokensMin) +
+              " for the shortest answer"};
 }
 
 using Pieces = std::vector<std::string>;

@@ -7,6 +7,7 @@
 #include "openai/chat_request.h"
 #include "openai/json_reader.h"
 #include "openai/json_writer.h"
+#include "openai/member_edit.h"
 
 namespace murmur::engine {
 namespace asio = boost::asio;
@@ -64,9 +65,13 @@ asio::awaitable<Result<std::uint32_t>> TokenCounter::count(prompt::Conversation 
   std::string body;
   switch (how_) {
     case Counting::Llama:
-      tokens = co_await count_tokens(client_, std::move(messages), std::move(form));
+      body = openai::counting_body(messages, form);
+      tokens = co_await count_tokens(client_, std::move(body));
       co_return tokens;
-    case Counting::Rendered: tokens = co_await count_rendered(client_, std::move(messages)); break;
+    case Counting::Rendered:
+      body = openai::counting_body(messages, nullptr);
+      tokens = co_await count_rendered(client_, std::move(body));
+      break;
     case Counting::Vllm:
       body = openai::counting_body(messages, nullptr, model_);
       tokens = co_await ask_vllm(std::move(body));
@@ -78,6 +83,18 @@ asio::awaitable<Result<std::uint32_t>> TokenCounter::count(prompt::Conversation 
       co_return tokens;
   }
   if (tokens) { *tokens += form_tokens; }
+  co_return tokens;
+}
+
+asio::awaitable<Result<std::uint32_t>> TokenCounter::count_request(std::string body) {
+  Result<std::uint32_t> tokens = Error{"the engine's server cannot count tokens"};
+  body = openai::MemberEdit().remove("stream").remove("stream_options").apply(body);
+  switch (how_) {
+    case Counting::Llama: tokens = co_await count_tokens(client_, std::move(body)); break;
+    case Counting::Rendered: tokens = co_await count_rendered(client_, std::move(body)); break;
+    case Counting::Vllm: tokens = co_await ask_vllm(std::move(body)); break;
+    case Counting::Estimate: break;
+  }
   co_return tokens;
 }
 

@@ -40,6 +40,8 @@ class TokenCounter {
   /// tools of `form`, which may be null.
   [[nodiscard]] boost::asio::awaitable<Result<std::uint32_t>> count(prompt::Conversation messages,
                                                                     prompt::AnswerFormPtr form);
+  /// Does the same for the body of a chat completion. Fails if the server cannot count.
+  [[nodiscard]] boost::asio::awaitable<Result<std::uint32_t>> count_request(std::string body);
   /// Returns the bytes of each token of a text, in order. If only their number is known, returns
   /// parts of equal length.
   [[nodiscard]] boost::asio::awaitable<Result<std::vector<std::string>>> pieces(std::string text);

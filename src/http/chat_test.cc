@@ -485,10 +485,12 @@ TEST_F(ChatTest, AContextThatIsTooSmallHasOpenAisCodeAndTheEnginesNumbers) {
   const Seen seen = response_to(post(chat("tiny")));
   EXPECT_EQ(seen.status, 400U);
   EXPECT_EQ(error_of(seen), json::parse(R"({"code":"context_length_exceeded",
+      "message":"This model's maximum context length is exceeded.",
       "type":"exceed_context_size_error","n_ctx":512})"));
   failure.said = std::make_shared<const openai::EngineReply>(
       openai::EngineReply{400, R"({"error":"too long"})"});
-  EXPECT_EQ(error_of(response_to(post(chat("tiny")))).at("message"), "too long");
+  EXPECT_EQ(error_of(response_to(post(chat("tiny")))).at("message"),
+            "This model's maximum context length is exceeded. (too long)");
 }
 
 TEST_F(ChatTest, AFailureBeforeTheFirstPieceHasItsOwnStatusEvenIfItIsLate) {
@@ -539,15 +541,42 @@ TEST_F(ChatTest, ASlowAnswerInOnePieceBeginsWithWhiteSpace) {
   EXPECT_EQ(client.read_response().status, 200U);  // the connection is still in sync
 }
 
-TEST_F(ChatTest, AnAnswerInOnePieceThatFailsAfterTheWhiteSpaceIsTheErrorWithStatus200) {
+TEST_F(ChatTest, AnAnswerInOnePieceThatFailsAfterTheWhiteSpaceHasItsErrorButNoEnd) {
   limits_.whole_silence = 10ms;
   serve();
   Client client = ask(post(chat("tiny")));
   ASSERT_TRUE(eventually([&] { return client.has_received(); }));
   service_.sink->on_end(Failure{.kind = FailureKind::EngineFailed, .message = "the engine died"});
-  const Seen seen = client.read_response();
-  EXPECT_EQ(seen.status, 200U);
-  EXPECT_EQ(code_of(seen), "engine_failed");
+  EXPECT_NE(client.read_until("\"engine_failed\"}}\r\n"), "");
+  EXPECT_EQ(client.read_until("0\r\n\r\n"), "") << "so that clients raise an error";
+  EXPECT_TRUE(client.sees_close());
+}
+
+TEST_F(ChatTest, ATruncatedPromptShowsInTheHeadAndInTheBody) {
+  service_.current.context_tokens = 8;
+  limits_.sign_of_life = 1ms;  // the head waits all the same
+  serve();
+  for (const char* stream : {"", R"(,"stream":true)"}) {
+    service_.sink = nullptr;
+    Client client = ask(post(chat("murmur", stream)));
+    io_.run_for(20ms);
+    service_.sink->on_piece({.truncated = {.messages = 4}});
+    service_.sink->on_piece({.text = "Blue."});
+    service_.sink->on_end(kAnswered);
+    const Seen seen = client.read_response();
+    EXPECT_EQ(seen.headers.at("murmur-truncated"), "messages=4");
+    EXPECT_NE(seen.body.find(R"({"murmur_truncated":{"messages":4},)"), std::string::npos);
+  }
+}
+
+TEST_F(ChatTest, ATruncationThatIsKnownOnlyAfterTheHeadShowsInTheStream) {
+  limits_.sign_of_life = 10ms;
+  serve();
+  Client client = ask(post(chat("murmur", R"(,"stream":true)")));
+  EXPECT_NE(client.read_until(":\n"), "");
+  service_.sink->on_piece({.text = "Blue."});
+  service_.sink->on_end(prompt::GenerationEnd{.truncated = {.messages = 2}});
+  EXPECT_NE(client.read_until(R"("murmur_truncated":{"messages":2})"), "");
 }
 
 TEST_F(ChatTest, AClientThatHangsUpDuringTheWhiteSpaceAbandonsItsRequest) {

@@ -14,7 +14,7 @@ class ClusterEvents final : public Reply {
  public:
   ClusterEvents(Outbox& out, const NodeService& service, DeviceService& device);
 
-  void on_piece(const prompt::Delta& /*delta*/) override {}
+  void add(const prompt::Delta& /*delta*/) override {}
   [[nodiscard]] Clock::time_point flush_at() const override { return look_at_; }
   /// Sends what has changed. Ends the stream when the node is stopping.
   void flush() override;

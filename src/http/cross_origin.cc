@@ -44,7 +44,7 @@ std::string cross_origin_lines(const Request& request, const AllowedOrigins& all
   std::string lines = "Vary: Origin\r\n";
   if (!allowed.hold(request.origin)) { return lines; }
   lines += "Access-Control-Allow-Origin: " + request.origin + "\r\n";
-  return lines + "Access-Control-Expose-Headers: Retry-After, X-Request-Id\r\n";
+  return lines + "Access-Control-Expose-Headers: Retry-After, X-Request-Id, Murmur-Truncated\r\n";
 }
 
 bool is_preflight(const Request& request) {

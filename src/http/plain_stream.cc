@@ -13,10 +13,10 @@ namespace {
 class PlainStream final : public Reply {
  public:
   PlainStream(Outbox& out, PlainStreamOptions stream_options)
-      : Reply(out),
+      : Reply(out, stream_options.api_format),
         options_(stream_options) {}
 
-  void on_piece(const prompt::Delta& delta) override {
+  void add(const prompt::Delta& delta) override {
     MURMUR_ASSERT(delta.event != nullptr);  // a plain generation consists of events
     const std::string& json = *delta.event;
     if (!options_.prefill_progress && is_progress_event(json)) { return; }
@@ -58,14 +58,14 @@ class PlainStream final : public Reply {
   void pass_on(std::string_view name, const std::string& json) {
     const std::string before = name.empty() ? "data: " : event_line(name) + "data: ";
     if (json.find('\n') == json.npos) {
-      out_.append(before, json, "\n\n");
+      event(before, json, "\n\n");
       return;
     }
     // Some engines pretty-print their JSON, but a line break would end the event's field. JSON
     // strings contain no line breaks, so a space means the same.
     std::string line = json;
     std::replace(line.begin(), line.end(), '\n', ' ');
-    out_.append(before, line, "\n\n");
+    event(before, line, "\n\n");
   }
 
   static std::string event_line(std::string_view name) {

@@ -10,13 +10,13 @@ class ProposalStream final : public Reply {
  public:
   ProposalStream(Outbox& out, openai::CompletionHead head, const wire::Propose& propose,
                  const Limits& limits)
-      : Reply(out),
+      : Reply(out, std::nullopt),
         head_(std::move(head)),
         live_(propose.live),
         is_answer_(propose.is_answer),
         limits_(limits) {}
 
-  void on_piece(const prompt::Delta& delta) override {
+  void add(const prompt::Delta& delta) override {
     if (delta.event) {  // the origin's client requires a form (prompt::AnswerForm)
       const auto chunk = openai::engine_chunk(head_, *delta.event, delta.choice);
       if (chunk) { event(*chunk); }

@@ -1,6 +1,8 @@
 #pragma once
 
 #include <memory>
+#include <optional>
+#include <string>
 #include <string_view>
 
 #include "http/limits.h"
@@ -21,6 +23,7 @@ struct StreamForm {
 /// outlive it.
 class Reply : public ReplySink {
  public:
+  void on_piece(const prompt::Delta& delta) final;
   /// Ends the answer. A failure gets its own HTTP status if nothing has been streamed, otherwise an
   /// error event, which OpenAI's clients raise as an exception; [DONE] does not follow.
   void on_end(const std::variant<prompt::GenerationEnd, Failure>& end,
@@ -28,6 +31,8 @@ class Reply : public ReplySink {
 
   /// Returns whether the node has ended the request, so that there is nothing to abandon.
   [[nodiscard]] bool ended() const { return ended_; }
+  /// Returns the header lines that tell what is known so far about the answer.
+  [[nodiscard]] std::string header_lines() const;
   /// Returns whether the answer is an event stream; if not, it comes in one piece.
   [[nodiscard]] virtual bool streams() const { return true; }
   [[nodiscard]] virtual StreamForm stream_form() const { return {}; }
@@ -37,14 +42,23 @@ class Reply : public ReplySink {
   virtual void flush() {}
 
  protected:
-  explicit Reply(Outbox& out) : out_(out) {}
+  /// `api_format` is the client's; empty: the client is a peer.
+  explicit Reply(Outbox& out, std::optional<openai::ApiFormat> api_format = openai::ApiFormat::Chat)
+      : out_(out),
+        client_format_(api_format) {}
+  virtual void add(const prompt::Delta& delta) = 0;
   virtual void finish(const prompt::GenerationEnd& end, const moa::RunTrace* trace) = 0;
   virtual void fail(const Failure& failure);
-  void event(std::string_view json) { out_.append("data: ", json, "\n\n"); }
+  void event(std::string_view json) { event("data: ", json, "\n\n"); }
+  /// Streams an event. The first one after news of a truncated prompt tells the client of that.
+  void event(std::string_view before, std::string_view json, std::string_view after);
 
   Outbox& out_;
 
  private:
+  std::optional<openai::ApiFormat> client_format_;
+  prompt::Truncated truncated_;
+  prompt::Truncated told_;  // in an event
   bool ended_ = false;
 };
 

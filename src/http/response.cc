@@ -78,12 +78,14 @@ std::string to_bytes(const Response& response, const Framing& framing) {
   return out;
 }
 
-std::string stream_head(const Framing& framing, std::string_view content_type) {
+std::string stream_head(const Framing& framing, std::string_view content_type,
+                        std::string_view more_headers) {
   std::string out = status_line(200);
   out.append("Content-Type: ").append(content_type).append("\r\n");
   // Without these, nginx buffers the answer, and so does anything that compresses on the way.
   out += "Cache-Control: no-store, no-transform\r\nX-Accel-Buffering: no\r\n";
   if (!framing.http_1_0) { out += "Transfer-Encoding: chunked\r\n"; }
+  out += more_headers;
   append_connection_headers(out, framing);
   return out + "\r\n";
 }
@@ -103,6 +105,12 @@ void append_stream_data(std::string& out, std::string_view data, const Framing& 
 
 void append_stream_end(std::string& out, const Framing& framing) {
   if (!framing.http_1_0) { out += "0\r\n\r\n"; }
+}
+
+void append_broken_end(std::string& out, const Framing& framing) {
+  // In HTTP/1.1 the last chunk is missing. HTTP/1.0, which nginx speaks to its servers by default,
+  // has no such mark: there the body must not be valid JSON.
+  if (framing.http_1_0) { out += "\nThe request failed.\n"; }
 }
 
 }  // namespace murmur::http

@@ -47,9 +47,12 @@ struct Framing {
 inline constexpr std::string_view kEventStream = "text/event-stream";
 /// Returns the head of a 200 whose body comes in pieces.
 [[nodiscard]] std::string stream_head(const Framing& framing,
-                                      std::string_view content_type = kEventStream);
+                                      std::string_view content_type = kEventStream,
+                                      std::string_view more_headers = {});
 /// Adds `data` to a stream's body. Requires that it is not empty.
 void append_stream_data(std::string& out, std::string_view data, const Framing& framing);
 void append_stream_end(std::string& out, const Framing& framing);
+/// Ends a body so that no client takes it for a success. The connection must be closed after it.
+void append_broken_end(std::string& out, const Framing& framing);
 
 }  // namespace murmur::http

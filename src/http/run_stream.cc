@@ -13,7 +13,7 @@ class RunStream final : public Reply {
         head_(std::move(head)),
         include_usage_(include_usage) {}
 
-  void on_piece(const prompt::Delta& delta) override {
+  void add(const prompt::Delta& delta) override {
     if (delta.event) { return pass_on(delta); }
     if (delta.text.empty() && delta.reasoning.empty()) { return; }
     begin();

@@ -42,6 +42,15 @@ void keep_pace(Outbox& outbox, Reply& reply, Clock::time_point silence_ends) {
   }
 }
 
+/// Returns how long a stream may be silent before its head. The head says whether the prompt was
+/// truncated, so it waits for the model if the prompt can be too long: a token has at least a byte.
+Duration first_silence_for(const Request& request, const ServerContext& context) {
+  const std::size_t context_tokens = context.service.status().context_tokens;
+  const bool may_overflow =
+      !request.is_proposal && context_tokens > 0 && request.body.size() > context_tokens / 2;
+  return may_overflow ? context.limits.whole_silence : context.limits.sign_of_life;
+}
+
 }  // namespace
 
 Session::Session(net::StreamSocket socket, std::shared_ptr<ServerContext> context, Visitor visitor)
@@ -222,15 +231,16 @@ asio::awaitable<bool> Session::converse(Endpoint endpoint, Request request, Fram
                   .unknown_model = context_->unknown_model,
                   .id = framing.request_id,
                   .now_s = unix_time_s()};
+  const Duration first_silence = first_silence_for(request, *context_);
   auto active = endpoint == Endpoint::Chat ? start_chat(std::move(request), std::move(place))
                                            : start_relay(std::move(request), std::move(place));
   if (!active) { co_return co_await respond(active.error(), std::move(framing)); }
   begin_exchange(outbox);
   bool go_on = false;
   if (active->reply->streams()) {
-    go_on = co_await deliver(outbox, *active->reply, std::move(framing));
+    go_on = co_await deliver(outbox, *active->reply, std::move(framing), first_silence);
   } else {
-    go_on = co_await deliver_whole(outbox, std::move(framing));
+    go_on = co_await deliver_whole(outbox, *active->reply, std::move(framing));
   }
   end_exchange();
   if (!active->reply->ended()) { context_->service.abandon(active->request); }
@@ -242,7 +252,8 @@ asio::awaitable<bool> Session::tell_events(Framing framing) {
   ClusterEvents events(outbox, context_->service, *context_->device);
   begin_exchange(outbox);
   usage_.enter(Phase::Idle);  // who only listens makes room for others
-  const bool go_on = co_await deliver(outbox, events, std::move(framing));
+  const Duration first_silence = context_->limits.sign_of_life;
+  const bool go_on = co_await deliver(outbox, events, std::move(framing), first_silence);
   end_exchange();
   co_return go_on;
 }
@@ -281,13 +292,13 @@ void Session::end_exchange() {
   stream_.socket().cancel(ignored);
 }
 
-asio::awaitable<bool> Session::deliver(Outbox& outbox, Reply& reply, Framing framing) {
+asio::awaitable<bool> Session::deliver(Outbox& outbox, Reply& reply, Framing framing,
+                                       Duration first_silence) {
   std::string batch;
   std::string bytes;
   bool head_sent = false;
-  auto last_sign = Clock::now();
+  auto silence_ends = Clock::now() + first_silence;
   for (;;) {
-    const auto silence_ends = last_sign + context_->limits.sign_of_life;
     co_await outbox.wait(std::min(reply.flush_at(), silence_ends));
     if (outbox.broken()) { co_return false; }
     keep_pace(outbox, reply, silence_ends);
@@ -298,7 +309,7 @@ asio::awaitable<bool> Session::deliver(Outbox& outbox, Reply& reply, Framing fra
     bytes.clear();
     if (!std::exchange(head_sent, true)) {
       stamp(framing);
-      bytes = stream_head(framing, reply.stream_form().content_type);
+      bytes = stream_head(framing, reply.stream_form().content_type, reply.header_lines());
     }
     outbox.take(batch);
     if (!batch.empty()) { append_stream_data(bytes, batch, framing); }
@@ -306,12 +317,12 @@ asio::awaitable<bool> Session::deliver(Outbox& outbox, Reply& reply, Framing fra
     const bool written = co_await send(stream_, bytes, *context_, usage_);
     if (!written) { co_return false; }
     if (is_last) { co_return framing.keep_alive; }
-    last_sign = Clock::now();
+    silence_ends = Clock::now() + context_->limits.sign_of_life;
   }
   co_return co_await respond(std::move(*outbox.whole()), std::move(framing));
 }
 
-asio::awaitable<bool> Session::deliver_whole(Outbox& outbox, Framing framing) {
+asio::awaitable<bool> Session::deliver_whole(Outbox& outbox, const Reply& reply, Framing framing) {
   std::string bytes;
   auto silence_ends = Clock::now() + context_->limits.whole_silence;
   bool head_sent = false;
@@ -322,7 +333,7 @@ asio::awaitable<bool> Session::deliver_whole(Outbox& outbox, Framing framing) {
     bytes.clear();
     if (!std::exchange(head_sent, true)) {
       stamp(framing);
-      bytes = stream_head(framing, "application/json");
+      bytes = stream_head(framing, "application/json", reply.header_lines());
     }
     append_stream_data(bytes, " ", framing);
     const bool written = co_await send(stream_, bytes, *context_, usage_);
@@ -334,10 +345,10 @@ asio::awaitable<bool> Session::deliver_whole(Outbox& outbox, Framing framing) {
   bytes.clear();
   const std::string body = std::exchange(response.body, {});
   if (!body.empty()) { append_stream_data(bytes, body, framing); }
-  append_stream_end(bytes, framing);
+  const bool succeeded = response.status == 200;
+  (succeeded ? append_stream_end : append_broken_end)(bytes, framing);
   const bool written = co_await send(stream_, bytes, *context_, usage_);
-  if (!written) { co_return false; }
-  co_return framing.keep_alive;
+  co_return written&& succeeded&& framing.keep_alive;
 }
 
 asio::awaitable<void> Session::turn_away(ReceiveFailure failure) {

@@ -65,10 +65,12 @@ class Session : public std::enable_shared_from_this<Session> {
   [[nodiscard]] asio::awaitable<bool> converse(Endpoint endpoint, Request request, Framing framing);
   [[nodiscard]] asio::awaitable<bool> tell_events(Framing framing);
   [[nodiscard]] asio::awaitable<bool> operate(Endpoint endpoint, Request request, Framing framing);
-  [[nodiscard]] asio::awaitable<bool> deliver(Outbox& outbox, Reply& reply, Framing framing);
+  [[nodiscard]] asio::awaitable<bool> deliver(Outbox& outbox, Reply& reply, Framing framing,
+                                              Duration first_silence);
   /// Sends an answer in one piece, after white space if it takes long. A failure after that white
-  /// space has status 200.
-  [[nodiscard]] asio::awaitable<bool> deliver_whole(Outbox& outbox, Framing framing);
+  /// space has status 200, so its body is broken off.
+  [[nodiscard]] asio::awaitable<bool> deliver_whole(Outbox& outbox, const Reply& reply,
+                                                    Framing framing);
   /// Answers and closes the connection, although the client may still be sending.
   [[nodiscard]] asio::awaitable<void> turn_away(ReceiveFailure failure);
 

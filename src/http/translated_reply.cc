@@ -14,7 +14,7 @@ class TranslatedReply final : public Reply {
  public:
   TranslatedReply(Outbox& out, openai::ApiFormat api_format, openai::CompletionHead head,
                   std::string_view request, bool streams, const Limits& limits)
-      : Reply(out),
+      : Reply(out, api_format),
         api_format_(api_format),
         bytes_max_(limits.answer_bytes),
         writer_(openai::make_answer_writer(
@@ -29,7 +29,7 @@ class TranslatedReply final : public Reply {
     return openai::is_ollama(api_format_) ? StreamForm{"application/x-ndjson", " "} : StreamForm();
   }
 
-  void on_piece(const prompt::Delta& delta) override {
+  void add(const prompt::Delta& delta) override {
     if (writer_->bytes() <= bytes_max_) { writer_->add(delta); }
   }
 
@@ -40,8 +40,8 @@ class TranslatedReply final : public Reply {
       if (!added && !bad_event_) { bad_event_ = added.error(); }
       return;
     }
-    if (openai::is_ollama(api_format_)) { return out_.append("", json, "\n"); }
-    out_.append("event: " + std::string(name) + "\ndata: ", json, "\n\n");
+    if (openai::is_ollama(api_format_)) { return event("", json, "\n"); }
+    event("event: " + std::string(name) + "\ndata: ", json, "\n\n");
   }
 
   void finish(const prompt::GenerationEnd& end, const moa::RunTrace* trace) override {

@@ -19,7 +19,7 @@ class Whole final : public Reply {
 
   [[nodiscard]] bool streams() const override { return false; }
 
-  void on_piece(const prompt::Delta& delta) override {
+  void add(const prompt::Delta& delta) override {
     if (delta.event) { return add_event(delta); }
     gathered_ += delta.text.size() + delta.reasoning.size();
     if (gathered_ > bytes_max_) {
@@ -73,13 +73,13 @@ class Whole final : public Reply {
 class PlainWhole final : public Reply {
  public:
   PlainWhole(Outbox& out, openai::ApiFormat api_format, std::string_view body)
-      : Reply(out),
+      : Reply(out, api_format),
         api_format_(api_format),
         assembler_(openai::make_assembler(api_format, body)) {}
 
   [[nodiscard]] bool streams() const override { return false; }
 
-  void on_piece(const prompt::Delta& delta) override {
+  void add(const prompt::Delta& delta) override {
     MURMUR_ASSERT(delta.event != nullptr);  // a plain generation consists of events
     if (bad_event_) { return; }
     const Result<void> added = assembler_->add(*delta.event);

@@ -33,11 +33,14 @@ std::optional<prompt::Delta> ProposalReader::read(std::string_view data, Duratio
   if (!chunk->model.empty()) { model_ = std::move(chunk->model); }
   if (chunk->finish) { finish_ = chunk->finish; }
   if (chunk->usage) { usage_ = chunk->usage; }
-  if (chunk->prefill) { return prompt::Delta{.prefill = chunk->prefill}; }
+  truncated_.add(chunk->truncated);
+  if (chunk->prefill) {
+    return prompt::Delta{.prefill = chunk->prefill, .truncated = chunk->truncated};
+  }
   const bool is_report = chunk->report.has_value();
   if (is_report) { report_ = std::move(chunk->report); }
   const bool passes_event = formed_ && !is_report;
-  prompt::Delta delta{std::move(chunk->text)};
+  prompt::Delta delta{.text = std::move(chunk->text), .truncated = chunk->truncated};
   if (is_answer_) { delta.reasoning = std::move(chunk->reasoning); }
   if (delta.text.empty() && delta.reasoning.empty() && !passes_event) {
     return is_answer_ && !is_report ? std::optional(delta) : std::nullopt;
@@ -75,6 +78,7 @@ prompt::GenerationEnd ProposalReader::proposal_end(Duration since_asked) const {
     end.timings = {.ttft = ttft, .service_time = since_asked, .decode_time = since_asked - ttft};
   }
   end.finish = *finish_;
+  end.truncated = truncated_;
   if (end.model.empty()) { end.model = model_; }
   return end;
 }

@@ -51,6 +51,7 @@ class ProposalReader {
   std::optional<prompt::FinishReason> finish_;
   std::optional<prompt::Usage> usage_;
   std::optional<prompt::GenerationEnd> report_;
+  prompt::Truncated truncated_;
   std::optional<Duration> first_text_;
   std::uint32_t pieces_ = 0;
   std::optional<Failure> failure_;

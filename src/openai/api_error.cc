@@ -158,10 +158,7 @@ std::optional<std::string> with_code(std::string_view body, std::string_view cod
 std::string to_messages_json(const ApiError& error) {
   JsonWriter out;
   out.begin_object().member("type", "error").key("error").begin_object();
-  // This API has no code for it, so clients recognise the error by Anthropic's words.
-  const bool is_too_long = error.code == to_string(FailureKind::ContextExceeded);
-  out.member("type", messages_type(error.status));
-  out.member("message", (is_too_long ? "prompt is too long: " : "") + error.message);
+  out.member("type", messages_type(error.status)).member("message", error.message);
   out.end_object().end_object();
   return out.take();
 }

@@ -28,6 +28,7 @@ struct Chunk {
   std::optional<ApiError> error;
   /// The engine's `prompt_progress`: it is still reading the prompt.
   std::optional<prompt::Prefill> prefill;
+  prompt::Truncated truncated;  ///< as a murmur peer reports it
 };
 /// Parses a chunk. The error says what is wrong, without repeating the peer's text.
 [[nodiscard]] Result<Chunk> parse_chunk(std::string_view json);

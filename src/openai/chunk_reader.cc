@@ -3,6 +3,7 @@
 #include "openai/chat_chunk.h"
 #include "openai/error_reader.h"
 #include "openai/json_reader.h"
+#include "openai/truncation.h"
 
 namespace murmur::openai {
 namespace {
@@ -87,6 +88,7 @@ Result<Chunk> parse_chunk(std::string_view json) {
   chunk.model = read_model(root["model"]);
   chunk.report = read_report(root["murmur"]["report"]);
   chunk.prefill = read_prefill(root["prompt_progress"]);
+  chunk.truncated = read_truncated(root);
   if (reader.problem()) { return Error{reader.problem()->message}; }
   return chunk;
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/utf8.h"
+#include "openai/overflow.h"
 
 namespace murmur::openai {
 namespace {
@@ -28,8 +29,7 @@ std::string message_of(const Field& error) {
   const auto tokens = error["n_prompt_tokens"].whole_number(1, UINT32_MAX);
   const auto context = error["n_ctx"].whole_number(1, UINT32_MAX);
   if (!tokens || !context) { return text_or_empty(error["message"], kMessageBytesMax); }
-  return "the conversation has " + std::to_string(*tokens) +
-         " tokens, but the model's context holds " + std::to_string(*context) + " (--ctx)";
+  return to_message({*tokens, *context});
 }
 
 }  // namespace

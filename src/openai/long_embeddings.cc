@@ -71,6 +71,7 @@ std::optional<std::size_t> LongEmbeddings::take_tokens(std::string_view answer,
   if (truncates_ && context_tokens > 1 && tokens_.size() >= context_tokens) {
     // The server needs one free place. The last token stays, because it may mark the end.
     tokens_[context_tokens - 2] = tokens_.back();
+    tokens_cut_ += tokens_.size() - (context_tokens - 1);
     tokens_.resize(context_tokens - 1);
   }
   if (reader.problem() || tokens_.empty()) { return std::nullopt; }

@@ -32,6 +32,8 @@ class LongEmbeddings {
   /// Returns false if the answer cannot be read.
   [[nodiscard]] bool take_vectors(std::string_view answer);
 
+  /// Returns how many tokens were cut off the texts so far.
+  [[nodiscard]] std::size_t tokens_cut() const { return tokens_cut_; }
   /// Returns the response for the client. Requires done().
   [[nodiscard]] std::string response() const;
 
@@ -43,6 +45,7 @@ class LongEmbeddings {
   std::string model_;
   std::vector<std::string> tokens_;  // of the current text
   std::size_t tokens_total_ = 0;
+  std::size_t tokens_cut_ = 0;
   std::vector<std::vector<float>> vectors_;
 };
 

@@ -1,50 +1,28 @@
 #include "openai/truncation.h"
 
 #include <algorithm>
-#include <vector>
+#include <array>
+#include <utility>
 
 #include "openai/chat_translation.h"
 #include "openai/member_edit.h"
+#include "prompt/token_estimate.h"
 
 namespace murmur::openai {
 namespace {
 
-bool is_system_message(const Field& message) {
-  return message["role"].text() == "system" || message["role"].text() == "developer";
+constexpr std::array kTruncatedParts{std::pair{"messages", &prompt::Truncated::messages},
+                                     std::pair{"tokens", &prompt::Truncated::tokens},
+                                     std::pair{"attachments", &prompt::Truncated::attachments}};
+
+std::size_t tokens_of_json(const Field& field) {
+  return field.exists() ? prompt::estimated_tokens(field.json()) : 0;
 }
 
-std::size_t json_bytes(const Field& field) { return field.exists() ? field.json().size() : 0; }
-
-std::size_t message_bytes(const Field& message) {
-  constexpr std::size_t kTemplateBytes = 20;  // five tokens mark a message and its role
-  return kTemplateBytes + text_in(message["content"], Attachments::Told).size() +
-         json_bytes(message["tool_calls"]);
-}
-
-/// Returns the index of the first message that stays. `other_bytes` are those of the tools.
-std::size_t first_kept(const std::vector<Field>& messages, std::size_t other_bytes,
-                       std::size_t bytes_max) {
-  struct Turn {
-    std::size_t first_message;
-    std::size_t bytes_before;
-  };
-  std::vector<Turn> turns;
-  std::size_t bytes = 0;
-  for (std::size_t i = 0; i < messages.size(); ++i) {
-    if (messages[i]["role"].text() == "user") { turns.push_back({i, bytes}); }
-    (is_system_message(messages[i]) ? other_bytes : bytes) += message_bytes(messages[i]);
-  }
-  const std::size_t room = bytes_max - std::min(bytes_max, other_bytes);
-  if (turns.size() < 2 || bytes <= room) { return 0; }
-  const auto after_dropping = [&](std::size_t dropped) {
-    return std::ranges::lower_bound(turns.begin(), turns.end() - 1, dropped, {},
-                                    &Turn::bytes_before);
-  };
-  const std::size_t excess = bytes - room;
-  const std::size_t step = room / 2 + 1;
-  // The turn before the last one is worth more than the cache.
-  const auto cached = std::min(after_dropping((excess / step + 1) * step), turns.end() - 2);
-  return std::max(after_dropping(excess), cached)->first_message;
+std::size_t tokens_of_message(const Field& message) {
+  return prompt::kTokensAroundMessage +
+         prompt::estimated_tokens(text_in(message["content"], Attachments::Told)) +
+         tokens_of_json(message["tool_calls"]);
 }
 
 }  // namespace
@@ -54,20 +32,93 @@ bool allows_truncation(std::string_view body) {
   return JsonReader(body, kTranslationLimits).root()["truncation"].text() == "auto";
 }
 
-TruncatedChat truncated(std::string_view body, std::size_t bytes_max) {
+TruncatableChat::TruncatableChat(std::string_view body)
+    : rest_(MemberEdit().remove("truncation").remove("messages").apply(body)) {
   JsonReader reader(body, kTranslationLimits);
-  const std::vector<Field> messages = reader.root()["messages"].items(kEntriesMax);
-  const std::size_t first = first_kept(messages, json_bytes(reader.root()["tools"]), bytes_max);
-  MemberEdit edit;
-  edit.remove("truncation");
-  if (first == 0) { return {edit.apply(body)}; }
+  const Field root = reader.root();
+  fixed_tokens_ = tokens_of_json(root["tools"]);
+  for (const Field& field : root["messages"].items(kEntriesMax)) {
+    const std::string_view role = field["role"].text().value_or("");
+    const bool is_system = role == "system" || role == "developer";
+    messages_.push_back({field.json(), tokens_of_message(field), is_system, role == "user"});
+    if (is_system) { fixed_tokens_ += messages_.back().tokens; }
+  }
+  for (const char* name : {"max_tokens", "max_completion_tokens"}) {
+    const double limit = root[name].if_number().value_or(0);
+    if (limit >= 1 && limit <= UINT32_MAX) { max_tokens_ = static_cast<std::size_t>(limit); }
+  }
+}
+
+std::vector<TruncatableChat::Cut> TruncatableChat::cuts(std::size_t block_tokens) const {
+  std::vector<Cut> turns(1);  // at first each has only its own tokens
+  bool has_question = false;
+  std::uint32_t before = 0;
+  std::size_t tokens = fixed_tokens_;
+  for (std::size_t i = 0; i < messages_.size(); ++i) {
+    if (messages_[i].is_system) { continue; }
+    if (messages_[i].begins_turn && std::exchange(has_question, true)) {
+      turns.push_back({.first_message = i, .dropped = before});
+    }
+    turns.back().estimated_tokens += messages_[i].tokens;
+    tokens += messages_[i].tokens;
+    ++before;
+  }
+  std::vector<Cut> cuts;
+  std::size_t in_block = 0;
+  for (std::size_t i = 0; i < turns.size(); ++i) {
+    const std::size_t own = turns[i].estimated_tokens;
+    const std::size_t left = turns.size() - i;
+    if (i == 0 || in_block + own > block_tokens || left <= 2) {
+      cuts.push_back({turns[i].first_message, tokens, turns[i].dropped, left});
+      in_block = 0;
+    }
+    in_block += own;
+    tokens -= own;
+  }
+  std::ranges::reverse(cuts);
+  return cuts;
+}
+
+std::string TruncatableChat::body(const Cut& cut) const {
   JsonWriter kept;
   kept.begin_array();
-  for (std::size_t i = 0; i < messages.size(); ++i) {
-    if (i >= first || is_system_message(messages[i])) { kept.raw(messages[i].json()); }
+  for (std::size_t i = 0; i < messages_.size(); ++i) {
+    if (i >= cut.first_message || messages_[i].is_system) { kept.raw(messages_[i].json); }
   }
   kept.end_array();
-  return {edit.set("messages", kept.take()).apply(body), true};
+  return MemberEdit().set("messages", kept.take()).apply(rest_);
+}
+
+std::string to_header(const prompt::Truncated& truncated) {
+  std::string value;
+  for (const auto& [name, part] : kTruncatedParts) {
+    if (truncated.*part == 0) { continue; }
+    value.append(value.empty() ? "" : ", ").append(name).append("=");
+    value += std::to_string(truncated.*part);
+  }
+  return value;
+}
+
+std::string with_truncated(std::string_view json, const prompt::Truncated& truncated) {
+  if (!json.starts_with('{')) { return std::string(json); }
+  JsonWriter out;
+  out.begin_object();
+  for (const auto& [name, part] : kTruncatedParts) {
+    if (truncated.*part > 0) { out.member(name, truncated.*part); }
+  }
+  out.end_object();
+  return MemberEdit().set(kTruncatedMember, out.take()).apply(json);
+}
+
+prompt::Truncated read_truncated(const Field& object) {
+  prompt::Truncated truncated;
+  const Field member = object[kTruncatedMember];
+  if (!member.exists()) { return truncated; }
+  for (const auto& [name, part] : kTruncatedParts) {
+    const auto count = member[name].whole_number(0, UINT32_MAX);
+    truncated.*part = static_cast<std::uint32_t>(count.value_or(0));
+  }
+  return truncated;
 }
 
 }  // namespace murmur::openai

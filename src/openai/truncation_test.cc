@@ -2,7 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include <set>
+#include <string>
+#include <vector>
 
 #include "openai/json_reader.h"
 #include "openai/json_writer.h"
@@ -10,9 +11,8 @@
 namespace murmur::openai {
 namespace {
 
-/// Truncates a chat with a message of 100 bytes for each letter: system, user, assistant or tool.
-/// Returns the messages that stay, as their letters and positions: "s0 u3".
-std::string kept_of(std::string_view roles, std::size_t bytes_max) {
+/// Returns a chat with a message of 25 tokens for each letter: system, user, assistant or tool.
+TruncatableChat chat_of_roles(std::string_view roles) {
   JsonWriter out;
   out.begin_object().member("truncation", "auto").key("messages").begin_array();
   for (std::size_t i = 0; i < roles.size(); ++i) {
@@ -23,14 +23,26 @@ std::string kept_of(std::string_view roles, std::size_t bytes_max) {
     }
   }
   out.end_array().end_object();
-  const std::string body = truncated(out.take(), bytes_max).body;
-  JsonReader reader(body, {});
-  EXPECT_FALSE(reader.root()["truncation"].exists()) << "other servers may refuse it";
-  std::string names;
-  for (const Field& message : reader.root()["messages"].items(100)) {
-    names.append(names.empty() ? "" : " ").append(*message["name"].text());
+  return TruncatableChat(out.take());
+}
+
+/// Returns the messages that each cut keeps, as their letters and positions: "s0 u3".
+std::vector<std::string> kept_of(std::string_view roles, std::size_t block_tokens) {
+  const TruncatableChat chat = chat_of_roles(roles);
+  std::vector<std::string> all;
+  for (const TruncatableChat::Cut& cut : chat.cuts(block_tokens)) {
+    const std::string body = chat.body(cut);
+    JsonReader reader(body, {});
+    EXPECT_FALSE(reader.root()["truncation"].exists()) << "other servers may refuse it";
+    const std::vector<Field> messages = reader.root()["messages"].items(100);
+    EXPECT_EQ(cut.dropped, roles.size() - messages.size());
+    EXPECT_EQ(cut.estimated_tokens, 25 * messages.size());
+    std::string& names = all.emplace_back();
+    for (const Field& message : messages) {
+      names.append(names.empty() ? "" : " ").append(*message["name"].text());
+    }
   }
-  return names;
+  return all;
 }
 
 TEST(Truncation, IsOnlyForAClientThatAsksForIt) {
@@ -39,24 +51,28 @@ TEST(Truncation, IsOnlyForAClientThatAsksForIt) {
   EXPECT_FALSE(allows_truncation(R"({"metadata": {"truncation": "auto"}})"));
 }
 
-TEST(Truncation, KeepsAConversationThatFits) { EXPECT_EQ(kept_of("suau", 400), "s0 u1 a2 u3"); }
-
-TEST(Truncation, DropsWholeTurnsWithTheirToolResults) {
-  EXPECT_EQ(kept_of("suatauau", 700), "s0 u5 a6 u7");
+TEST(Truncation, DropsWholeTurnsWithTheirToolResultsButNeverTheSystemTextOrTheLastTurn) {
+  EXPECT_EQ(kept_of("suatauat", 1),
+            (std::vector<std::string>{"s0 u5 a6 t7", "s0 u1 a2 t3 a4 u5 a6 t7"}));
 }
 
-TEST(Truncation, NeverDropsTheSystemTextOrTheLastTurn) {
-  EXPECT_EQ(kept_of("suauat", 0), "s0 u3 a4 t5");
-}
-
-TEST(Truncation, AGrowingConversationKeepsItsBeginningForSeveralTurns) {
-  std::string roles = "u";
-  std::set<std::string> beginnings;
-  for (int turn = 0; turn < 19; ++turn) {
-    const std::string kept = kept_of(roles += "au", 2000);
-    beginnings.insert(kept.substr(0, kept.find(' ')));
+TEST(Truncation, AGrowingConversationKeepsItsBeginningsForSeveralTurns) {
+  for (const char* roles : {"uauauauauauauau", "uauauauauauauauau"}) {
+    std::vector<std::string> beginnings;
+    for (const std::string& kept : kept_of(roles, 150)) {
+      beginnings.insert(beginnings.begin(), kept.substr(0, kept.find(' ')));
+    }
+    beginnings.resize(3);
+    EXPECT_EQ(beginnings, (std::vector<std::string>{"u0", "u6", "u12"}));
   }
-  EXPECT_EQ(beginnings, (std::set<std::string>{"u0", "u12", "u22"}));
+}
+
+TEST(Truncation, IsToldInAHeaderAndInAMemberThatPeersRead) {
+  const prompt::Truncated truncated{.messages = 4, .attachments = 1};
+  EXPECT_EQ(to_header(truncated), "messages=4, attachments=1");
+  const std::string json = with_truncated(R"({"id":1})", truncated);
+  EXPECT_EQ(json, R"({"murmur_truncated":{"messages":4,"attachments":1},"id":1})");
+  EXPECT_EQ(read_truncated(JsonReader(json, {}).root()), truncated);
 }
 
 }  // namespace

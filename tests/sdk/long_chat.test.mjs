@@ -21,6 +21,7 @@ test('a long conversation loses its oldest turns only if its client allows that'
     const request = { model: name, messages, max_tokens: 4 };
     await assert.rejects(node.client.chat.completions.create(request), {
       code: 'context_length_exceeded',
+      message: /This model's maximum context length is 512 tokens\. However, your messages resulted/,
     });
     const { usage } = await node.client.chat.completions.create({ ...request, truncation: 'auto' });
     assert.ok(usage.prompt_tokens > 80, `${usage.prompt_tokens} tokens: several turns stay`);
@@ -31,7 +32,7 @@ test('a long conversation loses its oldest turns only if its client allows that'
     const response = { model: name, input: messages, max_output_tokens: 4, truncation: 'auto' };
     assert.equal((await post(node, '/v1/responses', response)).status, 200);
     const refused = await post(node, '/v1/messages', request);
-    assert.match(refused.body.error.message, /^prompt is too long/);
+    assert.match(refused.body.error.message, /^prompt is too long: \d+ tokens > 512 maximum/);
   }
 });
 
@@ -45,4 +46,47 @@ test('a peer drops the turns that its own context has no room for', async (t) =>
   const proposal = answer.murmur.layers[0].proposals.find((it) => it.node === 'b');
   assert.ok(proposal.prompt_tokens > 80, JSON.stringify(proposal));
   assert.equal(proposal.prompt_cut, true);
+});
+
+test('every route says how many messages the model has not read, whoever writes', async (t) => {
+  const peer = await startNode(t, 'b', model());
+  const node = await startNode(t, 'a', [...model(), '--peer', `b=${peer.url}`]);
+  const bodies = (all) => ({
+    '/v1/chat/completions': { messages: all, max_tokens: 4, truncation: 'auto' },
+    '/v1/responses': { input: all, max_output_tokens: 4, truncation: 'auto' },
+    '/api/chat': { messages: all, options: { num_predict: 4 } },
+  });
+  for (const name of ['local', 'murmur', 'murmur:moa']) {
+    for (const stream of [false, true]) {
+      for (const all of [messages, messages.slice(-3)]) {
+        for (const [path, body] of Object.entries(bodies(all))) {
+          const request = { method: 'POST', body: JSON.stringify({ ...body, model: name, stream }) };
+          const response = await fetch(node.url + path, request);
+          const text = await response.text();
+          const where = `${name} ${path} ${stream}: ${text.slice(0, 300)}`;
+          assert.equal(response.status, 200, where);
+          const header = response.headers.get('murmur-truncated');
+          const member = text.match(/"murmur_truncated":\{"messages":(\d+)\}/)?.[1];
+          if (all === messages) assert.ok(member > 300 && header === `messages=${member}`, where);
+          else assert.deepEqual([header, member], [null, undefined], where);
+        }
+      }
+    }
+  }
+});
+
+test('a chat in Chinese keeps room for its answer', async (t) => {
+  const node = await startNode(t, 'a', model());
+  const chinese = messages.map(({ role }) => ({ role, content: '台灣最高的山是玉山。' }));
+  const request = { model: 'local', messages: chinese, truncation: 'auto', max_tokens: 100 };
+  const { usage } = await node.client.chat.completions.create(request);
+  assert.ok(usage.prompt_tokens > 250 && usage.prompt_tokens <= 412, `${usage.prompt_tokens}`);
+});
+
+test('an embedding of only the beginning of a text says so', async (t) => {
+  const node = await startNode(t, 'a', model());
+  const embed = (input) =>
+    fetch(`${node.url}/api/embed`, { method: 'POST', body: JSON.stringify({ model: 'local', input }) });
+  assert.match((await embed('one two '.repeat(900))).headers.get('murmur-truncated'), /^tokens=\d+$/);
+  assert.equal((await embed('one two')).headers.get('murmur-truncated'), null);
 });
