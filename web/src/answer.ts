@@ -25,6 +25,8 @@ export interface Answer {
   /** How it was made: "strongest", "vote" ... as in docs/api.md; undefined until it has ended. */
   path?: string;
   reason?: string;
+  /** How many of the oldest messages the model has not read, because its context is full. */
+  messagesNotRead?: number;
 }
 
 export const nothingYet: Answer = { text: '', thoughts: '', proposals: [] };
@@ -51,6 +53,7 @@ interface Progress {
 interface Piece {
   choices?: { delta?: { content?: string | null; reasoning_content?: string | null } }[];
   error?: { message?: string };
+  murmur_truncated?: { messages?: number };
   murmur?: {
     progress?: Progress;
     proposal?: { layer: number; seat: number; node: string; text: string };
@@ -102,6 +105,8 @@ export function grown(answer: Answer, json: string): Answer {
   if (delta?.reasoning_content) {
     next = { ...next, thoughts: next.thoughts + delta.reasoning_content };
   }
+  const messagesNotRead = piece.murmur_truncated?.messages;
+  if (messagesNotRead) next = { ...next, messagesNotRead };
   const { progress, proposal, path, reason, layers } = piece.murmur ?? {};
   if (progress?.layer === 0) {
     next = { ...next, joins: progress.node, delay: delayOf(progress) };

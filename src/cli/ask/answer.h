@@ -17,8 +17,9 @@ struct Answer {
   std::string finish_reason;
   std::optional<TokenUsage> usage;
   std::optional<openai::RunReport> report;
-  Duration latency{0};  ///< from sending the question to the complete answer
-  Duration ttft{0};     ///< from sending the question to the answer's first text
+  std::uint32_t messages_not_read = 0;  ///< the oldest, for want of room in the model's context
+  Duration latency{0};                  ///< from sending the question to the complete answer
+  Duration ttft{0};                     ///< from sending the question to the answer's first text
 };
 
 inline constexpr std::string_view kCutOff =

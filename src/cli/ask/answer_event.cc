@@ -3,6 +3,7 @@
 #include "base/utf8.h"
 #include "cli/terminal/text_width.h"
 #include "openai/json_members.h"
+#include "openai/truncation.h"
 
 namespace murmur::cli {
 namespace {
@@ -58,6 +59,7 @@ Result<AnswerEvent> parse_answer_event(std::string_view text) {
   MemberReader{murmur}("progress", event.progress, kProgressMembers);
   if (murmur["path"].exists()) { event.report = read_run_report(murmur); }
   MemberReader{chunk}("usage", event.usage, kUsageMembers);
+  event.messages_not_read = openai::read_truncated(chunk).messages;
   return event;
 }
 

@@ -36,6 +36,7 @@ struct AnswerEvent {
   std::string finish_reason;                ///< empty until the end
   std::optional<openai::RunReport> report;  ///< with the last chunk
   std::optional<TokenUsage> usage;
+  std::uint32_t messages_not_read = 0;
   std::string error;  ///< the node's error message; empty: no error
 };
 

@@ -37,6 +37,7 @@ bool AnswerReader::take(std::string_view data) {
     answer_.finish_reason = event->finish_reason;
     answer_.latency = now;
   }
+  if (event->messages_not_read > 0) { answer_.messages_not_read = event->messages_not_read; }
   if (event->usage) { answer_.usage = event->usage; }
   if (event->report) { answer_.report = std::move(event->report); }
   return error_.empty();

@@ -3,6 +3,7 @@
 #include <termios.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 
@@ -110,7 +111,7 @@ void ChatSession::ask(const std::string& question) {
 Question ChatSession::next_question() const {
   Question question = settings_;
   question.system = conversation_.system();
-  question.before = conversation_.before_question();
+  question.before = newest_turns(conversation_.before_question());
   question.prompt = *conversation_.open_question();
   // The trace may be requested later; the local model alone has no run to report.
   if (question.plan != "local") {
@@ -133,7 +134,8 @@ Result<Answer, AskFailure> ChatSession::ask_watched(const Result<NodeAddress>& n
 
 void ChatSession::ask_open_question() {
   const Result<NodeAddress> node = find_node_(place_);
-  Result<Answer, AskFailure> answer = ask_watched(node, next_question());
+  const Question question = next_question();
+  Result<Answer, AskFailure> answer = ask_watched(node, question);
   if (place_.output.closed()) { return; }
   if (place_.interrupt.raised()) {
     if (!screen_.is_live) { return; }  // this failure ends the chat
@@ -152,15 +154,24 @@ void ChatSession::ask_open_question() {
     return;
   }
   if (const std::string line = continued_line(*answer); !line.empty()) { note(line); }
-  if (forgot_turns(*answer) && !(last_answer_ && forgot_turns(*last_answer_))) {
-    note("the model's context is full, so it has not read the oldest turns");
-  }
+  note_unread(*answer, conversation_.before_question().size() - question.before.size());
   if (screen_.is_live) { note_absence(*node); }
   if (is_cut_off(*answer, settings_)) { note(std::string(kCutOff)); }
   if (answer->finish_reason == "length" && settings_.max_tokens) { note("cut at the token limit"); }
   conversation_.answer(answer->text);
   last_answer_ = std::move(*answer);
   if (traces_) { show_trace(); }
+}
+
+/// Says which turns the model has not read, whenever that changes.
+void ChatSession::note_unread(const Answer& answer, std::size_t turns_not_sent) {
+  // An older node says only that it dropped some.
+  const std::size_t dropped =
+      std::max<std::size_t>((answer.messages_not_read + 1) / 2, forgot_turns(answer) ? 1 : 0);
+  const std::size_t turns = turns_not_sent + dropped;
+  if (std::exchange(turns_not_read_, turns) == turns || turns == 0) { return; }
+  note("the model's context is full, so it has not read the oldest " +
+       (turns == 1 ? "turn" : turns_text(turns)) + "; a node with a larger --ctx remembers more");
 }
 
 /// Says once that the strongest member is away.
@@ -254,6 +265,7 @@ void ChatSession::undo() {
 
 void ChatSession::clear() {
   conversation_.clear();
+  turns_not_read_ = 0;
   last_answer_.reset();
   note("new conversation");
 }
@@ -274,6 +286,7 @@ void ChatSession::load(const std::string& path) {
     return;
   }
   conversation_ = std::move(*loaded);
+  turns_not_read_ = 0;
   last_answer_.reset();
   note("loaded " + turns_text(conversation_.turns().size()) + " from " + path);
 }

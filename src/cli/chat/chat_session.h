@@ -46,6 +46,7 @@ class ChatSession {
   [[nodiscard]] bool change(const std::string& name, const FlagValue& value,
                             const std::string& argument);
   void set_system(const std::string& text);
+  void note_unread(const Answer& answer, std::size_t turns_not_sent);
   void note_absence(const NodeAddress& node);
   void retry();
   void undo();
@@ -63,7 +64,8 @@ class ChatSession {
   bool traces_;
   Conversation conversation_;
   std::optional<Answer> last_answer_;
-  std::string absence_;  // absence_note() after the last answer
+  std::size_t turns_not_read_ = 0;  // by the model of the last answer
+  std::string absence_;             // absence_note() after the last answer
   bool has_failed_ = false;
 };
 

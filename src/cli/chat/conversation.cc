@@ -6,6 +6,21 @@
 
 namespace murmur::cli {
 
+std::vector<Turn> newest_turns(std::vector<Turn> turns) {
+  // A node takes 10,000 messages and, by default, 4 MiB. JSON's escapes and the question need room.
+  constexpr std::size_t kTurnsMax = 4000;
+  constexpr std::size_t kBytesMax = 3U << 19U;
+  std::size_t bytes = 0;
+  auto first = turns.end();
+  while (first != turns.begin() && static_cast<std::size_t>(turns.end() - first) < kTurnsMax) {
+    bytes += (first - 1)->question.size() + (first - 1)->answer.size();
+    if (bytes > kBytesMax) { break; }
+    --first;
+  }
+  turns.erase(turns.begin(), first);
+  return turns;
+}
+
 Conversation::Conversation(std::string system, std::vector<Turn> turns)
     : system_(std::move(system)),
       turns_(std::move(turns)) {}

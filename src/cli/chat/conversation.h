@@ -13,6 +13,9 @@ struct Turn {
   friend bool operator==(const Turn&, const Turn&) = default;
 };
 
+/// Returns as many of the newest turns as one request can carry. That is more than a model reads.
+[[nodiscard]] std::vector<Turn> newest_turns(std::vector<Turn> turns);
+
 /// The conversation so far. It contains only questions with complete answers. A question without an
 /// answer stays open beside it, and can be asked again or dropped.
 class Conversation {

@@ -203,6 +203,11 @@ export function TurnView({ turn, index }: { turn: Turn; index: number }) {
   return (
     <article class="turn">
       <Question turn={turn} index={index} />
+      {answer.messagesNotRead !== undefined && (
+        <p class="not-read" role="note">
+          {w.notRead(Math.ceil(answer.messagesNotRead / 2))}
+        </p>
+      )}
       {answer.thoughts && (
         <details class="thoughts" open={!answer.text && !isOver}>
           <summary>{w.thinking}</summary>
