@@ -84,10 +84,13 @@ struct AccessoryKind {
   std::string_view said;  ///< value of general.type or general.architecture
   std::string_view name;
 };
-constexpr std::array<AccessoryKind, 4> kAccessories{{{"mmproj", "an image or sound projector"},
+constexpr std::array<AccessoryKind, 7> kAccessories{{{"mmproj", "an image or sound projector"},
                                                      {"clip", "an image or sound projector"},
                                                      {"adapter", "a LoRA adapter"},
-                                                     {"imatrix", "an importance matrix"}}};
+                                                     {"imatrix", "an importance matrix"},
+                                                     {"eagle3", "a drafter"},
+                                                     {"dflash", "a drafter"},
+                                                     {"gemma4-assistant", "a drafter"}}};
 
 std::string_view accessory_named(std::string_view said) {
   for (const AccessoryKind& kind : kAccessories) {

@@ -93,6 +93,9 @@ TEST(GgufCheck, DistinguishesAModelFromAnAccessory) {
   EXPECT_EQ(accessory_of("general.architecture", "clip", 0), "an image or sound projector");
   EXPECT_EQ(accessory_of("general.type", "adapter"), "a LoRA adapter");
   EXPECT_EQ(accessory_of("general.type", "imatrix"), "an importance matrix");
+  EXPECT_EQ(accessory_of("general.architecture", "eagle3"), "a drafter");
+  EXPECT_EQ(accessory_of("general.architecture", "dflash"), "a drafter");
+  EXPECT_EQ(accessory_of("general.architecture", "gemma4-assistant"), "a drafter");
   EXPECT_EQ(accessory_of("general.name", "x", 0), "a vocabulary without a model");
 }
 

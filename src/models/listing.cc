@@ -20,6 +20,8 @@ constexpr std::size_t kFilesMax = 20'000;
 constexpr openai::JsonReader::Limits kLimits{.depth = 32, .values = 500'000};
 constexpr std::uint64_t kFileBytesMax = std::uint64_t{1} << 50U;
 constexpr std::size_t kListedMax = 30;
+/// Marks a dynamic quant, which rounds some layers less than its plain namesake: "UD-Q4_K_M".
+constexpr std::string_view kDynamic = "UD-";
 
 bool is_model_file(std::string_view path) {
   constexpr std::string_view kExtension = ".gguf";
@@ -40,26 +42,30 @@ bool has_any(const std::string& stem, std::initializer_list<std::string_view> wo
 /// Returns whether it is a drafter, which only predicts tokens for a large model. A complete model
 /// with that ability has "MTP" inside its name.
 bool is_drafter(std::string_view path) {
-  constexpr std::array<std::string_view, 3> kFronts{"mtp-", "eagle3-", "dflash-"};
+  constexpr std::array<std::string_view, 4> kKinds{"mtp", "eagle3", "dflash", "dspark"};
   const auto begins = [](std::string_view text, std::string_view front) {
     return is_same_name(text.substr(0, front.size()), front);
   };
-  return begins(path, "mtp/") ||
-         std::any_of(kFronts.begin(), kFronts.end(),
-                     [&](std::string_view front) { return begins(base_name(path), front); });
+  return std::any_of(kKinds.begin(), kKinds.end(), [&](std::string_view kind) {
+    return begins(path, std::string(kind) + '/') ||
+           begins(base_name(path), std::string(kind) + '-');
+  });
 }
 
-/// Marks accessories by their names. A complete model may be named after the adapter that was
-/// merged into it, so "lora" and "adapter" only count if there are models without them.
+/// Marks accessories by their names. A complete model may be named after the adapter or drafter
+/// that was merged into it, so such a word only counts if there are models without it.
 void mark_accessories(std::vector<HubModel>& models) {
+  const auto is_doubtful = [](const HubModel& model) {
+    return has_any(model.stem, {"lora", "adapter", "eagle3", "dflash", "dspark"});
+  };
   bool has_plain = false;
   for (HubModel& model : models) {
     model.is_accessory = has_any(model.stem, {"mmproj", "imatrix", "ggml-vocab"}) ||
                          is_drafter(model.files.front().path);
-    has_plain = has_plain || (!model.is_accessory && !has_any(model.stem, {"lora", "adapter"}));
+    has_plain = has_plain || (!model.is_accessory && !is_doubtful(model));
   }
   for (HubModel& model : models) {
-    if (has_plain && has_any(model.stem, {"lora", "adapter"})) { model.is_accessory = true; }
+    if (has_plain && is_doubtful(model)) { model.is_accessory = true; }
   }
 }
 
@@ -133,15 +139,32 @@ std::string listed(const Listing& listing, const Models& models) {
   return text;
 }
 
-const HubModel& usual(const std::vector<HubModel>& models) {
+/// Returns the models with this quant or, if there are none, with its dynamic variant.
+std::vector<HubModel> with_quant(const std::vector<HubModel>& models, std::string_view quant) {
+  std::vector<HubModel> fitting;
+  for (const std::string& name : {std::string(quant), std::string(kDynamic).append(quant)}) {
+    std::copy_if(models.begin(), models.end(), std::back_inserter(fitting),
+                 [&](const HubModel& model) { return is_same_name(model.quant, name); });
+    if (!fitting.empty()) { break; }
+  }
+  return fitting;
+}
+
+/// Returns whether the weights are rounded to 4 to 8 bits; with fewer, models lose much quality.
+bool has_four_to_eight_bits(const HubModel& model) {
+  return has_any(model.quant, {"q4", "q5", "q6", "q8", "mxfp4"});
+}
+
+/// Requires at least one model, the smallest first.
+HubModel usual(const std::vector<HubModel>& models) {
   constexpr std::array<std::string_view, 6> kUsual{"Q4_K_M", "Q4_K_S", "Q4_0",
                                                    "Q5_K_M", "Q6_K",   "Q8_0"};
   for (const std::string_view quant : kUsual) {
-    const auto found = std::find_if(models.begin(), models.end(),
-                                    [&](const HubModel& model) { return model.quant == quant; });
-    if (found != models.end()) { return *found; }
+    const std::vector<HubModel> fitting = with_quant(models, quant);
+    if (!fitting.empty()) { return fitting.front(); }
   }
-  return models.front();
+  const auto good = std::find_if(models.begin(), models.end(), has_four_to_eight_bits);
+  return good == models.end() ? models.front() : *good;
 }
 
 }  // namespace
@@ -183,10 +206,7 @@ Result<HubModel> choose(const Listing& listing, const std::string& repo, const s
     return Error{repo + " has no GGUF model; look for a repository with GGUF in its name"};
   }
   if (quant.empty()) { return usual(models); }
-  std::vector<HubModel> fitting;
-  for (const HubModel& model : models) {
-    if (is_same_name(model.quant, quant)) { fitting.push_back(model); }
-  }
+  const std::vector<HubModel> fitting = with_quant(models, quant);
   if (fitting.size() == 1) { return fitting.front(); }
   if (fitting.empty()) {
     return Error{repo + " has no " + printable(quant) + "; it has " + listed(listing, models)};

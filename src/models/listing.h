@@ -38,9 +38,9 @@ struct Listing {
 /// says what is wrong with the answer.
 [[nodiscard]] Result<Listing> parse_listing(std::string_view json);
 
-/// Returns the model with this quant or file name. Without either, returns the one with a quant
-/// that suits most people, or else the smallest. The error lists the available ones; it uses
-/// `repo`.
+/// Returns the model with this quant or file name; "UD-Q4_K_M" stands in for a missing "Q4_K_M".
+/// Without either, returns the one with a quant that suits most people, or else the smallest. The
+/// error lists the available ones; it uses `repo`.
 [[nodiscard]] Result<HubModel> choose(const Listing& listing, const std::string& repo,
                                       const std::string& quant);
 

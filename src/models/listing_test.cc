@@ -62,6 +62,40 @@ TEST(Choice, NeverReturnsADrafterForTheModel) {
             "m-MTP-UD-Q4_K_XL");
 }
 
+TEST(Choice, KnowsDraftersByPrefixFolderOrName) {
+  for (const char* const drafter :
+       {"dspark-m-Q8_0.gguf", "DSpark/m-Q8_0.gguf", "dflash/m-Q8_0.gguf", "m-DFlash-Q8_0.gguf",
+        "m-eagle3-Q4_K_M.gguf", "m-dspark-Q8_0.gguf"}) {
+    EXPECT_EQ(chosen({sibling(drafter, 1), sibling("m-UD-Q3_K_XL.gguf", 30)}, ""), "m-UD-Q3_K_XL")
+        << drafter;
+  }
+}
+
+TEST(Choice, ADynamicQuantStandsInForThePlainOne) {
+  const std::vector<std::string> all{sibling("m-UD-IQ1_S.gguf", 10),
+                                     sibling("m-UD-Q4_K_M.gguf", 40),
+                                     sibling("m-UD-Q4_K_XL.gguf", 45), sibling("m-Q8_0.gguf", 80)};
+  EXPECT_EQ(chosen(all, ""), "m-UD-Q4_K_M");
+  EXPECT_EQ(chosen(all, "q4_k_xl"), "m-UD-Q4_K_XL");
+  EXPECT_EQ(chosen(all, "UD-Q4_K_XL"), "m-UD-Q4_K_XL");
+  EXPECT_NE(chosen(all, "UD-Q8_0").find("has no UD-Q8_0"), std::string::npos);
+}
+
+TEST(Choice, APlainQuantComesBeforeTheDynamicOne) {
+  const std::vector<std::string> all{sibling("m-UD-Q4_K_M.gguf", 39), sibling("m-Q4_K_M.gguf", 40)};
+  EXPECT_EQ(chosen(all, ""), "m-Q4_K_M");
+  EXPECT_EQ(chosen(all, "Q4_K_M"), "m-Q4_K_M");
+}
+
+TEST(Choice, WithoutAUsualQuantIsTheSmallestWithFourBits) {
+  for (const std::string good : {"m-UD-Q4_K_XL", "m-IQ4_XS", "m-MXFP4_MOE", "m-UD-Q5_K_XL"}) {
+    EXPECT_EQ(chosen({sibling("m-UD-IQ1_S.gguf", 10), sibling("m-Q3_K_M.gguf", 30),
+                      sibling(good + ".gguf", 45), sibling("m-UD-Q8_K_XL.gguf", 90)},
+                     ""),
+              good);
+  }
+}
+
 TEST(Choice, AModelMayBeNamedAfterAMergedAdapter) {
   EXPECT_EQ(chosen({sibling("m-lora-merged-Q8_0.gguf")}, ""), "m-lora-merged-Q8_0");
 }

@@ -197,7 +197,7 @@ Result<ManifestFile> Pull::finish_file(const PlannedFile& file, const std::strin
     const auto summary = engine::check_gguf(path);
     if (!summary) {
       part.discard();
-      // Without the path of the part, which is deleted.
+      // The part is deleted, so the message names the file instead of the part's path.
       const std::string& why = summary.error().message;
       return Error{file.name + (why.starts_with(path) ? why.substr(path.size()) : ": " + why)};
     }
