@@ -2,26 +2,25 @@
 
 #include <algorithm>
 
+#include "models/url.h"
+
 namespace murmur::models {
-namespace {
-
-/// Reads Retry-After in seconds; ignores dates (RFC 9110 10.2.3).
-std::optional<Duration> asked_wait(const WebHead& head) {
-  constexpr std::uint64_t kSecondsMax = 100'000;
-  const auto seconds = head.number("retry-after");
-  if (!seconds) { return std::nullopt; }
-  return std::chrono::seconds(std::min(*seconds, kSecondsMax));
-}
-
-}  // namespace
 
 TransferError transfer_error_of(const Hub& hub, const WebHead& head, const std::string& what) {
-  TransferError transfer_error{refusal(hub, head, what), may_pass(head.status), asked_wait(head)};
-  if (transfer_error.asked && *transfer_error.asked > std::chrono::seconds(0)) {
-    transfer_error.message +=
-        "; the server asks to wait " + std::to_string(*head.number("retry-after")) + " s";
+  constexpr std::uint64_t kSecondsMax = 100'000;
+  TransferError error{refusal(hub, head, what), may_pass(head.status), std::nullopt};
+  // Retry-After may also be a date (RFC 9110 10.2.3), which is ignored.
+  std::optional<std::uint64_t> seconds = head.number("retry-after");
+  if (!seconds) { seconds = seconds_until_quota(head); }
+  if (seconds) { error.asked = std::chrono::seconds(std::min(*seconds, kSecondsMax)); }
+  if (seconds > 0U) {
+    error.message += "; the server asks to wait " + std::to_string(*seconds) + " s";
   }
-  return transfer_error;
+  // Without a token, all devices behind one address share the hub's lowest quota.
+  if (head.status == 429 && hub.token.empty() && origin_of(what) == origin_of(hub.endpoint)) {
+    error.message += "; set HF_TOKEN for a higher limit";
+  }
+  return error;
 }
 
 }  // namespace murmur::models

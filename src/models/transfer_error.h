@@ -15,7 +15,7 @@ struct TransferError {
   std::optional<Duration> asked;  ///< the pause that the server asks for
 };
 
-/// For an unsuccessful status in the answer to a request for `what`.
+/// For an unsuccessful status in the answer to a request for `what`, a URL.
 [[nodiscard]] TransferError transfer_error_of(const Hub& hub, const WebHead& head,
                                               const std::string& what);
 

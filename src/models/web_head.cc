@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "base/trim.h"
 #include "models/names.h"
 
 namespace murmur::models {
@@ -14,6 +15,22 @@ std::optional<std::uint64_t> whole_number(std::string_view digits) {
   const auto [stopped, ec] = std::from_chars(digits.data(), end, number);
   if (digits.empty() || ec != std::errc() || stopped != end) { return std::nullopt; }
   return number;
+}
+
+/// Removes the text up to the first separator, and that too. Returns it without white space.
+std::string_view take_until(char separator, std::string_view& text) {
+  const std::string_view part = text.substr(0, text.find(separator));
+  text.remove_prefix(std::min(text.size(), part.size() + 1));
+  return trimmed(part);
+}
+
+/// Returns the number in a parameter of `item;key=1;other=2` (RFC 9651 3.1.2).
+std::optional<std::uint64_t> parameter(std::string_view item, std::string_view key) {
+  while (!item.empty()) {
+    std::string_view pair = take_until(';', item);
+    if (take_until('=', pair) == key) { return whole_number(pair); }
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -50,6 +67,18 @@ std::optional<ContentRange> content_range(const WebHead& head) {
   const bool fits = whole == "*" || (whole_bytes && last && *last < *whole_bytes);
   if (!first || !last || *last < *first || !fits) { return std::nullopt; }
   return ContentRange{*first, whole_bytes};
+}
+
+std::optional<std::uint64_t> seconds_until_quota(const WebHead& head) {
+  std::optional<std::uint64_t> longest;
+  for (std::string_view quotas = head.field("ratelimit"); !quotas.empty();) {
+    const std::string_view quota = take_until(',', quotas);
+    const auto seconds = parameter(quota, "t");
+    if (parameter(quota, "r") != 0U || !seconds) { continue; }
+    // With t=0 a fraction of a second may be left.
+    longest = std::max(longest.value_or(1), *seconds);
+  }
+  return longest;
 }
 
 }  // namespace murmur::models

@@ -31,4 +31,8 @@ struct ContentRange {
 /// Returns nothing if the field is missing, has another unit or is invalid.
 [[nodiscard]] std::optional<ContentRange> content_range(const WebHead& head);
 
+/// Returns the seconds until every used-up quota is renewed, from RateLimit, `"api";r=0;t=52`
+/// (draft-ietf-httpapi-ratelimit-headers). Returns nothing if no quota is used up.
+[[nodiscard]] std::optional<std::uint64_t> seconds_until_quota(const WebHead& head);
+
 }  // namespace murmur::models

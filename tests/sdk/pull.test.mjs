@@ -175,7 +175,7 @@ test('a server that is busy is asked again when it wants, and not for ever', asy
   hub.faults = [busy(1), busy(0)];
   const pulled = await pull('acme/small-GGUF');
   assertPulled(pulled, folder, 'small-Q4_K_M');
-  const asked = /too many requests \(429\); the server asks to wait 1 s; trying again/;
+  const asked = /too many requests \(429\); the server asks to wait 1 s; .*trying again/;
   assert.match(pulled.stderr, asked);
 
   hub.hubFaults = Array.from({ length: 10 }, () => busy(0));
@@ -183,6 +183,14 @@ test('a server that is busy is asked again when it wants, and not for ever', asy
   assert.equal(hub.hubFaults.length, 6);
   hub.hubFaults = [busy(7200)];
   assertFails(await pull('acme/small-GGUF:Q8_0'), /the server asks to wait 7200 s/);
+});
+
+test("the hub's quota is waited out, and a token is advised", async (t) => {
+  const { hub, folder, pull } = await setUp(t);
+  hub.hubFaults = [{ status: 429, headers: { RateLimit: '"api";r=0;t=2' } }];
+  const pulled = await pull('acme/small-GGUF');
+  assertPulled(pulled, folder, 'small-Q4_K_M');
+  assert.match(pulled.stderr, /set HF_TOKEN for a higher limit; trying again in 2 s/);
 });
 
 test('a split model is pulled whole and named as the engine looks for it', async (t) => {
