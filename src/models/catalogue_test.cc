@@ -35,6 +35,21 @@ TEST(Catalogue, IncludesTheContextInTheMemory) {
   EXPECT_EQ(model->memory_bytes, model->file_bytes + 12'288U * 4096 + kOtherBytes);
 }
 
+TEST(Catalogue, HasModelsOfTheEnginesNewArchitectures) {
+  for (const char* const name : {"qwen3.5-2b", "gemma-4-e2b-it", "lfm2.5-1.2b-instruct"}) {
+    EXPECT_NE(find_known(name), nullptr) << name;
+  }
+}
+
+TEST(Catalogue, KeepsTheNamesThatAReleaseListed) {
+  for (const char* const name :
+       {"qwen2.5-0.5b-instruct", "qwen3-0.6b", "gemma-3-1b-it", "llama-3.2-1b-instruct",
+        "smollm2-1.7b-instruct", "qwen2.5-1.5b-instruct", "qwen3-1.7b", "llama-3.2-3b-instruct",
+        "qwen2.5-3b-instruct", "qwen3-4b"}) {
+    EXPECT_NE(find_known(name), nullptr) << name;
+  }
+}
+
 TEST(Catalogue, FindsNoUnknownModel) { EXPECT_EQ(find_known("gpt-5"), nullptr); }
 
 }  // namespace
