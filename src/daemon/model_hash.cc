@@ -1,7 +1,9 @@
 #include "daemon/model_hash.h"
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdint>
+#include <cstring>
 #include <fstream>
 
 #include "base/hex.h"
@@ -25,13 +27,14 @@ bool add_part(std::ifstream& file, std::uint64_t from, std::uint64_t size, crypt
 
 Result<std::string> model_hash(const std::string& path) {
   std::ifstream file(path, std::ios::binary | std::ios::ate);
-  if (!file) { return Error{"cannot read " + path}; }
+  if (!file) { return Error{"cannot read " + path + ": " + std::strerror(errno)}; }
   const auto size = static_cast<std::uint64_t>(file.tellg());
   crypto::Sha256 hash;
   hash.add(std::to_string(size));
   const std::uint64_t part = std::min(size, kPartBytes);
   if (!add_part(file, 0, part, hash) || !add_part(file, size - part, part, hash)) {
-    return Error{"cannot read " + path};
+    return Error{"cannot read " + path + ": " +
+                 (file.eof() ? "it became shorter while it was read" : std::strerror(errno))};
   }
   const std::string digest = hash.finish();
   return Result<std::string>(boost::system::in_place_value,

@@ -34,7 +34,10 @@ TEST(ModelHash, IncludesTheEndOfALargeFile) {
   std::remove(second.c_str());
 }
 
-TEST(ModelHash, AMissingFileIsAnError) { EXPECT_FALSE(model_hash("/nowhere/model.gguf")); }
+TEST(ModelHash, AMissingFileIsAnErrorWithItsCause) {
+  EXPECT_EQ(model_hash("/nowhere/model.gguf").error().message,
+            "cannot read /nowhere/model.gguf: No such file or directory");
+}
 
 }  // namespace
 }  // namespace murmur::daemon
