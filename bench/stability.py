@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The experiments of docs/stability.md: measures, and writes the page's tables and plots.
+"""The experiments of docs/stability/: measures, and writes the pages' tables and plots.
 
   bench/stability.py all        everything below
   bench/stability.py like       identical nodes: growth and queue against rho
@@ -27,8 +27,7 @@ import time
 import stability_plots as plots
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
-PAGE = ROOT / "docs/stability.md"
-PICTURES = ROOT / "docs/stability"
+PAGES = PICTURES = ROOT / "docs/stability"
 
 SHAPES = ((0, 0), (1, 1), (1, 2), (2, 1), (2, 2), (1, 3), (2, 3))  # (M, k) of the paper
 LOADS = (0.80, 0.90, 0.95, 1.00, 1.05, 1.10)
@@ -377,10 +376,15 @@ def users(runs):
     return table([*headings, "fluid", "capacity", "capacity / fluid"], rows, left=2)
 
 
+def page_with_table(name):
+    [page] = [page for page in PAGES.glob("*.md") if f"<!-- begin: {name} -->" in page.read_text()]
+    return page
+
+
 def rows_on_page(name):
     """The cells of each row of that table, by the first."""
-    text = PAGE.read_text().split(f"<!-- begin: {name} -->\n")[1].split("\n<!-- end")[0]
-    rows = [line.strip("| ").split(" | ") for line in text.splitlines()[2:]]
+    text = page_with_table(name).read_text().split(f"<!-- begin: {name} -->\n")[1]
+    rows = [line.strip("| ").split(" | ") for line in text.split("\n<!-- end")[0].splitlines()[2:]]
     return {row[0]: row for row in rows}
 
 
@@ -461,10 +465,10 @@ PARTS = {
 def put(name, text):
     """Between the page's markers of that name."""
     begin, end = f"<!-- begin: {name} -->\n", f"\n<!-- end: {name} -->"
-    page = PAGE.read_text()
-    head, rest = page.split(begin)
+    page = page_with_table(name)
+    head, rest = page.read_text().split(begin)
     tail = rest.split(end)[1]
-    PAGE.write_text(head + begin + text + end + tail)
+    page.write_text(head + begin + text + end + tail)
 
 
 def main():
