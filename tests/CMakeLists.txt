@@ -1,9 +1,12 @@
-find_package(Python3 3.9 REQUIRED COMPONENTS Interpreter)
+find_package(Python3 3.10 REQUIRED COMPONENTS Interpreter)
 add_test(NAME layering
   COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/layering_test.py ${PROJECT_SOURCE_DIR})
 add_test(NAME layering_selftest
   COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/layering_selftest.py)
 set_tests_properties(layering layering_selftest PROPERTIES LABELS style TIMEOUT 120)
+
+add_test(NAME links COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/links_test.py)
+set_tests_properties(links PROPERTIES LABELS style TIMEOUT 120)
 
 # The training's questions and panels, which need no PyTorch.
 add_test(NAME skills
