@@ -18,11 +18,6 @@ add_test(NAME llama_suite_outcomes
   COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/llama_suite/outcomes_test.py)
 set_tests_properties(llama_suite_outcomes PROPERTIES LABELS unit TIMEOUT 120)
 
-# The figures of bench/load.py and bench/calibrate.py; tests/sdk runs both with real nodes.
-add_test(NAME bench_figures
-  COMMAND ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/bench/load_test.py)
-set_tests_properties(bench_figures PROPERTIES LABELS unit TIMEOUT 120)
-
 add_subdirectory(gossip)
 add_subdirectory(transcripts)
 add_subdirectory(simulation)
