@@ -1,0 +1,51 @@
+// What a release is given when its files are recorded, and this build when it opens them.
+import { Hub } from '../sdk/hub.mjs';
+
+const number = (value, bytes) => Buffer.from([value, ...Array(bytes - 1).fill(0)]);
+const text = (words) => [number(words.length, 8), Buffer.from(words)];
+const header = [
+  ...[Buffer.from('GGUF'), number(3, 4), number(1, 8), number(1, 8)], // version, tensors, keys
+  ...[...text('general.architecture'), number(8, 4), ...text('llama')], // 8: a text
+  ...[...text('weights'), number(1, 4), number(64, 8), number(0, 4), number(0, 8)], // 64 floats
+];
+/** A GGUF file with one tensor: enough to be pulled and listed. Its data begins at byte 128. */
+export const modelBytes = Buffer.concat([Buffer.concat(header, 128), Buffer.alloc(4 * 64, 1)]);
+export const halfBytes = 200;
+
+/**
+ * The members of the recorded cluster. Their folders and its token name their ports, so these are
+ * fixed, and below those that the system hands out.
+ */
+export const household = [
+  { name: 'desk', gossipPort: 27_946, model: 'a', answer: 'It is 42.' },
+  { name: 'attic', gossipPort: 27_947, model: 'b', answer: 'It is 42.' },
+  { name: 'pi', gossipPort: 27_948, model: 'c', answer: 'It is 41.' },
+];
+
+/** Starts a hub with the repositories test/whole and test/half. */
+export const startHub = (t) =>
+  Hub.start(t, {
+    'test/whole': { 'whole-Q8_0.gguf': modelBytes },
+    'test/half': { 'half-Q8_0.gguf': modelBytes },
+  });
+
+export const system = 'Be brief.';
+export const questions = ['Grüße, 世界: is "\\" a 😀?', 'What is 6 * 7?'];
+
+/** Returns the flags for a model that answers every sum with `answer`, and does not join texts. */
+export const voter = (program, model, answer = 'It is 42.') =>
+  program.script(model, [{ answer }], { aggregates: false });
+
+/** Writes a dataset and two scripts. Returns the command that evaluates them in `folder`. */
+export function evaluation(program, folder) {
+  const sums = ['40 + 2', '6 * 7', '40 + 1'].map((sum, at) => ({
+    id: `q${at + 1}`,
+    skill: 'sums',
+    prompt: `What is ${sum}?`,
+    answer: at < 2 ? '42' : '41',
+  }));
+  const dataset = program.write('sums.jsonl', sums.map((it) => `${JSON.stringify(it)}\n`).join(''));
+  const models = [...program.script('a'), ...program.script('b', [{ answer: '41' }])];
+  const sweep = ['--nodes', '2', '--sweep', 'M=0,k=0;M=1,k=1'];
+  return ['eval', '--dataset', dataset, ...models, ...sweep, '--out', folder, '--json'];
+}

@@ -1,0 +1,42 @@
+// A program written against a release keeps working: this build has every fact of each release's
+// interface, except those that docs/upgrading.md explains.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'node:test';
+import { binary } from '../sdk/murmur.mjs';
+import { differences } from './differences.mjs';
+import { observe, parts } from './interface.mjs';
+import { here, readJson, recorded, releases } from './releases.mjs';
+
+/** Returns the recorded facts that are not among those seen, as "PROBE: FACT". */
+function lost(promised, seen) {
+  return Object.entries(promised).flatMap(([probe, facts]) => {
+    const present = new Set(seen.get(probe)?.facts);
+    return facts.filter((fact) => !present.has(fact)).map((fact) => `${probe}: ${fact}`);
+  });
+}
+
+for (const part of Object.keys(parts)) {
+  test(`interface: ${part}`, async (t) => {
+    const seen = await observe(t, binary, part);
+    for (const release of releases) {
+      await t.test(`${part}: nothing of ${release} is lost without a reason`, () => {
+        const missing = lost(readJson(recorded(release, 'interface.json'))[part], seen);
+        const known = differences.filter((it) => it.release === release && it.part === part);
+        const unexplained = missing.filter((fact) => !known.some((it) => it.facts.test(fact)));
+        assert.deepEqual(unexplained, []);
+        const outdated = known.filter((it) => !missing.some((fact) => it.facts.test(fact)));
+        assert.deepEqual(outdated, [], 'these are no differences: remove them');
+      });
+    }
+  });
+}
+
+test('the upgrade page explains every difference', () => {
+  const page = readFileSync(join(here, '../../docs/upgrading.md'), 'utf8');
+  for (const { release, words } of differences) {
+    const section = page.split(/^## /m).find((it) => it.split('\n')[0].includes(release));
+    assert.ok(section?.includes(words), `the section on ${release} does not mention ${words}`);
+  }
+});
