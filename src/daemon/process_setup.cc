@@ -7,6 +7,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "daemon/log_format.h"
+
 namespace murmur::daemon {
 
 void raise_descriptor_limit() {
@@ -21,7 +23,7 @@ void raise_descriptor_limit() {
 
 void set_up_log(const std::string& name, const std::string& level) {
   auto log = spdlog::stderr_color_st(name);
-  log->set_pattern("%H:%M:%S.%e %^%-5l%$ %n: %v");
+  log->set_formatter(log_format());
   log->set_level(spdlog::level::from_str(level));
   spdlog::set_default_logger(std::move(log));
 }

@@ -3,7 +3,7 @@
 #include <string>
 #include <utility>
 
-#include "files/read_file.h"
+#include "files/read_text.h"
 
 namespace murmur::daemon {
 namespace {
@@ -12,7 +12,7 @@ constexpr std::size_t kTemplateBytesMax = 64U << 10U;
 
 Result<std::optional<prompt::PromptTemplate>> read_template(const std::string& path) {
   if (path.empty()) { return std::optional<prompt::PromptTemplate>(); }
-  const auto text = read_file(path, kTemplateBytesMax);
+  const auto text = read_text_file(path, kTemplateBytesMax);
   if (!text) { return text.error(); }
   auto prompt_template = prompt::PromptTemplate::parse(*text);
   if (!prompt_template) { return Error{path + ": " + prompt_template.error().message}; }

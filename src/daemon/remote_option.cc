@@ -5,7 +5,7 @@
 #include <string_view>
 #include <utility>
 
-#include "files/private_file.h"
+#include "files/read_text.h"
 #include "net/server_url.h"
 
 namespace murmur::daemon {
@@ -15,7 +15,7 @@ constexpr std::size_t kKeyBytesMax = 4096;
 
 /// Returns the key without the line feed that editors append. The error does not repeat it.
 Result<std::string> read_key(const std::string& path) {
-  auto text = read_private_file(path, kKeyBytesMax);
+  auto text = read_private_text_file(path, kKeyBytesMax);
   if (!text) { return text.error(); }
   constexpr std::string_view kSpace = " \t\r\n";
   const std::size_t begin = text->find_first_not_of(kSpace);

@@ -2,8 +2,7 @@
 
 #include <boost/asio/ip/address.hpp>
 
-#include "files/private_file.h"
-#include "files/read_file.h"
+#include "files/read_text.h"
 
 namespace murmur::daemon {
 namespace {
@@ -15,9 +14,10 @@ Result<net::TlsCertificatePtr> read_certificate(const NodeConfig& config) {
     return Error{"--tls-cert and --tls-key must be given together: one of them is missing"};
   }
   if (config.tls_certificate_path.empty()) { return net::TlsCertificatePtr(); }
-  Result<std::string> certificate = read_file(config.tls_certificate_path, kKeysBytesMax);
+  Result<std::string> certificate =
+      read_text_file(config.tls_certificate_path, kKeysBytesMax, Alphabet::Ascii);
   if (!certificate) { return Error{"--tls-cert: " + certificate.error().message}; }
-  Result<std::string> key = read_private_file(config.tls_key_path, kKeysBytesMax);
+  Result<std::string> key = read_private_text_file(config.tls_key_path, kKeysBytesMax);
   if (!key) { return Error{"--tls-key: " + key.error().message}; }
   return net::TlsCertificate::from_pem({config.tls_certificate_path, *std::move(certificate)},
                                        {config.tls_key_path, *std::move(key)});
@@ -50,7 +50,7 @@ std::string exposure_warning(const NodeConfig& config) {
 }  // namespace
 
 Result<std::vector<std::string>> read_api_keys(const std::string& path) {
-  const Result<std::string> text = read_private_file(path, kKeysBytesMax);
+  const Result<std::string> text = read_private_text_file(path, kKeysBytesMax);
   if (!text) { return text.error(); }
   auto keys = http::parse_api_keys(*text);
   if (!keys) { return Error{path + ": " + keys.error().message}; }

@@ -6,7 +6,8 @@
 #include <utility>
 
 #include "base/utf8.h"
-#include "files/read_file.h"
+#include "files/key_spelling.h"
+#include "files/read_text.h"
 
 namespace murmur::engine {
 namespace json = boost::json;
@@ -59,8 +60,8 @@ class Fields {
 
   /// Returns the value itself; null if there is none.
   const json::value* take(const char* key) {
-    const json::value* const value = object_ == nullptr ? nullptr : object_->if_contains(key);
-    if (value != nullptr) { taken_.emplace_back(key); }
+    const json::value* const value = object_ == nullptr ? nullptr : value_of_key(*object_, key);
+    if (value != nullptr) { taken_.push_back(value); }
     return value;
   }
 
@@ -74,7 +75,7 @@ class Fields {
   [[nodiscard]] std::optional<Error> finish() {
     if (object_ != nullptr) {
       for (const auto& [key, value] : *object_) {
-        const bool known = std::find(taken_.begin(), taken_.end(), key) != taken_.end();
+        const bool known = std::find(taken_.begin(), taken_.end(), &value) != taken_.end();
         if (!known) { fail(std::string(key), "is not a known field"); }
       }
     }
@@ -84,7 +85,7 @@ class Fields {
  private:
   const json::object* object_ = nullptr;
   std::string path_;
-  std::vector<std::string> taken_;
+  std::vector<const json::value*> taken_;
   std::string error_;
 };
 
@@ -210,7 +211,7 @@ Result<Script> parse_script(std::string_view text) {
 }
 
 Result<Script> load_script(const std::string& path) {
-  const auto text = read_file(path, kBytesMax);
+  const auto text = read_text_file(path, kBytesMax);
   if (!text) { return text.error(); }
   auto script = parse_script(*text);
   if (!script) { return Error{path + ": " + script.error().message}; }

@@ -7,6 +7,7 @@
 #include "base/printable.h"
 #include "base/trim.h"
 #include "files/read_file.h"
+#include "files/read_text.h"
 #include "models/url.h"
 
 namespace murmur::models {
@@ -37,7 +38,10 @@ Result<std::string> find_token(const Environment& environment) {
   if (token.empty()) {
     from = token_path(environment);
     const auto text = read_file(from, kTokenBytesMax);
-    if (text) { token = trimmed(*text); }  // without a file there is no token
+    if (text) {  // without a file there is no token
+      const auto decoded = decode_text(*text, Alphabet::Ascii);
+      token = trimmed(decoded ? *decoded : *text);
+    }
   }
   const bool good =
       token.size() <= kTokenBytesMax &&

@@ -32,6 +32,8 @@ TEST(Hub, FindsTheTokenOfItsOwnTools) {
   EXPECT_EQ(hub_of({{"HF_TOKEN", " hf_variable "}, {"HF_TOKEN_PATH", path}}).value().token,
             "hf_variable");
   EXPECT_EQ(hub_of({{"HF_TOKEN_PATH", path}}).value().token, "hf_file");
+  std::ofstream(path) << "\uFEFFhf_file\r\n";
+  EXPECT_EQ(hub_of({{"HF_TOKEN_PATH", path}}).value().token, "hf_file");
   EXPECT_EQ(hub_of({{"HOME", "/nowhere"}}).value().token, "");
   EXPECT_FALSE(hub_of({{"HF_TOKEN", "two\r\nwords"}}));
   std::remove(path.c_str());

@@ -127,7 +127,7 @@ TEST(ParseDistribution, RefusesEverythingElseInOneLine) {
 }
 
 TEST(ParseMeasured, ReadsANumberALine) {
-  const auto measured = parse_measured("# seconds\n1\n\n2\r\n6");
+  const auto measured = parse_measured("# seconds\n1 \n  \n2\r\n6");
   ASSERT_TRUE(measured);
   EXPECT_EQ(*measured, (std::vector<double>{1, 2, 6}));
 }

@@ -5,6 +5,8 @@
 
 #include "sim/distribution.h"
 
+#include "base/trim.h"
+
 namespace murmur::sim {
 namespace {
 
@@ -59,7 +61,7 @@ Result<std::vector<double>> parse_measured(std::string_view text) {
   for (std::size_t line = 1; !text.empty(); ++line) {
     auto [content, rest] = split(text, '\n');
     text = rest;
-    if (content.ends_with('\r')) { content.remove_suffix(1); }
+    content = trimmed(content);
     if (content.empty() || content.starts_with('#')) { continue; }
     const auto value = number(content, Distribution::kValueMax);
     if (!value || *value == 0) {
