@@ -6,6 +6,7 @@ find_package(CLI11 REQUIRED)
 find_package(spdlog REQUIRED)
 find_package(OpenSSL 3.0 REQUIRED COMPONENTS Crypto SSL)
 find_package(CURL 7.88 REQUIRED)
+find_package(tomlplusplus 3.3 REQUIRED)
 
 # libedit has no CMake package, and pkg-config is one more thing to have.
 find_path(LIBEDIT_INCLUDE_DIR histedit.h REQUIRED)
@@ -13,6 +14,13 @@ find_library(LIBEDIT_LIBRARY edit REQUIRED)
 add_library(libedit INTERFACE)
 target_include_directories(libedit SYSTEM INTERFACE ${LIBEDIT_INCLUDE_DIR})
 target_link_libraries(libedit INTERFACE ${LIBEDIT_LIBRARY})
+
+# Debian's utf8proc has none either.
+find_path(UTF8PROC_INCLUDE_DIR utf8proc.h REQUIRED)
+find_library(UTF8PROC_LIBRARY utf8proc REQUIRED)
+add_library(utf8proc INTERFACE)
+target_include_directories(utf8proc SYSTEM INTERFACE ${UTF8PROC_INCLUDE_DIR})
+target_link_libraries(utf8proc INTERFACE ${UTF8PROC_LIBRARY})
 
 if(MURMUR_TESTS)
   find_package(GTest REQUIRED)

@@ -1,9 +1,8 @@
 #include <unistd.h>
 
-#include <array>
 #include <boost/asio/io_context.hpp>
-#include <cerrno>
 #include <memory>
+#include <optional>
 
 #include "cli/ask/absent_member.h"
 #include "cli/ask/answer_json.h"
@@ -12,10 +11,13 @@
 #include "cli/ask/node_request.h"
 #include "cli/ask/report_text.h"
 #include "cli/ask/talk.h"
+#include "cli/ask/unread_input.h"
 #include "cli/ask/views.h"
 #include "cli/command.h"
 #include "cli/options/exit_code.h"
 #include "cli/options/stop.h"
+#include "cli/terminal/printable_json.h"
+#include "files/read_text.h"
 
 namespace murmur::cli {
 namespace {
@@ -23,16 +25,10 @@ namespace {
 constexpr std::size_t kStdinBytesMax = 32U << 20U;
 
 Result<void> append_stdin(std::string& prompt) {
-  if (!prompt.empty()) { prompt += "\n\n"; }
-  std::array<char, 65536> buffer{};
-  for (;;) {
-    const ssize_t bytes = ::read(STDIN_FILENO, buffer.data(), buffer.size());
-    if (bytes < 0 && errno == EINTR) { continue; }
-    if (bytes < 0) { return Error{"cannot read standard input"}; }
-    if (bytes == 0) { return check_prompt(prompt); }
-    prompt.append(buffer.data(), static_cast<std::size_t>(bytes));
-    if (prompt.size() > kStdinBytesMax) { return Error{"standard input is longer than 32 MiB"}; }
-  }
+  const Result<std::string> text = read_text(STDIN_FILENO, "standard input", kStdinBytesMax);
+  if (!text) { return text.error(); }
+  prompt += (prompt.empty() ? "" : "\n\n") + *text;
+  return check_prompt(prompt);
 }
 
 std::unique_ptr<AnswerView> make_view(const AskOptions& ask, Output& output, Output& errors) {
@@ -43,8 +39,9 @@ std::unique_ptr<AnswerView> make_view(const AskOptions& ask, Output& output, Out
 
 void show(const Answer& answer, const AskOptions& ask, Output& output, Output& errors) {
   if (ask.json) {
-    output.write(answer_json(answer, {.layers = {}, .fan_out = ask.question.fan_out, .nodes = {}}) +
-                 "\n");
+    const std::string json =
+        answer_json(answer, {.layers = {}, .fan_out = ask.question.fan_out, .nodes = {}});
+    output.write(printable_json(json) + "\n");
     return;
   }
   if (!ask.trace) { return; }
@@ -60,6 +57,8 @@ int ask_command(const CommandLine& line) {
   if (!ask) { return report(ask.error()); }
   const Result<NodeAddress> node = node_address(ask->node);
   if (!node) { return report("ask", node.error().message, kUsage); }
+  std::optional<UnreadInputNotice> unread;
+  if (!ask->reads_stdin) { unread.emplace("ask", kAddDash); }
   return ask_once(*std::move(ask), [&node](AskPlace) { return node; });
 }
 

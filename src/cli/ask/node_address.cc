@@ -5,7 +5,7 @@
 
 #include "cli/ask/usual_node.h"
 #include "daemon/user_access.h"
-#include "files/read_file.h"
+#include "files/read_text.h"
 #include "http/api_keys.h"
 #include "net/server_url.h"
 
@@ -17,7 +17,7 @@ constexpr std::size_t kCaBytesMax = 4U << 20U;
 
 Result<net::TlsAuthoritiesPtr> authorities(const std::string& path) {
   if (path.empty()) { return net::system_authorities(); }
-  const Result<std::string> pem = read_file(path, kCaBytesMax);
+  const Result<std::string> pem = read_text_file(path, kCaBytesMax, Alphabet::Ascii);
   if (!pem) { return Error{"--ca-file: " + pem.error().message}; }
   auto read = net::authorities_of(*pem);
   if (!read) { return Error{"--ca-file: " + path + " " + read.error().message}; }

@@ -16,11 +16,13 @@
 #include "cli/options/exit_code.h"
 #include "cli/options/stop.h"
 #include "cli/terminal/command_context.h"
+#include "files/text_decoder.h"
 
 namespace murmur::cli {
 namespace {
 
-/// Reads standard input line by line, without a prompt, if it is not a terminal.
+/// Reads standard input line by line, without a prompt, if it is not a terminal. Reports a line
+/// that is not text, and returns an empty one in its place.
 class PlainLines final : public LineSource {
  public:
   /// `input` must outlive this object.
@@ -28,32 +30,41 @@ class PlainLines final : public LineSource {
 
   [[nodiscard]] TypedLine next(bool /*goes_on*/) override {
     using enum TypedLine::Kind;
-    for (std::size_t searched = 0;;) {
-      const std::size_t end = bytes_.find('\n', searched);
-      if (end != std::string::npos) {
-        std::string line = bytes_.substr(0, end);
-        bytes_.erase(0, end + 1);
-        if (line.ends_with('\r')) { line.pop_back(); }
-        return {Text, std::move(line)};
-      }
-      searched = bytes_.size();
-      if (searched > kLineBytesMax) { return {Text, std::exchange(bytes_, {})}; }
-      switch (input_.read(bytes_)) {
-        case StandardInput::Got::Bytes: break;
-        case StandardInput::Got::Interrupt: return {Interrupt, bytes_};
+    for (;;) {
+      if (auto line = decoder_.next_line()) { return {Text, text_of(*std::move(line))}; }
+      if (has_ended_) { return {End, {}}; }
+      std::string bytes;
+      switch (input_.read(bytes)) {
+        case StandardInput::Got::Bytes: decoder_.add(bytes); break;
+        case StandardInput::Got::Interrupt: return {Interrupt, {}};
         case StandardInput::Got::End:
-          if (bytes_.empty()) { return {End, {}}; }
-          return {Text, std::exchange(bytes_, {})};  // the last line has no line feed
+          decoder_.finish();
+          has_ended_ = true;
+          break;
       }
     }
   }
 
+  /// Returns how many lines were not text.
+  [[nodiscard]] std::size_t refused() const { return refused_; }
+
  private:
-  // Longer lines are split here: no node accepts that much.
-  static constexpr std::size_t kLineBytesMax = 32U << 20U;
+  static constexpr std::size_t kLineBytesMax = 32U << 20U;  // no node accepts that much
+
+  std::string text_of(Result<std::string> line) {
+    if (!line) {
+      (void)report("chat", "standard input: " + line.error().message, kFailed);
+      ++refused_;
+      return {};
+    }
+    if (line->ends_with('\n')) { line->pop_back(); }
+    return *std::move(line);
+  }
 
   StandardInput& input_;
-  std::string bytes_;
+  TextDecoder decoder_{kLineBytesMax};
+  bool has_ended_ = false;
+  std::size_t refused_ = 0;
 };
 
 /// On a terminal, Ctrl-C stops an answer or clears a line; everything else ends the chat.
@@ -70,10 +81,12 @@ int talk_by_lines(CommandContext& here, ChatSession& session) {
   StandardInput input(here.context, here.interrupt);
   PlainLines lines(input);
   for (;;) {
+    const std::size_t refused = lines.refused();
     const TypedLine line = next_input(lines);
-    const bool goes_on = line.kind == TypedLine::Kind::Text && session.take(line.text);
+    const bool has_gap = lines.refused() > refused;
+    const bool goes_on = line.kind == TypedLine::Kind::Text && (has_gap || session.take(line.text));
     if (must_end(here) || here.interrupt.raised()) { return exit_code_of(here); }
-    if (!goes_on) { return session.has_failed() ? kFailed : kDone; }
+    if (!goes_on) { return session.has_failed() || lines.refused() > 0 ? kFailed : kDone; }
   }
 }
 

@@ -10,9 +10,9 @@
 #include <utility>
 #include <vector>
 
-#include "cli/ask/json_fields.h"
+#include "files/key_spelling.h"
 #include "files/private_file.h"
-#include "files/read_file.h"
+#include "files/read_text.h"
 #include "openai/json_writer.h"
 
 namespace murmur::cli {
@@ -58,17 +58,18 @@ class Assembly {
  public:
   Result<void> take(const json::value& message) {
     const json::object* fields = message.if_object();
-    const json::value* content = fields == nullptr ? nullptr : fields->if_contains("content");
+    const json::value* content = fields == nullptr ? nullptr : value_of_key(*fields, "content");
     if (content == nullptr || !content->is_string()) {
       return Error{"is not an object with a text as its \"content\""};
     }
-    const std::string role = text_at(*fields, "role");
-    std::string text = text_at(*fields, "content");
-    if (role == "system" && is_first_) {
+    const json::value* const named = value_of_key(*fields, "role");
+    const std::string role(named != nullptr && named->is_string() ? named->get_string() : "");
+    std::string text(content->get_string());
+    if (is_same_key(role, "system") && is_first_) {
       system_ = std::move(text);
-    } else if (role == "user" && !question_) {
+    } else if (is_same_key(role, "user") && !question_) {
       question_ = std::move(text);
-    } else if (role == "assistant" && question_) {
+    } else if (is_same_key(role, "assistant") && question_) {
       turns_.push_back({std::move(*question_), std::move(text)});
       question_.reset();
     } else {
@@ -133,7 +134,7 @@ Result<void> save_conversation(const std::string& path, const Conversation& conv
 }
 
 Result<Conversation> load_conversation(const std::string& path) {
-  const Result<std::string> text = read_file(with_home(path), kConversationBytesMax);
+  const Result<std::string> text = read_text_file(with_home(path), kConversationBytesMax);
   if (!text) { return text.error(); }
   Result<Conversation> conversation = parse_conversation(*text);
   if (!conversation) { return Error{path + ": " + conversation.error().message}; }

@@ -14,6 +14,7 @@
 #include "cli/options/exit_code.h"
 #include "cli/options/stop.h"
 #include "cli/terminal/live_block.h"
+#include "cli/terminal/printable_json.h"
 #include "cli/terminal/text_width.h"
 #include "cli/terminal/units.h"
 #include "http/cluster_json.h"
@@ -78,7 +79,7 @@ class PeersView {
 
   void show(const http::ClusterView& view, const std::string& json) {
     if (json_) {
-      output_.write(json + "\n");
+      output_.write(printable_json(json) + "\n");
     } else if (tells_changes_) {
       for (const std::string& line : peers_changes(before_, view)) {
         output_.write(wall_clock() + " " + line + "\n");

@@ -3,12 +3,14 @@
 #include "cli/ask/answer_json.h"
 #include "cli/ask/ask_node.h"
 #include "cli/ask/report_text.h"
+#include "cli/ask/unread_input.h"
 #include "cli/ask/views.h"
 #include "cli/command.h"
 #include "cli/demo/demo_options.h"
 #include "cli/demo/local_nodes.h"
 #include "cli/options/exit_code.h"
 #include "cli/options/stop.h"
+#include "cli/terminal/printable_json.h"
 #include "cli/terminal/text_width.h"
 
 namespace murmur::cli {
@@ -25,8 +27,9 @@ std::unique_ptr<AnswerView> make_view(const DemoOptions& demo, CommandContext& c
 
 void show(const Answer& answer, const DemoOptions& demo, Output& output) {
   if (demo.json) {
-    output.write(answer_json(answer, {demo.question.layers, demo.question.fan_out, demo.nodes}) +
-                 "\n");
+    const std::string json =
+        answer_json(answer, {demo.question.layers, demo.question.fan_out, demo.nodes});
+    output.write(printable_json(json) + "\n");
     return;
   }
   const std::string alone = alone_line(answer);
@@ -64,6 +67,7 @@ int demo_command(const CommandLine& line) {
   if (!plan) { return report("demo", plan.error().message, kUsage); }
   plan->seed = demo->question.seed;
   plan->gossips = true;
+  const UnreadInputNotice unread("demo", "add \"$(cat FILE)\" after the prompt to append a file");
 
   CommandContext command;
   const auto nodes = LocalNodes::start(command.context, *plan);

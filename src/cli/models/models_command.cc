@@ -8,6 +8,7 @@
 #include "cli/options/options.h"
 #include "cli/options/stop.h"
 #include "cli/terminal/output.h"
+#include "cli/terminal/printable_json.h"
 #include "cli/terminal/units.h"
 #include "models/names.h"
 
@@ -67,7 +68,8 @@ int models_command(const CommandLine& line) {
   if (!folder) { return report("models", folder.error().message, kUsage); }
   const models::Store store(*folder);
   Output output(STDOUT_FILENO);
-  output.write(json ? models_json(store) + "\n" : models_table(store, output.table_columns()));
+  output.write(json ? printable_json(models_json(store)) + "\n"
+                    : models_table(store, output.table_columns()));
   return kDone;
 }
 

@@ -1,9 +1,11 @@
 #include <unistd.h>
 
+#include <optional>
 #include <string>
 #include <utility>
 
 #include "cli/ask/talk.h"
+#include "cli/ask/unread_input.h"
 #include "cli/command.h"
 #include "cli/models/find_model.h"
 #include "cli/models/models_folder.h"
@@ -83,6 +85,8 @@ void mention_cluster(const std::string& data_folder) {
 int run_command(const CommandLine& line) {
   Result<RunOptions, Stop> run = parse_run(line, ::isatty(STDIN_FILENO) == 1);
   if (!run) { return report(run.error()); }
+  std::optional<UnreadInputNotice> unread;
+  if (!run->ask.reads_stdin) { unread.emplace("run", kAddDash); }
   const Result<std::string, int> file = find_or_pull("run", run->model, run->data_folder);
   if (!file) { return file.error(); }
   if (run->ask.question.layers == 0U) { mention_cluster(run->data_folder); }

@@ -19,9 +19,9 @@ struct Setting {
 /// Returns "line 3: " and the message, like the parser's own errors.
 [[nodiscard]] std::string in_line(const Setting& setting, const std::string& message);
 
-/// Parses the part of TOML 1.0 that flags need: bare or quoted keys, basic and literal strings,
-/// numbers (underscores allowed), true and false, arrays of those over any number of lines, and
-/// comments. Tables, dates, multi-line strings and duplicate keys are errors that name the line.
+/// Parses TOML with toml++, and the further spellings of strict_toml.h. A value is a text, a
+/// decimal number, true or false, or an array of those. Returns the settings in the file's order.
+/// Tables, dates and duplicate keys are errors that name the line.
 ///
 /// CLI11's own reader is not used because it cuts a value at '#' even within quotes, so that a peer
 /// "http://host:8411#model" would lose its model.

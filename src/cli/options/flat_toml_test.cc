@@ -49,6 +49,26 @@ TEST(FlatToml, EscapesOfABasicStringAreRead) {
   EXPECT_EQ(parse_flat_toml(R"(name = 'a\b')")->at(0).values, Values{R"(a\b)"});
 }
 
+TEST(FlatToml, ANumberKeepsItsCharacters) {
+  const auto settings = parse_flat_toml("a = [127.0.0.1, .5, 007, 1.10, 18446744073709551615]");
+  ASSERT_TRUE(settings.has_value()) << settings.error().message;
+  EXPECT_EQ(settings->at(0).values,
+            (Values{"127.0.0.1", ".5", "007", "1.10", "18446744073709551615"}));
+}
+
+TEST(FlatToml, ReadsUnicodeEscapesAndTextsOfSeveralLines) {
+  const auto settings = parse_flat_toml("a = \"\"\"\n# 1.0 \"\\u00e9\"\"\"\"\nb = 2\n");
+  ASSERT_TRUE(settings.has_value()) << settings.error().message;
+  EXPECT_EQ(settings->at(0).values, Values{"# 1.0 \"é\""});
+  EXPECT_EQ(settings->at(1).line, 3U);
+}
+
+TEST(FlatToml, CommentsAndTextsMayHaveControlCharacters) {
+  const auto settings = parse_flat_toml("# \f\na = [\"\x1b'\", '\x1b\\\"']");
+  ASSERT_TRUE(settings.has_value()) << settings.error().message;
+  EXPECT_EQ(settings->at(0).values, (Values{"\x1b'", "\x1b\\\""}));
+}
+
 struct TomlMistake {
   const char* text;
   const char* message;
@@ -65,18 +85,23 @@ INSTANTIATE_TEST_SUITE_P(
     All, FlatTomlMistakes,
     testing::Values(
         TomlMistake{"[serve]\n", "line 1: tables are not supported; write KEY = VALUE"},
-        TomlMistake{"a = 1\n= 2\n", "line 2: expected KEY = VALUE"},
-        TomlMistake{"name\n", "line 1: expected = after name"},
+        TomlMistake{"a = 1\n= 2\n",
+                    "line 2: expected keys, tables, whitespace or comments, saw '='"},
+        TomlMistake{"name\n", "line 1: expected '=', saw '\\n'"},
         TomlMistake{"name = attic\n", "line 1: write text in quotes: \"attic\""},
         TomlMistake{"name =\n", "line 1: a value is missing"},
         TomlMistake{"name = \"attic\n", "line 1: the text's closing quote is missing"},
-        TomlMistake{"name = \"a\" b\n", "line 1: unexpected text after the value"},
-        TomlMistake{"a = 1\n\na = 2\n", "line 3: the key a is given twice"},
-        TomlMistake{"a = [1 2]\n", "line 1: expected , or ] in the array"},
-        TomlMistake{"a = [1,\n", "line 2: a value is missing"},
+        TomlMistake{"a.b = 1\n", "line 1: tables are not supported; write KEY = VALUE"},
+        TomlMistake{"a = [[1]]\n", "line 1: a list must not contain a list"},
+        TomlMistake{"a = 1\n\na = 2\n", "line 3: cannot redefine existing string 'a'"},
+        TomlMistake{"a = [1 2]\n", "line 1: expected comma or closing ']', saw '\"'"},
+        TomlMistake{"a = [1,\n", "line 1: a value is missing"},
         TomlMistake{"a = \"\\q\"",
-                    "line 1: only \\\" \\\\ \\n \\t \\r are escapes here; or use 'single quotes'"},
-        TomlMistake{"a = \"\xff\"", "line 1: this is not a text file in UTF-8"}));
+                    "line 1: unknown escape sequence '\\q'; write a text with backslashes in "
+                    "'single quotes'"},
+        TomlMistake{
+            "a\u00A0= 1",
+            "line 1: there is a no-break space outside quotes; type an ordinary space instead"}));
 
 }  // namespace
 }  // namespace murmur::cli

@@ -110,7 +110,8 @@ class Options::Impl {
     app_.option_defaults()->group("Flags");
     app_.set_help_flag("-h,--help", "This text");
     app_.allow_extras();
-    add_file({"--config", "FILE", "Read flags from this TOML file, for example ctx = 8192"}, false);
+    add_file({"--config", "FILE", "Read flags from this TOML file, for example ctx = 8192"},
+             FlagFileKind::Configuration);
   }
 
   CLI::Option& add(const Flag& flag, const FlagValue& value, char separator) {
@@ -139,10 +140,10 @@ class Options::Impl {
     }
   }
 
-  void add_file(const Flag& flag, bool overrides_environment) {
+  void add_file(const Flag& flag, FlagFileKind kind) {
     CLI::Option& option = add(flag, text_into(file_), '\0');
     option.multi_option_policy(CLI::MultiOptionPolicy::TakeLast)->configurable(false);
-    file_flags_.push_back({flag.names, overrides_environment});
+    file_flags_.push_back({flag.names, kind});
   }
 
   Result<Arguments, Stop> parse(const std::vector<std::string>& line) {
@@ -153,7 +154,7 @@ class Options::Impl {
     if (dashes != given.end()) { arguments_.after_dashes.assign(dashes + 1, given.end()); }
     // CLI11 would use the next argument as the value of "--name=".
     for (auto argument = given.begin(); argument != dashes; ++argument) {
-      if (argument->starts_with("--") && argument->ends_with("=")) {
+      if (argument->starts_with("--") && argument->find('=') == argument->size() - 1) {
         return stop(argument->substr(0, argument->size() - 1) + " must not be empty");
       }
     }
@@ -184,7 +185,7 @@ class Options::Impl {
  private:
   struct FileFlag {
     std::string name;
-    bool overrides_environment;
+    FlagFileKind kind;
   };
 
   [[nodiscard]] Stop stop(const std::string& message) const {
@@ -199,14 +200,15 @@ class Options::Impl {
     for (auto file = file_flags_.rbegin(); file != file_flags_.rend(); ++file) {
       const std::string path = value_in(line, file->name);
       if (path.empty()) { continue; }
-      const auto flags = read_flag_file(path, app_);
+      const auto flags = read_flag_file(path, app_, file->kind);
       if (!flags) { return flags.error(); }
       std::vector<std::string> words;
       for (const FlagInFile& flag : *flags) {
         const bool is_in_environment = !from_environment(flag.option->get_envname()).empty();
         if (is_given(*flag.option, given)) { continue; }
-        if (is_in_environment && !file->overrides_environment) { continue; }
-        words.insert(words.end(), flag.words.begin(), flag.words.end());
+        if (is_in_environment && file->kind == FlagFileKind::Configuration) { continue; }
+        if (!flag.words) { return Error{flag.place + flag.words.error().message}; }
+        words.insert(words.end(), flag.words->begin(), flag.words->end());
         places_[flag.option] = flag.place;
       }
       given.insert(given.begin(), words.begin(), words.end());
@@ -296,7 +298,7 @@ void Options::add_switch(const std::string& names, bool& into, const std::string
   impl_->add_switch(names, into, help);
 }
 
-void Options::add_file(const Flag& flag) { impl_->add_file(flag, true); }
+void Options::add_file(const Flag& flag) { impl_->add_file(flag, FlagFileKind::Scenario); }
 
 void Options::show_first(const std::vector<std::string>& names) { impl_->show_first(names); }
 Result<Arguments, Stop> Options::parse(const std::vector<std::string>& arguments) {

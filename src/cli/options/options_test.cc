@@ -245,5 +245,57 @@ TEST_F(OptionsSources, AnArrayForASingleValueIsAnError) {
       << error_with_file();
 }
 
+TEST_F(OptionsSources, AFileMayBeSavedOnAnySystem) {
+  for (const char* text : {"\uFEFF# Küche\r\nname = 'Küche'\r\nlayers = 4\r\n",
+                           "# K\xFC"
+                           "che\rName = 'K\xFC"
+                           "che'\rm = 4\r"}) {
+    write(text);
+    Toy other;
+    ASSERT_TRUE(other.options.parse({"--config", file}).has_value()) << error_with_file();
+    EXPECT_EQ(other.name, "Küche");
+    EXPECT_EQ(other.layers, 4U);
+  }
+}
+
+TEST_F(OptionsSources, AKeyInTwoSpellingsIsAnError) {
+  write("name = 'a'\nName = 'b'\n");
+  EXPECT_NE(error_with_file().find("line 2: the key Name is given twice"), std::string::npos);
+}
+
+TEST_F(OptionsSources, AnEmptyListSetsNothing) {
+  write("peer = []\nlayers = []\njson = []\n");
+  ASSERT_TRUE(toy.options.parse({"--config", file}).has_value()) << error_with_file();
+  EXPECT_TRUE(toy.peers.empty());
+  EXPECT_EQ(toy.layers, Toy().layers);
+  EXPECT_FALSE(toy.json);
+}
+
+TEST_F(OptionsSources, ASwitchHasSeveralSpellings) {
+  const std::vector<std::pair<std::string, bool>> spellings{
+      {"1", true},  {"'yes'", true}, {"'On'", true},   {"True", true},
+      {"0", false}, {"'no'", false}, {"'off'", false}, {"-1", false}};
+  for (const auto& [value, is_on] : spellings) {
+    write("json = " + value);
+    Toy other;
+    ASSERT_TRUE(other.options.parse({"--config", file}).has_value()) << value;
+    EXPECT_EQ(other.json, is_on) << value;
+  }
+  write("json = 'perhaps'");
+  EXPECT_NE(error_with_file().find("line 1: json must be true or false"), std::string::npos);
+}
+
+TEST_F(OptionsSources, AValueThatIsOverriddenIsNotChecked) {
+  write("name = ''\n");
+  EXPECT_NE(error_with_file().find("line 1: name must not be empty"), std::string::npos);
+  EXPECT_TRUE(toy.options.parse({"--config", file, "--name", "attic"}).has_value());
+}
+
+TEST_F(OptionsSources, AValueMayEndWithAnEqualsSign) {
+  write("name = 'YQ=='\n");
+  ASSERT_TRUE(toy.options.parse({"--config", file}).has_value()) << error_with_file();
+  EXPECT_EQ(toy.name, "YQ==");
+}
+
 }  // namespace
 }  // namespace murmur::cli

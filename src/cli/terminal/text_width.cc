@@ -1,12 +1,9 @@
 #include "cli/terminal/text_width.h"
 
-#include <algorithm>
-#include <cstdint>
-#include <iterator>
-#include <utility>
-#include <vector>
+#include <utf8proc.h>
 
-#include "base/utf8.h"
+#include <cstdint>
+#include <vector>
 
 namespace murmur::cli {
 namespace {
@@ -18,26 +15,14 @@ struct Character {
   std::uint32_t code_point = 0xfffd;  // also for bytes that are not UTF-8
 };
 
-std::size_t sequence_length(unsigned char lead) {
-  if (lead < 0x80U) { return 1; }
-  if ((lead & 0xe0U) == 0xc0U) { return 2; }
-  if ((lead & 0xf0U) == 0xe0U) { return 3; }
-  if ((lead & 0xf8U) == 0xf0U) { return 4; }
-  return 1;
-}
-
 // Requires a non-empty text.
 Character first_character(std::string_view text) {
-  const auto lead = static_cast<unsigned char>(text.front());
-  const std::size_t length = sequence_length(lead);
-  const std::string_view bytes = text.substr(0, length);
-  if (bytes.size() < length || !is_valid_utf8(bytes)) { return {text.substr(0, 1)}; }
-  if (length == 1) { return {bytes, lead}; }
-  std::uint32_t code_point = lead & (0x7fU >> length);
-  for (const char byte : bytes.substr(1)) {
-    code_point = (code_point << 6U) | (static_cast<unsigned char>(byte) & 0x3fU);
-  }
-  return {bytes, code_point};
+  utf8proc_int32_t code_point = 0;
+  const utf8proc_ssize_t length =
+      utf8proc_iterate(reinterpret_cast<const utf8proc_uint8_t*>(text.data()),
+                       static_cast<utf8proc_ssize_t>(text.size()), &code_point);
+  if (length < 0) { return {text.substr(0, 1)}; }
+  return {text.substr(0, static_cast<std::size_t>(length)), static_cast<std::uint32_t>(code_point)};
 }
 
 std::vector<Character> characters_of(std::string_view text) {
@@ -49,27 +34,6 @@ std::vector<Character> characters_of(std::string_view text) {
   return characters;
 }
 
-using Range = std::pair<std::uint32_t, std::uint32_t>;
-
-template <std::size_t N>
-bool lies_in(const Range (&ranges)[N], std::uint32_t code_point) {
-  const auto* after = std::upper_bound(
-      std::begin(ranges), std::end(ranges), code_point,
-      [](std::uint32_t wanted, const Range& range) { return wanted < range.first; });
-  return after != std::begin(ranges) && code_point <= std::prev(after)->second;
-}
-
-// The blocks that matter in ordinary text, not all of Unicode: an error costs only a column.
-constexpr Range kZeroWidth[]{
-    {0x0300, 0x036f}, {0x0483, 0x0489}, {0x0591, 0x05bd},   {0x064b, 0x065f},  {0x0900, 0x0902},
-    {0x0941, 0x0948}, {0x200b, 0x200f}, {0x20d0, 0x20ff},   {0x302a, 0x302d},  {0xfe00, 0xfe0f},
-    {0xfe20, 0xfe2f}, {0xfeff, 0xfeff}, {0x1f3fb, 0x1f3ff}, {0xe0100, 0xe01ef}};
-constexpr Range kDoubleWidth[]{{0x1100, 0x115f},   {0x2e80, 0x303e},   {0x3041, 0xa4cf},
-                               {0xa960, 0xa97f},   {0xac00, 0xd7a3},   {0xf900, 0xfaff},
-                               {0xfe30, 0xfe6f},   {0xff00, 0xff60},   {0xffe0, 0xffe6},
-                               {0x1f300, 0x1f64f}, {0x1f680, 0x1f6ff}, {0x1f900, 0x1f9ff},
-                               {0x1fa70, 0x1faff}, {0x20000, 0x3fffd}};
-
 bool is_control(std::uint32_t code_point) {
   return code_point < 0x20 || (code_point >= 0x7f && code_point < 0xa0);
 }
@@ -80,8 +44,12 @@ bool is_direction_mark(std::uint32_t code_point) {
 }
 
 std::size_t width_of(const Character& character) {
-  if (is_control(character.code_point) || lies_in(kZeroWidth, character.code_point)) { return 0; }
-  return lies_in(kDoubleWidth, character.code_point) ? 2 : 1;
+  const utf8proc_property_t& property =
+      *utf8proc_get_property(static_cast<utf8proc_int32_t>(character.code_point));
+  // A skin tone becomes a part of the emoji before it.
+  const bool is_skin_tone = property.category == UTF8PROC_CATEGORY_SK &&
+                            property.boundclass == UTF8PROC_BOUNDCLASS_EXTEND;
+  return is_control(character.code_point) || is_skin_tone ? 0 : property.charwidth;
 }
 
 // Returns how many bytes of the characters from `first` on fit into `columns`.

@@ -14,6 +14,13 @@ TEST(TextWidth, CountsColumnsInsteadOfBytes) {
   EXPECT_EQ(display_width(""), 0U);
 }
 
+TEST(TextWidth, KnowsAllOfUnicode) {
+  EXPECT_EQ(display_width("✅"), 2U);
+  EXPECT_EQ(display_width("🟢"), 2U);
+  EXPECT_EQ(display_width("\u0e17\u0e35\u0e48"), 1U);  // Thai: a letter with two marks
+  EXPECT_EQ(display_width("👍🏽"), 2U);
+}
+
 TEST(TextWidth, ACutTextFillsItsColumnsAndIsMarked) {
   EXPECT_EQ(cut_end("three rivers", 12), "three rivers");
   EXPECT_EQ(cut_end("three rivers", 6), "three…");

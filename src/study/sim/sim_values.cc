@@ -7,9 +7,11 @@
 #include <utility>
 #include <vector>
 
+#include "base/trim.h"
 #include "cli/options/flat_toml.h"
 #include "eval/dataset.h"
-#include "files/read_file.h"
+#include "files/key_spelling.h"
+#include "files/read_text.h"
 
 namespace murmur::study {
 namespace {
@@ -39,7 +41,7 @@ Result<std::vector<Line>> lines_of(std::string_view text) {
     if (end == std::string_view::npos) {
       return Error{"line " + std::to_string(number) + " is cut: it must end with a line feed"};
     }
-    const std::string_view line = text.substr(0, end);
+    const std::string_view line = trimmed(text.substr(0, end));
     if (!line.empty() && line.front() != '#') { lines.push_back({number, line}); }
     text.remove_prefix(end + 1);
   }
@@ -95,7 +97,7 @@ Result<sim::Distribution> lengths_in(const std::string& path, DatasetText of) {
 
 /// Reads the measured values in a file.
 Result<std::vector<double>> read_measured(const std::string& path) {
-  const Result<std::string> content = read_file(path, kFileBytesMax);
+  const Result<std::string> content = read_text_file(path, kFileBytesMax, Alphabet::Ascii);
   if (!content) { return content.error(); }
   auto measured = sim::parse_measured(*content);
   if (!measured) { return in_file(path, measured.error().message); }
@@ -125,14 +127,14 @@ Result<sim::Distribution> read_lengths(const std::string& text, DatasetText of) 
 }
 
 Result<sim::TokenProfile> read_profile(const std::string& path) {
-  const Result<std::string> content = read_file(path, kFileBytesMax);
+  const Result<std::string> content = read_text_file(path, kFileBytesMax, Alphabet::Ascii);
   if (!content) { return content.error(); }
   const auto settings = cli::parse_flat_toml(*content);
   if (!settings) { return in_file(path, settings.error().message); }
   sim::TokenProfile profile;
   for (const cli::Setting& setting : *settings) {
-    const bool is_prefill = setting.key == "prefill_tokens_per_s";
-    if (!is_prefill && setting.key != "decode_tokens_per_s") {
+    const bool is_prefill = is_same_key(setting.key, "prefill_tokens_per_s");
+    if (!is_prefill && !is_same_key(setting.key, "decode_tokens_per_s")) {
       return in_file(path, cli::in_line(setting, "there is no " + setting.key + " in a profile"));
     }
     auto speeds = speeds_of(setting);
@@ -180,7 +182,7 @@ Result<sim::NetworkModel> read_network(const std::string& text) {
 }
 
 Result<ArrivalTimes> read_arrivals(const std::string& path, std::size_t nodes) {
-  const Result<std::string> content = read_file(path, kFileBytesMax);
+  const Result<std::string> content = read_text_file(path, kFileBytesMax, Alphabet::Ascii);
   if (!content) { return content.error(); }
   const auto lines = lines_of(*content);
   if (!lines) { return in_file(path, lines.error().message); }
@@ -204,7 +206,7 @@ Result<ArrivalTimes> read_arrivals(const std::string& path, std::size_t nodes) {
 
 Result<std::vector<std::vector<std::size_t>>> read_topology(const std::string& path,
                                                             std::size_t nodes) {
-  const Result<std::string> content = read_file(path, kFileBytesMax);
+  const Result<std::string> content = read_text_file(path, kFileBytesMax, Alphabet::Ascii);
   if (!content) { return content.error(); }
   const auto lines = lines_of(*content);
   if (!lines) { return in_file(path, lines.error().message); }
