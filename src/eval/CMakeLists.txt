@@ -1,1 +1,2 @@
 murmur_module(eval DEPENDS base files moa LIBRARIES Boost::json)
+target_link_libraries(murmur_eval PRIVATE utf8proc)

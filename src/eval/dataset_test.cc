@@ -54,5 +54,37 @@ TEST(Dataset, NamesAMissingFile) {
   EXPECT_NE(questions.error().message.find("/nowhere/questions.jsonl"), std::string::npos);
 }
 
+TEST(Dataset, KeysMayHaveOtherCapitals) {
+  const auto questions =
+      parse_dataset(R"({"ID":"a","Skill":" cafe\u0301","Question":"1+1","ANSWER":2})"
+                    "\n"
+                    R"({"Prompt":"no","question":"yes","Answer":"no","answer":"yes"})");
+  ASSERT_TRUE(questions.has_value()) << questions.error().message;
+  EXPECT_EQ(questions->at(0).id, "a");
+  EXPECT_EQ(questions->at(0).exact_id, "1");
+  EXPECT_EQ(questions->at(0).skill, "café");
+  EXPECT_EQ(questions->at(0).answer, "2");
+  EXPECT_EQ(questions->at(1).prompt, "yes") << "the exact spelling has priority";
+  EXPECT_EQ(questions->at(1).answer, "yes");
+  EXPECT_EQ(complaint("{\"ID\":1,\"prompt\":\"x\"}\n{\"ID\":1,\"prompt\":\"y\"}"), "accepted");
+}
+
+TEST(Dataset, SaysWhyAQuestionCannotBeGraded) {
+  std::string text;
+  for (const char* answer : {R"(["Oslo", 3, ""])", "null", R"(" ")", "[]", R"({"a":1})"}) {
+    text += R"({"prompt":"x","answer":)" + std::string(answer) + "}\n";
+  }
+  const auto questions = parse_dataset(text);
+  ASSERT_TRUE(questions.has_value()) << questions.error().message;
+  EXPECT_EQ(questions->at(0).accepted, (std::vector<std::string>{"Oslo", "3"}));
+  std::string reasons;
+  for (const Ungraded& question : ungraded_among(*questions)) {
+    reasons += question.id + ": " + question.reason + "\n";
+  }
+  EXPECT_EQ(reasons,
+            "2: it has no answer\n3: its answer is empty\n4: its answer is empty\n"
+            "5: its answer is a JSON object, not a text, a number or a list\n");
+}
+
 }  // namespace
 }  // namespace murmur::eval

@@ -37,7 +37,7 @@ Recording recording_of(const Design& design, const std::vector<Question>& questi
     nodes.push_back(node);
   }
   for (const Question& question : questions) {
-    if (!question.answer) { continue; }
+    if (!question.is_graded()) { continue; }
     RecordedQuestion& all = recording.questions.emplace_back(RecordedQuestion{question});
     for (const std::uint32_t node : nodes) {
       std::vector<RecordedAnswer>& answers = all.answers.emplace_back();

@@ -99,17 +99,24 @@ TEST_F(JournalTest, SaysHowAnotherEvaluationDiffers) {
             std::string::npos);
 }
 
+TEST_F(JournalTest, OpensTheTrialsOfAnotherVersion) {
+  ASSERT_TRUE(Journal::open(folder_, R"({"version":"1","seed":1})")->add(trial("a"), {}));
+  const auto journal = Journal::open(folder_, R"({"version":"2","format":3,"seed":1})");
+  ASSERT_TRUE(journal.has_value()) << journal.error().message;
+  EXPECT_TRUE(journal->has(trial("a").key));
+}
+
 TEST_F(JournalTest, ReusesAFolderWithoutTrials) {
   ASSERT_TRUE(Journal::open(folder_, kSubject));
   ASSERT_TRUE(Journal::open(folder_, R"({"seed":2})")->add(trial("a"), {}));
   EXPECT_TRUE(Journal::open(folder_, R"({"seed":2})"));
 }
 
-TEST_F(JournalTest, LeavesFilesOfOthersAndOfOlderVersionsUnchanged) {
+TEST_F(JournalTest, LeavesFilesOfOthersUnchanged) {
   std::ofstream(trials_) << "murmur eval of 0.1.0: dataset 1";
   const auto journal = Journal::open(folder_, kSubject);
   ASSERT_FALSE(journal.has_value());
-  EXPECT_NE(journal.error().message.find("is from an older murmur"), std::string::npos);
+  EXPECT_NE(journal.error().message.find("has no valid evaluation.json"), std::string::npos);
   EXPECT_EQ(std::filesystem::file_size(trials_), 31U);
 }
 

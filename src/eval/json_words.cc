@@ -5,6 +5,8 @@
 #include <boost/json/value.hpp>
 #include <charconv>
 
+#include "files/key_spelling.h"
+
 namespace murmur::eval {
 namespace {
 
@@ -36,7 +38,7 @@ std::string in_words(const json::value& value) {
 }
 
 std::optional<std::string> text_at(const json::object& object, std::string_view key) {
-  const json::value* const value = object.if_contains(key);
+  const json::value* const value = value_of_key(object, key);
   if (value == nullptr || value->is_null() || value->is_structured()) { return std::nullopt; }
   return in_words(*value);
 }

@@ -54,5 +54,11 @@ TEST(Judge, ReturnsWhatItReadAsTheAnswer) {
             "");
 }
 
+TEST(Judge, AnAccentMayBeACharacterOfItsOwn) {
+  EXPECT_TRUE(is_right("Zürich", Question{.prompt = "Which city?", .answer = "Zu\u0308rich"}));
+  EXPECT_TRUE(is_right("Zu\u0308rich", Question{.accepted = {"Bern", "Zürich"}}));
+  EXPECT_FALSE(is_right("Basel", Question{.accepted = {"Bern", "Zürich"}}));
+}
+
 }  // namespace
 }  // namespace murmur::eval

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "base/assert.h"
+#include "base/printable.h"
 
 namespace murmur::eval {
 namespace {
@@ -32,9 +33,20 @@ std::string one_decimal(double number) {
   return text;
 }
 
+/// Replaces the characters that XML does not allow, not even as references.
+std::string xml_characters(std::string_view text) {
+  std::string allowed = printable(text);
+  for (const std::string_view banned : {"\xEF\xBF\xBE", "\xEF\xBF\xBF"}) {
+    for (std::size_t at = 0; (at = allowed.find(banned, at)) != std::string::npos;) {
+      allowed.replace(at, banned.size(), "?");
+    }
+  }
+  return allowed;
+}
+
 std::string escaped(std::string_view text) {
   std::string safe;
-  for (const char c : text) {
+  for (const char c : xml_characters(text)) {
     switch (c) {
       case '&': safe += "&amp;"; break;
       case '<': safe += "&lt;"; break;
@@ -133,7 +145,7 @@ std::string to_svg(const Plot& plot) {
 
 Plot plot_of(const Summary& summary) {
   MURMUR_ASSERT(summary.best_member);
-  Plot plot{"Right answers to " + std::to_string(summary.questions) +
+  Plot plot{"Right answers to " + std::to_string(summary.graded) +
             " questions, with 95% intervals"};
   for (const MemberSummary& member : summary.members) {
     plot.rows.push_back({member.node + ": " + member.model + " alone", *member.accuracy, true});

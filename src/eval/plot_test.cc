@@ -41,5 +41,12 @@ TEST(Plot, ShowsEachSettingAndAskedNode) {
   EXPECT_EQ(plot.lines.size(), 3U);
 }
 
+TEST(Plot, HasOnlyCharactersThatXmlAllows) {
+  const std::string svg =
+      to_svg({"", {{"b\x1b\xEF\xBF\xBFé", {0.5, 0.4, 0.6}}, {"th\xE9", {0.5, 0.4, 0.6}}}, {}});
+  EXPECT_NE(svg.find(">b??é<"), std::string::npos) << svg;
+  EXPECT_NE(svg.find(">th?<"), std::string::npos) << svg;
+}
+
 }  // namespace
 }  // namespace murmur::eval

@@ -10,7 +10,8 @@
 #include "eval/json_words.h"
 #include "eval/judge.h"
 #include "eval/question_json.h"
-#include "files/read_file.h"
+#include "files/key_spelling.h"
+#include "files/read_text.h"
 
 namespace murmur::eval {
 namespace {
@@ -20,32 +21,17 @@ namespace json = boost::json;
 constexpr std::size_t kRecordingBytesMax = 1U << 30U;
 constexpr double kSecondsMax = 86'400;
 
-/// Returns the words of a text in lower case, each between spaces.
-std::string words_of(std::string_view text) {
-  std::string words = " ";
-  for (const char c : text) {
-    const bool is_letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c & 0x80) != 0;
-    if (is_letter || (c >= '0' && c <= '9')) {
-      words += (c >= 'A' && c <= 'Z') ? static_cast<char>(c - 'A' + 'a') : c;
-    } else if (words.back() != ' ') {
-      words += ' ';
-    }
-  }
-  if (words.back() != ' ') { words += ' '; }
-  return words;
-}
-
 Result<RecordedAnswer> answer_from(const json::value& value) {
   const json::object* const details = value.if_object();
   if (details == nullptr) { return RecordedAnswer{in_words(value)}; }
   RecordedAnswer answer{text_at(*details, "text").value_or("")};
   boost::system::error_code error;
   double seconds_taken = 0;
-  if (const json::value* const seconds = details->if_contains("seconds");
+  if (const json::value* const seconds = value_of_key(*details, "seconds");
       seconds && !seconds->is_null()) {
     answer.seconds = seconds_taken = seconds->to_number<double>(error);
   }
-  if (const json::value* const tokens = details->if_contains("tokens"); tokens && !error) {
+  if (const json::value* const tokens = value_of_key(*details, "tokens"); tokens && !error) {
     answer.tokens = tokens->to_number<std::uint32_t>(error);
   }
   const bool possible = !error && seconds_taken >= 0 && seconds_taken <= kSecondsMax;
@@ -69,12 +55,15 @@ Result<std::vector<RecordedAnswer>> answers_from(const json::value& value) {
 class RecordingReader {
  public:
   Result<void> take(const json::object& object, std::size_t line) {
-    const json::value* const answers = object.if_contains("answers");
-    if (answers == nullptr && object.contains("models")) { return take_description(object); }
+    const json::value* const answers = value_of_key(object, "answers");
+    if (answers == nullptr && value_of_key(object, "models") != nullptr) {
+      return take_description(object);
+    }
     if (answers == nullptr || !answers->is_object()) { return Error{"has no answers of models"}; }
     return take_question(object, answers->get_object(), line);
   }
 
+  void begin_file(const std::string& path) { file_ = path; }
   [[nodiscard]] const Recording& recording() const { return recording_; }
 
  private:
@@ -82,7 +71,7 @@ class RecordingReader {
     if (recording_.hardware.empty()) {
       recording_.hardware = text_at(object, "hardware").value_or("");
     }
-    const json::object* const models = object.at("models").if_object();
+    const json::object* const models = value_of_key(object, "models")->if_object();
     if (models == nullptr) { return Error{"does not describe its models"}; }
     const bool is_first = recording_.models.empty();
     for (const auto& member : *models) {
@@ -90,7 +79,7 @@ class RecordingReader {
       if (details == nullptr) { return Error{"does not describe its models"}; }
       RecordedModel model{std::string(member.key()), text_at(*details, "hash").value_or("")};
       model.aggregates = text_at(*details, "aggregates") == "true";
-      if (const json::value* const parameters = details->if_contains("parameters")) {
+      if (const json::value* const parameters = value_of_key(*details, "parameters")) {
         boost::system::error_code error;
         model.parameters = parameters->to_number<std::uint64_t>(error);
         if (error) { return Error{"has an impossible number of parameters for " + model.name}; }
@@ -110,31 +99,56 @@ class RecordingReader {
     auto question = question_from(object, line);
     if (!question) { return question.error(); }
     RecordedQuestion recorded{*std::move(question)};
-    const json::value* const right = object.if_contains("answer");
-    if (right != nullptr && right->is_array()) {
-      for (const json::value& text : right->get_array()) {
-        recorded.accepted.push_back(in_words(text));
-      }
-    }
     if (recording_.models.empty()) {
       for (const auto& member : answers) {
         recording_.models.push_back({std::string(member.key())});
       }
     }
+    note_other_models(answers);
     for (const RecordedModel& model : recording_.models) {
-      const json::value* const given = answers.if_contains(model.name);
-      if (given == nullptr || given->is_null()) { return {}; }
-      auto texts = answers_from(*given);
+      const json::value* const given = answers_of(model, answers);
+      auto texts = given == nullptr || given->is_null() ? std::vector<RecordedAnswer>()
+                                                        : answers_from(*given);
       if (!texts) { return texts.error(); }
-      if (texts->empty()) { return {}; }
+      if (texts->empty()) {
+        return leave_out(recorded.question, "it has no text of " + model.name);
+      }
       recorded.answers.push_back(*std::move(texts));
     }
-    const bool can_be_judged = recorded.question.answer || !recorded.accepted.empty();
-    if (can_be_judged) { recording_.questions.push_back(std::move(recorded)); }
+    if (!recorded.question.is_graded()) {
+      return leave_out(recorded.question, recorded.question.why_ungraded);
+    }
+    if (recorded.answers.empty()) { return leave_out(recorded.question, "it has no model's text"); }
+    recording_.questions.push_back(std::move(recorded));
+    return {};
+  }
+
+  [[nodiscard]] std::ptrdiff_t models_spelled_like(std::string_view name) const {
+    return std::ranges::count_if(recording_.models, [name](const RecordedModel& model) {
+      return is_same_key(model.name, name);
+    });
+  }
+
+  /// Accepts other capitals in the model's name, unless they tell two models apart.
+  [[nodiscard]] const json::value* answers_of(const RecordedModel& model,
+                                              const json::object& answers) const {
+    return models_spelled_like(model.name) == 1 ? value_of_key(answers, model.name)
+                                                : answers.if_contains(model.name);
+  }
+
+  void note_other_models(const json::object& answers) {
+    for (const auto& member : answers) {
+      if (models_spelled_like(member.key()) == 0) { recording_.other_models.emplace(member.key()); }
+    }
+  }
+
+  Result<void> leave_out(const Question& question, std::string reason) {
+    recording_.left_out.push_back({question.id, question.line, std::move(reason), file_});
     return {};
   }
 
   Recording recording_;
+  std::string file_;
 };
 
 json::value answers_value(const std::vector<RecordedAnswer>& answers) {
@@ -154,7 +168,7 @@ json::object to_object(const RecordedQuestion& recorded, const std::vector<Recor
   if (question.answer) {
     object["answer"] = *question.answer;
   } else {
-    object["answer"] = json::array(recorded.accepted.begin(), recorded.accepted.end());
+    object["answer"] = json::array(question.accepted.begin(), question.accepted.end());
   }
   json::object& answers = object["answers"].emplace_object();
   for (std::size_t model = 0; model < models.size(); ++model) {
@@ -166,12 +180,7 @@ json::object to_object(const RecordedQuestion& recorded, const std::vector<Recor
 }  // namespace
 
 bool is_right(std::string_view text, const RecordedQuestion& question) {
-  if (question.question.answer) { return is_right(text, question.question); }
-  const std::string words = words_of(text);
-  return std::ranges::any_of(question.accepted, [&words](const std::string& accepted) {
-    const std::string wanted = words_of(accepted);
-    return wanted != " " && words.find(wanted) != std::string::npos;
-  });
+  return is_right(text, question.question);
 }
 
 Result<Recording> parse_recording(std::string_view text) {
@@ -200,8 +209,9 @@ std::string to_json_lines(const Recording& recording) {
 Result<Recording> load_recordings(const std::vector<std::string>& paths) {
   RecordingReader reader;
   for (const std::string& path : paths) {
-    const auto text = read_file(path, kRecordingBytesMax);
+    const auto text = read_text_file(path, kRecordingBytesMax);
     if (!text) { return text.error(); }
+    reader.begin_file(path);
     const std::size_t before = reader.recording().questions.size();
     const auto read = read_json_lines(*text, [&](const json::object& object, std::size_t line) {
       return reader.take(object, line);

@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,8 +23,6 @@ struct RecordedAnswer {
 /// A question and the answers of each model.
 struct RecordedQuestion {
   Question question;
-  /// If the question has no single right answer: a text that contains any of these is right.
-  std::vector<std::string> accepted = {};
   /// In the order of Recording::models; each model has at least one. Further ones were drawn with
   /// other seeds.
   std::vector<std::vector<RecordedAnswer>> answers = {};
@@ -41,6 +40,9 @@ struct Recording {
   std::vector<RecordedModel> models;
   std::string hardware = {};  ///< on which they answered; empty: not known
   std::vector<RecordedQuestion> questions = {};
+  std::vector<Ungraded> left_out = {};  ///< further questions of its files
+  /// Models that the first line does not name. Their answers are not used.
+  std::set<std::string> other_models = {};
 };
 
 /// Returns whether a model's text is right.
@@ -49,8 +51,8 @@ struct Recording {
 /// Parses JSON lines, each with a question as in a dataset, and with `answers`: an object that has,
 /// for each model, a text, or an object with text, seconds and tokens, or a list of these. `answer`
 /// can be a list of texts that are right. Questions without a right answer, or without an answer of
-/// each model, are left out. A line without `answers` may describe the `models` (by name: hash,
-/// parameters and aggregates) and the `hardware`. The error names the line.
+/// each model, are in `left_out`. A line without `answers` may describe the `models` (by name:
+/// hash, parameters and aggregates) and the `hardware`. The error names the line.
 [[nodiscard]] Result<Recording> parse_recording(std::string_view text);
 /// Returns a text that parse_recording() reads.
 [[nodiscard]] std::string to_json_lines(const Recording& recording);

@@ -35,8 +35,7 @@ TEST(Recording, ReadsWhatItWrites) {
       .hardware = "a processor, 2 cores",
       .questions = {{.question = {.id = "a", .skill = "sums", .prompt = "1+1?", .answer = "2"},
                      .answers = {{{"2", 1.5, 3}, {"\"3\"\n", 2.5, 4}}, {{"", 0.25, 0}}}},
-                    {.question = {.id = "b", .prompt = "Which?"},
-                     .accepted = {"this", "that"},
+                    {.question = {.id = "b", .prompt = "Which?", .accepted = {"this", "that"}},
                      .answers = {{{"this"}}, {{"none"}}}}}};
   const auto read = parse_recording(to_json_lines(written));
   ASSERT_TRUE(read.has_value()) << read.error().message;
@@ -54,7 +53,7 @@ TEST(Recording, ReadsWhatItWrites) {
   EXPECT_EQ(twice[1].seconds, 2.5);
   EXPECT_EQ(twice[1].tokens, 4U);
   EXPECT_FALSE(read->questions[1].question.answer);
-  EXPECT_EQ(read->questions[1].accepted, written.questions[1].accepted);
+  EXPECT_EQ(read->questions[1].question.accepted, written.questions[1].question.accepted);
   EXPECT_EQ(to_json_lines(*read), to_json_lines(written));
 }
 
@@ -67,6 +66,22 @@ TEST(Recording, LeavesOutWhatCannotBeCompared) {
                       R"({"question":"1+3?","answers":{"x":"4","y":"4"}})");
   ASSERT_TRUE(recording.has_value()) << recording.error().message;
   EXPECT_EQ(recording->questions.size(), 1U);
+  ASSERT_EQ(recording->left_out.size(), 2U);
+  EXPECT_EQ(recording->left_out[0].line, 2U);
+  EXPECT_EQ(recording->left_out[0].reason, "it has no text of y");
+  EXPECT_EQ(recording->left_out[1].reason, "it has no answer");
+}
+
+TEST(Recording, KeysMayHaveOtherCapitals) {
+  const auto recording =
+      parse_recording(R"({"Question":"1+1?","Answer":"2","Answers":{"x":{"Text":"2","Tokens":7}}})"
+                      "\n"
+                      R"({"question":"1+2?","answer":"3","answers":{"X":"3","late":"4"}})");
+  ASSERT_TRUE(recording.has_value()) << recording.error().message;
+  ASSERT_EQ(recording->questions.size(), 2U);
+  EXPECT_EQ(recording->questions[0].answers[0][0].tokens, 7U);
+  EXPECT_EQ(recording->questions[1].answers[0][0].text, "3");
+  EXPECT_EQ(recording->other_models, std::set<std::string>{"late"});
 }
 
 TEST(Recording, SaysWhichLineIsWrong) {
@@ -83,8 +98,8 @@ TEST(Recording, SaysWhichLineIsWrong) {
 }
 
 TEST(Recording, AnyOfSeveralAnswersIsRight) {
-  const RecordedQuestion question{.question = {.prompt = "Which island?"},
-                                  .accepted = {"isle of sheppey", "?"}};
+  const RecordedQuestion question{
+      .question = {.prompt = "Which island?", .accepted = {"isle of sheppey", "?"}}};
   EXPECT_TRUE(is_right("It is the Isle of Sheppey, in Kent.", question));
   EXPECT_FALSE(is_right("It is the Isle of Wight.", question));
 }

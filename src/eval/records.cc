@@ -1,8 +1,8 @@
 #include "eval/records.h"
 
 #include <boost/json/value.hpp>
-#include <string_view>
 
+#include "eval/csv.h"
 #include "eval/json_words.h"
 
 namespace murmur::eval {
@@ -15,7 +15,7 @@ Record record_of(const Trial& trial, const Question& question, const Design& des
                 node_name(trial.key.node),
                 design.models[trial.key.node],
                 trial.key.repeat};
-  if (question.answer) { record.right = is_right(trial, question); }
+  if (question.is_graded()) { record.right = is_right(trial, question); }
   record.path = trial.error.empty() ? trial.path : "failed";
   record.latency_s = trial.latency_s;
   record.texts = trial.texts;
@@ -30,13 +30,6 @@ Record record_for(const Recording& recording, std::size_t question, std::size_t 
           .skill = asked.skill,
           .node = node_name(static_cast<std::uint32_t>(model)),
           .model = recording.models[model].name};
-}
-
-std::string field(std::string_view text) {
-  if (text.find_first_of(",\"\r\n") == std::string_view::npos) { return std::string(text); }
-  std::string quoted = "\"";
-  for (const char c : text) { quoted += c == '"' ? std::string("\"\"") : std::string(1, c); }
-  return quoted + "\"";
 }
 
 }  // namespace
@@ -98,13 +91,15 @@ std::string to_csv(const std::vector<Record>& records) {
       "tokens\n";
   for (const Record& record : records) {
     const Setting& setting = record.setting;
-    csv += field(record.question) + "," + field(record.skill) + ",";
+    csv += csv_text_cell(record.question) + "," + csv_text_cell(record.skill) + ",";
     csv += std::string(setting.strategy.name) + "," + std::to_string(setting.layers) + "," +
            std::to_string(setting.fan_out) + ",";
-    csv += field(record.node) + "," + field(record.model) + "," + std::to_string(record.repeat);
+    csv += csv_text_cell(record.node) + "," + csv_text_cell(record.model) + "," +
+           std::to_string(record.repeat);
     csv += !record.right ? "," : *record.right ? ",true" : ",false";
-    csv += "," + field(record.path) + "," + (record.latency_s ? in_words(*record.latency_s) : "") +
-           "," + std::to_string(record.texts) + "," + std::to_string(record.tokens) + "\n";
+    csv += "," + csv_text_cell(record.path) + "," +
+           (record.latency_s ? in_words(*record.latency_s) : "") + "," +
+           std::to_string(record.texts) + "," + std::to_string(record.tokens) + "\n";
   }
   return csv;
 }

@@ -23,5 +23,13 @@ TEST(Records, AreCommaSeparatedValues) {
             "c,,auto,0,0,,,0,,,,0,0\n");
 }
 
+TEST(Records, TextsDoNotBecomeFormulas) {
+  const std::string csv = to_csv({{.question = "=1+1", .skill = "@a", .model = " +b\x1b"},
+                                  {.question = "-5", .skill = "-5+A1", .model = "a;=1"}});
+  EXPECT_EQ(csv.substr(csv.find('\n') + 1),
+            "'=1+1,'@a,auto,0,0,,' +b?,0,,,,0,0\n"
+            "-5,'-5+A1,auto,0,0,,\"a;=1\",0,,,,0,0\n");
+}
+
 }  // namespace
 }  // namespace murmur::eval

@@ -50,7 +50,10 @@ void drop_first(std::size_t count, Recording& recording, std::vector<ReplayedSet
 }
 
 Summary summarise(const Recording& recording, const std::vector<ReplayedSetting>& replays) {
-  Summary summary{.questions = recording.questions.size(), .hardware = recording.hardware};
+  Summary summary{.questions = recording.questions.size(),
+                  .hardware = recording.hardware,
+                  .graded = recording.questions.size(),
+                  .ungraded = recording.left_out};
   std::vector<Scores> alone;
   for (std::size_t model = 0; model < recording.models.size(); ++model) {
     alone.push_back(scores_alone(recording, model));

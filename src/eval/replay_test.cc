@@ -112,7 +112,6 @@ TEST(Replay, GoesByTheRecordedSizeOfAModelNotByItsName) {
 TEST(Replay, AMemberThatIsAskedAgainGivesItsNextAnswer) {
   const Recording recording =
       test::a_recording({{{.id = "q", .prompt = "How many are there?", .answer = "5"},
-                          {},
                           {{{"1"}, {"5"}}, {{"2"}, {"5"}}, {{"3"}, {"5"}}}}});
   EXPECT_TRUE(replay(recording, 0, {moa::Strategy::kBest, 1, 2}).front().right);
   EXPECT_TRUE(replay(recording, 0, {moa::Strategy::kAuto, 1, 2}).front().right);

@@ -83,6 +83,14 @@ std::string to_json(const Summary& summary) {
                       {"repeats", summary.repeats},
                       {"seed", summary.seed},
                       {"hardware", text_or_null(summary.hardware)}};
+  object["graded"] = summary.graded;
+  json::array& ungraded = object["ungraded"].emplace_array();
+  for (const Ungraded& question : summary.ungraded) {
+    ungraded.push_back(json::object{{"id", question.id},
+                                    {"file", text_or_null(question.file)},
+                                    {"line", question.line},
+                                    {"reason", question.reason}});
+  }
   object["members"] = std::move(members);
   object["best_member"] =
       summary.best_member ? json::value(summary.members[*summary.best_member].node) : json::value();

@@ -42,7 +42,7 @@ class Reader {
   [[nodiscard]] std::vector<double> scores(const Setting& setting, NodeOf node_of) const {
     std::vector<double> all;
     for (std::size_t i = 0; i < questions_.size(); ++i) {
-      if (questions_[i].answer) { all.push_back(score(setting, node_of, i)); }
+      if (questions_[i].is_graded()) { all.push_back(score(setting, node_of, i)); }
     }
     return all;
   }
@@ -97,7 +97,7 @@ std::vector<std::uint32_t> texts_written(const Reader& reader, const Design& des
   const Origins origins(questions, design.models.size());
   std::vector<std::uint32_t> times;
   for (std::size_t i = 0; i < questions.size(); ++i) {
-    if (!questions[i].answer) { continue; }
+    if (!questions[i].is_graded()) { continue; }
     std::uint64_t texts = 0;
     for (std::uint32_t repeat = 0; repeat < design.repeats; ++repeat) {
       texts += reader.trial(setting, origins.of(i, repeat), i, repeat).texts;
@@ -134,7 +134,9 @@ Summary summarise(const Design& design, const std::vector<Question>& questions,
                   .repeats = design.repeats,
                   .also_recorded = other_settings(design, journal),
                   .seed = design.seed,
-                  .hardware = design.hardware};
+                  .hardware = design.hardware,
+                  .ungraded = ungraded_among(questions)};
+  summary.graded = questions.size() - summary.ungraded.size();
   std::vector<Scores> alone;
   for (std::uint32_t node = 0; node < design.models.size(); ++node) {
     alone.push_back(reader.scores(kAlone, [node](std::size_t, std::uint32_t) { return node; }));

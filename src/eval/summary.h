@@ -80,7 +80,10 @@ struct Summary {
   std::vector<SettingSummary> settings;
   std::vector<Setting> also_recorded;  ///< further settings with trials in the journal
   std::uint64_t seed = 0;
-  std::string hardware;  ///< on which the models answered; empty: not known
+  std::string hardware;      ///< on which the models answered; empty: not known
+  std::uint64_t graded = 0;  ///< questions that count in the accuracies
+  /// Real nodes are asked these too, so they are among `questions`. A replay leaves them out.
+  std::vector<Ungraded> ungraded;
 };
 
 /// Chooses the origin of each question: the questions of each skill go to the nodes in turn, and

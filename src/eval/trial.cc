@@ -62,8 +62,9 @@ std::string to_json_line(const Trial& trial, const Question& question) {
   json::value expected;
   json::value read_as;
   json::value right;
-  if (question.answer) {
-    expected = *question.answer;
+  if (question.is_graded()) {
+    expected = json::array(question.accepted.begin(), question.accepted.end());
+    if (question.answer) { expected = *question.answer; }
     read_as = read_answer(trial.answer, question);
     right = is_right(trial, question);
   }

@@ -1,4 +1,3 @@
 murmur_module(study
   DEPENDS base version files wire moa sim openai eval engine net daemon cli
   LIBRARIES Boost::headers Boost::json Threads::Threads)
-target_compile_definitions(murmur_study PRIVATE MURMUR_VERSION="${PROJECT_VERSION}")

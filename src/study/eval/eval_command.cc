@@ -13,6 +13,8 @@
 #include "cli/demo/local_nodes.h"
 #include "cli/options/exit_code.h"
 #include "cli/options/stop.h"
+#include "cli/terminal/printable_json.h"
+#include "cli/terminal/text_width.h"
 #include "daemon/model_hash.h"
 #include "engine/gguf_check.h"
 #include "eval/dataset.h"
@@ -30,6 +32,8 @@
 #include "study/eval/recorded_eval.h"
 #include "study/eval/result_files.h"
 #include "study/eval/trial_runner.h"
+#include "study/eval/ungraded_text.h"
+#include "version/version.h"
 
 namespace murmur::study {
 namespace {
@@ -41,6 +45,7 @@ struct Preparation {
   cli::LocalNodesPlan nodes;
   eval::Design design;
   std::vector<eval::Question> questions;
+  std::vector<eval::Question> beyond_limit;
   std::uint64_t dataset = 0;  ///< hash of all its questions, those beyond --limit too
 };
 
@@ -63,12 +68,19 @@ Result<Preparation> prepare(const EvalOptions& options) {
   auto questions = eval::load_dataset(options.dataset);
   if (!questions) { return questions.error(); }
   ready.questions = *std::move(questions);
+  if (options.stored && options.stored->format != eval::FolderFormat::Current) {
+    for (eval::Question& question : ready.questions) {
+      question.id = question.exact_id;
+      question.skill = question.exact_skill;
+    }
+  }
   ready.dataset = hash_of(ready.questions);
   if (options.limit && *options.limit < ready.questions.size()) {
+    ready.beyond_limit.assign(ready.questions.begin() + static_cast<std::ptrdiff_t>(*options.limit),
+                              ready.questions.end());
     ready.questions.resize(*options.limit);
   }
-  const bool can_be_judged = std::ranges::any_of(
-      ready.questions, [](const eval::Question& question) { return question.answer.has_value(); });
+  const bool can_be_judged = std::ranges::any_of(ready.questions, &eval::Question::is_graded);
   if (!options.record.empty() && !can_be_judged) {
     return Error{"--record: no question in " + options.dataset + " has an answer to compare with"};
   }
@@ -95,7 +107,8 @@ Result<Preparation> prepare(const EvalOptions& options) {
 /// settings and the limit: further settings or more questions can continue with the same records.
 std::string subject_of(const EvalOptions& options, const Preparation& ready) {
   openai::JsonWriter out;
-  out.begin_object().member("version", MURMUR_VERSION);
+  out.begin_object().member("version", build_version());
+  out.member("format", static_cast<std::uint32_t>(eval::FolderFormat::Current));
   out.member("dataset_hash", std::to_string(ready.dataset));  // JSON's numbers are too short for it
   out.member("seed", options.sampling.seed).member("temperature", options.sampling.temperature);
   out.member("max_tokens", options.sampling.max_tokens).key("models").begin_array();
@@ -140,7 +153,7 @@ Result<void> conclude(cli::CommandContext& command, const EvalOptions& options,
                            to_json_lines(recording_of(ready.design, ready.questions, journal)));
   }
   if (!written) { return written; }
-  command.output.write(options.json ? to_json(summary) + "\n"
+  command.output.write(options.json ? cli::printable_json(to_json(summary)) + "\n"
                                     : eval_table(summary, command.output.table_columns()));
   const std::string recording = options.record.empty() ? "" : " and " + options.record;
   command.errors.write("wrote " + options.folder + recording + "\n");
@@ -152,12 +165,26 @@ std::string recorded_answers(const EvalOptions& options, const eval::Journal& jo
   return std::to_string(journal.trials().size()) + " answers in " + options.folder;
 }
 
+/// Says before the first question is asked what the result will lack or mix.
+void warn_before_trials(cli::Output& errors, const EvalOptions& options, const Preparation& ready) {
+  const std::vector<eval::Ungraded> ungraded = eval::ungraded_among(ready.questions);
+  errors.write(ungraded_text(ungraded, ready.questions.size() - ungraded.size()));
+  if (options.stored && options.stored->version != build_version()) {
+    errors.write("murmur " + cli::one_line(options.stored->version) +
+                 " began this evaluation; for the answers of one version, choose another folder\n");
+  }
+}
+
 /// Sets `came_up` to whether the nodes started.
 Result<void> run_missing(cli::CommandContext& command, const EvalOptions& options,
                          const Preparation& ready, eval::Journal& journal, bool& came_up) {
   if (!journal.trials().empty()) {
     command.errors.write("continuing after the " + recorded_answers(options, journal) + "\n");
   }
+  warn_before_trials(command.errors, options, ready);
+  std::vector<eval::Question> all = ready.questions;
+  all.insert(all.end(), ready.beyond_limit.begin(), ready.beyond_limit.end());
+  if (auto migrated = journal.migrate(all); !migrated) { return migrated; }
   const auto nodes = cli::LocalNodes::start(command.context, ready.nodes);
   Result<void> done = nodes ? cli::wait_until_ready(command, **nodes) : nodes.error();
   came_up = done.has_value();

@@ -93,7 +93,7 @@ class EvalFlags {
 
   void add_question_flags() {
     add({"--dataset", "FILE",
-         "JSON lines, each with a prompt, instruction or question, and an answer"},
+         "JSON lines, CSV or TSV, with a prompt, instruction or question, and an answer"},
         cli::text_into(eval_.dataset), Use::OnlyLive);
     add({"--limit", "N", "Use only the first N questions"},
         cli::integer_into(eval_.limit, 1, kQuestionsMax), Use::OnlyLive);
@@ -131,6 +131,22 @@ class EvalFlags {
         cli::integer_into(eval_.learn, 0, kQuestionsMax), Use::OnlyRecorded);
   }
 
+  [[nodiscard]] Result<std::vector<eval::Setting>> settings_for(std::uint32_t nodes) const {
+    return eval_.sweep.settings(default_shapes(nodes), {wire::kLayersMax, nodes - 1});
+  }
+
+  /// Returns one node for each model, or the usual four if the sweep or the folder needs them.
+  [[nodiscard]] std::uint32_t nodes_without_flag() const {
+    const std::uint32_t usual = cli::default_nodes(0);
+    const std::uint32_t one_each = cli::default_nodes(eval_.models.size() + eval_.scripts.size());
+    const bool folder_has_usual = eval_.stored && eval_.stored->nodes == usual;
+    if (one_each < usual) { return folder_has_usual || !settings_for(one_each) ? usual : one_each; }
+    // Evaluations of format 1 had four nodes, however many models were named.
+    const bool is_format1 =
+        folder_has_usual && eval_.stored->format == eval::FolderFormat::SubjectInTrials;
+    return is_format1 ? usual : one_each;
+  }
+
   Result<void> check_live() {
     for (const Given& flag : given_) {
       if (flag.use == Use::OnlyRecorded) { return Error{flag.name + " needs --recorded"}; }
@@ -139,9 +155,9 @@ class EvalFlags {
     if (!eval_.models.empty() && !eval_.scripts.empty()) {
       return Error{"give --model or --script, not both"};
     }
-    eval_.nodes = nodes_.value_or(cli::default_nodes(eval_.models.size() + eval_.scripts.size()));
-    auto settings =
-        eval_.sweep.settings(default_shapes(eval_.nodes), {wire::kLayersMax, eval_.nodes - 1});
+    eval_.stored = eval::stored_evaluation(eval_.folder);
+    eval_.nodes = nodes_ ? *nodes_ : nodes_without_flag();
+    auto settings = settings_for(eval_.nodes);
     if (!settings) { return settings.error(); }
     eval_.settings = *std::move(settings);
     return {};

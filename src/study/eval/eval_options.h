@@ -9,6 +9,7 @@
 #include "base/result.h"
 #include "cli/command.h"
 #include "cli/options/options.h"
+#include "eval/folder_format.h"
 #include "eval/setting.h"
 #include "study/eval/trial_runner.h"
 
@@ -40,7 +41,8 @@ struct EvalOptions {
   std::vector<eval::Setting> settings;
   std::optional<std::size_t> limit;
   std::uint32_t repeats = 1;
-  std::string record;  ///< file for each model's answers; empty: none
+  std::string record;                            ///< file for each model's answers; empty: none
+  std::optional<eval::StoredEvaluation> stored;  ///< the evaluation that `folder` already has
 
   // --- With recorded answers
   std::vector<std::string> recordings;  ///< files; empty: asks real nodes

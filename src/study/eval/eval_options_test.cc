@@ -36,5 +36,19 @@ TEST(EvalOptions, NamesTheFlagThatCannotApply) {
   EXPECT_NE(text.find("--learn needs --recorded"), std::string::npos) << text;
 }
 
+TEST(EvalOptions, EachModelHasANodeUnlessTheSweepNeedsMore) {
+  const auto nodes_with = [](const cli::CommandLine& flags) {
+    cli::CommandLine line{"--dataset", "q.jsonl", "--models", "a,b", "--out", "/nowhere"};
+    line.insert(line.end(), flags.begin(), flags.end());
+    const auto options = parse_eval(line);
+    return options ? options->nodes : 0;
+  };
+  EXPECT_EQ(nodes_with({}), 2U);
+  EXPECT_EQ(nodes_with({"--sweep", "M=2,k=1"}), 2U);
+  EXPECT_EQ(nodes_with({"--sweep", "M=1,k=2"}), 4U);
+  EXPECT_EQ(nodes_with({"--sweep", "M=1,k=3"}), 4U);
+  EXPECT_EQ(nodes_with({"--sweep", "M=1,k=3", "--nodes", "2"}), 0U);
+}
+
 }  // namespace
 }  // namespace murmur::study

@@ -7,6 +7,7 @@
 
 #include "cli/terminal/table.h"
 #include "cli/terminal/units.h"
+#include "study/eval/ungraded_text.h"
 
 namespace murmur::study {
 namespace {
@@ -176,7 +177,8 @@ std::string missing_text(const eval::Summary& summary) {
 std::string eval_table(const eval::Summary& summary, std::size_t columns) {
   std::string text = std::to_string(summary.questions) + " questions";
   if (summary.repeats > 1) { text += ", each " + std::to_string(summary.repeats) + " times"; }
-  text += "; latency, queue, tokens and bytes are per question\n\n";
+  text += "; latency, queue, tokens and bytes are per question\n" +
+          ungraded_text(summary.ungraded, summary.graded) + "\n";
   text += members_table(summary, columns) +
           "\nEach question to one node in turn, which asks k others in each of M layers:\n\n" +
           settings_table(summary, columns);
@@ -184,9 +186,9 @@ std::string eval_table(const eval::Summary& summary, std::size_t columns) {
 }
 
 std::string replay_table(const eval::Summary& summary, std::size_t columns) {
-  return std::to_string(summary.questions) + " questions, each to every node\n\n" +
-         members_table(summary, columns) + "\n" + replays_table(summary, columns) +
-         skills_text(summary, columns, false);
+  return std::to_string(summary.questions) + " questions, each to every node\n" +
+         ungraded_text(summary.ungraded, summary.graded) + "\n" + members_table(summary, columns) +
+         "\n" + replays_table(summary, columns) + skills_text(summary, columns, false);
 }
 
 }  // namespace murmur::study

@@ -31,6 +31,18 @@ TEST(EvalTable, SaysWhatIsMissing) {
   EXPECT_NE(text.find("--plan and --sweep:\nmoa M=2,k=3\n"), std::string::npos) << text;
 }
 
+TEST(EvalTable, CountsAndNamesWhatCannotBeGraded) {
+  eval::Summary summary = a_summary();
+  summary.graded = 2;
+  summary.ungraded.assign(12, {"q\x1b", 7, "it has no answer"});
+  const std::string text = eval_table(summary, 200);
+  EXPECT_NE(text.find("\n12 questions cannot be graded; the accuracy is that of 2 others:\n"
+                      "  q (line 7): it has no answer\n"),
+            std::string::npos)
+      << text;
+  EXPECT_NE(text.find("\n  and 2 more; --json lists them all\n"), std::string::npos) << text;
+}
+
 /// A member and a replay that were right in both of two skills.
 eval::Summary a_replay() {
   const Interval all{1, 0.5, 1};

@@ -6,6 +6,9 @@
 #include <utility>
 #include <vector>
 
+#include "cli/options/exit_code.h"
+#include "cli/options/stop.h"
+#include "cli/terminal/printable_json.h"
 #include "eval/recording.h"
 #include "eval/records.h"
 #include "eval/replay_summary.h"
@@ -56,6 +59,10 @@ Result<void> evaluate_recordings(const EvalOptions& options, cli::Output& output
                  " was trained to write one answer from several; what it would write is not "
                  "recorded, so only --dataset can evaluate it"};
   }
+  for (const std::string& model : loaded->other_models) {
+    (void)cli::report("eval", "the answers of " + model + " are not used: the first line lacks it",
+                      cli::kDone);
+  }
   const std::size_t questions = loaded->questions.size();
   if (options.learn >= questions) {
     return Error{"--learn: there are only " + std::to_string(questions) +
@@ -80,7 +87,7 @@ Result<void> evaluate_recordings(const EvalOptions& options, cli::Output& output
         write_result_files(options.folder, summary, eval::records_of(recording, replays));
     if (!written) { return written; }
   }
-  output.write(options.json ? to_json(summary) + "\n"
+  output.write(options.json ? cli::printable_json(to_json(summary)) + "\n"
                             : replay_table(summary, output.table_columns()));
   return {};
 }
