@@ -23,6 +23,13 @@ const saveJson = (name, value) => save(name, `${JSON.stringify(value, null, 1)}\
 const keep = (program, from, name = from) =>
   fs.cpSync(join(program.home, from), recorded(release, name), { recursive: true });
 
+/** Starts a node with a model that only votes; in a release without any, with an ordinary one. */
+const startVoter = (program, start, model = 'a', answer = 'It is 42.') =>
+  start(voter(program, model, answer)).catch(() => start(program.script(model, [{ answer }])));
+
+const serve = (program) =>
+  startVoter(program, (flags) => program.start(['serve', '--name=desk', '--port=0', ...flags]));
+
 test('its interface', async (t) => {
   const blocks = [];
   for (const part of Object.keys(parts)) {
@@ -43,7 +50,8 @@ test('the data folders of a cluster that has changed its key and answered', asyn
   const nodes = [];
   for (const { name, gossipPort, model, answer } of household) {
     const token = nodes.length > 0 && (await tokenOf(nodes[0]));
-    nodes.push(await program.member(name, voter(program, model, answer), { token, gossipPort }));
+    const start = (flags) => program.member(name, flags, { token, gossipPort });
+    nodes.push(await startVoter(program, start, model, answer));
   }
   await meet(...nodes);
   const [desk] = nodes;
@@ -81,7 +89,7 @@ test('a model store with a whole and a half pull', async (t) => {
 
 test('a saved chat', async (t) => {
   const program = new Program(t, file);
-  const node = await program.start(['serve', '--port', '0', ...voter(program, 'a')]);
+  const node = await serve(program);
   const input = `${questions.join('\n')}\n/save chat.jsonl\n`;
   await program.output(['chat', '--node', node.url, '--system', system], { input });
   keep(program, 'chat.jsonl');
@@ -103,8 +111,7 @@ test('an evaluation folder, and a recording if it makes any', async (t) => {
 
 test("the page's chats, if it has a page", async (t) => {
   const program = new Program(t, file);
-  const flags = ['--name', 'desk', '--port', '0', ...voter(program, 'a')];
-  const node = await program.start(['serve', ...flags]);
+  const node = await serve(program);
   const front = await fetch(node.url, { headers: { Accept: 'text/html' } });
   if (!front.headers.get('content-type').startsWith('text/html')) return;
   const page = await open(t, node);

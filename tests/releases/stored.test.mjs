@@ -48,9 +48,10 @@ async function dataFolders(t, release) {
   const cluster = readJson(recorded(release, 'data', 'cluster.json'));
   const nodes = {};
   for (const { name, gossipPort, model, answer } of household) {
-    // No name, no token and no address of another member: the folder has them.
+    // No token and no address of another member: the folder has them. Most also have the name.
+    const named = existsSync(recorded(release, 'data', name, 'last_start')) ? [] : ['--name', name];
     const flags = [...place(`data/${name}`, gossipPort), ...voter(program, model, answer)];
-    nodes[name] = await program.start(['up', ...flags]);
+    nodes[name] = await program.start(['up', ...named, ...flags]);
   }
   await meet(...Object.values(nodes));
 
