@@ -1,3 +1,10 @@
 // Where this build differs from a release on purpose. `facts` matches "PROBE: FACT" for the facts
-// that are gone, and `words` are in the release's section of docs/upgrading.md.
-export const differences = [];
+// that are gone, and `words` are in a section of docs/upgrading.md whose heading names the release.
+export const differences = [
+  { part: 'help', facts: /: --(peer-)?port=841[12]$/, words: '`--peer-port`' },
+  { part: 'help', facts: /: --url=http:\/\/127\.0\.0\.1:8411$/, words: '`--node` defaults' },
+  { part: 'help', facts: /^murmur (demo|eval) --help: --nodes=4$/, words: '`--nodes 4`' },
+  { part: 'commands', facts: /^trials\.jsonl: \.node:number$/, words: '`node` is a name' },
+  { part: 'engineRoutes', facts: /^POST \S+ \(101 stops\)/, words: 'more than 100 `stop`' },
+  { part: 'engineRoutes', facts: /^POST \S+ \((echo|suffix)\)/, words: '`echo` and `suffix`' },
+].map((difference) => ({ release: '05948b8', ...difference }));

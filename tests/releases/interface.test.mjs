@@ -36,7 +36,7 @@ for (const part of Object.keys(parts)) {
 test('the upgrade page explains every difference', () => {
   const page = readFileSync(join(here, '../../docs/upgrading.md'), 'utf8');
   for (const { release, words } of differences) {
-    const section = page.split(/^## /m).find((it) => it.split('\n')[0].includes(release));
-    assert.ok(section?.includes(words), `the section on ${release} does not mention ${words}`);
+    const sections = page.split(/^## /m).filter((it) => it.split('\n')[0].includes(release));
+    assert.ok(sections.join('').includes(words), `no section on ${release} mentions ${words}`);
   }
 });
