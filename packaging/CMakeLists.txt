@@ -7,7 +7,18 @@ add_custom_command(OUTPUT ${man_page}
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/make_man_page $<TARGET_FILE:murmur> > ${man_page}
   DEPENDS murmur ${CMAKE_CURRENT_SOURCE_DIR}/make_man_page
   VERBATIM)
-add_custom_target(man_page DEPENDS ${man_page})
+
+# After the program, whose build installs the packages of the page.
+set(copyright ${CMAKE_CURRENT_BINARY_DIR}/copyright)
+add_custom_command(OUTPUT ${copyright}
+  COMMAND ${CMAKE_COMMAND} -DPROJECT=${PROJECT_SOURCE_DIR} -DOUT=${copyright}
+    -DLLAMA_CPP=$<$<BOOL:${MURMUR_BUNDLED_ENGINE}>:${MURMUR_LLAMA_CPP_DIR}>
+    -DHAS_VULKAN=$<BOOL:${MURMUR_VULKAN_DIR}> -DHAS_PAGE=$<BOOL:${MURMUR_NPM}>
+    -P ${CMAKE_CURRENT_SOURCE_DIR}/make_copyright.cmake
+  DEPENDS murmur ${PROJECT_SOURCE_DIR}/LICENSE ${CMAKE_CURRENT_SOURCE_DIR}/make_copyright.cmake
+  VERBATIM)
+# The two documents that an installation needs.
+add_custom_target(man_page DEPENDS ${man_page} ${copyright})
 
 install(TARGETS murmur RUNTIME)
 file(GLOB bundled_models CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/models/*.gguf)
@@ -21,7 +32,7 @@ install(FILES completion.zsh DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/vendor-com
 # A plain `cmake --install` stays below its prefix: this is the package's alone.
 install(FILES murmur.service DESTINATION lib/systemd/system COMPONENT system EXCLUDE_FROM_ALL)
 install(FILES murmur.toml DESTINATION /etc/murmur COMPONENT system EXCLUDE_FROM_ALL)
-install(FILES ${PROJECT_SOURCE_DIR}/LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME copyright)
+install(FILES ${copyright} DESTINATION ${CMAKE_INSTALL_DOCDIR})
 
 set(CPACK_GENERATOR DEB)
 set(CPACK_PACKAGE_NAME murmur)

@@ -55,6 +55,13 @@ keeps_what_its_owner_wrote() {
 has_a_user_of_its_own() {
   [[ $(inside stat -c '%U %a' /var/lib/murmur) == "murmur 700" ]]
 }
+may_open_the_gpu() { [[ " $(inside id -Gn murmur) " == *" render "* ]]; }
+carries_the_licences() {
+  local words
+  for words in 'Apache License' 'The ggml authors' 'Niels Lohmann' 'University of Cincinnati'; do
+    grep -q "$words" "$root/usr/share/doc/murmur/copyright" || return 1
+  done
+}
 goes_again() { inside dpkg --purge murmur && [[ ! -e $root/usr/bin/murmur ]]; }
 
 # The package's declared dependencies, without versions.
@@ -67,6 +74,8 @@ check 'it installs beside what it says that it depends on' installs
 check 'it says its version' says_its_version
 check 'the service has a user of its own, and a folder that only that one reads' \
   has_a_user_of_its_own
+check "the service's user may open the GPU" may_open_the_gpu
+check 'it carries the licences of what is compiled into it' carries_the_licences
 check 'nodes answer a question together, with the models that came with it' answers
 check 'it has a manual page' has_a_manual
 check 'bash completes its flags' completes

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { buildDir, eventually, runProgram, scratch, script } from './murmur.mjs';
@@ -42,6 +42,19 @@ test('an installation runs its models, and leaves the data folder to its user', 
   const demo = await murmur('demo', '--nodes', '2', 'What is 4 plus 5?');
   assert.equal(demo.code, 0, demo.stderr);
   await up('desk');
+});
+
+test('an installation carries the licences of what is compiled into it', async (t) => {
+  const { home } = await installed(t);
+  const read = (...path) => readFileSync(join(...path), 'utf8').trim();
+  const copyright = read(home, '.local/share/doc/murmur/copyright');
+  const [, llamaCpp] = read(buildDir, 'CMakeCache.txt').match(/^MURMUR_LLAMA_CPP_DIR:\w+=(.*)$/m);
+  for (const file of ['LICENSE', 'licenses/LICENSE-jsonhpp', 'vendor/cpp-httplib/LICENSE']) {
+    assert.ok(copyright.includes(read(llamaCpp, file)), file);
+  }
+  for (const words of ['Apache License', 'Mozilla Foundation', 'CLI11', '@preact/signals-core']) {
+    assert.ok(copyright.includes(words), words);
+  }
 });
 
 test('of two nodes on one device, each command reaches the one that is meant', async (t) => {
