@@ -49,6 +49,15 @@ test('run pulls a model once, and one node answers until it is stopped', async (
   assert.match(again.stderr, /no node (runs|is called)/);
 });
 
+test('commands that start at once share one download and one node', async (t) => {
+  const { murmur } = await setUp(t);
+  const ask = () => murmur('run', 'acme/small-GGUF', 'Hi', '--max-tokens', '4');
+  for (const { code, stderr } of await Promise.all([ask(), ask(), ask()])) {
+    assert.equal(code, 0, stderr);
+  }
+  assert.equal((await murmur('ps')).stdout.match(/^small-Q8_0/gm).length, 1);
+});
+
 test('a file that was run is listed by its name, and rm leaves it alone', async (t) => {
   const { murmur } = await setUp(t);
   const file = join(scratch(t), 'small-Q8_0.gguf');

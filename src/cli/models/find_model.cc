@@ -2,13 +2,18 @@
 
 #include <unistd.h>
 
+#include <chrono>
+#include <cstdio>
 #include <optional>
+#include <thread>
 #include <utility>
 
+#include "base/hex.h"
 #include "cli/models/models_folder.h"
 #include "cli/models/pull_model.h"
 #include "cli/options/exit_code.h"
 #include "cli/options/stop.h"
+#include "crypto/sha256.h"
 #include "daemon/running_nodes.h"
 #include "models/names.h"
 #include "models/reference.h"
@@ -49,6 +54,23 @@ bool can_be_pulled(const std::string& text) {
   return !is_file && models::parse_reference(text);
 }
 
+/// Waits until no other command downloads this model in order to run it.
+Result<FileLock> wait_for_turn(const std::string& command, const std::string& text,
+                               const std::string& folder) {
+  crypto::Sha256 hash;  // the text may be a URL
+  hash.add(text);
+  const std::string name = ".wanted-" + to_hex(hash.finish());
+  for (bool is_first = true;; is_first = false) {
+    auto lock = models::Store(folder).lock(name);
+    if (!lock) { return lock.error(); }
+    if (*lock) { return **std::move(lock); }
+    if (is_first) {
+      std::fprintf(stderr, "murmur %s: waiting for another command's download\n", command.c_str());
+    }
+    std::this_thread::sleep_for(std::chrono::milliseconds(100));
+  }
+}
+
 }  // namespace
 
 Result<std::string> find_model(const std::string& text, const std::string& data_folder) {
@@ -80,6 +102,11 @@ Result<std::string, int> find_or_pull(const std::string& command, const std::str
   }
   const Result<std::string> folder = models_folder(data_folder);
   if (!folder) { return report(command, folder.error().message, kUsage); }
+  // Without the lock the pull fails too, and says why.
+  const Result<FileLock> turn = wait_for_turn(command, text, *folder);
+  if (file = find_model(text, data_folder); file && exists(*file)) {
+    return Found(boost::system::in_place_value, *std::move(file));
+  }
   const Result<models::Pulled, int> pulled =
       pull_model({.what = text, .command = command}, *folder);
   if (!pulled) { return pulled.error(); }

@@ -23,6 +23,7 @@
 #include "cli/terminal/ticker.h"
 #include "cli/terminal/units.h"
 #include "daemon/running_nodes.h"
+#include "files/file_lock.h"
 #include "files/private_folder.h"
 #include "files/read_file.h"
 #include "models/names.h"
@@ -90,26 +91,34 @@ class BackgroundNode {
   pid_t pid_ = -1;
 };
 
-/// Returns a running node with this source. Ignores nodes with HTTPS, because it is
-/// unknown which authority signed their certificates.
+/// Returns a running node with this source and at least this context. Ignores nodes with HTTPS,
+/// because it is unknown which authority signed their certificates.
 std::optional<daemon::RunningNode> running_node_with(const std::string& source,
+                                                     std::uint32_t context_tokens,
                                                      const std::string& folder) {
   for (const daemon::RunningNode& node : daemon::running_nodes(folder)) {
     std::error_code ignored;
     const bool is_same =
         node.source == source || std::filesystem::equivalent(node.source, source, ignored);
-    if (is_same && node.url.starts_with("http://")) { return node; }
+    const bool will_do = node.context_tokens >= context_tokens && node.url.starts_with("http://");
+    if (is_same && will_do) { return node; }
   }
   return std::nullopt;
 }
 
-/// Stops a background node whose context is too short.
-Result<void> stop_if_too_short(const daemon::RunningNode& node, std::uint32_t context_tokens) {
-  if (node.context_tokens >= context_tokens) { return {}; }
-  if (node.stops_when_idle) { return stop_node(node); }
-  return Error{"the node at " + node.url +
-               " runs this model with a shorter context; start it again with --ctx " +
-               std::to_string(context_tokens)};
+/// Stops a background node with this source if no node has enough context.
+Result<void> stop_if_too_short(const std::string& source, std::uint32_t context_tokens,
+                               const std::string& folder) {
+  const auto node = running_node_with(source, 0, folder);
+  if (!node || running_node_with(source, context_tokens, folder)) { return {}; }
+  if (!node->stops_when_idle) {
+    return Error{"the node at " + node->url +
+                 " runs this model with a shorter context; start it again with --ctx " +
+                 std::to_string(context_tokens)};
+  }
+  const Result<void> stopped = stop_node(*node);
+  const bool is_gone = ::kill(node->pid, 0) != 0;  // another command may have been faster
+  return is_gone ? Result<void>() : stopped;
 }
 
 bool is_ready(const std::string& url, AskPlace place) {
@@ -133,9 +142,12 @@ Result<std::string> node_with(const std::string& model_path,
   if (const auto made = make_private_folders(*folder); !made) { return made.error(); }
   const std::string source = std::filesystem::absolute(model_path).string();
   const std::string name = models::stem_of(models::base_name(source));
-  if (const auto node = running_node_with(source, *folder); node && context_tokens) {
-    if (const auto done = stop_if_too_short(*node, *context_tokens); !done) { return done.error(); }
+  const std::uint32_t context_min = context_tokens.value_or(0);
+  if (const auto done = stop_if_too_short(source, context_min, *folder); !done) {
+    return done.error();
   }
+  // Of several commands that start at once, the one with this lock starts the node for all.
+  std::optional<FileLock> turn;
   std::vector<std::string> ports_to_try{"0", "8411"};  // the last one is tried first
   std::optional<BackgroundNode> started;
   Output errors(STDERR_FILENO);
@@ -146,11 +158,16 @@ Result<std::string> node_with(const std::string& model_path,
       if (started) { started->terminate(); }
       return Error{"stopped"};
     }
-    const auto node = running_node_with(source, *folder);
+    if (!turn) {
+      auto taken = FileLock::take(*folder + "/" + name + ".start");
+      if (!taken) { return taken.error(); }
+      turn = *std::move(taken);
+    }
+    const auto node = running_node_with(source, context_min, *folder);
     if (node && is_ready(node->url, place)) {
       return Result<std::string>(boost::system::in_place_value, node->url);
     }
-    if (started ? started->has_ended() : !node) {
+    if (started ? started->has_ended() : !node && turn) {
       if (ports_to_try.empty()) {
         return Error{"could not start a node with " + name + ": " + started->last_words()};
       }
