@@ -13,6 +13,7 @@
 #include "daemon/start.h"
 #include "net/endpoint.h"
 #include "net/host_port.h"
+#include "version/version.h"
 
 namespace murmur::daemon {
 namespace {
@@ -80,7 +81,7 @@ std::string Cluster::usual_name() const { return cluster_name(last_start_.name, 
 Result<void> Cluster::keep(LastStart start) {
   if (forgotten_) { return {}; }
   start.gossip_port = transport_->port();
-  if (!config_.follows_address) { start.gossip_address = config_.address; }
+  start.gossip_address = config_.is_for_loopback() ? config_.address : config_.wanted_address;
   const auto kept = has_new_key_ ? folder_.save_keyring(keys_) : Result<void>();
   return kept ? folder_.save_last_start(start) : kept;
 }
@@ -130,11 +131,12 @@ node::ClusterEntered Cluster::entered(std::string name, std::uint16_t peer_port)
           .keyed = keyed(),
           .peer_url = peer_url(peer_port),
           .public_key = identity().public_key(),
-          .version = MURMUR_VERSION};
+          .version = std::string(build_version())};
 }
 
 gossip::JoinToken Cluster::token() const {
-  gossip::JoinToken token{keys_.primary(), {endpoint()}};
+  gossip::JoinToken token{keys_.primary(), {}};
+  if (!config_.is_offline()) { token.seeds.push_back(endpoint()); }
   for (const gossip::Endpoint& member : remembered_) {
     if (token.seeds.size() < gossip::JoinToken::kSeedsMax) { token.seeds.push_back(member); }
   }

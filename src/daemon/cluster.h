@@ -77,6 +77,7 @@ class Cluster {
   /// Moves gossip to this machine's new address, with the same port if that is free. The transport
   /// must then be started again with its sink.
   [[nodiscard]] Result<void> move(const std::string& address);
+  [[nodiscard]] const ClusterConfig& config() const { return config_; }
   [[nodiscard]] const std::string& address() const { return config_.address; }
   [[nodiscard]] std::string peer_url(std::uint16_t peer_port) const;
   /// Returns a join token: the primary key, this node's address and those of some other members.

@@ -10,6 +10,7 @@
 namespace murmur::daemon {
 
 inline constexpr std::uint16_t kGossipPort = 7946;  // Serf's and memberlist's
+inline constexpr const char* kLoopback = "127.0.0.1";
 inline constexpr std::uint16_t kPeerPort = 8412;
 
 /// A node's part in a cluster that uses gossip. Without `enabled`, the node has only the configured
@@ -24,8 +25,11 @@ struct ClusterConfig {
   std::string data_folder;  ///< identity, key and known members; see DataFolder
   /// The numeric address of this node for gossip and peers. Both sockets are bound to it.
   std::string address = "127.0.0.1";
-  /// The address was detected, not configured: the node moves when the machine's address changes.
+  /// No flag names the address: the node moves when the machine's networks change.
   bool follows_address = false;
+  /// The address that --gossip names, at this start or an earlier one. The node is there whenever
+  /// the machine has it.
+  std::string wanted_address;
   /// UDP and TCP; 0: any free port. Empty: the port of the last start, or kGossipPort at the first
   /// one. If that port is in use, any free one.
   std::optional<std::uint16_t> gossip_port;
@@ -35,6 +39,11 @@ struct ClusterConfig {
   std::vector<std::string> seeds;          ///< HOST:PORT of members' gossip, used to join
   bool encrypted = true;                   ///< false is allowed only on loopback
   std::optional<gossip::JoinToken> token;  ///< the data folder saves its key
+
+  /// Returns whether the node is meant to stay on loopback. Then it sends nothing elsewhere.
+  [[nodiscard]] bool is_for_loopback() const;
+  /// Returns whether the node is on loopback only because it waits for an address.
+  [[nodiscard]] bool is_offline() const;
 };
 
 }  // namespace murmur::daemon

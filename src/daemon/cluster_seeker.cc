@@ -15,7 +15,7 @@ namespace asio = boost::asio;
 
 // Short at first, because devices that are switched on together start together.
 constexpr Duration kPauseMin = std::chrono::milliseconds(100);
-constexpr Duration kPauseMax = std::chrono::seconds(30);
+constexpr Duration kPauseMax = std::chrono::seconds(10);
 // How often to check whether the node is alone.
 constexpr Duration kLookAgain = std::chrono::seconds(5);
 

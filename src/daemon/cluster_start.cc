@@ -69,10 +69,10 @@ Result<RememberedMembers> remembered_members(const DataFolder& folder,
     remembered.warning = known.error().message;
   }
   const bool knows_nobody = config.seeds.empty() && remembered.members.empty();
-  if (knows_nobody && config.start == ClusterConfig::Start::Join) {
+  if (knows_nobody && config.start == ClusterConfig::Start::Join && config.is_for_loopback()) {
     return Error{
-        "the token contains no addresses, and no member was found on this network; give the "
-        "address of a member with --join-at HOST:PORT"};
+        "the token contains no addresses, and a node on loopback does not look for members; give "
+        "the address of a member with --join-at HOST:PORT"};
   }
   return remembered;
 }

@@ -26,7 +26,7 @@ struct RememberedMembers {
   std::vector<gossip::Endpoint> members;
   std::string warning;  ///< why there are none; empty: no problem
 };
-/// Fails if the node is to join a cluster but has no address of a member.
+/// Fails if the node is to join a cluster on loopback but has no address of a member.
 [[nodiscard]] Result<RememberedMembers> remembered_members(const DataFolder& folder,
                                                            const ClusterConfig& config);
 

@@ -2,6 +2,8 @@
 
 #include <spdlog/spdlog.h>
 
+#include <boost/asio/steady_timer.hpp>
+#include <chrono>
 #include <utility>
 
 #include "daemon/remote_option.h"
@@ -11,6 +13,9 @@
 #include "engine/script.h"
 #include "engine/scripted_engine.h"
 #include "files/scratch_folder.h"
+#include "net/asio.h"
+#include "net/host_port.h"
+#include "net/server_probe.h"
 
 namespace murmur::daemon {
 namespace {
@@ -22,15 +27,52 @@ class LlamaHost final : public EngineHost {
   LlamaHost(asio::any_io_executor executor, ScratchFolder folder, engine::EngineConfig config,
             engine::EngineSink& sink)
       : folder_(std::move(folder)),
+        workers_(config.rpc_workers),
+        pause_(executor),
         engine_(std::move(executor), std::move(config), sink,
                 [](const std::string& line) { spdlog::debug("engine: {}", line); }) {}
 
-  asio::awaitable<Result<engine::EngineInfo>> start() override { return engine_.launch(); }
-  asio::awaitable<void> stop() override { return engine_.stop(); }
+  asio::awaitable<Result<engine::EngineInfo>> start() override {
+    for (const std::string& worker : workers_) {
+      const Result<void> listens = co_await wait_for(worker);
+      lacks_server_ = !listens;
+      if (!listens) { co_return listens.error(); }
+    }
+    auto info = co_await engine_.launch();
+    co_return info;
+  }
+  [[nodiscard]] bool lacks_server() const override { return lacks_server_; }
+  asio::awaitable<void> stop() override {
+    stopping_ = true;
+    pause_.cancel();
+    return engine_.stop();
+  }
   engine::Engine& engine() override { return engine_; }
 
  private:
+  /// Waits for a worker of --rpc, whose device may boot later than this one.
+  asio::awaitable<Result<void>> wait_for(std::string worker) {
+    const auto named = net::parse_host_port(worker);
+    if (!named || !named->port) { co_return Result<void>(); }  // the engine reports that
+    const net::Endpoint endpoint{.host = named->host, .port = *named->port};
+    const Instant end = net::steady_time() + std::chrono::minutes(2);
+    for (bool is_first = true;; is_first = false) {
+      const Result<void> listens = co_await net::probe_server(endpoint);
+      if (listens && !stopping_) { co_return listens; }
+      const std::string why = "--rpc " + worker + ": cannot connect: " +
+                              (listens ? "the node is stopping" : listens.error().message);
+      if (stopping_ || net::steady_time() > end) { co_return Error{why}; }
+      if (is_first) { spdlog::info("engine: {}; waiting for it", why); }
+      pause_.expires_after(std::chrono::seconds(1));
+      co_await pause_.async_wait(net::kNoThrow);
+    }
+  }
+
   ScratchFolder folder_;  // of the engine's socket
+  std::vector<std::string> workers_;
+  asio::steady_timer pause_;
+  bool stopping_ = false;
+  bool lacks_server_ = false;
   engine::LlamaEngine engine_;
 };
 
@@ -41,6 +83,7 @@ class RemoteHost final : public EngineHost {
                 [](const std::string& line) { spdlog::info("engine: {}", line); }) {}
 
   asio::awaitable<Result<engine::EngineInfo>> start() override { return engine_.launch(); }
+  [[nodiscard]] bool lacks_server() const override { return engine_.lacks_server(); }
   asio::awaitable<void> stop() override { return engine_.stop(); }
   engine::Engine& engine() override { return engine_; }
 

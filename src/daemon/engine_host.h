@@ -23,6 +23,8 @@ class EngineHost {
   /// Starts the engine for the first time; the sink is told when it is ready. An error is final:
   /// one line that says what to fix.
   [[nodiscard]] virtual boost::asio::awaitable<Result<engine::EngineInfo>> start() = 0;
+  /// Returns whether start() has failed because a server that it needs has not come in time.
+  [[nodiscard]] virtual bool lacks_server() const { return false; }
   [[nodiscard]] virtual boost::asio::awaitable<void> stop() = 0;
   [[nodiscard]] virtual engine::Engine& engine() = 0;
 };

@@ -26,14 +26,17 @@ JoinRequests::JoinRequests(boost::asio::any_io_executor executor, const std::str
       token_(std::move(token)),
       admitter_(node, nonces_) {}
 
-void JoinRequests::listen(const std::string& address) {
-  listener_.reset();
-  auto opened = net::PairingListener::open(
-      executor_, address, [this](std::string_view datagram) { return answer(datagram); });
-  if (opened) {
-    listener_.emplace(*std::move(opened));
-  } else {
-    spdlog::debug("devices can join only with a token: {}", opened.error().message);
+void JoinRequests::listen(const std::vector<net::OwnAddress>& networks) {
+  listeners_.clear();
+  for (const net::OwnAddress& network : networks) {
+    auto opened = net::PairingListener::open(
+        executor_, network, [this](std::string_view datagram) { return answer(datagram); });
+    if (opened) {
+      listeners_.push_back(*std::move(opened));
+    } else {
+      spdlog::debug("devices at {} can join only with a token: {}", network.address,
+                    opened.error().message);
+    }
   }
 }
 

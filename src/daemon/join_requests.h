@@ -23,9 +23,9 @@ class JoinRequests {
   JoinRequests(boost::asio::any_io_executor executor, const std::string& node,
                std::function<gossip::JoinToken()> token);
 
-  /// Listens on the network of `address`, and no longer on another one. If that fails, it logs the
-  /// reason: devices can still join with a token.
-  void listen(const std::string& address);
+  /// Listens on these networks alone. Where that fails, it logs the reason: devices can still join
+  /// with a token.
+  void listen(const std::vector<net::OwnAddress>& networks);
 
   [[nodiscard]] std::vector<pairing::JoinRequest> waiting() const;
   /// Admits the device that shows these digits; spaces in them are ignored.
@@ -40,7 +40,7 @@ class JoinRequests {
   crypto::RandomNonces nonces_;
   pairing::Admitter admitter_;
   std::vector<pairing::JoinRequest> announced_;
-  std::optional<net::PairingListener> listener_;
+  std::vector<net::PairingListener> listeners_;
 };
 
 }  // namespace murmur::daemon

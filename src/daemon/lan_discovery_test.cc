@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <cstdlib>
+
 namespace murmur::daemon {
 namespace {
 
@@ -32,9 +34,11 @@ TEST(SeedInLine, OtherLinesAreIgnored) {
   }
 }
 
-TEST(BrowseLan, EndsWithAndWithoutAvahi) {
-  // The result depends on the network.
-  EXPECT_LE(browse_lan(std::chrono::milliseconds(200)).size(), 8U);
+TEST(BrowseLan, FindsNothingWithoutAvahi) {
+  const std::string path = std::getenv("PATH");
+  ::setenv("PATH", "/nowhere", 1);
+  EXPECT_TRUE(browse_lan(std::chrono::milliseconds(200)).empty());
+  ::setenv("PATH", path.c_str(), 1);
 }
 
 }  // namespace

@@ -5,6 +5,8 @@
 #include <filesystem>
 #include <string_view>
 
+#include "net/host_port.h"
+
 namespace murmur::daemon {
 namespace {
 
@@ -14,6 +16,7 @@ void each_setting(auto& start, const auto& visit) {
   visit("gossip_port", start.gossip_port);
   visit("gossip_address", start.gossip_address);
   visit("api_port", start.api_port);
+  visit("api_address", start.api_address);
   visit("model", start.model);
   visit("engine", start.engine_url);
   visit("engine_model", start.engine_model);
@@ -54,7 +57,8 @@ LastStart LastStart::of(const NodeConfig& config) {
           .slots = config.slots,
           .context_tokens = config.context_tokens,
           .threads = config.threads,
-          .gpu = config.gpu};
+          .gpu = config.gpu,
+          .api_address = net::is_loopback(config.listen_address) ? "" : config.listen_address};
 }
 
 NodeConfig LastStart::engine_config() const {

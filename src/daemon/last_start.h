@@ -27,6 +27,8 @@ struct LastStart {
   std::uint32_t threads = NodeConfig().threads;
   std::string gpu = NodeConfig().gpu;
 
+  std::string api_address;  ///< only to know that the machine has had it; empty: loopback
+
   /// Takes everything but the address and port of gossip from a configuration.
   [[nodiscard]] static LastStart of(const NodeConfig& config);
   /// Returns the default configuration with this model or engine, and their settings.

@@ -60,6 +60,13 @@ class NodeDriver final : public engine::EngineSink,
   [[nodiscard]] bool is_alone() const;
   /// Tries to join the cluster through these members.
   void join(std::vector<gossip::Endpoint> through);
+  /// Returns the endpoints of the other members that have not failed or left, by name.
+  [[nodiscard]] std::map<std::string, gossip::Endpoint> connected_members() const;
+  /// Reports a member's own word that it has left these endpoints. Gossip could not bring that news
+  /// if the member lost its network.
+  void member_has_left(const std::string& name, const std::vector<gossip::Endpoint>& endpoints);
+  /// Hears devices that want to join on these networks.
+  void hear_devices(const std::vector<net::OwnAddress>& networks);
   /// Reports that the cluster's sockets have moved; peers use `peer_port` at the new address.
   void moved(std::uint16_t peer_port);
   /// Returns whether the fingerprint belongs to a member with a signed record, which may request

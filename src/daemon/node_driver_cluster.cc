@@ -95,15 +95,18 @@ void NodeDriver::enter(std::uint16_t peer_port) {
   cluster_->transport().start(*this);
   if (cluster_->keyed()) {
     join_requests_.emplace(executor_, name_, [this] { return cluster_->token(); });
-    join_requests_->listen(cluster_->address());
   }
   keep_known();
 }
 
 void NodeDriver::moved(std::uint16_t peer_port) {
   cluster_->transport().start(*this);
-  if (join_requests_) { join_requests_->listen(cluster_->address()); }
+  for (const auto& [id, peer] : peers_) { peer->close_idle(); }
   tell(node::ClusterMoved{cluster_->endpoint(), cluster_->peer_url(peer_port)});
+}
+
+void NodeDriver::hear_devices(const std::vector<net::OwnAddress>& networks) {
+  if (join_requests_) { join_requests_->listen(networks); }
 }
 
 std::optional<Error> NodeDriver::no_cluster() const {
@@ -130,6 +133,27 @@ bool NodeDriver::is_alone() const {
 
 void NodeDriver::join(std::vector<gossip::Endpoint> through) {
   tell(node::GossipHeard{membership::JoinWanted{std::move(through)}});
+}
+
+std::map<std::string, gossip::Endpoint> NodeDriver::connected_members() const {
+  std::map<std::string, gossip::Endpoint> others;
+  for (const membership::Member& member : core_.cluster()->membership().members()) {
+    const membership::Record& record = *member.record;
+    if (record.name != name_ && !member.gone()) { others.emplace(record.name, record.endpoint); }
+  }
+  return others;
+}
+
+void NodeDriver::member_has_left(const std::string& name,
+                                 const std::vector<gossip::Endpoint>& endpoints) {
+  const auto is_outdated = [&](const membership::Member& member) {
+    return member.record->name == name && !member.gone() &&
+           std::ranges::count(endpoints, member.record->endpoint) > 0;
+  };
+  const auto& members = core_.cluster()->membership().members();
+  if (std::any_of(members.begin(), members.end(), is_outdated)) {
+    tell(node::GossipHeard{membership::MemberRemoved{name}});
+  }
 }
 
 void NodeDriver::keep_known() {
@@ -377,6 +401,9 @@ http::ClusterView NodeDriver::cluster() const {
     if (!is_shown || now() - trouble.at >= kTroubleShown) { continue; }
     view.troubles.push_back(trouble.text);
     view.missed_key_change = view.missed_key_change || subject == kKey;
+  }
+  if (cluster_->config().is_offline()) {
+    view.troubles.emplace_back("this device waits for its network address, and answers alone");
   }
   if (view.members.size() == 1 && view.troubles.empty() && cluster_->remembers_others()) {
     view.troubles.emplace_back(

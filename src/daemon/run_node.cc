@@ -22,8 +22,8 @@
 #include "daemon/cluster_start.h"
 #include "daemon/device_control.h"
 #include "daemon/engine_host.h"
-#include "daemon/lan_discovery.h"
 #include "daemon/model_hash.h"
+#include "daemon/network_watch.h"
 #include "daemon/node_driver.h"
 #include "daemon/process_setup.h"
 #include "daemon/running_nodes.h"
@@ -48,8 +48,8 @@ net::PeerConfig peer_config(const PeerOption& peer, const moa::Plan& plan) {
   return config;
 }
 
-constexpr auto kLookForAddressEvery = std::chrono::seconds(5);
 constexpr int kStopped = 0;
+constexpr int kMayStartLater = 1;
 constexpr int kCannotStart = 2;
 
 void log_escape(const char* what) { spdlog::critical("an exception escaped: {}", what); }
@@ -122,7 +122,7 @@ class NodeProcess {
       driver_.set_model_hash(hash_of_source());
       driver_.attach_cluster(*cluster_);
       driver_.when_left([this] { begin_stop(); });
-      const auto peers = listen_to_peers(cluster_->address());
+      const auto peers = listen_to_peers(peer_server_, cluster_->address());
       if (!peers) {
         return Error{peers.error().message + "; choose another port for peers with --peer-port N"};
       }
@@ -246,13 +246,13 @@ class NodeProcess {
   }
 
   /// Uses any free port if the usual one is in use and none was configured.
-  Result<void> listen_to_peers(const std::string& address) {
+  Result<void> listen_to_peers(std::optional<http::Server>& into, const std::string& address) {
     http::ServerConfig server = cluster_->peer_server(driver_);
     server.address = address;
-    auto listening = listen(peer_server_, server);
+    auto listening = listen(into, server);
     if (listening || config_.cluster.peer_port) { return listening; }
     server.port = 0;
-    return listen(peer_server_, std::move(server));
+    return listen(into, std::move(server));
   }
 
   /// Returns the hash by which others recognise equal models; without one they compare names.
@@ -309,7 +309,10 @@ class NodeProcess {
       std::fflush(stdout);
     }
     const auto info = co_await engine_->start();
-    if (!info) { co_return give_up(info.error()); }
+    if (!info && stopping_) { co_return; }
+    if (!info) {
+      co_return give_up(info.error(), engine_->lacks_server() ? kMayStartLater : kCannotStart);
+    }
     loading_ = false;
     if (cluster_ != nullptr && !stopping_) {
       // Not earlier: a failed start must not leave a cluster behind.
@@ -337,41 +340,34 @@ class NodeProcess {
     const bool is_seen = ::isatty(STDOUT_FILENO) != 0 && !cluster_->remembers_others();
     const bool tells_all = is_seen || cluster_->has_new_key() || !cluster_->keyed();
     const std::string news = cluster_->has_new_key() ? "made a new cluster\n" : "";
+    if (cluster_->config().is_offline()) { return news + offline_line(); }
     return news + (tells_all ? up_banner(cluster_->keys(), here) : up_line(here.front()));
   }
 
   void enter_cluster() {
     driver_.enter(peer_server_->port());
+    watch_.emplace(io_.get_executor(), config_.name, *cluster_, driver_,
+                   [this](const std::string& address) { return move_to(address); });
+    const auto seeks = [this] { return driver_.is_alone() && !cluster_->config().is_offline(); };
     seeker_.emplace(io_.get_executor(),
-                    Seeking{.is_alone = [this] { return driver_.is_alone(); },
+                    Seeking{.is_alone = seeks,
                             .seeds = [this] { return cluster_->seeds(); },
                             .join = [this](auto through) { driver_.join(std::move(through)); }});
+    tasks_.spawn(watch_->run());
     tasks_.spawn(seeker_->run());
-    announcement_.emplace(io_.get_executor(), config_.name, cluster_->endpoint());
-    if (config_.cluster.follows_address) { tasks_.spawn(follow_address()); }
   }
 
-  /// Moves the node when the machine's address changes (another network, a new lease).
-  asio::awaitable<void> follow_address() {
-    asio::steady_timer timer(io_);
-    while (!stopping_) {
-      timer.expires_after(kLookForAddressEvery);
-      const auto [ec] = co_await timer.async_wait(net::kNoThrow);
-      if (ec || stopping_) { co_return; }
-      const auto next = net::address_to_follow(cluster_->address(), net::own_addresses());
-      if (next) { move_to(*next); }
-    }
-  }
-
-  void move_to(const std::string& address) {
-    spdlog::info("this machine's address is now {}", address);
-    if (peer_server_) { tasks_.spawn(retire(*std::exchange(peer_server_, std::nullopt))); }
-    auto moved = listen_to_peers(address);
+  /// Moves the node to another address of this machine. After an error it is where it was.
+  Result<void> move_to(const std::string& address) {
+    std::optional<http::Server> server;
+    auto moved = listen_to_peers(server, address);
     if (moved) { moved = cluster_->move(address); }
-    if (!moved) { return spdlog::warn("{}; trying again", moved.error().message); }
+    if (moved) { server.swap(peer_server_); }
+    if (server) { tasks_.spawn(retire(*std::move(server))); }
+    if (!moved) { return moved; }
     driver_.moved(peer_server_->port());
     device_.moved();
-    announcement_.emplace(io_.get_executor(), config_.name, cluster_->endpoint());
+    return {};
   }
 
   /// Closes a server whose address is gone, or which would block the next attempt.
@@ -385,8 +381,9 @@ class NodeProcess {
     return kCannotStart;
   }
 
-  void give_up(const Error& error) {
-    exit_code_ = cannot_start(error);
+  void give_up(const Error& error, int exit_code = kCannotStart) {
+    cannot_start(error);
+    exit_code_ = exit_code;
     io_.stop();
   }
 
@@ -418,6 +415,7 @@ class NodeProcess {
     if (std::exchange(stopping_, true)) { return; }
     if (entry_) { entry_->note_stop(); }
     if (seeker_) { seeker_->stop(); }
+    if (watch_) { watch_->stop(); }
     tasks_.spawn(bound_stop());
     const Duration delay = jobs() > 0 && cluster_ != nullptr ? 1s : 0s;
     driver_.drain([this, delay] { tasks_.spawn(say_goodbye(delay)); });
@@ -465,7 +463,7 @@ class NodeProcess {
   std::optional<http::Server> server_;
   std::optional<http::Server> peer_server_;  // set in a cluster
   std::optional<ClusterSeeker> seeker_;
-  std::optional<LanAnnouncement> announcement_;
+  std::optional<NetworkWatch> watch_;
   std::optional<RunningNodeEntry> entry_;
   asio::signal_set signals_;
   bool stopping_ = false;

@@ -14,11 +14,6 @@
 namespace murmur::daemon {
 namespace {
 
-std::uint64_t system_seed() {
-  std::random_device device;
-  return (std::uint64_t{device()} << 32U) | device();
-}
-
 Result<std::vector<PeerOption>> read_peers(const NodeConfig& config) {
   std::vector<PeerOption> peers;
   std::set<std::string> names{config.name};
@@ -35,6 +30,11 @@ Result<std::vector<PeerOption>> read_peers(const NodeConfig& config) {
 }
 
 }  // namespace
+
+std::uint64_t system_seed() {
+  std::random_device device;
+  return (std::uint64_t{device()} << 32U) | device();
+}
 
 Result<void> check_name(std::string_view name) {
   if (!name.empty() && name.size() <= gossip::kNameBytesMax && printable(name) == name) {

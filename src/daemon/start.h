@@ -25,6 +25,9 @@ struct StartPlan {
 inline constexpr NodeId kSelf{1};
 [[nodiscard]] constexpr NodeId peer_id(std::size_t index) { return NodeId{index + 2}; }
 
+/// Returns a seed from the system's randomness.
+[[nodiscard]] std::uint64_t system_seed();
+
 /// Checks a name: 1 to 128 bytes (gossip's limit) of UTF-8 without control characters. The error
 /// continues the name of a setting: "must be ...".
 [[nodiscard]] Result<void> check_name(std::string_view name);

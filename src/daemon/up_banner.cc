@@ -62,4 +62,9 @@ std::string up_line(const gossip::Endpoint& here) {
          "; other devices on this network join with murmur join\n";
 }
 
+std::string offline_line() {
+  return "once this device has its address, others on its network join with murmur join (for nodes "
+         "on this machine only, use --gossip 127.0.0.1)\n";
+}
+
 }  // namespace murmur::daemon

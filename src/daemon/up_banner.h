@@ -18,4 +18,7 @@ namespace murmur::daemon {
 /// Returns the same without the token, for a log, which would otherwise store the cluster's key.
 [[nodiscard]] std::string up_line(const gossip::Endpoint& here);
 
+/// Returns the line for a node that has no address to tell yet.
+[[nodiscard]] std::string offline_line();
+
 }  // namespace murmur::daemon

@@ -8,6 +8,7 @@
 #include "engine/engine_jobs.h"
 #include "net/asio.h"
 #include "net/http_client.h"
+#include "net/server_probe.h"
 #include "net/task_group.h"
 
 namespace murmur::engine {
@@ -18,6 +19,9 @@ using Clock = std::chrono::steady_clock;
 
 constexpr Duration kRetryFirst = std::chrono::milliseconds(250);
 constexpr Duration kRetryMax = std::chrono::seconds(10);
+constexpr Duration kFirstRetryMax = std::chrono::seconds(2);  // somebody may wait for the start
+/// For a server that answers, but not as it should.
+constexpr Duration kSettlingMax = std::chrono::seconds(3);
 /// The pause between two health checks that must both fail. Both fit into the second for which a
 /// job with a broken connection waits.
 constexpr Duration kSecondLook = std::chrono::milliseconds(200);
@@ -61,6 +65,7 @@ class RemoteEngine::Impl {
   }
 
   [[nodiscard]] EngineJobs& jobs() { return jobs_; }
+  [[nodiscard]] bool lacks_server() const { return lacks_server_; }
 
  private:
   using Found = Result<RemoteServer, RemoteRefusal>;
@@ -69,18 +74,36 @@ class RemoteEngine::Impl {
   asio::awaitable<Found> find_loaded() {
     const auto began = Clock::now();
     Duration pause = kRetryFirst;
-    bool told = false;
+    std::string told;
     while (true) {
       auto found = co_await discover(client_, config_.options);
       if (found || found.error().cause == Cause::Lasting || stopping_) { co_return found; }
       const bool loads = found.error().cause == Cause::Loading;
-      if (Clock::now() - began > (loads ? config_.loading_max : config_.starting_max)) {
+      bool may_come = loads;
+      if (!loads) { may_come = co_await is_absent(); }
+      const Duration wait_max = loads      ? config_.loading_max
+                                : may_come ? config_.starting_max
+                                           : kSettlingMax;
+      if (Clock::now() - began > wait_max || stopping_) {
+        lacks_server_ = may_come;
         co_return found;
       }
-      if (loads && !std::exchange(told, true)) { on_line_(about(found.error().message)); }
+      const std::string& why = found.error().message;
+      if (may_come && std::exchange(told, why) != why) {
+        on_line_(about(why) + "; waiting for it");
+      }
       co_await wait(pause);
-      pause = std::min(pause * 2, kRetryMax);
+      pause = std::min(pause * 2, kFirstRetryMax);
     }
+  }
+
+  /// Returns whether the last request failed because nobody is there, and not by a bad certificate
+  /// or a strange answer. A container's port accepts connections before its server does.
+  asio::awaitable<bool> is_absent() {
+    const ByteCount bytes = client_.bytes();
+    if (bytes.sent > 0) { co_return bytes.received == 0; }
+    const Result<void> listens = co_await net::probe_server(config_.url.endpoint);
+    co_return !listens;
   }
 
   void take(RemoteServer found) {
@@ -175,6 +198,7 @@ class RemoteEngine::Impl {
   net::HttpClient client_;      // for requests that are not jobs
   std::string health_path_;
   bool look_now_ = false;
+  bool lacks_server_ = false;
   bool stopping_ = false;
   EngineJobs jobs_;
   net::TaskGroup tasks_;
@@ -186,6 +210,7 @@ RemoteEngine::RemoteEngine(asio::any_io_executor executor, RemoteConfig config, 
 RemoteEngine::~RemoteEngine() = default;
 
 asio::awaitable<Result<EngineInfo>> RemoteEngine::launch() { return impl_->launch(); }
+bool RemoteEngine::lacks_server() const { return impl_->lacks_server(); }
 asio::awaitable<void> RemoteEngine::stop() { return impl_->stop(); }
 void RemoteEngine::start(JobId job, std::shared_ptr<const prompt::Generation> generation) {
   impl_->jobs().start(job, std::move(generation));

@@ -23,8 +23,9 @@ struct RemoteConfig {
   prompt::PromptTemplates templates;
   /// A server may load its model at the first request, and is silent while it reads a prompt.
   Duration silence_max = std::chrono::minutes(5);
-  /// A server that was started together with the node may not listen yet.
-  Duration starting_max = std::chrono::seconds(3);
+  /// A server that was started together with the node may not listen yet, or its name or network
+  /// may be missing.
+  Duration starting_max = std::chrono::minutes(2);
   Duration loading_max = std::chrono::minutes(15);
   Duration look_every = std::chrono::seconds(5);  ///< interval of the health checks
 };
@@ -43,6 +44,8 @@ class RemoteEngine final : public Engine {
   /// Waits for a server that starts or loads; on_engine_ready() is called before this ends. An
   /// error is final: one line for the person who started the node.
   [[nodiscard]] boost::asio::awaitable<Result<EngineInfo>> launch();
+  /// Returns whether launch() has failed because the server was absent or loading for too long.
+  [[nodiscard]] bool lacks_server() const;
   /// Ends all remaining jobs, and sends the server nothing more.
   [[nodiscard]] boost::asio::awaitable<void> stop();
 

@@ -252,6 +252,7 @@ TEST_F(RemoteEngineTest, SaysThatNoServerIsThere) {
   const std::string nobody = launch();
   EXPECT_NE(nobody.find("http://127.0.0.1:9: cannot connect"), std::string::npos) << nobody;
   EXPECT_EQ(nobody.find("http://127.0.0.1:9", 1), std::string::npos) << "said once";
+  EXPECT_TRUE(engine_->lacks_server());
 }
 
 TEST_F(RemoteEngineTest, WaitsForAServerThatIsStarting) {

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/udp.hpp>
 #include <cstring>
@@ -15,6 +16,7 @@
 #include <tuple>
 
 #include "net/asio.h"
+#include "net/host_port.h"
 
 namespace murmur::net {
 namespace {
@@ -26,10 +28,7 @@ constexpr std::array<std::string_view, 12> kVirtualNames{"docker",  "br-",  "vet
                                                          "podman",  "cni",  "lxc",  "lxd",
                                                          "flannel", "cali", "vbox", "vmnet"};
 
-bool is_virtual(std::string_view interface) {
-  return std::any_of(kVirtualNames.begin(), kVirtualNames.end(),
-                     [&](std::string_view name) { return interface.starts_with(name); });
-}
+constexpr unsigned kHasCarrier = 1U << 16U;  // IFF_LOWER_UP, which <net/if.h> lacks
 
 /// Documentation addresses, which nobody has (RFC 5737, RFC 3849): only the route to them is
 /// needed.
@@ -69,7 +68,38 @@ bool is_reachable(const asio::ip::address& address) {
   return address.is_v4() || !address.to_v6().is_link_local();
 }
 
+unsigned prefix_bits_of(const sockaddr* netmask) {
+  const auto mask = address_of(netmask);
+  if (!mask) { return OwnAddress().prefix_bits; }
+  if (mask->is_v4()) { return static_cast<unsigned>(std::popcount(mask->to_v4().to_uint())); }
+  int bits = 0;
+  for (const unsigned char byte : mask->to_v6().to_bytes()) { bits += std::popcount(byte); }
+  return static_cast<unsigned>(bits);
+}
+
 }  // namespace
+
+bool is_virtual(std::string_view interface) {
+  return std::any_of(kVirtualNames.begin(), kVirtualNames.end(),
+                     [&](std::string_view name) { return interface.starts_with(name); });
+}
+
+bool is_own_address(const std::string& address) {
+  error_code ec;
+  const udp::endpoint here(asio::ip::make_address(address, ec), 0);
+  if (ec) { return false; }
+  asio::io_context context;
+  udp::socket socket(context);
+  socket.open(here.protocol(), ec);
+  if (!ec) { socket.bind(here, ec); }
+  return !ec;
+}
+
+std::optional<gossip::Endpoint> source_toward(const gossip::Endpoint& there) {
+  const auto named = parse_host_port(to_string(there), /*port_min=*/0);
+  const auto source = source_of_way_to(named.value().host.c_str());
+  return source ? gossip_endpoint(source->to_string(), 0) : std::nullopt;
+}
 
 void order_by_use(std::vector<OwnAddress>& addresses) {
   const auto rank = [](const OwnAddress& it) {
@@ -100,11 +130,16 @@ std::vector<OwnAddress> own_addresses() {
     const bool is_up = (each->ifa_flags & IFF_UP) != 0 && (each->ifa_flags & IFF_LOOPBACK) == 0;
     const auto address = address_of(each->ifa_addr);
     if (!is_up || !address || !is_reachable(*address)) { continue; }
+    if ((each->ifa_flags & kHasCarrier) == 0) { continue; }
+    // The kernel lists a new IPv6 address while it still checks that no neighbour has it.
+    if (address->is_v6() && !is_own_address(address->to_string())) { continue; }
     found.push_back({.address = address->to_string(),
                      .interface = each->ifa_name,
                      .is_v4 = address->is_v4(),
                      .is_tunnel = (each->ifa_flags & IFF_POINTOPOINT) != 0,
-                     .on_default_route = address == default_v4 || address == default_v6});
+                     .on_default_route = address == default_v4 || address == default_v6,
+                     .prefix_bits = prefix_bits_of(each->ifa_netmask),
+                     .interface_index = ::if_nametoindex(each->ifa_name)});
   }
   order_by_use(found);
   return found;

@@ -2,7 +2,10 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
+
+#include "gossip/endpoint.h"
 
 namespace murmur::net {
 
@@ -13,11 +16,22 @@ struct OwnAddress {
   bool is_v4 = true;
   bool is_tunnel = false;         ///< a VPN or a modem, through which no neighbour reaches it
   bool on_default_route = false;  ///< packets to the internet have it as their source
+  unsigned prefix_bits = 128;     ///< of its subnet; at least the address's length: it has none
+  unsigned interface_index = 0;
+
+  friend bool operator==(const OwnAddress&, const OwnAddress&) = default;
 };
+
+/// Returns whether the interface is a bridge of containers or virtual machines, by its name.
+[[nodiscard]] bool is_virtual(std::string_view interface);
+/// Returns whether `address` is numeric and a socket can be bound to it now.
+[[nodiscard]] bool is_own_address(const std::string& address);
+/// Returns the source address of packets to `there`; nothing if there is no route. Sends nothing.
+[[nodiscard]] std::optional<gossip::Endpoint> source_toward(const gossip::Endpoint& there);
 
 /// Returns this machine's addresses, the most useful first: that of the default route, IPv4 before
 /// IPv6, then tunnels, and bridges of containers and virtual machines last. Leaves out loopback and
-/// link-local addresses and interfaces that are down.
+/// link-local addresses, those that are not usable yet, and interfaces without a connection.
 [[nodiscard]] std::vector<OwnAddress> own_addresses();
 /// Sorts the addresses as own_addresses() does.
 void order_by_use(std::vector<OwnAddress>& addresses);

@@ -1,7 +1,6 @@
 #pragma once
 
 #include <boost/asio/any_io_executor.hpp>
-#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -10,14 +9,12 @@
 #include <string_view>
 
 #include "base/result.h"
+#include "net/own_address.h"
 
 namespace murmur::net {
 
 // The sockets of the pairing protocol (docs/pairing.md): a device that wants to join calls all
-// members on its networks by multicast, and they answer. No datagram leaves the local network. IPv4
-// only.
-
-inline constexpr std::uint16_t kPairingPort = 8413;
+// members on its networks by multicast, and they answer. No datagram leaves the local network.
 
 /// A member's side: hears calls on the network of one of this machine's addresses. Several nodes on
 /// one machine can listen at the same time.
@@ -28,7 +25,7 @@ class PairingListener {
 
   /// The error says why this member cannot hear devices.
   [[nodiscard]] static Result<PairingListener> open(const boost::asio::any_io_executor& executor,
-                                                    const std::string& address, OnCall on_call);
+                                                    const OwnAddress& network, OnCall on_call);
   ~PairingListener();
   PairingListener(PairingListener&&) noexcept;
   PairingListener& operator=(PairingListener&&) noexcept;
@@ -46,11 +43,9 @@ class PairingCaller {
  public:
   using OnAnswer = std::function<void(std::string_view datagram)>;
 
-  /// Calls on the networks of all these addresses of this machine. Ignores those that cannot be
-  /// used; the error says that there is no other.
-  [[nodiscard]] static Result<PairingCaller> open(const boost::asio::any_io_executor& executor,
-                                                  std::span<const std::string> addresses,
-                                                  OnAnswer on_answer);
+  /// Calls on all these networks. Ignores those that cannot be used.
+  PairingCaller(const boost::asio::any_io_executor& executor, std::span<const OwnAddress> networks,
+                OnAnswer on_answer);
   ~PairingCaller();
   PairingCaller(PairingCaller&&) noexcept;
   PairingCaller& operator=(PairingCaller&&) = delete;
@@ -59,7 +54,6 @@ class PairingCaller {
 
  private:
   struct Sockets;
-  explicit PairingCaller(std::shared_ptr<Sockets> sockets);
 
   std::shared_ptr<Sockets> sockets_;
 };

@@ -81,6 +81,8 @@ class PeerClient::Impl {
     call->client.abort();
   }
 
+  void close_idle() { idle_.clear(); }
+
   void cancel_all() {
     while (!calls_.empty()) { cancel(calls_.begin()->first); }
   }
@@ -173,5 +175,7 @@ PeerClient::~PeerClient() { impl_->cancel_all(); }
 void PeerClient::ask(CallId call, const wire::Propose& propose) { Impl::ask(impl_, call, propose); }
 
 void PeerClient::cancel(CallId call) { impl_->cancel(call); }
+
+void PeerClient::close_idle() { impl_->close_idle(); }
 
 }  // namespace murmur::net

@@ -59,6 +59,8 @@ class PeerClient {
   void ask(CallId call, const wire::Propose& propose);
   /// Cancels the call; the sink gets nothing more of it. Idempotent.
   void cancel(CallId call);
+  /// Closes the kept connections, because the address from which they were made may be gone.
+  void close_idle();
 
  private:
   class Impl;

@@ -20,7 +20,7 @@ const home = (t) =>
 
 test('a device finds the cluster in its network', { skip: why }, async (t) => {
   const desk = await home(t);
-  const pi = await joiningNode(t, 'pi', 'desk', source(t));
+  const pi = await joiningNode(t, 'pi', 'desk', source(t), { under: [] });
   const waiting = await run(['admit', '--node', desk.url]);
   assert.match(waiting.stdout, new RegExp(`^murmur admit ${pi.digits.replace(' ', '')} .*: pi\n$`));
   assert.equal((await run(['admit', '000000', '--node', desk.url])).code, 1);

@@ -192,12 +192,14 @@ async function started(t, name, child, log) {
 /**
  * Starts `murmur join` without a token. Resolves once it shows digits for the cluster of `member`,
  * which must be a unique name: other tests have clusters, too. confirm() says that the digits are
- * the same, and resolves with the node.
+ * the same, and resolves with the node. It stays on loopback unless it is started `under` other
+ * words, as in memberNode(), which is for tests in namespaces.
  */
-export async function joiningNode(t, name, member, args) {
+export async function joiningNode(t, name, member, args, { under } = {}) {
   const place = ['--data', scratch(t), '--peer-port', '0', '--port', '0'];
-  const words = ['join', '--name', name, ...place, ...args];
-  const child = spawn(binary, words, { stdio: ['pipe', 'pipe', 'pipe'] });
+  if (!under) place.push('--gossip', '127.0.0.1:0');
+  const [file, ...words] = [...(under ?? []), binary, 'join', '--name', name, ...place, ...args];
+  const child = spawn(file, words, { stdio: ['pipe', 'pipe', 'pipe'] });
   t.after(() => child.kill('SIGKILL'));
   const log = textOf(child);
   const line = () => log.join('').match(new RegExp(`(\\d\\. +)?(\\d{3} \\d{3}) .*${member}`));
@@ -230,7 +232,7 @@ export async function foreignServer(t, args, port) {
   return { url, port, child };
 }
 
-function freePort() {
+export function freePort() {
   return new Promise((resolve) => {
     const server = createServer().listen(0, '127.0.0.1', () => {
       const { port } = server.address();

@@ -20,6 +20,14 @@ void add_seed(const http::PeerView& peer, gossip::JoinToken& token) {
   if (endpoint) { token.seeds.push_back(*endpoint); }
 }
 
+/// Returns whether the node is on loopback only until its address comes. A device that found that
+/// address in a token would look for the cluster on its own machine.
+bool is_offline(const http::PeerView& self, const std::string& data_folder) {
+  const auto read = net::parse_host_port(self.address);
+  return read && net::is_loopback(read->host) &&
+         !net::is_loopback(daemon::last_start_in(data_folder).gossip_address);
+}
+
 }  // namespace
 
 Result<gossip::JoinToken> new_token(const http::ClusterView& view, const std::string& data_folder) {
@@ -44,7 +52,7 @@ Result<gossip::JoinToken> new_token(const http::ClusterView& view, const std::st
   if (!keyring) { return keyring.error(); }
   if (keyring->empty()) { return Error{"this cluster has no key, so there is no token for it"}; }
   gossip::JoinToken token{keyring->primary(), {}};
-  add_seed(*self, token);
+  if (!is_offline(*self, data_folder)) { add_seed(*self, token); }
   for (const http::PeerView& peer : view.members) {
     if (!peer.is_self && peer.is_murmur && peer.state == "alive") { add_seed(peer, token); }
   }

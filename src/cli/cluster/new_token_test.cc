@@ -55,6 +55,14 @@ TEST_F(NewToken, HasTheFoldersKeyAndLivingMembers) {
   EXPECT_EQ(to_string(token->seeds[1]), "10.0.0.8:7946");
 }
 
+TEST_F(NewToken, NamesLoopbackOnlyForANodeThatIsMeantToStayThere) {
+  view_.members.erase(view_.members.begin());
+  view_.members.front().address = "127.0.0.1:7946";
+  EXPECT_TRUE(new_token(view_, folder_->path()).value().seeds.empty());
+  folder_->save_last_start({.gossip_address = "127.0.0.1"}).value();
+  EXPECT_EQ(new_token(view_, folder_->path()).value().seeds.size(), 1U);
+}
+
 TEST_F(NewToken, NamesAsManyMembersAsFit) {
   for (int i = 0; i < 20; ++i) { add("more", "10.0.1.7:" + std::to_string(7000 + i), "alive"); }
   EXPECT_EQ(new_token(view_, folder_->path())->seeds.size(), gossip::JoinToken::kSeedsMax);

@@ -21,6 +21,7 @@ Result<void> take_gossip(const std::string& text, ClusterConfig& cluster) {
     return Error{"--gossip " + text +
                  ": must be an IP address of this machine, because other nodes connect to it"};
   }
+  cluster.wanted_address = cluster.address;
   if (read->port) { cluster.gossip_port = *read->port; }
   return {};
 }
@@ -42,32 +43,26 @@ bool all_on_loopback(const std::vector<std::string>& seeds) {
   });
 }
 
-/// Takes the address of the last start if it was configured and this machine still has it.
-bool recall_address(const std::vector<std::string>& own_addresses, ClusterConfig& cluster) {
+/// Returns the address of the last start if it was configured; else nothing.
+std::string recalled_address(const ClusterConfig& cluster) {
   const auto folder = data_folder_or_default(cluster.data_folder);
-  if (!folder || cluster.token) { return false; }
-  const std::string address = daemon::last_start_in(*folder).gossip_address;
-  const bool is_here =
-      net::is_loopback(address) || std::ranges::find(own_addresses, address) != own_addresses.end();
-  if (address.empty() || !is_here) { return false; }
-  cluster.address = address;
-  return true;
+  return !folder || cluster.token ? "" : daemon::last_start_in(*folder).gossip_address;
 }
 
-Result<void> choose_address(const std::vector<std::string>& own_addresses, ClusterConfig& cluster) {
-  if (recall_address(own_addresses, cluster)) { return {}; }
-  if (!cluster.encrypted || all_on_loopback(cluster.seeds)) {
-    cluster.address = "127.0.0.1";
-    return {};
+void choose_address(const std::vector<std::string>& own_addresses, ClusterConfig& cluster) {
+  const std::string recalled = recalled_address(cluster);
+  const bool is_here = std::ranges::find(own_addresses, recalled) != own_addresses.end();
+  if (net::is_loopback(recalled)) {
+    cluster.address = recalled;
+    return;
   }
-  if (own_addresses.empty()) {
-    return Error{
-        "this machine has no network address; give one with --gossip ADDRESS (127.0.0.1: for nodes "
-        "on this machine only)"};
+  if (!is_here && (!cluster.encrypted || all_on_loopback(cluster.seeds))) {
+    cluster.address = daemon::kLoopback;
+    return;
   }
-  cluster.address = own_addresses.front();
   cluster.follows_address = true;
-  return {};
+  cluster.wanted_address = recalled;
+  if (!own_addresses.empty()) { cluster.address = is_here ? recalled : own_addresses.front(); }
 }
 
 /// Returns the same value, and also records that the flag was given.
@@ -127,9 +122,11 @@ Result<void> apply_cluster_flags(const ClusterFlags& flags,
   }
   cluster.encrypted = !flags.no_key;
   if (const auto taken = take_seeds(flags.join_at, cluster); !taken) { return taken; }
-  const auto placed = flags.gossip.empty() ? choose_address(own_addresses, cluster)
-                                           : take_gossip(flags.gossip, cluster);
-  if (!placed) { return placed; }
+  if (flags.gossip.empty()) {
+    choose_address(own_addresses, cluster);
+  } else if (const auto taken = take_gossip(flags.gossip, cluster); !taken) {
+    return taken;
+  }
   const auto folder = data_folder_or_default(cluster.data_folder);
   if (!folder) { return folder.error(); }
   cluster.data_folder = *folder;

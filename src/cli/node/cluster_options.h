@@ -22,7 +22,7 @@ void add_cluster_flags(Options& options, ClusterFlags& flags, daemon::ClusterCon
 
 /// Converts the flags into settings. `cluster.start`, and a token's key and seeds, must be set
 /// already. `own_addresses` are this machine's, the likeliest first. `up` and `join` use the first
-/// one by default, or loopback if all seeds are there. The error is one line.
+/// one by default, or loopback if all seeds are there or until there is one. The error is one line.
 [[nodiscard]] Result<void> apply_cluster_flags(const ClusterFlags& flags,
                                                const std::vector<std::string>& own_addresses,
                                                daemon::ClusterConfig& cluster);

@@ -84,7 +84,20 @@ TEST(ClusterOptions, TheFirstDeviceUsesItsLikeliestAddressByDefault) {
   EXPECT_EQ(up({"--gossip", "localhost"})->cluster.address, "127.0.0.1");
   EXPECT_EQ(up({"--no-key"})->cluster.address, "127.0.0.1");
   EXPECT_FALSE(up({"--no-key"})->cluster.encrypted);
-  EXPECT_TRUE(contains(config_error(up({}, {})), "--gossip ADDRESS"));
+  EXPECT_TRUE(up({}, {})->cluster.is_offline());
+}
+
+TEST(ClusterOptions, TheAddressOfAnEarlierFlagIsPreferredButNotRequired) {
+  const std::string data = testing::TempDir() + "murmur_last_address";
+  const daemon::LastStart last{.gossip_address = "10.8.0.2"};
+  ASSERT_TRUE(daemon::DataFolder::open(data).value().save_last_start(last));
+  const CommandLine line{"--data", data, "--script", "s"};
+  EXPECT_EQ(parse_up(line, kAddresses)->cluster.address, "10.8.0.2");
+  const ClusterConfig elsewhere = parse_up(line, {"192.168.0.4"})->cluster;
+  EXPECT_EQ(elsewhere.address, "192.168.0.4");
+  EXPECT_EQ(elsewhere.wanted_address, "10.8.0.2");
+  EXPECT_TRUE(elsewhere.follows_address);
+  std::filesystem::remove_all(data);
 }
 
 TEST(ClusterOptions, AnUnusableAddressIsRefused) {

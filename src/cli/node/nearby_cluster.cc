@@ -24,6 +24,9 @@
 #include "daemon/running_nodes.h"
 #include "daemon/start.h"
 #include "net/asio.h"
+#include "net/host_port.h"
+#include "net/multicast.h"
+#include "net/own_address.h"
 #include "net/pairing_sockets.h"
 #include "pairing/joiner.h"
 
@@ -62,8 +65,10 @@ void say(const std::string& text) {
 /// Shows the digits, and waits until the user has confirmed them and admitted this device.
 class AdmissionDialog {
  public:
-  explicit AdmissionDialog(const std::string& name)
+  /// With `stays_here`, it looks only for a cluster on this machine.
+  AdmissionDialog(const std::string& name, bool stays_here)
       : joiner_(name, crypto::AgreementKey::generate(), random_nonce()),
+        stays_here_(stays_here),
         timer_(context_),
         input_flags_(::fcntl(STDIN_FILENO, F_GETFL)),
         input_(context_, ::dup(STDIN_FILENO)),
@@ -73,13 +78,9 @@ class AdmissionDialog {
   AdmissionDialog(const AdmissionDialog&) = delete;
   AdmissionDialog& operator=(const AdmissionDialog&) = delete;
 
-  Result<gossip::JoinToken> run(const std::vector<std::string>& addresses) {
-    auto caller = net::PairingCaller::open(
-        context_.get_executor(), addresses,
-        [this](std::string_view datagram) { joiner_.hear(steady_time(), datagram); });
-    if (!caller) { return caller.error(); }
+  Result<gossip::JoinToken> run() {
     say("Looking for your cluster on this network ...\n");
-    call(*caller);
+    call();
     read_line();
     while (!admitted() && !input_ended_) {
       context_.run_one();
@@ -96,18 +97,35 @@ class AdmissionDialog {
     return confirmed_ && joiner_.found()[*confirmed_].token.has_value();
   }
 
-  void call(net::PairingCaller& caller) {
-    for (const std::string& datagram : joiner_.call(steady_time())) { caller.call(datagram); }
+  void call() {
+    follow_networks();
+    for (const std::string& datagram : joiner_.call(steady_time())) { caller_->call(datagram); }
     timer_.expires_after(pairing::Joiner::kRepeatEvery);
-    timer_.async_wait([this, &caller](const boost::system::error_code& ec) {
-      if (!ec) { call(caller); }
+    timer_.async_wait([this](const boost::system::error_code& ec) {
+      if (!ec) { call(); }
     });
+  }
+
+  /// Calls on the networks that the machine has now: its Wi-Fi may come late.
+  void follow_networks() {
+    std::vector<net::OwnAddress> networks;
+    if (!stays_here_) { networks = net::own_addresses(); }
+    networks.push_back({.address = daemon::kLoopback});  // for a cluster on this machine only
+    if (networks == networks_) { return; }
+    if (networks.size() == 1 && !stays_here_) {
+      say("This device has no network address yet; waiting for one.\n");
+    }
+    networks_ = std::move(networks);
+    began_at_ = steady_time();
+    caller_.emplace(context_.get_executor(), networks_,
+                    [this](std::string_view datagram) { joiner_.hear(steady_time(), datagram); });
   }
 
   void tell_news() {
     const std::span<const FoundCluster> found = joiner_.found();
     if (found.empty()) {
-      const bool is_late = !hinted_ && steady_time() - began_at_ >= kHintAfter;
+      const bool is_late = !hinted_ && (stays_here_ || networks_.size() > 1) &&
+                           steady_time() - began_at_ >= kHintAfter;
       if (is_late) {
         hinted_ = true;
         say("No device has answered yet. One of your cluster must be running (murmur up) on this "
@@ -167,6 +185,9 @@ class AdmissionDialog {
 
   asio::io_context context_;
   pairing::Joiner joiner_;
+  bool stays_here_;
+  std::vector<net::OwnAddress> networks_;
+  std::optional<net::PairingCaller> caller_;
   asio::steady_timer timer_;
   int input_flags_;
   asio::posix::stream_descriptor input_;
@@ -212,11 +233,9 @@ Result<void> check_ready_to_join(const daemon::NodeConfig& config) {
   return {};
 }
 
-Result<gossip::JoinToken, int> token_from_nearby(const daemon::NodeConfig& config,
-                                                 const std::vector<std::string>& own_addresses) {
-  std::vector<std::string> addresses = own_addresses;
-  addresses.emplace_back("127.0.0.1");  // for a cluster on this machine only
-  auto token = AdmissionDialog(coming_name(config)).run(addresses);
+Result<gossip::JoinToken, int> token_from_nearby(const daemon::NodeConfig& config) {
+  const bool stays_here = net::is_loopback(config.cluster.wanted_address);
+  auto token = AdmissionDialog(coming_name(config), stays_here).run();
   if (!token) { return report("join", token.error().message, kUsage); }
   return *std::move(token);
 }

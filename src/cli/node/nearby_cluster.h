@@ -13,10 +13,9 @@ namespace murmur::cli {
 /// or its folder or port cannot be used.
 [[nodiscard]] Result<void> check_ready_to_join(const daemon::NodeConfig& config);
 
-/// Looks for clusters on the networks of `own_addresses` and shows the digits that their members
-/// show too. Returns the join token once the user has confirmed the digits here and admitted this
-/// device there; an error is the exit code, and was reported.
-[[nodiscard]] Result<gossip::JoinToken, int> token_from_nearby(
-    const daemon::NodeConfig& config, const std::vector<std::string>& own_addresses);
+/// Looks for clusters on this device's networks (with --gossip on loopback: on this machine) and
+/// shows the digits that their members show too. Returns the join token once the user has confirmed
+/// the digits here and admitted this device there; an error is the exit code, and was reported.
+[[nodiscard]] Result<gossip::JoinToken, int> token_from_nearby(const daemon::NodeConfig& config);
 
 }  // namespace murmur::cli

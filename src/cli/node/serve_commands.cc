@@ -10,6 +10,7 @@
 #include "cli/node/serve_options.h"
 #include "cli/node/stop_node.h"
 #include "cli/options/stop.h"
+#include "daemon/first_address.h"
 #include "daemon/lan_discovery.h"
 #include "daemon/run_node.h"
 #include "engine/gguf_check.h"
@@ -67,6 +68,12 @@ Result<void, int> get_model(const std::string& command, daemon::NodeConfig& conf
 /// Runs the node, in place of an idle one of `murmur run` at its port.
 int run_in_place(const std::string& command, daemon::NodeConfig config) {
   if (const auto got = get_model(command, config); !got) { return got.error(); }
+  if (const auto came = daemon::wait_for_host_address(config); !came) {
+    return report(command, came.error().message, kFailed);
+  }
+  const std::vector<net::OwnAddress> addresses = net::own_addresses();
+  daemon::choose_first_address(config.cluster, addresses);
+  if (command != "serve") { tell_of_choice(command.c_str(), config.cluster.address, addresses); }
   return daemon::run_node(config, config.idle_max ? daemon::MakeRoom() : make_room);
 }
 
@@ -82,7 +89,6 @@ int up_command(const CommandLine& line) {
   const std::vector<net::OwnAddress> addresses = net::own_addresses();
   Result<daemon::NodeConfig, Stop> config = parse_up(line, in_figures(addresses));
   if (!config) { return report(config.error()); }
-  tell_of_choice("up", config->cluster.address, addresses);
   return run_in_place("up", *std::move(config));
 }
 
@@ -96,14 +102,15 @@ int join_command(const CommandLine& line) {
       return report("join", ready.error().message, kUsage);
     }
     if (const auto got = get_model("join", *config); !got) { return got.error(); }
-    const Result<gossip::JoinToken, int> token = token_from_nearby(*config, in_figures(addresses));
+    const Result<gossip::JoinToken, int> token = token_from_nearby(*config);
     if (!token) { return token.error(); }
     CommandLine with_token{to_text(*token)};
     with_token.insert(with_token.end(), line.begin(), line.end());
     return join_command(with_token);
   }
-  tell_of_choice("join", config->cluster.address, addresses);
-  if (config->cluster.seeds.empty()) { config->cluster.seeds = daemon::browse_lan(kBrowseMax); }
+  if (config->cluster.seeds.empty() && !config->cluster.is_for_loopback()) {
+    config->cluster.seeds = daemon::browse_lan(kBrowseMax);
+  }
   return run_in_place("join", *std::move(config));
 }
 

@@ -1,0 +1,97 @@
+#include "net/own_networks.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <iterator>
+#include <map>
+#include <tuple>
+
+#include "base/assert.h"
+#include "net/host_port.h"
+
+namespace murmur::net {
+namespace {
+
+constexpr std::size_t kNetworksMax = 8;
+
+bool is_same_network(const OwnAddress& one, const OwnAddress& other) {
+  const auto there = gossip_endpoint(other.address, 0);
+  return one.interface == other.interface && there && is_in_subnet(one, *there);
+}
+
+std::vector<OwnAddress> containing(const gossip::Endpoint& there,
+                                   std::span<const OwnAddress> networks) {
+  std::vector<OwnAddress> found;
+  std::copy_if(networks.begin(), networks.end(), std::back_inserter(found),
+               [&](const OwnAddress& own) { return is_in_subnet(own, there); });
+  return found;
+}
+
+}  // namespace
+
+bool is_in_subnet(const OwnAddress& own, const gossip::Endpoint& there) {
+  const auto here = gossip_endpoint(own.address, 0);
+  if (!here || here->is_v4() != there.is_v4()) { return false; }
+  const std::size_t bits = std::min<std::size_t>(own.prefix_bits, 8 * there.address().size());
+  for (std::size_t bit = 0; bit < bits; ++bit) {
+    const auto differing =
+        static_cast<unsigned char>(here->address()[bit / 8] ^ there.address()[bit / 8]);
+    if ((differing & (0x80U >> (bit % 8))) != 0) { return false; }
+  }
+  return true;
+}
+
+std::vector<OwnAddress> networks_of(std::span<const OwnAddress> own, const std::string& current) {
+  std::vector<OwnAddress> networks;
+  for (const OwnAddress& each : own) {
+    const bool is_current = each.address == current;
+    const auto same = std::find_if(networks.begin(), networks.end(),
+                                   [&](const OwnAddress& it) { return is_same_network(it, each); });
+    if (same != networks.end()) {
+      if (is_current) { *same = each; }
+    } else if (networks.size() == kNetworksMax) {
+      if (is_current) { networks.back() = each; }
+    } else if (is_current || !is_virtual(each.interface)) {
+      networks.push_back(each);
+    }
+  }
+  return networks;
+}
+
+bool has_network(std::span<const OwnAddress> own, bool is_v4) {
+  return std::any_of(own.begin(), own.end(), [&](const OwnAddress& it) {
+    return it.is_v4 == is_v4 && !is_virtual(it.interface);
+  });
+}
+
+std::vector<OwnAddress> ways_to(const gossip::Endpoint& there, std::span<const OwnAddress> networks,
+                                const Router& router) {
+  std::vector<OwnAddress> ways = containing(there, networks);
+  if (!ways.empty()) { return ways; }
+  const auto source = router(there);
+  return source ? containing(*source, networks) : ways;
+}
+
+std::string address_toward(std::span<const gossip::Endpoint> expected,
+                           std::span<const OwnAddress> networks, const std::string& current,
+                           const Router& router) {
+  MURMUR_ASSERT(!networks.empty());
+  std::map<std::string, std::size_t> contained;
+  std::map<std::string, std::size_t> reached;
+  for (const gossip::Endpoint& there : expected) {
+    for (const OwnAddress& way : containing(there, networks)) { ++contained[way.address]; }
+    for (const OwnAddress& way : ways_to(there, networks, router)) { ++reached[way.address]; }
+  }
+  // IPv6 addresses often come first at boot, but a node there cannot gossip with one on IPv4.
+  const bool prefers_v4 = networks.front().is_v4;
+  const auto rank = [&](const OwnAddress& it) {
+    return std::tuple(contained[it.address], reached[it.address], prefers_v4 && it.is_v4,
+                      it.address == current);
+  };
+  const auto is_worse = [&](const OwnAddress& left, const OwnAddress& right) {
+    return rank(left) < rank(right);
+  };
+  return std::max_element(networks.begin(), networks.end(), is_worse)->address;
+}
+
+}  // namespace murmur::net
