@@ -17,6 +17,7 @@
 #include <string>
 #include <utility>
 
+#include "base/printable.h"
 #include "daemon/cluster.h"
 #include "daemon/cluster_seeker.h"
 #include "daemon/cluster_start.h"
@@ -305,7 +306,8 @@ class NodeProcess {
   asio::awaitable<void> start() {
     write_itself_down();
     if (!config_.model_path.empty()) {
-      std::printf("loading %s\n", std::filesystem::path(config_.model_path).stem().c_str());
+      const std::string model = std::filesystem::path(config_.model_path).stem();
+      std::printf("loading %s\n", printable(model).c_str());
       std::fflush(stdout);
     }
     const auto info = co_await engine_->start();
