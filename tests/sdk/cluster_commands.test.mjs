@@ -25,7 +25,7 @@ test('a token that is cut, mistyped or none is one line, and is not repeated', a
     [['hello'], '', /not a join token/],
     [['-'], `${token}\n`, /incomplete or mistyped/],
     [['-'], '', /not a join token/],
-    [['--gossip', '127.0.0.1:0'], '', /there is no keyboard; use a token/],
+    [['--gossip', '127.0.0.1:0', '--port', '0'], '', /there is no keyboard; use a token/],
     [['--token-file', '/nowhere'], '', /\/nowhere: cannot be read/],
   ]) {
     const { code, stderr } = await run(['join', ...args, ...model], { input });
