@@ -16,7 +16,7 @@
 namespace murmur::study {
 
 /// Parses the queue from an answer to `GET /health`; the caller sets `at` and `node`.
-[[nodiscard]] Result<sim::QueueSample> read_queue(std::string_view json);
+[[nodiscard]] Result<sim::QueueSample> read_queue(std::string_view text);
 
 /// Observes the queues of all nodes repeatedly.
 class QueueWatch {
