@@ -183,5 +183,13 @@ TEST(ConnectionUsage, HeldBytesCountUntilThePhaseOrTheConnectionEnds) {
   EXPECT_EQ(held_in_all, 0U);
 }
 
+TEST_F(Crowd, ANewClientDoesNotWaitForATurnOfEveryConnectionBeforeIt) {
+  serve();
+  std::vector<Client> clients;
+  for (int i = 0; i < 40; ++i) { clients.push_back(connect()); }
+  while (server_->connections() == 0 && io_.run_one_for(5s) > 0) {}
+  EXPECT_EQ(server_->connections(), clients.size());
+}
+
 }  // namespace
 }  // namespace murmur::http::testing

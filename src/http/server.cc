@@ -21,6 +21,8 @@ using asio::ip::tcp;
 
 /// How long to wait when accepting fails, for example for lack of file descriptors.
 constexpr auto kAcceptPause = std::chrono::milliseconds(100);
+/// A new connection gets at least so many turns before later ones can push it out.
+constexpr std::size_t kTurnsToFillServer = 16;
 /// How much of an unread answer the kernel stores; by default up to 4 MiB. This also limits the
 /// speed to a distant client, to once or twice this much per round trip.
 constexpr int kSendBufferBytes = 64 << 10;
@@ -46,6 +48,7 @@ Result<void> open(tcp::acceptor& acceptor, const tcp::endpoint& endpoint) {
   if (!ec) { acceptor.set_option(tcp::acceptor::reuse_address(true), ec); }
   if (!ec) { acceptor.bind(endpoint, ec); }
   if (!ec) { acceptor.listen(asio::socket_base::max_listen_connections, ec); }
+  if (!ec) { acceptor.non_blocking(true, ec); }
   if (ec) { return cannot_listen(endpoint, ec); }
   return {};
 }
@@ -152,10 +155,23 @@ class Server::Impl {
       auto [ec, socket] = co_await self.acceptor_.async_accept(kNoThrow);
       if (!ec) {
         self.receive(std::move(socket));
+        self.accept_waiting();
       } else if (!self.context_->stopping) {
         asio::steady_timer pause(self.acceptor_.get_executor(), kAcceptPause);
         co_await pause.async_wait(kNoThrow);
       }
+    }
+  }
+
+  /// Each turn of accept_all() waits until every busy connection has had a turn, too. With one
+  /// connection a turn, the last of a thousand would wait for a million steps.
+  void accept_waiting() {
+    const std::size_t at_once = context_->limits.connections / kTurnsToFillServer;
+    for (std::size_t i = 1; i < at_once && !context_->stopping; ++i) {
+      boost::system::error_code ec;  // accept_all() meets a lasting one again
+      tcp::socket socket = acceptor_.accept(ec);
+      if (ec) { return; }
+      receive(std::move(socket));
     }
   }
 
