@@ -56,7 +56,7 @@ Result<void> decode_headers(const ProposeHeaders& headers, Propose& into) {
   for (const auto& [name, value] :
        {std::pair{kLiveHeader, &headers.live}, std::pair{kAnswerHeader, &headers.answer}}) {
     if (!value->empty() && *value != "1") {
-      return about(name, Error{"must be 1 where it stands"});
+      return about(name, Error{"must be 1 or absent"});
     }
   }
   into.run = RunId{*run};
