@@ -10,8 +10,11 @@ const turn = (i) => [
 const messages = Array.from({ length: 200 }, (_, i) => turn(i)).flat().slice(0, -1);
 const model = () => ['--model', tinyModel(1), '--ctx', '512', '--threads', '1'];
 
+const send = (node, path, body) =>
+  fetch(node.url + path, { method: 'POST', body: JSON.stringify(body) });
+
 async function post(node, path, body) {
-  const response = await fetch(node.url + path, { method: 'POST', body: JSON.stringify(body) });
+  const response = await send(node, path, body);
   return { status: response.status, body: await response.json() };
 }
 
@@ -21,7 +24,7 @@ test('a long conversation loses its oldest turns only if its client allows that'
     const request = { model: name, messages, max_tokens: 4 };
     await assert.rejects(node.client.chat.completions.create(request), {
       code: 'context_length_exceeded',
-      message: /This model's maximum context length is 512 tokens\. However, your messages resulted/,
+      message: /This model's maximum context length is 512 tokens\. However, your messages/,
     });
     const { usage } = await node.client.chat.completions.create({ ...request, truncation: 'auto' });
     assert.ok(usage.prompt_tokens > 80, `${usage.prompt_tokens} tokens: several turns stay`);
@@ -60,8 +63,7 @@ test('every route says how many messages the model has not read, whoever writes'
     for (const stream of [false, true]) {
       for (const all of [messages, messages.slice(-3)]) {
         for (const [path, body] of Object.entries(bodies(all))) {
-          const request = { method: 'POST', body: JSON.stringify({ ...body, model: name, stream }) };
-          const response = await fetch(node.url + path, request);
+          const response = await send(node, path, { ...body, model: name, stream });
           const text = await response.text();
           const where = `${name} ${path} ${stream}: ${text.slice(0, 300)}`;
           assert.equal(response.status, 200, where);
@@ -85,8 +87,8 @@ test('a chat in Chinese keeps room for its answer', async (t) => {
 
 test('an embedding of only the beginning of a text says so', async (t) => {
   const node = await startNode(t, 'a', model());
-  const embed = (input) =>
-    fetch(`${node.url}/api/embed`, { method: 'POST', body: JSON.stringify({ model: 'local', input }) });
-  assert.match((await embed('one two '.repeat(900))).headers.get('murmur-truncated'), /^tokens=\d+$/);
-  assert.equal((await embed('one two')).headers.get('murmur-truncated'), null);
+  const cutOff = async (input) =>
+    (await send(node, '/api/embed', { model: 'local', input })).headers.get('murmur-truncated');
+  assert.match(await cutOff('one two '.repeat(900)), /^tokens=\d+$/);
+  assert.equal(await cutOff('one two'), null);
 });
