@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <cstdio>
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
@@ -50,9 +51,14 @@ Result<ScratchFolder> ScratchFolder::make() {
   if (::mkdtemp(path.data()) == nullptr) {
     return Error{"cannot make a folder in " + parent.string() + ": " + std::strerror(errno)};
   }
-  auto lock = FileLock::take(lock_in(path));
+  // The file gets its name only when it is locked, or another process may take it for a left-over.
+  const std::string unnamed = path + "/new";
+  auto lock = FileLock::take(unnamed);
   if (!lock) { return lock.error(); }
   if (!*lock) { return Error{path + " is in use by another program"}; }
+  if (std::rename(unnamed.c_str(), lock_in(path).c_str()) != 0) {
+    return Error{"cannot write in " + path + ": " + std::strerror(errno)};
+  }
   return ScratchFolder(std::move(path), std::move(**lock));
 }
 
