@@ -1,6 +1,7 @@
 #include "engine/engine_job.h"
 
 #include <algorithm>
+#include <chrono>
 #include <variant>
 
 #include "base/hash.h"
@@ -99,11 +100,19 @@ bool mentions(const EngineJob& job, std::string_view words) {
          (chat.form && has_them(chat.form->fields));
 }
 
-net::HttpRequest generation_request(const EngineJob& job, std::string body) {
-  const openai::PlainRequest* const plain = plain_of(job);
-  return {.method = "POST",
-          .target = plain == nullptr ? "/v1/chat/completions" : plain->path,
-          .body = std::move(body)};
+Result<net::HttpRequest, Failure> generation_request(EngineJob& job, std::string body,
+                                                     const openai::ServerDialect& dialect) {
+  openai::PlainRequest request{std::move(body)};
+  if (const openai::PlainRequest* const plain = plain_of(job)) {
+    request.api_format = plain->api_format;
+    request.path = plain->path;
+  }
+  const auto now = std::chrono::system_clock::now().time_since_epoch();
+  const openai::ServerAdapter::Stamp stamp{std::to_string(now.count()), now / 1s};
+  auto adapted = job.adapter.adapt(std::move(request), dialect, stamp);
+  if (!adapted) { return adapted.error(); }
+  return net::HttpRequest{
+      .method = "POST", .target = std::move(adapted->path), .body = std::move(adapted->body)};
 }
 
 Failure refusal(const EngineJob& job, net::HttpResponse response) {

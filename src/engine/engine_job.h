@@ -17,6 +17,7 @@
 #include "openai/conversation_shape.h"
 #include "openai/forced_call.h"
 #include "openai/plain_request.h"
+#include "openai/server_adapter.h"
 #include "prompt/generation.h"
 
 namespace murmur::engine {
@@ -53,6 +54,7 @@ struct EngineJob {
   boost::asio::steady_timer pause;
   EventReader reader;
   std::optional<openai::ForcedCall> forced_call;
+  openai::ServerAdapter adapter;
   std::uint32_t choice = 0;             // index of the current answer
   std::uint32_t completion_tokens = 0;  // of the earlier answers
   bool proposals_cut = false;
@@ -84,8 +86,10 @@ struct EngineJob {
 [[nodiscard]] bool mentions(const EngineJob& job, std::string_view words);
 /// Returns whether the client prefers losing the oldest turns to an error.
 [[nodiscard]] bool may_be_truncated(const EngineJob& job);
-/// Returns the request that sends `body` to the generation's route.
-[[nodiscard]] net::HttpRequest generation_request(const EngineJob& job, std::string body);
+/// Returns the request that sends `body` in the server's dialect, and prepares the job's adapter
+/// for the answer. Refuses a field that the server would ignore.
+[[nodiscard]] Result<net::HttpRequest, Failure> generation_request(
+    EngineJob& job, std::string body, const openai::ServerDialect& dialect);
 /// Returns why the server refused the job. A client whose own request was sent also gets the
 /// server's answer, unless that concerns the node: its key or its model.
 [[nodiscard]] Failure refusal(const EngineJob& job, net::HttpResponse response);

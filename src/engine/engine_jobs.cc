@@ -221,11 +221,13 @@ class EngineJobs::Impl {
     if (job->asks_whole) { body = openai::whole_body(body); }
     net::HttpClient::OnNamedEvent on_event = [this, job](std::string_view name,
                                                          std::string_view data) {
-      return pass_on(*job, name, data);
+      const auto passes = [&](const std::string& event) { return pass_on(*job, name, event); };
+      return std::ranges::all_of(job->adapter.events_of(data), passes);
     };
-    net::HttpRequest request = generation_request(*job, std::move(body));
+    auto request = generation_request(*job, std::move(body), traits_.dialect);
+    if (!request) { co_return end(*job, request.error()); }
     auto response =
-        co_await job->client.stream_named(std::move(request), std::move(on_event), kWholeBytesMax);
+        co_await job->client.stream_named(std::move(*request), std::move(on_event), kWholeBytesMax);
     if (job->ended) { co_return; }
     if (job->starts_over) {
       co_await start_over(job);
@@ -236,10 +238,11 @@ class EngineJobs::Impl {
       Failure failure = broke_off(response.error());
       co_await fail(job, std::move(failure));
     } else if (const auto chunk = whole_answer(*job, *response)) {
-      pass_on(*job, "", *chunk);
+      pass_on(*job, "", job->adapter.events_of(*chunk).front());
       co_await conclude(job);
     } else if (response->status != 200 ||
                (!is_whole(*job->generation) && !response->body.empty())) {
+      response->body = job->adapter.refusal_of(std::move(response->body), response->status);
       co_await refused(job, std::move(*response));
     } else if (is_whole(*job->generation)) {
       conclude_whole(*job, std::move(response->body));

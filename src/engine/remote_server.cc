@@ -1,5 +1,7 @@
 #include "engine/remote_server.h"
 
+#include <algorithm>
+#include <charconv>
 #include <optional>
 #include <string_view>
 #include <utility>
@@ -7,6 +9,7 @@
 #include "engine/llama_api.h"
 #include "engine/served_models.h"
 #include "openai/json_reader.h"
+#include "openai/json_writer.h"
 
 namespace murmur::engine {
 namespace asio = boost::asio;
@@ -14,6 +17,7 @@ namespace {
 
 using openai::Field;
 using openai::JsonReader;
+using openai::ServerKind;
 
 /// The server has other users too, so there may never be a free slot.
 constexpr Duration kSlotFreeMax = std::chrono::seconds(1);
@@ -42,9 +46,28 @@ std::string without_folder(std::string name) {
   return name.substr(name.find_last_of('/') + 1);
 }
 
-bool has_version(const std::string& body) {
+std::optional<std::string> version_in(const std::string& body) {
   JsonReader reader(body, kLimits);
-  return reader.root()["version"].is_text();
+  const Field version = reader.root()["version"];
+  return version.is_text() ? std::optional<std::string>(*version.text()) : std::nullopt;
+}
+
+/// Returns whether Ollama's own API may lack `truncate` or `logprobs`. A build from source has the
+/// version 0.0.0.
+bool is_older_ollama(std::string_view version) {
+  constexpr unsigned kFirstMinor = 13;
+  if (!version.starts_with("0.")) { return false; }
+  unsigned minor = 0;
+  std::from_chars(version.data() + 2, version.data() + version.size(), minor);
+  return minor > 0 && minor < kFirstMinor;
+}
+
+/// Returns false if Ollama lists the model's capabilities, and thinking is not among them.
+bool may_think(const std::string& shown) {
+  JsonReader reader(shown, kLimits);
+  const Field listed = reader.root()["capabilities"];
+  const auto is_thinking = [](const Field& one) { return one.text() == "thinking"; };
+  return !listed.is_list() || std::ranges::any_of(listed.items(listed.size()), is_thinking);
 }
 
 std::uint32_t tokens(const Field& field) {
@@ -79,6 +102,7 @@ class Discovery {
     found_.info.context_tokens = chosen->context_tokens;
     found_.traits = {.kind = "an OpenAI server",
                      .fields = {.model = chosen->id, .progress = false, .continuation = false},
+                     .dialect = {.kind = ServerKind::Unknown},
                      .counting = Counting::Estimate,
                      .forces_calls = true,
                      .fits_conversations = false,
@@ -113,6 +137,8 @@ class Discovery {
         return {options_.has_key
                     ? "it rejects the key in --engine-key-file (" + status + ")"
                     : "it requires a key (" + status + "): give it with --engine-key-file"};
+      case 502:  // a proxy answers so while its server boots
+      case 504:
       case 503: return {"it is still loading (" + status + ")", RemoteRefusal::Cause::Loading};
       default: break;
     }
@@ -128,6 +154,7 @@ class Discovery {
     }
     if (owner == "deepspeed-mii") {
       found_.traits.kind = "DeepSpeed-MII";
+      found_.traits.dialect.kind = ServerKind::Mii;
       found_.health_path = "/health";
       co_return std::nullopt;
     }
@@ -139,9 +166,14 @@ class Discovery {
       co_await be_llama();
       co_return std::nullopt;
     }
-    const auto version = co_await get(client_, "/api/version");
-    if (has_version(body_of(version))) {
-      co_await be_ollama();
+    if (owner == "llamacpp") {  // its router of several models
+      found_.traits.dialect.kind = ServerKind::Llama;
+      found_.traits.forces_calls = false;
+      co_return std::nullopt;
+    }
+    const auto about = co_await get(client_, "/api/version");
+    if (const auto version = version_in(body_of(about))) {
+      co_await be_ollama(is_older_ollama(*version));
       co_return std::nullopt;
     }
     const auto models = co_await get(client_, "/api/v0/models");
@@ -166,6 +198,7 @@ class Discovery {
 
   asio::awaitable<void> be_llama() {
     found_.traits.kind = "llama-server";
+    found_.traits.dialect.kind = ServerKind::Llama;
     found_.info.model = without_folder(std::move(found_.info.model));
     found_.traits.fields.progress = true;
     found_.traits.fields.continuation = true;
@@ -183,6 +216,7 @@ class Discovery {
 
   asio::awaitable<void> be_vllm() {
     found_.traits.kind = "vLLM";
+    found_.traits.dialect.kind = ServerKind::Vllm;
     found_.traits.fields.continuation = true;
     found_.health_path = "/health";
     const bool counts = co_await can_count(Counting::Vllm);
@@ -190,8 +224,15 @@ class Discovery {
   }
 
   /// Ollama reports the context of loaded models only; otherwise it is in the model's settings.
-  asio::awaitable<void> be_ollama() {
+  asio::awaitable<void> be_ollama(bool is_older) {
     found_.traits.kind = "Ollama";
+    found_.traits.dialect.kind = is_older ? ServerKind::OlderOllama : ServerKind::Ollama;
+    found_.traits.forces_calls = false;
+    openai::JsonWriter name;
+    name.begin_object().member("model", found_.info.model).end_object();
+    net::HttpRequest request{.method = "POST", .target = "/api/show", .body = name.take()};
+    const auto shown = co_await client_.fetch(std::move(request), kAnswerBytesMax);
+    found_.traits.dialect.may_think = !shown || may_think(shown->body);
     const auto loaded = co_await get(client_, "/api/ps");
     found_.info.context_tokens =
         context_in(body_of(loaded), "models", "name", found_.info.model,
@@ -202,6 +243,7 @@ class Discovery {
     JsonReader reader(models, kLimits);
     if (!reader.root()["data"].is_list()) { return; }
     found_.traits.kind = "LM Studio";
+    found_.traits.dialect.kind = ServerKind::LmStudio;
     found_.info.context_tokens =
         context_in(models, "data", "id", found_.info.model,
                    [](const Field& model) { return tokens(model["loaded_context_length"]); });
@@ -224,6 +266,9 @@ class Discovery {
     if (found_.traits.counting == Counting::Estimate) {
       lack("cannot count tokens: long proposals are cut at an estimated " +
            std::to_string(TokenCounter::kBytesPerToken) + " bytes per token");
+    }
+    if (found_.traits.dialect.kind == ServerKind::OlderOllama) {
+      lack("before 0.13 ignores top_k, and drops the beginning of a long prompt: update it");
     }
     if (!found_.traits.fields.progress) {
       lack("sends nothing while it reads a prompt: the node assumes that it is working");

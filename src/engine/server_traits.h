@@ -5,6 +5,7 @@
 #include "base/time.h"
 #include "engine/token_counter.h"
 #include "openai/chat_request.h"
+#include "openai/server_dialect.h"
 
 namespace murmur::engine {
 
@@ -12,6 +13,7 @@ namespace murmur::engine {
 struct ServerTraits {
   std::string kind = "llama-server";
   openai::EngineFields fields;
+  openai::ServerDialect dialect;
   Counting counting = Counting::Llama;
   /// Whether it ensures that a tool is called if `tool_choice` demands it.
   bool forces_calls = false;

@@ -8,11 +8,15 @@
 #include "http/engine_event.h"
 #include "http/engine_routes.h"
 #include "http/info.h"
+#include "http/model_name.h"
+#include "openai/answer_assembler.h"
+#include "openai/answer_writer.h"
 #include "openai/chat_request.h"
 #include "openai/chat_translation.h"
-#include "openai/forced_call.h"
 #include "openai/member_edit.h"
+#include "openai/messages_blocks.h"
 #include "openai/ollama.h"
+#include "openai/request_fields.h"
 
 namespace murmur::http {
 namespace {
@@ -69,7 +73,16 @@ Result<ActiveChat, Response> start_proposal(const Request& request, const ChatPl
 struct ClientApi {
   openai::ApiFormat api_format = openai::ApiFormat::Chat;
   std::string_view original = {};
+  std::size_t quoted_words = 0;  ///< how often the client itself wrote words for an attachment
 };
+
+/// Tells the client of the attachments that were replaced. `words` counts the words for them in
+/// what the model gets.
+void tell_of_attachments(Reply& reply, std::size_t words, const ClientApi& api) {
+  if (words <= api.quoted_words) { return; }
+  reply.on_piece(
+      {.truncated = {.attachments = static_cast<std::uint32_t>(words - api.quoted_words)}});
+}
 
 std::unique_ptr<Reply> reply_to(const ClientApi& api, const openai::RequestHead& asked,
                                 std::string model, const ChatPlace& place) {
@@ -99,6 +112,11 @@ Result<ActiveChat, Response> start_run(openai::RequestBody& body, const ClientAp
 
   ActiveChat active;
   active.reply = reply_to(api, asked->head, std::move(model), place);
+  std::size_t words = 0;
+  for (const prompt::Message& message : *asked->chat.prompt.conversation) {
+    words += openai::count_attachment_words(message.content);
+  }
+  tell_of_attachments(*active.reply, words, api);
   active.request = place.service.submit_prompt(std::move(asked->chat), plan, *active.reply);
   return active;
 }
@@ -106,10 +124,13 @@ Result<ActiveChat, Response> start_run(openai::RequestBody& body, const ClientAp
 /// `stream_options` is set if the client wants a stream.
 ActiveChat submit_plain(openai::PlainRequest request, std::size_t generations,
                         const std::optional<PlainStreamOptions>& stream_options,
-                        const ChatPlace& place) {
+                        const ChatPlace& place, const ClientApi& api = {}) {
   ActiveChat active;
   active.reply = stream_options ? make_plain_stream(place.out, *stream_options)
                                 : make_plain_whole(place.out, request.api_format, request.body);
+  if (api.api_format == openai::ApiFormat::Messages) {
+    tell_of_attachments(*active.reply, openai::count_attachment_words(request.body), api);
+  }
   active.request =
       place.service.submit_plain(wrapped(std::move(request), generations), *active.reply);
   return active;
@@ -151,7 +172,8 @@ Result<ActiveChat, Response> start_in_turn(std::string_view json, std::string mo
   moa::Plan alone = place.service.default_plan();
   alone.layers = 0;
   openai::RequestBody body(openai::MemberEdit().remove("murmur").apply(json));
-  return start_run(body, {}, alone, std::move(model), place);
+  return start_run(body, {.quoted_words = openai::count_attachment_words(json)}, alone,
+                   std::move(model), place);
 }
 
 /// Returns whether this API can name a plan and demand tool calls.
@@ -174,10 +196,34 @@ bool may_need_translation(std::string_view body) {
       [&](std::string_view word) { return body.find(word) != body.npos; });
 }
 
-/// Returns whether a translated message demands a tool call, JSON, or an answer without thoughts.
-bool needs_translation(std::string_view chat) {
-  return chat.find(R"("response_format")") != chat.npos ||
-         chat.find(R"("enable_thinking")") != chat.npos || openai::ForcedCall::demanded_by(chat);
+/// Returns whether one of Anthropic's messages restricts tool calls, or demands JSON.
+bool restricts_answer(const openai::Field& body) {
+  const openai::Field choice = body["tool_choice"].child("type");
+  return (choice.exists() && choice.json() != R"("auto")") || body["output_format"].exists() ||
+         body["output_config"].child("format").exists();
+}
+
+/// Returns whether a translated message restricts tool calls or thoughts, or demands JSON.
+bool needs_translation(const openai::Field& chat) {
+  const openai::Field choice = chat["tool_choice"];
+  return chat["response_format"].exists() || chat["reasoning_effort"].exists() ||
+         chat["chat_template_kwargs"].child("enable_thinking").exists() ||
+         chat["parallel_tool_calls"].exists() || (choice.exists() && choice.json() != R"("auto")");
+}
+
+/// Returns Anthropic's answer to `max_tokens: 0`, with which its clients fill a prompt cache. A
+/// plan has none to fill: it does not know yet which members it will ask.
+Response message_without_tokens(std::string_view request, std::string model,
+                                const ChatPlace& place) {
+  constexpr auto kFormat = openai::ApiFormat::Messages;
+  const auto assembler = openai::make_assembler(kFormat, request);
+  const auto assemble = [&](std::string_view, const std::string& json) {
+    assembler->add(json).value();
+  };
+  openai::make_answer_writer(kFormat, {.id = place.id, .model = std::move(model)}, request,
+                             assemble)
+      ->end({.finish = prompt::FinishReason::Length});
+  return {.body = assembler->finish()};
 }
 
 /// Starts a request of another API as a chat completion: one that names a plan, any of OpenAI's
@@ -187,9 +233,10 @@ bool needs_translation(std::string_view chat) {
 /// request's body.
 std::optional<Result<ActiveChat, Response>> start_translated(const Request& request,
                                                              openai::RequestBody& sent,
-                                                             openai::ApiFormat api_format,
+                                                             const ClientApi& api,
                                                              const std::string& model,
                                                              const ChatPlace& place) {
+  const openai::ApiFormat api_format = api.api_format;
   const auto plan = plan_named(model, place.service.default_plan());
   const bool is_always = is_always_translated(api_format);
   const bool is_here = is_local(model, place.service.status());
@@ -200,25 +247,27 @@ std::optional<Result<ActiveChat, Response>> start_translated(const Request& requ
     auto loaded = openai::answer_to_load(api_format, sent.root(), place.now_s);
     if (loaded) { return Response{.body = *std::move(loaded)}; }
   }
-  const auto for_engine = is_always ? openai::Attachments::Kept : openai::Attachments::Refused;
-  auto chat =
-      openai::to_chat_body(api_format, request.body, plan ? openai::Attachments::Told : for_engine);
-  // llama-server itself accepts images in Anthropic's messages.
-  if (!chat && !plan && !is_always) { return std::nullopt; }
+  auto chat = openai::to_chat_body(api_format, request.body,
+                                   plan ? openai::Attachments::Told : openai::Attachments::Kept);
+  // llama-server itself accepts Anthropic's own tools.
+  if (!chat && !plan && !is_always && !restricts_answer(sent.root())) { return std::nullopt; }
   if (!chat) { return error_response(chat.error(), api_format); }
   openai::RequestBody body(*chat);
   const auto asked = body.head();
   if (!asked) { return error_response(asked.error(), api_format); }
-  const ClientApi api{api_format, request.body};
+  const bool wants_no_tokens = api_format == openai::ApiFormat::Messages && !asked->stream &&
+                               body.root()["max_tokens"].if_number() == 0.0;
+  if (plan && wants_no_tokens) { return message_without_tokens(request.body, model, place); }
   if (plan) { return start_run(body, api, *plan, model, place); }
   const openai::ApiFormat format = openai::engine_format(api_format, sent.root());
   const bool is_chat = format == openai::ApiFormat::Chat;
   const auto good = is_chat ? body.check_messages() : Result<void, openai::ApiError>();
   if (!good) { return error_response(good.error(), api_format); }
-  if (!is_always && !needs_translation(*chat)) { return std::nullopt; }
+  if (!is_always && !needs_translation(body.root())) { return std::nullopt; }
 
   ActiveChat active;
   active.reply = reply_to(api, *asked, model, place);
+  tell_of_attachments(*active.reply, openai::count_attachment_words(*chat), api);
   openai::PlainRequest plain{std::move(*chat), format};
   if (!is_chat) { plain.path = format == openai::ApiFormat::Text ? "/v1/completions" : "/infill"; }
   active.request = place.service.submit_plain(wrapped(std::move(plain)), *active.reply);
@@ -227,8 +276,12 @@ std::optional<Result<ActiveChat, Response>> start_translated(const Request& requ
 
 /// Starts a request for embeddings in Ollama's form.
 Result<ActiveChat, Response> start_ollama_embeddings(const Request& request,
+                                                     const openai::Field& sent,
                                                      const ChatPlace& place) {
   constexpr auto kFormat = openai::ApiFormat::OllamaEmbeddings;
+  if (auto loaded = openai::answer_to_load(kFormat, sent, place.now_s)) {
+    return Response{.body = *std::move(loaded)};
+  }
   auto body = openai::to_embeddings_body(request.body);
   if (!body) { return error_response(body.error(), kFormat); }
   const auto asked = openai::RequestBody(*body).head(openai::ApiFormat::Whole);
@@ -241,13 +294,6 @@ Result<ActiveChat, Response> start_ollama_embeddings(const Request& request,
   return active;
 }
 
-/// Returns the model that a request names. Ollama's clients may add a tag to the name.
-std::string named_model(const std::string& named, openai::ApiFormat api_format,
-                        const NodeService::Status& status) {
-  const bool has_tag = openai::is_ollama(api_format) && !is_local(named, status);
-  return has_tag ? openai::from_ollama_name(named) : named;
-}
-
 }  // namespace
 
 Result<ActiveChat, Response> start_chat(Request request, ChatPlace place) {
@@ -256,9 +302,11 @@ Result<ActiveChat, Response> start_chat(Request request, ChatPlace place) {
   const auto asked = body.head();
   if (!asked) { return error_response(asked.error()); }
   const NodeService::Status status = place.service.status();
-  const std::string model = meant_model(asked->model, status, place.unknown_model);
+  const std::string model = meant_model(listed_name(asked->model, openai::ApiFormat::Chat, status),
+                                        status, place.unknown_model);
   if (const auto plan = plan_named(model, place.service.default_plan())) {
-    return start_run(body, {}, *plan, model, place);
+    const ClientApi api{.quoted_words = openai::count_attachment_words(request.body)};
+    return start_run(body, api, *plan, model, place);
   }
   if (is_local(model, status)) {
     const auto good = body.check_messages();
@@ -274,12 +322,19 @@ Result<ActiveChat, Response> start_relay(Request request, ChatPlace place) {
   openai::RequestBody body(request.body);
   const auto asked = body.head(api_format);
   if (!asked) { return error_response(asked.error(), api_format); }
+  const std::size_t quoted_words = openai::count_attachment_words(request.body);
+  if (api_format == openai::ApiFormat::Messages) {
+    auto readable = openai::with_readable_blocks(std::move(request.body));
+    if (!readable) { return error_response(readable.error(), api_format); }
+    request.body = *std::move(readable);
+  }
+  const ClientApi api{api_format, request.body, quoted_words};
   const NodeService::Status status = place.service.status();
-  const std::string named = named_model(asked->model, api_format, status);
+  const std::string named = listed_name(asked->model, api_format, status);
   if (has_chat(api_format)) {
     const std::string model =
         named.empty() ? "local" : meant_model(named, status, place.unknown_model);
-    if (auto started = start_translated(request, body, api_format, model, place)) {
+    if (auto started = start_translated(request, body, api, model, place)) {
       return std::move(*started);
     }
   }
@@ -288,7 +343,9 @@ Result<ActiveChat, Response> start_relay(Request request, ChatPlace place) {
   if (!is_here && place.unknown_model.empty()) {
     return error_response(model_not_found(status), api_format);
   }
-  if (openai::is_ollama(api_format)) { return start_ollama_embeddings(request, place); }
+  if (openai::is_ollama(api_format)) {
+    return start_ollama_embeddings(request, body.root(), place);
+  }
   if (api_format == openai::ApiFormat::Messages) {
     const auto good = body.check_messages(api_format);
     if (!good) { return error_response(good.error(), api_format); }
@@ -299,7 +356,7 @@ Result<ActiveChat, Response> start_relay(Request request, ChatPlace place) {
                       .prefill_progress = asks_for_progress(request.body)};
   }
   return submit_plain({std::move(request.body), api_format, std::move(request.path)},
-                      asked->generations, stream_options, place);
+                      asked->generations, stream_options, place, api);
 }
 
 }  // namespace murmur::http

@@ -8,8 +8,11 @@
 #include <optional>
 #include <string_view>
 
+#include "http/model_name.h"
 #include "http/page.h"
 #include "moa/strategy.h"
+#include "openai/ollama.h"
+#include "version/version.h"
 
 namespace murmur::http {
 namespace {
@@ -32,11 +35,16 @@ json::array to_array(const std::vector<std::string>& names) {
   return array;
 }
 
-/// Returns a model's object, for the local model with what is known of it, in llama-server's form.
+/// Returns a model's object with the members of both OpenAI's and Anthropic's, and for the local
+/// model with what is known of it, in llama-server's form.
 json::object model_object(const std::string& name, const NodeService::Status& status,
                           std::int64_t created_s) {
   json::object model{
       {"id", name}, {"object", "model"}, {"created", created_s}, {"owned_by", "murmur"}};
+  model["type"] = "model";
+  model["display_name"] = name;
+  model["created_at"] = openai::ollama_time(created_s);
+  model["lifecycle"] = "active";
   const bool is_local = name == "local" || name == status.local_model;
   if (is_local && status.context_tokens > 0) {
     model["meta"] = json::object{{"n_ctx", status.context_tokens}, {"n_params", status.parameters}};
@@ -105,15 +113,20 @@ Response front_page(const NodeService::Status& status, std::string_view address)
 
 Response models_response(const NodeService::Status& status, std::int64_t created_s) {
   json::array data;
-  for (const std::string& name : model_names(status)) {
-    data.push_back(model_object(name, status, created_s));
-  }
-  return {.body = json::serialize(json::object{{"object", "list"}, {"data", std::move(data)}})};
+  const std::vector<std::string> names = model_names(status);
+  for (const std::string& name : names) { data.push_back(model_object(name, status, created_s)); }
+  const json::object list{{"object", "list"},
+                          {"data", std::move(data)},
+                          {"has_more", false},
+                          {"first_id", names.front()},
+                          {"last_id", names.back()}};
+  return {.body = json::serialize(list)};
 }
 
 Response model_response(const NodeService::Status& status, std::int64_t created_s,
                         std::string_view path) {
-  const std::string name = percent_decoded(path.substr(kModelPrefix.size()));
+  const std::string name = listed_name(percent_decoded(path.substr(kModelPrefix.size())),
+                                       openai::ApiFormat::Chat, status);
   const std::vector<std::string> names = model_names(status);
   if (std::find(names.begin(), names.end(), name) == names.end()) {
     return error_response(model_not_found(status));
@@ -125,6 +138,7 @@ Response health_response(const NodeService::Status& status) {
   const json::object body{
       {"status", condition(status)},
       {"node", status.node},
+      {"version", std::string(build_version())},
       {"model", status.local_model},
       {"slots", status.slots},
       {"context_tokens", status.context_tokens},

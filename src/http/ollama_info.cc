@@ -7,6 +7,7 @@
 #include "base/hex.h"
 #include "crypto/sha256.h"
 #include "http/info.h"
+#include "http/model_name.h"
 #include "openai/json_reader.h"
 #include "openai/json_writer.h"
 #include "openai/ollama.h"
@@ -96,10 +97,8 @@ std::string show_json(const std::string& name, const NodeService::Status& status
   // With a plan, too, this node's model reads the question and writes the answer.
   if (status.context_tokens > 0) { out.member("murmur.context_length", status.context_tokens); }
   out.end_object();
-  const std::string_view abilities = is_own_model(name, status)
-                                         ? R"(["completion","tools","embedding"])"
-                                         : R"(["completion","tools"])";
-  out.key("capabilities").raw(abilities).end_object();
+  // The local model embeds, too. But with "embedding" here, `ollama run` prints a vector.
+  out.key("capabilities").raw(R"(["completion","tools"])").end_object();
   return out.take();
 }
 
@@ -115,18 +114,16 @@ Response ollama_info(const Request& request, const NodeService::Status& status,
 
   openai::JsonReader reader(request.body, {});
   const openai::Field body = reader.root();
-  const openai::Field model = body[body["model"].exists() ? "model" : "name"];  // the older name
-  std::string name(model.text().value_or(""));
+  // Ollama's own client sends an empty `model` beside the older `name`.
+  const openai::Field model = body[body["model"].text().value_or("").empty() ? "name" : "model"];
+  const std::string name =
+      listed_name(std::string(model.text().value_or("")), openai::ApiFormat::OllamaChat, status);
   if (const auto& problem = reader.problem()) {
     return error_response({.message = problem->message, .param = problem->path, .code = {}},
                           openai::ApiFormat::OllamaChat);
   }
   const std::vector<std::string> names = model_names(status);
-  const auto has = [&](const std::string& one) {
-    return std::find(names.begin(), names.end(), one) != names.end();
-  };
-  if (!has(name)) { name = openai::from_ollama_name(name); }
-  if (!has(name) && unknown_model.empty()) {
+  if (std::find(names.begin(), names.end(), name) == names.end() && unknown_model.empty()) {
     return error_response(model_not_found(status), openai::ApiFormat::OllamaChat);
   }
   // Some clients pull a model before each use. Only `murmur pull` gets new ones.

@@ -117,6 +117,27 @@ TEST_F(OllamaTest, ARequestWithoutAQuestionIsAnsweredAtOnce) {
   EXPECT_EQ(service_.prompts + service_.plains, 0U);
 }
 
+TEST_F(OllamaTest, NoTextsHaveNoEmbeddings) {
+  serve();
+  const Seen seen = answer_to(post_to("/api/embed", R"({"model":"tiny","input":[]})"));
+  EXPECT_EQ(json_of(seen), json::parse(R"({"model":"tiny","embeddings":[]})"));
+}
+
+TEST_F(OllamaTest, OllamasOwnClientFindsAModelThatItCanChatWith) {
+  serve();
+  const Seen shown = answer_to(post_to("/api/show", R"({"model":"","name":"local"})"));
+  EXPECT_EQ(json_of(shown).at("capabilities"), json::parse(R"(["completion","tools"])"));
+}
+
+TEST_F(OllamaTest, CapitalsInAModelsNameDoNotCount) {
+  serve();
+  EXPECT_EQ(answer_to(post_to("/api/show", R"({"model":"Murmur:MoA"})")).status, 200U);
+  EXPECT_EQ(json_of(answer_to(get("/v1/models/TINY"))).at("id"), "tiny");
+  Client client = connect();
+  client.send(chat_with("Tiny:LATEST"));
+  EXPECT_TRUE(eventually([&] { return service_.plains == 1; }));
+}
+
 TEST_F(OllamaTest, TheModelsAreThePlansAndTheLocalOne) {
   service_.current.parameters = 1'540'000'000;
   service_.current.context_tokens = 4096;

@@ -9,8 +9,10 @@
 #include "http/engine_routes.h"
 #include "http/gate.h"
 #include "openai/chat_request.h"
+#include "openai/error_reader.h"
 #include "openai/json_reader.h"
 #include "openai/json_writer.h"
+#include "openai/messages_blocks.h"
 
 namespace murmur::http {
 namespace {
@@ -29,6 +31,16 @@ std::function<void(Result<T>)> view_into(const std::shared_ptr<Outbox>& out) {
   return [weak = std::weak_ptr(out)](const Result<T>& result) {
     if (const auto waiting = weak.lock()) { waiting->end(view_response(result)); }
   };
+}
+
+/// Returns an engine's reply to a query. llama-server's errors have one form on all its routes, but
+/// Anthropic's clients expect their own.
+Response query_response(const openai::EngineReply& said, openai::ApiFormat api_format) {
+  if (said.status < 400 || api_format != openai::ApiFormat::Messages) {
+    return {.status = said.status, .body = said.body};
+  }
+  openai::JsonReader reader(said.body, {});
+  return error_response(openai::read_error(reader.root(), said.status), api_format);
 }
 
 }  // namespace
@@ -120,6 +132,11 @@ void start_query(Request request, NodeService& service, const std::shared_ptr<Ou
     const auto read = openai::RequestBody(request.body).head();
     if (!read) { return out->end(error_response(read.error(), api_format)); }
   }
+  if (api_format == openai::ApiFormat::Messages) {
+    auto readable = openai::with_readable_blocks(std::move(request.body));
+    if (!readable) { return out->end(error_response(readable.error(), api_format)); }
+    request.body = *std::move(readable);
+  }
   const bool is_get = request.method != "POST";
   auto body = is_get ? nullptr : std::make_shared<const std::string>(std::move(request.body));
   service.query(std::move(request.path), std::move(body),
@@ -130,8 +147,7 @@ void start_query(Request request, NodeService& service, const std::shared_ptr<Ou
                     waiting->end(failure_response(*failure, api_format));
                     return;
                   }
-                  const auto& said = std::get<openai::EngineReply>(reply);
-                  waiting->end({.status = said.status, .body = said.body});
+                  waiting->end(query_response(std::get<openai::EngineReply>(reply), api_format));
                 });
 }
 

@@ -1,3 +1,4 @@
+#include <array>
 #include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
 
@@ -155,9 +156,55 @@ TEST_F(TranslatedTest, AMessageInJsonReachesTheLocalModelAsAChatCompletion) {
   EXPECT_EQ(service_.plain.request->path, "/v1/chat/completions");
   EXPECT_EQ(json::parse(service_.plain.request->body).at("response_format").at("type"),
             "json_schema");
-  Client other = ask(kMessagesApi, "tiny", R"(,"output_config":{"effort":"low"})");
+  Client other = ask(kMessagesApi, "tiny", R"(,"output_config":{"effort":"high"})");
   ASSERT_TRUE(eventually([&] { return service_.plains == 2; }));
   EXPECT_EQ(service_.plain.request->path, "/v1/messages") << "llama-server answers it as well";
+}
+
+// llama-server itself would ignore these.
+TEST_F(TranslatedTest, LimitsOnCallsAndThoughtsReachTheLocalModelAsAChatCompletion) {
+  serve();
+  for (const auto& [given, sent] :
+       {std::pair{R"("tool_choice":{"type":"none"})", R"("tool_choice":"none")"},
+        std::pair{R"("tool_choice":{"type":"auto","disable_parallel_tool_use":true})",
+                  R"("parallel_tool_calls":false)"},
+        std::pair{R"("output_config":{"effort":"low"})", R"("reasoning_effort":"low")"}}) {
+    const std::size_t before = service_.plains;
+    Client client = ask(kMessagesApi, "tiny", std::string(",") + given);
+    ASSERT_TRUE(eventually([&] { return service_.plains == before + 1; }));
+    EXPECT_NE(service_.plain.request->body.find(sent), std::string::npos) << given;
+  }
+}
+
+TEST_F(TranslatedTest, TheClientLearnsOfAttachmentsThatWordsReplaced) {
+  serve();
+  const std::string later = R"(]},{"role":"user","content":"(a picture that cannot be shown here)"
+}]
+})";
+  const std::string pdf = R"({"type":"document","source":{"type":"base64"}})";
+for (const auto& [path, model, part] :
+     {std::array<std::string, 3>{"/v1/chat/completions", "murmur", R"({"type":"image_url"})"},
+      {"/v1/messages", "murmur", pdf},
+      {"/v1/messages", "tiny", pdf}}) {
+  const std::size_t before = service_.prompts + service_.plains;
+  std::string body = R"({"model":")" + model + R"(","messages":[{"role":"user","content":[)";
+  Client client = connect();
+  client.send(post_to(path, body.append(part).append(later)));
+  ASSERT_TRUE(eventually([&] { return service_.prompts + service_.plains == before + 1; }));
+  service_.sink->on_end(prompt::GenerationEnd{});
+  EXPECT_EQ(client.read_response().headers.at("murmur-truncated"), "attachments=1") << path;
+}
+}
+
+TEST_F(TranslatedTest, APlanAnswersAMessageOfNoTokensAtOnce) {
+  serve();
+  Client client = connect();
+  client.send(post_to("/v1/messages", R"({"model":"murmur","max_tokens":0,
+                                          "messages":[{"role":"user","content":"Hi"}]})"));
+  const json::value answer = json_of(client.read_response());
+  EXPECT_EQ(answer.at("content"), json::array());
+  EXPECT_EQ(answer.at("stop_reason"), "max_tokens");
+  EXPECT_EQ(service_.prompts, 0U);
 }
 
 TEST_F(TranslatedTest, EveryResponseOfTheLocalModelIsAChatCompletion) {

@@ -11,6 +11,7 @@
 namespace murmur::net {
 
 /// Takes the body of one response: passes on the events of an event stream, stores anything else.
+/// In a stream of JSON lines, as Ollama sends it, each line is an event.
 class ResponseBody {
  public:
   /// Without `on_event`, an event stream is stored like any other body. `on_head` may be empty,
@@ -35,6 +36,8 @@ class ResponseBody {
 
  private:
   void take_event(std::string_view data);
+  /// Passes on the complete lines of the stored text, and removes them.
+  void take_lines(std::size_t first_new_byte);
 
   std::size_t bytes_max_;
   HttpClient::OnNamedEvent on_event_;
@@ -42,6 +45,7 @@ class ResponseBody {
   std::function<void(std::string_view)> take_event_;  // created once, not for each read
   openai::SseParser events_;
   bool is_event_stream_ = false;
+  bool is_line_stream_ = false;
   bool refused_ = false;
   bool done_ = false;
   std::string text_;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "openai/json_reader.h"
+#include "openai/json_writer.h"
 #include "openai/ollama.h"
 
 namespace murmur::openai {
@@ -12,14 +13,64 @@ namespace {
 constexpr JsonReader::Limits kPieceLimits{.depth = 32, .values = 200'000};
 constexpr std::uint64_t kCallsMax = 128;
 
+/// Writes the members that a token has in the log-probabilities of every API.
+void write_token(JsonWriter& out, const Field& token) {
+  // llama-server writes the logarithm of 0 as null. OpenAI's number for it is this one.
+  constexpr double kImpossible = -9999;
+  out.member("token", token["token"].text().value_or(""));
+  out.member("logprob", token["logprob"].if_number().value_or(kImpossible));
+  out.key("bytes").raw(token["bytes"].is_list() ? token["bytes"].json() : "[]");
+}
+
+std::string logprob_entry(const Field& token, std::size_t alternatives_max) {
+  JsonWriter out;
+  write_token(out.begin_object(), token);
+  out.key("top_logprobs").begin_array();
+  const std::vector<Field> others = token["top_logprobs"].items(token["top_logprobs"].size());
+  for (std::size_t i = 0; i < std::min(others.size(), alternatives_max); ++i) {
+    write_token(out.begin_object(), others[i]);
+    out.end_object();
+  }
+  return out.end_array().end_object().take();
+}
+
+void append_entries(std::string& entries, std::string_view more) {
+  if (!entries.empty() && !more.empty()) { entries += ','; }
+  entries += more;
+}
+
 }  // namespace
 
 void AnswerWriter::add(const prompt::Delta& delta) {
+  if (delta.event) { read_extras(*delta.event); }
   add_piece({.kind = Kind::Notes}, delta.reasoning);
   add_piece({.kind = Kind::Text}, delta.text);
   if (delta.event) {
     add_calls(*delta.event);
     add_completion(*delta.event);
+  }
+}
+
+void AnswerWriter::limit_alternatives(const Field& request) {
+  alternatives_max_ = request["top_logprobs"].whole_number(0, UINT32_MAX).value_or(0);
+}
+
+void AnswerWriter::read_extras(std::string_view chunk) {
+  extras_.timings.clear();
+  const auto has = [&](std::string_view name) { return chunk.find(name) != chunk.npos; };
+  if (!has("\"logprobs\"") && !has("\"timings\"") && !has("\"prompt_progress\"")) { return; }
+  JsonReader reader(chunk, kPieceLimits);
+  const Field root = reader.root();
+  const Field tokens = root["choices"].first()["logprobs"]["content"];
+  for (const Field& token : tokens.items(tokens.size())) {
+    const std::string entry = logprob_entry(token, alternatives_max_);
+    bytes_ += entry.size();
+    append_entries(extras_.logprobs, entry);
+  }
+  if (root["timings"].is_object()) { timings_ = extras_.timings = root["timings"].json(); }
+  if (root["prompt_progress"].is_object()) {
+    begin_once();
+    report_progress(root["prompt_progress"].json());
   }
 }
 
@@ -69,7 +120,9 @@ void AnswerWriter::add_piece(Block block, std::string_view piece) {
   if (piece.empty()) { return; }
   bytes_ += piece.size();
   blocks_.back().text += piece;
+  append_entries(blocks_.back().logprobs, extras_.logprobs);
   grow(blocks_.back(), piece);
+  extras_.logprobs.clear();
 }
 
 void AnswerWriter::add_calls(std::string_view chunk) {

@@ -9,6 +9,7 @@
 
 #include "openai/api_error.h"
 #include "openai/chat_chunk.h"
+#include "openai/json_reader.h"
 #include "openai/plain_request.h"
 #include "prompt/generation.h"
 
@@ -52,6 +53,13 @@ class AnswerWriter {
     std::string tool = {};     ///< the called tool's name
     std::string text = {};     ///< everything so far; for a tool call its arguments
     bool is_cut = false;       ///< it ended at the token limit
+    std::string logprobs = {};  ///< of all its tokens: the entries of a list, as JSON
+  };
+
+  /// What the engine's chunk has beside the piece that is being added.
+  struct Extras {
+    std::string logprobs;  ///< the entries of a list, as JSON
+    std::string timings;   ///< llama-server's object, as JSON; empty: none
   };
 
   virtual void begin() = 0;
@@ -59,6 +67,14 @@ class AnswerWriter {
   virtual void grow(const Block& block, std::string_view piece) = 0;
   virtual void close(const Block& block) = 0;
   virtual void conclude(const End& end) = 0;
+  /// Called with llama-server's `prompt_progress`, as JSON, if the client asked for it.
+  virtual void report_progress(const std::string& /*progress*/) {}
+
+  /// Limits the alternatives for each token in log-probabilities to the request's `top_logprobs`.
+  void limit_alternatives(const Field& request);
+  [[nodiscard]] const Extras& extras() const { return extras_; }
+  /// Returns the engine's latest timings, as JSON; empty if it has sent none.
+  [[nodiscard]] const std::string& timings() const { return timings_; }
 
   void emit(std::string_view name, const std::string& json) { on_event_(name, json); }
   [[nodiscard]] const CompletionHead& head() const { return head_; }
@@ -67,6 +83,7 @@ class AnswerWriter {
 
  private:
   void begin_once();
+  void read_extras(std::string_view chunk);
   [[nodiscard]] bool belongs_to_last(const Block& piece) const;
   void add_piece(Block block, std::string_view piece);
   void add_calls(std::string_view chunk);
@@ -76,6 +93,9 @@ class AnswerWriter {
   CompletionHead head_;
   OnEvent on_event_;
   std::vector<Block> blocks_;
+  Extras extras_;
+  std::string timings_;
+  std::size_t alternatives_max_ = 0;
   std::size_t bytes_ = 0;
   bool has_begun_ = false;
 };

@@ -75,7 +75,7 @@ TEST(AnswerWriter, MessagesHaveABlockForEachPartOfTheAnswer) {
       {"type":"tool_use","id":"c1","name":"add","input":{"a":4}},
       {"type":"tool_use","id":"c2","name":"stop","input":{}}],
     "stop_reason":"tool_use","stop_sequence":null,
-    "usage":{"input_tokens":5,"output_tokens":3}})"));
+    "usage":{"input_tokens":5,"cache_read_input_tokens":0,"output_tokens":3}})"));
 }
 
 TEST(AnswerWriter, AResponseHasAnItemForEachPartOfTheAnswer) {

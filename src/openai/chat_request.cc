@@ -31,6 +31,14 @@ ApiError to_api_error(const JsonProblem& problem) {
   return {.message = problem.message, .param = problem.path, .code = {}};
 }
 
+/// Returns the error for a problem that the node finds on behalf of its engine, with the code that
+/// an engine's refusal has.
+ApiError to_engine_refusal(const JsonProblem& problem) {
+  ApiError error = to_api_error(problem);
+  error.code = to_string(FailureKind::BadRequest);
+  return error;
+}
+
 }  // namespace
 
 RequestBody::RequestBody(std::string_view json) : json_(json, kBodyLimits), bytes_(json.size()) {
@@ -45,9 +53,10 @@ Result<RequestHead, ApiError> RequestBody::head(ApiFormat api_format) {
   const Field root = json_.root();
   RequestHead head = read_head(root);
   head.generations = count_generations(root, api_format, bytes_);
+  if (json_.problem()) { return to_api_error(*json_.problem()); }
   check_bounds_once();
   if (api_format == ApiFormat::Chat) { (void)demanded_tools(root); }
-  if (json_.problem()) { return to_api_error(*json_.problem()); }
+  if (json_.problem()) { return to_engine_refusal(*json_.problem()); }
   return head;
 }
 
@@ -58,7 +67,7 @@ Result<void, ApiError> RequestBody::check_messages(ApiFormat api_format) {
   } else if (messages.is_list() && messages.size() == 0) {
     messages.complain("must be a list of at least one message");
   }
-  if (json_.problem()) { return to_api_error(*json_.problem()); }
+  if (json_.problem()) { return to_engine_refusal(*json_.problem()); }
   return {};
 }
 

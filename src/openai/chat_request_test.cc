@@ -177,6 +177,39 @@ TEST(ChatRequest, AcceptsNullAndEmptyTextsAsLlamaServerDoes) {
             std::vector<std::string>{"a"});
 }
 
+TEST(ChatRequest, ATopPOfZeroLeavesTheLikeliestToken) {
+  const double top_p = taken(body_with(R"(,"top_p":0)")).chat.sampling.top_p.value_or(1);
+  EXPECT_GT(top_p, 0) << "vLLM refuses 0";
+  EXPECT_LT(top_p, 1e-5);
+}
+
+TEST(ChatRequest, LlamaServersNameForTheLimitCountsToo) {
+  EXPECT_EQ(taken(body_with(R"(,"n_predict":7)")).chat.sampling.max_tokens, 7U);
+}
+
+TEST(ChatRequest, ARunRefusesWhatOnlyOpenAisServersDo) {
+  EXPECT_TRUE(refusal_of(body_with(R"(,"web_search_options":{})")).starts_with("web_search_"));
+  EXPECT_TRUE(refusal_of(body_with(R"(,"audio":{"voice":"ash"})")).starts_with("audio: "));
+  EXPECT_EQ(refusal_of(body_with(R"(,"modalities":["text","audio"])")),
+            "modalities[1]: must be text");
+  EXPECT_EQ(taken(body_with(R"(,"modalities":["text"])")).chat.form, nullptr);
+}
+
+TEST(ChatRequest, AnEarlierRefusalIsTextOfTheConversation) {
+  const auto request = taken(R"({"messages":[{"role":"assistant","content":null,"refusal":"No."},
+      {"role":"assistant","content":[{"type":"refusal","refusal":"Never."}]}]})");
+  EXPECT_EQ(request.chat.prompt.conversation->at(0).content, "No.");
+  EXPECT_EQ(request.chat.prompt.conversation->at(1).content, "Never.");
+}
+
+TEST(ChatRequest, TheLocalModelGetsTheResultOfAFunction) {
+  constexpr std::string_view kBody = R"({"messages":[{"role":"function","content":"3"}]})";
+  EXPECT_TRUE(RequestBody(kBody).check_messages());
+  EXPECT_FALSE(RequestBody(kBody).chat());
+  EXPECT_EQ(RequestBody(R"({"messages":[{"role":"me"}]})").check_messages().error().code,
+            "bad_request");
+}
+
 TEST(ChatRequest, NamesTheInvalidField) {
   constexpr std::string_view kTokens = ": must be a whole number from 1 to 2147483647";
   const Refused cases[]{
@@ -190,7 +223,7 @@ TEST(ChatRequest, NamesTheInvalidField) {
             "temperature: must be a number from 0 to 2");
   EXPECT_EQ(refusal_of(body_with(R"(,"temperature":"hot")")),
             "temperature: must be a number from 0 to 2");
-  EXPECT_EQ(refusal_of(body_with(R"(,"top_p":0)")), "top_p: must be over 0 and at most 1");
+  EXPECT_EQ(refusal_of(body_with(R"(,"top_p":1.5)")), "top_p: must be a number from 0 to 1");
   EXPECT_EQ(refusal_of(body_with(R"(,"stream":1)")), "stream: must be true or false");
   EXPECT_EQ(refusal_of(body_with(R"(,"stream_options":[])")), "stream_options: must be an object");
   EXPECT_EQ(refusal_of(body_with(R"(,"stop":[1])")), "stop[0]: must be text");

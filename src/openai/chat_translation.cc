@@ -7,6 +7,27 @@
 #include "prompt/chat.h"
 
 namespace murmur::openai {
+namespace {
+
+bool is_picture(const Field& part) {
+  return part["type"].text() == "input_image" || part["type"].text() == "image";
+}
+
+/// Returns the URL of a picture of OpenAI's responses or of Anthropic's messages.
+std::string url_of_picture(const Field& part) {
+  const Field source = part["source"];
+  if (source["type"].text() == "base64") {
+    std::string url = "data:";
+    url.append(source["media_type"].text().value_or("image/jpeg")).append(";base64,");
+    return url.append(source["data"].text().value_or(""));
+  }
+  const Field url = source.exists() ? source["url"] : part["image_url"];
+  if (!url.exists()) { url.complain("must be the picture's URL: a node stores no files"); }
+  return std::string(url.text().value_or(""));
+}
+
+}  // namespace
+
 Result<std::string, ApiError> to_chat_body(ApiFormat api_format, std::string_view body,
                                            Attachments attachments) {
   JsonReader reader(body, kTranslationLimits);
@@ -87,7 +108,7 @@ std::string_view text_in_part(const Field& part, Attachments attachments) {
   const bool is_text = type == "text" || type == "input_text" || type == "output_text";
   if (!is_text && attachments == Attachments::Told) { return words_for_attachment(type); }
   const bool keeps = attachments == Attachments::Kept;
-  if (!is_text && !(keeps && type == "input_image")) {
+  if (!is_text && !(keeps && is_picture(part))) {
     part["type"].complain(keeps ? "must be input_text or input_image"
                                 : "must be text: nodes send each other only text");
   }
@@ -102,6 +123,24 @@ std::string text_in(const Field& content, Attachments attachments) {
     text += text_in_part(part, attachments);
   }
   return text;
+}
+
+std::string parts_with_pictures(const std::vector<Field>& parts) {
+  if (std::none_of(parts.begin(), parts.end(), is_picture)) { return ""; }
+  JsonWriter list;
+  list.begin_array();
+  for (const Field& part : parts) {
+    list.begin_object();
+    if (is_picture(part)) {
+      list.member("type", "image_url").key("image_url").begin_object();
+      list.member("url", url_of_picture(part)).end_object();
+    } else {
+      list.member("type", "text").member("text", text_in_part(part, Attachments::Kept));
+    }
+    list.end_object();
+  }
+  list.end_array();
+  return list.take();
 }
 
 std::size_t newest_question(const std::vector<Field>& entries) {
@@ -140,10 +179,18 @@ void write_format(JsonWriter& chat, const Field& format) {
   chat.key("response_format").begin_object().key("type").raw(format["type"].json());
   if (format["type"].text() == "json_schema") {
     chat.key("json_schema").begin_object();
-    write_same_members(chat, format, {"type"});
+    // OpenAI and vLLM require a name, which Anthropic's format does not have.
+    chat.member("name", format["name"].text().value_or("answer"));
+    write_same_members(chat, format, {"type", "name"});
     chat.end_object();
   }
   chat.end_object();
+}
+
+void write_logprobs(JsonWriter& chat, const Field& alternatives) {
+  constexpr std::uint64_t kAlternativesMax = 20;
+  chat.member("logprobs", true);
+  chat.member("top_logprobs", alternatives.whole_number(0, kAlternativesMax).value_or(0));
 }
 
 void write_same_members(JsonWriter& chat, const Field& body,

@@ -20,7 +20,7 @@ enum class Attachments {
   /// Replaces them with a few words. Refuses them in the newest question, because the answer would
   /// ignore them.
   Told,
-  /// Keeps the pictures, for the node's own engine. Not for Anthropic's messages.
+  /// Keeps the pictures, for the node's own engine.
   Kept,
 };
 
@@ -74,6 +74,9 @@ class ChatMessages {
 [[nodiscard]] std::string text_in(const Field& content, Attachments attachments);
 /// Returns the text of one part.
 [[nodiscard]] std::string_view text_in_part(const Field& part, Attachments attachments);
+/// Returns a content with pictures as the parts of a chat completion, in JSON; empty if it has
+/// none.
+[[nodiscard]] std::string parts_with_pictures(const std::vector<Field>& parts);
 /// Returns the index of the last user message; the number of entries if there is none.
 [[nodiscard]] std::size_t newest_question(const std::vector<Field>& entries);
 /// Returns the role if it is a valid one; otherwise reports a problem.
@@ -85,6 +88,8 @@ void write_tool(JsonWriter& chat, const Field& tool, std::string_view name,
 void write_chosen_tool(JsonWriter& chat, const Field& name);
 /// Writes the `response_format` for another API's `format`.
 void write_format(JsonWriter& chat, const Field& format);
+/// Asks for log-probabilities, with so many `alternatives` for each token; none if that is missing.
+void write_logprobs(JsonWriter& chat, const Field& alternatives);
 /// Copies the members of `body` except those in `but`.
 void write_same_members(JsonWriter& chat, const Field& body,
                         const std::vector<std::string_view>& but);

@@ -65,12 +65,12 @@ TEST(ChatTranslation, AResponsesRequestBecomesAnEquivalentChat) {
 
 TEST(ChatTranslation, TheFormatOfAMessageIsTranslated) {
   const std::string format = R"({"type":"json_schema","schema":{"type":"object"}})";
-  for (const std::string& member : {R"("output_config":{"effort":"low","format":)" + format + "}",
+  for (const std::string& member : {R"("output_config":{"effort":"high","format":)" + format + "}",
                                     R"("output_format":)" + format}) {
     EXPECT_EQ(chat_of(ApiFormat::Messages,
                       R"({"messages":[{"role":"user","content":"Hi"}],)" + member + "}"),
               json::parse(R"({"messages":[{"role":"user","content":"Hi"}],"response_format":
-                  {"type":"json_schema","json_schema":{"schema":{"type":"object"}}}})"));
+                  {"type":"json_schema","json_schema":{"name":"answer","schema":{"type":"object"}}}})"));
   }
 }
 
@@ -159,9 +159,40 @@ TEST(ChatTranslation, TheNodesOwnEngineGetsPicturesAndReasoning) {
     {"role":"user","content":[{"type":"text","text":"Who?"},
       {"type":"image_url","image_url":{"url":"data:,"}}]},
     {"role":"assistant","content":"A cat.","reasoning_content":"hm"}])"));
+  EXPECT_FALSE(to_chat_body(
+      ApiFormat::Responses,
+      R"({"input":[{"role":"user","content":[{"type":"input_image","file_id":"f"}]}]})",
+      Attachments::Kept));
   EXPECT_FALSE(to_chat_body(ApiFormat::Responses,
                             R"({"input":[{"role":"user","content":[{"type":"input_file"}]}]})",
                             Attachments::Kept));
+}
+
+TEST(ChatTranslation, TheNodesOwnEngineGetsThoseOfAnthropicsMessagesToo) {
+  const auto chat = to_chat_body(ApiFormat::Messages, R"({"messages":[
+    {"role":"assistant","content":[{"type":"thinking","thinking":"hm"},
+      {"type":"tool_use","id":"t","name":"look","input":{}}]},
+    {"role":"user","content":[
+      {"type":"tool_result","tool_use_id":"t","content":[
+        {"type":"image","source":{"type":"url","url":"data:,"}}]},
+      {"type":"image","source":{"type":"base64","media_type":"image/png","data":"AA=="}},
+      {"type":"text","text":"Who?"}]}]})",
+                                 Attachments::Kept);
+  const json::value messages = json::parse(*chat).at("messages");
+  EXPECT_EQ(messages.at(0).at("reasoning_content"), "hm");
+  EXPECT_EQ(messages.at(1).at("content").at(0).at("image_url").at("url"), "data:,");
+  EXPECT_EQ(messages.at(2).at("content"), json::parse(R"([
+    {"type":"image_url","image_url":{"url":"data:image/png;base64,AA=="}},
+    {"type":"text","text":"Who?"}])"));
+}
+
+TEST(ChatTranslation, AResponseCanAskForLogProbabilities) {
+  const json::value included =
+      chat_of(ApiFormat::Responses, R"({"input":"x","include":["message.output_text.logprobs"]})");
+  EXPECT_EQ(included.at("logprobs"), true);
+  EXPECT_EQ(included.at("top_logprobs"), 0);
+  EXPECT_EQ(chat_of(ApiFormat::Responses, R"({"input":"x","top_logprobs":3})").at("top_logprobs"),
+            3);
 }
 
 TEST(ChatTranslation, PicturesAndServerToolsAreAccepted) {

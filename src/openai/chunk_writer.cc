@@ -201,7 +201,7 @@ std::string completion_json(const CompletionHead& head, const Completion& comple
   out.member("index", std::uint64_t{0}).key("message").begin_object();
   out.member("role", "assistant").member("content", completion.text);
   if (!completion.reasoning.empty()) { out.member("reasoning_content", completion.reasoning); }
-  out.end_object().key("logprobs").null();
+  out.key("refusal").null().end_object().key("logprobs").null();
   out.member("finish_reason", name_of(completion.finish));
   out.end_object().end_array();
   write_usage(out, completion.usage);

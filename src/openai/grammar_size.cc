@@ -6,9 +6,6 @@
 namespace murmur::openai {
 namespace {
 
-/// llama.cpp refuses more repetitions, and treats a larger upper bound as none.
-constexpr std::uint64_t kRepetitionsMax = 2'000;
-
 class Scanner {
  public:
   explicit Scanner(std::string_view text) : text_(text) {}
@@ -71,11 +68,14 @@ class Scanner {
   /// Returns the larger number of "{m,n}".
   std::uint64_t repetitions() {
     std::uint64_t most = 0;
+    bool is_least = true;
     while (at_ < text_.size() && text_[at_] != '}') {
       std::uint64_t number = 0;
       const char* const begin = text_.data() + at_;
       const auto [end, ec] = std::from_chars(begin, text_.data() + text_.size(), number);
-      if (ec == std::errc::result_out_of_range) { number = kRepetitionsMax; }
+      if (ec == std::errc::result_out_of_range) { number = UINT64_MAX; }
+      is_least = is_least && *begin != ',';
+      if (is_least) { size_.least_repetitions = std::max(size_.least_repetitions, number); }
       number = std::min(number, kRepetitionsMax);
       size_.is_endless = size_.is_endless || (end != begin && number < most);
       most = std::max(most, number);

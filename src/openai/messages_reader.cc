@@ -2,17 +2,11 @@
 #include <array>
 
 #include "openai/chat_translation.h"
+#include "openai/messages_blocks.h"
 
 // Anthropic's documentation, "Create a message".
 namespace murmur::openai {
 namespace {
-
-/// Returns whether the block is a model's reasoning, or a call or result of a tool on Anthropic's
-/// servers.
-bool is_of_server(std::string_view type) {
-  return type == "thinking" || type == "redacted_thinking" || type == "server_tool_use" ||
-         type.ends_with("_tool_result");
-}
 
 /// Returns whether the client runs this tool of Anthropic's. Only Anthropic's models know its
 /// parameters.
@@ -27,7 +21,7 @@ bool is_for_client(std::string_view type) {
 void add_blocks(std::string_view role, const Field& content, Attachments in_texts,
                 Attachments in_results, ChatMessages& messages) {
   std::string text;
-  bool has_text = false;
+  std::vector<Field> parts;
   for (const Field& block : content.items(kEntriesMax)) {
     const std::string_view type = block["type"].text().value_or("");
     if (type == "tool_use") {
@@ -36,13 +30,20 @@ void add_blocks(std::string_view role, const Field& content, Attachments in_text
     } else if (type == "tool_result") {
       messages.add_result(block["tool_use_id"].text().value_or(""),
                           text_in(block["content"], in_results));
+      if (in_results == Attachments::Kept && block["content"].is_list()) {
+        messages.set_parts(parts_with_pictures(block["content"].items(kEntriesMax)));
+      }
+    } else if (type == "thinking" && in_texts == Attachments::Kept) {
+      messages.add_reasoning(block["thinking"].text().value_or(""));
     } else if (!is_of_server(type)) {
-      if (has_text) { text += '\n'; }
+      if (!parts.empty()) { text += '\n'; }
       text += text_in_part(block, in_texts);
-      has_text = true;
+      parts.push_back(block);
     }
   }
-  if (has_text) { messages.add_text(role, text); }
+  if (parts.empty()) { return; }
+  messages.add_text(role, text);
+  if (in_texts == Attachments::Kept) { messages.set_parts(parts_with_pictures(parts)); }
 }
 
 /// Returns the system text without Claude Code's first line, which is meant for Anthropic's
@@ -100,6 +101,11 @@ void write_messages_thinking(JsonWriter& chat, const Field& body) {
   if (thinking["budget_tokens"].exists() && !body["thinking_budget_tokens"].exists()) {
     chat.key("thinking_budget_tokens").raw(thinking["budget_tokens"].json());
   }
+  // Anthropic's default is "high". From there on, a model thinks as much as it does by default.
+  const std::string_view effort = body["output_config"]["effort"].text().value_or("");
+  if ((effort == "low" || effort == "medium") && !body["reasoning_effort"].exists()) {
+    chat.member("reasoning_effort", effort);
+  }
 }
 
 }  // namespace
@@ -113,7 +119,8 @@ void translate_messages(const Field& body, Attachments attachments, JsonWriter& 
     const Field& message = given[i];
     const Field content = message["content"];
     if (content.is_list()) {
-      const Attachments in_texts = i == newest ? Attachments::Refused : attachments;
+      const bool would_be_ignored = i == newest && attachments == Attachments::Told;
+      const Attachments in_texts = would_be_ignored ? Attachments::Refused : attachments;
       add_blocks(role_of(message), content, in_texts, attachments, messages);
     } else {
       messages.add_text(role_of(message), content.text().value_or(""));

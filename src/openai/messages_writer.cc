@@ -81,6 +81,7 @@ class MessagesWriter final : public AnswerWriter {
 
   static void write_usage(JsonWriter& out, const prompt::Usage& usage) {
     out.key("usage").begin_object().member("input_tokens", usage.prompt_tokens);
+    out.member("cache_read_input_tokens", std::uint64_t{0});  // input_tokens includes them
     out.member("output_tokens", usage.completion_tokens).end_object();
   }
 

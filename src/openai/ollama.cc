@@ -44,6 +44,12 @@ std::string to_ollama_json(const ApiError& error) {
 
 std::optional<std::string> answer_to_load(ApiFormat api_format, const Field& body,
                                           std::int64_t now_s) {
+  if (api_format == ApiFormat::OllamaEmbeddings) {
+    if (!body["input"].is_list() || body["input"].size() > 0) { return std::nullopt; }
+    JsonWriter out;
+    out.begin_object().member("model", body["model"].text().value_or(""));
+    return out.key("embeddings").raw("[]").end_object().take();
+  }
   const bool is_chat = api_format == ApiFormat::OllamaChat;
   const Field question = body[is_chat ? "messages" : "prompt"];
   const bool is_empty = !question.exists() || (question.is_text() && question.size() == 0) ||
@@ -58,7 +64,8 @@ std::optional<std::string> answer_to_load(ApiFormat api_format, const Field& bod
   } else {
     out.member("response", "");
   }
-  const bool unloads = body["keep_alive"].if_number() == 0.0;
+  const bool unloads =
+      body["keep_alive"].if_number() == 0.0 || body["keep_alive"].json() == R"("0s")";
   out.member("done_reason", unloads ? "unload" : "load").member("done", true).end_object();
   return out.take();
 }

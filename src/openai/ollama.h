@@ -30,7 +30,8 @@ namespace murmur::openai {
 [[nodiscard]] std::string to_ollama_json(const ApiError& error);
 
 /// Returns the answer to a request without a question, with which clients load a model before they
-/// need it, or unload it. Returns nothing if there is a question. Requires a valid body.
+/// need it, or unload it. Returns nothing if there is a question, or a text to embed. Requires a
+/// valid body.
 [[nodiscard]] std::optional<std::string> answer_to_load(ApiFormat api_format, const Field& body,
                                                         std::int64_t now_s);
 

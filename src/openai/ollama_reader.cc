@@ -3,6 +3,8 @@
 
 #include "openai/chat_translation.h"
 #include "openai/ollama.h"
+#include "openai/ollama_context.h"
+#include "openai/request_bounds.h"
 #include "openai/request_fields.h"
 
 // Ollama's documentation, "Generate a chat completion" and "Generate a completion".
@@ -11,14 +13,13 @@ namespace {
 
 /// The options that a chat completion has under the same name. Ollama's others concern the loading
 /// of a model, such as `num_ctx`, and have no effect.
-constexpr std::array<std::string_view, 14> kSameOptions{"temperature",
+constexpr std::array<std::string_view, 13> kSameOptions{"temperature",
                                                         "seed",
                                                         "stop",
                                                         "top_k",
                                                         "top_p",
                                                         "min_p",
                                                         "typical_p",
-                                                        "repeat_last_n",
                                                         "repeat_penalty",
                                                         "presence_penalty",
                                                         "frequency_penalty",
@@ -67,7 +68,7 @@ std::string picture_url(std::string_view base64) {
   return std::string(is_jpeg ? "data:image/jpeg;base64," : "data:image/png;base64,").append(base64);
 }
 
-std::string parts_with_pictures(std::string_view text, const std::vector<Field>& pictures) {
+std::string parts_of_ollama(std::string_view text, const std::vector<Field>& pictures) {
   JsonWriter parts;
   parts.begin_array();
   if (!text.empty()) {
@@ -81,9 +82,10 @@ std::string parts_with_pictures(std::string_view text, const std::vector<Field>&
   return parts.take();
 }
 
-/// Adds a message with a text and perhaps pictures (`images`).
+/// Adds a message with a text and perhaps pictures (`images`). `call_id` is for a tool's result.
 void add_illustrated(std::string_view role, std::string text, const Field& images,
-                     Attachments attachments, ChatMessages& messages) {
+                     Attachments attachments, ChatMessages& messages,
+                     std::string_view call_id = {}) {
   const std::vector<Field> pictures = images.items(kEntriesMax);
   if (!pictures.empty() && attachments == Attachments::Refused) {
     images.complain(
@@ -95,9 +97,13 @@ void add_illustrated(std::string_view role, std::string text, const Field& image
       text += words_for_attachment("image");
     }
   }
-  messages.add_text(role, text);
+  if (role == "tool") {
+    messages.add_result(call_id, text);
+  } else {
+    messages.add_text(role, text);
+  }
   if (!pictures.empty() && attachments == Attachments::Kept) {
-    messages.set_parts(parts_with_pictures(text, pictures));
+    messages.set_parts(parts_of_ollama(text, pictures));
   }
 }
 
@@ -105,7 +111,10 @@ void add_ollama_message(const Field& message, Attachments attachments, CallIds& 
                         ChatMessages& messages) {
   const std::string_view role = role_of(message);
   const std::string_view text = message["content"].text().value_or("");
-  if (role == "tool") { return messages.add_result(ids.of_result(message), text); }
+  if (role == "tool") {
+    return add_illustrated(role, std::string(text), message["images"], attachments, messages,
+                           ids.of_result(message));
+  }
   if (role == "assistant") { messages.add_reasoning(message["thinking"].text().value_or("")); }
   add_illustrated(role, std::string(text), message["images"], attachments, messages);
   for (const Field& call : message["tool_calls"].items(kEntriesMax)) {
@@ -120,6 +129,13 @@ void add_ollama_message(const Field& message, Attachments attachments, CallIds& 
 void write_ollama_options(JsonWriter& chat, const Field& options) {
   for (const std::string_view name : kSameOptions) {
     if (options[name].exists()) { chat.key(name).raw(options[name].json()); }
+  }
+  // -1 stands for the whole context, which llama.cpp takes only as a number of tokens.
+  const Field window = options["repeat_last_n"];
+  if (window.if_number() == -1.0) {
+    chat.member("repeat_last_n", std::uint64_t{kPenaltyTokensMax});
+  } else if (window.exists()) {
+    chat.key("repeat_last_n").raw(window.json());
   }
   // Ollama writes "no limit" as a negative number.
   const Field limit = options["num_predict"];
@@ -153,6 +169,22 @@ void write_thinking(JsonWriter& chat, const Field& think) {
   }
 }
 
+/// Writes a prompt that gets no chat template: one that is `raw`, or the text before a `suffix`.
+void write_bare_prompt(const Field& body, bool fills_gap, JsonWriter& chat) {
+  const std::string why =
+      std::string("would have no effect together with ") + (fills_gap ? "suffix" : "raw");
+  for (const std::string_view name : {"system", "images", "context", "suffix"}) {
+    if (body[name].size() > 0 && !(fills_gap && name == "suffix")) { body[name].complain(why); }
+  }
+  if (body["logprobs"].boolean().value_or(false)) { body["logprobs"].complain(why); }
+  chat.member(fills_gap ? "input_prefix" : "prompt", body["prompt"].text().value_or(""));
+  if (fills_gap) {
+    chat.member("input_suffix", body["suffix"].text().value_or(""));
+  } else {
+    chat.member("raw", true);  // for an engine that is a real Ollama
+  }
+}
+
 void write_prompt(const Field& body, Attachments attachments, JsonWriter& chat) {
   if (body["template"].size() > 0) {
     body["template"].complain("is not supported: it must be empty");
@@ -165,13 +197,13 @@ void write_prompt(const Field& body, Attachments attachments, JsonWriter& chat) 
       body[fills_gap ? "suffix" : "raw"].complain(
           "works only with the model local: the other models have other templates");
     }
-    chat.member(fills_gap ? "input_prefix" : "prompt", text);
-    if (fills_gap) { chat.member("input_suffix", body["suffix"].text().value_or("")); }
-    return;
+    return write_bare_prompt(body, fills_gap, chat);
   }
   ChatMessages messages;
-  if (body["system"].size() > 0) {
-    messages.add_text("system", body["system"].text().value_or(""));
+  const OllamaContext context = read_ollama_context(body);
+  if (!context.system.empty()) { messages.add_text("system", context.system); }
+  for (std::size_t i = 0; i < context.turns.size(); ++i) {
+    messages.add_text(i % 2 == 0 ? "user" : "assistant", context.turns[i]);
   }
   const bool keeps = attachments == Attachments::Kept;
   add_illustrated("user", std::string(text), body["images"],
@@ -200,12 +232,14 @@ void translate_ollama(ApiFormat api_format, const Field& body, Attachments attac
     write_prompt(body, attachments, chat);
   } else {
     write_messages(body, attachments, chat);
-    if (body["truncate"].boolean().value_or(true)) { chat.member("truncation", "auto"); }
   }
+  const bool has_turns = api_format == ApiFormat::OllamaChat || body["context"].size() > 0;
+  if (has_turns && body["truncate"].boolean().value_or(true)) { chat.member("truncation", "auto"); }
+  if (body["logprobs"].boolean().value_or(false)) { write_logprobs(chat, body["top_logprobs"]); }
   if (body["tools"].size() > 0) { chat.key("tools").raw(body["tools"].json()); }
   write_ollama_format(chat, body["format"], engine_format(api_format, body) != ApiFormat::Chat);
   write_ollama_options(chat, body["options"]);
-  write_thinking(chat, body["think"]);
+  if (engine_format(api_format, body) == ApiFormat::Chat) { write_thinking(chat, body["think"]); }
   for (const std::string_view name : {"model", "murmur"}) {
     if (body[name].exists()) { chat.key(name).raw(body[name].json()); }
   }

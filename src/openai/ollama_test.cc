@@ -81,7 +81,8 @@ TEST(OllamaReader, ARawPromptReachesOnlyTheLocalModelAndWithoutAChat) {
   EXPECT_EQ(engine_format(ApiFormat::OllamaPrompt, RequestBody(R"({"prompt":"Hi"})").root()),
             ApiFormat::Chat);
   EXPECT_EQ(chat_from(ApiFormat::OllamaPrompt, body, Attachments::Kept),
-            json::parse(R"({"prompt":"<s>Hi","json_schema":{"type":"object"},"stream":true})"));
+            json::parse(R"({"prompt":"<s>Hi","raw":true,"json_schema":{"type":"object"},
+                            "stream":true})"));
   EXPECT_EQ(refused_field(ApiFormat::OllamaPrompt, body), "raw");
   EXPECT_EQ(refused_field(ApiFormat::OllamaPrompt, R"({"prompt":"a","suffix":"b"})"), "suffix");
 }

@@ -1,9 +1,12 @@
 #include <algorithm>
+#include <optional>
 
 #include "openai/answer_writer.h"
 #include "openai/json_reader.h"
 #include "openai/json_writer.h"
 #include "openai/ollama.h"
+#include "openai/ollama_context.h"
+#include "openai/request_fields.h"
 #include "openai/run_report.h"
 
 // Ollama's documentation, "Generate a chat completion" and "Generate a completion".
@@ -17,16 +20,31 @@ struct OllamaContent {
   std::string text = {};
   std::string thinking = {};
   std::string calls = {};  ///< the entries of a list, as JSON
+  std::string logprobs = {};  ///< the same
 };
+
+/// Returns the conversation up to the request's prompt; nothing if its answer has no `context`.
+std::optional<OllamaContext> context_with_prompt(ApiFormat api_format, const Field& request) {
+  const bool has_context = api_format == ApiFormat::OllamaPrompt &&
+                           engine_format(api_format, request) == ApiFormat::Chat;
+  if (!has_context) { return std::nullopt; }
+  OllamaContext context = read_ollama_context(request);
+  std::string& prompt = context.turns.emplace_back(request["prompt"].text().value_or(""));
+  if (request["images"].size() > 0) { prompt.append("\n").append(words_for_attachment("image")); }
+  return context;
+}
 
 /// Writes an object for each piece of a stream, or one for the whole answer. The last one has the
 /// numbers of tokens and the times.
 class OllamaWriter final : public AnswerWriter {
  public:
-  OllamaWriter(CompletionHead head, bool is_chat, bool streams, OnEvent on_event)
+  OllamaWriter(CompletionHead head, ApiFormat api_format, const Field& request, OnEvent on_event)
       : AnswerWriter(std::move(head), std::move(on_event)),
-        is_chat_(is_chat),
-        streams_(streams) {}
+        is_chat_(api_format == ApiFormat::OllamaChat),
+        streams_(request["stream"].boolean().value_or(true)),
+        context_(context_with_prompt(api_format, request)) {
+    limit_alternatives(request);
+  }
 
   void fail(const ApiError& error) override { emit("", to_ollama_json(error)); }
 
@@ -36,20 +54,26 @@ class OllamaWriter final : public AnswerWriter {
 
   void grow(const Block& block, std::string_view piece) override {
     if (!streams_ || block.kind == Kind::Call) { return; }
-    OllamaContent content;
+    OllamaContent content{.logprobs = extras().logprobs};
     (block.kind == Kind::Text ? content.text : content.thinking) = piece;
     send(content);
   }
 
   /// Ollama sends a tool call in one piece.
   void close(const Block& block) override {
-    if (streams_ && block.kind == Kind::Call) { send({.calls = call_json(block)}); }
+    if (streams_ && block.kind == Kind::Call) {
+      send({.calls = call_json(block), .logprobs = block.logprobs});
+    }
   }
 
   void conclude(const End& end) override {
     JsonWriter out = object_with(streams_ ? OllamaContent() : whole());
     const bool is_cut = end.finish == prompt::FinishReason::Length;
     out.member("done", true).member("done_reason", is_cut ? "length" : "stop");
+    if (context_) {
+      context_->turns.push_back(whole().text);
+      out.key("context").raw(to_json(*context_));
+    }
     const prompt::Timings& timings = end.timings;
     write_time(out, "total_duration", timings.queue_wait + timings.service_time);
     out.member("load_duration", std::int64_t{0});
@@ -82,6 +106,8 @@ class OllamaWriter final : public AnswerWriter {
   [[nodiscard]] OllamaContent whole() const {
     OllamaContent content;
     for (const Block& block : blocks()) {
+      if (!content.logprobs.empty() && !block.logprobs.empty()) { content.logprobs += ','; }
+      content.logprobs += block.logprobs;
       switch (block.kind) {
         case Kind::Notes: content.thinking += block.text; break;
         case Kind::Text: content.text += block.text; break;
@@ -103,6 +129,7 @@ class OllamaWriter final : public AnswerWriter {
     if (!content.thinking.empty()) { out.member("thinking", content.thinking); }
     if (!content.calls.empty()) { out.key("tool_calls").raw("[" + content.calls + "]"); }
     if (is_chat_) { out.end_object(); }
+    if (!content.logprobs.empty()) { out.key("logprobs").raw("[" + content.logprobs + "]"); }
     return out;
   }
 
@@ -113,6 +140,7 @@ class OllamaWriter final : public AnswerWriter {
 
   bool is_chat_;
   bool streams_;
+  std::optional<OllamaContext> context_;
 };
 
 }  // namespace
@@ -121,9 +149,8 @@ std::unique_ptr<AnswerWriter> make_ollama_writer(ApiFormat api_format, Completio
                                                  std::string_view request,
                                                  AnswerWriter::OnEvent on_event) {
   JsonReader reader(request, kOllamaAnswerLimits);
-  const bool streams = reader.root()["stream"].boolean().value_or(true);
-  return std::make_unique<OllamaWriter>(std::move(head), api_format == ApiFormat::OllamaChat,
-                                        streams, std::move(on_event));
+  return std::make_unique<OllamaWriter>(std::move(head), api_format, reader.root(),
+                                        std::move(on_event));
 }
 
 }  // namespace murmur::openai

@@ -1,5 +1,6 @@
 #include "openai/chat_request.h"
 #include "openai/json_writer.h"
+#include "wire/abilities.h"
 
 namespace murmur::openai {
 namespace {
@@ -51,9 +52,12 @@ std::string proposal_body(const wire::Propose& propose) {
   write_sampling(out, propose.sampling);
   if (propose.sampling.truncates) { out.member("truncation", "auto"); }
   if (propose.form) { out.raw_members(propose.form->fields); }
-  if (propose.prompt.proposals && !propose.prompt.proposals->empty()) {
+  const bool has_proposals = propose.prompt.proposals && !propose.prompt.proposals->empty();
+  const bool needs_ability = wire::needed_for(propose.sampling, propose.form).any();
+  if (has_proposals || needs_ability) {
     out.key("murmur").begin_object();
-    write_texts(out, "proposals", *propose.prompt.proposals);
+    if (has_proposals) { write_texts(out, "proposals", *propose.prompt.proposals); }
+    if (needs_ability) { out.member(wire::kAbilityProbe, false); }
     out.end_object();
   }
   out.end_object();

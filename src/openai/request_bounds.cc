@@ -68,6 +68,9 @@ void grammar(const Field& field, std::size_t max_bytes) {
     field.complain("must be GBNF: this engine does not support llguidance");
   }
   if (size.is_endless) { field.complain("has a repetition {m,n} with m > n"); }
+  if (size.least_repetitions > kRepetitionsMax) {
+    field.complain("has a repetition {m} or {m,n} with m > " + std::to_string(kRepetitionsMax));
+  }
   if (size.depth > kGrammarDepthMax) { refuse_more(field, kGrammarDepthMax, "nested brackets"); }
   if (size.rules > kGrammarRulesMax) {
     refuse_more(field, kGrammarRulesMax, "rules, alternatives and brackets");
@@ -77,7 +80,9 @@ void grammar(const Field& field, std::size_t max_bytes) {
   }
 }
 
-void schema(const Field& field, std::size_t /*max*/) { check_schema(field); }
+void schema(const Field& field, std::size_t /*max*/) { check_schema(field, SchemaUse::Answer); }
+
+void parameters(const Field& field, std::size_t /*max*/) { check_schema(field, SchemaUse::Tool); }
 
 void internal(const Field& field, std::size_t /*max*/) {
   if (field.exists()) { field.complain("is internal to llama-server and cannot be set"); }
@@ -94,8 +99,8 @@ struct Bound {
 constexpr std::size_t kMiB = 1U << 20U;
 constexpr std::array kBounds{
     // Memory that is allocated and cleared for each job, whatever the context.
-    Bound{"repeat_last_n", at_most, kMiB, "llama_sampler_init_penalties"},
-    Bound{"dry_penalty_last_n", at_most, kMiB, "llama_sampler_init_dry"},
+    Bound{"repeat_last_n", at_most, kPenaltyTokensMax, "llama_sampler_init_penalties"},
+    Bound{"dry_penalty_last_n", at_most, kPenaltyTokensMax, "llama_sampler_init_dry"},
     // Stored for each token until the answer is complete.
     Bound{"n_probs", at_most, 100, "populate_token_probs"},
     Bound{"logprobs", at_most, 100, "populate_token_probs"},
@@ -112,9 +117,9 @@ constexpr std::array kBounds{
     Bound{"response_format.schema", schema, 0, "json_schema_to_grammar"},
     Bound{"response_format.json_schema.schema", schema, 0, "json_schema_to_grammar"},
     Bound{"tools", entries, 500, "common_chat_templates_apply"},
-    Bound{"tools[].function.parameters", schema, 0, "common_chat_templates_apply"},
-    Bound{"tools[].parameters", schema, 0, "server_chat_convert_responses_to_chatcmpl"},
-    Bound{"tools[].input_schema", schema, 0, "server_chat_convert_anthropic_to_oai"},
+    Bound{"tools[].function.parameters", parameters, 0, "common_chat_templates_apply"},
+    Bound{"tools[].parameters", parameters, 0, "server_chat_convert_responses_to_chatcmpl"},
+    Bound{"tools[].input_schema", parameters, 0, "server_chat_convert_anthropic_to_oai"},
     // One of llama.cpp's regular expressions recurses for each character.
     Bound{"tools[].function.name", size, 500, "common_grammar_builder"},
     Bound{"tools[].name", size, 500, "common_grammar_builder"},

@@ -16,6 +16,7 @@ std::string told_of(std::string_view name, std::string_view value) {
   const auto head = RequestBody(body).head();
   if (head) { return "taken"; }
   EXPECT_EQ(head.error().status, 400U);
+  EXPECT_EQ(head.error().code, "bad_request");
   EXPECT_TRUE(head.error().param.starts_with(name)) << head.error().param;
   return head.error().message.substr(head.error().param.size() + 2);
 }
@@ -75,6 +76,10 @@ TEST(RequestBounds, AGrammarHasADepthANumberOfRulesAndALength) {
             "must have at most 200000 characters, counting repetitions in full");
   EXPECT_EQ(told("root ::= [a-z]{1,3} [a-z]{2} [a-z]{4,}"), "taken");
   EXPECT_EQ(told("root ::= [a-z]{3,1}"), "has a repetition {m,n} with m > n");
+  for (const std::string count : {"{200001}", "{ 2001 ,}", "{99999999999999999999999}"}) {
+    EXPECT_EQ(told("root ::= [a-z]" + count), "has a repetition {m} or {m,n} with m > 2000");
+  }
+  EXPECT_EQ(told("root ::= [a-z]{2000} [a-z]{1,5000}"), "taken");
   EXPECT_EQ(told("%llguidance {}"), "must be GBNF: this engine does not support llguidance");
 }
 

@@ -65,6 +65,7 @@ constexpr std::string_view kNoMessages = "must be a list of at least one message
 enum class Content { TextOnly, Any };
 
 std::string part_text(const Field& part, Content allowed) {
+  if (part["type"].text() == "refusal") { return std::string(part["refusal"].text().value_or("")); }
   const bool is_text = part["type"].text() == "text";
   if (!is_text && allowed == Content::Any) {
     return std::string(words_for_attachment(part["type"].text().value_or("")));
@@ -88,6 +89,9 @@ std::string read_content(const Field& message, prompt::Role role, Content allowe
   const Field content = message["content"];
   if (content.is_list()) { return join_parts(content, allowed); }
   if (content.is_text()) { return std::string(*content.text()); }
+  if (!content.exists() && message["refusal"].is_text()) {
+    return std::string(*message["refusal"].text());
+  }
   // Null is the result of a tool that returns nothing. An assistant that called a tool may omit it.
   const std::vector<std::string_view> keys = message.keys();
   const bool is_there = std::find(keys.begin(), keys.end(), "content") != keys.end();
@@ -140,15 +144,17 @@ std::optional<std::uint64_t> read_limit(const Field& tokens) {
 std::optional<std::uint32_t> read_max_tokens(const Field& body) {
   const auto older = read_limit(body["max_tokens"]);
   const auto newer = read_limit(body["max_completion_tokens"]);
-  const auto tokens = newer ? newer : older;
+  const auto llamas = read_limit(body["n_predict"]);
+  const auto tokens = newer ? newer : (older ? older : llamas);
   if (!tokens) { return std::nullopt; }
   return static_cast<std::uint32_t>(*tokens);
 }
 
 std::optional<double> read_top_p(const Field& field) {
+  // 0 leaves only the likeliest token. So does this value, which vLLM and older nodes accept too.
+  constexpr double kTopPMin = 1e-6;
   const std::optional<double> top_p = field.number(0, 1);
-  if (top_p && *top_p <= 0) { field.complain("must be over 0 and at most 1"); }
-  return top_p;
+  return top_p == 0.0 ? kTopPMin : top_p;
 }
 
 std::vector<std::string> read_stop(const Field& stop) {
@@ -217,6 +223,18 @@ void refuse_unknown_options(const Field& murmur) {
   }
 }
 
+/// Refuses the fields for which OpenAI's servers do more than run a model that writes text.
+void refuse_services(const Field& body) {
+  for (const std::string_view name : {"audio", "web_search_options", "moderation"}) {
+    if (body[name].exists()) {
+      body[name].complain("is not supported: the models of a node only write text; leave it out");
+    }
+  }
+  for (const Field& kind : body["modalities"].items(kPartsMax)) {
+    if (kind.text() != "text") { kind.complain("must be text"); }
+  }
+}
+
 }  // namespace
 
 std::string_view words_for_attachment(std::string_view type) {
@@ -224,11 +242,21 @@ std::string_view words_for_attachment(std::string_view type) {
                                          : "(a picture that cannot be shown here)";
 }
 
+std::size_t count_attachment_words(std::string_view text) {
+  std::size_t count = 0;
+  for (const std::string_view words : {words_for_attachment("image"), words_for_attachment("")}) {
+    for (auto at = text.find(words); at != text.npos; at = text.find(words, at + 1)) { ++count; }
+  }
+  return count;
+}
+
 void check_conversation(const Field& messages) {
   const std::vector<Field> items = messages.items(kMessagesMax);
   for (const Field& message : items) {
-    const prompt::Role role = read_role(message).value_or(prompt::Role::User);
-    (void)read_content(message, role, Content::Any);
+    // The role of a function's result in OpenAI's older form; the model's template decides on it.
+    const bool is_result = message["role"].is_text() && message["role"].text() == "function";
+    const auto role = is_result ? prompt::Role::Tool : read_role(message);
+    (void)read_content(message, role.value_or(prompt::Role::User), Content::Any);
   }
   if (items.empty()) { messages.complain(kNoMessages); }
 }
@@ -292,6 +320,7 @@ prompt::AnswerFormPtr read_form(const Field& body) {
   if (body["functions"].exists()) {
     body["functions"].complain("is OpenAI's older form, which is not supported; send tools");
   }
+  refuse_services(body);
   prompt::AnswerForm form;
   form.choices =
       static_cast<std::uint32_t>(body["n"].whole_number(1, prompt::kChoicesMax).value_or(1));

@@ -11,15 +11,17 @@ namespace murmur::openai {
 /// Returns the text that replaces a picture or a file for other models; `type` is the type of its
 /// part.
 [[nodiscard]] std::string_view words_for_attachment(std::string_view type);
+/// Returns how often a text or a JSON body has such words.
+[[nodiscard]] std::size_t count_attachment_words(std::string_view text);
 
 /// Reads `messages`.
 [[nodiscard]] prompt::ConversationPtr read_conversation(const Field& messages);
-/// Checks `messages` in the same way, but accepts pictures and files: the node's own model may
-/// understand them.
+/// Checks `messages` in the same way, but accepts pictures, files and the role `function`: the
+/// node's own model may understand them.
 void check_conversation(const Field& messages);
-/// Reads max_tokens or max_completion_tokens, which has priority; temperature, top_p, seed, stop;
-/// and, as JSON, the other fields for samplers and chat templates. Token numbers are a problem,
-/// because they differ between models.
+/// Reads max_tokens or max_completion_tokens, which has priority, or else n_predict; temperature,
+/// top_p, seed, stop; and, as JSON, the other fields for samplers and chat templates. Token numbers
+/// are a problem, because they differ between models.
 [[nodiscard]] prompt::Sampling read_sampling(const Field& body);
 /// Reads `murmur`. An unknown member is a problem, because a typo would change the run.
 [[nodiscard]] RunOptions read_run_options(const Field& murmur);

@@ -31,23 +31,7 @@ bool says_nothing(std::string_view type) {
 
 /// Gives the newest message the pictures of its content, if there are any.
 void add_pictures(const Field& content, ChatMessages& messages) {
-  const auto is_picture = [](const Field& part) { return part["type"].text() == "input_image"; };
-  const auto parts = content.is_list() ? content.items(kEntriesMax) : std::vector<Field>();
-  if (std::none_of(parts.begin(), parts.end(), is_picture)) { return; }
-  JsonWriter list;
-  list.begin_array();
-  for (const Field& part : parts) {
-    list.begin_object();
-    if (is_picture(part)) {
-      list.member("type", "image_url").key("image_url").begin_object();
-      list.key("url").raw(part["image_url"].json()).end_object();
-    } else {
-      list.member("type", "text").member("text", text_in_part(part, Attachments::Kept));
-    }
-    list.end_object();
-  }
-  list.end_array();
-  messages.set_parts(list.take());
+  if (content.is_list()) { messages.set_parts(parts_with_pictures(content.items(kEntriesMax))); }
 }
 
 void add_item(const Field& item, Attachments in_texts, Attachments in_results,
@@ -69,7 +53,9 @@ void add_item(const Field& item, Attachments in_texts, Attachments in_results,
     messages.add_result(text_at("call_id"), text_in(item["output"], in_results));
     if (in_results == Attachments::Kept) { add_pictures(item["output"], messages); }
   } else if (type == "reasoning") {
-    messages.add_reasoning(item["content"].first()["text"].text().value_or(""));
+    for (const Field& part : item["content"].items(kEntriesMax)) {
+      messages.add_reasoning(part["text"].text().value_or(""));
+    }
   } else if (type == "item_reference") {
     item["type"].complain(
         "must not be item_reference, because a node stores nothing: set store to false, so that "
@@ -147,6 +133,17 @@ void refuse_stored(const Field& body) {
   }
 }
 
+void write_response_logprobs(JsonWriter& chat, const Field& body) {
+  const auto is_logprobs = [](const Field& name) {
+    return name.text() == "message.output_text.logprobs";
+  };
+  const Field alternatives = body["top_logprobs"];
+  if (alternatives.if_number().value_or(0) > 0 ||
+      std::ranges::any_of(body["include"].items(kEntriesMax), is_logprobs)) {
+    write_logprobs(chat, alternatives);
+  }
+}
+
 }  // namespace
 
 void translate_response(const Field& body, Attachments attachments, JsonWriter& chat) {
@@ -179,10 +176,14 @@ void translate_response(const Field& body, Attachments attachments, JsonWriter& 
   if (effort.exists() && !body["reasoning_effort"].exists()) {
     chat.key("reasoning_effort").raw(effort.json());
   }
+  if (body["text"]["verbosity"].exists() && !body["verbosity"].exists()) {
+    chat.key("verbosity").raw(body["text"]["verbosity"].json());
+  }
+  write_response_logprobs(chat, body);
   write_same_members(chat, body,
                      {"input", "instructions", "messages", "tools", "tool_choice", "text",
                       "response_format", "max_output_tokens", "max_tokens", "reasoning", "metadata",
-                      "n", "stream_options", "include", "top_logprobs", "store"});
+                      "n", "stream_options", "include", "logprobs", "top_logprobs", "store"});
 }
 
 }  // namespace murmur::openai

@@ -5,6 +5,7 @@
 #include "openai/answer_writer.h"
 #include "openai/json_reader.h"
 #include "openai/json_writer.h"
+#include "openai/member_edit.h"
 #include "openai/response_tools.h"
 #include "openai/run_report.h"
 
@@ -25,6 +26,20 @@ constexpr std::array kRepeated{std::pair{"instructions", "null"},
                                std::pair{"tools", "[]"},
                                std::pair{"top_p", "null"}};
 
+/// Returns the request's tools with the members that a request may omit and a response must have.
+std::string repeated_tools(const Field& tools) {
+  JsonWriter out;
+  out.begin_array();
+  for (const Field& tool : tools.items(tools.size())) {
+    MemberEdit edit;
+    for (const std::string_view name : {"strict", "parameters"}) {
+      if (tool["type"].text() == "function" && !tool[name].exists()) { edit.set(name, "null"); }
+    }
+    out.raw(edit.empty() ? tool.json() : edit.apply(tool.json()));
+  }
+  return out.end_array().take();
+}
+
 std::string repeated_members(std::string_view request) {
   JsonReader reader(request, kRequestLimits);
   std::string members;
@@ -32,7 +47,11 @@ std::string repeated_members(std::string_view request) {
     const Field field = reader.root()[name];
     if (!members.empty()) { members += ','; }
     members.append("\"").append(name).append("\":");
-    members += field.exists() ? field.json() : if_none;
+    if (std::string_view(name) == "tools") {
+      members += repeated_tools(field);
+    } else {
+      members += field.exists() ? field.json() : if_none;
+    }
   }
   return members;
 }
@@ -61,7 +80,9 @@ class ResponsesWriter final : public AnswerWriter {
   ResponsesWriter(CompletionHead head, std::string_view request, OnEvent on_event)
       : AnswerWriter(std::move(head), std::move(on_event)),
         repeated_(repeated_members(request)),
-        own_tools_(own_tools(request)) {}
+        own_tools_(own_tools(request)) {
+    limit_alternatives(JsonReader(request, kRequestLimits).root());
+  }
 
   void fail(const ApiError& error) override {
     JsonWriter out = event("response.failed");
@@ -88,6 +109,13 @@ class ResponsesWriter final : public AnswerWriter {
     }
   }
 
+  void report_progress(const std::string& progress) override {
+    JsonWriter out = event("response.in_progress");
+    begin_response(out, "in_progress");
+    out.end_object().key("prompt_progress").raw(progress);
+    send("response.in_progress", out);
+  }
+
   void open(const Block& block) override {
     JsonWriter out = event("response.output_item.added");
     out.member("output_index", std::uint64_t{block.index}).key("item");
@@ -101,7 +129,8 @@ class ResponsesWriter final : public AnswerWriter {
     const std::string name = event_of(block) + ".delta";
     JsonWriter out = event_in(name, block);
     out.member("delta", piece);
-    if (block.kind == Kind::Text) { out.key("logprobs").begin_array().end_array(); }
+    if (block.kind == Kind::Text) { out.key("logprobs").raw("[" + extras().logprobs + "]"); }
+    if (!extras().timings.empty()) { out.key("timings").raw(extras().timings); }
     send(name, out);
   }
 
@@ -113,7 +142,7 @@ class ResponsesWriter final : public AnswerWriter {
       JsonWriter out = event_in(name, block);
       out.member(block.kind == Kind::Call ? "arguments" : "text", block.text);
       if (block.kind == Kind::Call) { write_name(out, block); }
-      if (block.kind == Kind::Text) { out.key("logprobs").begin_array().end_array(); }
+      if (block.kind == Kind::Text) { out.key("logprobs").raw("[" + block.logprobs + "]"); }
       send(name, out);
     }
     if (block.kind == Kind::Text) { send_part("response.content_part.done", block, block.text); }
@@ -132,6 +161,7 @@ class ResponsesWriter final : public AnswerWriter {
     write_usage(out, end.usage);
     if (end.trace != nullptr) { out.key("murmur").raw(trace_json(*end.trace)); }
     out.end_object();
+    if (!timings().empty()) { out.key("timings").raw(timings()); }
     send(name, out);
   }
 
@@ -207,7 +237,8 @@ class ResponsesWriter final : public AnswerWriter {
     out.begin_object().member("type", is_text ? "output_text" : "reasoning_text");
     out.member("text", text);
     if (is_text) {
-      out.key("annotations").begin_array().end_array().key("logprobs").begin_array().end_array();
+      out.key("annotations").begin_array().end_array();
+      out.key("logprobs").raw(text.empty() ? "[]" : "[" + block.logprobs + "]");
     }
     out.end_object();
   }
@@ -221,7 +252,7 @@ class ResponsesWriter final : public AnswerWriter {
 
   static void write_usage(JsonWriter& out, const prompt::Usage& usage) {
     out.key("usage").begin_object().member("input_tokens", usage.prompt_tokens);
-    out.key("input_tokens_details").raw(R"({"cached_tokens":0})");
+    out.key("input_tokens_details").raw(R"({"cached_tokens":0,"cache_write_tokens":0})");
     out.member("output_tokens", usage.completion_tokens);
     out.key("output_tokens_details").raw(R"({"reasoning_tokens":0})");
     out.member("total_tokens", std::uint64_t{usage.prompt_tokens} + usage.completion_tokens);

@@ -44,7 +44,7 @@ std::uint64_t repetitions(const Field& count) {
 
 class SchemaWalk {
  public:
-  explicit SchemaWalk(const Field& root) : root_(root) {}
+  SchemaWalk(const Field& root, SchemaUse use) : root_(root), use_(use) {}
 
   void check() {
     add_levels(root_);
@@ -103,6 +103,13 @@ class SchemaWalk {
       repetitions_ += copies * (repetitions(schema[least]) + repetitions(schema[most]));
       if (schema[least].if_number().value_or(0) > schema[most].if_number().value_or(HUGE_VAL)) {
         refuse(schema[least], "must not be above " + std::string(most));
+      }
+      if (schema[least].if_number().value_or(0) > kSchemaCountMax) {
+        refuse(schema[least], "must be at most " + std::to_string(repetitions(schema[least])));
+      }
+      if (use_ == SchemaUse::Answer &&
+          schema[most].if_number().value_or(0) > static_cast<double>(kSchemaRepetitionsMax)) {
+        refuse(schema[most], "must be at most " + std::to_string(kSchemaRepetitionsMax));
       }
     }
     // llama.cpp answers with 500.
@@ -168,6 +175,7 @@ class SchemaWalk {
   }
 
   const Field root_;
+  const SchemaUse use_;
   std::size_t levels_ = 0;
   std::uint64_t parts_ = 0;
   std::uint64_t repetitions_ = 0;
@@ -178,8 +186,8 @@ class SchemaWalk {
 
 }  // namespace
 
-void check_schema(const Field& schema) {
-  if (schema.is_object()) { SchemaWalk(schema).check(); }
+void check_schema(const Field& schema, SchemaUse use) {
+  if (schema.is_object()) { SchemaWalk(schema, use).check(); }
 }
 
 }  // namespace murmur::openai

@@ -42,6 +42,21 @@ std::string chain(int length, const std::string& definition) {
   return schema + "\"d" + std::to_string(length) + R"(":{"type":"string"}}})";
 }
 
+TEST(SchemaSize, OnlyAToolMayHaveAMaximumBeyondTheBound) {
+  const auto head_with = [](const std::string& before, int most, const std::string& after) {
+    return RequestBody(before + R"({"maxLength":)" + std::to_string(most) + "}" + after).head();
+  };
+  EXPECT_TRUE(head_with(R"({"json_schema":)", 100'000, "}"));
+  EXPECT_EQ(head_with(R"({"json_schema":)", 100'001, "}").error().message,
+            "json_schema.maxLength: must be at most 100000");
+  EXPECT_TRUE(head_with(R"({"tools":[{"input_schema":)", 524'288, "}]}"));
+}
+
+TEST(SchemaSize, AMinimumThatLlamaCppCannotRepeatIsRefused) {
+  EXPECT_EQ(schema_error(R"({"minItems":2000})"), "taken");
+  EXPECT_EQ(schema_error(R"({"minItems":2001})"), "must be at most 2000");
+}
+
 TEST(SchemaSize, OrdinarySchemasAreAccepted) {
   EXPECT_EQ(schema_error(R"({"type":"object","properties":{"name":{"type":"string","maxLength":200},
                         "tags":{"type":"array","items":{"type":["string","null"]},"maxItems":20}},

@@ -100,12 +100,16 @@ void write_choice(JsonWriter& out, std::uint64_t index, const Choice& choice) {
   out.begin_object().member("index", index).key("message").begin_object();
   out.member("role", choice.role).member("content", choice.content);
   if (!choice.reasoning.empty()) { out.member("reasoning_content", choice.reasoning); }
-  if (!choice.refusal.empty()) { out.member("refusal", choice.refusal); }
+  out.key("refusal").raw(choice.refusal.empty() ? "null"
+                                                : JsonWriter().value(choice.refusal).take());
   if (!choice.tool_calls.empty()) { write_tool_calls(out, choice); }
   out.end_object();
-  if (!choice.logprobs.empty()) {
-    out.key("logprobs").begin_object();
-    out.key("content").begin_array().raw(choice.logprobs).end_array().end_object();
+  out.key("logprobs");
+  if (choice.logprobs.empty()) {
+    out.null();
+  } else {
+    out.begin_object().key("content").begin_array().raw(choice.logprobs).end_array();
+    out.key("refusal").null().end_object();
   }
   out.key("finish_reason");
   if (choice.finish.empty()) {

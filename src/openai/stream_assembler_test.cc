@@ -39,6 +39,16 @@ json::object comparable(json::object whole) {
   return whole;
 }
 
+/// Adds the members that OpenAI's specification requires and llama-server leaves out.
+json::object with_required_nulls(json::object whole) {
+  for (json::value& choice : whole.at("choices").as_array()) {
+    choice.at("message").as_object()["refusal"] = nullptr;
+    json::value& logprobs = choice.as_object()["logprobs"];
+    if (logprobs.is_object()) { logprobs.as_object()["refusal"] = nullptr; }
+  }
+  return whole;
+}
+
 struct Recording {
   std::string_view stream;
   std::string_view whole;
@@ -50,7 +60,7 @@ TEST(StreamAssembler, MatchesLlamaServersOwnAnswer) {
                                {recorded::kLogprobsStream, recorded::kLogprobsWhole},
                                {recorded::kReasoningStream, recorded::kReasoningWhole}};
   for (const Recording& recording : recordings) {
-    const json::object whole = json::parse(recording.whole).as_object();
+    const json::object whole = with_required_nulls(json::parse(recording.whole).as_object());
     EXPECT_EQ(comparable(assembled_from(recording.stream)), comparable(whole));
   }
 }
@@ -65,7 +75,7 @@ TEST(StreamAssembler, MergesToolCallsByTheirIndex) {
       R"({"choices":[{"index":0,"delta":{},"finish_reason":"tool_calls"}]})",
   });
   EXPECT_EQ(whole.at("choices").at(0), json::parse(R"({"index":0,"finish_reason":"tool_calls",
-      "message":{"role":"assistant","content":"","tool_calls":[
+      "logprobs":null,"message":{"role":"assistant","content":"","refusal":null,"tool_calls":[
         {"id":"c1","type":"function","function":{"name":"get","arguments":"{\"x\":1}"}},
         {"id":"c2","type":"function","function":{"name":"put","arguments":"{}"}}]}})"));
 }
