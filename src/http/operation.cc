@@ -12,6 +12,7 @@
 #include "openai/error_reader.h"
 #include "openai/json_reader.h"
 #include "openai/json_writer.h"
+#include "openai/member_edit.h"
 #include "openai/messages_blocks.h"
 
 namespace murmur::http {
@@ -34,13 +35,19 @@ std::function<void(Result<T>)> view_into(const std::shared_ptr<Outbox>& out) {
 }
 
 /// Returns an engine's reply to a query. llama-server's errors have one form on all its routes, but
-/// Anthropic's clients expect their own.
+/// Anthropic's clients expect their own. The engine's further members, such as `code`, stay.
 Response query_response(const openai::EngineReply& said, openai::ApiFormat api_format) {
   if (said.status < 400 || api_format != openai::ApiFormat::Messages) {
     return {.status = said.status, .body = said.body};
   }
   openai::JsonReader reader(said.body, {});
-  return error_response(openai::read_error(reader.root(), said.status), api_format);
+  Response response = error_response(openai::read_error(reader.root(), said.status), api_format);
+  const openai::Field error = reader.root().child("error");
+  if (!error.is_object()) { return response; }
+  const std::string type = openai::JsonReader(response.body, {}).root()["error"]["type"].json();
+  const std::string merged = openai::MemberEdit().set("type", type).apply(error.json());
+  response.body = openai::MemberEdit().set("error", merged).apply(response.body);
+  return response;
 }
 
 }  // namespace

@@ -178,22 +178,21 @@ TEST_F(TranslatedTest, LimitsOnCallsAndThoughtsReachTheLocalModelAsAChatCompleti
 
 TEST_F(TranslatedTest, TheClientLearnsOfAttachmentsThatWordsReplaced) {
   serve();
-  const std::string later = R"(]},{"role":"user","content":"(a picture that cannot be shown here)"
-}]
-})";
+  const std::string later =
+      R"json(]},{"role":"user","content":"(a picture that cannot be shown here)"}]})json";
   const std::string pdf = R"({"type":"document","source":{"type":"base64"}})";
-for (const auto& [path, model, part] :
-     {std::array<std::string, 3>{"/v1/chat/completions", "murmur", R"({"type":"image_url"})"},
-      {"/v1/messages", "murmur", pdf},
-      {"/v1/messages", "tiny", pdf}}) {
-  const std::size_t before = service_.prompts + service_.plains;
-  std::string body = R"({"model":")" + model + R"(","messages":[{"role":"user","content":[)";
-  Client client = connect();
-  client.send(post_to(path, body.append(part).append(later)));
-  ASSERT_TRUE(eventually([&] { return service_.prompts + service_.plains == before + 1; }));
-  service_.sink->on_end(prompt::GenerationEnd{});
-  EXPECT_EQ(client.read_response().headers.at("murmur-truncated"), "attachments=1") << path;
-}
+  for (const auto& [path, model, part] :
+       {std::array<std::string, 3>{"/v1/chat/completions", "murmur", R"({"type":"image_url"})"},
+        {"/v1/messages", "murmur", pdf},
+        {"/v1/messages", "tiny", pdf}}) {
+    const std::size_t before = service_.prompts + service_.plains;
+    std::string body = R"({"model":")" + model + R"(","messages":[{"role":"user","content":[)";
+    Client client = connect();
+    client.send(post_to(path, body.append(part).append(later)));
+    ASSERT_TRUE(eventually([&] { return service_.prompts + service_.plains == before + 1; }));
+    service_.sink->on_end(prompt::GenerationEnd{});
+    EXPECT_EQ(client.read_response().headers.at("murmur-truncated"), "attachments=1") << path;
+  }
 }
 
 TEST_F(TranslatedTest, APlanAnswersAMessageOfNoTokensAtOnce) {
