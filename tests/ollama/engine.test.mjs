@@ -6,12 +6,15 @@ import { post, startOllama } from './ollama.mjs';
 
 // Ollama learns from a template that its model can think and call tools. With this one, everything
 // that the model writes is a thought unless thinking is switched off.
-const thinkingTemplate = `TEMPLATE """{{ if .Tools }}Tools: {{ range .Tools }}{{ .Function.Name }} {{ end }}
-{{ end }}{{ range .Messages }}<|im_start|>{{ .Role }}
-{{ if .Thinking }}<think>{{ .Thinking }}</think>{{ end }}{{ .Content }}
-{{- if .ToolCalls }}<tool_call>{{ range .ToolCalls }}{"name": "{{ .Function.Name }}", "arguments": {{ .Function.Arguments }}}{{ end }}</tool_call>{{ end }}<|im_end|>
-{{ end }}<|im_start|>assistant
-{{ if .Think }}<think>{{ end }}"""`;
+const thinkingTemplate = [
+  'TEMPLATE """{{ if .Tools }}Tools: {{ range .Tools }}{{ .Function.Name }} {{ end }}\n{{ end }}',
+  '{{ range .Messages }}<|im_start|>{{ .Role }}\n',
+  '{{ if .Thinking }}<think>{{ .Thinking }}</think>{{ end }}{{ .Content }}',
+  '{{ if .ToolCalls }}<tool_call>{{ range .ToolCalls }}',
+  '{"name": "{{ .Function.Name }}", "arguments": {{ .Function.Arguments }}}',
+  '{{ end }}</tool_call>{{ end }}<|im_end|>\n{{ end }}',
+  '<|im_start|>assistant\n{{ if .Think }}<think>{{ end }}"""',
+].join('');
 
 const question = 'Name a colour.';
 const lamp = {

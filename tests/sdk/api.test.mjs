@@ -100,8 +100,9 @@ test('errors of the engine come back with its status and body', async (t) => {
   const node = await startSolo(t);
   const bare = await startForeignServer(t, tinyModel(1));
   const bad = {
-    '/v1/completions': { prompt: 'x'.repeat(9000) },
+    '/v1/completions': { prompt: 'x', grammar: 'root ::= (' },
     '/completion': { prompt: 'x', grammar: 'root ::= (' },
+    '/completions': { prompt: 'x'.repeat(9000) },
     '/v1/messages': { max_tokens: 8 },
     '/v1/rerank': { query: 'x', documents: ['y'] },
     '/infill': { input_prefix: 'x', input_suffix: 'y' },

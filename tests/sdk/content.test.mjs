@@ -52,7 +52,7 @@ test('what a client gives reaches the model', async (t) => {
       assert.equal((await generate({ prompt: 'Hi', options })).eval_count, 3);
     });
 
-    await t.test(`${model}: log-probabilities come back with as many alternatives as asked`, async () => {
+    await t.test(`${model}: logprobs come with as many alternatives as asked`, async () => {
       for (const count of [0, 2]) {
         const { logprobs } = await generate({ prompt: 'Hi', logprobs: true, top_logprobs: count });
         const { output } = await post('/v1/responses', {
@@ -119,5 +119,6 @@ test('what a client gives reaches the model', async (t) => {
     const answer = await (await send('/v1/messages/count_tokens', { model: 'local' })).json();
     assert.equal(answer.type, 'error');
     assert.match(answer.error.message, /messages/);
+    assert.equal(typeof answer.error.code, 'number', "the engine's own members stay");
   });
 });

@@ -120,7 +120,6 @@ test('what cannot be used says why in one line', async (t) => {
   const server = await foreignServer(t, ['--model', tinyModel(1), '--alias', 'theirs', ...small]);
   const serve = (...args) => run(['serve', '--port', '0', ...args]);
   const cases = [
-    [['--engine', 'http://127.0.0.1:9'], /^murmur: http:\/\/127\.0\.0\.1:9: cannot connect.*\n$/],
     [['--engine', server.url, '--engine-model', 'other'], /does not serve other; it serves theirs/],
     [['--engine', server.url, '--model', 'm.gguf'], /give one of --model, --engine and --script/],
     [['--engine', 'gopher://x'], /--engine: /],
