@@ -1,6 +1,5 @@
 #include "engine/job_body.h"
 
-#include <algorithm>
 #include <cstddef>
 #include <memory>
 #include <utility>
@@ -8,12 +7,14 @@
 #include "engine/turn_fitting.h"
 #include "openai/chat_request.h"
 #include "openai/truncation.h"
-#include "prompt/token_estimate.h"
 
 namespace murmur::engine {
 namespace {
 
 using BodyOrFailure = Result<std::string, Failure>;
+
+/// Proposals get at least the context divided by this.
+constexpr std::size_t kLeastShare = 16;
 
 /// Returns the room for a job's conversation. It shrinks by a third each time that the server has
 /// found the prompt too long after all.
@@ -23,16 +24,22 @@ TurnBudget budget_of(const EngineJob& job, const FittingContext& context) {
   return {tokens, context.template_tokens, job.shape};
 }
 
-/// Returns about how many tokens the proposals and their instruction add to a conversation.
-std::size_t tokens_for_proposals(const prompt::Prompt& prompt, const FittingContext& context) {
-  const std::size_t with = prompt::estimated_tokens(render(prompt, context.templates));
-  return with - std::min(with, prompt::estimated_tokens(*prompt.conversation));
+/// Returns the messages of a prompt with all of its instruction, but with empty proposals.
+prompt::Conversation without_proposals(prompt::Prompt prompt, const FittingContext& context) {
+  if (prompt.proposals) {
+    prompt.proposals = std::make_shared<const prompt::Proposals>(prompt.proposals->size());
+  }
+  return render(prompt, context.templates);
 }
 
-prompt::ConversationPtr from_message(const prompt::Conversation& messages, std::size_t first) {
+prompt::ConversationPtr without_oldest(const prompt::Conversation& messages, std::size_t count) {
   auto kept = std::make_shared<prompt::Conversation>();
-  for (std::size_t i = 0; i < messages.size(); ++i) {
-    if (i >= first || messages[i].role == prompt::Role::System) { kept->push_back(messages[i]); }
+  for (const prompt::Message& message : messages) {
+    if (count > 0 && message.role != prompt::Role::System) {
+      --count;
+    } else {
+      kept->push_back(message);
+    }
   }
   return kept;
 }
@@ -57,15 +64,17 @@ boost::asio::awaitable<BodyOrFailure> composed_body(EngineJob& job, TokenCounter
   prompt::Sampling& sampling = generation.sampling;
   if (sampling.seed) { *sampling.seed += job.choice; }  // otherwise all answers are the same
   if (std::exchange(sampling.truncates, false)) {
-    const prompt::ConversationPtr all = generation.prompt.conversation;
-    const openai::TruncatableChat chat(
-        openai::engine_body(*all, sampling, generation.form, traits.fields));
+    // The user's turns go before the proposals, which fit_prompt() shortens to the room that is
+    // left.
+    const openai::TruncatableChat chat(openai::engine_body(
+        without_proposals(generation.prompt, context), sampling, generation.form, traits.fields));
     TurnBudget budget = budget_of(job, context);
-    budget.context_tokens -=
-        std::min(tokens_for_proposals(generation.prompt, context), budget.context_tokens / 3);
+    if (generation.prompt.proposals) {
+      budget.context_tokens -= budget.context_tokens / kLeastShare;
+    }
     const auto cut = co_await fit_turns(counter, chat, budget);
     job.truncated.messages = cut.dropped;
-    generation.prompt.conversation = from_message(*all, cut.first_message);
+    generation.prompt.conversation = without_oldest(*generation.prompt.conversation, cut.dropped);
   }
   const auto fitted = co_await fit_prompt(counter, generation, context);
   if (!fitted) { co_return fitted.error(); }

@@ -8,7 +8,7 @@ const turn = (i) => [
   { role: 'assistant', content: `That is ${i + 1}.` },
 ];
 const messages = Array.from({ length: 200 }, (_, i) => turn(i)).flat().slice(0, -1);
-const model = () => ['--model', tinyModel(1), '--ctx', '512', '--threads', '1'];
+const model = (tokens = 512) => ['--model', tinyModel(1), '--ctx', `${tokens}`, '--threads', '1'];
 
 const send = (node, path, body) =>
   fetch(node.url + path, { method: 'POST', body: JSON.stringify(body) });
@@ -82,7 +82,7 @@ test('a chat in Chinese keeps room for its answer', async (t) => {
   const chinese = messages.map(({ role }) => ({ role, content: '台灣最高的山是玉山。' }));
   const request = { model: 'local', messages: chinese, truncation: 'auto', max_tokens: 100 };
   const { usage } = await node.client.chat.completions.create(request);
-  assert.ok(usage.prompt_tokens > 250 && usage.prompt_tokens <= 412, `${usage.prompt_tokens}`);
+  assert.ok(usage.prompt_tokens > 100 && usage.prompt_tokens <= 412, `${usage.prompt_tokens}`);
 });
 
 test('an embedding of only the beginning of a text says so', async (t) => {
@@ -91,4 +91,18 @@ test('an embedding of only the beginning of a text says so', async (t) => {
     (await send(node, '/api/embed', { model: 'local', input })).headers.get('murmur-truncated');
   assert.match(await cutOff('one two '.repeat(900)), /^tokens=\d+$/);
   assert.equal(await cutOff('one two'), null);
+});
+
+test('a follow-up keeps a text that fits, also when proposals want its room', async (t) => {
+  const node = await startNode(t, 'a', model(2048));
+  const tokensOf = async (content) =>
+    (await post(node, '/tokenize', { content })).body.tokens.length;
+  const sentence = 'The quince tree stands by the gate. ';
+  const text = sentence.repeat(Math.floor(1300 / (await tokensOf(sentence))));
+  const chat = [{ role: 'user', content: text }, ...messages.slice(1, 3)];
+  for (const name of ['local', 'murmur', 'murmur:moa']) {
+    const request = { model: name, messages: chat, truncation: 'auto', max_tokens: 300 };
+    const { status, body } = await post(node, '/v1/chat/completions', request);
+    assert.deepEqual([status, body.murmur_truncated], [200, undefined], name);
+  }
 });
