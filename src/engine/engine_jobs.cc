@@ -26,6 +26,7 @@
 #include "openai/chat_request.h"
 #include "openai/embedding_size.h"
 #include "openai/long_embeddings.h"
+#include "prompt/deadly_request.h"
 
 namespace murmur::engine {
 namespace asio = boost::asio;
@@ -47,7 +48,7 @@ constexpr std::size_t kWholeBytesMax = 16U << 20U;
 constexpr Duration kWholeSilenceMax = std::chrono::minutes(15);
 
 const Failure kNotAgain{FailureKind::BadRequest,
-                        "the engine died twice on this request; change it, or restart the node"};
+                        std::string(prompt::kEngineDiedTwice) + "; change it, or restart the node"};
 
 Failure broke_off(const Error& error) {
   return {FailureKind::EngineFailed, "the request to the engine failed: " + error.message};

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <set>
 
+#include "prompt/deadly_request.h"
+
 namespace murmur::moa {
 namespace {
 
@@ -52,7 +54,8 @@ FailedEngines engines_that_failed(const std::vector<LayerTrace>& layers,
     for (const ProposalTrace& proposal : layer.proposals) {
       if (proposal.own) {
         own = own || ended_engine(proposal);
-      } else if (ended_engine(proposal) || proposal.failure == FailureKind::BadRequest) {
+      } else if (ended_engine(proposal) ||
+                 proposal.detail.find(prompt::kEngineDiedTwice) != std::string::npos) {
         others.insert(proposal.proposer);
       }
     }

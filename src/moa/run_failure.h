@@ -19,8 +19,8 @@ namespace murmur::moa {
 /// The engines that failed on a run's prompt.
 struct FailedEngines {
   bool own = false;
-  /// Includes peers that refused the request as bad: a node does that after its engine has died of
-  /// the request twice, and a client that repeats it must not reach further engines.
+  /// Includes peers whose engine died of it earlier: a client that repeats its request must not
+  /// reach further engines.
   std::size_t others = 0;
 };
 [[nodiscard]] FailedEngines engines_that_failed(const std::vector<LayerTrace>& layers,

@@ -500,5 +500,15 @@ TEST_F(AutoAmongMembers, OnlyProposalsWithTheAnswerAgreeWhenMembersWereAskedTwic
   }
 }
 
+TEST_F(AutoAmongMembers, AFieldThatTwoServersLackGoesToTheThird) {
+  ask(kEssay, {0.2, 0.8, 0.7, 0.6});
+  for (const char* node : {"node-2", "node-3"}) {
+    ASSERT_EQ(open(), node);
+    const Failure lacked{FailureKind::BadRequest, "mirostat is not supported"};
+    run_->end(0, {.outcome = Refused, .failure = lacked}, at(1s));
+  }
+  EXPECT_EQ(open(), "node-4");
+}
+
 }  // namespace
 }  // namespace murmur::moa
