@@ -73,6 +73,7 @@ class RemoteEngine::Impl {
 
   asio::awaitable<Found> find_loaded() {
     const auto began = Clock::now();
+    auto awaited_until = began;
     Duration pause = kRetryFirst;
     std::string told;
     while (true) {
@@ -81,10 +82,12 @@ class RemoteEngine::Impl {
       const bool loads = found.error().cause == Cause::Loading;
       bool may_come = loads;
       if (!loads) { may_come = co_await is_absent(); }
-      const Duration wait_max = loads      ? config_.loading_max
-                                : may_come ? config_.starting_max
-                                           : kSettlingMax;
-      if (Clock::now() - began > wait_max || stopping_) {
+      // A server that has only just appeared gets its time to settle, however long it was awaited.
+      if (may_come) { awaited_until = Clock::now(); }
+      const Duration wait_max = loads ? config_.loading_max : config_.starting_max;
+      const bool is_late =
+          may_come ? Clock::now() - began > wait_max : Clock::now() - awaited_until > kSettlingMax;
+      if (is_late || stopping_) {
         lacks_server_ = may_come;
         co_return found;
       }
