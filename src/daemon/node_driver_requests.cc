@@ -45,6 +45,7 @@ http::NodeService::Status NodeDriver::status() const {
   status.local_model = local_model_.model;
   status.parameters = local_model_.parameters;
   status.context_tokens = local_model_.context_tokens;
+  status.engine_cuts_messages = local_model_.cuts_messages;
   status.engine_ready = engine_ready_;
   status.draining = draining_;
   status.queue_waiting = core_.queue().waiting();

@@ -23,6 +23,8 @@ struct EngineInfo {
   /// How it names a selected proposal; set by its prompt template.
   prompt::SelectionMode selection_mode = prompt::SelectionMode::Number;
   bool aggregates = false;  ///< it was trained to make one answer of several proposals
+  /// Its own route for Anthropic's messages cuts a long prompt without a word, as Ollama's does.
+  bool cuts_messages = false;
 };
 
 /// A request to an engine that generates nothing, for example for a text's tokens or its

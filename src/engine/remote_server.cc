@@ -227,6 +227,7 @@ class Discovery {
   asio::awaitable<void> be_ollama(bool is_older) {
     found_.traits.kind = "Ollama";
     found_.traits.dialect.kind = is_older ? ServerKind::OlderOllama : ServerKind::Ollama;
+    found_.info.cuts_messages = true;
     found_.traits.forces_calls = false;
     openai::JsonWriter name;
     name.begin_object().member("model", found_.info.model).end_object();

@@ -238,7 +238,8 @@ std::optional<Result<ActiveChat, Response>> start_translated(const Request& requ
                                                              const ChatPlace& place) {
   const openai::ApiFormat api_format = api.api_format;
   const auto plan = plan_named(model, place.service.default_plan());
-  const bool is_always = is_always_translated(api_format);
+  const bool is_always =
+      is_always_translated(api_format) || place.service.status().engine_cuts_messages;
   const bool is_here = is_local(model, place.service.status());
   if (!plan && !(is_here && (is_always || may_need_translation(request.body)))) {
     return std::nullopt;

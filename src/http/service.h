@@ -58,6 +58,7 @@ class NodeService {
     std::size_t slots = 1;
     std::vector<std::string> peers_up;
     std::vector<std::string> peers_down;
+    bool engine_cuts_messages = false;  ///< so they are sent to it as chat completions
   };
   [[nodiscard]] virtual Status status() const = 0;
   /// Returns the metrics in Prometheus' text format.

@@ -33,7 +33,8 @@ class BlockRewriter {
 
   void write_one(JsonWriter& out, const Field& block, bool is_question) {
     const std::string_view type = block["type"].text().value_or("");
-    if (type == "text" || type == "tool_use" || is_of_server(type)) {
+    const bool is_servers_note = is_of_server(type) && !type.ends_with("_tool_result");
+    if (type == "text" || type == "tool_use" || is_servers_note) {
       out.raw(block.json());
     } else if (type == "image") {
       write_image(out, block, is_question);

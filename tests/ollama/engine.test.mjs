@@ -113,6 +113,10 @@ test('a node in front of Ollama', async (t) => {
         status: 400,
         code: 'context_length_exceeded',
       });
+      const message = (text) =>
+        post(`${plain.url}/v1/messages`, ask(text, { model, max_tokens: 1 }));
+      assert.equal((await message(question)).status, 200);
+      assert.match((await message('red '.repeat(500))).body.error.message, /^prompt is too long/);
     });
   }
 
