@@ -71,6 +71,12 @@ TEST(ApiError, RecognisesAContextThatIsTooSmallFromEveryServer) {
             FailureKind::EngineFailed);
 }
 
+TEST(ApiError, RecognisesAnOverflowInAStreamWithoutAStatus) {
+  const char* const overflow = R"({"error":{"message":"Input does not fit in context length."}})";
+  EXPECT_EQ(to_failure(0, overflow, "").kind, FailureKind::ContextExceeded);
+  EXPECT_EQ(to_failure(0, R"({"error":"out of memory"})", "").kind, FailureKind::EngineFailed);
+}
+
 TEST(ApiError, UnderstandsOtherServersByTheirStatus) {
   EXPECT_EQ(to_failure(429, R"({"error":{"message":"slow","code":"rate_limit"}})", "2").kind,
             FailureKind::QueueFull);

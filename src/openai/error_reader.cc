@@ -1,6 +1,7 @@
 #include "openai/error_reader.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/utf8.h"
 #include "openai/overflow.h"
@@ -23,6 +24,11 @@ unsigned status_in(const Field& code) {
   return status ? static_cast<unsigned>(*status) : 0;
 }
 
+/// Returns the status of an error in a stream that names none. LM Studio reports an overflow so.
+unsigned status_for(std::string_view message) {
+  return message.find("context length") == std::string_view::npos ? 500 : 400;
+}
+
 /// Returns the error's message. llama-server's about a context that is too small does not say how
 /// to enlarge it.
 std::string message_of(const Field& error) {
@@ -37,14 +43,15 @@ std::string message_of(const Field& error) {
 ApiError read_error(const Field& object, unsigned status) {
   Field error = object["error"];
   if (error.is_text()) {
-    return {.status = status == 0 ? 500 : status,
-            .message = text_or_empty(error, kMessageBytesMax)};
+    std::string message = text_or_empty(error, kMessageBytesMax);
+    return {.status = status == 0 ? status_for(message) : status, .message = std::move(message)};
   }
   if (!error.exists()) { error = object; }
   const Field code = error["code"];
   if (status == 0) { status = status_in(code); }
-  return {.status = status == 0 ? 500 : status,
-          .message = message_of(error),
+  std::string message = message_of(error);
+  return {.status = status == 0 ? status_for(message) : status,
+          .message = std::move(message),
           .type = text_or_empty(error["type"], kNameBytesMax),
           .param = text_or_empty(error["param"], kNameBytesMax),
           .code = text_or_empty(code, kNameBytesMax)};

@@ -224,6 +224,15 @@ void write_messages(const Field& body, Attachments attachments, JsonWriter& chat
   messages.write(chat);
 }
 
+/// Refuses content of /api/generate beside a chat's messages, where Ollama ignores it. Some clients
+/// send their system text in both places.
+void refuse_misplaced(const Field& body) {
+  if (body["images"].size() > 0) { body["images"].complain("must be inside a message"); }
+  if (body["system"].size() > 0 && body["messages"].first()["role"].text() != "system") {
+    body["system"].complain("must be the first message, with the role system");
+  }
+}
+
 }  // namespace
 
 void translate_ollama(ApiFormat api_format, const Field& body, Attachments attachments,
@@ -231,6 +240,7 @@ void translate_ollama(ApiFormat api_format, const Field& body, Attachments attac
   if (api_format == ApiFormat::OllamaPrompt) {
     write_prompt(body, attachments, chat);
   } else {
+    refuse_misplaced(body);
     write_messages(body, attachments, chat);
   }
   const bool has_turns = api_format == ApiFormat::OllamaChat || body["context"].size() > 0;

@@ -87,6 +87,16 @@ TEST(OllamaReader, ARawPromptReachesOnlyTheLocalModelAndWithoutAChat) {
   EXPECT_EQ(refused_field(ApiFormat::OllamaPrompt, R"({"prompt":"a","suffix":"b"})"), "suffix");
 }
 
+TEST(OllamaReader, ContentBesideTheMessagesIsRefusedAndNotIgnored) {
+  const auto refused_with = [](const std::string& fields) {
+    return refused_field(ApiFormat::OllamaChat,
+                         R"({"messages":[{"role":"user","content":"q"}],)" + fields + "}");
+  };
+  EXPECT_EQ(refused_with(R"("images":["iVBOR"])"), "images");
+  EXPECT_EQ(refused_with(R"("system":"Be brief.")"), "system");
+  EXPECT_EQ(refused_with(R"("images":[],"system":null)"), "none");
+}
+
 TEST(OllamaReader, PicturesReachOnlyTheLocalModel) {
   const std::string picture = R"({"role":"user","content":"What?","images":["iVBOR","/9j/4"]})";
   const std::string newest = R"({"messages":[)" + picture + "]}";

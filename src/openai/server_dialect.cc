@@ -60,7 +60,7 @@ constexpr std::array kEffective{
     Effective{"moderation", ""},
 };
 
-/// What one kind of server needs. The lists name fields of kEffective, separated by spaces.
+/// Describes one kind of server. The lists name fields of kEffective, separated by spaces.
 struct DialectRules {
   ServerKind kind;
   std::string_view name;
