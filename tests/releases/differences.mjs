@@ -7,4 +7,5 @@ export const differences = [
   { part: 'commands', facts: /^trials\.jsonl: \.node:number$/, words: '`node` is a name' },
   { part: 'engineRoutes', facts: /^POST \S+ \(101 stops\)/, words: 'more than 100 `stop`' },
   { part: 'engineRoutes', facts: /^POST \S+ \((echo|suffix)\)/, words: '`echo` and `suffix`' },
+  { part: 'engineRoutes', facts: /: event=response\.completed$/, words: '`response.incomplete`' },
 ].map((difference) => ({ release: '05948b8', ...difference }));

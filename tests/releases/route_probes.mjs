@@ -50,6 +50,7 @@ const refused = [
   [completions, chat('murmur', { murmur: { layers: 99 } }), 'too many layers'],
   [completions, chat('local', { messages: [{ role: 'user', content: 'Fail' }] }), 'engine fails'],
   ['/props', {}],
+  ['/v1/messages/count_tokens', chat('local')], // a script cannot count
 ];
 
 const tool = { type: 'function', function: { name: 'add', parameters: { type: 'object' } } };
