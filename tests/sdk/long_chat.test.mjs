@@ -1,7 +1,7 @@
 // A conversation that outgrows the context of a real engine.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { startNode, tinyModel } from './murmur.mjs';
+import { run, startNode, tinyModel } from './murmur.mjs';
 
 const turn = (i) => [
   { role: 'user', content: `What is ${i} plus 1?` },
@@ -104,5 +104,15 @@ test('a follow-up keeps a text that fits, also when proposals want its room', as
     const request = { model: name, messages: chat, truncation: 'auto', max_tokens: 300 };
     const { status, body } = await post(node, '/v1/chat/completions', request);
     assert.deepEqual([status, body.murmur_truncated], [200, undefined], name);
+  }
+});
+
+test('murmur chat says how many turns the model has not read, with every plan', async (t) => {
+  const node = await startNode(t, 'a', model());
+  const input = `${'one two three '.repeat(8)}\n`.repeat(24);
+  for (const plan of ['local', 'auto']) {
+    const flags = ['--node', node.url, '--plan', plan, '--max-tokens', '8', '--seed', '1'];
+    const { stderr } = await run(['chat', ...flags], { input });
+    assert.match(stderr, /has not read the oldest \d+ turns/, plan);
   }
 });

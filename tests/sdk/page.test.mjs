@@ -9,6 +9,7 @@ import { open, put, skip } from './browser.mjs';
 import { Hub } from './hub.mjs';
 import {
   cluster,
+  endlessModel,
   eventually,
   gossipNode,
   joiningNode,
@@ -72,6 +73,18 @@ test('a question is answered while one reads, and stays in the browser', { skip 
   await page.reload();
   await page.getByText('Explain more.', { exact: true }).waitFor();
   await page.getByText('Stopped').waitFor();
+  assert.deepEqual(page.complaints, []);
+});
+
+test('the page says what did not fit into the context', { skip }, async (t) => {
+  const node = await startNode(t, 'desk', ['--model', endlessModel, '--ctx', '512']);
+  const page = await open(t, node);
+  await put(page, 'Go on.');
+  await page.getByText('This answer was cut off').waitFor();
+  await page.getByText('desk wrote this').waitFor();
+  assert.equal(await page.getByText('It has not read').count(), 0);
+  await put(page, 'And on.');
+  await page.getByText('It has not read the first question and its answer.').waitFor();
   assert.deepEqual(page.complaints, []);
 });
 

@@ -27,6 +27,8 @@ export interface Answer {
   reason?: string;
   /** How many of the oldest messages the model has not read, because its context is full. */
   messagesNotRead?: number;
+  /** Whether it ended before the model had finished. */
+  isCutOff?: boolean;
 }
 
 export const nothingYet: Answer = { text: '', thoughts: '', proposals: [] };
@@ -51,7 +53,10 @@ interface Progress {
 }
 
 interface Piece {
-  choices?: { delta?: { content?: string | null; reasoning_content?: string | null } }[];
+  choices?: {
+    delta?: { content?: string | null; reasoning_content?: string | null };
+    finish_reason?: string | null;
+  }[];
   error?: { message?: string };
   murmur_truncated?: { messages?: number };
   murmur?: {
@@ -105,6 +110,7 @@ export function grown(answer: Answer, json: string): Answer {
   if (delta?.reasoning_content) {
     next = { ...next, thoughts: next.thoughts + delta.reasoning_content };
   }
+  if (piece.choices?.[0]?.finish_reason === 'length') next = { ...next, isCutOff: true };
   const messagesNotRead = piece.murmur_truncated?.messages;
   if (messagesNotRead) next = { ...next, messagesNotRead };
   const { progress, proposal, path, reason, layers } = piece.murmur ?? {};

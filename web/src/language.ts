@@ -53,6 +53,7 @@ const english = {
   agreed: (names: string, one: boolean) => (one ? `${names} agrees` : `${names} agree`),
   joined: (name: string, count: number) => `${name} made this from ${count} proposals`,
   stopped: 'Stopped',
+  cutOff: 'This answer was cut off: it filled the model’s context, or repeated itself.',
   notRead: (turns: number) =>
     `This chat is too long for the model. It has not read the first ${turns === 1 ? 'question and its answer' : `${turns} questions and their answers`}. Paste again what it needs, or begin a new chat.`,
   details: 'How this answer was made',
@@ -190,6 +191,7 @@ const traditionalChinese: Words = {
   agreed: (names) => `${names} 意見相同`,
   joined: (name, count) => `${name} 綜合了 ${count} 個提案`,
   stopped: '已停止',
+  cutOff: '這個回答被截斷了：它填滿了模型的上下文，或是不斷重複。',
   notRead: (turns) => `這段對話對模型來說太長了，它沒有讀到最前面的 ${turns} 個問題和回答。請重新貼上需要的內容，或開始新的對話。`,
   details: '這個答案是怎麼來的',
   layer: (number) => `第 ${number} 層`,

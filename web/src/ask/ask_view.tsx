@@ -55,7 +55,8 @@ export function AskView() {
   const { id, turns } = current.value;
   const end = useRef<HTMLDivElement>(null);
   // A new question is shown at once; an answer that grows does not move what somebody reads.
-  useEffect(() => end.current?.scrollIntoView({ block: 'end' }), [id, turns.length]);
+  const notRead = turns.at(-1)?.answer.messagesNotRead; // its note comes before the answer
+  useEffect(() => end.current?.scrollIntoView({ block: 'end' }), [id, turns.length, notRead]);
   return (
     <div class="ask">
       <Chats />

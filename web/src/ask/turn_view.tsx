@@ -204,7 +204,7 @@ export function TurnView({ turn, index }: { turn: Turn; index: number }) {
     <article class="turn">
       <Question turn={turn} index={index} />
       {answer.messagesNotRead !== undefined && (
-        <p class="not-read" role="note">
+        <p class="left-out" role="note">
           {w.notRead(Math.ceil(answer.messagesNotRead / 2))}
         </p>
       )}
@@ -215,6 +215,11 @@ export function TurnView({ turn, index }: { turn: Turn; index: number }) {
         </details>
       )}
       {answer.text && <Document text={answer.text} />}
+      {answer.isCutOff && (
+        <p class="left-out" role="note">
+          {w.cutOff}
+        </p>
+      )}
       {isOver ? (
         <End turn={turn} index={index} />
       ) : (
