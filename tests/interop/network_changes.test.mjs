@@ -8,6 +8,10 @@ import { enterNamespaces } from '../sdk/namespaces.mjs';
 import { Device, meet, newSwitch } from './devices.mjs';
 import { layCables } from './machines.mjs';
 
+// A member takes another one for an impostor. That a member does not accept this node for a moment
+// is normal: the news of its return has not reached it yet.
+const mistaken = /changed its identity|the identity of|not the one it announced|another protocol/;
+
 const skip = (await enterNamespaces(fileURLToPath(import.meta.url))) || layCables();
 
 /** Starts a cluster of devices on one switch, at 192.168.1.1 and the next addresses. */
@@ -112,7 +116,7 @@ const stories = {
       await device.setAddress('eth0', `192.168.0.${50 + i}/24`);
     }
     await timed(t, meet(devices, '192.168.0.'));
-    for (const { log } of devices) assert.doesNotMatch(log, /identity|another protocol/);
+    for (const { log } of devices) assert.doesNotMatch(log, mistaken);
   },
 
   async "a new router gives running devices each other's addresses"(t) {
@@ -123,7 +127,7 @@ const stories = {
     const hasMoved = ({ log }) => /now reach this one/.test(log);
     const moved = eventually(() => devices.every(hasMoved), 'all notice it');
     await timed(t, moved.then(() => meet(devices, '192.168.1.')));
-    for (const { log } of devices) assert.doesNotMatch(log, /identity|another protocol/);
+    for (const { log } of devices) assert.doesNotMatch(log, mistaken);
   },
 
   async 'a new router comes while the devices are off; a neighbour stays apart'(t) {

@@ -127,5 +127,9 @@ export async function startPair([founder, founderFlags], [joiner, joinerFlags]) 
   const desk = await founder.member('desk', founderFlags);
   const attic = await joiner.member('attic', joinerFlags, { token: await tokenOf(desk) });
   await meet(desk, attic);
+  // Some fields have a value only after the first probe.
+  const hasProbed = async () =>
+    (await desk.get('/murmur/peers')).members.some((it) => typeof it.round_trip_ms === 'number');
+  await eventually(hasProbed, 'desk probes attic', patienceMs);
   return [desk, attic];
 }
