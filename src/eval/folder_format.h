@@ -22,7 +22,7 @@ enum class FolderFormat {
   Current = 3
 };
 
-/// What a folder says about its trials before it is opened.
+/// Describes the trials of a folder that is not open yet.
 struct StoredEvaluation {
   FolderFormat format = FolderFormat::Current;
   std::string version;  ///< of the Murmur that began it

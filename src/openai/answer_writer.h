@@ -47,16 +47,16 @@ class AnswerWriter {
   enum class Kind { Notes, Text, Call };
   struct Block {
     Kind kind = Kind::Text;
-    std::size_t index = 0;     ///< its position in the answer
-    std::uint64_t call = 0;    ///< its number among the tool calls
-    std::string call_id = {};  ///< for tool calls
-    std::string tool = {};     ///< the called tool's name
-    std::string text = {};     ///< everything so far; for a tool call its arguments
-    bool is_cut = false;       ///< it ended at the token limit
+    std::size_t index = 0;      ///< its position in the answer
+    std::uint64_t call = 0;     ///< its number among the tool calls
+    std::string call_id = {};   ///< for tool calls
+    std::string tool = {};      ///< the called tool's name
+    std::string text = {};      ///< everything so far; for a tool call its arguments
+    bool is_cut = false;        ///< it ended at the token limit
     std::string logprobs = {};  ///< of all its tokens: the entries of a list, as JSON
   };
 
-  /// What the engine's chunk has beside the piece that is being added.
+  /// Holds the rest of the engine's chunk, beside the piece that is being added.
   struct Extras {
     std::string logprobs;  ///< the entries of a list, as JSON
     std::string timings;   ///< llama-server's object, as JSON; empty: none

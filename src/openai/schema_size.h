@@ -4,7 +4,7 @@
 
 namespace murmur::openai {
 
-/// What a schema describes. Agents offer tools with maxima that no model reaches, so those of a
+/// Names the use of a schema. Agents offer tools with maxima that no model reaches, so those of a
 /// tool may have any size.
 enum class SchemaUse { Answer, Tool };
 

@@ -4,7 +4,7 @@
 
 namespace murmur::cli {
 
-/// What a descriptor would give to a reader.
+/// Says whether a descriptor has anything to read.
 enum class PendingInput {
   None,      ///< a terminal, a device such as /dev/null, or an input that has ended
   Text,      ///< bytes are waiting
