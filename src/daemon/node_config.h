@@ -9,7 +9,7 @@
 
 #include "base/time.h"
 #include "daemon/cluster_config.h"
-#include "moa/plan.h"
+#include "moa/run/plan.h"
 
 namespace murmur::daemon {
 

@@ -8,7 +8,7 @@
 
 #include "base/assert.h"
 #include "base/trim.h"
-#include "moa/vote.h"
+#include "moa/answers/vote.h"
 
 namespace murmur::eval {
 namespace {

@@ -2,7 +2,7 @@
 
 #include "base/trim.h"
 #include "eval/composed.h"
-#include "moa/final_answer.h"
+#include "moa/answers/final_answer.h"
 
 namespace murmur::eval {
 namespace {

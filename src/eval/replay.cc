@@ -8,8 +8,8 @@
 #include <variant>
 
 #include "base/assert.h"
-#include "moa/repeat_filter.h"
-#include "moa/run.h"
+#include "moa/run/run.h"
+#include "moa/trust/repeat_filter.h"
 
 namespace murmur::eval {
 namespace {

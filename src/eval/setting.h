@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "moa/plan.h"
+#include "moa/run/plan.h"
 
 namespace murmur::eval {
 

@@ -10,7 +10,7 @@
 
 #include "http/model_name.h"
 #include "http/page.h"
-#include "moa/strategy.h"
+#include "moa/run/strategy.h"
 #include "openai/ollama.h"
 #include "version/version.h"
 

@@ -7,7 +7,7 @@
 #include "base/rng.h"
 
 #include "http/test_support.h"
-#include "moa/strategy.h"
+#include "moa/run/strategy.h"
 #include "net/task_group.h"
 
 // Connections: which requests are accepted or refused, and when the server closes them.

@@ -12,7 +12,7 @@
 #include "base/ids.h"
 #include "base/rng.h"
 #include "base/time.h"
-#include "moa/run.h"
+#include "moa/run/run.h"
 #include "node/effects.h"
 #include "node/input.h"
 #include "node/job_dispatcher.h"

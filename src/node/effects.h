@@ -11,7 +11,7 @@
 #include "base/failure.h"
 #include "base/ids.h"
 #include "membership/effects.h"
-#include "moa/trace.h"
+#include "moa/run/trace.h"
 #include "prompt/generation.h"
 #include "queueing/job_class.h"
 #include "wire/propose.h"

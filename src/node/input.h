@@ -9,7 +9,7 @@
 #include "base/ids.h"
 #include "membership/config.h"
 #include "membership/input.h"
-#include "moa/plan.h"
+#include "moa/run/plan.h"
 #include "prompt/generation.h"
 #include "wire/load.h"
 #include "wire/propose.h"

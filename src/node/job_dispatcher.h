@@ -10,7 +10,7 @@
 
 #include "base/failure.h"
 #include "base/ids.h"
-#include "moa/repetition.h"
+#include "moa/answers/repetition.h"
 #include "node/effects.h"
 #include "prompt/generation.h"
 #include "queueing/job_queue.h"

@@ -5,8 +5,8 @@
 
 #include "base/utf8.h"
 #include "membership/node_meta.h"
-#include "moa/spare_weights.h"
-#include "moa/weighted_sample.h"
+#include "moa/trust/spare_weights.h"
+#include "moa/trust/weighted_sample.h"
 
 namespace murmur::node {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "base/ids.h"
 #include "base/rng.h"
-#include "moa/plan.h"
+#include "moa/run/plan.h"
 #include "node/peer_table.h"
 
 namespace murmur::node {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/ids.h"
-#include "moa/spare_weights.h"
+#include "moa/trust/spare_weights.h"
 #include "wire/abilities.h"
 
 namespace murmur::node {

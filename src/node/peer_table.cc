@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "base/assert.h"
-#include "moa/reliability.h"
+#include "moa/trust/reliability.h"
 #include "node/peer_choice.h"
 
 namespace murmur::node {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/ids.h"
-#include "moa/run.h"
+#include "moa/run/run.h"
 #include "node/effects.h"
 
 namespace murmur::node {

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "moa/trace.h"
+#include "moa/run/trace.h"
 #include "openai/api_error.h"
 #include "prompt/generation.h"
 

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "moa/plan.h"
+#include "moa/run/plan.h"
 #include "openai/api_error.h"
 #include "openai/json_reader.h"
 #include "openai/plain_request.h"

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "moa/trace.h"
+#include "moa/run/trace.h"
 #include "openai/json_reader.h"
 
 namespace murmur::openai {

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "moa/trace.h"
+#include "moa/run/trace.h"
 
 namespace murmur::openai {
 

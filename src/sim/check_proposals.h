@@ -5,7 +5,7 @@
 #include <set>
 #include <vector>
 
-#include "moa/trace.h"
+#include "moa/run/trace.h"
 #include "sim/checker.h"
 
 namespace murmur::sim {

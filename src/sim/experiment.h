@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "base/time.h"
-#include "moa/plan.h"
+#include "moa/run/plan.h"
 #include "sim/faults.h"
 #include "sim/interval.h"
 #include "sim/littles_law.h"

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/assert.h"
-#include "moa/spare_weights.h"
+#include "moa/trust/spare_weights.h"
 #include "sim/largest_rate.h"
 
 namespace murmur::sim {

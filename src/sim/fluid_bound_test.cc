@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "base/rng.h"
-#include "moa/spare_weights.h"
-#include "moa/weighted_sample.h"
+#include "moa/trust/spare_weights.h"
+#include "moa/trust/weighted_sample.h"
 
 namespace murmur::sim {
 namespace {

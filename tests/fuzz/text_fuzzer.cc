@@ -7,9 +7,9 @@
 
 #include "base/assert.h"
 #include "base/utf8.h"
-#include "moa/final_answer.h"
-#include "moa/repetition.h"
-#include "moa/selection.h"
+#include "moa/answers/final_answer.h"
+#include "moa/answers/repetition.h"
+#include "moa/answers/selection.h"
 #include "openai/answer_assembler.h"
 #include "openai/api_error.h"
 #include "openai/chat_chunk.h"

@@ -5,7 +5,7 @@
 
 #include "base/failure.h"
 #include "base/time.h"
-#include "moa/trace.h"
+#include "moa/run/trace.h"
 
 // The lines of a scene: who does what to which object, in columns.
 namespace murmur::transcripts {

@@ -16,7 +16,7 @@
 #include "daemon/start.h"
 #include "http/cross_origin.h"
 #include "http/gate.h"
-#include "moa/plan.h"
+#include "moa/run/plan.h"
 #include "models/store.h"
 #include "net/host_port.h"
 #include "net/server_url.h"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "moa/strategy.h"
+#include "moa/run/strategy.h"
 
 namespace murmur::cli {
 

@@ -5,7 +5,7 @@
 
 namespace murmur::cli {
 
-/// Returns the plans that --plan takes, one for each strategy (moa/strategy.h), in alphabetical
+/// Returns the plans that --plan takes, one for each strategy (moa/run/strategy.h), in alphabetical
 /// order.
 [[nodiscard]] std::vector<std::string> plan_names();
 /// Returns what each plan does, for help: "auto: ...; moa: ...; select: ...".

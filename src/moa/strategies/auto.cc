@@ -7,12 +7,12 @@
 #include <vector>
 
 #include "base/trim.h"
-#include "moa/dawid_skene.h"
-#include "moa/exploration.h"
-#include "moa/plan.h"
-#include "moa/repetition.h"
-#include "moa/strategy.h"
-#include "moa/vote.h"
+#include "moa/answers/repetition.h"
+#include "moa/answers/vote.h"
+#include "moa/run/plan.h"
+#include "moa/run/strategy.h"
+#include "moa/trust/dawid_skene.h"
+#include "moa/trust/exploration.h"
 #include "prompt/token_estimate.h"
 
 namespace murmur::moa {

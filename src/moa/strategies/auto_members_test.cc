@@ -1,8 +1,8 @@
 // How the plan "auto" asks the members of a cluster whose models were not trained to aggregate.
 #include <gtest/gtest.h>
 
-#include "moa/members_test_support.h"
-#include "moa/run_test_support.h"
+#include "moa/run/run_test_support.h"
+#include "moa/trust/members_test_support.h"
 
 namespace murmur::moa {
 namespace {

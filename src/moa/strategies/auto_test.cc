@@ -1,6 +1,6 @@
 #include <gtest/gtest.h>
 
-#include "moa/run_test_support.h"
+#include "moa/run/run_test_support.h"
 
 namespace murmur::moa {
 namespace {

@@ -1,4 +1,4 @@
-#include "moa/strategy.h"
+#include "moa/run/strategy.h"
 
 namespace murmur::moa {
 namespace {

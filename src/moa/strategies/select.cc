@@ -1,8 +1,8 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "moa/selection.h"
-#include "moa/strategy.h"
+#include "moa/answers/selection.h"
+#include "moa/run/strategy.h"
 
 namespace murmur::moa {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "moa/plan.h"
+#include "moa/run/plan.h"
 #include "openai/chat_request.h"
 #include "sim/topology.h"
 #include "study/sim/sim_values.h"

@@ -1,0 +1,12 @@
+#pragma once
+
+#include "base/time.h"
+#include "moa/run/trace.h"
+
+namespace murmur::moa {
+
+/// Returns for how long a layer stays open, counted from its beginning. `took` is the time until
+/// its latest usable proposal ended. Requires a usable proposal.
+[[nodiscard]] Duration layer_wait(const LayerTrace& layer, Duration took);
+
+}  // namespace murmur::moa

@@ -1,0 +1,64 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+#include "base/time.h"
+#include "moa/run/strategy.h"
+#include "moa/trust/panel.h"
+
+namespace murmur::moa {
+
+/// Which of the other nodes are asked in a layer.
+enum class PeerChoice {
+  Uniform,   ///< the paper's: each equally likely
+  Capacity,  ///< by spare capacity: a slow device does not bound the whole cluster
+  Distinct,  ///< as many different models as possible; uniform among equals
+};
+
+/// How much of a run its client wants to see.
+enum class TraceLevel {
+  Off,
+  Final,   ///< the trace comes with the answer
+  Stream,  ///< and the proposals' text as it is written
+};
+
+/// The shape of a run.
+struct Plan {
+  Strategy strategy = Strategy::kAuto;  ///< how one answer is made from the proposals
+  /// M >= 0; 0 asks the node's own model alone. This is a maximum: with kAuto, no further layer is
+  /// opened once answers agree.
+  std::uint32_t layers = 1;
+  std::uint32_t fan_out = 3;                ///< k >= 0 *other* nodes per layer
+  PeerChoice choice = PeerChoice::Uniform;  ///< unless the strategy chooses the members itself
+  /// Time from submission to answer. Each layer and the answer get an equal share of what is left;
+  /// while there is no usable proposal, a layer may take more. Empty: only the limit below applies.
+  std::optional<Duration> deadline;
+  /// The longest wait for a layer's proposals, and for the next token of a running synthesis. It
+  /// applies only if there is something else to answer with; otherwise the node's own model gets
+  /// all the time that it needs. Longer: slow devices can take part; shorter: a stuck device costs
+  /// less. Requires > 0.
+  Duration layer_deadline = std::chrono::seconds(120);
+  /// Layers wait for all proposals, however long the others took; the deadlines still apply. A
+  /// strategy that chooses its members takes no account of their speeds.
+  bool wait_for_all = false;
+  TraceLevel trace = TraceLevel::Off;
+  /// Whether the client reads the answer as it is written. If not, a synthesis is checked as a
+  /// whole before any of it is sent.
+  bool streams = true;
+  /// Whether the answer has a form that proposals do not have (tools, a grammar). Then one model
+  /// writes all of it, and no other can continue it.
+  bool formed = false;
+
+  /// Returns whether such an answer is held back until it is complete, so that another member can
+  /// begin again if its writer fails.
+  [[nodiscard]] bool can_restart() const { return formed && !streams && layers > 0; }
+};
+
+/// Returns "uniform", "capacity" or "distinct".
+[[nodiscard]] std::string_view to_string(PeerChoice choice);
+/// Returns the choice with this name, or nothing.
+[[nodiscard]] std::optional<PeerChoice> peer_choice_from(std::string_view name);
+
+}  // namespace murmur::moa

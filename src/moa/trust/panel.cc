@@ -1,0 +1,151 @@
+#include "moa/trust/panel.h"
+
+#include <algorithm>
+#include <cmath>
+#include <limits>
+#include <numeric>
+
+#include "moa/trust/exploration.h"
+
+namespace murmur::moa {
+namespace {
+
+/// This node's own model is preferred to one whose odds are up to 2% better: 2^0.03.
+constexpr double kPriceOfNetwork = 0.03;
+
+/// Nobody waits for an answer that comes within this many seconds.
+constexpr double kQuickSeconds = 2;
+/// A member that claims to be very fast is not preferred to any good one.
+constexpr double kHalvingsMax = 6;
+
+/// Returns by which factor, as a power of two, a member's odds of being right have to be better if
+/// it takes twice as long. Odds keep their ratio when questions get easier; accuracies do not.
+double price_of_time(Effort effort) {
+  switch (effort) {
+    case Effort::Fast: return 0.5;
+    case Effort::Balanced: return 0.1;
+    case Effort::Best: return 0.01;
+  }
+  return 0;
+}
+
+/// Returns the gain in accuracy for which others are asked too.
+double gain_wanted(Effort effort) {
+  switch (effort) {
+    case Effort::Fast: return 1;
+    case Effort::Balanced: return 0.02;
+    case Effort::Best: return 0.002;
+  }
+  return 0;
+}
+
+double seconds(const Member& member) { return std::max(member.seconds, kQuickSeconds); }
+
+/// Returns the member's odds of being right, as a power of two.
+double strength(const Member& member, Wanted kind) {
+  const Skill& skill = member.skills[kind];
+  const bool is_unknown = member.parameters == 0 && skill.checked == 0;
+  const double accuracy = is_unknown ? 0.01 : skill.accuracy;
+  return std::log2(accuracy / (1 - accuracy));
+}
+
+/// Returns whether the panel has this member's model already, but another model leads it. Such
+/// copies would outvote the leader with the mistakes that they share.
+bool repeats_weaker_model(const Member& member, std::span<const std::size_t> panel,
+                          std::span<const Member> members) {
+  const auto same =
+      std::ranges::find_if(panel, [&](std::size_t i) { return members[i].model == member.model; });
+  return !member.model.empty() && same != panel.end() && same != panel.begin();
+}
+
+}  // namespace
+
+Duration worth_waiting(const Member& chosen, std::span<const Member> members, Wanted kind,
+                       Effort effort) {
+  constexpr double kWaitSecondsMin = 5;  // it may have become free a moment ago
+  constexpr double kWaitSecondsMax = 86'400;
+  Duration wait = Duration::max();
+  if (!chosen.busy) { return wait; }
+  for (const Member& other : members) {
+    if (other.busy) { continue; }
+    const double halvings =
+        (strength(chosen, kind) - strength(other, kind)) / price_of_time(effort);
+    const double spare = seconds(other) * std::exp2(halvings) - seconds(chosen);
+    wait = std::min(wait, from_seconds(std::clamp(spare, kWaitSecondsMin, kWaitSecondsMax)));
+  }
+  return wait;
+}
+
+void Member::rate(const Reliability& reliability) {
+  const Source source{own ? "" : name, model, parameters};
+  skills = reliability.of(source);
+  credibility = reliability.credibility_of(source);
+}
+
+double accuracy_of_vote(std::span<const double> accuracies, Wanted kind) {
+  const double coincide = 1 / wrong_answers(kind);
+  double expected = 0;
+  for (std::uint32_t right = 0; right < (1U << accuracies.size()); ++right) {
+    double probability = 1;
+    double for_it = 0;
+    double against = 0;       // if all wrong answers are equal
+    double most_against = 0;  // if no two are
+    for (std::size_t i = 0; i < accuracies.size(); ++i) {
+      const bool is_right = ((right >> i) & 1U) != 0;
+      const double weight = vote_weight(accuracies[i], kind);
+      probability *= is_right ? accuracies[i] : 1 - accuracies[i];
+      (is_right ? for_it : against) += weight;
+      if (!is_right) { most_against = std::max(most_against, weight); }
+    }
+    const bool first_is_right = (right & 1U) != 0;  // it wins a tie
+    const auto wins = [&](double other) {
+      return for_it > other || (for_it == other && first_is_right);
+    };
+    if (wins(against)) { expected += probability * coincide; }
+    if (wins(most_against)) { expected += probability * (1 - coincide); }
+  }
+  return expected;
+}
+
+std::vector<std::size_t> choose_panel(std::span<const Member> members, Wanted kind,
+                                      std::size_t others_max, Effort effort, bool checks) {
+  double fastest = std::numeric_limits<double>::infinity();
+  for (const Member& member : members) { fastest = std::min(fastest, seconds(member)); }
+  const auto value = [&](std::size_t i) {
+    const Member& member = members[i];
+    const double slower = std::min(std::log2(seconds(member) / fastest), kHalvingsMax);
+    const double price = price_of_time(effort) * slower + (member.own ? 0 : kPriceOfNetwork);
+    return strength(member, kind) - price;
+  };
+  std::vector<std::size_t> order(members.size());
+  std::iota(order.begin(), order.end(), 0);
+  std::ranges::stable_sort(
+      order, [&](std::size_t left, std::size_t right) { return value(left) > value(right); });
+  const bool comparable = kind != Wanted::Anything;
+  const auto own = static_cast<std::size_t>(std::ranges::count(members, true, &Member::own));
+  checks = checks && comparable && own + std::min(others_max, members.size() - own) > 1;
+  if (checks) { order_for_comparison(order, members, kind, others_max); }
+  std::vector<std::size_t> panel;
+  for (const std::size_t i : order) {
+    const bool fits = members[i].own || others_max > 0;
+    if (!fits || panel.size() == kPanelMax) { continue; }
+    if (!checks && repeats_weaker_model(members[i], panel, members)) { continue; }
+    if (!members[i].own) { --others_max; }
+    panel.push_back(i);
+  }
+  if (panel.empty() || checks) { return panel; }
+  std::size_t size = 1;
+  std::vector<double> accuracies{members[panel.front()].skills[kind].accuracy};
+  double expected = accuracies.front();
+  for (std::size_t i = 1; comparable && i < panel.size(); ++i) {
+    accuracies.push_back(members[panel[i]].skills[kind].accuracy);
+    const double joint = accuracy_of_vote(accuracies, kind);
+    if (joint - expected < gain_wanted(effort)) { continue; }
+    expected = joint;
+    size = i + 1;
+  }
+  panel.resize(size);
+  return panel;
+}
+
+}  // namespace murmur::moa
