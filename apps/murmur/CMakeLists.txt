@@ -61,7 +61,7 @@ if(MURMUR_BUNDLED_ENGINE)
   # server's errors; limits grammars.
   add_library(murmur_engine_chat OBJECT engine_chat.cc client_errors.cc control_tokens.cc
     conversation_fit.cc grammar_guard.cc schema_patterns.cc untagged_calls.cc)
-  target_link_libraries(murmur_engine_chat PRIVATE murmur_flags PUBLIC murmur_base murmur_openai)
+  target_link_libraries(murmur_engine_chat PRIVATE murmur_flags PUBLIC murmur_base murmur_api)
   target_include_directories(murmur_engine_chat SYSTEM PUBLIC
     $<TARGET_PROPERTY:server-context,INCLUDE_DIRECTORIES> ${MURMUR_LLAMA_CPP_DIR}/tools/server)
   target_compile_definitions(murmur_engine_chat PRIVATE

@@ -13,9 +13,9 @@
 #include <string>
 #include <vector>
 
+#include "api/backends/conversation_shape.h"
 #include "control_tokens.h"
 #include "conversation_fit.h"
-#include "openai/conversation_shape.h"
 #include "schema_patterns.h"
 #include "untagged_calls.h"
 

@@ -5,7 +5,7 @@
 #include <array>
 #include <cstdio>
 
-#include "openai/grammar_size.h"
+#include "api/guards/grammar_size.h"
 
 // The linker's names: llama.cpp's own functions (real), and those that its callers reach (wrap).
 #define MURMUR_GRAMMAR "_Z23llama_grammar_init_implPK11llama_vocabPKcS3_bPS3_mPKim"

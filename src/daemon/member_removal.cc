@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "api/chat/api_error.h"
 #include "crypto/wipe.h"
 #include "http/cluster_json.h"
-#include "openai/api_error.h"
 
 namespace murmur::daemon {
 namespace {

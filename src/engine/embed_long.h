@@ -4,9 +4,9 @@
 #include <cstdint>
 #include <optional>
 
+#include "api/embeddings/long_embeddings.h"
 #include "base/failure.h"
 #include "net/http_client.h"
-#include "openai/long_embeddings.h"
 
 namespace murmur::engine {
 

@@ -6,9 +6,9 @@
 #include <string>
 #include <variant>
 
+#include "api/chat/api_error.h"
 #include "base/failure.h"
 #include "base/ids.h"
-#include "openai/api_error.h"
 #include "prompt/generation.h"
 
 namespace murmur::engine {

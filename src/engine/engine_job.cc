@@ -4,12 +4,12 @@
 #include <chrono>
 #include <variant>
 
+#include "api/chat/api_error.h"
+#include "api/chat/chat_request.h"
+#include "api/chat/truncation.h"
 #include "base/hash.h"
-#include "openai/api_error.h"
-#include "openai/chat_request.h"
-#include "openai/json_reader.h"
-#include "openai/member_edit.h"
-#include "openai/truncation.h"
+#include "json/json_reader.h"
+#include "json/member_edit.h"
 
 namespace murmur::engine {
 namespace {

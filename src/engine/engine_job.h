@@ -8,16 +8,16 @@
 #include <string>
 #include <utility>
 
+#include "api/backends/conversation_shape.h"
+#include "api/backends/forced_call.h"
+#include "api/backends/server_adapter.h"
+#include "api/chat/plain_request.h"
 #include "base/failure.h"
 #include "base/ids.h"
 #include "engine/event_reader.h"
 #include "engine/server_traits.h"
 #include "engine/token_counter.h"
 #include "net/http_client.h"
-#include "openai/conversation_shape.h"
-#include "openai/forced_call.h"
-#include "openai/plain_request.h"
-#include "openai/server_adapter.h"
 #include "prompt/generation.h"
 
 namespace murmur::engine {

@@ -12,6 +12,11 @@
 #include <variant>
 #include <vector>
 
+#include "api/chat/api_error.h"
+#include "api/chat/chat_chunk.h"
+#include "api/chat/chat_request.h"
+#include "api/embeddings/embedding_size.h"
+#include "api/embeddings/long_embeddings.h"
 #include "engine/client_group.h"
 #include "engine/death_record.h"
 #include "engine/embed_long.h"
@@ -21,11 +26,6 @@
 #include "engine/llama_api.h"
 #include "net/asio.h"
 #include "net/task_group.h"
-#include "openai/api_error.h"
-#include "openai/chat_chunk.h"
-#include "openai/chat_request.h"
-#include "openai/embedding_size.h"
-#include "openai/long_embeddings.h"
 #include "prompt/deadly_request.h"
 
 namespace murmur::engine {

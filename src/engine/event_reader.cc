@@ -5,9 +5,9 @@
 #include <utility>
 #include <variant>
 
-#include "openai/api_error.h"
-#include "openai/chat_chunk.h"
-#include "openai/engine_event.h"
+#include "api/backends/engine_event.h"
+#include "api/chat/api_error.h"
+#include "api/chat/chat_chunk.h"
 
 namespace murmur::engine {
 

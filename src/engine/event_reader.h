@@ -5,11 +5,11 @@
 #include <string_view>
 #include <variant>
 
+#include "api/backends/tool_call_numbers.h"
+#include "api/chat/api_error.h"
+#include "api/chat/plain_request.h"
 #include "base/failure.h"
 #include "engine/engine.h"
-#include "openai/api_error.h"
-#include "openai/plain_request.h"
-#include "openai/tool_call_numbers.h"
 #include "prompt/generation.h"
 
 namespace murmur::engine {

@@ -4,9 +4,9 @@
 #include <memory>
 #include <utility>
 
+#include "api/chat/chat_request.h"
+#include "api/chat/truncation.h"
 #include "engine/turn_fitting.h"
-#include "openai/chat_request.h"
-#include "openai/truncation.h"
 
 namespace murmur::engine {
 namespace {

@@ -4,7 +4,7 @@
 #include <boost/json.hpp>
 #include <utility>
 
-#include "openai/chat_request.h"
+#include "api/chat/chat_request.h"
 
 namespace murmur::engine {
 namespace json = boost::json;

@@ -5,8 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include "api/chat/overflow.h"
 #include "engine/token_cut.h"
-#include "openai/overflow.h"
 #include "prompt/fit.h"
 
 namespace murmur::engine {

@@ -7,8 +7,8 @@
 #include <variant>
 #include <vector>
 
+#include "api/chat/plain_request.h"
 #include "engine/engine.h"
-#include "openai/plain_request.h"
 
 namespace murmur::engine {
 

@@ -8,8 +8,8 @@
 
 #include "engine/llama_api.h"
 #include "engine/served_models.h"
-#include "openai/json_reader.h"
-#include "openai/json_writer.h"
+#include "json/json_reader.h"
+#include "json/json_writer.h"
 
 namespace murmur::engine {
 namespace asio = boost::asio;

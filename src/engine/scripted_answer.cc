@@ -5,7 +5,7 @@
 #include <utility>
 #include <variant>
 
-#include "openai/chat_request.h"
+#include "api/chat/chat_request.h"
 
 namespace murmur::engine {
 namespace {

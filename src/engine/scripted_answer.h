@@ -4,10 +4,10 @@
 #include <string>
 #include <vector>
 
+#include "api/chat/api_error.h"
 #include "base/failure.h"
 #include "base/result.h"
 #include "engine/script.h"
-#include "openai/api_error.h"
 #include "prompt/generation.h"
 #include "prompt/prompt_template.h"
 

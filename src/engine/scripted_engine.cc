@@ -8,9 +8,9 @@
 #include <utility>
 #include <variant>
 
+#include "api/chat/api_error.h"
+#include "api/chat/chat_chunk.h"
 #include "engine/scripted_answer.h"
-#include "openai/api_error.h"
-#include "openai/chat_chunk.h"
 
 namespace murmur::engine {
 namespace asio = boost::asio;

@@ -5,8 +5,8 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
 
+#include "api/chat/chat_chunk.h"
 #include "engine/recording_sink.h"
-#include "openai/chat_chunk.h"
 
 namespace murmur::engine {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/printable.h"
-#include "openai/json_reader.h"
+#include "json/json_reader.h"
 
 namespace murmur::engine {
 namespace {

@@ -2,10 +2,10 @@
 
 #include <string>
 
+#include "api/backends/server_dialect.h"
+#include "api/chat/chat_request.h"
 #include "base/time.h"
 #include "engine/token_counter.h"
-#include "openai/chat_request.h"
-#include "openai/server_dialect.h"
 
 namespace murmur::engine {
 

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "api/chat/chat_request.h"
 #include "engine/llama_api.h"
-#include "openai/chat_request.h"
-#include "openai/json_reader.h"
-#include "openai/json_writer.h"
-#include "openai/member_edit.h"
+#include "json/json_reader.h"
+#include "json/json_writer.h"
+#include "json/member_edit.h"
 
 namespace murmur::engine {
 namespace asio = boost::asio;

@@ -5,9 +5,9 @@
 #include <cstdint>
 #include <optional>
 
+#include "api/backends/conversation_shape.h"
+#include "api/chat/truncation.h"
 #include "engine/token_counter.h"
-#include "openai/conversation_shape.h"
-#include "openai/truncation.h"
 
 namespace murmur::engine {
 

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "engine/fake_server.h"
-#include "openai/json_reader.h"
-#include "openai/json_writer.h"
+#include "json/json_reader.h"
+#include "json/json_writer.h"
 
 namespace murmur::engine {
 namespace {

@@ -5,18 +5,18 @@
 #include <optional>
 #include <utility>
 
+#include "api/anthropic/messages_blocks.h"
+#include "api/chat/chat_request.h"
+#include "api/chat/chat_translation.h"
+#include "api/chat/request_fields.h"
+#include "api/ollama/ollama.h"
+#include "api/streams/answer_assembler.h"
+#include "api/streams/answer_writer.h"
 #include "http/engine_event.h"
 #include "http/engine_routes.h"
 #include "http/info.h"
 #include "http/model_name.h"
-#include "openai/answer_assembler.h"
-#include "openai/answer_writer.h"
-#include "openai/chat_request.h"
-#include "openai/chat_translation.h"
-#include "openai/member_edit.h"
-#include "openai/messages_blocks.h"
-#include "openai/ollama.h"
-#include "openai/request_fields.h"
+#include "json/member_edit.h"
 
 namespace murmur::http {
 namespace {

@@ -3,8 +3,8 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
 
+#include "api/streams/sse.h"
 #include "http/test_support.h"
-#include "openai/sse.h"
 
 // Chat completions: which part of the node they reach, and what the client gets.
 namespace murmur::http::testing {

@@ -1,6 +1,6 @@
 #include "http/cluster_json.h"
 
-#include "openai/json_members.h"
+#include "json/json_members.h"
 
 namespace murmur::http {
 namespace {

@@ -2,7 +2,7 @@
 
 #include "base/assert.h"
 #include "http/operation.h"
-#include "openai/json_members.h"
+#include "json/json_members.h"
 
 namespace murmur::http {
 namespace {

@@ -3,8 +3,8 @@
 #include <optional>
 #include <string_view>
 
-#include "openai/api_error.h"
-#include "openai/plain_request.h"
+#include "api/chat/api_error.h"
+#include "api/chat/plain_request.h"
 
 namespace murmur::http {
 

@@ -1,8 +1,8 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
 
+#include "api/streams/sse.h"
 #include "http/test_support.h"
-#include "openai/sse.h"
 
 // Runs whose answers are more than text: the client gets the engine's events, under the run's name.
 namespace murmur::http::testing {

@@ -5,11 +5,11 @@
 #include <string_view>
 #include <vector>
 
+#include "api/chat/api_error.h"
 #include "base/result.h"
 #include "http/api_keys.h"
 #include "http/cross_origin.h"
 #include "http/request.h"
-#include "openai/api_error.h"
 
 namespace murmur::http {
 

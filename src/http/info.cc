@@ -8,10 +8,10 @@
 #include <optional>
 #include <string_view>
 
+#include "api/ollama/ollama.h"
 #include "http/model_name.h"
 #include "http/page.h"
 #include "moa/run/strategy.h"
-#include "openai/ollama.h"
 #include "version/version.h"
 
 namespace murmur::http {

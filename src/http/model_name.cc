@@ -4,8 +4,8 @@
 #include <boost/beast/core/string.hpp>
 #include <vector>
 
+#include "api/ollama/ollama.h"
 #include "http/info.h"
-#include "openai/ollama.h"
 
 namespace murmur::http {
 

@@ -2,8 +2,8 @@
 
 #include <string>
 
+#include "api/chat/plain_request.h"
 #include "http/service.h"
-#include "openai/plain_request.h"
 
 namespace murmur::http {
 

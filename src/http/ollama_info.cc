@@ -4,13 +4,13 @@
 #include <array>
 #include <cstdio>
 
+#include "api/ollama/ollama.h"
 #include "base/hex.h"
 #include "crypto/sha256.h"
 #include "http/info.h"
 #include "http/model_name.h"
-#include "openai/json_reader.h"
-#include "openai/json_writer.h"
-#include "openai/ollama.h"
+#include "json/json_reader.h"
+#include "json/json_writer.h"
 
 namespace murmur::http {
 namespace {

@@ -3,17 +3,17 @@
 #include <string>
 #include <utility>
 
+#include "api/anthropic/messages_blocks.h"
+#include "api/backends/error_reader.h"
+#include "api/chat/chat_request.h"
 #include "base/assert.h"
 #include "http/cluster_json.h"
 #include "http/device_operation.h"
 #include "http/engine_routes.h"
 #include "http/gate.h"
-#include "openai/chat_request.h"
-#include "openai/error_reader.h"
-#include "openai/json_reader.h"
-#include "openai/json_writer.h"
-#include "openai/member_edit.h"
-#include "openai/messages_blocks.h"
+#include "json/json_reader.h"
+#include "json/json_writer.h"
+#include "json/member_edit.h"
 
 namespace murmur::http {
 namespace {

@@ -6,13 +6,13 @@
 #include <string>
 #include <string_view>
 
+#include "api/chat/api_error.h"
 #include "base/result.h"
 #include "http/outbox.h"
 #include "http/request.h"
 #include "http/response.h"
 #include "http/routes.h"
 #include "http/service.h"
-#include "openai/api_error.h"
 
 namespace murmur::http {
 

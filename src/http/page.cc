@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "openai/api_error.h"
+#include "api/chat/api_error.h"
 
 namespace murmur::http {
 namespace {

@@ -1,11 +1,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "api/streams/answer_assembler.h"
+#include "api/streams/sse.h"
 #include "base/assert.h"
 #include "http/engine_event.h"
 #include "http/reply.h"
-#include "openai/answer_assembler.h"
-#include "openai/sse.h"
 
 namespace murmur::http {
 namespace {

@@ -1,7 +1,7 @@
 #include <utility>
 
+#include "api/streams/sse.h"
 #include "http/reply.h"
-#include "openai/sse.h"
 
 namespace murmur::http {
 namespace {

@@ -14,8 +14,8 @@
 #include "http/gate.h"
 #include "http/room.h"
 #include "http/routes.h"
+#include "json/text_repair.h"
 #include "net/watchdog.h"
-#include "openai/text_repair.h"
 
 namespace murmur::http {
 namespace {

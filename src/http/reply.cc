@@ -1,7 +1,7 @@
 #include "http/reply.h"
 
-#include "openai/overflow.h"
-#include "openai/truncation.h"
+#include "api/chat/overflow.h"
+#include "api/chat/truncation.h"
 
 namespace murmur::http {
 

@@ -5,11 +5,11 @@
 #include <string>
 #include <string_view>
 
+#include "api/chat/chat_chunk.h"
+#include "api/streams/sse.h"
 #include "http/limits.h"
 #include "http/outbox.h"
 #include "http/service.h"
-#include "openai/chat_chunk.h"
-#include "openai/sse.h"
 
 namespace murmur::http {
 

@@ -4,7 +4,7 @@
 #include <boost/beast/http/status.hpp>
 #include <charconv>
 
-#include "openai/ollama.h"
+#include "api/ollama/ollama.h"
 #include "wire/load.h"
 
 namespace murmur::http {

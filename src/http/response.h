@@ -4,10 +4,10 @@
 #include <string>
 #include <string_view>
 
+#include "api/chat/api_error.h"
+#include "api/chat/plain_request.h"
 #include "base/failure.h"
 #include "base/time.h"
-#include "openai/api_error.h"
-#include "openai/plain_request.h"
 
 namespace murmur::http {
 

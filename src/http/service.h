@@ -8,13 +8,13 @@
 #include <variant>
 #include <vector>
 
+#include "api/chat/api_error.h"
 #include "base/failure.h"
 #include "base/ids.h"
 #include "base/result.h"
 #include "http/cluster_view.h"
 #include "moa/run/plan.h"
 #include "moa/run/trace.h"
-#include "openai/api_error.h"
 #include "prompt/generation.h"
 #include "wire/load.h"
 #include "wire/propose.h"

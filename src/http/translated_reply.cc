@@ -1,10 +1,10 @@
 #include <optional>
 #include <utility>
 
+#include "api/ollama/ollama.h"
+#include "api/streams/answer_assembler.h"
+#include "api/streams/answer_writer.h"
 #include "http/reply.h"
-#include "openai/answer_assembler.h"
-#include "openai/answer_writer.h"
-#include "openai/ollama.h"
 
 namespace murmur::http {
 namespace {

@@ -2,8 +2,8 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
 
+#include "api/streams/sse.h"
 #include "http/test_support.h"
-#include "openai/sse.h"
 
 // Runs that are requested and answered through APIs other than chat completions.
 namespace murmur::http::testing {

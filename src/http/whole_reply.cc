@@ -1,10 +1,10 @@
 #include <optional>
 #include <utility>
 
+#include "api/streams/answer_assembler.h"
+#include "api/streams/stream_assembler.h"
 #include "base/assert.h"
 #include "http/reply.h"
-#include "openai/answer_assembler.h"
-#include "openai/stream_assembler.h"
 
 namespace murmur::http {
 namespace {

@@ -9,9 +9,9 @@
 #include <utility>
 
 #include "base/printable.h"
+#include "json/json_reader.h"
 #include "models/hub.h"
 #include "models/names.h"
-#include "openai/json_reader.h"
 
 namespace murmur::models {
 namespace {

@@ -4,9 +4,9 @@
 #include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>
 
+#include "json/json_reader.h"
 #include "models/hub.h"
 #include "models/names.h"
-#include "openai/json_reader.h"
 
 namespace murmur::models {
 namespace {

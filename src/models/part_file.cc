@@ -16,7 +16,7 @@
 #include "base/hex.h"
 #include "files/private_file.h"
 #include "files/read_file.h"
-#include "openai/json_reader.h"
+#include "json/json_reader.h"
 
 namespace murmur::models {
 namespace {

@@ -5,12 +5,12 @@
 #include <utility>
 #include <vector>
 
+#include "api/chat/chat_request.h"
 #include "base/assert.h"
 #include "base/overloaded.h"
 #include "net/asio.h"
 #include "net/proposal_reader.h"
 #include "net/task_group.h"
-#include "openai/chat_request.h"
 #include "wire/headers.h"
 
 namespace murmur::net {

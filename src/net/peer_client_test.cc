@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
+#include "api/chat/api_error.h"
+#include "api/chat/chat_chunk.h"
+#include "api/streams/sse.h"
 #include "net/scripted_server.h"
-#include "openai/api_error.h"
-#include "openai/chat_chunk.h"
-#include "openai/sse.h"
 
 namespace murmur::net {
 namespace {

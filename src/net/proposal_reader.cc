@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "openai/api_error.h"
-#include "openai/chat_chunk.h"
+#include "api/chat/api_error.h"
+#include "api/chat/chat_chunk.h"
 
 namespace murmur::net {
 namespace {

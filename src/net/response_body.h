@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
+#include "api/streams/sse.h"
 #include "net/http_client.h"
-#include "openai/sse.h"
 
 namespace murmur::net {
 

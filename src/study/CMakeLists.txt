@@ -1,3 +1,3 @@
 murmur_module(study
-  DEPENDS base version files wire moa sim openai eval engine net daemon cli
+  DEPENDS base json version files wire moa sim api eval engine net daemon cli
   LIBRARIES Boost::headers Boost::json Threads::Threads)

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "openai/json_writer.h"
+#include "json/json_writer.h"
 #include "sim/interval.h"
 
 // Results of a simulation, formatted for people and for scripts.

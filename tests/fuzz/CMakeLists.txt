@@ -38,4 +38,4 @@ target_link_libraries(http_fuzzer PRIVATE Boost::json)
 target_link_libraries(answer_fuzzer PRIVATE Boost::json)
 add_custom_command(TARGET http_fuzzer POST_BUILD VERBATIM
   COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/http_seeds.py
-    ${PROJECT_SOURCE_DIR}/src/openai/recorded_streams.h ${http_seeds})
+    ${PROJECT_SOURCE_DIR}/src/api/streams/recorded_streams.h ${http_seeds})

@@ -17,6 +17,9 @@
 #include <variant>
 #include <vector>
 
+#include "api/chat/api_error.h"
+#include "api/chat/chat_chunk.h"
+#include "api/streams/answer_assembler.h"
 #include "base/assert.h"
 #include "base/overloaded.h"
 #include "base/utf8.h"
@@ -27,9 +30,6 @@
 #include "net/proposal_reader.h"
 #include "net/response_body.h"
 #include "net/response_parser.h"
-#include "openai/answer_assembler.h"
-#include "openai/api_error.h"
-#include "openai/chat_chunk.h"
 #include "pieces.h"
 
 namespace murmur::fuzz {

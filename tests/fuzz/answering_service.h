@@ -5,10 +5,10 @@
 #include <string>
 #include <utility>
 
+#include "api/chat/chat_request.h"
 #include "base/assert.h"
 #include "http/device_service.h"
 #include "http/service.h"
-#include "openai/chat_request.h"
 #include "wire/propose.h"
 
 namespace murmur::fuzz {

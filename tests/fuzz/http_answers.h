@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
+#include "api/streams/sse.h"
 #include "base/assert.h"
-#include "openai/sse.h"
 #include "pieces.h"
 #include "prompt/generation.h"
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Writes seeds for http_fuzzer and answer_fuzzer: http_seeds.py RECORDED_STREAMS OUT_FOLDER.
 
-RECORDED_STREAMS is src/openai/recorded_streams.h; OUT_FOLDER gets the folders `http` and `answer`.
+RECORDED_STREAMS is src/api/streams/recorded_streams.h; OUT_FOLDER gets the folders `http` and `answer`.
 """
 
 import json

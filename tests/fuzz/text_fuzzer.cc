@@ -5,18 +5,18 @@
 #include <string>
 #include <string_view>
 
+#include "api/backends/engine_event.h"
+#include "api/chat/api_error.h"
+#include "api/chat/chat_chunk.h"
+#include "api/chat/chat_request.h"
+#include "api/streams/answer_assembler.h"
+#include "api/streams/sse.h"
+#include "api/streams/stream_assembler.h"
 #include "base/assert.h"
 #include "base/utf8.h"
 #include "moa/answers/final_answer.h"
 #include "moa/answers/repetition.h"
 #include "moa/answers/selection.h"
-#include "openai/answer_assembler.h"
-#include "openai/api_error.h"
-#include "openai/chat_chunk.h"
-#include "openai/chat_request.h"
-#include "openai/engine_event.h"
-#include "openai/sse.h"
-#include "openai/stream_assembler.h"
 #include "prompt/prompt_template.h"
 #include "wire/headers.h"
 

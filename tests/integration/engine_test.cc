@@ -17,11 +17,11 @@
 #include <iterator>
 #include <thread>
 
+#include "api/chat/chat_chunk.h"
 #include "engine/llama_api.h"
 #include "engine/llama_engine.h"
 #include "engine/recording_sink.h"
 #include "net/http_client.h"
-#include "openai/chat_chunk.h"
 
 namespace murmur::engine {
 namespace {

@@ -1,9 +1,9 @@
 #include "cli/ask/answer_event.h"
 
+#include "api/chat/truncation.h"
 #include "base/utf8.h"
 #include "cli/terminal/text_width.h"
-#include "openai/json_members.h"
-#include "openai/truncation.h"
+#include "json/json_members.h"
 
 namespace murmur::cli {
 namespace {

@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
+#include "api/chat/run_report.h"
 #include "base/result.h"
-#include "openai/run_report.h"
 
 namespace murmur::cli {
 

@@ -2,10 +2,10 @@
 
 #include <limits>
 
+#include "api/chat/chat_request.h"
 #include "base/trim.h"
 #include "base/utf8.h"
 #include "cli/options/plan_names.h"
-#include "openai/chat_request.h"
 #include "wire/headers.h"
 
 namespace murmur::cli {

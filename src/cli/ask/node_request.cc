@@ -10,7 +10,7 @@
 
 #include "cli/options/exit_code.h"
 #include "cli/options/stop.h"
-#include "openai/json_writer.h"
+#include "json/json_writer.h"
 
 namespace murmur::cli {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <cmath>
 
-#include "openai/json_writer.h"
+#include "json/json_writer.h"
 
 namespace murmur::cli {
 namespace {

@@ -13,7 +13,7 @@
 #include "files/key_spelling.h"
 #include "files/private_file.h"
 #include "files/read_text.h"
-#include "openai/json_writer.h"
+#include "json/json_writer.h"
 
 namespace murmur::cli {
 namespace {

@@ -5,9 +5,9 @@
 
 #include "cli/terminal/table.h"
 #include "cli/terminal/units.h"
+#include "json/json_writer.h"
 #include "models/catalogue.h"
 #include "models/names.h"
-#include "openai/json_writer.h"
 
 namespace murmur::cli {
 namespace {

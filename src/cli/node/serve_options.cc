@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "api/chat/chat_request.h"
 #include "cli/models/find_model.h"
 #include "cli/models/models_folder.h"
 #include "cli/node/cluster_options.h"
@@ -20,7 +21,6 @@
 #include "models/store.h"
 #include "net/host_port.h"
 #include "net/server_url.h"
-#include "openai/chat_request.h"
 #include "wire/headers.h"
 
 namespace murmur::cli {

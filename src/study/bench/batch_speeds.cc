@@ -5,7 +5,7 @@
 #include <boost/json/value.hpp>
 
 #include "base/assert.h"
-#include "cli/ask/json_fields.h"
+#include "json/json_fields.h"
 
 namespace murmur::study {
 namespace {

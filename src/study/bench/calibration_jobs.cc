@@ -9,8 +9,8 @@
 #include "cli/ask/answer_event.h"
 #include "cli/ask/answer_reader.h"
 #include "cli/ask/views.h"
+#include "json/json_writer.h"
 #include "net/task_group.h"
-#include "openai/json_writer.h"
 
 namespace murmur::study {
 namespace {

@@ -2,7 +2,7 @@
 #include <vector>
 
 #include "cli/terminal/text_width.h"
-#include "openai/json_writer.h"
+#include "json/json_writer.h"
 #include "study/bench/calibration.h"
 
 namespace murmur::study {

@@ -1,4 +1,4 @@
-#include "openai/json_writer.h"
+#include "json/json_writer.h"
 #include "study/bench/load_report.h"
 #include "study/interval_text.h"
 

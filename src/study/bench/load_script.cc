@@ -1,7 +1,7 @@
 #include "study/bench/load_script.h"
 
 #include "files/private_file.h"
-#include "openai/json_writer.h"
+#include "json/json_writer.h"
 
 namespace murmur::study {
 namespace {

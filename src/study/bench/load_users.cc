@@ -2,12 +2,12 @@
 
 #include <chrono>
 
+#include "api/chat/run_report.h"
 #include "cli/ask/answer_event.h"
 #include "cli/ask/answer_reader.h"
 #include "cli/ask/chat_request.h"
 #include "cli/ask/question.h"
 #include "cli/ask/views.h"
-#include "openai/run_report.h"
 
 namespace murmur::study {
 namespace {

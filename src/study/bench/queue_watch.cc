@@ -6,7 +6,7 @@
 #include <boost/json/value.hpp>
 
 #include "base/rng.h"
-#include "cli/ask/json_fields.h"
+#include "json/json_fields.h"
 #include "net/asio.h"
 #include "sim/load_experiment.h"
 

@@ -24,7 +24,7 @@
 #include "eval/report.h"
 #include "eval/setting.h"
 #include "eval/summary.h"
-#include "openai/json_writer.h"
+#include "json/json_writer.h"
 #include "study/commands.h"
 #include "study/eval/eval_options.h"
 #include "study/eval/eval_table.h"

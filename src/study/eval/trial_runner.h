@@ -5,12 +5,12 @@
 #include <string>
 #include <vector>
 
+#include "api/chat/run_report.h"
 #include "base/result.h"
 #include "cli/demo/local_nodes.h"
 #include "eval/dataset.h"
 #include "eval/journal.h"
 #include "eval/summary.h"
-#include "openai/run_report.h"
 
 namespace murmur::study {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "cli/terminal/units.h"
-#include "openai/json_writer.h"
+#include "json/json_writer.h"
 #include "study/interval_text.h"
 #include "study/sim/sim_violation.h"
 

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "openai/json_writer.h"
+#include "json/json_writer.h"
 #include "sim/checker.h"
 #include "sim/experiment.h"
 #include "study/sim/sim_options.h"

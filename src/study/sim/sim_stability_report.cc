@@ -4,7 +4,7 @@
 
 #include "cli/terminal/table.h"
 #include "cli/terminal/units.h"
-#include "openai/json_writer.h"
+#include "json/json_writer.h"
 
 namespace murmur::study {
 namespace {

@@ -15,7 +15,7 @@
 #include "cli/terminal/output.h"
 #include "cli/terminal/ticker.h"
 #include "cli/terminal/units.h"
-#include "openai/json_writer.h"
+#include "json/json_writer.h"
 #include "sim/swarm.h"
 #include "study/commands.h"
 #include "study/progress.h"

@@ -4,7 +4,7 @@
 #include <variant>
 
 #include "base/overloaded.h"
-#include "openai/json_writer.h"
+#include "json/json_writer.h"
 #include "sim/names.h"
 
 namespace murmur::study {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "api/chat/chat_request.h"
 #include "moa/run/plan.h"
-#include "openai/chat_request.h"
 #include "sim/topology.h"
 #include "study/sim/sim_values.h"
 #include "wire/headers.h"

@@ -1,0 +1,112 @@
+#include "api/backends/engine_event.h"
+
+#include "api/backends/error_reader.h"
+#include "json/json_reader.h"
+
+namespace murmur::openai {
+namespace {
+
+constexpr std::uint64_t kCountMax = 1'000'000'000;
+constexpr double kTimingMsMax = 86'400'000;
+/// Log-probabilities are long.
+constexpr JsonReader::Limits kStreamLimits{.depth = 64, .values = 200'000};
+
+std::optional<std::uint32_t> tokens(const Field& field) {
+  const auto count = field.whole_number(0, kCountMax);
+  if (!count) { return std::nullopt; }
+  return static_cast<std::uint32_t>(*count);
+}
+
+bool has_text(const Field& field) { return field.is_text() && !field.text()->empty(); }
+
+std::string_view text_of(const Field& field) {
+  return field.is_text() ? *field.text() : std::string_view();
+}
+
+prompt::FinishReason finish_named(std::string_view reason) {
+  const bool is_cut = reason == "length" || reason == "limit" || reason == "max_tokens";
+  return is_cut ? prompt::FinishReason::Length : prompt::FinishReason::Stop;
+}
+
+void read_decode_time(const Field& timings, EngineEvent& event) {
+  const auto ms = timings["predicted_ms"].number(0, kTimingMsMax);
+  if (ms) { event.decode_time = from_seconds(*ms * 1e-3); }
+}
+
+EngineEvent read_text(const Field& root) {
+  EngineEvent event;
+  const Field choice = root["choices"].first();
+  event.has_text = has_text(choice["text"]);
+  if (choice["finish_reason"].exists()) {
+    event.finish = finish_named(text_of(choice["finish_reason"]));
+  }
+  event.prompt_tokens = tokens(root["usage"]["prompt_tokens"]);
+  event.completion_tokens = tokens(root["usage"]["completion_tokens"]);
+  return event;
+}
+
+/// Treats every event that is not marked as a piece as the end: a client can reduce the last event
+/// to fields of its choice (`response_fields`).
+EngineEvent read_native(const Field& root) {
+  EngineEvent event;
+  event.has_text = has_text(root["content"]);
+  if (root["stop"].boolean().value_or(true)) {
+    event.finish = finish_named(text_of(root["stop_type"]));
+    event.prompt_tokens = tokens(root["tokens_evaluated"]);
+    event.completion_tokens = tokens(root["tokens_predicted"]);
+  }
+  return event;
+}
+
+EngineEvent read_message_event(const Field& root) {
+  EngineEvent event;
+  const std::string_view type = text_of(root["type"]);
+  event.has_text = type == "content_block_delta";
+  if (type == "message_start") {
+    const Field usage = root["message"]["usage"];
+    const auto fresh = tokens(usage["input_tokens"]);
+    const auto cached = tokens(usage["cache_read_input_tokens"]);
+    event.prompt_tokens = fresh.value_or(0) + cached.value_or(0);
+  }
+  if (type == "message_delta") {
+    event.finish = finish_named(text_of(root["delta"]["stop_reason"]));
+    event.completion_tokens = tokens(root["usage"]["output_tokens"]);
+  }
+  return event;
+}
+
+EngineEvent read_event(ApiFormat api_format, const Field& root) {
+  switch (api_format) {
+    case ApiFormat::Text: return read_text(root);
+    case ApiFormat::Native: return read_native(root);
+    case ApiFormat::Messages: return read_message_event(root);
+    case ApiFormat::Chat:
+    case ApiFormat::Responses:
+    case ApiFormat::OllamaChat:
+    case ApiFormat::OllamaPrompt:
+    case ApiFormat::OllamaEmbeddings:
+    case ApiFormat::Whole: break;
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<EngineEvent> parse_engine_event(ApiFormat api_format, std::string_view name,
+                                       std::string_view json) {
+  JsonReader reader(json, kStreamLimits);
+  const Field root = reader.root();
+  if (reader.problem()) { return Error{reader.problem()->message}; }
+  if (name == "error" || root["error"].exists()) {
+    EngineEvent event;
+    event.error = read_error(root, 0);
+    return event;
+  }
+  EngineEvent event = read_event(api_format, root);
+  read_decode_time(root["timings"], event);
+  if (root["prompt_progress"].exists()) { event.prefill_progress = true; }
+  if (reader.problem()) { return Error{reader.problem()->message}; }
+  return event;
+}
+
+}  // namespace murmur::openai

@@ -1,0 +1,32 @@
+#pragma once
+
+#include <optional>
+#include <string_view>
+
+#include "api/chat/api_error.h"
+#include "api/chat/plain_request.h"
+#include "base/result.h"
+#include "prompt/generation.h"
+
+namespace murmur::openai {
+
+/// One event of a llama-server stream in any API format: the parts that a node must understand to
+/// pass it on.
+struct EngineEvent {
+  bool has_text = false;          ///< usually one token was generated
+  bool prefill_progress = false;  ///< still reading the prompt
+  /// Set if one of the answers has ended.
+  std::optional<prompt::FinishReason> finish;
+  std::optional<std::uint32_t> prompt_tokens;
+  std::optional<std::uint32_t> completion_tokens;  ///< for the whole answer
+  /// The engine's time from the first token to the last.
+  std::optional<Duration> decode_time;
+  std::optional<ApiError> error;
+};
+
+/// Parses one event; `name` is its name, usually empty. Requires ApiFormat::Text, Native or
+/// Messages; parse_chunk() reads those of chats. The error says what is wrong.
+[[nodiscard]] Result<EngineEvent> parse_engine_event(ApiFormat api_format, std::string_view name,
+                                                     std::string_view json);
+
+}  // namespace murmur::openai

@@ -1,0 +1,130 @@
+#include "api/backends/server_dialect.h"
+
+#include <gtest/gtest.h>
+
+#include <boost/json/parse.hpp>
+#include <boost/json/value.hpp>
+
+namespace murmur::openai {
+namespace {
+
+namespace json = boost::json;
+
+/// Returns what the server gets for a chat with these members, or else the refusal as a JSON text.
+json::value sent_to(const ServerDialect& dialect, const std::string& members) {
+  const auto body = in_dialect("{" + members + "}", ApiFormat::Chat, dialect);
+  return body ? json::parse(*body) : json::value(body.error().message);
+}
+
+json::value object_of(const std::string& members) { return json::parse("{" + members + "}"); }
+
+struct Translation {
+  ServerKind kind;
+  std::string given;
+  std::string sent;
+};
+
+void expect_translations(std::initializer_list<Translation> all) {
+  for (const auto& [kind, given, sent] : all) {
+    EXPECT_EQ(sent_to({kind}, given), object_of(sent)) << given;
+  }
+}
+
+TEST(ServerDialect, ABodyThatNeedsNoChangeStaysByteForByte) {
+  const std::string body = R"({ "top_k": 3, "messages": [], "temperature": 0.70, "mine": 1 })";
+  for (const ServerKind kind : {ServerKind::Llama, ServerKind::Vllm, ServerKind::Unknown}) {
+    EXPECT_EQ(*in_dialect(body, ApiFormat::Chat, {kind}), body);
+  }
+}
+
+TEST(ServerDialect, LimitsAndPenaltiesGetTheServersNames) {
+  using enum ServerKind;
+  expect_translations({
+      {Ollama, R"("max_completion_tokens":2,"max_tokens":9)", R"("max_tokens":2)"},
+      {LmStudio, R"("n_predict":2)", R"("max_tokens":2)"},
+      {Ollama, R"("max_tokens":0)", R"("max_tokens":1)"},
+      {Vllm, R"("max_tokens":-1)", ""},
+      {Vllm, R"("repeat_penalty":1.5)", R"("repetition_penalty":1.5)"},
+      {Vllm, R"("repeat_last_n":64)", ""},
+      {Llama, R"("repetition_penalty":1.5)", R"("repeat_penalty":1.5)"},
+      {Llama, R"("logprobs":true,"top_logprobs":0)", R"("logprobs":true,"top_logprobs":1)"},
+      {Unknown, R"("raw":true,"grammar":"g")", R"("grammar":"g")"},
+  });
+}
+
+TEST(ServerDialect, SchemasAndGrammarsGetTheServersForm) {
+  using enum ServerKind;
+  const std::string named = R"("response_format":{"type":"json_schema",
+      "json_schema":{"name":"answer","schema":{"type":"object"}}})";
+  expect_translations({
+      {LmStudio, R"("response_format":{"type":"json_object"})", named},
+      {Ollama, R"("json_schema":{"type":"object"})", named},
+      {Ollama, R"("response_format":{"type":"json_object","schema":{"type":"object"}})", named},
+      {Vllm,
+       R"("response_format":{"type":"json_schema","json_schema":{"schema":{"type":"object"}}})",
+       named},
+      {Vllm, R"("grammar":"g")", R"("structured_outputs":{"grammar":"g"})"},
+  });
+}
+
+TEST(ServerDialect, AChoiceOfToolsNarrowsTheOfferIfTheServerHasNoSuchChoice) {
+  using enum ServerKind;
+  const std::string add = R"({"type":"function","function":{"name":"add"}})";
+  const std::string both = R"("tools":[{"function":{"name":"sub"}},)" + add + "],";
+  const std::string only_add = R"("tools":[)" + add + "],";
+  const std::string allowed =
+      R"("tool_choice":{"allowed_tools":{"mode":"auto","tools":[)" + add + "]}}";
+  expect_translations({
+      {LmStudio, both + R"("tool_choice":)" + add, only_add + R"("tool_choice":"required")"},
+      {Llama, both + allowed, only_add + R"("tool_choice":"auto")"},
+      {Vllm, both + allowed, only_add + R"("tool_choice":"auto")"},
+      {Ollama, both + R"("tool_choice":"none")", ""},
+  });
+}
+
+TEST(ServerDialect, EveryWayToSwitchThinkingReachesTheServer) {
+  using enum ServerKind;
+  const std::string off = R"("chat_template_kwargs":{"enable_thinking":false})";
+  expect_translations({
+      {Ollama, off, R"("chat_template_kwargs":{},"reasoning_effort":"none")"},
+      {Ollama, R"("think":false)", R"("reasoning_effort":"none")"},
+      {Ollama, R"("think":true)", ""},
+      {Ollama, R"("reasoning_effort":"minimal")", R"("reasoning_effort":"low")"},
+      {LmStudio, R"("thinking_budget_tokens":4000)", R"("reasoning_effort":"medium")"},
+      {Llama, R"("think":false)", R"("think":false,)" + off},
+      {Llama, R"("thinking":{"type":"disabled"})", R"("thinking":{"type":"disabled"},)" + off},
+      {Vllm, R"("thinking_budget_tokens":9)",
+       R"("thinking_budget_tokens":9,"thinking_token_budget":9)"},
+  });
+  EXPECT_EQ(sent_to({.kind = Ollama, .may_think = false}, R"("reasoning_effort":"high")"),
+            object_of(""));
+}
+
+TEST(ServerDialect, AFieldThatTheServerWouldIgnoreIsRefusedByName) {
+  using enum ServerKind;
+  for (const auto& [kind, given, name] : std::initializer_list<Translation>{
+           {Ollama, R"("grammar":"g")", "grammar"},
+           {Ollama, R"("n":2)", "n"},
+           {Ollama, R"("chat_template_kwargs":{"enable_thinking":true,"a":1})",
+            "chat_template_kwargs"},
+           {OlderOllama, R"("top_k":1)", "top_k"},
+           {Vllm, R"("repeat_penalty":1.5,"repeat_last_n":8)", "repeat_last_n"},
+           {LmStudio, R"("mirostat":2)", "mirostat"},
+           {Mii, R"("seed":1)", "seed"},
+           {Mii, R"("stop":["a","b"])", "stop"},
+           {Llama, R"("functions":[{"name":"add"}])", "functions"},
+           {Llama, R"("web_search_options":{})", "web_search_options"}}) {
+    const json::value sent = sent_to({kind}, given);
+    ASSERT_TRUE(sent.is_string()) << given;
+    EXPECT_TRUE(sent.as_string().starts_with(name + ": ")) << sent;
+  }
+}
+
+TEST(ServerDialect, AValueThatAsksForNothingIsNotRefused) {
+  const std::string defaults = R"("mirostat":0,"typical_p":1.0,"n":1,"logit_bias":{},"grammar":"",
+      "modalities":["text"],"logprobs":false,"top_k":null,"seed":-1)";
+  EXPECT_EQ(sent_to({ServerKind::Mii}, defaults), object_of(defaults));
+}
+
+}  // namespace
+}  // namespace murmur::openai

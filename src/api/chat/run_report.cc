@@ -1,0 +1,161 @@
+#include "api/chat/run_report.h"
+
+#include <cstddef>
+
+#include "json/json_members.h"
+#include "queueing/job_class.h"
+#include "wire/headers.h"
+
+namespace murmur::openai {
+namespace {
+
+struct Totals {
+  std::uint64_t prompt_tokens = 0;
+  std::uint64_t completion_tokens = 0;
+  std::uint64_t bytes_sent = 0;
+  std::uint64_t bytes_received = 0;
+
+  void add(const moa::GenerationTrace& generation) {
+    prompt_tokens += generation.usage.prompt_tokens;
+    completion_tokens += generation.usage.completion_tokens;
+  }
+};
+
+Totals sum(const moa::RunTrace& trace) {
+  Totals totals;
+  for (const moa::LayerTrace& layer : trace.layers) {
+    for (const moa::ProposalTrace& proposal : layer.proposals) {
+      totals.add(proposal);
+      totals.bytes_sent += proposal.bytes_sent;
+      totals.bytes_received += proposal.bytes_received;
+    }
+  }
+  for (const moa::GenerationTrace& aggregation : trace.aggregations) { totals.add(aggregation); }
+  return totals;
+}
+
+// Ignore layers and proposals beyond what any node allows.
+constexpr std::size_t kLayersShownMax = 64;
+constexpr std::size_t kProposalsShownMax = 4096;
+
+GenerationReport report_of(const moa::GenerationTrace& generation, queueing::JobClass job_class) {
+  const prompt::Timings& timings = generation.timings;
+  GenerationReport report{.node = generation.node, .model = generation.model};
+  report.job_class = to_string(job_class);
+  report.tokens = generation.usage.completion_tokens;
+  report.prompt_tokens = generation.usage.prompt_tokens;
+  report.queue_wait_ms = to_milliseconds(timings.queue_wait);
+  report.ttft_ms = to_milliseconds(timings.ttft);
+  report.service_ms = to_milliseconds(timings.service_time);
+  report.tokens_per_s = tokens_per_s(generation.usage, timings);
+  report.prompt_cut = generation.prompt_cut;
+  return report;
+}
+
+GenerationReport report_of(const moa::ProposalTrace& proposal, std::uint32_t layer,
+                           std::uint32_t depth) {
+  using queueing::JobClass;
+  GenerationReport report = report_of(proposal, depth == 1 ? JobClass::Propose : JobClass::Refine);
+  report.own = proposal.own;
+  report.layer = layer;
+  report.outcome = to_string(proposal.outcome);
+  report.detail = proposal.detail;
+  report.text = proposal.text;
+  report.agrees = proposal.agrees;
+  const bool was_chosen = proposal.expected_seconds > 0;
+  report.accuracy = was_chosen ? proposal.accuracy : 0;
+  report.bytes_sent = proposal.bytes_sent;
+  report.bytes_received = proposal.bytes_received;
+  return report;
+}
+
+void write_generation(JsonWriter& out, const GenerationReport& report) {
+  out.begin_object();
+  kFigures(report, MemberWriter{out});
+  if (report.layer > 0) { kPartsOfProposal(report, MemberWriter{out}); }
+  out.end_object();
+}
+
+void write_layers(JsonWriter& out, const std::vector<moa::LayerTrace>& layers) {
+  std::uint32_t number = 0;
+  out.key("layers").begin_array();
+  for (const moa::LayerTrace& layer : layers) {
+    out.begin_object().member("layer", ++number).key("proposals").begin_array();
+    for (const moa::ProposalTrace& proposal : layer.proposals) {
+      write_generation(out, report_of(proposal, number, layer.depth));
+    }
+    out.end_array().end_object();
+  }
+  out.end_array();
+}
+
+void write_aggregation(JsonWriter& out, const moa::RunTrace& trace) {
+  using queueing::JobClass;
+  out.key("aggregation");
+  if (trace.aggregations.empty()) {
+    out.null();
+    return;
+  }
+  // On these paths, the own model tried to answer alone; it failed unless the path is Alone.
+  const bool alone =
+      trace.path == moa::AnswerPath::Alone || trace.path == moa::AnswerPath::Strongest;
+  write_generation(
+      out, report_of(trace.aggregations.back(), alone ? JobClass::Local : JobClass::Aggregate));
+}
+
+GenerationReport read_generation(const Field& from) {
+  GenerationReport report;
+  kFigures(report, MemberReader{from});
+  kPartsOfProposal(report, MemberReader{from});
+  return report;
+}
+
+/// Returns the entries of a list, at most `count_max`.
+std::vector<Field> first_items(const Field& list, std::size_t count_max) {
+  std::vector<Field> items = list.items(list.size());
+  while (items.size() > count_max) { items.pop_back(); }
+  return items;
+}
+
+}  // namespace
+
+std::string trace_json(const moa::RunTrace& trace) {
+  JsonWriter out;
+  out.begin_object().member("run", wire::to_hex(trace.run));
+  out.member("path", to_string(trace.path)).member("reason", trace.reason);
+  if (!trace.begun_by.empty()) { out.member("begun_by", trace.begun_by); }
+  write_layers(out, trace.layers);
+  write_aggregation(out, trace);
+  const Totals totals = sum(trace);
+  out.member("prompt_tokens", totals.prompt_tokens);
+  out.member("completion_tokens", totals.completion_tokens);
+  out.member("bytes_sent", totals.bytes_sent).member("bytes_received", totals.bytes_received);
+  out.end_object();
+  return out.take();
+}
+
+RunReport read_run_report(const Field& murmur) {
+  RunReport report;
+  const MemberReader member{murmur};
+  member("run", report.run);
+  member("path", report.path);
+  member("reason", report.reason);
+  member("begun_by", report.begun_by);
+  member("bytes_sent", report.bytes_sent);
+  member("bytes_received", report.bytes_received);
+  for (const Field& layer : first_items(murmur["layers"], kLayersShownMax)) {
+    ++report.layers;
+    const std::size_t room = kProposalsShownMax - report.proposals.size();
+    for (const Field& proposal : first_items(layer["proposals"], room)) {
+      report.proposals.push_back(read_generation(proposal));
+      report.proposals.back().layer = report.layers;
+    }
+  }
+  if (murmur["aggregation"].is_object()) {
+    report.aggregation = read_generation(murmur["aggregation"]);
+    report.aggregation->own = true;
+  }
+  return report;
+}
+
+}  // namespace murmur::openai

@@ -1,0 +1,1 @@
+murmur_module(json MOSTLY_WAITS DEPENDS base LIBRARIES Boost::json)
