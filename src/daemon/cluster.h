@@ -15,7 +15,7 @@
 #include "daemon/data_folder.h"
 #include "gossip/join_token.h"
 #include "gossip/keyring.h"
-#include "http/server.h"
+#include "http/server/server.h"
 #include "membership/key_changes.h"
 #include "membership/membership.h"
 #include "membership/node_meta.h"

@@ -5,8 +5,8 @@
 #include <string>
 
 #include "daemon/device_models.h"
-#include "http/device_service.h"
-#include "http/server.h"
+#include "http/admin/device_service.h"
+#include "http/server/server.h"
 
 namespace murmur::daemon {
 

@@ -8,7 +8,7 @@
 #include <thread>
 
 #include "base/result.h"
-#include "http/device_service.h"
+#include "http/admin/device_service.h"
 
 namespace murmur::daemon {
 

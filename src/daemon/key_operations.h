@@ -6,7 +6,7 @@
 
 #include "base/result.h"
 #include "gossip/keyring.h"
-#include "http/cluster_view.h"
+#include "http/admin/cluster_view.h"
 #include "membership/effects.h"
 #include "membership/input.h"
 

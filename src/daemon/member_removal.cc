@@ -5,7 +5,7 @@
 
 #include "api/chat/api_error.h"
 #include "crypto/wipe.h"
-#include "http/cluster_json.h"
+#include "http/admin/cluster_json.h"
 
 namespace murmur::daemon {
 namespace {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "http/cluster_view.h"
+#include "http/admin/cluster_view.h"
 #include "net/http_client.h"
 #include "net/task_group.h"
 

@@ -17,7 +17,7 @@
 #include "daemon/node_metrics.h"
 #include "daemon/peer_option.h"
 #include "engine/engine.h"
-#include "http/service.h"
+#include "http/server/service.h"
 #include "net/gossip_transport.h"
 #include "net/peer_client.h"
 #include "node/node_core.h"

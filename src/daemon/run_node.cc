@@ -30,7 +30,7 @@
 #include "daemon/running_nodes.h"
 #include "daemon/start.h"
 #include "daemon/up_banner.h"
-#include "http/server.h"
+#include "http/server/server.h"
 #include "net/asio.h"
 #include "net/host_port.h"
 #include "net/own_address.h"

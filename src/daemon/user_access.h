@@ -5,9 +5,9 @@
 
 #include "base/result.h"
 #include "daemon/node_config.h"
-#include "http/api_keys.h"
-#include "http/cross_origin.h"
-#include "http/server.h"
+#include "http/server/api_keys.h"
+#include "http/server/cross_origin.h"
+#include "http/server/server.h"
 #include "net/tls_certificate.h"
 
 namespace murmur::daemon {

@@ -7,8 +7,8 @@
 
 #include "api/chat/chat_request.h"
 #include "base/assert.h"
-#include "http/device_service.h"
-#include "http/service.h"
+#include "http/admin/device_service.h"
+#include "http/server/service.h"
 #include "wire/propose.h"
 
 namespace murmur::fuzz {

@@ -19,9 +19,9 @@
 
 #include "answering_service.h"
 #include "base/assert.h"
-#include "http/engine_routes.h"
-#include "http/request.h"
-#include "http/session.h"
+#include "http/chat/engine_routes.h"
+#include "http/server/request.h"
+#include "http/server/session.h"
 #include "http_answers.h"
 #include "pieces.h"
 

@@ -5,7 +5,7 @@
 
 #include "cli/ask/node_request.h"
 #include "cli/terminal/text_width.h"
-#include "http/cluster_json.h"
+#include "http/admin/cluster_json.h"
 
 namespace murmur::cli {
 

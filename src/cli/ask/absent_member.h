@@ -5,7 +5,7 @@
 #include "cli/ask/ask_node.h"
 #include "cli/ask/node_address.h"
 #include "cli/ask/question.h"
-#include "http/cluster_view.h"
+#include "http/admin/cluster_view.h"
 
 namespace murmur::cli {
 

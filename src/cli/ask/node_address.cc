@@ -6,7 +6,7 @@
 #include "cli/ask/usual_node.h"
 #include "daemon/user_access.h"
 #include "files/read_text.h"
-#include "http/api_keys.h"
+#include "http/server/api_keys.h"
 #include "net/server_url.h"
 
 namespace murmur::cli {

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "http/cluster_view.h"
+#include "http/admin/cluster_view.h"
 
 namespace murmur::cli {
 

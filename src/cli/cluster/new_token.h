@@ -4,7 +4,7 @@
 
 #include "base/result.h"
 #include "gossip/join_token.h"
-#include "http/cluster_view.h"
+#include "http/admin/cluster_view.h"
 
 namespace murmur::cli {
 

@@ -19,7 +19,7 @@
 #include "engine/spawn.h"
 #include "files/private_file.h"
 #include "gossip/join_token.h"
-#include "http/cluster_json.h"
+#include "http/admin/cluster_json.h"
 #include "net/host_port.h"
 
 namespace murmur::cli {

@@ -1,0 +1,77 @@
+#include "http/admin/device_operation.h"
+
+#include "base/assert.h"
+#include "http/admin/operation.h"
+#include "json/json_members.h"
+
+namespace murmur::http {
+namespace {
+
+constexpr auto kModel = [](auto& model, const auto& member) {
+  member("name", model.name);
+  member("bytes", model.bytes);
+  member("memory_bytes", model.memory_bytes);
+  member("here", model.here);
+  member("in_use", model.in_use);
+  member("loading", model.loading);
+};
+
+constexpr auto kPull = [](auto& pull, const auto& member) {
+  member("model", pull.model);
+  member("running", pull.running);
+  member("done", pull.done);
+  member("whole", pull.whole);
+  member("error", pull.error);
+};
+
+constexpr auto kModels = [](auto& view, const auto& member) {
+  member("memory_bytes", view.memory_bytes);
+  member("disk_bytes", view.disk_bytes);
+  member("models", view.models, kModel);
+  member("pull", view.pull, kPull);
+};
+
+}  // namespace
+
+bool is_device_operation(Endpoint endpoint) {
+  switch (endpoint) {
+    case Endpoint::PullModel:
+    case Endpoint::StopPull:
+    case Endpoint::UseModel:
+    case Endpoint::OpenToPhones:
+    case Endpoint::CloseToPhones: return true;
+    default: return false;
+  }
+}
+
+void start_device_operation(Endpoint endpoint, const Request& request, DeviceService& device,
+                            const std::shared_ptr<Outbox>& out) {
+  MURMUR_ASSERT(is_device_operation(endpoint));
+  if (endpoint == Endpoint::StopPull) {
+    device.stop_pull();
+    return out->end(response_to(Result<void>()));
+  }
+  if (endpoint == Endpoint::CloseToPhones) {
+    device.close_to_phones();
+    return out->end(response_to(Result<void>()));
+  }
+  if (endpoint == Endpoint::OpenToPhones) {
+    const Result<std::string> url = device.open_to_phones();
+    if (!url) { return out->end(response_to(Result<void>(url.error()))); }
+    openai::JsonWriter json;
+    json.begin_object().member("url", *url).end_object();
+    return out->end({.body = json.take()});
+  }
+  const auto name = only_field(request.body, "model");
+  if (!name) { return out->end(error_response(name.error())); }
+  if (endpoint == Endpoint::PullModel) { return out->end(response_to(device.pull_model(*name))); }
+  device.use_model(*name, answer_into(out));
+}
+
+std::string to_json(const ModelsView& view) {
+  openai::JsonWriter out;
+  openai::MemberWriter{out}.write_object(view, kModels);
+  return out.take();
+}
+
+}  // namespace murmur::http

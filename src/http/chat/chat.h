@@ -1,0 +1,50 @@
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+
+#include "base/result.h"
+#include "http/chat/reply.h"
+#include "http/server/request.h"
+#include "http/server/service.h"
+
+namespace murmur::http {
+
+/// The context of a chat completion: where it goes, and where its answer is written.
+struct ChatPlace {
+  NodeService& service;
+  Outbox& out;
+  const Limits& limits;
+  const std::string& unknown_model;
+  std::string id;          ///< of the request
+  std::int64_t now_s = 0;  ///< Unix time
+};
+
+/// A chat completion that the node has accepted. `reply` must live until the outbox has ended or
+/// the request is abandoned.
+struct ActiveChat {
+  std::unique_ptr<Reply> reply;
+  RequestId request;
+};
+
+/// Parses a request for POST /v1/chat/completions and submits it to the node:
+/// - with `Murmur-Run`: as a proposal for a peer, never as a run;
+/// - model `murmur`, or `murmur:` and the name of a strategy: as a run with the node's default
+/// plan, changed by the body's `murmur` object;
+/// - `local` or the local model's own name: to the engine, with its body unchanged (the engine
+/// ignores what it does not support, such as a `murmur` object);
+/// - another model, or none: as if it had named `unknown_model`. If that is empty, none means
+/// `murmur`, and another model gets a 404 that lists the available ones.
+/// The answer may have begun, or ended, in the outbox when this returns.
+[[nodiscard]] Result<ActiveChat, Response> start_chat(Request request, ChatPlace place);
+
+/// Does the same for another generating route of llama-server (relay_format() has its path).
+/// OpenAI's responses, Anthropic's messages and Ollama's requests are translated into a chat
+/// completion, and the answer back, if they name a plan, demand a tool call of the local model, or
+/// contain something that llama-server does not support. Every other request goes to the local
+/// model, even if it names no model. An unknown model counts as the local one unless
+/// `unknown_model` is empty; a plan's name is refused.
+[[nodiscard]] Result<ActiveChat, Response> start_relay(Request request, ChatPlace place);
+
+}  // namespace murmur::http

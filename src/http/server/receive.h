@@ -1,0 +1,29 @@
+#pragma once
+
+#include <boost/beast/core/flat_buffer.hpp>
+#include <optional>
+
+#include "base/result.h"
+#include "http/server/asio.h"
+#include "http/server/connection_usage.h"
+#include "http/server/request.h"
+#include "http/server/response.h"
+#include "http/server/server_context.h"
+#include "http/server/stream.h"
+
+namespace murmur::http {
+
+/// Why there is no request. The connection can then only be closed, because the start of the next
+/// request is unknown.
+struct ReceiveFailure {
+  std::optional<Response> answer;  ///< the answer for the client, unless it is gone
+  std::string cross_origin = {};   ///< as in Framing
+};
+
+/// Reads one request. `buffer` may hold its beginning, and afterwards holds what follows it. Gives
+/// up as soon as `usage` leaves Phase::Sends. All arguments must outlive the coroutine.
+[[nodiscard]] asio::awaitable<Result<Request, ReceiveFailure>> receive(
+    Stream& stream, boost::beast::flat_buffer& buffer, ServerContext& context,
+    ConnectionUsage& usage);
+
+}  // namespace murmur::http

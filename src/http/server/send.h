@@ -1,0 +1,17 @@
+#pragma once
+
+#include <string_view>
+
+#include "http/server/asio.h"
+#include "http/server/connection_usage.h"
+#include "http/server/server_context.h"
+#include "http/server/stream.h"
+
+namespace murmur::http {
+
+/// Writes all of `bytes` within Limits::send, and updates `usage` if the client is slow to read
+/// them. Returns false if the connection is lost. All arguments must outlive the coroutine.
+[[nodiscard]] asio::awaitable<bool> send(Stream& stream, std::string_view bytes,
+                                         ServerContext& context, ConnectionUsage& usage);
+
+}  // namespace murmur::http

@@ -1,0 +1,48 @@
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/rng.h"
+#include "http/admin/device_service.h"
+#include "http/server/api_keys.h"
+#include "http/server/cross_origin.h"
+#include "http/server/limits.h"
+#include "http/server/service.h"
+#include "net/task_group.h"
+
+namespace murmur::http {
+
+class Session;
+
+[[nodiscard]] inline std::int64_t unix_time_s() {
+  const auto now = std::chrono::system_clock::now().time_since_epoch();
+  return std::chrono::duration_cast<std::chrono::seconds>(now).count();
+}
+
+/// The state that the connections of one server share. Must outlive them all.
+struct ServerContext {
+  NodeService& service;
+  DeviceService* device;  ///< null only if `proposals_only`
+  Limits limits;
+  net::TaskGroup& tasks;
+  bool on_loopback = true;
+  bool is_secure = false;  ///< users connect by HTTPS
+  bool proposals_only = false;
+  ApiKeys keys;
+  AllowedOrigins origins;
+  std::vector<std::string> host_names;
+  std::string unknown_model;
+  std::int64_t started_s = 0;  ///< Unix time: the date that clients are told of models
+  Rng ids;
+
+  bool stopping = false;
+  std::size_t held_bytes = 0;  ///< by all sessions; limited by Limits::held_bytes_in_all
+  std::set<Session*> sessions;
+};
+
+}  // namespace murmur::http
