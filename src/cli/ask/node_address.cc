@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "cli/ask/usual_node.h"
-#include "daemon/user_access.h"
+#include "daemon/device/user_access.h"
 #include "files/read_text.h"
 #include "http/server/api_keys.h"
 #include "net/server_url.h"

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <utility>
 
-#include "daemon/data_folder.h"
+#include "daemon/device/data_folder.h"
 #include "models/names.h"
 
 namespace murmur::cli {

@@ -6,7 +6,7 @@
 #include "base/result.h"
 #include "cli/ask/ask_node.h"
 #include "cli/ask/node_health.h"
-#include "daemon/running_nodes.h"
+#include "daemon/process/running_nodes.h"
 
 namespace murmur::cli {
 

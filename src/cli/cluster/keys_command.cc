@@ -15,7 +15,7 @@
 #include "cli/options/exit_code.h"
 #include "cli/options/nearest_name.h"
 #include "cli/options/stop.h"
-#include "daemon/running_nodes.h"
+#include "daemon/process/running_nodes.h"
 #include "http/admin/cluster_json.h"
 
 namespace murmur::cli {

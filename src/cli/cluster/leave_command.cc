@@ -12,7 +12,7 @@
 #include "cli/command.h"
 #include "cli/options/exit_code.h"
 #include "cli/options/stop.h"
-#include "daemon/data_folder.h"
+#include "daemon/device/data_folder.h"
 
 namespace murmur::cli {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "crypto/identity.h"
-#include "daemon/data_folder.h"
+#include "daemon/device/data_folder.h"
 #include "net/host_port.h"
 
 namespace murmur::cli {

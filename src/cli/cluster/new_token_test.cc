@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "crypto/identity.h"
-#include "daemon/data_folder.h"
+#include "daemon/device/data_folder.h"
 
 namespace murmur::cli {
 namespace {

@@ -14,7 +14,7 @@
 #include "cli/options/exit_code.h"
 #include "cli/options/stop.h"
 #include "crypto/sha256.h"
-#include "daemon/running_nodes.h"
+#include "daemon/process/running_nodes.h"
 #include "models/names.h"
 #include "models/reference.h"
 #include "models/store.h"

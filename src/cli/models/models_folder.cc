@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "cli/options/nearest_name.h"
-#include "daemon/data_folder.h"
+#include "daemon/device/data_folder.h"
 #include "models/catalogue.h"
 #include "models/store.h"
 

@@ -22,7 +22,7 @@
 #include "cli/terminal/progress_line.h"
 #include "cli/terminal/ticker.h"
 #include "cli/terminal/units.h"
-#include "daemon/running_nodes.h"
+#include "daemon/process/running_nodes.h"
 #include "files/file_lock.h"
 #include "files/private_folder.h"
 #include "files/read_file.h"

@@ -5,7 +5,7 @@
 
 #include "base/result.h"
 #include "cli/options/options.h"
-#include "daemon/cluster_config.h"
+#include "daemon/cluster/cluster_config.h"
 
 namespace murmur::cli {
 

@@ -8,7 +8,7 @@
 
 #include "cli/node/serve_options.h"
 #include "cli/node/token_source.h"
-#include "daemon/data_folder.h"
+#include "daemon/device/data_folder.h"
 
 // How `serve`, `up` and `join` handle the cluster flags.
 namespace murmur::cli {

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "daemon/node_config.h"
+#include "daemon/process/node_config.h"
 #include "gossip/join_token.h"
 
 namespace murmur::cli {

@@ -13,7 +13,7 @@
 #include "cli/options/stop.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/units.h"
-#include "daemon/running_nodes.h"
+#include "daemon/process/running_nodes.h"
 #include "models/names.h"
 
 namespace murmur::cli {

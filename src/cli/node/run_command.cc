@@ -14,7 +14,7 @@
 #include "cli/options/options.h"
 #include "cli/options/stop.h"
 #include "cli/terminal/output.h"
-#include "daemon/data_folder.h"
+#include "daemon/device/data_folder.h"
 #include "models/store.h"
 
 namespace murmur::cli {

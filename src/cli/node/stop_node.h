@@ -3,7 +3,7 @@
 #include <cstdint>
 
 #include "base/result.h"
-#include "daemon/running_nodes.h"
+#include "daemon/process/running_nodes.h"
 
 namespace murmur::cli {
 

@@ -15,7 +15,7 @@
 #include "cli/options/stop.h"
 #include "cli/terminal/printable_json.h"
 #include "cli/terminal/text_width.h"
-#include "daemon/model_hash.h"
+#include "daemon/device/model_hash.h"
 #include "engine/gguf_check.h"
 #include "eval/dataset.h"
 #include "eval/journal.h"

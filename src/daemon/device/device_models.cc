@@ -1,0 +1,146 @@
+#include "daemon/device/device_models.h"
+
+#include <sys/sysinfo.h>
+
+#include <algorithm>
+#include <atomic>
+#include <boost/asio/post.hpp>
+#include <csignal>
+#include <filesystem>
+#include <utility>
+#include <vector>
+
+#include "models/catalogue.h"
+#include "models/hub.h"
+#include "models/pull.h"
+#include "models/reference.h"
+#include "models/store.h"
+
+namespace murmur::daemon {
+namespace {
+
+constexpr auto kListEvery = std::chrono::seconds(5);
+
+std::uint64_t memory_of_device() {
+  struct sysinfo info {};
+  if (::sysinfo(&info) != 0) { return 0; }
+  return std::uint64_t{info.totalram} * info.mem_unit;
+}
+
+/// Returns whether both paths lead to one file.
+bool is_same_file(const std::string& a, const std::string& b) {
+  std::error_code ignored;  // a missing file is not the same
+  return std::filesystem::equivalent(a, b, ignored);
+}
+
+/// `outside` are paths of further models.
+http::ModelsView listing(const std::string& folder, const std::string& used,
+                         const std::set<std::string>& outside) {
+  const models::Store store(folder);
+  const Result<std::uint64_t> free = store.free_bytes();
+  http::ModelsView view{.memory_bytes = memory_of_device(), .disk_bytes = free ? *free : 0};
+  const std::vector<models::StoredModel> stored = store.models();
+  for (const models::StoredModel& model : stored) {
+    const bool in_use = is_same_file(model.path, used);
+    view.models.push_back(
+        {model.name, model.bytes, model.bytes + models::kOtherBytes, true, in_use});
+  }
+  for (const std::string& path : outside) {
+    std::error_code ec;
+    const std::uint64_t bytes = std::filesystem::file_size(path, ec);
+    if (ec) { continue; }
+    view.models.push_back({.name = std::filesystem::path(path).stem(),
+                           .bytes = bytes,
+                           .memory_bytes = bytes + models::kOtherBytes,
+                           .here = true,
+                           .in_use = path == used});
+  }
+  for (const models::KnownModel& known : models::catalogue()) {
+    if (std::ranges::any_of(stored, [&](const auto& model) { return is_known(model, known); })) {
+      continue;
+    }
+    view.models.push_back({std::string(known.name), known.file_bytes, known.memory_bytes});
+  }
+  std::ranges::sort(view.models, {}, &http::ModelView::bytes);
+  return view;
+}
+
+}  // namespace
+
+struct DeviceModels::Pull {
+  http::PullView view;             // on the executor's thread
+  std::atomic<bool> stop = false;  // the only thing that both threads use
+};
+
+DeviceModels::DeviceModels(boost::asio::any_io_executor executor, std::string folder)
+    : executor_(std::move(executor)),
+      folder_(std::move(folder)) {}
+
+DeviceModels::~DeviceModels() {
+  stop_pull();
+  if (thread_.joinable()) { thread_.join(); }
+}
+
+http::ModelsView DeviceModels::view(const std::string& used) {
+  if (Clock::now() >= list_again_at_ || listed_for_ != used) {
+    const bool is_inside =
+        std::ranges::any_of(models::Store(folder_).models(),
+                            [&](const auto& model) { return is_same_file(model.path, used); });
+    if (!used.empty() && !is_inside) { outside_.insert(used); }
+    listed_ = listing(folder_, used, outside_);
+    listed_for_ = used;
+    list_again_at_ = Clock::now() + kListEvery;
+  }
+  http::ModelsView now = listed_;
+  if (pull_ != nullptr) { now.pull = pull_->view; }
+  return now;
+}
+
+Result<std::string> DeviceModels::path_of(const std::string& name) const {
+  for (const std::string& path : outside_) {
+    if (std::filesystem::path(path).stem() == name) {
+      return Result<std::string>(boost::system::in_place_value, path);
+    }
+  }
+  const auto model = models::Store(folder_).find(name);
+  if (!model) { return Error{"the model " + name + " is not on this device; pull it first"}; }
+  return Result<std::string>(boost::system::in_place_value, model->path);
+}
+
+Result<void> DeviceModels::pull(const std::string& name) {
+  if (pull_ != nullptr && pull_->view.running) {
+    return Error{pull_->view.model + " is still being pulled"};
+  }
+  const auto what = models::parse_reference(name);
+  if (!what) { return what.error(); }
+  const auto hub = models::find_hub(models::process_environment);
+  if (!hub) { return hub.error(); }
+  if (thread_.joinable()) { thread_.join(); }  // it has ended
+  std::signal(SIGXFSZ, SIG_IGN);  // exceeding a limit on file sizes must only fail the write
+  pull_ = std::make_shared<Pull>();
+  pull_->view = {.model = name, .running = true};
+  thread_ = std::thread([this, pull = pull_, request = models::PullRequest{*what, {}}, hub = *hub] {
+    const auto on_progress = [&](const models::PullProgress& progress) {
+      boost::asio::post(executor_, [pull, progress] {
+        pull->view.done = progress.done;
+        pull->view.whole = progress.whole.value_or(0);
+      });
+      return !pull->stop;
+    };
+    const auto ignore = [](const std::string&) {};
+    const auto pulled = models::pull(request, hub, models::Store(folder_), {ignore, on_progress});
+    const std::string error = pulled || pull->stop ? "" : pulled.error().message;
+    boost::asio::post(executor_, [this, pull, error] {
+      pull->view.running = false;
+      pull->view.error = error;
+      list_again_at_ = {};
+    });
+  });
+  return {};
+}
+
+void DeviceModels::stop_pull() {
+  if (pull_ != nullptr) { pull_->stop = true; }
+}
+
+}  // namespace murmur::daemon

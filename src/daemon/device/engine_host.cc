@@ -1,0 +1,169 @@
+#include "daemon/device/engine_host.h"
+
+#include <spdlog/spdlog.h>
+
+#include <boost/asio/steady_timer.hpp>
+#include <chrono>
+#include <utility>
+
+#include "daemon/device/remote_option.h"
+#include "engine/gguf_check.h"
+#include "engine/llama_engine.h"
+#include "engine/remote_engine.h"
+#include "engine/script.h"
+#include "engine/scripted_engine.h"
+#include "files/scratch_folder.h"
+#include "net/asio.h"
+#include "net/host_port.h"
+#include "net/server_probe.h"
+
+namespace murmur::daemon {
+namespace {
+
+namespace asio = boost::asio;
+
+class LlamaHost final : public EngineHost {
+ public:
+  LlamaHost(asio::any_io_executor executor, ScratchFolder folder, engine::EngineConfig config,
+            engine::EngineSink& sink)
+      : folder_(std::move(folder)),
+        workers_(config.rpc_workers),
+        pause_(executor),
+        engine_(std::move(executor), std::move(config), sink,
+                [](const std::string& line) { spdlog::debug("engine: {}", line); }) {}
+
+  asio::awaitable<Result<engine::EngineInfo>> start() override {
+    for (const std::string& worker : workers_) {
+      const Result<void> listens = co_await wait_for(worker);
+      lacks_server_ = !listens;
+      if (!listens) { co_return listens.error(); }
+    }
+    auto info = co_await engine_.launch();
+    co_return info;
+  }
+  [[nodiscard]] bool lacks_server() const override { return lacks_server_; }
+  asio::awaitable<void> stop() override {
+    stopping_ = true;
+    pause_.cancel();
+    return engine_.stop();
+  }
+  engine::Engine& engine() override { return engine_; }
+
+ private:
+  /// Waits for a worker of --rpc, whose device may boot later than this one.
+  asio::awaitable<Result<void>> wait_for(std::string worker) {
+    const auto named = net::parse_host_port(worker);
+    if (!named || !named->port) { co_return Result<void>(); }  // the engine reports that
+    const net::Endpoint endpoint{.host = named->host, .port = *named->port};
+    const Instant end = net::steady_time() + std::chrono::minutes(2);
+    for (bool is_first = true;; is_first = false) {
+      const Result<void> listens = co_await net::probe_server(endpoint);
+      if (listens && !stopping_) { co_return listens; }
+      const std::string why = "--rpc " + worker + ": cannot connect: " +
+                              (listens ? "the node is stopping" : listens.error().message);
+      if (stopping_ || net::steady_time() > end) { co_return Error{why}; }
+      if (is_first) { spdlog::info("engine: {}; waiting for it", why); }
+      pause_.expires_after(std::chrono::seconds(1));
+      co_await pause_.async_wait(net::kNoThrow);
+    }
+  }
+
+  ScratchFolder folder_;  // of the engine's socket
+  std::vector<std::string> workers_;
+  asio::steady_timer pause_;
+  bool stopping_ = false;
+  bool lacks_server_ = false;
+  engine::LlamaEngine engine_;
+};
+
+class RemoteHost final : public EngineHost {
+ public:
+  RemoteHost(asio::any_io_executor executor, engine::RemoteConfig config, engine::EngineSink& sink)
+      : engine_(std::move(executor), std::move(config), sink,
+                [](const std::string& line) { spdlog::info("engine: {}", line); }) {}
+
+  asio::awaitable<Result<engine::EngineInfo>> start() override { return engine_.launch(); }
+  [[nodiscard]] bool lacks_server() const override { return engine_.lacks_server(); }
+  asio::awaitable<void> stop() override { return engine_.stop(); }
+  engine::Engine& engine() override { return engine_; }
+
+ private:
+  engine::RemoteEngine engine_;
+};
+
+class ScriptedHost final : public EngineHost {
+ public:
+  ScriptedHost(asio::any_io_executor executor, engine::Script script,
+               prompt::PromptTemplates templates, engine::EngineSink& sink)
+      : engine_(std::move(executor), std::move(script), sink, std::move(templates)) {}
+
+  asio::awaitable<Result<engine::EngineInfo>> start() override {
+    engine_.launch();
+    co_return engine_.info();
+  }
+  asio::awaitable<void> stop() override { co_return; }
+  engine::Engine& engine() override { return engine_; }
+
+ private:
+  engine::ScriptedEngine engine_;
+};
+
+Result<std::unique_ptr<EngineHost>> host_model(asio::any_io_executor executor,
+                                               const NodeConfig& config, const StartPlan& plan,
+                                               engine::EngineSink& sink) {
+  const auto summary = engine::check_gguf(config.model_path);
+  if (!summary) { return summary.error(); }
+  auto templates = templates_from(plan.templates, *summary);
+  if (!templates) { return Error{config.model_path + ": " + templates.error().message}; }
+  auto folder = ScratchFolder::make();
+  if (!folder) { return folder.error(); }
+  engine::EngineConfig engine;
+  engine.model_path = config.model_path;
+  engine.slots = config.slots;
+  engine.context_tokens = config.context_tokens;
+  engine.threads = config.threads;
+  engine.gpu = config.gpu == "auto" ? engine::GpuUse::Auto
+               : config.gpu == "on" ? engine::GpuUse::On
+                                    : engine::GpuUse::Off;
+  engine.rpc_workers = config.rpc_workers;
+  engine.extra_arguments = config.engine_arguments;
+  engine.templates = *std::move(templates);
+  engine.socket_directory = folder->path();
+  return std::unique_ptr<EngineHost>(std::make_unique<LlamaHost>(
+      std::move(executor), *std::move(folder), std::move(engine), sink));
+}
+
+Result<std::unique_ptr<EngineHost>> host_remote(asio::any_io_executor executor,
+                                                const NodeConfig& config, const StartPlan& plan,
+                                                engine::EngineSink& sink) {
+  auto remote = remote_config(config);
+  if (!remote) { return remote.error(); }
+  remote->templates = templates_from(plan.templates);
+  if (!net::keeps_secrets(remote->url)) {
+    spdlog::warn("prompts are sent to {} unencrypted", net::to_string(remote->url));
+  }
+  return std::unique_ptr<EngineHost>(
+      std::make_unique<RemoteHost>(std::move(executor), *std::move(remote), sink));
+}
+
+Result<std::unique_ptr<EngineHost>> host_script(asio::any_io_executor executor,
+                                                const NodeConfig& config, const StartPlan& plan,
+                                                engine::EngineSink& sink) {
+  auto script = engine::load_script(config.script_path);
+  if (!script) { return script.error(); }
+  return std::unique_ptr<EngineHost>(std::make_unique<ScriptedHost>(
+      std::move(executor), *std::move(script), templates_from(plan.templates), sink));
+}
+
+}  // namespace
+
+Result<std::unique_ptr<EngineHost>> EngineHost::create(asio::any_io_executor executor,
+                                                       const NodeConfig& config,
+                                                       const StartPlan& plan,
+                                                       engine::EngineSink& sink) {
+  if (!config.engine_url.empty()) { return host_remote(std::move(executor), config, plan, sink); }
+  return config.script_path.empty() ? host_model(std::move(executor), config, plan, sink)
+                                    : host_script(std::move(executor), config, plan, sink);
+}
+
+}  // namespace murmur::daemon

@@ -1,0 +1,32 @@
+#pragma once
+
+#include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/awaitable.hpp>
+#include <memory>
+
+#include "base/result.h"
+#include "daemon/process/node_config.h"
+#include "daemon/process/start.h"
+#include "engine/engine.h"
+
+namespace murmur::daemon {
+
+/// Starts and stops the engine of a configuration, whatever its kind.
+class EngineHost {
+ public:
+  virtual ~EngineHost() = default;
+  /// Checks the model file, or reads the script or the key. Starts nothing. `sink` must outlive the
+  /// host.
+  [[nodiscard]] static Result<std::unique_ptr<EngineHost>> create(
+      boost::asio::any_io_executor executor, const NodeConfig& config, const StartPlan& plan,
+      engine::EngineSink& sink);
+  /// Starts the engine for the first time; the sink is told when it is ready. An error is final:
+  /// one line that says what to fix.
+  [[nodiscard]] virtual boost::asio::awaitable<Result<engine::EngineInfo>> start() = 0;
+  /// Returns whether start() has failed because a server that it needs has not come in time.
+  [[nodiscard]] virtual bool lacks_server() const { return false; }
+  [[nodiscard]] virtual boost::asio::awaitable<void> stop() = 0;
+  [[nodiscard]] virtual engine::Engine& engine() = 0;
+};
+
+}  // namespace murmur::daemon

@@ -1,0 +1,94 @@
+#include "daemon/process/last_start.h"
+
+#include <charconv>
+#include <concepts>
+#include <filesystem>
+#include <string_view>
+
+#include "net/host_port.h"
+
+namespace murmur::daemon {
+namespace {
+
+/// Calls `visit` with the key and the value of each setting.
+void each_setting(auto& start, const auto& visit) {
+  visit("name", start.name);
+  visit("gossip_port", start.gossip_port);
+  visit("gossip_address", start.gossip_address);
+  visit("api_port", start.api_port);
+  visit("api_address", start.api_address);
+  visit("model", start.model);
+  visit("engine", start.engine_url);
+  visit("engine_model", start.engine_model);
+  visit("engine_key_file", start.engine_key_path);
+  visit("slots", start.slots);
+  visit("ctx", start.context_tokens);
+  visit("threads", start.threads);
+  visit("gpu", start.gpu);
+}
+
+std::string setting_text(const std::string& text) { return text; }
+std::string setting_text(std::integral auto number) { return std::to_string(number); }
+std::string setting_text(std::optional<std::uint16_t> port) {
+  return port ? std::to_string(*port) : "";
+}
+
+void read_setting(std::string_view text, std::string& into) { into = text; }
+bool read_setting(std::string_view text, std::integral auto& into) {
+  return std::from_chars(text.data(), text.data() + text.size(), into).ec == std::errc();
+}
+void read_setting(std::string_view text, std::optional<std::uint16_t>& into) {
+  if (std::uint16_t port = 0; read_setting(text, port)) { into = port; }
+}
+
+std::string absolute_or_empty(const std::string& path) {
+  return path.empty() ? "" : std::filesystem::absolute(path).string();
+}
+
+}  // namespace
+
+LastStart LastStart::of(const NodeConfig& config) {
+  return {.name = config.name,
+          .model = absolute_or_empty(config.model_path),
+          .api_port = config.port,
+          .engine_url = config.engine_url,
+          .engine_model = config.engine_model,
+          .engine_key_path = absolute_or_empty(config.engine_key_path),
+          .slots = config.slots,
+          .context_tokens = config.context_tokens,
+          .threads = config.threads,
+          .gpu = config.gpu,
+          .api_address = net::is_loopback(config.listen_address) ? "" : config.listen_address};
+}
+
+NodeConfig LastStart::engine_config() const {
+  return {.model_path = model,
+          .engine_url = engine_url,
+          .engine_model = engine_model,
+          .engine_key_path = engine_key_path,
+          .slots = slots,
+          .context_tokens = context_tokens,
+          .threads = threads,
+          .gpu = gpu};
+}
+
+std::vector<std::string> LastStart::to_lines() const {
+  std::vector<std::string> lines;
+  each_setting(*this, [&](const std::string& key, const auto& value) {
+    const std::string text = setting_text(value);
+    if (!text.empty()) { lines.push_back(key + " " + text); }
+  });
+  return lines;
+}
+
+LastStart LastStart::from_lines(const std::vector<std::string>& lines) {
+  LastStart start;
+  for (const std::string_view line : lines) {
+    each_setting(start, [&](const std::string& key, auto& value) {
+      if (line.starts_with(key + " ")) { read_setting(line.substr(key.size() + 1), value); }
+    });
+  }
+  return start;
+}
+
+}  // namespace murmur::daemon

@@ -1,0 +1,63 @@
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/time.h"
+#include "daemon/cluster/cluster_config.h"
+#include "moa/run/plan.h"
+
+namespace murmur::daemon {
+
+/// All settings of `murmur serve`. The command line, the environment and the TOML file set the same
+/// fields.
+struct NodeConfig {
+  std::string name;                          ///< shown in traces and to peers; empty: see start.h
+  std::string listen_address = "127.0.0.1";  ///< loopback, unless set otherwise
+  std::uint16_t port = 8411;                 ///< 0: any free port
+  std::size_t body_bytes_max = 4U << 20U;    ///< the largest request; more uses more memory
+  std::string api_key_path;                  ///< file with the users' keys; empty: no key is needed
+  std::string tls_certificate_path;          ///< for HTTPS, with tls_key_path; empty: HTTP
+  std::string tls_key_path;
+  std::vector<std::string> allowed_origins;  ///< web pages that may use the node; lower case
+  /// Names for a node on loopback, besides localhost; lower case.
+  std::vector<std::string> host_names;
+  /// A plan or "local": answers chats that name no available model. Empty: they are refused.
+  std::string unknown_model;
+
+  // Exactly one of model_path, script_path and engine_url is set.
+  std::string model_path;    ///< a GGUF for the supervised llama.cpp
+  std::string script_path;   ///< prepared answers instead of a model, for tests and demonstrations
+  std::string engine_url;    ///< a server with an OpenAI API that is not run by the node
+  std::string engine_model;  ///< the server's name for the model; empty: its only one
+  std::string engine_key_path;  ///< a private file with the server's key; empty: none
+
+  std::uint32_t slots = 1;               ///< simultaneous generations; 1 in the paper's theory
+  std::uint32_t context_tokens = 4096;   ///< per slot
+  std::uint32_t threads = 0;             ///< 0: all cores
+  std::string gpu = "auto";              ///< whether the engine uses it: "auto", "on" or "off"
+  std::vector<std::string> rpc_workers;  ///< HOST:PORT of devices that compute a part of the model
+  std::vector<std::string> engine_arguments;  ///< passed to llama.cpp's server
+  std::string aggregation_template_path;  ///< empty: the model's own or the default prompt template
+  std::string selection_template_path;    ///< the same for selection
+
+  std::vector<std::string> peers;  ///< [NAME=]URL[#model], see peer_option.h
+  ClusterConfig cluster;           ///< for peers that are found by gossip
+  moa::Plan plan;                  ///< for requests that set nothing else
+
+  std::size_t queue_jobs = 64;  ///< waiting and running; more means longer waits before a refusal
+  std::size_t queue_bytes = 64U << 20U;  ///< of stored prompts
+  std::optional<std::uint64_t> seed;     ///< for all random choices; empty: from the system
+  std::string log_level = "info";        ///< trace, debug, info, warn, error, off
+  /// The longest time from the signal to the end; later answers are lost. Must be below the time
+  /// after which service managers kill a process (systemd: 90 s).
+  Duration drain_max = std::chrono::seconds(80);
+  /// The node stops by itself after this time without requests; empty: never.
+  std::optional<Duration> idle_max;
+};
+
+}  // namespace murmur::daemon

@@ -1,0 +1,500 @@
+#include "daemon/process/run_node.h"
+
+#include <spdlog/spdlog.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/signal_set.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <chrono>
+#include <csignal>
+#include <cstdio>
+#include <filesystem>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "base/printable.h"
+#include "daemon/cluster/cluster.h"
+#include "daemon/cluster/cluster_seeker.h"
+#include "daemon/cluster/cluster_start.h"
+#include "daemon/cluster/network_watch.h"
+#include "daemon/device/device_control.h"
+#include "daemon/device/engine_host.h"
+#include "daemon/device/model_hash.h"
+#include "daemon/driver/node_driver.h"
+#include "daemon/process/process_setup.h"
+#include "daemon/process/running_nodes.h"
+#include "daemon/process/start.h"
+#include "daemon/process/up_banner.h"
+#include "http/server/server.h"
+#include "net/asio.h"
+#include "net/host_port.h"
+#include "net/own_address.h"
+#include "net/task_group.h"
+
+namespace murmur::daemon {
+namespace {
+
+namespace asio = boost::asio;
+
+/// A murmur node sends signs of life while it works. A foreign server does not, so only the layer's
+/// deadline limits its silence.
+net::PeerConfig peer_config(const PeerOption& peer, const moa::Plan& plan) {
+  net::PeerConfig config{.endpoint = peer.endpoint, .model = peer.model};
+  if (!peer.model.empty()) { config.silence_max = plan.layer_deadline; }
+  return config;
+}
+
+constexpr int kStopped = 0;
+constexpr int kMayStartLater = 1;
+constexpr int kCannotStart = 2;
+
+void log_escape(const char* what) { spdlog::critical("an exception escaped: {}", what); }
+
+/// Returns how to get around a port that is in use. Often the user's own node has it, perhaps one
+/// that `murmur run` started.
+std::string way_around(std::uint16_t port) {
+  const std::string hint = "; choose another with --port or --host";
+  const auto folder = running_nodes_folder();
+  if (port == 0 || !folder) { return hint; }
+  for (const RunningNode& node : running_nodes(*folder)) {
+    if (!node.url.ends_with(":" + std::to_string(port))) { continue; }
+    const std::string model = std::filesystem::path(node.source).filename();
+    return hint + ", or end your node with " + model + " there: murmur stop " + node.url;
+  }
+  return hint;
+}
+
+/// The lifetime of one node: listen, start the engine, serve, drain, stop; in that order, on one
+/// thread.
+class NodeProcess {
+ public:
+  /// `cluster` is null for a node with configured peers.
+  NodeProcess(asio::io_context& io, const NodeConfig& config, StartPlan plan, Cluster* cluster,
+              MakeRoom make_room)
+      : io_(io),
+        config_(config),
+        plan_(std::move(plan)),
+        cluster_(cluster),
+        make_room_(std::move(make_room)),
+        tasks_(io_.get_executor(), log_escape),
+        driver_(io_.get_executor(), setup(), config_.plan),
+        device_(io_.get_executor(), models_folder(), device_functions()),
+        signals_(io_, SIGINT, SIGTERM) {}
+
+  int run() {
+    const auto ready = prepare();
+    if (!ready) { return cannot_start(ready.error()); }
+    for (const auto& warning : warnings(config_, plan_.access)) { spdlog::warn("{}", warning); }
+    wait_for_signal();
+    tasks_.spawn(start());
+    io_.run();
+    return exit_code_;
+  }
+
+ private:
+  [[nodiscard]] node::Setup setup() const {
+    node::Setup setup = core_setup(config_, plan_, config_.name);
+    if (cluster_ == nullptr) { return setup; }
+    setup.records = &cluster_->records();
+    setup.signatures = &cluster_->signatures();
+    setup.reliability = cluster_->reliability();
+    return setup;
+  }
+
+  /// Does everything that can fail immediately. Listens before the engine's long start, so that a
+  /// port in use is reported at once.
+  Result<void> prepare() {
+    auto engine = EngineHost::create(io_.get_executor(), config_, plan_, driver_);
+    if (!engine) { return engine.error(); }
+    engine_ = *std::move(engine);
+    driver_.attach_engine(engine_->engine());
+    for (std::size_t i = 0; i < plan_.peers.size(); ++i) {
+      const PeerOption& peer = plan_.peers[i];
+      driver_.attach_peer(peer_id(i), std::make_unique<net::PeerClient>(
+                                          io_.get_executor(), peer_config(peer, config_.plan),
+                                          templates_from(plan_.templates), driver_));
+    }
+    if (cluster_ != nullptr) {
+      driver_.set_model_hash(hash_of_source());
+      driver_.attach_cluster(*cluster_);
+      driver_.when_left([this] { begin_stop(); });
+      const auto peers = listen_to_peers(peer_server_, cluster_->address());
+      if (!peers) {
+        return Error{peers.error().message + "; choose another port for peers with --peer-port N"};
+      }
+    }
+    return listen_to_users();
+  }
+
+  /// Call it last, because it may end another node: that one must survive if this one cannot start.
+  Result<void> listen_to_users() {
+    const http::ServerConfig server = user_server(config_, plan_.access);
+    auto listening = listen(server_, server);
+    const bool is_taken =
+        !listening && listening.error().message == http::port_in_use(config_.port).message;
+    if (is_taken && make_room_ && make_room_(config_.port)) { listening = listen(server_, server); }
+    if (!listening) { return Error{listening.error().message + way_around(config_.port)}; }
+    return listening;
+  }
+
+  Result<void> listen(std::optional<http::Server>& into, http::ServerConfig server) {
+    server.limits.body_bytes = config_.body_bytes_max;
+    server.limits.held_bytes_in_all =
+        std::max(server.limits.held_bytes_in_all, 2 * config_.body_bytes_max);
+    server.on_escape = log_escape;
+    server.device = &device_;
+    auto listening = http::Server::listen(io_.get_executor(), std::move(server), driver_);
+    if (!listening) { return listening.error(); }
+    into.emplace(*std::move(listening));
+    return {};
+  }
+
+  [[nodiscard]] std::string models_folder() const {
+    if (!config_.cluster.data_folder.empty()) { return config_.cluster.data_folder + "/models"; }
+    const Result<std::string> folder = default_data_folder();
+    return folder ? *folder + "/models" : "";
+  }
+
+  [[nodiscard]] DeviceControl::Process device_functions() {
+    return {.model = [this]() -> Result<std::string> {
+              if (!config_.model_path.empty()) {
+                return Result<std::string>(boost::system::in_place_value, source());
+              }
+              return Error{"this node does not run a model itself, so it cannot load another one"};
+            },
+            .is_loading = [this] { return loading_; },
+            .use_model =
+                [this](std::string path, std::function<void(Result<void>)> done) {
+                  tasks_.spawn(use_model(std::move(path), std::move(done)));
+                },
+            .listen = [this](const std::string& key) { return listen_to_phones(key); },
+            .url = [this](std::uint16_t port) { return url_at(address_for_phones(), port); },
+            .retire = [this](http::Server server) { tasks_.spawn(retire(std::move(server))); }};
+  }
+
+  /// Returns the address at which other devices reach this one; empty: it is in no network.
+  [[nodiscard]] std::string address_for_phones() const {
+    if (cluster_ != nullptr && !net::is_loopback(cluster_->address())) {
+      return cluster_->address();
+    }
+    const auto own = net::own_addresses();
+    return own.empty() ? "" : own.front().address;
+  }
+
+  Result<http::Server> listen_to_phones(const std::string& key) {
+    http::ServerConfig server = user_server(config_, plan_.access);
+    server.address = address_for_phones();
+    if (server.address.empty()) { return Error{"this device is in no network"}; }
+    server.keys = http::ApiKeys({key});
+    server.port = server_->port();
+    std::optional<http::Server> phones;
+    auto listening = listen(phones, server);
+    if (!listening) {  // the usual server has that port at all addresses
+      server.port = 0;
+      listening = listen(phones, std::move(server));
+    }
+    if (!listening) { return listening.error(); }
+    return *std::move(phones);
+  }
+
+  /// Loads another model, or the one before if that fails.
+  asio::awaitable<void> use_model(std::string path, std::function<void(Result<void>)> done) {
+    if (stopping_) { co_return done(Error{"the node is stopping"}); }
+    if (std::exchange(loading_, true)) { co_return done(Error{"a model is being loaded"}); }
+    const std::string before = config_.model_path;
+    Result<void> changed = co_await load_model(std::move(path));
+    if (changed) {
+      note_model();
+    } else if (!stopping_ && !driver_.status().engine_ready) {
+      const Result<void> restored = co_await load_model(before);
+      if (!restored) { spdlog::error("the node has no model now: {}", restored.error().message); }
+    }
+    loading_ = false;
+    done(std::move(changed));
+  }
+
+  /// Replaces the engine. The old one goes on if the new model's file is unusable.
+  asio::awaitable<Result<void>> load_model(std::string path) {
+    NodeConfig next = config_;
+    next.model_path = std::move(path);
+    auto created = EngineHost::create(io_.get_executor(), next, plan_, driver_);
+    if (!created) { co_return created.error(); }
+    config_.model_path = next.model_path;
+    driver_.detach_engine("another model is being loaded");
+    // If the node stops meanwhile, it stops the new engine.
+    const std::unique_ptr<EngineHost> old = std::exchange(engine_, *std::move(created));
+    driver_.attach_engine(engine_->engine());
+    co_await old->stop();
+    if (stopping_) { co_return Error{"the node is stopping"}; }
+    driver_.set_model_hash(hash_of_source());
+    const auto info = co_await engine_->start();
+    if (!info) { co_return info.error(); }
+    co_return Result<void>();
+  }
+
+  /// Records the model for `murmur ps` and for the next start. A failure changes nothing now.
+  void note_model() {
+    entry_.reset();  // it locks its file
+    write_itself_down();
+    if (cluster_ == nullptr) { return; }
+    const auto kept = cluster_->keep(LastStart::of(config_));
+    if (!kept) { spdlog::warn("{}", kept.error().message); }
+  }
+
+  /// Uses any free port if the usual one is in use and none was configured.
+  Result<void> listen_to_peers(std::optional<http::Server>& into, const std::string& address) {
+    http::ServerConfig server = cluster_->peer_server(driver_);
+    server.address = address;
+    auto listening = listen(into, server);
+    if (listening || config_.cluster.peer_port) { return listening; }
+    server.port = 0;
+    return listen(into, std::move(server));
+  }
+
+  /// Returns the hash by which others recognise equal models; without one they compare names.
+  [[nodiscard]] std::string hash_of_source() const {
+    if (!config_.engine_url.empty()) { return ""; }
+    const auto hash =
+        model_hash(config_.model_path.empty() ? config_.script_path : config_.model_path);
+    return hash ? *hash : std::string();
+  }
+
+  /// Returns the absolute path of the model or the script, or the engine's URL.
+  [[nodiscard]] std::string source() const {
+    if (!config_.engine_url.empty()) { return config_.engine_url; }
+    return std::filesystem::absolute(config_.model_path.empty() ? config_.script_path
+                                                                : config_.model_path);
+  }
+
+  /// Lists the node for `murmur ps`, `stop` and `run`; a failure does not stop it.
+  void write_itself_down() {
+    const auto now = std::chrono::system_clock::now().time_since_epoch();
+    const auto folder = running_nodes_folder();
+    if (!folder) { return; }
+    const std::string data = cluster_ == nullptr ? "" : cluster_->data_folder();
+    auto entry = RunningNodeEntry::write(
+        *folder, {::getpid(), url(), source(), now / std::chrono::seconds(1), data,
+                  config_.idle_max.has_value(), config_.context_tokens});
+    if (!entry) {
+      return spdlog::debug("murmur ps will not show this node: {}", entry.error().message);
+    }
+    entry_.emplace(*std::move(entry));
+  }
+
+  [[nodiscard]] std::string url() const { return url_at(config_.listen_address, server_->port()); }
+  [[nodiscard]] std::string url_at(const std::string& address, std::uint16_t port) const {
+    return (plan_.access.certificate ? "https://" : "http://") +
+           net::authority({.host = address, .port = port});
+  }
+
+  asio::awaitable<void> stop_when_idle(Duration idle_max) {
+    asio::steady_timer timer(io_);
+    while (!stopping_ && driver_.idle_for() < idle_max) {
+      timer.expires_after(idle_max - driver_.idle_for());
+      co_await timer.async_wait(net::kNoThrow);
+    }
+    if (stopping_) { co_return; }
+    spdlog::info("stopping: there were no requests for a while");
+    begin_stop();
+  }
+
+  asio::awaitable<void> start() {
+    write_itself_down();
+    if (!config_.model_path.empty()) {
+      const std::string model = std::filesystem::path(config_.model_path).stem();
+      std::printf("loading %s\n", printable(model).c_str());
+      std::fflush(stdout);
+    }
+    const auto info = co_await engine_->start();
+    if (!info && stopping_) { co_return; }
+    if (!info) {
+      co_return give_up(info.error(), engine_->lacks_server() ? kMayStartLater : kCannotStart);
+    }
+    loading_ = false;
+    if (cluster_ != nullptr && !stopping_) {
+      // Not earlier: a failed start must not leave a cluster behind.
+      const auto kept = cluster_->keep(LastStart::of(config_));
+      if (!kept) { co_return give_up(kept.error()); }
+      enter_cluster();
+    }
+    std::printf("listening on %s\n", url().c_str());
+    if (::isatty(STDOUT_FILENO) != 0) { std::puts("open this address in a browser to ask"); }
+    if (cluster_ != nullptr && !stopping_ && config_.cluster.start == ClusterConfig::Start::Up) {
+      std::fputs(banner().c_str(), stdout);
+    }
+    if (cluster_ == nullptr) {
+      const std::string hint = hint_at_cluster();
+      if (!hint.empty()) { std::printf("%s\n", hint.c_str()); }
+    }
+    std::fflush(stdout);
+    if (config_.idle_max) { tasks_.spawn(stop_when_idle(*config_.idle_max)); }
+  }
+
+  /// Service managers store the output, so it contains a token at most once. A node that remembers
+  /// others has not reached them yet, so its key may be out of date: it prints no token either.
+  [[nodiscard]] std::string banner() const {
+    const std::array here{cluster_->endpoint()};
+    const bool is_seen = ::isatty(STDOUT_FILENO) != 0 && !cluster_->remembers_others();
+    const bool tells_all = is_seen || cluster_->has_new_key() || !cluster_->keyed();
+    const std::string news = cluster_->has_new_key() ? "made a new cluster\n" : "";
+    if (cluster_->config().is_offline()) { return news + offline_line(); }
+    return news + (tells_all ? up_banner(cluster_->keys(), here) : up_line(here.front()));
+  }
+
+  void enter_cluster() {
+    driver_.enter(peer_server_->port());
+    watch_.emplace(io_.get_executor(), config_.name, *cluster_, driver_,
+                   [this](const std::string& address) { return move_to(address); });
+    const auto seeks = [this] { return driver_.is_alone() && !cluster_->config().is_offline(); };
+    seeker_.emplace(io_.get_executor(),
+                    Seeking{.is_alone = seeks,
+                            .seeds = [this] { return cluster_->seeds(); },
+                            .join = [this](auto through) { driver_.join(std::move(through)); }});
+    tasks_.spawn(watch_->run());
+    tasks_.spawn(seeker_->run());
+  }
+
+  /// Moves the node to another address of this machine. After an error it is where it was.
+  Result<void> move_to(const std::string& address) {
+    std::optional<http::Server> server;
+    auto moved = listen_to_peers(server, address);
+    if (moved) { moved = cluster_->move(address); }
+    if (moved) { server.swap(peer_server_); }
+    if (server) { tasks_.spawn(retire(*std::move(server))); }
+    if (!moved) { return moved; }
+    driver_.moved(peer_server_->port());
+    device_.moved();
+    return {};
+  }
+
+  /// Closes a server whose address is gone, or which would block the next attempt.
+  static asio::awaitable<void> retire(http::Server server) {
+    server.abort();
+    co_await server.drained();
+  }
+
+  int cannot_start(const Error& error) {
+    std::fprintf(stderr, "murmur: %s\n", error.message.c_str());
+    return kCannotStart;
+  }
+
+  void give_up(const Error& error, int exit_code = kCannotStart) {
+    cannot_start(error);
+    exit_code_ = exit_code;
+    io_.stop();
+  }
+
+  void wait_for_signal() {
+    signals_.async_wait([this](const boost::system::error_code& ec, int /*number*/) {
+      if (!ec) { on_signal(); }
+    });
+  }
+
+  void on_signal() {
+    if (stopping_) {
+      // The second signal: running requests are lost, and the engine dies with this process.
+      io_.stop();
+      return;
+    }
+    if (jobs() > 0) {
+      spdlog::info(
+          "stopping when all jobs have ended ({} now), or after {} s; Ctrl-C now stops at once",
+          jobs(), std::chrono::ceil<std::chrono::seconds>(config_.drain_max).count());
+    } else {
+      spdlog::info("stopping");
+    }
+    wait_for_signal();
+    begin_stop();
+  }
+
+  /// Runs once; also after the owner made the node leave.
+  void begin_stop() {
+    if (std::exchange(stopping_, true)) { return; }
+    if (entry_) { entry_->note_stop(); }
+    if (seeker_) { seeker_->stop(); }
+    if (watch_) { watch_->stop(); }
+    tasks_.spawn(bound_stop());
+    const Duration delay = jobs() > 0 && cluster_ != nullptr ? 1s : 0s;
+    driver_.drain([this, delay] { tasks_.spawn(say_goodbye(delay)); });
+  }
+
+  /// Members that hear the goodbye drop this node's proposals, so it must not overtake their ends.
+  asio::awaitable<void> say_goodbye(Duration delay) {
+    asio::steady_timer timer(io_, delay);
+    co_await timer.async_wait(net::kNoThrow);
+    driver_.say_goodbye([this] { tasks_.spawn(stop()); });
+  }
+
+  [[nodiscard]] std::size_t jobs() const {
+    const auto status = driver_.status();
+    return status.queue_running + status.queue_waiting;
+  }
+
+  /// Limits the time to stop, even if a client does not read its last bytes.
+  asio::awaitable<void> bound_stop() {
+    asio::steady_timer timer(io_, config_.drain_max);
+    co_await timer.async_wait(net::kNoThrow);
+    spdlog::warn("stopping with {} unfinished jobs", jobs());
+    io_.stop();
+  }
+
+  asio::awaitable<void> stop() {
+    for (auto* server : {&server_, &peer_server_, &device_.phone_server()}) {
+      if (!*server) { continue; }
+      (*server)->stop();
+      co_await (*server)->drained();
+    }
+    co_await engine_->stop();
+    io_.stop();
+  }
+
+  asio::io_context& io_;
+  NodeConfig config_;  // its model changes with use_model()
+  StartPlan plan_;
+  Cluster* cluster_;
+  MakeRoom make_room_;
+  net::TaskGroup tasks_;
+  NodeDriver driver_;
+  DeviceControl device_;
+  std::unique_ptr<EngineHost> engine_;
+  std::optional<http::Server> server_;
+  std::optional<http::Server> peer_server_;  // set in a cluster
+  std::optional<ClusterSeeker> seeker_;
+  std::optional<NetworkWatch> watch_;
+  std::optional<RunningNodeEntry> entry_;
+  asio::signal_set signals_;
+  bool stopping_ = false;
+  bool loading_ = true;  // a model, from the start on
+  int exit_code_ = kStopped;
+};
+
+}  // namespace
+
+int run_node(const NodeConfig& config, MakeRoom make_room) {
+  raise_descriptor_limit();
+  NodeConfig named = config;
+  asio::io_context io{1};
+  std::unique_ptr<Cluster> cluster;
+  const auto say = [](const Error& error) {
+    std::fprintf(stderr, "murmur: %s\n", error.message.c_str());
+    return kCannotStart;
+  };
+  if (config.cluster.enabled) {
+    auto opened = Cluster::open(io.get_executor(), config.cluster, log_escape);
+    if (!opened) { return say(opened.error()); }
+    cluster = *std::move(opened);
+  }
+  if (named.name.empty()) { named.name = cluster ? cluster->usual_name() : default_name(named); }
+  set_up_log(named.name, named.log_level);
+  auto plan = plan_start(named);
+  if (!plan) { return say(plan.error()); }
+  NodeProcess process(io, named, *std::move(plan), cluster.get(), std::move(make_room));
+  return process.run();
+}
+
+}  // namespace murmur::daemon

@@ -1,0 +1,121 @@
+#include "daemon/process/running_nodes.h"
+
+#include <algorithm>
+#include <boost/json.hpp>
+#include <filesystem>
+#include <tuple>
+#include <utility>
+
+#include "daemon/device/data_folder.h"
+#include "files/private_file.h"
+#include "files/private_folder.h"
+
+namespace murmur::daemon {
+namespace {
+
+namespace fs = std::filesystem;
+namespace json = boost::json;
+
+constexpr std::size_t kEntryBytesMax = 65536;
+constexpr const char* kEntryEnd = ".json";
+
+std::string lock_of(const std::string& entry) { return entry + ".lock"; }
+
+void remove_files(const std::string& entry) {
+  std::error_code ignored;
+  fs::remove(entry, ignored);
+  fs::remove(lock_of(entry), ignored);
+}
+
+Result<void> write_entry(const std::string& path, const RunningNode& node) {
+  const json::object object{{"pid", node.pid},           {"url", node.url},
+                            {"source", node.source},     {"since", node.since_s},
+                            {"data", node.data_folder},  {"stops_when_idle", node.stops_when_idle},
+                            {"stopping", node.stopping}, {"ctx", node.context_tokens}};
+  return write_private_file(path, json::serialize(object));
+}
+
+/// Returns nothing if the process has ended, or if the file is not an entry.
+std::optional<RunningNode> read_entry(const std::string& path) {
+  const auto lock = FileLock::take(lock_of(path));
+  if (!lock) { return std::nullopt; }
+  if (*lock) {
+    remove_files(path);
+    return std::nullopt;
+  }
+  const Result<std::string> text = read_private_file(path, kEntryBytesMax);
+  if (!text) { return std::nullopt; }
+  boost::system::error_code wrong;
+  const json::value value = json::parse(*text, wrong);
+  const json::object* const object = value.if_object();
+  if (wrong || object == nullptr) { return std::nullopt; }
+  const auto number = [&](const char* key) {
+    const json::value* const found = object->if_contains(key);
+    return found != nullptr && found->is_int64() ? found->get_int64() : 0;
+  };
+  const auto words = [&](const char* key) {
+    const json::value* const found = object->if_contains(key);
+    return found != nullptr && found->is_string() ? std::string(found->get_string()) : "";
+  };
+  RunningNode node{static_cast<pid_t>(number("pid")), words("url"), words("source"),
+                   number("since"), words("data")};
+  const auto is_set = [&](const char* key) {
+    const json::value* const found = object->if_contains(key);
+    return found != nullptr && *found == json::value(true);
+  };
+  node.stops_when_idle = is_set("stops_when_idle");
+  node.context_tokens = static_cast<std::uint32_t>(number("ctx"));
+  node.stopping = is_set("stopping");
+  return node.pid > 0 ? std::optional(std::move(node)) : std::nullopt;
+}
+
+}  // namespace
+
+Result<RunningNodeEntry> RunningNodeEntry::write(const std::string& folder,
+                                                 const RunningNode& node) {
+  if (const auto made = make_private_folders(folder); !made) { return made.error(); }
+  const std::string path = folder + "/" + std::to_string(node.pid) + kEntryEnd;
+  auto lock = FileLock::take(lock_of(path));
+  if (!lock) { return lock.error(); }
+  if (!*lock) { return Error{"another process holds " + lock_of(path)}; }
+  if (const auto written = write_entry(path, node); !written) { return written.error(); }
+  return RunningNodeEntry(path, node, **std::move(lock));
+}
+
+void RunningNodeEntry::note_stop() {
+  node_.stopping = true;
+  (void)write_entry(path_, node_);
+}
+
+RunningNodeEntry::RunningNodeEntry(RunningNodeEntry&& other) noexcept
+    : path_(std::exchange(other.path_, {})),
+      node_(std::move(other.node_)),
+      lock_(std::move(other.lock_)) {}
+
+RunningNodeEntry::~RunningNodeEntry() {
+  if (!path_.empty()) { remove_files(path_); }
+}
+
+std::vector<RunningNode> running_nodes(const std::string& folder) {
+  std::vector<std::string> entries;
+  std::error_code none;
+  for (const fs::directory_entry& file : fs::directory_iterator(folder, none)) {
+    if (file.path().extension() == kEntryEnd) { entries.push_back(file.path().string()); }
+  }
+  std::vector<RunningNode> nodes;
+  for (const std::string& entry : entries) {
+    if (auto node = read_entry(entry)) { nodes.push_back(*std::move(node)); }
+  }
+  std::sort(nodes.begin(), nodes.end(), [](const RunningNode& left, const RunningNode& right) {
+    return std::tie(left.since_s, left.pid) < std::tie(right.since_s, right.pid);
+  });
+  return nodes;
+}
+
+Result<std::string> running_nodes_folder() {
+  Result<std::string> data = default_data_folder();
+  if (data) { *data += "/nodes"; }
+  return data;
+}
+
+}  // namespace murmur::daemon
