@@ -1,6 +1,7 @@
 murmur_module(http MOSTLY_WAITS
   DEPENDS base json version prompt wire moa api crypto net
   LIBRARIES Boost::headers Boost::json Threads::Threads
+  TEST_DEPENDS peer
   TEST_LABELS unit net)
 
 include(${PROJECT_SOURCE_DIR}/cmake/page.cmake)

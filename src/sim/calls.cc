@@ -7,7 +7,7 @@
 namespace murmur::sim {
 namespace {
 
-/// A connection that is silent for this long is given up, as in net/peer_client.h.
+/// A connection that is silent for this long is given up, as in peer/peer_client.h.
 constexpr Duration kSilenceMax = std::chrono::seconds(10);
 constexpr std::size_t kHeaderBytes = 600;
 constexpr std::size_t kTokenBytes = 4;

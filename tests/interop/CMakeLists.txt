@@ -1,2 +1,2 @@
 add_executable(bare_member bare_member.cc)
-target_link_libraries(bare_member PRIVATE murmur_flags murmur_net murmur_membership murmur_gossip)
+target_link_libraries(bare_member PRIVATE murmur_flags murmur_peer murmur_membership murmur_gossip)

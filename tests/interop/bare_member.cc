@@ -24,7 +24,7 @@
 
 #include "base/overloaded.h"
 #include "gossip/serf_messages.h"
-#include "net/gossip_member.h"
+#include "peer/gossip_member.h"
 
 namespace murmur {
 namespace {

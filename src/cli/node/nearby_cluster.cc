@@ -27,8 +27,8 @@
 #include "net/host_port.h"
 #include "net/multicast.h"
 #include "net/own_address.h"
-#include "net/pairing_sockets.h"
 #include "pairing/joiner.h"
+#include "peer/pairing_sockets.h"
 
 namespace murmur::cli {
 namespace {

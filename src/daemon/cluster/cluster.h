@@ -20,11 +20,11 @@
 #include "membership/membership.h"
 #include "membership/node_meta.h"
 #include "membership/signatures.h"
-#include "net/gossip_transport.h"
 #include "net/http_client.h"
-#include "net/peer_client.h"
 #include "node/effects.h"
 #include "node/input.h"
+#include "peer/gossip_transport.h"
+#include "peer/peer_client.h"
 
 namespace murmur::daemon {
 

@@ -10,8 +10,8 @@
 #include "base/result.h"
 #include "crypto/aes_gcm.h"
 #include "gossip/join_token.h"
-#include "net/pairing_sockets.h"
 #include "pairing/admitter.h"
+#include "peer/pairing_sockets.h"
 
 namespace murmur::daemon {
 

@@ -14,9 +14,9 @@
 #include "daemon/cluster/cluster.h"
 #include "daemon/cluster/lan_discovery.h"
 #include "daemon/driver/node_driver.h"
-#include "net/beacon_socket.h"
 #include "net/own_address.h"
 #include "pairing/member_finder.h"
+#include "peer/beacon_socket.h"
 
 namespace murmur::daemon {
 

@@ -18,9 +18,9 @@
 #include "daemon/driver/node_metrics.h"
 #include "engine/engine.h"
 #include "http/server/service.h"
-#include "net/gossip_transport.h"
-#include "net/peer_client.h"
 #include "node/node_core.h"
+#include "peer/gossip_transport.h"
+#include "peer/peer_client.h"
 
 namespace murmur::daemon {
 

@@ -8,9 +8,9 @@
 
 #include "http/server/test_support.h"
 #include "net/asio.h"
-#include "net/peer_client.h"
 #include "net/task_group.h"
 #include "net/tls_identity.h"
+#include "peer/peer_client.h"
 
 // A peer sends a proposal request over TLS: the real client and server, with the fake node.
 namespace murmur::http::testing {

@@ -1,4 +1,4 @@
-#include "net/beacon_socket.h"
+#include "peer/beacon_socket.h"
 
 #include <string>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "net/gossip_transport.h"
+#include "peer/gossip_transport.h"
 
 #include <algorithm>
 #include <array>

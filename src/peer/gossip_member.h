@@ -8,7 +8,7 @@
 #include <memory>
 
 #include "membership/membership.h"
-#include "net/gossip_transport.h"
+#include "peer/gossip_transport.h"
 
 namespace murmur::net {
 

@@ -1,4 +1,4 @@
-#include "net/proposal_reader.h"
+#include "peer/proposal_reader.h"
 
 #include <utility>
 

@@ -1,4 +1,4 @@
-#include "net/peer_client.h"
+#include "peer/peer_client.h"
 
 #include <boost/asio/post.hpp>
 #include <map>
@@ -9,8 +9,8 @@
 #include "base/assert.h"
 #include "base/overloaded.h"
 #include "net/asio.h"
-#include "net/proposal_reader.h"
 #include "net/task_group.h"
+#include "peer/proposal_reader.h"
 #include "wire/headers.h"
 
 namespace murmur::net {

@@ -1,4 +1,4 @@
-#include "net/gossip_lookup.h"
+#include "peer/gossip_lookup.h"
 
 #include <boost/asio/ip/udp.hpp>
 #include <utility>

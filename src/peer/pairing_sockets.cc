@@ -1,4 +1,4 @@
-#include "net/pairing_sockets.h"
+#include "peer/pairing_sockets.h"
 
 #include <boost/asio/ip/udp.hpp>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "net/gossip_member.h"
+#include "peer/gossip_member.h"
 
 #include <type_traits>
 #include <utility>

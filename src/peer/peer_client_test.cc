@@ -1,4 +1,4 @@
-#include "net/peer_client.h"
+#include "peer/peer_client.h"
 
 #include <boost/asio/post.hpp>
 #include <map>
