@@ -1,7 +1,7 @@
 add_executable(murmur main.cc)
 target_link_libraries(murmur PRIVATE murmur_flags murmur_cli murmur_version)
 if(MURMUR_STUDY)
-  target_link_libraries(murmur PRIVATE murmur_study)
+  target_link_libraries(murmur PRIVATE murmur_lab)
   target_compile_definitions(murmur PRIVATE MURMUR_HAS_STUDY)
 endif()
 

@@ -21,7 +21,7 @@
 #include "engine_level.h"
 #endif
 #ifdef MURMUR_HAS_STUDY
-#include "study/commands.h"
+#include "lab/commands.h"
 #endif
 
 namespace {
