@@ -1,7 +1,7 @@
 # Levels: the instruction sets that the engine's kernels (ggml-cpu) are compiled for.
 #
 # A build for this machine takes the best level that its processor has. With MURMUR_PORTABLE there is
-# one engine for each level, and the best one is chosen when the engine starts. apps/murmur/engine_level.cc
+# one engine for each level, and the best one is chosen when the engine starts. apps/engine/engine_level.cc
 # has the same names, and knows which processor has what.
 #
 # No level has arithmetic on 16-bit floats (AVX512-FP16; fp16 and SVE on ARM). With it ggml sums the
@@ -29,7 +29,7 @@ endif()
 function(murmur_best_level variable)
   list(GET murmur_engine_levels 0 level)
   if(NOT CMAKE_CROSSCOMPILING)
-    set(folder ${PROJECT_SOURCE_DIR}/apps/murmur)
+    set(folder ${PROJECT_SOURCE_DIR}/apps/engine)
     try_run(MURMUR_LEVEL_EXIT MURMUR_LEVEL_COMPILES
       SOURCES ${folder}/engine_level.cc ${folder}/print_engine_level.cc
       CXX_STANDARD 20

@@ -1,4 +1,4 @@
-# llama.cpp's server as a library, for `murmur engine`. Only apps/murmur links it.
+# llama.cpp's server as a library, for `murmur engine`. Only apps/engine links it.
 
 if(NOT EXISTS "${MURMUR_LLAMA_CPP_DIR}/CMakeLists.txt")
   message(FATAL_ERROR

@@ -25,7 +25,7 @@ CLEAN = {
     "src/net/clock.cc": '#include <boost/asio.hpp>\n#include <thread>\n#include "base/time.h"\n'
                         "auto t = std::chrono::steady_clock::now();\n",
     "src/net/task_group.cc": "void f() { co_spawn(ex, g(), asio::detached); }\n",
-    "apps/murmur/engine.cc": "int llama_server(int, char**);\n",
+    "apps/engine/engine.cc": "int llama_server(int, char**);\n",
 }
 
 
@@ -114,8 +114,8 @@ class Layering(unittest.TestCase):
 
     def test_only_apps_murmur_knows_the_engine(self):
         entry = "int llama_server(int argc, char** argv);\n"
-        self.expect_violation("src/net/a.cc", entry, "apps/murmur")
-        self.expect_violation("tools/a.cc", entry, "apps/murmur")
+        self.expect_violation("src/net/a.cc", entry, "apps/engine")
+        self.expect_violation("tools/a.cc", entry, "apps/engine")
         self.expect_violation("src/net/a.cc", "#include <llama.h>\n", "HTTP")
 
     def test_no_coroutine_is_detached_outside_the_task_group(self):

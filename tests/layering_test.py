@@ -158,11 +158,11 @@ class Checker:
     def check_code_line(self, path, line, code, module):
         within = path.relative_to(self.root).parts
         include = INCLUDE.match(code)
-        in_murmur = within[:2] == ("apps", "murmur")
+        in_murmur = within[:2] == ("apps", "engine")
         if include and not in_murmur:
             self.check_include(path, line, *include.groups(), module)
         if LLAMA_ENTRY.search(code) and not in_murmur:
-            self.report(path, line, "names llama_server: only apps/murmur links the engine")
+            self.report(path, line, "names llama_server: only apps/engine links the engine")
         if DETACHED.search(code) and not (within[:2] == ("src", "net")
                                           and path.stem == "task_group"):
             self.report(path, line, "detaches a coroutine; spawn it in a TaskGroup, which owns it")

@@ -1,0 +1,106 @@
+# murmur_engine_sources(TARGET LEVEL): llama.cpp's server, with kernels of that level.
+function(murmur_engine_sources target level)
+  set(sources engine.cc engine_level.cc gpu.cc rpc_worker.cc)
+  list(TRANSFORM sources PREPEND ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/)
+  target_sources(${target} PRIVATE ${sources})
+  target_link_libraries(${target} PRIVATE murmur_flags murmur_engine_threads murmur_engine_chat
+    llama-server-impl ggml)
+  target_link_options(${target} PRIVATE LINKER:--wrap=ggml_backend_load_all)
+  target_compile_definitions(${target} PRIVATE MURMUR_ENGINE_LEVEL="${level}")
+  if(MURMUR_VULKAN_DIR)
+    target_compile_definitions(${target} PRIVATE MURMUR_VULKAN)
+    # The backend takes ggml's functions from the program that loads it.
+    target_link_options(${target} PRIVATE "LINKER:--export-dynamic-symbol=ggml_*,--export-dynamic-symbol=gguf_*")
+  endif()
+endfunction()
+
+# murmur_engine(LEVEL): the program lib/murmur/engine-LEVEL. Compiles the library ggml-cpu again for that
+# level. Its objects come first when the program is linked, so nothing is taken from the library.
+function(murmur_engine level)
+  set(kernels ggml-cpu-${level})
+  get_target_property(folder ggml-cpu SOURCE_DIR)
+  get_target_property(sources ggml-cpu SOURCES)
+  list(TRANSFORM sources PREPEND ${folder}/)
+  add_library(${kernels} OBJECT ${sources})
+  target_include_directories(${kernels} PRIVATE $<TARGET_PROPERTY:ggml-cpu,INCLUDE_DIRECTORIES>)
+  target_compile_definitions(${kernels} PRIVATE $<TARGET_PROPERTY:ggml-cpu,COMPILE_DEFINITIONS>)
+  target_compile_options(${kernels} PRIVATE ${murmur_flags_${level}})
+  set_target_properties(${kernels} PROPERTIES CXX_STANDARD 17)  # like the library itself
+
+  add_executable(engine-${level} engine_main.cc $<TARGET_OBJECTS:${kernels}>)
+  murmur_engine_sources(engine-${level} ${level})
+  set_target_properties(engine-${level} PROPERTIES
+    RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/lib/murmur)
+  install(TARGETS engine-${level} RUNTIME DESTINATION lib/murmur)
+  add_dependencies(engines engine-${level})
+endfunction()
+
+if(MURMUR_VULKAN_DIR)
+  # The second one is there because the first refers to it; it is not used.
+  set(vulkan_files ${MURMUR_VULKAN_DIR}/libggml-vulkan.so ${MURMUR_VULKAN_DIR}/libggml-base.so)
+  file(COPY ${vulkan_files} DESTINATION ${CMAKE_BINARY_DIR}/lib/murmur)
+  install(FILES ${vulkan_files} DESTINATION lib/murmur)
+endif()
+
+if(MURMUR_BUNDLED_ENGINE)
+  # Every program that links this and computes with ggml leaves busy cores to other programs.
+  add_library(murmur_engine_threads OBJECT engine_threads.cc)
+  target_link_libraries(murmur_engine_threads PRIVATE murmur_flags PUBLIC murmur_engine)
+  target_include_directories(murmur_engine_threads PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
+  target_include_directories(murmur_engine_threads SYSTEM PUBLIC
+    ${MURMUR_LLAMA_CPP_DIR}/ggml/include ${MURMUR_LLAMA_CPP_DIR}/ggml/src)
+  target_link_options(murmur_engine_threads INTERFACE LINKER:--wrap=ggml_graph_compute)
+
+  # Adapts conversations to the model's template before llama.cpp's server renders them, and the
+  # server's errors; limits grammars.
+  add_library(murmur_engine_chat OBJECT engine_chat.cc client_errors.cc control_tokens.cc
+    conversation_fit.cc grammar_guard.cc schema_patterns.cc untagged_calls.cc)
+  target_link_libraries(murmur_engine_chat PRIVATE murmur_flags PUBLIC murmur_base murmur_api)
+  target_include_directories(murmur_engine_chat SYSTEM PUBLIC
+    $<TARGET_PROPERTY:server-context,INCLUDE_DIRECTORIES> ${MURMUR_LLAMA_CPP_DIR}/tools/server)
+  target_compile_definitions(murmur_engine_chat PRIVATE
+    $<TARGET_PROPERTY:server-context,COMPILE_DEFINITIONS>)
+  foreach(function IN ITEMS llama_tokenize
+      _Z27oaicompat_chat_params_parseR11common_jsonRK18server_chat_paramsRSt6vectorIS4_IhSaIhEESaIS6_EE
+      _Z17common_chat_parseRKNSt7__cxx1112basic_stringIcSt11char_traitsIcESaIcEEEbRK25common_chat_parser_params
+      _Z26common_chat_templates_initPK11llama_modelRKNSt7__cxx1112basic_stringIcSt11char_traitsIcESaIcEEES9_S9_
+      _Z23llama_grammar_init_implPK11llama_vocabPKcS3_bPS3_mPKim
+      _Z25llama_grammar_accept_implR13llama_grammari
+      _ZN13server_routesC1ERK13common_paramsR14server_context
+      _Z21format_error_responseRKNSt7__cxx1112basic_stringIcSt11char_traitsIcESaIcEEE10error_type)
+    target_link_options(murmur_engine_chat INTERFACE LINKER:--wrap=${function})
+  endforeach()
+
+  if(MURMUR_PORTABLE)
+    add_custom_target(engines)
+    set(other_levels ${murmur_engine_levels})
+    list(REMOVE_ITEM other_levels ${murmur_own_level})
+    foreach(level IN LISTS other_levels)
+      murmur_engine(${level})
+    endforeach()
+  endif()
+endif()
+
+if(MURMUR_TESTS AND MURMUR_BUNDLED_ENGINE)
+  add_executable(engine_threads_test engine_threads_test.cc)
+  target_link_libraries(engine_threads_test PRIVATE murmur_flags murmur_engine_threads ggml
+    GTest::gtest_main)
+  add_test(NAME engine_threads COMMAND engine_threads_test)
+  set_tests_properties(engine_threads PROPERTIES LABELS unit)
+  murmur_test_timeout(60 engine_threads)
+
+  add_executable(gpu_choice_test gpu_choice_test.cc)
+  target_link_libraries(gpu_choice_test PRIVATE murmur_flags ggml GTest::gtest_main)
+  target_include_directories(gpu_choice_test SYSTEM PRIVATE ${MURMUR_LLAMA_CPP_DIR}/ggml/include)
+  add_test(NAME gpu_choice COMMAND gpu_choice_test)
+  set_tests_properties(gpu_choice PROPERTIES LABELS unit)
+  murmur_test_timeout(60 gpu_choice)
+
+  add_executable(engine_chat_test engine_chat_test.cc)
+  target_link_libraries(engine_chat_test PRIVATE murmur_flags murmur_engine_chat server-context
+    GTest::gtest_main)
+  add_test(NAME engine_chat COMMAND engine_chat_test)
+  set_tests_properties(engine_chat PROPERTIES LABELS unit ENVIRONMENT
+    "MURMUR_TEMPLATES=${MURMUR_LLAMA_CPP_DIR}/models/templates;MURMUR_STUDENT=${PROJECT_SOURCE_DIR}/models/student.gguf")
+  murmur_test_timeout(120 engine_chat)
+endif()
