@@ -1,5 +1,5 @@
 murmur_module(net MOSTLY_WAITS
-  DEPENDS base prompt wire gossip membership api crypto
+  DEPENDS base wire gossip api crypto
   LIBRARIES Boost::headers Boost::url OpenSSL::SSL Threads::Threads
   TEST_LABELS unit net)
 

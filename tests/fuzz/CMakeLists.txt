@@ -15,7 +15,7 @@ function(murmur_fuzzer name)
   set_tests_properties(${name} PROPERTIES LABELS fuzz TIMEOUT 300)
 endfunction()
 
-murmur_fuzzer(text_fuzzer DEPENDS openai wire prompt moa)
+murmur_fuzzer(text_fuzzer DEPENDS api json wire prompt moa)
 
 set(gossip_seeds ${CMAKE_CURRENT_BINARY_DIR}/gossip_seeds)
 murmur_fuzzer(gossip_fuzzer DEPENDS gossip base SEEDS ${gossip_seeds})
@@ -31,8 +31,8 @@ add_dependencies(membership_fuzzer gossip_fuzzer)
 
 # Bytes from clients, and answers of engines and peers.
 set(http_seeds ${CMAKE_CURRENT_BINARY_DIR}/http_seeds)
-murmur_fuzzer(http_fuzzer DEPENDS http net openai base SEEDS ${http_seeds}/http)
-murmur_fuzzer(answer_fuzzer DEPENDS engine net openai base SEEDS ${http_seeds}/answer)
+murmur_fuzzer(http_fuzzer DEPENDS http net api base SEEDS ${http_seeds}/http)
+murmur_fuzzer(answer_fuzzer DEPENDS engine peer net api base SEEDS ${http_seeds}/answer)
 add_dependencies(answer_fuzzer http_fuzzer)
 target_link_libraries(http_fuzzer PRIVATE Boost::json)
 target_link_libraries(answer_fuzzer PRIVATE Boost::json)
