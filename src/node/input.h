@@ -94,6 +94,9 @@ struct EngineReady {
       prompt::SelectionMode::Number;  ///< how the model names a selection
   bool on_gpu = false;
   bool aggregates = false;  ///< it was trained to make one answer of several proposals
+  /// It keeps the prompts that it has read, and reads only the rest of one that begins alike. It
+  /// takes ProposalUse::ReadAhead.
+  bool reads_ahead = false;
 };
 /// The engine is gone; the ends of its jobs follow. Two of these in a row mean that a restart
 /// failed too.

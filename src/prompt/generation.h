@@ -26,6 +26,9 @@ using ProposalsPtr = std::shared_ptr<const Proposals>;
 enum class ProposalUse {
   Aggregate,  ///< write one answer
   Select,     ///< name the best
+  /// Read the prompt for Aggregate up to the end of these proposals, and write nothing. An engine
+  /// that keeps what it has read then has less to read when further proposals follow.
+  ReadAhead,
 };
 
 /// How a model names the proposal that it selects. Its prompt template asks for one of these.
@@ -58,6 +61,9 @@ struct Sampling {
   std::string sampler_fields = {};   ///< for the choice of tokens
   std::string template_fields = {};  ///< for the chat template
   bool truncates = false;  ///< the oldest turns are dropped if the context has no room for them
+  /// How many jobs with this very prompt are sent to one node together, this one included. Its
+  /// engine may read the prompt once for all of them.
+  std::uint32_t siblings = 1;
 };
 
 /// The form that a client requires of its answer, beyond text: tools, a grammar, log-probabilities.

@@ -13,13 +13,14 @@ enum class JobClass {
   Refine,     ///< a proposal of a later layer
   Aggregate,  ///< the final answer of one of this node's runs
   Local,      ///< an answer of the local model alone
+  Read,       ///< the beginning of an aggregation's prompt, read while proposals are missing
 };
 inline constexpr std::array kJobClasses{JobClass::Propose, JobClass::Refine, JobClass::Aggregate,
-                                        JobClass::Local};
+                                        JobClass::Local, JobClass::Read};
 
 [[nodiscard]] constexpr std::string_view to_string(JobClass job_class) {
   constexpr std::array<std::string_view, kJobClasses.size()> kNames{"propose", "refine",
-                                                                    "aggregate", "local"};
+                                                                    "aggregate", "local", "read"};
   return kNames[static_cast<std::size_t>(job_class)];
 }
 

@@ -17,6 +17,15 @@ enum class PeerChoice {
   Distinct,  ///< as many different models as possible; uniform among equals
 };
 
+/// The member whose model joins the proposals of the strategy `moa`.
+enum class Aggregator {
+  Own,        ///< the paper's: the asked node
+  Strongest,  ///< Together's: the most reliable member for this kind of question
+};
+
+/// The most samples that a client can ask for.
+inline constexpr std::uint32_t kSamplesMax = 1024;
+
 /// How much of a run its client wants to see.
 enum class TraceLevel {
   Off,
@@ -32,6 +41,12 @@ struct Plan {
   std::uint32_t layers = 1;
   std::uint32_t fan_out = 3;                ///< k >= 0 *other* nodes per layer
   PeerChoice choice = PeerChoice::Uniform;  ///< unless the strategy chooses the members itself
+  Aggregator aggregator = Aggregator::Own;
+  /// How many texts the best model writes for `self-moa` and `self-moa-seq`; 1 to kSamplesMax. Six
+  /// is the number of the Self-MoA paper.
+  std::uint32_t samples = 6;
+  /// An idle aggregator reads the finished proposals while others are still being written.
+  bool read_ahead = true;
   /// Time from submission to answer. Each layer and the answer get an equal share of what is left;
   /// while there is no usable proposal, a layer may take more. Empty: only the limit below applies.
   std::optional<Duration> deadline;
@@ -60,5 +75,9 @@ struct Plan {
 [[nodiscard]] std::string_view to_string(PeerChoice choice);
 /// Returns the choice with this name, or nothing.
 [[nodiscard]] std::optional<PeerChoice> peer_choice_from(std::string_view name);
+/// Returns "own" or "strongest".
+[[nodiscard]] std::string_view to_string(Aggregator aggregator);
+/// Returns the aggregator with this name, or nothing.
+[[nodiscard]] std::optional<Aggregator> aggregator_from(std::string_view name);
 
 }  // namespace murmur::moa

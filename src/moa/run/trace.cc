@@ -23,6 +23,17 @@ std::optional<PeerChoice> peer_choice_from(std::string_view name) {
   return std::nullopt;
 }
 
+std::string_view to_string(Aggregator aggregator) {
+  return aggregator == Aggregator::Own ? "own" : "strongest";
+}
+
+std::optional<Aggregator> aggregator_from(std::string_view name) {
+  for (const Aggregator aggregator : {Aggregator::Own, Aggregator::Strongest}) {
+    if (name == to_string(aggregator)) { return aggregator; }
+  }
+  return std::nullopt;
+}
+
 std::string_view to_string(ProposalOutcome outcome) {
   switch (outcome) {
     case ProposalOutcome::Pending: return "pending";
