@@ -24,6 +24,7 @@ double speed_of(const std::vector<double>& speeds, std::size_t jobs) {
 double EngineModel::factor(queueing::JobClass job_class) const {
   switch (job_class) {
     case queueing::JobClass::Refine: return refine_factor;
+    case queueing::JobClass::Read:
     case queueing::JobClass::Aggregate: return aggregate_factor;
     case queueing::JobClass::Propose:
     case queueing::JobClass::Local: break;
