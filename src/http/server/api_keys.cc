@@ -10,7 +10,7 @@ namespace {
 
 bool is_visible_ascii(char c) { return c > ' ' && c <= '~'; }
 
-std::string digest_of(std::string_view key) {
+std::string key_digest(std::string_view key) {
   crypto::Sha256 hash;
   hash.add(key);
   return hash.finish();
@@ -56,11 +56,11 @@ Result<std::vector<std::string>> parse_api_keys(std::string_view text) {
 }
 
 ApiKeys::ApiKeys(const std::vector<std::string>& keys) {
-  for (const std::string& key : keys) { digests_.push_back(digest_of(key)); }
+  for (const std::string& key : keys) { digests_.push_back(key_digest(key)); }
 }
 
 bool ApiKeys::hold(std::string_view key) const {
-  const std::string shown = digest_of(key);
+  const std::string shown = key_digest(key);
   bool found = false;
   for (const std::string& digest : digests_) { found |= equal_in_constant_time(digest, shown); }
   return found;
