@@ -7,6 +7,7 @@
 
 #include "api/chat/chat_request.h"
 #include "base/assert.h"
+#include "http/admin/cluster_service.h"
 #include "http/admin/device_service.h"
 #include "http/server/service.h"
 #include "wire/propose.h"
@@ -61,21 +62,6 @@ class AnsweringService final : public http::NodeService {
   [[nodiscard]] std::string metrics() const override { return "# nothing\n"; }
   [[nodiscard]] wire::Load load() const override { return {}; }
   [[nodiscard]] moa::Plan default_plan() const override { return {}; }
-  [[nodiscard]] http::ClusterView cluster() const override { return {}; }
-  void leave(std::function<void(Result<void>)> done) override { done({}); }
-  void list_keys(std::function<void(Result<http::KeyListing>)> done) override {
-    done(http::KeyListing());
-  }
-  void rotate_key(std::function<void(Result<http::KeyRotation>)> done) override {
-    done(http::KeyRotation());
-  }
-  [[nodiscard]] Result<std::string> admit(std::string_view digits) override {
-    return std::string(digits);
-  }
-  void remove_member(std::string name, std::function<void(Result<http::Removal>)> done) override {
-    done(http::Removal{.removed = std::move(name)});
-  }
-  [[nodiscard]] Result<void> take_new_key(const http::NewKey&) override { return {}; }
   void query(std::string, std::shared_ptr<const std::string>,
              std::function<void(std::variant<openai::EngineReply, Failure>)> done) override {
     done(openai::EngineReply{.status = 200, .body = "{}"});
@@ -121,6 +107,26 @@ class AnsweringService final : public http::NodeService {
   }
 
   IdSequence<RequestId> ids_;
+};
+
+/// A cluster without members, in which every operation succeeds at once.
+class EmptyCluster final : public http::ClusterService {
+ public:
+  [[nodiscard]] http::ClusterView view() const override { return {}; }
+  void leave(std::function<void(Result<void>)> done) override { done({}); }
+  void list_keys(std::function<void(Result<http::KeyListing>)> done) override {
+    done(http::KeyListing());
+  }
+  void rotate_key(std::function<void(Result<http::KeyRotation>)> done) override {
+    done(http::KeyRotation());
+  }
+  [[nodiscard]] Result<std::string> admit(std::string_view digits) override {
+    return std::string(digits);
+  }
+  void remove_member(std::string name, std::function<void(Result<http::Removal>)> done) override {
+    done(http::Removal{.removed = std::move(name)});
+  }
+  [[nodiscard]] Result<void> take_new_key(const http::NewKey&) override { return {}; }
 };
 
 /// A device without models.

@@ -42,12 +42,12 @@ class Conversation {
     asio::local::stream_protocol::socket theirs(io());
     asio::local::connect_pair(ours_, theirs);
     ours_.non_blocking(true);
-    context_ = std::make_shared<http::ServerContext>(
-        http::ServerContext{.service = service,
-                            .device = &device_,
-                            .limits = kLimits,
-                            .tasks = tasks_,
-                            .ids = Rng(1)});
+    context_ = std::make_shared<http::ServerContext>(http::ServerContext{.service = service,
+                                                                         .cluster = cluster_,
+                                                                         .device = &device_,
+                                                                         .limits = kLimits,
+                                                                         .tasks = tasks_,
+                                                                         .ids = Rng(1)});
     http::Visitor visitor;
     visitor.from_this_machine = true;
     tasks_.spawn(http::Session::run(
@@ -89,6 +89,7 @@ class Conversation {
     return n > 0;
   }
 
+  EmptyCluster cluster_;
   EmptyDevice device_;
   net::TaskGroup tasks_{io().get_executor(), stop_for_bug};
   std::shared_ptr<http::ServerContext> context_;

@@ -9,7 +9,6 @@
 
 #include "base/assert.h"
 #include "daemon/cluster/cluster_start.h"
-#include "daemon/driver/node_driver.h"
 #include "daemon/process/start.h"
 #include "net/endpoint.h"
 #include "net/host_port.h"
@@ -232,12 +231,12 @@ bool Cluster::remembers(const gossip::Endpoint& member) const {
   return std::find(remembered_.begin(), remembered_.end(), member) != remembered_.end();
 }
 
-http::ServerConfig Cluster::peer_server(const NodeDriver& driver) const {
+http::ServerConfig Cluster::peer_server(net::Trusts trusts) const {
   return {.address = config_.address,
           .port = config_.peer_port.value_or(kPeerPort),
           .proposals_only = true,
           .tls = tls_,
-          .trusts = [&driver](std::string_view print) { return driver.trusts(print); }};
+          .trusts = std::move(trusts)};
 }
 
 std::unique_ptr<net::PeerClient> Cluster::client_for(boost::asio::any_io_executor executor,

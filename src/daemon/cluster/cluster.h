@@ -28,8 +28,6 @@
 
 namespace murmur::daemon {
 
-class NodeDriver;
-
 /// Signs with this node's identity.
 class IdentitySignatures final : public membership::Signatures {
  public:
@@ -96,8 +94,8 @@ class Cluster {
   [[nodiscard]] net::GossipTransport& transport() { return *transport_; }
   [[nodiscard]] const net::GossipTransport& transport() const { return *transport_; }
 
-  /// Returns the configuration of the server for peers, which accepts only members.
-  [[nodiscard]] http::ServerConfig peer_server(const NodeDriver& driver) const;
+  /// Returns the configuration of the server for peers, which accepts only those that it `trusts`.
+  [[nodiscard]] http::ServerConfig peer_server(net::Trusts trusts) const;
   /// Returns a client for a peer that gossip found; it accepts only the identity that the peer
   /// announced.
   [[nodiscard]] std::unique_ptr<net::PeerClient> client_for(boost::asio::any_io_executor executor,

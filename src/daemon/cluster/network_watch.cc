@@ -15,11 +15,12 @@
 namespace murmur::daemon {
 
 NetworkWatch::NetworkWatch(boost::asio::any_io_executor executor, std::string name,
-                           Cluster& cluster, NodeDriver& driver, Move move)
+                           Cluster& cluster, GossipLink& gossip, ClusterAdmin& admin, Move move)
     : executor_(std::move(executor)),
       name_(std::move(name)),
       cluster_(cluster),
-      driver_(driver),
+      gossip_(gossip),
+      admin_(admin),
       move_(std::move(move)),
       finder_(name_, system_seed(),
               [this](const gossip::Endpoint& there) {
@@ -28,7 +29,7 @@ NetworkWatch::NetworkWatch(boost::asio::any_io_executor executor, std::string na
       timer_(executor_) {
   announcement_.emplace(executor_, name_, cluster_.endpoint());
   if (cluster_.config().is_for_loopback()) {
-    driver_.hear_devices({{.address = cluster_.address(), .is_v4 = cluster_.endpoint().is_v4()}});
+    admin_.hear_devices({{.address = cluster_.address(), .is_v4 = cluster_.endpoint().is_v4()}});
   } else {
     follow_addresses();
   }
@@ -52,7 +53,7 @@ void NetworkWatch::tick() {
   follow_addresses();
   if (networks_.empty()) { return; }
   obey(finder_.tick(net::steady_time(),
-                    {cluster_.endpoint(), named(networks_), driver_.connected_members()}));
+                    {cluster_.endpoint(), named(networks_), gossip_.connected_members()}));
 }
 
 void NetworkWatch::follow_addresses() {
@@ -105,7 +106,7 @@ void NetworkWatch::use(std::vector<net::OwnAddress> networks) {
   std::erase_if(networks, [&](const net::OwnAddress& it) {
     return it.is_tunnel && it.address != cluster_.address();
   });
-  driver_.hear_devices(networks);
+  admin_.hear_devices(networks);
   sockets_.clear();
   if (!cluster_.keyed()) { return; }
   for (const net::OwnAddress& network : networks) {
@@ -123,7 +124,7 @@ void NetworkWatch::use(std::vector<net::OwnAddress> networks) {
 
 void NetworkWatch::obey(const pairing::Findings& findings) {
   if (findings.beacon) { send(*findings.beacon); }
-  if (!findings.join.empty()) { driver_.join(findings.join); }
+  if (!findings.join.empty()) { gossip_.join(findings.join); }
   for (const std::string& name : findings.out_of_reach) {
     spdlog::warn(
         "{} shares a network with this device, but the two gossip on different ones; all members "
@@ -154,7 +155,7 @@ void NetworkWatch::hear(const net::OwnAddress& network, std::string_view datagra
   if (!is_closer(network) && std::any_of(networks_.begin(), networks_.end(), is_closer)) { return; }
   const auto beacon = pairing::open_beacon(datagram, cluster_.keys());
   if (!beacon || !finder_.hear(named(network), *beacon)) { return; }
-  driver_.member_has_left(beacon->name, beacon->former);
+  gossip_.member_has_left(beacon->name, beacon->former);
 }
 
 std::vector<pairing::Network> NetworkWatch::named(const std::vector<net::OwnAddress>& own) const {

@@ -12,8 +12,9 @@
 #include "base/result.h"
 #include "crypto/aes_gcm.h"
 #include "daemon/cluster/cluster.h"
+#include "daemon/cluster/cluster_admin.h"
+#include "daemon/cluster/gossip_link.h"
 #include "daemon/cluster/lan_discovery.h"
-#include "daemon/driver/node_driver.h"
 #include "net/own_address.h"
 #include "pairing/member_finder.h"
 #include "peer/beacon_socket.h"
@@ -28,9 +29,9 @@ class NetworkWatch {
   /// Moves the node's sockets to another address of this machine.
   using Move = std::function<Result<void>(const std::string& address)>;
 
-  /// `cluster` and `driver` must outlive it. Requires that the node has entered its cluster.
+  /// All that it refers to must outlive it. Requires that the node has entered its cluster.
   NetworkWatch(boost::asio::any_io_executor executor, std::string name, Cluster& cluster,
-               NodeDriver& driver, Move move);
+               GossipLink& gossip, ClusterAdmin& admin, Move move);
 
   /// Watches until stop().
   [[nodiscard]] boost::asio::awaitable<void> run();
@@ -54,7 +55,8 @@ class NetworkWatch {
   boost::asio::any_io_executor executor_;
   std::string name_;
   Cluster& cluster_;
-  NodeDriver& driver_;
+  GossipLink& gossip_;
+  ClusterAdmin& admin_;
   Move move_;
   pairing::MemberFinder finder_;
   crypto::RandomNonces nonces_;

@@ -3,85 +3,101 @@
 #include <gtest/gtest.h>
 
 #include <boost/asio/io_context.hpp>
-#include <filesystem>
 #include <string>
-
-#include "gossip/decode_error.h"
+#include <vector>
 
 namespace murmur::daemon {
 namespace {
 
-/// A node that has opened its cluster's folder and ports while its model is still loading.
-class LoadingNode : public testing::Test {
- protected:
-  LoadingNode() {
-    config_.enabled = true;
-    config_.address = "127.0.0.1";
-    config_.gossip_port = 0;
-    config_.start = ClusterConfig::Start::Up;
-    config_.data_folder = folder_;
-    open();
+/// Remembers its orders, and generates only when the test does.
+class ListeningEngine final : public engine::Engine {
+ public:
+  void start(JobId job, std::shared_ptr<const prompt::Generation> /*generation*/) override {
+    started.push_back(job);
   }
-  ~LoadingNode() override { std::filesystem::remove_all(folder_); }
+  void cancel(JobId job) override { cancelled.push_back(job); }
+  void query(engine::Query /*query*/, OnReply /*on_reply*/) override {}
 
-  void open() {
-    auto opened = Cluster::open(io_.get_executor(), config_, [](const char*) {});
-    EXPECT_TRUE(opened) << (opened ? "" : opened.error().message);
-    cluster_ = *std::move(opened);
-    driver_.emplace(io_.get_executor(),
-                    node::Setup{.self = {NodeId{1}, "attic"},
-                                .records = &cluster_->records(),
-                                .signatures = &cluster_->signatures()},
-                    moa::Plan{});
-    driver_->attach_cluster(*cluster_);
-  }
-
-  std::string folder_ = testing::TempDir() + "loading_node";
-  boost::asio::io_context io_;
-  ClusterConfig config_;
-  std::unique_ptr<Cluster> cluster_;
-  std::optional<NodeDriver> driver_;
+  std::vector<JobId> started;
+  std::vector<JobId> cancelled;
 };
 
-TEST_F(LoadingNode, TrustsNobodyYet) {
-  // Called for every connection to its port.
-  EXPECT_FALSE(driver_->trusts(cluster_->fingerprint()));
+class ListeningClient final : public http::ReplySink {
+ public:
+  void on_piece(const prompt::Delta& delta) override {
+    text += delta.text;
+    after_piece();
+  }
+  void on_end(const std::variant<prompt::GenerationEnd, Failure>& /*end*/,
+              const moa::RunTrace* /*trace*/) override {
+    ++ends;
+  }
+
+  std::string text;
+  int ends = 0;
+  std::function<void()> after_piece = [] {};
+};
+
+/// A node without a cluster, whose engine works on one request.
+class BusyNode : public testing::Test {
+ protected:
+  BusyNode() {
+    driver_.engine().attach(engine_);
+    driver_.engine().on_engine_ready({.model = "tiny", .context_tokens = 512});
+    request_ = driver_.clients().submit_plain({.bytes = 10}, client_);
+  }
+  void generate(std::string text) {
+    driver_.engine().on_generated(engine_.started.at(0), {.text = std::move(text), .tokens = 1});
+  }
+  void end_job() { driver_.engine().on_job_ended(engine_.started.at(0), prompt::GenerationEnd{}); }
+
+  boost::asio::io_context io_;
+  ListeningEngine engine_;
+  ListeningClient client_;
+  NodeDriver driver_{io_.get_executor(), {.self = {NodeId{1}, "attic"}}, moa::Plan{}, nullptr};
+  RequestId request_;
+};
+
+TEST_F(BusyNode, PassesTheEnginesTextToTheClient) {
+  generate("Par");
+  generate("is");
+  EXPECT_EQ(driver_.clients().idle_for(), Duration::zero());
+  end_job();
+  EXPECT_EQ(client_.text, "Paris");
+  EXPECT_EQ(client_.ends, 1);
 }
 
-TEST_F(LoadingNode, ReportsThatItIsLoadingWhenAskedForItsCluster) {
-  std::string said;
-  driver_->rotate_key([&](const Result<http::KeyRotation>& end) { said = end.error().message; });
-  EXPECT_NE(said.find("still loading"), std::string::npos) << said;
-  EXPECT_TRUE(driver_->cluster().gossips);
-  EXPECT_TRUE(driver_->cluster().members.empty());
+TEST_F(BusyNode, AClientMayHangUpDuringAStep) {
+  client_.after_piece = [&] {
+    driver_.clients().abandon(request_);
+    EXPECT_TRUE(engine_.cancelled.empty());  // the input waits for the end of this step
+  };
+  generate("Par");
+  EXPECT_EQ(engine_.cancelled, engine_.started);
+  generate("is");
+  end_job();
+  EXPECT_EQ(client_.text, "Par");
+  EXPECT_EQ(client_.ends, 0);
 }
 
-TEST_F(LoadingNode, CanLeaveAtOnce) {
-  bool left = false;
-  bool stops = false;
-  driver_->when_left([&] { stops = true; });
-  driver_->leave([&](const Result<void>& done) { left = static_cast<bool>(done); });
-  io_.run();
-  EXPECT_TRUE(left);
-  EXPECT_TRUE(stops);
-  EXPECT_FALSE(std::filesystem::exists(folder_ + "/keyring.json"));
+TEST_F(BusyNode, IsDrainedWhenItsLastRequestHasEnded) {
+  bool drained = false;
+  driver_.drain([&] { drained = true; });
+  io_.poll();
+  EXPECT_TRUE(driver_.clients().status().draining);
+  EXPECT_FALSE(drained);
+  end_job();
+  io_.restart();
+  io_.poll();
+  EXPECT_TRUE(drained);
 }
 
-TEST_F(LoadingNode, ReportsThatItMissedAChangeOfTheKey) {
-  ASSERT_TRUE(cluster_->keep({.name = "attic"}));
-  driver_.reset();
-  cluster_.reset();
-  const auto desk = *gossip::Endpoint::from_bytes(std::string("\x7f\0\0\1", 4), 1);
-  DataFolder::open(folder_).value().save_known_members(std::vector{desk}).value();
-  open();
-  driver_->enter(1);
-  driver_->join({desk});
-  driver_->on_call_failed(
-      {membership::StreamId{1}, std::string(to_string(gossip::DecodeError::CannotDecrypt))});
-  const std::vector<std::string> troubles = driver_->cluster().troubles;
-  ASSERT_EQ(troubles.size(), 1U);
-  EXPECT_NE(troubles.front().find("murmur leave and then murmur join"), std::string::npos);
-  EXPECT_TRUE(driver_->cluster().missed_key_change);
+TEST_F(BusyNode, RefusesToAdministerAClusterAndSaysHowToJoinOne) {
+  const Result<std::string> admitted = driver_.cluster_service().admit("123456");
+  ASSERT_FALSE(admitted);
+  EXPECT_NE(admitted.error().message.find("murmur up or murmur join"), std::string::npos);
+  EXPECT_FALSE(driver_.cluster_service().view().gossips);
+  EXPECT_EQ(driver_.cluster_service().view().self, "attic");
 }
 
 }  // namespace

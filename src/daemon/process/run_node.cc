@@ -24,7 +24,7 @@
 #include "daemon/cluster/network_watch.h"
 #include "daemon/device/device_control.h"
 #include "daemon/device/engine_host.h"
-#include "daemon/device/model_hash.h"
+#include "daemon/device/model_source.h"
 #include "daemon/driver/node_driver.h"
 #include "daemon/process/process_setup.h"
 #include "daemon/process/running_nodes.h"
@@ -82,7 +82,7 @@ class NodeProcess {
         cluster_(cluster),
         make_room_(std::move(make_room)),
         tasks_(io_.get_executor(), log_escape),
-        driver_(io_.get_executor(), setup(), config_.plan),
+        driver_(io_.get_executor(), setup(), config_.plan, cluster),
         device_(io_.get_executor(), models_folder(), device_functions()),
         signals_(io_, SIGINT, SIGTERM) {}
 
@@ -109,20 +109,19 @@ class NodeProcess {
   /// Does everything that can fail immediately. Listens before the engine's long start, so that a
   /// port in use is reported at once.
   Result<void> prepare() {
-    auto engine = EngineHost::create(io_.get_executor(), config_, plan_, driver_);
+    auto engine = EngineHost::create(io_.get_executor(), config_, plan_, driver_.engine());
     if (!engine) { return engine.error(); }
     engine_ = *std::move(engine);
-    driver_.attach_engine(engine_->engine());
+    driver_.engine().attach(engine_->engine());
     for (std::size_t i = 0; i < plan_.peers.size(); ++i) {
       const PeerOption& peer = plan_.peers[i];
-      driver_.attach_peer(peer_id(i), std::make_unique<net::PeerClient>(
-                                          io_.get_executor(), peer_config(peer, config_.plan),
-                                          templates_from(plan_.templates), driver_));
+      driver_.peers().attach(peer_id(i), std::make_unique<net::PeerClient>(
+                                             io_.get_executor(), peer_config(peer, config_.plan),
+                                             templates_from(plan_.templates), driver_.peers()));
     }
     if (cluster_ != nullptr) {
-      driver_.set_model_hash(hash_of_source());
-      driver_.attach_cluster(*cluster_);
-      driver_.when_left([this] { begin_stop(); });
+      driver_.engine().set_model_hash(hash_of_model_source(config_));
+      driver_.admin().when_left([this] { begin_stop(); });
       const auto peers = listen_to_peers(peer_server_, cluster_->address());
       if (!peers) {
         return Error{peers.error().message + "; choose another port for peers with --peer-port N"};
@@ -148,7 +147,8 @@ class NodeProcess {
         std::max(server.limits.held_bytes_in_all, 2 * config_.body_bytes_max);
     server.on_escape = log_escape;
     server.device = &device_;
-    auto listening = http::Server::listen(io_.get_executor(), std::move(server), driver_);
+    auto listening = http::Server::listen(io_.get_executor(), std::move(server), driver_.clients(),
+                                          driver_.cluster_service());
     if (!listening) { return listening.error(); }
     into.emplace(*std::move(listening));
     return {};
@@ -163,7 +163,7 @@ class NodeProcess {
   [[nodiscard]] DeviceControl::Process device_functions() {
     return {.model = [this]() -> Result<std::string> {
               if (!config_.model_path.empty()) {
-                return Result<std::string>(boost::system::in_place_value, source());
+                return Result<std::string>(boost::system::in_place_value, model_source(config_));
               }
               return Error{"this node does not run a model itself, so it cannot load another one"};
             },
@@ -210,7 +210,7 @@ class NodeProcess {
     Result<void> changed = co_await load_model(std::move(path));
     if (changed) {
       note_model();
-    } else if (!stopping_ && !driver_.status().engine_ready) {
+    } else if (!stopping_ && !driver_.clients().status().engine_ready) {
       const Result<void> restored = co_await load_model(before);
       if (!restored) { spdlog::error("the node has no model now: {}", restored.error().message); }
     }
@@ -222,16 +222,16 @@ class NodeProcess {
   asio::awaitable<Result<void>> load_model(std::string path) {
     NodeConfig next = config_;
     next.model_path = std::move(path);
-    auto created = EngineHost::create(io_.get_executor(), next, plan_, driver_);
+    auto created = EngineHost::create(io_.get_executor(), next, plan_, driver_.engine());
     if (!created) { co_return created.error(); }
     config_.model_path = next.model_path;
-    driver_.detach_engine("another model is being loaded");
+    driver_.engine().detach("another model is being loaded");
     // If the node stops meanwhile, it stops the new engine.
     const std::unique_ptr<EngineHost> old = std::exchange(engine_, *std::move(created));
-    driver_.attach_engine(engine_->engine());
+    driver_.engine().attach(engine_->engine());
     co_await old->stop();
     if (stopping_) { co_return Error{"the node is stopping"}; }
-    driver_.set_model_hash(hash_of_source());
+    driver_.engine().set_model_hash(hash_of_model_source(config_));
     const auto info = co_await engine_->start();
     if (!info) { co_return info.error(); }
     co_return Result<void>();
@@ -248,27 +248,13 @@ class NodeProcess {
 
   /// Uses any free port if the usual one is in use and none was configured.
   Result<void> listen_to_peers(std::optional<http::Server>& into, const std::string& address) {
-    http::ServerConfig server = cluster_->peer_server(driver_);
+    http::ServerConfig server =
+        cluster_->peer_server([this](auto print) { return driver_.gossip().trusts(print); });
     server.address = address;
     auto listening = listen(into, server);
     if (listening || config_.cluster.peer_port) { return listening; }
     server.port = 0;
     return listen(into, std::move(server));
-  }
-
-  /// Returns the hash by which others recognise equal models; without one they compare names.
-  [[nodiscard]] std::string hash_of_source() const {
-    if (!config_.engine_url.empty()) { return ""; }
-    const auto hash =
-        model_hash(config_.model_path.empty() ? config_.script_path : config_.model_path);
-    return hash ? *hash : std::string();
-  }
-
-  /// Returns the absolute path of the model or the script, or the engine's URL.
-  [[nodiscard]] std::string source() const {
-    if (!config_.engine_url.empty()) { return config_.engine_url; }
-    return std::filesystem::absolute(config_.model_path.empty() ? config_.script_path
-                                                                : config_.model_path);
   }
 
   /// Lists the node for `murmur ps`, `stop` and `run`; a failure does not stop it.
@@ -278,7 +264,7 @@ class NodeProcess {
     if (!folder) { return; }
     const std::string data = cluster_ == nullptr ? "" : cluster_->data_folder();
     auto entry = RunningNodeEntry::write(
-        *folder, {::getpid(), url(), source(), now / std::chrono::seconds(1), data,
+        *folder, {::getpid(), url(), model_source(config_), now / std::chrono::seconds(1), data,
                   config_.idle_max.has_value(), config_.context_tokens});
     if (!entry) {
       return spdlog::debug("murmur ps will not show this node: {}", entry.error().message);
@@ -294,8 +280,8 @@ class NodeProcess {
 
   asio::awaitable<void> stop_when_idle(Duration idle_max) {
     asio::steady_timer timer(io_);
-    while (!stopping_ && driver_.idle_for() < idle_max) {
-      timer.expires_after(idle_max - driver_.idle_for());
+    while (!stopping_ && driver_.clients().idle_for() < idle_max) {
+      timer.expires_after(idle_max - driver_.clients().idle_for());
       co_await timer.async_wait(net::kNoThrow);
     }
     if (stopping_) { co_return; }
@@ -347,14 +333,15 @@ class NodeProcess {
   }
 
   void enter_cluster() {
-    driver_.enter(peer_server_->port());
-    watch_.emplace(io_.get_executor(), config_.name, *cluster_, driver_,
+    GossipLink& link = driver_.gossip();
+    link.enter(peer_server_->port());
+    watch_.emplace(io_.get_executor(), config_.name, *cluster_, link, driver_.admin(),
                    [this](const std::string& address) { return move_to(address); });
-    const auto seeks = [this] { return driver_.is_alone() && !cluster_->config().is_offline(); };
+    const auto seeks = [&] { return link.is_alone() && !cluster_->config().is_offline(); };
     seeker_.emplace(io_.get_executor(),
                     Seeking{.is_alone = seeks,
                             .seeds = [this] { return cluster_->seeds(); },
-                            .join = [this](auto through) { driver_.join(std::move(through)); }});
+                            .join = [&link](auto through) { link.join(std::move(through)); }});
     tasks_.spawn(watch_->run());
     tasks_.spawn(seeker_->run());
   }
@@ -367,7 +354,8 @@ class NodeProcess {
     if (moved) { server.swap(peer_server_); }
     if (server) { tasks_.spawn(retire(*std::move(server))); }
     if (!moved) { return moved; }
-    driver_.moved(peer_server_->port());
+    driver_.peers().close_idle();
+    driver_.gossip().moved(peer_server_->port());
     device_.moved();
     return {};
   }
@@ -427,11 +415,12 @@ class NodeProcess {
   asio::awaitable<void> say_goodbye(Duration delay) {
     asio::steady_timer timer(io_, delay);
     co_await timer.async_wait(net::kNoThrow);
-    driver_.say_goodbye([this] { tasks_.spawn(stop()); });
+    if (cluster_ == nullptr) { co_return tasks_.spawn(stop()); }
+    driver_.gossip().say_goodbye([this] { tasks_.spawn(stop()); });
   }
 
   [[nodiscard]] std::size_t jobs() const {
-    const auto status = driver_.status();
+    const auto status = driver_.clients().status();
     return status.queue_running + status.queue_waiting;
   }
 

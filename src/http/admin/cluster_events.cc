@@ -31,9 +31,11 @@ ClusterView steady(const ClusterView& view) {
 
 }  // namespace
 
-ClusterEvents::ClusterEvents(Outbox& out, const NodeService& service, DeviceService& device)
+ClusterEvents::ClusterEvents(Outbox& out, const NodeService& service, const ClusterService& cluster,
+                             DeviceService& device)
     : Reply(out),
       service_(service),
+      cluster_service_(cluster),
       device_(device),
       look_at_(Clock::now()) {}
 
@@ -61,7 +63,7 @@ void ClusterEvents::flush() {
 }
 
 void ClusterEvents::tell_cluster() {
-  ClusterView view = service_.cluster();
+  ClusterView view = cluster_service_.view();
   std::set<std::string> here;
   std::erase_if(view.members, [&](const PeerView& member) {
     here.insert(member.name);

@@ -3,6 +3,7 @@
 #include <map>
 #include <string>
 
+#include "http/admin/cluster_service.h"
 #include "http/admin/device_service.h"
 #include "http/chat/reply.h"
 
@@ -12,7 +13,8 @@ namespace murmur::http {
 /// twice a second, and only while somebody listens.
 class ClusterEvents final : public Reply {
  public:
-  ClusterEvents(Outbox& out, const NodeService& service, DeviceService& device);
+  ClusterEvents(Outbox& out, const NodeService& service, const ClusterService& cluster,
+                DeviceService& device);
 
   void add(const prompt::Delta& /*delta*/) override {}
   [[nodiscard]] Clock::time_point flush_at() const override { return look_at_; }
@@ -25,6 +27,7 @@ class ClusterEvents final : public Reply {
   void tell_cluster();
 
   const NodeService& service_;
+  const ClusterService& cluster_service_;
   DeviceService& device_;
   Clock::time_point look_at_;
   std::string health_;                       // as last told

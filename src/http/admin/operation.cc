@@ -99,24 +99,24 @@ std::optional<openai::ApiError> operation_refusal(const Request& request, bool f
   return std::nullopt;
 }
 
-void start_operation(Endpoint endpoint, Request request, NodeService& service,
+void start_operation(Endpoint endpoint, Request request, ClusterService& cluster,
                      const std::shared_ptr<Outbox>& out) {
   MURMUR_ASSERT(is_operation(endpoint));
   if (endpoint == Endpoint::Leave) {
-    return service.leave([weak = std::weak_ptr(out)](const Result<void>& left) {
+    return cluster.leave([weak = std::weak_ptr(out)](const Result<void>& left) {
       const auto waiting = weak.lock();
       if (waiting) {
         waiting->end(left ? Response{.body = R"({"left":true})"} : response_to(left));
       }
     });
   }
-  if (endpoint == Endpoint::Keys) { return service.list_keys(view_into<KeyListing>(out)); }
-  if (endpoint == Endpoint::RotateKey) { return service.rotate_key(view_into<KeyRotation>(out)); }
+  if (endpoint == Endpoint::Keys) { return cluster.list_keys(view_into<KeyListing>(out)); }
+  if (endpoint == Endpoint::RotateKey) { return cluster.rotate_key(view_into<KeyRotation>(out)); }
   const bool admits = endpoint == Endpoint::Admit;
   const auto value = only_field(request.body, admits ? "digits" : "member");
   if (!value) { return out->end(error_response(value.error())); }
-  if (!admits) { return service.remove_member(*value, view_into<Removal>(out)); }
-  const Result<std::string> admitted = service.admit(*value);
+  if (!admits) { return cluster.remove_member(*value, view_into<Removal>(out)); }
+  const Result<std::string> admitted = cluster.admit(*value);
   if (!admitted) { return out->end(refused_by_node(admitted.error())); }
   openai::JsonWriter json;
   json.begin_object().key("admitted").value(*admitted).end_object();
@@ -127,10 +127,10 @@ bool is_new_key(const Request& request) {
   return request.method == "POST" && request.path == "/murmur/key";
 }
 
-Response take_new_key(const Request& request, NodeService& service) {
+Response take_new_key(const Request& request, ClusterService& cluster) {
   const Result<NewKey> order = read_new_key(request.body);
   if (!order) { return error_response({.status = 400, .message = order.error().message}); }
-  return response_to(service.take_new_key(*order));
+  return response_to(cluster.take_new_key(*order));
 }
 
 void start_query(Request request, NodeService& service, const std::shared_ptr<Outbox>& out) {

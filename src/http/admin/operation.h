@@ -8,6 +8,7 @@
 
 #include "api/chat/api_error.h"
 #include "base/result.h"
+#include "http/admin/cluster_service.h"
 #include "http/server/outbox.h"
 #include "http/server/request.h"
 #include "http/server/response.h"
@@ -39,13 +40,13 @@ namespace murmur::http {
 /// Starts the operation. Its whole response goes into the outbox, now or later, if that still
 /// exists: an operation that has begun continues without its client. Requires
 /// is_operation(endpoint), and not is_device_operation().
-void start_operation(Endpoint endpoint, Request request, NodeService& service,
+void start_operation(Endpoint endpoint, Request request, ClusterService& cluster,
                      const std::shared_ptr<Outbox>& out);
 
 /// Returns whether a member orders this one to take a new key, which only the server for peers
 /// accepts (docs/peer_protocol.md).
 [[nodiscard]] bool is_new_key(const Request& request);
-[[nodiscard]] Response take_new_key(const Request& request, NodeService& service);
+[[nodiscard]] Response take_new_key(const Request& request, ClusterService& cluster);
 
 /// Passes the request on to the engine (Endpoint::Query); the response goes into the outbox as for
 /// an operation.

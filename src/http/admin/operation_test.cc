@@ -16,9 +16,9 @@ constexpr std::string_view kJson = "Content-Type: application/json\r\n";
 class OperationTest : public ServerTest {};
 
 TEST_F(OperationTest, PeersAreAllMembersThatTheNodeKnows) {
-  service_.view.self = "attic";
-  service_.view.gossips = true;
-  service_.view.members = {
+  cluster_.current.self = "attic";
+  cluster_.current.gossips = true;
+  cluster_.current.members = {
       {.name = "attic", .state = "alive", .is_self = true, .load = wire::Load{}},
       {.name = "\xff", .state = "dead"}};
   serve();
@@ -37,8 +37,8 @@ TEST_F(OperationTest, LeavingIsAnsweredWhenItIsDone) {
   serve();
   Client client = connect();
   client.send(post_nothing("/murmur/leave", kJson));
-  ASSERT_TRUE(eventually([&] { return service_.leaving != nullptr; }));
-  service_.leaving(Result<void>());
+  ASSERT_TRUE(eventually([&] { return cluster_.leaving != nullptr; }));
+  cluster_.leaving(Result<void>());
   const Seen seen = client.read_response();
   EXPECT_EQ(seen.status, 200U);
   EXPECT_EQ(json_of(seen).at("left"), true);
@@ -48,8 +48,8 @@ TEST_F(OperationTest, TheNodesOwnErrorIsReturned) {
   serve();
   Client client = connect();
   client.send(post_nothing("/murmur/keys/rotate", kJson));
-  ASSERT_TRUE(eventually([&] { return service_.rotating != nullptr; }));
-  service_.rotating(Error{"this node is not in a cluster"});
+  ASSERT_TRUE(eventually([&] { return cluster_.rotating != nullptr; }));
+  cluster_.rotating(Error{"this node is not in a cluster"});
   const Seen seen = client.read_response();
   EXPECT_EQ(seen.status, 409U);
   EXPECT_EQ(json_of(seen).at("error").at("code"), "cluster_refused");
@@ -60,8 +60,8 @@ TEST_F(OperationTest, AKeyChangeIsReportedStepByStep) {
   serve();
   Client client = connect();
   client.send(post_nothing("/murmur/keys/rotate", kJson));
-  ASSERT_TRUE(eventually([&] { return service_.rotating != nullptr; }));
-  service_.rotating(KeyRotation{{{"install", 3, 2, 1, {"cellar: the keyring is full"}}}});
+  ASSERT_TRUE(eventually([&] { return cluster_.rotating != nullptr; }));
+  cluster_.rotating(KeyRotation{{{"install", 3, 2, 1, {"cellar: the keyring is full"}}}});
   const auto step = json_of(client.read_response()).at("steps").at(0);
   EXPECT_EQ(step.at("what"), "install");
   EXPECT_EQ(step.at("members"), 3);
@@ -74,8 +74,8 @@ TEST_F(OperationTest, KeysAreListedByFingerprint) {
   serve();
   Client client = connect();
   client.send(get("/murmur/keys"));
-  ASSERT_TRUE(eventually([&] { return service_.listing != nullptr; }));
-  service_.listing(KeyListing{2, 2, {{"5f0a", true, 2}}, {}});
+  ASSERT_TRUE(eventually([&] { return cluster_.listing != nullptr; }));
+  cluster_.listing(KeyListing{2, 2, {{"5f0a", true, 2}}, {}});
   const auto body = json_of(client.read_response());
   EXPECT_EQ(body.at("keys").at(0).at("fingerprint"), "5f0a");
   EXPECT_EQ(body.at("keys").at(0).at("holders"), 2);
@@ -83,7 +83,7 @@ TEST_F(OperationTest, KeysAreListedByFingerprint) {
 }
 
 TEST_F(OperationTest, ADeviceIsAdmittedByItsDigits) {
-  service_.view.join_requests = {{"pi", "123456"}};
+  cluster_.current.join_requests = {{"pi", "123456"}};
   serve();
   Client client = connect();
   client.send(get("/murmur/peers"));
@@ -92,8 +92,8 @@ TEST_F(OperationTest, ADeviceIsAdmittedByItsDigits) {
   EXPECT_EQ(request.at("digits"), "123456");
   client.send(post_to("/murmur/admit", R"({"digits":"123456"})"));
   EXPECT_EQ(json_of(client.read_response()).at("admitted"), "pi");
-  EXPECT_EQ(service_.admitted, "123456");
-  service_.admission = Error{"no device with these digits is waiting"};
+  EXPECT_EQ(cluster_.admitted, "123456");
+  cluster_.admission = Error{"no device with these digits is waiting"};
   client.send(post_to("/murmur/admit", R"({"digits":"654321"})"));
   EXPECT_EQ(client.read_response().status, 409U);
   for (const char* body : {"{}", R"({"digits":123456})", "digits=123456"}) {
@@ -108,9 +108,9 @@ TEST_F(OperationTest, AMemberIsRemovedByName) {
   serve();
   Client client = connect();
   client.send(post_to("/murmur/remove", R"({"member":"old laptop"})"));
-  ASSERT_TRUE(eventually([&] { return service_.removing != nullptr; }));
-  EXPECT_EQ(service_.removed, "old laptop");
-  service_.removing(Removal{"old laptop", 2, {"attic: no answer"}, {"cellar"}});
+  ASSERT_TRUE(eventually([&] { return cluster_.removing != nullptr; }));
+  EXPECT_EQ(cluster_.removed, "old laptop");
+  cluster_.removing(Removal{"old laptop", 2, {"attic: no answer"}, {"cellar"}});
   const auto body = json_of(client.read_response());
   EXPECT_EQ(body.at("members"), 2);
   EXPECT_EQ(body.at("failures").at(0), "attic: no answer");
@@ -122,7 +122,7 @@ TEST_F(OperationTest, OnlyMembersCanBringANewKey) {
   Client user = connect();
   user.send(post_to("/murmur/key", R"({"removed":"pi","key":"AAAA"})"));
   EXPECT_EQ(user.read_response().status, 404U);
-  EXPECT_EQ(service_.new_key.key, "");
+  EXPECT_EQ(cluster_.new_key.key, "");
 }
 
 TEST_F(OperationTest, APeersPortTakesANewKey) {
@@ -133,8 +133,8 @@ TEST_F(OperationTest, APeersPortTakesANewKey) {
   EXPECT_EQ(peer.read_response().status, 400U) << "who was removed?";
   peer.send(post_to("/murmur/key", R"({"removed":"pi","key":"AAAA"})"));
   EXPECT_EQ(peer.read_response().status, 200U);
-  EXPECT_EQ(service_.new_key.removed, "pi");
-  EXPECT_EQ(service_.new_key.key, "AAAA");
+  EXPECT_EQ(cluster_.new_key.removed, "pi");
+  EXPECT_EQ(cluster_.new_key.key, "AAAA");
 }
 
 TEST_F(OperationTest, ASlowOperationTimesOutAndTheConnectionStaysOpen) {
@@ -145,7 +145,7 @@ TEST_F(OperationTest, ASlowOperationTimesOutAndTheConnectionStaysOpen) {
   const Seen seen = client.read_response();
   EXPECT_EQ(seen.status, 504U);
   EXPECT_EQ(code_of(seen), "deadline_exceeded");
-  service_.leaving(Result<void>());  // late: nobody waits for it
+  cluster_.leaving(Result<void>());  // late: nobody waits for it
   client.send(get("/health"));
   EXPECT_EQ(client.read_response().status, 200U);
 }
@@ -154,10 +154,10 @@ TEST_F(OperationTest, AClientThatHangsUpStopsNothing) {
   serve();
   Client client = connect();
   client.send(post_nothing("/murmur/keys/rotate", kJson));
-  ASSERT_TRUE(eventually([&] { return service_.rotating != nullptr; }));
+  ASSERT_TRUE(eventually([&] { return cluster_.rotating != nullptr; }));
   client.close();
   EXPECT_TRUE(eventually([&] { return server_->connections() == 0; }));
-  service_.rotating(KeyRotation{});  // nobody waits for it
+  cluster_.rotating(KeyRotation{});  // nobody waits for it
 }
 
 TEST_F(OperationTest, AWebPageCannotTriggerOne) {
@@ -169,7 +169,7 @@ TEST_F(OperationTest, AWebPageCannotTriggerOne) {
   EXPECT_EQ(client.read_response().status, 415U);
   client.send(post_nothing("/murmur/leave", "Origin: http://attacker.example\r\n"));
   EXPECT_EQ(client.read_response().status, 403U);
-  EXPECT_EQ(service_.leaving, nullptr);
+  EXPECT_EQ(cluster_.leaving, nullptr);
 }
 
 TEST_F(OperationTest, OnlyThisMachineMayStartOne) {
@@ -194,7 +194,7 @@ TEST_F(OperationTest, APeersPortHasNone) {
     client.send(post_nothing(path, kJson));
     EXPECT_EQ(client.read_response().status, 403U) << path;
   }
-  EXPECT_EQ(service_.leaving, nullptr);
+  EXPECT_EQ(cluster_.leaving, nullptr);
 }
 
 }  // namespace

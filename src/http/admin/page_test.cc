@@ -52,7 +52,7 @@ TEST_F(PageTest, ItsFilesMayBeKeptAndNeedNoKey) {
 }
 
 TEST_F(ServerTest, EventsTellOnlyWhatHasChanged) {
-  service_.view = {.self = "n1", .gossips = true, .members = {{.name = "n1"}, {.name = "pi"}}};
+  cluster_.current = {.self = "n1", .gossips = true, .members = {{.name = "n1"}, {.name = "pi"}}};
   serve();
   Client client = connect();
   client.send(get("/murmur/events"));
@@ -60,13 +60,13 @@ TEST_F(ServerTest, EventsTellOnlyWhatHasChanged) {
   EXPECT_NE(client.read_until("\"name\":\"pi\"").size(), 0U);
   client.read_until("\n\n");
 
-  service_.view.members[0].last_heard = std::chrono::seconds(1);  // this always changes
-  service_.view.members[1].state = "suspect";
+  cluster_.current.members[0].last_heard = std::chrono::seconds(1);  // this always changes
+  cluster_.current.members[1].state = "suspect";
   const std::string change = client.read_until("\n\n");
   EXPECT_EQ(change.find("\"name\":\"n1\""), std::string::npos);
   EXPECT_NE(change.find("\"state\":\"suspect\""), std::string::npos);
 
-  service_.view.members.pop_back();
+  cluster_.current.members.pop_back();
   EXPECT_NE(client.read_until("\"gone\":[\"pi\"]").size(), 0U);
   service_.current.draining = true;
   EXPECT_NE(client.read_until("\r\n0\r\n\r\n").size(), 0U) << "a stopping node ends them";

@@ -68,7 +68,7 @@ TEST_F(KeyedServer, EveryRouteButHealthIs401WithoutAKey) {
     EXPECT_NE(seen.body.find("requires a key"), std::string::npos) << seen.body;
   }
   EXPECT_EQ(service_.prompts + service_.proposals, 0U);
-  EXPECT_FALSE(service_.leaving);
+  EXPECT_FALSE(cluster_.leaving);
 }
 
 TEST_F(KeyedServer, AKeyIsAcceptedInEitherHeader) {

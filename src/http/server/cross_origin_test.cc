@@ -88,7 +88,7 @@ TEST_F(CrossOrigin, TheOwnersRoutesAreClosedToAllPages) {
   EXPECT_EQ(answer_to(post_nothing("/murmur/leave", kPage)).status, 403U);
   EXPECT_EQ(answer_to("GET /murmur/peers HTTP/1.1\r\nHost: localhost\r\n" + kPage + "\r\n").status,
             403U);
-  EXPECT_FALSE(service_.leaving);
+  EXPECT_FALSE(cluster_.leaving);
 }
 
 TEST_F(CrossOrigin, ARebindingPageIsRefusedEvenWithAnAllowedOrigin) {

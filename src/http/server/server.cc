@@ -97,11 +97,13 @@ Error port_in_use(std::uint16_t port) {
 
 class Server::Impl {
  public:
-  Impl(asio::any_io_executor executor, const ServerConfig& config, NodeService& service)
+  Impl(asio::any_io_executor executor, const ServerConfig& config, NodeService& service,
+       ClusterService& cluster)
       : acceptor_(executor),
         tasks_(executor, config.on_escape),
         context_(std::make_shared<ServerContext>(
             ServerContext{.service = service,
+                          .cluster = cluster,
                           .device = config.device,
                           .limits = config.limits,
                           .tasks = tasks_,
@@ -230,10 +232,10 @@ class Server::Impl {
 };
 
 Result<Server> Server::listen(asio::any_io_executor executor, ServerConfig config,
-                              NodeService& service) {
+                              NodeService& service, ClusterService& cluster) {
   const auto endpoint = endpoint_of(config);
   if (!endpoint) { return endpoint.error(); }
-  auto impl = std::make_unique<Impl>(std::move(executor), config, service);
+  auto impl = std::make_unique<Impl>(std::move(executor), config, service, cluster);
   const Result<void> started = impl->start(*endpoint);
   if (!started) { return started.error(); }
   return Server(std::move(impl));

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "http/admin/cluster_service.h"
 #include "http/admin/device_service.h"
 #include "http/server/api_keys.h"
 #include "http/server/cross_origin.h"
@@ -56,9 +57,10 @@ struct ServerConfig {
 class Server {
  public:
   /// Listens, and serves until it is stopped. The error is for the person who started the node
-  /// ("port 8080 is in use"). `service` must outlive the server and everything on the executor.
+  /// ("port 8080 is in use"). Both services must outlive the server and all on the executor.
   [[nodiscard]] static Result<Server> listen(boost::asio::any_io_executor executor,
-                                             ServerConfig config, NodeService& service);
+                                             ServerConfig config, NodeService& service,
+                                             ClusterService& cluster);
   ~Server();
   Server(Server&&) noexcept;
   Server& operator=(Server&&) noexcept;

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/rng.h"
+#include "http/admin/cluster_service.h"
 #include "http/admin/device_service.h"
 #include "http/server/api_keys.h"
 #include "http/server/cross_origin.h"
@@ -27,6 +28,7 @@ class Session;
 /// The state that the connections of one server share. Must outlive them all.
 struct ServerContext {
   NodeService& service;
+  ClusterService& cluster;
   DeviceService* device;  ///< null only if `proposals_only`
   Limits limits;
   net::TaskGroup& tasks;

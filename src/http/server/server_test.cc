@@ -319,14 +319,15 @@ TEST_F(ServerTest, AClientThatTricklesIsClosed) {
 
 TEST_F(ServerTest, APortInUseIsReported) {
   serve();
-  const auto second =
-      Server::listen(io_.get_executor(), {.port = server_->port(), .limits = limits_}, service_);
+  const auto second = Server::listen(
+      io_.get_executor(), {.port = server_->port(), .limits = limits_}, service_, cluster_);
   ASSERT_FALSE(second);
   EXPECT_EQ(second.error().message, "port " + std::to_string(server_->port()) + " is in use");
 }
 
 TEST_F(ServerTest, AnInvalidAddressIsReported) {
-  const auto server = Server::listen(io_.get_executor(), {.address = "nowhere"}, service_);
+  const auto server =
+      Server::listen(io_.get_executor(), {.address = "nowhere"}, service_, cluster_);
   ASSERT_FALSE(server);
   EXPECT_NE(server.error().message.find("nowhere"), std::string::npos);
 }

@@ -4,15 +4,12 @@
 #include <functional>
 #include <memory>
 #include <string>
-#include <string_view>
 #include <variant>
 #include <vector>
 
 #include "api/chat/api_error.h"
 #include "base/failure.h"
 #include "base/ids.h"
-#include "base/result.h"
-#include "http/admin/cluster_view.h"
 #include "moa/run/plan.h"
 #include "moa/run/trace.h"
 #include "prompt/generation.h"
@@ -34,8 +31,9 @@ class ReplySink {
                       const moa::RunTrace* trace = nullptr) = 0;
 };
 
-/// The node, as its HTTP server uses it. The daemon implements it with NodeCore; all calls are on
-/// the node's thread. The sink must stay valid until on_end() or abandon().
+/// The node, as its HTTP server asks it; ClusterService administers it. The daemon implements it
+/// with NodeCore; all calls are on the node's thread. The sink must stay valid until on_end() or
+/// abandon().
 class NodeService {
  public:
   virtual ~NodeService() = default;
@@ -68,27 +66,9 @@ class NodeService {
   /// Returns the plan for requests that set no layers or fan_out.
   [[nodiscard]] virtual moa::Plan default_plan() const = 0;
 
-  /// Returns all members that this node knows; if it does not gossip, only its own name.
-  [[nodiscard]] virtual ClusterView cluster() const = 0;
-
-  // Operations that take a while. `done` is called once, now or later; it may outlive the client.
-  // The error is for the client, for example that this node does not gossip.
-
-  /// Leaves the cluster and deletes its keys. After `done` the node stops by itself, once its
-  /// running requests have ended.
-  virtual void leave(std::function<void(Result<void>)> done) = 0;
-  virtual void list_keys(std::function<void(Result<KeyListing>)> done) = 0;
-  /// Creates a new key, then installs it, makes it primary and removes all others, each step on
-  /// every member. Stops after the first step that failed on any member.
-  virtual void rotate_key(std::function<void(Result<KeyRotation>)> done) = 0;
-  /// Admits the device that shows these digits, and returns its name. The error says why not.
-  [[nodiscard]] virtual Result<std::string> admit(std::string_view digits) = 0;
-  /// Removes a member for good: the others get a new key, without it.
-  virtual void remove_member(std::string name, std::function<void(Result<Removal>)> done) = 0;
-  /// Obeys a member that removes another one. The error says why not.
-  [[nodiscard]] virtual Result<void> take_new_key(const NewKey& order) = 0;
   /// Sends the engine a request that generates nothing. `path` is one of its routes; an empty
-  /// `body` means GET. The reply is the engine's own, errors included.
+  /// `body` means GET. The reply is the engine's own, errors included. `done` is called once, now
+  /// or later; it may outlive the client.
   virtual void query(std::string path, std::shared_ptr<const std::string> body,
                      std::function<void(std::variant<openai::EngineReply, Failure>)> done) = 0;
 };

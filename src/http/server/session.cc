@@ -151,7 +151,7 @@ asio::awaitable<bool> Session::answer(Request request) {
   } else if (is_preflight(request) && context_->origins.hold(request.origin)) {
     response = preflight_response(request);
   } else if (context_->proposals_only && is_new_key(request)) {
-    response = take_new_key(request, context_->service);
+    response = take_new_key(request, context_->cluster);
   } else if (context_->proposals_only && !asks_for_proposal(request)) {
     response = error_response(proposals_only());
   } else if (const auto endpoint = route(request); !endpoint) {
@@ -184,7 +184,7 @@ Response Session::tell(Endpoint endpoint, const Request& request) const {
       return front_page(service.status(),
                         (context_->is_secure ? "https://" : "http://") + request.host);
     case Endpoint::DeviceModels: return {.body = to_json(context_->device->models())};
-    case Endpoint::Peers: return {.body = to_json(service.cluster())};
+    case Endpoint::Peers: return {.body = to_json(context_->cluster.view())};
     case Endpoint::Models: return models_response(service.status(), context_->started_s);
     case Endpoint::Model:
       return model_response(service.status(), context_->started_s, request.path);
@@ -249,7 +249,7 @@ asio::awaitable<bool> Session::converse(Endpoint endpoint, Request request, Fram
 
 asio::awaitable<bool> Session::tell_events(Framing framing) {
   Outbox outbox(stream_.get_executor(), context_->limits.unsent_bytes, [this] { close(); });
-  ClusterEvents events(outbox, context_->service, *context_->device);
+  ClusterEvents events(outbox, context_->service, context_->cluster, *context_->device);
   begin_exchange(outbox);
   usage_.enter(Phase::Idle);  // who only listens makes room for others
   const Duration first_silence = context_->limits.sign_of_life;
@@ -268,7 +268,7 @@ asio::awaitable<bool> Session::operate(Endpoint endpoint, Request request, Frami
   } else if (is_device_operation(endpoint)) {
     start_device_operation(endpoint, request, *context_->device, outbox);
   } else {
-    start_operation(endpoint, std::move(request), context_->service, outbox);
+    start_operation(endpoint, std::move(request), context_->cluster, outbox);
   }
   while (!outbox->whole() && !outbox->broken() && Clock::now() < give_up_at) {
     co_await outbox->wait(give_up_at);

@@ -32,7 +32,47 @@ class FakeService final : public NodeService {
   [[nodiscard]] std::string metrics() const override { return current_metrics; }
   [[nodiscard]] wire::Load load() const override { return current_load; }
   [[nodiscard]] moa::Plan default_plan() const override { return plan; }
-  [[nodiscard]] ClusterView cluster() const override { return view; }
+  void query(std::string path, std::shared_ptr<const std::string> body,
+             std::function<void(std::variant<openai::EngineReply, Failure>)> done) override {
+    queried_path = std::move(path);
+    queried_body = std::move(body);
+    querying = std::move(done);
+  }
+
+  Status current{.node = "n1",
+                 .local_model = "tiny",
+                 .engine_ready = true,
+                 .peers_up = {"n2"},
+                 .peers_down = {"n3"}};
+  wire::Load current_load;
+  std::string current_metrics = "# nothing\n";
+  moa::Plan plan;
+  /// If set, called from inside submit_*.
+  std::function<void(ReplySink&)> at_once;
+
+  // The latest arguments of each call.
+  prompt::ChatGeneration chat;
+  moa::Plan asked_plan;
+  prompt::PlainGeneration plain;
+  std::string queried_path;
+  std::shared_ptr<const std::string> queried_body;  ///< null: a GET
+  wire::Propose propose;
+  ReplySink* sink = nullptr;
+  std::size_t prompts = 0;
+  std::size_t plains = 0;
+  std::size_t proposals = 0;
+  std::vector<RequestId> abandoned;
+  std::function<void(std::variant<openai::EngineReply, Failure>)> querying;
+
+ private:
+  RequestId take(ReplySink& from);
+  IdSequence<RequestId> ids_;
+};
+
+/// Remembers the latest arguments of each call, and ends an operation only when the test does.
+class FakeCluster final : public ClusterService {
+ public:
+  [[nodiscard]] ClusterView view() const override { return current; }
   void leave(std::function<void(Result<void>)> done) override { leaving = std::move(done); }
   void list_keys(std::function<void(Result<KeyListing>)> done) override {
     listing = std::move(done);
@@ -52,37 +92,8 @@ class FakeService final : public NodeService {
     new_key = order;
     return {};
   }
-  void query(std::string path, std::shared_ptr<const std::string> body,
-             std::function<void(std::variant<openai::EngineReply, Failure>)> done) override {
-    queried_path = std::move(path);
-    queried_body = std::move(body);
-    querying = std::move(done);
-  }
 
-  Status current{.node = "n1",
-                 .local_model = "tiny",
-                 .engine_ready = true,
-                 .peers_up = {"n2"},
-                 .peers_down = {"n3"}};
-  wire::Load current_load;
-  std::string current_metrics = "# nothing\n";
-  moa::Plan plan;
-  ClusterView view;
-  /// If set, called from inside submit_*.
-  std::function<void(ReplySink&)> at_once;
-
-  // The latest arguments of each call.
-  prompt::ChatGeneration chat;
-  moa::Plan asked_plan;
-  prompt::PlainGeneration plain;
-  std::string queried_path;
-  std::shared_ptr<const std::string> queried_body;  ///< null: a GET
-  wire::Propose propose;
-  ReplySink* sink = nullptr;
-  std::size_t prompts = 0;
-  std::size_t plains = 0;
-  std::size_t proposals = 0;
-  std::vector<RequestId> abandoned;
+  ClusterView current;
   std::function<void(Result<void>)> leaving;
   std::function<void(Result<KeyListing>)> listing;
   std::function<void(Result<KeyRotation>)> rotating;
@@ -91,11 +102,6 @@ class FakeService final : public NodeService {
   std::string removed;
   std::function<void(Result<Removal>)> removing;
   NewKey new_key;
-  std::function<void(std::variant<openai::EngineReply, Failure>)> querying;
-
- private:
-  RequestId take(ReplySink& from);
-  IdSequence<RequestId> ids_;
 };
 
 /// Remembers what it was asked for.
@@ -185,6 +191,7 @@ class ServerTest : public ::testing::Test {
 
   asio::io_context io_;
   FakeService service_;
+  FakeCluster cluster_;
   FakeDevice device_;
   ServerConfig config_;
   Limits limits_;

@@ -162,7 +162,7 @@ ServerTest::ServerTest() {
 void ServerTest::serve() {
   config_.limits = limits_;
   config_.device = &device_;
-  auto listening = Server::listen(io_.get_executor(), config_, service_);
+  auto listening = Server::listen(io_.get_executor(), config_, service_, cluster_);
   ASSERT_TRUE(listening) << listening.error().message;
   server_ = std::make_unique<Server>(std::move(*listening));
 }

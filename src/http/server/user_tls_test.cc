@@ -134,8 +134,8 @@ TEST_F(UserTls, TheOwnersRoutesRecogniseTheirOwnMachineThroughTls) {
   std::optional<Response> response;
   net::TaskGroup tasks(io_.get_executor(), [](const char* what) { ADD_FAILURE() << what; });
   tasks.spawn(keep(asking.fetch({.target = "/murmur/keys"}), response));
-  ASSERT_TRUE(eventually([&] { return service_.listing != nullptr; }));
-  service_.listing(KeyListing{});
+  ASSERT_TRUE(eventually([&] { return cluster_.listing != nullptr; }));
+  cluster_.listing(KeyListing{});
   EXPECT_TRUE(eventually([&] { return tasks.size() == 0; }));
   EXPECT_EQ((*response)->status, 200U);
 }

@@ -1,0 +1,203 @@
+#include "daemon/cluster/cluster_admin.h"
+
+#include <spdlog/spdlog.h>
+
+#include "base/base64.h"
+#include "base/overloaded.h"
+#include "base/printable.h"
+#include "crypto/random_key.h"
+#include "daemon/cluster/member_views.h"
+
+namespace murmur::daemon {
+namespace {
+
+Error still_loading() {
+  return Error{
+      "this node is still loading its model and joins its cluster after that; try again later"};
+}
+
+Error no_key() { return Error{"this cluster has no key"}; }
+
+Error open_to_all() { return Error{"this cluster has no key, so every device can join it"}; }
+
+}  // namespace
+
+ClusterAdmin::ClusterAdmin(CoreLoop& loop, Cluster& cluster, GossipLink& gossip)
+    : loop_(loop),
+      cluster_(cluster),
+      gossip_(gossip),
+      key_operations_([this](membership::KeyChangeWanted wanted) {
+        loop_.tell(node::GossipHeard{std::move(wanted)});
+      }) {
+  if (cluster_.keyed()) {
+    join_requests_.emplace(loop_.executor(), loop_.name(), [this] { return cluster_.token(); });
+  }
+}
+
+void ClusterAdmin::hear_devices(const std::vector<net::OwnAddress>& networks) {
+  if (join_requests_) { join_requests_->listen(networks); }
+}
+
+void ClusterAdmin::observe(const membership::Notice& news) {
+  std::visit(Overloaded{
+                 [&](const membership::MemberChanged& changed) {
+                   if (changed.what != membership::MemberChanged::What::Joined) { return; }
+                   removed_.erase(changed.record->name);
+                 },
+                 [&](const membership::KeyChangeEnded& end) { key_operations_.ended(end); },
+                 [&](const membership::Gone& /*gone*/) { join_requests_.reset(); },
+                 [](const auto& /*other*/) {},
+             },
+             news);
+}
+
+// --- The view -----------------------------------------------------------------------------------
+
+http::ClusterView ClusterAdmin::view() const {
+  http::ClusterView view{.self = loop_.name(), .gossips = true};
+  if (!gossip_.has_entered()) { return view; }
+  const net::GossipTraffic& traffic = cluster_.transport().traffic();
+  view.encrypted = cluster_.keyed();
+  view.awareness = state().membership().awareness();
+  view.probe_late_max = state().probe_late_max();
+  view.bytes_sent = traffic.bytes_sent;
+  view.bytes_received = traffic.bytes_received;
+  view.datagrams_dropped = traffic.dropped.total();
+  list_members(loop_, cluster_.signatures(), removed_, view);
+  view.missed_key_change = gossip_.troubles().missed_key_change(loop_.now());
+  view.troubles = troubles(view.members.size());
+  if (join_requests_) {
+    for (const pairing::JoinRequest& device : join_requests_->waiting()) {
+      view.join_requests.push_back({device.name, device.digits});
+    }
+  }
+  return view;
+}
+
+std::vector<std::string> ClusterAdmin::troubles(std::size_t members) const {
+  std::vector<std::string> texts = gossip_.troubles().shown(loop_.now());
+  if (cluster_.config().is_offline()) {
+    texts.emplace_back("this device waits for its network address, and answers alone");
+  }
+  if (members == 1 && texts.empty() && cluster_.remembers_others()) {
+    texts.emplace_back(
+        "no other device of this cluster can be reached; they appear here when they are back");
+  }
+  return texts;
+}
+
+// --- Leaving ------------------------------------------------------------------------------------
+
+void ClusterAdmin::leave(std::function<void(Result<void>)> done) {
+  if (on_forgotten_ || gossip_.is_gone()) { return done(Error{"this node is already leaving"}); }
+  on_forgotten_ = std::move(done);
+  spdlog::info("asked to leave the cluster (murmur leave): deleting its key and stopping");
+  // Say goodbye after the work: members that hear it drop the proposals that this node still
+  // writes.
+  loop_.drain([this] { gossip_.say_goodbye([this] { finish_leaving(); }); });
+}
+
+void ClusterAdmin::finish_leaving() {
+  std::exchange(on_forgotten_, nullptr)(cluster_.forget());
+  // Even if the key could not be deleted: the other members know that this node has left.
+  if (on_left_) { on_left_(); }
+}
+
+// --- Keys ---------------------------------------------------------------------------------------
+
+void ClusterAdmin::list_keys(std::function<void(Result<http::KeyListing>)> done) {
+  if (!gossip_.has_entered()) { return done(still_loading()); }
+  if (!cluster_.keyed()) { return done(no_key()); }
+  key_operations_.list(cluster_.keys().primary(), std::move(done));
+}
+
+void ClusterAdmin::rotate_key(std::function<void(Result<http::KeyRotation>)> done) {
+  if (!gossip_.has_entered()) { return done(still_loading()); }
+  if (!cluster_.keyed()) { return done(no_key()); }
+  key_operations_.rotate(crypto::random_key(), cluster_.keys().primary(),
+                         [this, done = std::move(done)](Result<http::KeyRotation> rotation) {
+                           if (rotation) { rotation->away = state().names_away(); }
+                           done(std::move(rotation));
+                         });
+}
+
+// --- Admitting and removing devices -------------------------------------------------------------
+
+Result<std::string> ClusterAdmin::admit(std::string_view digits) {
+  if (!gossip_.has_entered()) { return still_loading(); }
+  if (!join_requests_) { return open_to_all(); }
+  const Result<pairing::JoinRequest> admitted = join_requests_->admit(digits);
+  if (!admitted) { return admitted.error(); }
+  return Result<std::string>(boost::system::in_place_value, admitted->name);
+}
+
+void ClusterAdmin::remove_member(std::string name,
+                                 std::function<void(Result<http::Removal>)> done) {
+  if (auto obstacle = obstacle_to_removing(name)) { return done(*std::move(obstacle)); }
+  auto recipients = members_without(name);
+  if (!recipients) { return done(recipients.error()); }
+  std::vector<std::string> away = state().names_away();
+  std::erase(away, name);
+  http::NewKey order{std::move(name), to_base64(crypto::random_key().bytes())};
+  auto change_own = [this, order] { return change_key(order); };
+  auto finish = [away = std::move(away), done = std::move(done)](Result<http::Removal> removal) {
+    if (removal) { removal->away = away; }
+    done(std::move(removal));
+  };
+  removal_.emplace(loop_.executor(), std::move(order), *std::move(recipients),
+                   std::move(change_own), std::move(finish));
+}
+
+std::optional<Error> ClusterAdmin::obstacle_to_removing(const std::string& name) const {
+  if (!gossip_.has_entered()) { return still_loading(); }
+  if (!cluster_.keyed()) { return open_to_all(); }
+  if (is_removing()) { return Error{"another member is being removed"}; }
+  if (name == loop_.name()) {
+    return Error{"this is the device itself: murmur leave takes it out"};
+  }
+  // One that has left may still have the key on its disk.
+  if (state().membership().find(name) == nullptr && !state().away().contains(name)) {
+    return Error{"the cluster has no member " + printable(name) + "; murmur peers lists the names"};
+  }
+  return std::nullopt;
+}
+
+Result<std::vector<MemberRemoval::Recipient>> ClusterAdmin::members_without(
+    const std::string& name) const {
+  std::vector<MemberRemoval::Recipient> recipients;
+  for (const membership::Member& member : state().membership().members()) {
+    const std::string& other = member.record->name;
+    if (other == name || other == loop_.name() || member.gone()) { continue; }
+    const node::PeerInfo* known = state().peer_info(other);
+    if (known == nullptr || !known->genuine) {
+      return Error{printable(other) +
+                   " is not a Murmur node, so it cannot get the new key secretly; stop it first"};
+    }
+    recipients.push_back({other, cluster_.client_for(loop_.executor(), *known->meta)});
+  }
+  return recipients;
+}
+
+Result<void> ClusterAdmin::take_new_key(const http::NewKey& order) {
+  if (!gossip_.has_entered()) { return still_loading(); }
+  if (!cluster_.keyed()) { return open_to_all(); }
+  if (order.removed == loop_.name()) { return Error{"this is the member to remove"}; }
+  // Two new keys at once would split the cluster.
+  if (is_removing()) { return Error{"it is removing another member"}; }
+  return order.key.empty() ? Result<void>() : change_key(order);
+}
+
+Result<void> ClusterAdmin::change_key(const http::NewKey& order) {
+  const auto bytes = from_base64(order.key);
+  if (!bytes) { return Error{"the key is not in base64"}; }
+  const auto key = gossip::Key::from_bytes(*bytes);
+  if (!key) { return key.error(); }
+  if (auto replaced = cluster_.replace_keys(*key); !replaced) { return replaced; }
+  spdlog::info("{} was removed from the cluster, which has a new key now",
+               printable(order.removed));
+  removed_.insert(order.removed);
+  loop_.tell(node::GossipHeard{membership::MemberRemoved{order.removed}});
+  return {};
+}
+
+}  // namespace murmur::daemon

@@ -1,0 +1,74 @@
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "daemon/cluster/cluster.h"
+#include "daemon/cluster/gossip_link.h"
+#include "daemon/cluster/join_requests.h"
+#include "daemon/cluster/key_operations.h"
+#include "daemon/cluster/member_removal.h"
+#include "daemon/driver/core_loop.h"
+#include "http/admin/cluster_service.h"
+#include "net/own_address.h"
+
+namespace murmur::daemon {
+
+/// The cluster as its owner sees and changes it: shows the members, admits and removes devices,
+/// lists and replaces the keys, and makes this node leave. It knows nothing of prompts or engines.
+/// Until the node has entered the cluster, it refuses every operation except leave(). One thread.
+class ClusterAdmin final : public http::ClusterService {
+ public:
+  /// All three must outlive it.
+  ClusterAdmin(CoreLoop& loop, Cluster& cluster, GossipLink& gossip);
+  ClusterAdmin(const ClusterAdmin&) = delete;
+  ClusterAdmin& operator=(const ClusterAdmin&) = delete;
+
+  /// Sets the function that is called when the owner made the node leave for good; it must stop the
+  /// node.
+  void when_left(std::function<void()> on_left) { on_left_ = std::move(on_left); }
+  /// Hears devices that want to join on these networks.
+  void hear_devices(const std::vector<net::OwnAddress>& networks);
+  /// Takes every notice of gossip.
+  void observe(const membership::Notice& news);
+
+  [[nodiscard]] http::ClusterView view() const override;
+  void leave(std::function<void(Result<void>)> done) override;
+  void list_keys(std::function<void(Result<http::KeyListing>)> done) override;
+  void rotate_key(std::function<void(Result<http::KeyRotation>)> done) override;
+  [[nodiscard]] Result<std::string> admit(std::string_view digits) override;
+  void remove_member(std::string name, std::function<void(Result<http::Removal>)> done) override;
+  [[nodiscard]] Result<void> take_new_key(const http::NewKey& order) override;
+
+ private:
+  /// Requires that the node has entered.
+  [[nodiscard]] const node::ClusterState& state() const { return *loop_.core().cluster(); }
+  [[nodiscard]] std::vector<std::string> troubles(std::size_t members) const;
+  [[nodiscard]] bool is_removing() const { return removal_ && removal_->running(); }
+  /// Returns why this member cannot be removed now; nothing if it can.
+  [[nodiscard]] std::optional<Error> obstacle_to_removing(const std::string& name) const;
+  /// Returns the members that need the new key if this one is removed.
+  [[nodiscard]] Result<std::vector<MemberRemoval::Recipient>> members_without(
+      const std::string& name) const;
+  /// Takes the key with which a member was removed.
+  [[nodiscard]] Result<void> change_key(const http::NewKey& order);
+  void finish_leaving();
+
+  CoreLoop& loop_;
+  Cluster& cluster_;
+  GossipLink& gossip_;
+  KeyOperations key_operations_;
+  std::optional<JoinRequests> join_requests_;  // set in a cluster with a key, until the goodbye
+  std::optional<MemberRemoval> removal_;       // the last one
+  std::set<std::string> removed_;              // members that have not come back
+  std::function<void(Result<void>)> on_forgotten_;  // set while a client waits for leave()
+  std::function<void()> on_left_;
+};
+
+}  // namespace murmur::daemon

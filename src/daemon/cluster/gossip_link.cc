@@ -1,0 +1,206 @@
+#include "daemon/cluster/gossip_link.h"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <boost/asio/post.hpp>
+#include <chrono>
+#include <utility>
+
+#include "base/assert.h"
+#include "base/overloaded.h"
+#include "base/printable.h"
+
+namespace murmur::daemon {
+namespace {
+
+/// The known members are saved this often, and when a new one joins.
+constexpr Duration kSaveEvery = std::chrono::seconds(5);
+
+const char* in_words(membership::MemberChanged::What what) {
+  using What = membership::MemberChanged::What;
+  switch (what) {
+    case What::Joined: return "joined";
+    case What::Updated: return "updated its record";
+    case What::Suspected: return "does not answer";
+    case What::Recovered: return "answers again";
+    case What::Failed: return "is dead: no member can reach it";
+    case What::Left: return "left";
+    case What::Forgotten: return "is no longer listed";
+  }
+  return "";
+}
+
+}  // namespace
+
+GossipLink::GossipLink(CoreLoop& loop, Cluster& cluster)
+    : loop_(loop),
+      cluster_(cluster),
+      troubles_(loop.name()),
+      save_timer_(loop.executor()) {}
+
+void GossipLink::enter(std::uint16_t peer_port) {
+  loop_.tell(cluster_.entered(loop_.name(), peer_port));
+  cluster_.transport().start(*this);
+  save_regularly();
+}
+
+void GossipLink::say_goodbye(std::function<void()> done) {
+  if (!has_entered() || gone_) { return boost::asio::post(loop_.executor(), std::move(done)); }
+  on_gone_.push_back(std::move(done));
+  loop_.tell(node::GossipHeard{membership::LeaveWanted{}});
+}
+
+bool GossipLink::trusts(std::string_view fingerprint) const {
+  if (!has_entered()) { return false; }
+  const auto is_it = [&](const membership::Member& member) {
+    // Includes failed members: the failure may be an error, and a member may send requests while it
+    // refutes it.
+    if (member.state == membership::NodeState::Left) { return false; }
+    const node::PeerInfo* known = loop_.core().cluster()->peer_info(member.record->name);
+    return known != nullptr && known->genuine &&
+           crypto::fingerprint(known->meta->public_key) == fingerprint;
+  };
+  const auto& members = membership().members();
+  return std::any_of(members.begin(), members.end(), is_it);
+}
+
+void GossipLink::join(std::vector<gossip::Endpoint> through) {
+  loop_.tell(node::GossipHeard{membership::JoinWanted{std::move(through)}});
+}
+
+void GossipLink::moved(std::uint16_t peer_port) {
+  cluster_.transport().start(*this);
+  loop_.tell(node::ClusterMoved{cluster_.endpoint(), cluster_.peer_url(peer_port)});
+}
+
+void GossipLink::member_has_left(const std::string& name,
+                                 const std::vector<gossip::Endpoint>& endpoints) {
+  const auto is_outdated = [&](const membership::Member& member) {
+    return member.record->name == name && !member.gone() &&
+           std::ranges::count(endpoints, member.record->endpoint) > 0;
+  };
+  const auto& members = membership().members();
+  if (std::any_of(members.begin(), members.end(), is_outdated)) {
+    loop_.tell(node::GossipHeard{membership::MemberRemoved{name}});
+  }
+}
+
+bool GossipLink::is_alone() const {
+  if (gone_) { return false; }
+  const auto& members = membership().members();
+  return std::all_of(members.begin(), members.end(), [&](const membership::Member& member) {
+    return member.record->name == loop_.name() || member.gone();
+  });
+}
+
+std::map<std::string, gossip::Endpoint> GossipLink::connected_members() const {
+  std::map<std::string, gossip::Endpoint> others;
+  for (const membership::Member& member : membership().members()) {
+    const membership::Record& record = *member.record;
+    if (record.name == loop_.name() || member.gone()) { continue; }
+    others.emplace(record.name, record.endpoint);
+  }
+  return others;
+}
+
+const membership::Membership& GossipLink::membership() const {
+  return loop_.core().cluster()->membership();
+}
+
+void GossipLink::save_regularly() {
+  if (gone_) { return; }
+  cluster_.remember(membership());
+  cluster_.remember(loop_.core().reliability());
+  save_timer_.expires_after(kSaveEvery);
+  save_timer_.async_wait([this](const boost::system::error_code& ec) {
+    if (!ec) { save_regularly(); }
+  });
+}
+
+// --- Facts from the network ---------------------------------------------------------------------
+
+void GossipLink::hear(const membership::Input& fact) {
+  MURMUR_ASSERT(!loop_.stepping());  // the messages of a delayed fact would be gone
+  loop_.tell(node::GossipHeard{fact});
+}
+
+void GossipLink::on_datagram(const gossip::Endpoint& from,
+                             std::span<const gossip::Message> messages) {
+  hear(membership::DatagramHeard{from, messages});
+}
+
+void GossipLink::on_visit(membership::VisitId visit, const gossip::StreamMessage& message) {
+  hear(membership::VisitHeard{visit, message});
+}
+
+void GossipLink::on_answer(membership::StreamId call, const gossip::StreamMessage& message) {
+  hear(membership::CallAnswered{call, message});
+}
+
+void GossipLink::on_call_failed(const membership::CallFailed& failure) {
+  loop_.tell(node::GossipHeard{failure});
+}
+
+// --- Orders and news of the core ----------------------------------------------------------------
+
+void GossipLink::perform(const membership::Action& order) {
+  std::visit(Overloaded{
+                 [&](const membership::ChangeKeys& change) {
+                   loop_.tell(node::GossipHeard{cluster_.carry_out(change)});
+                 },
+                 [&](const auto& sent) { cluster_.transport().perform(sent); },
+             },
+             order);
+}
+
+void GossipLink::observe(const membership::Notice& news) {
+  std::visit(
+      Overloaded{
+          [&](const membership::MemberChanged& changed) { note(changed); },
+          [&](const membership::NameConflict& conflict) { troubles_.note(conflict, loop_.now()); },
+          [](const membership::SelfRefuted& /*refuted*/) {
+            spdlog::debug("this node refuted a report that it is suspect or dead");
+          },
+          [&](const membership::ProbeAnswered& answered) { troubles_.note(answered, loop_.now()); },
+          [](const membership::ProbeLate& late) {
+            spdlog::debug("probed {:.0f} ms late", to_milliseconds(late.by));
+          },
+          [&](const membership::Joined& joined) {
+            troubles_.note(joined);
+            spdlog::info("joined through {}", to_string(joined.through));
+          },
+          [&](const membership::JoinFailed& failed) { note(failed); },
+          [](const membership::KeyChangeEnded& /*end*/) {},  // ClusterAdmin asked for it
+          [&](const membership::Gone& /*gone*/) { note_gone(); },
+      },
+      news);
+}
+
+void GossipLink::step_ended() {
+  // The power may fail before the next regular time.
+  if (std::exchange(members_came_, false)) { cluster_.remember(membership()); }
+}
+
+void GossipLink::note(const membership::MemberChanged& changed) {
+  using What = membership::MemberChanged::What;
+  spdlog::log(changed.what == What::Updated ? spdlog::level::debug : spdlog::level::info, "{} {}",
+              printable(changed.record->name), in_words(changed.what));
+  if (changed.what == What::Joined) { members_came_ = true; }
+  if (!is_alone()) { troubles_.note_company(); }
+}
+
+void GossipLink::note(const membership::JoinFailed& failed) {
+  troubles_.note(failed, cluster_.remembers(failed.through) && is_alone(), loop_.now());
+}
+
+void GossipLink::note_gone() {
+  gone_ = true;
+  save_timer_.cancel();
+  cluster_.remember(loop_.core().reliability(), 1);
+  for (auto& done : std::exchange(on_gone_, {})) {
+    boost::asio::post(loop_.executor(), std::move(done));
+  }
+}
+
+}  // namespace murmur::daemon

@@ -1,0 +1,82 @@
+#pragma once
+
+#include <boost/asio/steady_timer.hpp>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "daemon/cluster/cluster.h"
+#include "daemon/cluster/cluster_troubles.h"
+#include "daemon/driver/core_loop.h"
+#include "peer/gossip_transport.h"
+
+namespace murmur::daemon {
+
+/// Connects the core to gossip's sockets, from entering the cluster until the goodbye. Logs how the
+/// cluster changes, and has the members saved for the next start.
+class GossipLink final : public net::GossipSink {
+ public:
+  /// `loop` and `cluster` must outlive it.
+  GossipLink(CoreLoop& loop, Cluster& cluster);
+
+  /// Enters the cluster; peers send their requests to `peer_port`. Call it once.
+  void enter(std::uint16_t peer_port);
+  [[nodiscard]] bool has_entered() const { return loop_.core().cluster() != nullptr; }
+  /// Tells the cluster that this node leaves. Posts `done` once, when enough members have
+  /// acknowledged it, or at once if there are none.
+  void say_goodbye(std::function<void()> done);
+  /// Returns whether the cluster knows that this node has left.
+  [[nodiscard]] bool is_gone() const { return gone_; }
+  /// Returns whether the fingerprint belongs to a member with a signed record, which may request
+  /// proposals.
+  [[nodiscard]] bool trusts(std::string_view fingerprint) const;
+  [[nodiscard]] const ClusterTroubles& troubles() const { return troubles_; }
+
+  // These require that the node has entered.
+
+  /// Tries to join the cluster through these members.
+  void join(std::vector<gossip::Endpoint> through);
+  /// Reports that the cluster's sockets have moved; peers use `peer_port` at the new address.
+  void moved(std::uint16_t peer_port);
+  /// Reports a member's own word that it has left these endpoints. Gossip could not bring that news
+  /// if the member lost its network.
+  void member_has_left(const std::string& name, const std::vector<gossip::Endpoint>& endpoints);
+  /// Returns whether the node knows no other member of its cluster and has not left.
+  [[nodiscard]] bool is_alone() const;
+  /// Returns the endpoints of the other members that have not failed or left, by name.
+  [[nodiscard]] std::map<std::string, gossip::Endpoint> connected_members() const;
+
+  // The driver calls these in this order for each step of the core.
+  void perform(const membership::Action& order);
+  void observe(const membership::Notice& news);
+  void step_ended();
+
+  void on_datagram(const gossip::Endpoint& from,
+                   std::span<const gossip::Message> messages) override;
+  void on_visit(membership::VisitId visit, const gossip::StreamMessage& message) override;
+  void on_answer(membership::StreamId call, const gossip::StreamMessage& message) override;
+  void on_call_failed(const membership::CallFailed& failure) override;
+
+ private:
+  [[nodiscard]] const membership::Membership& membership() const;
+  /// Tells the core a fact that refers to the transport's buffers.
+  void hear(const membership::Input& fact);
+  void note(const membership::MemberChanged& changed);
+  void note(const membership::JoinFailed& failed);
+  void note_gone();
+  void save_regularly();
+
+  CoreLoop& loop_;
+  Cluster& cluster_;
+  ClusterTroubles troubles_;
+  boost::asio::steady_timer save_timer_;
+  bool members_came_ = false;  // in this step
+  bool gone_ = false;
+  std::vector<std::function<void()>> on_gone_;
+};
+
+}  // namespace murmur::daemon

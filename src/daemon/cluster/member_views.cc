@@ -1,0 +1,108 @@
+#include "daemon/cluster/member_views.h"
+
+#include <algorithm>
+#include <functional>
+#include <vector>
+
+#include "crypto/identity.h"
+#include "node/peer_choice.h"
+
+namespace murmur::daemon {
+namespace {
+
+const char* in_words(membership::NodeState state) {
+  switch (state) {
+    case membership::NodeState::Alive: return "alive";
+    case membership::NodeState::Suspect: return "suspect";
+    case membership::NodeState::Dead: return "dead";
+    case membership::NodeState::Left: return "left";
+  }
+  return "dead";
+}
+
+void describe(const membership::NodeMeta& meta, http::PeerView& view) {
+  view.is_murmur = true;
+  view.model = meta.model;
+  view.model_hash = meta.model_hash;
+  view.parameters = meta.parameters;
+  view.context_tokens = meta.context_tokens;
+  view.slots = meta.slots;
+  view.on_gpu = meta.has_feature(membership::kOnGpu);
+  view.prefill_tokens_per_s = meta.prefill_tokens_per_s;
+  view.decode_tokens_per_s = meta.decode_tokens_per_s;
+  view.peer_url = meta.peer_url;
+  view.version = meta.version;
+  if (!meta.public_key.empty()) { view.fingerprint = crypto::fingerprint(meta.public_key); }
+}
+
+std::vector<http::SkillView> views_of(const moa::Skills& skills) {
+  std::vector<http::SkillView> views;
+  for (const moa::Wanted kind : moa::kClosedKinds) {
+    const moa::Skill& skill = skills[kind];
+    if (skill.checked == 0) { continue; }
+    views.push_back({std::string(moa::in_words(kind)), skill.accuracy, skill.checked});
+  }
+  std::ranges::stable_sort(views, std::greater(), &http::SkillView::accuracy);
+  return views;
+}
+
+/// Adds what the node has learned of a member's model. `member` is empty for the node itself.
+void rate(const moa::Reliability& reliability, const std::string& member,
+          const membership::NodeMeta& meta, http::PeerView& view) {
+  const moa::Source source{member, node::model_key(meta.model, meta.model_hash), meta.parameters};
+  view.skills = views_of(reliability.of(source));
+  view.outvoted = !moa::is_believed(reliability.credibility_of(source));
+}
+
+http::PeerView view_of_self(const CoreLoop& loop, const membership::Record& record,
+                            membership::Signatures& signatures) {
+  http::PeerView view{.name = record.name, .is_self = true, .trusted = true};
+  if (const auto& own = record.signed_meta(signatures)) {
+    describe(own->meta, view);
+    rate(loop.core().reliability(), "", own->meta, view);
+  }
+  view.load = loop.core().load(loop.now());
+  return view;
+}
+
+http::PeerView view_of_peer(const CoreLoop& loop, const std::string& name) {
+  http::PeerView view{.name = name};
+  const node::PeerInfo* known = loop.core().cluster()->peer_info(name);
+  if (known == nullptr) { return view; }
+  if (known->meta != nullptr) {
+    describe(*known->meta, view);
+    rate(loop.core().reliability(), name, *known->meta, view);
+  }
+  view.trusted = known->genuine;
+  view.load = known->load;
+  view.round_trip = known->round_trip;
+  if (known->heard_at) { view.last_heard = loop.now() - *known->heard_at; }
+  return view;
+}
+
+}  // namespace
+
+void list_members(const CoreLoop& loop, membership::Signatures& signatures,
+                  const std::set<std::string>& removed, http::ClusterView& view) {
+  const node::ClusterState& cluster = *loop.core().cluster();
+  for (const membership::Member& member : cluster.membership().members()) {
+    const membership::Record& record = *member.record;
+    http::PeerView& listed = view.members.emplace_back(record.name == loop.name()
+                                                           ? view_of_self(loop, record, signatures)
+                                                           : view_of_peer(loop, record.name));
+    listed.address = to_string(record.endpoint);
+    const bool is_removed = member.gone() && removed.contains(record.name);
+    listed.state = is_removed ? "removed" : in_words(member.state);
+  }
+  std::ranges::sort(view.members, {}, &http::PeerView::name);
+  for (const auto& [name, record] : cluster.away()) {
+    const bool is_listed = std::ranges::count(view.members, name, &http::PeerView::name) > 0;
+    if (is_listed || removed.contains(name)) { continue; }
+    view.away.push_back({.name = name});
+    if (const auto& last = record->signed_meta(signatures)) {
+      describe(last->meta, view.away.back());
+    }
+  }
+}
+
+}  // namespace murmur::daemon

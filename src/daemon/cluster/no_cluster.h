@@ -1,0 +1,49 @@
+#pragma once
+
+#include <functional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "daemon/cluster/cluster_start.h"
+#include "http/admin/cluster_service.h"
+
+namespace murmur::daemon {
+
+/// The administration of a node whose peers are configured: it has no members, and refuses every
+/// operation with the way into a cluster.
+class NoCluster final : public http::ClusterService {
+ public:
+  explicit NoCluster(std::string node) : node_(std::move(node)) {}
+
+  [[nodiscard]] http::ClusterView view() const override {
+    http::ClusterView view{.self = node_};
+    std::string hint = hint_at_cluster();
+    if (!hint.empty()) { view.troubles.push_back(std::move(hint)); }
+    return view;
+  }
+  void leave(std::function<void(Result<void>)> done) override { done(refusal()); }
+  void list_keys(std::function<void(Result<http::KeyListing>)> done) override { done(refusal()); }
+  void rotate_key(std::function<void(Result<http::KeyRotation>)> done) override { done(refusal()); }
+  [[nodiscard]] Result<std::string> admit(std::string_view /*digits*/) override {
+    return refusal();
+  }
+  void remove_member(std::string /*name*/,
+                     std::function<void(Result<http::Removal>)> done) override {
+    done(refusal());
+  }
+  [[nodiscard]] Result<void> take_new_key(const http::NewKey& /*order*/) override {
+    return refusal();
+  }
+
+ private:
+  static Error refusal() {
+    return Error{
+        "this node is not in a cluster and asks only its --peer nodes; to join a cluster, start it "
+        "with murmur up or murmur join"};
+  }
+
+  std::string node_;
+};
+
+}  // namespace murmur::daemon

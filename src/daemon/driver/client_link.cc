@@ -1,0 +1,131 @@
+#include "daemon/driver/client_link.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "version/version.h"
+
+namespace murmur::daemon {
+
+ClientLink::ClientLink(CoreLoop& loop, EngineLink& engine, NodeMetrics& metrics,
+                       const Cluster* cluster, moa::Plan default_plan)
+    : loop_(loop),
+      engine_(engine),
+      metrics_(metrics),
+      cluster_(cluster),
+      default_plan_(default_plan) {}
+
+RequestId ClientLink::remember(RequestKind kind, http::ReplySink& sink) {
+  const RequestId request = request_ids_.next();
+  askers_.emplace(request, Asker{kind, &sink});
+  return request;
+}
+
+std::optional<ClientLink::Asker> ClientLink::forget(RequestId request) {
+  const auto entry = askers_.extract(request);
+  if (!entry) { return std::nullopt; }
+  last_end_ = loop_.now();
+  return entry.mapped();
+}
+
+http::ReplySink* ClientLink::sink_of(RequestId request) const {
+  const auto asker = askers_.find(request);
+  return asker == askers_.end() ? nullptr : asker->second.sink;
+}
+
+Duration ClientLink::idle_for() const {
+  if (!askers_.empty()) { return Duration::zero(); }
+  return loop_.now() - std::max(last_end_, engine_.ready_at());
+}
+
+RequestId ClientLink::submit_prompt(prompt::ChatGeneration chat, moa::Plan plan,
+                                    http::ReplySink& sink) {
+  const RequestId request = remember(RequestKind::Run, sink);
+  loop_.tell(node::PromptSubmitted{request, std::move(chat), plan});
+  return request;
+}
+
+RequestId ClientLink::submit_plain(prompt::PlainGeneration plain, http::ReplySink& sink) {
+  const RequestId request = remember(RequestKind::Plain, sink);
+  loop_.tell(node::PlainSubmitted{request, std::move(plain)});
+  return request;
+}
+
+RequestId ClientLink::submit_proposal(wire::Propose propose, http::ReplySink& sink) {
+  const RequestId request = remember(RequestKind::Proposal, sink);
+  loop_.tell(node::ProposalAsked{request, std::move(propose)});
+  return request;
+}
+
+void ClientLink::abandon(RequestId request) {
+  const std::optional<Asker> asker = forget(request);
+  if (!asker) { return; }
+  metrics_.request_failed(asker->kind, FailureKind::Cancelled);
+  loop_.tell(node::RequestAbandoned{request});
+}
+
+void ClientLink::query(std::string path, std::shared_ptr<const std::string> body,
+                       std::function<void(std::variant<openai::EngineReply, Failure>)> done) {
+  engine_.query(std::move(path), std::move(body), std::move(done));
+}
+
+void ClientLink::perform(const node::ReplyPiece& reply) {
+  if (auto* const sink = sink_of(reply.request)) { sink->on_piece(reply.delta); }
+}
+
+void ClientLink::perform(const node::ReplyProposalPiece& reply) {
+  if (auto* const sink = sink_of(reply.request)) { sink->on_proposal_piece(reply.piece); }
+}
+
+void ClientLink::perform(const node::ReplyProgress& reply) {
+  if (auto* const sink = sink_of(reply.request)) { sink->on_progress(reply.progress); }
+}
+
+void ClientLink::perform(const node::ReplyEnd& reply) {
+  const std::optional<Asker> asker = forget(reply.request);
+  if (!asker) { return; }
+  if (const auto* const failure = std::get_if<Failure>(&reply.end)) {
+    metrics_.request_failed(asker->kind, failure->kind);
+  } else {
+    metrics_.request_answered(asker->kind);
+  }
+  asker->sink->on_end(reply.end, reply.trace ? &*reply.trace : nullptr);
+}
+
+http::NodeService::Status ClientLink::status() const {
+  const node::NodeCore& core = loop_.core();
+  Status status;
+  status.node = loop_.name();
+  status.local_model = engine_.info().model;
+  status.parameters = engine_.info().parameters;
+  status.context_tokens = engine_.info().context_tokens;
+  status.engine_cuts_messages = engine_.info().cuts_messages;
+  status.engine_ready = engine_.ready();
+  status.draining = loop_.draining();
+  status.queue_waiting = core.queue().waiting();
+  status.queue_running = core.queue().running();
+  status.slots = core.queue().slots();
+  for (const NodeId peer : core.peers().all()) {
+    const bool up = core.peers().is_up(peer, loop_.now());
+    (up ? status.peers_up : status.peers_down).push_back(core.peers().name(peer));
+  }
+  return status;
+}
+
+std::string ClientLink::metrics() const {
+  const Status state = status();
+  const net::GossipTraffic traffic =
+      cluster_ == nullptr ? net::GossipTraffic() : cluster_->transport().traffic();
+  return metrics_.text({.core = loop_.core(),
+                        .now = loop_.now(),
+                        .node = state.node,
+                        .model = state.local_model,
+                        .version = std::string(build_version()),
+                        .engine_ready = state.engine_ready,
+                        .peers_up = state.peers_up.size(),
+                        .peers_down = state.peers_down.size(),
+                        .gossip_bytes_sent = traffic.bytes_sent,
+                        .gossip_bytes_received = traffic.bytes_received});
+}
+
+}  // namespace murmur::daemon

@@ -1,0 +1,71 @@
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <variant>
+
+#include "daemon/cluster/cluster.h"
+#include "daemon/driver/core_loop.h"
+#include "daemon/driver/engine_link.h"
+#include "daemon/driver/node_metrics.h"
+#include "http/server/service.h"
+
+namespace murmur::daemon {
+
+/// Connects the core to the node's HTTP clients, which are users and peers: turns their requests
+/// into inputs, and passes each reply to the request that waits for it.
+class ClientLink final : public http::NodeService {
+ public:
+  /// All that it refers to must outlive it. `cluster` is null if the node does not gossip.
+  ClientLink(CoreLoop& loop, EngineLink& engine, NodeMetrics& metrics, const Cluster* cluster,
+             moa::Plan default_plan);
+
+  // These ignore the replies to a request that was abandoned.
+  void perform(const node::ReplyPiece& reply);
+  void perform(const node::ReplyProposalPiece& reply);
+  void perform(const node::ReplyProgress& reply);
+  void perform(const node::ReplyEnd& reply);
+
+  /// Returns for how long there has been no request. The time before the engine was ready does not
+  /// count.
+  [[nodiscard]] Duration idle_for() const;
+
+  RequestId submit_prompt(prompt::ChatGeneration chat, moa::Plan plan,
+                          http::ReplySink& sink) override;
+  RequestId submit_plain(prompt::PlainGeneration plain, http::ReplySink& sink) override;
+  RequestId submit_proposal(wire::Propose propose, http::ReplySink& sink) override;
+  void abandon(RequestId request) override;
+  void query(std::string path, std::shared_ptr<const std::string> body,
+             std::function<void(std::variant<openai::EngineReply, Failure>)> done) override;
+  [[nodiscard]] Status status() const override;
+  [[nodiscard]] std::string metrics() const override;
+  [[nodiscard]] wire::Load load() const override { return loop_.core().load(loop_.now()); }
+  [[nodiscard]] moa::Plan default_plan() const override { return default_plan_; }
+
+ private:
+  /// A request that waits for its answer.
+  struct Asker {
+    RequestKind kind;
+    http::ReplySink* sink;
+  };
+
+  [[nodiscard]] RequestId remember(RequestKind kind, http::ReplySink& sink);
+  /// Stops waiting for the request's answer. Returns nothing if it has ended already.
+  [[nodiscard]] std::optional<Asker> forget(RequestId request);
+  /// Returns null if the request has ended.
+  [[nodiscard]] http::ReplySink* sink_of(RequestId request) const;
+
+  CoreLoop& loop_;
+  EngineLink& engine_;
+  NodeMetrics& metrics_;
+  const Cluster* cluster_;
+  moa::Plan default_plan_;
+  IdSequence<RequestId> request_ids_;
+  std::map<RequestId, Asker> askers_;
+  Instant last_end_{Duration::zero()};
+};
+
+}  // namespace murmur::daemon

@@ -1,0 +1,60 @@
+#include "daemon/driver/engine_link.h"
+
+#include <spdlog/spdlog.h>
+
+#include <chrono>
+#include <cstdint>
+
+namespace murmur::daemon {
+
+void EngineLink::detach(const std::string& reason) {
+  ready_ = false;
+  loop_.tell(node::EngineLost{reason});
+}
+
+void EngineLink::query(std::string path, std::shared_ptr<const std::string> body,
+                       std::function<void(std::variant<openai::EngineReply, Failure>)> done) {
+  if (!ready_) {
+    const char* const why =
+        info_.model.empty() ? "the engine is still loading" : "the engine is being restarted";
+    return done(Failure{FailureKind::EngineUnavailable, why, std::chrono::seconds(1)});
+  }
+  engine::Query query{.method = body ? "POST" : "GET", .path = std::move(path)};
+  query.body = std::move(body);
+  engine_->query(std::move(query), std::move(done));
+}
+
+void EngineLink::on_engine_ready(const engine::EngineInfo& info) {
+  info_ = info;
+  ready_ = true;
+  ready_at_ = loop_.now();
+  metrics_.engine_ready();
+  spdlog::info("engine ready: {} ({:.1f} M parameters, context {})", info.model,
+               static_cast<double>(info.parameters) * 1e-6, info.context_tokens);
+  if (!info.gpu.empty()) { spdlog::info("the engine uses the GPU {}", info.gpu); }
+  if (info.chat_template.empty() && info.parameters > 0) {  // a script has neither
+    spdlog::warn("{} has no chat template: using llama.cpp's default", info.model);
+  }
+  const std::uint64_t parameters =
+      info.parameters > 0 ? info.parameters : moa::parameters_in(info.model);
+  loop_.tell(node::EngineReady{info.model, info.context_tokens, parameters, model_hash_,
+                               info.selection_mode, !info.gpu.empty(), info.aggregates});
+}
+
+void EngineLink::on_engine_lost(const std::string& reason) {
+  spdlog::error("engine lost: {}", reason);
+  detach(reason);
+}
+
+void EngineLink::on_generated(JobId job, prompt::Delta delta) {
+  metrics_.generated(delta.tokens);
+  loop_.tell(node::Generated{job, std::move(delta)});
+}
+
+void EngineLink::on_job_ended(JobId job, std::variant<prompt::GenerationEnd, Failure> end) {
+  const auto* const done = std::get_if<prompt::GenerationEnd>(&end);
+  if (done != nullptr) { metrics_.prompt_read(done->usage.prompt_tokens); }
+  loop_.tell(node::JobEnded{job, std::move(end)});
+}
+
+}  // namespace murmur::daemon
