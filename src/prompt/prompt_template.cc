@@ -127,14 +127,26 @@ SelectionMode PromptTemplate::selection_mode() const {
   return each_.find(kIndex) == std::string::npos ? SelectionMode::Text : SelectionMode::Number;
 }
 
-std::string PromptTemplate::render(std::string_view question, const Proposals& proposals) const {
+std::string PromptTemplate::render_through(std::string_view question, const Proposals& proposals,
+                                           std::string_view last) const {
   std::string out;
   append_expanded(out, before_, std::array{Substitution{kQuestion, question}});
   for (std::size_t i = 0; i < proposals.size(); ++i) {
     const std::string index = std::to_string(i + 1);
-    append_expanded(out, each_,
+    append_expanded(out, i + 1 < proposals.size() ? each_ : last,
                     std::array{Substitution{kIndex, index}, Substitution{kText, proposals[i]}});
   }
+  return out;
+}
+
+std::string PromptTemplate::render_beginning(std::string_view question,
+                                             const Proposals& proposals) const {
+  const std::string_view block = each_;
+  return render_through(question, proposals, block.substr(0, block.find(kText) + kText.size()));
+}
+
+std::string PromptTemplate::render(std::string_view question, const Proposals& proposals) const {
+  std::string out = render_through(question, proposals, each_);
   const bool again = before_.find(kQuestion) != std::string::npos;
   const bool repeat = !again || question.size() <= kRepeatedBytesMax;
   append_expanded(out, after_,
@@ -154,6 +166,11 @@ Conversation render(const Prompt& prompt, const PromptTemplates& templates) {
     last_user = messages.rbegin();
   }
   std::string& question = last_user->content;
+  if (prompt.use == ProposalUse::ReadAhead) {
+    question = templates.aggregate.render_beginning(question, *prompt.proposals);
+    messages.erase(last_user.base(), messages.end());
+    return messages;
+  }
   if (selects && !begun.empty()) { question.append(kBegins).append(begun[0].content); }
   question = (selects ? templates.select : templates.aggregate).render(question, *prompt.proposals);
   if (selects || begun.empty()) { return messages; }

@@ -32,12 +32,20 @@ class PromptTemplate {
   /// by text.
   [[nodiscard]] SelectionMode selection_mode() const;
   [[nodiscard]] std::string render(std::string_view question, const Proposals& proposals) const;
+  /// Returns the beginning of render(), up to the end of the last proposal's text. It also begins
+  /// the text for further proposals, and for a last proposal that has grown.
+  [[nodiscard]] std::string render_beginning(std::string_view question,
+                                             const Proposals& proposals) const;
 
  private:
   PromptTemplate(std::string before, std::string each, std::string after)
       : before_(std::move(before)),
         each_(std::move(each)),
         after_(std::move(after)) {}
+
+  /// Returns the text before the block, then the block for each proposal: `last` for the last one.
+  [[nodiscard]] std::string render_through(std::string_view question, const Proposals& proposals,
+                                           std::string_view last) const;
 
   std::string before_;  // around the repeated block; both may hold {{question}}
   std::string each_;
@@ -55,7 +63,8 @@ struct PromptTemplates {
 /// proposals, the prompt template for their use wraps the last user message (one is appended if
 /// there is none), so that system text and history stay in place. An assistant's message at the end
 /// is an unfinished answer: the proposals continued it, and so does the aggregation. Source: the
-/// paper's augmented prompt, Algorithm 1.
+/// paper's augmented prompt, Algorithm 1. For ReadAhead, the messages are those for Aggregate up to
+/// the end of the last proposal's text.
 [[nodiscard]] Conversation render(const Prompt& prompt, const PromptTemplates& templates);
 
 }  // namespace murmur::prompt

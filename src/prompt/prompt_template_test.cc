@@ -118,6 +118,30 @@ TEST(Render, ASelectionReadsAnUnfinishedAnswerButDoesNotContinueIt) {
   EXPECT_TRUE(messages[0].content.starts_with("List.\n\nThe answer begins with this:\n1. Da\n"));
 }
 
+TEST(PromptTemplate, ItsBeginningEndsWithTheTextOfTheLastProposal) {
+  const auto prompt_template = PromptTemplate::parse(
+      "Q: {{question}}\n{{#proposals}}{{index}}={{text}}, {{text}};{{/proposals}}{{question}}");
+  ASSERT_TRUE(prompt_template.has_value());
+  EXPECT_EQ(prompt_template->render_beginning("why", {"a", "b"}), "Q: why\n1=a, a;2=b");
+  EXPECT_EQ(prompt_template->render_beginning("why", {}), "Q: why\n");
+}
+
+TEST(Render, ReadingAheadGivesTheBeginningOfTheAggregation) {
+  const Conversation asked{{Role::System, "be kind"},
+                           {Role::User, "List."},
+                           {Role::Tool, "rivers"},
+                           {Role::Assistant, "1. Da"}};
+  Prompt early = with_proposals(asked, {"nube", "nub"});
+  early.use = ProposalUse::ReadAhead;
+  const Conversation read = render(early, PromptTemplates());
+  const Conversation whole =
+      render(with_proposals(asked, {"nube", "nube, 2. Nile", "rling"}), PromptTemplates());
+  ASSERT_EQ(read.size(), 2U);
+  EXPECT_EQ(read[0], whole[0]);
+  EXPECT_TRUE(read[1].content.ends_with("\nnub"));
+  EXPECT_TRUE(whole[1].content.starts_with(read[1].content));
+}
+
 TEST(Render, AppendsAMessageWhenTheConversationHasNoUser) {
   const Conversation messages =
       render(with_proposals({{Role::System, "be kind"}}, {"a"}), PromptTemplates());
