@@ -31,6 +31,9 @@ HttpRequest proposal_request(const wire::Propose& propose, std::string body) {
   if (!values.answer.empty()) {
     request.headers.emplace_back(std::string(wire::kAnswerHeader), std::move(values.answer));
   }
+  if (!values.siblings.empty()) {
+    request.headers.emplace_back(std::string(wire::kSiblingsHeader), std::move(values.siblings));
+  }
   return request;
 }
 

@@ -176,6 +176,17 @@ TEST_F(PeerClientTest, AsksAMurmurNodeInItsOwnForm) {
   EXPECT_NE(request.find("\"model\":\"local\""), std::string::npos);
 }
 
+TEST_F(PeerClientTest, NamesTheSiblingsOnlyInAHeader) {
+  const auto& server = serve({{ReadRequest{}, Send{good_stream()}}});
+  wire::Propose sample = propose();
+  sample.sampling.siblings = 3;
+  client_->ask(kCall, sample);
+  await_end();
+  const std::string& request = server.requests().at(0);
+  EXPECT_NE(request.find("\r\nMurmur-Siblings: 3\r\n"), std::string::npos);
+  EXPECT_EQ(request.find("siblings"), std::string::npos);  // older nodes refuse unknown fields
+}
+
 TEST_F(PeerClientTest, PassesOnTheEventsOfAnAnswerWithAForm) {
   const std::string call =
       R"({"choices":[{"index":0,"delta":{"tool_calls":[{"index":0,"id":"c1"}]}}]})";

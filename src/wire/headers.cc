@@ -37,11 +37,13 @@ std::string to_hex(RunId run) {
 
 ProposeHeaders encode_headers(const Propose& propose) {
   const auto milliseconds = std::chrono::ceil<std::chrono::milliseconds>(propose.time_left).count();
+  const std::uint32_t siblings = propose.sampling.siblings;
   return {.run = to_hex(propose.run),
           .layer = std::to_string(propose.layer),
           .time_left_ms = std::to_string(milliseconds),
           .live = propose.live ? "1" : "",
-          .answer = propose.is_answer ? "1" : ""};
+          .answer = propose.is_answer ? "1" : "",
+          .siblings = siblings > 1 ? std::to_string(siblings) : ""};
 }
 
 Result<void> decode_headers(const ProposeHeaders& headers, Propose& into) {
@@ -59,11 +61,15 @@ Result<void> decode_headers(const ProposeHeaders& headers, Propose& into) {
       return about(name, Error{"must be 1 or absent"});
     }
   }
+  const auto siblings =
+      parse_number(headers.siblings.empty() ? "1" : headers.siblings, 10, 1, UINT32_MAX);
+  if (!siblings) { return about(kSiblingsHeader, siblings.error()); }
   into.run = RunId{*run};
   into.layer = static_cast<std::uint32_t>(*layer);
   into.time_left = std::chrono::milliseconds(*time_left);
   into.live = headers.live == "1";
   into.is_answer = headers.answer == "1";
+  into.sampling.siblings = static_cast<std::uint32_t>(*siblings);
   return {};
 }
 

@@ -18,6 +18,7 @@ inline constexpr std::string_view kLayerHeader = "Murmur-Layer";            ///<
 inline constexpr std::string_view kTimeLeftHeader = "Murmur-Time-Left-Ms";  ///< 1 to 86,400,000
 inline constexpr std::string_view kLiveHeader = "Murmur-Live";              ///< 1, or absent
 inline constexpr std::string_view kAnswerHeader = "Murmur-Answer";          ///< 1, or absent
+inline constexpr std::string_view kSiblingsHeader = "Murmur-Siblings";      ///< from 1, or absent
 
 /// More layers than this are refused everywhere: each multiplies the load on the cluster.
 inline constexpr std::uint32_t kLayersMax = 8;
@@ -30,11 +31,12 @@ struct ProposeHeaders {
   std::string time_left_ms;
   std::string live;
   std::string answer;
+  std::string siblings;
 };
 
 [[nodiscard]] ProposeHeaders encode_headers(const Propose& propose);
-/// Fills the scalar fields of `into` (run, layer, time_left, live, is_answer). The error names the
-/// header.
+/// Fills the scalar fields of `into` (run, layer, time_left, live, is_answer, sampling.siblings).
+/// The error names the header.
 [[nodiscard]] Result<void> decode_headers(const ProposeHeaders& headers, Propose& into);
 
 /// Returns 16 lower-case hex digits.

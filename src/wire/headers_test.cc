@@ -23,6 +23,17 @@ TEST(ProposeHeaders, RoundTrip) {
   EXPECT_TRUE(decoded.live);
 }
 
+TEST(ProposeHeaders, NameTheSiblingsOnlyIfThereAreSeveral) {
+  Propose propose = example();
+  EXPECT_EQ(encode_headers(propose).siblings, "");
+  propose.sampling.siblings = 3;
+  Propose decoded;
+  ASSERT_TRUE(decode_headers(encode_headers(propose), decoded).has_value());
+  EXPECT_EQ(decoded.sampling.siblings, 3U);
+  ASSERT_TRUE(decode_headers(encode_headers(example()), decoded).has_value());
+  EXPECT_EQ(decoded.sampling.siblings, 1U);
+}
+
 TEST(ProposeHeaders, RoundATimeLeftBelowAMillisecondUp) {
   Propose propose = example();
   propose.time_left = 1us;
@@ -47,6 +58,8 @@ TEST(ProposeHeaders, AnErrorNamesTheHeaderWithTheBadValue) {
       {&ProposeHeaders::time_left_ms, "0", kTimeLeftHeader},
       {&ProposeHeaders::time_left_ms, "99999999999999999999", kTimeLeftHeader},
       {&ProposeHeaders::live, "yes", kLiveHeader},
+      {&ProposeHeaders::siblings, "0", kSiblingsHeader},
+      {&ProposeHeaders::siblings, "4294967296", kSiblingsHeader},
   };
   for (const Case& c : cases) {
     ProposeHeaders bad = good;

@@ -111,7 +111,8 @@ Request to_request(const Head& head) {
                      .layer = header(head, wire::kLayerHeader),
                      .time_left_ms = header(head, wire::kTimeLeftHeader),
                      .live = header(head, wire::kLiveHeader),
-                     .answer = header(head, wire::kAnswerHeader)};
+                     .answer = header(head, wire::kAnswerHeader),
+                     .siblings = header(head, wire::kSiblingsHeader)};
   request.is_proposal =
       head.count(beast::string_view(wire::kRunHeader.data(), wire::kRunHeader.size())) > 0;
   request.http_1_0 = head.version() < 11;
