@@ -25,6 +25,7 @@ struct EngineInfo {
   bool aggregates = false;  ///< it was trained to make one answer of several proposals
   /// Its own route for Anthropic's messages cuts a long prompt without a word, as Ollama's does.
   bool cuts_messages = false;
+  bool reads_ahead = false;  ///< a job with ProposalUse::ReadAhead shortens the later aggregation
 };
 
 /// A request to an engine that generates nothing, for example for a text's tokens or its

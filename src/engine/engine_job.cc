@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "api/chat/api_error.h"
+#include "api/chat/chat_chunk.h"
 #include "api/chat/chat_request.h"
 #include "api/chat/truncation.h"
 #include "base/hash.h"
@@ -44,6 +45,11 @@ std::uint64_t fingerprint_of(const prompt::Generation& generation) {
   return hash.value();
 }
 
+bool only_reads(const prompt::Generation& generation) {
+  const auto* const chat = std::get_if<prompt::ChatGeneration>(&generation);
+  return chat != nullptr && chat->prompt.use == prompt::ProposalUse::ReadAhead;
+}
+
 std::optional<Failure> unsupported(const prompt::Generation& generation,
                                    const ServerTraits& traits) {
   const openai::PlainRequest* const plain = openai::plain_request_of(generation);
@@ -77,7 +83,7 @@ const prompt::ChatGeneration* chat_of(const EngineJob& job) {
 
 std::uint32_t choices_of(const EngineJob& job) {
   const prompt::ChatGeneration* const chat = chat_of(job);
-  return chat != nullptr && chat->form ? chat->form->choices : 1;
+  return chat != nullptr && chat->form && !only_reads(*job.generation) ? chat->form->choices : 1;
 }
 
 bool is_chat(const EngineJob& job) {
@@ -113,6 +119,11 @@ Result<net::HttpRequest, Failure> generation_request(EngineJob& job, std::string
   if (!adapted) { return adapted.error(); }
   return net::HttpRequest{
       .method = "POST", .target = std::move(adapted->path), .body = std::move(adapted->body)};
+}
+
+std::optional<std::string> whole_answer(const EngineJob& job, const net::HttpResponse& response) {
+  if (response.status != 200 || response.body.empty() || !is_chat(job)) { return std::nullopt; }
+  return openai::chunk_of_completion(response.body);
 }
 
 Failure refusal(const EngineJob& job, net::HttpResponse response) {

@@ -30,6 +30,9 @@ namespace murmur::engine {
 /// progress while it reads them.
 [[nodiscard]] bool may_have_media(const prompt::Generation& generation);
 
+/// Returns whether the engine only reads the prompt, for a later aggregation.
+[[nodiscard]] bool only_reads(const prompt::Generation& generation);
+
 /// Returns a refusal if the server would silently ignore a part of the prompt.
 [[nodiscard]] std::optional<Failure> unsupported(const prompt::Generation& generation,
                                                  const ServerTraits& traits);
@@ -90,6 +93,10 @@ struct EngineJob {
 /// for the answer. Refuses a field that the server would ignore.
 [[nodiscard]] Result<net::HttpRequest, Failure> generation_request(
     EngineJob& job, std::string body, const openai::ServerDialect& dialect);
+/// Returns an answer that came in one piece, although a stream was requested, as that stream's only
+/// chunk.
+[[nodiscard]] std::optional<std::string> whole_answer(const EngineJob& job,
+                                                      const net::HttpResponse& response);
 /// Returns why the server refused the job. A client whose own request was sent also gets the
 /// server's answer, unless that concerns the node: its key or its model.
 [[nodiscard]] Failure refusal(const EngineJob& job, net::HttpResponse response);

@@ -13,7 +13,6 @@
 #include <vector>
 
 #include "api/chat/api_error.h"
-#include "api/chat/chat_chunk.h"
 #include "api/chat/chat_request.h"
 #include "api/embeddings/embedding_size.h"
 #include "api/embeddings/long_embeddings.h"
@@ -24,6 +23,7 @@
 #include "engine/engine_queries.h"
 #include "engine/job_body.h"
 #include "engine/llama_api.h"
+#include "engine/shared_requests.h"
 #include "net/asio.h"
 #include "net/task_group.h"
 #include "prompt/deadly_request.h"
@@ -52,13 +52,6 @@ const Failure kNotAgain{FailureKind::BadRequest,
 
 Failure broke_off(const Error& error) {
   return {FailureKind::EngineFailed, "the request to the engine failed: " + error.message};
-}
-
-/// Returns an answer that came in one piece, although a stream was requested, as that stream's only
-/// chunk.
-std::optional<std::string> whole_answer(const Job& job, const net::HttpResponse& response) {
-  if (response.status != 200 || response.body.empty() || !is_chat(job)) { return std::nullopt; }
-  return openai::chunk_of_completion(response.body);
 }
 
 asio::awaitable<void> sleep(asio::steady_timer& timer, Duration time) {
@@ -208,6 +201,8 @@ class EngineJobs::Impl {
     } else if (!body) {
       Failure failure = body.error();
       co_await fail(job, std::move(failure));
+    } else if (only_reads(*job->generation) && job->proposals_cut) {  // it would read in vain
+      end(*job, prompt::GenerationEnd{.prompt_cut = true});
     } else {
       co_await generate(job, std::move(*body));
     }
@@ -227,8 +222,11 @@ class EngineJobs::Impl {
     };
     auto request = generation_request(*job, std::move(body), traits_.dialect);
     if (!request) { co_return end(*job, request.error()); }
-    auto response =
-        co_await job->client.stream_named(std::move(*request), std::move(on_event), kWholeBytesMax);
+    auto exchange =
+        has_siblings(*job, traits_.sharing)
+            ? shared_.stream(job, std::move(*request), std::move(on_event), traits_.sharing)
+            : job->client.stream_named(std::move(*request), std::move(on_event), kWholeBytesMax);
+    auto response = co_await std::move(exchange);
     if (job->ended) { co_return; }
     if (job->starts_over) {
       co_await start_over(job);
@@ -465,6 +463,7 @@ class EngineJobs::Impl {
   DeathRecord deaths_;
   bool told_no_usage_ = false;
   net::TaskGroup tasks_;
+  SharedRequests shared_{executor_, tasks_, [this] { return callbacks_.connect(silence_max_); }};
 };
 
 EngineJobs::EngineJobs(asio::any_io_executor executor, prompt::PromptTemplates templates,

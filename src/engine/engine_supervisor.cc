@@ -196,6 +196,7 @@ class EngineSupervisor::Impl {
     auto info = co_await fetch_info(client_);
     if (!info) { co_return info.error(); }
     if (gpu_) { info->gpu = gpu_->name; }
+    info->reads_ahead = can_read_ahead(config_, model_);
     std::string anything = every_kind_of_character();
     const auto tokens = co_await tokenize(client_, std::move(anything));
     if (tokens) { co_return *info; }

@@ -8,6 +8,7 @@
 #include "api/backends/engine_event.h"
 #include "api/chat/api_error.h"
 #include "api/chat/chat_chunk.h"
+#include "engine/engine_job.h"
 
 namespace murmur::engine {
 
@@ -16,6 +17,7 @@ EventReader::EventReader(const prompt::Generation& generation) {
   const auto* const chat = std::get_if<prompt::ChatGeneration>(&generation);
   passes_events_ = plain != nullptr || chat->form != nullptr;
   is_plain_ = plain != nullptr;
+  only_reads_ = only_reads(generation);
   passes_progress_ = plain != nullptr && plain->body.find("return_progress") != std::string::npos;
   if (plain != nullptr) { api_format_ = plain->api_format; }
 }
@@ -78,6 +80,9 @@ std::optional<prompt::Delta> EventReader::read_chunk(std::string_view data) {
 
   if (chunk->prefill && !is_plain_) { return prompt::Delta{.prefill = chunk->prefill}; }
   if (chunk->prefill && !passes_progress_) { return std::nullopt; }
+  if (only_reads_) {
+    return std::nullopt;
+  }  // llama-server samples one token even if asked for none
 
   prompt::Delta delta{std::move(chunk->text), std::move(chunk->reasoning)};
   // One event is one token, unless the text ends inside a character or may begin a stop string.
@@ -98,6 +103,7 @@ std::variant<prompt::GenerationEnd, Failure> EventReader::end() const {
   }
   prompt::Usage usage = usage_;
   if (usage.completion_tokens == 0) { usage.completion_tokens = tokens_; }
+  if (only_reads_) { usage.completion_tokens = 0; }
   return prompt::GenerationEnd{
       .finish = *finish_, .usage = usage, .timings = {.decode_time = decode_time_}};
 }

@@ -41,6 +41,7 @@ class EventReader {
   bool passes_events_ = false;
   bool passes_progress_ = false;
   bool is_plain_ = false;
+  bool only_reads_ = false;
   openai::ApiFormat api_format_ = openai::ApiFormat::Chat;
   openai::ToolCallNumbers call_numbers_;
   std::optional<prompt::FinishReason> finish_;

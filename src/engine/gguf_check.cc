@@ -99,6 +99,14 @@ std::string_view accessory_named(std::string_view said) {
   return {};
 }
 
+/// Returns whether a key of the metadata gives a size of recurrent layers.
+bool is_about_recurrent_layers(std::string_view key) {
+  // The last two are hybrid architectures that have no key of their own for it.
+  constexpr std::array<std::string_view, 6> kMarks{".ssm.", ".wkv.",      ".shortconv.",
+                                                   ".kda.", "deepseek4.", "minimax-01."};
+  return std::ranges::any_of(kMarks, [key](auto mark) { return key.find(mark) != key.npos; });
+}
+
 /// Parses the head of a file in one pass.
 class HeadParser {
  public:
@@ -241,6 +249,7 @@ class HeadParser {
 
   void keep_number(const std::string& key, std::uint64_t number) {
     if (key == "general.alignment") { alignment_ = number; }
+    if (number > 0 && is_about_recurrent_layers(key)) { summary_.is_recurrent = true; }
     if (key.ends_with(".pooling_type") && number <= static_cast<std::uint64_t>(Pooling::Rank)) {
       summary_.pooling = static_cast<Pooling>(number);
     }

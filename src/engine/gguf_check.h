@@ -19,6 +19,9 @@ struct GgufSummary {
   std::uint64_t parameters = 0;      ///< in this file; a split model has more in its other files
   Pooling pooling = Pooling::None;   ///< None: it generates text
   bool has_chat_template = false;
+  /// Some layers keep one state for all tokens so far (Mamba, RWKV and hybrids of them), so the
+  /// engine cannot take back the end of a prompt that it has read.
+  bool is_recurrent = false;
   /// The kind of a file that is not a model by itself: "an image projector". Empty: a model.
   std::string accessory;
   /// Prompt templates that come with the model, because it was trained with them:

@@ -99,6 +99,16 @@ TEST(GgufCheck, DistinguishesAModelFromAnAccessory) {
   EXPECT_EQ(accessory_of("general.name", "x", 0), "a vocabulary without a model");
 }
 
+TEST(GgufCheck, RecognisesRecurrentLayersByTheirSizes) {
+  for (const char* key :
+       {"qwen35.ssm.state_size", "rwkv7.wkv.head_size", "lfm2.shortconv.l_cache"}) {
+    Bytes bytes = head(0, 2);
+    architecture(bytes).text(key).number(4U).number(3U);
+    EXPECT_TRUE(parse(bytes.data()).value().is_recurrent) << key;
+  }
+  EXPECT_FALSE(parse(valid_model()).value().is_recurrent);
+}
+
 TEST(GgufCheck, TheFirstFileOfASplitModelMayHaveNoTensors) {
   Bytes bytes = head(0, 2);
   architecture(bytes);

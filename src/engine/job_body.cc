@@ -62,6 +62,9 @@ boost::asio::awaitable<BodyOrFailure> composed_body(EngineJob& job, TokenCounter
                                                     const FittingContext& context) {
   prompt::ChatGeneration generation = *chat_of(job);
   prompt::Sampling& sampling = generation.sampling;
+  const bool reads = only_reads(*job.generation);
+  // It is fitted as the aggregation will be, so that both begin alike.
+  if (reads) { generation.prompt.use = prompt::ProposalUse::Aggregate; }
   if (sampling.seed) { *sampling.seed += job.choice; }  // otherwise all answers are the same
   if (std::exchange(sampling.truncates, false)) {
     // The user's turns go before the proposals, which fit_prompt() shortens to the room that is
@@ -76,9 +79,14 @@ boost::asio::awaitable<BodyOrFailure> composed_body(EngineJob& job, TokenCounter
     job.truncated.messages = cut.dropped;
     generation.prompt.conversation = without_oldest(*generation.prompt.conversation, cut.dropped);
   }
-  const auto fitted = co_await fit_prompt(counter, generation, context);
+  auto fitted = co_await fit_prompt(counter, generation, context);
   if (!fitted) { co_return fitted.error(); }
   job.proposals_cut = fitted->proposals_cut;
+  if (reads) {
+    generation.prompt.use = prompt::ProposalUse::ReadAhead;
+    fitted->messages = render(generation.prompt, context.templates);
+    sampling.max_tokens = 0;
+  }
   co_return openai::engine_body(fitted->messages, sampling, generation.form, traits.fields);
 }
 

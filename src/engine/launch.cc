@@ -38,6 +38,10 @@ std::vector<std::string> embedding_arguments(Pooling pooling, std::uint64_t cont
   return arguments;
 }
 
+bool passes_on(const EngineConfig& config, std::string_view flag) {
+  return std::ranges::find(config.extra_arguments, flag) != config.extra_arguments.end();
+}
+
 struct OwnedFlag {
   std::string_view flag;
   std::string_view instead;
@@ -94,6 +98,16 @@ std::vector<std::string> engine_arguments(const EngineConfig& config, const Gguf
   }
   arguments.insert(arguments.end(), config.extra_arguments.begin(), config.extra_arguments.end());
   return arguments;
+}
+
+bool can_read_ahead(const EngineConfig& config, const GgufSummary& model) {
+  return model.pooling == Pooling::None && !model.is_recurrent &&
+         !passes_on(config, "--no-cache-prompt");
+}
+
+std::uint32_t slots_for_one_prompt(const EngineConfig& config) {
+  // llama.cpp fails an answer to a shared prompt instead of shifting its context.
+  return passes_on(config, "--context-shift") ? 1 : config.slots;
 }
 
 }  // namespace murmur::engine

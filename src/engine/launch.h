@@ -36,4 +36,11 @@ struct EngineConfig {
                                                         const std::string& socket_path,
                                                         bool on_gpu = false);
 
+/// Returns whether the server keeps a prompt that it has read and can take back its last tokens,
+/// which are the chat template's. Only then does reading ahead save time.
+[[nodiscard]] bool can_read_ahead(const EngineConfig& config, const GgufSummary& model);
+
+/// Returns how many slots can write answers to a prompt that one of them has read.
+[[nodiscard]] std::uint32_t slots_for_one_prompt(const EngineConfig& config);
+
 }  // namespace murmur::engine

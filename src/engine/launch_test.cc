@@ -43,6 +43,18 @@ TEST(Launch, GivesAnEmbeddingModelWhatItsPoolingNeeds) {
   EXPECT_EQ(value_of(last, "--ubatch-size"), "256");
 }
 
+TEST(Launch, ReadsAheadOnlyIfThePromptIsKeptAndCanBeTakenBack) {
+  EXPECT_TRUE(can_read_ahead({}, {}));
+  EXPECT_FALSE(can_read_ahead({}, {.is_recurrent = true}));
+  EXPECT_FALSE(can_read_ahead({}, {.pooling = Pooling::Mean}));
+  EXPECT_FALSE(can_read_ahead({.extra_arguments = {"--no-cache-prompt"}}, {}));
+}
+
+TEST(Launch, SlotsShareAPromptUnlessTheirContextMayShift) {
+  EXPECT_EQ(slots_for_one_prompt({.slots = 4}), 4U);
+  EXPECT_EQ(slots_for_one_prompt({.slots = 4, .extra_arguments = {"--context-shift"}}), 1U);
+}
+
 TEST(Launch, ExtraArgumentsComeLast) {
   const EngineConfig config{.threads = 3, .extra_arguments = {"--threads", "5", "--mlock"}};
   const auto arguments = engine_arguments(config, {}, "/s.sock");

@@ -32,6 +32,7 @@ class LlamaEngine::Impl {
        const OnLine& on_line)
       : executor_(executor),
         stall_timer_(executor),
+        traits_{.sharing = {.slots = slots_for_one_prompt(config)}},
         jobs_(executor, config.templates, kStreamSilenceMax, sink, callbacks(on_line)),
         supervisor_(executor, std::move(config),
                     {.on_ready = [this](const EngineInfo& info) { become_ready(info); },
@@ -73,7 +74,7 @@ class LlamaEngine::Impl {
   void become_ready(const EngineInfo& info) {
     stall_watch_.restart();
     is_ready_ = true;
-    jobs_.became_ready(info, {});
+    jobs_.became_ready(info, traits_);
   }
 
   void be_lost(const std::string& reason) {
@@ -101,6 +102,7 @@ class LlamaEngine::Impl {
 
   asio::any_io_executor executor_;
   asio::steady_timer stall_timer_;
+  ServerTraits traits_;
   StallWatch stall_watch_;
   bool is_ready_ = false;
   bool stopping_ = false;

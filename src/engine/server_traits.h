@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <string>
 
 #include "api/backends/server_dialect.h"
@@ -8,6 +9,14 @@
 #include "engine/token_counter.h"
 
 namespace murmur::engine {
+
+/// How a server writes the answers of sibling jobs to a prompt that it reads once.
+struct PromptSharing {
+  std::uint32_t slots = 1;  ///< the most answers to one request; 1: every job has its own request
+  /// How long a job waits for its siblings. Those from a peer come on connections of their own,
+  /// some of which need a handshake first.
+  Duration wait_max = std::chrono::milliseconds(50);
+};
 
 /// The features of an engine's server; the defaults are those of this build's own llama-server.
 struct ServerTraits {
@@ -23,6 +32,7 @@ struct ServerTraits {
   /// slots, and a job ends with its connection. The node's own server is killed if it is stuck, so
   /// the wait needs no limit there, and the job that blocks the server stays known.
   Duration slot_free_max = Duration::max();
+  PromptSharing sharing;
 };
 
 }  // namespace murmur::engine

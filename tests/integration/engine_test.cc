@@ -436,6 +436,77 @@ TEST_F(EngineTest, LeavesFittingProposalsUnchanged) {
   EXPECT_FALSE(sink_.jobs[kFirst].done()->prompt_cut);
 }
 
+std::shared_ptr<const prompt::Generation> read_ahead(prompt::Proposals texts) {
+  prompt::Generation generation = *chat("why?", {.max_tokens = 16}, proposals(std::move(texts)));
+  std::get<prompt::ChatGeneration>(generation).prompt.use = prompt::ProposalUse::ReadAhead;
+  return std::make_shared<const prompt::Generation>(std::move(generation));
+}
+
+TEST_F(EngineTest, AnAggregationFindsInItsSlotWhatWasReadAhead) {
+  ASSERT_EQ(launch(config("tiny-endless.gguf")), "");
+  EXPECT_TRUE(sink_.ready.at(0).reads_ahead);
+  engine_->start(kFirst, read_ahead({words(20), "天空是蓝"}));
+  run_until_ended(kFirst);
+  const RecordingSink::JobRecord& read = sink_.jobs[kFirst];
+  ASSERT_NE(read.done(), nullptr) << read.failure()->message;
+  EXPECT_EQ(read.text(), "");
+  EXPECT_EQ(read.done()->usage.completion_tokens, 0U);
+
+  engine_->start(
+      kSecond, chat("why?", {.max_tokens = 16}, proposals({words(20), "天空是蓝色的", words(10)})));
+  run_until_ended(kSecond);
+  const std::uint32_t cached = sink_.jobs[kSecond].deltas.at(0).prefill.value().processed;
+  constexpr std::uint32_t kTemplateEndMax = 32;  // the tokens that begin the model's turn
+  EXPECT_GT(cached, 100U);
+  EXPECT_GE(cached + kTemplateEndMax, read.done()->usage.prompt_tokens);
+}
+
+TEST_F(EngineTest, ReadsNothingAheadIfTheProposalsWillBeCut) {
+  ASSERT_EQ(launch(config()), "");
+  engine_->start(kFirst, read_ahead({words(900), words(900)}));
+  run_until_ended(kFirst);
+  ASSERT_NE(sink_.jobs[kFirst].done(), nullptr) << sink_.jobs[kFirst].failure()->message;
+  EXPECT_TRUE(sink_.jobs[kFirst].done()->prompt_cut);
+  EXPECT_TRUE(sink_.jobs[kFirst].deltas.empty());
+}
+
+TEST_F(EngineTest, SiblingsWriteWhatEachWouldWriteAlone) {
+  ASSERT_EQ(launch(config("tiny-endless.gguf")), "");
+  const auto start = [&](JobId job, std::uint32_t seed, std::uint32_t siblings) {
+    engine_->start(
+        job,
+        chat("hi", {.max_tokens = 12, .temperature = 1.0, .seed = seed, .siblings = siblings}));
+  };
+  start(JobId{8}, 8, 2);
+  start(JobId{7}, 7, 2);
+  run_until_ended(JobId{7});
+  run_until_ended(JobId{8});
+  for (const auto& [alone, seed] : {std::pair{kFirst, 7U}, std::pair{kSecond, 8U}}) {
+    start(alone, seed, 1);
+    run_until_ended(alone);
+    const RecordingSink::JobRecord& shared = sink_.jobs[JobId{seed}];
+    ASSERT_NE(shared.done(), nullptr) << shared.failure()->message;
+    EXPECT_EQ(shared.text(), sink_.jobs[alone].text());
+    EXPECT_EQ(shared.done()->usage.completion_tokens, 12U);
+  }
+  EXPECT_NE(sink_.jobs[kFirst].text(), sink_.jobs[kSecond].text());
+}
+
+TEST_F(EngineTest, ACancelledSiblingFreesItsSlotWithTheOther) {
+  ASSERT_EQ(launch(config("tiny-endless.gguf")), "");
+  engine_->start(kFirst, chat("hello", {.max_tokens = 900, .siblings = 2}));
+  engine_->start(kSecond, chat("hello", {.max_tokens = 900, .siblings = 2}));
+  run_until_text(kFirst);
+  engine_->cancel(kFirst);
+  const std::size_t before = sink_.jobs[kSecond].deltas.size();
+  run_until([&] { return sink_.jobs[kSecond].deltas.size() > before + 3; });
+  engine_->cancel(kSecond);
+  expect_cancelled(kFirst);
+  expect_cancelled(kSecond);
+  EXPECT_EQ(busy_slots(), 0U);
+  expect_to_work();
+}
+
 TEST_F(EngineTest, NeverCutsAQuestionThatDoesNotFit) {
   ASSERT_EQ(launch(config()), "");
   engine_->start(kFirst, chat(words(2000)));

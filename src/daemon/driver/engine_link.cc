@@ -38,7 +38,8 @@ void EngineLink::on_engine_ready(const engine::EngineInfo& info) {
   const std::uint64_t parameters =
       info.parameters > 0 ? info.parameters : moa::parameters_in(info.model);
   loop_.tell(node::EngineReady{info.model, info.context_tokens, parameters, model_hash_,
-                               info.selection_mode, !info.gpu.empty(), info.aggregates});
+                               info.selection_mode, !info.gpu.empty(), info.aggregates,
+                               info.reads_ahead});
 }
 
 void EngineLink::on_engine_lost(const std::string& reason) {
