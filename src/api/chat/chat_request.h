@@ -20,6 +20,9 @@ struct RunOptions {
   std::optional<std::uint32_t> layers;           ///< "layers", 0 to wire::kLayersMax
   std::optional<std::uint32_t> fan_out;          ///< "fan_out", 0 to kFanOutMax
   std::optional<moa::PeerChoice> choice;         ///< "choice": uniform, capacity or distinct
+  std::optional<std::uint32_t> samples;          ///< "samples", 1 to moa::kSamplesMax
+  std::optional<moa::Aggregator> aggregator;     ///< "aggregator": own or strongest
+  std::optional<bool> read_ahead;                ///< "read_ahead"
   std::optional<Duration> deadline;              ///< "deadline_ms", 1 to 86,400,000
   bool wait_for_all = false;                     ///< "wait_for_all"
   moa::TraceLevel trace = moa::TraceLevel::Off;  ///< "trace": true, false or "stream"

@@ -266,8 +266,16 @@ TEST(ChatRequest, NamesTheInvalidOption) {
   EXPECT_EQ(refusal_of(body_with(R"(,"murmur":{"trace":"all"})")),
             R"(murmur.trace: must be true, false or "stream")");
   EXPECT_EQ(refusal_of(body_with(R"(,"murmur":{"layer":2})")),
-            "murmur.layer: is not supported; use one of layers, fan_out, choice, deadline_ms, "
-            "wait_for_all, trace, proposals");
+            "murmur.layer: is not supported; use one of layers, fan_out, choice, samples, "
+            "aggregator, deadline_ms, wait_for_all, read_ahead, trace, proposals");
+  for (const std::string samples : {"0", "1025", "2.5", R"("4")"}) {
+    EXPECT_EQ(refusal_of(body_with(R"(,"murmur":{"samples":)" + samples + "}")),
+              "murmur.samples: must be a whole number from 1 to 1024");
+  }
+  EXPECT_EQ(refusal_of(body_with(R"(,"murmur":{"aggregator":"best"})")),
+            "murmur.aggregator: must be own or strongest");
+  EXPECT_EQ(refusal_of(body_with(R"(,"murmur":{"read_ahead":"no"})")),
+            "murmur.read_ahead: must be true or false");
   EXPECT_EQ(refusal_of(body_with(R"(,"murmur":{"choice":"best"})")),
             "murmur.choice: must be uniform, capacity or distinct");
   EXPECT_EQ(refusal_of(body_with(R"(,"murmur":5)")), "murmur: must be an object");

@@ -210,9 +210,18 @@ std::optional<moa::PeerChoice> read_choice(const Field& choice) {
   return known;
 }
 
+std::optional<moa::Aggregator> read_aggregator(const Field& aggregator) {
+  const auto name = aggregator.text();
+  if (!name) { return std::nullopt; }
+  const auto known = moa::aggregator_from(*name);
+  if (!known) { aggregator.complain("must be own or strongest"); }
+  return known;
+}
+
 void refuse_unknown_options(const Field& murmur) {
   constexpr std::string_view kKnown =
-      "layers, fan_out, choice, deadline_ms, wait_for_all, trace, proposals,";
+      "layers, fan_out, choice, samples, aggregator, deadline_ms, wait_for_all, read_ahead, trace, "
+      "proposals,";
   for (const std::string_view key : murmur.keys()) {
     const std::string item = std::string(key) + ",";
     const std::size_t at = kKnown.find(item);
@@ -307,6 +316,11 @@ RunOptions read_run_options(const Field& murmur) {
     options.fan_out = static_cast<std::uint32_t>(*fan_out);
   }
   options.choice = read_choice(murmur["choice"]);
+  if (const auto samples = murmur["samples"].whole_number(1, moa::kSamplesMax)) {
+    options.samples = static_cast<std::uint32_t>(*samples);
+  }
+  options.aggregator = read_aggregator(murmur["aggregator"]);
+  options.read_ahead = murmur["read_ahead"].boolean();
   if (const auto deadline = murmur["deadline_ms"].whole_number(1, wire::kTimeLeftMax / 1ms)) {
     options.deadline = std::chrono::milliseconds(*deadline);
   }

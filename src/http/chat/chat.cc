@@ -8,6 +8,7 @@
 #include "api/anthropic/messages_blocks.h"
 #include "api/chat/chat_request.h"
 #include "api/chat/chat_translation.h"
+#include "api/chat/plan_options.h"
 #include "api/chat/request_fields.h"
 #include "api/ollama/ollama.h"
 #include "api/streams/answer_assembler.h"
@@ -40,15 +41,6 @@ std::optional<moa::Plan> plan_named(std::string_view model, moa::Plan plan) {
   return plan;
 }
 
-void apply(const openai::RunOptions& options, moa::Plan& plan) {
-  if (options.layers) { plan.layers = *options.layers; }
-  if (options.fan_out) { plan.fan_out = *options.fan_out; }
-  if (options.choice) { plan.choice = *options.choice; }
-  if (options.deadline) { plan.deadline = options.deadline; }
-  plan.wait_for_all = options.wait_for_all;
-  plan.trace = options.trace;
-}
-
 Result<ActiveChat, Response> start_proposal(const Request& request, const ChatPlace& place) {
   wire::Propose propose;
   const Result<void> headers = wire::decode_headers(request.propose, propose);
@@ -57,6 +49,7 @@ Result<ActiveChat, Response> start_proposal(const Request& request, const ChatPl
   if (!asked) { return error_response(asked.error()); }
   propose.prompt = {.conversation = std::move(asked->chat.prompt.conversation),
                     .proposals = std::move(asked->murmur.proposals)};
+  asked->chat.sampling.siblings = propose.sampling.siblings;  // from its header
   propose.sampling = std::move(asked->chat.sampling);
   propose.form = std::move(asked->chat.form);
 
@@ -107,7 +100,12 @@ Result<ActiveChat, Response> start_run(openai::RequestBody& body, const ClientAp
                            .code = {}},
                           api.api_format);
   }
-  apply(asked->murmur, plan);
+  if (const auto unused = openai::unused_option(plan, asked->murmur)) {
+    const std::string param = "murmur." + std::string(unused->field);
+    return error_response({.message = param + ": " + unused->why, .param = param, .code = {}},
+                          api.api_format);
+  }
+  plan = openai::with_options(plan, asked->murmur);
   plan.streams = asked->head.stream;
 
   ActiveChat active;

@@ -158,6 +158,27 @@ TEST_F(ChatTest, TheMurmurObjectChangesTheDefaultPlan) {
   EXPECT_EQ(service_.asked_plan.fan_out, 0U);
 }
 
+TEST_F(ChatTest, TheMurmurObjectChoosesTheAggregatorAndTurnsReadingAheadOff) {
+  serve();
+  const Client client =
+      ask(post(chat("murmur:moa", R"(,"murmur":{"aggregator":"strongest","read_ahead":false})")));
+  EXPECT_EQ(service_.asked_plan.aggregator, moa::Aggregator::Strongest);
+  EXPECT_FALSE(service_.asked_plan.read_ahead);
+  const Client other = ask(post(chat("murmur:moa")));
+  EXPECT_EQ(service_.asked_plan.aggregator, moa::Aggregator::Own);
+  EXPECT_TRUE(service_.asked_plan.read_ahead);
+}
+
+TEST_F(ChatTest, AnOptionThatThePlanWouldIgnoreIsRefused) {
+  serve();
+  const Seen seen = response_to(post(chat("murmur", R"(,"murmur":{"aggregator":"strongest"})")));
+  EXPECT_EQ(seen.status, 400U);
+  EXPECT_NE(seen.body.find("murmur.aggregator: has no effect with the plan auto; leave it out, or "
+                           "ask for the plan moa"),
+            std::string::npos)
+      << seen.body;
+}
+
 TEST_F(ChatTest, AnEndFromInsideTheSubmissionIsHandled) {
   service_.at_once = [](ReplySink& sink) {
     sink.on_piece({.text = "Blue."});

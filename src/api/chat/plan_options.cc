@@ -1,0 +1,75 @@
+#include "api/chat/plan_options.h"
+
+namespace murmur::openai {
+namespace {
+
+using Takes = bool (*)(const moa::Strategy&);
+
+/// Returns the strategies that take an option: "self-moa or self-moa-seq".
+std::string names_of(Takes takes) {
+  std::string names;
+  for (const moa::Strategy* strategy : moa::kStrategies) {
+    if (takes(*strategy)) { names.append(names.empty() ? "" : " or ").append(strategy->name); }
+  }
+  return names;
+}
+
+std::optional<UnusedOption> unless_taken(std::string_view field, Takes takes,
+                                         const moa::Plan& plan) {
+  if (!takes(plan.strategy)) {
+    return UnusedOption{field, "has no effect with the plan " + std::string(plan.strategy.name) +
+                                   "; leave it out, or ask for the plan " + names_of(takes)};
+  }
+  if (plan.layers == 0) {
+    return UnusedOption{field,
+                        "has no effect with 0 layers, where the node's own model answers alone; "
+                        "leave it out, or ask for 1 layer"};
+  }
+  return std::nullopt;
+}
+
+/// Returns the first option for the shape of layers, which a plan with samples does not have.
+std::optional<UnusedOption> option_for_layers(const RunOptions& options, std::string_view plan) {
+  const std::string with_plan = " with the plan " + std::string(plan);
+  if (options.layers.value_or(0) > 1) {
+    return UnusedOption{"layers", "must be 0 or 1" + with_plan + ", which has one layer"};
+  }
+  const std::string why = "has no effect" + with_plan +
+                          ", which asks every member with the best model; leave it out, and set "
+                          "the number of samples instead";
+  if (options.fan_out) { return UnusedOption{"fan_out", why}; }
+  if (options.choice) { return UnusedOption{"choice", why}; }
+  return std::nullopt;
+}
+
+}  // namespace
+
+bool takes_samples(const moa::Strategy& strategy) { return strategy.name.starts_with("self-moa"); }
+bool takes_aggregator(const moa::Strategy& strategy) { return strategy == moa::Strategy::kMoa; }
+
+moa::Plan with_options(moa::Plan plan, const RunOptions& options) {
+  plan.layers = options.layers.value_or(plan.layers);
+  plan.fan_out = options.fan_out.value_or(plan.fan_out);
+  plan.choice = options.choice.value_or(plan.choice);
+  plan.samples = options.samples.value_or(plan.samples);
+  plan.aggregator = options.aggregator.value_or(plan.aggregator);
+  plan.read_ahead = options.read_ahead.value_or(plan.read_ahead);
+  if (options.deadline) { plan.deadline = options.deadline; }
+  plan.wait_for_all = options.wait_for_all;
+  plan.trace = options.trace;
+  return plan;
+}
+
+std::optional<UnusedOption> unused_option(const moa::Plan& plan, const RunOptions& options) {
+  const moa::Plan asked = with_options(plan, options);
+  if (options.samples) {
+    if (auto unused = unless_taken("samples", takes_samples, asked)) { return unused; }
+  }
+  if (options.aggregator) {
+    if (auto unused = unless_taken("aggregator", takes_aggregator, asked)) { return unused; }
+  }
+  if (!takes_samples(plan.strategy)) { return std::nullopt; }
+  return option_for_layers(options, plan.strategy.name);
+}
+
+}  // namespace murmur::openai

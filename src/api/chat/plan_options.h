@@ -1,0 +1,29 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "api/chat/chat_request.h"
+#include "moa/run/plan.h"
+
+namespace murmur::openai {
+
+/// Returns the plan with a request's options in place of its own values.
+[[nodiscard]] moa::Plan with_options(moa::Plan plan, const RunOptions& options);
+
+/// An option of a request that would have no effect.
+struct UnusedOption {
+  std::string_view field;  ///< its name in the `murmur` object
+  std::string why;         ///< the rest of a sentence that begins with the option's name
+};
+
+/// Returns the first of the options that this plan would ignore. Options that only permit something
+/// (`wait_for_all`, `read_ahead`) suit every plan.
+[[nodiscard]] std::optional<UnusedOption> unused_option(const moa::Plan& plan,
+                                                        const RunOptions& options);
+
+[[nodiscard]] bool takes_samples(const moa::Strategy& strategy);
+[[nodiscard]] bool takes_aggregator(const moa::Strategy& strategy);
+
+}  // namespace murmur::openai
