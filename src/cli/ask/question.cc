@@ -18,11 +18,14 @@ void write_run_options(JsonWriter& out, const Question& question) {
   if (question.layers) { out.member("layers", *question.layers); }
   if (question.fan_out) { out.member("fan_out", *question.fan_out); }
   if (!question.choice.empty()) { out.member("choice", question.choice); }
+  if (question.samples) { out.member("samples", *question.samples); }
+  if (!question.aggregator.empty()) { out.member("aggregator", question.aggregator); }
   if (question.deadline) {
     const double milliseconds = std::ceil(to_milliseconds(*question.deadline));
     out.member("deadline_ms", static_cast<std::int64_t>(milliseconds));
   }
   if (question.wait_for_all) { out.member("wait_for_all", true); }
+  if (!question.read_ahead) { out.member("read_ahead", false); }
   switch (question.trace) {
     case Question::Trace::Off: break;
     case Question::Trace::Final: out.member("trace", true); break;

@@ -20,8 +20,11 @@ struct Question {
   std::optional<std::uint32_t> layers;
   std::optional<std::uint32_t> fan_out;
   std::string choice;  ///< "uniform", "capacity", "distinct", or empty: the node's default
+  std::optional<std::uint32_t> samples;
+  std::string aggregator;  ///< "own", "strongest", or empty: the node's default
   std::optional<Duration> deadline;
   bool wait_for_all = false;  ///< also for proposals that take much longer than the others
+  bool read_ahead = true;     ///< an idle aggregator may read the proposals as they end
   std::optional<std::uint32_t> max_tokens;
   std::optional<double> temperature;
   std::optional<std::uint32_t> seed;
