@@ -1,2 +1,2 @@
-murmur_module(eval DEPENDS base files moa LIBRARIES Boost::json)
+murmur_module(eval DEPENDS base files moa node prompt wire LIBRARIES Boost::json)
 target_link_libraries(murmur_eval PRIVATE utf8proc)

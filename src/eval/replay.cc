@@ -3,136 +3,194 @@
 #include <algorithm>
 #include <map>
 #include <memory>
-#include <string_view>
 #include <utility>
 #include <variant>
 
 #include "base/assert.h"
-#include "moa/run/run.h"
-#include "moa/trust/repeat_filter.h"
+#include "base/overloaded.h"
+#include "eval/trial.h"
+#include "moa/answers/repetition.h"
+#include "node/node_core.h"
+#include "node/peer_choice.h"
 
 namespace murmur::eval {
 namespace {
 
 constexpr double kUsualSeconds = 1;  // if it is not known how long a model took
+/// A node knows speeds, and expects this many tokens in an answer. Each model gets the speed at
+/// which they take its mean recorded time.
+constexpr std::uint32_t kUsualTokens = 200;
 
-/// Plays one run: proposals end when the recorded model would have finished them.
-class Player {
- public:
-  Player(const RecordedQuestion& question, moa::Run& run, std::vector<moa::Member> members)
-      : question_(question),
-        run_(run),
-        members_(std::move(members)) {}
+Duration time_of(const RecordedAnswer& answer) {
+  return from_seconds(answer.seconds.value_or(kUsualSeconds));
+}
 
-  Replayed play() {
-    while (true) {
-      if (!run_.due(now_)) {
-        wait();
-        continue;
-      }
-      ends_.clear();
-      run_.close_layer();
-      moa::Step step = run_.next(now_, {.members = members_});
-      if (const auto* ask = std::get_if<moa::Ask>(&step)) {
-        open(*ask);
-      } else if (const auto* task = std::get_if<moa::Generate>(&step)) {
-        write(*task);
-      } else {
-        return finish(step);
-      }
-    }
+Duration mean_time(const Recording& recording, std::size_t model) {
+  double sum = 0;
+  for (const RecordedQuestion& question : recording.questions) {
+    sum += to_seconds(time_of(question.answers[model].front()));
   }
+  const auto count = static_cast<double>(std::max<std::size_t>(recording.questions.size(), 1));
+  return std::max<Duration>(from_seconds(sum / count), 1ms);
+}
+
+node::Identity identity_of(std::size_t model) {
+  return {NodeId{model + 1}, node_name(static_cast<std::uint32_t>(model))};
+}
+
+std::uint64_t parameters_of(const RecordedModel& model) {
+  return model.parameters > 0 ? model.parameters : moa::parameters_in(model.name);
+}
+
+/// Returns a node for each model, with the traits that it would announce.
+node::PeerDirectoryPtr nodes_of(const Recording& recording) {
+  std::vector<node::PeerDirectory::Entry> nodes;
+  for (std::size_t i = 0; i < recording.models.size(); ++i) {
+    const RecordedModel& model = recording.models[i];
+    nodes.push_back({identity_of(i),
+                     {.model = node::model_key(model.name, model.hash),
+                      .parameters = parameters_of(model),
+                      .tokens_per_s = kUsualTokens / to_seconds(mean_time(recording, i))}});
+  }
+  return std::make_shared<const node::PeerDirectory>(std::move(nodes));
+}
+
+/// Returns how a peer ends a text. It cuts off a proposal that loops, as the asked node does.
+prompt::GenerationEnd end_at_peer(const RecordedAnswer& answer, const wire::Propose& propose) {
+  moa::LoopWatch watch;
+  if (!propose.is_answer) { watch.push(answer.text); }
+  return {.finish = watch.loops() ? prompt::FinishReason::Length : prompt::FinishReason::Stop};
+}
+
+/// A node whose engine and peers answer from a recording. A text comes in one piece, when the
+/// recorded model would have finished it.
+class RecordedCluster {
+ public:
+  RecordedCluster(const Recording& recording, std::size_t asked, moa::Reliability learned = {})
+      : asked_(asked),
+        node_({.self = identity_of(asked),
+               .peers = nodes_of(recording),
+               .reliability = std::move(learned)}) {
+    const RecordedModel& model = recording.models[asked];
+    tell(node::EngineReady{
+        .model = model.name, .parameters = parameters_of(model), .model_hash = model.hash});
+    measure_own_speed(mean_time(recording, asked));
+  }
+
+  /// Asks the node a question, and waits until the node is idle again.
+  Replayed ask(const RecordedQuestion& question, const moa::Plan& plan) {
+    Exchange exchange{question};
+    auto conversation = std::make_shared<const prompt::Conversation>(
+        1, prompt::Message{prompt::Role::User, question.question.prompt});
+    tell(node::PromptSubmitted{requests_.next(), {.prompt = {std::move(conversation)}}, plan});
+    serve(exchange);
+    while (!node_.idle()) {
+      tell(next_input(exchange));
+      serve(exchange);
+    }
+    return exchange.result;
+  }
+
+  /// Returns whether half of the 292 years that the node's clock can count have passed.
+  [[nodiscard]] bool needs_restart() const { return now_.since_start() > Duration::max() / 2; }
+  [[nodiscard]] const moa::Reliability& learned() const { return node_.reliability(); }
 
  private:
-  void open(const moa::Ask& ask) {
-    run_.open_layer(ask.members, now_, ask);
-    for (std::size_t seat = 0; seat < ask.members.size(); ++seat) {
-      const RecordedAnswer& answer = begin(ask.members[seat].node.value);
-      ends_.push_back({now_ + from_seconds(answer.seconds.value_or(kUsualSeconds)), seat, &answer});
+  /// The state of one question.
+  struct Exchange {
+    const RecordedQuestion& question;
+    std::multimap<Instant, node::Input> agenda = {};  ///< equal times: in the order of insertion
+    std::map<std::size_t, std::size_t> begun = {};    ///< how many texts each model has begun
+    std::string said = {};
+    Replayed result = {};
+  };
+
+  void tell(const node::Input& input) {
+    effects_.clear();
+    node_.step(now_, input, effects_);
+  }
+
+  /// Has the engine write one text of usual length. Later jobs count no tokens, so the node keeps
+  /// this speed.
+  void measure_own_speed(Duration usual) {
+    tell(node::PlainSubmitted{requests_.next(), {}});
+    const JobId job = std::get<node::StartJob>(effects_.actions.front()).job;
+    now_ = now_ + usual;
+    tell(node::JobEnded{job, prompt::GenerationEnd{.usage = {.completion_tokens = kUsualTokens + 1},
+                                                   .timings = {.decode_time = usual}}});
+  }
+
+  /// Moves the clock to the next input, and returns it.
+  node::Input next_input(Exchange& exchange) {
+    const Instant deadline = node_.next_deadline().at;
+    if (exchange.agenda.empty() || deadline <= exchange.agenda.begin()->first) {
+      MURMUR_ASSERT(deadline != Instant::never());
+      now_ = deadline;
+      return node::DeadlineReached{};
+    }
+    auto next = exchange.agenda.extract(exchange.agenda.begin());
+    now_ = next.key();
+    return std::move(next.mapped());
+  }
+
+  /// Carries out the effects of the last step. The node ignores what comes for a cancelled call or
+  /// for a job that has ended, so that stays on the agenda.
+  void serve(Exchange& exchange) {
+    for (const node::Action& action : effects_.actions) {
+      std::visit(Overloaded{
+                     [&](const node::StartJob& start) { write(exchange, start); },
+                     [&](const node::AskPeer& call) { write(exchange, call); },
+                     [&](const node::CancelJob& cancel) {
+                       exchange.agenda.emplace(now_, node::JobEnded{cancel.job, {}});
+                     },
+                     [&](const node::ReplyPiece& piece) { exchange.said += piece.delta.text; },
+                     [](const auto& /*other*/) {},
+                 },
+                 action);
+    }
+    for (const node::Notice& notice : effects_.notices) {
+      if (const auto* ended = std::get_if<node::RunEnded>(&notice)) { grade(exchange, *ended); }
     }
   }
 
-  void write(const moa::Generate& task) {
-    const auto own = std::ranges::find(members_, true, &moa::Member::own);
-    MURMUR_ASSERT(task.path == moa::AnswerPath::Alone);  // no other text is recorded
-    const RecordedAnswer& text = begin(own->node.value);
-    run_.begin_text(task, own->name);
-    run_.text_started(now_);
-    now_ = now_ + from_seconds(text.seconds.value_or(kUsualSeconds));
-    said_ += run_.push_text(text.text, now_);
-    run_.end_text({});
+  void write(Exchange& exchange, const node::StartJob& start) const {
+    const RecordedAnswer& answer = begin(exchange, asked_);
+    const Instant end = now_ + time_of(answer);
+    exchange.agenda.emplace(end, node::Generated{start.job, {answer.text}});
+    exchange.agenda.emplace(end, node::JobEnded{start.job, {}});
   }
 
-  void wait() {
-    const auto next = std::ranges::min_element(ends_, {}, &End::at);
-    if (next == ends_.end() || next->at >= run_.deadline()) {
-      now_ = run_.deadline();
-      return;
+  void write(Exchange& exchange, const node::AskPeer& call) const {
+    const RecordedAnswer& answer = begin(exchange, call.peer.value - 1);
+    const Instant end = now_ + time_of(answer);
+    if (call.propose.live) {  // the peer says that it has begun, so that nobody else is asked
+      exchange.agenda.emplace(now_, node::ProposalText{call.call, {.prefill = prompt::Prefill{}}});
     }
-    const End end = *next;
-    ends_.erase(next);
-    now_ = end.at;
-    const std::string_view taken = run_.append(end.seat, end.answer->text, now_);
-    if (run_.shows_layer()) { said_ += run_.show(taken, now_); }
-    if (run_.pending(end.seat)) { run_.end(end.seat, {}, now_); }
-  }
-
-  Replayed finish(const moa::Step& step) {
-    result_.seconds = to_seconds(now_ - Instant());
-    if (const auto* last = std::get_if<moa::Answer>(&step)) {
-      result_.right = is_right(said_ + last->text, question_);
-      result_.path = to_string(last->path);
-    } else {
-      result_.path = to_string(std::get<Failure>(step).kind);
-    }
-    return result_;
+    exchange.agenda.emplace(end, node::ProposalText{call.call, {answer.text}});
+    exchange.agenda.emplace(end, node::ProposalEnded{call.call, end_at_peer(answer, call.propose)});
   }
 
   /// Returns the model's next answer to the question, or its first one again, and counts it.
-  const RecordedAnswer& begin(std::size_t model) {
-    const auto& answers = question_.answers[model];
-    const RecordedAnswer& answer = answers[begun_[model]++ % answers.size()];
-    ++result_.texts;
-    result_.tokens += answer.tokens;
+  static const RecordedAnswer& begin(Exchange& exchange, std::size_t model) {
+    const auto& answers = exchange.question.answers[model];
+    const RecordedAnswer& answer = answers[exchange.begun[model]++ % answers.size()];
+    ++exchange.result.texts;
+    exchange.result.tokens += answer.tokens;
     return answer;
   }
 
-  struct End {
-    Instant at;
-    std::size_t seat;
-    const RecordedAnswer* answer;
-  };
-  const RecordedQuestion& question_;
-  moa::Run& run_;
-  std::vector<moa::Member> members_;
-  std::vector<End> ends_;
-  std::map<std::size_t, std::size_t> begun_;  // how many texts each model has begun
+  static void grade(Exchange& exchange, const node::RunEnded& run) {
+    exchange.result.seconds = to_seconds(run.latency);
+    exchange.result.right = run.answered && is_right(exchange.said, exchange.question);
+    exchange.result.path = run.answered ? to_string(run.path) : to_string(run.failure);
+  }
+
+  std::size_t asked_;
+  node::NodeCore node_;
+  node::Effects effects_;
+  IdSequence<RequestId> requests_;
   Instant now_;
-  std::string said_;
-  Replayed result_;
 };
-
-double mean_seconds(const Recording& recording, std::size_t model) {
-  double sum = 0;
-  for (const RecordedQuestion& question : recording.questions) {
-    sum += question.answers[model].front().seconds.value_or(kUsualSeconds);
-  }
-  return sum / static_cast<double>(recording.questions.size());
-}
-
-std::vector<moa::Member> members_of(const Recording& recording, std::size_t asked) {
-  std::vector<moa::Member> members;
-  for (std::size_t model = 0; model < recording.models.size(); ++model) {
-    const auto& [name, hash, aggregates, parameters] = recording.models[model];
-    members.push_back({.node = NodeId{model},
-                       .name = name,
-                       .own = model == asked,
-                       .model = hash.empty() ? name : hash,
-                       .parameters = parameters > 0 ? parameters : moa::parameters_in(name),
-                       .seconds = mean_seconds(recording, model)});
-  }
-  return members;
-}
 
 }  // namespace
 
@@ -145,17 +203,14 @@ std::vector<Replayed> replay(const Recording& recording, std::size_t asked,
                        .layers = setting.layers,
                        .fan_out = setting.fan_out,
                        .layer_deadline = std::chrono::hours(24)};  // as live nodes get it in eval
-  moa::RepeatFilter repeats;
-  moa::Reliability reliability;
-  std::vector<moa::Member> members = members_of(recording, asked);
+  auto cluster = std::make_unique<RecordedCluster>(recording, asked);
   std::vector<Replayed> replayed;
+  replayed.reserve(recording.questions.size());
   for (const RecordedQuestion& question : recording.questions) {
-    for (moa::Member& member : members) { member.rate(reliability); }
-    auto conversation = std::make_shared<const prompt::Conversation>(
-        1, prompt::Message{prompt::Role::User, question.question.prompt});
-    moa::Run run(RunId{replayed.size() + 1}, plan, std::move(conversation), {}, Instant());
-    replayed.push_back(Player(question, run, members).play());
-    reliability.record(run.asked().wanted, repeats.apply(run.asked(), run.opinions()));
+    if (cluster->needs_restart()) {
+      cluster = std::make_unique<RecordedCluster>(recording, asked, cluster->learned());
+    }
+    replayed.push_back(cluster->ask(question, plan));
   }
   return replayed;
 }

@@ -23,8 +23,8 @@ struct Replayed {
 /// model write anything new from them.
 [[nodiscard]] bool can_replay(const moa::Strategy& strategy);
 
-/// Replays a cluster in which each node has one of the recorded models: runs of Murmur's own
-/// strategy over the first answer of each model, without inference. The node `asked` gets all
+/// Replays a cluster in which each node has one of the recorded models. The node `asked` is a real
+/// NodeCore, whose engine and peers answer from the recording at the recorded times. It gets all
 /// questions, one after the other, and learns from them. Requires can_replay().
 [[nodiscard]] std::vector<Replayed> replay(const Recording& recording, std::size_t asked,
                                            const Setting& setting);

@@ -132,6 +132,28 @@ TEST(Replay, WithoutLayersTheAskedModelAnswersAlone) {
   EXPECT_EQ(answers.front().tokens, 7U);
 }
 
+TEST(Replay, TheNodeKnowsAllSpeedsFromTheFirstQuestionOn) {
+  const Setting fast{moa::Strategy::kFast, 1, 1};
+  for (const double own_seconds : {3.0, 90.0}) {
+    Recording recording = test::a_recording({test::a_question("5", {"5", "5"})});
+    recording.questions[0].question.prompt = "Write a poem.";
+    recording.questions[0].answers[0].front().seconds = own_seconds;
+    recording.questions[0].answers[1].front().seconds = own_seconds < 10 ? 8 : 40;
+    const Replayed answer = replay(recording, 0, fast).front();
+    EXPECT_EQ(answer.seconds, own_seconds < 10 ? 3 : 40);
+    EXPECT_EQ(answer.texts, 1U);
+  }
+}
+
+TEST(Replay, AProposalThatLoopsHasNoVoteWhoeverWroteIt) {
+  std::string loop;
+  for (int i = 0; i < 40; ++i) { loop += "The answer is 4. "; }
+  const Recording recording = test::a_recording({test::a_question("5", {loop, loop, "5"})});
+  for (const std::size_t asked : {0U, 1U, 2U}) {
+    EXPECT_TRUE(replay(recording, asked, {moa::Strategy::kAuto, 1, 2}).front().right) << asked;
+  }
+}
+
 TEST(Replay, OnlyPlansThatWriteNothingNewCanBeReplayed) {
   EXPECT_TRUE(can_replay(moa::Strategy::kAuto));
   EXPECT_FALSE(can_replay(moa::Strategy::kMoa));
