@@ -123,6 +123,18 @@ class Layering(unittest.TestCase):
             with self.subTest(code=code):
                 self.expect_violation("src/net/a.cc", code + "\n", "TaskGroup")
 
+    def test_private_functions_of_a_module_cannot_be_mistaken_for_each_other(self):
+        def status_with(path, parameters):
+            code = "namespace {{\nint digest_of({}) {{ return 0; }}\n}}  // namespace\n"
+            return self.check({"src/net/a.cc": code.format("std::string_view key, int rounds"),
+                               path: code.format(parameters)})[0]
+        self.assertEqual(status_with("src/net/b.cc", "const std::string& name, std::size_t n"), 1)
+        self.assertEqual(status_with("src/net/room/b.cc", "const char* name, double n = 1"), 1)
+        self.assertEqual(status_with("src/net/b.cc", "const Key& key, int rounds"), 0)
+        self.assertEqual(status_with("src/net/b.cc", "std::string_view key"), 0)
+        self.assertEqual(status_with("src/net/b_test.cc", "std::string_view key, int rounds"), 0)
+        self.assertEqual(status_with("src/wire/b.cc", "std::string_view key, int rounds"), 0)
+
     def test_a_file_has_an_end(self):
         self.expect_violation("src/net/a.cc", "//\n" * 501, "501 lines", line=501)
         self.expect_clean("src/net/a.cc", "//\n" * 500)

@@ -37,6 +37,14 @@ LLAMA_ENTRY = re.compile(r"\bllama_server\b")
 DETACHED = re.compile(r"\b(asio|net)::detached\b|,\s*detached\s*[,)]|\busing\s+[\w:]*::detached\b")
 UNFINISHED = re.compile(r"\b(TO" r"DO|FIX" r"ME|XX" r"X)\b")
 INCLUDE = re.compile(r'^\s*#\s*include\s*([<"])([^>"]+)[>"]')
+ANONYMOUS = re.compile(r"^namespace \{\n.*?^\}  // namespace$", re.DOTALL | re.MULTILINE)
+FUNCTION = re.compile(r"^(?!using )[\w[][^=(\n]*?[ *&]([a-z_]\w*)\(([^)]*)\)", re.MULTILINE)
+# An argument of one type of a family also fits a parameter of another one.
+FAMILIES = [
+    (re.compile(r"(\w+::)*string(_view)?|char ?\*"), "text"),
+    (re.compile(r"(std::)?(u?int\d+_t|size_t|char\d+_t)|unsigned|int|long|char|bool|float|double"),
+     "number"),
+]
 
 FOLDERS = ("src", "apps", "tools", "tests", "bench", "examples", "fuzz", "scripts", "cmake")
 CODE = {".h", ".cc"}
@@ -70,11 +78,19 @@ def lines_of_raw_strings(lines):
     return numbers
 
 
+def family_of(parameter):
+    """Returns the family of a parameter's type, or the type without const and &."""
+    declared = re.sub(r"\bconst\b|&|/\*.*?\*/", " ", parameter.split("=")[0]).strip()
+    kind = re.sub(r"(?<=[\s*])\w+$", "", declared).strip()
+    return next((name for pattern, name in FAMILIES if pattern.fullmatch(kind)), kind)
+
+
 class Checker:
     def __init__(self, root):
         self.root = Path(root)
         self.violations = []
         self.modules = {}  # name -> {"DEPENDS": [...], "TEST_DEPENDS": [...], ...}
+        self.private_functions = {}  # (module, is a test, name, families) -> its first file
 
     def report(self, path, line, what):
         self.violations.append(f"{path.relative_to(self.root)}:{line}: {what}")
@@ -171,11 +187,26 @@ class Checker:
                 if pattern.search(code):
                     self.report(path, line, f"{why} ({module} is pure)")
 
+    def check_private_functions(self, path, text, module):
+        """In a unity build, the private functions of different files overload each other."""
+        for block in ANONYMOUS.finditer(text):
+            for function in FUNCTION.finditer(text, block.start(), block.end()):
+                name, parameters = function.groups()
+                families = tuple(family_of(parameter) for parameter in parameters.split(","))
+                key = (module, path.name.endswith("_test.cc"), name, families)
+                first = self.private_functions.setdefault(key, path)
+                if first != path:
+                    self.report(path, text.count("\n", 0, function.start()) + 1,
+                                f"{first.name} also has {name}() for such arguments, which a "
+                                "unity build may call instead: rename one")
+
     def check_cpp(self, path, text):
         within = path.relative_to(self.root).parts
         module = within[1] if within[0] == "src" and len(within) > 2 else None
         for line, code in enumerate(without_comments(text).split("\n"), 1):
             self.check_code_line(path, line, code, module)
+        if module and path.suffix == ".cc":
+            self.check_private_functions(path, text, module)
 
     # --- Every file -------------------------------------------------------------------------------
 

@@ -17,7 +17,7 @@ std::size_t typed_length(unsigned char lead) {
   return lead < 0xf0U ? 3 : 4;
 }
 
-bool is_control(char32_t character) {
+bool is_control_key(char32_t character) {
   return character < 0x20 || (character >= 0x7f && character < 0xa0);
 }
 
@@ -64,7 +64,7 @@ std::optional<char32_t> TypedText::next() {
       if (character == U'\r') { (void)skip("\n"); }
       return kPastedLineFeed;
     }
-    if (!character || character == U'\t' || !is_control(*character)) { return character; }
+    if (!character || character == U'\t' || !is_control_key(*character)) { return character; }
   }
 }
 

@@ -74,7 +74,7 @@ struct PeersColumn {
   std::string (*cell)(const PeerView& peer);
 };
 
-const std::array<PeersColumn, 11>& all_columns() {
+const std::array<PeersColumn, 11>& peers_columns() {
   using enum Table::Align;
   static const std::array<PeersColumn, 11> kColumns{{
       {{"", Left}, 0, [](const PeerView& it) { return std::string(it.is_self ? "*" : ""); }},
@@ -159,13 +159,13 @@ std::vector<std::string> lines_of(const std::string& text, std::size_t columns) 
 
 std::vector<std::string> table_lines(const std::vector<PeerView>& members, const PeersLook& look) {
   std::vector<Table::Column> columns;
-  for (const PeersColumn& each : all_columns()) {
+  for (const PeersColumn& each : peers_columns()) {
     if (look.columns >= each.from_columns) { columns.push_back(each.column); }
   }
   Table table(columns);
   for (const PeerView& peer : members) {
     std::vector<std::string> cells;
-    for (const PeersColumn& each : all_columns()) {
+    for (const PeersColumn& each : peers_columns()) {
       if (look.columns >= each.from_columns) { cells.push_back(each.cell(peer)); }
     }
     table.add(cells);
