@@ -10,6 +10,7 @@
 #include "base/overloaded.h"
 #include "eval/trial.h"
 #include "moa/answers/repetition.h"
+#include "moa/tuning.h"
 #include "node/node_core.h"
 #include "node/peer_choice.h"
 
@@ -19,7 +20,7 @@ namespace {
 constexpr double kUsualSeconds = 1;  // if it is not known how long a model took
 /// A node knows speeds, and expects this many tokens in an answer. Each model gets the speed at
 /// which they take its mean recorded time.
-constexpr std::uint32_t kUsualTokens = 200;
+constexpr std::uint32_t kUsualTokens = moa::kTuning.texts.usual_tokens;
 
 Duration time_of(const RecordedAnswer& answer) {
   return from_seconds(answer.seconds.value_or(kUsualSeconds));

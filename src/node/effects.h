@@ -114,6 +114,16 @@ struct RunEnded {
   std::uint64_t bytes_received = 0;
   std::string mishaps = {};  ///< for the log: "; desk late; pi refused"
 };
+/// These two come only with Setup::reports_tasks.
+struct TaskBegun {
+  RunId run;
+  moa::TaskId task;
+};
+struct TaskEnded {
+  RunId run;
+  moa::TaskId task;
+  moa::ProposalOutcome outcome;  ///< Pending: given up with its run
+};
 struct PeerMarkedDown {
   std::string name;
   Duration backoff;
@@ -131,7 +141,7 @@ struct GossipNews {
 };
 
 using Notice = std::variant<JobQueued, JobStarted, JobFinished, RunEnded, PeerMarkedDown,
-                            IdentityChanged, GossipNews>;
+                            IdentityChanged, GossipNews, TaskBegun, TaskEnded>;
 
 /// Everything that one step orders and reports. The driver performs `actions` in order.
 struct Effects {

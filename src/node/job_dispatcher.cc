@@ -101,9 +101,15 @@ bool JobDispatcher::rambles(JobId job) const {
   return found != jobs_.end() && found->second.wanted && found->second.watch.loops();
 }
 
-void JobDispatcher::record_speeds(const prompt::GenerationEnd& end) {
-  speeds_.record(end.usage.prompt_tokens, end.timings.ttft - end.timings.queue_wait,
-                 end.usage.completion_tokens, end.timings.decode_time);
+void JobDispatcher::record_speeds(const Ended& job) {
+  const prompt::GenerationEnd& end = job.end;
+  const bool is_read = job.job_class == queueing::JobClass::Read;
+  // Most of a prompt that was read ahead comes from the cache, which says nothing about the speed.
+  const bool was_read_ahead = std::exchange(has_read_ahead_, is_read);
+  if (is_read) { return; }
+  speeds_.record(was_read_ahead ? 0 : end.usage.prompt_tokens,
+                 end.timings.ttft - end.timings.queue_wait, end.usage.completion_tokens,
+                 end.timings.decode_time);
 }
 
 JobDispatcher::Ended JobDispatcher::account(Instant now, const Job& job) {
@@ -113,7 +119,8 @@ JobDispatcher::Ended JobDispatcher::account(Instant now, const Job& job) {
            .timings = {.queue_wait = job.started_at - job.queued_at,
                        .ttft = first_token_at - job.queued_at,
                        .service_time = now - job.started_at,
-                       .decode_time = now - first_token_at}}};
+                       .decode_time = now - first_token_at}},
+          job.job_class};
 }
 
 JobDispatcher::Ended JobDispatcher::so_far(Instant now, JobId job) const {

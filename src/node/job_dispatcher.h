@@ -19,19 +19,16 @@
 namespace murmur::node {
 
 // The owner of a job is what waits for its text.
-struct ProposalOfRun {
+struct AttemptOfRun {
   RunId run;
-  std::size_t seat = 0;
-};
-struct TextOfRun {  // that its strategy wants from the node's own model
-  RunId run;
+  moa::AttemptId attempt;
 };
 struct AnswerOfRequest {
   RequestId request;
   /// A peer's client watches it, so the peer is also told of work that gives no text yet.
   bool is_watched = false;
 };
-using JobOwner = std::variant<ProposalOfRun, TextOfRun, AnswerOfRequest>;
+using JobOwner = std::variant<AttemptOfRun, AnswerOfRequest>;
 
 /// Manages every generation of this node. It takes jobs from runs and requests, queues them, and
 /// starts them on the engine. It remembers the owner of each job and measures its times.
@@ -67,6 +64,7 @@ class JobDispatcher {
   struct Ended {
     JobOwner owner;
     prompt::GenerationEnd end = {};  ///< its times and generated tokens, as measured here
+    queueing::JobClass job_class = queueing::JobClass::Local;
   };
   /// Returns what a job has taken so far. Requires that it was not cancelled.
   [[nodiscard]] Ended so_far(Instant now, JobId job) const;
@@ -88,7 +86,7 @@ class JobDispatcher {
   /// The engine has another model.
   void forget_speeds() { speeds_ = {}; }
   /// Records the speeds of a finished job, from the engine's figures where it has them.
-  void record_speeds(const prompt::GenerationEnd& end);
+  void record_speeds(const Ended& job);
   [[nodiscard]] bool idle() const { return jobs_.empty(); }
 
  private:
@@ -116,6 +114,7 @@ class JobDispatcher {
   queueing::JobQueue queue_;
   queueing::TokenSpeeds speeds_;
   EngineState engine_ = EngineState::Starting;
+  bool has_read_ahead_ = false;  // in the last job that was completed
   std::string engine_reason_;
   std::map<JobId, Job> jobs_;
   IdSequence<JobId> ids_;

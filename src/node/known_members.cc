@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "moa/tuning.h"
 #include "node/peer_choice.h"
 
 namespace murmur::node {
@@ -10,8 +11,6 @@ namespace {
 
 /// A sample of a large cluster has members that are strong enough, and each node has another one.
 constexpr std::size_t kSampleMax = 32;
-constexpr double kAnswerTokens = 200;  // of usual length
-constexpr double kUnknownSpeed = 10;   // tokens per second
 
 }  // namespace
 
@@ -26,23 +25,20 @@ KnownMembers::KnownMembers(const Identity& self, const EngineReady& engine, cons
       cluster_(cluster),
       reliability_(std::move(reliability)) {}
 
-std::vector<moa::Member> KnownMembers::available(Instant now,
-                                                 std::map<NodeId, std::size_t> open_calls,
+std::vector<moa::Member> KnownMembers::available(Instant now, std::map<NodeId, std::size_t> jobs,
                                                  Rng& rng) const {
   std::vector<moa::Member> members;
   if (dispatcher_.engine_is_ready()) {
-    const queueing::JobQueue& queue = dispatcher_.queue();
-    members.push_back(
-        describe(now, {self_.id, own_traits(now)}, queue.running() + queue.waiting()));
+    members.push_back(describe(now, {self_.id, own_traits(now)}, jobs[self_.id]));
   }
   if (peers_.size() <= kSampleMax) {
     for (const Candidate& peer : peers_.up(now)) {
-      members.push_back(describe(now, peer, open_calls[peer.id]));
+      members.push_back(describe(now, peer, jobs[peer.id]));
     }
     return members;
   }
   for (const NodeId peer : peers_.sample_up(now, kSampleMax, rng)) {
-    members.push_back(describe(now, {peer, peers_.traits(peer)}, open_calls[peer]));
+    members.push_back(describe(now, {peer, peers_.traits(peer)}, jobs[peer]));
   }
   return members;
 }
@@ -60,7 +56,7 @@ moa::Member KnownMembers::describe(Instant now, const Candidate& node, std::size
   const queueing::JobQueue& queue = dispatcher_.queue();
   Duration wait = queue.wait_estimate() + queue.overrun(now);
   member.busy = queue.is_busy();
-  std::size_t slots = member.own ? queue.slots() : 0;  // 0: not known
+  std::size_t slots = member.own ? queue.slots() : node.traits.slots;  // 0: not known
   if (member.own) {
     member.model_name = engine_.model;
   } else {
@@ -84,18 +80,24 @@ moa::Member KnownMembers::describe(Instant now, const Candidate& node, std::size
       traits.model.empty() && std::ranges::all_of(moa::kClosedKinds, [&](moa::Wanted kind) {
         return member.skills[kind].asked == 0;
       });
-  const double speed = traits.tokens_per_s > 0 ? traits.tokens_per_s : kUnknownSpeed;
-  const double answer_seconds = kAnswerTokens / speed;
+  const double speed =
+      traits.tokens_per_s > 0 ? traits.tokens_per_s : moa::kTuning.scheduling.unknown_write_per_s;
+  const double answer_seconds = static_cast<double>(moa::kTuning.texts.usual_tokens) / speed;
   const std::size_t turns = slots == 0 ? 0 : jobs / slots;  // before its next job can start
   member.busy = member.busy || turns > 0;
-  member.seconds =
-      std::max(to_seconds(wait), static_cast<double>(turns) * answer_seconds) + answer_seconds;
+  member.wait_seconds = std::max(to_seconds(wait), static_cast<double>(turns) * answer_seconds);
+  member.seconds = member.wait_seconds + answer_seconds;
+  member.slots = static_cast<std::uint32_t>(std::max<std::size_t>(slots, 1));
+  member.other_jobs = static_cast<std::uint32_t>(jobs);
+  member.read_per_s = traits.prefill_tokens_per_s;
+  member.write_per_s = traits.tokens_per_s;
   return member;
 }
 
 PeerTraits KnownMembers::own_traits(Instant now) const {
   PeerTraits own{model_key(engine_.model, engine_.model_hash), peers_.own_capacity(),
                  engine_.parameters, dispatcher_.speeds().decode(), engine_.context_tokens};
+  own.prefill_tokens_per_s = dispatcher_.speeds().prefill();
   if (own.capacity.total > 0) { return own; }
   own.capacity.total =
       dispatcher_.speeds().decode() * static_cast<double>(dispatcher_.queue().slots());

@@ -27,11 +27,10 @@ class KnownMembers {
                const JobDispatcher& dispatcher, const std::unique_ptr<ClusterState>& cluster,
                moa::Reliability reliability);
 
-  /// Returns those that may be asked now; in a large cluster, some of them. `open_calls` counts
-  /// what this node has asked each peer: gossip reports that load too late for a burst of
-  /// questions.
-  [[nodiscard]] std::vector<moa::Member> available(Instant now,
-                                                   std::map<NodeId, std::size_t> open_calls,
+  /// Returns those that may be asked now; in a large cluster, some of them. `jobs` counts this
+  /// node's own jobs and what it has asked each peer, without those of the run that wants to know.
+  /// Gossip reports that load too late for a burst of questions.
+  [[nodiscard]] std::vector<moa::Member> available(Instant now, std::map<NodeId, std::size_t> jobs,
                                                    Rng& rng) const;
   /// Returns this node's traits as in the directory, where its peers see them too, or else as
   /// measured.

@@ -15,7 +15,9 @@ PeerTraits traits_of(const membership::NodeMeta& meta) {
           meta.parameters,
           static_cast<double>(meta.decode_tokens_per_s),
           meta.context_tokens,
-          wire::abilities_in(meta.features)};
+          wire::abilities_in(meta.features),
+          meta.slots,
+          static_cast<double>(meta.prefill_tokens_per_s)};
 }
 
 }  // namespace

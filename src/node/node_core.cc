@@ -32,7 +32,8 @@ NodeCore::NodeCore(Setup setup)
       rng_(setup.seed),
       records_(setup.records),
       signatures_(setup.signatures),
-      members_(self_, engine_, peers_, dispatcher_, cluster_, std::move(setup.reliability)) {
+      members_(self_, engine_, peers_, dispatcher_, cluster_, std::move(setup.reliability)),
+      runs_({self_, engine_, peers_, members_, dispatcher_, rng_}, setup.reports_tasks) {
   MURMUR_ASSERT((records_ == nullptr) == (signatures_ == nullptr));
 }
 
@@ -99,7 +100,7 @@ void NodeCore::on(Instant now, const JobEnded& input, Effects& out) {
   std::optional<Failure> failure;
   if (done != nullptr) {
     job->end = completed(*done, job->end.timings);
-    dispatcher_.record_speeds(job->end);
+    dispatcher_.record_speeds(*job);
   } else {
     failure = std::get<Failure>(input.end);
   }
@@ -117,7 +118,7 @@ void NodeCore::deliver_end(Instant now, JobDispatcher::Ended job, std::optional<
                  },
                  [&](const auto& of_run) {
                    runs_.end_job(now, of_run,
-                                 {.failure = std::move(failure), .end = std::move(job.end)});
+                                 {.failure = std::move(failure), .end = std::move(job.end)}, out);
                  },
              },
              job.owner);

@@ -33,6 +33,7 @@ struct Setup {
   membership::RecordPool* records = nullptr;
   membership::Signatures* signatures = nullptr;
   moa::Reliability reliability = {};  ///< what it has learned before
+  bool reports_tasks = false;         ///< by the notices TaskBegun and TaskEnded
 };
 
 /// One node as a deterministic state machine: queue, runs, peers, cluster. Its input is facts and
@@ -75,7 +76,7 @@ class NodeCore {
   void on(Instant now, const RequestAbandoned& input, Effects& out);
   // Inputs: from peers that were asked, for the runs.
   void on(Instant now, const ProposalText& input, Effects& out) { runs_.on(now, input, out); }
-  void on(Instant now, const ProposalEnded& input, Effects& /*out*/) { runs_.on(now, input); }
+  void on(Instant now, const ProposalEnded& input, Effects& out) { runs_.on(now, input, out); }
   void on(Instant now, const ProposalRefused& input, Effects& out) { runs_.on(now, input, out); }
   void on(Instant now, const PeerFailed& input, Effects& out) { runs_.on(now, input, out); }
   // Inputs: from the cluster (node_cluster.cc).
@@ -123,7 +124,7 @@ class NodeCore {
   bool draining_ = false;
   EngineReady engine_;  // its newest state
   KnownMembers members_;
-  ActiveRuns runs_{self_, engine_, peers_, members_, dispatcher_, rng_};
+  ActiveRuns runs_;
   std::map<RequestId, JobId> requests_;  // that a single job answers
   Instant last_step_;
 };

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "base/rng.h"
+#include "moa/helpers/synthesis.h"
 #include "node/cluster_test_support.h"
 #include "node/node_core.h"
 #include "node/referee_test_support.h"
@@ -18,19 +19,31 @@ using test::Referee;
 
 constexpr queueing::QueueLimits kLimits{.jobs = 6, .bytes = 2U << 20U};
 
-/// Uses the node's own model before, between and after the layers, which no real strategy does.
-moa::Step next_of_restless(const moa::RunView& run) {
-  if (run.texts.empty() || (!run.can_ask && run.texts.size() < 3)) {
-    return moa::Generate{.reason = "restless",
-                         .prompt = {run.conversation},
-                         .sampling = run.sampling,
-                         .held_bytes = run.texts.size()};
+/// Starts more own tasks than it has places, beside scheduled ones, and cancels some of them. No
+/// real strategy does that.
+class Restless final : public moa::Machine {
+ public:
+  void step(const moa::RunView& run, const moa::Event& event, moa::Orders& orders) override {
+    if (event.kind == moa::Event::Kind::Begun) {
+      for (int i = 0; i < 6; ++i) {
+        moa::Task task{.prompt = {run.conversation}, .sampling = run.sampling};
+        if (i % 2 == 0) { task.member = run.cluster.own(); }
+        tasks_.push_back(orders.start(std::move(task)));
+      }
+    }
+    if (event.kind != moa::Event::Kind::Ended) { return; }
+    orders.cancel(tasks_[(event.task->id.value + 1) % tasks_.size()]);
+    if (std::ranges::count_if(tasks_, &moa::TaskState::is_open) > 1) { return; }
+    orders.hand_over(moa::answer_alone("restless"));
   }
-  if (run.can_ask) { return moa::Ask{}; }
-  if (run.obstacle) { return *run.obstacle; }
-  return as_answer(run.texts.back());
-}
-const moa::Strategy kRestless{"restless", "", next_of_restless};
+
+ private:
+  std::vector<moa::TaskPtr> tasks_;
+};
+const moa::Strategy kRestless{"restless", "", moa::make_machine<Restless>,
+                              [](const moa::Plan&, std::size_t) {
+                                return moa::Needs{6, 2};
+                              }};
 
 /// One node and a world that does anything a driver may do.
 class Walk {
@@ -56,7 +69,7 @@ class Walk {
   /// Lets all running work end.
   void come_to_rest() {
     engine_ready();
-    for (int i = 0; i < 2000 && !at_rest(); ++i) {
+    for (int i = 0; i < 20'000 && !at_rest(); ++i) {
       if (!referee_.running().empty()) { end_job(*referee_.running().begin()); }
       if (!referee_.open_calls().empty()) { end_call(referee_.open_calls().begin()->first); }
       if (rng_.below(4) == 0) { wake(); }
@@ -123,6 +136,8 @@ class Walk {
     plan.fan_out = static_cast<std::uint32_t>(rng_.below(5));
     plan.layer_deadline = std::chrono::milliseconds(1 + rng_.below(5000));
     if (rng_.below(2) == 0) { plan.deadline = std::chrono::milliseconds(rng_.below(5000)); }
+    plan.samples = static_cast<std::uint32_t>(1 + rng_.below(9));
+    plan.aggregator = static_cast<moa::Aggregator>(rng_.below(2));
     plan.trace = static_cast<moa::TraceLevel>(rng_.below(3));
     tell(PromptSubmitted{new_request(), {{conversation_}}, plan});
   }
@@ -150,7 +165,7 @@ class Walk {
   }
   void engine_ready() {
     referee_.engine_is(true);
-    tell(EngineReady{"model", 4096});
+    tell(EngineReady{.model = "model", .context_tokens = 4096, .reads_ahead = slots_ > 1});
   }
   void engine() {
     if (rng_.below(3) != 0) { return engine_ready(); }

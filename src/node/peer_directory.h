@@ -28,6 +28,8 @@ struct PeerTraits {
   double tokens_per_s = 0;                        ///< of one generation; 0: not known
   std::uint32_t context_tokens = 0;               ///< 0: not known
   std::optional<wire::Abilities> abilities = {};  ///< empty: it announces none
+  std::uint32_t slots = 0;                        ///< 0: not known
+  double prefill_tokens_per_s = 0;                ///< 0: not known
 
   friend bool operator==(const PeerTraits&, const PeerTraits&) = default;
 };

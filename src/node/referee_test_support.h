@@ -66,6 +66,8 @@ class Referee {
   void note(const PeerMarkedDown& down) { EXPECT_GT(down.backoff, 0s); }
   void note(const IdentityChanged& changed) { EXPECT_FALSE(changed.name.empty()); }
   void note(const GossipNews& /*news*/) {}
+  void note(const TaskBegun& /*begun*/) {}
+  void note(const TaskEnded& /*ended*/) {}
 
   void check(const StartJob& start) {
     hash_.add(start.job.value);

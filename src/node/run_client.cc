@@ -18,53 +18,13 @@ int stage_of(const moa::Progress& progress) {
 
 }  // namespace
 
-void RunClient::tell_states(const moa::Run& run, Effects& out) {
-  if (!watches_ || run.shows_layer() || run.layer() == 0) { return; }
-  if (std::exchange(told_layer_, run.layer()) != run.layer()) { told_.clear(); }
-  const auto& proposals = run.trace().layers.back().proposals;
-  for (std::uint32_t seat = 0; seat < proposals.size(); ++seat) {
-    const moa::ProposalOutcome state = proposals[seat].outcome;
-    const bool is_new = seat == told_.size();
-    if (!is_new && told_[seat] == state) { continue; }
-    if (is_new) { told_.push_back(state); }
-    told_[seat] = state;
-    tell({run.layer(), seat, proposals[seat].node, state, is_new && proposals[seat].busy}, out);
-  }
-}
-
-void RunClient::tell(const moa::Progress& progress, Effects& out) {
-  if (!watches_) { return; }
+void RunClient::tell(moa::Progress progress, Effects& out) {
   // A peer cannot flood the client: its progress is passed on only if it has come further.
   const int stage = stage_of(progress);
   int& told = stages_[progress.seat];
   if (progress.prefill && stage <= told) { return; }
   told = stage;
-  out.actions.push_back(ReplyProgress{request_, progress});
-}
-
-void RunClient::tell_prefill(const moa::Run& run, std::size_t seat, prompt::Prefill prefill,
-                             Effects& out) {
-  tell({.layer = run.shows_layer() ? 0 : run.layer(),
-        .seat = static_cast<std::uint32_t>(seat),
-        .node = run.trace().layers.back().proposals[seat].node,
-        .prefill = prefill},
-       out);
-}
-
-void RunClient::send_proposal(const moa::Run& run, std::size_t seat, std::string_view text,
-                              Effects& out) const {
-  if (!watches_ || text.empty()) { return; }
-  const std::string& node = run.trace().layers.back().proposals[seat].node;
-  out.actions.push_back(ReplyProposalPiece{
-      request_, {run.layer(), static_cast<std::uint32_t>(seat), node, std::string(text)}});
-}
-
-void RunClient::begin_answer(const moa::Run& run, const std::string& node, bool busy,
-                             Effects& out) {
-  held_.clear();
-  // The first event names a writer among several; a node that answers alone sends only the second.
-  if (run.layer() > 0) { tell({.layer = 0, .node = node}, out); }
-  if (busy) { tell({.layer = 0, .node = node, .busy = true}, out); }
+  out.actions.push_back(ReplyProgress{request_, std::move(progress)});
 }
 
 void RunClient::send(prompt::Delta piece, Effects& out) {
@@ -78,10 +38,13 @@ void RunClient::finish(const moa::Run& run, moa::Answer answer, Effects& out) {
   for (prompt::Delta& piece : held_) {
     out.actions.push_back(ReplyPiece{request_, std::move(piece)});
   }
+  ReplyEnd reply{request_};
+  if (run.plan().trace != moa::TraceLevel::Off) {
+    reply.trace = run.record().trace(answer, run.asked());
+  }
   prompt::GenerationEnd& end = answer.written;
   end.finish = answer.finish;
-  ReplyEnd reply{request_, std::move(end)};
-  if (run.plan().trace != moa::TraceLevel::Off) { reply.trace = run.trace(); }
+  reply.end = std::move(end);
   out.actions.push_back(std::move(reply));
 }
 

@@ -65,7 +65,7 @@ void JobQueue::release(std::size_t bytes, std::size_t generations) {
 
 void JobQueue::push_reserved(JobId job, JobClass job_class, Instant now, std::size_t generations,
                              Line line) {
-  note_own_work(job_class, now, generations);
+  if (job_class != JobClass::Read) { note_own_work(job_class, now, generations); }
   enqueue({job, job_class, generations, 0, Entry::Place::Reserved, now, line});
 }
 
@@ -74,7 +74,10 @@ void JobQueue::note_own_work(JobClass job_class, Instant now, std::size_t genera
 }
 
 void JobQueue::enqueue(const Entry& entry) {
-  arrivals_.record(entry.since, static_cast<double>(entry.generations));
+  // Reading ahead only uses idle time, so it is no load.
+  if (entry.job_class != JobClass::Read) {
+    arrivals_.record(entry.since, static_cast<double>(entry.generations));
+  }
   waiting_.push_back(entry);
   if (entry.line == Line::Owner) { ++owners_waiting_; }
   ++waiting_by_class_[index_of(entry.job_class)];
@@ -121,7 +124,7 @@ void JobQueue::forget(const Entry& entry) {
 void JobQueue::end(JobId job, Instant now, bool completed) {
   const auto entry = find(running_, job);
   MURMUR_ASSERT(entry != running_.end());
-  if (completed) {
+  if (completed && entry->job_class != JobClass::Read) {
     const auto generations = static_cast<std::int64_t>(entry->generations);
     service_times_.record(entry->job_class, (now - entry->since) / generations);
   }

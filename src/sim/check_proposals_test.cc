@@ -103,7 +103,7 @@ TEST(CheckProposals, ObjectsToMoreProposalsThanThePlanHas) {
   many.ended(2, answer({{{proposal(1), proposal(2), proposal(3), proposal(4)}}}));
   EXPECT_EQ(many.objection(), "node-1: layer 1 has 4 proposals");
   Asked deep;
-  deep.ended(1, answer({{{proposal(1)}}, {{proposal(1)}, false, 2}, {{proposal(1)}, false, 3}}));
+  deep.ended(1, answer({{{proposal(1)}}, {{proposal(1)}, 2}, {{proposal(1)}, 3}}));
   EXPECT_EQ(deep.objection(), "node-1: a layer too many");
 }
 

@@ -82,6 +82,8 @@ void NodeDriver::observe(const node::Notice& notice) {
             gossip_->observe(gossip.news);
             admin_->observe(gossip.news);
           },
+          [](const node::TaskBegun&) {},
+          [](const node::TaskEnded&) {},
       },
       notice);
 }

@@ -158,6 +158,8 @@ struct NoticeWriter {
     out.member("notice", "identity_changed").member("name", news.name);
   }
   void operator()(const node::GossipNews&) const { out.member("notice", "gossip_news"); }
+  void operator()(const node::TaskBegun&) const { out.member("notice", "task_begun"); }
+  void operator()(const node::TaskEnded&) const { out.member("notice", "task_ended"); }
 };
 
 template <class Writer, class Items>

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/utf8.h"
+#include "moa/tuning.h"
 
 namespace murmur::moa {
 namespace {
@@ -72,14 +73,8 @@ void LoopWatch::push(std::string_view piece) {
   repeated_bytes_ = text.size() - loop_at_end(text).begin;
 }
 
-bool LoopWatch::loops() const {
-  constexpr std::size_t kLongBytes = 256;
-  return repeated_bytes_ >= kLongBytes;
-}
+bool LoopWatch::loops() const { return repeated_bytes_ >= kTuning.texts.loop_bytes; }
 
-bool LoopWatch::is_endless() const {
-  constexpr std::size_t kEndlessBytes = 1000;  // at most the tail that is kept
-  return repeated_bytes_ >= kEndlessBytes;
-}
+bool LoopWatch::is_endless() const { return repeated_bytes_ >= kTuning.texts.endless_bytes; }
 
 }  // namespace murmur::moa

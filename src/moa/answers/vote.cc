@@ -12,6 +12,7 @@
 
 #include "base/trim.h"
 #include "moa/trust/reliability.h"
+#include "moa/tuning.h"
 
 namespace murmur::moa {
 namespace {
@@ -139,7 +140,8 @@ std::optional<Verdict> weighted_vote(std::span<const Ballot> ballots, const Aske
     }
     Group& group = groups.try_emplace(std::move(said), Group{rank}).first->second;
     const bool is_new = group.models.insert(ballot.model).second;
-    group.weight += vote_weight(ballot.accuracy, asked.wanted) * (is_new ? 1 : kSameModelWeight);
+    group.weight += vote_weight(ballot.accuracy, asked.wanted) *
+                    (is_new ? 1 : kTuning.learning.same_model_weight);
     ++group.votes;
   }
   const Group* best = nullptr;

@@ -9,14 +9,12 @@
 
 namespace murmur::moa {
 
-/// Passes a text of the node's own model on to the client as it is written. A guarded gate first
+/// Passes a text on to the client as it is written. A guarded gate first
 /// holds back the beginning: most bad texts (empty, short and cut, or looping) show there, and the
 /// draft cannot replace text that was already sent. The gate also holds text back while the text
 /// repeats itself, and passes nothing more on once it loops.
 class AnswerGate {
  public:
-  static constexpr std::size_t kHeldBytes = 256;
-
   /// Holds back the first `held_bytes` bytes; 0: the gate is not guarded.
   explicit AnswerGate(std::size_t held_bytes = 0) : AnswerGate(held_bytes, held_bytes > 0) {}
   /// `is_replaceable`: there is something to answer with if the text is bad.

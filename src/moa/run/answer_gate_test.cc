@@ -4,6 +4,8 @@
 
 #include <string>
 
+#include "moa/tuning.h"
+
 namespace murmur::moa {
 namespace {
 
@@ -33,8 +35,8 @@ TEST(AnswerGate, UnguardedPassesLoopsOnButNoticesAnEndlessOne) {
 }
 
 TEST(AnswerGate, GuardedHoldsBackTheBeginning) {
-  const std::string text = prose(AnswerGate::kHeldBytes);
-  AnswerGate gate(AnswerGate::kHeldBytes);
+  const std::string text = prose(kTuning.texts.held_bytes);
+  AnswerGate gate(kTuning.texts.held_bytes);
   EXPECT_EQ(gate.push(std::string_view(text).substr(0, text.size() - 1)), "");
   EXPECT_FALSE(gate.anything_sent());
   EXPECT_EQ(gate.push(std::string_view(text).substr(text.size() - 1)), text);
@@ -43,13 +45,13 @@ TEST(AnswerGate, GuardedHoldsBackTheBeginning) {
 }
 
 TEST(AnswerGate, HoldsBackAllOfAShortText) {
-  AnswerGate gate(AnswerGate::kHeldBytes);
+  AnswerGate gate(kTuning.texts.held_bytes);
   EXPECT_EQ(gate.push("Because."), "");
   EXPECT_EQ(gate.held(), "Because.");
 }
 
 TEST(AnswerGate, SendsNothingOfALoopAtTheBeginning) {
-  AnswerGate gate(AnswerGate::kHeldBytes);
+  AnswerGate gate(kTuning.texts.held_bytes);
   std::string sent;
   for (int i = 0; i < 100; ++i) { sent += gate.push("and then "); }
   EXPECT_EQ(sent, "");
@@ -58,8 +60,8 @@ TEST(AnswerGate, SendsNothingOfALoopAtTheBeginning) {
 }
 
 TEST(AnswerGate, StopsALaterLoopWhereItShows) {
-  AnswerGate gate(AnswerGate::kHeldBytes);
-  const std::string start = prose(AnswerGate::kHeldBytes);
+  AnswerGate gate(kTuning.texts.held_bytes);
+  const std::string start = prose(kTuning.texts.held_bytes);
   std::string sent = gate.push(start);
   for (int i = 0; i < 100; ++i) { sent += gate.push("and then "); }
   EXPECT_TRUE(gate.looping());
@@ -68,8 +70,8 @@ TEST(AnswerGate, StopsALaterLoopWhereItShows) {
 }
 
 TEST(AnswerGate, SendsAnArrayOfZerosOnceItEnds) {
-  AnswerGate gate(AnswerGate::kHeldBytes);
-  std::string text = prose(AnswerGate::kHeldBytes) + " int a[] = {";
+  AnswerGate gate(kTuning.texts.held_bytes);
+  std::string text = prose(kTuning.texts.held_bytes) + " int a[] = {";
   std::string sent = gate.push(text);
   for (int i = 0; i < 64; ++i) {
     text += "0, ";
@@ -84,7 +86,7 @@ TEST(AnswerGate, SendsAnArrayOfZerosOnceItEnds) {
 TEST(AnswerGate, SendsTheTextWithoutGaps) {
   const std::string text = prose(2000);
   for (std::size_t piece = 1; piece < 700; piece += 37) {
-    AnswerGate gate(AnswerGate::kHeldBytes);
+    AnswerGate gate(kTuning.texts.held_bytes);
     std::string sent;
     for (std::size_t at = 0; at < text.size(); at += piece) {
       sent += gate.push(std::string_view(text).substr(at, piece));

@@ -16,13 +16,13 @@ Plan formed(const Strategy& strategy) {
 }
 
 TEST(FormedRun, IsWrittenByTheOwnModelWhateverTheProposalsSay) {
-  for (const Strategy* strategy : kStrategies) {
+  for (const Strategy* strategy : {&Strategy::kAuto, &Strategy::kMoa, &Strategy::kSelect}) {
     auto agreed = make_run(formed(*strategy));
     play_layer(agreed, {{"42"}, {"42"}, {"42"}});
-    EXPECT_EQ(what_next(agreed, at(1s)), "generate synthesis") << strategy->name;
+    EXPECT_EQ(agreed.act(at(1s)), "generate synthesis") << strategy->name;
     auto single = make_run(formed(*strategy));
     play_layer(single, {{kOpen}, {"", Refused}});
-    EXPECT_EQ(what_next(single, at(1s)), "generate synthesis") << strategy->name;
+    EXPECT_EQ(single.act(at(1s)), "generate synthesis") << strategy->name;
   }
 }
 
@@ -30,7 +30,7 @@ TEST(FormedRun, PassesEveryPieceOnAtOnce) {
   auto run = make_run(formed(Strategy::kAuto));
   play_layer(run, {{kOpen}, {kOther}});
   begin_text(run);
-  EXPECT_EQ(run.push_text("{", at(1s)), "{");
+  EXPECT_EQ(run.write(0, "{", at(1s)), "{");
 }
 
 TEST(FormedRun, KeepsAnEmptyOrCutAnswer) {
@@ -38,8 +38,8 @@ TEST(FormedRun, KeepsAnEmptyOrCutAnswer) {
     auto run = make_run(formed(Strategy::kAuto));
     play_layer(run, {{kOpen}, {kOther}});
     begin_text(run);
-    run.end_text({.outcome = outcome});
-    EXPECT_EQ(what_next(run, at(1s)), "synthesis: ");  // no draft replaces a tool call
+    run.end(0, {.outcome = outcome});
+    EXPECT_EQ(run.act(at(1s)), "synthesis: ");  // no draft replaces a tool call
   }
 }
 
@@ -52,7 +52,7 @@ TEST(FormedRun, FailsWhereOtherRunsUseADraft) {
   hurried.deadline = 1s;
   auto late = make_run(hurried);
   play_layer(late, {{kOpen}, {kOther}});
-  EXPECT_EQ(what_next(late, at(2s)), "deadline_exceeded");
+  EXPECT_EQ(late.act(at(2s)), "deadline_exceeded");
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <string>
 
 #include "moa/run/run_test_support.h"
+#include "moa/tuning.h"
 
 namespace murmur::moa {
 namespace {
@@ -10,49 +11,49 @@ namespace {
 using namespace test;  // NOLINT: the words of these tests
 
 /// Ends a proposal that is usable.
-void write(Run& run, std::size_t seat, Instant now) {
-  run.append(seat, kOpen, now);
+void write(TestRun& run, std::size_t seat, Instant now) {
+  run.write(seat, kOpen, now);
   run.end(seat, {}, now);
 }
 
 TEST(RunLimits, AProposalIsCutAtItsLimitWithoutSplittingACharacter) {
   auto run = make_run({});
-  run.open_layer(seats(1), at(0s));
-  run.append(1, std::string(kProposalBytesMax - 1, 'x'), at(0s));
-  ASSERT_TRUE(run.pending(1));
-  EXPECT_EQ(run.append(1, "\xc3\xa9", at(0s)), "");  // two bytes, room for one
-  EXPECT_FALSE(run.pending(1));
-  const ProposalTrace& proposal = run.trace().layers[0].proposals[1];
+  open_layer(run, 1, at(0s));
+  run.write(1, std::string(kProposalBytesMax - 1, 'x'), at(0s));
+  ASSERT_TRUE(run.state(1).is_open());
+  run.write(1, "\xc3\xa9");  // two bytes, room for one
+  EXPECT_FALSE(run.state(1).is_open());
+  const ProposalTrace& proposal = run.state(1);
   EXPECT_EQ(proposal.outcome, ProposalOutcome::TooLong);
   EXPECT_EQ(proposal.text.size(), kProposalBytesMax - 1);
 }
 
 TEST(RunLimits, AProposalMayFillItsLimitExactly) {
   auto run = make_run({});
-  run.open_layer(seats(1), at(0s));
-  run.append(1, std::string(kProposalBytesMax, 'x'), at(0s));
-  EXPECT_TRUE(run.pending(1));
-  run.append(1, "", at(0s));
-  EXPECT_TRUE(run.pending(1));
-  EXPECT_EQ(run.append(1, "y", at(0s)), "");
-  EXPECT_FALSE(run.pending(1));
+  open_layer(run, 1, at(0s));
+  run.write(1, std::string(kProposalBytesMax, 'x'), at(0s));
+  EXPECT_TRUE(run.state(1).is_open());
+  run.write(1, "", at(0s));
+  EXPECT_TRUE(run.state(1).is_open());
+  run.write(1, "y");
+  EXPECT_FALSE(run.state(1).is_open());
 }
 
 TEST(RunLimits, OnlyProposalsHaveADefaultLimit) {
   auto run = make_run({});
-  run.open_layer(seats(1), at(0s));
-  EXPECT_EQ(run.sampling_for(1).max_tokens, kProposalTokensDefault);
+  open_layer(run, 1, at(0s));
+  EXPECT_EQ(run.task(1).sampling.max_tokens, kTuning.texts.proposal_tokens);
   auto alone = make_run({.layers = 0});
   EXPECT_EQ(begin_text(alone).sampling.max_tokens, std::nullopt);
   auto named = make_run({}, {.max_tokens = 5000});
-  named.open_layer(seats(1), at(0s));
-  EXPECT_EQ(named.sampling_for(1).max_tokens, 5000U);
+  open_layer(named, 1, at(0s));
+  EXPECT_EQ(named.task(1).sampling.max_tokens, 5000U);
 }
 
 TEST(RunLimits, AProposalCutInALoopKeepsTheFirstRound) {
   auto run = make_run({});
-  run.open_layer(seats(1), at(0s));
-  for (const std::size_t seat : {0U, 1U}) { run.append(seat, times("Yes. ", 20), at(0s)); }
+  open_layer(run, 1, at(0s));
+  for (const std::size_t seat : {0U, 1U}) { run.write(seat, times("Yes. ", 20), at(0s)); }
   run.end(0, {.outcome = Cut}, at(0s));
   run.end(1, {.outcome = Done}, at(0s));  // this one ended by itself
   EXPECT_EQ(run.trace().layers[0].proposals[0].text, "Yes. ");
@@ -61,28 +62,28 @@ TEST(RunLimits, AProposalCutInALoopKeepsTheFirstRound) {
 
 TEST(RunTime, ALayerClosesAtItsDeadlineWithWhatIsThere) {
   auto run = make_run({.layer_deadline = 2s});
-  run.open_layer(seats(1), at(1s));
+  open_layer(run, 1, at(1s));
   write(run, 0, at(1s));
-  EXPECT_FALSE(run.due(at(3s) + Duration(-1)));
+  EXPECT_EQ(run.act(at(3s) + Duration(-1)), "wait");
   EXPECT_EQ(run.deadline(), at(3s));
-  EXPECT_EQ(what_next(run, at(3s)), std::string("draft: ") + kOpen);
+  EXPECT_EQ(run.act(at(3s)), std::string("draft: ") + kOpen);
   EXPECT_EQ(run.trace().layers[0].proposals[1].outcome, Late);
 }
 
 TEST(RunTime, ALayerWaitsInProportionToTheTimeOfTheOthers) {
   for (const Strategy strategy : {Strategy::kAuto, Strategy::kSelect}) {
     auto run = make_run({.strategy = strategy});
-    run.open_layer(seats(3), at(100s));
+    open_layer(run, 3, at(100s));
     write(run, 0, at(108s)), write(run, 1, at(120s)), write(run, 3, at(142s));
     EXPECT_EQ(run.deadline(), at(149s));  // three took 42 s: a sixth of that longer
-    EXPECT_FALSE(run.due(at(149s) + Duration(-1)));
-    EXPECT_TRUE(run.due(at(149s)));
+    EXPECT_EQ(run.act(at(149s) + Duration(-1)), "wait");
+    EXPECT_NE(run.act(at(149s)), "wait");
   }
 }
 
 TEST(RunTime, ALayerWaitsLongerWhileFewProposalsAreThere) {
   auto run = make_run({.layer_deadline = 1h});
-  run.open_layer(seats(3), at(0s));
+  open_layer(run, 3, at(0s));
   write(run, 0, at(40s));
   EXPECT_EQ(run.deadline(), at(40s + 60s));
   write(run, 1, at(40s));
@@ -93,7 +94,7 @@ TEST(RunTime, ALayerWaitsLongerWhileFewProposalsAreThere) {
 
 TEST(RunTime, AnInstantAnswerDoesNotCutOffTheOthers) {
   auto run = make_run({});
-  run.open_layer(seats(3), at(0s));
+  open_layer(run, 3, at(0s));
   write(run, 0, at(100ms));
   EXPECT_EQ(run.deadline(), at(90s));
   write(run, 1, at(200ms));
@@ -104,25 +105,25 @@ TEST(RunTime, AnInstantAnswerDoesNotCutOffTheOthers) {
 
 TEST(RunTime, ThePapersPlanWaitsForAllProposals) {
   auto run = make_run({.strategy = Strategy::kMoa, .layer_deadline = 1h});
-  run.open_layer(seats(3), at(0s));
+  open_layer(run, 3, at(0s));
   write(run, 0, at(1s)), write(run, 1, at(1s)), write(run, 2, at(1s));
   EXPECT_EQ(run.deadline(), at(1h));
 }
 
 TEST(RunTime, AnyPlanWaitsForAllProposalsIfItsClientWantsThat) {
   auto run = make_run({.layer_deadline = 1h, .wait_for_all = true});
-  run.open_layer(seats(3), at(0s));
+  open_layer(run, 3, at(0s));
   write(run, 0, at(1s)), write(run, 1, at(1s)), write(run, 2, at(1s));
   EXPECT_EQ(run.deadline(), at(1h));
 }
 
 TEST(RunTime, ALateProposalIsRecordedAsFarAsItCame) {
   auto run = make_run({});
-  run.open_layer(seats(2), at(0s));
+  open_layer(run, 2, at(0s));
   write(run, 0, at(1s));
-  run.append(1, "It began, and then", at(1s));
-  run.close_layer();
-  const auto& proposals = run.trace().layers[0].proposals;
+  run.write(1, "It began, and then", at(1s));
+  run.act(at(1h));
+  const auto proposals = run.trace().layers[0].proposals;
   EXPECT_EQ(proposals[1].outcome, Late);
   EXPECT_EQ(proposals[1].detail, "still being written when its layer closed");
   EXPECT_EQ(proposals[2].outcome, Late);
@@ -130,36 +131,36 @@ TEST(RunTime, ALateProposalIsRecordedAsFarAsItCame) {
 }
 
 TEST(RunTime, EachLayerGetsAnEqualShareOfWhatIsLeftOfTheDeadline) {
-  auto run = make_run({.layers = 2, .deadline = 9s});
-  run.open_layer(seats(1), at(0s));
+  auto run = make_run({.strategy = Strategy::kSelect, .layers = 2, .deadline = 9s});
+  open_layer(run, 1, at(0s));
   write(run, 0, at(0s));
   EXPECT_EQ(run.deadline(), at(3s));
   write(run, 1, at(0s));
-  run.open_layer(seats(1), at(1s));
+  open_layer(run, 1, at(1s));
   write(run, 0, at(1s));
   EXPECT_EQ(run.deadline(), at(5s));  // half of the eight seconds that are left
 }
 
 TEST(RunTime, WithoutAnyProposalALayerMayTakeTheWholeDeadline) {
   auto run = make_run({.deadline = 10s});
-  run.open_layer(seats(1), at(0s));
-  EXPECT_EQ(run.time_left(at(0s)), 5s);  // peers are asked for the layer's share
-  EXPECT_FALSE(run.due(at(9s)));
+  open_layer(run, 1, at(0s));
+  EXPECT_EQ(run.time_left, 5s);  // peers are asked for the layer's share
+  EXPECT_EQ(run.act(at(9s)), "wait");
   EXPECT_EQ(run.deadline(), at(10s));
-  EXPECT_EQ(what_next(run, at(10s)), "deadline_exceeded");
+  EXPECT_EQ(run.act(at(10s)), "deadline_exceeded");
 }
 
 TEST(RunTime, ASlowOwnModelGetsAllTheTimeItNeedsWhileThereIsNothingElse) {
   auto run = make_run({.layer_deadline = 120s});
-  run.open_layer(seats(1), at(0s));
+  open_layer(run, 1, at(0s));
   EXPECT_EQ(run.deadline(), Instant::never());
   write(run, 0, at(150s));
-  EXPECT_EQ(what_next(run, at(150s)), std::string("draft: ") + kOpen);
+  EXPECT_EQ(run.act(at(150s)), std::string("draft: ") + kOpen);
 }
 
 TEST(RunTime, WhereTheOwnModelFailedPeersHaveTheLayerDeadline) {
   auto run = make_run({.layer_deadline = 120s});
-  run.open_layer(seats(1), at(0s));
+  open_layer(run, 1, at(0s));
   run.end(0, {.outcome = EngineFailed}, at(1s));
   EXPECT_EQ(run.deadline(), at(120s));
 }
@@ -167,69 +168,67 @@ TEST(RunTime, WhereTheOwnModelFailedPeersHaveTheLayerDeadline) {
 TEST(RunTime, ASynthesisWithoutADraftGetsAllTheTimeItNeeds) {
   auto alone = make_run({.layers = 0, .layer_deadline = 2s});
   begin_text(alone);
-  alone.text_started(at(0s));
+  alone.start(0, at(0s));
   EXPECT_EQ(alone.deadline(), Instant::never());
 
   auto paper = make_run({.strategy = Strategy::kMoa, .layer_deadline = 2s});
   play_layer(paper, {{kOpen}, {kOther}});
   begin_text(paper);
-  paper.text_started(at(0s));
+  paper.start(0, at(0s));
   EXPECT_EQ(paper.deadline(), Instant::never());
 
   auto sent = make_run({.layer_deadline = 2s});
   play_layer(sent, {{kOpen}, {kOther}});
   begin_text(sent);
-  sent.text_started(at(0s));
+  sent.start(0, at(0s));
   EXPECT_EQ(sent.deadline(), at(2s));
   std::string words;
   for (int i = 0; i < 100; ++i) { words += std::to_string(i) + " "; }
-  ASSERT_NE(sent.push_text(words, at(1s)), "");  // a draft cannot take its place any more
+  ASSERT_NE(sent.write(0, words, at(1s)), "");  // a draft cannot take its place any more
   EXPECT_EQ(sent.deadline(), Instant::never());
 }
 
 TEST(RunTime, ALayerThatStallsLeavesTimeToAggregateTheOneBeforeIt) {
   auto run = make_run({.strategy = Strategy::kMoa, .layers = 2, .deadline = 9s});
   play_layer(run, {{kOpen}, {kOther}}, at(0s));
-  run.open_layer(seats(1), at(1s));
+  open_layer(run, 1, at(1s));
   EXPECT_EQ(run.deadline(), at(5s));
-  EXPECT_EQ(what_next(run, at(5s)), "generate synthesis");
+  EXPECT_EQ(run.act(at(5s)), "generate synthesis");
 }
 
 TEST(RunTime, NoLayerOpensAfterTheDeadline) {
   auto run = make_run({.layers = 3, .deadline = 5s});
   play_layer(run, {{kOpen}, {kOther}});
-  EXPECT_EQ(what_next(run, at(4s)), "ask");
-  EXPECT_EQ(what_next(run, at(5s)), std::string("draft: ") + kOpen);
+  EXPECT_EQ(run.act(at(5s)), std::string("draft: ") + kOpen);
 }
 
 TEST(RunTime, ASynthesisDoesNotTimeOutWhileItIsQueued) {
   auto run = make_run({.layer_deadline = 2s});
   play_layer(run, {{kOpen}, {kOther}});
   begin_text(run);
-  EXPECT_FALSE(run.due(at(1h)));
-  run.text_started(at(1h));
-  EXPECT_TRUE(run.due(at(1h + 2s)));
+  EXPECT_EQ(run.act(at(1h)), "wait");
+  run.start(0, at(1h));
+  EXPECT_NE(run.act(at(1h + 2s)), "wait");
 }
 
 TEST(RunTime, EveryTokenOfASynthesisExtendsItsTimeUpToTheDeadline) {
   auto run = make_run({.deadline = 10s, .layer_deadline = 4s});
   play_layer(run, {{kOpen}, {kOther}});
   begin_text(run);
-  run.text_started(at(0s));
+  run.start(0, at(0s));
   EXPECT_EQ(run.deadline(), at(4s));
-  (void)run.push_text("a", at(3s));
+  run.write(0, "a", at(3s));
   EXPECT_EQ(run.deadline(), at(7s));
-  (void)run.push_text("b", at(7s) + Duration(-1));
+  run.write(0, "b", at(7s) + Duration(-1));
   EXPECT_EQ(run.deadline(), at(10s));
-  EXPECT_TRUE(run.due(at(10s)));
+  EXPECT_NE(run.act(at(10s)), "wait");
 }
 
 TEST(RunTime, ADeadlineOfZeroEndsAtOnce) {
   auto run = make_run({.deadline = 0s});
-  ASSERT_EQ(what_next(run, at(0s)), "ask");
-  run.open_layer(seats(1), at(0s));
-  EXPECT_GT(run.time_left(at(0s)), 0s);  // a peer needs some time
-  EXPECT_TRUE(run.due(at(0s)));
+  open_layer(run, 1, at(0s));
+  EXPECT_GT(run.time_left, 0s);  // a peer needs some time
+  EXPECT_NE(run.act(at(0s)), "wait");
 }
 
 }  // namespace

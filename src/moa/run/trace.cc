@@ -1,7 +1,5 @@
 #include "moa/run/trace.h"
 
-#include <algorithm>
-
 #include "moa/run/plan.h"
 
 namespace murmur::moa {
@@ -68,16 +66,6 @@ bool is_usable(const ProposalTrace& proposal) {
     case ProposalOutcome::TooLong: return true;
     default: return false;
   }
-}
-
-std::size_t usable_count(const LayerTrace& layer) {
-  return static_cast<std::size_t>(
-      std::count_if(layer.proposals.begin(), layer.proposals.end(), is_usable));
-}
-
-std::size_t pending_count(const LayerTrace& layer) {
-  return static_cast<std::size_t>(
-      std::ranges::count(layer.proposals, ProposalOutcome::Pending, &ProposalTrace::outcome));
 }
 
 }  // namespace murmur::moa

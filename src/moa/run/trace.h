@@ -8,11 +8,15 @@
 #include <string_view>
 #include <vector>
 
+#include "base/byte_count.h"
 #include "base/failure.h"
 #include "base/ids.h"
 #include "prompt/generation.h"
 
 namespace murmur::moa {
+
+using TaskId = StrongId<struct TaskTag>;  ///< a generation that a strategy wants; unique in a run
+using AttemptId = StrongId<struct AttemptTag>;  ///< one task on one member; likewise
 
 /// How a proposal ended. Done, Cut and TooLong leave text that the next step may use.
 enum class ProposalOutcome {
@@ -76,10 +80,9 @@ struct ProposalTrace : GenerationTrace {
   bool busy = false;            ///< it had no free slot, and has shown no work on the answer since
 };
 
-/// Proposals in their recorded order, which is the order in which the next prompt holds them.
+/// Proposals in their recorded order: the order in which they were asked for.
 struct LayerTrace {
   std::vector<ProposalTrace> proposals;
-  bool again = false;       ///< its proposals join those of the layer before
   std::uint32_t depth = 1;  ///< 1: its proposers saw no other proposals
 };
 
@@ -87,7 +90,7 @@ struct LayerTrace {
 enum class AnswerPath {
   Alone,      ///< the node's own model only: M = 0, or no other node is up
   Vote,       ///< final answers agreed, or whole texts
-  Synthesis,  ///< the node's own model aggregated
+  Synthesis,  ///< a model joined the proposals
   Selection,  ///< the node's own model named the best proposal
   Draft,      ///< a proposal as it is, the origin's own if it has one
   Strongest,  ///< the text of the most reliable member
@@ -103,13 +106,14 @@ struct RunTrace {
   AnswerPath path = AnswerPath::Alone;
   std::string reason;  ///< why this path, in words
   std::vector<LayerTrace> layers;
-  std::vector<GenerationTrace> aggregations;  ///< our model's texts after the layers
-  std::string begun_by = {};  ///< the member that began the answer and failed; else empty
+  std::vector<ProposalTrace> aggregations;  ///< texts that join or judge the proposals
+  std::string begun_by = {};         ///< the member that began the answer and failed; else empty
+  std::uint64_t omitted = 0;         ///< generations of a long run that are not listed here
+  prompt::Usage omitted_usage = {};  ///< their tokens
+  ByteCount omitted_traffic = {};
 };
 
 /// Returns whether the proposal left text that the next step may use.
 [[nodiscard]] bool is_usable(const ProposalTrace& proposal);
-[[nodiscard]] std::size_t usable_count(const LayerTrace& layer);
-[[nodiscard]] std::size_t pending_count(const LayerTrace& layer);
 
 }  // namespace murmur::moa

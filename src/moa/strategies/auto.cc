@@ -2,141 +2,42 @@
 #include <cstdint>
 #include <functional>
 #include <iterator>
-#include <string_view>
 #include <utility>
 #include <vector>
 
-#include "base/trim.h"
-#include "moa/answers/repetition.h"
-#include "moa/answers/vote.h"
-#include "moa/run/plan.h"
-#include "moa/run/strategy.h"
-#include "moa/trust/dawid_skene.h"
+#include "base/rng.h"
+#include "moa/answers/final_answer.h"
+#include "moa/helpers/candidates.h"
+#include "moa/helpers/layer.h"
+#include "moa/helpers/layers.h"
+#include "moa/helpers/proposals.h"
+#include "moa/helpers/relay.h"
+#include "moa/run/machine.h"
+#include "moa/strategies/trained_auto.h"
 #include "moa/trust/exploration.h"
-#include "prompt/token_estimate.h"
+#include "moa/tuning.h"
 
 namespace murmur::moa {
 namespace {
 
-// --- If this node's model was trained to aggregate
-
-/// Returns the answer on which the proposals agree, if they do.
-std::optional<Answer> winner_of_vote(const RunView& run) {
-  std::vector<std::string_view> answers;
-  for (const ProposalTrace* voter : run.proposals) {
-    // A proposal that was cut has no final answer, however short it is.
-    const bool complete = voter->outcome == ProposalOutcome::Done;
-    answers.push_back(complete ? std::string_view(voter->text) : std::string_view());
-  }
-  const auto result = plurality(answers, run.asked);
-  if (!result) { return std::nullopt; }
-  return as_answer(
-      *run.proposals[result->winner], AnswerPath::Vote,
-      std::to_string(result->votes) + " of " + std::to_string(answers.size()) + " answers agree");
-}
-
-/// Returns what is wrong with a synthesis, or an empty text if it is good.
-std::string fault_of(const OwnText& synthesis) {
-  if (synthesis.gate.looping()) { return "the synthesis repeated itself"; }
-  if (synthesis.outcome == ProposalOutcome::Late) { return "the synthesis took too long"; }
-  if (synthesis.failure) { return "the synthesis failed: " + synthesis.failure->message; }
-  if (trimmed(synthesis.gate.text()).empty()) { return "the synthesis was empty"; }
-  if (synthesis.outcome == ProposalOutcome::Cut) { return "the synthesis was cut"; }
-  return {};
-}
-
-/// Returns the synthesis or, if that is bad and the client has seen nothing of it, the draft.
-Step synthesis_or_draft(const RunView& run, const OwnText& synthesis) {
-  const std::string fault = fault_of(synthesis);
-  if (!fault.empty() && !synthesis.gate.anything_sent()) {
-    Answer draft = as_answer(*run.draft, AnswerPath::Draft, fault);
-    const bool only_cut =
-        synthesis.outcome == ProposalOutcome::Cut && !trimmed(synthesis.gate.text()).empty();
-    const bool no_better = only_cut && draft.finish == prompt::FinishReason::Length;
-    if (!no_better) { return draft; }
-  }
-  if (synthesis.gate.looping()) {  // the client keeps what it has seen, but not the loop
-    return Answer{{}, AnswerPath::Synthesis, fault, prompt::FinishReason::Length, synthesis.trace};
-  }
-  return as_answer(synthesis);
-}
-
-Step vote_or_synthesise(const RunView& run) {
-  if (!run.texts.empty()) { return synthesis_or_draft(run, run.texts.back()); }
-  if (auto winner = winner_of_vote(run)) { return *std::move(winner); }
-  if (run.can_ask) { return Ask{}; }
-  if (run.obstacle) { return as_answer(*run.draft, AnswerPath::Draft, run.obstacle->message); }
-  if (run.proposals.size() == 1) {
-    return as_answer(*run.proposals.front(), AnswerPath::Draft, "there was only one proposal");
-  }
-  return Generate{AnswerPath::Synthesis,
-                  "the answers are open-ended or do not agree",
-                  {run.conversation, texts_of(run.proposals), prompt::ProposalUse::Aggregate},
-                  run.sampling,
-                  run.plan.streams ? AnswerGate::kHeldBytes : SIZE_MAX};
-}
-
-// --- Otherwise
-
-/// Returns the kind of question for the choice of members. Answers with tool calls or in a grammar
-/// can't be compared.
-Wanted kind_of(const RunView& run) { return run.plan.formed ? Wanted::Anything : run.asked.wanted; }
+/// Chosen members write the answer themselves. A little time stays to deliver it.
+constexpr Layer::Rules kNearlyAllTime{.parts = 19, .of = 20};
 
 std::string why_this_one(const std::string& name, Wanted kind) {
   return name + " is the best choice for " + std::string(in_words(kind));
 }
 
-/// This node's model answers as if it was alone.
-Generate by_own_model(const RunView& run, std::string reason) {
-  return {AnswerPath::Alone, std::move(reason), {run.conversation}, run.sampling};
-}
-
-/// Removes members, unless that would leave none.
-void keep_if_any(std::vector<Member>& members, const std::function<bool(const Member&)>& fits) {
-  if (!std::ranges::any_of(members, fits)) { return; }
-  std::erase_if(members, [&](const Member& member) { return !fits(member); });
-}
-
-/// Returns the members as this run has to see them: without those that would answer too late, or
-/// whose context has no room for the conversation and an answer.
-std::vector<Member> members_for(const RunView& run) {
-  constexpr std::size_t kAnswerTokens = 200;
-  constexpr std::size_t kAnswerTokensMax = 1000;  // many clients ask for more than they need
-  std::vector<Member> members = run.resources.members;
-  const std::size_t tokens =
-      prompt::estimated_tokens(*run.conversation) +
-      std::min<std::size_t>(run.sampling.max_tokens.value_or(kAnswerTokens), kAnswerTokensMax);
-  keep_if_any(members, [&](const Member& member) {
-    return member.context_tokens == 0 || member.context_tokens >= tokens;
-  });
-  if (run.plan.deadline && !members.empty()) {
-    const double fastest = std::ranges::min_element(members, {}, &Member::seconds)->seconds;
-    const double most = std::max(to_seconds(*run.plan.deadline), fastest);
-    std::erase_if(members, [&](const Member& member) { return member.seconds > most; });
-  }
-  for (Member& member : members) {
-    if (run.plan.wait_for_all) { member.seconds = 1; }
-    if (!run.plan.formed) { continue; }
-    // Nothing shows how well a model calls tools, so its size has to. But sizes are only claimed:
-    // who is often wrong elsewhere is not believed.
-    Skill& skill = member.skills[kind_of(run)];
-    const double expected = expected_accuracy(member.parameters);
-    const bool is_known = skill.checked >= kPriorAnswers || !is_believed(member.credibility);
-    skill = {is_known ? std::min(expected, skill.accuracy) : expected};
-  }
-  return members;
-}
-
 /// Says why a member answers alone. If another one knows more, that is what the user wonders about.
-std::string why_alone(const RunView& run, const Member& chosen,
+/// `members` are the candidates among those that are `able`.
+std::string why_alone(const RunView& run, const Member& chosen, const std::vector<Member>& able,
                       const std::vector<Member>& members) {
-  constexpr double kNoticeablyMore = 0.02;
-  if (!run.first_asked.empty()) { return std::string(run.first_asked) + " gave no answer"; }
-  if (run.resources.needs_own_model) { return "only the asked node writes several answers (n)"; }
-  if (run.resources.members.size() == 1) { return "no other node can be asked"; }
+  if (run.cluster.own_model().is_needed) {
+    return "only the asked node writes several answers (n)";
+  }
+  if (able.size() == 1) { return "no other node can be asked"; }
   const auto accuracy = [&](const Member& it) { return it.skills[kind_of(run)].accuracy; };
-  const Member& strongest = *std::ranges::max_element(run.resources.members, {}, accuracy);
-  if (!run.plan.formed && accuracy(strongest) > accuracy(chosen) + kNoticeablyMore) {
+  const Member& strongest = *std::ranges::max_element(able, {}, accuracy);
+  if (!run.plan.formed && accuracy(strongest) > accuracy(chosen) + kTuning.choice.noticeably_more) {
     const std::string but = strongest.name + " knows more, but ";
     const bool fits = std::ranges::count(members, strongest.node, &Member::node) > 0;
     const bool is_slower = strongest.seconds > chosen.seconds;
@@ -151,16 +52,16 @@ std::string why_alone(const RunView& run, const Member& chosen,
 
 /// Returns how long a member that answers alone may show no sign of work. A client in a hurry gets
 /// the answer of an idle member in time, even if the news that the first one is busy has not come.
-Duration start_limit(const RunView& run, const Member& chosen, const std::vector<Member>& members) {
-  constexpr Duration kFastWaitMax = std::chrono::seconds(10);
+Duration start_limit(const RunView& run, const Member& chosen, const std::vector<Member>& able,
+                     const std::vector<Member>& members) {
   if (run.plan.wait_for_all) { return Duration::max(); }
   const Effort effort = run.plan.strategy.effort;
   Duration limit = worth_waiting(chosen, members, kind_of(run), effort);
-  const bool has_substitute = std::ranges::any_of(run.resources.members, [&](const Member& it) {
+  const bool has_substitute = std::ranges::any_of(able, [&](const Member& it) {
     return it.node != chosen.node && !it.busy && is_believed(it.credibility);
   });
   if (!has_substitute) { return limit; }
-  if (effort == Effort::Fast) { limit = std::min(limit, kFastWaitMax); }
+  if (effort == Effort::Fast) { limit = std::min(limit, kTuning.waiting.fast_max); }
   if (run.plan.deadline) { limit = std::min(limit, *run.plan.deadline / 2); }
   return limit;
 }
@@ -178,120 +79,229 @@ std::vector<NodeId> learners_among(const RunView& run, const std::vector<Member>
   return learners;
 }
 
-/// Asks the members that are worth it.
-Step ask_members(const RunView& run) {
-  const Wanted kind = kind_of(run);
-  const std::vector<Member> members = members_for(run);
-  const bool checks = should_compare(members, kind, run.plan.fan_out, run.chance);
-  std::vector<std::size_t> panel =
-      choose_panel(members, kind, run.plan.fan_out, run.plan.strategy.effort, checks);
-  // A member began the answer and failed; the client has seen its text, so the next one continues.
-  const bool is_begun = run.shown != nullptr && !run.shown->text().empty();
-  if (panel.empty()) {
-    if (is_begun) { return Failure{FailureKind::NoProposals, "nobody can continue the answer"}; }
-    return by_own_model(run, "no other node can be asked");
-  }
-  if (is_begun) { panel.resize(1); }
-  const Member& first = members[panel.front()];
-  if (panel.size() == 1 && first.own && !is_begun) {
-    return by_own_model(run, why_alone(run, first, members));
-  }
-  // To learn, it waits for all; but not if the client is in a hurry.
-  const bool is_urgent = run.plan.strategy.effort == Effort::Fast || run.plan.deadline;
-  Ask ask{.shown = panel.size() == 1,
-          .decides_early = !run.plan.wait_for_all && (!checks || is_urgent)};
-  for (const std::size_t i : panel) { ask.members.push_back(members[i]); }
-  if (checks) { ask.learners = learners_among(run, ask.members); }
-  if (ask.shown) {
-    ask.reason = why_alone(run, first, members);
-    ask.starts_within = start_limit(run, first, members);
-  }
-  return ask;
-}
-
-/// Returns the only proposal; the client has seen most of it.
-Answer rest_of_shown(const RunView& run) {
-  const ProposalTrace& proposal = *run.proposals.front();
-  Answer answer = as_answer(proposal, AnswerPath::Strongest, std::string(run.why_shown));
-  const std::string& text = run.shown->text();
-  const bool loops = run.shown->looping();
-  if (loops) { answer.finish = prompt::FinishReason::Length; }
-  const std::string held = run.shown->held();
-  answer.text = loops && run.shown->anything_sent() ? "" : std::string(without_loop(held));
-  // Another member may have written the beginning.
-  const std::size_t before = text.size() - std::min(text.size(), proposal.text.size());
-  answer.written.usage.completion_tokens += static_cast<std::uint32_t>(prompt::tokens_in(before));
-  return answer;
-}
-
 /// Returns whether more samples can settle a vote in which no two answers agree.
-bool is_worth_asking_again(const RunView& run, const std::vector<const ProposalTrace*>& voters) {
-  const auto readable = std::ranges::count_if(voters, [&](const ProposalTrace* voter) {
+bool is_worth_asking_again(const RunView& run, const std::vector<TaskPtr>& voters) {
+  const auto readable = std::ranges::count_if(voters, [&](const TaskPtr& voter) {
     return voter->outcome == ProposalOutcome::Done && final_answer(voter->text, run.asked);
   });
   const bool samples_differ = run.sampling.temperature != 0.0;
-  return run.can_ask_again && run.plan.strategy.effort != Effort::Fast &&
+  return !run.obstacle() && run.plan.strategy.effort != Effort::Fast &&
          run.asked.wanted != Wanted::Anything && readable > 1 && samples_differ;
 }
 
-/// Has the two best voters answer once more. A model that is right more often than not repeats its
-/// right answers, but rarely a slip.
-Ask ask_again(const RunView& run, const std::vector<const ProposalTrace*>& voters) {
-  Ask ask{.members = run.resources.members, .again = true};
-  std::erase_if(ask.members, [&](const Member& member) {
+/// Returns the best voters, who answer once more. A model that is right more often than not repeats
+/// its right answers, but rarely a slip.
+std::vector<Member> best_voters(std::vector<Member> able, const std::vector<TaskPtr>& voters,
+                                Wanted kind) {
+  std::erase_if(able, [&](const Member& member) {
     return std::ranges::count(voters, member.node, &ProposalTrace::proposer) == 0;
   });
-  std::ranges::stable_sort(ask.members, std::greater(), [&](const Member& member) {
-    return member.skills[run.asked.wanted].accuracy;
-  });
-  ask.members.resize(std::min(ask.members.size(), kAskedAgainMax));
-  return ask;
+  std::ranges::stable_sort(able, std::greater(),
+                           [&](const Member& member) { return member.skills[kind].accuracy; });
+  able.resize(std::min(able.size(), kTuning.choice.asked_again_max));
+  return able;
 }
 
 /// Returns the proposals of the members that vote. If none of those has answered, all count.
-std::vector<const ProposalTrace*> proposals_that_count(const RunView& run) {
-  std::vector<const ProposalTrace*> counted;
-  std::ranges::copy_if(run.proposals, std::back_inserter(counted), &ProposalTrace::votes);
-  return counted.empty() ? run.proposals : counted;
+std::vector<TaskPtr> proposals_that_count(const std::vector<TaskPtr>& proposals) {
+  std::vector<TaskPtr> counted;
+  std::ranges::copy_if(proposals, std::back_inserter(counted), &ProposalTrace::votes);
+  return counted.empty() ? proposals : counted;
 }
 
-/// Returns the answer that has the most weight behind it, or asks again if no two agree.
-Step winner(const RunView& run) {
-  const auto proposals = proposals_that_count(run);
-  const auto verdict = verdict_of(proposals, run.asked);
-  const bool differ = proposals.size() > 1 && (!verdict || verdict->votes < 2);
-  if (differ && is_worth_asking_again(run, proposals)) {
-    if (Ask ask = ask_again(run, proposals); !ask.members.empty()) { return ask; }
-  }
+/// Returns the answer that has the most weight behind it. `asked` counts voters and learners.
+Answer winner(const std::vector<TaskPtr>& voters, const std::optional<Verdict>& verdict,
+              std::size_t asked, Wanted kind) {
   if (verdict && verdict->votes > 1) {
-    return as_answer(*proposals[verdict->winner], AnswerPath::Vote,
-                     std::to_string(verdict->votes) + " of " + std::to_string(proposals.size()) +
-                         " answers agree");
+    return as_answer(
+        *voters[verdict->winner], AnswerPath::Vote,
+        std::to_string(verdict->votes) + " of " + std::to_string(voters.size()) + " answers agree");
   }
-  const auto strongest = std::ranges::max_element(proposals, {}, &ProposalTrace::accuracy);
-  const ProposalTrace& chosen = verdict ? *proposals[verdict->winner] : **strongest;
-  std::string reason = why_this_one(chosen.node, run.asked.wanted);
-  if (differ) {
+  const auto strongest = std::ranges::max_element(voters, {}, &ProposalTrace::accuracy);
+  const TaskState& chosen = verdict ? *voters[verdict->winner] : **strongest;
+  std::string reason = why_this_one(chosen.node, kind);
+  if (voters.size() > 1) {
     reason.insert(0, "the answers differ, and ");
-  } else if (proposals.size() < run.proposals.size()) {
+  } else if (asked > 1) {
     reason += "; the others were asked to learn how reliable they are";
   }
   return as_answer(chosen, AnswerPath::Strongest, std::move(reason));
 }
 
-Step next_of_auto(const RunView& run) {
-  if (run.resources.aggregates) { return vote_or_synthesise(run); }
-  if (!run.proposals.empty()) { return run.shown != nullptr ? rest_of_shown(run) : winner(run); }
-  if (run.texts.empty()) { return ask_members(run); }
-  const OwnText& own = run.texts.back();
-  const bool is_refused = own.failure && own.failure->kind == FailureKind::BadRequest;
-  const bool can_continue =
-      !run.plan.formed || !own.has_begun || (own.failure && run.plan.can_restart());
-  if (own.is_useless() && !is_refused && can_continue && run.can_ask) {
-    Step others = ask_members(run);
-    if (std::holds_alternative<Ask>(others)) { return others; }
+/// Asks a panel that votes, or one member whose text the client watches. If that brings nothing, it
+/// asks those that are left.
+class Auto final : public Machine {
+ public:
+  void step(const RunView& run, const Event& event, Orders& orders) override {
+    if (event.kind == Event::Kind::Begun && run.cluster.own_model().aggregates) {
+      return orders.hand_over(vote_or_synthesise());
+    }
+    if (auto refusal = layers_ == 1 ? own_refusal(last_) : std::nullopt) {
+      for (const TaskPtr& task : last_) { orders.cancel(task); }
+      return orders.end(*std::move(refusal));
+    }
+    if ((panel_ && panel_->waits(run, event, orders)) || relay_.waits(run, orders)) { return; }
+    const std::vector<TaskPtr> proposals = usable_of(asked_);
+    if (proposals.empty()) { return try_others(run, orders); }
+    if (panel_) { return count_votes(run, orders, proposals); }
+    orders.end(ending_of(*relay_.writer(), AnswerPath::Strongest, why_alone_));
   }
-  return as_answer(own);
+
+ private:
+  /// Returns the members that have not failed in this run.
+  [[nodiscard]] std::vector<Member> able_members(const RunView& run, bool has_proposals) const {
+    const bool only_own = run.failed_engines.is_suspect() && !has_proposals;
+    std::vector<Member> able = run.cluster.members();
+    std::erase_if(able, [&](const Member& member) {
+      if (member.own ? own_text_ != nullptr : only_own) { return true; }
+      return std::ranges::any_of(asked_, [&](const TaskPtr& proposal) {
+        return proposal->proposer == member.node && !is_usable(*proposal);
+      });
+    });
+    return able;
+  }
+
+  /// Takes the next step while there is no usable proposal.
+  void try_others(const RunView& run, Orders& orders) {
+    const bool own_was_last = own_text_ && own_text_ == relay_.writer() && !panel_;
+    if (own_was_last && !may_replace_own_text(run)) { return end_with_own_text(orders); }
+    const std::vector<Member> able = able_members(run, false);
+    // If the own model was tried, the client hears why that failed.
+    const bool nobody_is_left = (able.empty() || run.failed_engines.ends_all()) && !own_text_;
+    if (layers_ > 0 && (nobody_is_left || !relay_.can_continue(run) || run.is_out_of_time())) {
+      return orders.end(no_proposals(asked_, last_, run.is_out_of_time()));
+    }
+    if ((layers_ == 0 || !run.obstacle()) && ask_members(run, orders, able)) { return; }
+    if (own_text_) { return end_with_own_text(orders); }
+    if (relay_.is_begun(run)) {
+      return end(orders, Failure{FailureKind::NoProposals, "nobody can continue the answer"});
+    }
+    ask_own_model(run, orders, "no other node can be asked");
+  }
+
+  [[nodiscard]] bool may_replace_own_text(const RunView& run) const {
+    const bool is_final = own_text_->failure == FailureKind::BadRequest ||
+                          own_text_->outcome == ProposalOutcome::Late;
+    return is_useless(*own_text_) && !is_final && relay_.can_continue(run);
+  }
+
+  void end_with_own_text(Orders& orders) const {
+    end(orders, ending_of(*own_text_, AnswerPath::Alone, why_own_));
+  }
+
+  void end(Orders& orders, Ending ending) const {
+    auto* failure = std::get_if<Failure>(&ending);
+    if (failure != nullptr && layers_ > 0) {
+      failure->message += "; also asked: " + outcomes_of(asked_);
+    }
+    orders.end(std::move(ending));
+  }
+
+  /// Asks the members that are worth it. Returns false if there is none.
+  bool ask_members(const RunView& run, Orders& orders, const std::vector<Member>& able) {
+    const Wanted kind = kind_of(run);
+    const Effort effort = run.plan.strategy.effort;
+    const std::vector<Member> members = candidates_among(able, run);
+    const double chance = Rng(run.draw_seed(layers_ + 1).value_or(run.id.value)).uniform01();
+    const bool checks = should_compare(members, kind, run.plan.fan_out, chance);
+    std::vector<Member> panel;
+    for (const std::size_t i : choose_panel(members, kind, run.plan.fan_out, effort, checks)) {
+      panel.push_back(members[i]);
+    }
+    if (panel.empty()) { return false; }
+    if (panel.size() > 1 && !relay_.is_begun(run)) {
+      // To learn, it waits for all; but not if the client is in a hurry.
+      const bool is_urgent = effort == Effort::Fast || run.plan.deadline;
+      Layer::Rules rules = kNearlyAllTime;
+      rules.decides_early = !run.plan.wait_for_all && (!checks || is_urgent);
+      ask_panel(run, orders, panel, checks ? learners_among(run, panel) : std::vector<NodeId>(),
+                rules);
+      return true;
+    }
+    const Member& first = panel.front();
+    const TaskPtr before = asked_.empty() ? own_text_ : asked_.front();
+    std::string reason =
+        before ? before->node + " gave no answer" : why_alone(run, first, able, members);
+    if (first.own && !relay_.is_begun(run)) {
+      ask_own_model(run, orders, std::move(reason));
+    } else {
+      why_alone_ = std::move(reason);
+      ask_one(run, orders, first, start_limit(run, first, able, members));
+    }
+    return true;
+  }
+
+  /// This node's model answers as if it was alone.
+  void ask_own_model(const RunView& run, Orders& orders, std::string reason) {
+    panel_.reset();
+    why_own_ = std::move(reason);
+    own_text_ = relay_.start(run, orders,
+                             {.prompt = {run.conversation},
+                              .sampling = run.sampling,
+                              .member = run.cluster.own(),
+                              .purpose = Purpose::Alone});
+  }
+
+  void ask_one(const RunView& run, Orders& orders, const Member& member, Duration starts_within) {
+    panel_.reset();
+    ++layers_;
+    Task task{.prompt = {run.conversation},
+              .sampling = run.sampling,
+              .member = member,
+              .due = run.now + share_of_time(run, kNearlyAllTime.parts, kNearlyAllTime.of),
+              .layer = layers_,
+              .teaches = layers_ == 1};
+    last_ = {relay_.start(run, orders, std::move(task), starts_within)};
+    asked_.push_back(last_.front());
+  }
+
+  void ask_panel(const RunView& run, Orders& orders, const std::vector<Member>& panel,
+                 const std::vector<NodeId>& learners, Layer::Rules rules) {
+    ++layers_;
+    std::vector<Task> tasks;
+    tasks.reserve(panel.size());
+    for (const Member& member : panel) {
+      tasks.push_back({.prompt = {run.conversation},
+                       .sampling = run.sampling_for(layers_, tasks.size()),
+                       .member = member,
+                       .layer = layers_,
+                       .votes = std::ranges::count(learners, member.node) == 0,
+                       .teaches = layers_ == 1});
+    }
+    last_ = panel_.emplace(run, orders, std::move(tasks), rules).tasks();
+    asked_.insert(asked_.end(), last_.begin(), last_.end());
+  }
+
+  /// Answers, or asks again if no two agree.
+  void count_votes(const RunView& run, Orders& orders, const std::vector<TaskPtr>& proposals) {
+    const std::vector<TaskPtr> voters = proposals_that_count(proposals);
+    const std::optional<Verdict> verdict = verdict_of(voters, run.asked);
+    const bool differ = voters.size() > 1 && (!verdict || verdict->votes < 2);
+    if (differ && !std::exchange(asked_again_, true) && is_worth_asking_again(run, voters)) {
+      const std::vector<Member> best =
+          best_voters(able_members(run, true), voters, run.asked.wanted);
+      Layer::Rules rules = kNearlyAllTime;
+      rules.has_fallback = true;
+      if (!best.empty()) { return ask_panel(run, orders, best, {}, rules); }
+    }
+    orders.end(winner(voters, verdict, proposals.size(), run.asked.wanted));
+  }
+
+  std::uint32_t layers_ = 0;
+  std::vector<TaskPtr> asked_;  // the proposals of all layers
+  std::vector<TaskPtr> last_;   // those of the newest
+  std::optional<Layer> panel_;  // empty while one member writes
+  bool asked_again_ = false;
+  Relay relay_;
+  std::string why_alone_;
+  TaskPtr own_text_;  // the own model's try to answer alone
+  std::string why_own_;
+};
+
+Needs needs_of_auto(const Plan& plan, std::size_t peers) {
+  Needs needs = needs_of_layers(plan, peers);
+  if (plan.fan_out > 0 && peers > 0) { needs.texts += kTuning.choice.asked_again_max; }
+  return needs;
 }
 
 }  // namespace
@@ -302,16 +312,19 @@ Step next_of_auto(const RunView& run) {
 /// synthesis.
 constinit const Strategy Strategy::kAuto{.name = "auto",
                                          .summary = "ask the members that know best",
-                                         .next = next_of_auto,
+                                         .make = make_machine<Auto>,
+                                         .needs = needs_of_auto,
                                          .chooses_members = true};
 constinit const Strategy Strategy::kFast{.name = "fast",
                                          .summary = "as auto, but a quick answer counts more",
-                                         .next = next_of_auto,
+                                         .make = make_machine<Auto>,
+                                         .needs = needs_of_auto,
                                          .chooses_members = true,
                                          .effort = Effort::Fast};
 constinit const Strategy Strategy::kBest{.name = "best",
                                          .summary = "as auto, but only a good answer counts",
-                                         .next = next_of_auto,
+                                         .make = make_machine<Auto>,
+                                         .needs = needs_of_auto,
                                          .chooses_members = true,
                                          .effort = Effort::Best};
 

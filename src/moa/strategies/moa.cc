@@ -1,17 +1,75 @@
-#include "moa/run/strategy.h"
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "moa/helpers/candidates.h"
+#include "moa/helpers/layers.h"
+#include "moa/helpers/read_ahead.h"
+#include "moa/helpers/synthesis.h"
+#include "moa/run/machine.h"
+#include "moa/tuning.h"
 
 namespace murmur::moa {
 namespace {
 
-Step next_of_moa(const RunView& run) {
-  if (run.can_ask) { return Ask{}; }
-  return synthesis(run, "the plan always synthesises");
+/// Returns the strongest members, without those that have just failed in `layer`.
+std::vector<Member> strongest_after(const std::vector<TaskPtr>& layer, const RunView& run) {
+  std::vector<Member> members = run.cluster.members();
+  std::erase_if(members, [&](const Member& member) {
+    return std::ranges::any_of(layer, [&](const TaskPtr& proposal) {
+      return proposal->proposer == member.node && !proposal->is_open() && !is_usable(*proposal);
+    });
+  });
+  return best_of(candidates_among(std::move(members), run), run, Effort::Best,
+                 kTuning.joining.writers_max);
 }
+
+class Moa final : public Machine {
+ public:
+  void step(const RunView& run, const Event& event, Orders& orders) override {
+    if (layers_.waits(run, event, orders)) {
+      if (reads_ahead_) { read_ahead_.step(run, layers_.newest(), orders); }
+      return;
+    }
+    if (layers_.can_open(run)) {
+      reads_ahead_ = layers_.count() + 1 == run.plan.layers && will_read_ahead(run);
+      return layers_.open(run, orders, reads_ahead_);
+    }
+    std::vector<TaskPtr> proposals = read_ahead_.in_order(layers_.proposals());
+    if (run.plan.aggregator == Aggregator::Strongest) {
+      return orders.hand_over(answer_by({std::move(proposals), "the strongest member synthesises",
+                                         strongest_after(layers_.newest(), run)}));
+    }
+    orders.hand_over(run.plan.formed
+                         ? answer_in_form(std::move(proposals))
+                         : answer_by({std::move(proposals), "the plan always synthesises"}));
+  }
+
+ private:
+  /// The tools of a form stand before the proposals in a prompt, and only the answer gets them.
+  static bool will_read_ahead(const RunView& run) {
+    if (!run.plan.read_ahead || run.plan.formed || !run.cluster.own_model().can_read_ahead) {
+      return false;
+    }
+    if (run.plan.aggregator == Aggregator::Own) { return true; }
+    const std::vector<Member> strongest = strongest_after({}, run);
+    return !strongest.empty() && strongest.front().own;
+  }
+
+  Layers layers_;
+  ReadAhead read_ahead_;
+  bool reads_ahead_ = false;
+};
 
 }  // namespace
 
-/// Algorithm 1 of the paper: all layers, then a synthesis.
-constinit const Strategy Strategy::kMoa{
-    .name = "moa", .summary = "always synthesise", .next = next_of_moa, .as_in_paper = true};
+/// Algorithm 1 of the paper: all layers, then a synthesis. With Aggregator::Strongest it is the MoA
+/// of Together AI (Wang et al. 2024), in which the best model aggregates.
+constinit const Strategy Strategy::kMoa{.name = "moa",
+                                        .summary = "always synthesise",
+                                        .make = make_machine<Moa>,
+                                        .needs = needs_of_layers,
+                                        .as_in_paper = true,
+                                        .takes_aggregator = true};
 
 }  // namespace murmur::moa

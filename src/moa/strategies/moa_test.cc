@@ -25,7 +25,7 @@ TEST(MoaStrategy, AlwaysSynthesises) {
   for (const MoaCase& c : cases) {
     auto run = make_run({.strategy = Strategy::kMoa});
     play_layer(run, c.proposals);
-    EXPECT_EQ(what_next(run, at(1s)), c.expected) << c.name;
+    EXPECT_EQ(run.act(at(1s)), c.expected) << c.name;
   }
 }
 
@@ -46,13 +46,45 @@ TEST(MoaStrategy, HasNoDraft) {
 TEST(MoaStrategy, FailsAfterTheDeadline) {
   auto run = make_run({.strategy = Strategy::kMoa, .deadline = 5s});
   play_layer(run, {{kOpen}, {kOther}});
-  EXPECT_EQ(what_next(run, at(5s)), "deadline_exceeded");
+  EXPECT_EQ(run.act(at(5s)), "deadline_exceeded");
 }
 
 TEST(MoaStrategy, OpensAllLayersEvenIfAnswersAgree) {
   auto run = make_run({.strategy = Strategy::kMoa, .layers = 2});
   play_layer(run, {{"42"}, {"42"}});
-  EXPECT_EQ(what_next(run, at(1s)), "ask");
+  EXPECT_EQ(run.act(at(1s)), "ask");
+}
+
+/// Returns a run with the strongest aggregator, whose layer is written by node-1 to node-3.
+TestRun after_layer_for_strongest(const std::vector<ProposalOutcome>& outcomes) {
+  TestRun run({.strategy = Strategy::kMoa, .aggregator = Aggregator::Strongest});
+  run.cluster.all = members_with({0.3, 0.5, 0.7});
+  run.act(at(0s));
+  for (std::size_t seat = 0; seat < outcomes.size(); ++seat) {
+    run.write(seat, kOpen);
+    run.end(seat, {.outcome = outcomes[seat]});
+  }
+  run.act(at(1s));
+  return run;
+}
+
+TEST(MoaStrategy, TheStrongestMemberAggregatesIfTheClientWantsThat) {
+  TestRun run = after_layer_for_strongest({Done, Done, Done});
+  EXPECT_EQ(run.state().node, "node-3");
+  EXPECT_EQ(run.task().prompt.proposals->size(), 3U);
+  EXPECT_EQ(run.write(0, "Because."), "Because.");
+  run.end(0);
+  EXPECT_EQ(run.act(at(2s)), "synthesis: ");
+  EXPECT_EQ(run.trace().aggregations.at(0).node, "node-3");
+}
+
+TEST(MoaStrategy, TheNextStrongestAggregatesIfTheStrongestFails) {
+  EXPECT_EQ(after_layer_for_strongest({Done, Done, Refused}).state().node, "node-2");
+  TestRun run = after_layer_for_strongest({Done, Done, Done});
+  ASSERT_EQ(run.act(at(121s)), "generate synthesis") << "node-3 never began";
+  run.say(0, "Because.");
+  run.act(at(122s));
+  EXPECT_EQ(run.answer().reason, "node-3 gave no synthesis, so node-2 wrote it");
 }
 
 }  // namespace

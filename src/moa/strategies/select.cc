@@ -2,7 +2,11 @@
 #include <cstdint>
 
 #include "moa/answers/selection.h"
-#include "moa/run/strategy.h"
+#include "moa/helpers/layers.h"
+#include "moa/helpers/proposals.h"
+#include "moa/helpers/relay.h"
+#include "moa/helpers/synthesis.h"
+#include "moa/run/machine.h"
 
 namespace murmur::moa {
 namespace {
@@ -19,48 +23,57 @@ std::uint32_t tokens_to_name_one(const prompt::Proposals& offered, prompt::Selec
 }
 
 /// Has the node's own model name the best proposal, in the likeliest tokens.
-Generate selection(const RunView& run) {
-  Generate task{AnswerPath::Selection,
-                "the plan always selects",
-                {run.conversation, texts_of(run.proposals), prompt::ProposalUse::Select},
-                run.sampling,
-                SIZE_MAX};
+Task selection(const RunView& run, const Layers& layers, prompt::SelectionMode mode) {
+  Task task{.prompt = {run.conversation, texts_of(layers.proposals()), prompt::ProposalUse::Select},
+            .sampling = run.sampling,
+            .member = run.cluster.own(),
+            .purpose = Purpose::Join,
+            .gate = AnswerGate(SIZE_MAX)};
   task.sampling.temperature = 0;
-  task.sampling.max_tokens =
-      tokens_to_name_one(*task.prompt.proposals, run.resources.selection_mode);
+  task.sampling.max_tokens = tokens_to_name_one(*task.prompt.proposals, mode);
   task.sampling.stop.clear();
   task.sampling.sampler_fields.clear();
   return task;
 }
 
 /// Returns the proposal that the model named or, if it named none, the draft.
-Answer selected(const RunView& run, const OwnText& reply) {
+Answer selected(const Layers& layers, const TaskState& reply, prompt::SelectionMode mode) {
   const auto draft = [&](const std::string& fault) {
-    return as_answer(*run.draft, AnswerPath::Draft, "the selection " + fault);
+    return as_answer(layers.draft(), AnswerPath::Draft, "the selection " + fault);
   };
-  if (reply.failure) { return draft("failed: " + reply.failure->message); }
+  if (reply.error) { return draft("failed: " + reply.error->message); }
   if (reply.outcome == ProposalOutcome::Late) { return draft("took too long"); }
-  const auto index =
-      selected_index(reply.gate.text(), *reply.task.prompt.proposals, run.resources.selection_mode);
+  const auto index = selected_index(reply.task.gate->text(), *reply.task.prompt.proposals, mode);
   if (!index) { return draft("named no proposal"); }
-  const ProposalTrace& best = *run.proposals[*index];
+  const TaskState& best = *layers.proposals()[*index];
   return as_answer(best, AnswerPath::Selection, "the aggregator chose " + best.node);
 }
 
-Step next_of_select(const RunView& run) {
-  if (!run.texts.empty()) { return selected(run, run.texts.back()); }
-  if (run.can_ask) { return Ask{}; }
-  if (run.obstacle) { return as_answer(*run.draft, AnswerPath::Draft, run.obstacle->message); }
-  if (run.proposals.size() == 1) {
-    return as_answer(*run.proposals.front(), AnswerPath::Draft, "there was only one proposal");
+class Select final : public Machine {
+ public:
+  void step(const RunView& run, const Event& event, Orders& orders) override {
+    if (reply_) {
+      if (waits_unless_stalled(reply_, run, orders)) { return; }
+      return orders.end(selected(layers_, *reply_, run.cluster.own_model().selection_mode));
+    }
+    if (layers_.waits(run, event, orders)) { return; }
+    if (layers_.can_open(run)) { return layers_.open(run, orders); }
+    if (run.plan.formed) { return orders.hand_over(answer_in_form(layers_.proposals())); }
+    if (auto draft = layers_.draft_if_no_choice(run)) { return orders.end(*std::move(draft)); }
+    reply_ = orders.start(selection(run, layers_, run.cluster.own_model().selection_mode));
   }
-  return selection(run);
-}
+
+ private:
+  Layers layers_;
+  TaskPtr reply_;
+};
 
 }  // namespace
 
 /// The node's own model names the best proposal, which is the answer unchanged.
-constinit const Strategy Strategy::kSelect{
-    .name = "select", .summary = "pick one proposal", .next = next_of_select};
+constinit const Strategy Strategy::kSelect{.name = "select",
+                                           .summary = "pick one proposal",
+                                           .make = make_machine<Select>,
+                                           .needs = needs_of_layers};
 
 }  // namespace murmur::moa

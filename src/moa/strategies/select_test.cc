@@ -8,19 +8,21 @@ namespace {
 using namespace test;  // NOLINT: the words of these tests
 
 /// Returns a run whose layer is closed.
-Run selecting_run(const std::vector<Proposal>& proposals, prompt::Sampling sampling = {}) {
+TestRun selecting_run(const std::vector<Proposal>& proposals, prompt::Sampling sampling = {}) {
   auto run = make_run({.strategy = Strategy::kSelect}, std::move(sampling));
   play_layer(run, proposals);
   return run;
 }
 
 /// Returns what becomes of the model's reply.
-Answer select(Run& run, std::string_view reply, const GenerationResult& end = {},
+Answer select(TestRun& run, std::string_view reply, const GenerationResult& end = {},
               prompt::SelectionMode selection_mode = prompt::SelectionMode::Number) {
-  begin_text(run, at(1s), selection_mode);
-  EXPECT_EQ(run.push_text(reply, at(1s)), "");  // the client does not see the reply
-  run.end_text(end);
-  return std::get<Answer>(next(run, at(1s), selection_mode));
+  run.cluster.model.selection_mode = selection_mode;
+  begin_text(run);
+  EXPECT_EQ(run.write(0, std::string(reply), at(1s)), "");  // the client does not see the reply
+  run.end(0, end);
+  run.act(at(1s));
+  return run.answer();
 }
 
 TEST(SelectStrategy, TheAnswerIsTheProposalThatTheModelNames) {
@@ -43,8 +45,8 @@ TEST(SelectStrategy, AModelMayNameAProposalByRepeatingIt) {
 
 TEST(SelectStrategy, CountsOnlyTheProposalsThatTheModelRead) {
   auto run = selecting_run({{"", Refused}, {kOpen}, {"", EngineFailed}, {kOther}});
-  const Step step = next(run, at(1s));
-  ASSERT_EQ(std::get<Generate>(step).prompt.proposals->size(), 2U);
+  run.act(at(1s));
+  ASSERT_EQ(run.task().prompt.proposals->size(), 2U);
   EXPECT_EQ(select(run, "2").text, kOther);
 }
 
@@ -84,7 +86,7 @@ TEST(SelectStrategy, IsShortAndGreedyWhateverTheClientsSampling) {
                                                  .stop = {"2"},
                                                  .sampler_fields = R"("min_p":1)",
                                                  .template_fields = R"("think":false)"});
-  const Generate task = begin_text(run);
+  const Task task = begin_text(run);
   EXPECT_EQ(task.prompt.use, prompt::ProposalUse::Select);
   EXPECT_EQ(task.sampling.temperature, 0.0);
   EXPECT_EQ(task.sampling.sampler_fields, "");
@@ -93,18 +95,19 @@ TEST(SelectStrategy, IsShortAndGreedyWhateverTheClientsSampling) {
   EXPECT_TRUE(task.sampling.stop.empty());
   const std::string essay(3000, 'a');
   auto by_text = selecting_run({{kOpen}, {essay.c_str()}}, {.max_tokens = 4});
-  EXPECT_EQ(begin_text(by_text, at(1s), prompt::SelectionMode::Text).sampling.max_tokens, 3001U);
+  by_text.cluster.model.selection_mode = prompt::SelectionMode::Text;
+  EXPECT_EQ(begin_text(by_text).sampling.max_tokens, 3001U);
 }
 
 TEST(SelectStrategy, OneProposalNeedsNoChoice) {
   auto run = selecting_run({{kOpen}, {"", Refused}});
-  EXPECT_EQ(what_next(run, at(1s)), std::string("draft: ") + kOpen);
+  EXPECT_EQ(run.act(at(1s)), std::string("draft: ") + kOpen);
 }
 
 TEST(SelectStrategy, OpensAllLayersEvenIfAnswersAgree) {
   auto run = make_run({.strategy = Strategy::kSelect, .layers = 2});
   play_layer(run, {{"42"}, {"42"}});
-  EXPECT_EQ(what_next(run, at(1s)), "ask");
+  EXPECT_EQ(run.act(at(1s)), "ask");
 }
 
 }  // namespace

@@ -5,25 +5,10 @@
 #include <map>
 #include <utility>
 
+#include "moa/tuning.h"
+
 namespace murmur::moa {
 namespace {
-
-// The test's two hypotheses: which share of a member's confirmed or outvoted answers is outvoted.
-// For the best of three independent models it is a third at most. A half allows for weak models
-// that share their mistakes.
-constexpr double kHonestOutvoted = 0.5;
-constexpr double kLiarOutvoted = 0.9;
-
-constexpr double kOddsToDoubt = 10;    // four outvoted answers in a row
-constexpr double kOddsToSettle = 100;  // eight in a row, or three confirmed ones
-
-/// A model repeats its mistakes, so an answer that only its copies outvote counts this much.
-constexpr double kOutvotedByCopies = 0.25;
-
-/// Two nodes that agree at least this often count as one.
-constexpr double kTwinAgreement = 0.95;
-/// After this many comparisons, they also share the doubt about either.
-constexpr double kTwinComparisons = 4;
 
 /// Tells which witnesses are independent of each other.
 class Independence {
@@ -71,7 +56,9 @@ class Independence {
   [[nodiscard]] std::vector<std::pair<std::size_t, std::size_t>> twins() const {
     std::vector<std::pair<std::size_t, std::size_t>> found;
     for (const auto& [both, pair] : pairs_) {
-      if (pair.compared >= kTwinComparisons && pair.is_twin()) { found.push_back(both); }
+      if (pair.compared >= kTuning.claims.twin_comparisons && pair.is_twin()) {
+        found.push_back(both);
+      }
     }
     return found;
   }
@@ -81,7 +68,7 @@ class Independence {
     double same = 0;
     double compared = 0;
 
-    [[nodiscard]] bool is_twin() const { return same >= kTwinAgreement * compared; }
+    [[nodiscard]] bool is_twin() const { return same >= kTuning.claims.twin_agreement * compared; }
   };
   std::span<const Witness> witnesses_;
   std::map<std::pair<std::size_t, std::size_t>, Agreement> pairs_;
@@ -117,7 +104,7 @@ std::vector<Tally> tally(std::span<const Comparison> comparisons, const Independ
       if (std::ranges::any_of(votes, outvotes)) {
         ++tallies[vote.voter].outvoted;
       } else if (independence.copies_contradict(vote, votes)) {
-        tallies[vote.voter].outvoted += kOutvotedByCopies;
+        tallies[vote.voter].outvoted += kTuning.claims.outvoted_by_copies;
       }
     }
   }
@@ -128,20 +115,23 @@ std::vector<Tally> tally(std::span<const Comparison> comparisons, const Independ
 /// agrees with others mainly by chance.
 double weight_as_witness(const Tally& own) {
   if (own.confirmed == 0) { return 1; }  // it confirms nobody
-  return std::min(1.0, own.confirmed / (own.confirmed + own.outvoted) / (1 - kHonestOutvoted));
+  return std::min(
+      1.0, own.confirmed / (own.confirmed + own.outvoted) / (1 - kTuning.claims.honest_outvoted));
 }
 
 /// Returns the logarithm of the odds that a member is honest.
 double evidence_of(const Tally& own) {
-  return own.confirmed * std::log((1 - kHonestOutvoted) / (1 - kLiarOutvoted)) +
-         own.outvoted * std::log(kHonestOutvoted / kLiarOutvoted);
+  return own.confirmed *
+             std::log((1 - kTuning.claims.honest_outvoted) / (1 - kTuning.claims.liar_outvoted)) +
+         own.outvoted * std::log(kTuning.claims.honest_outvoted / kTuning.claims.liar_outvoted);
 }
 
 Credibility credibility_for(double evidence) {
-  if (evidence >= std::log(kOddsToSettle)) { return Credibility::Confirmed; }
+  if (evidence >= std::log(kTuning.claims.odds_to_settle)) { return Credibility::Confirmed; }
   if (evidence >= 0) { return Credibility::Unproven; }
-  if (evidence > -std::log(kOddsToDoubt)) { return Credibility::Questioned; }
-  return evidence > -std::log(kOddsToSettle) ? Credibility::Doubted : Credibility::Discredited;
+  if (evidence > -std::log(kTuning.claims.odds_to_doubt)) { return Credibility::Questioned; }
+  return evidence > -std::log(kTuning.claims.odds_to_settle) ? Credibility::Doubted
+                                                             : Credibility::Discredited;
 }
 
 }  // namespace

@@ -4,6 +4,8 @@
 #include <cmath>
 #include <numeric>
 
+#include "moa/tuning.h"
+
 namespace murmur::moa {
 namespace {
 
@@ -45,7 +47,8 @@ double better_ease(double ease, std::span<const Voter> voters, std::span<const G
     if (!voters[i].believed) { continue; }
     const auto [answers, right] = grades[i];
     // No voter counts more than its prior does: beyond that, its answers show its own skill.
-    const double weight = kPriorAnswers / (answers + kPriorAnswers);
+    const double weight =
+        kTuning.learning.prior_answers / (answers + kTuning.learning.prior_answers);
     const double prior = shifted(voters[i].prior, ease);
     slope += weight * (right - answers * prior);
     curvature += weight * answers / 4;  // its upper bound, so that no step overshoots
@@ -74,8 +77,9 @@ AccuracyEstimate estimate_accuracies(std::span<const Comparison> comparisons,
     estimate.ease = better_ease(estimate.ease, voters, grades);
     for (std::size_t i = 0; i < voters.size(); ++i) {
       const double prior = shifted(voters[i].prior, voters[i].believed ? estimate.ease : 0);
-      estimate.accuracies[i] = within_limits((grades[i].right + prior * kPriorAnswers) /
-                                             (grades[i].answers + kPriorAnswers));
+      estimate.accuracies[i] =
+          within_limits((grades[i].right + prior * kTuning.learning.prior_answers) /
+                        (grades[i].answers + kTuning.learning.prior_answers));
     }
   }
   return estimate;

@@ -7,8 +7,6 @@
 
 namespace murmur::moa {
 
-/// A voter's prior accuracy counts as much as this many of its answers.
-inline constexpr double kPriorAnswers = 20;
 /// Estimates are at least this far from 0 and from 1.
 inline constexpr double kAccuracyMin = 0.02;
 

@@ -7,23 +7,17 @@
 #include <utility>
 #include <vector>
 
+#include "moa/tuning.h"
+
 namespace murmur::moa {
 namespace {
-
-constexpr double kShareCompared = 0.05;
-/// A model is new until it was asked this many questions of a kind.
-constexpr std::uint32_t kQuestionsWhileNew = 10;
-/// Members that are too weak to agree never settle a claim, so the attempt ends after this many.
-constexpr std::uint32_t kQuestionsToSettle = 60;
-/// It goes on for longer if the evidence is against the claim. Otherwise one lucky answer would let
-/// a liar outlast the attempt.
-constexpr std::uint32_t kQuestionsIfQuestioned = 240;
 
 /// Returns whether a question of this kind can help to settle a member's credibility.
 bool has_open_claim(const Member& member, Wanted kind) {
   const bool is_questioned = member.credibility == Credibility::Questioned;
   return !is_settled(member.credibility) && std::ranges::count(kUnguessableKinds, kind) > 0 &&
-         member.skills[kind].asked < (is_questioned ? kQuestionsIfQuestioned : kQuestionsToSettle);
+         member.skills[kind].asked < (is_questioned ? kTuning.learning.questions_if_questioned
+                                                    : kTuning.learning.questions_to_settle);
 }
 
 /// Returns whether more evidence about a member's claim could change who answers.
@@ -54,12 +48,14 @@ bool should_compare(std::span<const Member> members, Wanted kind, std::size_t ot
   }
   // Equal models say nothing about each other.
   if (kind == Wanted::Anything || models.size() < 2) { return false; }
-  const bool any_is_new = std::ranges::any_of(
-      idle, [&](const Member* member) { return member->skills[kind].asked < kQuestionsWhileNew; });
+  const bool any_is_new = std::ranges::any_of(idle, [&](const Member* member) {
+    return member->skills[kind].asked < kTuning.learning.questions_while_new;
+  });
   const bool has_copy =
       std::ranges::any_of(idle, [&](const Member* it) { return is_copy_of_own(*it, members); });
   const bool can_outvote = (models.size() > 2 || has_copy) && others_max > 1;
-  return any_is_new || chance < kShareCompared || (can_outvote && any_claim_matters(idle, kind));
+  return any_is_new || chance < kTuning.learning.share_compared ||
+         (can_outvote && any_claim_matters(idle, kind));
 }
 
 void order_for_comparison(std::vector<std::size_t>& order, std::span<const Member> members,
@@ -83,7 +79,9 @@ void order_for_comparison(std::vector<std::size_t>& order, std::span<const Membe
     const Member& member = members[i];
     const std::uint32_t asked = member.skills[kind].asked;
     if (is_copy_of_own(member, members)) { return std::pair(Turn::Copy, 0U); }
-    if (!checks_claim || asked < kQuestionsWhileNew) { return std::pair(Turn::LeastAsked, asked); }
+    if (!checks_claim || asked < kTuning.learning.questions_while_new) {
+      return std::pair(Turn::LeastAsked, asked);
+    }
     const bool is_witness = member.credibility == Credibility::Confirmed ||
                             member.parameters < best.parameters || member.model == best.model;
     return std::pair(is_witness ? Turn::Witness : Turn::Claimant, 0U);

@@ -6,40 +6,19 @@
 #include <numeric>
 
 #include "moa/trust/exploration.h"
+#include "moa/tuning.h"
 
 namespace murmur::moa {
 namespace {
 
-/// This node's own model is preferred to one whose odds are up to 2% better: 2^0.03.
-constexpr double kPriceOfNetwork = 0.03;
-
-/// Nobody waits for an answer that comes within this many seconds.
-constexpr double kQuickSeconds = 2;
-/// A member that claims to be very fast is not preferred to any good one.
-constexpr double kHalvingsMax = 6;
-
-/// Returns by which factor, as a power of two, a member's odds of being right have to be better if
-/// it takes twice as long. Odds keep their ratio when questions get easier; accuracies do not.
-double price_of_time(Effort effort) {
-  switch (effort) {
-    case Effort::Fast: return 0.5;
-    case Effort::Balanced: return 0.1;
-    case Effort::Best: return 0.01;
-  }
-  return 0;
+const Tuning::Trade& trade_of(Effort effort) {
+  if (effort == Effort::Balanced) { return kTuning.choice.balanced; }
+  return effort == Effort::Fast ? kTuning.choice.fast : kTuning.choice.best;
 }
 
-/// Returns the gain in accuracy for which others are asked too.
-double gain_wanted(Effort effort) {
-  switch (effort) {
-    case Effort::Fast: return 1;
-    case Effort::Balanced: return 0.02;
-    case Effort::Best: return 0.002;
-  }
-  return 0;
+double seconds(const Member& member) {
+  return std::max(member.seconds, kTuning.choice.quick_seconds);
 }
-
-double seconds(const Member& member) { return std::max(member.seconds, kQuickSeconds); }
 
 /// Returns the member's odds of being right, as a power of two.
 double strength(const Member& member, Wanted kind) {
@@ -62,16 +41,16 @@ bool repeats_weaker_model(const Member& member, std::span<const std::size_t> pan
 
 Duration worth_waiting(const Member& chosen, std::span<const Member> members, Wanted kind,
                        Effort effort) {
-  constexpr double kWaitSecondsMin = 5;  // it may have become free a moment ago
   constexpr double kWaitSecondsMax = 86'400;
   Duration wait = Duration::max();
   if (!chosen.busy) { return wait; }
   for (const Member& other : members) {
     if (other.busy) { continue; }
     const double halvings =
-        (strength(chosen, kind) - strength(other, kind)) / price_of_time(effort);
+        (strength(chosen, kind) - strength(other, kind)) / trade_of(effort).price_of_time;
     const double spare = seconds(other) * std::exp2(halvings) - seconds(chosen);
-    wait = std::min(wait, from_seconds(std::clamp(spare, kWaitSecondsMin, kWaitSecondsMax)));
+    wait = std::min(wait, from_seconds(std::clamp(spare, to_seconds(kTuning.waiting.for_busy_min),
+                                                  kWaitSecondsMax)));
   }
   return wait;
 }
@@ -113,8 +92,10 @@ std::vector<std::size_t> choose_panel(std::span<const Member> members, Wanted ki
   for (const Member& member : members) { fastest = std::min(fastest, seconds(member)); }
   const auto value = [&](std::size_t i) {
     const Member& member = members[i];
-    const double slower = std::min(std::log2(seconds(member) / fastest), kHalvingsMax);
-    const double price = price_of_time(effort) * slower + (member.own ? 0 : kPriceOfNetwork);
+    const double slower =
+        std::min(std::log2(seconds(member) / fastest), kTuning.choice.halvings_max);
+    const double price = trade_of(effort).price_of_time * slower +
+                         (member.own ? 0 : kTuning.choice.price_of_network);
     return strength(member, kind) - price;
   };
   std::vector<std::size_t> order(members.size());
@@ -140,7 +121,7 @@ std::vector<std::size_t> choose_panel(std::span<const Member> members, Wanted ki
   for (std::size_t i = 1; comparable && i < panel.size(); ++i) {
     accuracies.push_back(members[panel[i]].skills[kind].accuracy);
     const double joint = accuracy_of_vote(accuracies, kind);
-    if (joint - expected < gain_wanted(effort)) { continue; }
+    if (joint - expected < trade_of(effort).gain_wanted) { continue; }
     expected = joint;
     size = i + 1;
   }

@@ -26,6 +26,12 @@ struct Member {
   Credibility credibility = Credibility::Unproven;
   std::string model_name = {};  ///< for people; empty: not known
   bool is_stranger = false;     ///< its model is not known, and it was never asked beside others
+  // For the scheduler.
+  std::uint32_t slots = 1;       ///< texts that it writes at once; 1 if that is not known
+  std::uint32_t other_jobs = 0;  ///< those that it is known to have, without the asking run's
+  double wait_seconds = 0;       ///< the part of `seconds` that is spent in its queue
+  double read_per_s = 0;         ///< tokens of a prompt; 0: not known
+  double write_per_s = 0;        ///< tokens of one text; 0: not known
 
   /// Sets its skills and credibility to what this node has learned.
   void rate(const Reliability& reliability);

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "moa/trust/dawid_skene.h"
+#include "moa/tuning.h"
 
 namespace murmur::moa {
 namespace {
@@ -59,14 +60,11 @@ double vote_weight(double accuracy, Wanted kind) {
 double wrong_answers(Wanted kind) { return kind == Wanted::Option ? 3 : 10; }
 
 double expected_accuracy(std::uint64_t parameters) {
-  constexpr double kUnknown = 0.25;
-  if (parameters == 0) { return kUnknown; }
-  // Models of 0.135 B and 1.5 B had about 15% and 47% right in our recordings. With a smaller
-  // slope, two tiny models would outvote one of 32 B.
-  constexpr double kAtOneBillion = 0.4;
-  constexpr double kLogOddsPerTenfold = 1.5;
+  if (parameters == 0) { return kTuning.learning.unknown_accuracy; }
   const double tenfolds = std::log10(static_cast<double>(parameters) / 1e9);
-  return std::clamp(shifted(kAtOneBillion, kLogOddsPerTenfold * tenfolds), 0.1, 0.9);
+  return std::clamp(shifted(kTuning.learning.accuracy_at_one_billion,
+                            kTuning.learning.log_odds_per_tenfold * tenfolds),
+                    0.1, 0.9);
 }
 
 std::uint64_t parameters_in(std::string_view model_name) {
@@ -251,7 +249,7 @@ Skills Reliability::of(const Source& source) const {
     const double expected = shifted(prior, believed ? learned.ease : 0);
     const auto found = learned.skills.find(voter);
     skills[kind] = found == learned.skills.end() ? Skill{expected} : found->second;
-    const double weight = skills[kind].checked + kPriorAnswers;
+    const double weight = skills[kind].checked + kTuning.learning.prior_answers;
     surplus += (log_odds(skills[kind].accuracy) - log_odds(expected)) * weight;
     weights += weight;
     skills[Wanted::Anything].checked += skills[kind].checked;

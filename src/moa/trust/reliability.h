@@ -55,8 +55,6 @@ struct Opinion {
 /// Returns how much a model's answer counts in a vote: its log-odds against an equally likely wrong
 /// answer. That is 0 for a model that is no better than a guess.
 [[nodiscard]] double vote_weight(double accuracy, Wanted kind);
-/// Each further answer of the same model counts this much: it tends to repeat its mistakes.
-inline constexpr double kSameModelWeight = 0.5;
 
 /// Learns how often each member is right, from who agrees with whom (dawid_skene.h). The size of
 /// its model is the first guess, and members with the same model share one estimate. A member whose

@@ -4,11 +4,11 @@
 #include <set>
 
 #include "base/hash.h"
+#include "moa/tuning.h"
 
 namespace murmur::moa {
 namespace {
 
-constexpr std::size_t kStuckAfter = 3;  // equal answers in a row
 constexpr std::size_t kStreaksMax = 256;
 
 }  // namespace
@@ -46,7 +46,9 @@ void RepeatFilter::drop_lucky_answers(std::vector<Opinion>& opinions) {
     if (streak.length == 1) { changed.insert(answer); }
   }
   for (auto& [source, answer] : opinions) {
-    if (changed.contains(answer) && streaks_[source.node].length >= kStuckAfter) { answer.clear(); }
+    if (changed.contains(answer) && streaks_[source.node].length >= kTuning.learning.stuck_after) {
+      answer.clear();
+    }
   }
 }
 

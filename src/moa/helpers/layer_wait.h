@@ -1,5 +1,7 @@
 #pragma once
 
+#include <span>
+
 #include "base/time.h"
 #include "moa/run/trace.h"
 
@@ -7,6 +9,6 @@ namespace murmur::moa {
 
 /// Returns for how long a layer stays open, counted from its beginning. `took` is the time until
 /// its latest usable proposal ended. Requires a usable proposal.
-[[nodiscard]] Duration layer_wait(const LayerTrace& layer, Duration took);
+[[nodiscard]] Duration layer_wait(std::span<const ProposalTrace* const> layer, Duration took);
 
 }  // namespace murmur::moa

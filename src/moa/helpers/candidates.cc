@@ -1,0 +1,52 @@
+#include "moa/helpers/candidates.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "moa/tuning.h"
+#include "prompt/token_estimate.h"
+
+namespace murmur::moa {
+
+Wanted kind_of(const RunView& run) { return run.plan.formed ? Wanted::Anything : run.asked.wanted; }
+
+std::vector<Member> candidates_among(std::vector<Member> members, const RunView& run) {
+  const std::size_t tokens =
+      prompt::estimated_tokens(*run.conversation) +
+      std::min<std::size_t>(run.sampling.max_tokens.value_or(kTuning.texts.usual_tokens),
+                            kTuning.texts.room_tokens_max);
+  const auto is_too_small = [&](const Member& member) {
+    return member.context_tokens != 0 && member.context_tokens < tokens;
+  };
+  if (!std::ranges::all_of(members, is_too_small)) { std::erase_if(members, is_too_small); }
+  if (run.plan.deadline && !members.empty()) {
+    const double fastest = std::ranges::min_element(members, {}, &Member::seconds)->seconds;
+    const double most = std::max(to_seconds(*run.plan.deadline), fastest);
+    std::erase_if(members, [&](const Member& member) { return member.seconds > most; });
+  }
+  for (Member& member : members) {
+    if (run.plan.wait_for_all) { member.seconds = 1; }
+    if (!run.plan.formed) { continue; }
+    // Nothing shows how well a model calls tools, so its size has to. But sizes are only claimed:
+    // who is often wrong elsewhere is not believed.
+    Skill& skill = member.skills[kind_of(run)];
+    const double expected = expected_accuracy(member.parameters);
+    const bool is_known =
+        skill.checked >= kTuning.learning.prior_answers || !is_believed(member.credibility);
+    skill = {is_known ? std::min(expected, skill.accuracy) : expected};
+  }
+  return members;
+}
+
+std::vector<Member> best_of(std::vector<Member> members, const RunView& run, Effort effort,
+                            std::size_t count) {
+  std::vector<Member> best;
+  while (best.size() < count && !members.empty()) {
+    const std::size_t first = choose_panel(members, kind_of(run), 1, effort, false).front();
+    best.push_back(std::move(members[first]));
+    members.erase(members.begin() + static_cast<std::ptrdiff_t>(first));
+  }
+  return best;
+}
+
+}  // namespace murmur::moa

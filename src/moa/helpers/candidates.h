@@ -1,0 +1,24 @@
+#pragma once
+
+#include <cstddef>
+#include <vector>
+
+#include "moa/run/machine.h"
+
+// Which members suit a run.
+namespace murmur::moa {
+
+/// Returns the kind of question for the choice of members. Answers with tool calls or in a grammar
+/// can't be compared.
+[[nodiscard]] Wanted kind_of(const RunView& run);
+
+/// Returns the members as this run has to see them: without those that would answer too late, or
+/// whose context has no room for the conversation and an answer. If that leaves none, it keeps the
+/// best that there are.
+[[nodiscard]] std::vector<Member> candidates_among(std::vector<Member> members, const RunView& run);
+
+/// Returns up to `count` members in the order in which they should write an answer alone.
+[[nodiscard]] std::vector<Member> best_of(std::vector<Member> members, const RunView& run,
+                                          Effort effort, std::size_t count);
+
+}  // namespace murmur::moa

@@ -1,0 +1,78 @@
+#include "moa/helpers/proposals.h"
+
+#include <algorithm>
+#include <memory>
+#include <string_view>
+
+namespace murmur::moa {
+namespace {
+
+bool is_too_long_here(const TaskPtr& proposal) {
+  return proposal->own && proposal->failure == FailureKind::ContextExceeded;
+}
+
+FailureKind kind_of_failure(std::span<const TaskPtr> proposals, bool is_out_of_time) {
+  for (const TaskPtr& proposal : proposals) {
+    // The client can fix this, whatever the peers said.
+    if (proposal->failure == FailureKind::ContextExceeded ||
+        proposal->failure == FailureKind::BadRequest) {
+      return *proposal->failure;
+    }
+  }
+  return is_out_of_time ? FailureKind::DeadlineExceeded : FailureKind::NoProposals;
+}
+
+}  // namespace
+
+std::vector<TaskPtr> usable_of(std::span<const TaskPtr> proposals) {
+  std::vector<TaskPtr> usable;
+  usable.reserve(proposals.size());
+  for (const TaskPtr& proposal : proposals) {
+    if (is_usable(*proposal)) { usable.push_back(proposal); }
+  }
+  return usable;
+}
+
+prompt::ProposalsPtr texts_of(std::span<const TaskPtr> proposals) {
+  auto texts = std::make_shared<prompt::Proposals>();
+  texts->reserve(proposals.size());
+  for (const TaskPtr& proposal : proposals) { texts->push_back(proposal->text); }
+  return texts;
+}
+
+std::optional<Verdict> verdict_of(std::span<const TaskPtr> proposals, const Asked& asked) {
+  std::vector<Ballot> ballots;
+  for (const TaskPtr& proposal : proposals) {
+    const bool complete = proposal->outcome == ProposalOutcome::Done;
+    ballots.push_back({complete ? std::string_view(proposal->text) : std::string_view(),
+                       proposal->model_key, proposal->accuracy});
+  }
+  return weighted_vote(ballots, asked);
+}
+
+std::string outcomes_of(std::span<const TaskPtr> proposals, const TaskPtr& except) {
+  std::string text;
+  for (const TaskPtr& proposal : proposals) {
+    if (proposal == except) { continue; }
+    if (!text.empty()) { text += "; "; }
+    if (!proposal->node.empty()) { text += proposal->node + " "; }
+    text += to_string(proposal->outcome);
+    if (!proposal->detail.empty()) { text += " (" + proposal->detail + ")"; }
+  }
+  return text;
+}
+
+Failure no_proposals(std::span<const TaskPtr> all, std::span<const TaskPtr> last,
+                     bool is_out_of_time) {
+  const FailureKind kind = kind_of_failure(last, is_out_of_time);
+  const bool was_writing = last.size() == 1 && !last.front()->text.empty();
+  if (kind == FailureKind::DeadlineExceeded && was_writing) {
+    return {kind, "the answer of " + last.front()->node + " was not complete in time"};
+  }
+  const auto own = std::ranges::find_if(last, is_too_long_here);
+  if (own == last.end()) { return {kind, "there is no usable proposal: " + outcomes_of(all)}; }
+  const std::string others = outcomes_of(all, *own);
+  return {kind, others.empty() ? (*own)->detail : (*own)->detail + "; " + others};
+}
+
+}  // namespace murmur::moa

@@ -1,0 +1,58 @@
+#include "moa/helpers/read_ahead.h"
+
+#include <algorithm>
+#include <functional>
+#include <utility>
+
+#include "moa/helpers/proposals.h"
+#include "moa/tuning.h"
+
+namespace murmur::moa {
+
+/// Returns the finished proposals and, as the last one, at most one that is open.
+std::vector<TaskPtr> ReadAhead::readable(const RunView& run,
+                                         const std::vector<TaskPtr>& layer) const {
+  std::vector<TaskPtr> order = run.sampling.seed ? layer : in_order(layer);
+  std::erase_if(order, [](const TaskPtr& it) { return !it->is_open() && !is_usable(*it); });
+  if (!run.sampling.seed) {
+    const auto open = std::ranges::stable_partition(order, std::not_fn(&TaskState::is_open));
+    // It stays with the open one that it has begun, or else takes the longest.
+    if (!open.empty() && std::ranges::count(read_, open.front()) == 0) {
+      std::ranges::stable_sort(open, std::greater(),
+                               [](const TaskPtr& it) { return it->text.size(); });
+    }
+  }
+  const auto open = std::ranges::find_if(order, &TaskState::is_open);
+  const bool is_worth_it =
+      open != order.end() && (*open)->text.size() >= kTuning.joining.read_step_bytes;
+  order.erase(is_worth_it ? open + 1 : open, order.end());
+  return order;
+}
+
+void ReadAhead::step(const RunView& run, const std::vector<TaskPtr>& layer, Orders& orders) {
+  // After a failure, or if the proposals do not fit uncut, further reading would be in vain too.
+  if (reader_ && (reader_->is_open() || reader_->error || reader_->prompt_cut)) { return; }
+  if (!run.cluster.own_model().can_read_ahead) { return; }
+  std::vector<TaskPtr> order = readable(run, layer);
+  if (order.empty()) { return; }
+  const std::size_t bytes = order.back()->text.size();
+  const std::size_t step = order.back()->is_open() ? kTuning.joining.read_step_bytes : 1;
+  if (order == read_ && bytes < last_bytes_ + step) { return; }
+  reader_ =
+      orders.start({.prompt = {run.conversation, texts_of(order), prompt::ProposalUse::ReadAhead},
+                    .sampling = run.sampling,
+                    .member = run.cluster.own(),
+                    .purpose = Purpose::ReadAhead});
+  read_ = std::move(order);
+  last_bytes_ = bytes;
+}
+
+std::vector<TaskPtr> ReadAhead::in_order(std::vector<TaskPtr> proposals) const {
+  if (read_.empty()) { return proposals; }
+  std::ranges::stable_sort(proposals, {}, [&](const TaskPtr& proposal) {
+    return std::ranges::find(read_, proposal) - read_.begin();
+  });
+  return proposals;
+}
+
+}  // namespace murmur::moa

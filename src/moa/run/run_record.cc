@@ -1,0 +1,116 @@
+#include "moa/run/run_record.h"
+
+#include <algorithm>
+
+#include "base/assert.h"
+#include "moa/answers/vote.h"
+#include "moa/trust/opinions.h"
+#include "prompt/deadly_request.h"
+
+namespace murmur::moa {
+namespace {
+
+constexpr std::size_t kMishapBytesMax = 4096;
+
+/// A reason such as a full context does not count.
+bool ended_engine(const ProposalTrace& proposal) {
+  return proposal.outcome == ProposalOutcome::EngineFailed &&
+         proposal.failure.value_or(FailureKind::EngineFailed) == FailureKind::EngineFailed;
+}
+
+}  // namespace
+
+RunRecord::RunRecord(RunId id, std::size_t texts) : id_(id), room_(std::max(texts, kListedMin)) {}
+
+std::optional<std::uint32_t> RunRecord::began(const TaskPtr& attempt) {
+  const Task& task = attempt->task;
+  if (task.purpose == Purpose::ReadAhead) { return std::nullopt; }
+  if (task.gate) {
+    if (!task.gate->text().empty() && begun_by_.empty()) { begun_by_ = last_writer_; }
+    last_writer_ = attempt->node;
+  } else if (room_ == 0) {
+    ++omitted_;
+    unlisted_.insert(attempt.get());
+    return std::nullopt;
+  } else {
+    --room_;
+  }
+  if (task.purpose != Purpose::Propose) {
+    aggregations_.push_back(attempt);
+    return std::nullopt;
+  }
+  MURMUR_ASSERT(task.layer >= 1);
+  layers_.resize(std::max<std::size_t>(layers_.size(), task.layer));
+  std::vector<TaskPtr>& layer = layers_[task.layer - 1];
+  layer.push_back(attempt);
+  return static_cast<std::uint32_t>(layer.size() - 1);
+}
+
+void RunRecord::ended(const TaskState& attempt) {
+  if (attempt.task.purpose == Purpose::ReadAhead) { return; }
+  if (unlisted_.erase(&attempt) > 0) {
+    omitted_usage_.prompt_tokens += attempt.usage.prompt_tokens;
+    omitted_usage_.completion_tokens += attempt.usage.completion_tokens;
+    omitted_traffic_.sent += attempt.bytes_sent;
+    omitted_traffic_.received += attempt.bytes_received;
+  }
+  if (attempt.own) {
+    own_failed_ = own_failed_ || ended_engine(attempt);
+  } else {
+    if (ended_engine(attempt) ||
+        attempt.detail.find(prompt::kEngineDiedTwice) != std::string::npos) {
+      failed_.insert(attempt.proposer);
+    }
+    ++tally_.asked[static_cast<std::size_t>(attempt.outcome)];
+    tally_.bytes_sent += attempt.bytes_sent;
+    tally_.bytes_received += attempt.bytes_received;
+  }
+  const bool is_logged = attempt.task.purpose == Purpose::Propose || !attempt.own;
+  if (is_logged && !is_usable(attempt) && tally_.mishaps.size() < kMishapBytesMax) {
+    tally_.mishaps.append("; ").append(attempt.node).append(" ").append(to_string(attempt.outcome));
+  }
+}
+
+RunTrace RunRecord::trace(const Answer& answer, const Asked& asked) const {
+  RunTrace trace{.run = id_,
+                 .path = answer.path,
+                 .reason = answer.reason,
+                 .begun_by = begun_by_,
+                 .omitted = omitted_,
+                 .omitted_usage = omitted_usage_,
+                 .omitted_traffic = omitted_traffic_};
+  if (!begun_by_.empty()) {
+    trace.reason = answer.written.node + " continued the text of a member that failed";
+  }
+  const ProposalTrace* chosen = nullptr;
+  trace.layers.reserve(layers_.size());
+  for (const std::vector<TaskPtr>& layer : layers_) {
+    LayerTrace& listed = trace.layers.emplace_back();
+    listed.proposals.reserve(layer.size());  // so that `chosen` stays valid
+    for (const TaskPtr& attempt : layer) {
+      listed.depth = attempt->task.depth;
+      listed.proposals.push_back(static_cast<const ProposalTrace&>(*attempt));
+      if (attempt->id == answer.from && is_usable(*attempt)) { chosen = &listed.proposals.back(); }
+    }
+  }
+  for (const TaskPtr& attempt : aggregations_) {
+    trace.aggregations.push_back(static_cast<const ProposalTrace&>(*attempt));
+  }
+  mark_agreement(trace, asked, chosen);
+  return trace;
+}
+
+std::vector<Opinion> RunRecord::opinions(const Asked& asked, bool had_room) const {
+  std::vector<const ProposalTrace*> ended;
+  for (const std::vector<TaskPtr>& layer : layers_) {
+    for (const TaskPtr& attempt : layer) {
+      const bool has_ended = !attempt->is_open() && attempt->cancelled != CancelReason::Needless;
+      if (attempt->task.teaches && has_ended && !attempt->model_key.empty()) {
+        ended.push_back(attempt.get());
+      }
+    }
+  }
+  return opinions_of(ended, asked, had_room);
+}
+
+}  // namespace murmur::moa

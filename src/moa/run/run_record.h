@@ -1,0 +1,67 @@
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/ids.h"
+#include "moa/answers/asked.h"
+#include "moa/run/machine.h"
+#include "moa/run/task.h"
+#include "moa/run/trace.h"
+#include "moa/trust/reliability.h"
+
+namespace murmur::moa {
+
+/// Figures about a run's generations on other nodes, for logs and metrics.
+struct Tally {
+  std::array<std::uint32_t, kProposalOutcomes.size()> asked{};  ///< by outcome
+  std::uint64_t bytes_sent = 0;
+  std::uint64_t bytes_received = 0;
+  std::string mishaps;  ///< "; desk late; pi refused"; without details, which may quote the prompt
+};
+
+/// Remembers the generations of a run: for its trace, for the log, and for learning. It lists the
+/// first ones and those that the client sees, and counts the others.
+class RunRecord {
+ public:
+  /// Every record has room for this many generations.
+  static constexpr std::size_t kListedMin = 256;
+
+  /// `texts` is Needs::texts: a run lists what it may hold anyway.
+  RunRecord(RunId id, std::size_t texts);
+
+  /// Notes a generation that begins. Returns its seat if it is a proposal and is listed.
+  std::optional<std::uint32_t> began(const TaskPtr& attempt);
+  /// Notes a generation that has ended, or is given up with its run.
+  void ended(const TaskState& attempt);
+
+  [[nodiscard]] bool has_layers() const { return !layers_.empty(); }
+  [[nodiscard]] FailedEngines failed_engines() const { return {own_failed_, failed_.size()}; }
+  [[nodiscard]] const Tally& tally() const { return tally_; }
+  /// Returns the trace, with the path of the answer and the proposals that agree with it.
+  [[nodiscard]] RunTrace trace(const Answer& answer, const Asked& asked) const;
+  /// Returns the answers of the tasks that teach. `had_room`: they had the usual token limit.
+  [[nodiscard]] std::vector<Opinion> opinions(const Asked& asked, bool had_room) const;
+
+ private:
+  RunId id_;
+  std::size_t room_;  // for further generations
+  std::vector<std::vector<TaskPtr>> layers_;
+  std::vector<TaskPtr> aggregations_;
+  std::uint64_t omitted_ = 0;
+  prompt::Usage omitted_usage_;
+  ByteCount omitted_traffic_;
+  std::set<const TaskState*> unlisted_;  // open ones; only looked up
+  std::string last_writer_;              // of the answer
+  std::string begun_by_;
+  bool own_failed_ = false;
+  std::set<NodeId> failed_;
+  Tally tally_;
+};
+
+}  // namespace murmur::moa

@@ -1,0 +1,149 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+
+#include "base/time.h"
+
+namespace murmur::moa {
+
+/// The numbers that shape how a node asks, waits, learns and chooses. Other values would work too,
+/// with other results. Bounds on memory and on parsing are not among them: they stand beside the
+/// code that they protect.
+struct Tuning {
+  /// The texts that members write.
+  struct Texts {
+    /// The temperature if the client sets none, as in the paper's same-model experiment.
+    double temperature = 0.7;
+    /// The token limit of a proposal if the client sets none: enough for a long answer, or for a
+    /// short one after some reasoning.
+    std::uint32_t proposal_tokens = 2048;
+    std::size_t usual_tokens = 200;  ///< the length of an answer, where nothing better is known
+    /// The most room that a member's context needs for the answer. Many clients ask for more than
+    /// they need.
+    std::size_t room_tokens_max = 1000;
+    /// The beginning of a synthesis that is held back while a draft can replace it. More: fewer bad
+    /// answers, but a later first word.
+    std::size_t held_bytes = 256;
+    std::size_t loop_bytes = 256;  ///< a text that has repeated itself for so long is cut
+    /// The same for a text that nothing can replace. At most 1,024, the tail that LoopWatch keeps.
+    std::size_t endless_bytes = 1000;
+  } texts;
+
+  /// How long a run waits for members (docs/decisions/0011-a-layer-waits-in-proportion.md).
+  struct Waiting {
+    /// The least time that a layer stays open if at most half of its proposals have come, times the
+    /// missing over the usable ones. They may be only the quick ones, such as a phone's tiny model.
+    Duration with_few = 30s;
+    /// The same if more than half have come. They show how long a proposal takes, but not to
+    /// fractions of a second.
+    Duration with_most = 1s;
+    /// A member never gets more than this many times the time that the others took, or that it was
+    /// expected to take.
+    double slower_max = 5;
+    /// A member whose log-odds are that much greater is clearly better: 55% against 50%.
+    double clearly_better = 0.2;
+    double best_is_slower = 3.75;  ///< how much slower than the others the best member may be
+    double speed_margin = 1.125;   ///< a member may take this much longer than its speed suggests
+    /// A member that says that it works, but shows nothing, gets this many layer deadlines.
+    int work_believed = 5;
+    Duration for_busy_min = 5s;  ///< a busy member may have become free a moment ago
+    Duration fast_max = 10s;     ///< for a member to begin, if the client is in a hurry
+  } waiting;
+
+  /// How tasks are given to members (run/scheduler.h).
+  struct Scheduling {
+    /// The most tasks of a run that wait for a member or run at one. More: better use of very many
+    /// slots; fewer: less memory.
+    std::size_t window = 64;
+    std::uint32_t failures_max = 3;   ///< a task ends after this many failed attempts
+    std::uint32_t refusals_max = 20;  ///< and after this many full queues
+    /// A member rests after a failure or a full queue, twice as long each time in a row.
+    Duration rest_min = 1s;
+    Duration rest_max = 30s;
+    Duration absence_max = 10s;  ///< how long a task waits while no member has its model
+    /// A task is repeated on an idle member if it would take this many times as long where it is.
+    /// Less: shorter runs, more work in vain.
+    double repeat_if_slower = 1.25;
+    /// Each further text in a batch slows all by this share. It is nearly 0 on a GPU and up to 1 on
+    /// a small processor. This is a first guess; the measured pace corrects it.
+    double batch_cost = 0.3;
+    double pace_weight = 0.3;         ///< of the newest task in a member's measured pace
+    double unknown_write_per_s = 10;  ///< tokens, of a member that has not been measured
+    double read_over_write = 8;       ///< how much faster such a member reads
+  } scheduling;
+
+  /// How samples and proposals are joined.
+  struct Joining {
+    /// The most texts in one step of `self-moa-seq`: the synthesis so far and three new samples, as
+    /// in the Self-MoA paper.
+    std::size_t window = 4;
+    std::size_t template_tokens = 100;  ///< the room for the instruction around them
+    std::size_t writers_max = 3;        ///< members that may try to write one synthesis
+    /// An unfinished proposal is read ahead in steps of at least this many bytes. Less: more jobs,
+    /// each with some overhead.
+    std::size_t read_step_bytes = 48;
+  } joining;
+
+  /// The trade between a good answer and a quick one, for one Effort.
+  struct Trade {
+    /// A member that takes twice as long needs odds of being right that are better by this power of
+    /// two. Odds keep their ratio when questions get easier; accuracies do not.
+    double price_of_time;
+    double gain_wanted;  ///< the gain in accuracy for which others are asked too
+  };
+  /// Who is asked (trust/panel.h).
+  struct Choice {
+    Trade fast{0.5, 1};
+    Trade balanced{0.1, 0.02};
+    Trade best{0.01, 0.002};
+    /// This node's own model is preferred to one whose odds are up to 2% better: 2^0.03.
+    double price_of_network = 0.03;
+    double quick_seconds = 2;  ///< nobody waits for an answer that comes within this time
+    double halvings_max = 6;   ///< a member that claims to be very fast is not preferred to all
+    std::size_t asked_again_max = 2;  ///< members that answer once more if no two agree
+    /// The trace says why a member was not asked if its accuracy is this much higher.
+    double noticeably_more = 0.02;
+  } choice;
+
+  /// How a node learns the reliability of models (trust/reliability.h, trust/exploration.h).
+  struct Learning {
+    double unknown_accuracy = 0.25;  ///< of a model whose size is not known
+    /// The accuracy that a size suggests. Models of 0.135 B and 1.5 B had about 15% and 47% right
+    /// in our recordings. With a smaller slope, two tiny models would outvote one of 32 B.
+    double accuracy_at_one_billion = 0.4;
+    double log_odds_per_tenfold = 1.5;
+    double prior_answers = 20;  ///< a voter's prior accuracy counts as much as this many answers
+    /// Each further answer of the same model counts this much: it tends to repeat its mistakes.
+    double same_model_weight = 0.5;
+    double share_compared = 0.05;  ///< of the questions, once all models are known
+    /// A model is new until it was asked this many questions of a kind.
+    std::uint32_t questions_while_new = 10;
+    /// Members that are too weak to agree never settle a claim, so the attempt ends after this
+    /// many.
+    std::uint32_t questions_to_settle = 60;
+    /// It goes on for longer if the evidence is against the claim. Otherwise one lucky answer would
+    /// let a liar outlast the attempt.
+    std::uint32_t questions_if_questioned = 240;
+    std::size_t stuck_after = 3;  ///< equal answers in a row, after which they teach nothing
+  } learning;
+
+  /// When a node believes a member's claim of its size (trust/credibility.h).
+  struct Claims {
+    /// How often an honest member is outvoted. For the best of three independent models it is a
+    /// third at most. A half allows for weak models that share their mistakes.
+    double honest_outvoted = 0.5;
+    double liar_outvoted = 0.9;
+    double odds_to_doubt = 10;    ///< four outvoted answers in a row
+    double odds_to_settle = 100;  ///< eight in a row, or three confirmed ones
+    /// A model repeats its mistakes, so an answer that only its copies outvote counts this much.
+    double outvoted_by_copies = 0.25;
+    double twin_agreement = 0.95;  ///< two nodes that agree at least this often count as one
+    /// After this many comparisons, they also share the doubt about either.
+    double twin_comparisons = 4;
+  } claims;
+};
+
+inline constexpr Tuning kTuning{};
+
+}  // namespace murmur::moa

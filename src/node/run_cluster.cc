@@ -1,0 +1,57 @@
+#include "node/run_cluster.h"
+
+#include "node/peer_choice.h"
+
+namespace murmur::node {
+
+moa::Member RunCluster::own() {
+  return {.node = node_.self.id,
+          .name = node_.self.name,
+          .own = true,
+          .busy = node_.dispatcher.queue().is_busy(),
+          .model_name = node_.engine.model};
+}
+
+moa::OwnModel RunCluster::own_model() {
+  const JobDispatcher& dispatcher = node_.dispatcher;
+  return {.selection_mode = node_.engine.selection_mode,
+          .aggregates = asker_.aggregates,
+          .is_needed = prompt::generations_in(asker_.form) > 1,
+          .can_read_ahead =
+              node_.engine.reads_ahead && dispatcher.engine_is_ready() && dispatcher.idle()};
+}
+
+std::vector<moa::Member> RunCluster::members() {
+  std::vector<moa::Member> members = node_.members.available(now_, other_jobs_(), node_.rng);
+  const bool needs_own_model = own_model().is_needed;
+  const wire::Abilities needed = wire::needed_for(asker_.run.sampling(), asker_.form);
+  std::erase_if(members, [&](const moa::Member& it) {
+    return !it.own && (needs_own_model || !node_.peers.may_get(it.node, needed));
+  });
+  return members;
+}
+
+std::vector<NodeId> RunCluster::draw_peers(Rng& rng) const {
+  const PeerTable& peers = node_.peers;
+  const moa::Plan& plan = asker_.run.plan();
+  const wire::Abilities needed = wire::needed_for(asker_.run.sampling(), nullptr);
+  if (plan.choice == moa::PeerChoice::Uniform && !needed.any()) {
+    return peers.sample_up(now_, plan.fan_out, rng);
+  }
+  std::vector<Candidate> able = peers.up(now_);
+  std::erase_if(able, [&](const Candidate& peer) { return !peers.may_get(peer.id, needed); });
+  return choose_peers(plan.choice, able, node_.members.own_traits(now_), plan.fan_out, rng);
+}
+
+std::vector<moa::Member> RunCluster::draw(std::optional<std::uint64_t> seed) {
+  std::optional<Rng> seeded;
+  if (seed) { seeded.emplace(*seed); }
+  const std::vector<NodeId> peers = draw_peers(seeded ? *seeded : node_.rng);
+  std::vector<moa::Member> seats;
+  seats.reserve(peers.size() + 1);
+  seats.push_back({node_.self.id, node_.self.name, true});
+  for (const NodeId peer : peers) { seats.push_back({peer, node_.peers.name(peer)}); }
+  return seats;
+}
+
+}  // namespace murmur::node

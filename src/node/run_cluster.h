@@ -1,0 +1,62 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "base/rng.h"
+#include "moa/run/run.h"
+#include "node/input.h"
+#include "node/job_dispatcher.h"
+#include "node/known_members.h"
+#include "node/peer_table.h"
+
+namespace murmur::node {
+
+/// The parts of a node that its runs use. They must outlive the runs.
+struct NodeParts {
+  const Identity& self;
+  const EngineReady& engine;  ///< its newest state
+  PeerTable& peers;
+  KnownMembers& members;
+  JobDispatcher& dispatcher;
+  Rng& rng;
+};
+
+/// How many calls are open to each peer, or how many jobs are at the node's own engine.
+using JobCounts = std::map<NodeId, std::size_t>;
+
+/// Shows one run the nodes that it may ask, at one moment.
+class RunCluster final : public moa::Cluster {
+ public:
+  struct Asker {
+    const moa::Run& run;
+    const prompt::AnswerFormPtr& form;
+    bool aggregates;  ///< see moa::OwnModel
+  };
+  /// `other_jobs` counts the jobs and calls of the node that are not this run's.
+  RunCluster(const NodeParts& node, Asker asker, std::function<JobCounts()> other_jobs, Instant now)
+      : node_(node),
+        asker_(asker),
+        other_jobs_(std::move(other_jobs)),
+        now_(now) {}
+
+  moa::Member own() override;
+  moa::OwnModel own_model() override;
+  std::vector<moa::Member> members() override;
+  std::vector<moa::Member> draw(std::optional<std::uint64_t> seed) override;
+
+ private:
+  [[nodiscard]] std::vector<NodeId> draw_peers(Rng& rng) const;
+
+  const NodeParts& node_;
+  Asker asker_;
+  std::function<JobCounts()> other_jobs_;
+  Instant now_;
+};
+
+}  // namespace murmur::node
