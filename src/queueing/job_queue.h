@@ -37,8 +37,8 @@ using Admission = std::variant<Admitted, Rejected>;
 /// Most jobs are one generation. A list of prompts, or several answers to one prompt, is one job of
 /// many generations: it takes that many places, and its wait and its service time depend on them.
 ///
-/// A run reserves its places when it is accepted and keeps them until it ends. Its own jobs, one at
-/// a time, use these places. So an accepted run is never refused half-way, and the bound still
+/// A run reserves its places when it is accepted and keeps them until it ends. Its own jobs use
+/// only these places. So an accepted run is never refused half-way, and the bound still
 /// holds.
 class JobQueue {
  public:

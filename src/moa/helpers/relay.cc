@@ -7,7 +7,6 @@
 
 #include "base/assert.h"
 #include "moa/answers/repetition.h"
-#include "moa/tuning.h"
 
 namespace murmur::moa {
 namespace {
@@ -61,8 +60,7 @@ Instant Relay::gives_up_at(const RunView& run) const {
   }
   const Instant limit = std::min(run.deadline, *writer_->worked_at + pause);
   if (writer_->output_at == writer_->worked_at) { return limit; }
-  const int pauses = kTuning.waiting.work_believed;
-  return std::min(limit, writer_->asked_at + pauses * std::min(pause, Duration::max() / pauses));
+  return std::min(limit, writer_->asked_at + time_believed(run.plan));
 }
 
 /// Late peers may just be slow, and a dead one shows by its connection. But a peer that kept a

@@ -39,27 +39,25 @@ bool Samples::choose_model(const RunView& run) {
   return true;
 }
 
-/// Returns how many samples have failed since the last step.
-std::size_t Samples::drop_failed() {
-  return std::erase_if(held_, [&](const TaskPtr& sample) {
+/// Returns whether further samples of this model would fail too.
+bool Samples::drop_failed(const RunView& run) {
+  // An empty text is bad luck. After any other failure, the scheduler has tried all members.
+  bool is_broken = false;
+  const std::size_t dropped = std::erase_if(held_, [&](const TaskPtr& sample) {
     has_any_ = has_any_ || is_usable(*sample);
     if (sample->is_open() || is_usable(*sample)) { return false; }
+    is_broken = is_broken || sample->outcome != ProposalOutcome::Empty;
     if (failed_.size() < kFailuresNamed) { failed_.push_back(sample); }
     return true;
   });
+  if (dropped == 0) { return false; }
+  if (!has_any_ && (is_broken || held_.empty())) { return true; }
+  return run.failed_engines.is_suspect() || members_with_model(run, model_).empty();
 }
 
-/// Returns whether further samples of this model would fail too. Requires that one has just failed.
-bool Samples::is_hopeless(const RunView& run) const {
-  // An empty text is bad luck. Any other failure was tried on all members that the scheduler has.
-  const bool is_broken =
-      !has_any_ && (held_.empty() || failed_.back()->outcome != ProposalOutcome::Empty);
-  return is_broken || run.failed_engines.is_suspect() || members_with_model(run, model_).empty();
-}
-
-void Samples::cancel_open(Orders& orders) {
+void Samples::cancel_open(const RunView& run, Orders& orders) {
   for (const TaskPtr& sample : held_) { orders.cancel(sample); }
-  (void)drop_failed();
+  (void)drop_failed(run);
 }
 
 void Samples::start_more(const RunView& run, Orders& orders, std::size_t held_max) {
@@ -85,15 +83,15 @@ bool Samples::step(const RunView& run, Orders& orders, std::size_t held_max) {
     }
     if (run.plan.deadline) { ends_at_ = run.now + (run.deadline - run.now) / 2; }
   }
-  if (drop_failed() > 0 && is_hopeless(run)) {
-    cancel_open(orders);
+  if (drop_failed(run)) {
+    cancel_open(run, orders);
     given_up_.push_back(model_);
     // Samples of a weaker model would spoil those that are there.
     is_done_ = has_any_ || run.failed_engines.is_suspect() || !choose_model(run);
     asked_ = 0;
   }
   if (run.now >= (has_any_ ? ends_at_ : run.deadline) && numbered_ > 0) {
-    cancel_open(orders);
+    cancel_open(run, orders);
     is_done_ = was_cut_short_ = true;
   }
   if (!is_done_) { start_more(run, orders, held_max); }
@@ -113,7 +111,8 @@ void Samples::take(std::size_t count) {
 }
 
 void Samples::join(const RunView& run, Orders& orders, std::vector<TaskPtr> texts,
-                   std::size_t count) const {
+                   std::size_t count) {
+  cancel_open(run, orders);
   std::string reason = std::to_string(count);
   if (count < run.plan.samples) { reason += " of " + std::to_string(run.plan.samples); }
   reason += (run.plan.samples == 1 ? " sample of " : " samples of ") + model_name_;

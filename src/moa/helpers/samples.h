@@ -33,15 +33,13 @@ class Samples {
   /// Returns the smallest context of its members, in tokens; 0: not known.
   [[nodiscard]] std::uint32_t context_tokens() const { return context_tokens_; }
   /// Hands the run over to the model, which joins `texts`. They stand for `count` samples.
-  void join(const RunView& run, Orders& orders, std::vector<TaskPtr> texts,
-            std::size_t count) const;
+  void join(const RunView& run, Orders& orders, std::vector<TaskPtr> texts, std::size_t count);
 
  private:
   [[nodiscard]] bool choose_model(const RunView& run);
-  [[nodiscard]] std::size_t drop_failed();
-  [[nodiscard]] bool is_hopeless(const RunView& run) const;
+  [[nodiscard]] bool drop_failed(const RunView& run);
   void start_more(const RunView& run, Orders& orders, std::size_t held_max);
-  void cancel_open(Orders& orders);
+  void cancel_open(const RunView& run, Orders& orders);
 
   std::string model_;
   std::string model_name_;

@@ -42,6 +42,11 @@ std::optional<std::uint64_t> RunView::draw_seed(std::uint32_t layer) const {
   return Rng(hash.value()).next();
 }
 
+Duration time_believed(const Plan& plan) {
+  const int deadlines = kTuning.waiting.work_believed;
+  return deadlines * std::min(plan.layer_deadline, Duration::max() / deadlines);
+}
+
 Answer as_answer(const TaskState& task, AnswerPath path, std::string reason) {
   const bool is_complete = task.outcome == ProposalOutcome::Done;
   return {task.is_shown() ? task.task.gate->held() : task.text,

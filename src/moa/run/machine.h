@@ -79,6 +79,9 @@ struct RunView {
   [[nodiscard]] std::optional<std::uint64_t> draw_seed(std::uint32_t layer) const;
 };
 
+/// Returns how long a peer may say that it works without sending any output.
+[[nodiscard]] Duration time_believed(const Plan& plan);
+
 /// The reason for a step. The tasks may show later news already.
 struct Event {
   enum class Kind {

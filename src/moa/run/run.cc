@@ -122,11 +122,11 @@ void Run::tell(const Attempt& attempt, std::optional<prompt::Prefill> prefill,
 
 // --- Steps
 
-/// A peer that the scheduler chose may not stay without output for longer than a layer may take.
+/// A peer that the scheduler chose may read or think for minutes without a text, but not forever.
 Instant Run::silence_limit(const Attempt& attempt) const {
   const TaskState& state = *attempt.state;
   if (!attempt.is_scheduled || state.own) { return Instant::never(); }
-  return state.output_at.value_or(state.asked_at) + plan_.layer_deadline;
+  return state.output_at.value_or(state.asked_at) + time_believed(plan_);
 }
 
 Instant Run::due() const {

@@ -83,8 +83,8 @@ TEST(RunOfTasks, ASilentPeerLosesItsTask) {
   ASSERT_EQ(run.who_is_asked(), "node-1 node-2");
   run.write(1, "Two", at(10s));
   run.say(0, "One.");
-  EXPECT_EQ(run.deadline(), at(40s));
-  EXPECT_EQ(run.who_is_asked(at(40s)), "node-1");
+  EXPECT_EQ(run.deadline(), at(160s));
+  EXPECT_EQ(run.who_is_asked(at(160s)), "node-1");
   EXPECT_EQ(run.running.size(), 1U);
 }
 
