@@ -78,7 +78,7 @@ def share_of_processor() -> Iterator[Share]:
     with contextlib.closing(Share(1.0)) as share:
         if share.folder is None:
             sys.exit("read_ahead.py: cannot make a control group; run it as root")
-        # Its quota limits a device, not the machine's other programs: it weighs as much as nice -10.
+        # It weighs as much as nice -10, so that only its quota limits it, not other programs.
         for name, weight in ("cpu.shares", 9548), ("cpu.weight", 932):
             if (share.folder / name).exists():
                 (share.folder / name).write_text(str(weight))
@@ -95,7 +95,7 @@ def devices_with(cores: list[float], model: pathlib.Path) -> Iterator[Devices]:
         shares = [stack.enter_context(share_of_processor()) for _ in cores]
         devices = Devices([], [])
         for number, share in reversed(list(enumerate(shares))):
-            node = ["serve", "--name", f"n{number}", "--gpu", "off"]
+            node: list[object] = ["serve", "--name", f"n{number}", "--gpu", "off"]
             node += ["--ctx", CONTEXT_TOKENS, "--template", template, "--log-level", "warn"]
             if number == 0:
                 node += [
@@ -180,9 +180,10 @@ def measure(cores: list[float], options: argparse.Namespace) -> str:
         _, tokens = murmur_wait(devices, "Hello!", {"max_tokens": 8})  # warms both up
         script_wait(devices, "Hello!", tokens)
         for question in QUESTIONS[: options.rounds]:
-            wait, tokens = murmur_wait(devices, question, fields)
+            prompt = f"{question} {options.instruction}".strip()
+            wait, tokens = murmur_wait(devices, prompt, fields)
             ours.append(wait)
-            theirs.append(script_wait(devices, question, tokens))
+            theirs.append(script_wait(devices, prompt, tokens))
             lengths += tokens
             print(f"  {tokens} tokens: {wait:.2f} s, script {theirs[-1]:.2f} s", file=sys.stderr)
     ratios = [our / their for our, their in zip(ours, theirs, strict=True)]
@@ -196,8 +197,9 @@ def parse_options() -> argparse.Namespace:
     add("--model", type=pathlib.Path, required=True, help="a GGUF file, for every device")
     add("--devices", type=int, nargs="+", choices=range(2, 9), default=[2, 4], metavar="N")
     add("--speeds", type=float, nargs="+", default=[2, 1], help="of the asked device; others: 1")
-    add("--cores", type=float, default=0.2, help="of a device of speed 1")
+    add("--cores", type=float, default=0.25, help="of a device of speed 1")
     add("--rounds", type=int, choices=range(1, len(QUESTIONS) + 1), default=9, metavar="N")
+    add("--instruction", default="Answer in a few sentences.", help="follows each question")
     add("--tokens", type=int, default=256, help="the most in a proposal")
     add("--equal-lengths", action="store_true", help="every proposal has that many tokens")
     options = parser.parse_args()
