@@ -34,9 +34,14 @@ std::optional<Instant> Calls::hang_up(std::size_t host, RequestId request) {
   return std::get<User>(clients.take(request)).submitted_at;
 }
 
-void Calls::ask(std::size_t host, std::size_t peer, const node::AskPeer& ask) {
-  const Instant now = hosts_.now();
+RequestId Calls::ask(std::size_t host, std::size_t peer, const node::AskPeer& ask) {
   const RequestId request = ends_[peer].request_ids.next();
+  send(host, peer, request, ask);
+  return request;
+}
+
+void Calls::send(std::size_t host, std::size_t peer, RequestId request, const node::AskPeer& ask) {
+  const Instant now = hosts_.now();
   ends_[host].asked.add(ask.call, Asked{peer, hosts_.life(peer), request, now});
   if (!hosts_.runs(peer)) {
     const Instant refused = arrival(peer, host, 0, now);

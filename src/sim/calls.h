@@ -28,8 +28,8 @@ class Calls {
   /// Removes a prompt whose user hangs up. Returns when it was submitted; nothing if it has ended.
   [[nodiscard]] std::optional<Instant> hang_up(std::size_t host, RequestId request);
 
-  /// Calls the node of another host.
-  void ask(std::size_t host, std::size_t peer, const node::AskPeer& ask);
+  /// Calls the node of another host. Returns the id that the request has there.
+  RequestId ask(std::size_t host, std::size_t peer, const node::AskPeer& ask);
   void cancel(std::size_t host, const node::CancelCall& cancel);
   /// Ends a call at the node that made it. Returns false if it has ended there already.
   [[nodiscard]] bool close(std::size_t host, CallId call);
@@ -75,6 +75,7 @@ class Calls {
     IdTable<CallId, Asked> asked;
   };
 
+  void send(std::size_t host, std::size_t peer, RequestId request, const node::AskPeer& ask);
   void answer(std::size_t host, Asker asker, const node::ReplyEnd& end);
   [[nodiscard]] Instant arrival(std::size_t from, std::size_t to, std::size_t bytes,
                                 Instant not_before);

@@ -2,10 +2,8 @@
 
 #include <compare>
 #include <cstddef>
-#include <cstdint>
 #include <map>
 #include <set>
-#include <utility>
 #include <vector>
 
 #include "sim/checker.h"
@@ -18,9 +16,10 @@ namespace murmur::sim {
 /// shows only when everything has ended.
 class CheckCalls final : public Checker {
  public:
-  explicit CheckCalls(std::size_t hosts) : Checker("calls"), hosts_(hosts) {}
+  explicit CheckCalls(std::size_t hosts) : Checker("calls"), calls_(hosts) {}
 
   void on_step(const Step& step) override;
+  void on_called(std::size_t host, CallId call, std::size_t peer, RequestId request) override;
   void on_crash(Instant at, std::size_t host) override;
 
   /// Returns whether every peer has learned which of its askers hung up.
@@ -29,35 +28,23 @@ class CheckCalls final : public Checker {
   void judge_end(Instant at);
 
  private:
-  /// Identifies a call at both ends: a layer never asks a peer twice.
+  /// Identifies a call at both ends. A run may ask one peer several times at once.
   struct Key {
     std::size_t peer;
-    std::uint64_t run;
-    std::uint32_t layer;
+    RequestId request;
 
     friend auto operator<=>(const Key&, const Key&) = default;
-  };
-  struct Asked {
-    RequestId request;
-    bool ended = false;
-  };
-  struct Host {
-    std::map<CallId, Key> calls;
-    std::map<NodeId, std::size_t> attached;  // by gossip; otherwise a node's id gives its host
-    std::map<RequestId, Key> requests;       // from asking peers, and not ended yet
   };
 
   void hear(const Step& step);
   void end_call(std::size_t host, CallId call);
   void cancel(std::size_t host, CallId call);
   void cancel(const Key& key);
-  void end_request(std::size_t host, RequestId request);
-  [[nodiscard]] Key key_of(std::size_t host, const node::AskPeer& ask) const;
 
-  std::vector<Host> hosts_;
-  std::map<Key, Asked> asked_;  // calls that peers got, until they are over
-  std::set<Key> early_;         // cancelled before the peer was told of them, if it ever is
-  std::set<std::pair<std::size_t, RequestId>> unheard_;  // peers that must still learn of it
+  std::vector<std::map<CallId, Key>> calls_;  // of each host
+  std::map<Key, bool> asked_;  // calls that peers got, until they are over: has the peer ended it?
+  std::set<Key> early_;        // cancelled before the peer was told of them, if it ever is
+  std::set<Key> unheard_;      // cancelled, and the peer must still learn of it
 };
 
 }  // namespace murmur::sim

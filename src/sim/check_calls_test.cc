@@ -13,6 +13,7 @@ struct Two {
   Two() {
     node::AskPeer ask{CallId{5}, NodeId{2}, {}};
     ask.propose.run = RunId{9};
+    checker.on_called(0, ask.call, 1, RequestId{7});
     at(0, node::DeadlineReached{}, {{ask}, {}});
   }
   void at(std::size_t host, const node::Input& input, const node::Effects& effects = {}) {
@@ -80,6 +81,18 @@ TEST(CheckCalls, ObjectsEvenIfTheCallWasCancelledInFlight) {
   nodes.checker.judge_end(nodes.now);
   EXPECT_FALSE(nodes.checker.violation());  // its stream may have broken
   nodes.peer_is_told();
+  nodes.expect_broken();
+}
+
+TEST(CheckCalls, TellsTwoCallsOfOneLayerToOnePeerApart) {
+  Two nodes;
+  nodes.checker.on_called(0, CallId{6}, 1, RequestId{8});
+  nodes.peer_is_told();
+  node::ProposalAsked sibling = test::asked(8);
+  sibling.propose.run = RunId{9};
+  nodes.at(1, sibling);
+  nodes.at(1, test::job_done(2), {{test::answered(8)}, {}});
+  nodes.cancel();
   nodes.expect_broken();
 }
 

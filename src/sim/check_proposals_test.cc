@@ -113,5 +113,89 @@ TEST(CheckProposals, ObjectsIfTheOwnProposalIsNotTheFirst) {
   EXPECT_EQ(run.objection(), "node-1: layer 1: the own proposal is not the first");
 }
 
+node::AskPeer ask_for_synthesis(std::uint64_t call, std::uint64_t peer, std::size_t reads) {
+  node::AskPeer order = ask(call, peer, 2, reads);
+  order.propose.is_answer = true;
+  return order;
+}
+
+TEST(CheckProposals, ObjectsToAPeerThatAggregatesAgainstThePlan) {
+  Asked run;
+  node::Effects effects = answer({{{proposal(1)}}});
+  std::get<node::ReplyEnd>(effects.actions.front()).trace->aggregations = {proposal(2)};
+  run.ended(1, effects);
+  EXPECT_EQ(run.objection(), "node-1: the plan lets no peer aggregate, and yet node-2 did");
+}
+
+/// A run that reports its tasks, and has made two calls.
+struct AskedWithTasks {
+  AskedWithTasks(const moa::Plan& plan, std::uint64_t second_peer) {
+    history.step(test::prompt(1, plan),
+                 {{ask(1, 2, 1), ask(2, second_peer, 1)}, {node::TaskBegun{kRun, moa::TaskId{1}}}});
+  }
+  void ended(std::uint64_t call, node::Effects effects = {}) {
+    effects.notices.insert(effects.notices.begin(),
+                           node::TaskEnded{kRun, moa::TaskId{call}, ProposalOutcome::Done});
+    history.step(node::ProposalEnded{CallId{call}, {}, {}}, effects);
+  }
+  [[nodiscard]] std::string objection() const {
+    return checker.violation() ? checker.violation()->what : "none";
+  }
+  CheckProposals checker{1};
+  test::History history{checker};
+};
+
+const moa::Plan kThreeSamples{.strategy = moa::Strategy::kSelfMoa, .samples = 3};
+const moa::Plan kStrongestJoins{
+    .strategy = moa::Strategy::kMoa, .layers = 2, .aggregator = moa::Aggregator::Strongest};
+
+TEST(CheckProposals, PassesSamplesOfOnePeerWithARetryAndARepeatedStraggler) {
+  AskedWithTasks run(kThreeSamples, 2);
+  run.ended(1, {{ask(3, 3, 1), ask(4, 4, 1)}, {}});
+  run.ended(2, {{ask_for_synthesis(5, 2, 2)}, {}});
+  run.ended(5, answer({{{proposal(2), proposal(2), proposal(3, ProposalOutcome::PeerFailed),
+                         proposal(4, ProposalOutcome::Late), proposal(1)}}}));
+  EXPECT_EQ(run.objection(), "none");
+}
+
+TEST(CheckProposals, ObjectsToASampleWithoutAnEndOfItsOwn) {
+  AskedWithTasks run(kThreeSamples, 2);
+  run.ended(1, {{ask_for_synthesis(3, 2, 1)}, {}});
+  run.ended(3, answer({{{proposal(2), proposal(2)}}}));
+  EXPECT_EQ(run.objection(), "node-1: a sample of node-2 counts and has not ended");
+}
+
+TEST(CheckProposals, ObjectsToMoreSamplesThanThePlanHas) {
+  AskedWithTasks run(kThreeSamples, 2);
+  run.ended(1);
+  run.ended(2, answer({{{proposal(2), proposal(2), proposal(1), proposal(1)}}}));
+  EXPECT_EQ(run.objection(), "node-1: 4 samples count, of 3");
+}
+
+TEST(CheckProposals, ObjectsToSamplesOfTwoModels) {
+  AskedWithTasks run(kThreeSamples, 2);
+  moa::ProposalTrace other = proposal(1);
+  other.model_key = "another";
+  run.ended(1, answer({{{proposal(2), other}}}));
+  EXPECT_EQ(run.objection(), "node-1: samples of several models count");
+}
+
+TEST(CheckProposals, ObjectsToASynthesisThatReadsMoreThanHasEnded) {
+  for (const moa::Plan& plan : {kThreeSamples, kStrongestJoins}) {
+    AskedWithTasks run(plan, 3);
+    run.ended(1);
+    run.ended(2, {{ask_for_synthesis(3, 2, 3)}, {}});
+    EXPECT_EQ(run.objection(), "node-1: a synthesis reads 3 texts where 2 have ended");
+  }
+}
+
+TEST(CheckProposals, DoesNotTakeAPeersSynthesisForItsProposal) {
+  AskedWithTasks run(kStrongestJoins, 3);
+  run.ended(1, {{ask_for_synthesis(3, 3, 1)}, {}});
+  run.ended(3, answer({{{proposal(1), proposal(2)}},
+                       {.proposals = {proposal(1), proposal(3)}, .depth = 2}}));
+  EXPECT_EQ(run.objection(), "node-1: layer 2: the proposal of node-3 counts and has not ended");
+}
+
 }  // namespace
 }  // namespace murmur::sim

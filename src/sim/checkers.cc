@@ -21,6 +21,9 @@ Checkers::Checkers(World& world, const WorldOptions& options)
   auto calls = std::make_unique<CheckCalls>(options.nodes);
   calls_ = calls.get();
   add(std::move(calls));
+  auto tasks = std::make_unique<CheckTasks>(options.nodes);
+  tasks_ = tasks.get();
+  add(std::move(tasks));
   // This one comes last, because it may stop the process.
   add(std::make_unique<CheckBounds>(options.nodes, options.slots, options.queue_limits));
   world.observe(*this);
@@ -49,6 +52,10 @@ void Checkers::on_submitted(std::size_t host, RequestId request) {
   look();
 }
 
+void Checkers::on_called(std::size_t host, CallId call, std::size_t peer, RequestId request) {
+  for (const auto& checker : checkers_) { checker->on_called(host, call, peer, request); }
+}
+
 void Checkers::on_completed(const Completion& completion) {
   for (const auto& checker : checkers_) { checker->on_completed(completion); }
   look();
@@ -71,11 +78,12 @@ void Checkers::drain(Duration patience, Instant until) {
   const Instant end = world_.now() + patience;
   // Gossip never ends. Without it, everything on the agenda can be awaited.
   while (!violation_ && world_.now() <= end && world_.now() < until) {
-    if (gossips_ && drained()) { return; }
+    if (gossips_ && drained()) { break; }
     if (!world_.step()) { break; }
   }
   if (violation_ || world_.now() >= until) { return; }
   calls_->judge_end(world_.now());
+  if (drained()) { tasks_->judge_end(world_.now()); }
   look();
   if (violation_ || drained()) { return; }
   violation_ = {world_.now(), "drain",
@@ -85,6 +93,7 @@ void Checkers::drain(Duration patience, Instant until) {
 
 ExperimentOptions with_traces(ExperimentOptions options) {
   options.plan.trace = moa::TraceLevel::Final;
+  options.world.reports_tasks = true;
   return options;
 }
 

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "sim/check_calls.h"
+#include "sim/check_tasks.h"
 #include "sim/checker.h"
 #include "sim/experiment.h"
 #include "sim/world.h"
@@ -27,6 +28,7 @@ class Checkers final : public Observer {
 
   void on_step(const Step& step) override;
   void on_submitted(std::size_t host, RequestId request) override;
+  void on_called(std::size_t host, CallId call, std::size_t peer, RequestId request) override;
   void on_completed(const Completion& completion) override;
   void on_crash(Instant at, std::size_t host) override;
 
@@ -38,12 +40,13 @@ class Checkers final : public Observer {
   World& world_;
   bool gossips_;
   CheckCalls* calls_ = nullptr;  // owned by checkers_
+  CheckTasks* tasks_ = nullptr;  // likewise
   std::vector<std::unique_ptr<Checker>> checkers_;
   std::optional<Violation> violation_;
 };
 
-/// Returns the same options, with plans that ask for the traces that CheckProposals reads. Nothing
-/// else changes.
+/// Returns the same options, with plans that ask for the traces that CheckProposals reads, and
+/// nodes that report their tasks to CheckTasks. Nothing else changes.
 [[nodiscard]] ExperimentOptions with_traces(ExperimentOptions options);
 
 /// Returns how long everything may take to end after the horizon. By then, the load may have been

@@ -34,11 +34,12 @@ double EngineModel::factor(queueing::JobClass job_class) const {
 
 Effort EngineModel::draw(const Work& work, Rng& rng) const {
   if (given_s) { return {.writing = from_seconds((*given_s)[work.number % given_s->size()])}; }
-  const double drawn = service.draw(rng);
   const double times = factor(work.job_class);
-  if (!tokens) { return {.writing = from_seconds(drawn * times)}; }
-  const double length = std::max(1.0, std::round(drawn));
+  if (!tokens) { return {.writing = from_seconds(service.draw(rng) * times)}; }
   const double read_s = work.prompt_tokens / tokens->prefill_tokens_per_s.front();
+  // Its only token comes with the end of the prompt. No draw: the other jobs keep their lengths.
+  if (work.job_class == queueing::JobClass::Read) { return {from_seconds(read_s * times)}; }
+  const double length = std::max(1.0, std::round(service.draw(rng)));
   const double written_s = length / tokens->decode_tokens_per_s.front();
   return {from_seconds(read_s * times), from_seconds(written_s * times),
           static_cast<std::uint32_t>(length)};

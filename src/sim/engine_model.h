@@ -23,7 +23,7 @@ struct TokenProfile {
 /// One job as an engine sees it.
 struct Work {
   queueing::JobClass job_class = queueing::JobClass::Propose;
-  std::uint32_t prompt_tokens = 0;
+  std::uint32_t prompt_tokens = 0;  ///< that it has to read
   std::uint64_t number = 0;  ///< how many jobs this engine got before
 };
 /// The result for a job if nothing else runs.
@@ -55,6 +55,9 @@ struct EngineModel {
   /// If set, `service` is the length of an answer in tokens, and the time follows from this
   /// profile.
   std::optional<TokenProfile> tokens;
+  /// It takes jobs that only read the beginning of an aggregation's prompt, and keeps what the last
+  /// one has read. Requires `tokens`.
+  bool reads_ahead = false;
 
   [[nodiscard]] Effort draw(const Work& work, Rng& rng) const;
   /// Returns the slowdown of a job while `jobs` run, including itself. It does not matter whether

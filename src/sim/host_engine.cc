@@ -7,18 +7,36 @@
 namespace murmur::sim {
 
 void HostEngine::start(Instant now, JobId job, queueing::JobClass job_class,
-                       std::uint32_t prompt_tokens) {
-  const Effort effort = model_->draw({job_class, prompt_tokens, jobs_started_++}, rng_);
+                       std::uint32_t prompt_tokens, const prompt::Prompt* prompt) {
+  const bool caches = model_->reads_ahead && prompt != nullptr;
+  const std::uint32_t new_tokens = prompt_tokens - (caches ? cache_.tokens_known(*prompt) : 0);
+  const Effort effort = model_->draw({job_class, new_tokens, jobs_started_++}, rng_);
+  if (caches && job_class == queueing::JobClass::Read) {
+    readings_.push_back({job, *prompt, new_tokens, effort.reading});
+  }
   engine_.start(now, {job, job_class, effort.reading, effort.writing, prompt_tokens,
                       effort.completion_tokens, now, now});
   has_changed_ = true;
+}
+
+/// Ends a job, early or not. If it read ahead, the cache keeps what it has read.
+Engine::Running HostEngine::end(Instant now, JobId job) {
+  const Engine::Running ended = engine_.end(now, job);
+  const auto reading = std::ranges::find(readings_, job, &Reading::job);
+  if (reading == readings_.end()) { return ended; }
+  const double share_left =
+      to_seconds(ended.reading_left) / to_seconds(std::max(reading->time, Duration(1)));
+  const auto unread = static_cast<std::uint32_t>(share_left * reading->new_tokens);
+  cache_.keep(std::move(reading->prompt), ended.prompt_tokens - unread);
+  readings_.erase(reading);
+  return ended;
 }
 
 bool HostEngine::cancel(Instant now, JobId job) {
   const auto& running = engine_.running();
   const bool runs = std::ranges::find(running, job, &Engine::Running::job) != running.end();
   if (!runs) { return false; }
-  engine_.end(now, job);
+  end(now, job);
   has_changed_ = true;
   return true;
 }
@@ -26,6 +44,8 @@ bool HostEngine::cancel(Instant now, JobId job) {
 std::vector<Engine::Running> HostEngine::lose_all() {
   std::vector<Engine::Running> running = engine_.running();
   engine_.clear();
+  cache_.clear();
+  readings_.clear();
   has_changed_ = true;
   return running;
 }
@@ -47,7 +67,7 @@ std::optional<HostEngine::Due> HostEngine::next_due() {
 std::optional<Engine::Running> HostEngine::end_next(Instant now, std::uint64_t epoch) {
   if (epoch != epoch_) { return std::nullopt; }
   has_changed_ = true;
-  return engine_.end(now, engine_.next()->job);
+  return end(now, engine_.next()->job);
 }
 
 }  // namespace murmur::sim

@@ -10,6 +10,7 @@
 #include "base/time.h"
 #include "sim/engine.h"
 #include "sim/engine_model.h"
+#include "sim/prefix_cache.h"
 
 namespace murmur::sim {
 
@@ -19,7 +20,9 @@ class HostEngine {
   /// `model` must outlive it. `rng` is its own, so that nothing else changes what its jobs take.
   HostEngine(const EngineModel& model, Rng rng) : model_(&model), engine_(model), rng_(rng) {}
 
-  void start(Instant now, JobId job, queueing::JobClass job_class, std::uint32_t prompt_tokens);
+  /// `prompt` matters only to an engine that reads ahead, and may be null.
+  void start(Instant now, JobId job, queueing::JobClass job_class, std::uint32_t prompt_tokens,
+             const prompt::Prompt* prompt = nullptr);
   /// Ends a job early. Returns false if it does not run here.
   bool cancel(Instant now, JobId job);
   /// Loses all jobs and returns them.
@@ -45,9 +48,21 @@ class HostEngine {
   [[nodiscard]] std::optional<Engine::Running> end_next(Instant now, std::uint64_t epoch);
 
  private:
+  /// A running job that reads ahead.
+  struct Reading {
+    JobId job;
+    prompt::Prompt prompt;
+    std::uint32_t new_tokens;
+    Duration time;  // for these, if it runs alone
+  };
+
+  Engine::Running end(Instant now, JobId job);
+
   const EngineModel* model_;
   Engine engine_;
   Rng rng_;
+  PrefixCache cache_;
+  std::vector<Reading> readings_;
   std::uint64_t epoch_ = 0;
   std::uint64_t jobs_started_ = 0;
   bool has_changed_ = false;

@@ -13,9 +13,9 @@ namespace murmur::sim {
 [[nodiscard]] inline std::size_t host_named(const std::string& name) {
   return std::stoul(name.substr(5)) - 1;
 }
-/// Returns the name of the host's model.
-[[nodiscard]] inline std::string model_name(std::size_t host) {
-  return "model-" + std::to_string(host + 1);
+/// Returns the name of a model. Models are numbered like hosts.
+[[nodiscard]] inline std::string model_name(std::size_t model) {
+  return "model-" + std::to_string(model + 1);
 }
 
 }  // namespace murmur::sim

@@ -38,6 +38,10 @@ class Observer {
   virtual void on_step(const Step& step) = 0;
   /// A user asked; PromptSubmitted follows, unless the host is down.
   virtual void on_submitted(std::size_t /*host*/, RequestId /*request*/) {}
+  /// A node calls a peer, where the call will be this request if it arrives. The node's step
+  /// follows.
+  virtual void on_called(std::size_t /*host*/, CallId /*call*/, std::size_t /*peer*/,
+                         RequestId /*request*/) {}
   /// A user's request ended: by an answer, a failure, hanging up, or with its node.
   virtual void on_completed(const Completion& /*completion*/) {}
   /// The node's process ended, and its state is lost.

@@ -45,6 +45,7 @@ EngineModel draw_engine(Rng& rng) {
     const double decode = between(5, 100, rng);
     engine.tokens = TokenProfile{{prefill, prefill * 0.6}, {decode, decode * 0.7}};
     engine.service = draw_distribution(between(5, 100, rng), rng);
+    engine.reads_ahead = happens(0.7, rng);
     return engine;
   }
   engine.service = draw_distribution(between(0.05, 3, rng), rng);
@@ -78,6 +79,14 @@ moa::Plan draw_plan(std::size_t nodes, Rng& rng) {
   plan.layer_deadline = happens(0.5, rng) ? Duration::max() : seconds_between(1, 60, rng);
   if (happens(0.25, rng)) { plan.deadline = seconds_between(1, 60, rng); }
   plan.streams = happens(0.5, rng);
+  plan.wait_for_all = happens(0.1, rng);
+  if (plan.strategy.takes_samples) {
+    // Sometimes more than the scheduler's window.
+    plan.samples = static_cast<std::uint32_t>(between(1, happens(0.1, rng) ? 150 : 12, rng));
+  }
+  if (plan.strategy.takes_aggregator && happens(0.4, rng)) {
+    plan.aggregator = moa::Aggregator::Strongest;
+  }
   return plan;
 }
 
@@ -141,9 +150,25 @@ WorldOptions draw_world(std::uint64_t seed, Rng& rng) {
   world.network = draw_network(rng);
   draw_peer_discovery(world, rng);
   world.aggregates = happens(0.6, rng);
+  if (happens(0.6, rng)) { world.models = 1 + rng.below(3); }
+  world.knows_speeds = happens(0.5, rng);
   if (happens(0.3, rng)) { world.drift_ppm_max = static_cast<std::int64_t>(rng.below(10'000)); }
   if (happens(0.4, rng)) { world.queue_limits.jobs = 1 + rng.below(8); }
   return world;
+}
+
+/// Returns about the load of the busiest host. Where no theory tells, it may be the only one that
+/// has the best model, and the slowest.
+double rough_load(const ExperimentOptions& options) {
+  const moa::Plan& plan = options.plan;
+  const bool gathers = plan.strategy.takes_samples || plan.aggregator == moa::Aggregator::Strongest;
+  if (!gathers || plan.layers == 0) { return corrected_load(options); }
+  const WorldOptions& world = options.world;
+  const std::size_t users = world.models == 0 ? world.nodes : std::min(world.models, world.nodes);
+  const double jobs = plan.strategy.takes_samples ? plan.samples + 1 : 1;
+  return std::max(corrected_load(options), mean_rate(options) * static_cast<double>(users) * jobs *
+                                               slowest_service_s(options) /
+                                               static_cast<double>(world.slots));
 }
 
 }  // namespace
@@ -158,11 +183,11 @@ ExperimentOptions draw_swarm(std::uint64_t seed) {
   if (happens(0.5, rng)) { options.prompt_tokens = Distribution::log_normal(100, 1); }
   options.rates_per_s = {1};
   // Relative to what the busiest engine can do: from nearly idle to overloaded.
-  const double rate = between(0.05, 2, rng) / corrected_load(options);
+  const double rate = between(0.05, 2, rng) / rough_load(options);
   options.rates_per_s = {std::min(rate, 50.0)};
   const double per_s = options.rates_per_s.front() * static_cast<double>(options.world.nodes);
   options.horizon = from_seconds(std::clamp(between(100, 500, rng) / per_s, 20.0, 300.0));
-  options.prompts_max = 500;
+  options.prompts_max = options.plan.samples > 12 ? 50 : 500;
   options.faults = draw_faults_model(options.horizon, rng);
   if (happens(0.3, rng)) { options.patience = draw_distribution(between(0.5, 60, rng), rng); }
   return options;

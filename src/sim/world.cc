@@ -20,16 +20,41 @@ double own_share_of(const WorldOptions& options, std::size_t host) {
   return options.own_shares.empty() ? 0 : options.own_shares[host % options.own_shares.size()];
 }
 
-/// Returns a directory of `hosts` with their speeds.
+const EngineModel& model_of_engine(const WorldOptions& options, std::size_t host) {
+  return options.engines[host % options.engines.size()];
+}
+
+node::EngineReady engine_of(const WorldOptions& options, std::size_t host) {
+  constexpr std::uint64_t kBillion = 1'000'000'000;
+  const std::size_t model = options.models == 0 ? host : host % options.models;
+  return {.model = model_name(model),
+          .context_tokens = 4096,
+          .parameters = options.aggregates ? 0 : (model % 3 + 1) * kBillion,
+          .aggregates = options.aggregates,
+          .reads_ahead = model_of_engine(options, host).reads_ahead};
+}
+
+/// Returns what nodes know of a host without gossip.
+node::PeerTraits traits_of(const WorldOptions& options, std::size_t host) {
+  const EngineModel& engine = model_of_engine(options, host);
+  const double mean_s = engine.mean_s(queueing::JobClass::Propose, 0);
+  const double capacity = mean_s > 0 ? static_cast<double>(options.slots) / mean_s : 0;
+  node::EngineReady ready = engine_of(options, host);
+  node::PeerTraits traits{
+      std::move(ready.model), {capacity, own_share_of(options, host)}, ready.parameters};
+  traits.slots = static_cast<std::uint32_t>(options.slots);
+  if (options.knows_speeds && engine.tokens) {
+    traits.tokens_per_s = engine.tokens->decode_tokens_per_s.front();
+    traits.prefill_tokens_per_s = engine.tokens->prefill_tokens_per_s.front();
+  }
+  return traits;
+}
+
 node::PeerDirectoryPtr directory_of(const WorldOptions& options,
                                     const std::vector<std::size_t>& hosts) {
   std::vector<node::PeerDirectory::Entry> entries;
   for (const std::size_t host : hosts) {
-    const EngineModel& engine = options.engines[host % options.engines.size()];
-    const double mean_s = engine.mean_s(queueing::JobClass::Propose, 0);
-    const double capacity = mean_s > 0 ? static_cast<double>(options.slots) / mean_s : 0;
-    entries.push_back({{node_of(host), node_name(host)},
-                       {model_name(host), {capacity, own_share_of(options, host)}}});
+    entries.push_back({{node_of(host), node_name(host)}, traits_of(options, host)});
   }
   return std::make_shared<const node::PeerDirectory>(std::move(entries));
 }
@@ -60,14 +85,6 @@ queueing::JobClass class_of(JobId job, const node::Effects& effects) {
   MURMUR_ASSERT(false);  // every job that starts is reported
 }
 
-node::EngineReady engine_of(std::size_t host, bool aggregates) {
-  constexpr std::uint64_t kBillion = 1'000'000'000;
-  return {.model = model_name(host),
-          .context_tokens = 4096,
-          .parameters = aggregates ? 0 : (host % 3 + 1) * kBillion,
-          .aggregates = aggregates};
-}
-
 }  // namespace
 
 World::World(const WorldOptions& options)
@@ -78,6 +95,7 @@ World::World(const WorldOptions& options)
       gossip_(hosts_),
       lengths_matter_(hosts_.network().throttles() ||
                       std::ranges::any_of(options.engines, counts_tokens)),
+      questions_differ_(std::ranges::any_of(options.engines, &EngineModel::reads_ahead)),
       directories_(directories_of(options)),
       patience_rng_(options.seed ^ 0x9a71e) {
   MURMUR_ASSERT(options.nodes >= 1);
@@ -103,12 +121,13 @@ void World::start_node(std::size_t host) {
   setup.peers = directories_[host % directories_.size()];
   setup.queue_limits = options_.queue_limits;
   setup.slots = options_.slots;
+  setup.reports_tasks = options_.reports_tasks;
   setup.seed = rng_.next();
   setup.records = &records_;
   setup.signatures = &signatures_;
   nodes_[host].core = std::make_unique<node::NodeCore>(std::move(setup));
   hosts_.start(host);
-  hosts_.add(now(), host, engine_of(host, options_.aggregates));
+  hosts_.add(now(), host, engine_of(options_, host));
   if (options_.gossip) { gossip_.enter(host, *options_.gossip); }
 }
 
@@ -154,10 +173,7 @@ void World::perform(std::size_t host, const node::Action& action) {
   std::visit(Overloaded{
                  [&](const node::StartJob& start) { start_job(host, start); },
                  [&](const node::CancelJob& cancel) { cancel_job(host, cancel); },
-                 [&](const node::AskPeer& ask) {
-                   trace_.add(ask.peer.value);
-                   calls_.ask(host, gossip_.host_of(host, ask.peer), ask);
-                 },
+                 [&](const node::AskPeer& ask) { ask_peer(host, ask); },
                  [&](const node::CancelCall& cancel) { calls_.cancel(host, cancel); },
                  [&](const node::AttachPeer& attach) { gossip_.attach(host, attach); },
                  [&](const node::DetachPeer& detach) { gossip_.detach(host, detach.peer); },
@@ -215,7 +231,7 @@ void World::on(std::size_t host, const event::Wake& /*wake*/) {
 
 prompt::ConversationPtr World::conversation_of(std::uint32_t tokens) {
   const std::string text = text_of(tokens);
-  if (!conversation_ || conversation_->front().content != text) {
+  if (questions_differ_ || !conversation_ || conversation_->front().content != text) {
     conversation_ = std::make_shared<const prompt::Conversation>(
         prompt::Conversation{{prompt::Role::User, text}});
   }
@@ -284,7 +300,7 @@ void World::start_job(std::size_t host, const node::StartJob& start) {
   const auto* chat = std::get_if<prompt::ChatGeneration>(start.generation.get());
   const bool counts = lengths_matter_ && chat != nullptr;
   nodes_[host].engine.start(now(), start.job, class_of(start.job, effects_),
-                            counts ? tokens_of(chat->prompt) : 1);
+                            counts ? tokens_of(chat->prompt) : 1, counts ? &chat->prompt : nullptr);
 }
 
 void World::cancel_job(std::size_t host, const node::CancelJob& cancel) {
@@ -318,6 +334,13 @@ void World::lose_engine(std::size_t host) {
 }
 
 // Calls.
+
+void World::ask_peer(std::size_t host, const node::AskPeer& ask) {
+  trace_.add(ask.peer.value);
+  const std::size_t peer = gossip_.host_of(host, ask.peer);
+  const RequestId request = calls_.ask(host, peer, ask);
+  for (Observer* observer : observers_) { observer->on_called(host, ask.call, peer, request); }
+}
 
 void World::on(std::size_t host, const event::Reply& reply) {
   if (!calls_.close(host, reply.call)) { return; }  // it was cancelled
@@ -421,7 +444,7 @@ void World::on(std::size_t host, const event::FaultEnds& ends) {
   switch (ends.fault.kind) {
     case FaultKind::Slow: engine.recover(); break;
     case FaultKind::EngineStuck: engine.come_loose(); break;
-    case FaultKind::EngineCrash: tell(host, engine_of(host, options_.aggregates)); break;
+    case FaultKind::EngineCrash: tell(host, engine_of(options_, host)); break;
     default: break;
   }
   engine.update_speed(now());

@@ -49,6 +49,12 @@ struct WorldOptions {
   std::optional<membership::Config> gossip;
   /// Whether the models were trained to join proposals. If not, their sizes differ.
   bool aggregates = true;
+  /// How many different models there are, of the hosts in turn; 0: each host has another one.
+  std::size_t models = 0;
+  /// Without gossip: whether nodes know the speeds of each other's engines beforehand. Only engines
+  /// with a TokenProfile have speeds.
+  bool knows_speeds = true;
+  bool reports_tasks = false;     ///< nodes tell observers when a task begins and ends
   bool keeps_completions = true;  ///< all of them, for completions()
   std::uint64_t seed = 1;
 };
@@ -170,6 +176,7 @@ class World {
   void start_node(std::size_t host);
   void tell(std::size_t host, const node::Input& input);
   void perform(std::size_t host, const node::Action& action);
+  void ask_peer(std::size_t host, const node::AskPeer& ask);
   void start_job(std::size_t host, const node::StartJob& start);
   void cancel_job(std::size_t host, const node::CancelJob& cancel);
   void count_jobs(std::size_t host, std::size_t jobs);
@@ -207,6 +214,7 @@ class World {
   Calls calls_;
   GossipLinks gossip_;
   bool lengths_matter_ = false;                      // prompt lengths affect an engine or a link
+  bool questions_differ_ = false;  // an engine's cache must tell equally long ones apart
   std::vector<node::PeerDirectoryPtr> directories_;  // one for all, or one of each host
   Honest signatures_;
   membership::RecordPool records_;

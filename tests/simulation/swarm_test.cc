@@ -7,6 +7,8 @@
 #include <set>
 #include <utility>
 
+#include "moa/tuning.h"
+
 namespace murmur::sim {
 namespace {
 
@@ -48,6 +50,24 @@ TEST(Swarm, DrawsEveryOption) {
   for (const std::size_t count : {gossip, bounded, topologies, breaks, faults}) {
     EXPECT_GT(count, 20U);
     EXPECT_LT(count, 180U);
+  }
+}
+
+TEST(Swarm, DrawsEveryPlan) {
+  std::set<moa::Strategy> strategies;
+  std::size_t strongest = 0;
+  std::size_t beyond_window = 0;
+  std::size_t reading_ahead = 0;
+  for (std::uint64_t seed = 1; seed <= 2000; ++seed) {
+    const ExperimentOptions options = draw_swarm(seed);
+    strategies.insert(options.plan.strategy);
+    strongest += options.plan.aggregator == moa::Aggregator::Strongest ? 1U : 0U;
+    beyond_window += options.plan.samples > moa::kTuning.scheduling.window ? 1U : 0U;
+    reading_ahead += options.world.engines.front().reads_ahead ? 1U : 0U;
+  }
+  EXPECT_EQ(strategies.size(), moa::kStrategies.size());
+  for (const std::size_t count : {strongest, beyond_window, reading_ahead}) {
+    EXPECT_GT(count, 0U);
   }
 }
 

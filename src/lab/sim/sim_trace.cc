@@ -158,8 +158,17 @@ struct NoticeWriter {
     out.member("notice", "identity_changed").member("name", news.name);
   }
   void operator()(const node::GossipNews&) const { out.member("notice", "gossip_news"); }
-  void operator()(const node::TaskBegun&) const { out.member("notice", "task_begun"); }
-  void operator()(const node::TaskEnded&) const { out.member("notice", "task_ended"); }
+  void operator()(const node::TaskBegun& news) const {
+    out.member("notice", "task_begun")
+        .member("run", news.run.value)
+        .member("task", news.task.value);
+  }
+  void operator()(const node::TaskEnded& news) const {
+    out.member("notice", "task_ended")
+        .member("run", news.run.value)
+        .member("task", news.task.value);
+    out.member("outcome", moa::to_string(news.outcome));
+  }
 };
 
 template <class Writer, class Items>
