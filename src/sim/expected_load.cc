@@ -58,6 +58,29 @@ std::vector<double> corrected_loads(const ExperimentOptions& options) {
 
 }  // namespace
 
+bool has_theory(const ExperimentOptions& options) {
+  const moa::Plan& plan = options.plan;
+  if (plan.layers == 0) { return true; }
+  return plan.strategy.as_in_paper && plan.aggregator == moa::Aggregator::Own &&
+         std::ranges::none_of(options.world.engines, &EngineModel::reads_ahead);
+}
+
+double least_load(const ExperimentOptions& options) {
+  const moa::Plan& plan = options.plan;
+  double generations = 1;
+  if (plan.strategy.as_in_paper) { generations += (plan.fan_out + 1.0) * plan.layers; }
+  if (plan.strategy.takes_samples && plan.layers > 0 && plan.samples > 1) {
+    generations += plan.samples;
+  }
+  double served_per_s = 0;
+  for (std::size_t host = 0; host < options.world.nodes; ++host) {
+    served_per_s += 1 / std::min({taken_s(options, host, JobClass::Propose),
+                                  taken_s(options, host, JobClass::Refine),
+                                  taken_s(options, host, JobClass::Aggregate)});
+  }
+  return rate_of_all(options) * generations / served_per_s;
+}
+
 double service_mean_s(const ExperimentOptions& options, std::size_t host, JobClass job_class,
                       std::size_t jobs) {
   const EngineModel& engine = engine_of(options, host);

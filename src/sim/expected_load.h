@@ -11,6 +11,14 @@
 // of each layer of everybody else's.
 namespace murmur::sim {
 
+/// Returns whether the loads below hold for the experiment: its plan is the paper's, or has no
+/// layers, and no engine reads ahead. With other plans, who writes what depends on what happens.
+[[nodiscard]] bool has_theory(const ExperimentOptions& options);
+
+/// Returns a load that the busiest host has at least, with any plan: that of the generations that
+/// each prompt needs, if they were shared out ideally.
+[[nodiscard]] double least_load(const ExperimentOptions& options);
+
 /// Returns the mean seconds of a generation while `jobs` run, including itself. Refinements and
 /// aggregations read the proposals too.
 [[nodiscard]] double service_mean_s(const ExperimentOptions& options, std::size_t host,

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <cmath>
+
 namespace murmur::sim {
 namespace {
 
@@ -43,6 +45,29 @@ TEST(ExpectedLoad, CountsAllWorkOfAHostNotOnlyItsProposals) {
   EXPECT_NEAR(corrected_load(options), reader, 1e-12);
   EXPECT_EQ(busiest_hosts(options), std::vector<std::size_t>{0});
   EXPECT_NEAR(slowest_service_s(options), 5.001, 1e-12);
+}
+
+TEST(ExpectedLoad, OfSamplesIsOnlyBoundedFromBelow) {
+  ExperimentOptions options;
+  options.plan.strategy = moa::Strategy::kSelfMoa;
+  options.plan.samples = 5;
+  options.world.models = 1;
+  options.horizon = 2000s;
+  EXPECT_NEAR(least_load(options), 0.05 * 6, 1e-12);
+  const ExperimentReport report = run_experiment(options);
+  EXPECT_TRUE(std::isnan(report.rho_theorem));
+  EXPECT_TRUE(std::isnan(report.rho_corrected));
+  EXPECT_GE(report.rho_measured, report.utilisation) << "it is that of the busiest host";
+  EXPECT_GE(report.utilisation, 0.9 * least_load(options));
+}
+
+TEST(ExpectedLoad, HasNoTheoryForAnAggregatorThatMayBeAPeer) {
+  ExperimentOptions options;
+  EXPECT_TRUE(has_theory(options));
+  options.plan.aggregator = moa::Aggregator::Strongest;
+  EXPECT_FALSE(has_theory(options));
+  options.plan.layers = 0;
+  EXPECT_TRUE(has_theory(options));
 }
 
 }  // namespace

@@ -82,7 +82,15 @@ ExperimentReport Experiment::run(const OnProgress& on_progress) {
 }
 
 double Experiment::measured_load() const {
-  const std::vector<std::size_t> hosts = busiest_hosts(options_);
+  if (has_theory(options_)) { return measured_load(busiest_hosts(options_)); }
+  double highest = 0;
+  for (std::size_t host = 0; host < world_.nodes(); ++host) {
+    highest = std::max(highest, measured_load({host}));
+  }
+  return highest;
+}
+
+double Experiment::measured_load(const std::vector<std::size_t>& hosts) const {
   double work_s = 0;
   for (const std::size_t host : hosts) {
     for (const ClassCount& count : meter_.classes_of(host)) {
@@ -117,7 +125,7 @@ void Experiment::judge(ExperimentReport& report) const {
     report.bounded = report.growth < kGrowthMax;
   }
   report.rho_measured = measured_load();
-  if (options_.arrivals == ArrivalKind::Trace) { return; }
+  if (options_.arrivals == ArrivalKind::Trace || !has_theory(options_)) { return; }
   report.rho_theorem = theorem_load(options_);
   report.rho_corrected = corrected_load(options_);
 }

@@ -65,9 +65,10 @@ struct ExperimentReport {
   std::vector<ClassReport> classes;  ///< that occurred
   double utilisation = 0;            ///< share of the time that slots were taken, over all nodes
   /// The work that arrived, in seconds per second and slot, at the hosts that are busiest in
-  /// theory.
+  /// theory; without a theory, at the busiest one.
   double rho_measured = 0;
-  // As in expected_load.h; NaN for a trace of arrivals, whose rates are not known beforehand.
+  // As in expected_load.h; NaN without has_theory(), and for a trace of arrivals, whose rates are
+  // not known beforehand.
   double rho_theorem = std::numeric_limits<double>::quiet_NaN();
   double rho_corrected = std::numeric_limits<double>::quiet_NaN();
   LittlesLaw littles_law;  ///< of jobs
@@ -104,6 +105,7 @@ class Experiment {
   [[nodiscard]] std::vector<ClassReport> class_reports() const;
   void judge(ExperimentReport& report) const;
   [[nodiscard]] double measured_load() const;
+  [[nodiscard]] double measured_load(const std::vector<std::size_t>& hosts) const;
 
   ExperimentOptions options_;
   Duration from_;  // where measuring begins,

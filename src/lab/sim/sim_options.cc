@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "cli/options/exit_code.h"
+#include "lab/sim/sim_strategy_flags.h"
 #include "lab/sim/sim_swarm_options.h"
 #include "lab/sim/sim_values.h"
 #include "lab/sim/sim_world_flags.h"
@@ -32,6 +33,7 @@ constexpr double kWindowMin_s = 0.001;
 /// The flags as given; complete() turns them into an experiment.
 struct Given {
   WorldFlags world;
+  StrategyFlags strategy;
   std::vector<double> rates;
   std::string arrivals = "poisson";
   std::optional<std::size_t> queue_jobs;
@@ -127,14 +129,16 @@ double end_of(const ArrivalTimes& times) {
 
 Result<void> set_times(const Given& given, sim::ExperimentOptions& asked) {
   if (!given.horizon_s) {
-    const double load = sim::corrected_load(asked);
+    const bool is_exact = sim::has_theory(asked);
+    const double load = is_exact ? sim::corrected_load(asked) : sim::least_load(asked);
     const bool ends = given.prompts || asked.arrivals == sim::ArrivalKind::Trace;
     // The theory does not cover non-uniform choice.
     const bool has_bound = given.queue_jobs || given.world.choice != "uniform";
     if (load >= 1 && !ends && !has_bound) {
       char text[96];
       std::snprintf(text, sizeof text,
-                    "--horizon: must be given where rho is 1 or more (here it is %.3g)", load);
+                    "--horizon: must be given where rho is 1 or more (here it is %s%.3g)",
+                    is_exact ? "" : "at least ", load);
       return Error{text};
     }
   }
@@ -162,6 +166,7 @@ Result<void> check_seeds(const SimOptions& sim) {
 Result<void> complete(const Given& given, SimOptions& sim) {
   sim::ExperimentOptions& asked = sim.experiment;
   if (auto set = set_world(given.world, asked); !set) { return set.error(); }
+  if (auto set = set_strategy(given.strategy, asked); !set) { return set.error(); }
   if (auto set = set_arrivals(given, asked); !set) { return set.error(); }
   asked.prompts_max = given.prompts.value_or(UINT64_MAX);
   if (given.queue_jobs) { asked.world.queue_limits.jobs = *given.queue_jobs; }
@@ -185,6 +190,7 @@ Result<SimOptions, cli::Stop> parse_flags(const cli::CommandLine& line) {
        "guarantee in many random scenarios.",
        "[paper | stability | swarm] [FLAGS]", kSimExample});
   add_plan_flags(options, sim.experiment, given.world);
+  add_strategy_flags(options, given.strategy);
   add_load_flags(options, sim.experiment, given);
   add_engine_flags(options, sim.experiment, given.world);
   add_network_flags(options, sim.experiment, given.world);

@@ -48,6 +48,31 @@ TEST(SimOptions, TheFlagsSetTheExperiment) {
   EXPECT_EQ(parse_sim({"--patience", "exp:30"})->experiment.patience->mean(), 30);
 }
 
+TEST(SimOptions, TakeEveryPlan) {
+  const auto samples = parse_sim({"--plan", "self-moa-seq", "--samples", "9", "--models", "2"});
+  ASSERT_TRUE(samples.has_value()) << samples.error().text;
+  EXPECT_EQ(samples->experiment.plan.strategy, moa::Strategy::kSelfMoaSeq);
+  EXPECT_EQ(samples->experiment.plan.samples, 9U);
+  EXPECT_EQ(samples->experiment.world.models, 2U);
+  EXPECT_EQ(parse_sim({"--aggregator", "strongest"})->experiment.plan.aggregator,
+            moa::Aggregator::Strongest);
+  EXPECT_EQ(parse_sim({})->experiment.plan.strategy, moa::Strategy::kMoa);
+}
+
+TEST(SimOptions, AFlagThatThePlanWouldIgnoreIsAnError) {
+  EXPECT_NE(sim_error({"--samples", "3"}).find("--samples: needs --plan self-moa or self-moa-seq"),
+            std::string::npos);
+  EXPECT_NE(sim_error({"--plan", "auto", "--aggregator", "strongest"}).find("needs --plan moa"),
+            std::string::npos);
+  EXPECT_NE(sim_error({"--reads-ahead"}).find("needs --service tokens:"), std::string::npos);
+  EXPECT_NE(sim_error({"--models", "5"}).find("must not exceed --nodes"), std::string::npos);
+}
+
+TEST(SimOptions, TooManySamplesForTheEnginesNeedAHorizon) {
+  EXPECT_NE(sim_error({"--plan", "self-moa", "--samples", "39"}).find("here it is at least 2)"),
+            std::string::npos);
+}
+
 TEST(SimOptions, AnInvalidValueIsOneLineWithItsRange) {
   EXPECT_NE(sim_error({"-n", "4", "-k", "4"}).find("--fan-out: must be from 0 to 3"),
             std::string::npos);

@@ -56,6 +56,10 @@ void write_asked(openai::JsonWriter& out, const sim::ExperimentOptions& asked) {
   out.member("nodes", asked.world.nodes).member("layers", asked.plan.layers);
   out.member("fan_out", asked.plan.fan_out).member("slots", asked.world.slots);
   out.member("choice", moa::to_string(asked.plan.choice));
+  const moa::Plan& plan = asked.plan;
+  out.member("plan", plan.strategy.name).member("aggregator", moa::to_string(plan.aggregator));
+  out.key("samples");
+  plan.strategy.takes_samples ? out.value(plan.samples) : out.null();
   out.member("horizon_s", to_seconds(asked.horizon));
   out.member("warmup_s", to_seconds(asked.warm_up)).member("seed", asked.world.seed);
 }

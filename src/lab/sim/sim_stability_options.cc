@@ -4,6 +4,7 @@
 #include <optional>
 #include <vector>
 
+#include "lab/sim/sim_strategy_flags.h"
 #include "lab/sim/sim_values.h"
 #include "lab/sim/sim_world_flags.h"
 #include "sim/expected_load.h"
@@ -82,6 +83,9 @@ Result<SimStabilityOptions, cli::Stop> parse_sim_stability(const cli::CommandLin
   add_engine_flags(options, asked.experiment, given.world);
   add_network_flags(options, asked.experiment, given.world);
   add_search_flags(options, asked, given);
+  if (auto plain = refuse_strategy_flags(line); !plain) {
+    return options.wrong_usage(plain.error().message);
+  }
   const Result<cli::Arguments, cli::Stop> arguments = options.parse(line);
   if (!arguments) { return arguments.error(); }
   if (!arguments->words.empty() || !arguments->after_dashes.empty()) {

@@ -61,5 +61,12 @@ TEST(SimStabilityOptions, AnInvalidValueIsOneLine) {
   EXPECT_NE(stability_error({"--service", "const:0"}).find("--service"), std::string::npos);
 }
 
+TEST(SimStabilityOptions, APlanWithoutATheoryIsRefusedWithAnotherWay) {
+  const auto asked = parse_sim_stability({"--plan=self-moa"});
+  ASSERT_FALSE(asked.has_value());
+  EXPECT_NE(asked.error().text.find("--plan: this study compares with the theory"),
+            std::string::npos);
+}
+
 }  // namespace
 }  // namespace murmur::study
