@@ -2,19 +2,47 @@
 
 #include <algorithm>
 #include <functional>
+#include <memory>
 #include <utility>
 
+#include "base/utf8.h"
 #include "moa/helpers/proposals.h"
 #include "moa/tuning.h"
 
 namespace murmur::moa {
+namespace {
+
+/// Returns whether an open proposal is about as long as one that the token limit has cut.
+bool is_near_limit(const TaskState& open, const std::vector<TaskPtr>& layer) {
+  return std::ranges::any_of(layer, [&](const TaskPtr& other) {
+    const std::size_t limit = other->text.size();
+    const auto [shorter, longer] = std::minmax({limit, open.text.size()});
+    return other->outcome == ProposalOutcome::Cut && longer - shorter <= limit / 4;
+  });
+}
+
+/// Returns the texts of the proposals, with at most `last_bytes` of the last one.
+prompt::ProposalsPtr beginning_of(const std::vector<TaskPtr>& proposals, std::size_t last_bytes) {
+  prompt::Proposals texts = *texts_of(proposals);
+  texts.back().resize(utf8_prefix(texts.back(), last_bytes).size());
+  return std::make_shared<const prompt::Proposals>(std::move(texts));
+}
+
+}  // namespace
+
+bool ReadAhead::may_reorder(const RunView& run, const std::vector<TaskPtr>& layer) const {
+  // One that ends in a moment keeps its place: there would be no time to read it again.
+  const bool ends_soon =
+      !read_.empty() && read_.back()->is_open() && is_near_limit(*read_.back(), layer);
+  return !run.sampling.seed && !ends_soon;
+}
 
 /// Returns the finished proposals and, as the last one, at most one that is open.
 std::vector<TaskPtr> ReadAhead::readable(const RunView& run,
                                          const std::vector<TaskPtr>& layer) const {
   std::vector<TaskPtr> order = run.sampling.seed ? layer : in_order(layer);
   std::erase_if(order, [](const TaskPtr& it) { return !it->is_open() && !is_usable(*it); });
-  if (!run.sampling.seed) {
+  if (may_reorder(run, layer)) {
     const auto open = std::ranges::stable_partition(order, std::not_fn(&TaskState::is_open));
     // It stays with the open one that it has begun, or else takes the longest.
     if (!open.empty() && std::ranges::count(read_, open.front()) == 0) {
@@ -35,14 +63,19 @@ void ReadAhead::step(const RunView& run, const std::vector<TaskPtr>& layer, Orde
   if (!run.cluster.own_model().can_read_ahead) { return; }
   std::vector<TaskPtr> order = readable(run, layer);
   if (order.empty()) { return; }
-  const std::size_t bytes = order.back()->text.size();
+  std::size_t bytes = order.back()->text.size();
   const std::size_t step = order.back()->is_open() ? kTuning.joining.read_step_bytes : 1;
   if (order == read_ && bytes < last_bytes_ + step) { return; }
-  reader_ =
-      orders.start({.prompt = {run.conversation, texts_of(order), prompt::ProposalUse::ReadAhead},
-                    .sampling = run.sampling,
-                    .member = run.cluster.own(),
-                    .purpose = Purpose::ReadAhead});
+  // If another one finishes first, this one was read in vain, and the engine must soon be free.
+  if (order.back()->is_open() && may_reorder(run, layer) &&
+      std::ranges::count_if(layer, &TaskState::is_open) > 1) {
+    bytes = std::min(bytes, (order == read_ ? last_bytes_ : 0) + 2 * step);
+  }
+  reader_ = orders.start(
+      {.prompt = {run.conversation, beginning_of(order, bytes), prompt::ProposalUse::ReadAhead},
+       .sampling = run.sampling,
+       .member = run.cluster.own(),
+       .purpose = Purpose::ReadAhead});
   read_ = std::move(order);
   last_bytes_ = bytes;
 }

@@ -20,6 +20,8 @@ class ReadAhead {
   [[nodiscard]] std::vector<TaskPtr> in_order(std::vector<TaskPtr> proposals) const;
 
  private:
+  /// Returns whether the next proposal to finish goes before the open one that is being read.
+  [[nodiscard]] bool may_reorder(const RunView& run, const std::vector<TaskPtr>& layer) const;
   [[nodiscard]] std::vector<TaskPtr> readable(const RunView& run,
                                               const std::vector<TaskPtr>& layer) const;
 

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "moa/run/run_test_support.h"
+#include "moa/tuning.h"
 
 namespace murmur::moa {
 namespace {
@@ -56,7 +57,7 @@ TEST_F(ReadingAhead, FollowsOneUnfinishedProposalUntilAnotherIsFinished) {
   run_->say(layer_[0], "own");
   next();
   run_->end(0);
-  run_->send(layer_[2], {.text = "third" + test::long_prose()});
+  run_->send(layer_[2], {.text = "third" + test::long_prose().substr(0, 60)});
   ASSERT_EQ(next(), "read own third");
   run_->end(0);
   run_->send(layer_[1], {.text = "other" + test::long_prose()});
@@ -64,6 +65,36 @@ TEST_F(ReadingAhead, FollowsOneUnfinishedProposalUntilAnotherIsFinished) {
   EXPECT_EQ(next(), "wait");
   run_->end(layer_[1]);
   EXPECT_EQ(next(), "read own other third");
+}
+
+TEST_F(ReadingAhead, TakesSmallStepsWhileAnotherProposalMayFinishFirst) {
+  const auto bytes_read = [&] { return run_->task().prompt.proposals->back().size(); };
+  const std::size_t step = 2 * kTuning.joining.read_step_bytes;
+  ask();
+  run_->say(layer_[0], "own");
+  run_->send(layer_[2], {.text = "third" + test::long_prose()});
+  for (const std::size_t bytes : {step, 2 * step}) {
+    ASSERT_EQ(next(), "read own third");
+    EXPECT_EQ(bytes_read(), bytes);
+    run_->end(0);
+  }
+  run_->say(layer_[1], "other");
+  ASSERT_EQ(next(), "read own other third");
+  EXPECT_GE(bytes_read(), 300U);
+}
+
+TEST_F(ReadingAhead, AProposalThatIsAboutToReachTheTokenLimitKeepsItsPlace) {
+  ask();
+  run_->say(layer_[0], "own");
+  run_->send(layer_[2], {.text = "third" + test::long_prose()});
+  ASSERT_EQ(next(), "read own third");
+  run_->end(0);
+  run_->send(layer_[1], {.text = "other" + test::long_prose()});
+  run_->end(layer_[1], {.end = {.finish = prompt::FinishReason::Length}});
+  ASSERT_EQ(next(), "read own third");
+  run_->end(0);
+  run_->end(layer_[2]);
+  EXPECT_EQ(next(), "generate synthesis own third other");
 }
 
 TEST_F(ReadingAhead, WithASeedTheOrderDoesNotDependOnWhoIsQuicker) {
