@@ -43,9 +43,10 @@ def prompt_tokens_evaluated(node: Server) -> int:
     return int(float(re.findall(r"(?m)^llamacpp:prompt_tokens_total (\S+)$", metrics)[0]))
 
 
-def ask(node: Server, options: argparse.Namespace, round_: int, shares: bool) -> Samples:
+def ask(node: Server, options: argparse.Namespace, round_: int, way: str) -> Samples:
+    """Asks for the samples in one of three ways: shared, separate, or in turn."""
     headers = {"Murmur-Run": "0" * 16, "Murmur-Layer": "1", "Murmur-Time-Left-Ms": "600000"}
-    if shares:
+    if way == "shared":
         headers["Murmur-Siblings"] = str(options.samples)
     question = f"{round_}. {SENTENCE * options.sentences}Explain this to a child."
     body = {
@@ -62,7 +63,7 @@ def ask(node: Server, options: argparse.Namespace, round_: int, shares: bool) ->
             return str(json.load(response)["choices"][0]["message"]["content"])
 
     before, started = prompt_tokens_evaluated(node), time.monotonic()
-    with concurrent.futures.ThreadPoolExecutor(options.samples) as pool:
+    with concurrent.futures.ThreadPoolExecutor(1 if way == "in turn" else options.samples) as pool:
         texts = list(pool.map(sample, range(1, options.samples + 1)))
     seconds = time.monotonic() - started
     return Samples(texts, prompt_tokens_evaluated(node) - before, seconds)
@@ -75,26 +76,26 @@ def main() -> None:
     add("--samples", type=int, choices=range(2, 17), default=4, metavar="N", help="and slots")
     add("--sentences", type=int, default=24, help="in the prompt")
     add("--tokens", type=int, default=64, help="in each sample")
-    add("--rounds", type=int, choices=range(1, 100), default=7, metavar="N")
+    add("--rounds", type=int, choices=range(1, 100), default=5, metavar="N")
     options = parser.parse_args()
 
     port = free_port()
     flags = ["serve", "--model", options.model, "--port", port, "--slots", options.samples]
     flags += ["--ctx", CONTEXT_TOKENS, "--threads", THREADS, "--gpu", "off", "--log-level", "warn"]
-    rounds: dict[bool, list[Samples]] = {False: [], True: []}
+    rounds: dict[str, list[Samples]] = {"separate": [], "shared": []}
     with Server([*flags, "--", "--metrics", "--no-cache-prompt"], port) as node:
-        ask(node, options, 0, shares=True)  # warms it up
+        alone = ask(node, options, 1, "in turn")  # also warms it up
         for round_ in range(1, options.rounds + 1):
-            for shares in (False, True) if round_ % 2 else (True, False):
-                rounds[shares].append(ask(node, options, round_, shares))
-    for shares, name in (False, "separate"), (True, "shared"):
-        tokens = figure([samples.prompt_tokens for samples in rounds[shares]], digits=0)
-        seconds = figure([samples.seconds for samples in rounds[shares]], " s", 2)
-        print(f"{name}: {tokens} prompt tokens evaluated, {seconds}")
-    pairs = list(zip(rounds[True], rounds[False], strict=True))
+            for way in sorted(rounds, reverse=round_ % 2 == 0):
+                rounds[way].append(ask(node, options, round_, way))
+    for way, each in rounds.items():
+        tokens = figure([samples.prompt_tokens for samples in each], digits=0)
+        seconds = figure([samples.seconds for samples in each], " s", 2)
+        same = sum(a == b for a, b in zip(each[0].texts, alone.texts, strict=True))
+        print(f"{way}: {tokens} prompt tokens evaluated, {seconds}")
+        print(f"  {same} of the first {options.samples} texts equal those written alone")
+    pairs = zip(rounds["shared"], rounds["separate"], strict=True)
     print("ratio of the times:", figure([a.seconds / b.seconds for a, b in pairs], digits=2))
-    same = [x == y for a, b in pairs for x, y in zip(a.texts, b.texts, strict=True)]
-    print(f"samples with the same text both ways: {sum(same)} of {len(same)}")
 
 
 if __name__ == "__main__":
