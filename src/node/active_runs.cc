@@ -25,6 +25,7 @@ moa::Needs needs_of(const moa::Plan& plan, std::size_t peers, const queueing::Jo
 
 queueing::JobClass class_of(const moa::Task& task) {
   switch (task.purpose) {
+    case moa::Purpose::Probe:
     case moa::Purpose::Propose: break;
     case moa::Purpose::Join: return queueing::JobClass::Aggregate;
     case moa::Purpose::Alone: return queueing::JobClass::Local;

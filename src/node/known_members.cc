@@ -73,6 +73,7 @@ moa::Member KnownMembers::describe(Instant now, const Candidate& node, std::size
   const PeerTraits& traits = node.traits;
   // A peer of which nothing is known yet is told from others by its name.
   member.model = traits.model.empty() ? model_key(member.name, "") : traits.model;
+  member.is_model_known = member.own || !traits.model.empty();
   member.parameters = traits.parameters;
   member.context_tokens = traits.context_tokens;
   member.rate(reliability_);

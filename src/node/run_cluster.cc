@@ -28,6 +28,15 @@ std::vector<moa::Member> RunCluster::members() {
   std::erase_if(members, [&](const moa::Member& it) {
     return !it.own && (needs_own_model || !node_.peers.may_get(it.node, needed));
   });
+  // A peer that was named by hand tells only its model's name. Strategies that learn keep it apart,
+  // because what they have stored about it has that key.
+  if (!asker_.run.plan().strategy.chooses_members && !node_.engine.model.empty()) {
+    const std::string by_name = model_key(node_.engine.model, "");
+    for (moa::Member& member : members) {
+      if (member.model != by_name) { continue; }
+      member.model = model_key(node_.engine.model, node_.engine.model_hash);
+    }
+  }
   return members;
 }
 

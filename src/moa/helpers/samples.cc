@@ -29,7 +29,6 @@ bool Samples::choose_model(const RunView& run) {
   const std::vector<Member> best = best_of(members, run, Effort::Best, 1);
   if (best.empty()) { return false; }
   model_ = best.front().model;
-  model_name_ = best.front().model_name.empty() ? best.front().name : best.front().model_name;
   context_tokens_ = 0;
   for (const Member& member : members) {
     if (member.model != model_ || member.context_tokens == 0) { continue; }
@@ -76,6 +75,7 @@ void Samples::start_more(const RunView& run, Orders& orders, std::size_t held_ma
 
 bool Samples::step(const RunView& run, Orders& orders, std::size_t held_max) {
   if (is_done_) { return true; }
+  if (probes_.waits(run, orders)) { return true; }
   if (numbered_ == 0) {
     if (!choose_model(run)) {
       orders.hand_over(answer_alone("no member is ready"));
@@ -113,10 +113,11 @@ void Samples::take(std::size_t count) {
 void Samples::join(const RunView& run, Orders& orders, std::vector<TaskPtr> texts,
                    std::size_t count) {
   cancel_open(run, orders);
+  const TaskPtr first = texts.front();
+  const std::string& name = first->model.empty() ? first->node : first->model;
   std::string reason = std::to_string(count);
   if (count < run.plan.samples) { reason += " of " + std::to_string(run.plan.samples); }
-  reason += (run.plan.samples == 1 ? " sample of " : " samples of ") + model_name_;
-  const TaskPtr first = texts.front();
+  reason += (run.plan.samples == 1 ? " sample of " : " samples of ") + name;
   if (texts.size() == 1 && !run.plan.formed) {
     const bool is_joined = first->task.purpose == Purpose::Join;
     return orders.end(as_answer(*first, is_joined ? AnswerPath::Synthesis : AnswerPath::Draft,
@@ -125,8 +126,7 @@ void Samples::join(const RunView& run, Orders& orders, std::vector<TaskPtr> text
   std::vector<Member> writers = best_of(candidates_among(members_with_model(run, model_), run), run,
                                         Effort::Fast, kTuning.joining.writers_max);
   if (writers.empty() && !run.plan.formed) {
-    return orders.end(
-        as_answer(*first, AnswerPath::Draft, "no member has " + model_name_ + " any more"));
+    return orders.end(as_answer(*first, AnswerPath::Draft, "no member has " + name + " any more"));
   }
   orders.hand_over(
       answer_by({std::move(texts), reason + ", joined by that model", std::move(writers), first}));

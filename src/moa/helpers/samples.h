@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "moa/helpers/model_probes.h"
 #include "moa/run/machine.h"
 
 namespace murmur::moa {
@@ -41,8 +42,8 @@ class Samples {
   void start_more(const RunView& run, Orders& orders, std::size_t held_max);
   void cancel_open(const RunView& run, Orders& orders);
 
+  ModelProbes probes_;
   std::string model_;
-  std::string model_name_;
   std::uint32_t context_tokens_ = 0;
   std::vector<std::string> given_up_;  // models
   std::deque<TaskPtr> held_;

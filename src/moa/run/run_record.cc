@@ -18,13 +18,17 @@ bool ended_engine(const ProposalTrace& proposal) {
          proposal.failure.value_or(FailureKind::EngineFailed) == FailureKind::EngineFailed;
 }
 
+bool is_listed(const Task& task) {
+  return task.purpose != Purpose::ReadAhead && task.purpose != Purpose::Probe;
+}
+
 }  // namespace
 
 RunRecord::RunRecord(RunId id, std::size_t texts) : id_(id), room_(std::max(texts, kListedMin)) {}
 
 std::optional<std::uint32_t> RunRecord::began(const TaskPtr& attempt) {
   const Task& task = attempt->task;
-  if (task.purpose == Purpose::ReadAhead) { return std::nullopt; }
+  if (!is_listed(task)) { return std::nullopt; }
   if (task.gate) {
     if (!task.gate->text().empty() && begun_by_.empty()) { begun_by_ = last_writer_; }
     last_writer_ = attempt->node;
@@ -47,7 +51,7 @@ std::optional<std::uint32_t> RunRecord::began(const TaskPtr& attempt) {
 }
 
 void RunRecord::ended(const TaskState& attempt) {
-  if (attempt.task.purpose == Purpose::ReadAhead) { return; }
+  if (!is_listed(attempt.task)) { return; }
   if (unlisted_.erase(&attempt) > 0) {
     omitted_usage_.prompt_tokens += attempt.usage.prompt_tokens;
     omitted_usage_.completion_tokens += attempt.usage.completion_tokens;

@@ -56,8 +56,8 @@ class TestRun {
             at(0s)) {}
 
   /// Lets the run take all steps that are due. Returns what it did last: "ask" for proposals,
-  /// "read", "generate alone", "generate synthesis" or "generate selection", the answer as "PATH:
-  /// rest of its text", the kind of failure, or "wait".
+  /// "read", "probe", "generate alone", "generate synthesis" or "generate selection", the answer as
+  /// "PATH: rest of its text", the kind of failure, or "wait".
   std::string act(Instant now) {
     now_ = now;
     did_ = "wait";
@@ -150,6 +150,7 @@ class TestRun {
   static std::string in_words(const Task& task) {
     if (task.purpose == Purpose::Propose) { return "ask"; }
     if (task.purpose == Purpose::ReadAhead) { return "read"; }
+    if (task.purpose == Purpose::Probe) { return "probe"; }
     if (task.purpose == Purpose::Alone) { return "generate alone"; }
     return task.prompt.use == prompt::ProposalUse::Select ? "generate selection"
                                                           : "generate synthesis";

@@ -30,6 +30,7 @@ enum class Purpose {
   Join,       ///< makes one text of proposals; the trace lists it as an aggregation
   Alone,      ///< the answer of the node's own model, without proposals; listed likewise
   ReadAhead,  ///< only fills the own engine's cache; not listed
+  Probe,      ///< only shows which model a peer has; not listed
 };
 
 /// One generation that a strategy wants.

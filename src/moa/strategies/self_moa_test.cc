@@ -122,5 +122,19 @@ TEST(SelfMoaStrategy, OnlyTheSynthesisHasTheClientsForm) {
   EXPECT_TRUE(run.state().is_shown());
 }
 
+TEST(SelfMoaStrategy, FirstLearnsTheModelsOfPeersThatWereNamedByHand) {
+  TestRun run({.strategy = Strategy::kSelfMoa, .samples = 1});
+  run.cluster.all = test::members_with({0.4, 0.25, 0.25});
+  run.cluster.all[1].is_model_known = run.cluster.all[2].is_model_known = false;
+  ASSERT_EQ(run.act(at(0s)), "probe");
+  ASSERT_EQ(run.seats.size(), 2U);
+  run.say(0, "Hello");
+  run.cluster.all[1] = test::members_with({0.4, 0.7})[1];
+  EXPECT_EQ(run.act(at(9s)), "wait");
+  EXPECT_EQ(run.who_is_asked(at(10s)), "node-2") << "node-3 is not waited for any longer";
+  EXPECT_EQ(run.running.size(), 1U);
+  EXPECT_EQ(run.trace().layers.at(0).proposals.size(), 1U);
+}
+
 }  // namespace
 }  // namespace murmur::moa

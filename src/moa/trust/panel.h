@@ -26,6 +26,7 @@ struct Member {
   Credibility credibility = Credibility::Unproven;
   std::string model_name = {};  ///< for people; empty: not known
   bool is_stranger = false;     ///< its model is not known, and it was never asked beside others
+  bool is_model_known = true;   ///< false: a peer that was named by hand and has not answered yet
   // For the scheduler.
   std::uint32_t slots = 1;       ///< texts that it writes at once; 1 if that is not known
   std::uint32_t other_jobs = 0;  ///< those that it is known to have, without the asking run's
