@@ -88,7 +88,7 @@ std::vector<Record> records_of(const Recording& recording,
 std::string to_csv(const std::vector<Record>& records) {
   std::string csv =
       "question,skill,plan,layers,fan_out,node,model,repeat,right,path,latency_s,texts,"
-      "tokens\n";
+      "tokens,samples,aggregator\n";
   for (const Record& record : records) {
     const Setting& setting = record.setting;
     csv += csv_text_cell(record.question) + "," + csv_text_cell(record.skill) + ",";
@@ -99,7 +99,9 @@ std::string to_csv(const std::vector<Record>& records) {
     csv += !record.right ? "," : *record.right ? ",true" : ",false";
     csv += "," + csv_text_cell(record.path) + "," +
            (record.latency_s ? in_words(*record.latency_s) : "") + "," +
-           std::to_string(record.texts) + "," + std::to_string(record.tokens) + "\n";
+           std::to_string(record.texts) + "," + std::to_string(record.tokens) + ",";
+    csv +=
+        std::to_string(setting.samples) + "," + std::string(to_string(setting.aggregator)) + "\n";
   }
   return csv;
 }

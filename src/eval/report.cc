@@ -53,6 +53,8 @@ json::object to_object(const SettingSummary& setting) {
   json::object object{{"plan", setting.setting.strategy.name},
                       {"layers", setting.setting.layers},
                       {"fan_out", setting.setting.fan_out},
+                      {"samples", setting.setting.samples},
+                      {"aggregator", to_string(setting.setting.aggregator)},
                       {"asked", text_or_null(setting.asked)}};
   add_accuracy(setting.accuracy, object);
   object["over_best_member"] = to_value(setting.over_best_member);

@@ -50,10 +50,38 @@ Result<std::vector<Setting>> parse_shapes(std::string_view text, const SettingLi
   return shapes;
 }
 
+/// Adds the settings of a strategy for a shape that has layers.
+void add_layered(Setting setting, const Variants& variants, std::vector<Setting>& settings) {
+  if (setting.strategy.takes_samples) { return; }
+  if (!setting.strategy.takes_aggregator) {
+    settings.push_back(setting);
+    return;
+  }
+  for (const moa::Aggregator aggregator : variants.aggregators) {
+    setting.aggregator = aggregator;
+    settings.push_back(setting);
+  }
+}
+
+/// Returns the aggregator's name after the separator, unless it is the usual one.
+std::string aggregator_suffix(const Setting& setting, const std::string& separator) {
+  if (setting.aggregator == moa::Aggregator::Own) { return {}; }
+  return separator + std::string(to_string(setting.aggregator));
+}
+
 }  // namespace
 
 std::string shape_of(const Setting& setting) {
-  return "M=" + std::to_string(setting.layers) + ",k=" + std::to_string(setting.fan_out);
+  if (setting.samples > 0) { return "samples=" + std::to_string(setting.samples); }
+  return "M=" + std::to_string(setting.layers) + ",k=" + std::to_string(setting.fan_out) +
+         aggregator_suffix(setting, ",");
+}
+
+std::string file_name_of(const Setting& setting) {
+  const std::string plan(setting.strategy.name);
+  if (setting.samples > 0) { return plan + ".samples" + std::to_string(setting.samples); }
+  return plan + ".M" + std::to_string(setting.layers) + "k" + std::to_string(setting.fan_out) +
+         aggregator_suffix(setting, ".");
 }
 
 std::string to_string(const Setting& setting) {
@@ -62,15 +90,22 @@ std::string to_string(const Setting& setting) {
 
 Result<std::vector<Setting>> parse_sweep(std::string_view text,
                                          const std::vector<moa::Strategy>& strategies,
-                                         const SettingLimits& limits) {
+                                         const SettingLimits& limits, const Variants& variants) {
   const auto shapes = parse_shapes(text, limits);
   if (!shapes) { return shapes.error(); }
   std::vector<Setting> settings;
   for (const moa::Strategy strategy : strategies) {
     for (Setting setting : *shapes) {
       setting.strategy = strategy;
-      const bool again = setting.layers == 0 && strategy != strategies.front();
-      if (!again) { settings.push_back(setting); }
+      if (setting.layers > 0) {
+        add_layered(setting, variants, settings);
+      } else if (strategy == strategies.front()) {
+        settings.push_back(setting);
+      }
+    }
+    if (!strategy.takes_samples) { continue; }
+    for (const std::uint32_t samples : variants.samples) {
+      settings.push_back({.strategy = strategy, .layers = 1, .samples = samples});
     }
   }
   return settings;

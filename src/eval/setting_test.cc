@@ -28,6 +28,18 @@ TEST(Sweep, IsCombinedWithEachStrategyButAloneOnlyOnce) {
   EXPECT_EQ((Setting{Strategy::kMoa, 0, 2}.canonical()), Setting{});
 }
 
+TEST(Sweep, GivesEachStrategyTheVariantsThatItTakes) {
+  const Variants variants{{4, 8}, {moa::Aggregator::Own, moa::Aggregator::Strongest}};
+  const auto settings = parse_sweep(
+      "M=1,k=1;M=2,k=3", {Strategy::kSelfMoa, Strategy::kMoa, Strategy::kAuto}, kLimits, variants);
+  ASSERT_TRUE(settings.has_value());
+  std::vector<std::string> names;
+  for (const Setting& setting : *settings) { names.push_back(file_name_of(setting)); }
+  EXPECT_EQ(names, (std::vector<std::string>{"self-moa.samples4", "self-moa.samples8", "moa.M1k1",
+                                             "moa.M1k1.strongest", "moa.M2k3", "moa.M2k3.strongest",
+                                             "auto.M1k1", "auto.M2k3"}));
+}
+
 TEST(Sweep, SaysWhatIsWrong) {
   for (const char* text : {"M=1", "k=1,M=1", "M=1,k=", "M=-1,k=1", "M=1,k=3x", "M=9,k=1",
                            "M=1,k=65", "M=1,k=3,x=1", "1,3"}) {

@@ -20,6 +20,18 @@ std::uint32_t node_index(const std::string& name) {
   return static_cast<std::uint32_t>(std::stoul(name.substr(kNodePrefix.size()))) - 1;
 }
 
+/// Older records have neither member.
+void read_variant(const json::object& object, Setting& setting) {
+  if (const json::value* const samples = object.if_contains("samples")) {
+    setting.samples = json::value_to<std::uint32_t>(*samples);
+  }
+  if (const json::value* const name = object.if_contains("aggregator")) {
+    const auto aggregator = moa::aggregator_from(json::value_to<std::string>(*name));
+    if (!aggregator) { throw std::invalid_argument("its aggregator is unknown"); }
+    setting.aggregator = *aggregator;
+  }
+}
+
 Trial trial_from(const json::object& object) {
   Trial trial;
   const auto number = [&object](const char* key) {
@@ -33,6 +45,7 @@ Trial trial_from(const json::object& object) {
   trial.key.setting.strategy = *strategy;
   trial.key.setting.layers = static_cast<std::uint32_t>(number("layers"));
   trial.key.setting.fan_out = static_cast<std::uint32_t>(number("fan_out"));
+  read_variant(object, trial.key.setting);
   trial.key.node = node_index(text("node"));
   trial.key.repeat = static_cast<std::uint32_t>(number("repeat"));
   trial.key.question = text("question");
@@ -71,6 +84,8 @@ std::string to_json_line(const Trial& trial, const Question& question) {
   return json::serialize(json::object{{"plan", trial.key.setting.strategy.name},
                                       {"layers", trial.key.setting.layers},
                                       {"fan_out", trial.key.setting.fan_out},
+                                      {"samples", trial.key.setting.samples},
+                                      {"aggregator", to_string(trial.key.setting.aggregator)},
                                       {"node", node_name(trial.key.node)},
                                       {"repeat", trial.key.repeat},
                                       {"question", trial.key.question},

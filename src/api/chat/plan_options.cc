@@ -3,20 +3,20 @@
 namespace murmur::openai {
 namespace {
 
-using Takes = bool (*)(const moa::Strategy&);
+using Takes = bool moa::Strategy::*;
 
 /// Returns the strategies that take an option: "self-moa or self-moa-seq".
 std::string names_of(Takes takes) {
   std::string names;
   for (const moa::Strategy* strategy : moa::kStrategies) {
-    if (takes(*strategy)) { names.append(names.empty() ? "" : " or ").append(strategy->name); }
+    if (strategy->*takes) { names.append(names.empty() ? "" : " or ").append(strategy->name); }
   }
   return names;
 }
 
 std::optional<UnusedOption> unless_taken(std::string_view field, Takes takes,
                                          const moa::Plan& plan) {
-  if (!takes(plan.strategy)) {
+  if (!(plan.strategy.*takes)) {
     return UnusedOption{field, "has no effect with the plan " + std::string(plan.strategy.name) +
                                    "; leave it out, or ask for the plan " + names_of(takes)};
   }
@@ -44,9 +44,6 @@ std::optional<UnusedOption> option_for_layers(const RunOptions& options, std::st
 
 }  // namespace
 
-bool takes_samples(const moa::Strategy& strategy) { return strategy.name.starts_with("self-moa"); }
-bool takes_aggregator(const moa::Strategy& strategy) { return strategy == moa::Strategy::kMoa; }
-
 moa::Plan with_options(moa::Plan plan, const RunOptions& options) {
   plan.layers = options.layers.value_or(plan.layers);
   plan.fan_out = options.fan_out.value_or(plan.fan_out);
@@ -63,12 +60,16 @@ moa::Plan with_options(moa::Plan plan, const RunOptions& options) {
 std::optional<UnusedOption> unused_option(const moa::Plan& plan, const RunOptions& options) {
   const moa::Plan asked = with_options(plan, options);
   if (options.samples) {
-    if (auto unused = unless_taken("samples", takes_samples, asked)) { return unused; }
+    if (auto unused = unless_taken("samples", &moa::Strategy::takes_samples, asked)) {
+      return unused;
+    }
   }
   if (options.aggregator) {
-    if (auto unused = unless_taken("aggregator", takes_aggregator, asked)) { return unused; }
+    if (auto unused = unless_taken("aggregator", &moa::Strategy::takes_aggregator, asked)) {
+      return unused;
+    }
   }
-  if (!takes_samples(plan.strategy)) { return std::nullopt; }
+  if (!plan.strategy.takes_samples) { return std::nullopt; }
   return option_for_layers(options, plan.strategy.name);
 }
 

@@ -23,7 +23,4 @@ struct UnusedOption {
 [[nodiscard]] std::optional<UnusedOption> unused_option(const moa::Plan& plan,
                                                         const RunOptions& options);
 
-[[nodiscard]] bool takes_samples(const moa::Strategy& strategy);
-[[nodiscard]] bool takes_aggregator(const moa::Strategy& strategy);
-
 }  // namespace murmur::openai

@@ -15,22 +15,23 @@ struct Totals {
   std::uint64_t bytes_sent = 0;
   std::uint64_t bytes_received = 0;
 
-  void add(const moa::GenerationTrace& generation) {
+  void add(const moa::ProposalTrace& generation) {
     prompt_tokens += generation.usage.prompt_tokens;
     completion_tokens += generation.usage.completion_tokens;
+    bytes_sent += generation.bytes_sent;
+    bytes_received += generation.bytes_received;
   }
 };
 
 Totals sum(const moa::RunTrace& trace) {
-  Totals totals;
+  Totals totals{.prompt_tokens = trace.omitted_usage.prompt_tokens,
+                .completion_tokens = trace.omitted_usage.completion_tokens,
+                .bytes_sent = trace.omitted_traffic.sent,
+                .bytes_received = trace.omitted_traffic.received};
   for (const moa::LayerTrace& layer : trace.layers) {
-    for (const moa::ProposalTrace& proposal : layer.proposals) {
-      totals.add(proposal);
-      totals.bytes_sent += proposal.bytes_sent;
-      totals.bytes_received += proposal.bytes_received;
-    }
+    for (const moa::ProposalTrace& proposal : layer.proposals) { totals.add(proposal); }
   }
-  for (const moa::GenerationTrace& aggregation : trace.aggregations) { totals.add(aggregation); }
+  for (const moa::ProposalTrace& aggregation : trace.aggregations) { totals.add(aggregation); }
   return totals;
 }
 
@@ -38,7 +39,7 @@ Totals sum(const moa::RunTrace& trace) {
 constexpr std::size_t kLayersShownMax = 64;
 constexpr std::size_t kProposalsShownMax = 4096;
 
-GenerationReport report_of(const moa::GenerationTrace& generation, queueing::JobClass job_class) {
+GenerationReport report_of(const moa::ProposalTrace& generation, queueing::JobClass job_class) {
   const prompt::Timings& timings = generation.timings;
   GenerationReport report{.node = generation.node, .model = generation.model};
   report.job_class = to_string(job_class);
@@ -49,6 +50,11 @@ GenerationReport report_of(const moa::GenerationTrace& generation, queueing::Job
   report.service_ms = to_milliseconds(timings.service_time);
   report.tokens_per_s = tokens_per_s(generation.usage, timings);
   report.prompt_cut = generation.prompt_cut;
+  report.own = generation.own;
+  report.outcome = to_string(generation.outcome);
+  report.detail = generation.detail;
+  report.bytes_sent = generation.bytes_sent;
+  report.bytes_received = generation.bytes_received;
   return report;
 }
 
@@ -56,23 +62,22 @@ GenerationReport report_of(const moa::ProposalTrace& proposal, std::uint32_t lay
                            std::uint32_t depth) {
   using queueing::JobClass;
   GenerationReport report = report_of(proposal, depth == 1 ? JobClass::Propose : JobClass::Refine);
-  report.own = proposal.own;
   report.layer = layer;
-  report.outcome = to_string(proposal.outcome);
-  report.detail = proposal.detail;
   report.text = proposal.text;
   report.agrees = proposal.agrees;
   const bool was_chosen = proposal.expected_seconds > 0;
   report.accuracy = was_chosen ? proposal.accuracy : 0;
-  report.bytes_sent = proposal.bytes_sent;
-  report.bytes_received = proposal.bytes_received;
   return report;
 }
 
 void write_generation(JsonWriter& out, const GenerationReport& report) {
   out.begin_object();
   kFigures(report, MemberWriter{out});
-  if (report.layer > 0) { kPartsOfProposal(report, MemberWriter{out}); }
+  if (report.layer > 0) {
+    kPartsOfProposal(report, MemberWriter{out});
+  } else {
+    kPartsOfAggregation(report, MemberWriter{out});
+  }
   out.end_object();
 }
 
@@ -89,18 +94,25 @@ void write_layers(JsonWriter& out, const std::vector<moa::LayerTrace>& layers) {
   out.end_array();
 }
 
-void write_aggregation(JsonWriter& out, const moa::RunTrace& trace) {
+void write_aggregation(JsonWriter& out, const moa::ProposalTrace& aggregation,
+                       moa::AnswerPath path) {
   using queueing::JobClass;
-  out.key("aggregation");
+  // On these paths, the own model tried to answer alone; it failed unless the path is Alone.
+  const bool alone = path == moa::AnswerPath::Alone || path == moa::AnswerPath::Strongest;
+  write_generation(out, report_of(aggregation, alone ? JobClass::Local : JobClass::Aggregate));
+}
+
+void write_aggregations(JsonWriter& out, const moa::RunTrace& trace) {
+  out.key("aggregations").begin_array();
+  for (const auto& aggregation : trace.aggregations) {
+    write_aggregation(out, aggregation, trace.path);
+  }
+  out.end_array().key("aggregation");
   if (trace.aggregations.empty()) {
     out.null();
-    return;
+  } else {
+    write_aggregation(out, trace.aggregations.back(), trace.path);
   }
-  // On these paths, the own model tried to answer alone; it failed unless the path is Alone.
-  const bool alone =
-      trace.path == moa::AnswerPath::Alone || trace.path == moa::AnswerPath::Strongest;
-  write_generation(
-      out, report_of(trace.aggregations.back(), alone ? JobClass::Local : JobClass::Aggregate));
 }
 
 GenerationReport read_generation(const Field& from) {
@@ -117,6 +129,19 @@ std::vector<Field> first_items(const Field& list, std::size_t count_max) {
   return items;
 }
 
+/// An older node reports only the last aggregation, which is always its own.
+std::vector<GenerationReport> read_aggregations(const Field& murmur) {
+  std::vector<GenerationReport> aggregations;
+  for (const Field& aggregation : first_items(murmur["aggregations"], kProposalsShownMax)) {
+    aggregations.push_back(read_generation(aggregation));
+  }
+  if (aggregations.empty() && murmur["aggregation"].is_object()) {
+    aggregations.push_back(read_generation(murmur["aggregation"]));
+    aggregations.back().own = true;
+  }
+  return aggregations;
+}
+
 }  // namespace
 
 std::string trace_json(const moa::RunTrace& trace) {
@@ -125,7 +150,8 @@ std::string trace_json(const moa::RunTrace& trace) {
   out.member("path", to_string(trace.path)).member("reason", trace.reason);
   if (!trace.begun_by.empty()) { out.member("begun_by", trace.begun_by); }
   write_layers(out, trace.layers);
-  write_aggregation(out, trace);
+  write_aggregations(out, trace);
+  out.member("omitted", trace.omitted);
   const Totals totals = sum(trace);
   out.member("prompt_tokens", totals.prompt_tokens);
   out.member("completion_tokens", totals.completion_tokens);
@@ -141,6 +167,8 @@ RunReport read_run_report(const Field& murmur) {
   member("path", report.path);
   member("reason", report.reason);
   member("begun_by", report.begun_by);
+  member("omitted", report.omitted);
+  member("completion_tokens", report.completion_tokens);
   member("bytes_sent", report.bytes_sent);
   member("bytes_received", report.bytes_received);
   for (const Field& layer : first_items(murmur["layers"], kLayersShownMax)) {
@@ -151,10 +179,7 @@ RunReport read_run_report(const Field& murmur) {
       report.proposals.back().layer = report.layers;
     }
   }
-  if (murmur["aggregation"].is_object()) {
-    report.aggregation = read_generation(murmur["aggregation"]);
-    report.aggregation->own = true;
-  }
+  report.aggregations = read_aggregations(murmur);
   return report;
 }
 

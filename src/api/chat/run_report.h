@@ -1,7 +1,6 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -33,8 +32,8 @@ struct GenerationReport {
   std::uint64_t bytes_received = 0;
 };
 
-// Name the members of a generation in JSON (json_members.h): those of every one, and those that
-// only proposals have.
+// Name the members of a generation in JSON (json_members.h): those of every one, and the further
+// ones of proposals and of aggregations.
 inline constexpr auto kFigures = [](auto& report, const auto& member) {
   member("node", report.node);
   member("model", report.model);
@@ -58,6 +57,13 @@ inline constexpr auto kPartsOfProposal = [](auto& report, const auto& member) {
   member("bytes_sent", report.bytes_sent);
   member("bytes_received", report.bytes_received);
 };
+inline constexpr auto kPartsOfAggregation = [](auto& report, const auto& member) {
+  member("own", report.own);
+  member("outcome", report.outcome);
+  member("detail", report.detail);
+  member("bytes_sent", report.bytes_sent);
+  member("bytes_received", report.bytes_received);
+};
 
 /// The report of a run as its client gets it: the `murmur` object of an answer.
 struct RunReport {
@@ -66,14 +72,17 @@ struct RunReport {
   std::string reason;                       ///< the reason, as text
   std::uint32_t layers = 0;                 ///< number of completed layers
   std::vector<GenerationReport> proposals;  ///< of all layers, in order
-  std::optional<GenerationReport> aggregation;
-  std::uint64_t bytes_sent = 0;  ///< from the asked node to others
+  std::vector<GenerationReport> aggregations;  ///< oldest first
+  std::uint64_t omitted = 0;            ///< generations of a long run that are in neither list
+  std::uint64_t completion_tokens = 0;  ///< of all generations
+  std::uint64_t bytes_sent = 0;         ///< from the asked node to others
   std::uint64_t bytes_received = 0;
   std::string begun_by = {};  ///< as in moa::RunTrace
 };
 
-/// Returns the `murmur` object for a run: run, path, reason, layers[].proposals[], aggregation,
-/// prompt_tokens, completion_tokens, bytes_sent, bytes_received.
+/// Returns the `murmur` object for a run: run, path, reason, layers[].proposals[], aggregations[],
+/// aggregation (the last one), omitted, prompt_tokens, completion_tokens, bytes_sent,
+/// bytes_received.
 [[nodiscard]] std::string trace_json(const moa::RunTrace& trace);
 /// Reads such an object. Fields that are missing or have another type stay empty, because the
 /// report is for people, and another version of a node may send other fields.

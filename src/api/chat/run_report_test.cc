@@ -59,8 +59,26 @@ TEST(TraceJson, TotalsAreConsistent) {
   EXPECT_EQ(trace.at("aggregation").at("class"), "aggregate");
   EXPECT_EQ(trace.at("prompt_tokens"), 40);
   EXPECT_EQ(trace.at("completion_tokens"), 12);
-  EXPECT_EQ(trace.at("bytes_sent"), 300);
-  EXPECT_EQ(trace.at("bytes_received"), 600);
+  EXPECT_EQ(trace.at("bytes_sent"), 400);
+  EXPECT_EQ(trace.at("bytes_received"), 800);
+}
+
+TEST(TraceJson, HasEveryAggregationAndCountsWhatIsOmitted) {
+  moa::RunTrace trace = a_trace();
+  trace.aggregations.push_back(a_proposal("peer"));
+  trace.aggregations[0].own = true;
+  trace.omitted = 5;
+  trace.omitted_usage = {.prompt_tokens = 1000, .completion_tokens = 100};
+  const std::string text = trace_json(trace);
+  EXPECT_EQ(json::parse(text).at("aggregation").at("node"), "peer");
+  JsonReader reader(text, {});
+  const RunReport report = read_run_report(reader.root());
+  ASSERT_EQ(report.aggregations.size(), 2U);
+  EXPECT_TRUE(report.aggregations[0].own);
+  EXPECT_FALSE(report.aggregations[1].own);
+  EXPECT_EQ(report.aggregations[1].bytes_sent, 100U);
+  EXPECT_EQ(report.omitted, 5U);
+  EXPECT_EQ(report.completion_tokens, 115U);
 }
 
 TEST(TraceJson, ARunThatVotedHasNoAggregation) {
@@ -78,7 +96,7 @@ TEST(TraceJson, IsReadBackAsItWasWritten) {
   EXPECT_EQ(report.run, "0000000000000abc");
   EXPECT_EQ(report.path, "synthesis");
   EXPECT_EQ(report.layers, 2U);
-  EXPECT_EQ(report.bytes_received, 600U);
+  EXPECT_EQ(report.bytes_received, 800U);
   ASSERT_EQ(report.proposals.size(), 3U);
   EXPECT_TRUE(report.proposals[0].own);
   EXPECT_EQ(report.proposals[0].text, "Blue.");
@@ -86,9 +104,9 @@ TEST(TraceJson, IsReadBackAsItWasWritten) {
   EXPECT_EQ(report.proposals[2].layer, 2U);
   EXPECT_EQ(report.proposals[2].outcome, "peer_failed");
   EXPECT_EQ(report.proposals[2].detail, "connection reset");
-  ASSERT_TRUE(report.aggregation);
-  EXPECT_EQ(report.aggregation->job_class, "aggregate");
-  EXPECT_EQ(report.aggregation->tokens, 3U);
+  ASSERT_EQ(report.aggregations.size(), 1U);
+  EXPECT_EQ(report.aggregations[0].job_class, "aggregate");
+  EXPECT_EQ(report.aggregations[0].tokens, 3U);
 }
 
 TEST(TraceJson, StaysValidForAnyEngineText) {

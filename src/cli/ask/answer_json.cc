@@ -19,10 +19,10 @@ void write_generation(JsonWriter& out, const openai::GenerationReport& generatio
   out.end_object();
 }
 
-/// Returns the aggregation with its text, which the trace does not repeat: it is the answer. The
-/// text stays empty if the answer is a proposal.
+/// Returns the last aggregation with its text, which the trace does not repeat: it is the answer.
+/// The text stays empty if the answer is a proposal.
 openai::GenerationReport aggregation_of(const openai::RunReport& report, std::string_view answer) {
-  openai::GenerationReport aggregation = *report.aggregation;
+  openai::GenerationReport aggregation = report.aggregations.back();
   if (report.path == "synthesis" || report.path == "alone") { aggregation.text = answer; }
   return aggregation;
 }
@@ -33,12 +33,18 @@ void write_report(JsonWriter& out, const openai::RunReport& report, std::string_
   for (const openai::GenerationReport& proposal : report.proposals) {
     write_generation(out, proposal);
   }
-  out.end_array().key("aggregation");
-  if (report.aggregation) {
-    write_generation(out, aggregation_of(report, answer));
-  } else {
-    out.null();
+  out.end_array().key("aggregations").begin_array();
+  for (const openai::GenerationReport& aggregation : report.aggregations) {
+    const bool is_last = &aggregation == &report.aggregations.back();
+    write_generation(out, is_last ? aggregation_of(report, answer) : aggregation);
   }
+  out.end_array().key("aggregation");
+  if (report.aggregations.empty()) {
+    out.null();
+  } else {
+    write_generation(out, aggregation_of(report, answer));
+  }
+  out.member("omitted", report.omitted);
   out.member("bytes_sent", report.bytes_sent).member("bytes_received", report.bytes_received);
 }
 

@@ -5,6 +5,7 @@
 #include "api/chat/chat_request.h"
 #include "base/trim.h"
 #include "base/utf8.h"
+#include "cli/ask/unused_flag.h"
 #include "cli/options/plan_names.h"
 #include "wire/headers.h"
 
@@ -62,6 +63,12 @@ FlagValue layers_into(Question& question) {
 FlagValue fan_out_into(Question& question) {
   return integer_into(question.fan_out, 0, openai::kFanOutMax);
 }
+FlagValue samples_into(Question& question) {
+  return integer_into(question.samples, 1, moa::kSamplesMax);
+}
+FlagValue aggregator_into(Question& question) {
+  return choice_into(question.aggregator, {"own", "strongest"});
+}
 
 void add_plan_flag(Options& options, Question& question) {
   options.add(
@@ -77,6 +84,8 @@ void add_question_flags(Options& options, Question& question) {
                "Which nodes to ask: uniform, capacity (fast ones more often) or distinct "
                "(different models)"},
               choice_into(question.choice, {"uniform", "capacity", "distinct"}));
+  options.add({"--samples", "N", kSamplesHelp}, samples_into(question));
+  options.add({"--aggregator", "WHO", kAggregatorHelp}, aggregator_into(question));
   options.add({"--deadline", "SECONDS", "Time limit for the whole answer"},
               seconds_into(question.deadline));
   options.add({"--max-tokens", "N", "Maximum length of each proposal and of the answer"},
@@ -112,6 +121,9 @@ Result<AskOptions, Stop> parse_ask(const CommandLine& line, bool stdin_is_termin
 
   const Result<Arguments, Stop> arguments = options.parse(line);
   if (!arguments) { return arguments.error(); }
+  if (const auto good = check_plan_flags(ask.question); !good) {
+    return options.wrong_usage(good.error().message);
+  }
   take_prompt(*arguments, ask);
   if (ask.question.prompt.empty() && !ask.reads_stdin) {
     if (stdin_is_terminal) { return options.wrong_usage("a prompt is missing"); }

@@ -41,6 +41,8 @@ void add_plan_flag(Options& options, Question& question);
 [[nodiscard]] FlagValue plan_into(Question& question);
 [[nodiscard]] FlagValue layers_into(Question& question);
 [[nodiscard]] FlagValue fan_out_into(Question& question);
+[[nodiscard]] FlagValue samples_into(Question& question);
+[[nodiscard]] FlagValue aggregator_into(Question& question);
 
 /// Refuses prompts that a node would refuse: empty, not UTF-8, or with a NUL.
 [[nodiscard]] Result<void> check_prompt(const std::string& prompt);

@@ -1,17 +1,20 @@
 #include "cli/ask/proposal_board.h"
 
 #include <algorithm>
+#include <span>
 #include <string_view>
 
 #include "cli/terminal/live_block.h"
 #include "cli/terminal/text_width.h"
 #include "cli/terminal/units.h"
+#include "moa/run/plan.h"
 
 namespace murmur::cli {
 namespace {
 
 constexpr Duration kUsualSilenceMax = std::chrono::seconds(10);  // before an answer begins
-constexpr std::size_t kSeatsMax = 256;             // the seat number comes from another program
+// The seat number comes from another program. A sample that is tried again has a second seat.
+constexpr std::size_t kSeatsMax = 2 * std::size_t{moa::kSamplesMax};
 constexpr std::size_t kTextBytesMax = 64U << 10U;  // the most that a node accepts of a proposal
 constexpr std::size_t kNameColumnsMax = 20;
 constexpr std::size_t kTimeColumns = 8;
@@ -146,13 +149,15 @@ std::vector<std::string> ProposalBoard::block(const std::string& headline, Cut c
   const std::size_t columns = size.columns > 1 ? size.columns - 1 : 1;
   const std::size_t rows = std::max<std::size_t>(size.rows, 2);
   std::vector<std::string> lines{cut_end(headline, columns)};
-  for (const Seat& seat : seats_) {
-    if (lines.size() + 1 == rows && &seat != &seats_.back()) {
-      const std::size_t hidden = seats_.size() - (lines.size() - 1);
-      lines.push_back(cut_end("  and " + std::to_string(hidden) + " more", columns));
-      break;
-    }
-    lines.push_back(line(seat, cut, columns, elapsed));
+  // If not all fit, the oldest texts that have ended make room for those that are written now.
+  std::span<const Seat> shown = seats_;
+  const std::size_t room = shown.size() < rows ? shown.size() : rows - 2;
+  while (cut == Cut::Begin && shown.size() > room && has_ended(shown.front().state)) {
+    shown = shown.subspan(1);
+  }
+  for (const Seat& seat : shown.first(room)) { lines.push_back(line(seat, cut, columns, elapsed)); }
+  if (room < seats_.size()) {
+    lines.push_back(cut_end("  and " + std::to_string(seats_.size() - room) + " more", columns));
   }
   return lines;
 }

@@ -93,6 +93,20 @@ TEST(ProposalBoard, ProposersWithoutARowAreCounted) {
   EXPECT_EQ(lines.back(), "  and 61 more");
 }
 
+TEST(ProposalBoard, SamplesThatHaveEndedMakeRoomForThoseThatAreWritten) {
+  ProposalBoard board(0, 0);
+  for (std::uint32_t seat = 0; seat < 10; ++seat) {
+    board.add({.layer = 1, .seat = seat, .node = "attic", .text = std::to_string(seat)}, 1s);
+    board.note({.layer = 1, .seat = seat, .node = "attic", .state = seat < 8 ? "done" : "pending"},
+               1s);
+  }
+  const auto lines = board.lines({.columns = 80, .rows = 5}, 2s);
+  ASSERT_EQ(lines.size(), 5U);
+  EXPECT_TRUE(lines[0].ends_with("8 of 10 have ended")) << lines[0];
+  EXPECT_TRUE(lines[3].ends_with("9")) << lines[3];
+  EXPECT_EQ(lines[4], "  and 7 more");
+}
+
 TEST(ProposalBoard, ANewLayerBeginsWithEmptySeats) {
   ProposalBoard board(2, 1);
   board.add(piece(1, 0, "node-1", "one"), 1s);

@@ -44,6 +44,19 @@ TEST(Report, TheTableHasARowPerGenerationAndShowsFailures) {
             "node-2 (layer 1): peer_failed, connection refused\n");
 }
 
+TEST(Report, TheTableHasEverySynthesisAndCountsWhatTheTraceOmits) {
+  Answer answer;
+  answer.report = parse_answer_event(R"({"murmur":{"path":"synthesis","omitted":7,"aggregations":[
+      {"node":"attic","model":"big","class":"aggregate","own":false,"bytes_sent":400},
+      {"node":"desk","model":"big","class":"aggregate","own":true}]}})")
+                      ->report;
+  EXPECT_EQ(report_table(answer, 120),
+            "node   model  layer  class      tokens  queue wait  ttft  tokens/s  bytes\n"
+            "attic  big        -  aggregate       -           -     -         -  400 B\n"
+            "desk   big        -  aggregate       -           -     -         -      -\n"
+            "and 7 more, which the trace has no room for\n");
+}
+
 TEST(Report, TheTraceBeginsWithEachNodesText) {
   const std::string text = trace_text(the_answer(), 120);
   EXPECT_TRUE(text.starts_with("layer 1, node-1:\nRhine\n\nlayer 2, node-3:\nElbe\n\nnode "))

@@ -58,15 +58,21 @@ const std::array<ReportColumn, 10>& all_columns() {
   return kColumns;
 }
 
+std::string omitted_line(const openai::RunReport& report) {
+  if (report.omitted == 0) { return {}; }
+  return "and " + std::to_string(report.omitted) + " more, which the trace has no room for\n";
+}
+
 // Lists failures separately, because they are rare: a column would almost always say "done".
-std::string mishaps(const openai::RunReport& report) {
+std::string mishaps(const std::vector<openai::GenerationReport>& generations) {
   std::string lines;
-  for (const openai::GenerationReport& proposal : report.proposals) {
-    if (proposal.outcome == "done") { continue; }
-    const std::string why = proposal.detail.empty() ? "" : ", " + proposal.detail;
-    lines += one_line(proposal.node + " (layer " + std::to_string(proposal.layer) +
-                      "): " + proposal.outcome + why) +
-             "\n";
+  for (const openai::GenerationReport& it : generations) {
+    // The summary says if the answer was cut. An older node gives an aggregation no outcome.
+    const bool is_told = it.layer == 0 && (it.outcome.empty() || it.outcome == "cut");
+    if (it.outcome == "done" || is_told) { continue; }
+    const std::string step = it.layer == 0 ? it.job_class : "layer " + std::to_string(it.layer);
+    const std::string why = it.detail.empty() ? "" : ", " + it.detail;
+    lines += one_line(it.node + " (" + step + "): " + it.outcome + why) + "\n";
   }
   return lines;
 }
@@ -78,7 +84,8 @@ std::string report_table(const Answer& answer, std::size_t columns) {
   std::vector<openai::GenerationReport> generations = answer.report->proposals;
   const bool were_chosen = std::ranges::any_of(
       generations, [](const openai::GenerationReport& proposal) { return proposal.accuracy > 0; });
-  if (answer.report->aggregation) { generations.push_back(*answer.report->aggregation); }
+  const auto& aggregations = answer.report->aggregations;
+  generations.insert(generations.end(), aggregations.begin(), aggregations.end());
   std::vector<const ReportColumn*> shown;
   std::vector<Table::Column> headings;
   for (const ReportColumn& column : all_columns()) {
@@ -93,7 +100,7 @@ std::string report_table(const Answer& answer, std::size_t columns) {
     for (const ReportColumn* column : shown) { cells.push_back(column->cell(generation)); }
     table.add(cells);
   }
-  return table.render(columns) + mishaps(*answer.report);
+  return table.render(columns) + omitted_line(*answer.report) + mishaps(generations);
 }
 
 std::string trace_text(const Answer& answer, std::size_t columns) {
@@ -132,8 +139,8 @@ std::string continued_line(const Answer& answer) {
 bool forgot_turns(const Answer& answer) {
   if (!answer.report) { return false; }
   // In later steps, a cut prompt means that proposals were cut.
-  const auto& own = answer.report->aggregation;
-  if (answer.report->path == "alone") { return own && own->prompt_cut; }
+  const auto& own = answer.report->aggregations;
+  if (answer.report->path == "alone") { return !own.empty() && own.back().prompt_cut; }
   return std::ranges::any_of(answer.report->proposals, [](const openai::GenerationReport& it) {
     return it.layer == 1 && it.agrees && it.prompt_cut;
   });

@@ -18,14 +18,18 @@ struct CommandForm {
   std::string help;
 };
 
-const std::array<CommandForm, 13> kForms{{
+const std::array<CommandForm, 15> kForms{{
     {"/help", ChatVerb::Help, "", "Show this list"},
     {"/trace", ChatVerb::Trace, "[on|off]",
      "Show the proposals behind the last answer; on: after each answer"},
-    {"/plan", ChatVerb::Plan, "[NAME]", plan_help() + "; empty: the node's default"},
+    {"/plan", ChatVerb::Plan, "[NAME]", "How the answer is made; empty: the node's default"},
     {"/layers", ChatVerb::Layers, "[N]", "Layers of proposals; empty: the node's default"},
     {"/fan-out", ChatVerb::FanOut, "[N]",
      "Other nodes asked in each layer; empty: the node's default"},
+    {"/samples", ChatVerb::Samples, "[N]",
+     "Texts for self-moa and self-moa-seq; empty: the node's default"},
+    {"/aggregator", ChatVerb::Aggregator, "[WHO]",
+     "For moa: own or strongest; empty: the node's default"},
     {"/system", ChatVerb::System, "[TEXT]",
      "Set the system prompt; none: remove it; empty: show it"},
     {"/retry", ChatVerb::Retry, "", "Ask the last question again, and replace its answer"},
@@ -83,13 +87,13 @@ Result<ChatCommand> parse_chat_command(std::string_view input) {
 }
 
 std::string chat_help() {
-  constexpr std::size_t kUsageColumns = 18;
+  constexpr std::size_t kUsageColumns = 19;
   std::string text;
   for (const CommandForm& form : kForms) {
     text.append("  ").append(pad_right(usage_of(form), kUsageColumns)).append(form.help);
     text.append("\n");
   }
-  return text + kOtherInput;
+  return text + "Plans: " + plan_help() + ".\n" + kOtherInput;
 }
 
 }  // namespace murmur::cli

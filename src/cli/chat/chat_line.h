@@ -14,6 +14,8 @@ enum class ChatVerb {
   Plan,
   Layers,
   FanOut,
+  Samples,
+  Aggregator,
   System,
   Retry,
   Undo,

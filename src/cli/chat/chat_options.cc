@@ -1,6 +1,7 @@
 #include "cli/chat/chat_options.h"
 
 #include "cli/ask/ask_options.h"
+#include "cli/ask/unused_flag.h"
 
 namespace murmur::cli {
 namespace {
@@ -32,6 +33,9 @@ Result<ChatOptions, Stop> parse_chat(const CommandLine& line) {
       return options.wrong_usage("unexpected argument \"" + words.front() +
                                  "\"; murmur ask takes a question, and murmur run a model");
     }
+  }
+  if (const auto good = check_plan_flags(chat.question); !good) {
+    return options.wrong_usage(good.error().message);
   }
   return chat;
 }

@@ -11,6 +11,7 @@
 #include "cli/ask/absent_member.h"
 #include "cli/ask/ask_options.h"
 #include "cli/ask/report_text.h"
+#include "cli/ask/unused_flag.h"
 #include "cli/ask/views.h"
 #include "cli/chat/conversation_file.h"
 #include "cli/options/exit_code.h"
@@ -79,12 +80,18 @@ void ChatSession::run(const ChatCommand& command) {
   switch (command.verb) {
     case ChatVerb::Help: screen_.notes.write(chat_help()); break;
     case ChatVerb::Trace: trace(argument); break;
-    case ChatVerb::Plan: set_plan(argument); break;
+    case ChatVerb::Plan: set_word("plan", settings_.plan, plan_into(settings_), argument); break;
     case ChatVerb::Layers:
       set_number("layers", settings_.layers, layers_into(settings_), argument);
       break;
     case ChatVerb::FanOut:
       set_number("fan-out", settings_.fan_out, fan_out_into(settings_), argument);
+      break;
+    case ChatVerb::Samples:
+      set_number("samples", settings_.samples, samples_into(settings_), argument);
+      break;
+    case ChatVerb::Aggregator:
+      set_word("aggregator", settings_.aggregator, aggregator_into(settings_), argument);
       break;
     case ChatVerb::System: set_system(argument); break;
     case ChatVerb::Retry: retry(); break;
@@ -198,23 +205,45 @@ bool ChatSession::change(const std::string& name, const FlagValue& value,
   return changed.has_value();
 }
 
-void ChatSession::set_plan(const std::string& argument) {
+/// Refuses a value that the plan would ignore.
+bool ChatSession::change_setting(const std::string& name, const FlagValue& value,
+                                 const std::string& argument) {
+  const Question before = settings_;
+  if (!change(name, value, argument)) { return false; }
+  const std::optional<UnusedFlag> unused = unused_flag(settings_);
+  if (!unused || unused->name != name) { return true; }
+  settings_ = before;
+  fail("/" + name + " " + unused->why);
+  return false;
+}
+
+/// Says what a setting is now, and unsets the others that have lost their effect by that.
+void ChatSession::note_setting(const std::string& name, const std::string& value) {
+  note(name + ": " + (value.empty() ? kTheNodes : value));
+  while (const std::optional<UnusedFlag> unused = unused_flag(settings_)) {
+    unused->unset(settings_);
+    note(unused->name + ": unset, because it has no effect now");
+  }
+}
+
+void ChatSession::set_word(const std::string& name, std::string& word, const FlagValue& value,
+                           const std::string& argument) {
   if (argument.empty()) {
-    settings_.plan.clear();
-  } else if (!change("plan", plan_into(settings_), argument)) {
+    word.clear();
+  } else if (!change_setting(name, value, argument)) {
     return;
   }
-  note("plan: " + (settings_.plan.empty() ? kTheNodes : settings_.plan));
+  note_setting(name, word);
 }
 
 void ChatSession::set_number(const std::string& name, std::optional<std::uint32_t>& number,
                              const FlagValue& value, const std::string& argument) {
   if (argument.empty()) {
     number.reset();
-  } else if (!change(name, value, argument)) {
+  } else if (!change_setting(name, value, argument)) {
     return;
   }
-  note(name + ": " + (number ? std::to_string(*number) : kTheNodes));
+  note_setting(name, number ? std::to_string(*number) : "");
 }
 
 void ChatSession::set_system(const std::string& text) {

@@ -40,11 +40,15 @@ class ChatSession {
   void run(const ChatCommand& command);
   void trace(const std::string& argument);
   void show_trace();
-  void set_plan(const std::string& argument);
+  void set_word(const std::string& name, std::string& word, const FlagValue& value,
+                const std::string& argument);
   void set_number(const std::string& name, std::optional<std::uint32_t>& number,
                   const FlagValue& value, const std::string& argument);
   [[nodiscard]] bool change(const std::string& name, const FlagValue& value,
                             const std::string& argument);
+  [[nodiscard]] bool change_setting(const std::string& name, const FlagValue& value,
+                                    const std::string& argument);
+  void note_setting(const std::string& name, const std::string& value);
   void set_system(const std::string& text);
   void note_unread(const Answer& answer, std::size_t turns_not_sent);
   void note_absence(const NodeAddress& node);

@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include "cli/ask/ask_options.h"
+#include "cli/ask/unused_flag.h"
 #include "cli/options/plan_names.h"
+#include "moa/run/plan.h"
 
 namespace murmur::cli {
 namespace {
@@ -19,6 +21,16 @@ constexpr std::uint32_t kDefaultSeed = 1;  // makes every demonstration the same
 
 void join_words(const std::vector<std::string>& words, std::string& prompt) {
   for (const std::string& word : words) { prompt += (prompt.empty() ? "" : " ") + word; }
+}
+
+/// Sets how many texts the plan asks for, so that the display has a line for each from the start.
+void complete_plan(Question& question) {
+  const moa::Plan usual;
+  if (!moa::strategy_from(question.plan).value_or(usual.strategy).takes_samples) {
+    question.fan_out = question.fan_out.value_or(usual.fan_out);
+  } else if (question.layers != 0U) {
+    question.samples = question.samples.value_or(usual.samples);
+  }
 }
 
 }  // namespace
@@ -45,13 +57,13 @@ std::uint32_t default_nodes(std::size_t sources) {
 
 std::size_t DemoOptions::seats() const {
   if (question.layers.value_or(1) == 0) { return 0; }
+  if (question.samples) { return *question.samples; }
   return std::min<std::size_t>(question.fan_out.value_or(0), nodes - 1) + 1;
 }
 
 Result<DemoOptions, Stop> parse_demo(const CommandLine& line) {
   DemoOptions demo;
   demo.question.layers = 1;
-  demo.question.fan_out = 3;
   demo.question.plan = "auto";
   demo.question.trace = Question::Trace::Stream;
   Options options(
@@ -73,6 +85,10 @@ Result<DemoOptions, Stop> parse_demo(const CommandLine& line) {
   if (!demo.models.empty() && !demo.scripts.empty()) {
     return options.wrong_usage("give --model or --script, not both");
   }
+  if (const auto good = check_plan_flags(demo.question); !good) {
+    return options.wrong_usage(good.error().message);
+  }
+  complete_plan(demo.question);
   demo.nodes = nodes.value_or(default_nodes(demo.models.size() + demo.scripts.size()));
   join_words(arguments->words, demo.question.prompt);
   join_words(arguments->after_dashes, demo.question.prompt);

@@ -24,7 +24,7 @@ struct DemoOptions {
   /// Distributed in turn; empty: those that are installed with the binary.
   std::vector<std::string> models;
   std::vector<std::string> scripts;  ///< instead of models
-  Question question;                 ///< layers and fan_out are set
+  Question question;                 ///< layers is set, and fan_out or samples
   bool json = false;
   bool stays = false;  ///< the nodes go on until the user stops them
 

@@ -6,6 +6,7 @@
 
 #include "cli/ask/talk.h"
 #include "cli/ask/unread_input.h"
+#include "cli/ask/unused_flag.h"
 #include "cli/command.h"
 #include "cli/models/find_model.h"
 #include "cli/models/models_folder.h"
@@ -39,7 +40,7 @@ Result<RunOptions, Stop> parse_run(const CommandLine& line, bool stdin_is_termin
        "Chats with a model on this device. With a prompt, prints one answer and exits. Pulls\n"
        "the model first if it is not here, and starts a node in the background if no node runs\n"
        "the model yet. That node stops five minutes after the last question; murmur ps shows it,\n"
-       "and murmur stop stops it. Other devices are asked only with --plan, --layers or --fan-out.",
+       "and murmur stop stops it. Other devices are asked only with --plan or one of its options.",
        "[FLAGS] MODEL [PROMPT]... [-]", kRunExample});
   options.add(
       {"--data", "FOLDER", "Data folder, which holds models/; default: ~/.local/share/murmur"},
@@ -64,7 +65,12 @@ Result<RunOptions, Stop> parse_run(const CommandLine& line, bool stdin_is_termin
   take_prompt(*arguments, run.ask);
   // The user named a model. Its node may also be in a cluster.
   Question& question = run.ask.question;
-  if (question.plan.empty() && !question.layers && !question.fan_out) { question.layers = 0; }
+  const bool asks_others = !question.plan.empty() || question.layers || question.fan_out ||
+                           question.samples || !question.aggregator.empty();
+  if (!asks_others) { question.layers = 0; }
+  if (const auto good = check_plan_flags(question); !good) {
+    return options.wrong_usage(good.error().message);
+  }
   const bool has_prompt = !run.ask.question.prompt.empty() || run.ask.reads_stdin;
   if (!has_prompt && !stdin_is_terminal) { run.ask.reads_stdin = true; }
   return run;

@@ -237,6 +237,7 @@ void add_user_flags(Options& options, daemon::NodeConfig& config) {
 struct PlanWords {
   std::string strategy = "auto";
   std::string choice = "uniform";
+  std::string aggregator = "own";
 };
 
 void add_plan_flags(Options& options, daemon::NodeConfig& config, PlanWords& words) {
@@ -250,6 +251,10 @@ void add_plan_flags(Options& options, daemon::NodeConfig& config, PlanWords& wor
                "Which nodes to ask: uniform, capacity (fast ones more often) or distinct "
                "(different models)"},
               choice_into(words.choice, {"uniform", "capacity", "distinct"}));
+  options.add({"--samples", "N", kSamplesHelp},
+              integer_into(config.plan.samples, 1, moa::kSamplesMax));
+  options.add({"--aggregator", "WHO", kAggregatorHelp},
+              choice_into(words.aggregator, {"own", "strongest"}));
   options.add({"--deadline", "SECONDS", "Time limit for the whole answer; default: none"},
               seconds_into(config.plan.deadline));
   options.add(
@@ -338,6 +343,7 @@ Result<daemon::NodeConfig, Stop> parse_node(
   // Valid: it is one of the choices.
   config.plan.strategy = *moa::strategy_from(typed.plan.strategy);
   config.plan.choice = *moa::peer_choice_from(typed.plan.choice);
+  config.plan.aggregator = *moa::aggregator_from(typed.plan.aggregator);
   Result<void> good = take_words(*arguments, typed, config);
   if (good) { good = check_source(config); }
   if (good) { good = check_peers(config); }

@@ -56,8 +56,8 @@ PromptEnd answered(const openai::RunReport& report, std::size_t nodes) {
     const bool done = proposal.outcome == "done" || proposal.outcome == "cut";
     if (done) { add_service(proposal, nodes, end); }
   }
-  // The trace has no outcome for it, but there is an answer.
-  if (report.aggregation) { add_service(*report.aggregation, nodes, end); }
+  // The only one has written the answer.
+  for (const auto& aggregation : report.aggregations) { add_service(aggregation, nodes, end); }
   return end;
 }
 
@@ -83,6 +83,7 @@ net::HttpRequest LoadUsers::next_request() {
   question.plan = "moa";
   question.layers = plan_.layers;
   question.fan_out = plan_.fan_out;
+  question.read_ahead = false;  // the theory has no such jobs, and they would shorten the others
   question.max_tokens = questions_.max_tokens;
   question.trace = cli::Question::Trace::Final;
   return cli::chat_request(question);

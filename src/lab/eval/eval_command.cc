@@ -124,9 +124,7 @@ Result<void> write_alpaca_files(const EvalOptions& options, const Preparation& r
                                 const eval::Journal& journal) {
   const std::string dataset = fs::path(options.dataset).stem().string();
   for (const eval::Setting& setting : options.settings) {
-    const std::string name = "/alpaca_eval." + std::string(setting.strategy.name) + ".M" +
-                             std::to_string(setting.layers) + "k" +
-                             std::to_string(setting.fan_out) + ".json";
+    const std::string name = "/alpaca_eval." + file_name_of(setting) + ".json";
     auto written =
         replace_file(options.folder + name,
                      alpaca_json(ready.design, setting, ready.questions, journal, dataset) + "\n");

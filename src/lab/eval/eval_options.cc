@@ -18,6 +18,8 @@ const char* const kEvalExample =
     "murmur eval --dataset data/skills/test.jsonl --limit 100\n"
     "murmur eval --dataset questions.jsonl --models a.gguf,b.gguf --plan moa\n"
     "            --sweep \"M=0,k=0;M=1,k=1\" --repeats 3 --json\n"
+    "murmur eval --dataset questions.jsonl --plan moa,self-moa --samples 4,8\n"
+    "            --aggregator own,strongest\n"
     "murmur eval --dataset questions.jsonl --models a.gguf,b.gguf --sweep M=0,k=0\n"
     "            --record answers.jsonl\n"
     "murmur eval --recorded answers.jsonl --plan fast,best";
@@ -32,12 +34,55 @@ std::string default_shapes(std::uint32_t nodes) {
   }
 }
 
+template <class Value>
+void add_once(const Value& value, std::vector<Value>& into) {
+  if (std::ranges::find(into, value) == into.end()) { into.push_back(value); }
+}
+
+cli::FlagValue sample_counts_into(std::vector<std::uint32_t>& into) {
+  return {[&into](const std::string& text) -> Result<void> {
+            const auto samples = cli::parse_integer(text, 1, moa::kSamplesMax);
+            if (!samples) { return samples.error(); }
+            add_once(static_cast<std::uint32_t>(*samples), into);
+            return {};
+          },
+          std::to_string(moa::Plan().samples)};
+}
+
+cli::FlagValue aggregators_into(std::vector<moa::Aggregator>& into) {
+  return {[&into](const std::string& name) -> Result<void> {
+            const auto aggregator = moa::aggregator_from(name);
+            if (!aggregator) { return Error{"must be own or strongest"}; }
+            add_once(*aggregator, into);
+            return {};
+          },
+          std::string(to_string(moa::Plan().aggregator))};
+}
+
+/// Refuses the flags that none of the plans takes.
+Result<void> check_variants(const SweepOptions& sweep, const eval::SettingLimits& limits) {
+  if (!sweep.samples.empty() && std::ranges::none_of(sweep.plans, &moa::Strategy::takes_samples)) {
+    return Error{
+        "--samples has no effect with these plans; add self-moa or self-moa-seq to --plan"};
+  }
+  if (!sweep.aggregators.empty() &&
+      std::ranges::none_of(sweep.plans, &moa::Strategy::takes_aggregator)) {
+    return Error{"--aggregator has no effect with these plans; add moa to --plan"};
+  }
+  const auto shapes = eval::parse_sweep(sweep.shapes, {moa::Strategy::kAuto}, limits);
+  if (shapes && std::ranges::any_of(*shapes, &eval::Setting::layers) &&
+      std::ranges::all_of(sweep.plans, &moa::Strategy::takes_samples)) {
+    return Error{"--sweep: M and k have no effect with these plans; use --samples"};
+  }
+  return {};
+}
+
 /// Adds each plan once.
 cli::FlagValue plans_into(std::vector<moa::Strategy>& into) {
   return {[&into](const std::string& name) -> Result<void> {
             const auto plan = moa::strategy_from(name);
             if (!plan) { return Error{"must be " + cli::alternatives(cli::plan_names())}; }
-            if (std::ranges::find(into, *plan) == into.end()) { into.push_back(*plan); }
+            add_once(*plan, into);
             return {};
           },
           ""};
@@ -116,6 +161,11 @@ class EvalFlags {
     add({"--sweep", "SETTINGS",
          "Values of M and k to compare; default with 4 nodes: M=0,k=0;M=1,k=1;M=1,k=3;M=2,k=3"},
         cli::text_into(eval_.sweep.shapes), Use::Both);
+    const std::string several = "; several separated by commas";
+    add({"--samples", "N", cli::kSamplesHelp + several}, sample_counts_into(eval_.sweep.samples),
+        Use::OnlyLive, ',');
+    add({"--aggregator", "WHO", cli::kAggregatorHelp + several},
+        aggregators_into(eval_.sweep.aggregators), Use::OnlyLive, ',');
   }
 
   void add_recording_flags() {
@@ -200,7 +250,11 @@ class EvalFlags {
 
 Result<std::vector<eval::Setting>> SweepOptions::settings(const std::string& usual_shapes,
                                                           const eval::SettingLimits& limits) const {
-  auto all = eval::parse_sweep(shapes.empty() ? usual_shapes : shapes, plans, limits);
+  if (const auto good = check_variants(*this, limits); !good) { return good.error(); }
+  eval::Variants variants;
+  if (!samples.empty()) { variants.samples = samples; }
+  if (!aggregators.empty()) { variants.aggregators = aggregators; }
+  auto all = eval::parse_sweep(shapes.empty() ? usual_shapes : shapes, plans, limits, variants);
   if (!all) { return Error{"--sweep: " + all.error().message}; }
   return all;
 }

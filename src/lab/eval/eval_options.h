@@ -18,7 +18,9 @@ namespace murmur::study {
 /// The settings to compare, as the user wrote them.
 struct SweepOptions {
   std::vector<moa::Strategy> plans;
-  std::string shapes;  ///< empty: the default ones
+  std::string shapes;                        ///< empty: the default ones
+  std::vector<std::uint32_t> samples;        ///< likewise
+  std::vector<moa::Aggregator> aggregators;  ///< likewise
 
   /// Combines all of them. The error begins with the flag that is wrong.
   [[nodiscard]] Result<std::vector<eval::Setting>> settings(

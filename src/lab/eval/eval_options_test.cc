@@ -26,6 +26,8 @@ TEST(EvalOptions, NamesTheFlagThatCannotApply) {
       {{"--model", "a.gguf"}, "--model does not apply to --recorded"},
       {{"--nodes", "3"}, "--nodes does not apply to --recorded"},
       {{"--plan", "auto,moa"}, "--plan: moa has a model write something new"},
+      {{"--plan", "self-moa"}, "--plan: self-moa has a model write something new"},
+      {{"--samples", "4"}, "--samples does not apply to --recorded"},
       {{"--plan", "select"}, "--plan: select has a model write something new"}};
   for (const auto& [flags, why] : wrong) {
     cli::CommandLine line{"--recorded", "a.jsonl"};
@@ -34,6 +36,20 @@ TEST(EvalOptions, NamesTheFlagThatCannotApply) {
   }
   const std::string text = complaint_about({"--dataset", "q.jsonl", "--learn", "10"});
   EXPECT_NE(text.find("--learn needs --recorded"), std::string::npos) << text;
+}
+
+TEST(EvalOptions, RefusesAFlagThatNoPlanTakes) {
+  const std::vector<std::pair<cli::CommandLine, std::string>> cases{
+      {{"--plan", "moa", "--samples", "4"}, "--samples has no effect"},
+      {{"--plan", "self-moa", "--aggregator", "strongest"}, "--aggregator has no effect"},
+      {{"--plan", "self-moa", "--sweep", "M=1,k=1"}, "--sweep: M and k have no effect"},
+      {{"--plan", "self-moa", "--sweep", "M=0,k=0"}, "accepted"},
+      {{"--plan", "self-moa,auto", "--sweep", "M=1,k=1", "--samples", "4"}, "accepted"}};
+  for (const auto& [flags, why] : cases) {
+    cli::CommandLine line{"--dataset", "q.jsonl"};
+    line.insert(line.end(), flags.begin(), flags.end());
+    EXPECT_NE(complaint_about(line).find(why), std::string::npos) << complaint_about(line);
+  }
 }
 
 TEST(EvalOptions, EachModelHasANodeUnlessTheSweepNeedsMore) {

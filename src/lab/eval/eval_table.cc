@@ -167,7 +167,9 @@ std::string missing_text(const eval::Summary& summary) {
             " proposals are missing, so the same seed may give other answers.\n";
   }
   if (summary.also_recorded.empty()) { return text; }
-  text += "\nThe folder has more settings. To compare them, name them in --plan and --sweep:\n";
+  text +=
+      "\nThe folder has more settings. To compare them, name them in --plan and --sweep (or "
+      "--samples, --aggregator):\n";
   for (const eval::Setting& setting : summary.also_recorded) { text += to_string(setting) + "\n"; }
   return text;
 }

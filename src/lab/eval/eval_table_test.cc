@@ -28,7 +28,7 @@ TEST(EvalTable, SaysWhatIsMissing) {
   summary.also_recorded = {{moa::Strategy::kMoa, 2, 3}};
   const std::string text = eval_table(summary, 200);
   EXPECT_NE(text.find("auto M=1,k=3: 5 proposals are missing"), std::string::npos) << text;
-  EXPECT_NE(text.find("--plan and --sweep:\nmoa M=2,k=3\n"), std::string::npos) << text;
+  EXPECT_NE(text.find("--aggregator):\nmoa M=2,k=3\n"), std::string::npos) << text;
 }
 
 TEST(EvalTable, CountsAndNamesWhatCannotBeGraded) {
@@ -80,6 +80,17 @@ TEST(MissingProposals, AreThoseThatNobodyWrote) {
   EXPECT_EQ(missing_proposals(report, kThreeOthers), 2U);
   EXPECT_EQ(missing_proposals({}, kThreeOthers), 4U);
   EXPECT_EQ(missing_proposals({}, {}), 0U);
+}
+
+TEST(MissingProposals, ASampleThatWasWrittenAgainIsNotMissing) {
+  openai::RunReport report{.layers = 1};
+  for (const char* const outcome : {"done", "peer_failed", "done"}) {
+    report.proposals.push_back({.outcome = outcome, .accuracy = 0.5});
+  }
+  eval::Setting setting{.strategy = moa::Strategy::kSelfMoa, .layers = 1, .samples = 2};
+  EXPECT_EQ(missing_proposals(report, setting), 0U);
+  setting.samples = 3;
+  EXPECT_EQ(missing_proposals(report, setting), 1U);
 }
 
 }  // namespace

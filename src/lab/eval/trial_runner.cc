@@ -34,7 +34,19 @@ constexpr unsigned kDeadlineExceeded = 504;
 /// Returns the maximum number of generations for a trial in this setting. A trial can take many
 /// times as long as another one, so the progress is counted in generations.
 std::size_t generations(const eval::Setting& setting) {
+  if (setting.samples > 0) { return std::size_t{setting.samples} + 1; }
   return setting.layers * (std::size_t{setting.fan_out} + 1) + 1;
+}
+
+/// Sets every option that the setting's plan takes, so that no default of a node applies.
+void set_plan_options(const eval::Setting& setting, cli::Question& question) {
+  question.layers = setting.layers;
+  if (setting.samples > 0) {
+    question.samples = setting.samples;
+    return;
+  }
+  question.fan_out = setting.fan_out;
+  if (setting.strategy.takes_aggregator) { question.aggregator = to_string(setting.aggregator); }
 }
 
 /// The remaining trials of one kind, which run in parallel on all nodes.
@@ -246,8 +258,8 @@ class Trials {
     cli::Question question;
     question.prompt = questions_[index_.at(key.question)].prompt;
     question.plan = key.setting.strategy.name;
-    question.layers = key.setting.layers;
-    question.fan_out = key.setting.fan_out;
+    set_plan_options(key.setting, question);
+    question.read_ahead = false;  // the engines keep no prompt
     question.max_tokens = sampling_.max_tokens;
     question.temperature = sampling_.temperature;
     question.seed = seed_of(key);
@@ -290,10 +302,11 @@ class Trials {
     const auto add = [&trial](const openai::GenerationReport& generation) {
       trial.queue_wait_s += generation.queue_wait_ms / 1000;
       trial.texts += generation.tokens > 0 ? 1 : 0;
-      trial.tokens += generation.tokens;
     };
     for (const openai::GenerationReport& proposal : report.proposals) { add(proposal); }
-    if (report.aggregation) { add(*report.aggregation); }
+    for (const openai::GenerationReport& aggregation : report.aggregations) { add(aggregation); }
+    trial.texts += report.omitted;
+    trial.tokens = report.completion_tokens;
   }
 
   cli::CommandContext& command_;
@@ -319,6 +332,12 @@ std::uint64_t missing_proposals(const openai::RunReport& report, const eval::Set
     constexpr std::array<std::string_view, 4> kWritten{"done", "cut", "too_long", "empty"};
     return std::ranges::find(kWritten, proposal.outcome) != kWritten.end();
   };
+  const auto lacking = [&](std::uint64_t wanted) {
+    const auto have = static_cast<std::uint64_t>(std::ranges::count_if(report.proposals, written));
+    return wanted - std::min(wanted, have + report.omitted);
+  };
+  // A sample that fails is written again.
+  if (setting.samples > 0) { return lacking(setting.samples); }
   const bool were_chosen =
       setting.strategy.chooses_members &&
       (report.path == "alone" || std::ranges::any_of(report.proposals, [](const auto& proposal) {
@@ -330,8 +349,7 @@ std::uint64_t missing_proposals(const openai::RunReport& report, const eval::Set
   }
   // A node that knows no other to be up answers without any layer.
   const std::uint64_t layers = std::max(report.layers, 1U);
-  return layers * (setting.fan_out + 1) -
-         static_cast<std::uint64_t>(std::ranges::count_if(report.proposals, written));
+  return lacking(layers * (setting.fan_out + 1));
 }
 
 bool has_all_trials(const eval::Design& design, const std::vector<eval::Question>& questions,
