@@ -68,6 +68,20 @@ async function answersTogether(node, stream) {
   );
 }
 
+/** A release takes samples and syntheses for what they are to it: proposals. */
+async function servesNewPlans(node, stream) {
+  for (const [model, options] of [
+    ['murmur:self-moa', { samples: 3 }],
+    ['murmur:self-moa-seq', { samples: 5 }],
+    ['murmur:moa', { aggregator: 'strongest' }],
+  ]) {
+    const murmur = { trace: true, ...options };
+    const { text, trace } = await answerOf(node, { model, stream, murmur });
+    assert.deepEqual([text, trace.path], ['Plain words.', 'synthesis'], model);
+    assert.equal(trace.aggregation.model, 'large-70b', model);
+  }
+}
+
 async function heedsForms(node, stream) {
   const tools = [{ type: 'function', function: { name: 'add', parameters: { type: 'object' } } }];
   assert.deepEqual((await answerOf(node, { tools, stream })).calls, [call]);
@@ -88,6 +102,8 @@ async function mixedCluster(t, founderFile, joinerFile) {
       const where = `asked at ${node.name}${stream ? ', streamed' : ''}`;
       await t.test(`plain questions, ${where}`, () => answersTogether(node, stream));
       await t.test(`tools and schemas, ${where}`, () => heedsForms(node, stream));
+      if ((node.program === founder ? founderFile : joinerFile) !== binary) continue;
+      await t.test(`samples and a strong aggregator, ${where}`, () => servesNewPlans(node, stream));
     }
     await t.test(`the other's commands change the key at ${node.name}`, async () => {
       const other = node.program === founder ? joiner : founder;

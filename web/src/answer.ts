@@ -25,6 +25,8 @@ export interface Answer {
   /** How it was made: "strongest", "vote" ... as in docs/api.md; undefined until it has ended. */
   path?: string;
   reason?: string;
+  /** How many texts of a long run the node has left out of its trace. */
+  omitted?: number;
   /** How many of the oldest messages the model has not read, because its context is full. */
   messagesNotRead?: number;
   /** Whether it ended before the model had finished. */
@@ -65,6 +67,7 @@ interface Piece {
     path?: string;
     reason?: string;
     layers?: { proposals: TracedProposal[] }[];
+    omitted?: number;
   };
 }
 
@@ -113,7 +116,7 @@ export function grown(answer: Answer, json: string): Answer {
   if (piece.choices?.[0]?.finish_reason === 'length') next = { ...next, isCutOff: true };
   const messagesNotRead = piece.murmur_truncated?.messages;
   if (messagesNotRead) next = { ...next, messagesNotRead };
-  const { progress, proposal, path, reason, layers } = piece.murmur ?? {};
+  const { progress, proposal, path, reason, layers, omitted } = piece.murmur ?? {};
   if (progress?.layer === 0) {
     next = { ...next, joins: progress.node, delay: delayOf(progress) };
   } else if (progress) {
@@ -124,8 +127,15 @@ export function grown(answer: Answer, json: string): Answer {
     const add = (before: Proposal) => ({ text: before.text + proposal.text });
     next = { ...next, proposals: changed(next.proposals, proposal, add) };
   }
-  if (layers) next = { ...next, path, reason, proposals: traced(layers) };
+  if (layers) next = { ...next, path, reason, omitted, proposals: traced(layers) };
   return next;
+}
+
+/** Returns the number of a proposal among those of its device in its layer, if there are several. */
+export function draftNumber({ proposals }: Answer, proposal: Proposal): number | undefined {
+  const { layer, node, seat } = proposal;
+  const drafts = proposals.filter((it) => it.layer === layer && it.node === node);
+  return drafts.length > 1 ? drafts.filter((it) => it.seat <= seat).length : undefined;
 }
 
 /**

@@ -2,20 +2,25 @@
 import { signal } from '@preact/signals';
 import { grown, nothingYet } from './answer.ts';
 import { begin, change, current, remove, type Turn } from './chats.ts';
-import { ask, type ChatMessage, NodeError } from './node.ts';
+import { ask, type ChatMessage, NodeError, type PlanOptions } from './node.ts';
 import { seen, wasHiddenSince } from './visible.ts';
 
-export type Effort = 'fast' | 'balanced' | 'best' | 'paper';
-const models: Record<Effort, string> = {
-  fast: 'murmur:fast',
-  balanced: 'murmur',
-  best: 'murmur:best',
-  paper: 'murmur:moa',
-};
-
-export const effort = signal<Effort>('balanced');
+/** The name of the chosen plan. Empty: the node's own default. */
+export const plan = signal('');
 export const layers = signal(1);
 export const fanOut = signal(3);
+export const strongestJoins = signal(false);
+export const samples = signal(6);
+
+export const takesSamples = () => plan.value === 'self-moa' || plan.value === 'self-moa-seq';
+
+/** Returns only the options of the chosen plan: the node refuses those of others. */
+function planOptions(): PlanOptions {
+  if (takesSamples()) return { layers: 1, samples: samples.value };
+  if (plan.value !== 'moa') return {};
+  const aggregator = strongestJoins.value ? 'strongest' : 'own';
+  return { layers: layers.value, fan_out: fanOut.value, aggregator };
+}
 
 /** What ends the answers that are written now, by chat. */
 const running = signal(new Map<string, AbortController>());
@@ -68,13 +73,11 @@ async function answerIn(chat: string, before: Turn[], asked: Turn): Promise<void
   const begun = performance.now();
   let shownAt = begun;
   void show(true); // the question is not lost if the page is closed now
-  const murmur = {
-    trace: 'stream' as const,
-    ...(effort.value === 'paper' && { layers: layers.value, fan_out: fanOut.value }),
-  };
+  const murmur = { trace: 'stream' as const, ...planOptions() };
   // A question with pictures is for this node's own model, which can see them.
   const hasPictures = [...before, turn].some((it) => it.pictures.length > 0);
-  const to = hasPictures ? { model: 'local' } : { model: models[effort.value], murmur };
+  const model = plan.value ? `murmur:${plan.value}` : 'murmur';
+  const to = hasPictures ? { model: 'local' } : { model, murmur };
   try {
     for await (const piece of ask({ ...to, messages: messages([...before, turn]) }, abort.signal)) {
       turn = { ...turn, answer: grown(turn.answer, piece) };

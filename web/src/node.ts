@@ -70,10 +70,17 @@ export interface ChatMessage {
   content: string | ({ type: 'text'; text: string } | { type: 'image_url'; image_url: { url: string } })[];
 }
 
+export interface PlanOptions {
+  layers?: number;
+  fan_out?: number;
+  samples?: number;
+  aggregator?: 'own' | 'strongest';
+}
+
 export interface Question {
   model: string;
   messages: ChatMessage[];
-  murmur?: { layers?: number; fan_out?: number; trace: 'stream' };
+  murmur?: PlanOptions & { trace: 'stream' };
 }
 
 /** Asks the node and yields the JSON of each piece of the answer. */
@@ -114,4 +121,11 @@ export async function seesPictures(): Promise<boolean> {
   const response = await request('/props').catch(() => undefined);
   const props = (await response?.json()) as { modalities?: { vision?: boolean } } | undefined;
   return props?.modalities?.vision ?? false;
+}
+
+/** Returns the names of the node's plans: "auto", "moa" ... */
+export async function planNames(): Promise<string[]> {
+  const response = await request('/v1/models').catch(() => undefined);
+  const list = (await response?.json()) as { data?: { id: string }[] } | undefined;
+  return (list?.data ?? []).flatMap(({ id }) => /^murmur:(.+)$/.exec(id)?.[1] ?? []);
 }

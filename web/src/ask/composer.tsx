@@ -1,34 +1,55 @@
 // Where a question is written, with the settings for its answer.
 import { signal } from '@preact/signals';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { type Effort, effort, fanOut, isBusy, layers, put, stop } from '../asking.ts';
+import {
+  fanOut,
+  isBusy,
+  layers,
+  plan,
+  put,
+  samples,
+  stop,
+  strongestJoins,
+  takesSamples,
+} from '../asking.ts';
 import { current } from '../chats.ts';
 import { devices } from '../devices/cluster.ts';
 import { words } from '../language.ts';
-import { seesPictures } from '../node.ts';
+import { planNames, seesPictures } from '../node.ts';
 import { isSend } from './keys.ts';
 import { readPicture } from './pictures.ts';
 
+/** The plans that are always in view; the empty name is the node's default. */
+const usualPlans = ['fast', '', 'best'];
+
 function Dial() {
   const w = words.value;
-  const names: Record<Effort, string> = {
+  const names: Record<string, string> = {
     fast: w.fast,
-    balanced: w.balanced,
+    '': w.balanced,
     best: w.best,
-    paper: w.paper,
+    moa: w.paper,
+    'self-moa': w.selfMoa,
+    'self-moa-seq': w.selfMoaSeq,
   };
-  const choice = (name: Effort) => (
+  // A plan for which the page has no words is offered under its own name.
+  const [offered, setOffered] = useState<string[]>([]);
+  useEffect(() => void planNames().then(setOffered), []);
+  const others = offered.filter((name) => !(name in names) && name !== 'auto');
+  const nameOf = (name: string) => names[name] ?? name;
+  const isPaper = plan.value === 'moa';
+  const choice = (name: string) => (
     <label key={name}>
       <input
         type="radio"
         name="effort"
-        checked={effort.value === name}
-        onChange={() => (effort.value = name)}
+        checked={plan.value === name}
+        onChange={() => (plan.value = name)}
       />
-      <span>{names[name]}</span>
+      <span>{nameOf(name)}</span>
     </label>
   );
-  const number = (label: string, value: typeof layers, max: number) => (
+  const number = (label: string, value: typeof layers, max: number, applies: boolean) => (
     <label>
       {label}{' '}
       <input
@@ -36,7 +57,7 @@ function Dial() {
         min={1}
         max={max}
         value={value.value}
-        disabled={effort.value !== 'paper'}
+        disabled={!applies}
         onChange={({ currentTarget: it }) => {
           if (it.checkValidity()) value.value = it.valueAsNumber;
           else it.value = String(value.value);
@@ -48,15 +69,30 @@ function Dial() {
     <div class="dial">
       <fieldset>
         <legend>{w.effort}</legend>
-        {(['fast', 'balanced', 'best'] as const).map(choice)}
+        {usualPlans.map(choice)}
       </fieldset>
       <details>
-        <summary>{effort.value === 'paper' ? w.paper : w.more}</summary>
+        <summary>{usualPlans.includes(plan.value) ? w.more : nameOf(plan.value)}</summary>
         <div>
-          {choice('paper')}
-          {number(w.layers, layers, 8)}
-          {number(w.fanOut, fanOut, 64)}
+          {choice('moa')}
+          {number(w.layers, layers, 8, isPaper)}
+          {number(w.fanOut, fanOut, 64, isPaper)}
+          <label>
+            <input
+              type="checkbox"
+              checked={strongestJoins.value}
+              disabled={!isPaper}
+              onChange={({ currentTarget: it }) => (strongestJoins.value = it.checked)}
+            />
+            <span>{w.strongestJoins}</span>
+          </label>
         </div>
+        <div>
+          {choice('self-moa')}
+          {choice('self-moa-seq')}
+          {number(w.samples, samples, 64, takesSamples())}
+        </div>
+        <div>{others.map(choice)}</div>
       </details>
     </div>
   );

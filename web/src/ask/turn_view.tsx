@@ -1,6 +1,6 @@
 // One question and its answer: who works on it now, what they propose, and who wrote it.
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { type Answer, type Proposal, writers } from '../answer.ts';
+import { type Answer, draftNumber, type Proposal, writers } from '../answer.ts';
 import { put, stop } from '../asking.ts';
 import type { Turn } from '../chats.ts';
 import { ownName } from '../devices/cluster.ts';
@@ -17,6 +17,9 @@ function Document({ text }: { text: string }) {
 const secondsOf = (seconds: number) =>
   words.value.seconds(seconds < 10 ? seconds.toFixed(1) : seconds.toFixed(0));
 
+/** Returns each device once: one device can write several proposals. */
+const nodesOf = (proposals: Proposal[]) => [...new Set(proposals.map((it) => it.node))];
+
 /** Says in one line what happens now. */
 function doing(answer: Answer): string {
   const w = words.value;
@@ -28,9 +31,9 @@ function doing(answer: Answer): string {
     return w.reads(answer.joins, Math.floor(100 * answer.delay));
   }
   if (answer.joins) return w.thinks(answer.joins, true);
-  const writing = pending.filter((it) => it.text).map((it) => it.node);
+  const writing = nodesOf(pending.filter((it) => it.text));
   if (writing.length) return w.thinks(listed(writing), writing.length === 1);
-  return w.waits(listed(pending.map((it) => it.node)) || ownName.value);
+  return w.waits(listed(nodesOf(pending)) || ownName.value);
 }
 
 /** Says in one line where the answer came from. */
@@ -54,13 +57,14 @@ function Clock() {
   return <span class="clock">{words.value.seconds(String(seconds))}</span>;
 }
 
-function ProposalCard({ proposal }: { proposal: Proposal }) {
+function ProposalCard({ proposal, draft }: { proposal: Proposal; draft?: number }) {
   const w = words.value;
   const { node, text, state, tokens, seconds } = proposal;
+  const name = draft === undefined ? node : w.draft(node, draft);
   return (
-    <section class={`proposal ${state}`} aria-label={w.proposal(node)}>
+    <section class={`proposal ${state}`} aria-label={w.proposal(name)}>
       <h4>
-        {node} <small>{w.outcomes[state] ?? state}</small>
+        {name} <small>{w.outcomes[state] ?? state}</small>
       </h4>
       <p tabIndex={0}>{text || '…'}</p>
       {tokens !== undefined && (
@@ -84,11 +88,12 @@ function Proposals({ answer }: { answer: Answer }) {
             {answer.proposals
               .filter((it) => it.layer === layer)
               .map((it) => (
-                <ProposalCard key={it.seat} proposal={it} />
+                <ProposalCard key={it.seat} proposal={it} draft={draftNumber(answer, it)} />
               ))}
           </div>
         </div>
       ))}
+      {answer.omitted ? <p>{words.value.omitted(answer.omitted)}</p> : null}
     </div>
   );
 }
