@@ -60,7 +60,7 @@ test('self-moa spreads its samples over the members with the best model', async 
   assert.equal(trace.bytes_sent, all.map((it) => it.bytes_sent).reduce((a, b) => a + b));
 });
 
-test('self-moa finds the best model among named peers', { todo: true }, async (t) => {
+test('self-moa finds the best model among named peers', async (t) => {
   const engine = await startTwoModels(t);
   const attic = await startNode(t, 'attic', engine.flagsFor('large-70b'));
   const desk = await startNode(t, 'desk', [...engine.flagsFor('small-1b'), '--peer', attic.url]);
