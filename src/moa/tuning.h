@@ -68,7 +68,10 @@ struct Tuning {
     /// Each further text in a batch slows all by this share. It is nearly 0 on a GPU and up to 1 on
     /// a small processor. This is a first guess; the measured pace corrects it.
     double batch_cost = 0.3;
-    double pace_weight = 0.3;         ///< of the newest task in a member's measured pace
+    double pace_weight = 0.3;  ///< of the newest task in a member's measured pace
+    /// A member without a measured pace is taken to be like the last measured one, but at most this
+    /// many times as slow as it claims.
+    double inherited_pace_max = 4;
     double unknown_write_per_s = 10;  ///< tokens, of a member that has not been measured
     double read_over_write = 8;       ///< how much faster such a member reads
   } scheduling;

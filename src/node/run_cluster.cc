@@ -22,7 +22,10 @@ moa::OwnModel RunCluster::own_model() {
 }
 
 std::vector<moa::Member> RunCluster::members() {
-  std::vector<moa::Member> members = node_.members.available(now_, other_jobs_(), node_.rng);
+  // In a large cluster, a run whose tasks stay with one model must see the same members each time.
+  Rng steady(asker_.run.id().value);
+  Rng& rng = asker_.run.plan().strategy.chooses_members ? node_.rng : steady;
+  std::vector<moa::Member> members = node_.members.available(now_, other_jobs_(), rng);
   const bool needs_own_model = own_model().is_needed;
   const wire::Abilities needed = wire::needed_for(asker_.run.sampling(), asker_.form);
   std::erase_if(members, [&](const moa::Member& it) {

@@ -27,7 +27,9 @@ bool ModelProbes::waits(const RunView& run, Orders& orders) {
     orders.wake_at(*ends_at_);
     return true;
   }
-  for (const TaskPtr& probe : std::exchange(probes_, {})) { orders.cancel(probe); }
+  for (const TaskPtr& probe : std::exchange(probes_, {})) {
+    orders.cancel(probe, CancelReason::Silent);
+  }
   return false;
 }
 

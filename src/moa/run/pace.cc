@@ -79,7 +79,8 @@ void Pace::completed(const Estimate& estimate, std::size_t tokens, Duration took
   const double seen = std::max(to_seconds(took), kTaskSecondsMin) / expected;
   std::optional<double>& factor = members_[estimate.node].factor;
   factor = factor ? *factor + kTuning.scheduling.pace_weight * (seen - *factor) : seen;
-  usual_factor_ = *factor;
+  // The factor may come from one member's false claim, which says little about the others.
+  usual_factor_ = std::min(*factor, kTuning.scheduling.inherited_pace_max);
 }
 
 }  // namespace murmur::moa

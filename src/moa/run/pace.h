@@ -17,6 +17,9 @@ namespace murmur::moa {
 struct Workload {
   explicit Workload(const Task& task);
 
+  /// Returns a hash of the whole prompt.
+  [[nodiscard]] std::uint64_t key() const { return marks.empty() ? 0 : marks.back(); }
+
   std::size_t prompt_tokens;  ///< estimated
   std::size_t tokens_max;     ///< of its text
   /// For each block of the prompt, a hash of all text up to its end.

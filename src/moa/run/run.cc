@@ -20,7 +20,7 @@ Run::Run(RunId id, const Plan& plan, prompt::ConversationPtr conversation,
       events_{Event{}},
       scheduler_(!plan.wait_for_all),
       own_jobs_max_(needs.own_jobs),
-      record_(id, needs.texts) {
+      record_(id, needs.texts, plan.trace != TraceLevel::Off) {
   MURMUR_ASSERT(needs.own_jobs >= 1);
   if (plan.deadline) { deadline_ = now + *plan.deadline; }
   if (!sampling_.temperature) { sampling_.temperature = kTuning.texts.temperature; }
@@ -247,7 +247,7 @@ void Run::schedule(Instant now, Cluster& cluster, Commands& out) {
   const auto silent = std::ranges::find_if(
       attempts_, [&](const auto& attempt) { return now >= silence_limit(attempt.second); });
   if (silent != attempts_.end()) {
-    out.emplace_back(StopAttempt{silent->first});
+    out.emplace_back(StopAttempt{silent->first, true});
     silent->second.state->cancel(CancelReason::Late, now);
     silent->second.state->detail = "it sent no text for too long";
     return finish(silent, now, out);

@@ -71,6 +71,7 @@ class Run {
   /// Stops all attempts, because nobody wants the answer.
   void abandon(Commands& out);
 
+  [[nodiscard]] RunId id() const { return id_; }
   [[nodiscard]] const Plan& plan() const { return plan_; }
   [[nodiscard]] const prompt::Sampling& sampling() const { return sampling_; }
   [[nodiscard]] const Asked& asked() const { return asked_; }

@@ -5,18 +5,11 @@
 #include "base/assert.h"
 #include "moa/answers/vote.h"
 #include "moa/trust/opinions.h"
-#include "prompt/deadly_request.h"
 
 namespace murmur::moa {
 namespace {
 
 constexpr std::size_t kMishapBytesMax = 4096;
-
-/// A reason such as a full context does not count.
-bool ended_engine(const ProposalTrace& proposal) {
-  return proposal.outcome == ProposalOutcome::EngineFailed &&
-         proposal.failure.value_or(FailureKind::EngineFailed) == FailureKind::EngineFailed;
-}
 
 bool is_listed(const Task& task) {
   return task.purpose != Purpose::ReadAhead && task.purpose != Purpose::Probe;
@@ -24,11 +17,14 @@ bool is_listed(const Task& task) {
 
 }  // namespace
 
-RunRecord::RunRecord(RunId id, std::size_t texts) : id_(id), room_(std::max(texts, kListedMin)) {}
+RunRecord::RunRecord(RunId id, std::size_t texts, bool is_traced)
+    : id_(id),
+      is_traced_(is_traced),
+      room_(std::max(texts, kListedMin)) {}
 
 std::optional<std::uint32_t> RunRecord::began(const TaskPtr& attempt) {
   const Task& task = attempt->task;
-  if (!is_listed(task)) { return std::nullopt; }
+  if (!is_listed(task) || !(is_traced_ || task.teaches)) { return std::nullopt; }
   if (task.gate) {
     if (!task.gate->text().empty() && begun_by_.empty()) { begun_by_ = last_writer_; }
     last_writer_ = attempt->node;
@@ -59,12 +55,9 @@ void RunRecord::ended(const TaskState& attempt) {
     omitted_traffic_.received += attempt.bytes_received;
   }
   if (attempt.own) {
-    own_failed_ = own_failed_ || ended_engine(attempt);
+    own_failed_ = own_failed_ || has_ended_engine(attempt);
   } else {
-    if (ended_engine(attempt) ||
-        attempt.detail.find(prompt::kEngineDiedTwice) != std::string::npos) {
-      failed_.insert(attempt.proposer);
-    }
+    if (has_ended_engine(attempt)) { failed_.insert(attempt.proposer); }
     ++tally_.asked[static_cast<std::size_t>(attempt.outcome)];
     tally_.bytes_sent += attempt.bytes_sent;
     tally_.bytes_received += attempt.bytes_received;

@@ -32,8 +32,9 @@ class RunRecord {
   /// Every record has room for this many generations.
   static constexpr std::size_t kListedMin = 256;
 
-  /// `texts` is Needs::texts: a run lists what it may hold anyway.
-  RunRecord(RunId id, std::size_t texts);
+  /// `texts` is Needs::texts: a run lists what it may hold anyway. Unless it `is_traced`, it
+  /// lists only the tasks that teach.
+  RunRecord(RunId id, std::size_t texts, bool is_traced);
 
   /// Notes a generation that begins. Returns its seat if it is a proposal and is listed.
   std::optional<std::uint32_t> began(const TaskPtr& attempt);
@@ -50,6 +51,7 @@ class RunRecord {
 
  private:
   RunId id_;
+  bool is_traced_;
   std::size_t room_;  // for further generations
   std::vector<std::vector<TaskPtr>> layers_;
   std::vector<TaskPtr> aggregations_;

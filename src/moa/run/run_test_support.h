@@ -46,7 +46,7 @@ class TestRun {
  public:
   explicit TestRun(const Plan& plan, prompt::Sampling sampling = {},
                    const std::string& question = "Why?")
-      : run(RunId{7}, plan,
+      : run(RunId{7}, with_trace(plan),
             std::make_shared<const prompt::Conversation>(
                 1, prompt::Message{prompt::Role::User, question}),
             std::move(sampling),
@@ -141,6 +141,10 @@ class TestRun {
   std::optional<Ending> ending;
 
  private:
+  static Plan with_trace(Plan plan) {
+    plan.trace = std::max(plan.trace, TraceLevel::Final);
+    return plan;
+  }
   static std::string in_words(const Ending& last) {
     if (const auto* failure = std::get_if<Failure>(&last)) {
       return std::string(to_string(failure->kind));

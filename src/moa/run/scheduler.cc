@@ -70,14 +70,15 @@ bool Scheduler::attempt_ended(const TaskState& attempt, Instant now) {
     ++entry.refusals;
   } else {
     entry.failed_on.push_back(node);
-    entry.engine_failures += attempt.failure == FailureKind::EngineFailed ? 1 : 0;
+  }
+  if (has_ended_engine(attempt)) {
+    if (deadly_.size() == kTuning.scheduling.window) { deadly_.erase(deadly_.begin()); }
+    deadly_[entry.work.key()].insert(node);
   }
   next_decision_ = Instant();
   if (!entry.running.empty()) { return false; }
-  // A prompt that has ended two engines may be the cause, and must not visit the others.
   const bool is_over = entry.failed_on.size() >= kTuning.scheduling.failures_max ||
-                       entry.refusals >= kTuning.scheduling.refusals_max ||
-                       entry.engine_failures > 1;
+                       entry.refusals >= kTuning.scheduling.refusals_max || is_deadly(entry);
   if (is_over) {
     remove(attempt.id);
   } else {
@@ -86,8 +87,15 @@ bool Scheduler::attempt_ended(const TaskState& attempt, Instant now) {
   return is_over;
 }
 
+/// A prompt that has ended two engines may be the cause. No task with it may visit the others.
+bool Scheduler::is_deadly(const Entry& entry) const {
+  const auto ended = deadly_.find(entry.work.key());
+  return ended != deadly_.end() && ended->second.size() > 1;
+}
+
 /// Returns which members may get a task. If it fits the context of none, their engines decide.
-std::vector<bool> Scheduler::able_for(const Entry& entry, std::span<const Member> members) {
+std::vector<bool> Scheduler::able_for(const Entry& entry, std::span<const Member> members) const {
+  if (is_deadly(entry)) { return std::vector<bool>(members.size()); }
   const std::size_t tokens =
       entry.work.prompt_tokens + std::min(entry.work.tokens_max, kTuning.texts.usual_tokens);
   std::vector<bool> able(members.size());
@@ -153,7 +161,8 @@ std::optional<Scheduler::Choice> Scheduler::choose(const Entry& entry,
 /// while.
 bool Scheduler::gives_up(Entry& entry, Instant now) {
   entry.homeless_since = entry.homeless_since.value_or(now);
-  if (!entry.failed_on.empty() || now >= *entry.homeless_since + kTuning.scheduling.absence_max) {
+  if (!entry.failed_on.empty() || is_deadly(entry) ||
+      now >= *entry.homeless_since + kTuning.scheduling.absence_max) {
     return true;
   }
   decide_again_by(now + kTuning.scheduling.rest_min);
@@ -166,7 +175,6 @@ void Scheduler::place(TaskId id, std::span<const Member> members, std::size_t me
   const Member& chosen = members[member];
   const std::size_t batch = usage_[chosen.node].running++;
   entry.running.push_back({chosen.node, now, pace_.estimate(entry.work, chosen, batch)});
-  entry.homeless_since.reset();
   pace_.began(entry.work, chosen);
   decision.placed.push_back({id, member, 1});
 }
@@ -184,7 +192,10 @@ void Scheduler::place_waiting(std::span<const Member> members, Instant now, Deci
       next = waiting_.erase(next);
       continue;
     }
-    if (choice) { *std::ranges::min_element(slots[choice->member]) = choice->ends_in; }
+    if (choice) {
+      *std::ranges::min_element(slots[choice->member]) = choice->ends_in;
+      entry.homeless_since.reset();
+    }
     if (choice && choice->starts_in <= 0) {
       place(*next, members, choice->member, now, decision);
       next = waiting_.erase(next);
@@ -201,7 +212,11 @@ void Scheduler::repeat_stragglers(std::span<const Member> members, Instant now,
   for (std::size_t i = 0; i < members.size(); ++i) {
     const Member& member = members[i];
     const Usage& usage = usage_[member.node];
-    if (usage.running > 0 || member.other_jobs > 0 || usage.rests_until > now) { continue; }
+    if (usage.running > 0 || usage.rests_until > now) { continue; }
+    if (member.other_jobs > 0) {  // this run does not hear when they end
+      decide_again_by(now + kTuning.scheduling.rest_min);
+      continue;
+    }
     std::optional<TaskId> slowest;
     double most_left = 0;
     for (const auto& [id, entry] : entries_) {
@@ -226,12 +241,32 @@ void Scheduler::repeat_stragglers(std::span<const Member> members, Instant now,
   }
 }
 
+/// Exchanges the members of equal tasks, so that each member gets a run of them. Their seeds are
+/// consecutive, and an engine can share a prompt only among such siblings.
+void Scheduler::keep_neighbours_together(std::vector<Placement>& placed) {
+  const auto can_swap = [](const Entry& a, const Entry& b) {
+    return a.work.marks == b.work.marks && a.work.tokens_max == b.work.tokens_max &&
+           a.model == b.model && a.failed_on == b.failed_on;
+  };
+  for (std::size_t i = 1; i < placed.size(); ++i) {
+    Entry& entry = entries_.at(placed[i].task);
+    for (std::size_t j = i; j < placed.size(); ++j) {
+      Entry& other = entries_.at(placed[j].task);
+      if (placed[j].member != placed[i - 1].member || !can_swap(entry, other)) { continue; }
+      std::swap(placed[i].member, placed[j].member);
+      std::swap(entry.running, other.running);
+      break;
+    }
+  }
+}
+
 void Scheduler::decide_again_by(Instant at) { next_decision_ = std::min(next_decision_, at); }
 
 Scheduler::Decision Scheduler::decide(std::span<const Member> members, Instant now) {
   Decision decision;
   next_decision_ = Instant::never();
   place_waiting(members, now, decision);
+  keep_neighbours_together(decision.placed);
   if (repeats_ && waiting_.empty()) { repeat_stragglers(members, now, decision); }
   for (Placement& placed : decision.placed) {
     const std::vector<std::uint64_t>& marks = entries_.at(placed.task).work.marks;

@@ -5,6 +5,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -62,7 +63,6 @@ class Scheduler {
     std::string model;
     std::vector<Running> running = {};  // two at most
     std::vector<NodeId> failed_on = {};
-    std::uint32_t engine_failures = 0;
     std::uint32_t refusals = 0;
     bool was_repeated = false;
     std::optional<Instant> homeless_since = {};  // no member has its model
@@ -80,8 +80,9 @@ class Scheduler {
     double ends_in;
   };
 
-  [[nodiscard]] static std::vector<bool> able_for(const Entry& entry,
-                                                  std::span<const Member> members);
+  [[nodiscard]] bool is_deadly(const Entry& entry) const;
+  [[nodiscard]] std::vector<bool> able_for(const Entry& entry,
+                                           std::span<const Member> members) const;
   [[nodiscard]] double seconds_left(const Running& running, Instant now) const;
   [[nodiscard]] std::vector<Slots> slots_of(std::span<const Member> members, Instant now);
   [[nodiscard]] std::optional<Choice> choose(const Entry& entry, std::span<const Member> members,
@@ -91,6 +92,7 @@ class Scheduler {
   void repeat_stragglers(std::span<const Member> members, Instant now, Decision& decision);
   void place(TaskId id, std::span<const Member> members, std::size_t member, Instant now,
              Decision& decision);
+  void keep_neighbours_together(std::vector<Placement>& placed);
   void rest(NodeId node, Duration at_least, Instant now);
   void decide_again_by(Instant at);
 
@@ -99,6 +101,7 @@ class Scheduler {
   std::map<TaskId, Entry> entries_;
   std::deque<TaskId> waiting_;
   std::map<NodeId, Usage> usage_;
+  std::map<std::uint64_t, std::set<NodeId>> deadly_;  // by prompt: the engines that died of it
   Instant next_decision_ = Instant::never();
 };
 

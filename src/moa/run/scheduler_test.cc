@@ -77,7 +77,7 @@ TEST_F(Scheduling, TasksAreSpreadOverMembersBeforeTheyShareABatch) {
   among(2);
   for (Member& member : members_) { member.slots = 4; }
   add(4);
-  EXPECT_EQ(decide(at(0s)), "1@1 2@2 3@1 4@2");
+  EXPECT_EQ(decide(at(0s)), "1@1 2@1 3@2 4@2") << "and neighbours stay together";
   EXPECT_EQ(last_.placed.front().siblings, 2U);
 }
 
@@ -219,6 +219,37 @@ TEST_F(Scheduling, NothingIsRepeatedIfTheClientWaitsForAll) {
   add(1);
   decide(at(0s));
   EXPECT_EQ(decide(at(1h)), "");
+}
+
+TEST_F(Scheduling, EqualPromptsThatEndAnEngineEachReachNoThird) {
+  among(4);
+  add(2);
+  ASSERT_EQ(decide(at(0s)), "1@1 2@2");
+  EXPECT_FALSE(end(1, 1, at(1s), test::end_as(test::EngineFailed)));
+  EXPECT_TRUE(end(2, 2, at(1s), test::end_as(test::EngineFailed)));
+  add(1, "How?");
+  EXPECT_EQ(decide(at(1s)), "3@3 1 ends");
+}
+
+TEST_F(Scheduling, AMemberRepeatsAStragglerOnceItsOtherWorkIsDone) {
+  among(2);
+  members_[1].other_jobs = 1;
+  add(1);
+  ASSERT_EQ(decide(at(0s)), "1@1");
+  EXPECT_EQ(decide(at(100s)), "");
+  members_[1].other_jobs = 0;
+  ASSERT_EQ(scheduler_.next_decision(), at(101s));
+  EXPECT_EQ(decide(at(101s)), "1@2");
+}
+
+TEST_F(Scheduling, AFalseClaimOfSpeedDoesNotMakeTheOthersLookSlow) {
+  among(2);
+  members_[1].write_per_s = members_[1].read_per_s = 1e6;
+  add(10);
+  ASSERT_EQ(decide(at(0s)), "1@2");
+  ASSERT_TRUE(end(1, 2, at(20s)));
+  decide(at(20s));
+  EXPECT_EQ(last_.placed.size(), 2U);
 }
 
 }  // namespace

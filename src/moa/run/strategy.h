@@ -2,6 +2,7 @@
 
 #include <compare>
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <span>
@@ -36,6 +37,7 @@ struct Strategy {
   Effort effort = Effort::Balanced;  ///< for the choice of members
   bool takes_samples = false;        ///< it uses Plan::samples, and no layers of drawn peers
   bool takes_aggregator = false;     ///< it uses Plan::aggregator
+  std::uint32_t samples_max = 1024;  ///< at most kSamplesMax
 
   // Those that other code names.
   static const Strategy kAuto;

@@ -6,6 +6,7 @@
 #include "base/trim.h"
 #include "base/utf8.h"
 #include "moa/answers/repetition.h"
+#include "prompt/deadly_request.h"
 
 namespace murmur::moa {
 namespace {
@@ -24,6 +25,14 @@ std::string_view why_late(const ProposalTrace& proposal) {
 }
 
 }  // namespace
+
+bool has_ended_engine(const ProposalTrace& attempt) {
+  if (!attempt.own && attempt.detail.find(prompt::kEngineDiedTwice) != std::string::npos) {
+    return true;
+  }
+  return attempt.outcome == ProposalOutcome::EngineFailed &&
+         attempt.failure.value_or(FailureKind::EngineFailed) == FailureKind::EngineFailed;
+}
 
 void TaskState::begin(const Member& member, Wanted kind, Instant now) {
   node = member.name;

@@ -112,6 +112,10 @@ struct TaskState : ProposalTrace {
   void measure_until(Instant now);
 };
 
+/// Returns whether an attempt has ended its engine, or a peer says that the same request did so
+/// earlier. A reason such as a full context does not count.
+[[nodiscard]] bool has_ended_engine(const ProposalTrace& attempt);
+
 /// A strategy's view of its task. It stays current, and the text lives as long as the pointer.
 using TaskPtr = std::shared_ptr<const TaskState>;
 

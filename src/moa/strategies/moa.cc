@@ -12,7 +12,8 @@
 namespace murmur::moa {
 namespace {
 
-/// Returns the strongest members, without those that have just failed in `layer`.
+/// Returns the strongest members, without those that have just failed in `layer`. This node
+/// is among them as the last resort.
 std::vector<Member> strongest_after(const std::vector<TaskPtr>& layer, const RunView& run) {
   std::vector<Member> members = run.cluster.members();
   std::erase_if(members, [&](const Member& member) {
@@ -20,8 +21,11 @@ std::vector<Member> strongest_after(const std::vector<TaskPtr>& layer, const Run
       return proposal->proposer == member.node && !proposal->is_open() && !is_usable(*proposal);
     });
   });
-  return best_of(candidates_among(std::move(members), run), run, Effort::Best,
-                 kTuning.joining.writers_max);
+  const bool own_works = std::ranges::any_of(members, &Member::own);
+  std::vector<Member> best = best_of(candidates_among(std::move(members), run), run, Effort::Best,
+                                     kTuning.joining.writers_max);
+  if (own_works && std::ranges::none_of(best, &Member::own)) { best.push_back(run.cluster.own()); }
+  return best;
 }
 
 class Moa final : public Machine {

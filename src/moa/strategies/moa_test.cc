@@ -87,5 +87,17 @@ TEST(MoaStrategy, TheNextStrongestAggregatesIfTheStrongestFails) {
   EXPECT_EQ(run.answer().reason, "node-3 gave no synthesis, so node-2 wrote it");
 }
 
+TEST(MoaStrategy, TheAskedNodeAggregatesIfAllStrongerOnesRefuse) {
+  TestRun run({.strategy = Strategy::kMoa, .aggregator = Aggregator::Strongest});
+  run.cluster.all = members_with({0.3, 0.5, 0.6, 0.7});
+  run.act(at(0s));
+  for (std::size_t seat = 0; seat < 4; ++seat) { run.say(seat, kOpen); }
+  for (const char* node : {"node-4", "node-3", "node-2", "node-1"}) {
+    ASSERT_EQ(run.act(at(1s)), "generate synthesis");
+    EXPECT_EQ(run.state().node, node);
+    run.end(0, {.outcome = Refused});
+  }
+}
+
 }  // namespace
 }  // namespace murmur::moa

@@ -28,6 +28,8 @@ constinit const Strategy Strategy::kSelfMoa{.name = "self-moa",
                                             .summary = "join several samples of the best model",
                                             .make = make_machine<SelfMoa>,
                                             .needs = needs_of_self_moa,
-                                            .takes_samples = true};
+                                            .takes_samples = true,
+                                            // All stand in one prompt, and a peer takes 65.
+                                            .samples_max = 64};
 
 }  // namespace murmur::moa

@@ -25,7 +25,7 @@ TestRun sampling_run(Plan plan, prompt::Sampling sampling = {}) {
 
 TEST(SelfMoaStrategy, TheBestModelWritesAllSamplesAndJoinsThem) {
   TestRun run = sampling_run({.samples = 4});
-  ASSERT_EQ(run.who_is_asked(), "node-2 node-3 node-2 node-3");
+  ASSERT_EQ(run.who_is_asked(), "node-2 node-2 node-3 node-3");
   EXPECT_EQ(run.task().sampling.siblings, 2U);
   for (const std::size_t seat : {3U, 1U, 0U, 2U}) { run.say(seat, std::to_string(seat)); }
   ASSERT_EQ(run.act(at(1s)), "generate synthesis");
