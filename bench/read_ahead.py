@@ -14,6 +14,7 @@ import contextlib
 import dataclasses
 import json
 import pathlib
+import statistics
 import subprocess
 import sys
 import tempfile
@@ -28,6 +29,8 @@ from murmur_study.lab import Share  # type: ignore[import-not-found]
 
 Json = dict[str, Any]
 
+# In shorter periods, a busy machine cannot give the fast device all of its quota.
+PERIOD_US = 50_000
 CONTEXT_TOKENS = 2048
 TEMPERATURE = 0.7
 # The text of Murmur's default template for aggregation.
@@ -107,7 +110,7 @@ def devices_with(cores: list[float], model: pathlib.Path) -> Iterator[Devices]:
                 process = SharedServer(share, [*flags, "--model", model, "--threads", 1])
                 started.insert(0, stack.enter_context(process))
         for share, its_cores in zip(shares, cores, strict=True):
-            share.set(its_cores)
+            share.set(its_cores, PERIOD_US)
         yield devices
 
 
@@ -129,8 +132,8 @@ def text_in(chunk: Json) -> str:
     return "".join(choice["delta"].get("content") or "" for choice in chunk["choices"])
 
 
-def murmur_wait(devices: Devices, question: str, fields: Json) -> tuple[float, list[int]]:
-    """Returns the wait in seconds, and the tokens of each device's proposal."""
+def murmur_wait(devices: Devices, question: str, fields: Json) -> tuple[float, list[Json]]:
+    """Returns the wait in seconds, and each device's proposal as the trace has it."""
     count = len(devices.nodes)
     plan = {"layers": 1, "fan_out": count - 1, "trace": "stream"}
     request = {"model": "murmur:moa", "murmur": plan, **fields}
@@ -144,7 +147,7 @@ def murmur_wait(devices: Devices, question: str, fields: Json) -> tuple[float, l
             first_word = time.monotonic()
         trace = told if "layers" in told else trace
     written = {
-        proposal["node"]: proposal["tokens"]
+        proposal["node"]: proposal
         for proposal in trace["layers"][0]["proposals"]
         if proposal["outcome"] in ("done", "cut")
     }
@@ -171,24 +174,28 @@ def script_wait(devices: Devices, question: str, tokens: list[int]) -> float:
 
 
 def measure(cores: list[float], options: argparse.Namespace) -> str:
-    """Returns the cells of a row: tokens, both waits and their ratio."""
+    """Returns the cells of a row: the measured speed, the tokens, both waits and their ratio."""
     fields: Json = {"max_tokens": options.tokens}
     if options.equal_lengths:
         fields["ignore_eos"] = True
-    ours, theirs, lengths = [], [], []
+    ours, theirs, lengths, speeds = [], [], [], []
     with devices_with(cores, options.model) as devices:
-        _, tokens = murmur_wait(devices, "Hello!", {"max_tokens": 8})  # warms both up
-        script_wait(devices, "Hello!", tokens)
+        murmur_wait(devices, "Hello!", {"max_tokens": 8})  # warms both up
+        script_wait(devices, "Hello!", [8] * len(cores))
         for question in QUESTIONS[: options.rounds]:
             prompt = f"{question} {options.instruction}".strip()
-            wait, tokens = murmur_wait(devices, prompt, fields)
+            wait, proposals = murmur_wait(devices, prompt, fields)
+            tokens = [proposal["tokens"] for proposal in proposals]
+            own, *others = (proposal["tokens_per_s"] for proposal in proposals)
+            speeds.append(own / statistics.mean(others))
             ours.append(wait)
             theirs.append(script_wait(devices, prompt, tokens))
             lengths += tokens
             print(f"  {tokens} tokens: {wait:.2f} s, script {theirs[-1]:.2f} s", file=sys.stderr)
     ratios = [our / their for our, their in zip(ours, theirs, strict=True)]
-    cells = [figure(lengths, digits=0), figure(ours, " s", 2), figure(theirs, " s", 2)]
-    return " | ".join([*cells, figure(ratios, digits=2)])
+    setting = [figure(speeds, digits=1), figure(lengths, digits=0)]
+    waits = [figure(ours, " s", 2), figure(theirs, " s", 2)]
+    return " | ".join([*setting, *waits, figure(ratios, digits=2)])
 
 
 def parse_options() -> argparse.Namespace:
@@ -198,7 +205,7 @@ def parse_options() -> argparse.Namespace:
     add("--devices", type=int, nargs="+", choices=range(2, 9), default=[2, 4], metavar="N")
     add("--speeds", type=float, nargs="+", default=[2, 1], help="of the asked device; others: 1")
     add("--cores", type=float, default=0.25, help="of a device of speed 1")
-    add("--rounds", type=int, choices=range(1, len(QUESTIONS) + 1), default=9, metavar="N")
+    add("--rounds", type=int, choices=range(1, len(QUESTIONS) + 1), default=7, metavar="N")
     add("--instruction", default="Answer in a few sentences.", help="follows each question")
     add("--tokens", type=int, default=256, help="the most in a proposal")
     add("--equal-lengths", action="store_true", help="every proposal has that many tokens")
@@ -217,7 +224,7 @@ def main() -> None:
     for speed in options.speeds:
         for count in options.devices:
             cores = [options.cores * speed] + [options.cores] * (count - 1)
-            print(f"| {count} | {speed:g} | {measure(cores, options)} |", flush=True)
+            print(f"| {count} | {measure(cores, options)} |", flush=True)
 
 
 if __name__ == "__main__":

@@ -60,9 +60,9 @@ class Share:
         except OSError:
             self.folder = None  # hosts then share the processor as they like
 
-    def set(self, cores):
+    def set(self, cores, period_us=PERIOD_US):
         # The kernel takes no quota below a millisecond.
-        period_us = max(PERIOD_US, round(1_000 / cores))
+        period_us = max(period_us, round(1_000 / cores))
         quota_us = round(cores * period_us)
         if (self.folder / "cpu.max").exists():
             (self.folder / "cpu.max").write_text(f"{quota_us} {period_us}")
