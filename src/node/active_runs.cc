@@ -85,7 +85,7 @@ void ActiveRuns::add_text(Instant now, const AttemptOfRun& to, const prompt::Del
   touched_.push_back(to.run);
 }
 
-void ActiveRuns::end_job(Instant now, const AttemptOfRun& of, moa::GenerationResult result,
+void ActiveRuns::end_job(Instant now, const AttemptOfRun& of, moa::GenerationResult&& result,
                          Effects& out) {
   ActiveRun& active = runs_.at(of.run);
   active.attempts.erase(of.attempt);
@@ -94,8 +94,8 @@ void ActiveRuns::end_job(Instant now, const AttemptOfRun& of, moa::GenerationRes
   touched_.push_back(of.run);
 }
 
-void ActiveRuns::end_call(Instant now, CallId call, moa::GenerationResult result, ByteCount traffic,
-                          Effects& out) {
+void ActiveRuns::end_call(Instant now, CallId call, moa::GenerationResult&& result,
+                          ByteCount traffic, Effects& out) {
   const AttemptOfRun of = calls_.extract(call).mapped().of;
   ActiveRun& active = runs_.at(of.run);
   active.attempts.erase(of.attempt);
@@ -269,6 +269,7 @@ void ActiveRuns::advance(Instant now, RunId id, Effects& out) {
 // --- Commands of the runs
 
 bool ActiveRuns::carry_out(Instant now, ActiveRun& active, Effects& out) {
+  if (commands_.empty()) { return true; }
   bool goes_on = true;
   // A job that is refused at once adds commands.
   for (std::size_t i = 0; i < commands_.size(); ++i) {
@@ -324,7 +325,7 @@ void ActiveRuns::ask_peer(ActiveRun& active, const moa::StartAttempt& start, Eff
   const CallId call = call_ids_.next();
   calls_.emplace(call, Call{{active.id, start.attempt}, start.state->proposer});
   active.attempts.emplace(start.attempt, call);
-  out.actions.push_back(
+  out.actions.emplace_back(
       AskPeer{call,
               start.state->proposer,
               {.run = active.id,
@@ -369,7 +370,7 @@ void ActiveRuns::forget_run(Instant now, ActiveRun& active, RunEnded ended, Effe
   ended.bytes_sent = tally.bytes_sent;
   ended.bytes_received = tally.bytes_received;
   ended.mishaps = tally.mishaps;
-  out.notices.push_back(std::move(ended));
+  out.notices.emplace_back(std::move(ended));
   node_.dispatcher.release(active.reserved_bytes, active.reserved_places);
   deadlines_.erase({active.due, id});
   requests_.erase(active.client.request());

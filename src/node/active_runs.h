@@ -40,7 +40,7 @@ class ActiveRuns {
 
   // From the node's own engine.
   void add_text(Instant now, const AttemptOfRun& to, const prompt::Delta& delta, Effects& out);
-  void end_job(Instant now, const AttemptOfRun& of, moa::GenerationResult result, Effects& out);
+  void end_job(Instant now, const AttemptOfRun& of, moa::GenerationResult&& result, Effects& out);
 
   // From peers that were asked.
   void on(Instant now, const ProposalText& input, Effects& out);
@@ -90,7 +90,7 @@ class ActiveRuns {
   void ask_peer(ActiveRun& active, const moa::StartAttempt& start, Effects& out);
   void stop(Instant now, ActiveRun& active, const moa::StopAttempt& stop, Effects& out);
   /// Ends an open call, and tells its run.
-  void end_call(Instant now, CallId call, moa::GenerationResult result, ByteCount traffic,
+  void end_call(Instant now, CallId call, moa::GenerationResult&& result, ByteCount traffic,
                 Effects& out);
   void end_run(Instant now, ActiveRun& active, moa::Ending ending, Effects& out);
   void forget_run(Instant now, ActiveRun& active, RunEnded ended, Effects& out);

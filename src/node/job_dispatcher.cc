@@ -10,7 +10,7 @@ namespace murmur::node {
 
 std::variant<JobId, Failure> JobDispatcher::offer(Instant now, JobOwner owner,
                                                   queueing::JobClass job_class,
-                                                  prompt::Generation generation, Effects& out) {
+                                                  prompt::Generation&& generation, Effects& out) {
   if (engine_ == EngineState::Gone) { return engine_gone(); }
   const JobId id = ids_.next();
   const std::size_t bytes = prompt::text_bytes(generation);
@@ -27,7 +27,7 @@ std::variant<JobId, Failure> JobDispatcher::offer(Instant now, JobOwner owner,
 
 std::variant<JobId, Failure> JobDispatcher::offer_reserved(Instant now, JobOwner owner,
                                                            queueing::JobClass job_class,
-                                                           prompt::Generation generation,
+                                                           prompt::Generation&& generation,
                                                            queueing::Line line, Effects& out) {
   if (engine_ == EngineState::Gone) { return engine_gone(); }
   const JobId id = ids_.next();
@@ -52,13 +52,13 @@ Failure JobDispatcher::too_large(std::size_t bytes, std::size_t generations) con
 }
 
 JobId JobDispatcher::remember(Instant now, JobOwner owner, queueing::JobClass job_class,
-                              prompt::Generation generation, JobId id, queueing::Line line,
+                              prompt::Generation&& generation, JobId id, queueing::Line line,
                               Effects& out) {
   Job job{owner, job_class, std::make_shared<const prompt::Generation>(std::move(generation)),
           now,   now,       std::nullopt,
           now};
   jobs_.emplace(id, std::move(job));
-  out.notices.push_back(JobQueued{id, job_class, line});
+  out.notices.emplace_back(JobQueued{id, job_class, line});
   return id;
 }
 
@@ -70,13 +70,13 @@ void JobDispatcher::cancel(JobId job, Effects& out) {
   const auto found = jobs_.find(job);
   if (found == jobs_.end() || !found->second.wanted) { return; }
   if (queue_.withdraw(job)) {
-    out.notices.push_back(JobFinished{job, found->second.job_class, false});
+    out.notices.emplace_back(JobFinished{job, found->second.job_class, false});
     jobs_.erase(found);
     return;
   }
   queue_.abandon(job);
   found->second.wanted = false;
-  out.actions.push_back(CancelJob{job});
+  out.actions.emplace_back(CancelJob{job});
 }
 
 std::optional<JobOwner> JobDispatcher::generated(Instant now, JobId job,
@@ -131,10 +131,10 @@ std::optional<JobDispatcher::Ended> JobDispatcher::ended(Instant now, JobId job,
                                                          Effects& out) {
   const auto found = jobs_.find(job);
   if (found == jobs_.end()) { return std::nullopt; }
-  const Job ended = std::move(found->second);
-  jobs_.erase(found);
+  const auto taken = jobs_.extract(found);
+  const Job& ended = taken.mapped();
   queue_.end(job, now, completed && ended.wanted);
-  out.notices.push_back(JobFinished{job, ended.job_class, completed && ended.wanted});
+  out.notices.emplace_back(JobFinished{job, ended.job_class, completed && ended.wanted});
   if (!ended.wanted) { return std::nullopt; }
   return account(now, ended);
 }
@@ -162,8 +162,8 @@ std::vector<JobOwner> JobDispatcher::start_waiting(Instant now, Effects& out) {
   while (const auto started = queue_.start_next(now)) {
     Job& job = jobs_.at(started->job);
     job.started_at = now;
-    out.actions.push_back(StartJob{started->job, std::exchange(job.generation, nullptr)});
-    out.notices.push_back(JobStarted{started->job, started->job_class, started->queue_wait});
+    out.actions.emplace_back(StartJob{started->job, std::exchange(job.generation, nullptr)});
+    out.notices.emplace_back(JobStarted{started->job, started->job_class, started->queue_wait});
     owners.push_back(job.owner);
   }
   return owners;

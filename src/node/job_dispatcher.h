@@ -40,11 +40,11 @@ class JobDispatcher {
   /// line.
   [[nodiscard]] std::variant<JobId, Failure> offer(Instant now, JobOwner owner,
                                                    queueing::JobClass job_class,
-                                                   prompt::Generation generation, Effects& out);
+                                                   prompt::Generation&& generation, Effects& out);
   /// Queues a job of a run in the places that the run reserved; fails only without an engine.
   [[nodiscard]] std::variant<JobId, Failure> offer_reserved(Instant now, JobOwner owner,
                                                             queueing::JobClass job_class,
-                                                            prompt::Generation generation,
+                                                            prompt::Generation&& generation,
                                                             queueing::Line line, Effects& out);
   /// Reserves places for a run, or returns why it cannot.
   [[nodiscard]] std::optional<Failure> reserve(std::size_t bytes, std::size_t generations);
@@ -107,7 +107,7 @@ class JobDispatcher {
 
   [[nodiscard]] static Ended account(Instant now, const Job& job);
   JobId remember(Instant now, JobOwner owner, queueing::JobClass job_class,
-                 prompt::Generation generation, JobId id, queueing::Line line, Effects& out);
+                 prompt::Generation&& generation, JobId id, queueing::Line line, Effects& out);
   [[nodiscard]] Failure engine_gone() const;
   [[nodiscard]] Failure too_large(std::size_t bytes, std::size_t generations) const;
 

@@ -85,7 +85,7 @@ void NodeCore::deliver_text(Instant now, const JobOwner& owner, const prompt::De
   std::visit(Overloaded{
                  [&](const AnswerOfRequest& answer) {
                    if (delta.has_output() || delta.truncated.any() || answer.is_watched) {
-                     out.actions.push_back(ReplyPiece{answer.request, delta});
+                     out.actions.emplace_back(ReplyPiece{answer.request, delta});
                    }
                  },
                  [&](const auto& of_run) { runs_.add_text(now, of_run, delta, out); },
@@ -107,14 +107,14 @@ void NodeCore::on(Instant now, const JobEnded& input, Effects& out) {
   deliver_end(now, *std::move(job), std::move(failure), out);
 }
 
-void NodeCore::deliver_end(Instant now, JobDispatcher::Ended job, std::optional<Failure> failure,
-                           Effects& out) {
+void NodeCore::deliver_end(Instant now, JobDispatcher::Ended&& job,
+                           std::optional<Failure>&& failure, Effects& out) {
   job.end.model = engine_.model;
   std::visit(Overloaded{
                  [&](const AnswerOfRequest& answer) {
                    if (failure) { return fail(answer.request, *std::move(failure), out); }
                    requests_.erase(answer.request);
-                   out.actions.push_back(ReplyEnd{answer.request, std::move(job.end)});
+                   out.actions.emplace_back(ReplyEnd{answer.request, std::move(job.end)});
                  },
                  [&](const auto& of_run) {
                    runs_.end_job(now, of_run,

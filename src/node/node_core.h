@@ -96,12 +96,12 @@ class NodeCore {
   void deliver_text(Instant now, const JobOwner& owner, const prompt::Delta& delta, Effects& out);
   void cut_off(Instant now, JobId job, Effects& out);
   /// `failure`: why the job is not complete; empty if it is.
-  void deliver_end(Instant now, JobDispatcher::Ended job, std::optional<Failure> failure,
+  void deliver_end(Instant now, JobDispatcher::Ended&& job, std::optional<Failure>&& failure,
                    Effects& out);
 
   void fail(RequestId request, Failure failure, Effects& out);
   void answer_by_job(Instant now, AnswerOfRequest answer, queueing::JobClass job_class,
-                     prompt::Generation generation, Effects& out);
+                     prompt::Generation&& generation, Effects& out);
 
   // The peers that this node may ask (node_cluster.cc).
   void handle(Instant now, const std::vector<PeerChange>& changes, Effects& out);

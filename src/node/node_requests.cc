@@ -45,7 +45,7 @@ void NodeCore::on(Instant now, const ProposalAsked& input, Effects& out) {
 }
 
 void NodeCore::answer_by_job(Instant now, AnswerOfRequest answer, queueing::JobClass job_class,
-                             prompt::Generation generation, Effects& out) {
+                             prompt::Generation&& generation, Effects& out) {
   if (draining_) { return fail(answer.request, kDraining, out); }
   auto offered = dispatcher_.offer(now, answer, job_class, std::move(generation), out);
   if (auto* failure = std::get_if<Failure>(&offered)) {

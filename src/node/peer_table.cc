@@ -48,6 +48,7 @@ std::optional<NodeId> PeerTable::find(std::string_view name) const {
 
 std::vector<NodeId> PeerTable::all() const {
   std::vector<NodeId> ids;
+  ids.reserve(named_->size() + found_.size());
   auto found = found_by_name_.begin();
   for (const auto& [identity, traits] : *named_) {
     for (; found != found_by_name_.end() && found->first < identity.name; ++found) {

@@ -27,16 +27,16 @@ void RunClient::tell(moa::Progress progress, Effects& out) {
   out.actions.push_back(ReplyProgress{request_, std::move(progress)});
 }
 
-void RunClient::send(prompt::Delta piece, Effects& out) {
+void RunClient::send(prompt::Delta&& piece, Effects& out) {
   if (!piece.has_output() && !piece.truncated.any()) { return; }
   if (holds_) { return held_.push_back(std::move(piece)); }
-  out.actions.push_back(ReplyPiece{request_, std::move(piece)});
+  out.actions.emplace_back(ReplyPiece{request_, std::move(piece)});
 }
 
-void RunClient::finish(const moa::Run& run, moa::Answer answer, Effects& out) {
+void RunClient::finish(const moa::Run& run, moa::Answer&& answer, Effects& out) {
   send({std::move(answer.text)}, out);
   for (prompt::Delta& piece : held_) {
-    out.actions.push_back(ReplyPiece{request_, std::move(piece)});
+    out.actions.emplace_back(ReplyPiece{request_, std::move(piece)});
   }
   ReplyEnd reply{request_};
   if (run.plan().trace != moa::TraceLevel::Off) {
@@ -45,7 +45,7 @@ void RunClient::finish(const moa::Run& run, moa::Answer answer, Effects& out) {
   prompt::GenerationEnd& end = answer.written;
   end.finish = answer.finish;
   reply.end = std::move(end);
-  out.actions.push_back(std::move(reply));
+  out.actions.emplace_back(std::move(reply));
 }
 
 }  // namespace murmur::node

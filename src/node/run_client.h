@@ -24,9 +24,9 @@ class RunClient {
   /// Drops what is held back of an earlier writer's answer.
   void begin_answer() { held_.clear(); }
   /// Sends a piece of the answer, unless it is empty or held back (Plan::can_restart).
-  void send(prompt::Delta piece, Effects& out);
+  void send(prompt::Delta&& piece, Effects& out);
   /// Sends the rest of the answer, and its end.
-  void finish(const moa::Run& run, moa::Answer answer, Effects& out);
+  void finish(const moa::Run& run, moa::Answer&& answer, Effects& out);
 
  private:
   RequestId request_;

@@ -59,10 +59,13 @@ std::vector<moa::Member> RunCluster::draw(std::optional<std::uint64_t> seed) {
   std::optional<Rng> seeded;
   if (seed) { seeded.emplace(*seed); }
   const std::vector<NodeId> peers = draw_peers(seeded ? *seeded : node_.rng);
-  std::vector<moa::Member> seats;
-  seats.reserve(peers.size() + 1);
-  seats.push_back({node_.self.id, node_.self.name, true});
-  for (const NodeId peer : peers) { seats.push_back({peer, node_.peers.name(peer)}); }
+  std::vector<moa::Member> seats(peers.size() + 1);
+  for (std::size_t i = 0; i < seats.size(); ++i) {
+    moa::Member& seat = seats[i];
+    seat.own = i == 0;
+    seat.node = seat.own ? node_.self.id : peers[i - 1];
+    seat.name = seat.own ? node_.self.name : node_.peers.name(seat.node);
+  }
   return seats;
 }
 

@@ -15,18 +15,19 @@ namespace murmur::sim {
 template <class Event>
 class Agenda {
  public:
-  void add(Instant at, Event event) {
-    std::uint32_t place = 0;
+  void add(Instant at, Event event) { add(at) = std::move(event); }
+  /// Adds an event, and returns its place for the caller to fill. That may hold an old one.
+  [[nodiscard]] Event& add(Instant at) {
+    auto place = static_cast<std::uint32_t>(events_.size());
     if (free_.empty()) {
-      place = static_cast<std::uint32_t>(events_.size());
-      events_.push_back(std::move(event));
+      events_.emplace_back();
     } else {
       place = free_.back();
       free_.pop_back();
-      events_[place] = std::move(event);
     }
     heap_.push_back({at, ++sequence_, place});
     std::push_heap(heap_.begin(), heap_.end(), Later{});
+    return events_[place];
   }
   [[nodiscard]] bool empty() const { return heap_.empty(); }
   [[nodiscard]] std::size_t size() const { return heap_.size(); }

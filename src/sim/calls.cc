@@ -95,7 +95,7 @@ std::optional<Instant> Calls::end(std::size_t host, const node::ReplyEnd& end) {
   return std::nullopt;
 }
 
-void Calls::answer(std::size_t host, Asker asker, const node::ReplyEnd& end) {
+void Calls::answer(std::size_t host, Asker&& asker, const node::ReplyEnd& end) {
   if (hosts_.life(asker.host) != asker.life) { return; }
   if (!hosts_.reaches(host, asker.host)) {
     return hosts_.add(hosts_.now() + kSilenceMax, asker.host,

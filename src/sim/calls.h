@@ -76,7 +76,7 @@ class Calls {
   };
 
   void send(std::size_t host, std::size_t peer, RequestId request, const node::AskPeer& ask);
-  void answer(std::size_t host, Asker asker, const node::ReplyEnd& end);
+  void answer(std::size_t host, Asker&& asker, const node::ReplyEnd& end);
   [[nodiscard]] Instant arrival(std::size_t from, std::size_t to, std::size_t bytes,
                                 Instant not_before);
   [[nodiscard]] std::size_t bytes_of(std::uint32_t tokens) const;

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <type_traits>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -87,9 +88,8 @@ class Hosts {
   [[nodiscard]] std::size_t size() const { return all_.size(); }
 
   /// Adds an event for the process that runs on the host now. It is void if that ends before.
-  void add(Instant at, std::size_t host, event::Any what) {
-    agenda_.add(at, {static_cast<std::uint32_t>(host), all_[host].life, std::move(what)});
-  }
+  template <class What>
+  void add(Instant at, std::size_t host, What&& what);
   /// Adds an event that happens to the host in any case.
   void add_for_host(Instant at, std::size_t host, event::Any what) {
     agenda_.add(at, {static_cast<std::uint32_t>(host), kAnyLife, std::move(what)});
@@ -138,6 +138,19 @@ class Hosts {
   Network network_;
   std::vector<Host> all_;
 };
+
+/// Events are large, so each is moved only once, into its place.
+template <class What>
+void Hosts::add(Instant at, std::size_t host, What&& what) {
+  Event& added = agenda_.add(at);
+  added.host = static_cast<std::uint32_t>(host);
+  added.life = all_[host].life;
+  if constexpr (std::is_constructible_v<node::Input, What>) {
+    added.what.emplace<node::Input>(std::forward<What>(what));
+  } else {
+    added.what = std::forward<What>(what);
+  }
+}
 
 template <class Happen>
 void Hosts::take_next(Happen happen) {

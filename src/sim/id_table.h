@@ -32,7 +32,8 @@ class IdTable {
   Value take(Id id) {
     std::optional<Value>& slot = slots_.at(id.value - first_);
     MURMUR_ASSERT(slot.has_value());
-    Value value = *std::exchange(slot, std::nullopt);
+    Value value = *std::move(slot);
+    slot.reset();
     drop_front();
     return value;
   }

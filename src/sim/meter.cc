@@ -40,11 +40,12 @@ void Meter::note(const Step& step, const node::JobQueued& queued) {
 }
 
 void Meter::note(const Step& step, const node::JobStarted& started) {
-  started_at_[step.host].emplace(started.job, step.at);
+  started_at_[step.host].emplace_back(started.job, step.at);
 }
 
 void Meter::note(const Step& step, const node::JobFinished& finished) {
-  const auto started = started_at_[step.host].find(finished.job);
+  const auto started =
+      std::ranges::find(started_at_[step.host], finished.job, &std::pair<JobId, Instant>::first);
   if (started == started_at_[step.host].end()) { return; }  // withdrawn before it started
   if (finished.completed && counts(step.at)) {
     ClassCount& count = classes_[step.host][static_cast<std::size_t>(finished.job_class)];

@@ -3,7 +3,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
-#include <map>
+#include <utility>
 #include <vector>
 
 #include "base/ids.h"
@@ -71,7 +71,8 @@ class Meter final : public Observer {
   Samples latencies_;
   std::uint64_t failed_ = 0;
   std::vector<ByClass> classes_;
-  std::vector<std::map<JobId, Instant>> started_at_;
+  /// The running jobs of each host, and since when; no more than it has slots.
+  std::vector<std::vector<std::pair<JobId, Instant>>> started_at_;
   std::vector<Busy> busy_;
 };
 

@@ -75,6 +75,17 @@ std::vector<node::PeerDirectoryPtr> directories_of(const WorldOptions& options) 
   return {directory_of(options, everybody)};
 }
 
+/// Returns a piece of a job's or a call's text. It is built in its place, because it is large.
+template <class Piece, class Id>
+node::Input piece_of(Id id, const std::string& text, std::uint32_t tokens) {
+  node::Input input{std::in_place_type<Piece>};
+  auto& [whose, delta] = std::get<Piece>(input);
+  whose = id;
+  delta.text = text;
+  delta.tokens = tokens;
+  return input;
+}
+
 bool counts_tokens(const EngineModel& engine) { return engine.tokens.has_value(); }
 
 queueing::JobClass class_of(JobId job, const node::Effects& effects) {
@@ -315,13 +326,12 @@ void World::cancel_job(std::size_t host, const node::CancelJob& cancel) {
 void World::on(std::size_t host, const event::JobDue& due) {
   const auto ended = nodes_[host].engine.end_next(now(), due.epoch);
   if (!ended) { return; }
-  tell(host,
-       node::Generated{ended->job,
-                       {text_of(ended->completion_tokens), {}, ended->completion_tokens, nullptr}});
+  tell(host, piece_of<node::Generated>(ended->job, text_of(ended->completion_tokens),
+                                       ended->completion_tokens));
   prompt::GenerationEnd done;
   done.usage = {ended->prompt_tokens, ended->completion_tokens};
   done.timings.decode_time = now() - ended->writes_since;
-  tell(host, node::JobEnded{ended->job, done});
+  tell(host, node::JobEnded{ended->job, std::move(done)});
 }
 
 void World::lose_engine(std::size_t host) {
@@ -346,7 +356,7 @@ void World::on(std::size_t host, const event::Reply& reply) {
   if (!calls_.close(host, reply.call)) { return; }  // it was cancelled
   std::visit(Overloaded{
                  [&](const prompt::GenerationEnd& end) {
-                   tell(host, node::ProposalText{reply.call, {reply.text, {}, reply.tokens}});
+                   tell(host, piece_of<node::ProposalText>(reply.call, reply.text, reply.tokens));
                    tell(host, node::ProposalEnded{reply.call, end, {}});
                  },
                  [&](const Failure& failure) {

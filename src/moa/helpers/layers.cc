@@ -52,15 +52,14 @@ void Layers::open(const RunView& run, Orders& orders, bool live) {
     return orders.hand_over(answer_alone("no other node is known to be up"));
   }
   const prompt::Prompt prompt{run.conversation, number > 1 ? texts_of(proposals_) : nullptr};
-  std::vector<Task> tasks;
-  tasks.reserve(seats.size());
-  for (Member& seat : seats) {
-    tasks.push_back({.prompt = prompt,
-                     .sampling = run.sampling_for(number, tasks.size()),
-                     .member = std::move(seat),
-                     .layer = number,
-                     .depth = number,
-                     .live = live});
+  std::vector<Task> tasks(seats.size());
+  for (std::size_t seat = 0; seat < seats.size(); ++seat) {
+    Task& task = tasks[seat];  // filled in its place: a task is large
+    task.prompt = prompt;
+    task.sampling = run.sampling_for(number, seat);
+    task.member = std::move(seats[seat]);
+    task.layer = task.depth = number;
+    task.live = live;
   }
   // Each layer still to come, and the answer, get an equal share of the time.
   const Layer::Rules rules{.of = run.plan.layers - count_ + 1, .has_fallback = number > 1};

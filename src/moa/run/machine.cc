@@ -57,13 +57,15 @@ Answer as_answer(const TaskState& task, AnswerPath path, std::string reason) {
           task.id};
 }
 
-TaskPtr Orders::start(Task task) {
+TaskPtr Orders::start(Task&& task) {
   MURMUR_ASSERT(task.prompt.conversation != nullptr);
   MURMUR_ASSERT(task.member || !task.gate);
   auto state = std::make_shared<TaskState>();
   state->id = ids_.next();
   state->task = std::move(task);
   if (state->task.member) { state->begin(*state->task.member, kind_, now_); }
+  constexpr std::size_t kUsualStarts = 8;
+  started_.reserve(kUsualStarts);
   started_.push_back(state);
   return state;
 }

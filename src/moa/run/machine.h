@@ -115,7 +115,8 @@ class Machine;
 class Orders {
  public:
   /// Starts a task. One without a member requires RunView::room.
-  TaskPtr start(Task task);
+  TaskPtr start(Task&& task);
+  TaskPtr start(const Task& task) { return start(Task(task)); }
   /// Ends a task as Late, at once. Does nothing if it has ended.
   void cancel(const TaskPtr& task, CancelReason reason = CancelReason::Late);
   /// Asks for a step at this time, unless another step comes first. The earliest time counts.

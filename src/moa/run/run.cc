@@ -57,7 +57,7 @@ void Run::wrote(AttemptId attempt, const prompt::Delta& delta, Instant now, Comm
   }
 }
 
-void Run::ended(AttemptId attempt, GenerationResult result, ByteCount traffic, Instant now,
+void Run::ended(AttemptId attempt, GenerationResult&& result, ByteCount traffic, Instant now,
                 Commands& out) {
   const auto found = attempts_.find(attempt);
   MURMUR_ASSERT(found != attempts_.end());

@@ -61,7 +61,7 @@ class Run {
   /// It has left the node's own queue.
   void started(AttemptId attempt, Instant now, Commands& out);
   void wrote(AttemptId attempt, const prompt::Delta& delta, Instant now, Commands& out);
-  void ended(AttemptId attempt, GenerationResult result, ByteCount traffic, Instant now,
+  void ended(AttemptId attempt, GenerationResult&& result, ByteCount traffic, Instant now,
              Commands& out);
 
   /// Returns when advance() is due. That may be in the past.

@@ -82,7 +82,7 @@ bool Scheduler::attempt_ended(const TaskState& attempt, Instant now) {
   if (is_over) {
     remove(attempt.id);
   } else {
-    waiting_.push_front(attempt.id);
+    waiting_.insert(waiting_.begin(), attempt.id);
   }
   return is_over;
 }

@@ -2,7 +2,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <deque>
 #include <map>
 #include <optional>
 #include <set>
@@ -99,7 +98,7 @@ class Scheduler {
   bool repeats_;
   Pace pace_;
   std::map<TaskId, Entry> entries_;
-  std::deque<TaskId> waiting_;
+  std::vector<TaskId> waiting_;  // an empty deque would allocate, in every run
   std::map<NodeId, Usage> usage_;
   std::map<std::uint64_t, std::set<NodeId>> deadly_;  // by prompt: the engines that died of it
   Instant next_decision_ = Instant::never();

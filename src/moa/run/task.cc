@@ -106,7 +106,7 @@ void TaskState::measure_until(Instant now) {
              .decode_time = now - first_token};
 }
 
-void TaskState::end(GenerationResult result, bool is_formed, Instant now) {
+void TaskState::end(GenerationResult&& result, bool is_formed, Instant now) {
   MURMUR_ASSERT(is_open());
   ended_at = now;
   outcome = outcome_of(result);

@@ -104,7 +104,7 @@ struct TaskState : ProposalTrace {
   /// it has become too long or loops.
   [[nodiscard]] std::string append(const prompt::Delta& delta, bool is_formed, Instant now);
   /// Ends the generation. If it was cut in a loop, only the first round of the loop stays.
-  void end(GenerationResult result, bool is_formed, Instant now);
+  void end(GenerationResult&& result, bool is_formed, Instant now);
   void cancel(CancelReason reason, Instant now);
 
  private:
