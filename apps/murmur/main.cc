@@ -79,11 +79,11 @@ std::vector<murmur::cli::Command> all_commands() {
 
 /// Restarts the program with huge pages. The simulator accesses gigabytes at random, which is
 /// faster with them (docs/simulation.md, "How fast it is"), and glibc only enables them at the
-/// start.
+/// start. The same holds for a larger cache of freed blocks: each run frees dozens of one size.
 void begin_again_with_huge_pages(char** argv) {
   constexpr const char* kTunables = "GLIBC_TUNABLES";
   if (std::getenv(kTunables) != nullptr) { return; }
-  setenv(kTunables, "glibc.malloc.hugetlb=1", 1);
+  setenv(kTunables, "glibc.malloc.hugetlb=1:glibc.malloc.tcache_count=200", 1);
   execv("/proc/self/exe", argv);  // returns only if it fails; then the program goes on without them
 }
 
