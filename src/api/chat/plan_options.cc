@@ -63,6 +63,9 @@ std::optional<UnusedOption> unused_option(const moa::Plan& plan, const RunOption
     if (auto unused = unless_taken("samples", &moa::Strategy::takes_samples, asked)) {
       return unused;
     }
+    if (asked.samples > plan.strategy.samples_max) {
+      return UnusedOption{"samples", "must be at most " + std::to_string(plan.strategy.samples_max) + " with the plan " + std::string(plan.strategy.name) + "; the plan self-moa-seq joins more"};
+    }
   }
   if (options.aggregator) {
     if (auto unused = unless_taken("aggregator", &moa::Strategy::takes_aggregator, asked)) {

@@ -132,7 +132,9 @@ std::string alone_line(const Answer& answer) {
 std::string continued_line(const Answer& answer) {
   const auto& report = answer.report;
   if (!report || report->begun_by.empty() || report->proposals.empty()) { return {}; }
-  return one_line(report->begun_by + " failed while it wrote; " + report->proposals.back().node +
+  const bool is_synthesis = report->path == "synthesis" && !report->aggregations.empty();
+  const std::string& writer = (is_synthesis ? report->aggregations : report->proposals).back().node;
+  return one_line(report->begun_by + " failed while it wrote; " + writer +
                   " wrote the rest");
 }
 

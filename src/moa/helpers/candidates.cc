@@ -1,6 +1,7 @@
 #include "moa/helpers/candidates.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <utility>
 
 #include "moa/tuning.h"
@@ -20,9 +21,15 @@ std::vector<Member> candidates_among(std::vector<Member> members, const RunView&
   };
   if (!std::ranges::all_of(members, is_too_small)) { std::erase_if(members, is_too_small); }
   if (run.plan.deadline && !members.empty()) {
-    const double fastest = std::ranges::min_element(members, {}, &Member::seconds)->seconds;
+    // Member::seconds is for an answer of usual length, but the client may allow only a short one.
+    const auto usual = static_cast<double>(kTuning.texts.usual_tokens);
+    const double share = std::min(1.0, run.sampling.max_tokens.value_or(UINT32_MAX) / usual);
+    const auto seconds = [&](const Member& member) {
+      return member.wait_seconds + (member.seconds - member.wait_seconds) * share;
+    };
+    const double fastest = seconds(*std::ranges::min_element(members, {}, seconds));
     const double most = std::max(to_seconds(*run.plan.deadline), fastest);
-    std::erase_if(members, [&](const Member& member) { return member.seconds > most; });
+    std::erase_if(members, [&](const Member& member) { return seconds(member) > most; });
   }
   for (Member& member : members) {
     if (run.plan.wait_for_all) { member.seconds = 1; }

@@ -46,7 +46,8 @@ bool Samples::drop_failed(const RunView& run) {
     has_any_ = has_any_ || is_usable(*sample);
     if (sample->is_open() || is_usable(*sample)) { return false; }
     is_broken = is_broken || sample->outcome != ProposalOutcome::Empty;
-    if (failed_.size() < kFailuresNamed) { failed_.push_back(sample); }
+    const bool says_nothing_new = sample->cancelled && !failed_.empty();
+    if (failed_.size() < kFailuresNamed && !says_nothing_new) { failed_.push_back(sample); }
     return true;
   });
   if (dropped == 0) { return false; }
@@ -85,6 +86,10 @@ bool Samples::step(const RunView& run, Orders& orders, std::size_t held_max) {
   }
   if (drop_failed(run)) {
     cancel_open(run, orders);
+    if (!has_any_ && run.failed_engines.is_suspect() && !run.failed_engines.own) {
+      orders.hand_over(answer_alone("the engines of the best model failed on this prompt"));
+      return false;
+    }
     given_up_.push_back(model_);
     // Samples of a weaker model would spoil those that are there.
     is_done_ = has_any_ || run.failed_engines.is_suspect() || !choose_model(run);

@@ -20,7 +20,12 @@ class Synthesising final : public Machine {
       return orders.end(ending_of(*writer, AnswerPath::Synthesis, synthesis_.reason));
     }
     const std::optional<Failure> obstacle = run.obstacle();
-    if (!obstacle && has_another_writer(run)) { return start_next(run, orders); }
+    std::vector<Member>& writers = synthesis_.writers;
+    // A prompt that may have ended two engines goes to no further peer.
+    while (writer && run.failed_engines.is_suspect() && tried_ < writers.size() && !writers[tried_].own) {
+      ++tried_;
+    }
+    if (!obstacle && (!writer || tried_ < writers.size())) { return start_next(run, orders); }
     if (synthesis_.draft && !run.plan.formed && !(writer && writer->task.gate->anything_sent())) {
       std::string fault = writer ? "no synthesis: " + outcomes_of({&writer, 1}) : obstacle->message;
       return orders.end(as_answer(*synthesis_.draft, AnswerPath::Draft, std::move(fault)));
@@ -30,10 +35,6 @@ class Synthesising final : public Machine {
   }
 
  private:
-  [[nodiscard]] bool has_another_writer(const RunView& run) const {
-    return tried_ == 0 || (tried_ < synthesis_.writers.size() && !run.failed_engines.is_suspect());
-  }
-
   void start_next(const RunView& run, Orders& orders) {
     std::vector<Member>& writers = synthesis_.writers;
     if (const TaskPtr& failed = relay_.writer()) {

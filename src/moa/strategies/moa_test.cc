@@ -99,5 +99,18 @@ TEST(MoaStrategy, TheAskedNodeAggregatesIfAllStrongerOnesRefuse) {
   }
 }
 
+TEST(MoaStrategy, ADeadlineRulesOutTheStrongestOnlyForALongAnswerAndTheTraceSaysSo) {
+  for (const std::uint32_t tokens : {8U, 400U}) {
+    TestRun run({.strategy = Strategy::kMoa, .aggregator = Aggregator::Strongest, .deadline = 60s}, {.max_tokens = tokens});
+    run.cluster.all = members_with({0.3, 0.7});
+    run.cluster.all[1].seconds = 120;
+    run.act(at(0s));
+    for (const std::size_t seat : {0U, 1U}) { run.say(seat, kOpen); }
+    play_text(run, "So.", Done);
+    EXPECT_EQ(run.answer().written.node, tokens == 8 ? "node-2" : "node-1");
+    EXPECT_EQ(run.answer().reason.starts_with("node-2 knows more"), tokens == 400);
+  }
+}
+
 }  // namespace
 }  // namespace murmur::moa

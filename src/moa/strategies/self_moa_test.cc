@@ -136,5 +136,12 @@ TEST(SelfMoaStrategy, FirstLearnsTheModelsOfPeersThatWereNamedByHand) {
   EXPECT_EQ(run.trace().layers.at(0).proposals.size(), 1U);
 }
 
+TEST(SelfMoaStrategy, APromptThatEndedTwoEnginesGoesOnlyToTheOwnOne) {
+  TestRun run = sampling_run({.samples = 2});
+  ASSERT_EQ(run.who_is_asked(), "node-2 node-3");
+  for (const std::size_t seat : {0U, 1U}) { run.end(seat, test::end_as(test::EngineFailed)); }
+  EXPECT_EQ(run.act(at(1s)), "generate alone");
+}
+
 }  // namespace
 }  // namespace murmur::moa
