@@ -64,7 +64,10 @@ std::optional<UnusedOption> unused_option(const moa::Plan& plan, const RunOption
       return unused;
     }
     if (asked.samples > plan.strategy.samples_max) {
-      return UnusedOption{"samples", "must be at most " + std::to_string(plan.strategy.samples_max) + " with the plan " + std::string(plan.strategy.name) + "; the plan self-moa-seq joins more"};
+      return UnusedOption{"samples", "must be at most " +
+                                         std::to_string(plan.strategy.samples_max) +
+                                         " with the plan " + std::string(plan.strategy.name) +
+                                         "; the plan self-moa-seq joins more"};
     }
   }
   if (options.aggregator) {

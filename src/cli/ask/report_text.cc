@@ -134,8 +134,7 @@ std::string continued_line(const Answer& answer) {
   if (!report || report->begun_by.empty() || report->proposals.empty()) { return {}; }
   const bool is_synthesis = report->path == "synthesis" && !report->aggregations.empty();
   const std::string& writer = (is_synthesis ? report->aggregations : report->proposals).back().node;
-  return one_line(report->begun_by + " failed while it wrote; " + writer +
-                  " wrote the rest");
+  return one_line(report->begun_by + " failed while it wrote; " + writer + " wrote the rest");
 }
 
 bool forgot_turns(const Answer& answer) {

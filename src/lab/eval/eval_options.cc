@@ -67,7 +67,8 @@ Result<void> check_variants(const SweepOptions& sweep, const eval::SettingLimits
   }
   for (const moa::Strategy& plan : sweep.plans) {
     if (sweep.samples.empty() || std::ranges::max(sweep.samples) <= plan.samples_max) { continue; }
-    return Error{"--samples must be at most " + std::to_string(plan.samples_max) + " with the plan " + std::string(plan.name) + "; the plan self-moa-seq joins more"};
+    return Error{"--samples must be at most " + std::to_string(plan.samples_max) +
+                 " with the plan " + std::string(plan.name) + "; the plan self-moa-seq joins more"};
   }
   if (!sweep.aggregators.empty() &&
       std::ranges::none_of(sweep.plans, &moa::Strategy::takes_aggregator)) {

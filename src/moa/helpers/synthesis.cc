@@ -22,7 +22,8 @@ class Synthesising final : public Machine {
     const std::optional<Failure> obstacle = run.obstacle();
     std::vector<Member>& writers = synthesis_.writers;
     // A prompt that may have ended two engines goes to no further peer.
-    while (writer && run.failed_engines.is_suspect() && tried_ < writers.size() && !writers[tried_].own) {
+    while (writer && run.failed_engines.is_suspect() && tried_ < writers.size() &&
+           !writers[tried_].own) {
       ++tried_;
     }
     if (!obstacle && (!writer || tried_ < writers.size())) { return start_next(run, orders); }

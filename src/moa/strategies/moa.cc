@@ -30,12 +30,16 @@ std::vector<Member> strongest_after(const std::vector<TaskPtr>& layer, const Run
 
 /// Says who synthesises. If that is not the strongest member, the user wonders why.
 std::string why_aggregator(const std::vector<Member>& writers, const RunView& run) {
-  if (run.cluster.own_model().is_needed) { return "only the asked node writes several answers (n)"; }
+  if (run.cluster.own_model().is_needed) {
+    return "only the asked node writes several answers (n)";
+  }
   const std::vector<Member> strongest = best_of(run.cluster.members(), run, Effort::Best, 1);
-  if (run.plan.formed || writers.empty() || strongest.empty() || strongest.front().model == writers.front().model) {
+  if (run.plan.formed || writers.empty() || strongest.empty() ||
+      strongest.front().model == writers.front().model) {
     return "the strongest member synthesises";
   }
-  return strongest.front().name + " knows more, but it failed, is too slow for the deadline, or its context is too small";
+  return strongest.front().name +
+         " knows more, but it failed, is too slow for the deadline, or its context is too small";
 }
 
 class Moa final : public Machine {
@@ -53,7 +57,8 @@ class Moa final : public Machine {
     if (run.plan.aggregator == Aggregator::Strongest) {
       std::vector<Member> writers = strongest_after(layers_.newest(), run);
       std::string reason = why_aggregator(writers, run);
-      return orders.hand_over(answer_by({std::move(proposals), std::move(reason), std::move(writers)}));
+      return orders.hand_over(
+          answer_by({std::move(proposals), std::move(reason), std::move(writers)}));
     }
     orders.hand_over(run.plan.formed
                          ? answer_in_form(std::move(proposals))

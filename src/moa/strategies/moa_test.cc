@@ -101,7 +101,8 @@ TEST(MoaStrategy, TheAskedNodeAggregatesIfAllStrongerOnesRefuse) {
 
 TEST(MoaStrategy, ADeadlineRulesOutTheStrongestOnlyForALongAnswerAndTheTraceSaysSo) {
   for (const std::uint32_t tokens : {8U, 400U}) {
-    TestRun run({.strategy = Strategy::kMoa, .aggregator = Aggregator::Strongest, .deadline = 60s}, {.max_tokens = tokens});
+    TestRun run({.strategy = Strategy::kMoa, .aggregator = Aggregator::Strongest, .deadline = 60s},
+                {.max_tokens = tokens});
     run.cluster.all = members_with({0.3, 0.7});
     run.cluster.all[1].seconds = 120;
     run.act(at(0s));
