@@ -64,6 +64,7 @@ std::size_t DemoOptions::seats() const {
 Result<DemoOptions, Stop> parse_demo(const CommandLine& line) {
   DemoOptions demo;
   demo.question.layers = 1;
+  demo.question.fan_out = moa::Plan().fan_out;
   demo.question.plan = "auto";
   demo.question.trace = Question::Trace::Stream;
   Options options(
@@ -75,6 +76,7 @@ Result<DemoOptions, Stop> parse_demo(const CommandLine& line) {
   add_nodes_flags(options, nodes, demo.models, demo.scripts);
   options.add({"--plan", "NAME", plan_summaries()}, choice_into(demo.question.plan, plan_names()));
   add_question_flags(options, demo.question);
+  demo.question.fan_out.reset();  // the help shows the default; only some plans get it
   options.add_switch("--json", demo.json,
                      "Print one JSON object instead: answer, path, proposals, ...");
   options.add_switch("--stay", demo.stays,
