@@ -1,0 +1,143 @@
+#!/usr/bin/env python3
+"""Prints the tables of docs/plans.md from the answers that bench/plans.py has recorded.
+
+  bench/plans_table.py docs/plans/answers.jsonl
+"""
+
+import argparse
+import collections
+import itertools
+import json
+import math
+import pathlib
+import statistics
+from collections.abc import Iterable
+from dataclasses import dataclass
+from typing import Any
+
+from plans import PLANS, SAMPLES_ALONE
+
+Z_95 = 1.96
+VOTES = (3, 5, SAMPLES_ALONE)
+
+Record = dict[str, Any]
+Scores = dict[str, float]  # the share of right answers to each question
+
+
+@dataclass(frozen=True)
+class Row:
+    """A way to answer, with its mean cost for a question."""
+
+    name: str
+    scores: Scores
+    texts: float
+    read: float
+    written: float
+
+
+def vote_score(answers: Iterable[str | None], expected: str) -> float:
+    """Returns the chance that the most frequent answer is right, if a tie is drawn."""
+    counts = collections.Counter(answer for answer in answers if answer is not None)
+    leaders = [answer for answer, count in counts.items() if count == max(counts.values())]
+    return 1 / len(leaders) if expected in leaders else 0.0
+
+
+def row_of(name: str, records: list[Record], votes: int = 1) -> Row:
+    """Scores a vote of `votes` answers, as the mean over all choices of so many in a record."""
+    scores = {
+        it["question"]: statistics.fmean(
+            vote_score(chosen, it["expected"])
+            for chosen in itertools.combinations(it["answers"], votes)
+        )
+        for it in records
+    }
+    texts = statistics.fmean(it["texts"] / len(it["answers"]) for it in records)
+    read = statistics.fmean(it["read"] for it in records)
+    written = statistics.fmean(it["written"] for it in records)
+    return Row(name, scores, votes * texts, votes * read, votes * written)
+
+
+def difference(scores: Scores, baseline: Scores) -> str:
+    """Returns the mean paired difference in points, with its 95% interval."""
+    points = [100 * (score - baseline[question]) for question, score in scores.items()]
+    mean = statistics.fmean(points)
+    margin = Z_95 * statistics.stdev(points) / math.sqrt(len(points))
+    return f"{mean:+.0f} [{mean - margin:+.0f} .. {mean + margin:+.0f}]"
+
+
+def percent(scores: Iterable[float]) -> str:
+    """Returns the mean of some scores in percent."""
+    return f"{100 * statistics.fmean(scores):.0f}"
+
+
+def print_table(heads: list[str], lines: Iterable[list[str]]) -> None:
+    """Prints a table in Markdown."""
+    print("| " + " | ".join(heads) + " |\n" + "|---" * len(heads) + "|")
+    for cells in lines:
+        print("| " + " | ".join(cells) + " |")
+    print()
+
+
+def model_of(record: Record) -> str:
+    """Returns the model of the node that was asked."""
+    return str(record["asked"]).partition("-")[2]
+
+
+def print_models(alone: list[Row]) -> None:
+    """Prints each model's accuracy for each kind of question."""
+
+    def of_kind(row: Row, kind: str) -> str:
+        return percent(score for name, score in row.scores.items() if name.startswith(kind))
+
+    kinds = sorted({name.partition("-")[0] for name in alone[0].scores})
+    lines = ([row.name, *(of_kind(row, kind) for kind in [*kinds, ""])] for row in alone)
+    print_table(["model", *kinds, "all"], lines)
+
+
+def print_plans(rows: list[Row], votes: dict[int, Row]) -> None:
+    """Compares each row with the best model alone, and with its vote of equally many texts."""
+
+    def cells(row: Row) -> list[str]:
+        equal = votes[min(round(row.texts), SAMPLES_ALONE)]
+        return [
+            row.name,
+            str(len(row.scores)),
+            f"{row.texts:.1f}",
+            f"{row.read:.0f}",
+            f"{row.written:.0f}",
+            percent(row.scores.values()),
+            "" if row is votes[1] else difference(row.scores, votes[1].scores),
+            difference(row.scores, equal.scores) if row.name in PLANS else "",
+        ]
+
+    heads = ["", "questions", "texts", "read", "written", "% right", "over best", "over its vote"]
+    print_table(heads, map(cells, rows))
+
+
+def main() -> None:
+    """Prints both tables."""
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
+    parser.add_argument("answers", type=pathlib.Path)
+    lines = parser.parse_args().answers.read_text(encoding="utf-8").splitlines()
+    records = collections.defaultdict(list)
+    for record in map(json.loads, lines):
+        model = "" if record["row"] in PLANS else model_of(record)
+        records[record["row"], model].append(record)
+
+    alone = [row_of(model, its) for (row, model), its in records.items() if row == "alone"]
+    best = max(alone, key=lambda row: statistics.fmean(row.scores.values()))
+    votes = {1: best} | {
+        count: row_of(f"its vote of {count}", records["alone", best.name], count)
+        for count in range(2, SAMPLES_ALONE + 1)
+    }
+    rows = [best, row_of("at temperature 0", records["greedy", best.name])]
+    rows += [votes[count] for count in VOTES]
+    rows += [row_of(plan, records[plan, ""]) for plan in PLANS if (plan, "") in records]
+    print_models(alone)
+    print_plans(rows, votes)
+
+
+if __name__ == "__main__":
+    main()
