@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "cli/command.h"
 #include "cli/options/options.h"
 #include "sim/experiment.h"
 

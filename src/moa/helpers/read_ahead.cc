@@ -43,10 +43,11 @@ std::vector<TaskPtr> ReadAhead::readable(const RunView& run,
   std::vector<TaskPtr> order = run.sampling.seed ? layer : in_order(layer);
   std::erase_if(order, [](const TaskPtr& it) { return !it->is_open() && !is_usable(*it); });
   if (may_reorder(run, layer)) {
-    const auto open = std::ranges::stable_partition(order, std::not_fn(&TaskState::is_open));
+    const auto open = std::stable_partition(order.begin(), order.end(),
+                                            [](const TaskPtr& it) { return !it->is_open(); });
     // It stays with the open one that it has begun, or else takes the longest.
-    if (!open.empty() && std::ranges::count(read_, open.front()) == 0) {
-      std::ranges::stable_sort(open, std::greater(),
+    if (open != order.end() && std::ranges::count(read_, *open) == 0) {
+      std::ranges::stable_sort(open, order.end(), std::greater(),
                                [](const TaskPtr& it) { return it->text.size(); });
     }
   }
