@@ -95,7 +95,7 @@ struct Tuning {
     double price_of_time;
     double gain_wanted;  ///< the gain in accuracy for which others are asked too
   };
-  /// Who is asked (trust/panel.h).
+  /// These numbers choose the members that a run asks (trust/panel.h).
   struct Choice {
     Trade fast{0.5, 1};
     Trade balanced{0.1, 0.02};
