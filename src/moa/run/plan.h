@@ -23,9 +23,6 @@ enum class Aggregator {
   Strongest,  ///< Together's: the most reliable member for this kind of question
 };
 
-/// The most samples that a client can ask for.
-inline constexpr std::uint32_t kSamplesMax = 1024;
-
 /// How much of a run its client wants to see.
 enum class TraceLevel {
   Off,

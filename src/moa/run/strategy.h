@@ -15,6 +15,9 @@ namespace murmur::moa {
 class Machine;
 struct Plan;
 
+/// The most samples that a client can ask for.
+inline constexpr std::uint32_t kSamplesMax = 1024;
+
 /// The most that one run holds at a time. The node reserves it when it accepts the run.
 struct Needs {
   std::size_t texts;     ///< of at most kProposalBytesMax each
@@ -34,10 +37,10 @@ struct Strategy {
   bool as_in_paper = false;
   /// Chooses among the members' own answers by their reliability, which it learns from them.
   bool chooses_members = false;
-  Effort effort = Effort::Balanced;  ///< for the choice of members
-  bool takes_samples = false;        ///< it uses Plan::samples, and no layers of drawn peers
-  bool takes_aggregator = false;     ///< it uses Plan::aggregator
-  std::uint32_t samples_max = 1024;  ///< at most kSamplesMax
+  Effort effort = Effort::Balanced;         ///< for the choice of members
+  bool takes_samples = false;               ///< it uses Plan::samples, and no layers of drawn peers
+  bool takes_aggregator = false;            ///< it uses Plan::aggregator
+  std::uint32_t samples_max = kSamplesMax;  ///< a strategy may take fewer
 
   // Those that other code names.
   static const Strategy kAuto;
