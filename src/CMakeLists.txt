@@ -3,6 +3,7 @@
 add_subdirectory(base)
 add_subdirectory(version)
 add_subdirectory(prompt)
+add_subdirectory(document)
 add_subdirectory(wire)
 add_subdirectory(gossip)
 add_subdirectory(membership)

@@ -1,4 +1,4 @@
-murmur_module(moa DEPENDS base prompt)
+murmur_module(moa DEPENDS base prompt document)
 
 file(GLOB strategies CONFIGURE_DEPENDS strategies/*.cc)
 set(list_strategies ${PROJECT_SOURCE_DIR}/cmake/list_strategies.cmake)

@@ -74,6 +74,7 @@ struct Tuning {
     double inherited_pace_max = 4;
     double unknown_write_per_s = 10;  ///< tokens, of a member that has not been measured
     double read_over_write = 8;       ///< how much faster such a member reads
+    double cached_share = 0.9;        ///< of a prompt with an excerpt that its member read before
   } scheduling;
 
   /// How samples and proposals are joined.

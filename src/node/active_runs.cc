@@ -16,8 +16,8 @@ constexpr std::string_view kTooOld =
 /// Returns what a run may hold. More own jobs than slots would only wait in the queue.
 moa::Needs needs_of(const moa::Plan& plan, std::size_t peers, const queueing::JobQueue& queue) {
   constexpr std::size_t kWindow = moa::kTuning.scheduling.window;
-  moa::Needs needs = plan.strategy.needs != nullptr ? plan.strategy.needs(plan, peers)
-                                                    : moa::Needs{kWindow, kWindow};
+  const bool is_known = plan.strategy.needs != nullptr && !plan.documents;
+  moa::Needs needs = is_known ? plan.strategy.needs(plan, peers) : moa::Needs{kWindow, kWindow};
   needs.own_jobs =
       std::max<std::size_t>(1, std::min({needs.own_jobs, queue.slots(), queue.limits().jobs}));
   return needs;
@@ -26,6 +26,7 @@ moa::Needs needs_of(const moa::Plan& plan, std::size_t peers, const queueing::Jo
 queueing::JobClass class_of(const moa::Task& task) {
   switch (task.purpose) {
     case moa::Purpose::Probe:
+    case moa::Purpose::Read:
     case moa::Purpose::Propose: break;
     case moa::Purpose::Join: return queueing::JobClass::Aggregate;
     case moa::Purpose::Alone: return queueing::JobClass::Local;
@@ -102,6 +103,15 @@ void ActiveRuns::end_call(Instant now, CallId call, moa::GenerationResult&& resu
   active.run.ended(of.attempt, std::move(result), traffic, now, commands_);
   carry_out(now, active, out);
   touched_.push_back(of.run);
+}
+
+void ActiveRuns::on(const TextsRanked& input) {
+  for (auto& [id, active] : runs_) {
+    if (active.ranking != input.ranking) { continue; }
+    active.ranking = {};
+    active.run.ranked(input.scores, input.failure);
+    touched_.push_back(id);
+  }
 }
 
 void ActiveRuns::on(Instant now, const ProposalText& input, Effects& out) {
@@ -287,6 +297,14 @@ bool ActiveRuns::carry_out(Instant now, ActiveRun& active, Effects& out) {
             [&](moa::ProposalPiece& piece) {
               out.actions.push_back(ReplyProposalPiece{active.client.request(), std::move(piece)});
             },
+            [&](moa::ReadingProgress& news) {
+              out.actions.emplace_back(ReplyReading{active.client.request(), std::move(news)});
+            },
+            [&](const moa::StartRanking& start) {
+              active.ranking = ranking_ids_.next();
+              out.actions.emplace_back(
+                  RankTexts{active.ranking, start.ranking->query, start.ranking->texts});
+            },
             [&](const moa::TaskNews& news) {
               if (!reports_tasks_) { return; }
               out.notices.push_back(news.outcome
@@ -309,7 +327,7 @@ void ActiveRuns::ask_own_model(Instant now, ActiveRun& active, const moa::StartA
   const moa::Task& task = start.state->task;
   auto offered = node_.dispatcher.offer_reserved(
       now, AttemptOfRun{active.id, start.attempt}, class_of(task),
-      prompt::ChatGeneration{task.prompt, task.sampling, task.gate ? active.form : nullptr},
+      prompt::ChatGeneration{task.prompt, task.sampling, task.gate ? active.form : task.form},
       line_of(active.run), out);
   if (const auto* job = std::get_if<JobId>(&offered)) {
     active.attempts.emplace(start.attempt, *job);
@@ -335,7 +353,7 @@ void ActiveRuns::ask_peer(ActiveRun& active, const moa::StartAttempt& start, Eff
                .time_left = start.time_left,
                .live = is_shown || task.live || active.run.plan().trace == moa::TraceLevel::Stream,
                .is_answer = is_shown,
-               .form = is_shown ? active.form : nullptr}});
+               .form = is_shown ? active.form : task.form}});
 }
 
 void ActiveRuns::stop(Instant now, ActiveRun& active, const moa::StopAttempt& stop, Effects& out) {

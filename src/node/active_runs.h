@@ -42,6 +42,8 @@ class ActiveRuns {
   void add_text(Instant now, const AttemptOfRun& to, const prompt::Delta& delta, Effects& out);
   void end_job(Instant now, const AttemptOfRun& of, moa::GenerationResult&& result, Effects& out);
 
+  void on(const TextsRanked& input);
+
   // From peers that were asked.
   void on(Instant now, const ProposalText& input, Effects& out);
   void on(Instant now, const ProposalEnded& input, Effects& out);
@@ -73,6 +75,7 @@ class ActiveRuns {
     bool aggregates;
     std::map<moa::AttemptId, std::variant<JobId, CallId>> attempts = {};
     Instant due = Instant::never();  // as in deadlines_
+    RankingId ranking = {};          // the open one
   };
   struct Call {
     AttemptOfRun of;
@@ -103,6 +106,7 @@ class ActiveRuns {
   std::map<CallId, Call> calls_;
   moa::Commands commands_;  // of the run that was told something last
   IdSequence<CallId> call_ids_;
+  IdSequence<RankingId> ranking_ids_;
   std::vector<RunId> touched_;  // runs that this step changed: their next step may be due
 };
 

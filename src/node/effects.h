@@ -11,6 +11,7 @@
 #include "base/failure.h"
 #include "base/ids.h"
 #include "membership/effects.h"
+#include "moa/reading/report.h"
 #include "moa/run/trace.h"
 #include "prompt/generation.h"
 #include "queueing/job_class.h"
@@ -29,6 +30,14 @@ struct StartJob {
 /// Cancels a job. JobEnded still follows.
 struct CancelJob {
   JobId job;
+};
+
+/// Has the node's reranker score how well each text answers the query. Exactly one TextsRanked
+/// follows, in a later step.
+struct RankTexts {
+  RankingId ranking;
+  std::string query;
+  std::vector<std::string> texts;
 };
 
 // To peers.
@@ -74,6 +83,10 @@ struct ReplyProgress {
   RequestId request;
   moa::Progress progress;
 };
+struct ReplyReading {
+  RequestId request;
+  moa::ReadingNews news;
+};
 struct ReplyEnd {
   RequestId request;
   std::variant<prompt::GenerationEnd, Failure> end;  ///< of the generation that became the answer
@@ -81,8 +94,9 @@ struct ReplyEnd {
 };
 
 /// Add new types at the end: the trace hashes of simulations contain the positions in this list.
-using Action = std::variant<StartJob, CancelJob, AskPeer, CancelCall, AttachPeer, DetachPeer,
-                            GossipOrder, ReplyPiece, ReplyProposalPiece, ReplyEnd, ReplyProgress>;
+using Action =
+    std::variant<StartJob, CancelJob, AskPeer, CancelCall, AttachPeer, DetachPeer, GossipOrder,
+                 ReplyPiece, ReplyProposalPiece, ReplyEnd, ReplyProgress, ReplyReading, RankTexts>;
 
 // For observers: logs, metrics, dashboards, the simulator's checkers. They may be dropped; no
 // protocol needs them.

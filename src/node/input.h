@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <string>
 #include <variant>
+#include <vector>
 
 #include "base/byte_count.h"
 #include "base/failure.h"
@@ -104,6 +105,18 @@ struct EngineLost {
   std::string reason;
 };
 
+// From the reranker.
+
+/// The node has this reranker from now on.
+struct RerankerChanged {
+  std::string model;  ///< empty: none
+};
+struct TextsRanked {
+  RankingId ranking;
+  std::vector<double> scores;  ///< one for each text, higher is better; empty if it failed
+  std::string failure = {};    ///< the reason then, for the user
+};
+
 // From the cluster.
 
 /// This node is part of a cluster from now on. May come only once. Requires that Setup has
@@ -134,9 +147,10 @@ struct DrainStarted {};
 /// next_deadline() has come.
 struct DeadlineReached {};
 
-using Input = std::variant<PromptSubmitted, PlainSubmitted, ProposalAsked, RequestAbandoned,
-                           ProposalText, ProposalEnded, ProposalRefused, PeerLoad, PeerFailed,
-                           Generated, JobEnded, EngineReady, EngineLost, ClusterEntered,
-                           ClusterMoved, GossipHeard, DrainStarted, DeadlineReached>;
+using Input =
+    std::variant<PromptSubmitted, PlainSubmitted, ProposalAsked, RequestAbandoned, ProposalText,
+                 ProposalEnded, ProposalRefused, PeerLoad, PeerFailed, Generated, JobEnded,
+                 EngineReady, EngineLost, ClusterEntered, ClusterMoved, GossipHeard, DrainStarted,
+                 DeadlineReached, RerankerChanged, TextsRanked>;
 
 }  // namespace murmur::node

@@ -33,7 +33,8 @@ NodeCore::NodeCore(Setup setup)
       records_(setup.records),
       signatures_(setup.signatures),
       members_(self_, engine_, peers_, dispatcher_, cluster_, std::move(setup.reliability)),
-      runs_({self_, engine_, peers_, members_, dispatcher_, rng_}, setup.reports_tasks) {
+      runs_({self_, engine_, peers_, members_, dispatcher_, rng_, reranker_, reading_memory_},
+            setup.reports_tasks) {
   MURMUR_ASSERT((records_ == nullptr) == (signatures_ == nullptr));
 }
 

@@ -89,6 +89,10 @@ class NodeCore {
   void on(Instant now, const JobEnded& input, Effects& out);
   void on(Instant now, const EngineReady& input, Effects& out);
   void on(Instant now, const EngineLost& input, Effects& out);
+  void on(Instant /*now*/, const RerankerChanged& input, Effects& /*out*/) {
+    reranker_ = input.model;
+  }
+  void on(Instant /*now*/, const TextsRanked& input, Effects& /*out*/) { runs_.on(input); }
   void on(Instant now, const DrainStarted& input, Effects& out);
   void on(Instant now, const DeadlineReached& input, Effects& out);
 
@@ -123,6 +127,8 @@ class NodeCore {
   std::map<NodeId, membership::RecordPtr> found_;  // the records of peers that gossip found
   bool draining_ = false;
   EngineReady engine_;  // its newest state
+  std::string reranker_;
+  moa::ReadingMemory reading_memory_;
   KnownMembers members_;
   ActiveRuns runs_;
   std::map<RequestId, JobId> requests_;  // that a single job answers

@@ -116,6 +116,10 @@ class Referee {
   void check(const ReplyProgress& progress) {
     EXPECT_TRUE(open_requests_.contains(progress.request)) << "news for nobody";
   }
+  void check(const ReplyReading& news) {
+    EXPECT_TRUE(open_requests_.contains(news.request)) << "news for nobody";
+  }
+  static void check(const RankTexts& /*order*/) { ADD_FAILURE() << "there is no reranker"; }
   void check(const ReplyEnd& end) {
     hash_.add(end.request.value);
     EXPECT_EQ(open_requests_.erase(end.request), 1U) << "an end for nobody";

@@ -38,6 +38,7 @@ void RunClient::finish(const moa::Run& run, moa::Answer&& answer, Effects& out) 
   for (prompt::Delta& piece : held_) {
     out.actions.emplace_back(ReplyPiece{request_, std::move(piece)});
   }
+  if (answer.reading) { out.actions.emplace_back(ReplyReading{request_, *answer.reading}); }
   ReplyEnd reply{request_};
   if (run.plan().trace != moa::TraceLevel::Off) {
     reply.trace = run.record().trace(answer, run.asked());

@@ -1,5 +1,6 @@
 #include "node/run_cluster.h"
 
+#include "moa/reading/documents.h"
 #include "node/peer_choice.h"
 
 namespace murmur::node {
@@ -18,7 +19,8 @@ moa::OwnModel RunCluster::own_model() {
           .aggregates = asker_.aggregates,
           .is_needed = prompt::generations_in(asker_.form) > 1,
           .can_read_ahead =
-              node_.engine.reads_ahead && dispatcher.engine_is_ready() && dispatcher.idle()};
+              node_.engine.reads_ahead && dispatcher.engine_is_ready() && dispatcher.idle(),
+          .reranker = node_.reranker};
 }
 
 std::vector<moa::Member> RunCluster::members() {
@@ -26,8 +28,10 @@ std::vector<moa::Member> RunCluster::members() {
   Rng steady(asker_.run.id().value);
   Rng& rng = asker_.run.plan().strategy.chooses_members ? node_.rng : steady;
   std::vector<moa::Member> members = node_.members.available(now_, other_jobs_(), rng);
-  const bool needs_own_model = own_model().is_needed;
-  const wire::Abilities needed = wire::needed_for(asker_.run.sampling(), asker_.form);
+  const auto& documents = asker_.run.plan().documents;
+  const bool needs_own_model = own_model().is_needed || (documents && documents->stay_here);
+  wire::Abilities needed = wire::needed_for(asker_.run.sampling(), asker_.form);
+  if (documents) { needed.bits |= wire::Abilities::kForm | wire::Abilities::kFields; }
   std::erase_if(members, [&](const moa::Member& it) {
     return !it.own && (needs_own_model || !node_.peers.may_get(it.node, needed));
   });

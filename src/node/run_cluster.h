@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -25,6 +26,8 @@ struct NodeParts {
   KnownMembers& members;
   JobDispatcher& dispatcher;
   Rng& rng;
+  const std::string& reranker;  ///< empty: there is none
+  moa::ReadingMemory& memory;
 };
 
 /// How many calls are open to each peer, or how many jobs are at the node's own engine.
@@ -49,6 +52,7 @@ class RunCluster final : public moa::Cluster {
   moa::OwnModel own_model() override;
   std::vector<moa::Member> members() override;
   std::vector<moa::Member> draw(std::optional<std::uint64_t> seed) override;
+  moa::ReadingMemory& memory() override { return node_.memory; }
 
  private:
   [[nodiscard]] std::vector<NodeId> draw_peers(Rng& rng) const;

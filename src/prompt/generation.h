@@ -119,6 +119,14 @@ struct Truncated {
   friend bool operator==(const Truncated&, const Truncated&) = default;
 };
 
+/// A token that a model could have written, and how probable it was.
+struct TokenOdds {
+  std::string token;
+  double probability = 0;  ///< in [0, 1]
+};
+/// The most alternatives that a piece lists.
+inline constexpr std::size_t kOddsMax = 20;
+
 /// A piece of generated output, as soon as the engine has it.
 struct Delta {
   std::string text;
@@ -133,6 +141,8 @@ struct Delta {
   std::optional<Prefill> prefill = {};
   /// Set once, no later than in the first piece with output, if the prompt was truncated.
   Truncated truncated = {};
+  /// The alternatives to its first token, if a form asked for `top_logprobs`.
+  std::vector<TokenOdds> odds = {};
 
   /// Returns whether it has something for the client to read.
   [[nodiscard]] bool has_output() const { return !text.empty() || !reasoning.empty() || event; }

@@ -197,6 +197,8 @@ void World::perform(std::size_t host, const node::Action& action) {
                  [&](const node::ReplyPiece& piece) { calls_.add_piece(host, piece); },
                  [&](const node::ReplyProposalPiece&) {},  // nobody watches
                  [&](const node::ReplyProgress&) {},
+                 [&](const node::ReplyReading&) {},
+                 [&](const node::RankTexts&) {},  // no simulated node has a reranker
                  [&](const node::ReplyEnd& end) {
                    const bool answered = std::holds_alternative<prompt::GenerationEnd>(end.end);
                    const auto submitted_at = calls_.end(host, end);

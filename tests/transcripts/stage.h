@@ -108,6 +108,9 @@ class Stage {
   void perform(std::size_t node, const node::ReplyPiece& piece);
   void perform(std::size_t node, const node::ReplyProposalPiece& reply);
   void perform(std::size_t node, const node::ReplyProgress& reply);
+  // No transcript has documents.
+  static void perform(std::size_t /*node*/, const node::ReplyReading& /*reply*/) {}
+  static void perform(std::size_t /*node*/, const node::RankTexts& /*order*/) {}
   void perform(std::size_t node, const node::ReplyEnd& end);
   void tell_client(std::size_t node, const std::string& name, const node::ReplyEnd& end);
   void tell_asker(std::size_t node, const std::string& name, const node::ReplyEnd& end);

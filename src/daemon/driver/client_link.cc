@@ -81,6 +81,10 @@ void ClientLink::perform(const node::ReplyProgress& reply) {
   if (auto* const sink = sink_of(reply.request)) { sink->on_progress(reply.progress); }
 }
 
+void ClientLink::perform(const node::ReplyReading& reply) {
+  if (auto* const sink = sink_of(reply.request)) { sink->on_reading(reply.news); }
+}
+
 void ClientLink::perform(const node::ReplyEnd& reply) {
   const std::optional<Asker> asker = forget(reply.request);
   if (!asker) { return; }

@@ -27,6 +27,7 @@ class ClientLink final : public http::NodeService {
   void perform(const node::ReplyPiece& reply);
   void perform(const node::ReplyProposalPiece& reply);
   void perform(const node::ReplyProgress& reply);
+  void perform(const node::ReplyReading& reply);
   void perform(const node::ReplyEnd& reply);
 
   /// Returns for how long there has been no request. The time before the engine was ready does not

@@ -38,6 +38,7 @@ void NodeDriver::perform(const node::Action& action) {
                  [&](const node::AttachPeer& found) { attach(found); },
                  [&](const node::DetachPeer& gone) { peers_.perform(gone); },
                  [&](const node::GossipOrder& gossip) { gossip_->perform(gossip.order); },
+                 [&](const node::RankTexts&) {},
                  [&](const auto& reply) { clients_.perform(reply); },
              },
              action);

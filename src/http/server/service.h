@@ -10,6 +10,7 @@
 #include "api/chat/api_error.h"
 #include "base/failure.h"
 #include "base/ids.h"
+#include "moa/reading/report.h"
 #include "moa/run/plan.h"
 #include "moa/run/trace.h"
 #include "prompt/generation.h"
@@ -26,6 +27,7 @@ class ReplySink {
   virtual void on_piece(const prompt::Delta& delta) = 0;
   virtual void on_proposal_piece(const moa::ProposalPiece& /*piece*/) {}
   virtual void on_progress(const moa::Progress& /*progress*/) {}
+  virtual void on_reading(const moa::ReadingNews& /*news*/) {}
   /// `trace` is null if it was not requested.
   virtual void on_end(const std::variant<prompt::GenerationEnd, Failure>& end,
                       const moa::RunTrace* trace = nullptr) = 0;

@@ -82,6 +82,8 @@ struct InputWriter {
   void operator()(const node::EngineLost& input) const {
     out.member("event", "engine_lost").member("why", input.reason);
   }
+  void operator()(const node::RerankerChanged&) const { out.member("event", "reranker_changed"); }
+  void operator()(const node::TextsRanked&) const { out.member("event", "texts_ranked"); }
   void operator()(const node::ClusterEntered&) const { out.member("event", "cluster_entered"); }
   void operator()(const node::ClusterMoved&) const { out.member("event", "cluster_moved"); }
   void operator()(const node::GossipHeard&) const { out.member("event", "gossip_heard"); }
@@ -120,6 +122,10 @@ struct OrderWriter {
   void operator()(const node::ReplyProgress& order) const {
     out.member("order", "reply_progress").member("request", order.request.value);
   }
+  void operator()(const node::ReplyReading& order) const {
+    out.member("order", "reply_reading").member("request", order.request.value);
+  }
+  void operator()(const node::RankTexts&) const { out.member("order", "rank_texts"); }
   void operator()(const node::ReplyProposalPiece& order) const {
     out.member("order", "reply_proposal_piece").member("request", order.request.value);
     out.member("layer", order.piece.layer).member("seat", order.piece.seat);

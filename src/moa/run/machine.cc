@@ -76,6 +76,11 @@ void Orders::cancel(const TaskPtr& task, CancelReason reason) {
   cancelled_.push_back(task);
 }
 
+RankingPtr Orders::rank(std::string query, std::vector<std::string> texts) {
+  ranking_ = std::make_shared<Ranking>(Ranking{std::move(query), std::move(texts)});
+  return ranking_;
+}
+
 void Orders::wake_at(Instant at) { wake_ = std::min(wake_, at); }
 
 void Orders::hand_over(std::unique_ptr<Machine> successor) { successor_ = std::move(successor); }

@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -12,6 +13,8 @@
 #include "base/ids.h"
 #include "base/time.h"
 #include "moa/answers/asked.h"
+#include "moa/reading/memory.h"
+#include "moa/reading/report.h"
 #include "moa/run/plan.h"
 #include "moa/run/task.h"
 
@@ -25,6 +28,7 @@ struct OwnModel {
   bool aggregates = false;      ///< it was trained to aggregate
   bool is_needed = false;       ///< the client wants several answers, which no peer writes
   bool can_read_ahead = false;  ///< its engine keeps the prompts that it has read, and is idle
+  std::string reranker = {};    ///< the model that Orders::rank() uses; empty: there is none
 };
 
 /// The nodes that a run may ask. Each call describes them as they are now.
@@ -40,6 +44,7 @@ class Cluster {
   /// Returns this node and the peers that Plan::fan_out and Plan::choice draw, by name alone. The
   /// same seed draws the same peers.
   [[nodiscard]] virtual std::vector<Member> draw(std::optional<std::uint64_t> seed) = 0;
+  [[nodiscard]] virtual ReadingMemory& memory() = 0;
 };
 
 /// The engines that failed on a run's prompt.
@@ -89,6 +94,7 @@ struct Event {
     Worked,  ///< an open task with a member has more text, or another sign of work
     Ended,   ///< a task has ended; once for each task that the strategy did not cancel
     Woken,   ///< the time of Orders::wake_at() has come, or the deadline
+    Ranked,  ///< a Ranking has ended
   };
   Kind kind = Kind::Begun;
   TaskPtr task = nullptr;  ///< for Worked and Ended
@@ -102,11 +108,23 @@ struct Answer {
   prompt::FinishReason finish = prompt::FinishReason::Stop;
   GenerationTrace written;  ///< the generation that the answer came from
   TaskId from = {};         ///< and its task
+  /// Set if the run has documents. The run adds who has read how much.
+  std::shared_ptr<const ReadingReport> reading = nullptr;
 };
 using Ending = std::variant<Answer, Failure>;
 
 /// Returns the text of a task that has ended, or the rest of it if it was shown, as the answer.
 [[nodiscard]] Answer as_answer(const TaskState& task, AnswerPath path, std::string reason);
+
+/// Texts that the node's reranker scores. It ends without scores if the reranker fails.
+struct Ranking {
+  std::string query;
+  std::vector<std::string> texts;
+  bool is_open = true;
+  std::vector<double> scores = {};  ///< one for each text; higher is better
+  std::string failure = {};
+};
+using RankingPtr = std::shared_ptr<const Ranking>;
 
 class Machine;
 
@@ -119,6 +137,11 @@ class Orders {
   TaskPtr start(const Task& task) { return start(Task(task)); }
   /// Ends a task as Late, at once. Does nothing if it has ended.
   void cancel(const TaskPtr& task, CancelReason reason = CancelReason::Late);
+  /// Starts a ranking, and gives up an earlier one. Requires OwnModel::reranker. The strategy must
+  /// limit its wait with wake_at().
+  RankingPtr rank(std::string query, std::vector<std::string> texts);
+  /// Tells a client that watches that so many further parts will be read, in about this time.
+  void expect(std::uint32_t parts, std::optional<Duration> time) { expected_ = {parts, time}; }
   /// Asks for a step at this time, unless another step comes first. The earliest time counts.
   void wake_at(Instant at);
   /// Lets another machine go on with the run. Open tasks stay open.
@@ -138,6 +161,8 @@ class Orders {
   Instant wake_ = Instant::never();
   std::unique_ptr<Machine> successor_;
   std::optional<Ending> ending_;
+  std::shared_ptr<Ranking> ranking_;
+  std::optional<std::pair<std::uint32_t, std::optional<Duration>>> expected_;
 };
 
 /// The state of a strategy in one run: an event comes in, and orders go out.

@@ -25,7 +25,9 @@ void add_marks(std::string_view text, TraceHash& hash, std::vector<std::uint64_t
 
 Workload::Workload(const Task& task)
     : prompt_tokens(prompt::estimated_tokens(*task.prompt.conversation)),
-      tokens_max(task.sampling.max_tokens.value_or(kTuning.texts.proposal_tokens)) {
+      tokens_max(task.sampling.max_tokens.value_or(kTuning.texts.proposal_tokens)),
+      cached_on(task.cached_on),
+      mostly_reads(!task.reads.empty()) {
   TraceHash hash;
   for (const prompt::Message& message : *task.prompt.conversation) {
     add_marks(message.content, hash, marks);
@@ -47,9 +49,11 @@ Pace::Estimate Pace::estimate(const Workload& work, const Member& member, std::s
       cached = std::max(cached, std::ranges::mismatch(marks, work.marks).in1 - marks.begin());
     }
   }
-  const double cached_share =
+  double cached_share =
       work.marks.empty() ? 0 : static_cast<double>(cached) / static_cast<double>(work.marks.size());
-  return {member.node, static_cast<double>(work.prompt_tokens) * (1 - cached_share) / reads,
+  if (work.cached_on == member.node) { cached_share = std::max(cached_share, tuning.cached_share); }
+  const double turns = work.mostly_reads ? static_cast<double>(batch + 1) : 1;
+  return {member.node, turns * static_cast<double>(work.prompt_tokens) * (1 - cached_share) / reads,
           (1 + tuning.batch_cost * static_cast<double>(batch)) / writes, work.tokens_max};
 }
 

@@ -24,6 +24,9 @@ struct Workload {
   std::size_t tokens_max;     ///< of its text
   /// For each block of the prompt, a hash of all text up to its end.
   std::vector<std::uint64_t> marks;
+  std::optional<NodeId> cached_on;  ///< see Task
+  /// Reading is most of its work, and an engine reads the prompts of a batch one after the other.
+  bool mostly_reads;
 };
 
 /// Estimates how long members take for tasks. It begins with the reading and writing speeds that

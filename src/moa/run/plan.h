@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string_view>
 
@@ -9,6 +10,8 @@
 #include "moa/trust/panel.h"
 
 namespace murmur::moa {
+
+struct Documents;
 
 /// Which of the other nodes are asked in a layer.
 enum class PeerChoice {
@@ -62,6 +65,8 @@ struct Plan {
   /// Whether the answer has a form that proposals do not have (tools, a grammar). Then one model
   /// writes all of it, and no other can continue it.
   bool formed = false;
+  /// The documents that the question is about (reading/documents.h); null: there are none.
+  std::shared_ptr<const Documents> documents = nullptr;
 
   /// Returns whether such an answer is held back until it is complete, so that another member can
   /// begin again if its writer fails.

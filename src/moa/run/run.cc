@@ -24,6 +24,7 @@ Run::Run(RunId id, const Plan& plan, prompt::ConversationPtr conversation,
   MURMUR_ASSERT(needs.own_jobs >= 1);
   if (plan.deadline) { deadline_ = now + *plan.deadline; }
   if (!sampling_.temperature) { sampling_.temperature = kTuning.texts.temperature; }
+  if (plan.documents) { ledger_ = std::make_unique<ReadingLedger>(plan.documents); }
 }
 
 // --- Facts
@@ -68,16 +69,33 @@ void Run::ended(AttemptId attempt, GenerationResult&& result, ByteCount traffic,
   finish(found, now, out);
 }
 
+void Run::ranked(std::vector<double> scores, std::string failure) {
+  const std::shared_ptr<Ranking> ranking = std::exchange(ranking_, nullptr);
+  MURMUR_ASSERT(ranking != nullptr);
+  ranking->is_open = false;
+  ranking->failure = std::move(failure);
+  if (scores.size() == ranking->texts.size()) { ranking->scores = std::move(scores); }
+  events_.push_back({Event::Kind::Ranked});
+}
+
+void Run::note_reading(const TaskState& attempt, Instant now, Commands& out) {
+  if (attempt.task.reads.empty()) { return; }
+  ReadingProgress news = ledger_->note(attempt, now);
+  if (is_watched()) { out.emplace_back(std::move(news)); }
+}
+
 /// Takes an attempt that has ended out of the ledger, and its task too if that ends with it.
 void Run::finish(Attempts::iterator attempt, Instant now, Commands& out) {
   const StatePtr state = attempt->second.state;
   const bool is_scheduled = attempt->second.is_scheduled;
+  note_reading(*state, now, out);
   forget(attempt, out);
   const StatePtr task = tasks_.at(state->id);
   if (is_scheduled) {
     // The last result stays with the task, in case that no member is left for it.
     static_cast<ProposalTrace&>(*task) = static_cast<const ProposalTrace&>(*state);
     task->error = state->error;
+    task->odds = state->odds;
     task->ended_at = now;
     if (!scheduler_.attempt_ended(*state, now)) {
       task->last_outcome = std::exchange(task->outcome, ProposalOutcome::Pending);
@@ -188,8 +206,17 @@ void Run::carry_out(Orders& orders, Instant now, Commands& out) {
   wake_ = orders.wake_;
   if (orders.ending_) {
     machine_.reset();
+    if (auto* answer = std::get_if<Answer>(&*orders.ending_);
+        answer != nullptr && answer->reading) {
+      answer->reading = std::make_shared<ReadingReport>(ledger_->complete(*answer->reading));
+    }
     out.emplace_back(*std::move(orders.ending_));
     return;
+  }
+  if (orders.expected_) { ledger_->expect(orders.expected_->first, orders.expected_->second, now); }
+  if (orders.ranking_) {
+    ranking_ = std::move(orders.ranking_);
+    out.emplace_back(StartRanking{ranking_});
   }
   if (orders.successor_) {
     machine_ = std::move(orders.successor_);
@@ -226,6 +253,7 @@ void Run::stop_cancelled(Instant now, Commands& out) {
       state.cancel(CancelReason::Needless, now);
       state.detail = "its text was not needed any more";
     }
+    note_reading(state, now, out);
     attempt = forget(attempt, out);
   }
 }
@@ -304,6 +332,7 @@ void Run::start(const StatePtr& state, bool is_scheduled, Instant now, Commands&
       out.emplace_back(Progress{.layer = 0, .node = state->node, .busy = true});
     }
   }
+  note_reading(*state, now, out);
   const Instant due = std::min({state->task.due, deadline_, now + plan_.layer_deadline});
   out.emplace_back(StartAttempt{id, state, std::max<Duration>(due - now, 1ms)});
 }

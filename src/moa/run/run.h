@@ -10,6 +10,7 @@
 
 #include "base/byte_count.h"
 #include "base/ids.h"
+#include "moa/reading/ledger.h"
 #include "moa/run/machine.h"
 #include "moa/run/plan.h"
 #include "moa/run/run_record.h"
@@ -42,9 +43,14 @@ struct TaskNews {
   TaskId task;
   std::optional<ProposalOutcome> outcome;  ///< empty: it has begun
 };
-/// Progress and ProposalPiece come only if the client watches. Ending is the last command.
+/// Gives texts to the reranker. Run::ranked() takes the result; that of an earlier one is void.
+struct StartRanking {
+  RankingPtr ranking;
+};
+/// Progress, ProposalPiece and ReadingProgress come only if the client watches. Ending is the last
+/// command.
 using Command = std::variant<StartAttempt, StopAttempt, WriterChosen, AnswerPiece, Progress,
-                             ProposalPiece, TaskNews, Ending>;
+                             ProposalPiece, TaskNews, StartRanking, ReadingProgress, Ending>;
 using Commands = std::vector<Command>;
 
 /// One prompt's whole way to its answer on its origin, as a value: the ledger of its open tasks,
@@ -63,6 +69,9 @@ class Run {
   void wrote(AttemptId attempt, const prompt::Delta& delta, Instant now, Commands& out);
   void ended(AttemptId attempt, GenerationResult&& result, ByteCount traffic, Instant now,
              Commands& out);
+
+  /// Ends the newest ranking. `scores` is empty if it failed.
+  void ranked(std::vector<double> scores, std::string failure);
 
   /// Returns when advance() is due. That may be in the past.
   [[nodiscard]] Instant due() const;
@@ -100,6 +109,7 @@ class Run {
   void stop_cancelled(Instant now, Commands& out);
   void finish(Attempts::iterator attempt, Instant now, Commands& out);
   Attempts::iterator forget(Attempts::iterator attempt, Commands& out);
+  void note_reading(const TaskState& attempt, Instant now, Commands& out);
   void end_task(TaskId id, Commands& out);
   void tell(const Attempt& attempt, std::optional<prompt::Prefill> prefill, Commands& out) const;
   [[nodiscard]] bool is_watched() const { return plan_.trace == TraceLevel::Stream; }
@@ -123,6 +133,8 @@ class Run {
   std::size_t own_jobs_ = 0;
   std::vector<Attempt> waiting_for_own_;  // while own_jobs_max_ are running
   RunRecord record_;
+  std::unique_ptr<ReadingLedger> ledger_;  // null without documents
+  std::shared_ptr<Ranking> ranking_;       // the open one
 };
 
 }  // namespace murmur::moa

@@ -35,7 +35,7 @@ std::optional<std::uint32_t> RunRecord::began(const TaskPtr& attempt) {
   } else {
     --room_;
   }
-  if (task.purpose != Purpose::Propose) {
+  if (task.purpose != Purpose::Propose && task.purpose != Purpose::Read) {
     aggregations_.push_back(attempt);
     return std::nullopt;
   }
@@ -43,6 +43,7 @@ std::optional<std::uint32_t> RunRecord::began(const TaskPtr& attempt) {
   layers_.resize(std::max<std::size_t>(layers_.size(), task.layer));
   std::vector<TaskPtr>& layer = layers_[task.layer - 1];
   layer.push_back(attempt);
+  if (task.purpose == Purpose::Read) { return std::nullopt; }
   return static_cast<std::uint32_t>(layer.size() - 1);
 }
 

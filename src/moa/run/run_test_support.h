@@ -37,6 +37,8 @@ struct TestCluster final : Cluster {
     seeds.push_back(seed);
     return all;
   }
+  ReadingMemory& memory() override { return remembered; }
+  ReadingMemory remembered;
   std::vector<std::optional<std::uint64_t>> seeds;  ///< of all draws
 };
 
@@ -46,9 +48,10 @@ class TestRun {
  public:
   explicit TestRun(const Plan& plan, prompt::Sampling sampling = {},
                    const std::string& question = "Why?")
+      : TestRun(plan, std::move(sampling), prompt::Conversation{{prompt::Role::User, question}}) {}
+  TestRun(const Plan& plan, prompt::Sampling sampling, prompt::Conversation conversation)
       : run(RunId{7}, with_trace(plan),
-            std::make_shared<const prompt::Conversation>(
-                1, prompt::Message{prompt::Role::User, question}),
+            std::make_shared<const prompt::Conversation>(std::move(conversation)),
             std::move(sampling),
             {.texts = 0,
              .own_jobs =
@@ -139,6 +142,8 @@ class TestRun {
   Duration time_left{0};  ///< of the newest attempt
   std::string seen;       ///< by the client, while it was written
   std::optional<Ending> ending;
+  RankingPtr ranking;  ///< the newest
+  std::vector<ReadingProgress> progress;
 
  private:
   static Plan with_trace(Plan plan) {
@@ -173,6 +178,8 @@ class TestRun {
                      },
                      [&](StopAttempt& stop) { std::erase(running, stop.attempt); },
                      [&](AnswerPiece& piece) { seen += piece.delta.text; },
+                     [&](StartRanking& start) { ranking = start.ranking; },
+                     [&](ReadingProgress& news) { progress.push_back(std::move(news)); },
                      [&](Ending& last) { ending = std::move(last); },
                      [](auto&) {},
                  },

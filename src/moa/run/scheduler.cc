@@ -25,7 +25,7 @@ bool has_free_slot(const std::vector<std::vector<double>>& members) {
 
 void Scheduler::add(TaskId id, const Task& task) {
   MURMUR_ASSERT(entries_.size() < kTuning.scheduling.window);
-  entries_.emplace(id, Entry{Workload(task), task.model});
+  entries_.emplace(id, Entry{Workload(task), task.model, task.among});
   waiting_.insert(task.purpose == Purpose::Join ? waiting_.begin() : waiting_.end(), id);
   next_decision_ = Instant();
 }
@@ -103,6 +103,7 @@ std::vector<bool> Scheduler::able_for(const Entry& entry, std::span<const Member
   for (std::size_t i = 0; i < members.size(); ++i) {
     const Member& member = members[i];
     able[i] = (entry.model.empty() || member.model == entry.model) &&
+              (!entry.among || std::ranges::count(*entry.among, member.node) > 0) &&
               std::ranges::count(entry.failed_on, member.node) == 0;
     fits[i] = able[i] && (member.context_tokens == 0 || member.context_tokens >= tokens);
   }
@@ -246,7 +247,7 @@ void Scheduler::repeat_stragglers(std::span<const Member> members, Instant now,
 void Scheduler::keep_neighbours_together(std::vector<Placement>& placed) {
   const auto can_swap = [](const Entry& a, const Entry& b) {
     return a.work.marks == b.work.marks && a.work.tokens_max == b.work.tokens_max &&
-           a.model == b.model && a.failed_on == b.failed_on;
+           a.model == b.model && a.among == b.among && a.failed_on == b.failed_on;
   };
   for (std::size_t i = 1; i < placed.size(); ++i) {
     Entry& entry = entries_.at(placed[i].task);

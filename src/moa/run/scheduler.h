@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <span>
@@ -60,6 +61,7 @@ class Scheduler {
   struct Entry {
     Workload work;
     std::string model;
+    std::shared_ptr<const std::vector<NodeId>> among;
     std::vector<Running> running = {};  // two at most
     std::vector<NodeId> failed_on = {};
     std::uint32_t refusals = 0;

@@ -41,6 +41,9 @@ struct Strategy {
   bool takes_samples = false;               ///< it uses Plan::samples, and no layers of drawn peers
   bool takes_aggregator = false;            ///< it uses Plan::aggregator
   std::uint32_t samples_max = kSamplesMax;  ///< a strategy may take fewer
+  /// It is a way to read Plan::documents, and answers as kAuto if there are none. With any other
+  /// strategy, the run chooses a way itself.
+  bool reads_documents = false;
 
   // Those that other code names.
   static const Strategy kAuto;

@@ -65,6 +65,7 @@ std::string TaskState::append(const prompt::Delta& delta, bool is_formed, Instan
   if (delta.has_output()) { output_at = now; }
   busy = busy && !is_shown();
   if (!task.gate) {
+    if (odds.empty()) { odds = delta.odds; }
     const std::string_view taken = utf8_prefix(delta.text, kProposalBytesMax - text.size());
     text += taken;
     if (taken.size() < delta.text.size()) {

@@ -6,10 +6,12 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/failure.h"
 #include "base/ids.h"
 #include "base/time.h"
+#include "document/collection.h"
 #include "moa/run/answer_gate.h"
 #include "moa/run/trace.h"
 #include "moa/trust/panel.h"
@@ -30,7 +32,8 @@ enum class Purpose {
   Join,       ///< makes one text of proposals; the trace lists it as an aggregation
   Alone,      ///< the answer of the node's own model, without proposals; listed likewise
   ReadAhead,  ///< only fills the own engine's cache; not listed
-  Probe,      ///< only shows which model a peer has; not listed
+  Probe,      ///< only shows which model a peer has, or what it can do; not listed
+  Read,       ///< a job on documents; the trace lists it in a layer, but no client watches it
 };
 
 /// One generation that a strategy wants.
@@ -51,6 +54,13 @@ struct Task {
   bool votes = true;        ///< see ProposalTrace
   bool teaches = false;     ///< the node compares it with the others, to learn who is reliable
   bool live = false;        ///< a peer sends the text in small pieces
+  /// A grammar or log-probabilities for a task without a gate (reading/forms.h); null: plain text.
+  prompt::AnswerFormPtr form = nullptr;
+  /// The scheduler chooses only among these members, if set.
+  std::shared_ptr<const std::vector<NodeId>> among = nullptr;
+  std::optional<NodeId> cached_on = {};  ///< this member has read most of the prompt before
+  /// The passages of Plan::documents that are in its prompt.
+  std::vector<document::Range> reads = {};
 };
 
 /// Why a strategy cancels a task.
@@ -87,6 +97,7 @@ struct TaskState : ProposalTrace {
   std::size_t continued_bytes = 0;  ///< that its gate held when it began
   std::size_t event_bytes = 0;
   std::size_t thought_bytes = 0;
+  std::vector<prompt::TokenOdds> odds;  ///< for its first token, if Task::form asked for them
 
   [[nodiscard]] bool is_open() const { return outcome == ProposalOutcome::Pending; }
   /// Returns whether a piece has come, even one without text, such as a tool call.

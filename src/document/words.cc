@@ -1,0 +1,151 @@
+#include "document/words.h"
+
+#include <unicode/brkiter.h>
+#include <unicode/bytestream.h>
+#include <unicode/normalizer2.h>
+#include <unicode/uchar.h>
+#include <unicode/utext.h>
+#include <unicode/utf8.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <memory>
+
+#include "base/assert.h"
+#include "base/hash.h"
+
+namespace murmur::document {
+namespace {
+
+/// Longer words are compared by this many letters. That removes most endings in any language that
+/// has them, and needs no knowledge of the language.
+constexpr int kStemLetters = 5;
+
+using Breaks = std::unique_ptr<icu::BreakIterator>;
+
+/// Calls `take(span, status)` for each piece between two breaks.
+template <class Take>
+void split(icu::BreakIterator& breaks, std::string_view text, const Take& take) {
+  UErrorCode error = U_ZERO_ERROR;
+  const icu::LocalUTextPointer view(
+      utext_openUTF8(nullptr, text.data(), static_cast<std::int64_t>(text.size()), &error));
+  breaks.setText(view.getAlias(), error);
+  MURMUR_ASSERT(U_SUCCESS(error));
+  std::int32_t begin = breaks.first();
+  for (std::int32_t end = breaks.next(); end != icu::BreakIterator::DONE; end = breaks.next()) {
+    take(Span{static_cast<std::uint32_t>(begin), static_cast<std::uint32_t>(end)},
+         breaks.getRuleStatus());
+    begin = end;
+  }
+}
+
+/// Returns a new iterator. Copying one is far cheaper than loading its rules.
+template <icu::BreakIterator* (*Create)(const icu::Locale&, UErrorCode&)>
+Breaks breaks_by() {
+  static const Breaks original = [] {
+    UErrorCode error = U_ZERO_ERROR;
+    Breaks made(Create(icu::Locale::getRoot(), error));
+    MURMUR_ASSERT(U_SUCCESS(error));
+    return made;
+  }();
+  return Breaks(original->clone());
+}
+
+/// Returns the character at `at`, and moves behind it.
+UChar32 take_character(std::string_view text, std::size_t& at) {
+  const auto byte = [&](std::size_t i) { return static_cast<std::uint8_t>(text[i]); };
+  const std::uint8_t lead = byte(at++);
+  const int following = U8_COUNT_TRAIL_BYTES_UNSAFE(lead);
+  if (following == 0) { return lead; }
+  std::uint32_t code = lead & (0x3FU >> static_cast<unsigned>(following));
+  for (int i = 0; i < following && at < text.size(); ++i) {
+    code = (code << 6U) | (byte(at++) & 0x3FU);
+  }
+  return static_cast<UChar32>(code);
+}
+
+Term term_of(std::string_view letters) {
+  TraceHash hash;
+  hash.add(letters);
+  return static_cast<Term>(hash.value() ^ (hash.value() >> 32U));
+}
+
+/// Returns the part of a folded word that is compared. Numbers and codes count whole.
+std::string_view stem_of(std::string_view word) {
+  if (word.find_first_of("0123456789_") != std::string_view::npos) { return word; }
+  word = word.substr(0, std::min(word.find('\''), word.find("’")));
+  std::size_t end = 0;
+  for (int i = 0; i < kStemLetters && end < word.size(); ++i) { take_character(word, end); }
+  return word.substr(0, end);
+}
+
+}  // namespace
+
+std::vector<Span> sentences_in(std::string_view text) {
+  // ICU ends a sentence at each line break, but text is often wrapped.
+  std::string unwrapped(text);
+  for (std::size_t at = text.find('\n'); at != std::string_view::npos && at + 1 < text.size();
+       at = text.find('\n', at + 1)) {
+    std::size_t next = at + 1;
+    if (at > 0 && text[at - 1] != '\n' && u_islower(take_character(text, next)) != 0) {
+      unwrapped[at] = ' ';
+    }
+  }
+  std::vector<Span> sentences;
+  const auto is_blank = [&](std::uint32_t at) {
+    return text[at] == ' ' || text[at] == '\n' || text[at] == '\t' || text[at] == '\r';
+  };
+  split(*breaks_by<icu::BreakIterator::createSentenceInstance>(), unwrapped, [&](Span span, int) {
+    while (span.begin < span.end && is_blank(span.begin)) { ++span.begin; }
+    while (span.begin < span.end && is_blank(span.end - 1)) { --span.end; }
+    if (span.begin < span.end) { sentences.push_back(span); }
+  });
+  return sentences;
+}
+
+std::vector<Span> words_in(std::string_view text) {
+  std::vector<Span> words;
+  split(*breaks_by<icu::BreakIterator::createWordInstance>(), text, [&](Span span, int status) {
+    if (status >= UBRK_WORD_NONE_LIMIT) { words.push_back(span); }
+  });
+  return words;
+}
+
+std::string folded(std::string_view text) {
+  UErrorCode error = U_ZERO_ERROR;
+  const icu::Normalizer2* folding = icu::Normalizer2::getNFKCCasefoldInstance(error);
+  MURMUR_ASSERT(U_SUCCESS(error));
+  std::string result;
+  icu::StringByteSink<std::string> sink(&result);
+  folding->normalizeUTF8(0, {text.data(), static_cast<std::int32_t>(text.size())}, sink, nullptr,
+                         error);
+  MURMUR_ASSERT(U_SUCCESS(error));
+  return result;
+}
+
+std::vector<Term> terms_in(std::string_view text) {
+  const std::string plain = folded(text);
+  std::vector<Term> terms;
+  Span last_sign;  // the last ideograph
+  for (const Span word : words_in(plain)) {
+    std::size_t at = word.begin;
+    if (u_hasBinaryProperty(take_character(plain, at), UCHAR_IDEOGRAPHIC) == 0) {
+      terms.push_back(term_of(stem_of(word.in(plain))));
+      continue;
+    }
+    // The dictionary splits a name differently in each sentence. Pairs of signs always match.
+    for (at = word.begin; at < word.end;) {
+      Span sign{static_cast<std::uint32_t>(at), 0};
+      take_character(plain, at);
+      sign.end = static_cast<std::uint32_t>(at);
+      terms.push_back(term_of(sign.in(plain)));
+      if (last_sign.end == sign.begin && last_sign.end > 0) {
+        terms.push_back(term_of(Span{last_sign.begin, sign.end}.in(plain)));
+      }
+      last_sign = sign;
+    }
+  }
+  return terms;
+}
+
+}  // namespace murmur::document

@@ -1,0 +1,42 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "base/ids.h"
+
+namespace murmur::moa {
+
+/// The result of a model's probe (readers.h).
+struct Aptitude {
+  bool judges = false;    ///< its odds for "Yes" tell a text with the answer from one without
+  bool extracts = false;  ///< it copies what it is asked for out of a text
+};
+
+/// All that a node keeps from one question about documents to the next. It holds no text.
+class ReadingMemory {
+ public:
+  struct LastRead {
+    NodeId node;
+    std::uint64_t order = 0;  ///< greater: more recent
+  };
+
+  /// Notes that this node has read the text with this key, and so probably has it cached.
+  void read(std::uint64_t key, NodeId node);
+  [[nodiscard]] std::optional<LastRead> last_read(std::uint64_t key) const;
+
+  /// `model` is a Member::model.
+  void probed(const std::string& model, Aptitude aptitude);
+  [[nodiscard]] std::optional<Aptitude> aptitude_of(const std::string& model) const;
+
+ private:
+  std::map<std::uint64_t, LastRead> reads_;
+  std::map<std::uint64_t, std::uint64_t> keys_;  // of reads_, by their order
+  std::uint64_t count_ = 0;
+  std::map<std::string, Aptitude> aptitudes_;
+};
+
+}  // namespace murmur::moa
