@@ -94,7 +94,7 @@ Result<std::vector<Setting>> parse_sweep(std::string_view text,
   const auto shapes = parse_shapes(text, limits);
   if (!shapes) { return shapes.error(); }
   std::vector<Setting> settings;
-  for (const moa::Strategy strategy : strategies) {
+  for (const moa::Strategy& strategy : strategies) {
     for (Setting setting : *shapes) {
       setting.strategy = strategy;
       if (setting.layers > 0) {
