@@ -1,0 +1,58 @@
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "base/result.h"
+#include "document/document.h"
+
+namespace murmur::http {
+
+/// Turns files into documents and keeps them in memory for later requests. All calls are on the
+/// node's thread.
+class DocumentService {
+ public:
+  /// The largest file that add() accepts: 50 MiB and a little.
+  static constexpr std::size_t kFileBytesMax = std::size_t{52} << 20U;
+
+  struct Stored {
+    std::string id;  ///< "doc-" and a SHA-256 prefix of the bytes and their format
+    document::DocumentPtr document;
+  };
+
+  struct Refusal {
+    enum class Kind {
+      Unreadable,  ///< its format is not supported, or it is damaged, locked or without text
+      TooLarge,    ///< it exceeds a limit on bytes, tokens, memory or time
+      Busy,        ///< too many files wait to be read; the client may try again
+    };
+    Kind kind = Kind::Unreadable;
+    std::string message;  ///< names the file, the cause and the cure
+  };
+
+  /// Work that has not ended. Destroying it abandons the work; `done` may destroy it. It must not
+  /// outlive the service.
+  class Pending {
+   public:
+    virtual ~Pending() = default;
+  };
+
+  using Done = std::function<void(Result<Stored, Refusal>)>;
+
+  virtual ~DocumentService() = default;
+
+  /// Reads a file. `name` and `media_type` may be empty; the content decides first. The media type
+  /// kPlainText says that the bytes are text, whatever they look like. `done` is called once, after
+  /// add() has returned, and never after the Pending is destroyed.
+  [[nodiscard]] virtual std::unique_ptr<Pending> add(std::string name, std::string media_type,
+                                                     std::string bytes, Done done) = 0;
+  static constexpr std::string_view kPlainText = "text/plain";
+
+  /// Returns the document, or null if the id is unknown or its document had to make room.
+  [[nodiscard]] virtual document::DocumentPtr find(std::string_view id) = 0;
+};
+
+}  // namespace murmur::http
