@@ -15,6 +15,7 @@
 #include "http/admin/device_service.h"
 #include "http/server/api_keys.h"
 #include "http/server/cross_origin.h"
+#include "http/server/document_service.h"
 #include "http/server/limits.h"
 #include "http/server/service.h"
 #include "net/tls_acceptor.h"
@@ -30,6 +31,8 @@ struct ServerConfig {
   bool proposals_only = false;
   /// For users: must outlive the server.
   DeviceService* device = nullptr;
+  /// For users: must outlive the server. Null: it accepts no files.
+  DocumentService* documents = nullptr;
   ApiKeys keys;            ///< for users
   AllowedOrigins origins;  ///< web pages that may use the node
   /// Names by which users address this node besides localhost (gate.h); in lower case.
