@@ -15,22 +15,17 @@ import dataclasses
 import json
 import pathlib
 import statistics
-import subprocess
 import sys
 import tempfile
 import time
 from collections.abc import Iterator
 from typing import Any
 
-from serving import MURMUR, ROOT, Server, figure, free_port
-
-sys.path.insert(0, str(ROOT / "study"))
-from murmur_study.lab import Share  # type: ignore[import-not-found]
+from processor_shares import PERIOD_US, SharedServer, share_of_processor
+from serving import Server, figure
 
 Json = dict[str, Any]
 
-# In shorter periods, a busy machine cannot give the fast device all of its quota.
-PERIOD_US = 50_000
 CONTEXT_TOKENS = 2048
 TEMPERATURE = 0.7
 # The text of Murmur's default template for aggregation.
@@ -55,37 +50,12 @@ QUESTIONS = [
 ]
 
 
-class SharedServer(Server):
-    """A server that runs within a share of the processor."""
-
-    def __init__(self, share: Share, arguments: list[object]) -> None:
-        self.port = free_port()
-        self.log = tempfile.TemporaryFile()  # noqa: SIM115 (it lives as long as the server)
-        command, *flags = map(str, arguments)
-        words = [str(MURMUR), command, "--port", str(self.port), *flags]
-        self.process = subprocess.Popen(
-            share.command(words), stdout=self.log, stderr=self.log, stdin=subprocess.DEVNULL
-        )
-
-
 @dataclasses.dataclass(frozen=True)
 class Devices:
     """The first device is the one that is asked."""
 
     nodes: list[Server]
     servers: list[Server]
-
-
-@contextlib.contextmanager
-def share_of_processor() -> Iterator[Share]:
-    with contextlib.closing(Share(1.0)) as share:
-        if share.folder is None:
-            sys.exit("read_ahead.py: cannot make a control group; run it as root")
-        # It weighs as much as nice -10, so that only its quota limits it, not other programs.
-        for name, weight in ("cpu.shares", 9548), ("cpu.weight", 932):
-            if (share.folder / name).exists():
-                (share.folder / name).write_text(str(weight))
-        yield share
 
 
 @contextlib.contextmanager

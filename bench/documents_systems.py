@@ -1,0 +1,169 @@
+"""The systems that bench/documents.py compares, and the nodes on which they run."""
+
+import contextlib
+import http.client
+import json
+import pathlib
+import urllib.parse
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+from typing import Any, Protocol
+
+from documents_search import Index
+from serving import Server, free_port
+
+Json = dict[str, Any]
+
+SCRIPT_CHUNKS = 3
+# The model alone leaves this much of its context to the chat template and the question.
+QUESTION_TOKENS = 160
+PROMPT = "{text}\n\nAnswer the question briefly, from the text above.\nQuestion: {question}"
+
+
+class RefusedError(Exception):
+    """A node answered with an error."""
+
+    def __init__(self, status: int, body: str) -> None:
+        super().__init__(f"HTTP {status}: {body[:500]}")
+
+
+@dataclass(frozen=True)
+class Text:
+    """A document."""
+
+    name: str
+    content: str
+
+
+class System(Protocol):
+    """A way to answer questions about documents."""
+
+    def ask(self, text: Text, question: str) -> Json:
+        """Returns the members of a record. Raises RefusedError."""
+
+
+@dataclass(frozen=True)
+class Setup:
+    """The settings that all nodes share."""
+
+    context: int
+    threads: int
+    flags: list[str]
+
+
+def start_node(arguments: list[object]) -> Server:
+    """Starts a node that may use the whole machine."""
+    port = free_port()
+    return Server([*arguments, "--port", port], port)
+
+
+@contextlib.contextmanager
+def cluster(
+    models: list[pathlib.Path],
+    setup: Setup,
+    reranker: pathlib.Path | None = None,
+    start: Callable[[list[object]], Server] = start_node,
+) -> Iterator[Server]:
+    """Starts a node with an empty cache for each model, and yields that of the first."""
+    with contextlib.ExitStack() as stack:
+
+        def node(number: int, own_flags: list[str]) -> Server:
+            engine = "--script" if models[number].suffix == ".json" else "--model"
+            flags: list[object] = ["serve", "--name", f"n{number}", engine, models[number]]
+            flags += ["--ctx", setup.context, "--seed", 1]
+            flags += ["--layer-deadline", 86400, "--drain-time", 1]
+            if engine == "--model":
+                flags += ["--gpu", "off", "--threads", setup.threads]
+            started: Server = stack.enter_context(start([*flags, *own_flags, *setup.flags]))
+            return started
+
+        peers = [
+            f"--peer=n{number}=http://127.0.0.1:{node(number, []).port}"
+            for number in range(1, len(models))
+        ]
+        yield node(0, peers + ([f"--reranker={reranker}"] if reranker else []))
+
+
+def post(node: Server, target: str, body: bytes, media_type: str = "application/json") -> Json:
+    """Waits for the reply without a time limit. Raises RefusedError."""
+    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", node.port)) as connection:
+        connection.request("POST", target, body, {"content-type": media_type})
+        response = connection.getresponse()
+        reply = response.read().decode()
+    if response.status != http.HTTPStatus.OK:
+        raise RefusedError(response.status, reply)
+    return dict(json.loads(reply))
+
+
+def complete(node: Server, content: object, fields: Json) -> Json:
+    """Returns the greedy answer to one message, with its usage and what the node reports."""
+    body = {"messages": [{"role": "user", "content": content}], "temperature": 0, **fields}
+    reply = post(node, "/v1/chat/completions", json.dumps(body).encode())
+    told = reply.get("murmur", {})
+    return {
+        "answer": reply["choices"][0]["message"]["content"] or "",
+        "usage": reply.get("usage"),
+        **{name: told[name] for name in ("reason", "reading") if name in told},
+    }
+
+
+class Alone:
+    """One model reads the beginning of the document. All questions share that beginning."""
+
+    def __init__(self, node: Server, answer_tokens: int) -> None:
+        context = json.loads(node.get("/health")[1])["context_tokens"]  # may be below --ctx
+        self.node = node
+        self.fields = {"model": "local", "max_tokens": answer_tokens}
+        self.room = context - answer_tokens - QUESTION_TOKENS
+        self.beginnings: dict[Text, str] = {}
+
+    def beginning(self, content: str) -> str:
+        """Returns as much of the text as fits, by the model's tokenizer."""
+        while content:
+            body = json.dumps({"content": content}).encode()
+            tokens = len(post(self.node, "/tokenize", body)["tokens"])
+            if tokens <= self.room:
+                return content
+            # Steps of at most a half keep an uneven density of tokens from cutting too much.
+            content = content[: int(len(content) * max(0.5, self.room / tokens))]
+        return content
+
+    def ask(self, text: Text, question: str) -> Json:
+        if text not in self.beginnings:
+            self.beginnings[text] = self.beginning(text.content[: 16 * self.room])
+        prompt = PROMPT.format(text=self.beginnings[text], question=question)
+        return complete(self.node, prompt, self.fields)
+
+
+class Script:
+    """BM25 ranks the chunks, and one model reads the best three."""
+
+    def __init__(self, node: Server, answer_tokens: int) -> None:
+        self.node = node
+        self.fields = {"model": "local", "max_tokens": answer_tokens}
+        self.indexes: dict[Text, Index] = {}
+
+    def ask(self, text: Text, question: str) -> Json:
+        if text not in self.indexes:
+            self.indexes[text] = Index(text.content)
+        chunks = "\n\n".join(self.indexes[text].best(question, SCRIPT_CHUNKS))
+        return complete(self.node, PROMPT.format(text=chunks, question=question), self.fields)
+
+
+class Murmur:
+    """A cluster reads the uploaded document."""
+
+    def __init__(self, node: Server, model: str, answer_tokens: int) -> None:
+        self.node = node
+        options = {"sources": "apart", "trace": True}
+        self.fields = {"model": model, "max_tokens": answer_tokens, "murmur": options}
+
+    def ask(self, text: Text, question: str) -> Json:
+        # A node recognises a document that it has, and may have dropped one that it had.
+        target = "/murmur/documents?name=" + urllib.parse.quote(text.name, safe="")
+        stored = post(self.node, target, text.content.encode(), "text/plain")
+        content = [
+            {"type": "file", "file": {"file_id": stored["id"], "filename": text.name}},
+            {"type": "text", "text": question},
+        ]
+        return complete(self.node, content, self.fields)
