@@ -12,6 +12,8 @@
 #include <sstream>
 #include <string>
 
+#include "engine/control_groups.h"
+
 namespace murmur::engine {
 namespace {
 
@@ -51,17 +53,6 @@ std::uint32_t count_without_siblings(const std::vector<std::size_t>& cores) {
   return static_cast<std::uint32_t>(siblings.size());
 }
 
-/// Returns the folder of the control group that a line of /proc/self/cgroup names: "0::/GROUP" in
-/// version 2, "4:cpu,cpuacct:/GROUP" in version 1. Empty if that group does not limit cores.
-std::string quota_folder(const std::string& line) {
-  const std::size_t path = line.find(":/") + 1;
-  const std::size_t controllers = line.find(':') + 1;
-  if (path == 0) { return ""; }
-  if (controllers == path - 1) { return "/sys/fs/cgroup" + line.substr(path); }
-  const std::string names = "," + line.substr(controllers, path - 1 - controllers) + ",";
-  return names.find(",cpu,") == names.npos ? "" : "/sys/fs/cgroup/cpu" + line.substr(path);
-}
-
 /// Returns "QUOTA PERIOD" of the control group in this folder. Version 1 has a file for each.
 std::string quota_in(const std::string& folder) {
   const std::string quota = first_line(folder + "/cpu.max");
@@ -72,14 +63,8 @@ std::string quota_in(const std::string& folder) {
 /// Returns the smallest quota of this process's control groups and of those above them.
 std::uint32_t granted_here() {
   std::uint32_t granted = CPU_SETSIZE;
-  std::ifstream groups("/proc/self/cgroup");
-  std::string line;
-  while (std::getline(groups, line)) {
-    std::string folder = quota_folder(line);
-    while (folder.starts_with("/sys/fs/cgroup")) {
-      granted = std::min(granted, granted_cores(quota_in(folder)).value_or(granted));
-      folder.resize(folder.rfind('/'));
-    }
+  for (const std::string& folder : control_group_folders("cpu")) {
+    granted = std::min(granted, granted_cores(quota_in(folder)).value_or(granted));
   }
   return granted;
 }

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "engine/child_process.h"
+#include "engine/free_memory.h"
 #include "engine/gguf_check.h"
 #include "engine/gpu_check.h"
 #include "engine/llama_api.h"
@@ -176,7 +177,8 @@ class EngineSupervisor::Impl {
     auto child = ChildProcess::start(
         executor_,
         {.program = config_.program,
-         .arguments = engine_arguments(config_, model_, socket_path_, gpu_.has_value()),
+         .arguments =
+             engine_arguments(config_, model_, socket_path_, gpu_.has_value(), free_memory_bytes()),
          // llama.cpp reads every flag from the environment too, including those that the node sets.
          .dropped_environment = "LLAMA_"},
         {handlers_.on_line, [this](const ChildExit& exit) {

@@ -90,6 +90,7 @@ std::optional<prompt::Delta> EventReader::read_chunk(std::string_view data) {
   tokens_ += delta.tokens;
   if (passes_events_) {
     delta.event = std::make_shared<const std::string>(call_numbers_.apply(data));
+    delta.odds = std::move(chunk->odds);
     return delta;
   }
   if (delta.tokens == 0) { return std::nullopt; }

@@ -32,6 +32,17 @@ TEST(EventReader, NumbersToolCallsThatHaveOneIndexAndDifferentIds) {
   EXPECT_NE(second->event->find(R"({"index":1,"id":"c2"})"), std::string::npos) << *second->event;
 }
 
+TEST(EventReader, GivesTheTextAndTheOddsOfAGenerationWithAForm) {
+  const auto form = std::make_shared<const prompt::AnswerForm>();
+  EventReader reader(prompt::ChatGeneration{.form = form});
+  const auto delta = reader.read("", R"({"choices":[{"delta":{"content":"No"},"logprobs":{
+      "content":[{"token":"No","logprob":0,"top_logprobs":[{"token":"No","logprob":0}]}]}}]})");
+  ASSERT_TRUE(delta.has_value());
+  EXPECT_EQ(delta->text, "No");
+  ASSERT_EQ(delta->odds.size(), 1U);
+  EXPECT_EQ(delta->odds[0].probability, 1);
+}
+
 TEST(EventReader, ReadsTextTokensAndTheEndOfAComposedGeneration) {
   EventReader reader(*chat("x"));
   const auto alive = reader.read("", kProgress);  // an empty piece: still reading the prompt

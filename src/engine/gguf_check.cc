@@ -5,11 +5,11 @@
 #include <cerrno>
 #include <filesystem>
 #include <fstream>
+#include <map>
 #include <optional>
 #include <string_view>
 #include <system_error>
 #include <utility>
-#include <vector>
 
 #include "engine/gguf_reader.h"
 
@@ -23,6 +23,7 @@ constexpr std::uint64_t kArrayMax = 1U << 24U;
 constexpr std::uint32_t kDimensionsMax = 4;
 constexpr std::uint64_t kAlignmentDefault = 32;
 constexpr std::size_t kTextKept = 256;
+constexpr std::size_t kSizesKept = 256;  // real models have some 30
 constexpr std::size_t kTemplateMax = 16U << 10U;
 
 enum ValueType : std::uint32_t { kUint16 = 2, kUint32 = 4, kString = 8, kArray = 9, kUint64 = 10 };
@@ -220,9 +221,9 @@ class HeadParser {
       return damaged("no general.architecture");
     }
     if (alignment_ == 0 || alignment_ > (1U << 20U)) { return damaged("impossible alignment"); }
-    for (const auto& [key, number] : context_lengths_) {
-      if (key == summary_.architecture + ".context_length") { summary_.context_tokens = number; }
-    }
+    summary_.context_tokens = size_of(".context_length");
+    summary_.bytes = std::min(data_bytes_, size_) * files_;
+    summary_.bytes_per_token = bytes_per_token();
     const std::uint64_t data_begin =
         (reader_.position() + alignment_ - 1) / alignment_ * alignment_;
     const std::uint64_t needed =
@@ -254,9 +255,21 @@ class HeadParser {
       summary_.pooling = static_cast<Pooling>(number);
     }
     // The key begins with the architecture's name, which may come later in the file.
-    if (key.ends_with(".context_length") && context_lengths_.size() < 8) {
-      context_lengths_.emplace_back(key, number);
-    }
+    if (sizes_.size() < kSizesKept) { sizes_.emplace(key, number); }
+  }
+
+  /// Returns a number of the model's architecture, or `otherwise` if the file does not have it.
+  [[nodiscard]] std::uint64_t size_of(const char* suffix, std::uint64_t otherwise = 0) const {
+    const auto found = sizes_.find(summary_.architecture + suffix);
+    return found == sizes_.end() ? otherwise : found->second;
+  }
+
+  [[nodiscard]] std::uint64_t bytes_per_token() const {
+    const std::uint64_t heads = std::max<std::uint64_t>(1, size_of(".attention.head_count"));
+    const std::uint64_t head_length = size_of(".embedding_length") / heads;
+    const std::uint64_t values = size_of(".attention.key_length", head_length) +
+                                 size_of(".attention.value_length", head_length);
+    return size_of(".block_count") * size_of(".attention.head_count_kv", heads) * values * 2;
   }
 
   GgufReader reader_;
@@ -267,7 +280,7 @@ class HeadParser {
   std::uint64_t files_ = 1;       // parts of a split model
   std::string type_;              // general.type
   std::uint64_t data_bytes_ = 0;  // from the start of the data to the end of the last tensor
-  std::vector<std::pair<std::string, std::uint64_t>> context_lengths_;
+  std::map<std::string, std::uint64_t> sizes_;
   GgufSummary summary_;
 };
 

@@ -17,6 +17,9 @@ struct GgufSummary {
   std::string architecture;
   std::uint64_t context_tokens = 0;  ///< the context that the model was trained for; 0: unknown
   std::uint64_t parameters = 0;      ///< in this file; a split model has more in its other files
+  std::uint64_t bytes = 0;           ///< of its tensors, in all its files if they are alike
+  /// The most memory that a token of the context takes: keys and values of all layers in 16 bits.
+  std::uint64_t bytes_per_token = 0;
   Pooling pooling = Pooling::None;   ///< None: it generates text
   bool has_chat_template = false;
   /// Some layers keep one state for all tokens so far (Mamba, RWKV and hybrids of them), so the

@@ -109,6 +109,16 @@ TEST(GgufCheck, RecognisesRecurrentLayersByTheirSizes) {
   EXPECT_FALSE(parse(valid_model()).value().is_recurrent);
 }
 
+TEST(GgufCheck, KnowsTheMemoryOfTheModelAndOfAToken) {
+  Bytes bytes = head(0, 5);
+  bytes.text("llama.block_count").number(4U).number(24U);
+  architecture(bytes).text("llama.embedding_length").number(4U).number(896U);
+  bytes.text("llama.attention.head_count").number(4U).number(14U);
+  bytes.text("llama.attention.head_count_kv").number(4U).number(2U);
+  EXPECT_EQ(parse(bytes.data()).value().bytes_per_token, 12'288U);
+  EXPECT_EQ(parse(valid_model()).value().bytes, 68U);
+}
+
 TEST(GgufCheck, TheFirstFileOfASplitModelMayHaveNoTensors) {
   Bytes bytes = head(0, 2);
   architecture(bytes);

@@ -38,6 +38,11 @@ std::vector<std::string> embedding_arguments(Pooling pooling, std::uint64_t cont
   return arguments;
 }
 
+std::uint64_t slot_tokens(const EngineConfig& config, const GgufSummary& model) {
+  const std::uint64_t wanted = config.context_tokens;
+  return model.context_tokens > 0 ? std::min(wanted, model.context_tokens) : wanted;
+}
+
 bool passes_on(const EngineConfig& config, std::string_view flag) {
   return std::ranges::find(config.extra_arguments, flag) != config.extra_arguments.end();
 }
@@ -70,16 +75,29 @@ Result<void> check_extra_arguments(const std::vector<std::string>& arguments) {
   return {};
 }
 
+std::uint32_t prompt_cache_mib(const EngineConfig& config, const GgufSummary& model,
+                               std::optional<std::uint64_t> free_bytes) {
+  constexpr double kMiB = 1U << 20U;
+  constexpr double kBuffersMiB = 256;  // for computing, and the node itself
+  constexpr std::uint32_t kBlindMiB = 256;
+  if (config.prompt_cache_mib) { return *config.prompt_cache_mib; }
+  if (!free_bytes) { return kBlindMiB; }
+  const auto tokens = static_cast<double>(slot_tokens(config, model) * config.slots);
+  const double loaded =
+      static_cast<double>(model.bytes) + tokens * static_cast<double>(model.bytes_per_token);
+  const double left_mib = (static_cast<double>(*free_bytes) - loaded) / kMiB - kBuffersMiB;
+  return static_cast<std::uint32_t>(std::clamp(left_mib / 3, 32.0, 8192.0));
+}
+
 std::vector<std::string> engine_arguments(const EngineConfig& config, const GgufSummary& model,
-                                          const std::string& socket_path, bool on_gpu) {
-  std::uint64_t context = config.context_tokens;
-  if (model.context_tokens > 0) { context = std::min(context, model.context_tokens); }
+                                          const std::string& socket_path, bool on_gpu,
+                                          std::optional<std::uint64_t> free_bytes) {
+  const std::uint64_t context = slot_tokens(config, model);
   std::vector<std::string> arguments = {
       "engine", "--model", config.model_path, "--host", socket_path, "--alias",
       alias(config.model_path), "--parallel", std::to_string(config.slots), "--ctx-size",
-      std::to_string(context * config.slots), "--sse-ping-interval", "10",
-      // For prompts that have left their slot; the server's default is 8 GiB of memory.
-      "--cache-ram", "256",
+      std::to_string(context * config.slots), "--sse-ping-interval", "10", "--cache-ram",
+      std::to_string(prompt_cache_mib(config, model, free_bytes)),
       // The first prompt does the work of a warm-up, and the node starts sooner (measured: 0.1 to
       // 0.3 s for the smallest models, growing with the size).
       "--no-warmup", "--no-ui", "--offline", "--log-colors", "off"};

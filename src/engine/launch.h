@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -18,6 +19,8 @@ struct EngineConfig {
   std::uint32_t context_tokens = 4096;  ///< per slot; limited to what the model was trained for
   std::uint32_t threads = 0;            ///< 0: all cores
   GpuUse gpu = GpuUse::Off;
+  /// The memory for prompts that have left their slot; empty: see prompt_cache_mib().
+  std::optional<std::uint32_t> prompt_cache_mib = {};
   std::vector<std::string> rpc_workers;  ///< HOST:PORT of devices that compute a part of the model
   std::vector<std::string> extra_arguments;  ///< passed to the server unchanged
   prompt::PromptTemplates templates;
@@ -30,11 +33,16 @@ struct EngineConfig {
 /// many slots it has, because it depends on them. The error names the flag to use instead.
 [[nodiscard]] Result<void> check_extra_arguments(const std::vector<std::string>& arguments);
 
+/// Returns the limit of the prompt cache: the configured one, or a third of what remains of
+/// `free_bytes` once the model and its slots are loaded, from 32 MiB to 8 GiB. Other programs keep
+/// the rest. The cache takes its memory only as it fills.
+[[nodiscard]] std::uint32_t prompt_cache_mib(const EngineConfig& config, const GgufSummary& model,
+                                             std::optional<std::uint64_t> free_bytes);
+
 /// Returns the arguments for one start with the model of `config`; `model` is that file's metadata.
-[[nodiscard]] std::vector<std::string> engine_arguments(const EngineConfig& config,
-                                                        const GgufSummary& model,
-                                                        const std::string& socket_path,
-                                                        bool on_gpu = false);
+[[nodiscard]] std::vector<std::string> engine_arguments(
+    const EngineConfig& config, const GgufSummary& model, const std::string& socket_path,
+    bool on_gpu = false, std::optional<std::uint64_t> free_bytes = {});
 
 /// Returns whether the server keeps a prompt that it has read and can take back its last tokens,
 /// which are the chat template's. Only then does reading ahead save time.

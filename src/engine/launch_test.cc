@@ -19,6 +19,20 @@ TEST(Launch, GivesEverySlotItsContextUpToTheModelsMaximum) {
   EXPECT_EQ(value_of(engine_arguments(config, {}, "/s.sock"), "--ctx-size"), "16384");
 }
 
+TEST(Launch, SizesThePromptCacheFromWhatTheModelLeavesFree) {
+  constexpr std::uint64_t kMiB = 1U << 20U;
+  const GgufSummary model{.bytes = 1000 * kMiB, .bytes_per_token = 32'768};
+  const auto cache = [&](const EngineConfig& config, std::optional<std::uint64_t> free_bytes) {
+    return value_of(engine_arguments(config, model, "/s.sock", false, free_bytes), "--cache-ram");
+  };
+  EXPECT_EQ(cache({.slots = 1}, 4384 * kMiB), "1000");
+  EXPECT_EQ(cache({.slots = 4}, 4384 * kMiB), "872");
+  EXPECT_EQ(cache({}, 900 * kMiB), "32");
+  EXPECT_EQ(cache({}, 90'000 * kMiB), "8192");
+  EXPECT_EQ(cache({}, std::nullopt), "256");
+  EXPECT_EQ(cache({.prompt_cache_mib = 0}, 4384 * kMiB), "0");
+}
+
 TEST(Launch, NamesTheModelAfterItsFile) {
   const EngineConfig config{.model_path = "/m/a,b-Q4_0.gguf"};
   EXPECT_EQ(value_of(engine_arguments(config, {}, "/s.sock"), "--alias"), "a_b-Q4_0");

@@ -119,6 +119,19 @@ void read_end(Fields& fields, ScriptRule& rule) {
   if (ends > 1) { fields.fail("", "has more than one of finish, fail, hang and crash"); }
 }
 
+void read_rule_odds(Fields& fields, ScriptRule& rule) {
+  const json::value* const odds = fields.take("odds");
+  if (odds == nullptr) { return; }
+  const char* const expected = "must be an object with a probability from 0 to 1 for each token";
+  if (!odds->is_object()) { return fields.fail("odds", expected); }
+  for (const auto& [token, value] : odds->get_object()) {
+    boost::system::error_code error;
+    const auto probability = value.to_number<double>(error);
+    if (error || probability < 0 || probability > 1) { return fields.fail("odds", expected); }
+    rule.odds.push_back({std::string(token), probability});
+  }
+}
+
 Result<ScriptRule> read_rule(const json::value& value, ScriptRule rule, const std::string& path) {
   Fields fields(value, path);
   fields.read("when", rule.when);
@@ -126,6 +139,7 @@ Result<ScriptRule> read_rule(const json::value& value, ScriptRule rule, const st
   fields.read("echo", rule.echo);
   read_timings(fields, rule);
   read_end(fields, rule);
+  read_rule_odds(fields, rule);
   if (rule.echo && !rule.answer.empty()) { fields.fail("", "has both answer and echo"); }
   if (auto error = fields.finish()) { return *error; }
   return rule;

@@ -7,6 +7,7 @@
 
 #include "base/result.h"
 #include "base/time.h"
+#include "prompt/generation.h"
 
 namespace murmur::engine {
 
@@ -29,6 +30,8 @@ struct ScriptRule {
   Duration ttft{0};         ///< from the start to the first token
   double tokens_per_s = 0;  ///< 0: all at once
   Duration restart{0};      ///< for Crash: how long the engine is away
+  /// For the answer's first token, if the request asks for log-probabilities.
+  std::vector<prompt::TokenOdds> odds = {};
 };
 
 /// Answers and timings for an engine without a model.
@@ -60,7 +63,8 @@ struct Script {
 ///
 /// A rule may have: "when"; "answer" or "echo"; at most one of "finish" ("stop", "length"), "fail"
 /// (message), "hang" and "crash" (true), which follows the answer; "tokens_per_s", "ttft_ms" and
-/// "restart_ms", also in "defaults". Anything else is an error that names its place.
+/// "restart_ms", also in "defaults"; "odds", such as {"Yes": 0.9, "No": 0.1}. Anything else is an
+/// error that names its place.
 [[nodiscard]] Result<Script> parse_script(std::string_view json);
 /// Reads a script from a file; the error names the file.
 [[nodiscard]] Result<Script> load_script(const std::string& path);

@@ -17,6 +17,7 @@ struct Reading {
   prompt::Conversation messages;
   prompt::Sampling sampling;
   std::string plain_model;
+  prompt::AnswerFormPtr form;
 };
 
 Failure not_played(const std::string& path) {
@@ -30,14 +31,14 @@ Failure not_played(const std::string& path) {
 Result<Reading, Failure> read(const prompt::Generation& generation,
                               const prompt::PromptTemplates& templates) {
   if (const auto* chat = std::get_if<prompt::ChatGeneration>(&generation)) {
-    return Reading{render(chat->prompt, templates), chat->sampling, {}};
+    return Reading{render(chat->prompt, templates), chat->sampling, {}, chat->form};
   }
   const openai::PlainRequest& plain = *openai::plain_request_of(generation);
   if (plain.api_format != openai::ApiFormat::Chat) { return not_played(plain.path); }
   auto request = openai::RequestBody(plain.body).chat();
   if (!request) { return Failure{FailureKind::BadRequest, request.error().message}; }
   return Reading{*request->chat.prompt.conversation, std::move(request->chat.sampling),
-                 std::move(request->head.model)};
+                 std::move(request->head.model), request->chat.form};
 }
 
 std::uint32_t count_tokens(const prompt::Conversation& messages) {
@@ -87,6 +88,9 @@ Result<ScriptedAnswer, Failure> answer_from(const Script& script,
     return Failure{FailureKind::EngineFailed, "no rule of the script matches this prompt"};
   }
   ScriptedAnswer answer{.rule = *rule, .plain_model = std::move(reading->plain_model)};
+  if (!reading->form || reading->form->fields.find(R"("logprobs":true)") == std::string::npos) {
+    answer.rule.odds.clear();
+  }
   answer.tokens = split_tokens(rule->echo ? question : rule->answer);
   if (rule->end == ScriptEnd::Length) { answer.finish = prompt::FinishReason::Length; }
   const std::size_t most = reading->sampling.max_tokens.value_or(UINT32_MAX);

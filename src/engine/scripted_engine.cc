@@ -10,6 +10,7 @@
 
 #include "api/chat/api_error.h"
 #include "api/chat/chat_chunk.h"
+#include "api/chat/token_odds.h"
 #include "engine/scripted_answer.h"
 
 namespace murmur::engine {
@@ -163,11 +164,13 @@ class ScriptedEngine::Impl : public std::enable_shared_from_this<Impl> {
   void send_tokens(const ScriptedJobPtr& job, std::size_t count) {
     if (count == 0) { return; }
     prompt::Delta delta;
+    if (job->next_token == 0) { delta.odds = job->answer.rule.odds; }
     for (std::size_t i = 0; i < count; ++i) { delta.text += job->answer.tokens[job->next_token++]; }
     delta.tokens = static_cast<std::uint32_t>(count);
     delta.choice = job->choice;
     if (job->has_events()) {
-      delta.event = std::make_shared<const std::string>(openai::delta_chunk(job->head(), delta));
+      const auto write = delta.odds.empty() ? openai::delta_chunk : openai::odds_chunk;
+      delta.event = std::make_shared<const std::string>(write(job->head(), delta));
     }
     sink_.on_generated(job->id, std::move(delta));
   }

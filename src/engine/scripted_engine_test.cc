@@ -56,6 +56,21 @@ TEST_F(ScriptedEngineTest, AnswersByTheFirstRuleThatMatches) {
   EXPECT_EQ(sink_.jobs[kTwo].failure()->message, "no rule of the script matches this prompt");
 }
 
+TEST_F(ScriptedEngineTest, GivesOddsOnlyToAFormThatAsksForThem) {
+  launch(R"({"rules": [{"answer": "Yes", "odds": {"Yes": 0.75, "No": 0.25}}]})");
+  auto judging = std::get<prompt::ChatGeneration>(*chat("well?"));
+  judging.form =
+      std::make_shared<const prompt::AnswerForm>(prompt::AnswerForm{R"("logprobs":true)"});
+  engine_->start(kOne, std::make_shared<const prompt::Generation>(judging));
+  engine_->start(kTwo, chat("well?"));
+  play();
+  const prompt::Delta& judged = sink_.jobs[kOne].deltas.at(1);
+  ASSERT_EQ(judged.odds.size(), 2U);
+  EXPECT_NEAR(openai::parse_chunk(*judged.event)->odds.at(1).probability, 0.25, 1e-6);
+  EXPECT_TRUE(sink_.jobs[kTwo].deltas.at(0).odds.empty());
+  EXPECT_FALSE(parse_script(R"({"rules": [{"odds": {"Yes": 2}}]})"));
+}
+
 TEST_F(ScriptedEngineTest, SendsOneTokenPerTickAtALowRateAndSeveralAtAHighOne) {
   launch(R"({"rules": [{"when": "slow", "answer": "a b c d", "tokens_per_s": 200},
                        {"answer": "a b c d e f g h i j k", "tokens_per_s": 1000, "ttft_ms": 1}]})");

@@ -25,6 +25,7 @@ struct Heard {
   std::optional<wire::Load> load;
   std::string text;
   std::string events;  // each on a line
+  std::vector<prompt::TokenOdds> odds;
   std::optional<prompt::GenerationEnd> end;
   std::optional<Failure> refused;
   std::optional<std::string> failed;
@@ -44,6 +45,7 @@ class RecordingSink final : public PeerSink {
     EXPECT_FALSE(asking);
     calls[call].text += delta.text;
     if (delta.event) { calls[call].events += *delta.event + "\n"; }
+    if (!delta.odds.empty()) { calls[call].odds = delta.odds; }
     if (on_text) { on_text(); }
   }
   void on_proposal_ended(CallId call, prompt::GenerationEnd end, ByteCount bytes) override {
@@ -200,6 +202,22 @@ TEST_F(PeerClientTest, PassesOnTheEventsOfAnAnswerWithAForm) {
   EXPECT_EQ(heard.events, call + "\n") << "the report is not for the client";
   EXPECT_TRUE(heard.end) << heard.failed.value_or("");
   EXPECT_NE(server.requests().at(0).find(R"("tools":[{"type":"x"}])"), std::string::npos);
+}
+
+TEST_F(PeerClientTest, GivesTheTextAndTheOddsOfAProposalWithAForm) {
+  const std::string judged = R"({"choices":[{"delta":{"content":"Yes"},"finish_reason":"length",)"
+                             R"("logprobs":{"content":[{"token":"Yes","logprob":-0.1}]}}]})";
+  const auto& server = serve(
+      {{ReadRequest{}, Send{stream_head() + chunk(openai::sse_event(judged)) + done_event()}}});
+  connect({.endpoint = server.endpoint(), .model = "llama3"});
+  wire::Propose formed = propose();
+  formed.form =
+      std::make_shared<const prompt::AnswerForm>(prompt::AnswerForm{R"("logprobs":true)"});
+  client_->ask(kCall, formed);
+  const Heard& heard = await_end();
+  EXPECT_EQ(heard.text, "Yes");
+  ASSERT_EQ(heard.odds.size(), 1U);
+  EXPECT_NEAR(heard.odds[0].probability, 0.905, 1e-3);
 }
 
 TEST_F(PeerClientTest, RendersThePromptForAForeignServer) {

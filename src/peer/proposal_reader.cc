@@ -48,7 +48,10 @@ std::optional<prompt::Delta> ProposalReader::read(std::string_view data, Duratio
   if (!first_text_) { first_text_ = since_asked; }
   ++pieces_;
   delta.tokens = 1;  // peers that do not coalesce send one token at a time
-  if (passes_event) { delta.event = std::make_shared<const std::string>(data); }
+  if (passes_event) {
+    delta.event = std::make_shared<const std::string>(data);
+    delta.odds = std::move(chunk->odds);
+  }
   return delta;
 }
 

@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "api/chat/api_error.h"
 #include "base/result.h"
@@ -29,6 +30,8 @@ struct Chunk {
   /// The engine's `prompt_progress`: it is still reading the prompt.
   std::optional<prompt::Prefill> prefill;
   prompt::Truncated truncated;  ///< as a murmur peer reports it
+  /// The alternatives to its first token, if it has log-probabilities.
+  std::vector<prompt::TokenOdds> odds;
 };
 /// Parses a chunk. The error says what is wrong, without repeating the peer's text.
 [[nodiscard]] Result<Chunk> parse_chunk(std::string_view json);

@@ -2,6 +2,7 @@
 
 #include "api/backends/error_reader.h"
 #include "api/chat/chat_chunk.h"
+#include "api/chat/token_odds.h"
 #include "api/chat/truncation.h"
 #include "json/json_reader.h"
 
@@ -52,6 +53,7 @@ void read_choice(const Field& choice, Chunk& chunk) {
   const Field reasoning = delta["reasoning_content"];
   chunk.reasoning = generated_text(reasoning.exists() ? reasoning : delta["reasoning"]);
   chunk.finish = read_finish(choice["finish_reason"]);
+  chunk.odds = read_odds(choice);
 }
 
 Duration read_milliseconds(const Field& field) {

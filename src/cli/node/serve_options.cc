@@ -179,6 +179,10 @@ void add_engine_flags(Options& options, daemon::NodeConfig& config) {
   options.add({"--gpu", "WHEN",
                "Use the GPU, through Vulkan: on, off or auto (if it is faster than the processor)"},
               choice_into(config.gpu, {"auto", "on", "off"}));
+  options.add({"--prompt-cache-mb", "MIB",
+               "Memory for prompts that the model has read, which makes further questions on a "
+               "document quick; 0: none; default: a third of what the model leaves free"},
+              integer_into(config.prompt_cache_mib, 0, 1U << 20U));
   options.add_list(
       {"--rpc", "HOST:PORT",
        "Device that runs murmur engine --rpc-worker, and takes part of the model; repeatable"},

@@ -125,6 +125,7 @@ Result<std::unique_ptr<EngineHost>> host_model(asio::any_io_executor executor,
   engine.gpu = config.gpu == "auto" ? engine::GpuUse::Auto
                : config.gpu == "on" ? engine::GpuUse::On
                                     : engine::GpuUse::Off;
+  engine.prompt_cache_mib = config.prompt_cache_mib;
   engine.rpc_workers = config.rpc_workers;
   engine.extra_arguments = config.engine_arguments;
   engine.templates = *std::move(templates);

@@ -40,6 +40,7 @@ struct NodeConfig {
   std::uint32_t context_tokens = 4096;   ///< per slot
   std::uint32_t threads = 0;             ///< 0: all cores
   std::string gpu = "auto";              ///< whether the engine uses it: "auto", "on" or "off"
+  std::optional<std::uint32_t> prompt_cache_mib;  ///< empty: sized from free memory
   std::vector<std::string> rpc_workers;  ///< HOST:PORT of devices that compute a part of the model
   std::vector<std::string> engine_arguments;  ///< passed to llama.cpp's server
   std::string aggregation_template_path;  ///< empty: the model's own or the default prompt template

@@ -1,0 +1,53 @@
+#include "engine/free_memory.h"
+
+#include <gtest/gtest.h>
+
+#include <filesystem>
+#include <fstream>
+
+#include "files/scratch_folder.h"
+
+namespace murmur::engine {
+namespace {
+
+class FreeMemory : public testing::Test {
+ protected:
+  void write(const std::string& path, const std::string& text) {
+    const std::filesystem::path file = root_.path() + path;
+    std::filesystem::create_directories(file.parent_path());
+    std::ofstream(file) << text;
+  }
+  std::optional<std::uint64_t> bytes() { return free_memory_bytes(root_.path()); }
+
+ private:
+  ScratchFolder root_ = *ScratchFolder::make();
+};
+
+TEST_F(FreeMemory, IsWhatTheDeviceHasAvailable) {
+  EXPECT_EQ(bytes(), std::nullopt);
+  write("/proc/meminfo", "MemTotal: 900 kB\nMemFree: 10 kB\nMemAvailable:     500 kB\n");
+  write("/proc/self/cgroup", "0::/\n");
+  write("/sys/fs/cgroup/memory.max", "max\n");
+  EXPECT_EQ(bytes(), 512'000U);
+}
+
+TEST_F(FreeMemory, StaysWithinTheLimitOfAGroupAboveAndCountsCachedFilesAsFree) {
+  write("/proc/meminfo", "MemAvailable: 500 kB\n");
+  write("/proc/self/cgroup", "0::/pod/node\n");
+  write("/sys/fs/cgroup/pod/node/memory.max", "90000\n");
+  write("/sys/fs/cgroup/pod/memory.max", "9000\n");
+  write("/sys/fs/cgroup/pod/memory.current", "8000\n");
+  write("/sys/fs/cgroup/pod/memory.stat", "anon 5000\ninactive_file 2000\nactive_file 1000\n");
+  EXPECT_EQ(bytes(), 4000U);
+}
+
+TEST_F(FreeMemory, KnowsControlGroupsOfVersionOne) {
+  write("/proc/meminfo", "MemAvailable: 500 kB\n");
+  write("/proc/self/cgroup", "5:cpu,cpuacct:/other\n4:memory:/box\n");
+  write("/sys/fs/cgroup/memory/box/memory.limit_in_bytes", "9000\n");
+  write("/sys/fs/cgroup/memory/box/memory.usage_in_bytes", "9500\n");
+  EXPECT_EQ(bytes(), 0U);
+}
+
+}  // namespace
+}  // namespace murmur::engine
