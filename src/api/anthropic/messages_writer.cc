@@ -1,4 +1,3 @@
-#include "api/chat/run_report.h"
 #include "api/streams/answer_writer.h"
 #include "json/json_writer.h"
 
@@ -63,7 +62,7 @@ class MessagesWriter final : public AnswerWriter {
     JsonWriter out = event("message_delta");
     out.key("delta").begin_object().member("stop_reason", is_cut ? "max_tokens" : done);
     out.key("stop_sequence").null();
-    if (end.trace != nullptr) { out.key("murmur").raw(trace_json(*end.trace)); }
+    write_murmur(out, end);
     out.end_object();
     write_usage(out, end.usage);
     send("message_delta", out);

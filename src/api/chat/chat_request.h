@@ -26,6 +26,8 @@ struct RunOptions {
   std::optional<Duration> deadline;              ///< "deadline_ms", 1 to 86,400,000
   bool wait_for_all = false;                     ///< "wait_for_all"
   moa::TraceLevel trace = moa::TraceLevel::Off;  ///< "trace": true, false or "stream"
+  bool appends_sources = true;                   ///< "sources": "text" or "apart"
+  std::string supervisor;                        ///< "supervisor"
   /// "proposals": texts to refine. Only in a peer's request for a proposal.
   prompt::ProposalsPtr proposals;
 };

@@ -42,6 +42,23 @@ std::optional<UnusedOption> option_for_layers(const RunOptions& options, std::st
   return std::nullopt;
 }
 
+/// Returns the first option that a way of reading documents does not have.
+std::optional<UnusedOption> option_for_reading(const RunOptions& options, std::string_view plan) {
+  const std::string with_plan = " with the plan " + std::string(plan);
+  if (options.layers.value_or(0) > 1) {
+    return UnusedOption{"layers", "must be 0 or 1" + with_plan + ", which reads documents"};
+  }
+  const std::string why = "has no effect" + with_plan +
+                          ", which gives parts to every member that can read them; leave it out";
+  if (options.fan_out) { return UnusedOption{"fan_out", why}; }
+  if (options.choice) { return UnusedOption{"choice", why}; }
+  if (!options.supervisor.empty() && !plan.starts_with("minion")) {
+    return UnusedOption{"supervisor", "has no effect" + with_plan +
+                                          "; leave it out, or ask for the plan minions or minion"};
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 moa::Plan with_options(moa::Plan plan, const RunOptions& options) {
@@ -75,6 +92,7 @@ std::optional<UnusedOption> unused_option(const moa::Plan& plan, const RunOption
       return unused;
     }
   }
+  if (plan.strategy.reads_documents) { return option_for_reading(options, plan.strategy.name); }
   if (!plan.strategy.takes_samples) { return std::nullopt; }
   return option_for_layers(options, plan.strategy.name);
 }

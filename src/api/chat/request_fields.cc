@@ -218,10 +218,19 @@ std::optional<moa::Aggregator> read_aggregator(const Field& aggregator) {
   return known;
 }
 
+/// Returns whether the field has the second of its two values.
+bool is_other_value(const Field& field, std::string_view usual, std::string_view other) {
+  const std::string_view value = field.text().value_or(usual);
+  if (value != usual && value != other) {
+    field.complain("must be " + std::string(usual) + " or " + std::string(other));
+  }
+  return value == other;
+}
+
 void refuse_unknown_options(const Field& murmur) {
   constexpr std::string_view kKnown =
       "layers, fan_out, choice, samples, aggregator, deadline_ms, wait_for_all, read_ahead, trace, "
-      "proposals,";
+      "sources, long_input, supervisor, proposals,";
   for (const std::string_view key : murmur.keys()) {
     const std::string item = std::string(key) + ",";
     const std::size_t at = kKnown.find(item);
@@ -326,6 +335,9 @@ RunOptions read_run_options(const Field& murmur) {
   }
   options.wait_for_all = murmur["wait_for_all"].boolean().value_or(false);
   options.trace = read_trace(murmur["trace"]);
+  options.appends_sources = !is_other_value(murmur["sources"], "text", "apart");
+  (void)is_other_value(murmur["long_input"], "read", "refuse");  // for reads_long_input()
+  options.supervisor = murmur["supervisor"].text().value_or("");
   options.proposals = read_proposals(murmur["proposals"]);
   return options;
 }

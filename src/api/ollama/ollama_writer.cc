@@ -2,7 +2,6 @@
 #include <optional>
 
 #include "api/chat/request_fields.h"
-#include "api/chat/run_report.h"
 #include "api/ollama/ollama.h"
 #include "api/ollama/ollama_context.h"
 #include "api/streams/answer_writer.h"
@@ -81,7 +80,7 @@ class OllamaWriter final : public AnswerWriter {
     write_time(out, "prompt_eval_duration", timings.ttft - timings.queue_wait);
     out.member("eval_count", end.usage.completion_tokens);
     write_time(out, "eval_duration", timings.decode_time);
-    if (end.trace != nullptr) { out.key("murmur").raw(trace_json(*end.trace)); }
+    write_murmur(out, end);
     emit("", out.end_object().take());
   }
 

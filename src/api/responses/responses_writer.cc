@@ -2,7 +2,6 @@
 #include <array>
 #include <utility>
 
-#include "api/chat/run_report.h"
 #include "api/responses/response_tools.h"
 #include "api/streams/answer_writer.h"
 #include "json/json_reader.h"
@@ -159,7 +158,7 @@ class ResponsesWriter final : public AnswerWriter {
     JsonWriter out = event(name);
     begin_response(out, is_cut ? "incomplete" : "completed");
     write_usage(out, end.usage);
-    if (end.trace != nullptr) { out.key("murmur").raw(trace_json(*end.trace)); }
+    write_murmur(out, end);
     out.end_object();
     if (!timings().empty()) { out.key("timings").raw(timings()); }
     send(name, out);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "api/documents/reading_json.h"
 #include "api/ollama/ollama.h"
 #include "json/json_reader.h"
 #include "json/json_writer.h"
@@ -79,6 +80,11 @@ void AnswerWriter::end(const End& end) {
   if (!blocks_.empty()) { blocks_.back().is_cut = end.finish == prompt::FinishReason::Length; }
   close_last();
   conclude(end);
+}
+
+void AnswerWriter::write_murmur(JsonWriter& out, const End& end) {
+  const std::string murmur = murmur_json(end.trace, end.reading);
+  if (!murmur.empty()) { out.key("murmur").raw(murmur); }
 }
 
 bool AnswerWriter::has_calls() const {

@@ -11,6 +11,8 @@
 #include "api/chat/chat_chunk.h"
 #include "api/chat/plain_request.h"
 #include "json/json_reader.h"
+#include "json/json_writer.h"
+#include "moa/reading/report.h"
 #include "prompt/generation.h"
 
 namespace murmur::openai {
@@ -36,6 +38,7 @@ class AnswerWriter {
     prompt::Usage usage;
     const moa::RunTrace* trace = nullptr;  ///< null: not requested
     prompt::Timings timings = {};          ///< of the generation that wrote the answer
+    const moa::ReadingReport* reading = nullptr;  ///< null: it is not about documents
   };
   void end(const End& end);
   /// Ends an incomplete answer with an error.
@@ -75,6 +78,9 @@ class AnswerWriter {
   [[nodiscard]] const Extras& extras() const { return extras_; }
   /// Returns the engine's latest timings, as JSON; empty if it has sent none.
   [[nodiscard]] const std::string& timings() const { return timings_; }
+
+  /// Writes the member `murmur`, if there is a trace or a report of reading.
+  static void write_murmur(JsonWriter& out, const End& end);
 
   void emit(std::string_view name, const std::string& json) { on_event_(name, json); }
   [[nodiscard]] const CompletionHead& head() const { return head_; }

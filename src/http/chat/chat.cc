@@ -10,6 +10,8 @@
 #include "api/chat/chat_translation.h"
 #include "api/chat/plan_options.h"
 #include "api/chat/request_fields.h"
+#include "api/documents/long_input.h"
+#include "api/documents/reading_text.h"
 #include "api/ollama/ollama.h"
 #include "api/streams/answer_assembler.h"
 #include "api/streams/answer_writer.h"
@@ -67,6 +69,7 @@ struct ClientApi {
   openai::ApiFormat api_format = openai::ApiFormat::Chat;
   std::string_view original = {};
   std::size_t quoted_words = 0;  ///< how often the client itself wrote words for an attachment
+  bool reads_long_input = false;
 };
 
 /// Tells the client of the attachments that were replaced. `words` counts the words for them in
@@ -89,9 +92,44 @@ std::unique_ptr<Reply> reply_to(const ClientApi& api, const openai::RequestHead&
                                asked.stream, place.limits);
 }
 
-/// `model` is the plan's name.
+/// Returns the conversation without the sources that the node appended to its answers.
+prompt::ConversationPtr without_sources(prompt::ConversationPtr conversation) {
+  std::optional<prompt::Conversation> changed;
+  for (std::size_t i = 0; i < conversation->size(); ++i) {
+    const prompt::Message& message = (*conversation)[i];
+    if (message.role != prompt::Role::Assistant) { continue; }
+    const std::size_t bytes = openai::without_sources(message.content).size();
+    if (bytes == message.content.size()) { continue; }
+    if (!changed) { changed = *conversation; }
+    (*changed)[i].content.resize(bytes);
+  }
+  if (!changed) { return conversation; }
+  return std::make_shared<const prompt::Conversation>(*std::move(changed));
+}
+
+/// Submits a run, directly if it can have no documents.
+void submit_run(openai::ChatRequest asked, const moa::Plan& plan, bool reads_long_input,
+                ActiveChat& active, ChatPlace& place) {
+  asked.chat.prompt.conversation = without_sources(asked.chat.prompt.conversation);
+  if (place.documents == nullptr || (place.files.empty() && !reads_long_input)) {
+    active.request = place.service.submit_prompt(std::move(asked.chat), plan, *active.reply);
+    return;
+  }
+  active.run = std::make_unique<DocumentRun>(
+      place.service, *place.documents, *active.reply,
+      DocumentRun::Order{.chat = std::move(asked.chat),
+                         .plan = plan,
+                         .reads_long_input = reads_long_input,
+                         .appends_sources = asked.murmur.appends_sources,
+                         .supervisor = std::move(asked.murmur.supervisor),
+                         .on_files_read = place.on_files_read});
+  active.run->start(std::move(place.files));
+}
+
+/// `model` is the plan's name. Without a plan, the local model reads the request's files alone.
 Result<ActiveChat, Response> start_run(openai::RequestBody& body, const ClientApi& api,
-                                       moa::Plan plan, std::string model, const ChatPlace& place) {
+                                       const std::optional<moa::Plan>& named, std::string model,
+                                       ChatPlace& place) {
   auto asked = body.chat();
   if (!asked) { return error_response(asked.error(), api.api_format); }
   if (asked->murmur.proposals != nullptr) {
@@ -100,12 +138,14 @@ Result<ActiveChat, Response> start_run(openai::RequestBody& body, const ClientAp
                            .code = {}},
                           api.api_format);
   }
-  if (const auto unused = openai::unused_option(plan, asked->murmur)) {
+  moa::Plan plan = named.value_or(place.service.default_plan());
+  if (const auto unused = named ? openai::unused_option(plan, asked->murmur) : std::nullopt) {
     const std::string param = "murmur." + std::string(unused->field);
     return error_response({.message = param + ": " + unused->why, .param = param, .code = {}},
                           api.api_format);
   }
   plan = openai::with_options(plan, asked->murmur);
+  if (!named) { plan.layers = 0; }
   plan.streams = asked->head.stream;
 
   ActiveChat active;
@@ -115,7 +155,7 @@ Result<ActiveChat, Response> start_run(openai::RequestBody& body, const ClientAp
     words += openai::count_attachment_words(message.content);
   }
   tell_of_attachments(*active.reply, words, api);
-  active.request = place.service.submit_prompt(std::move(asked->chat), plan, *active.reply);
+  submit_run(*std::move(asked), plan, named && api.reads_long_input, active, place);
   return active;
 }
 
@@ -166,19 +206,12 @@ std::string meant_model(const std::string& named, const NodeService::Status& sta
 /// Starts a chat that asks the node's own model for more answers than the engine has slots.
 /// llama-server refuses that, but a run without proposals writes one answer after the other.
 Result<ActiveChat, Response> start_in_turn(std::string_view json, std::string model,
-                                           const ChatPlace& place) {
+                                           ChatPlace& place) {
   moa::Plan alone = place.service.default_plan();
   alone.layers = 0;
   openai::RequestBody body(openai::MemberEdit().remove("murmur").apply(json));
   return start_run(body, {.quoted_words = openai::count_attachment_words(json)}, alone,
                    std::move(model), place);
-}
-
-/// Returns whether this API can name a plan and demand tool calls.
-bool has_chat(openai::ApiFormat api_format) {
-  using enum openai::ApiFormat;
-  return api_format == Responses || api_format == Messages || api_format == OllamaChat ||
-         api_format == OllamaPrompt;
 }
 
 /// Returns whether the local model, too, gets each request of this API as a chat completion.
@@ -233,13 +266,14 @@ std::optional<Result<ActiveChat, Response>> start_translated(const Request& requ
                                                              openai::RequestBody& sent,
                                                              const ClientApi& api,
                                                              const std::string& model,
-                                                             const ChatPlace& place) {
+                                                             ChatPlace& place) {
   const openai::ApiFormat api_format = api.api_format;
   const auto plan = plan_named(model, place.service.default_plan());
   const bool is_always =
       is_always_translated(api_format) || place.service.status().engine_cuts_messages;
   const bool is_here = is_local(model, place.service.status());
-  if (!plan && !(is_here && (is_always || may_need_translation(request.body)))) {
+  const bool runs = plan || (is_here && !place.files.empty());
+  if (!runs && !(is_here && (is_always || may_need_translation(request.body)))) {
     return std::nullopt;
   }
   if (openai::is_ollama(api_format)) {
@@ -247,17 +281,17 @@ std::optional<Result<ActiveChat, Response>> start_translated(const Request& requ
     if (loaded) { return Response{.body = *std::move(loaded)}; }
   }
   auto chat = openai::to_chat_body(api_format, request.body,
-                                   plan ? openai::Attachments::Told : openai::Attachments::Kept);
+                                   runs ? openai::Attachments::Told : openai::Attachments::Kept);
   // llama-server itself accepts Anthropic's own tools.
-  if (!chat && !plan && !is_always && !restricts_answer(sent.root())) { return std::nullopt; }
+  if (!chat && !runs && !is_always && !restricts_answer(sent.root())) { return std::nullopt; }
   if (!chat) { return error_response(chat.error(), api_format); }
   openai::RequestBody body(*chat);
   const auto asked = body.head();
   if (!asked) { return error_response(asked.error(), api_format); }
   const bool wants_no_tokens = api_format == openai::ApiFormat::Messages && !asked->stream &&
                                body.root()["max_tokens"].if_number() == 0.0;
-  if (plan && wants_no_tokens) { return message_without_tokens(request.body, model, place); }
-  if (plan) { return start_run(body, api, *plan, model, place); }
+  if (runs && wants_no_tokens) { return message_without_tokens(request.body, model, place); }
+  if (runs) { return start_run(body, api, plan, model, place); }
   const openai::ApiFormat format = openai::engine_format(api_format, sent.root());
   const bool is_chat = format == openai::ApiFormat::Chat;
   const auto good = is_chat ? body.check_messages() : Result<void, openai::ApiError>();
@@ -295,6 +329,23 @@ Result<ActiveChat, Response> start_ollama_embeddings(const Request& request,
 
 }  // namespace
 
+bool has_chat(openai::ApiFormat api_format) {
+  using enum openai::ApiFormat;
+  return api_format == Responses || api_format == Messages || api_format == OllamaChat ||
+         api_format == OllamaPrompt;
+}
+
+std::function<bool(const std::string&)> plan_test(openai::ApiFormat api_format,
+                                                  NodeService::Status status,
+                                                  std::string unknown_model) {
+  return [api_format, status = std::move(status),
+          unknown_model = std::move(unknown_model)](const std::string& model) {
+    if (model.empty() && api_format != openai::ApiFormat::Chat) { return false; }
+    const std::string named = listed_name(model, api_format, status);
+    return plan_named(meant_model(named, status, unknown_model), {}).has_value();
+  };
+}
+
 Result<ActiveChat, Response> start_chat(Request request, ChatPlace place) {
   if (request.is_proposal) { return start_proposal(request, place); }
   openai::RequestBody body(request.body);
@@ -303,9 +354,11 @@ Result<ActiveChat, Response> start_chat(Request request, ChatPlace place) {
   const NodeService::Status status = place.service.status();
   const std::string model = meant_model(listed_name(asked->model, openai::ApiFormat::Chat, status),
                                         status, place.unknown_model);
-  if (const auto plan = plan_named(model, place.service.default_plan())) {
-    const ClientApi api{.quoted_words = openai::count_attachment_words(request.body)};
-    return start_run(body, api, *plan, model, place);
+  const auto plan = plan_named(model, place.service.default_plan());
+  if (plan || (is_local(model, status) && !place.files.empty())) {
+    const ClientApi api{.quoted_words = openai::count_attachment_words(request.body),
+                        .reads_long_input = openai::reads_long_input(body.root())};
+    return start_run(body, api, plan, model, place);
   }
   if (is_local(model, status)) {
     const auto good = body.check_messages();
@@ -327,7 +380,8 @@ Result<ActiveChat, Response> start_relay(Request request, ChatPlace place) {
     if (!readable) { return error_response(readable.error(), api_format); }
     request.body = *std::move(readable);
   }
-  const ClientApi api{api_format, request.body, quoted_words};
+  const ClientApi api{api_format, request.body, quoted_words,
+                      openai::reads_long_input(body.root())};
   const NodeService::Status status = place.service.status();
   const std::string named = listed_name(asked->model, api_format, status);
   if (has_chat(api_format)) {

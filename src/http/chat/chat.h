@@ -1,11 +1,14 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "base/result.h"
 #include "http/chat/reply.h"
+#include "http/documents/document_run.h"
 #include "http/server/request.h"
 #include "http/server/service.h"
 
@@ -19,6 +22,10 @@ struct ChatPlace {
   const std::string& unknown_model;
   std::string id;          ///< of the request
   std::int64_t now_s = 0;  ///< Unix time
+  DocumentService* documents = nullptr;  ///< null: a message that is too long stays an error
+  /// The files that were taken out of the body. They require `documents`.
+  std::vector<openai::AttachedFile> files = {};
+  std::function<void()> on_files_read = [] {};
 };
 
 /// A chat completion that the node has accepted. `reply` must live until the outbox has ended or
@@ -26,7 +33,16 @@ struct ChatPlace {
 struct ActiveChat {
   std::unique_ptr<Reply> reply;
   RequestId request;
+  /// If set, it submits the request and abandons it, and `request` has no meaning.
+  std::unique_ptr<DocumentRun> run;
 };
+
+/// Returns whether this API of start_relay() can name a plan and demand tool calls.
+[[nodiscard]] bool has_chat(openai::ApiFormat api_format);
+/// Returns a function, for any thread, that tells whether a plan answers a request for a model.
+[[nodiscard]] std::function<bool(const std::string&)> plan_test(openai::ApiFormat api_format,
+                                                                NodeService::Status status,
+                                                                std::string unknown_model);
 
 /// Parses a request for POST /v1/chat/completions and submits it to the node:
 /// - with `Murmur-Run`: as a proposal for a peer, never as a run;
@@ -36,6 +52,7 @@ struct ActiveChat {
 /// ignores what it does not support, such as a `murmur` object);
 /// - another model, or none: as if it had named `unknown_model`. If that is empty, none means
 /// `murmur`, and another model gets a 404 that lists the available ones.
+/// With files, the local model answers in a run that stays on this device.
 /// The answer may have begun, or ended, in the outbox when this returns.
 [[nodiscard]] Result<ActiveChat, Response> start_chat(Request request, ChatPlace place);
 

@@ -2,6 +2,8 @@
 
 #include "api/chat/overflow.h"
 #include "api/chat/truncation.h"
+#include "api/documents/reading_json.h"
+#include "json/member_edit.h"
 
 namespace murmur::http {
 
@@ -25,6 +27,25 @@ void Reply::on_end(const std::variant<prompt::GenerationEnd, Failure>& end,
     whole->body = openai::with_truncated(whole->body, truncated_);
     whole->more_headers += header_lines();
   }
+}
+
+void Reply::on_reading(const moa::ReadingNews& news) {
+  if (const auto* const progress = std::get_if<moa::ReadingProgress>(&news)) {
+    show_reading(*progress);
+  } else {
+    reading_ = std::get<moa::ReadingReport>(news);
+  }
+}
+
+void Reply::refuse(const openai::ApiError& error) {
+  ended_ = true;
+  if (out_.started()) { return fail(openai::to_failure(error)); }
+  out_.end(retry_if_busy(error_response(error, client_format_.value_or(openai::ApiFormat::Chat))));
+}
+
+std::string Reply::with_reading(std::string json, const moa::RunTrace* trace) const {
+  if (!reading_) { return json; }
+  return openai::MemberEdit().set("murmur", openai::murmur_json(trace, reading())).apply(json);
 }
 
 std::string Reply::header_lines() const {

@@ -29,6 +29,12 @@ class Reply : public ReplySink {
   void on_end(const std::variant<prompt::GenerationEnd, Failure>& end,
               const moa::RunTrace* trace = nullptr) final;
 
+  void on_reading(const moa::ReadingNews& news) final;
+  /// Ends the answer with an error about the request's files, before any run.
+  void refuse(const openai::ApiError& error);
+  /// Counts files that the model does not get, in addition to those that words replaced.
+  void leave_out_attachments(std::uint32_t count) { truncated_.attachments += count; }
+
   /// Returns whether the node has ended the request, so that there is nothing to abandon.
   [[nodiscard]] bool ended() const { return ended_; }
   /// Returns the header lines that tell what is known so far about the answer.
@@ -49,6 +55,13 @@ class Reply : public ReplySink {
   virtual void add(const prompt::Delta& delta) = 0;
   virtual void finish(const prompt::GenerationEnd& end, const moa::RunTrace* trace) = 0;
   virtual void fail(const Failure& failure);
+  virtual void show_reading(const moa::ReadingProgress& /*progress*/) {}
+  /// Returns the report for finish(); null if the answer is not about documents.
+  [[nodiscard]] const moa::ReadingReport* reading() const {
+    return reading_ ? &*reading_ : nullptr;
+  }
+  /// Returns a chunk or a whole completion with that report beside its trace.
+  [[nodiscard]] std::string with_reading(std::string json, const moa::RunTrace* trace) const;
   void event(std::string_view json) { event("data: ", json, "\n\n"); }
   /// Streams an event. The first one after news of a truncated prompt tells the client of that.
   void event(std::string_view before, std::string_view json, std::string_view after);
@@ -59,6 +72,7 @@ class Reply : public ReplySink {
   std::optional<openai::ApiFormat> client_format_;
   prompt::Truncated truncated_;
   prompt::Truncated told_;  // in an event
+  std::optional<moa::ReadingReport> reading_;
   bool ended_ = false;
 };
 

@@ -1,5 +1,6 @@
 #include <utility>
 
+#include "api/documents/reading_json.h"
 #include "api/streams/sse.h"
 #include "http/chat/reply.h"
 
@@ -31,9 +32,17 @@ class RunStream final : public Reply {
   }
 
  private:
+  void show_reading(const moa::ReadingProgress& progress) override {
+    begin();
+    event(openai::news_chunk(head_, openai::murmur_json(progress)));
+  }
+
   void finish(const prompt::GenerationEnd& end, const moa::RunTrace* trace) override {
     begin();
-    if (!formed_) { event(openai::finish_chunk(head_, end.finish, trace)); }
+    if (!formed_) { event(with_reading(openai::finish_chunk(head_, end.finish, trace), trace)); }
+    if (formed_ && reading() != nullptr) {
+      event(openai::news_chunk(head_, openai::murmur_json(nullptr, reading())));
+    }
     if (formed_ && trace != nullptr) { event(openai::trace_chunk(head_, *trace)); }
     if (include_usage_) { event(openai::usage_chunk(head_, end.usage)); }
     out_.append(openai::kSseDone);

@@ -50,8 +50,11 @@ class TranslatedReply final : public Reply {
             .message = "the answer is longer than " + std::to_string(bytes_max_) + " bytes"});
       return;
     }
-    writer_->end(
-        {.finish = end.finish, .usage = end.usage, .trace = trace, .timings = end.timings});
+    writer_->end({.finish = end.finish,
+                  .usage = end.usage,
+                  .trace = trace,
+                  .timings = end.timings,
+                  .reading = reading()});
     if (streams()) {
       out_.end();
     } else if (bad_event_) {

@@ -43,12 +43,12 @@ class Whole final : public Reply {
     }
     if (formed_) {
       (void)formed_->add(openai::usage_chunk(head_, end.usage));
-      out_.end({.body = formed_->finish(trace)});
+      out_.end({.body = with_reading(formed_->finish(trace), trace)});
       return;
     }
     completion_.finish = end.finish;
     completion_.usage = end.usage;
-    out_.end({.body = openai::completion_json(head_, completion_, trace)});
+    out_.end({.body = with_reading(openai::completion_json(head_, completion_, trace), trace)});
   }
 
   /// For an answer with a form of its own (prompt::AnswerForm).

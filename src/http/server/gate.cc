@@ -5,6 +5,7 @@
 #include <boost/beast/core/string.hpp>
 
 #include "http/admin/page.h"
+#include "http/documents/upload.h"
 
 namespace murmur::http {
 namespace {
@@ -59,7 +60,9 @@ bool same_origin(const Request& request) {
   return scheme != origin.npos && equal_ignoring_case(origin.substr(scheme + 3), request.host);
 }
 
-bool is_owners(std::string_view path) { return path.starts_with("/murmur/"); }
+bool is_owners(std::string_view path) {
+  return path.starts_with("/murmur/") && path != kUploadPath;
+}
 
 /// Returns the key of "Bearer KEY" (RFC 6750 2.1); empty for anything else.
 std::string_view bearer_of(std::string_view authorization) {
@@ -104,8 +107,10 @@ std::optional<openai::ApiError> refusal(const Request& request, bool on_loopback
   if (on_loopback && !request.host.empty()) {
     if (auto refused = host_refusal(request.host, own_names)) { return refused; }
   }
+  // A file has its own type. Only a page that names its origin, checked above, may send one.
+  const bool is_upload = request.path == kUploadPath && !request.origin.empty();
   if (request.method == "POST" && request.is_from_browser && !request.content_type.empty() &&
-      !is_json(request.content_type)) {
+      !is_json(request.content_type) && !is_upload) {
     return openai::ApiError{.status = 415,
                             .message = "Content-Type must be application/json",
                             .code = "unsupported_media_type"};

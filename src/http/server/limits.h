@@ -12,10 +12,14 @@ struct Limits {
   /// node.
   std::size_t connections = 1024;
   std::size_t header_bytes = 16U << 10U;
-  std::size_t body_bytes = 4U << 20U;
+  std::size_t body_bytes = 4U << 20U;  ///< without the files in it
+  /// A user's chat with its files. Holds the largest file in base64.
+  std::size_t file_body_bytes = 74U << 20U;
+  /// Total size of the complete bodies whose files are not read yet. One more gets 503.
+  std::size_t file_bytes_in_all = 160U << 20U;
   /// Total size of incomplete requests and of answers that clients are slow to read. At this limit
-  /// the server closes connections (room.h). Must hold the largest body twice, and the largest
-  /// answer.
+  /// the server closes connections (room.h). Must hold `body_bytes` twice, `file_body_bytes`,
+  /// and the largest answer.
   std::size_t held_bytes_in_all = 128U << 20U;
   /// Bytes written by the node and not yet taken by the client. A client that lets more than this
   /// pile up reads too slowly, and its request is abandoned.
@@ -24,8 +28,8 @@ struct Limits {
   std::size_t answer_bytes = 16U << 20U;
 
   Duration idle = std::chrono::seconds(75);  ///< between two requests of one connection
-  Duration receive =
-      std::chrono::seconds(30);              ///< from a request's first byte to its last; then 408
+  /// From a request's first byte to its last, and again for each further `body_bytes`; then 408.
+  Duration receive = std::chrono::seconds(30);
   Duration send = std::chrono::seconds(30);  ///< for each write
   /// An owner's request that other nodes take part in.
   Duration operation = std::chrono::seconds(120);

@@ -8,9 +8,13 @@
 #include <boost/beast/http/error.hpp>
 #include <boost/beast/http/parser.hpp>
 #include <boost/beast/http/string_body.hpp>
+#include <functional>
+#include <limits>
 #include <utility>
 
 #include "http/chat/engine_routes.h"
+#include "http/documents/intake.h"
+#include "http/documents/upload.h"
 #include "http/server/gate.h"
 #include "http/server/room.h"
 #include "http/server/routes.h"
@@ -37,6 +41,12 @@ ReceiveFailure answer_with(const Head& head, unsigned status, std::string messag
                          error_format(path_of(text_of(head.target()))))};
 }
 
+ReceiveFailure too_large(const Head& head, std::size_t bytes_max) {
+  return answer_with(
+      head, 413, "the request body is over the limit of " + std::to_string(bytes_max) + " bytes",
+      "request_too_large");
+}
+
 ReceiveFailure failure_of(const beast::error_code& ec, const Head& head, const Limits& limits) {
   if (ec == asio::error::timed_out) {
     return answer_with(head, 408, "the request was not complete in time", "too_slow");
@@ -46,12 +56,6 @@ ReceiveFailure failure_of(const beast::error_code& ec, const Head& head, const L
         answer_with(head, 503, "too many large requests are being received; try again", "busy");
     busy.answer->retry_after = 1s;
     return busy;
-  }
-  if (ec == bhttp::error::body_limit) {
-    return answer_with(
-        head, 413,
-        "the request body is over the limit of " + std::to_string(limits.body_bytes) + " bytes",
-        "request_too_large");
   }
   if (ec == bhttp::error::header_limit || ec == bhttp::error::buffer_overflow) {
     return answer_with(head, 431,
@@ -97,6 +101,10 @@ Request to_request(const Head& head) {
   Request request;
   request.method = text_of(head.method_string());
   request.path = known_path(path_of(text_of(head.target())));
+  const std::string target = text_of(head.target());
+  if (const auto mark = target.find('?'); mark != target.npos) {
+    request.query = target.substr(mark + 1);
+  }
   request.host = text_of(head[bhttp::field::host]);
   request.origin = text_of(head[bhttp::field::origin]);
   request.content_type = text_of(head[bhttp::field::content_type]);
@@ -137,6 +145,8 @@ struct Source {
   ServerContext& context;
   ConnectionUsage& usage;
   bool too_slow = false;
+  std::function<void()> extend_time = {};
+  std::size_t bytes_in_time = 0;  // since the time was last extended
 
   /// Returns why reading stops although the client may still be sending.
   [[nodiscard]] beast::error_code broken_off() const {
@@ -174,6 +184,11 @@ asio::awaitable<beast::error_code> read_until(bool (Parser::*done)() const, Pars
     if (read_ec) { co_return read_ec; }
     source.buffer.commit(n);
     source.usage.moved(n);
+    source.bytes_in_time += n;
+    if (source.bytes_in_time > source.context.limits.body_bytes) {
+      source.bytes_in_time = 0;
+      source.extend_time();
+    }
   }
 }
 
@@ -181,13 +196,18 @@ asio::awaitable<Result<Request, ReceiveFailure>> receive_from(Source& source) {
   const Limits& limits = source.context.limits;
   Parser parser;
   parser.header_limit(static_cast<std::uint32_t>(limits.header_bytes));
-  parser.body_limit(limits.body_bytes);
+  parser.body_limit(std::numeric_limits<std::uint64_t>::max());  // the route decides
   const auto head_ec = co_await read_until(&Parser::is_header_done, parser, source);
   if (head_ec) { co_return failure_of(head_ec, parser.get(), limits); }
   if (auto ambiguity = ambiguity_of(parser.get())) { co_return std::move(*ambiguity); }
   if (auto compressed = compression_of(parser.get())) { co_return std::move(*compressed); }
 
   Request request = to_request(parser.get());
+  const std::size_t bytes_max = body_bytes_max(request, source.context);
+  if (parser.content_length().value_or(0) > bytes_max) {
+    co_return too_large(parser.get(), bytes_max);
+  }
+  parser.body_limit(bytes_max);
   if (auto stranger = stranger_told_off(request, source.context)) {
     co_return std::move(*stranger);
   }
@@ -198,12 +218,14 @@ asio::awaitable<Result<Request, ReceiveFailure>> receive_from(Source& source) {
     if (ec) { co_return ReceiveFailure{}; }
   }
   const auto body_ec = co_await read_until(&Parser::is_done, parser, source);
+  if (body_ec == bhttp::error::body_limit) { co_return too_large(parser.get(), bytes_max); }
   if (body_ec) { co_return failure_of(body_ec, parser.get(), limits); }
-  request.body = openai::repair_text(std::move(parser.get().body()));
+  request.body = std::move(parser.get().body());
+  // A file is no text, and take_files() repairs a larger body on another thread.
+  if (request.path == kUploadPath || request.body.size() > limits.body_bytes) { co_return request; }
+  request.body = openai::repair_text(std::move(request.body));
   // The replacement of a broken character is longer than the original.
-  if (request.body.size() > limits.body_bytes) {
-    co_return failure_of(bhttp::error::body_limit, parser.get(), limits);
-  }
+  if (request.body.size() > bytes_max) { co_return too_large(parser.get(), bytes_max); }
   co_return request;
 }
 
@@ -219,6 +241,7 @@ asio::awaitable<Result<Request, ReceiveFailure>> receive(Stream& stream, beast::
     source.too_slow = true;
     source.stream.cancel();
   });
+  source.extend_time = [&deadline] { deadline.sign_of_life(); };
   deadline.start(context.limits.receive);
   co_return co_await receive_from(source);
 }

@@ -10,6 +10,7 @@ namespace murmur::http {
 struct Request {
   std::string method;
   std::string path;  ///< without scheme, authority and query
+  std::string query;  ///< without its question mark
   std::string host;
   std::string origin;
   std::string content_type;
@@ -29,5 +30,7 @@ struct Request {
 /// Returns the path of a request target in origin form ("/a?b") or absolute form ("http://host/a"),
 /// which a server must accept too (RFC 9112 3.2.2). Returns other forms unchanged.
 [[nodiscard]] std::string path_of(std::string_view target);
+/// Returns the decoded value of a query's parameter; empty if there is none.
+[[nodiscard]] std::string query_value(std::string_view query, std::string_view name);
 
 }  // namespace murmur::http

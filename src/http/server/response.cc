@@ -44,6 +44,11 @@ Response failure_response(const Failure& failure, openai::ApiFormat api_format) 
   return response;
 }
 
+Response retry_if_busy(Response response) {
+  if (response.status == 429 || response.status == 503) { response.retry_after = 1s; }
+  return response;
+}
+
 Response engine_failure_response(const Failure& failure, openai::ApiFormat api_format) {
   const bool is_too_long = failure.kind == FailureKind::ContextExceeded;
   if (failure.said == nullptr || openai::is_ollama(api_format) ||

@@ -26,6 +26,8 @@ struct Response {
                                       openai::ApiFormat api_format = openai::ApiFormat::Chat);
 [[nodiscard]] Response failure_response(const Failure& failure,
                                         openai::ApiFormat api_format = openai::ApiFormat::Chat);
+/// Tells the client to try again in a second, if the status is 429 or 503.
+[[nodiscard]] Response retry_if_busy(Response response);
 /// For a request that went to the engine unchanged: returns the engine's own error, if it sent one.
 [[nodiscard]] Response engine_failure_response(const Failure& failure,
                                                openai::ApiFormat api_format);

@@ -3,6 +3,7 @@
 #include <boost/asio/buffer.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/steady_timer.hpp>
+#include <boost/asio/thread_pool.hpp>
 #include <optional>
 #include <random>
 #include <utility>
@@ -105,6 +106,7 @@ class Server::Impl {
             ServerContext{.service = service,
                           .cluster = cluster,
                           .device = config.device,
+                          .documents = config.documents,
                           .limits = config.limits,
                           .tasks = tasks_,
                           .on_loopback = true,
@@ -116,6 +118,7 @@ class Server::Impl {
                           .unknown_model = config.unknown_model,
                           .started_s = unix_time_s(),
                           .ids = Rng(random_seed())})) {
+    if (config.documents != nullptr) { context_->worker = worker_.emplace(1).get_executor(); }
     if (config.tls) { tls_acceptor_.emplace(config.tls, config.trusts, config.handshakes); }
     if (config.certificate) {
       tls_acceptor_.emplace(config.certificate, https_only(), config.handshakes);
@@ -229,6 +232,7 @@ class Server::Impl {
   net::TaskGroup tasks_;
   std::shared_ptr<ServerContext> context_;
   std::optional<net::TlsAcceptor> tls_acceptor_;
+  std::optional<asio::thread_pool> worker_;  // the last, so that it ends first
 };
 
 Result<Server> Server::listen(asio::any_io_executor executor, ServerConfig config,

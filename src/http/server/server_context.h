@@ -1,5 +1,6 @@
 #pragma once
 
+#include <boost/asio/any_io_executor.hpp>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -12,6 +13,7 @@
 #include "http/admin/device_service.h"
 #include "http/server/api_keys.h"
 #include "http/server/cross_origin.h"
+#include "http/server/document_service.h"
 #include "http/server/limits.h"
 #include "http/server/service.h"
 #include "net/task_group.h"
@@ -30,6 +32,9 @@ struct ServerContext {
   NodeService& service;
   ClusterService& cluster;
   DeviceService* device;  ///< null only if `proposals_only`
+  DocumentService* documents;  ///< null: it accepts no files
+  /// The thread that parses large bodies; empty without `documents`.
+  boost::asio::any_io_executor worker;
   Limits limits;
   net::TaskGroup& tasks;
   bool on_loopback = true;
@@ -44,6 +49,7 @@ struct ServerContext {
 
   bool stopping = false;
   std::size_t held_bytes = 0;  ///< by all sessions; limited by Limits::held_bytes_in_all
+  std::size_t file_bytes = 0;  ///< likewise; limited by Limits::file_bytes_in_all
   std::set<Session*> sessions;
 };
 

@@ -15,6 +15,8 @@
 #include "http/chat/engine_routes.h"
 #include "http/chat/info.h"
 #include "http/chat/ollama_info.h"
+#include "http/documents/intake.h"
+#include "http/documents/upload.h"
 #include "http/server/gate.h"
 #include "http/server/receive.h"
 #include "http/server/send.h"
@@ -158,6 +160,8 @@ asio::awaitable<bool> Session::answer(Request request) {
     response = endpoint.error();
   } else if (*endpoint == Endpoint::Chat || *endpoint == Endpoint::Relay) {
     co_return co_await converse(*endpoint, std::move(request), std::move(framing));
+  } else if (*endpoint == Endpoint::Upload) {
+    co_return co_await upload(std::move(request), std::move(framing));
   } else if (*endpoint == Endpoint::Query) {
     co_return co_await operate(*endpoint, std::move(request), std::move(framing));
   } else if (*endpoint == Endpoint::Events && !framing.head_only) {
@@ -199,6 +203,7 @@ Response Session::tell(Endpoint endpoint, const Request& request) const {
     case Endpoint::Chat:
     case Endpoint::Relay:
     case Endpoint::Query:
+    case Endpoint::Upload:
     case Endpoint::Keys:
     case Endpoint::RotateKey:
     case Endpoint::Admit:
@@ -224,14 +229,24 @@ asio::awaitable<bool> Session::respond(Response response, Framing framing) {
 }
 
 asio::awaitable<bool> Session::converse(Endpoint endpoint, Request request, Framing framing) {
+  const Duration first_silence = first_silence_for(request, *context_);
+  FileMemory memory(*context_);
+  usage_.enter(Phase::Waits);
+  auto files = co_await take_files(request, *context_, memory);
+  if (usage_.phase() == Phase::Gone) { co_return false; }
+  usage_.enter(Phase::Reads);
+  if (!files || files->empty()) { memory.release(); }
+  if (!files) { co_return co_await respond(files.error(), std::move(framing)); }
   Outbox outbox(stream_.get_executor(), context_->limits.unsent_bytes, [this] { close(); });
   ChatPlace place{.service = context_->service,
                   .out = outbox,
                   .limits = context_->limits,
                   .unknown_model = context_->unknown_model,
                   .id = framing.request_id,
-                  .now_s = unix_time_s()};
-  const Duration first_silence = first_silence_for(request, *context_);
+                  .now_s = unix_time_s(),
+                  .documents = context_->documents,
+                  .files = std::move(*files),
+                  .on_files_read = [&memory] { memory.release(); }};
   auto active = endpoint == Endpoint::Chat ? start_chat(std::move(request), std::move(place))
                                            : start_relay(std::move(request), std::move(place));
   if (!active) { co_return co_await respond(active.error(), std::move(framing)); }
@@ -243,8 +258,27 @@ asio::awaitable<bool> Session::converse(Endpoint endpoint, Request request, Fram
     go_on = co_await deliver_whole(outbox, *active->reply, std::move(framing));
   }
   end_exchange();
-  if (!active->reply->ended()) { context_->service.abandon(active->request); }
+  if (!active->run && !active->reply->ended()) { context_->service.abandon(active->request); }
   co_return go_on;
+}
+
+asio::awaitable<bool> Session::upload(Request request, Framing framing) {
+  FileMemory memory(*context_);
+  if (auto busy = memory.take(request)) {
+    std::string().swap(request.body);
+    co_return co_await respond(std::move(*busy), std::move(framing));
+  }
+  Outbox outbox(stream_.get_executor(), context_->limits.unsent_bytes, [] {});
+  auto pending = start_upload(std::move(request), context_->documents, outbox);
+  begin_exchange(outbox);
+  while (!outbox.whole() && !outbox.broken()) {
+    co_await outbox.wait(Clock::now() + context_->limits.operation);
+  }
+  end_exchange();
+  pending.reset();
+  memory.release();
+  if (outbox.broken()) { co_return false; }
+  co_return co_await respond(std::move(*outbox.whole()), std::move(framing));
 }
 
 asio::awaitable<bool> Session::tell_events(Framing framing) {

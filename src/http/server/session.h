@@ -63,6 +63,7 @@ class Session : public std::enable_shared_from_this<Session> {
   [[nodiscard]] asio::awaitable<bool> answer(Request request);
   [[nodiscard]] asio::awaitable<bool> respond(Response response, Framing framing);
   [[nodiscard]] asio::awaitable<bool> converse(Endpoint endpoint, Request request, Framing framing);
+  [[nodiscard]] asio::awaitable<bool> upload(Request request, Framing framing);
   [[nodiscard]] asio::awaitable<bool> tell_events(Framing framing);
   [[nodiscard]] asio::awaitable<bool> operate(Endpoint endpoint, Request request, Framing framing);
   [[nodiscard]] asio::awaitable<bool> deliver(Outbox& outbox, Reply& reply, Framing framing,

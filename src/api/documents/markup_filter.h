@@ -1,0 +1,46 @@
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+
+namespace murmur::openai {
+
+/// Disarms the images, links and raw HTML in a stream of Markdown (CommonMark with GitHub's
+/// tables). A document can make a model write them, and a client that shows an image sends its URL
+/// away.
+///
+/// A space takes the effect from each: `! [a] (url)`, `[a] : url`, `< img>`. Code spans and fenced
+/// code pass unchanged. So that every renderer sees code in the same places, a fence loses its
+/// indentation, and backticks that their line does not close are escaped. The output does not
+/// depend on how the text is cut into pieces.
+class MarkupFilter {
+ public:
+  /// Returns the text that can go out now. Holds back a few kB at most.
+  [[nodiscard]] std::string add(std::string_view piece);
+  /// Returns the rest, and closes a fence that is still open.
+  [[nodiscard]] std::string finish();
+
+ private:
+  std::string release(bool is_end);
+  // These write the start of `line`, and return how many bytes they used: 0 if they need more of
+  // it. `is_whole`: no more of it can be seen.
+  std::size_t pass_fence(std::string_view line, bool is_whole);
+  std::size_t pass_span(std::string_view line, bool is_whole);
+  void pass_text(char byte);
+
+  std::string held_;
+  std::string out_;
+  std::string fence_;  // the marks that opened it; empty: outside
+  bool at_line_start_ = true;
+  char previous_ = '\n';
+  bool is_escaped_ = false;       // a backslash escapes the next character
+  bool is_after_escape_ = false;  // one escaped the previous character
+  bool line_has_words_ = false;   // so no definition of a link can begin in it
+  bool may_define_ = false;       // the open bracket may begin such a definition
+};
+
+/// Returns a text as one line in which no Markdown or HTML takes effect.
+[[nodiscard]] std::string escaped_markup(std::string_view text);
+
+}  // namespace murmur::openai
