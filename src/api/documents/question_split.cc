@@ -67,11 +67,15 @@ Sign sign_by_place(std::string_view piece, std::string_view gap) {
   return std::ranges::count(gap, '\n') > 1 ? Sign::SetApart : Sign::Short;
 }
 
-/// Returns whether two lines look like rows of a table or a log, or like wrapped prose.
-bool are_alike(std::string_view a, std::string_view b) {
-  const auto commas = std::ranges::count(a, ',');
-  return (commas > 1 && commas == std::ranges::count(b, ',')) ||
-         (3 * a.size() > 2 * b.size() && 3 * b.size() > 2 * a.size());
+/// Returns whether a line and its neighbour look like rows of a table or a log, or like wrapped
+/// prose.
+bool are_alike(std::string_view line, std::string_view other) {
+  constexpr std::size_t kStartBytes = 6;
+  if (line.substr(0, kStartBytes) == other.substr(0, kStartBytes)) { return true; }
+  if (ends_in(line, kFullStops)) { return false; }
+  const auto commas = std::ranges::count(line, ',');
+  return (commas > 1 && commas == std::ranges::count(other, ',')) ||
+         (3 * line.size() > 2 * other.size() && 3 * other.size() > 2 * line.size());
 }
 
 std::string_view first_line(std::string_view text) {
@@ -105,8 +109,7 @@ Candidate head_of(std::string_view message) {
   const std::string_view after = message.substr(line.size());
   const std::string_view rest = trimmed(after);
   const Sign sign = sign_by_place(line, after.substr(0, after.size() - rest.size()));
-  const bool is_row =
-      sign == Sign::Short && !ends_in(line, kFullStops) && are_alike(line, first_line(rest));
+  const bool is_row = sign == Sign::Short && are_alike(line, first_line(rest));
   return {line, is_row ? Sign::None : sign};
 }
 
@@ -156,8 +159,7 @@ Candidate tail_of(std::string_view message) {
   }
   if (has_label(line) && !has_label(previous)) { return {line, Sign::Introduces}; }
   const Sign sign = sign_by_place(line, before.substr(rest.size()));
-  const bool is_row =
-      sign == Sign::Short && !ends_in(line, kFullStops) && are_alike(line, previous);
+  const bool is_row = sign == Sign::Short && are_alike(line, previous);
   return {line, is_row ? Sign::None : sign};
 }
 
