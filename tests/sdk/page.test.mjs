@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
-import { fileURLToPath } from 'node:url';
 import axe from 'axe-core';
 import { open, put, skip } from './browser.mjs';
 import { Hub } from './hub.mjs';
@@ -20,6 +19,7 @@ import {
   startNode,
   tinyModel,
 } from './murmur.mjs';
+import { pageModule, web } from './page_source.mjs';
 
 const plain = { aggregates: false };
 const rivers = 'Water is faster on the outside of a bend, and **erodes** it.';
@@ -35,17 +35,12 @@ const household = (t, answer = { answer: rivers }) => {
 };
 
 test('its types are right, and no text is missing in a language', { skip }, async () => {
-  const web = fileURLToPath(new URL('../../web', import.meta.url));
   const { code, stdout } = await runProgram([join(web, 'node_modules/.bin/tsc'), '-p', web]);
   assert.deepEqual([code, stdout], [0, '']);
 });
 
 test('who wrote an answer is said truly', { skip }, async () => {
-  const web = fileURLToPath(new URL('../../web', import.meta.url));
-  const { transform } = await import(join(web, 'node_modules/esbuild/lib/main.js'));
-  const source = readFileSync(join(web, 'src/answer.ts'), 'utf8');
-  const { code } = await transform(source, { loader: 'ts' });
-  const { writers } = await import(`data:text/javascript,${encodeURIComponent(code)}`);
+  const { writers } = await pageModule('answer.ts');
   const by = (node, text, agrees) => ({ node, text, agrees });
   const wrote = (text, ...proposals) => writers({ text, proposals });
   const begun = by('attic', 'One, two', false);

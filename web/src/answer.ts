@@ -1,4 +1,5 @@
 // One answer: how it grows from the pieces that a node streams. Pure: no page, no network.
+import { advanced, type News, type Progress as Reading, type Report } from './documents/reading.ts';
 
 /** A text that one device wrote for an answer. */
 export interface Proposal {
@@ -31,6 +32,10 @@ export interface Answer {
   messagesNotRead?: number;
   /** Whether it ended before the model had finished. */
   isCutOff?: boolean;
+  /** How far the devices are with the documents, until the report comes. */
+  reading?: Reading;
+  /** The sources, and who read how much; only if documents were read. */
+  report?: Report;
 }
 
 export const nothingYet: Answer = { text: '', thoughts: '', proposals: [] };
@@ -68,6 +73,8 @@ interface Piece {
     reason?: string;
     layers?: { proposals: TracedProposal[] }[];
     omitted?: number;
+    reading_progress?: News;
+    reading?: Report;
   };
 }
 
@@ -127,6 +134,9 @@ export function grown(answer: Answer, json: string): Answer {
     const add = (before: Proposal) => ({ text: before.text + proposal.text });
     next = { ...next, proposals: changed(next.proposals, proposal, add) };
   }
+  const { reading_progress: news, reading: report } = piece.murmur ?? {};
+  if (news) next = { ...next, reading: advanced(next.reading, news) };
+  if (report) next = { ...next, reading: undefined, report };
   if (layers) next = { ...next, path, reason, omitted, proposals: traced(layers) };
   return next;
 }

@@ -1,6 +1,7 @@
 import { signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { AskView } from './ask/ask_view.tsx';
+import { DropZone } from './ask/drop_zone.tsx';
 import { isLost, ownName } from './devices/cluster.ts';
 import { JoinRequests } from './devices/join_requests.tsx';
 import { DevicesView } from './devices/devices_view.tsx';
@@ -94,6 +95,7 @@ export function App() {
       )}
       {isLocal && <JoinRequests />}
       {keyWanted.value ? <KeyForm /> : <View />}
+      <DropZone />
     </>
   );
 }

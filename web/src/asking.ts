@@ -1,12 +1,39 @@
 // Asks the node for an answer and shows it in its chat while it comes.
-import { signal } from '@preact/signals';
+import { computed, effect, signal } from '@preact/signals';
 import { grown, nothingYet } from './answer.ts';
-import { begin, change, current, remove, type Turn } from './chats.ts';
-import { ask, type ChatMessage, NodeError, type PlanOptions } from './node.ts';
+import { type Asked, begin, change, current, remove, sweepFiles, type Turn } from './chats.ts';
+import { attachments } from './documents/attachments.ts';
+import { type ChatFile, filesOf, substitute } from './documents/files.ts';
+import { keep } from './documents/kept.ts';
+import { type Accepted, idAtNode, isForgotten, restore } from './documents/uploads.ts';
+import { ask, type ChatMessage, type ContentPart, NodeError, type PlanOptions, type Question } from './node.ts';
 import { seen, wasHiddenSince } from './visible.ts';
 
+/** Whether the chat that is shown has a document, or its next question has. */
+export const hasDocuments = computed(
+  () =>
+    attachments.value.some((it) => !it.refusal) ||
+    current.value.turns.some((it) => it.files?.length || it.answer.report || it.answer.reading),
+);
+export const readingPlans = ['lookup', 'read-all', 'minions', 'minion'];
+
 /** The name of the chosen plan. Empty: the node's own default. */
-export const plan = signal('');
+export const chosenPlan = signal('');
+/** The plan for the next question. One that reads documents holds only where there are some. */
+export const plan = computed(() =>
+  readingPlans.includes(chosenPlan.value) && !hasDocuments.value ? '' : chosenPlan.value,
+);
+
+/** The user's choice of "this device only" since the last question. */
+export const choseToStay = signal<boolean | undefined>(undefined);
+/** A chat that stayed on this device goes on so, also after the page is loaded again. */
+export const staysHere = computed(() => choseToStay.value ?? current.value.turns.at(-1)?.staysHere ?? false);
+const shownChat = computed(() => current.value.id);
+// The permission to leave this device holds only for the chat in which it was given.
+effect(() => {
+  if (shownChat.value && choseToStay.peek() === false) choseToStay.value = undefined;
+});
+
 export const layers = signal(1);
 export const fanOut = signal(3);
 export const strongestJoins = signal(false);
@@ -36,12 +63,51 @@ function note(chat: string, abort?: AbortController) {
 }
 
 function messages(turns: Turn[]): ChatMessage[] {
-  return turns.flatMap(({ question, pictures, answer }) => {
-    const images = pictures.map((url) => ({ type: 'image_url' as const, image_url: { url } }));
-    const content = images.length ? [{ type: 'text' as const, text: question }, ...images] : question;
-    const asked: ChatMessage = { role: 'user', content };
+  const distinct = filesOf(turns);
+  return turns.flatMap(({ question, pictures, files = [], answer }) => {
+    const documents = files
+      .filter((it) => distinct.includes(it))
+      .map((it): ContentPart => ({ type: 'file', file: { file_id: idAtNode(it), filename: it.name } }));
+    const images = pictures.map((url): ContentPart => ({ type: 'image_url', image_url: { url } }));
+    const parts: ContentPart[] = [...documents, { type: 'text', text: question }, ...images];
+    const asked: ChatMessage = { role: 'user', content: parts.length > 1 ? parts : question };
     return answer.text ? [asked, { role: 'assistant', content: answer.text }] : [asked];
   });
+}
+
+/** Returns the model and the options for the last of the turns. */
+function addressOf(turns: Turn[]): Omit<Question, 'messages'> {
+  const murmur = { trace: 'stream', sources: 'apart' } as const;
+  // A question with pictures is for this node's own model, which can see them.
+  if (turns.at(-1)?.staysHere || turns.some((it) => it.pictures.length > 0)) {
+    return filesOf(turns).length ? { model: 'local', murmur } : { model: 'local' };
+  }
+  return { model: plan.value ? `murmur:${plan.value}` : 'murmur', murmur: { ...murmur, ...planOptions() } };
+}
+
+/** The node has forgotten files of which the browser has no copy. */
+class FilesGone extends Error {
+  constructor(readonly files: ChatFile[]) {
+    super();
+  }
+}
+
+/** Yields the pieces of the answer to the last turn. Uploads the files again if the node lacks one. */
+async function* piecesFor(turns: Turn[], signal: AbortSignal, kept?: Promise<unknown>): AsyncGenerator<string> {
+  const to = addressOf(turns);
+  const attempt = () => ask({ ...to, messages: messages(turns) }, signal);
+  try {
+    return yield* attempt();
+  } catch (cause) {
+    if (!isForgotten(cause)) throw cause;
+  }
+  await kept;
+  const missing = await restore(filesOf(turns), signal);
+  try {
+    yield* attempt();
+  } catch (cause) {
+    throw isForgotten(cause) && missing.length ? new FilesGone(missing) : cause;
+  }
 }
 
 /** Deletes a chat, and stops its answer. */
@@ -51,46 +117,69 @@ export function drop(id: string) {
 }
 
 /**
- * Asks a question after the first `after` turns of the chat that is shown. If that would replace
- * more than the last turn, it begins a new chat, so that nothing is lost.
+ * Asks a question after `before` in the chat that is shown, and keeps the bytes of its new files. If
+ * that would replace more than the last turn, it begins a new chat, so that nothing is lost.
  */
-export function put(question: string, pictures: string[] = [], after?: number) {
-  const { turns } = current.value;
-  const before = turns.slice(0, after ?? turns.length);
-  if (before.length + 1 < turns.length) begin();
+async function putAfter(before: Turn[], { question, pictures, files, refused }: Asked, added: Accepted[]) {
+  const turn = { question, pictures, files, refused, staysHere: staysHere.value, answer: nothingYet };
+  if (before.length + 1 < current.value.turns.length) begin();
   else stop();
-  return answerIn(current.value.id, before, { question, pictures, answer: nothingYet });
+  choseToStay.value = undefined;
+  const chat = current.value.id;
+  const stored = change(chat, [...before, turn], true); // the question is not lost if the page is closed now
+  const kept = stored.then(() => Promise.all(added.map(({ file, bytes }) => keep(file.id, bytes))));
+  void kept.then(sweepFiles);
+  return answerIn(chat, before, turn, kept);
+}
+
+/** Asks a new question. `added` are the files that come with it. */
+export const put = (asked: Asked, added: Accepted[] = []) =>
+  putAfter(current.value.turns, { ...asked, files: added.map((it) => it.file) }, added);
+
+/** Asks a question in place of the turn at `index`. */
+export const putAgain = (asked: Asked, index: number) => putAfter(current.value.turns.slice(0, index), asked, []);
+
+/** Asks the turn at `index` again, with files in place of those that it was missing. */
+export function putWith(added: Accepted[], index: number) {
+  const { turns } = current.value;
+  const missing = turns[index]?.missing ?? [];
+  const given = added.map((it) => it.file);
+  const mended = turns.map((turn) => ({ ...turn, files: turn.files?.map((it) => substitute(it, missing, given)) }));
+  return mended[index] && putAfter(mended.slice(0, index), mended[index], added);
 }
 
 /** Milliseconds between two pictures of a growing answer: reading all of it takes a while. */
 const showEvery = 100;
 
-async function answerIn(chat: string, before: Turn[], asked: Turn): Promise<void> {
+/** Gets the answer to `asked`. `kept` resolves when the browser has the bytes of its files. */
+async function answerIn(chat: string, before: Turn[], asked: Turn, kept?: Promise<unknown>): Promise<void> {
   let turn = asked;
-  const show = (isKept: boolean) => change(chat, [...before, turn], isKept);
   const abort = new AbortController();
   note(chat, abort);
+  // False once the question was edited or asked again, and its new turn has replaced this one.
+  const isWanted = () => running.value.get(chat) === abort;
   const begun = performance.now();
-  let shownAt = begun;
-  void show(true); // the question is not lost if the page is closed now
-  const murmur = { trace: 'stream' as const, ...planOptions() };
-  // A question with pictures is for this node's own model, which can see them.
-  const hasPictures = [...before, turn].some((it) => it.pictures.length > 0);
-  const model = plan.value ? `murmur:${plan.value}` : 'murmur';
-  const to = hasPictures ? { model: 'local' } : { model, murmur };
+  // A timer, because the last piece of a burst may be the only news for a minute.
+  let timer: number | undefined;
+  const show = () => {
+    timer = undefined;
+    if (isWanted()) void change(chat, [...before, turn], false);
+  };
   try {
-    for await (const piece of ask({ ...to, messages: messages([...before, turn]) }, abort.signal)) {
+    for await (const piece of piecesFor([...before, turn], abort.signal, kept)) {
       turn = { ...turn, answer: grown(turn.answer, piece) };
-      if (performance.now() - shownAt < showEvery) continue;
-      shownAt = performance.now();
-      void show(false);
+      timer ??= setTimeout(show, showEvery);
     }
   } catch (cause) {
     const brokeOff = cause instanceof NodeError && cause.message === '';
     if (abort.signal.aborted) {
       turn = { ...turn, stopped: true };
+    } else if (cause instanceof FilesGone) {
+      turn = { ...turn, failure: '', missing: cause.files };
     } else if (brokeOff && wasHiddenSince(begun)) {
       await seen();
+      clearTimeout(timer);
+      void change(chat, [...before, asked], false);
       return answerIn(chat, before, asked);
     } else {
       const isKeyWanted = cause instanceof NodeError && cause.status === 401;
@@ -99,8 +188,7 @@ async function answerIn(chat: string, before: Turn[], asked: Turn): Promise<void
     }
   }
   turn = { ...turn, seconds: (performance.now() - begun) / 1000 };
-  // The question was edited or asked again, and its new turn has replaced this one.
-  if (running.value.get(chat) !== abort) return;
+  if (!isWanted()) return;
   note(chat);
-  await show(true);
+  await change(chat, [...before, turn], true);
 }

@@ -2,15 +2,28 @@
 import { computed, effect, signal } from '@preact/signals';
 import { createStore, del, entries, get, set } from 'idb-keyval';
 import type { Answer } from './answer.ts';
+import { type ChatFile, filesOf } from './documents/files.ts';
+import { sweep } from './documents/kept.ts';
 
-export interface Turn {
+/** A question with all that the user gave with it. */
+export interface Asked {
   question: string;
   pictures: string[]; // data: URLs
+  files?: ChatFile[];
+  /** The names of files that were attached, but that the node refused. */
+  refused?: string[];
+}
+
+export interface Turn extends Asked {
+  /** Whether the user chose that no other device gets it. */
+  staysHere?: boolean;
   answer: Answer;
   seconds?: number; // undefined while the answer is written
   /** "" is a connection that broke off; anything else the node's own words. */
   failure?: string;
   stopped?: boolean;
+  /** The files for lack of which it has no answer: the node and the browser have lost them. */
+  missing?: ChatFile[];
 }
 
 export interface Chat {
@@ -40,6 +53,15 @@ const shown = 'murmur.chat';
 const ended = (turn: Turn): Turn =>
   turn.seconds === undefined ? { ...turn, seconds: 0, stopped: true } : turn;
 
+/** Deletes the bytes of the files that no chat names any more. */
+export async function sweepFiles() {
+  const named = async () => {
+    const stored = (await entries<string, Chat>(store)).map(([, chat]) => chat);
+    return new Set([...stored, ...chats.value].flatMap((chat) => filesOf(chat.turns)).map((it) => it.id));
+  };
+  await sweep(named).catch(() => undefined);
+}
+
 export async function load() {
   const all = await entries<string, Chat>(store).catch(() => []);
   chats.value = all
@@ -47,6 +69,7 @@ export async function load() {
     .sort((a, b) => b.changed - a.changed);
   open(sessionStorage.getItem(shown) ?? '');
   effect(() => sessionStorage.setItem(shown, current.value.id));
+  await sweepFiles();
 }
 
 export function begin() {
@@ -64,6 +87,7 @@ export async function remove(id: string) {
   if (current.value.id === id) begin();
   await del(id, store).catch(() => undefined);
   news.postMessage(id);
+  await sweepFiles();
 }
 
 /** Tells the other tabs which chat has changed or was removed. */

@@ -6,6 +6,7 @@ import { follow } from './devices/cluster.ts';
 import { language } from './language.ts';
 import { takeKeyFromAddress } from './node.ts';
 import './style.css';
+import './documents/style.css';
 
 effect(() => {
   document.documentElement.lang = language.value;

@@ -75,6 +75,25 @@ const marked = new Marked({
   ],
 });
 
+const never = () => undefined;
+/** Leaves links, pictures and HTML as the text that they are. */
+const markedInert = new Marked({
+  gfm: true,
+  breaks: true,
+  tokenizer: {
+    del: (text) => (text.startsWith('~~') ? false : undefined),
+    html: never,
+    tag: never,
+    def: never,
+    link: never,
+    autolink: never,
+    url: never,
+  },
+  renderer: { checkbox: ({ checked }) => (checked ? '[x] ' : '[ ] ') },
+  extensions: [bold],
+});
+const inertTags = 'blockquote br code del em h1 h2 h3 h4 h5 h6 hr li ol p pre strong table tbody td th thead tr ul';
+
 const purifier = DOMPurify(window);
 
 function showTarget(link: HTMLAnchorElement) {
@@ -82,6 +101,28 @@ function showTarget(link: HTMLAnchorElement) {
   link.rel = 'noopener noreferrer';
   const host = link.protocol.startsWith('http') ? link.host : link.href;
   if (!link.textContent?.includes(host)) link.after(` (${host})`);
+}
+
+function highlight(page: DocumentFragment) {
+  for (const code of page.querySelectorAll<HTMLElement>('pre code')) {
+    const name = /language-([\w+#-]+)/.exec(code.className)?.[1];
+    if (name && hljs.getLanguage(name)) hljs.highlightElement(code);
+  }
+}
+
+/**
+ * Returns an answer about documents as nodes: lists, tables, emphasis and code, but no link, picture
+ * or HTML. A stranger may have written the document, and the model may have obeyed it.
+ */
+export function renderedInert(text: string): DocumentFragment {
+  const page = purifier.sanitize(markedInert.parse(text, { async: false }), {
+    RETURN_DOM_FRAGMENT: true,
+    ALLOWED_TAGS: inertTags.split(' '),
+    ALLOWED_ATTR: ['align', 'class', 'start'],
+  });
+  if (!page) return new DocumentFragment();
+  highlight(page);
+  return page;
 }
 
 /** Returns the text as a document's nodes. */
@@ -95,10 +136,7 @@ export function rendered(text: string): DocumentFragment {
     ALLOWED_URI_REGEXP: /^(?:https?|mailto):/i,
   });
   if (!page) return new DocumentFragment();
-  for (const code of page.querySelectorAll<HTMLElement>('pre code')) {
-    const name = /language-([\w+#-]+)/.exec(code.className)?.[1];
-    if (name && hljs.getLanguage(name)) hljs.highlightElement(code);
-  }
+  highlight(page);
   for (const link of page.querySelectorAll<HTMLAnchorElement>('a[href]')) showTarget(link);
   return page;
 }

@@ -7,6 +7,7 @@ export class NodeError extends Error {
   constructor(
     message: string,
     readonly status = 0,
+    readonly code = '',
   ) {
     super(message);
   }
@@ -29,6 +30,13 @@ export function takeKeyFromAddress() {
   history.replaceState(null, '', location.pathname);
 }
 
+/** Returns the error that a response's body describes. Asks for a key if the node wants one. */
+function refusal(status: number, statusText: string, body: unknown): NodeError {
+  if (status === 401) keyWanted.value = localStorage.getItem(keptKey) ? 'wrong' : 'none';
+  const error = (body as { error?: { message?: string; code?: string } } | null | undefined)?.error;
+  return new NodeError(error?.message ?? statusText, status, error?.code);
+}
+
 async function request(path: string, options: RequestInit = {}): Promise<Response> {
   const key = localStorage.getItem(keptKey);
   const headers = new Headers(options.headers);
@@ -38,11 +46,7 @@ async function request(path: string, options: RequestInit = {}): Promise<Respons
     throw new NodeError('');
   });
   if (response.ok) return response;
-  if (response.status === 401) keyWanted.value = key ? 'wrong' : 'none';
-  const body = (await response.json().catch(() => undefined)) as
-    | { error?: { message?: string } }
-    | undefined;
-  throw new NodeError(body?.error?.message ?? response.statusText, response.status);
+  throw refusal(response.status, response.statusText, await response.json().catch(() => undefined));
 }
 
 export interface ServerEvent {
@@ -65,9 +69,14 @@ async function* eventsOf(response: Response): AsyncGenerator<ServerEvent> {
   }
 }
 
+export type ContentPart =
+  | { type: 'text'; text: string }
+  | { type: 'image_url'; image_url: { url: string } }
+  | { type: 'file'; file: { file_id: string; filename: string } };
+
 export interface ChatMessage {
   role: 'user' | 'assistant';
-  content: string | ({ type: 'text'; text: string } | { type: 'image_url'; image_url: { url: string } })[];
+  content: string | ContentPart[];
 }
 
 export interface PlanOptions {
@@ -80,7 +89,7 @@ export interface PlanOptions {
 export interface Question {
   model: string;
   messages: ChatMessage[];
-  murmur?: PlanOptions & { trace: 'stream' };
+  murmur?: PlanOptions & { trace: 'stream'; sources: 'apart' };
 }
 
 /** Asks the node and yields the JSON of each piece of the answer. */
@@ -96,6 +105,40 @@ export async function* ask(question: Question, signal: AbortSignal): AsyncGenera
     yield data;
   }
   throw new NodeError('', 200); // it broke off
+}
+
+export interface Uploaded {
+  id: string;
+  pages: number | null;
+  notes: string[];
+}
+
+export interface UploadOptions {
+  signal?: AbortSignal;
+  /** Gets the share that is sent, from 0 to 1. */
+  onProgress?: (sent: number) => void;
+}
+
+/** Gives the node a file to read. Uses XMLHttpRequest, because fetch tells no progress of an upload. */
+export function upload(name: string, bytes: Blob, { signal, onProgress }: UploadOptions = {}) {
+  return new Promise<Uploaded>((resolve, reject) => {
+    if (signal?.aborted) return reject(signal.reason);
+    const call = new XMLHttpRequest();
+    call.open('POST', `/murmur/documents?name=${encodeURIComponent(name)}`);
+    call.responseType = 'json';
+    // Browsers guess types badly: TypeScript is a video to them. The node goes by name and content.
+    call.setRequestHeader('Content-Type', 'application/octet-stream');
+    const key = localStorage.getItem(keptKey);
+    if (key) call.setRequestHeader('Authorization', `Bearer ${key}`);
+    call.upload.onprogress = ({ loaded, total }) => onProgress?.(total ? loaded / total : 1);
+    call.onload = () => {
+      if (call.status === 200 && call.response) resolve(call.response as Uploaded);
+      else reject(refusal(call.status, call.statusText, call.response));
+    };
+    call.onerror = call.onabort = () => reject(new NodeError(''));
+    signal?.addEventListener('abort', () => call.abort());
+    call.send(bytes);
+  });
 }
 
 /** Yields what happens in the cluster, from its state now on. */

@@ -39,11 +39,11 @@ function Welcome() {
     <section class="welcome">
       <h2>{w.welcome}</h2>
       <p>{here > 1 ? w.together(here) : w.aloneHere(ownName.value)}</p>
-      {isDemo.value && <p>{w.demo}</p>}
+      <p>{isDemo.value ? w.demo : w.documentsHint}</p>
       <ul>
         {(isDemo.value ? w.demoExamples : w.examples).map((example) => (
           <li key={example}>
-            <button onClick={() => void put(example)}>{example}</button>
+            <button onClick={() => void put({ question: example, pictures: [] })}>{example}</button>
           </li>
         ))}
       </ul>
@@ -56,7 +56,8 @@ export function AskView() {
   const end = useRef<HTMLDivElement>(null);
   // A new question is shown at once; an answer that grows does not move what somebody reads.
   const notRead = turns.at(-1)?.answer.messagesNotRead; // its note comes before the answer
-  useEffect(() => end.current?.scrollIntoView({ block: 'end' }), [id, turns.length, notRead]);
+  const isRead = turns.at(-1)?.answer.reading !== undefined; // the map, and then the sources
+  useEffect(() => end.current?.scrollIntoView({ block: 'end' }), [id, turns.length, notRead, isRead]);
   return (
     <div class="ask">
       <Chats />
@@ -64,7 +65,7 @@ export function AskView() {
         <div class="turns" tabIndex={0}>
           {turns.length === 0 && <Welcome />}
           {turns.map((turn, index) => (
-            <TurnView key={`${id} ${index}`} turn={turn} index={index} />
+            <TurnView key={`${id} ${index}`} turn={turn} index={index} earlier={turns.slice(0, index)} />
           ))}
           <div ref={end} />
         </div>

@@ -1,142 +1,92 @@
 // Where a question is written, with the settings for its answer.
-import { signal } from '@preact/signals';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import {
-  fanOut,
-  isBusy,
-  layers,
-  plan,
-  put,
-  samples,
-  stop,
-  strongestJoins,
-  takesSamples,
-} from '../asking.ts';
+import { hasDocuments, isBusy, put, stop } from '../asking.ts';
 import { current } from '../chats.ts';
 import { devices } from '../devices/cluster.ts';
+import { attachments, isUploading, takeAttachments } from '../documents/attachments.ts';
+import { Attachments } from '../documents/chips.tsx';
+import { FileButton } from '../documents/file_button.tsx';
+import { isLong } from '../documents/files.ts';
 import { words } from '../language.ts';
-import { planNames, seesPictures } from '../node.ts';
+import { seesPictures } from '../node.ts';
+import { Dial } from './dial.tsx';
+import { addFiles, addPasted, addPictures, canSee, draft, pictures, trouble } from './draft.ts';
+import { pastesFiles } from './drop_zone.tsx';
 import { isSend } from './keys.ts';
-import { readPicture } from './pictures.ts';
 
-/** The plans that are always in view; the empty name is the node's default. */
-const usualPlans = ['fast', '', 'best'];
-
-function Dial() {
-  const w = words.value;
-  const names: Record<string, string> = {
-    fast: w.fast,
-    '': w.balanced,
-    best: w.best,
-    moa: w.paper,
-    'self-moa': w.selfMoa,
-    'self-moa-seq': w.selfMoaSeq,
-  };
-  // A plan for which the page has no words is offered under its own name.
-  const [offered, setOffered] = useState<string[]>([]);
-  useEffect(() => void planNames().then(setOffered), []);
-  const others = offered.filter((name) => !(name in names) && name !== 'auto');
-  const nameOf = (name: string) => names[name] ?? name;
-  const isPaper = plan.value === 'moa';
-  const choice = (name: string) => (
-    <label key={name}>
-      <input
-        type="radio"
-        name="effort"
-        checked={plan.value === name}
-        onChange={() => (plan.value = name)}
-      />
-      <span>{nameOf(name)}</span>
-    </label>
-  );
-  const number = (label: string, value: typeof layers, max: number, applies: boolean) => (
-    <label>
-      {label}{' '}
-      <input
-        type="number"
-        min={1}
-        max={max}
-        value={value.value}
-        disabled={!applies}
-        onChange={({ currentTarget: it }) => {
-          if (it.checkValidity()) value.value = it.valueAsNumber;
-          else it.value = String(value.value);
-        }}
-      />
-    </label>
-  );
-  return (
-    <div class="dial">
-      <fieldset>
-        <legend>{w.effort}</legend>
-        {usualPlans.map(choice)}
-      </fieldset>
-      <details>
-        <summary>{usualPlans.includes(plan.value) ? w.more : nameOf(plan.value)}</summary>
-        <div>
-          {choice('moa')}
-          {number(w.layers, layers, 8, isPaper)}
-          {number(w.fanOut, fanOut, 64, isPaper)}
-          <label>
-            <input
-              type="checkbox"
-              checked={strongestJoins.value}
-              disabled={!isPaper}
-              onChange={({ currentTarget: it }) => (strongestJoins.value = it.checked)}
-            />
-            <span>{w.strongestJoins}</span>
-          </label>
-        </div>
-        <div>
-          {choice('self-moa')}
-          {choice('self-moa-seq')}
-          {number(w.samples, samples, 64, takesSamples())}
-        </div>
-        <div>{others.map(choice)}</div>
-      </details>
-    </div>
-  );
+function sendDraft() {
+  const question = draft.value.trim();
+  if (!question || isBusy()) return;
+  const { accepted, refused } = takeAttachments();
+  void put({ question, pictures: pictures.value, refused }, accepted);
+  draft.value = '';
+  pictures.value = [];
+  trouble.value = '';
 }
 
-/** What is not sent yet. It stays while another view is shown. */
-const draft = signal('');
-const attached = signal<string[]>([]);
+/**
+ * Returns a function that sends the draft, and whether that waits for uploads. If one of these is
+ * refused or removed, or another chat is shown, the draft stays for the user to decide.
+ */
+function useSending(): [(event: Event) => void, boolean] {
+  const [awaited, setAwaited] = useState<AbortController[]>();
+  const isReady = !isUploading.value;
+  useEffect(() => setAwaited(undefined), [current.value.id]);
+  useEffect(() => {
+    if (!awaited || !isReady) return;
+    setAwaited(undefined);
+    const refused = attachments.value.filter((it) => it.refusal).map((it) => it.abort);
+    if (!awaited.some((it) => it.signal.aborted || refused.includes(it))) sendDraft();
+  }, [awaited, isReady]);
+  const send = (event: Event) => {
+    event.preventDefault();
+    if (!isUploading.value) sendDraft();
+    else if (draft.value.trim()) setAwaited(attachments.value.filter((it) => !it.refusal).map((it) => it.abort));
+  };
+  return [send, awaited !== undefined];
+}
+
+function paste(event: ClipboardEvent) {
+  const text = event.clipboardData?.getData('text/plain') ?? '';
+  if (pastesFiles(event.clipboardData) || !isLong(text)) return;
+  event.preventDefault();
+  addPasted(text);
+}
+
+function Paperclip() {
+  return (
+    <svg viewBox="0 0 24 24" width="22" height="22" aria-hidden="true">
+      <path d="M17 7v9a5 5 0 0 1-10 0V6a3.3 3.3 0 0 1 6.6 0v10a1.6 1.6 0 0 1-3.2 0V8" />
+    </svg>
+  );
+}
 
 export function Composer() {
   const w = words.value;
   const text = draft.value;
-  const pictures = attached.value;
-  const [trouble, setTrouble] = useState('');
-  const [canSee, setCanSee] = useState(false);
+  const [send, isWaiting] = useSending();
   const area = useRef<HTMLTextAreaElement>(null);
   const model = devices.value.find((it) => it.isOwn)?.model;
-  useEffect(() => void seesPictures().then(setCanSee), [model]);
-  useEffect(() => area.current?.focus(), [current.value.id]);
+  useEffect(() => void seesPictures().then((sees) => (canSee.value = sees)), [model]);
+  useEffect(() => area.current?.focus(), [current.value.id, attachments.value.length]);
 
-  const send = (event?: Event) => {
-    event?.preventDefault();
-    if (!text.trim() || isBusy()) return;
-    void put(text.trim(), pictures);
-    draft.value = '';
-    attached.value = [];
-  };
-  const add = async ({ currentTarget: input }: { currentTarget: HTMLInputElement }) => {
-    const read = await Promise.all([...(input.files ?? [])].map(readPicture));
-    const good = read.filter((url) => url !== undefined);
-    setTrouble(good.length < read.length ? w.tooBig : '');
-    attached.value = [...attached.value, ...good];
+  const add = ({ currentTarget: input }: { currentTarget: HTMLInputElement }) => {
+    trouble.value = '';
+    void addPictures([...(input.files ?? [])]);
     input.value = '';
   };
   return (
     <form class="composer" onSubmit={send}>
-      {trouble && <p role="alert">{trouble}</p>}
-      {pictures.map((url) => (
+      {trouble.value && <p role="alert">{trouble.value}</p>}
+      <Attachments onText={(pasted) => (draft.value = text ? `${text}\n\n${pasted}` : pasted)} />
+      {isWaiting && <p role="status">{w.sendsLater}</p>}
+      {pictures.value.map((url) => (
         <button
           key={url}
           type="button"
           class="attached"
           title={w.remove}
-          onClick={() => (attached.value = pictures.filter((it) => it !== url))}
+          onClick={() => (pictures.value = pictures.value.filter((it) => it !== url))}
         >
           <img src={url} alt={w.picture} />
         </button>
@@ -145,13 +95,21 @@ export function Composer() {
         <textarea
           ref={area}
           aria-label={w.placeholder}
-          placeholder={w.placeholder}
+          placeholder={hasDocuments.value ? w.askAboutDocuments : w.placeholder}
           rows={1}
           value={text}
           onInput={(event) => (draft.value = event.currentTarget.value)}
           onKeyDown={(event) => isSend(event) && send(event)}
+          onPaste={paste}
         />
-        {canSee && (
+        <FileButton
+          class="quiet clip"
+          label={w.attachFiles}
+          onFiles={(files) => addFiles(files.map((file) => ({ name: file.name, file })))}
+        >
+          <Paperclip />
+        </FileButton>
+        {canSee.value && (
           <label class="attach" title={w.attach}>
             <span aria-hidden="true">＋</span>
             <input type="file" accept="image/*" multiple aria-label={w.attach} onChange={add} />

@@ -1,16 +1,30 @@
 // One question and its answer: who works on it now, what they propose, and who wrote it.
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { type Answer, draftNumber, type Proposal, writers } from '../answer.ts';
-import { put, stop } from '../asking.ts';
-import type { Turn } from '../chats.ts';
+import { putAgain, stop } from '../asking.ts';
+import { current, type Turn } from '../chats.ts';
 import { ownName } from '../devices/cluster.ts';
+import { Files } from '../documents/chips.tsx';
+import { filesOf, isLong } from '../documents/files.ts';
+import { Missing } from '../documents/missing.tsx';
+import { ProgressView } from '../documents/progress_view.tsx';
+import { RerankerHint } from '../documents/reranker_hint.tsx';
+import { Sources } from '../documents/sources.tsx';
+import { withSources } from '../documents/texts.ts';
 import { listed, words } from '../language.ts';
 import { isSend } from './keys.ts';
-import { rendered } from '../markdown.ts';
+import { rendered, renderedInert } from '../markdown.ts';
 
-function Document({ text }: { text: string }) {
+/** Returns whether the answer of the last turn may repeat the text of a document. */
+function isAboutDocuments(turns: Turn[]): boolean {
+  if (turns.some(({ files, answer }) => files?.length || answer.report || answer.reading)) return true;
+  // Only the end of an answer tells for sure whether the node has read a long message as a document.
+  return turns.at(-1)?.answer.path === undefined && turns.some((it) => isLong(it.question));
+}
+
+function Document({ text, isInert }: { text: string; isInert: boolean }) {
   const place = useRef<HTMLDivElement>(null);
-  useEffect(() => place.current?.replaceChildren(rendered(text)), [text]);
+  useEffect(() => place.current?.replaceChildren((isInert ? renderedInert : rendered)(text)), [text, isInert]);
   return <div class="document" ref={place} />;
 }
 
@@ -25,6 +39,8 @@ function doing(answer: Answer): string {
   const w = words.value;
   const pending = answer.proposals.filter((it) => it.state === 'pending');
   if (answer.text) return w.writes(answer.joins ?? pending[0]?.node ?? ownName.value);
+  const readers = answer.reading?.readers.filter((it) => it.now.length).map((it) => it.node) ?? [];
+  if (readers.length) return w.areReading(listed(readers), readers.length === 1);
   if (answer.joins && answer.proposals.length) return w.joins(answer.joins);
   if (answer.joins && answer.delay === 'busy') return w.hasOtherWork(answer.joins);
   if (answer.joins && typeof answer.delay === 'number') {
@@ -40,6 +56,7 @@ function doing(answer: Answer): string {
 function credit(answer: Answer): string {
   const w = words.value;
   const { wrote: names, agree } = writers(answer);
+  if (answer.report) return answer.report.found && answer.joins ? w.wrote(answer.joins) : w.finished;
   if (answer.path === 'synthesis') {
     const read = answer.proposals.filter(({ state }) => state === 'done' || state === 'cut');
     return w.joined(answer.joins ?? ownName.value, read.length);
@@ -101,15 +118,21 @@ function Proposals({ answer }: { answer: Answer }) {
 function Question({ turn, index }: { turn: Turn; index: number }) {
   const w = words.value;
   const [draft, setDraft] = useState<string>();
+  const [files, setFiles] = useState(turn.files ?? []);
+  const edit = () => {
+    setDraft(turn.question);
+    setFiles(turn.files ?? []);
+  };
   const save = (event: Event) => {
     event.preventDefault();
     if (!draft?.trim()) return;
     setDraft(undefined);
-    void put(draft.trim(), turn.pictures, index);
+    void putAgain({ ...turn, question: draft.trim(), files }, index);
   };
   if (draft !== undefined) {
     return (
       <form class="question editing" onSubmit={save}>
+        <Files files={files} onRemove={(file) => setFiles(files.filter((it) => it !== file))} />
         <textarea
           aria-label={w.edit}
           value={draft}
@@ -127,11 +150,18 @@ function Question({ turn, index }: { turn: Turn; index: number }) {
   }
   return (
     <div class="question">
+      <Files files={turn.files ?? []} />
       {turn.pictures.map((url) => (
         <img key={url} src={url} alt={w.picture} />
       ))}
-      <p>{turn.question}</p>
-      <button class="quiet" onClick={() => setDraft(turn.question)}>
+      {isLong(turn.question) ? (
+        <p class="long" tabIndex={0}>
+          {turn.question}
+        </p>
+      ) : (
+        <p>{turn.question}</p>
+      )}
+      <button class="quiet" onClick={edit}>
         {w.edit}
       </button>
     </div>
@@ -167,10 +197,11 @@ function End({ turn, index }: { turn: Turn; index: number }) {
   const w = words.value;
   const { answer, seconds = 0 } = turn;
   const again = (
-    <button class="quiet" onClick={() => void put(turn.question, turn.pictures, index)}>
+    <button class="quiet" onClick={() => void putAgain(turn, index)}>
       {w.retry}
     </button>
   );
+  if (turn.missing) return <Missing files={turn.missing} index={index} />;
   if (turn.failure !== undefined) {
     const why = turn.failure || (answer.text ? w.brokeOff : w.unreachable);
     return (
@@ -179,7 +210,9 @@ function End({ turn, index }: { turn: Turn; index: number }) {
       </div>
     );
   }
-  const summary = turn.stopped ? w.stopped : credit(answer);
+  const { reading, report } = answer;
+  const stopped = reading ? w.stoppedReading(reading.partsRead, reading.parts) : w.stopped;
+  const summary = turn.stopped ? stopped : credit(answer);
   return (
     <footer class="end">
       {answer.proposals.length > 0 ? (
@@ -195,19 +228,25 @@ function End({ turn, index }: { turn: Turn; index: number }) {
           {summary}, {secondsOf(seconds)}
         </span>
       )}
-      {answer.text && <Copy text={answer.text} />}
+      {answer.text && <Copy text={report ? withSources(answer.text, report) : answer.text} />}
       {again}
     </footer>
   );
 }
 
-export function TurnView({ turn, index }: { turn: Turn; index: number }) {
+export function TurnView({ turn, index, earlier }: { turn: Turn; index: number; earlier: Turn[] }) {
   const w = words.value;
   const { answer } = turn;
   const isOver = turn.seconds !== undefined;
+  const isLast = index === current.value.turns.length - 1;
   return (
     <article class="turn">
       <Question turn={turn} index={index} />
+      {turn.refused?.length ? (
+        <p class="left-out" role="note">
+          {w.askedWithout(listed(turn.refused))}
+        </p>
+      ) : null}
       {answer.messagesNotRead !== undefined && (
         <p class="left-out" role="note">
           {w.notRead(Math.ceil(answer.messagesNotRead / 2))}
@@ -219,12 +258,13 @@ export function TurnView({ turn, index }: { turn: Turn; index: number }) {
           <p>{answer.thoughts}</p>
         </details>
       )}
-      {answer.text && <Document text={answer.text} />}
+      {answer.text && <Document text={answer.text} isInert={isAboutDocuments([...earlier, turn])} />}
       {answer.isCutOff && (
         <p class="left-out" role="note">
           {w.cutOff}
         </p>
       )}
+      {answer.report && <Sources report={answer.report} files={filesOf([...earlier, turn])} />}
       {isOver ? (
         <End turn={turn} index={index} />
       ) : (
@@ -237,9 +277,11 @@ export function TurnView({ turn, index }: { turn: Turn; index: number }) {
           <button class="quiet" onClick={stop}>
             {w.stop}
           </button>
+          {answer.reading && <ProgressView progress={answer.reading} />}
           {!answer.text && <Proposals answer={answer} />}
         </div>
       )}
+      {isLast && answer.report && <RerankerHint report={answer.report} />}
     </article>
   );
 }

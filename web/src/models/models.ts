@@ -13,6 +13,8 @@ export interface Model {
 export interface Models {
   memory_bytes: number;
   models: Model[];
+  /** The node uses one by itself as soon as it is here. */
+  rerankers?: Model[];
   pull: { model: string; running: boolean; done: number; whole: number; error: string } | null;
 }
 

@@ -26,11 +26,11 @@ function Action({ text, run, main }: { text: string; run: () => Promise<unknown>
   );
 }
 
-function Row({ model }: { model: Model }) {
+function Row({ model, isReranker }: { model: Model; isReranker?: boolean }) {
   const w = words.value;
   const all = models.value;
   const own = devices.value.find((it) => it.isOwn);
-  const speed = speedOf(model, all, own?.speed ?? 0);
+  const speed = isReranker ? 0 : speedOf(model, all, own?.speed ?? 0);
   const use = async () => {
     const breaksOff = (own?.running ?? 0) > 0;
     if (breaksOff && !confirm(w.breaksOff)) return;
@@ -55,7 +55,7 @@ function Row({ model }: { model: Model }) {
           <button onClick={() => change('/murmur/models/stop', {})}>{w.stop}</button>
         </>
       ) : model.here ? (
-        !model.in_use && !model.loading && <Action main text={w.useIt} run={use} />
+        !isReranker && !model.in_use && !model.loading && <Action main text={w.useIt} run={use} />
       ) : (
         <Action text={w.getIt} run={() => change('/murmur/models/pull', { model: model.name })} />
       )}
@@ -65,6 +65,7 @@ function Row({ model }: { model: Model }) {
 
 export function ModelsView() {
   const w = words.value;
+  const { rerankers = [] } = models.value;
   return (
     <main class="devices" tabIndex={0}>
       <h2>{w.models}</h2>
@@ -74,6 +75,17 @@ export function ModelsView() {
           <Row key={model.name} model={model} />
         ))}
       </ul>
+      {rerankers.length > 0 && (
+        <>
+          <h2>{w.forDocuments}</h2>
+          <p class="about">{w.aboutReranker}</p>
+          <ul class="cards">
+            {rerankers.map((model) => (
+              <Row key={model.name} model={model} isReranker />
+            ))}
+          </ul>
+        </>
+      )}
     </main>
   );
 }

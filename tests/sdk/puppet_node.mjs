@@ -1,0 +1,103 @@
+// A node whose uploads and answers a test plays piece by piece. A real node serves all else.
+import { createHash } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer, request as forward } from 'node:http';
+import { buffer } from 'node:stream/consumers';
+import { eventually, script, startNode } from './murmur.mjs';
+
+function sendJson(response, status, body) {
+  response.writeHead(status, { 'Content-Type': 'application/json' }).end(JSON.stringify(body));
+}
+
+/** A question that the page has asked, and the stream of its answer. */
+class Call {
+  isClosed = false;
+
+  constructor(body, response) {
+    Object.assign(this, { body, response });
+    response.writeHead(200, { 'Content-Type': 'text/event-stream' }).flushHeaders();
+    response.on('close', () => (this.isClosed = true));
+  }
+
+  send(piece) {
+    this.response.write(`data: ${JSON.stringify(piece)}\n\n`);
+  }
+
+  progress(news) {
+    this.send({ murmur: { reading_progress: { left_ms: null, ...news } } });
+  }
+
+  write(content) {
+    this.send({ choices: [{ delta: { content } }] });
+  }
+
+  /** Ends the answer. `report` has the fields that differ from those of a small look-up. */
+  end(content, report) {
+    const usual = { way: 'lookup', found: true, parts: 60, parts_read: 3, reranker: null };
+    const lists = { readers: [{ node: 'desk', parts: 3 }], citations: [], notes: [] };
+    const reading = report && { ...usual, supervisor: null, ...lists, ...report };
+    this.write(content);
+    const murmur = { path: 'strongest', layers: [], reading };
+    this.send({ choices: [{ delta: {}, finish_reason: 'stop' }], murmur });
+    this.response.end('data: [DONE]\n\n');
+  }
+}
+
+export class PuppetNode {
+  /** The names of all uploads, in order. */
+  uploads = [];
+  /** The ids of the documents that it holds. */
+  documents = new Set();
+  /** Decides on an upload by its name. May wait, and may return `{ status, message }` to refuse it. */
+  onUpload = () => undefined;
+  #calls = [];
+
+  static async start(t) {
+    const puppet = new PuppetNode();
+    const real = await startNode(t, 'desk', ['--script', script(t, 'small', [{ answer: '' }])]);
+    const server = createServer((request, response) => {
+      puppet.#serve(real, request, response).catch(() => response.destroy());
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    t.after(() => server.close().closeAllConnections());
+    puppet.url = `http://127.0.0.1:${server.address().port}`;
+    return puppet;
+  }
+
+  /** Resolves with the next question whose documents it holds. */
+  async asked() {
+    await eventually(() => this.#calls.length > 0, 'the page asks');
+    return this.#calls.shift();
+  }
+
+  async #serve(real, request, response) {
+    const { pathname, searchParams } = new URL(request.url, this.url);
+    const body = await buffer(request);
+    if (pathname === '/murmur/documents') return this.#take(searchParams.get('name'), body, response);
+    if (pathname === '/v1/chat/completions') return this.#answer(JSON.parse(body), response);
+    const { method, headers } = request;
+    const relay = (answer) => answer.pipe(response.writeHead(answer.statusCode, answer.headers));
+    const onward = forward(real.url + request.url, { method, headers }, relay);
+    onward.on('error', () => response.destroy()).end(body);
+  }
+
+  async #take(name, bytes, response) {
+    this.uploads.push(name);
+    const refusal = await this.onUpload(name);
+    if (refusal) return sendJson(response, refusal.status, { error: { message: refusal.message } });
+    const id = `doc-${createHash('sha256').update(bytes).digest('hex').slice(0, 16)}`;
+    this.documents.add(id);
+    const pages = name.endsWith('.pdf') ? 40 : null;
+    sendJson(response, 200, { id, name, bytes: bytes.length, pages, notes: [] });
+  }
+
+  #answer(body, response) {
+    const ids = filesIn(body).map((file) => file.file_id);
+    if (ids.every((id) => this.documents.has(id))) this.#calls.push(new Call(body, response));
+    else sendJson(response, 404, { error: { message: 'unknown id', code: 'document_not_found' } });
+  }
+}
+
+/** Returns the `file` objects of all messages of a request. */
+export const filesIn = ({ messages }) =>
+  messages.flatMap(({ content }) => content).flatMap((part) => part.file ?? []);

@@ -1,0 +1,48 @@
+// The question that is not sent yet. It stays while another view is shown.
+import { signal } from '@preact/signals';
+import { attach } from '../documents/attachments.ts';
+import { filesIn, filesMax } from '../documents/folders.ts';
+import { listed, words } from '../language.ts';
+import { readPicture } from './pictures.ts';
+
+export const draft = signal('');
+export const pictures = signal<string[]>([]);
+/** Says what was given last but is not attached. */
+export const trouble = signal('');
+/** Whether the node's own model can read pictures. */
+export const canSee = signal(false);
+
+export async function addPictures(files: File[]) {
+  const read = await Promise.all(files.map(readPicture));
+  const good = read.filter((url) => url !== undefined);
+  if (good.length < read.length) trouble.value = words.value.tooBig;
+  pictures.value = [...pictures.value, ...good];
+}
+
+/** Attaches files: pictures as such if the model can see, and all others as documents. */
+export function addFiles(files: { name: string; file: File }[]) {
+  const isPicture = (file: File) => canSee.value && file.type.startsWith('image/');
+  trouble.value = '';
+  for (const { name, file } of files) if (!isPicture(file)) attach(name, file);
+  void addPictures(files.map((it) => it.file).filter(isPicture));
+}
+
+const namedMax = 5;
+
+/** Attaches the files of a drop or a paste. Call it within the event. */
+export async function addTransferred(data: DataTransfer) {
+  const w = words.value;
+  const { files, skipped, isTooMany } = await filesIn(data);
+  if (isTooMany) {
+    trouble.value = w.tooManyFiles(filesMax);
+    return;
+  }
+  addFiles(files);
+  const more = skipped.length > namedMax ? [w.others(skipped.length - namedMax)] : [];
+  if (skipped.length) trouble.value = w.skipped(listed([...skipped.slice(0, namedMax), ...more]));
+  else if (files.length === 0) trouble.value = w.noFiles;
+}
+
+export function addPasted(text: string) {
+  attach(words.value.pastedName, new Blob([text]), text);
+}

@@ -1,0 +1,86 @@
+// The sources of an answer, and how much was read for it. All texts of a document are shown as text.
+import { useEffect, useState } from 'preact/hooks';
+import { words } from '../language.ts';
+import type { ChatFile } from './files.ts';
+import { bytesOf } from './kept.ts';
+import type { Citation, Report } from './reading.ts';
+import { account, placeOf, sourcesTitle } from './texts.ts';
+
+/** The addresses of PDFs, by id. They stay valid, because a tab that shows one may load it again. */
+const addresses = new Map<string, string>();
+
+/** Returns an address of the file's bytes, or undefined if they are gone or are not a PDF. */
+async function pdfAddress(id: string): Promise<string | undefined> {
+  const bytes = await bytesOf(id);
+  if (!bytes || !(await bytes.slice(0, 1024).text()).includes('%PDF-')) return undefined;
+  // The address has the page's origin. With this type no browser runs the bytes as a page.
+  if (!addresses.has(id)) addresses.set(id, URL.createObjectURL(new Blob([bytes], { type: 'application/pdf' })));
+  return addresses.get(id);
+}
+
+function PdfLink({ id, page }: { id: string; page: number }) {
+  const [address, setAddress] = useState<string>();
+  useEffect(() => void pdfAddress(id).then(setAddress, () => undefined), [id]);
+  if (!address) return null;
+  return (
+    <a href={`${address}#page=${page}`} target="_blank" rel="noopener">
+      {words.value.openPdf(page)}
+    </a>
+  );
+}
+
+function Source({ citation, file }: { citation: Citation; file?: ChatFile }) {
+  const [isOpen, setOpen] = useState(false);
+  const { page, heading, before, quote, after } = citation;
+  return (
+    <details onToggle={(event) => setOpen(event.currentTarget.open)}>
+      <summary>
+        <bdi class="place">{placeOf(citation)}</bdi> <bdi class="quote">{quote}</bdi>
+      </summary>
+      <div class="passage">
+        {heading && <b dir="auto">{heading}</b>}
+        <blockquote dir="auto">
+          {before}
+          <mark>{quote}</mark>
+          {after}
+        </blockquote>
+        {isOpen && file && page ? <PdfLink id={file.id} page={page} /> : null}
+      </div>
+    </details>
+  );
+}
+
+const shownAtFirst = 5;
+
+export function Sources({ report, files }: { report: Report; files: ChatFile[] }) {
+  const w = words.value;
+  const [showsAll, setShowsAll] = useState(false);
+  const { citations, notes } = report;
+  return (
+    <div class="sources">
+      {citations.length > 0 && (
+        <>
+          <h2>{sourcesTitle(report)}</h2>
+          <ol>
+            {citations.slice(0, showsAll ? undefined : shownAtFirst).map((it, index) => (
+              <li key={index}>
+                <Source citation={it} file={files.find((file) => file.name === it.file)} />
+              </li>
+            ))}
+          </ol>
+        </>
+      )}
+      {citations.length > shownAtFirst && (
+        <button class="link" aria-expanded={showsAll} onClick={() => setShowsAll(!showsAll)}>
+          {showsAll ? w.showFewer : w.showAll(citations.length)}
+        </button>
+      )}
+      <p>{account(report)}</p>
+      {notes.map((note) => (
+        <p key={note} class="left-out" role="note">
+          {note}
+        </p>
+      ))}
+    </div>
+  );
+}

@@ -1,0 +1,43 @@
+// Says in the user's language how large a file is, where a passage stands, and who read how much.
+import { listed, words } from '../language.ts';
+import type { ChatFile } from './files.ts';
+import type { Citation, Report } from './reading.ts';
+
+export function sizeOf(bytes: number): string {
+  if (bytes < 2 ** 20) return `${Math.ceil(bytes / 2 ** 10)} kB`;
+  // Rounded up, so that a file that is too large never seems to have the size that is allowed.
+  return `${Math.ceil((10 * bytes) / 2 ** 20) / 10} MB`;
+}
+
+export const extentOf = ({ pages, bytes }: ChatFile) =>
+  pages ? words.value.pages(pages) : sizeOf(bytes);
+
+/** Returns "lease.pdf, page 3" or "notes.md, line 12". */
+export function placeOf({ file, page, line }: Citation): string {
+  if (page) return words.value.atPage(file, page);
+  return line ? words.value.atLine(file, line) : file;
+}
+
+export const timeLeft = (seconds: number) =>
+  seconds < 90
+    ? words.value.secondsLeft(Math.max(5, 5 * Math.round(seconds / 5)))
+    : words.value.minutesLeft(Math.round(seconds / 60));
+
+/** Returns the sentences that say how much was read, and by which devices. */
+export function account({ parts, parts_read, readers, supervisor }: Report): string {
+  const w = words.value;
+  const shares = listed(readers.map(({ node, parts }) => w.share(node, parts)));
+  const led = supervisor ? [w.supervised(supervisor.node, supervisor.model)] : [];
+  return [w.wasRead(parts_read, parts, shares), ...led].join(' ');
+}
+
+export const sourcesTitle = ({ found }: Report) => (found ? words.value.sources : words.value.closest);
+
+/** Returns an answer with its sources and notes, for the clipboard. */
+export function withSources(text: string, report: Report): string {
+  const sources = report.citations.map(
+    (it, index) => `${index + 1}. ${placeOf(it)}: “${it.quote.replace(/\s+/g, ' ')}”`,
+  );
+  const list = sources.length ? [[sourcesTitle(report), ...sources].join('\n')] : [];
+  return [text.trimEnd(), ...list, [account(report), ...report.notes].join('\n')].join('\n\n');
+}
