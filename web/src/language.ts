@@ -81,7 +81,6 @@ const english = {
   } as Record<string, string>,
 
   documentsHint: 'Attach a document, or drop it here, to ask about it.',
-  askAboutDocuments: 'Ask about the documents',
   attachFiles: 'Attach files',
   dropHere: 'Drop files or folders to ask about them',
   files: 'Files',
@@ -281,7 +280,6 @@ const traditionalChinese: Words = {
   },
 
   documentsHint: '附加文件，或把文件拖放到這裡，就能針對它提問。',
-  askAboutDocuments: '針對文件提問',
   attachFiles: '附加檔案',
   dropHere: '放開檔案或資料夾，就能針對它們提問',
   files: '檔案',

@@ -56,8 +56,9 @@ export function AskView() {
   const end = useRef<HTMLDivElement>(null);
   // A new question is shown at once; an answer that grows does not move what somebody reads.
   const notRead = turns.at(-1)?.answer.messagesNotRead; // its note comes before the answer
-  const isRead = turns.at(-1)?.answer.reading !== undefined; // the map, and then the sources
-  useEffect(() => end.current?.scrollIntoView({ block: 'end' }), [id, turns.length, notRead, isRead]);
+  const last = turns.at(-1)?.answer;
+  const readers = last?.text ? undefined : last?.reading?.readers.length; // the map's legend grows with them
+  useEffect(() => end.current?.scrollIntoView({ block: 'end' }), [id, turns.length, notRead, readers]);
   return (
     <div class="ask">
       <Chats />

@@ -1,6 +1,6 @@
 // Where a question is written, with the settings for its answer.
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { hasDocuments, isBusy, put, stop } from '../asking.ts';
+import { isBusy, put, stop } from '../asking.ts';
 import { current } from '../chats.ts';
 import { devices } from '../devices/cluster.ts';
 import { attachments, isUploading, takeAttachments } from '../documents/attachments.ts';
@@ -95,7 +95,7 @@ export function Composer() {
         <textarea
           ref={area}
           aria-label={w.placeholder}
-          placeholder={hasDocuments.value ? w.askAboutDocuments : w.placeholder}
+          placeholder={w.placeholder}
           rows={1}
           value={text}
           onInput={(event) => (draft.value = event.currentTarget.value)}
