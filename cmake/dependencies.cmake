@@ -7,6 +7,8 @@ find_package(spdlog REQUIRED)
 find_package(OpenSSL 3.0 REQUIRED COMPONENTS Crypto SSL)
 find_package(CURL 7.88 REQUIRED)
 find_package(tomlplusplus 3.3 REQUIRED)
+find_package(ICU REQUIRED COMPONENTS uc)
+find_package(LibXml2 2.9 REQUIRED)
 
 # libedit has no CMake package, and pkg-config is one more thing to have.
 find_path(LIBEDIT_INCLUDE_DIR histedit.h REQUIRED)
@@ -21,6 +23,19 @@ find_library(UTF8PROC_LIBRARY utf8proc REQUIRED)
 add_library(utf8proc INTERFACE)
 target_include_directories(utf8proc SYSTEM INTERFACE ${UTF8PROC_INCLUDE_DIR})
 target_link_libraries(utf8proc INTERFACE ${UTF8PROC_LIBRARY})
+
+# libzip's CMake package requires its command-line tools, and uchardet has none.
+find_path(LIBZIP_INCLUDE_DIR zip.h REQUIRED)
+find_library(LIBZIP_LIBRARY zip REQUIRED)
+add_library(libzip INTERFACE)
+target_include_directories(libzip SYSTEM INTERFACE ${LIBZIP_INCLUDE_DIR})
+target_link_libraries(libzip INTERFACE ${LIBZIP_LIBRARY})
+
+find_path(UCHARDET_INCLUDE_DIR uchardet/uchardet.h REQUIRED)
+find_library(UCHARDET_LIBRARY uchardet REQUIRED)
+add_library(uchardet INTERFACE)
+target_include_directories(uchardet SYSTEM INTERFACE ${UCHARDET_INCLUDE_DIR})
+target_link_libraries(uchardet INTERFACE ${UCHARDET_LIBRARY})
 
 if(MURMUR_TESTS)
   find_package(GTest REQUIRED)

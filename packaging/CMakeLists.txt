@@ -51,8 +51,9 @@ set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS_PRIVATE_DIRS ${CMAKE_BINARY_DIR}/lib/murmur)
-set(CPACK_DEBIAN_PACKAGE_DEPENDS passwd)  # useradd, for the service's user
-set(CPACK_DEBIAN_PACKAGE_RECOMMENDS ca-certificates)
+# useradd, for the service's user; pdftotext, and its tables for Asian fonts.
+set(CPACK_DEBIAN_PACKAGE_DEPENDS "passwd, poppler-utils")
+set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "ca-certificates, poppler-data")
 set(CPACK_DEBIAN_PACKAGE_SUGGESTS mesa-vulkan-drivers)  # where the desktop has not brought them
 set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA ${CMAKE_CURRENT_SOURCE_DIR}/conffiles
   ${CMAKE_CURRENT_SOURCE_DIR}/postinst ${CMAKE_CURRENT_SOURCE_DIR}/prerm)

@@ -14,6 +14,7 @@
 
 #include "cli/command.h"
 #include "cli/options/exit_code.h"
+#include "extract/child.h"
 #include "version/version.h"
 
 #ifdef MURMUR_HAS_ENGINE
@@ -91,6 +92,9 @@ void begin_again_with_huge_pages(char** argv) {
 
 int main(int argc, char** argv) {
   if (argc > 1 && std::string_view(argv[1]) == "engine") { return run_engine(argc, argv); }
+  if (argc == 3 && argv[1] == murmur::extract::kChildCommand) {
+    return murmur::extract::run_child(argv[2]);
+  }
   if (argc > 1 && std::string_view(argv[1]) == "sim") { begin_again_with_huge_pages(argv); }
   // A closed pipe must only fail the write, not end a node.
   std::signal(SIGPIPE, SIG_IGN);

@@ -93,12 +93,13 @@ void close_others_on_exec() {
 /// Lowers the priority of the child's session. Linux first divides the cores among sessions
 /// (sched_autogroup), and niceness counts only within one. Users other than root may do this ten
 /// times a second in total, so it is retried.
-void set_niceness_of_session(const std::string& niceness) {
+void set_niceness_of_session(const std::string& niceness, bool may_wait) {
   const int group = ::open("/proc/self/autogroup", O_WRONLY | O_CLOEXEC);
   if (group < 0) { return; }  // the kernel has no session groups
   constexpr timespec kPause{0, 100'000'000};
   for (int tries = 0; tries < 5; ++tries) {
     if (::write(group, niceness.data(), niceness.size()) >= 0 || errno != EAGAIN) { return; }
+    if (!may_wait) { return; }
     ::nanosleep(&kPause, nullptr);
   }
 }
@@ -119,20 +120,21 @@ struct ExecVectors {
   std::vector<char*> envp;
 };
 
-[[noreturn]] void run_child(int niceness, const std::string& niceness_text, const ExecVectors& exec,
-                            pid_t parent, int output, int failure) {
+[[noreturn]] void run_child(const ChildCommand& command, int niceness,
+                            const std::string& niceness_text, const ExecVectors& exec, pid_t parent,
+                            int output, int failure) {
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (::getppid() != parent) { ::_exit(127); }  // the parent died before that took effect
   ::setsid();
   reset_signals();
   const int null = ::open("/dev/null", O_RDONLY | O_CLOEXEC);
-  ::dup2(null, STDIN_FILENO);
-  ::dup2(output, STDOUT_FILENO);
+  ::dup2(command.channel >= 0 ? command.channel : null, STDIN_FILENO);
+  ::dup2(command.channel >= 0 ? command.channel : output, STDOUT_FILENO);
   ::dup2(output, STDERR_FILENO);
   close_others_on_exec();
   // Best effort: a child that runs at full priority still works.
   (void)::setpriority(PRIO_PROCESS, 0, niceness);
-  set_niceness_of_session(niceness_text);
+  set_niceness_of_session(niceness_text, !command.starts_at_once);
   deepen_stacks();
   ::execve(exec.argv[0], exec.argv.data(), exec.envp.data());
   const int error = errno;
@@ -166,7 +168,8 @@ Result<SpawnedChild> spawn(const ChildCommand& command) {
   const pid_t pid = ::fork();
   if (pid < 0) { return failed(command.program, errno); }
   if (pid == 0) {
-    run_child(niceness, niceness_text, exec, parent, output.write_end(), failure.write_end());
+    run_child(command, niceness, niceness_text, exec, parent, output.write_end(),
+              failure.write_end());
   }
   failure.close_write_end();
   if (const int error = exec_error(failure.read_end()); error != 0) {

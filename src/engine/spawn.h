@@ -16,13 +16,17 @@ struct ChildCommand {
   int niceness = 10;                   ///< added to ours, so that the user's own work has priority
   /// Environment variables with this prefix are not inherited; empty: all are.
   std::string dropped_environment;
+  /// A socket that becomes its standard input and output; -1: none. The caller still owns it.
+  int channel = -1;
+  /// Does not wait for its turn to lower its session's priority, which can take half a second.
+  bool starts_at_once = false;
 };
 
 /// The parent's handles of a running child; the caller must close both descriptors.
 struct SpawnedChild {
   pid_t pid = -1;
   int pidfd = -1;   ///< readable once the child has ended
-  int output = -1;  ///< read end of its standard output and error
+  int output = -1;  ///< read end of its standard error, and of its output without a channel
 };
 
 /// Starts a program that inherits nothing of ours: standard input is /dev/null, there are no other

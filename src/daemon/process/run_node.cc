@@ -25,6 +25,7 @@
 #include "daemon/device/device_control.h"
 #include "daemon/device/engine_host.h"
 #include "daemon/device/model_source.h"
+#include "daemon/documents/document_store.h"
 #include "daemon/driver/node_driver.h"
 #include "daemon/process/process_setup.h"
 #include "daemon/process/running_nodes.h"
@@ -147,6 +148,7 @@ class NodeProcess {
         std::max(server.limits.held_bytes_in_all, 2 * config_.body_bytes_max);
     server.on_escape = log_escape;
     server.device = &device_;
+    server.documents = &documents_;
     auto listening = http::Server::listen(io_.get_executor(), std::move(server), driver_.clients(),
                                           driver_.cluster_service());
     if (!listening) { return listening.error(); }
@@ -450,6 +452,7 @@ class NodeProcess {
   net::TaskGroup tasks_;
   NodeDriver driver_;
   DeviceControl device_;
+  DocumentStore documents_{io_.get_executor()};
   std::unique_ptr<EngineHost> engine_;
   std::optional<http::Server> server_;
   std::optional<http::Server> peer_server_;  // set in a cluster

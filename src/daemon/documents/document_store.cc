@@ -1,0 +1,202 @@
+#include "daemon/documents/document_store.h"
+
+#include <algorithm>
+#include <boost/asio/post.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <optional>
+#include <utility>
+
+#include "base/hex.h"
+#include "base/printable.h"
+#include "crypto/sha256.h"
+#include "daemon/documents/extraction.h"
+#include "extract/hint.h"
+#include "net/asio.h"
+
+namespace murmur::daemon {
+namespace {
+
+constexpr std::size_t kHashStepBytes = 1U << 20U;
+constexpr std::size_t kDocumentIdBytes = 16;
+constexpr const char* kTooManyFiles =
+    "has to wait, because this node is reading too many other files; try again in a minute";
+
+}  // namespace
+
+/// One call of add(). Its Ticket owns it.
+struct DocumentStore::Upload {
+  std::string name;
+  std::string hint;
+  std::string bytes;
+  Done done;  ///< empty once it has been answered or abandoned
+  crypto::Sha256 hash;
+  std::size_t hashed_bytes = 0;
+  std::optional<std::size_t> counted_bytes;  ///< set while it counts as pending
+  std::weak_ptr<Job> job;
+};
+
+/// One file to read, and the uploads that wait for it.
+struct DocumentStore::Job {
+  explicit Job(const net::asio::any_io_executor& executor) : wait(executor) {}
+
+  std::string id;
+  std::string hint;
+  std::string bytes;
+  std::vector<std::shared_ptr<Upload>> uploads;
+  net::asio::steady_timer wait;
+  std::unique_ptr<Extraction> extraction;  ///< null while it waits
+};
+
+class DocumentStore::Ticket final : public Pending {
+ public:
+  Ticket(std::weak_ptr<DocumentStore*> store, std::shared_ptr<Upload> upload)
+      : store_(std::move(store)),
+        upload_(std::move(upload)) {}
+  ~Ticket() override {
+    if (const auto store = store_.lock()) { (*store)->release(*upload_); }
+  }
+
+ private:
+  std::weak_ptr<DocumentStore*> store_;
+  std::shared_ptr<Upload> upload_;
+};
+
+DocumentStore::DocumentStore(net::asio::any_io_executor executor, DocumentStoreConfig config)
+    : executor_(std::move(executor)),
+      config_(std::move(config)),
+      cache_(config_.kept_bytes_max) {}
+
+DocumentStore::~DocumentStore() = default;
+
+std::unique_ptr<DocumentStore::Pending> DocumentStore::add(std::string name, std::string media_type,
+                                                           std::string bytes, Done done) {
+  const auto upload = std::make_shared<Upload>();
+  upload->hint = extract::to_word(extract::hint_of(name, media_type));
+  upload->name = name.empty() ? "the file" : printable(name);
+  upload->done = std::move(done);
+  upload->hash.add(upload->hint + "\n");
+  std::optional<Refusal> refusal;
+  if (bytes.size() > kFileBytesMax) {
+    const std::string limit = std::to_string(kFileBytesMax >> 20U);
+    refusal = {Refusal::Kind::TooLarge,
+               extract::too_large("has more than " + limit + " MB").reason};
+  } else if (pending_ >= config_.pending_max ||
+             pending_bytes_ + bytes.size() > config_.pending_bytes_max) {
+    refusal = {Refusal::Kind::Busy, kTooManyFiles};
+  } else {
+    ++pending_;
+    pending_bytes_ += bytes.size();
+    upload->counted_bytes = bytes.size();
+    upload->bytes = std::move(bytes);
+  }
+  net::asio::post(executor_, [this, upload, refusal] {
+    if (!upload->done) { return; }
+    refusal ? answer(*upload, *refusal) : hash_next(upload);
+  });
+  return std::make_unique<Ticket>(self_, upload);
+}
+
+void DocumentStore::hash_next(const std::shared_ptr<Upload>& upload) {
+  const auto step = std::string_view(upload->bytes).substr(upload->hashed_bytes, kHashStepBytes);
+  upload->hash.add(step);
+  upload->hashed_bytes += step.size();
+  if (upload->hashed_bytes == upload->bytes.size()) { return enqueue(upload); }
+  net::asio::post(executor_, [this, upload] {
+    if (upload->done) { hash_next(upload); }
+  });
+}
+
+void DocumentStore::enqueue(const std::shared_ptr<Upload>& upload) {
+  const std::string id = "doc-" + to_hex(upload->hash.finish().substr(0, kDocumentIdBytes));
+  std::string bytes = std::move(upload->bytes);
+  if (auto known = cache_.find(id)) { return answer(*upload, Stored{id, std::move(known)}); }
+  auto found = std::ranges::find(jobs_, id, [](const auto& job) { return job->id; });
+  if (found == jobs_.end()) {
+    found = jobs_.insert(found, std::make_shared<Job>(executor_));
+    Job& job = **found;
+    job.id = id;
+    job.hint = upload->hint;
+    job.bytes = std::move(bytes);
+    job.wait.expires_after(config_.wait_max);
+    job.wait.async_wait([this, weak = std::weak_ptr(*found)](net::error_code error) {
+      const std::shared_ptr<Job> late = weak.lock();
+      if (!error && late && !late->extraction) { refuse(late, Refusal::Kind::Busy, kTooManyFiles); }
+    });
+  }
+  (*found)->uploads.push_back(upload);
+  upload->job = *found;
+  start_jobs();
+}
+
+void DocumentStore::start_jobs() {
+  // Jobs start in order, so the running ones are the first.
+  const auto waiting =
+      std::ranges::find_if(jobs_, [](const auto& job) { return !job->extraction; });
+  const auto running = static_cast<std::size_t>(std::distance(jobs_.begin(), waiting));
+  if (waiting == jobs_.end() || running >= config_.children_max) { return; }
+  const std::shared_ptr<Job> job = *waiting;
+  engine::ChildCommand command{
+      .program = config_.program, .arguments = config_.arguments, .starts_at_once = true};
+  command.arguments.push_back(job->hint);
+  auto started = Extraction::start(executor_, command, std::move(job->bytes), config_.time_max,
+                                   [this, weak = std::weak_ptr(job)](Outcome outcome) {
+                                     on_extracted(weak.lock(), std::move(outcome));
+                                   });
+  if (!started) {
+    return refuse(job, Refusal::Kind::Busy,
+                  "cannot be read now (" + started.error().message + "); try again in a minute");
+  }
+  job->extraction = *std::move(started);
+  job->wait.cancel();
+}
+
+void DocumentStore::on_extracted(const std::shared_ptr<Job>& job, Outcome outcome) {
+  if (!outcome) {
+    const bool is_too_large = outcome.error().is_too_large;
+    return refuse(job, is_too_large ? Refusal::Kind::TooLarge : Refusal::Kind::Unreadable,
+                  outcome.error().reason);
+  }
+  const auto document = std::make_shared<const document::Document>(*std::move(outcome));
+  cache_.add(job->id, document);
+  end(job, Stored{job->id, document});
+}
+
+void DocumentStore::refuse(const std::shared_ptr<Job>& job, Refusal::Kind kind,
+                           const std::string& reason) {
+  end(job, Refusal{kind, reason});
+}
+
+void DocumentStore::end(const std::shared_ptr<Job>& job, const Result<Stored, Refusal>& result) {
+  const std::vector<std::shared_ptr<Upload>> uploads = std::exchange(job->uploads, {});
+  for (const auto& upload : uploads) { upload->job.reset(); }
+  jobs_.remove(job);
+  // Later, because a job that cannot start calls others' `done`, and a destructor may be the
+  // caller.
+  net::asio::post(executor_, [store = std::weak_ptr(self_)] {
+    if (const auto alive = store.lock()) { (*alive)->start_jobs(); }
+  });
+  for (const auto& upload : uploads) { answer(*upload, result); }
+}
+
+void DocumentStore::answer(Upload& upload, Result<Stored, Refusal> result) {
+  const Done done = std::move(upload.done);
+  release(upload);
+  if (!result) {
+    result = Refusal{result.error().kind, upload.name + " " + result.error().message};
+  }
+  if (done) { done(std::move(result)); }
+}
+
+void DocumentStore::release(Upload& upload) {
+  upload.done = nullptr;
+  if (const auto bytes = std::exchange(upload.counted_bytes, std::nullopt)) {
+    --pending_;
+    pending_bytes_ -= *bytes;
+  }
+  const std::shared_ptr<Job> job = std::exchange(upload.job, {}).lock();
+  if (!job) { return; }
+  std::erase_if(job->uploads, [&](const auto& other) { return other.get() == &upload; });
+  if (job->uploads.empty()) { end(job, Refusal{}); }
+}
+
+}  // namespace murmur::daemon

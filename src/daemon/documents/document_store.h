@@ -1,0 +1,68 @@
+#pragma once
+
+#include <boost/asio/any_io_executor.hpp>
+#include <cstddef>
+#include <list>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/time.h"
+#include "daemon/documents/document_cache.h"
+#include "extract/child.h"
+#include "extract/child_limits.h"
+#include "http/server/document_service.h"
+
+namespace murmur::daemon {
+
+struct DocumentStoreConfig {
+  std::string program = "/proc/self/exe";
+  /// The word of the file's hint follows these.
+  std::vector<std::string> arguments = {std::string(extract::kChildCommand)};
+  std::size_t children_max = 2;
+  Duration time_max = extract::kTimeMax;  ///< for each child
+  Duration wait_max = extract::kTimeMax;  ///< for a child to become free
+  /// The limits on files that have been added, and have neither ended nor been abandoned.
+  std::size_t pending_max = 1024;
+  std::size_t pending_bytes_max = 256U << 20U;
+  std::size_t kept_bytes_max = 256U << 20U;
+};
+
+/// The node's documents. It hashes each file in small steps, and has a child process read it unless
+/// an equal one is known or being read.
+class DocumentStore final : public http::DocumentService {
+ public:
+  explicit DocumentStore(boost::asio::any_io_executor executor, DocumentStoreConfig config = {});
+  ~DocumentStore() override;
+
+  [[nodiscard]] std::unique_ptr<Pending> add(std::string name, std::string media_type,
+                                             std::string bytes, Done done) override;
+  [[nodiscard]] document::DocumentPtr find(std::string_view id) override { return cache_.find(id); }
+
+ private:
+  struct Upload;
+  struct Job;
+  class Ticket;
+  using Outcome = extract::Extracted<document::Document>;
+
+  void hash_next(const std::shared_ptr<Upload>& upload);
+  void enqueue(const std::shared_ptr<Upload>& upload);
+  void start_jobs();
+  void on_extracted(const std::shared_ptr<Job>& job, Outcome outcome);
+  void refuse(const std::shared_ptr<Job>& job, Refusal::Kind kind, const std::string& reason);
+  void end(const std::shared_ptr<Job>& job, const Result<Stored, Refusal>& result);
+  void answer(Upload& upload, Result<Stored, Refusal> result);
+  void release(Upload& upload);
+
+  boost::asio::any_io_executor executor_;
+  DocumentStoreConfig config_;
+  DocumentCache cache_;
+  std::list<std::shared_ptr<Job>> jobs_;  // running and waiting, oldest first
+  std::size_t pending_ = 0;
+  std::size_t pending_bytes_ = 0;
+  /// Ends with the store. A Pending that the executor's own end destroys later checks it.
+  std::shared_ptr<DocumentStore*> self_ = std::make_shared<DocumentStore*>(this);
+};
+
+}  // namespace murmur::daemon

@@ -1,0 +1,114 @@
+#include "daemon/documents/extraction.h"
+
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <array>
+#include <boost/asio/local/stream_protocol.hpp>
+#include <boost/asio/read.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/write.hpp>
+#include <cerrno>
+#include <csignal>
+#include <optional>
+#include <system_error>
+#include <utility>
+
+#include "engine/child_process.h"
+#include "extract/pack.h"
+#include "net/asio.h"
+
+namespace murmur::daemon {
+
+/// Shared with the pending operations, so that a late completion finds `done` empty.
+struct Extraction::State : std::enable_shared_from_this<State> {
+  State(const net::asio::any_io_executor& executor, int descriptor)
+      : channel(executor, {}, descriptor),
+        timer(executor) {}
+
+  void begin(Duration time_max) {
+    const auto self = shared_from_this();
+    net::asio::async_write(channel, net::asio::buffer(input), [self](net::error_code, std::size_t) {
+      std::string().swap(self->input);
+      net::error_code ignored;  // the child's exit says more than an error here
+      self->channel.shutdown(net::asio::socket_base::shutdown_send, ignored);
+    });
+    net::asio::async_read(channel, net::asio::dynamic_buffer(output, extract::kPackedBytesMax),
+                          [self](net::error_code error, std::size_t) {
+                            if (!error) { return self->end(extract::too_much_text()); }
+                            self->has_read_all = true;
+                            self->end_if_complete();
+                          });
+    timer.expires_after(time_max);
+    timer.async_wait([self, time_max](net::error_code error) {
+      if (error) { return; }
+      const auto seconds = std::chrono::ceil<std::chrono::seconds>(time_max).count();
+      self->end(extract::too_large("takes more than " + std::to_string(seconds) + " s to read"));
+    });
+  }
+
+  void end_if_complete() {
+    if (!done || !has_read_all || !exit) { return; }
+    const bool has_succeeded = !exit->by_signal && exit->number == 0;
+    auto outcome = has_succeeded ? extract::unpack(output) : std::nullopt;
+    if (outcome) { return end(*std::move(outcome)); }
+    if (exit->by_signal && exit->number == SIGKILL) {
+      return end(extract::too_large("needs more memory or time to read than this device has"));
+    }
+    const std::string how = has_succeeded ? "an invalid answer" : engine::to_string(*exit);
+    end(extract::Refusal{"could not be read, because its reader ended with " + how +
+                         "; it may be damaged, so export it again or in another format"});
+  }
+
+  void end(extract::Extracted<document::Document> outcome) {
+    const Done call = std::exchange(done, nullptr);
+    close();
+    if (call) { call(std::move(outcome)); }
+  }
+
+  void close() {
+    done = nullptr;
+    child.reset();
+    timer.cancel();
+    net::error_code ignored;
+    channel.close(ignored);
+  }
+
+  net::asio::local::stream_protocol::socket channel;
+  net::asio::steady_timer timer;
+  std::unique_ptr<engine::ChildProcess> child;
+  std::string input;
+  std::string output;
+  bool has_read_all = false;
+  std::optional<engine::ChildExit> exit;
+  Done done;
+};
+
+Result<std::unique_ptr<Extraction>> Extraction::start(const net::asio::any_io_executor& executor,
+                                                      engine::ChildCommand command,
+                                                      std::string bytes, Duration time_max,
+                                                      Done done) {
+  std::array<int, 2> ends{};
+  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) {
+    return Error{std::generic_category().message(errno)};
+  }
+  const auto state = std::make_shared<State>(executor, ends[0]);
+  command.channel = ends[1];
+  const auto on_exit = [weak = std::weak_ptr(state)](const engine::ChildExit& exit) {
+    const std::shared_ptr<State> self = weak.lock();
+    self->exit = exit;
+    self->end_if_complete();
+  };
+  auto child = engine::ChildProcess::start(executor, command, {.on_exit = on_exit});
+  ::close(ends[1]);
+  if (!child) { return child.error(); }
+  state->child = *std::move(child);
+  state->input = std::move(bytes);
+  state->done = std::move(done);
+  state->begin(time_max);
+  return std::unique_ptr<Extraction>(new Extraction(state));
+}
+
+Extraction::~Extraction() { state_->close(); }
+
+}  // namespace murmur::daemon

@@ -1,0 +1,65 @@
+#include "extract/extract.h"
+
+#include <utility>
+
+#include "base/trim.h"
+#include "base/utf8.h"
+#include "extract/markup/docx.h"
+#include "extract/markup/html.h"
+#include "extract/pdf/pdf.h"
+#include "extract/signature.h"
+#include "extract/text/ascii.h"
+#include "extract/text/characters.h"
+#include "extract/text/encoding.h"
+#include "extract/text/markdown.h"
+#include "extract/text/table.h"
+#include "files/encoding_signs.h"
+#include "prompt/token_estimate.h"
+
+namespace murmur::extract {
+namespace {
+
+Extracted<document::Source> read_decoded(Decoded decoded, Hint::Format format) {
+  const bool is_open = format == Hint::Format::Unknown;
+  if (format == Hint::Format::Html || (is_open && looks_like_html(decoded.text))) {
+    Extracted<document::Source> page = read_html(decoded.text);
+    if (page) { page->gaps = std::move(decoded.notes); }
+    return page;
+  }
+  document::Source source{.text = std::move(decoded.text), .gaps = std::move(decoded.notes)};
+  if (format == Hint::Format::Markdown) { source.headings = markdown_headings(source.text); }
+  if (format == Hint::Format::Table || (is_open && looks_like_table(source.text))) {
+    source.legend = table_header(source.text);
+  }
+  return source;
+}
+
+Extracted<document::Source> read_any(std::string_view bytes, const Hint& hint) {
+  // Latin letters in UTF-16 are valid UTF-8 too.
+  if (hint.is_text && is_valid_utf8(bytes) && !wide_encoding_of(bytes)) {
+    return read_decoded({cleaned(bytes)}, hint.format);
+  }
+  if (is_zip(bytes)) { return read_docx(bytes); }
+  if (is_pdf(bytes)) { return read_pdf(bytes); }
+  if (const auto refusal = unsupported_format(bytes)) { return *refusal; }
+  const std::string_view head = bytes.substr(0, 4096);
+  const bool is_markup = hint.format == Hint::Format::Html || trimmed(head).starts_with('<');
+  Extracted<Decoded> decoded =
+      decode(bytes, hint.charset.empty() && is_markup ? charset_in(head) : hint.charset);
+  if (!decoded) { return decoded.error(); }
+  return read_decoded(*std::move(decoded), hint.format);
+}
+
+}  // namespace
+
+Extracted<document::Source> extract(std::string_view bytes, const Hint& hint) {
+  const Refusal empty{"is empty; check that it is the right file, and that it was saved"};
+  if (bytes.empty()) { return empty; }
+  Extracted<document::Source> source = read_any(bytes, hint);
+  if (!source) { return source; }
+  if (trimmed(source->text).empty()) { return empty; }
+  if (prompt::estimated_tokens(source->text) > document::kTokensMax) { return too_much_text(); }
+  return source;
+}
+
+}  // namespace murmur::extract
