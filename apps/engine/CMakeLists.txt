@@ -52,9 +52,9 @@ if(MURMUR_BUNDLED_ENGINE)
   target_link_options(murmur_engine_threads INTERFACE LINKER:--wrap=ggml_graph_compute)
 
   # Adapts conversations to the model's template before llama.cpp's server renders them, and the
-  # server's errors; limits grammars.
+  # server's errors; limits grammars; makes the tokens for a reranker.
   add_library(murmur_engine_chat OBJECT engine_chat.cc client_errors.cc control_tokens.cc
-    conversation_fit.cc grammar_guard.cc schema_patterns.cc untagged_calls.cc)
+    conversation_fit.cc grammar_guard.cc schema_patterns.cc text_pairs.cc untagged_calls.cc)
   target_link_libraries(murmur_engine_chat PRIVATE murmur_flags PUBLIC murmur_base murmur_api)
   target_include_directories(murmur_engine_chat SYSTEM PUBLIC
     $<TARGET_PROPERTY:server-context,INCLUDE_DIRECTORIES> ${MURMUR_LLAMA_CPP_DIR}/tools/server)
@@ -66,6 +66,7 @@ if(MURMUR_BUNDLED_ENGINE)
       _Z26common_chat_templates_initPK11llama_modelRKNSt7__cxx1112basic_stringIcSt11char_traitsIcESaIcEEES9_S9_
       _Z23llama_grammar_init_implPK11llama_vocabPKcS3_bPS3_mPKim
       _Z25llama_grammar_accept_implR13llama_grammari
+      _Z20format_prompt_rerankPK11llama_modelPK11llama_vocabP12mtmd_contextRKNSt7__cxx1112basic_stringIcSt11char_traitsIcESaIcEEESE_RK20mtmd_helper_init_opt
       _ZN13server_routesC1ERK13common_paramsR14server_context
       _Z21format_error_responseRKNSt7__cxx1112basic_stringIcSt11char_traitsIcESaIcEEE10error_type)
     target_link_options(murmur_engine_chat INTERFACE LINKER:--wrap=${function})

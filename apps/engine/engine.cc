@@ -8,6 +8,7 @@
 #include "engine_threads.h"
 #include "gpu.h"
 #include "rpc_worker.h"
+#include "text_pairs.h"
 
 int llama_server(int argc, char** argv);  // llama.cpp's complete server
 
@@ -22,9 +23,10 @@ constexpr const char* kHelp =
     "       murmur engine --rpc-worker [FLAGS]: lends this device to another one's engine\n\n"
     "While other programs keep cores busy, it uses fewer threads than --threads N.\n"
     "Murmur adds these flags:\n"
-    "  --fixed-threads  Always use N threads, for repeatable measurements\n"
-    "  --gpu            Put as much of the model as fits on the GPU, through Vulkan\n"
-    "  --measure-gpu    Print the GPU's speed as a multiple of the processor's, and exit\n\n"
+    "  --cut-pairs-at N  Cut a query and a text to rerank at N tokens, instead of refusing them\n"
+    "  --fixed-threads   Always use N threads, for repeatable measurements\n"
+    "  --gpu             Put as much of the model as fits on the GPU, through Vulkan\n"
+    "  --measure-gpu     Print the GPU's speed as a multiple of the processor's, and exit\n\n"
     "Example:\n"
     "  murmur engine --model tiny.gguf --port 8080\n\n"
     "llama.cpp's own flags:\n\n";
@@ -52,7 +54,7 @@ int run_engine(int argc, char** argv) {
   take_fixed_threads(argc, argv);
   const std::string_view first = argc > 2 ? argv[2] : "";
   if (first == "--measure-gpu") { return measure_gpu(); }
-  if (!take_gpu(argc, argv)) { return kCannotRunHere; }
+  if (!take_gpu(argc, argv) || !take_pair_limit(argc, argv)) { return kCannotRunHere; }
   if (first == "--rpc-worker") { return run_rpc_worker(argc - 3, argv + 3); }
   if (first == "--help" || first == "-h") { std::fputs(kHelp, stdout); }
   static char name[] = "murmur engine";

@@ -189,7 +189,8 @@ class HeadParser {
   }
 
   Result<void> read_tensor() {
-    (void)reader_.string(0);  // its name
+    const std::string name = reader_.string(kTextKept);
+    has_classifier_ = has_classifier_ || name == "cls.weight" || name == "cls.output.weight";
     const auto dimensions = reader_.number<std::uint32_t>();
     if (!reader_.failed() && dimensions > kDimensionsMax) { return damaged("too many dimensions"); }
     std::uint64_t values = 1;
@@ -221,6 +222,8 @@ class HeadParser {
       return damaged("no general.architecture");
     }
     if (alignment_ == 0 || alignment_ > (1U << 20U)) { return damaged("impossible alignment"); }
+    summary_.is_reranker =
+        summary_.pooling == Pooling::Rank || (summary_.pooling == Pooling::None && has_classifier_);
     summary_.context_tokens = size_of(".context_length");
     summary_.bytes = std::min(data_bytes_, size_) * files_;
     summary_.bytes_per_token = bytes_per_token();
@@ -281,6 +284,7 @@ class HeadParser {
   std::string type_;              // general.type
   std::uint64_t data_bytes_ = 0;  // from the start of the data to the end of the last tensor
   std::map<std::string, std::uint64_t> sizes_;
+  bool has_classifier_ = false;
   GgufSummary summary_;
 };
 

@@ -21,6 +21,8 @@ struct GgufSummary {
   /// The most memory that a token of the context takes: keys and values of all layers in 16 bits.
   std::uint64_t bytes_per_token = 0;
   Pooling pooling = Pooling::None;   ///< None: it generates text
+  /// It scores texts. Some files say so only by their classifier, and have no pooling.
+  bool is_reranker = false;
   bool has_chat_template = false;
   /// Some layers keep one state for all tokens so far (Mamba, RWKV and hybrids of them), so the
   /// engine cannot take back the end of a prompt that it has read.

@@ -119,6 +119,17 @@ TEST(GgufCheck, KnowsTheMemoryOfTheModelAndOfAToken) {
   EXPECT_EQ(parse(valid_model()).value().bytes, 68U);
 }
 
+TEST(GgufCheck, RecognisesARerankerByItsPoolingOrItsClassifier) {
+  Bytes pooled = head(0, 2);
+  architecture(pooled).text("llama.pooling_type").number(4U).number(4U);
+  EXPECT_TRUE(parse(pooled.data()).value().is_reranker);
+  Bytes classifying = head(1, 1);
+  architecture(classifying).text("cls.output.weight").number(1U).number(std::uint64_t{1});
+  classifying.number(0U).number(std::uint64_t{0}).pad(32).raw("1234");
+  EXPECT_TRUE(parse(classifying.data()).value().is_reranker);
+  EXPECT_FALSE(parse(valid_model()).value().is_reranker);
+}
+
 TEST(GgufCheck, TheFirstFileOfASplitModelMayHaveNoTensors) {
   Bytes bytes = head(0, 2);
   architecture(bytes);

@@ -101,7 +101,11 @@ std::vector<std::string> engine_arguments(const EngineConfig& config, const Gguf
       // The first prompt does the work of a warm-up, and the node starts sooner (measured: 0.1 to
       // 0.3 s for the smallest models, growing with the size).
       "--no-warmup", "--no-ui", "--offline", "--log-colors", "off"};
-  const auto embedding = embedding_arguments(model.pooling, context, config.slots);
+  if (config.reranks) {
+    arguments.insert(arguments.end(), {"--cut-pairs-at", std::to_string(context - 1)});
+  }
+  const Pooling pooling = config.reranks ? Pooling::Rank : model.pooling;
+  const auto embedding = embedding_arguments(pooling, context, config.slots);
   arguments.insert(arguments.end(), embedding.begin(), embedding.end());
   if (config.threads > 0) {
     arguments.insert(arguments.end(), {"--threads", std::to_string(config.threads)});

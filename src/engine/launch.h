@@ -21,6 +21,7 @@ struct EngineConfig {
   GpuUse gpu = GpuUse::Off;
   /// The memory for prompts that have left their slot; empty: see prompt_cache_mib().
   std::optional<std::uint32_t> prompt_cache_mib = {};
+  bool reranks = false;                  ///< for the node itself: texts that are too long are cut
   std::vector<std::string> rpc_workers;  ///< HOST:PORT of devices that compute a part of the model
   std::vector<std::string> extra_arguments;  ///< passed to the server unchanged
   prompt::PromptTemplates templates;

@@ -92,6 +92,23 @@ Result<std::uint32_t> read_busy_slots(const json::value& slots) {
   }));
 }
 
+/// The results are sorted by their scores.
+Result<std::vector<double>> read_scores(const json::value& answer, std::size_t count) {
+  const Error incomplete{"the engine did not score every text"};
+  const json::value* const results = at(&answer, "results");
+  if (results == nullptr || !results->is_array() || results->get_array().size() != count) {
+    return incomplete;
+  }
+  std::vector<double> scores(count);
+  for (const json::value& result : results->get_array()) {
+    const std::uint64_t index = number(at(&result, "index"));
+    const json::value* const score = at(&result, "relevance_score");
+    if (index >= count || score == nullptr || !score->is_number()) { return incomplete; }
+    scores[index] = score->to_number<double>();
+  }
+  return scores;
+}
+
 template <class Reader>
 auto parse_and(std::string_view text, Reader reader) -> decltype(reader(json::value())) {
   boost::system::error_code error;
@@ -176,6 +193,16 @@ boost::asio::awaitable<Result<std::uint32_t>> count_rendered(net::HttpClient& cl
     co_return Error{"the engine returned no tokens"};
   }
   co_return static_cast<std::uint32_t>(tokens->get_array().size());
+}
+
+boost::asio::awaitable<Result<std::vector<double>>> rerank(net::HttpClient& client,
+                                                           std::string query,
+                                                           std::vector<std::string> texts) {
+  const json::value body = {{"query", query}, {"documents", json::value_from(texts)}};
+  net::HttpRequest request = post("/v1/rerank", body);
+  const auto answer = co_await fetch_json(client, std::move(request));
+  if (!answer) { co_return answer.error(); }
+  co_return read_scores(*answer, texts.size());
 }
 
 boost::asio::awaitable<Result<std::uint32_t>> count_busy_slots(net::HttpClient& client) {

@@ -35,6 +35,10 @@ namespace murmur::engine {
 [[nodiscard]] boost::asio::awaitable<Result<std::uint32_t>> count_rendered(net::HttpClient& client,
                                                                            std::string chat);
 
+/// Returns a reranker's score for each text, in their order. Requires at least one text.
+[[nodiscard]] boost::asio::awaitable<Result<std::vector<double>>> rerank(
+    net::HttpClient& client, std::string query, std::vector<std::string> texts);
+
 /// Returns how many slots are busy.
 [[nodiscard]] boost::asio::awaitable<Result<std::uint32_t>> count_busy_slots(
     net::HttpClient& client);

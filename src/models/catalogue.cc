@@ -50,11 +50,18 @@ constexpr std::array kKnown{
     known("gemma-4-e2b-it", "ggml-org/gemma-4-E2B-it-GGUF", "Q4_0", 2841, {15 + 3, 1, 256}),
 };
 
+/// Its memory was measured with texts of 512 tokens.
+constexpr KnownModel kKnownReranker{"reranker", "cross-encoder/mmarco-mMiniLMv2-L12-H384-v1",
+                                    "Q8_0", 488 * kMegabyte, 810 * kMegabyte};
+
 }  // namespace
 
 std::span<const KnownModel> catalogue() { return kKnown; }
 
+const KnownModel& known_reranker() { return kKnownReranker; }
+
 const KnownModel* find_known(std::string_view name) {
+  if (is_same_name(kKnownReranker.name, name)) { return &kKnownReranker; }
   const auto* const found =
       std::find_if(kKnown.begin(), kKnown.end(),
                    [&](const KnownModel& model) { return is_same_name(model.name, name); });

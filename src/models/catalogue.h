@@ -22,7 +22,10 @@ inline constexpr std::uint64_t kOtherBytes = 300'000'000;
 
 /// Returns the models, small ones first.
 [[nodiscard]] std::span<const KnownModel> catalogue();
-/// Ignores case. Returns null if there is no such model.
+/// Returns the recommended reranker, which is not among them. Its `file_bytes` are those of the
+/// download, and its `memory_bytes` come on top of the node's.
+[[nodiscard]] const KnownModel& known_reranker();
+/// Finds either kind, and ignores case. Returns null if there is no such model.
 [[nodiscard]] const KnownModel* find_known(std::string_view name);
 
 }  // namespace murmur::models

@@ -139,7 +139,7 @@ bool FilePull::on_bytes(std::string_view bytes) {
   }
   if (const auto written = part_.append(bytes); !written) {
     error_ = final_error(written.error().message);
-  } else if (!part_.may_be_gguf()) {
+  } else if (file_.is_gguf && !part_.may_be_gguf()) {
     part_.discard();
     error_ = final_error(shown_ + ": is not a GGUF model, despite its name");
   }

@@ -182,12 +182,23 @@ Result<Listing> parse_listing(std::string_view json) {
   listing.revision = root["sha"].text().value_or("main");
   if (!is_model_name(listing.revision)) { listing.revision = "main"; }
   Shelf shelf;
+  std::vector<HubFile> checkpoint(kCheckpointFiles.size());
   for (const openai::Field& entry : root["siblings"].items(kFilesMax)) {
     std::string path(entry["rfilename"].text().value_or(""));
-    if (!is_model_file(path)) { continue; }
+    const auto place = static_cast<std::size_t>(std::ranges::find(kCheckpointFiles, path) -
+                                                kCheckpointFiles.begin());
+    const bool is_source = place < checkpoint.size();
+    if (!is_source && !is_model_file(path)) { continue; }
     Result<HubFile> file = read_file_entry(entry, std::move(path));
     if (!file) { return file.error(); }
-    shelf.add(*std::move(file));
+    if (is_source) {
+      checkpoint[place] = *std::move(file);
+    } else {
+      shelf.add(*std::move(file));
+    }
+  }
+  if (std::ranges::none_of(checkpoint, [](const HubFile& file) { return file.path.empty(); })) {
+    listing.checkpoint = std::move(checkpoint);
   }
   if (reader.problem()) { return Error{"cannot be read: " + printable(reader.problem()->message)}; }
   listing.models = std::move(shelf).models();

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -28,10 +29,15 @@ struct HubModel {
   [[nodiscard]] std::uint64_t bytes() const;
 };
 
+/// The files from which a cross-encoder is converted, in the order in which they are loaded.
+inline constexpr std::array<std::string_view, 3> kCheckpointFiles{"config.json", "tokenizer.json",
+                                                                  "model.safetensors"};
+
 /// The models of a repository.
 struct Listing {
   std::string revision;          ///< the commit, so that what is pulled cannot change
   std::vector<HubModel> models;  ///< the largest last
+  std::vector<HubFile> checkpoint = {};  ///< its kCheckpointFiles; empty unless it has all
 };
 
 /// Parses the API's answer (listing_url). Leaves out split models with missing files. The error

@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "engine/gguf_check.h"
+#include "models/convert/conversion.h"
+#include "models/convert/cross_encoder.h"
 #include "models/file_pull.h"
 #include "models/listing.h"
 #include "models/names.h"
@@ -43,6 +45,7 @@ class Pull {
                                                              std::string& json);
   [[nodiscard]] Result<void> make_sure_of_room(const PullPlan& plan) const;
   [[nodiscard]] Result<Pulled> load(PullPlan plan);
+  [[nodiscard]] Result<Pulled> load_and_convert(PullPlan plan);
   [[nodiscard]] Result<ManifestFile> load_file(const PlannedFile& file);
   [[nodiscard]] Result<void> load_part(FilePull& pull, PartFile& part);
   [[nodiscard]] Result<ManifestFile> finish_file(const PlannedFile& file, const std::string& sha256,
@@ -82,7 +85,9 @@ Result<Pulled> Pull::run() {
   if (auto other = conflict(store_, *planned)) { return *std::move(other); }
   if (is_there(store_, *planned)) { return Pulled{*store_.find(name)->manifest, true}; }
   if (const auto room = make_sure_of_room(*planned); !room) { return room.error(); }
-  return load(*std::move(planned));
+  progress_.files = planned->files.size();
+  progress_.whole = planned->bytes();
+  return planned->converts() ? load_and_convert(*std::move(planned)) : load(*std::move(planned));
 }
 
 Result<PullPlan> Pull::plan() {
@@ -92,6 +97,10 @@ Result<PullPlan> Pull::plan() {
   const auto& wanted = std::get<HubReference>(request_.what);
   const auto listed = listing(wanted.repo);
   if (!listed) { return listed.error(); }
+  const bool fits = wanted.quant.empty() || is_same_name(wanted.quant, kConvertedQuant);
+  if (listed->models.empty() && !listed->checkpoint.empty() && fits) {
+    return plan_conversion(hub_, wanted.repo, *listed, request_.name);
+  }
   const auto model = choose(*listed, wanted.repo, wanted.quant);
   if (!model) { return model.error(); }
   names_file_ = is_same_name(model->stem, stem_of(wanted.quant));
@@ -130,6 +139,7 @@ std::optional<TransferError> Pull::ask_for_listing(const std::string& repo, std:
 }
 
 Result<void> Pull::make_sure_of_room(const PullPlan& plan) const {
+  if (plan.converts()) { return {}; }  // each file asks, once its configuration has shown the need
   std::uint64_t missing = 0;
   for (const PlannedFile& file : plan.files) {
     std::error_code none;
@@ -143,8 +153,6 @@ Result<void> Pull::make_sure_of_room(const PullPlan& plan) const {
 
 Result<Pulled> Pull::load(PullPlan plan) {
   callbacks_.say("pulling " + plan.manifest.name + " from " + plan.manifest.source());
-  progress_.files = plan.files.size();
-  progress_.whole = plan.bytes();
   for (const PlannedFile& file : plan.files) {
     ++progress_.file;
     auto loaded = load_file(file);
@@ -152,6 +160,23 @@ Result<Pulled> Pull::load(PullPlan plan) {
     plan.manifest.files.push_back(*std::move(loaded));
   }
   if (const auto made = make_whole(plan); !made) { return made.error(); }
+  return Pulled{std::move(plan.manifest), false};
+}
+
+Result<Pulled> Pull::load_and_convert(PullPlan plan) {
+  Conversion conversion(store_, plan);
+  for (const PlannedFile& file : plan.files) {
+    ++progress_.file;
+    if (const auto loaded = load_file(file); !loaded) { return loaded.error(); }
+    if (progress_.file > 1) { continue; }
+    if (const auto good = conversion.read_config(); !good) { return good.error(); }
+    callbacks_.say("pulling " + plan.manifest.name + " from " + plan.manifest.repo);
+  }
+  callbacks_.say("converting it to GGUF");
+  auto converted = conversion.convert([this] { return report_progress(); });
+  if (!converted) { return converted.error(); }
+  plan.manifest.files = {*std::move(converted)};
+  if (const auto kept = store_.keep(plan.manifest); !kept) { return kept.error(); }
   return Pulled{std::move(plan.manifest), false};
 }
 
@@ -192,7 +217,7 @@ Result<ManifestFile> Pull::finish_file(const PlannedFile& file, const std::strin
     return Error{file.name + " is damaged: its SHA-256 is " + *hash + " and should be " + sha256 +
                  "; the file was deleted, pull it again"};
   }
-  if (progress_.file == 1) {  // of a split model only the first file can be checked
+  if (file.is_gguf && progress_.file == 1) {  // of a split model only the first file can be checked
     const std::string path = store_.path_of(file.name) + ".part";
     const auto summary = engine::check_gguf(path);
     if (!summary) {

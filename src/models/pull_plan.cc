@@ -2,6 +2,7 @@
 
 #include <filesystem>
 
+#include "models/convert/cross_encoder.h"
 #include "models/names.h"
 #include "models/url.h"
 
@@ -51,6 +52,23 @@ PullPlan plan_pull(const Hub& hub, const std::string& repo, const std::string& r
   return plan;
 }
 
+PullPlan plan_conversion(const Hub& hub, const std::string& repo, const Listing& listing,
+                         const std::string& name) {
+  PullPlan plan;
+  plan.manifest = {.name = name.empty() ? model_name(base_name(repo)) : name,
+                   .repo = repo,
+                   .quant = std::string(kConvertedQuant),
+                   .revision = listing.revision};
+  for (const HubFile& file : listing.checkpoint) {
+    plan.files.push_back({.url = file_url(hub, repo, listing.revision, file.path),
+                          .name = plan.manifest.name + ".gguf." + file.path,
+                          .bytes = file.bytes == 0 ? std::nullopt : std::optional(file.bytes),
+                          .sha256 = file.sha256,
+                          .is_gguf = false});
+  }
+  return plan;
+}
+
 PullPlan plan_pull(const Hub& hub, const FileReference& reference, const std::string& name) {
   const std::string url = direct_url(hub, reference.url);
   const std::string address = without_query(url);
@@ -75,6 +93,11 @@ bool is_there(const Store& store, const PullPlan& plan) {
   const auto stored = store.find(plan.manifest.name);
   if (!stored || !stored->manifest) { return false; }
   const Manifest& there = *stored->manifest;
+  if (plan.converts()) {
+    const ManifestFile& file = there.files.front();
+    return there.source() == plan.manifest.source() && there.revision == plan.manifest.revision &&
+           has_size(store.path_of(file.name), file.bytes);
+  }
   if (there.source() != plan.manifest.source() || there.files.size() != plan.files.size()) {
     return false;
   }

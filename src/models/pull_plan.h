@@ -19,6 +19,7 @@ struct PlannedFile {
   std::string name;                    ///< in the models folder
   std::optional<std::uint64_t> bytes;  ///< nothing: unknown before the request
   std::string sha256;                  ///< in hex; empty: unknown
+  bool is_gguf = true;
 };
 
 /// The files of a model to pull.
@@ -26,6 +27,8 @@ struct PullPlan {
   Manifest manifest;               ///< still without files
   std::vector<PlannedFile> files;  ///< not empty
 
+  /// Returns whether the files are kCheckpointFiles, from which the model's one file is made.
+  [[nodiscard]] bool converts() const { return !files.front().is_gguf; }
   /// Returns the size of all files; nothing if one is unknown.
   [[nodiscard]] std::optional<std::uint64_t> bytes() const;
 };
@@ -35,12 +38,15 @@ struct PullPlan {
 [[nodiscard]] PullPlan plan_pull(const Hub& hub, const std::string& repo,
                                  const std::string& revision, const HubModel& model,
                                  const std::string& name);
+/// Plans to convert the repository's checkpoint, which it must have.
+[[nodiscard]] PullPlan plan_conversion(const Hub& hub, const std::string& repo,
+                                       const Listing& listing, const std::string& name);
 /// For one part of a split model, plans all parts.
 [[nodiscard]] PullPlan plan_pull(const Hub& hub, const FileReference& reference,
                                  const std::string& name);
 
 /// Returns whether the store already has exactly these files. If no hashes are known, the same
-/// source is enough.
+/// source is enough. A converted model must be from the same commit.
 [[nodiscard]] bool is_there(const Store& store, const PullPlan& plan);
 /// Returns an error if another model already has the name; nothing otherwise.
 [[nodiscard]] std::optional<Error> conflict(const Store& store, const PullPlan& plan);

@@ -9,6 +9,7 @@
 #include "files/private_folder.h"
 #include "files/read_file.h"
 #include "models/catalogue.h"
+#include "models/listing.h"
 #include "models/names.h"
 
 namespace murmur::models {
@@ -45,9 +46,17 @@ std::vector<File> files_in(const std::string& folder) {
 
 bool has_model_name(std::string_view file) { return fs::path(file).extension() == ".gguf"; }
 
+/// Returns NAME.gguf for a file that it is converted from, such as NAME.gguf.config.json.
+std::string_view without_source(std::string_view file) {
+  for (const std::string_view source : kCheckpointFiles) {
+    if (file.ends_with(".gguf." + std::string(source))) { file.remove_suffix(source.size() + 1); }
+  }
+  return file;
+}
+
 std::optional<std::string_view> without_part(std::string_view file) {
   if (!file.ends_with(kPart)) { return std::nullopt; }
-  file.remove_suffix(kPart.size());
+  file = without_source(file.substr(0, file.size() - kPart.size()));
   return has_model_name(file) ? std::optional(file) : std::nullopt;
 }
 
@@ -61,6 +70,7 @@ bool is_of(std::string_view file, const std::string& name) {
   if (file == name + ".json") { return true; }
   if (file.ends_with(kPartJson)) { file.remove_suffix(kPartJson.size()); }
   if (file.ends_with(kPart)) { file.remove_suffix(kPart.size()); }
+  file = without_source(file);
   return has_model_name(file) && stem_of(file) == name;
 }
 

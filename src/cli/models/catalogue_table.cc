@@ -8,6 +8,7 @@
 #include "json/json_writer.h"
 #include "models/catalogue.h"
 #include "models/names.h"
+#include "models/rerankers.h"
 
 namespace murmur::cli {
 namespace {
@@ -26,6 +27,13 @@ std::string quant_of(const models::StoredModel& model) {
   return model.manifest ? model.manifest->quant : models::quant_of(model.name);
 }
 
+std::string reranker_offer() {
+  return "murmur pull reranker gets a small model (" +
+         gigabytes(models::known_reranker().file_bytes, 0.01) +
+         " to download) that finds the passages of a\ndocument which answer a question, in 14 "
+         "languages. Nodes use it by themselves.\n";
+}
+
 }  // namespace
 
 std::string catalogue_table(const models::Store& store, std::size_t width) {
@@ -40,7 +48,8 @@ std::string catalogue_table(const models::Store& store, std::size_t width) {
          "\n"
          "murmur pull NAME gets one of these, and murmur pull OWNER/REPO[:QUANT] any other GGUF\n"
          "of the hub. Memory is approximate, with a context of 4,096 tokens. Each model has its\n"
-         "own licence: see its page on the hub.\n";
+         "own licence: see its page on the hub.\n" +
+         (store.find(models::known_reranker().name) ? "" : "\n" + reranker_offer());
 }
 
 std::string models_table(const models::Store& store, std::size_t width) {
@@ -52,8 +61,9 @@ std::string models_table(const models::Store& store, std::size_t width) {
   }
   Table table({{"name"}, {"size", Align::Right}, {"quant"}, {"from"}});
   for (const models::StoredModel& model : stored) {
+    const std::string from = model.manifest ? model.manifest->source() : "added by hand";
     table.add({model.name, bytes_text(model.bytes), quant_of(model),
-               model.manifest ? model.manifest->source() : "added by hand"});
+               models::is_reranker(model.path) ? "a reranker; " + from : from});
   }
   for (const models::UnfinishedModel& model : unfinished) {
     table.add({model.name, bytes_text(model.bytes), "", "unfinished; pull it again to resume"});
@@ -67,6 +77,7 @@ std::string models_json(const models::Store& store) {
   for (const models::StoredModel& model : store.models()) {
     out.begin_object().member("name", model.name).member("path", model.path);
     out.member("bytes", model.bytes).member("quant", quant_of(model));
+    out.member("reranker", models::is_reranker(model.path));
     if (model.manifest) {
       out.member("repo", model.manifest->repo).member("revision", model.manifest->revision);
       out.member("url", model.manifest->url).key("files").begin_array();

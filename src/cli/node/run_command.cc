@@ -16,6 +16,7 @@
 #include "cli/options/stop.h"
 #include "cli/terminal/output.h"
 #include "daemon/device/data_folder.h"
+#include "models/rerankers.h"
 #include "models/store.h"
 
 namespace murmur::cli {
@@ -95,6 +96,9 @@ int run_command(const CommandLine& line) {
   if (!run->ask.reads_stdin) { unread.emplace("run", kAddDash); }
   const Result<std::string, int> file = find_or_pull("run", run->model, run->data_folder);
   if (!file) { return file.error(); }
+  if (models::is_reranker(*file)) {
+    return report("run", models::cannot_chat(run->model).message, kUsage);
+  }
   if (run->ask.question.layers == 0U) { mention_cluster(run->data_folder); }
   const Result<std::string> folder = models_folder(run->data_folder);
   const FindNode find_node = [&](AskPlace place) -> Result<NodeAddress> {

@@ -6,6 +6,7 @@
 #include "cli/command.h"
 #include "cli/models/find_model.h"
 #include "cli/models/models_folder.h"
+#include "cli/models/reranker_option.h"
 #include "cli/node/nearby_cluster.h"
 #include "cli/node/serve_options.h"
 #include "cli/node/stop_node.h"
@@ -15,6 +16,7 @@
 #include "daemon/process/run_node.h"
 #include "engine/gguf_check.h"
 #include "gossip/join_token.h"
+#include "models/rerankers.h"
 #include "models/store.h"
 #include "net/own_address.h"
 
@@ -57,6 +59,11 @@ Result<void, int> get_model(const std::string& command, daemon::NodeConfig& conf
       find_or_pull(command, config.model_path, config.cluster.data_folder);
   if (!file) { return file.error(); }
   config.model_path = *std::move(file);
+  if (models::is_reranker(config.model_path)) {
+    const std::string why = models::cannot_chat(config.model_path).message;
+    if (command != "serve") { return report(command, why, kUsage); }
+    std::fprintf(stderr, "murmur serve: this node answers only /v1/rerank; %s\n", why.c_str());
+  }
   // As with `murmur run`, its name is enough from now on. `serve` has no data folder.
   const Result<std::string> folder = models_folder(config.cluster.data_folder);
   if (command == "serve" || !folder) { return {}; }
@@ -68,6 +75,7 @@ Result<void, int> get_model(const std::string& command, daemon::NodeConfig& conf
 /// Runs the node, in place of an idle one of `murmur run` at its port.
 int run_in_place(const std::string& command, daemon::NodeConfig config) {
   if (const auto got = get_model(command, config); !got) { return got.error(); }
+  if (const auto got = get_reranker(command, config); !got) { return got.error(); }
   if (const auto came = daemon::wait_for_host_address(config); !came) {
     return report(command, came.error().message, kFailed);
   }

@@ -18,6 +18,7 @@
 #include "http/server/cross_origin.h"
 #include "http/server/gate.h"
 #include "moa/run/plan.h"
+#include "models/rerankers.h"
 #include "models/store.h"
 #include "net/host_port.h"
 #include "net/server_url.h"
@@ -53,7 +54,8 @@ Result<void> check_peers(const daemon::NodeConfig& config) {
 /// Returns the model of a device that never had one: the largest that is here, or a small one,
 /// which is then pulled.
 std::string first_model(const std::string& data_folder) {
-  const auto models = models::Store(data_folder + "/models").models();
+  auto models = models::Store(data_folder + "/models").models();
+  std::erase_if(models, [](const auto& model) { return models::is_reranker(model.path); });
   const auto largest = std::ranges::max_element(models, {}, &models::StoredModel::bytes);
   return largest == models.end() ? "qwen2.5-0.5b-instruct" : largest->path;
 }
@@ -82,6 +84,7 @@ std::optional<daemon::LastStart> recall_last_start(const daemon::ClusterConfig& 
 /// Finds a model by its name, and keeps the name of one that must be pulled. The data folder then
 /// has an effect even without gossip.
 Result<void> locate_model(daemon::NodeConfig& config, ClusterFlags& flags) {
+  if (!config.reranker.empty()) { std::erase(flags.idle, "--data"); }
   if (config.model_path.empty()) { return {}; }
   Result<std::string> file = find_model(config.model_path, config.cluster.data_folder);
   if (!file) { return Error{"--model: " + file.error().message}; }
@@ -168,6 +171,10 @@ void add_engine_flags(Options& options, daemon::NodeConfig& config) {
               text_into(config.engine_key_path));
   options.add({"--script", "FILE", "JSON file with prepared answers instead of a model, for tests"},
               text_into(config.script_path));
+  options.add({"--reranker", "FILE|NAME",
+               "Model that orders the passages of documents, or none; default: the one that was "
+               "pulled last (murmur pull reranker)"},
+              text_into(config.reranker));
   options.add({"--slots", "N", "Number of generations that run at the same time"},
               integer_into(config.slots, 1, kParallelMax));
   options.add({"--ctx", "TOKENS", "Context length of each slot"},

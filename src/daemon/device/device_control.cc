@@ -13,8 +13,8 @@ constexpr std::size_t kPhoneKeyBytes = 16;
 }  // namespace
 
 DeviceControl::DeviceControl(boost::asio::any_io_executor executor, std::string models_folder,
-                             Process process)
-    : models_(std::move(executor), std::move(models_folder)),
+                             std::string reranker, Process process)
+    : models_(std::move(executor), std::move(models_folder), std::move(reranker)),
       process_(std::move(process)) {}
 
 http::ModelsView DeviceControl::models() {

@@ -27,8 +27,12 @@ class DeviceControl final : public http::DeviceService {
     std::function<void(http::Server server)> retire;
   };
 
-  DeviceControl(boost::asio::any_io_executor executor, std::string models_folder, Process process);
+  /// `reranker` is as in NodeConfig.
+  DeviceControl(boost::asio::any_io_executor executor, std::string models_folder,
+                std::string reranker, Process process);
 
+  /// Returns the file of the reranker that the node should use now; empty: none.
+  [[nodiscard]] std::string reranker_path() { return models_.reranker_path(); }
   /// Reports that this device has another address.
   void moved();
   /// Returns the server for phones; empty while it is closed.

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "daemon/process/node_config.h"
 #include "models/catalogue.h"
 #include "models/hub.h"
 #include "models/pull.h"
@@ -35,13 +36,14 @@ bool is_same_file(const std::string& a, const std::string& b) {
 
 /// `outside` are paths of further models.
 http::ModelsView listing(const std::string& folder, const std::string& used,
-                         const std::set<std::string>& outside) {
+                         const std::set<std::string>& outside, models::RerankerFinder& rerankers) {
   const models::Store store(folder);
   const Result<std::uint64_t> free = store.free_bytes();
   http::ModelsView view{.memory_bytes = memory_of_device(), .disk_bytes = free ? *free : 0};
   const std::vector<models::StoredModel> stored = store.models();
   for (const models::StoredModel& model : stored) {
     const bool in_use = is_same_file(model.path, used);
+    if (!in_use && rerankers.is_reranker(model)) { continue; }
     view.models.push_back(
         {model.name, model.bytes, model.bytes + models::kOtherBytes, true, in_use});
   }
@@ -72,9 +74,11 @@ struct DeviceModels::Pull {
   std::atomic<bool> stop = false;  // the only thing that both threads use
 };
 
-DeviceModels::DeviceModels(boost::asio::any_io_executor executor, std::string folder)
+DeviceModels::DeviceModels(boost::asio::any_io_executor executor, std::string folder,
+                           std::string reranker)
     : executor_(std::move(executor)),
-      folder_(std::move(folder)) {}
+      folder_(std::move(folder)),
+      reranker_(std::move(reranker)) {}
 
 DeviceModels::~DeviceModels() {
   stop_pull();
@@ -87,13 +91,38 @@ http::ModelsView DeviceModels::view(const std::string& used) {
         std::ranges::any_of(models::Store(folder_).models(),
                             [&](const auto& model) { return is_same_file(model.path, used); });
     if (!used.empty() && !is_inside) { outside_.insert(used); }
-    listed_ = listing(folder_, used, outside_);
+    listed_ = listing(folder_, used, outside_, rerankers_);
+    listed_.rerankers = list_rerankers();
     listed_for_ = used;
     list_again_at_ = Clock::now() + kListEvery;
   }
   http::ModelsView now = listed_;
   if (pull_ != nullptr) { now.pull = pull_->view; }
   return now;
+}
+
+std::vector<http::ModelView> DeviceModels::list_rerankers() {
+  const std::string used = reranker_path();
+  const models::KnownModel& known = models::known_reranker();
+  std::vector<http::ModelView> views;
+  bool has_known = false;
+  for (const models::StoredModel& model : models::Store(folder_).models()) {
+    if (!rerankers_.is_reranker(model)) { continue; }
+    has_known = has_known || is_known(model, known);
+    const std::uint64_t memory =
+        is_known(model, known) ? known.memory_bytes : model.bytes + models::kOtherBytes;
+    views.push_back({model.name, model.bytes, memory, true, is_same_file(model.path, used)});
+  }
+  if (!has_known) {
+    views.push_back({std::string(known.name), known.file_bytes, known.memory_bytes});
+  }
+  return views;
+}
+
+std::string DeviceModels::reranker_path() {
+  if (!reranker_.empty()) { return reranker_ == kNoReranker ? "" : reranker_; }
+  const auto newest = rerankers_.newest_in(models::Store(folder_));
+  return newest ? newest->path : "";
 }
 
 Result<std::string> DeviceModels::path_of(const std::string& name) const {
@@ -104,6 +133,7 @@ Result<std::string> DeviceModels::path_of(const std::string& name) const {
   }
   const auto model = models::Store(folder_).find(name);
   if (!model) { return Error{"the model " + name + " is not on this device; pull it first"}; }
+  if (models::is_reranker(model->path)) { return models::cannot_chat(name); }
   return Result<std::string>(boost::system::in_place_value, model->path);
 }
 

@@ -9,6 +9,7 @@
 
 #include "base/result.h"
 #include "http/admin/device_service.h"
+#include "models/rerankers.h"
 
 namespace murmur::daemon {
 
@@ -16,7 +17,8 @@ namespace murmur::daemon {
 /// Used from the executor's thread; the download has a thread of its own.
 class DeviceModels {
  public:
-  DeviceModels(boost::asio::any_io_executor executor, std::string folder);
+  /// `reranker` is as in NodeConfig.
+  DeviceModels(boost::asio::any_io_executor executor, std::string folder, std::string reranker);
   ~DeviceModels();  ///< Stops a download, which takes up to a second.
   DeviceModels(const DeviceModels&) = delete;
   DeviceModels& operator=(const DeviceModels&) = delete;
@@ -24,8 +26,10 @@ class DeviceModels {
   /// Returns the models on this device and those that murmur recommends. `used` is the path of the
   /// model in use, which may be outside the folder; empty: none.
   [[nodiscard]] http::ModelsView view(const std::string& used);
-  /// Returns the file of a model on this device.
+  /// Returns the file of a model on this device that can chat.
   [[nodiscard]] Result<std::string> path_of(const std::string& name) const;
+  /// Returns the file of the reranker that the node should use now; empty: none.
+  [[nodiscard]] std::string reranker_path();
 
   [[nodiscard]] Result<void> pull(const std::string& name);
   void stop_pull();
@@ -34,8 +38,12 @@ class DeviceModels {
   using Clock = std::chrono::steady_clock;
   struct Pull;
 
+  [[nodiscard]] std::vector<http::ModelView> list_rerankers();
+
   boost::asio::any_io_executor executor_;
   std::string folder_;
+  std::string reranker_;
+  models::RerankerFinder rerankers_;
   std::shared_ptr<Pull> pull_;  // the latest; null: none
   std::thread thread_;
   std::set<std::string> outside_;  // paths of models that were in use and are not in the folder

@@ -7,10 +7,11 @@
 
 namespace murmur::daemon {
 
-ClientLink::ClientLink(CoreLoop& loop, EngineLink& engine, NodeMetrics& metrics,
-                       const Cluster* cluster, moa::Plan default_plan)
+ClientLink::ClientLink(CoreLoop& loop, EngineLink& engine, RerankerLink& reranker,
+                       NodeMetrics& metrics, const Cluster* cluster, moa::Plan default_plan)
     : loop_(loop),
       engine_(engine),
+      reranker_(reranker),
       metrics_(metrics),
       cluster_(cluster),
       default_plan_(default_plan) {}
@@ -40,6 +41,7 @@ Duration ClientLink::idle_for() const {
 
 RequestId ClientLink::submit_prompt(prompt::ChatGeneration chat, moa::Plan plan,
                                     http::ReplySink& sink) {
+  if (plan.documents) { reranker_.refresh(); }
   const RequestId request = remember(RequestKind::Run, sink);
   loop_.tell(node::PromptSubmitted{request, std::move(chat), plan});
   return request;

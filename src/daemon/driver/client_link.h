@@ -11,6 +11,7 @@
 #include "daemon/driver/core_loop.h"
 #include "daemon/driver/engine_link.h"
 #include "daemon/driver/node_metrics.h"
+#include "daemon/driver/reranker_link.h"
 #include "http/server/service.h"
 
 namespace murmur::daemon {
@@ -20,8 +21,8 @@ namespace murmur::daemon {
 class ClientLink final : public http::NodeService {
  public:
   /// All that it refers to must outlive it. `cluster` is null if the node does not gossip.
-  ClientLink(CoreLoop& loop, EngineLink& engine, NodeMetrics& metrics, const Cluster* cluster,
-             moa::Plan default_plan);
+  ClientLink(CoreLoop& loop, EngineLink& engine, RerankerLink& reranker, NodeMetrics& metrics,
+             const Cluster* cluster, moa::Plan default_plan);
 
   // These ignore the replies to a request that was abandoned.
   void perform(const node::ReplyPiece& reply);
@@ -61,6 +62,7 @@ class ClientLink final : public http::NodeService {
 
   CoreLoop& loop_;
   EngineLink& engine_;
+  RerankerLink& reranker_;
   NodeMetrics& metrics_;
   const Cluster* cluster_;
   moa::Plan default_plan_;

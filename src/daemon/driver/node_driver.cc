@@ -12,7 +12,7 @@ NodeDriver::NodeDriver(const boost::asio::any_io_executor& executor, node::Setup
                        moa::Plan default_plan, Cluster* cluster)
     : cluster_(cluster),
       loop_(executor, std::move(setup), [this](const node::Effects& out) { carry_out(out); }),
-      clients_(loop_, engine_, metrics_, cluster, default_plan) {
+      clients_(loop_, engine_, reranker_, metrics_, cluster, default_plan) {
   if (cluster == nullptr) { return; }
   gossip_.emplace(loop_, *cluster);
   admin_.emplace(loop_, *cluster, *gossip_);
@@ -38,7 +38,7 @@ void NodeDriver::perform(const node::Action& action) {
                  [&](const node::AttachPeer& found) { attach(found); },
                  [&](const node::DetachPeer& gone) { peers_.perform(gone); },
                  [&](const node::GossipOrder& gossip) { gossip_->perform(gossip.order); },
-                 [&](const node::RankTexts&) {},
+                 [&](const node::RankTexts& rank) { reranker_.perform(rank); },
                  [&](const auto& reply) { clients_.perform(reply); },
              },
              action);

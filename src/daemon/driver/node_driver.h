@@ -14,6 +14,7 @@
 #include "daemon/driver/engine_link.h"
 #include "daemon/driver/node_metrics.h"
 #include "daemon/driver/peer_links.h"
+#include "daemon/driver/reranker_link.h"
 
 namespace murmur::daemon {
 
@@ -29,6 +30,7 @@ class NodeDriver {
 
   [[nodiscard]] EngineLink& engine() { return engine_; }
   [[nodiscard]] PeerLinks& peers() { return peers_; }
+  [[nodiscard]] RerankerLink& reranker() { return reranker_; }
   [[nodiscard]] ClientLink& clients() { return clients_; }
   [[nodiscard]] const ClientLink& clients() const { return clients_; }
   /// Requires a cluster.
@@ -52,6 +54,7 @@ class NodeDriver {
   NodeMetrics metrics_;
   EngineLink engine_{loop_, metrics_};
   PeerLinks peers_{loop_};
+  RerankerLink reranker_{[this](node::Input input) { loop_.tell(std::move(input)); }};
   ClientLink clients_;
   std::optional<GossipLink> gossip_;   // set in a cluster
   std::optional<ClusterAdmin> admin_;  // set in a cluster

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/time.h"
@@ -12,6 +13,9 @@
 #include "moa/run/plan.h"
 
 namespace murmur::daemon {
+
+/// The value of NodeConfig::reranker for a node that uses none.
+inline constexpr std::string_view kNoReranker = "none";
 
 /// All settings of `murmur serve`. The command line, the environment and the TOML file set the same
 /// fields.
@@ -45,6 +49,8 @@ struct NodeConfig {
   std::vector<std::string> engine_arguments;  ///< passed to llama.cpp's server
   std::string aggregation_template_path;  ///< empty: the model's own or the default prompt template
   std::string selection_template_path;    ///< the same for selection
+  /// The path of a GGUF, or kNoReranker; empty: the newest in the models folder, if there is one.
+  std::string reranker;
 
   std::vector<std::string> peers;  ///< [NAME=]URL[#model], see peer_option.h
   ClusterConfig cluster;           ///< for peers that are found by gossip

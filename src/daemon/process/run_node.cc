@@ -31,6 +31,7 @@
 #include "daemon/process/running_nodes.h"
 #include "daemon/process/start.h"
 #include "daemon/process/up_banner.h"
+#include "engine/llama_reranker.h"
 #include "http/server/server.h"
 #include "net/asio.h"
 #include "net/host_port.h"
@@ -55,6 +56,8 @@ constexpr int kMayStartLater = 1;
 constexpr int kCannotStart = 2;
 
 void log_escape(const char* what) { spdlog::critical("an exception escaped: {}", what); }
+
+void log_reranker(const std::string& line) { spdlog::debug("reranker: {}", line); }
 
 /// Returns how to get around a port that is in use. Often the user's own node has it, perhaps one
 /// that `murmur run` started.
@@ -84,7 +87,8 @@ class NodeProcess {
         make_room_(std::move(make_room)),
         tasks_(io_.get_executor(), log_escape),
         driver_(io_.get_executor(), setup(), config_.plan, cluster),
-        device_(io_.get_executor(), models_folder(), device_functions()),
+        device_(io_.get_executor(), models_folder(), config_.reranker, device_functions()),
+        reranker_(io_.get_executor(), {.threads = config_.threads, .on_line = log_reranker}),
         signals_(io_, SIGINT, SIGTERM) {}
 
   int run() {
@@ -114,6 +118,7 @@ class NodeProcess {
     if (!engine) { return engine.error(); }
     engine_ = *std::move(engine);
     driver_.engine().attach(engine_->engine());
+    driver_.reranker().attach(reranker_, [this] { return device_.reranker_path(); });
     for (std::size_t i = 0; i < plan_.peers.size(); ++i) {
       const PeerOption& peer = plan_.peers[i];
       driver_.peers().attach(peer_id(i), std::make_unique<net::PeerClient>(
@@ -144,6 +149,8 @@ class NodeProcess {
 
   Result<void> listen(std::optional<http::Server>& into, http::ServerConfig server) {
     server.limits.body_bytes = config_.body_bytes_max;
+    // An owner who lowers the limit wants it for files, too.
+    if (config_.body_bytes_max < http::Limits().body_bytes) { server.limits.file_body_bytes = 0; }
     server.limits.held_bytes_in_all =
         std::max(server.limits.held_bytes_in_all, 2 * config_.body_bytes_max);
     server.on_escape = log_escape;
@@ -441,6 +448,7 @@ class NodeProcess {
       co_await (*server)->drained();
     }
     co_await engine_->stop();
+    co_await reranker_.stop();
     io_.stop();
   }
 
@@ -453,6 +461,7 @@ class NodeProcess {
   NodeDriver driver_;
   DeviceControl device_;
   DocumentStore documents_{io_.get_executor()};
+  engine::LlamaReranker reranker_;
   std::unique_ptr<EngineHost> engine_;
   std::optional<http::Server> server_;
   std::optional<http::Server> peer_server_;  // set in a cluster

@@ -28,6 +28,7 @@ constexpr auto kModels = [](auto& view, const auto& member) {
   member("memory_bytes", view.memory_bytes);
   member("disk_bytes", view.disk_bytes);
   member("models", view.models, kModel);
+  member("rerankers", view.rerankers, kModel);
   member("pull", view.pull, kPull);
 };
 

@@ -39,6 +39,7 @@ struct ModelsView {
   std::uint64_t disk_bytes = 0;    ///< free ones
   std::vector<ModelView> models;
   std::optional<PullView> pull;
+  std::vector<ModelView> rerankers = {};  ///< they cannot chat, so they are not in `models`
 
   friend bool operator==(const ModelsView&, const ModelsView&) = default;
 };

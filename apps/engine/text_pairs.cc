@@ -1,0 +1,98 @@
+// Makes the tokens of a query and a text for a reranker. The program is linked so that the server's
+// calls of llama.cpp's function for that arrive here.
+#include "text_pairs.h"
+
+#include <server-common.h>
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <cstdio>
+#include <string>
+#include <string_view>
+
+#include "base/utf8.h"
+
+// The linker's names: llama.cpp's own function (real), and the one that its callers reach (wrap).
+#define MURMUR_PAIR                                                                  \
+  "_Z20format_prompt_rerankPK11llama_modelPK11llama_vocabP12mtmd_contextRKNSt7__cxx" \
+  "1112basic_stringIcSt11char_traitsIcESaIcEEESE_RK20mtmd_helper_init_opt"
+server_tokens real_pair(const llama_model* model, const llama_vocab* vocab, mtmd_context* media,
+                        const std::string& query, const std::string& text,
+                        const mtmd_helper_init_opt& options) __asm__("__real_" MURMUR_PAIR);
+server_tokens wrap_pair(const llama_model* model, const llama_vocab* vocab, mtmd_context* media,
+                        const std::string& query, const std::string& text,
+                        const mtmd_helper_init_opt& options) __asm__("__wrap_" MURMUR_PAIR);
+
+namespace murmur {
+namespace {
+
+/// Returns the most tokens of a pair; 0: no limit. It is set before the server's threads start.
+std::size_t& pair_limit() {
+  static std::size_t limit = 0;
+  return limit;
+}
+
+/// Returns the number that the text begins with, or 0.
+int number_in(std::string_view text) {
+  int number = 0;
+  std::from_chars(text.data(), text.data() + text.size(), number);
+  return number;
+}
+
+/// Gives the second text its token type, in a model that Murmur converted: such a file has each
+/// token a second time (src/models/convert/encoder_tokenizer.h).
+void mark_second_text(const llama_model* model, const llama_vocab* vocab, server_tokens& tokens) {
+  std::array<char, 16> value{};
+  llama_model_meta_val_str(model, "murmur.second_text_offset", value.data(), value.size());
+  const int offset = number_in(value.data());
+  if (offset <= 0 || offset != llama_vocab_n_tokens(vocab) / 2) { return; }
+  bool is_second = false;
+  for (std::size_t i = 0; i < tokens.size(); ++i) {
+    const llama_token token = tokens[i];
+    if (is_second && token < offset) {
+      tokens.set_token(static_cast<llama_pos>(i), token + offset);
+    }
+    is_second = is_second || token == llama_vocab_sep(vocab);
+  }
+}
+
+/// Shortens a text of a pair that has too many tokens, by half at most.
+void shorten(std::string& text, std::size_t tokens) {
+  const std::size_t bytes = std::max(text.size() / 2, text.size() * pair_limit() / tokens);
+  text.resize(utf8_prefix(text, bytes).size());
+}
+
+}  // namespace
+
+bool take_pair_limit(int& argc, char** argv) {
+  char** const end = argv + argc;
+  char** const flag = std::find(argv, end, std::string_view("--cut-pairs-at"));
+  if (flag == end) { return true; }
+  const int limit = flag + 1 == end ? 0 : number_in(flag[1]);
+  if (limit <= 0) {
+    std::fputs("murmur engine: --cut-pairs-at needs a number of tokens\n", stderr);
+    return false;
+  }
+  pair_limit() = static_cast<std::size_t>(limit);
+  std::rotate(flag, flag + 2, end);
+  argc -= 2;
+  return true;
+}
+
+}  // namespace murmur
+
+server_tokens wrap_pair(const llama_model* model, const llama_vocab* vocab, mtmd_context* media,
+                        const std::string& query, const std::string& text,
+                        const mtmd_helper_init_opt& options) {
+  std::string first = query;
+  std::string second = text;
+  server_tokens tokens = real_pair(model, vocab, media, first, second, options);
+  const std::size_t limit = murmur::pair_limit();
+  while (limit > 0 && tokens.size() > limit && !(first.empty() && second.empty())) {
+    murmur::shorten(first.size() > second.size() ? first : second, tokens.size());
+    tokens = real_pair(model, vocab, media, first, second, options);
+  }
+  murmur::mark_second_text(model, vocab, tokens);
+  return tokens;
+}

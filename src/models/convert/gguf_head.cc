@@ -1,0 +1,117 @@
+#include "models/convert/gguf_head.h"
+
+#include <array>
+#include <bit>
+
+#include "models/convert/number_formats.h"
+
+namespace murmur::models {
+namespace {
+
+constexpr std::uint64_t kGgufAlignment = 32;
+
+template <class Number>
+void put_number(std::string& out, Number number) {
+  const auto bytes = std::bit_cast<std::array<char, sizeof number>>(number);
+  out.append(bytes.data(), bytes.size());
+}
+
+void put_text(std::string& out, std::string_view text) {
+  put_number(out, std::uint64_t{text.size()});
+  out += text;
+}
+
+}  // namespace
+
+enum class GgufHead::ValueType : std::uint32_t {
+  Byte = 0,
+  Number = 4,
+  Integer = 5,
+  Real = 6,
+  Truth = 7,
+  Text = 8,
+  List = 9
+};
+
+void GgufHead::begin_entry(std::string_view key, ValueType type) {
+  ++entry_count_;
+  put_text(entries_, key);
+  put_number(entries_, type);
+}
+
+void GgufHead::begin_list(std::string_view key, ValueType type, std::uint64_t count) {
+  begin_entry(key, ValueType::List);
+  put_number(entries_, type);
+  put_number(entries_, count);
+}
+
+void GgufHead::add_number(std::string_view key, std::uint32_t number) {
+  begin_entry(key, ValueType::Number);
+  put_number(entries_, number);
+}
+
+void GgufHead::add_real(std::string_view key, float number) {
+  begin_entry(key, ValueType::Real);
+  put_number(entries_, number);
+}
+
+void GgufHead::add_truth(std::string_view key, bool truth) {
+  begin_entry(key, ValueType::Truth);
+  entries_ += truth ? '\1' : '\0';
+}
+
+void GgufHead::add_text(std::string_view key, std::string_view text) {
+  begin_entry(key, ValueType::Text);
+  put_text(entries_, text);
+}
+
+void GgufHead::add_bytes(std::string_view key, std::string_view bytes) {
+  begin_list(key, ValueType::Byte, bytes.size());
+  entries_ += bytes;
+}
+
+void GgufHead::add_texts(std::string_view key, const std::vector<std::string>& texts) {
+  begin_list(key, ValueType::Text, texts.size());
+  for (const std::string& text : texts) { put_text(entries_, text); }
+}
+
+void GgufHead::add_reals(std::string_view key, const std::vector<float>& numbers) {
+  begin_list(key, ValueType::Real, numbers.size());
+  for (const float number : numbers) { put_number(entries_, number); }
+}
+
+void GgufHead::add_integers(std::string_view key, const std::vector<std::int32_t>& numbers) {
+  begin_list(key, ValueType::Integer, numbers.size());
+  for (const std::int32_t number : numbers) { put_number(entries_, number); }
+}
+
+void GgufHead::add_tensor(std::string_view name, TensorType type, std::uint64_t rows,
+                          std::uint64_t columns) {
+  ++tensor_count_;
+  put_text(tensors_, name);
+  put_number(tensors_, rows == 1 ? 1U : 2U);
+  put_number(tensors_, columns);
+  if (rows != 1) { put_number(tensors_, rows); }
+  put_number(tensors_, type);
+  put_number(tensors_, data_bytes_);
+  const std::uint64_t values = rows * columns;
+  data_bytes_ +=
+      type == TensorType::Q8 ? values / kQ8BlockValues * kQ8BlockBytes : values * sizeof(float);
+  data_bytes_ += padding(data_bytes_).size();
+}
+
+std::string GgufHead::bytes() const {
+  std::string head = "GGUF";
+  put_number(head, std::uint32_t{3});
+  put_number(head, tensor_count_);
+  put_number(head, entry_count_);
+  head.append(entries_).append(tensors_);
+  return head.append(padding(head.size()));
+}
+
+std::string GgufHead::padding(std::uint64_t bytes) {
+  std::string zeros((kGgufAlignment - bytes % kGgufAlignment) % kGgufAlignment, '\0');
+  return zeros;
+}
+
+}  // namespace murmur::models
