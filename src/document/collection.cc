@@ -1,6 +1,7 @@
 #include "document/collection.h"
 
 #include <algorithm>
+#include <set>
 
 #include "base/assert.h"
 
@@ -63,8 +64,18 @@ std::uint64_t Collection::tokens_of(Range passages) const {
   return tokens;
 }
 
+std::size_t parts_in(const Collection& collection, std::span<const Range> passages) {
+  std::set<std::uint32_t> parts;
+  for (const Range range : passages) {
+    for (std::uint32_t i = range.first; i < range.end; ++i) { parts.insert(collection.part_of(i)); }
+  }
+  return parts.size();
+}
+
 std::string_view heading_at(const Source& source, std::uint32_t byte) {
-  const auto after = std::ranges::upper_bound(source.headings, byte, {}, &Span::begin);
+  const auto after = std::ranges::upper_bound(source.headings, byte, {}, [&](Span heading) {
+    return line_start(source.text, heading.begin);
+  });
   return after == source.headings.begin() ? std::string_view() : (after - 1)->in(source.text);
 }
 

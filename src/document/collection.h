@@ -59,6 +59,9 @@ class Collection {
   std::uint64_t tokens_ = 0;
 };
 
+/// Returns how many parts have some of these passages.
+[[nodiscard]] std::size_t parts_in(const Collection& collection, std::span<const Range> passages);
+
 /// Returns the last heading that begins at this byte or before it, or an empty text.
 [[nodiscard]] std::string_view heading_at(const Source& source, std::uint32_t byte);
 /// Takes time in proportion to `byte`, because it counts lines.

@@ -36,7 +36,9 @@ std::uint32_t length_within(std::string_view text, std::size_t most) {
 /// Returns the places at which a passage must begin, and the end of the text.
 std::vector<std::uint32_t> borders_of(const Source& source) {
   std::vector<std::uint32_t> borders = source.pages;
-  for (const Span heading : source.headings) { borders.push_back(heading.begin); }
+  for (const Span heading : source.headings) {
+    borders.push_back(line_start(source.text, heading.begin));
+  }
   borders.push_back(static_cast<std::uint32_t>(source.text.size()));
   std::ranges::sort(borders);
   return borders;
@@ -95,6 +97,10 @@ void cut(Document& document) {
 }
 
 }  // namespace
+
+std::uint32_t line_start(std::string_view text, std::uint32_t byte) {
+  return static_cast<std::uint32_t>(text.substr(0, byte).rfind('\n') + 1);
+}
 
 Document index(Source source) {
   MURMUR_ASSERT(source.text.size() <= kTextBytesMax);

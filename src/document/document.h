@@ -24,6 +24,9 @@ struct Span {
   friend bool operator==(Span, Span) = default;
 };
 
+/// Returns the first byte of the line that has this one.
+[[nodiscard]] std::uint32_t line_start(std::string_view text, std::uint32_t byte);
+
 /// The text of a file, and the places by which people find things in it.
 struct Source {
   /// UTF-8 without control characters other than tab and line feed; at most kTextBytesMax. An empty

@@ -79,6 +79,18 @@ std::string_view stem_of(std::string_view word) {
   return word.substr(0, end);
 }
 
+/// Returns whether a sentence ends with an initial or a short title, as in "F." and "Dr.". ICU
+/// takes these for its end.
+bool ends_with_initial(std::string_view sentence) {
+  if (!sentence.ends_with('.')) { return false; }
+  sentence.remove_suffix(1);
+  const std::string_view word = sentence.substr(sentence.find_last_of(" \n.(") + 1);
+  if (word.empty()) { return false; }
+  std::size_t at = 0;
+  if (u_isupper(take_character(word, at)) == 0) { return false; }
+  return at == word.size() || (u_islower(take_character(word, at)) != 0 && at == word.size());
+}
+
 }  // namespace
 
 std::vector<Span> sentences_in(std::string_view text) {
@@ -98,7 +110,12 @@ std::vector<Span> sentences_in(std::string_view text) {
   split(*breaks_by<icu::BreakIterator::createSentenceInstance>(), unwrapped, [&](Span span, int) {
     while (span.begin < span.end && is_blank(span.begin)) { ++span.begin; }
     while (span.begin < span.end && is_blank(span.end - 1)) { --span.end; }
-    if (span.begin < span.end) { sentences.push_back(span); }
+    if (span.begin == span.end) { return; }
+    const bool goes_on = !sentences.empty() && sentences.back().end + 1 == span.begin &&
+                         unwrapped[span.begin - 1] == ' ' &&
+                         ends_with_initial(sentences.back().in(text));
+    if (!goes_on) { sentences.push_back(span); }
+    sentences.back().end = span.end;
   });
   return sentences;
 }
@@ -111,7 +128,7 @@ std::vector<Span> words_in(std::string_view text) {
   return words;
 }
 
-std::string folded(std::string_view text) {
+std::string comparable(std::string_view text) {
   UErrorCode error = U_ZERO_ERROR;
   const icu::Normalizer2* folding = icu::Normalizer2::getNFKCCasefoldInstance(error);
   MURMUR_ASSERT(U_SUCCESS(error));
@@ -124,7 +141,7 @@ std::string folded(std::string_view text) {
 }
 
 std::vector<Term> terms_in(std::string_view text) {
-  const std::string plain = folded(text);
+  const std::string plain = comparable(text);
   std::vector<Term> terms;
   Span last_sign;  // the last ideograph
   for (const Span word : words_in(plain)) {

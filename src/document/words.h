@@ -17,7 +17,7 @@ namespace murmur::document {
 [[nodiscard]] std::vector<Span> words_in(std::string_view text);
 
 /// Returns the text in the form in which it is compared: without case and compatibility forms.
-[[nodiscard]] std::string folded(std::string_view text);
+[[nodiscard]] std::string comparable(std::string_view text);
 
 /// Returns the terms under which a text is indexed and searched, in order and with repetitions.
 [[nodiscard]] std::vector<Term> terms_in(std::string_view text);

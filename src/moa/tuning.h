@@ -89,6 +89,61 @@ struct Tuning {
     std::size_t read_step_bytes = 48;
   } joining;
 
+  /// How documents are read (docs/documents.md).
+  struct Reading {
+    std::size_t usual_context = 4096;  ///< tokens, of a member that has not told its own
+    std::size_t answer_tokens = 400;   ///< the room that is kept for the answer
+    unsigned tightenings_max = 3;      ///< how often that room is halved if a prompt is too long
+
+    // The kind of a request, by the odds of one token.
+    double kind_possible = 0.35;  ///< its way is taken if a look-up finds nothing
+    double kind_likely = 0.6;     ///< its way is taken first
+    double kind_sure = 0.95;      ///< small models take any "how many" for a count, but less surely
+
+    // Searching.
+    std::size_t hits = 96;          ///< passages that one search returns
+    std::size_t reranked = 20;      ///< the first of them. Each costs a twentieth of reading it.
+    double reranker_weight = 1;     ///< of its best passage, beside BM25's
+    Duration ranking_time = 30s;    ///< the longest wait for the reranker
+    double earlier_weight = 0.3;    ///< of the words of the last question and its answer
+    double follow_up_weight = 1.5;  ///< of the words that the leader asks for
+
+    // Looking up. Support is the leader's log-odds for "Yes", corrected by the words.
+    /// The passages that the leader reads at once. More: more answers are among them, but a small
+    /// model picks the wrong one more often, and the time grows in proportion.
+    std::size_t wave_tokens = 800;
+    std::size_t waves_fast = 2;
+    std::size_t waves = 3;
+    std::size_t waves_best = 12;
+    /// Documents with an answer mostly have more than this share of the question's words, and
+    /// others less.
+    double words_known = 0.5;
+    double known_weight = 6;    ///< support for each unit of that share
+    double settled = 2;         ///< with this support, no further wave is read
+    double supported = 1;       ///< with less in every wave, the answer is "not found"
+    double later_margin = 0.5;  ///< by which a later wave must beat an earlier one
+    double rank_cost = 0.3;     ///< of each place in the search's order, beside a judgement
+
+    // Reading everything.
+    /// The parts in one job. More: fewer notes to write, but a reader overlooks more.
+    std::uint32_t parts_at_once = 2;
+    std::uint32_t usual_reply_tokens = 30;  ///< for the time left; a batch writes faster than one
+    double item_in_text = 0.7;        ///< the share of an item's words that its passages must have
+    std::size_t notes_tokens = 2000;  ///< the most that the leader writes a summary from
+    std::size_t fold_tokens = 700;    ///< the notes that a reader joins into one
+    std::size_t summary_citations = 5;
+    std::size_t list_citations = 20;
+
+    // Supervisors.
+    std::size_t job_parts = 4;     ///< that are judged for one job, at least
+    std::size_t job_extracts = 2;  ///< the best of them, from which readers answer
+
+    // Probes.
+    Duration probe_time = 60s;
+    double probe_margin = 0.5;  ///< log-odds between texts with the answer and those without
+    std::uint32_t probe_tokens = 24;
+  } reading;
+
   /// The trade between a good answer and a quick one, for one Effort.
   struct Trade {
     /// A member that takes twice as long needs odds of being right that are better by this power of

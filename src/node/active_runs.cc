@@ -46,6 +46,7 @@ void ActiveRuns::start(Instant now, const PromptSubmitted& input, Effects& out) 
   const prompt::ChatGeneration& chat = input.chat;
   moa::Plan plan = input.plan;
   plan.formed = chat.form != nullptr;
+  if (plan.strategy.reads_documents && !plan.documents) { plan.strategy = moa::Strategy::kAuto; }
   const moa::Needs needs = needs_of(plan, node_.peers.size(), node_.dispatcher.queue());
   const std::size_t bytes = prompt::text_bytes(chat.prompt) +
                             (chat.form ? chat.form->fields.size() : 0) +

@@ -29,7 +29,9 @@ std::vector<moa::Member> RunCluster::members() {
   Rng& rng = asker_.run.plan().strategy.chooses_members ? node_.rng : steady;
   std::vector<moa::Member> members = node_.members.available(now_, other_jobs_(), rng);
   const auto& documents = asker_.run.plan().documents;
-  const bool needs_own_model = own_model().is_needed || (documents && documents->stay_here);
+  const bool needs_own_model =
+      own_model().is_needed ||
+      (documents && (documents->stay_here || asker_.run.plan().layers == 0));
   wire::Abilities needed = wire::needed_for(asker_.run.sampling(), asker_.form);
   if (documents) { needed.bits |= wire::Abilities::kForm | wire::Abilities::kFields; }
   std::erase_if(members, [&](const moa::Member& it) {

@@ -28,9 +28,9 @@ void ReadingMemory::probed(const std::string& model, Aptitude aptitude) {
   aptitudes_[model] = aptitude;
 }
 
-std::optional<Aptitude> ReadingMemory::aptitude_of(const std::string& model) const {
+Aptitude ReadingMemory::aptitude_of(const std::string& model) const {
   const auto found = aptitudes_.find(model);
-  return found == aptitudes_.end() ? std::nullopt : std::optional(found->second);
+  return found == aptitudes_.end() ? Aptitude{} : found->second;
 }
 
 }  // namespace murmur::moa

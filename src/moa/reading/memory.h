@@ -10,10 +10,15 @@
 
 namespace murmur::moa {
 
-/// The result of a model's probe (readers.h).
+/// How a model's odds for "Yes" tell a text with an answer from one without.
+struct Judging {
+  bool is_able = false;
+  double middle = 0;  ///< the log-odds that lie between the two
+};
+/// The results of a model's probes (readers.h). Empty: it has not been probed for that.
 struct Aptitude {
-  bool judges = false;    ///< its odds for "Yes" tell a text with the answer from one without
-  bool extracts = false;  ///< it copies what it is asked for out of a text
+  std::optional<Judging> judging;
+  std::optional<bool> extracts;  ///< it copies what it is asked for out of a text
 };
 
 /// All that a node keeps from one question about documents to the next. It holds no text.
@@ -30,7 +35,7 @@ class ReadingMemory {
 
   /// `model` is a Member::model.
   void probed(const std::string& model, Aptitude aptitude);
-  [[nodiscard]] std::optional<Aptitude> aptitude_of(const std::string& model) const;
+  [[nodiscard]] Aptitude aptitude_of(const std::string& model) const;
 
  private:
   std::map<std::uint64_t, LastRead> reads_;

@@ -5,9 +5,19 @@
 
 #include "base/assert.h"
 #include "moa/helpers/synthesis.h"
+#include "moa/reading/ways.h"
 #include "moa/tuning.h"
 
 namespace murmur::moa {
+namespace {
+
+std::unique_ptr<Machine> first_machine(const Plan& plan) {
+  if (plan.documents) { return read_documents(plan.strategy); }
+  if (plan.layers == 0) { return answer_alone("the plan has no layers"); }
+  return (plan.strategy.reads_documents ? Strategy::kAuto : plan.strategy).make();
+}
+
+}  // namespace
 
 Run::Run(RunId id, const Plan& plan, prompt::ConversationPtr conversation,
          prompt::Sampling sampling, Needs needs, Instant now)
@@ -16,7 +26,7 @@ Run::Run(RunId id, const Plan& plan, prompt::ConversationPtr conversation,
       conversation_(std::move(conversation)),
       asked_(asked_by(prompt::question_of(*conversation_))),
       sampling_(std::move(sampling)),
-      machine_(plan.layers == 0 ? answer_alone("the plan has no layers") : plan.strategy.make()),
+      machine_(first_machine(plan)),
       events_{Event{}},
       scheduler_(!plan.wait_for_all),
       own_jobs_max_(needs.own_jobs),

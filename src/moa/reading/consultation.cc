@@ -1,0 +1,51 @@
+#include "moa/reading/consultation.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace murmur::moa {
+
+void Consultation::start(Inquiry& inquiry, Task task, Orders& orders) {
+  task_ = std::move(task);
+  task_.member = inquiry.leader();
+  task_.live = true;  // so that a peer shows that it reads
+  attempt_ = orders.start(task_);
+}
+
+bool Consultation::has_reply() const {
+  return is_usable(*attempt_) || attempt_->outcome == ProposalOutcome::Empty;
+}
+
+bool Consultation::waits(Inquiry& inquiry, const RunView& run, Orders& orders) {
+  if (!attempt_) { return false; }
+  const Instant limit = attempt_->own
+                            ? run.deadline
+                            : std::min(run.deadline, attempt_->asked_at + time_believed(run.plan));
+  if (attempt_->is_open() && run.now < limit) {
+    orders.wake_at(limit);
+    return true;
+  }
+  orders.cancel(attempt_);
+  if (has_reply() || was_too_long(*attempt_) || run.obstacle()) { return false; }
+  const bool is_plain = !task_.form && task_.sampling.template_fields.empty();
+  if (attempt_->failure == FailureKind::BadRequest && !is_plain) {
+    task_.form = nullptr;
+    task_.sampling.template_fields.clear();
+  } else if (run.failed_engines.is_suspect() || !inquiry.replace_leader()) {
+    return false;
+  }
+  start(inquiry, std::move(task_), orders);
+  orders.wake_at(run.now + time_believed(run.plan));
+  return true;
+}
+
+Failure Consultation::failure() const {
+  if (attempt_->outcome == ProposalOutcome::Late) {
+    return {FailureKind::DeadlineExceeded, "the documents were not read in time"};
+  }
+  if (attempt_->error && (attempt_->own || was_too_long(*attempt_))) { return *attempt_->error; }
+  return {FailureKind::EngineFailed,
+          attempt_->node + " could not read the documents: " + attempt_->detail};
+}
+
+}  // namespace murmur::moa

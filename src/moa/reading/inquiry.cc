@@ -1,0 +1,108 @@
+#include "moa/reading/inquiry.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/utf8.h"
+#include "moa/helpers/candidates.h"
+#include "moa/reading/prompts.h"
+#include "moa/tuning.h"
+#include "prompt/token_estimate.h"
+
+namespace murmur::moa {
+namespace {
+
+std::size_t context_of(const Member& member) {
+  return member.context_tokens > 0 ? member.context_tokens : kTuning.reading.usual_context;
+}
+
+bool is_question(const prompt::Message& message) { return message.role == prompt::Role::User; }
+
+}  // namespace
+
+Inquiry::Inquiry(const RunView& run)
+    : documents_(run.plan.documents),
+      collection_(documents_->files),
+      question_(prompt::question_of(*run.conversation)),
+      leaders_(best_of(candidates_among(run.cluster.members(), run), run,
+                       run.plan.strategy.effort == Effort::Fast ? Effort::Fast : Effort::Best,
+                       kTuning.joining.writers_max)),
+      answer_tokens_(std::min<std::size_t>(run.sampling.max_tokens.value_or(UINT32_MAX),
+                                           kTuning.reading.answer_tokens)) {
+  if (leaders_.empty()) { leaders_.push_back(run.cluster.own()); }
+  const prompt::Conversation& all = *run.conversation;
+  const auto last = std::find_if(all.rbegin(), all.rend(), is_question);
+  earlier_.assign(all.begin(), last == all.rend() ? all.end() : std::prev(last.base()));
+  // The oldest turns make way for the documents.
+  std::size_t dropped = 0;
+  while (prompt::estimated_tokens(earlier_) > context_of(leader()) / 4) {
+    const auto first = std::ranges::find_if(earlier_, is_question);
+    if (first == earlier_.end()) { break; }
+    const auto next = std::find_if(first + 1, earlier_.end(), is_question);
+    dropped += static_cast<std::size_t>(next - first);
+    earlier_.erase(first, next);
+  }
+  if (dropped > 0) {
+    note("The model did not get the oldest " + std::to_string(dropped) +
+         " messages, to leave room for the documents.");
+  }
+}
+
+document::Query Inquiry::query() const {
+  constexpr std::size_t kRecalledBytes = 200;
+  document::Query query;
+  query.add(question_);
+  const auto before = std::find_if(earlier_.rbegin(), earlier_.rend(), is_question);
+  if (before == earlier_.rend()) { return query; }
+  for (auto message = std::prev(before.base()); message != earlier_.end(); ++message) {
+    query.add(utf8_prefix(message->content, kRecalledBytes), kTuning.reading.earlier_weight);
+  }
+  return query;
+}
+
+bool Inquiry::replace_leader() {
+  if (leaders_.size() == 1) { return false; }
+  note(leader().name + " failed, so " + leaders_[1].name + " went on.");
+  leaders_.erase(leaders_.begin());
+  return true;
+}
+
+void Inquiry::appoint(Member leader) { leaders_ = {std::move(leader)}; }
+
+std::size_t Inquiry::room() const {
+  const std::size_t context = context_of(leader());
+  const std::size_t taken = prompt::estimated_tokens(earlier_) +
+                            prompt::estimated_tokens(question_) +
+                            std::min(answer_tokens_, context / 4) + kTuning.joining.template_tokens;
+  const std::size_t free = context > taken ? context - taken : 0;
+  return std::max<std::size_t>(1, (free - free / 8) >> tightened_);  // estimates may be short
+}
+
+std::optional<Duration> Inquiry::time_to_read(std::span<const document::Range> passages) const {
+  if (leader().read_per_s <= 0) { return std::nullopt; }
+  std::uint64_t tokens = 0;
+  for (const document::Range range : passages) { tokens += collection_.tokens_of(range); }
+  return from_seconds(static_cast<double>(tokens) / leader().read_per_s);
+}
+
+bool Inquiry::tighten() { return ++tightened_ <= kTuning.reading.tightenings_max; }
+
+prompt::Conversation Inquiry::conversation(std::string_view text, std::string_view ask,
+                                           bool is_lasting) const {
+  prompt::Conversation messages = earlier_;
+  messages.push_back({prompt::Role::User, std::string(ask)});
+  prompt::Message& with_text =
+      is_lasting ? *std::ranges::find_if(messages, is_question) : messages.back();
+  if (!text.empty()) { with_text.content.insert(0, as_data(text)); }
+  return messages;
+}
+
+void Inquiry::note(std::string sentence) {
+  if (std::ranges::count(report.notes, sentence) == 0) {
+    report.notes.push_back(std::move(sentence));
+  }
+}
+
+bool was_too_long(const TaskState& task) { return task.failure == FailureKind::ContextExceeded; }
+
+}  // namespace murmur::moa

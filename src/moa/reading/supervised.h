@@ -1,0 +1,73 @@
+#pragma once
+
+#include <cstddef>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "moa/reading/consultation.h"
+#include "moa/reading/inquiry.h"
+#include "moa/reading/readers.h"
+#include "moa/reading/sweep.h"
+#include "moa/run/machine.h"
+
+namespace murmur::moa {
+
+/// The rounds of `minions` and `minion`: a supervisor that never gets the documents writes jobs,
+/// readers do them, and the supervisor gets their extracts. A job is a question in words; nothing
+/// that a model wrote is run. Source: Narayan et al., "Minions" (2025).
+class Supervised : public Machine {
+ public:
+  void step(const RunView& run, const Event& event, Orders& orders) final;
+
+ protected:
+  /// A job as the supervisor wrote it.
+  struct Order {
+    std::string question;
+    bool is_for_all = false;  ///< every part has to be read for it
+  };
+  struct Rules {
+    std::string_view way;  ///< for the report
+    std::size_t jobs_max;  ///< in one round
+    std::size_t rounds_max;
+    bool offers_all;  ///< the supervisor may order that every part is read
+  };
+  explicit Supervised(Rules rules) : rules_(rules) {}
+
+  /// Takes steps until the jobs are done, and returns true until then. `is_new` marks the first
+  /// step of a round. It calls add_extract() for each reply.
+  [[nodiscard]] virtual bool work(bool is_new, const RunView& run, const Event& event,
+                                  Orders& orders) = 0;
+  /// Gives the supervisor a reader's reply to a job, with the sentence from which it came.
+  void add_extract(const Sweep::Result& result);
+
+  [[nodiscard]] Inquiry& inquiry() const { return *inquiry_; }
+  [[nodiscard]] const std::vector<Order>& jobs() const { return jobs_; }
+  /// Returns the members that read: not the supervisor, if any other can. Never empty.
+  [[nodiscard]] const std::vector<Member>& readers() const { return readers_; }
+
+ private:
+  [[nodiscard]] bool begin(const RunView& run, Orders& orders);
+  void choose_readers(const RunView& run);
+  void ask_for_jobs(Orders& orders);
+  void take_jobs();
+  [[nodiscard]] std::string extracts() const;
+  void finish(const RunView& run, Orders& orders);
+
+  enum class Stage { Probing, Planning, Working };
+
+  Rules rules_;
+  InquiryPtr inquiry_;
+  Stage stage_ = Stage::Probing;
+  Readers probes_{Craft::Judge, false};
+  std::vector<Member> readers_;
+  Consultation planning_;
+  std::vector<Order> jobs_;
+  std::vector<std::string> asked_;     // the questions of all rounds
+  std::vector<std::string> extracts_;  // oldest first
+  std::vector<document::Range> read_;
+  std::vector<std::uint32_t> quoted_;  // passages
+};
+
+}  // namespace murmur::moa
