@@ -115,14 +115,14 @@ struct Tuning {
     std::size_t waves_fast = 2;
     std::size_t waves = 3;
     std::size_t waves_best = 12;
-    /// Documents with an answer mostly have more than this share of the question's words, and
-    /// others less.
-    double words_known = 0.5;
-    double known_weight = 6;    ///< support for each unit of that share
-    double settled = 2;         ///< with this support, no further wave is read
-    double supported = 1;       ///< with less in every wave, the answer is "not found"
-    double later_margin = 0.5;  ///< by which a later wave must beat an earlier one
-    double rank_cost = 0.3;     ///< of each place in the search's order, beside a judgement
+    /// Documents with fewer of the question's words than this share hardly ever answer it.
+    double words_known = 0.45;
+    double known_neutral = 0.6;  ///< a greater share adds to the support, and a smaller one takes
+    double known_weight = 6;     ///< for each unit of the difference
+    double settled = 2;          ///< with this support, no further wave is read
+    double supported = 1;        ///< with less in every wave, the answer is "not found"
+    double later_margin = 0.5;   ///< by which a later wave must beat an earlier one
+    double rank_cost = 0.3;      ///< of each place in the search's order, beside a judgement
 
     // Reading everything.
     /// The parts in one job. More: fewer notes to write, but a reader overlooks more.

@@ -58,11 +58,13 @@ EngineModel draw_engine(Rng& rng) {
 moa::Plan draw_plan(std::size_t nodes, Rng& rng) {
   moa::Plan plan;
   // The paper's strategy is drawn twice as often as each of the others.
-  const std::uint64_t strategy = rng.below(moa::kStrategies.size() + 1);
+  std::vector<const moa::Strategy*> all(moa::kStrategies.begin(), moa::kStrategies.end());
+  std::erase_if(all, [](const moa::Strategy* it) { return it->reads_documents; });
+  const std::uint64_t strategy = rng.below(all.size() + 1);
   if (strategy == 0) {
     plan.strategy = moa::Strategy::kMoa;
   } else {
-    plan.strategy = *moa::kStrategies[strategy - 1];
+    plan.strategy = *all[strategy - 1];
   }
   plan.choice = one_of(
       std::array{moa::PeerChoice::Uniform, moa::PeerChoice::Capacity, moa::PeerChoice::Distinct},

@@ -65,7 +65,9 @@ TEST(Swarm, DrawsEveryPlan) {
     beyond_window += options.plan.samples > moa::kTuning.scheduling.window ? 1U : 0U;
     reading_ahead += options.world.engines.front().reads_ahead ? 1U : 0U;
   }
-  EXPECT_EQ(strategies.size(), moa::kStrategies.size());
+  for (const moa::Strategy* strategy : moa::kStrategies) {
+    EXPECT_NE(strategies.contains(*strategy), strategy->reads_documents) << strategy->name;
+  }
   for (const std::size_t count : {strongest, beyond_window, reading_ahead}) {
     EXPECT_GT(count, 0U);
   }

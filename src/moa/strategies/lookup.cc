@@ -112,7 +112,7 @@ class LookingUp final : public Machine {
     const Tuning::Reading& tuning = kTuning.reading;
     // A small model says "Yes" to a text that has not even the question's words.
     wave_.support =
-        judgement_of(consultation_.reply()) + tuning.known_weight * (known_ - tuning.words_known);
+        judgement_of(consultation_.reply()) + tuning.known_weight * (known_ - tuning.known_neutral);
     seen_.insert(wave_.passages.begin(), wave_.passages.end());
     read_.insert(read_.end(), wave_.ranges.begin(), wave_.ranges.end());
     // The first wave has the best passages by the search, so a later one must be clearly better.
