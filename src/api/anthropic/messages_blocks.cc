@@ -76,8 +76,8 @@ class BlockRewriter {
     if (type == "content") { return write_blocks(out, source["content"], is_question); }
     if (is_question) {
       source["type"].complain(
-          "must be text or content: a node cannot read a PDF document, and neither fetches nor "
-          "stores files; send the document's text");
+          "must be text or content here: a node fetches nothing, and reads a PDF document only as "
+          "a block of a message that it answers; POST /murmur/documents counts a file's tokens");
     }
     write_text(out, words_for_attachment("document"));
   }

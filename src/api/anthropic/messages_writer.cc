@@ -51,6 +51,7 @@ class MessagesWriter final : public AnswerWriter {
   void close(const Block& block) override {
     // Clients send the reasoning back with its signature, which no node checks.
     if (block.kind == Kind::Notes) { send_delta(block, "signature_delta", "signature", ""); }
+    for (const NativeCitation& citation : block.citations) { send_citation(block, citation); }
     JsonWriter out = event("content_block_stop");
     out.member("index", std::uint64_t{block.index});
     send("content_block_stop", out);
@@ -76,6 +77,14 @@ class MessagesWriter final : public AnswerWriter {
     out.member("index", std::uint64_t{block.index});
     out.key("delta").begin_object().member("type", type).member(name, piece).end_object();
     send("content_block_delta", out);
+  }
+
+  void send_citation(const Block& block, const NativeCitation& citation) {
+    JsonWriter out = event("content_block_delta");
+    out.member("index", std::uint64_t{block.index});
+    out.key("delta").begin_object().member("type", "citations_delta").key("citation");
+    write_location(out, citation);
+    send("content_block_delta", out.end_object());
   }
 
   static void write_usage(JsonWriter& out, const prompt::Usage& usage) {

@@ -267,7 +267,8 @@ TEST(ChatRequest, NamesTheInvalidOption) {
             R"(murmur.trace: must be true, false or "stream")");
   EXPECT_EQ(refusal_of(body_with(R"(,"murmur":{"layer":2})")),
             "murmur.layer: is not supported; use one of layers, fan_out, choice, samples, "
-            "aggregator, deadline_ms, wait_for_all, read_ahead, trace, proposals");
+            "aggregator, deadline_ms, wait_for_all, read_ahead, trace, sources, long_input, "
+            "supervisor, proposals");
   for (const std::string samples : {"0", "1025", "2.5", R"("4")"}) {
     EXPECT_EQ(refusal_of(body_with(R"(,"murmur":{"samples":)" + samples + "}")),
               "murmur.samples: must be a whole number from 1 to 1024");

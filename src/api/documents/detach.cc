@@ -144,25 +144,34 @@ class FileTaker {
   std::optional<ApiError> error_;
 };
 
+/// Returns whether one of Anthropic's messages has a document that is more than text.
+bool has_document_file(const Field& message) {
+  return std::ranges::any_of(entries_of(message.child("content")), [](const Field& part) {
+    const Field source = part.child("source");
+    return has_value(part, "type", "document") &&
+           (has_value(source, "type", "base64") || has_value(source, "type", "file"));
+  });
+}
+
 bool is_for_plan(const Field& body, const DetachOptions& options) {
   const Field model = body.child("model");
   return options.names_plan(std::string(model.is_text() ? *model.text() : ""));
 }
 
-/// `takes_texts`: even if the request would keep its documents of text.
-Result<void, ApiError> take_files(Detached& request, const DetachOptions& options,
-                                  bool takes_texts) {
+Result<void, ApiError> take_files(Detached& request, const DetachOptions& options) {
   JsonReader reader(request.body, kTranslationLimits);
   const Field root = reader.root();
   const std::string_view member = conversation_member(options.api_format);
-  FileTaker taker(options.api_format,
-                  takes_texts || (is_for_plan(root, options) && root.child("tools").size() == 0));
-  const auto kept = taker.take_from(entries_of(root.child(member)));
+  const std::vector<Field> entries = entries_of(root.child(member));
+  const bool takes_texts = (is_for_plan(root, options) && root.child("tools").size() == 0) ||
+                           std::ranges::any_of(entries, has_document_file);
+  FileTaker taker(options.api_format, takes_texts);
+  const auto kept = taker.take_from(entries);
   if (!kept) { return kept.error(); }
   if (taker.files().empty()) { return {}; }
   request.body = MemberEdit().set(member, *kept).apply(request.body);
   request.body.shrink_to_fit();
-  std::ranges::move(taker.files(), std::back_inserter(request.files));
+  request.files = std::move(taker.files());
   return {};
 }
 
@@ -245,11 +254,7 @@ Result<Detached, ApiError> detach_files(std::string body, const DetachOptions& o
   Detached request{std::move(body)};
   Result<void, ApiError> taken;
   if (mentions_file_part(request.body, options.api_format)) {
-    taken = take_files(request, options, false);
-  }
-  // Beside a PDF, a document of text is read and cited in the same way.
-  if (taken && !request.files.empty() && options.api_format == ApiFormat::Messages) {
-    taken = take_files(request, options, true);
+    taken = take_files(request, options);
   }
   if (taken && request.body.size() > options.body_bytes_max) {
     taken = take_long_texts(request, options);

@@ -52,7 +52,7 @@ std::size_t after_first_sentence(std::string_view text) {
 }
 
 /// How much a piece looks like a question.
-enum class Sign { None, Short, SetApart, Introduces, Asks };
+enum class Sign { None, StartsLine, Short, SetApart, Introduces, Asks };
 
 struct Candidate {
   std::string_view text = {};  // a part of the message
@@ -93,7 +93,8 @@ Candidate head_of_long_line(std::string_view line) {
   if (question < colon) { return {start.substr(0, question), Sign::Asks}; }
   if (colon != kNowhere) { return {start.substr(0, colon), Sign::Introduces}; }
   const std::size_t sentence = after_first(start, kFullStops);
-  return sentence == kNowhere ? Candidate() : Candidate{start.substr(0, sentence), Sign::Short};
+  return sentence == kNowhere ? Candidate()
+                              : Candidate{start.substr(0, sentence), Sign::StartsLine};
 }
 
 Candidate head_of(std::string_view message) {
@@ -167,8 +168,10 @@ Candidate tail_of(std::string_view message) {
 bool is_taken(const Candidate& piece, const Candidate& other, bool is_head) {
   if (piece.sign == Sign::None) { return false; }
   if (piece.sign >= Sign::Introduces) { return true; }
-  // Before a question, a sentence of its own is an instruction; a title has no full stop.
-  if (other.sign == Sign::Asks) { return is_head && ends_in(piece.text, kFullStops); }
+  // Before a question, a sentence on its own line is an instruction; a title has no full stop.
+  if (other.sign == Sign::Asks) {
+    return is_head && piece.sign >= Sign::Short && ends_in(piece.text, kFullStops);
+  }
   return is_head || piece.sign == Sign::SetApart || other.sign <= Sign::Short;
 }
 
@@ -177,9 +180,12 @@ bool is_taken(const Candidate& piece, const Candidate& other, bool is_head) {
 QuestionSplit split_question(std::string_view message) {
   QuestionSplit split{.text = std::string(message)};
   const std::string_view content = trimmed(message);
-  if (content.size() <= 3 * kQuestionBytesMax) { return split; }  // its ends could overlap
-  const Candidate head = head_of(content);
-  const Candidate tail = tail_of(content);
+  // A question is the smaller part of its message. So the two pieces cannot overlap.
+  const auto if_small = [&](const Candidate& piece) {
+    return 2 * piece.text.size() < content.size() ? piece : Candidate();
+  };
+  const Candidate head = if_small(head_of(content));
+  const Candidate tail = if_small(tail_of(content));
   const auto take = [&](const Candidate& piece) {
     split.question.insert(0, std::string(piece.text) + (split.question.empty() ? "" : "\n\n"));
     if (piece.sign < Sign::Introduces) { return; }

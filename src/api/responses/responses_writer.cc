@@ -236,7 +236,9 @@ class ResponsesWriter final : public AnswerWriter {
     out.begin_object().member("type", is_text ? "output_text" : "reasoning_text");
     out.member("text", text);
     if (is_text) {
-      out.key("annotations").begin_array().end_array();
+      out.key("annotations").begin_array();
+      for (const NativeCitation& citation : block.citations) { write_annotation(out, citation); }
+      out.end_array();
       out.key("logprobs").raw(text.empty() ? "[]" : "[" + block.logprobs + "]");
     }
     out.end_object();

@@ -78,6 +78,9 @@ void AnswerWriter::read_extras(std::string_view chunk) {
 void AnswerWriter::end(const End& end) {
   begin_once();
   if (!blocks_.empty()) { blocks_.back().is_cut = end.finish == prompt::FinishReason::Length; }
+  if (!blocks_.empty() && blocks_.back().kind == Kind::Text) {
+    blocks_.back().citations = end.citations;
+  }
   close_last();
   conclude(end);
 }

@@ -10,6 +10,7 @@
 #include "api/chat/api_error.h"
 #include "api/chat/chat_chunk.h"
 #include "api/chat/plain_request.h"
+#include "api/documents/native_citation.h"
 #include "json/json_reader.h"
 #include "json/json_writer.h"
 #include "moa/reading/report.h"
@@ -39,6 +40,7 @@ class AnswerWriter {
     const moa::RunTrace* trace = nullptr;  ///< null: not requested
     prompt::Timings timings = {};          ///< of the generation that wrote the answer
     const moa::ReadingReport* reading = nullptr;  ///< null: it is not about documents
+    std::vector<NativeCitation> citations = {};
   };
   void end(const End& end);
   /// Ends an incomplete answer with an error.
@@ -57,6 +59,7 @@ class AnswerWriter {
     std::string text = {};      ///< everything so far; for a tool call its arguments
     bool is_cut = false;        ///< it ended at the token limit
     std::string logprobs = {};  ///< of all its tokens: the entries of a list, as JSON
+    std::vector<NativeCitation> citations = {};  ///< set before the last text is closed
   };
 
   /// Holds the rest of the engine's chunk, beside the piece that is being added.

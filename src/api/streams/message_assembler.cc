@@ -18,6 +18,7 @@ struct Block {
   std::string type;
   std::string grown;  // text, thinking, or the JSON of a tool's input
   std::string signature;
+  std::string citations;  // the entries of a list, as JSON
 };
 
 /// Returns the JSON if it is an object, otherwise "{}": a tool's input must be an object.
@@ -43,6 +44,7 @@ void write_block(JsonWriter& out, const Block& block) {
     out.value(block.grown);
   }
   if (block.type == "thinking") { out.member("signature", block.signature); }
+  if (!block.citations.empty()) { out.key("citations").raw('[' + block.citations + ']'); }
   out.end_object();
 }
 
@@ -116,6 +118,11 @@ class MessageAssembler final : public AnswerAssembler {
       block.grown += delta[name].text().value_or("");
     }
     block.signature += delta["signature"].text().value_or("");
+    if (delta["citation"].exists()) {
+      const std::string citation = delta["citation"].json();
+      block.citations += (block.citations.empty() ? "" : ",") + citation;
+      bytes_ += citation.size();
+    }
     bytes_ += block.grown.size() - before;
   }
 

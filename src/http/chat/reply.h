@@ -4,8 +4,10 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "api/chat/chat_chunk.h"
+#include "api/documents/native_citation.h"
 #include "api/streams/sse.h"
 #include "http/server/limits.h"
 #include "http/server/outbox.h"
@@ -32,6 +34,8 @@ class Reply : public ReplySink {
   void on_reading(const moa::ReadingNews& news) final;
   /// Ends the answer with an error about the request's files, before any run.
   void refuse(const openai::ApiError& error);
+  /// Gives the citations for the APIs that have a form of their own. Call it before on_end().
+  virtual void cite(std::vector<openai::NativeCitation> /*citations*/) {}
   /// Counts files that the model does not get, in addition to those that words replaced.
   void leave_out_attachments(std::uint32_t count) { truncated_.attachments += count; }
 

@@ -33,6 +33,10 @@ class TranslatedReply final : public Reply {
     if (writer_->bytes() <= bytes_max_) { writer_->add(delta); }
   }
 
+  void cite(std::vector<openai::NativeCitation> citations) override {
+    citations_ = std::move(citations);
+  }
+
  private:
   void on_event(std::string_view name, const std::string& json) {
     if (assembler_) {
@@ -54,7 +58,8 @@ class TranslatedReply final : public Reply {
                   .usage = end.usage,
                   .trace = trace,
                   .timings = end.timings,
-                  .reading = reading()});
+                  .reading = reading(),
+                  .citations = std::move(citations_)});
     if (streams()) {
       out_.end();
     } else if (bad_event_) {
@@ -77,6 +82,7 @@ class TranslatedReply final : public Reply {
   std::size_t bytes_max_;
   std::unique_ptr<openai::AnswerWriter> writer_;
   std::unique_ptr<openai::AnswerAssembler> assembler_;  // null: the client wants a stream
+  std::vector<openai::NativeCitation> citations_;
   std::optional<Error> bad_event_;
 };
 

@@ -123,6 +123,7 @@ void DocumentRun::conclude_reading() {
     if (withholds_tools_) {
       notes.emplace_back("the model got no tools, so that no text in a document can call one");
     }
+    if (report_->found) { reply_.cite(loader_.locate(report_->citations)); }
     if (is_plain_text_ && order_.appends_sources) { last.text += openai::sources_text(*report_); }
   }
   if (last.has_output()) { reply_.on_piece(last); }

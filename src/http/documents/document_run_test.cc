@@ -331,6 +331,9 @@ TEST_F(DocumentTest, TheOtherApisBringFilesAndGetTheReport) {
     const Seen seen = client.read_response();
     EXPECT_EQ(json_of(seen).at("murmur").at("reading").at("parts"), 60);
     EXPECT_NE(seen.body.find(R"(Ada\n\nSources:)"), std::string::npos);
+    EXPECT_NE(seen.body.find(given().stay_here ? R"("citations":[{"type":"page_location")"
+                                               : R"("annotations":[{"type":"file_citation")"),
+              std::string::npos);
   }
 }
 

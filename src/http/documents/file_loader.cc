@@ -43,7 +43,7 @@ void FileLoader::load(std::vector<openai::AttachedFile> files, Done done) {
 
 void FileLoader::go_on() {
   while (next_ < files_.size() && found_[next_]) {
-    if (!keep(found_[next_])) { return; }
+    if (!keep({files_[next_].id, found_[next_]})) { return; }
   }
   if (next_ == files_.size()) { return end(std::nullopt); }
   openai::AttachedFile& file = files_[next_];
@@ -53,7 +53,7 @@ void FileLoader::go_on() {
 
 void FileLoader::on_read(const Result<DocumentService::Stored, DocumentService::Refusal>& read) {
   if (read) {
-    if (keep(read->document)) { go_on(); }
+    if (keep(*read)) { go_on(); }
     return;
   }
   const openai::AttachedFile& file = files_[next_];
@@ -66,7 +66,8 @@ void FileLoader::on_read(const Result<DocumentService::Stored, DocumentService::
   go_on();
 }
 
-bool FileLoader::keep(const document::DocumentPtr& document) {
+bool FileLoader::keep(const DocumentService::Stored& stored) {
+  const document::DocumentPtr& document = stored.document;
   const openai::AttachedFile& file = files_[next_++];
   const auto is_equal = [&](const document::Named& known) {
     return known.document == document || (known.document->hash == document->hash &&
@@ -83,11 +84,25 @@ bool FileLoader::keep(const document::DocumentPtr& document) {
                      file.param));
     return false;
   }
-  const bool is_new_name = names_.insert(given).second;
-  const std::string number = " (" + std::to_string(documents_.size() + 1) + ")";
-  documents_.push_back({is_new_name ? given : given + number, document});
+  std::string name = given;
+  while (origins_.contains(name)) { name += " (" + std::to_string(documents_.size() + 1) + ")"; }
+  origins_[name] = {file.param.empty() ? "" : stored.id, next_ - 1, document};
+  documents_.push_back({std::move(name), document});
   if (!file.note.empty()) { notes_.push_back(file.note); }
   return true;
+}
+
+std::vector<openai::NativeCitation> FileLoader::locate(
+    const std::vector<moa::Citation>& citations) const {
+  std::vector<openai::NativeCitation> located;
+  for (const moa::Citation& citation : citations) {
+    const auto found = origins_.find(citation.file);
+    if (found == origins_.end() || found->second.id.empty()) { continue; }
+    const Origin& origin = found->second;
+    located.push_back({citation, origin.id, origin.index,
+                       openai::characters_before(citation, origin.document->source.text)});
+  }
+  return located;
 }
 
 void FileLoader::end(std::optional<openai::ApiError> error) {

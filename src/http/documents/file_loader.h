@@ -2,14 +2,15 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
 #include "api/chat/api_error.h"
 #include "api/documents/attached_file.h"
+#include "api/documents/native_citation.h"
 #include "http/server/document_service.h"
 
 namespace murmur::http {
@@ -35,6 +36,9 @@ class FileLoader {
   /// Returns the documents in the order of their files. Equal ones are there once, and no two have
   /// the same name.
   [[nodiscard]] const std::vector<document::Named>& documents() const { return documents_; }
+  /// Returns those of the citations that are from the client's files, and not from its messages.
+  [[nodiscard]] std::vector<openai::NativeCitation> locate(
+      const std::vector<moa::Citation>& citations) const;
   /// Returns sentences for the report.
   [[nodiscard]] const std::vector<std::string>& notes() const { return notes_; }
   /// Returns how many files of earlier turns could not be read.
@@ -44,7 +48,7 @@ class FileLoader {
   void go_on();
   void on_read(const Result<DocumentService::Stored, DocumentService::Refusal>& read);
   /// Ends the current file. Returns false, after `done`, if the documents are too long together.
-  bool keep(const document::DocumentPtr& document);
+  bool keep(const DocumentService::Stored& stored);
   void end(std::optional<openai::ApiError> error);
 
   DocumentService& service_;
@@ -55,7 +59,12 @@ class FileLoader {
   std::unique_ptr<DocumentService::Pending> pending_;
 
   std::vector<document::Named> documents_;
-  std::set<std::string> names_;
+  struct Origin {
+    std::string id;  // empty: it was a message
+    std::size_t index = 0;
+    document::DocumentPtr document;
+  };
+  std::map<std::string, Origin> origins_;  // by the document's name
   std::uint64_t tokens_ = 0;
   std::vector<std::string> notes_;
   std::uint32_t left_out_ = 0;
