@@ -83,6 +83,22 @@ Result<std::string> read_text(int descriptor, const std::string& name, std::size
   }
 }
 
+Result<std::string> read_bytes(int descriptor, const std::string& name, std::size_t bytes_max) {
+  try {
+    std::string all;
+    std::string chunk(kTextChunkBytes, '\0');
+    while (all.size() <= bytes_max) {
+      const ssize_t bytes = read_chunk(descriptor, chunk);
+      if (bytes < 0) { return Error{name + ": " + unreadable().message}; }
+      if (bytes == 0) { return {boost::system::in_place_value, std::move(all)}; }
+      all.append(chunk, 0, static_cast<std::size_t>(bytes));
+    }
+    return Error{name + ": " + over_limit(bytes_max).message};
+  } catch (const std::bad_alloc&) {
+    return Error{name + ": does not fit into this process's memory"};
+  }
+}
+
 Result<std::string> read_text_file(const std::string& path, std::size_t bytes_max,
                                    Alphabet alphabet) {
   const auto close = [](std::FILE* open) { std::fclose(open); };

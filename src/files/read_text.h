@@ -21,6 +21,10 @@ namespace murmur {
                                             std::size_t bytes_max,
                                             Alphabet alphabet = Alphabet::Unicode);
 
+/// Reads from a descriptor like read_text(), but returns the bytes as they are.
+[[nodiscard]] Result<std::string> read_bytes(int descriptor, const std::string& name,
+                                             std::size_t bytes_max);
+
 /// Reads a file like read_text(), with the errors of read_file().
 [[nodiscard]] Result<std::string> read_text_file(const std::string& path, std::size_t bytes_max,
                                                  Alphabet alphabet = Alphabet::Unicode);

@@ -1,5 +1,6 @@
 #include "net/request_text.h"
 
+#include <algorithm>
 #include <string_view>
 
 #include "base/assert.h"
@@ -25,7 +26,9 @@ std::string request_text(const HttpRequest& request, const Endpoint& endpoint) {
   add_header(text, "Host", authority(endpoint));
   add_header(text, "User-Agent", "murmur");  // some proxies refuse requests without one
   for (const auto& [name, value] : request.headers) { add_header(text, name, value); }
-  if (!request.body.empty()) { add_header(text, "Content-Type", "application/json"); }
+  const bool has_type = std::ranges::any_of(
+      request.headers, [](const auto& header) { return header.first == "Content-Type"; });
+  if (!request.body.empty() && !has_type) { add_header(text, "Content-Type", "application/json"); }
   if (request.method != "GET") {
     add_header(text, "Content-Length", std::to_string(request.body.size()));
   }

@@ -17,6 +17,7 @@ struct Answer {
   std::string finish_reason;
   std::optional<TokenUsage> usage;
   std::optional<openai::RunReport> report;
+  std::optional<Reading> reading;       ///< if the node has read documents
   std::uint32_t messages_not_read = 0;  ///< the oldest, for want of room in the model's context
   Duration latency{0};                  ///< from sending the question to the complete answer
   Duration ttft{0};                     ///< from sending the question to the answer's first text
@@ -35,6 +36,9 @@ class AnswerView {
   virtual ~AnswerView() = default;
   virtual void on_proposal(const ProposalPiece& piece, Duration elapsed) = 0;
   virtual void on_progress(const ProposalProgress& /*progress*/, Duration /*elapsed*/) {}
+  virtual void on_reading(const moa::ReadingProgress& /*progress*/, Duration /*elapsed*/) {}
+  /// Erases what it shows while it waits, because another view draws there now.
+  virtual void make_room() {}
   virtual void on_text(std::string_view text, Duration elapsed) = 0;
   /// Called several times a second, so that the screen never looks frozen.
   virtual void on_tick(Duration elapsed) = 0;

@@ -48,6 +48,7 @@ Result<AnswerEvent> parse_answer_event(std::string_view text) {
   AnswerEvent event;
   if (chunk["error"].exists()) {
     event.error = error_message(text);
+    event.error_code = error_member(text, "code");
     return event;
   }
   const Field choice = chunk["choices"].first();
@@ -58,9 +59,18 @@ Result<AnswerEvent> parse_answer_event(std::string_view text) {
   MemberReader{murmur}("proposal", event.proposal, kPieceMembers);
   MemberReader{murmur}("progress", event.progress, kProgressMembers);
   if (murmur["path"].exists()) { event.report = read_run_report(murmur); }
+  event.reading = parse_reading(murmur["reading"]);
+  event.reading_progress = parse_reading_progress(murmur["reading_progress"]);
   MemberReader{chunk}("usage", event.usage, kUsageMembers);
   event.messages_not_read = openai::read_truncated(chunk).messages;
   return event;
+}
+
+std::string error_member(std::string_view body, std::string_view name) {
+  JsonReader json(body, kEventLimits);
+  std::string text;
+  MemberReader{json.root()["error"]}(name, text);
+  return text;
 }
 
 std::string error_message(std::string_view body) {

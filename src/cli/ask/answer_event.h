@@ -7,6 +7,7 @@
 
 #include "api/chat/run_report.h"
 #include "base/result.h"
+#include "cli/ask/reading_news.h"
 
 namespace murmur::cli {
 
@@ -35,9 +36,12 @@ struct AnswerEvent {
   std::optional<ProposalProgress> progress;
   std::string finish_reason;                ///< empty until the end
   std::optional<openai::RunReport> report;  ///< with the last chunk
+  std::optional<Reading> reading;           ///< likewise
+  std::optional<moa::ReadingProgress> reading_progress;
   std::optional<TokenUsage> usage;
   std::uint32_t messages_not_read = 0;
   std::string error;  ///< the node's error message; empty: no error
+  std::string error_code;
 };
 
 /// Parses the JSON of one `data:` line. Fails if it is not a chunk.
@@ -46,5 +50,7 @@ struct AnswerEvent {
 /// Returns the message of an error response's body in OpenAI's form; for other bodies a short
 /// excerpt.
 [[nodiscard]] std::string error_message(std::string_view body);
+/// Returns another text in such a body, such as "code"; empty if there is none.
+[[nodiscard]] std::string error_member(std::string_view body, std::string_view name);
 
 }  // namespace murmur::cli

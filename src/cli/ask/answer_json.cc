@@ -60,6 +60,7 @@ std::string answer_json(const Answer& answer, const AskedFor& asked) {
   out.member("layers", asked.layers.value_or(answer.report ? answer.report->layers : 0));
   if (asked.fan_out) { out.member("fan_out", *asked.fan_out); }
   if (asked.nodes) { out.member("nodes", *asked.nodes); }
+  if (answer.reading) { out.key("reading").raw(answer.reading->json); }
   if (answer.usage) {
     out.key("usage").begin_object();
     out.member("prompt_tokens", answer.usage->prompt_tokens);

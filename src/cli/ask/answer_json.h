@@ -16,8 +16,8 @@ struct AskedFor {
 };
 
 /// Returns the object that --json prints, without a line feed: answer, path, reason, layers,
-/// fan_out, nodes, proposals[], aggregations[], aggregation, omitted, usage, bytes_sent,
-/// bytes_received, latency_ms, ttft_ms.
+/// fan_out, nodes, proposals[], aggregations[], aggregation, omitted, reading, usage,
+/// bytes_sent, bytes_received, latency_ms, ttft_ms.
 [[nodiscard]] std::string answer_json(const Answer& answer, const AskedFor& asked);
 
 }  // namespace murmur::cli

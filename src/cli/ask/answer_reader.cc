@@ -27,11 +27,13 @@ bool AnswerReader::take(std::string_view data) {
   }
   if (!event->error.empty()) {
     error_ = event->error;
+    error_code_ = event->error_code;
     return false;
   }
   const Duration now = elapsed_();
   if (event->proposal) { view_.on_proposal(*event->proposal, now); }
   if (event->progress) { view_.on_progress(*event->progress, now); }
+  if (event->reading_progress) { view_.on_reading(*event->reading_progress, now); }
   take_text(*event, now);
   if (!event->finish_reason.empty()) {
     answer_.finish_reason = event->finish_reason;
@@ -40,6 +42,7 @@ bool AnswerReader::take(std::string_view data) {
   if (event->messages_not_read > 0) { answer_.messages_not_read = event->messages_not_read; }
   if (event->usage) { answer_.usage = event->usage; }
   if (event->report) { answer_.report = std::move(event->report); }
+  if (event->reading) { answer_.reading = std::move(event->reading); }
   return error_.empty();
 }
 

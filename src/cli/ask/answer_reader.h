@@ -20,6 +20,8 @@ class AnswerReader {
   [[nodiscard]] bool take(std::string_view data);
   /// Returns true once any event has arrived.
   [[nodiscard]] bool began() const { return began_; }
+  /// Returns the code of the node's error event; empty if there was none.
+  [[nodiscard]] const std::string& error_code() const { return error_code_; }
   /// Call it at the end of the stream: returns the answer, or why there is none.
   [[nodiscard]] Result<Answer> finish();
 
@@ -30,6 +32,7 @@ class AnswerReader {
   std::function<Duration()> elapsed_;
   Answer answer_;
   std::string error_;
+  std::string error_code_;
   bool began_ = false;
   bool done_ = false;
 };

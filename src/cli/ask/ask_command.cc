@@ -6,35 +6,53 @@
 
 #include "cli/ask/absent_member.h"
 #include "cli/ask/answer_json.h"
+#include "cli/ask/ask_input.h"
 #include "cli/ask/ask_node.h"
 #include "cli/ask/ask_options.h"
 #include "cli/ask/node_request.h"
+#include "cli/ask/reading_text.h"
+#include "cli/ask/reading_view.h"
 #include "cli/ask/report_text.h"
 #include "cli/ask/talk.h"
 #include "cli/ask/unread_input.h"
+#include "cli/ask/upload.h"
 #include "cli/ask/views.h"
 #include "cli/command.h"
 #include "cli/options/exit_code.h"
 #include "cli/options/stop.h"
 #include "cli/terminal/printable_json.h"
-#include "files/read_text.h"
 
 namespace murmur::cli {
 namespace {
 
-constexpr std::size_t kStdinBytesMax = 32U << 20U;
-
-Result<void> append_stdin(std::string& prompt) {
-  const Result<std::string> text = read_text(STDIN_FILENO, "standard input", kStdinBytesMax);
-  if (!text) { return text.error(); }
-  prompt += (prompt.empty() ? "" : "\n\n") + *text;
-  return check_prompt(prompt);
-}
-
 std::unique_ptr<AnswerView> make_view(const AskOptions& ask, Output& output, Output& errors) {
   if (ask.json) { return std::make_unique<QuietView>(errors); }
-  if (output.is_terminal()) { return std::make_unique<LiveView>(output, 0, 0); }
+  // Broken lines would not be JSON.
+  if (output.is_terminal() && ask.schema_path.empty()) {
+    return std::make_unique<LiveView>(output, 0, 0);
+  }
   return std::make_unique<PlainView>(output, 0, 0);
+}
+
+/// Asks `ask.question`, which then has the ids of its files.
+Result<Answer, AskFailure> ask_shown(AskPlace place, const NodeAddress& node, AskOptions& ask,
+                                     Output& output, Output& errors) {
+  Question& question = ask.question;
+  question.trace = trace_for(ask, output.is_terminal());
+  if (shows_reading(question) && errors.is_terminal()) { question.trace = Question::Trace::Stream; }
+  const std::unique_ptr<AnswerView> inner = make_view(ask, output, errors);
+  ReadingView view(*inner, errors, !question.files.empty());
+  return ask_with_files(place, node, question, view, errors);
+}
+
+void show_sources(const moa::ReadingReport& report, const AskOptions& ask, Output& output,
+                  Output& errors) {
+  // A file or a pipe gets only the answer.
+  Output& place = output.is_terminal() && ask.schema_path.empty() ? output : errors;
+  place.write("\n" + reading_text(report, place.table_columns()));
+  if (errors.is_terminal() && misses_reranker(report)) {
+    errors.write("(" + std::string(kRerankerHint) + ")\n");
+  }
 }
 
 void show(const Answer& answer, const AskOptions& ask, Output& output, Output& errors) {
@@ -43,6 +61,9 @@ void show(const Answer& answer, const AskOptions& ask, Output& output, Output& e
         answer_json(answer, {.layers = {}, .fan_out = ask.question.fan_out, .nodes = {}});
     output.write(printable_json(json) + "\n");
     return;
+  }
+  if (answer.reading && ask.question.sources_apart) {
+    show_sources(answer.reading->report, ask, output, errors);
   }
   if (!ask.trace) { return; }
   // If the answer goes into a file or a pipe, the trace must not.
@@ -58,27 +79,28 @@ int ask_command(const CommandLine& line) {
   const Result<NodeAddress> node = node_address(ask->node);
   if (!node) { return report("ask", node.error().message, kUsage); }
   std::optional<UnreadInputNotice> unread;
-  if (!ask->reads_stdin) { unread.emplace("ask", kAddDash); }
+  if (!ask->reads_stdin && !has_piped_file(*ask)) { unread.emplace("ask", kAddDash); }
   return ask_once(*std::move(ask), [&node](AskPlace) { return node; });
 }
 
 int ask_once(AskOptions ask, const FindNode& find_node) {
-  if (ask.reads_stdin) {
-    const Result<void> read = append_stdin(ask.question.prompt);
-    if (!read) { return report(ask.command, read.error().message, kUsage); }
-  }
+  Output errors(STDERR_FILENO);
+  Result<AskInput> input = read_ask_input(ask, errors);
+  if (!input) { return report(ask.command, input.error().message, kUsage); }
+  ask.question = std::move(input->question);
 
   boost::asio::io_context context;
   const Interrupt interrupt(context);
   Output output(STDOUT_FILENO);
-  Output errors(STDERR_FILENO);
-  ask.question.trace = trace_for(ask, output.is_terminal());
-  const std::unique_ptr<AnswerView> view = make_view(ask, output, errors);
   const AskPlace place{context, interrupt, output};
   const Result<NodeAddress> node = find_node(place);
   if (interrupt.raised()) { return killed_by(interrupt.signal()); }
   if (!node) { return report(ask.command, node.error().message, kFailed); }
-  const auto answer = ask_node(place, *node, ask.question, *view);
+  auto answer = ask_shown(place, *node, ask, output, errors);
+  if (!answer && input->if_too_long && is_too_long(answer.error())) {
+    ask.question = *std::move(input->if_too_long);
+    answer = ask_shown(place, *node, ask, output, errors);
+  }
   if (interrupt.raised()) { return killed_by(interrupt.signal()); }
   if (output.closed()) { return output.exit_code_of_closed(); }
   if (!answer) { return report(ask.command, answer.error()); }

@@ -22,10 +22,17 @@ using Response = Result<net::HttpResponse>;
 constexpr Duration kNodeSilenceMax = std::chrono::seconds(60);
 
 Result<Answer, AskFailure> conclude(const Response& response, AnswerReader& reader) {
-  if (response && response->status != 200) { return AskFailure{refusal_text(*response)}; }
+  if (response && response->status != 200) {
+    return AskFailure{.message = refusal_text(*response),
+                      .status = response->status,
+                      .code = error_member(response->body, "code"),
+                      .param = error_member(response->body, "param")};
+  }
   if (!response && !reader.began()) { return AskFailure{response.error().message, true}; }
   Result<Answer> answer = reader.finish();
-  if (!answer) { return AskFailure{answer.error().message}; }
+  if (!answer) {
+    return AskFailure{.message = answer.error().message, .code = reader.error_code()};
+  }
   return std::move(*answer);
 }
 

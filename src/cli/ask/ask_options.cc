@@ -1,5 +1,6 @@
 #include "cli/ask/ask_options.h"
 
+#include <algorithm>
 #include <limits>
 
 #include "api/chat/chat_request.h"
@@ -14,6 +15,7 @@ namespace {
 
 const char* const kAskExample =
     "murmur ask \"Name three rivers.\" -M 2 -k 3 --trace\n"
+    "murmur ask --file lease.pdf \"When does the lease end?\"\n"
     "murmur ask \"Summarise this in two sentences:\" - <notes.txt";
 
 // Joins the words to the prompt. A "-" among them stands for standard input, which is appended.
@@ -76,6 +78,35 @@ void add_plan_flag(Options& options, Question& question) {
       plan_into(question));
 }
 
+void add_document_flags(Options& options, Question& question, std::vector<std::string>& paths) {
+  options.add_list({"--file", "PATH",
+                    "A document that the devices read for the answer, or a folder of them; "
+                    "repeatable"},
+                   list_into(paths));
+  options.add({"--supervisor", "NAME",
+               "Member that leads the plans minions and minion; default: the strongest"},
+              text_into(question.supervisor));
+  options.add({"--long-input", "WHAT",
+               "For a prompt that is longer than the context: read (as a document) or refuse; "
+               "default: read"},
+              choice_into(question.long_input, {"read", "refuse"}));
+}
+
+bool has_piped_file(const AskOptions& ask) {
+  return std::ranges::find(ask.file_paths, "-") != ask.file_paths.end();
+}
+
+Result<void> settle_prompt(AskOptions& ask, bool stdin_is_terminal) {
+  if (has_piped_file(ask) && ask.reads_stdin) {
+    return Error{"--file - reads standard input, so the prompt cannot have a \"-\" too"};
+  }
+  if (ask.question.prompt.empty() && !ask.reads_stdin) {
+    if (stdin_is_terminal || has_piped_file(ask)) { return Error{"a prompt is missing"}; }
+    ask.reads_stdin = true;
+  }
+  return ask.reads_stdin ? Result<void>() : check_prompt(ask.question.prompt);
+}
+
 void add_question_flags(Options& options, Question& question) {
   options.add({"-M,--layers", "N", "Layers of proposals; 0: the node's own model alone"},
               layers_into(question));
@@ -109,10 +140,14 @@ Result<AskOptions, Stop> parse_ask(const CommandLine& line, bool stdin_is_termin
   Options options(
       {"ask",
        "Asks a node and prints its answer as it is written. With \"-\", standard input is\n"
-       "appended to the prompt. Without a prompt, standard input is the prompt.",
+       "appended to the prompt. Without a prompt, standard input is the prompt. With\n"
+       "--file (\"-\": standard input), the answer comes from documents, with its sources.",
        "[FLAGS] [PROMPT]... [-]", kAskExample});
   add_node_flags(options, ask.node);
   add_plan_flag(options, ask.question);
+  add_document_flags(options, ask.question, ask.file_paths);
+  options.add({"--schema", "FILE", "JSON schema that the answer must follow"},
+              text_into(ask.schema_path));
   add_question_flags(options, ask.question);
   options.add_switch("--trace", ask.trace,
                      "After the answer, show the proposals and how fast each node was");
@@ -125,14 +160,8 @@ Result<AskOptions, Stop> parse_ask(const CommandLine& line, bool stdin_is_termin
     return options.wrong_usage(good.error().message);
   }
   take_prompt(*arguments, ask);
-  if (ask.question.prompt.empty() && !ask.reads_stdin) {
-    if (stdin_is_terminal) { return options.wrong_usage("a prompt is missing"); }
-    ask.reads_stdin = true;
-  }
-  if (!ask.reads_stdin) {
-    if (const auto good = check_prompt(ask.question.prompt); !good) {
-      return options.wrong_usage(good.error().message);
-    }
+  if (const auto good = settle_prompt(ask, stdin_is_terminal); !good) {
+    return options.wrong_usage(good.error().message);
   }
   return ask;
 }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "cli/ask/node_address.h"
 #include "cli/ask/question.h"
@@ -14,6 +15,8 @@ struct AskOptions {
   NodeFlags node;
   Question question;         ///< without the text from standard input
   bool reads_stdin = false;  ///< append standard input to the prompt
+  std::vector<std::string> file_paths;  ///< "-": standard input
+  std::string schema_path;
   bool trace = false;
   bool json = false;
 };
@@ -29,6 +32,13 @@ struct AskOptions {
 /// Joins the words to the prompt, and appends standard input if one of them is "-".
 void take_prompt(const Arguments& arguments, AskOptions& ask);
 
+/// Returns whether standard input is one of the files.
+[[nodiscard]] bool has_piped_file(const AskOptions& ask);
+/// Makes standard input the prompt if there is none, and checks the prompt.
+[[nodiscard]] Result<void> settle_prompt(AskOptions& ask, bool stdin_is_terminal);
+
+/// Adds --file, --supervisor and --long-input.
+void add_document_flags(Options& options, Question& question, std::vector<std::string>& paths);
 /// Adds the flags that ask, chat and demo share: all except those for the plan.
 void add_question_flags(Options& options, Question& question);
 /// Adds --plan as in ask and chat.

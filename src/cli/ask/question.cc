@@ -13,6 +13,23 @@ void write_message(JsonWriter& out, const char* role, const std::string& content
   out.begin_object().member("role", role).member("content", content).end_object();
 }
 
+void write_question(JsonWriter& out, const Question& question) {
+  if (question.files.empty()) { return write_message(out, "user", question.prompt); }
+  out.begin_object().member("role", "user").key("content").begin_array();
+  for (const AttachedFile& file : question.files) {
+    out.begin_object().member("type", "file").key("file").begin_object();
+    out.member("file_id", file.id).member("filename", file.name).end_object().end_object();
+  }
+  out.begin_object().member("type", "text").member("text", question.prompt).end_object();
+  out.end_array().end_object();
+}
+
+void write_schema(JsonWriter& out, const std::string& schema) {
+  out.key("response_format").begin_object().member("type", "json_schema");
+  out.key("json_schema").begin_object().member("name", "answer").key("schema").raw(schema);
+  out.end_object().end_object();
+}
+
 void write_run_options(JsonWriter& out, const Question& question) {
   out.key("murmur").begin_object();
   if (question.layers) { out.member("layers", *question.layers); }
@@ -26,6 +43,9 @@ void write_run_options(JsonWriter& out, const Question& question) {
   }
   if (question.wait_for_all) { out.member("wait_for_all", true); }
   if (!question.read_ahead) { out.member("read_ahead", false); }
+  if (!question.supervisor.empty()) { out.member("supervisor", question.supervisor); }
+  if (!question.long_input.empty()) { out.member("long_input", question.long_input); }
+  if (question.sources_apart) { out.member("sources", "apart"); }
   switch (question.trace) {
     case Question::Trace::Off: break;
     case Question::Trace::Final: out.member("trace", true); break;
@@ -42,6 +62,11 @@ std::string model_of(const std::string& plan) {
 
 }  // namespace
 
+bool may_be_read(const Question& question) {
+  constexpr std::size_t kFitsAnyContextBytes = 512;
+  return !question.files.empty() || question.prompt.size() > kFitsAnyContextBytes;
+}
+
 std::string chat_body(const Question& question) {
   JsonWriter out;
   out.begin_object().member("model", model_of(question.plan));
@@ -51,7 +76,7 @@ std::string chat_body(const Question& question) {
     write_message(out, "user", turn.question);
     write_message(out, "assistant", turn.answer);
   }
-  write_message(out, "user", question.prompt);
+  write_question(out, question);
   out.end_array();
   if (!question.before.empty()) { out.member("truncation", "auto"); }
   out.member("stream", true);
@@ -59,6 +84,7 @@ std::string chat_body(const Question& question) {
   if (question.max_tokens) { out.member("max_tokens", *question.max_tokens); }
   if (question.temperature) { out.member("temperature", *question.temperature); }
   if (question.seed) { out.member("seed", *question.seed); }
+  if (!question.schema.empty()) { write_schema(out, question.schema); }
   write_run_options(out, question);
   out.end_object();
   return out.take();

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/time.h"
+#include "cli/ask/attached_file.h"
 #include "cli/chat/conversation.h"
 
 namespace murmur::cli {
@@ -29,9 +30,22 @@ struct Question {
   std::optional<double> temperature;
   std::optional<std::uint32_t> seed;
   enum class Trace { Off, Final, Stream } trace = Trace::Off;
+  std::vector<AttachedFile> files;
+  std::string supervisor;      ///< a member's name, or empty: the strongest
+  std::string long_input;      ///< "read", "refuse", or empty: the node's default
+  bool sources_apart = false;  ///< the node leaves the sources out of the answer's text
+  std::string schema;          ///< a JSON object that describes the answer; empty: free text
 };
 
-/// Returns the body of `POST /v1/chat/completions`; requests a stream. Requires valid UTF-8.
+/// Returns whether the question has files, or a prompt that a node may read like a file.
+[[nodiscard]] bool may_be_read(const Question& question);
+/// Returns whether a node would report its reading with the trace. `local` reads only files.
+[[nodiscard]] inline bool shows_reading(const Question& question) {
+  return question.plan == "local" ? !question.files.empty() : may_be_read(question);
+}
+
+/// Returns the body of `POST /v1/chat/completions`; requests a stream. Requires valid UTF-8,
+/// and uploaded files.
 [[nodiscard]] std::string chat_body(const Question& question);
 
 }  // namespace murmur::cli

@@ -70,6 +70,11 @@ void LiveView::on_proposal(const ProposalPiece& piece, Duration elapsed) {
   if (elapsed - drawn_at_ >= kRedrawEvery) { draw(elapsed); }
 }
 
+void LiveView::make_room() {
+  output_.write(block_.erase());
+  shows_proposals_ = false;
+}
+
 void LiveView::on_text(std::string_view text, Duration elapsed) {
   if (!answering_) {
     answering_ = true;

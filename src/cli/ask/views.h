@@ -22,6 +22,7 @@ class LiveView : public AnswerView {
 
   void on_proposal(const ProposalPiece& piece, Duration elapsed) override;
   void on_progress(const ProposalProgress& progress, Duration elapsed) override;
+  void make_room() override;
   void on_text(std::string_view text, Duration elapsed) override;
   void on_tick(Duration elapsed) override;
   void on_end() override;
@@ -83,6 +84,7 @@ class QuietView : public AnswerView {
   explicit QuietView(Output& errors) : errors_(errors) {}
 
   void on_proposal(const ProposalPiece& /*piece*/, Duration /*elapsed*/) override {}
+  void make_room() override { on_end(); }
   void on_text(std::string_view /*text*/, Duration /*elapsed*/) override {}
   void on_tick(Duration elapsed) override;
   void on_end() override;

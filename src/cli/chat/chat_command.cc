@@ -4,6 +4,7 @@
 #include <memory>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "cli/ask/talk.h"
 #include "cli/chat/chat_options.h"
@@ -77,6 +78,10 @@ int exit_code_of(const CommandContext& here) {
                                  : here.output.exit_code_of_closed();
 }
 
+int exit_code_without_files(const CommandContext& here) {
+  return here.broken_off() ? exit_code_of(here) : kFailed;
+}
+
 int talk_by_lines(CommandContext& here, ChatSession& session) {
   StandardInput input(here.context, here.interrupt);
   PlainLines lines(input);
@@ -134,11 +139,13 @@ int chat_command(const CommandLine& line) {
 int chat(ChatOptions options, const FindNode& find_node) {
   CommandContext here;
   const AskPlace place{here.context, here.interrupt, here.output};
+  const std::vector<std::string> paths = options.file_paths;
   const bool is_typed = ::isatty(STDIN_FILENO) == 1;
   if (!is_typed || !here.output.is_terminal()) {
     if (is_typed) { here.errors.write("(each line is a question; Ctrl-D leaves)\n"); }
     ChatSession session(place, {.answers = here.output, .notes = here.errors, .is_live = false},
                         find_node, std::move(options));
+    if (!session.attach(paths)) { return exit_code_without_files(here); }
     return talk_by_lines(here, session);
   }
   const std::string folder = state_folder();
@@ -147,6 +154,7 @@ int chat(ChatOptions options, const FindNode& find_node) {
   if (!lines) { return report("chat", lines.error().message, kUsage); }
   ChatSession session(place, {.answers = here.output, .notes = here.output, .is_live = true},
                       find_node, std::move(options));
+  if (!session.attach(paths)) { return exit_code_without_files(here); }
   return talk_on_terminal(here, session, **lines);
 }
 

@@ -17,6 +17,7 @@ enum class ChatVerb {
   Samples,
   Aggregator,
   System,
+  File,
   Retry,
   Undo,
   Clear,

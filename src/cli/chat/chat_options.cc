@@ -21,6 +21,7 @@ Result<ChatOptions, Stop> parse_chat(const CommandLine& line) {
        "[FLAGS]", kChatExample});
   add_node_flags(options, chat.node);
   add_plan_flag(options, chat.question);
+  add_document_flags(options, chat.question, chat.file_paths);
   add_question_flags(options, chat.question);
   options.add_switch(
       "--trace", chat.trace,

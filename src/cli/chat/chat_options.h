@@ -1,6 +1,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "cli/ask/node_request.h"
 #include "cli/ask/question.h"
@@ -13,6 +14,7 @@ struct ChatOptions {
   NodeFlags node;
   Question question;  ///< for every turn, without the prompt
   bool trace = false;
+  std::vector<std::string> file_paths = {};  ///< attached at the start
 };
 
 /// Parses the command line of `murmur chat`.

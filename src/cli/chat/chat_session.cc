@@ -10,8 +10,10 @@
 #include "base/trim.h"
 #include "cli/ask/absent_member.h"
 #include "cli/ask/ask_options.h"
+#include "cli/ask/reading_view.h"
 #include "cli/ask/report_text.h"
 #include "cli/ask/unused_flag.h"
+#include "cli/ask/upload.h"
 #include "cli/ask/views.h"
 #include "cli/chat/conversation_file.h"
 #include "cli/options/exit_code.h"
@@ -94,6 +96,7 @@ void ChatSession::run(const ChatCommand& command) {
       set_word("aggregator", settings_.aggregator, aggregator_into(settings_), argument);
       break;
     case ChatVerb::System: set_system(argument); break;
+    case ChatVerb::File: change_files(argument); break;
     case ChatVerb::Retry: retry(); break;
     case ChatVerb::Undo: undo(); break;
     case ChatVerb::Clear: clear(); break;
@@ -120,29 +123,36 @@ Question ChatSession::next_question() const {
   question.system = conversation_.system();
   question.before = newest_turns(conversation_.before_question());
   question.prompt = *conversation_.open_question();
+  question.files = conversation_.files();
   // The trace may be requested later; the local model alone has no run to report.
-  if (question.plan != "local") {
+  if (question.plan != "local" || shows_reading(question)) {
     question.trace = screen_.is_live ? Question::Trace::Stream : Question::Trace::Final;
   }
   return question;
 }
 
 Result<Answer, AskFailure> ChatSession::ask_watched(const Result<NodeAddress>& node,
-                                                    const Question& question) const {
+                                                    Question& question) const {
   if (!node) { return AskFailure{node.error().message}; }
+  Output errors(STDERR_FILENO);
+  const auto ask_in = [&](AnswerView& inner) {
+    ReadingView view(inner, errors, !question.files.empty());
+    return ask_with_files(place_, *node, question, view, screen_.notes);
+  };
   if (!screen_.is_live) {
     PlainView view(screen_.answers, 0, 0);
-    return ask_node(place_, *node, question, view);
+    return ask_in(view);
   }
   LiveView view(screen_.answers, 0, 0);
   const EchoOff echo_off;
-  return ask_node(place_, *node, question, view);
+  return ask_in(view);
 }
 
 void ChatSession::ask_open_question() {
   const Result<NodeAddress> node = find_node_(place_);
-  const Question question = next_question();
+  Question question = next_question();
   Result<Answer, AskFailure> answer = ask_watched(node, question);
+  conversation_.set_files(question.files);  // with their ids
   if (place_.output.closed()) { return; }
   if (place_.interrupt.raised()) {
     if (!screen_.is_live) { return; }  // this failure ends the chat
@@ -160,6 +170,7 @@ void ChatSession::ask_open_question() {
     fail("the answer is empty");
     return;
   }
+  if (answer->reading && question.sources_apart) { show_reading(answer->reading->report); }
   if (const std::string line = continued_line(*answer); !line.empty()) { note(line); }
   note_unread(*answer, conversation_.before_question().size() - question.before.size());
   if (screen_.is_live) { note_absence(*node); }
@@ -318,6 +329,7 @@ void ChatSession::load(const std::string& path) {
   turns_not_read_ = 0;
   last_answer_.reset();
   note("loaded " + turns_text(conversation_.turns().size()) + " from " + path);
+  check_loaded_files();
 }
 
 // --- Messages ----------------------------------------------------------------------------------

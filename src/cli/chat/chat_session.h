@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "cli/ask/answer.h"
 #include "cli/ask/ask_node.h"
@@ -29,6 +30,9 @@ class ChatSession {
 
   /// Asks the question, or runs the command. Returns false if the user wants to leave.
   [[nodiscard]] bool take(const std::string& input);
+  /// Uploads files and folders for all further questions. If that fails, says why, attaches none
+  /// of them and returns false.
+  bool attach(const std::vector<std::string>& paths);
   /// Returns whether any question got no answer, or any command failed.
   [[nodiscard]] bool has_failed() const { return has_failed_; }
 
@@ -36,7 +40,7 @@ class ChatSession {
   void ask(const std::string& question);
   void ask_open_question();
   [[nodiscard]] Result<Answer, AskFailure> ask_watched(const Result<NodeAddress>& node,
-                                                       const Question& question) const;
+                                                       Question& question) const;
   void run(const ChatCommand& command);
   void trace(const std::string& argument);
   void show_trace();
@@ -52,6 +56,10 @@ class ChatSession {
   void set_system(const std::string& text);
   void note_unread(const Answer& answer, std::size_t turns_not_sent);
   void note_absence(const NodeAddress& node);
+  void change_files(const std::string& argument);
+  void note_files();
+  void check_loaded_files();
+  void show_reading(const moa::ReadingReport& report);
   void retry();
   void undo();
   void clear();
@@ -71,6 +79,7 @@ class ChatSession {
   std::size_t turns_not_read_ = 0;  // by the model of the last answer
   std::string absence_;             // absence_note() after the last answer
   bool has_failed_ = false;
+  bool has_hinted_ = false;  // at the reranker
 };
 
 }  // namespace murmur::cli

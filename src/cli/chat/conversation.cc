@@ -1,5 +1,6 @@
 #include "cli/chat/conversation.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/assert.h"
@@ -27,6 +28,15 @@ Conversation::Conversation(std::string system, std::vector<Turn> turns)
 
 std::vector<Turn> Conversation::before_question() const {
   return {turns_.begin(), replaces_last_ ? turns_.end() - 1 : turns_.end()};
+}
+
+void Conversation::attach(AttachedFile file) {
+  const auto same = std::ranges::find(files_, file.path, &AttachedFile::path);
+  if (file.path.empty() || same == files_.end()) {
+    files_.push_back(std::move(file));
+  } else {
+    *same = std::move(file);
+  }
 }
 
 void Conversation::ask(std::string question) {

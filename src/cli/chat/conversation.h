@@ -4,6 +4,8 @@
 #include <string>
 #include <vector>
 
+#include "cli/ask/attached_file.h"
+
 namespace murmur::cli {
 
 /// A question with its answer.
@@ -27,6 +29,12 @@ class Conversation {
   [[nodiscard]] const std::string& system() const { return system_; }
   void set_system(std::string system) { system_ = std::move(system); }
 
+  /// Returns the files that all further questions are about.
+  [[nodiscard]] const std::vector<AttachedFile>& files() const { return files_; }
+  void set_files(std::vector<AttachedFile> files) { files_ = std::move(files); }
+  /// Adds a file, in the place of one with the same path.
+  void attach(AttachedFile file);
+
   [[nodiscard]] const std::vector<Turn>& turns() const { return turns_; }
   /// Returns the current question, or the last one if it got no answer.
   [[nodiscard]] const std::optional<std::string>& open_question() const { return open_; }
@@ -44,11 +52,12 @@ class Conversation {
   /// Removes and returns the last turn, and drops an open question. Returns nothing if there is no
   /// turn.
   std::optional<Turn> undo();
-  /// Removes all turns and the open question; keeps the system text.
+  /// Removes all turns, the files and the open question; keeps the system text.
   void clear();
 
  private:
   std::string system_;
+  std::vector<AttachedFile> files_;
   std::vector<Turn> turns_;
   std::optional<std::string> open_;
   bool replaces_last_ = false;

@@ -10,9 +10,11 @@
 #include <utility>
 #include <vector>
 
+#include "cli/terminal/text_width.h"
 #include "files/key_spelling.h"
 #include "files/private_file.h"
 #include "files/read_text.h"
+#include "json/json_fields.h"
 #include "json/json_writer.h"
 
 namespace murmur::cli {
@@ -26,6 +28,34 @@ std::string message_line(std::string_view role, const std::string& content) {
   openai::JsonWriter out;
   out.begin_object().member("role", role).member("content", content).end_object();
   return out.take() + "\n";
+}
+
+std::string system_line(const Conversation& conversation) {
+  if (conversation.files().empty()) {
+    return conversation.system().empty() ? "" : message_line("system", conversation.system());
+  }
+  openai::JsonWriter out;
+  out.begin_object().member("role", "system").member("content", conversation.system());
+  out.key("files").begin_array();
+  for (const AttachedFile& file : conversation.files()) {
+    out.begin_object().member("name", file.name).member("path", file.path).end_object();
+  }
+  out.end_array().end_object();
+  return out.take() + "\n";
+}
+
+/// Ignores the "files" of other programs, which have another form.
+std::vector<AttachedFile> listed_files(const json::object& message) {
+  std::vector<AttachedFile> files;
+  const json::value* const listed = message.if_contains("files");
+  if (listed == nullptr || !listed->is_array()) { return files; }
+  for (const json::value& entry : listed->get_array()) {
+    if (!entry.is_object() || !entry.get_object().contains("path")) { continue; }
+    const std::string path(text_at(entry.get_object(), "path"));
+    const std::string name = one_line(text_at(entry.get_object(), "name"));
+    files.push_back({.name = name.empty() ? one_line(path) : name, .path = path});
+  }
+  return files;
 }
 
 std::string nth(std::size_t index) { return "message " + std::to_string(index + 1); }
@@ -67,6 +97,7 @@ class Assembly {
     std::string text(content->get_string());
     if (is_same_key(role, "system") && is_first_) {
       system_ = std::move(text);
+      files_ = listed_files(*fields);
     } else if (is_same_key(role, "user") && !question_) {
       question_ = std::move(text);
     } else if (is_same_key(role, "assistant") && question_) {
@@ -80,12 +111,15 @@ class Assembly {
   }
   Result<Conversation> finish() {
     if (question_) { return Error{"its last question has no answer"}; }
-    return Conversation(std::move(system_), std::move(turns_));
+    Conversation conversation(std::move(system_), std::move(turns_));
+    conversation.set_files(std::move(files_));
+    return conversation;
   }
 
  private:
   bool is_first_ = true;
   std::string system_;
+  std::vector<AttachedFile> files_;
   std::vector<Turn> turns_;
   std::optional<std::string> question_;
 };
@@ -100,8 +134,7 @@ std::string with_home(const std::string& path) {
 }  // namespace
 
 std::string conversation_text(const Conversation& conversation) {
-  std::string text;
-  if (!conversation.system().empty()) { text += message_line("system", conversation.system()); }
+  std::string text = system_line(conversation);
   for (const Turn& turn : conversation.turns()) {
     text += message_line("user", turn.question) + message_line("assistant", turn.answer);
   }

@@ -7,7 +7,7 @@
 #include "cli/chat/conversation.h"
 
 // A conversation as a file: JSON lines, one message each, such as {"role":"user","content":"A
-// river?"}.
+// river?"}. The system message lists the conversation's files: "files":[{"name":...,"path":...}].
 namespace murmur::cli {
 
 /// Returns the conversation's lines, without an open question.

@@ -51,6 +51,7 @@ Result<RunOptions, Stop> parse_run(const CommandLine& line, bool stdin_is_termin
                    std::to_string(daemon::NodeConfig().context_tokens)},
               integer_into(run.context_tokens, 64, 1U << 20U));
   add_plan_flag(options, run.ask.question);
+  add_document_flags(options, run.ask.question, run.ask.file_paths);
   add_question_flags(options, run.ask.question);
   options.add_switch("--trace", run.ask.trace,
                      "After each answer, show the proposals and how fast each node was");
@@ -67,12 +68,17 @@ Result<RunOptions, Stop> parse_run(const CommandLine& line, bool stdin_is_termin
   // The user named a model. Its node may also be in a cluster.
   Question& question = run.ask.question;
   const bool asks_others = !question.plan.empty() || question.layers || question.fan_out ||
-                           question.samples || !question.aggregator.empty();
+                           question.samples || !question.aggregator.empty() ||
+                           !question.supervisor.empty();
   if (!asks_others) { question.layers = 0; }
   if (const auto good = check_plan_flags(question); !good) {
     return options.wrong_usage(good.error().message);
   }
   const bool has_prompt = !run.ask.question.prompt.empty() || run.ask.reads_stdin;
+  if (has_piped_file(run.ask)) {
+    const Result<void> good = settle_prompt(run.ask, stdin_is_terminal);
+    if (!good) { return options.wrong_usage(good.error().message); }
+  }
   if (!has_prompt && !stdin_is_terminal) { run.ask.reads_stdin = true; }
   return run;
 }
@@ -93,7 +99,7 @@ int run_command(const CommandLine& line) {
   Result<RunOptions, Stop> run = parse_run(line, ::isatty(STDIN_FILENO) == 1);
   if (!run) { return report(run.error()); }
   std::optional<UnreadInputNotice> unread;
-  if (!run->ask.reads_stdin) { unread.emplace("run", kAddDash); }
+  if (!run->ask.reads_stdin && !has_piped_file(run->ask)) { unread.emplace("run", kAddDash); }
   const Result<std::string, int> file = find_or_pull("run", run->model, run->data_folder);
   if (!file) { return file.error(); }
   if (models::is_reranker(*file)) {
@@ -110,7 +116,10 @@ int run_command(const CommandLine& line) {
   };
   const bool has_prompt = !run->ask.question.prompt.empty() || run->ask.reads_stdin;
   if (has_prompt) { return ask_once(std::move(run->ask), find_node); }
-  return chat({.node = {}, .question = std::move(run->ask.question), .trace = run->ask.trace},
+  return chat({.node = {},
+               .question = std::move(run->ask.question),
+               .trace = run->ask.trace,
+               .file_paths = std::move(run->ask.file_paths)},
               find_node);
 }
 

@@ -1,0 +1,154 @@
+#include "cli/ask/attached_file.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <set>
+#include <system_error>
+#include <utility>
+
+#include "cli/terminal/text_width.h"
+#include "files/read_file.h"
+#include "files/read_text.h"
+
+namespace murmur::cli {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// Returns a path below the working folder as it is, and of any other only the last part.
+fs::path cited_name(const fs::path& path) {
+  const fs::path normal = path.lexically_normal();
+  if (normal.is_relative() && !normal.empty() && *normal.begin() != "..") { return normal; }
+  return normal.has_filename() ? normal.filename() : normal.parent_path().filename();
+}
+
+AttachedFile file_in_memory(const std::string& name, std::string bytes) {
+  return {.name = one_line(name), .bytes = std::make_shared<const std::string>(std::move(bytes))};
+}
+
+class FileSearch {
+ public:
+  Result<void> add_named(const std::string& path) {
+    if (path == "-") { return add_once(standard_input_file()); }
+    std::error_code error;
+    const fs::file_status status = fs::status(path, error);
+    if (error) { return Error{path + ": cannot be read: " + error.message()}; }
+    if (fs::is_directory(status)) { return add_named_folder(path); }
+    if (fs::is_regular_file(status)) {
+      add_file(path, cited_name(path), false);
+      return {};
+    }
+    Result<std::string> bytes = read_file(path, kAttachedBytesMax);
+    if (!bytes) { return bytes.error(); }
+    return add_once(file_in_memory(cited_name(path).string(), *std::move(bytes)));
+  }
+
+  [[nodiscard]] bool is_full() const { return found_.files.size() > kAttachedFilesMax; }
+  FoundFiles take() { return std::move(found_); }
+
+ private:
+  struct Entry {
+    fs::path path;
+    fs::path name;
+  };
+
+  Result<void> add_once(Result<AttachedFile> file) {
+    if (!file) { return file.error(); }
+    if (seen_.insert(file->name).second) { found_.files.push_back(*std::move(file)); }
+    return {};
+  }
+
+  Result<void> add_named_folder(const std::string& path) {
+    const std::size_t met = files_met_;
+    const std::size_t skipped = found_.skipped.size();
+    entered_.clear();
+    std::vector<Entry> open{{path, cited_name(path)}};
+    while (!open.empty() && !is_full()) {
+      const Entry entry = std::move(open.back());
+      open.pop_back();
+      visit(entry, open);
+    }
+    if (files_met_ > met) { return {}; }
+    const bool has_cause = found_.skipped.size() > skipped;
+    return Error{path + ": the folder has no files to read; " +
+                 (has_cause ? found_.skipped.back() : "hidden ones are left out")};
+  }
+
+  void visit(const Entry& entry, std::vector<Entry>& open) {
+    std::error_code error;
+    const fs::file_status status = fs::status(entry.path, error);
+    if (fs::is_directory(status)) {
+      enter(entry, open);
+    } else if (fs::is_regular_file(status)) {
+      add_file(entry.path, entry.name, true);
+    } else {
+      skip(entry.path, error ? error.message() : "not a regular file");
+    }
+  }
+
+  /// Puts a folder's entries on the stack, so that the first name is on top.
+  void enter(const Entry& folder, std::vector<Entry>& open) {
+    std::error_code error;
+    if (!entered_.insert(fs::canonical(folder.path, error)).second) { return; }
+    std::set<fs::path> names;
+    for (fs::directory_iterator it(folder.path, error), end; !error && it != end;
+         it.increment(error)) {
+      if (!it->path().filename().string().starts_with('.')) { names.insert(it->path().filename()); }
+    }
+    if (error) { skip(folder.path, error.message()); }
+    std::for_each(names.rbegin(), names.rend(), [&](const fs::path& name) {
+      open.push_back({folder.path / name, (folder.name / name).lexically_normal()});
+    });
+  }
+
+  void add_file(const fs::path& path, const fs::path& name, bool is_optional) {
+    ++files_met_;
+    std::error_code error;
+    const fs::path real = fs::canonical(path, error);
+    const std::string place = (error ? path : real).string();
+    if (!seen_.insert(place).second) {
+      const auto same = std::ranges::find(found_.files, place, &AttachedFile::path);
+      if (same != found_.files.end() && !is_optional) { same->is_optional = false; }
+      return;
+    }
+    const bool is_taken = !names_.insert(name).second;
+    found_.files.push_back({.name = one_line((is_taken ? path : name).string()),
+                            .path = place,
+                            .is_optional = is_optional});
+  }
+
+  void skip(const fs::path& path, const std::string& why) {
+    found_.skipped.push_back(path.string() + ": " + why);
+  }
+
+  FoundFiles found_;
+  std::set<std::string> seen_;
+  std::set<fs::path> names_;
+  std::set<fs::path> entered_;  // a link may lead back to one of them
+  std::size_t files_met_ = 0;   // those that are met twice count twice
+};
+
+}  // namespace
+
+Result<FoundFiles> find_files(const std::vector<std::string>& paths) {
+  FileSearch search;
+  for (const std::string& path : paths) {
+    if (const Result<void> added = search.add_named(path); !added) { return added.error(); }
+    if (search.is_full()) {
+      return Error{path + ": more than " + std::to_string(kAttachedFilesMax) +
+                   " files in all; name a smaller folder"};
+    }
+  }
+  return search.take();
+}
+
+Result<AttachedFile> standard_input_file() {
+  const std::string name = "standard input";
+  Result<std::string> bytes = read_bytes(STDIN_FILENO, name, kAttachedBytesMax);
+  if (!bytes) { return bytes.error(); }
+  return file_in_memory(name, *std::move(bytes));
+}
+
+}  // namespace murmur::cli

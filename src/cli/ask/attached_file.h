@@ -1,0 +1,38 @@
+#pragma once
+
+#include <cstddef>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+
+namespace murmur::cli {
+
+/// A node takes a file of 50 MB; its refusal names the exact limit.
+inline constexpr std::size_t kAttachedBytesMax = 64U << 20U;
+inline constexpr std::size_t kAttachedFilesMax = 1000;
+
+/// A file that questions are about.
+struct AttachedFile {
+  std::string name = {};                          ///< for citations; one line of UTF-8
+  std::string path = {};                          ///< absolute; empty if it cannot be read twice
+  std::shared_ptr<const std::string> bytes = {};  ///< the content, if there is no path
+  bool is_optional = false;  ///< found in a folder: left out if it cannot be read
+  std::string id = {};       ///< at the node; empty until it is uploaded
+};
+
+struct FoundFiles {
+  std::vector<AttachedFile> files;
+  std::vector<std::string> skipped;  ///< a sentence for each entry of a folder that is left out
+};
+
+/// Returns the files that these paths name, each once. "-" is standard input. A folder stands for
+/// the files below it, sorted, without hidden ones. Reads pipes to their end. Fails for a path
+/// that does not exist, for a folder without files, and for more than kAttachedFilesMax files.
+[[nodiscard]] Result<FoundFiles> find_files(const std::vector<std::string>& paths);
+
+/// Returns all of standard input as a file. Fails if it is over kAttachedBytesMax.
+[[nodiscard]] Result<AttachedFile> standard_input_file();
+
+}  // namespace murmur::cli

@@ -1,0 +1,46 @@
+#include <gtest/gtest.h>
+
+#include "cli/ask/reading_board.h"
+#include "cli/ask/reading_text.h"
+#include "cli/terminal/text_width.h"
+
+namespace murmur::cli {
+namespace {
+
+using PartState = moa::ReadingProgress::State;
+using std::chrono::seconds;
+
+TEST(ReadingBoard, ShowsEachNodesPartsAndCountsDownTheTimeLeft) {
+  ReadingBoard board;
+  board.note({"a", PartState::Reading, {1, 2, 3, 7}, 60, 0, 8, {}}, seconds(0));
+  board.note({"b", PartState::Reading, {4}, 60, 0, 8, {}}, seconds(0));
+  board.note({"b", PartState::Read, {4}, 60, 1, 8, seconds(20)}, seconds(5));
+  const std::vector<std::string> lines = board.lines(80, 24, seconds(8));
+  ASSERT_EQ(lines.size(), 3);
+  EXPECT_TRUE(lines[0].ends_with("read 1 of 8 parts (60 in all), about 17 s left")) << lines[0];
+  EXPECT_EQ(lines[1], "  a reads parts 1-3, 7");
+  EXPECT_EQ(lines[2], "  b has read 1");
+  EXPECT_EQ(board.lines(10, 3, seconds(8)).size(), 2);
+  EXPECT_LT(display_width(board.lines(10, 3, seconds(8))[0]), 10);
+}
+
+TEST(ReadingText, HasSourcesReadersAndNotesWithoutControlCharacters) {
+  const Result<AnswerEvent> event = parse_answer_event(R"({"murmur":{"reading":{
+    "way":"lookup","found":true,"parts":60,"parts_read":3,"reranker":null,"supervisor":null,
+    "readers":[{"node":"a","parts":2},{"node":"b","parts":1}],"notes":["Page 3\u001b is a scan."],
+    "citations":[{"file":"a.pdf","page":4,"line":null,"heading":"Term","quote":"It\nends\u001b."},
+                 {"file":"b.md","page":null,"line":9,"heading":null,"quote":"Yes."}]}}})");
+  ASSERT_TRUE(event && event->reading);
+  EXPECT_TRUE(misses_reranker(event->reading->report));
+  EXPECT_EQ(reading_text(event->reading->report, 80),
+            "Sources:\n"
+            "  a.pdf, page 4 (Term)\n"
+            "    \"It ends .\"\n"
+            "  b.md, line 9\n"
+            "    \"Yes.\"\n"
+            "Read 3 of 60 parts: 2 by a, 1 by b.\n"
+            "Note: Page 3 is a scan.\n");
+}
+
+}  // namespace
+}  // namespace murmur::cli

@@ -1,0 +1,159 @@
+#include "cli/ask/upload.h"
+
+#include <algorithm>
+#include <array>
+#include <string_view>
+#include <utility>
+
+#include "base/hex.h"
+#include "cli/ask/node_request.h"
+#include "cli/terminal/progress_line.h"
+#include "cli/terminal/text_width.h"
+#include "cli/terminal/ticker.h"
+#include "files/read_file.h"
+#include "json/json_members.h"
+
+namespace murmur::cli {
+namespace {
+
+/// The node's description of a file that it has stored.
+struct Receipt {
+  std::string id;
+  std::uint32_t pages = 0;
+  std::uint32_t parts = 0;
+  std::vector<std::string> notes;
+};
+
+struct UploadFailure {
+  AskFailure failure;
+  bool is_about_file = false;  ///< other files may still be taken
+};
+
+std::string percent_encoded(std::string_view text) {
+  std::string encoded;
+  for (const char& c : text) {
+    const bool is_plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
+                          (c >= '0' && c <= '9') || c == '.' || c == '-' || c == '_';
+    encoded += is_plain ? std::string(1, c) : "%" + to_hex({&c, 1});
+  }
+  return encoded;
+}
+
+UploadFailure upload_refusal(const net::HttpResponse& response, const AttachedFile& file) {
+  constexpr unsigned kNoSuchRoute = 404;
+  constexpr std::array<unsigned, 4> kAboutFile{400, 413, 415, 422};
+  if (response.status == kNoSuchRoute) {
+    return {{"this node takes no files; upgrade it, and start it again"}};
+  }
+  const std::string message = refusal_text(response);
+  const bool is_named = message.find(file.name) != std::string::npos;
+  return {{is_named ? message : file.name + ": " + message},
+          std::ranges::find(kAboutFile, response.status) != kAboutFile.end()};
+}
+
+Result<Receipt, UploadFailure> read_receipt(const std::string& body) {
+  openai::JsonReader json(body, {});
+  const openai::MemberReader member{json.root()};
+  Receipt receipt;
+  member("id", receipt.id);
+  member("pages", receipt.pages);
+  member("parts", receipt.parts);
+  member("notes", receipt.notes);
+  if (receipt.id.empty()) { return UploadFailure{{"the node's reply to a file has no id"}}; }
+  return receipt;
+}
+
+Result<Receipt, UploadFailure> upload_file(AskPlace place, const NodeAddress& node,
+                                           const AttachedFile& file) {
+  net::HttpRequest request{.method = "POST",
+                           .target = "/murmur/documents?name=" + percent_encoded(file.name),
+                           .headers = {{"Content-Type", "application/octet-stream"}},
+                           .body = file.bytes ? *file.bytes : ""};
+  if (!file.bytes) {
+    Result<std::string> bytes = read_file(file.path, kAttachedBytesMax);
+    if (!bytes) { return UploadFailure{{bytes.error().message}, true}; }
+    request.body = *std::move(bytes);
+  }
+  net::HttpClient client = client_of(place.context, node, {.silence = kOperationPatience});
+  const auto response = fetch(place, client, with_key(std::move(request), node));
+  if (!response) { return UploadFailure{{response.error().message, true}}; }
+  if (response->status != 200) { return upload_refusal(*response, file); }
+  return read_receipt(response->body);
+}
+
+std::string receipt_line(const AttachedFile& file, const Receipt& receipt) {
+  const auto count = [](std::uint32_t number, const std::string& noun) {
+    return std::to_string(number) + " " + noun + (number == 1 ? "" : "s");
+  };
+  std::string line = file.name + ": ";
+  if (receipt.pages > 0) { line += count(receipt.pages, "page") + ", "; }
+  line += count(receipt.parts, "part");
+  for (const std::string& note : receipt.notes) { line += "; " + note; }
+  return one_line(line);
+}
+
+/// Returns whether a node of an earlier version has refused an option for long messages.
+bool lacks_reading(const AskFailure& failure, const Question& question) {
+  return question.files.empty() && failure.code != "context_length_exceeded" &&
+         (failure.param == "murmur.sources" || failure.param == "murmur.long_input");
+}
+
+}  // namespace
+
+void note_skipped(const std::vector<std::string>& skipped, Output& notes) {
+  for (const std::string& why : skipped) { notes.write("(skipped " + one_line(why) + ")\n"); }
+}
+
+Result<std::vector<std::string>, AskFailure> upload_files(AskPlace place, const NodeAddress& node,
+                                                          std::vector<AttachedFile>& files,
+                                                          Output& notes) {
+  std::vector<std::string> lines;
+  ProgressLine progress(notes);
+  for (auto file = files.begin(); file != files.end();) {
+    if (!file->id.empty()) {
+      ++file;
+      continue;
+    }
+    const Ticker ticker(place.context, kTickPeriod, [&] {
+      if (notes.is_terminal()) { progress.show("opening " + file->name); }
+    });
+    const Result<Receipt, UploadFailure> receipt = upload_file(place, node, *file);
+    progress.end();
+    if (receipt) {
+      file->id = receipt->id;
+      lines.push_back(receipt_line(*file, *receipt));
+      continue;
+    }
+    if (!file->is_optional || !receipt.error().is_about_file) { return receipt.error().failure; }
+    note_skipped({receipt.error().failure.message}, notes);
+    file = files.erase(file);
+    if (files.empty()) { return AskFailure{"none of the files can be read"}; }
+  }
+  return lines;
+}
+
+Result<Answer, AskFailure> ask_with_files(AskPlace place, const NodeAddress& node,
+                                          Question& question, AnswerView& view, Output& notes) {
+  question.sources_apart = may_be_read(question);
+  if (!question.files.empty() && question.plan.empty() && question.layers == 0U) {
+    question.plan = "local";  // the node's own model alone
+    question.layers.reset();
+  }
+  const auto attempt = [&]() -> Result<Answer, AskFailure> {
+    const auto uploaded = upload_files(place, node, question.files, notes);
+    if (!uploaded) { return uploaded.error(); }
+    return ask_node(place, node, question, view);
+  };
+  Result<Answer, AskFailure> answer = attempt();
+  if (answer) { return answer; }
+  if (lacks_reading(answer.error(), question)) {
+    question.sources_apart = false;
+    question.long_input.clear();
+    return attempt();
+  }
+  if (answer.error().code != "document_not_found") { return answer; }
+  for (AttachedFile& file : question.files) { file.id.clear(); }
+  return attempt();
+}
+
+}  // namespace murmur::cli
