@@ -33,6 +33,7 @@
 #include "lab/eval/result_files.h"
 #include "lab/eval/trial_runner.h"
 #include "lab/eval/ungraded_text.h"
+#include "lab/ruler/ruler_command.h"
 #include "version/version.h"
 
 namespace murmur::study {
@@ -197,6 +198,7 @@ Result<void> run_missing(cli::CommandContext& command, const EvalOptions& option
 }  // namespace
 
 int eval_command(const cli::CommandLine& line) {
+  if (std::ranges::find(line, "--ruler") != line.end()) { return ruler_command(line); }
   const Result<EvalOptions, cli::Stop> options = parse_eval(line);
   if (!options) { return cli::report(options.error()); }
   if (!options->recordings.empty()) {

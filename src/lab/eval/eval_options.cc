@@ -100,8 +100,10 @@ class EvalFlags {
       : options_({"eval",
                   "Starts nodes on this machine, asks them the questions of a dataset in several\n"
                   "settings, and compares accuracy, latency, queue and traffic. With --recorded,\n"
-                  "uses answers from files instead of nodes: thousands in a second.",
-                  "--dataset FILE [FLAGS] | --recorded FILE... [FLAGS]", kEvalExample}) {
+                  "uses answers from files instead of nodes: thousands in a second. With --ruler,\n"
+                  "measures how long a text may be; murmur eval --ruler --help has its flags.",
+                  "--dataset FILE [FLAGS] | --recorded FILE... [FLAGS] | --ruler [FLAGS]",
+                  kEvalExample}) {
     add_question_flags();
     cli::add_nodes_flags(options_, nodes_, eval_.models, eval_.scripts);
     add_setting_flags();
