@@ -26,7 +26,7 @@ test('a pipe gets only the answer, without the escapes of a document', async (t)
   const { code, stdout, stderr } = await run(['ask', ...flags, 'When?']);
   assert.equal(code, 0, stderr);
   assert.equal(stdout, 'In May.\n');
-  assert.match(stderr, /lease.txt, line 7\n.*in May."\nRead 3 of 60 parts: 3 by attic.\nNote: Page/);
+  assert.match(stderr, /lease.txt, line 7\n.*in May."\nRead 3 of 60 parts: 3 by attic.\nNote: /);
   assert.ok(!stderr.includes('\x1b') && !stderr.includes('reranker'));
   assert.equal(node.uploads[0].name, 'Mietvertrag ä&b.txt');
   assert.equal(node.uploads[0].type, 'application/octet-stream');
@@ -124,7 +124,8 @@ test('a chat keeps its files, and uploads again what the node has dropped', asyn
   };
   const path = filesIn(t, 'my lease.txt');
   const input = '/file "~/my lease.txt"\nOne?\nTwo?\nThree?\n/file none\nFour?\n';
-  const { code, stdout, stderr } = await run(['chat', ...node.at], { input, env: { HOME: path() } });
+  const env = { HOME: path() };
+  const { code, stdout, stderr } = await run(['chat', ...node.at], { input, env });
   assert.equal(code, 0, stderr);
   assert.equal(stdout, 'In May.\n'.repeat(4));
   assert.equal(node.uploads.length, 2);

@@ -32,7 +32,8 @@ test('one model ends at its context, and a cluster that reads goes on', async (t
 
 test('an interrupted run keeps its answers', async (t) => {
   const node = await readingMock(t);
-  node.answer = (body) => (node.asked.length === 3 ? new Promise(() => {}) : repeatsThePrompt(body));
+  const never = new Promise(() => {});
+  node.answer = (body) => (node.asked.length === 3 ? never : repeatsThePrompt(body));
   const design = ['--tasks=vt', '--lengths=1k', '--plan=local', '--samples=4', '--json'];
   const command = ['eval', '--ruler', ...node.at, ...design, '--out', scratch(t)];
   const child = spawn(binary, command, { stdio: 'ignore' });
