@@ -83,7 +83,8 @@ function safetensors(shapes, weights) {
     data.push(bytes);
   }
   const json = Buffer.from(JSON.stringify(table));
-  return Buffer.concat([Buffer.from(new BigUint64Array([BigInt(json.length)]).buffer), json, ...data]);
+  const length = Buffer.from(new BigUint64Array([BigInt(json.length)]).buffer);
+  return Buffer.concat([length, json, ...data]);
 }
 
 const sum = (numbers) => numbers.reduce((a, b) => a + b, 0);
@@ -135,7 +136,8 @@ export class CrossEncoder {
   }
 
   linear(name, x) {
-    return this.weights[`${name}.bias`].map((bias, i) => bias + dot(this.row(name, i, x.length), x));
+    const biases = this.weights[`${name}.bias`];
+    return biases.map((bias, i) => bias + dot(this.row(name, i, x.length), x));
   }
 
   norm(name, x) {
@@ -170,7 +172,8 @@ export class CrossEncoder {
     const attended = add(tokens[0], this.linear(`${at}.attention.output.dense`, gathered));
     const x = this.norm(`${at}.attention.output.LayerNorm`, attended);
     const hidden = this.linear(`${at}.intermediate.dense`, x).map(gelu);
-    const y = this.norm(`${at}.output.LayerNorm`, add(x, this.linear(`${at}.output.dense`, hidden)));
+    const fed = add(x, this.linear(`${at}.output.dense`, hidden));
+    const y = this.norm(`${at}.output.LayerNorm`, fed);
     const [pooler, classifier] = kinds[this.kind].classifier;
     return this.linear(classifier, this.linear(pooler, y).map(Math.tanh))[0];
   }

@@ -55,7 +55,8 @@ for (const kind of ['bert', 'roberta']) {
     assert.deepEqual(stored(), ['ranker.gguf', 'ranker.json']);
     assert.match((await murmur('pull', 'acme/ranker')).stdout, /already here/);
 
-    const { url } = await foreignServer(t, ['--model', file, '--reranking', '--cut-pairs-at', '60']);
+    const flags = ['--model', file, '--reranking', '--cut-pairs-at', '60'];
+    const { url } = await foreignServer(t, flags);
     const passages = ['anna owns the red boat', 'rain falls', 'the boat falls'];
     const expected = passages.map((passage) => model.score('who owns the boat', passage));
     assertNear(await scoresOf(url, 'who owns the boat', passages), expected, 0.04);
@@ -64,9 +65,11 @@ for (const kind of ['bert', 'roberta']) {
   });
 }
 
-test('a checkpoint that cannot be converted is refused with the cause, and leaves nothing', async (t) => {
+test('an unusable checkpoint is refused with the cause, and leaves nothing', async (t) => {
   const { files, config } = new CrossEncoder('bert');
-  const changed = (more) => ({ 'config.json': Buffer.from(JSON.stringify({ ...config, ...more })) });
+  const changed = (more) => ({
+    'config.json': Buffer.from(JSON.stringify({ ...config, ...more })),
+  });
   for (const [change, cause, loads] of [
     [changed({ architectures: ['LlamaForCausalLM'] }), /architecture is LlamaForCausalLM/, 1],
     [changed({ id2label: { 0: 'sad', 1: 'glad' } }), /into classes/, 1],
@@ -133,7 +136,8 @@ test("the hub's ms-marco-MiniLM-L6-v2 gives the scores on its page", async (t) =
   const node = await startNode(t, 'attic', ['--model', name, '--data', data, '--gpu', 'off']);
   await eventually(() => /answers only \/v1\/rerank/.test(node.log.join('')), 'it says so');
   const scores = await scoresOf(node.url, 'How many people live in Berlin?', [
-    'Berlin had a population of 3,520,031 registered inhabitants in an area of 891.82 square kilometers.',
+    'Berlin had a population of 3,520,031 registered inhabitants in an area of ' +
+      '891.82 square kilometers.',
     'Berlin is well known for its museums.',
   ]);
   return assertNear(scores, [8.607138, -4.320078], 0.2);

@@ -59,20 +59,6 @@ void log_escape(const char* what) { spdlog::critical("an exception escaped: {}",
 
 void log_reranker(const std::string& line) { spdlog::debug("reranker: {}", line); }
 
-/// Returns how to get around a port that is in use. Often the user's own node has it, perhaps one
-/// that `murmur run` started.
-std::string way_around(std::uint16_t port) {
-  const std::string hint = "; choose another with --port or --host";
-  const auto folder = running_nodes_folder();
-  if (port == 0 || !folder) { return hint; }
-  for (const RunningNode& node : running_nodes(*folder)) {
-    if (!node.url.ends_with(":" + std::to_string(port))) { continue; }
-    const std::string model = std::filesystem::path(node.source).filename();
-    return hint + ", or end your node with " + model + " there: murmur stop " + node.url;
-  }
-  return hint;
-}
-
 /// The lifetime of one node: listen, start the engine, serve, drain, stop; in that order, on one
 /// thread.
 class NodeProcess {

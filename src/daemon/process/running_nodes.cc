@@ -118,4 +118,16 @@ Result<std::string> running_nodes_folder() {
   return data;
 }
 
+std::string way_around(std::uint16_t port) {
+  const std::string hint = "; choose another with --port or --host";
+  const auto folder = running_nodes_folder();
+  if (port == 0 || !folder) { return hint; }
+  for (const RunningNode& node : running_nodes(*folder)) {
+    if (!node.url.ends_with(":" + std::to_string(port))) { continue; }
+    const std::string model = std::filesystem::path(node.source).filename();
+    return hint + ", or end your node with " + model + " there: murmur stop " + node.url;
+  }
+  return hint;
+}
+
 }  // namespace murmur::daemon

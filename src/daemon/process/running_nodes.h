@@ -57,4 +57,8 @@ class RunningNodeEntry {
 /// says that there is no default data folder.
 [[nodiscard]] Result<std::string> running_nodes_folder();
 
+/// Returns how to get around a port that is in use. Often the user's own node has it, perhaps one
+/// that `murmur run` started.
+[[nodiscard]] std::string way_around(std::uint16_t port);
+
 }  // namespace murmur::daemon
