@@ -13,7 +13,6 @@
 #include "extract/text/encoding.h"
 #include "extract/text/markdown.h"
 #include "extract/text/table.h"
-#include "files/encoding_signs.h"
 #include "prompt/token_estimate.h"
 
 namespace murmur::extract {
@@ -35,9 +34,9 @@ Extracted<document::Source> read_decoded(Decoded decoded, Hint::Format format) {
 }
 
 Extracted<document::Source> read_any(std::string_view bytes, const Hint& hint) {
-  // Latin letters in UTF-16 are valid UTF-8 too.
-  if (hint.is_text && is_valid_utf8(bytes) && !wide_encoding_of(bytes)) {
-    return read_decoded({cleaned(bytes)}, hint.format);
+  if (hint.is_text && is_valid_utf8(bytes)) {
+    Extracted<Decoded> decoded = decode(bytes, "");  // UTF-16 can be valid UTF-8 too
+    return read_decoded(decoded ? *std::move(decoded) : Decoded{cleaned(bytes)}, hint.format);
   }
   if (is_zip(bytes)) { return read_docx(bytes); }
   if (is_pdf(bytes)) { return read_pdf(bytes); }

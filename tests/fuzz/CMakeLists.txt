@@ -25,6 +25,8 @@ add_custom_command(TARGET gossip_fuzzer POST_BUILD VERBATIM
 
 murmur_fuzzer(pairing_fuzzer DEPENDS pairing crypto gossip base)
 
+murmur_fuzzer(document_fuzzer DEPENDS extract document base)
+
 # The first byte has another meaning there, but the packets are still useful seeds.
 murmur_fuzzer(membership_fuzzer DEPENDS membership gossip base SEEDS ${gossip_seeds})
 add_dependencies(membership_fuzzer gossip_fuzzer)

@@ -11,6 +11,7 @@
 #include "extract/markup/word_styles.h"
 #include "extract/markup/zip_archive.h"
 #include "extract/text/ascii.h"
+#include "extract/text/characters.h"
 #include "extract/text/text_builder.h"
 
 namespace murmur::extract {
@@ -23,7 +24,8 @@ class RunReader : public MarkupHandler {
     const std::string_view name = element.name;
     // Deleted text, earlier formats, tab stops, pronunciations, and copies for old programs.
     if (is_among(name, "del moveFrom pPrChange rPrChange tabs rt Fallback")) { return false; }
-    if (name == "r") { is_hidden_ = false; }
+    if (name == "r") { is_hidden_ = is_raised_ = false; }
+    if (name == "vertAlign") { is_raised_ = element["val"] == "superscript"; }
     if (name == "vanish") { is_hidden_ = !is_among(element["val"], "0 false off"); }
     if (name == "t") { is_in_text_ = true; }
     if (name == "tab" || name == "ptab") { write(" "); }
@@ -39,7 +41,10 @@ class RunReader : public MarkupHandler {
   }
 
   void text(std::string_view text) final {
-    if (is_in_text_ && !is_hidden_) { write(text); }
+    if (!is_in_text_ || is_hidden_) { return; }
+    if (is_raised_ && is_exponent(last_, first_character(text))) { write("^"); }
+    last_ = is_raised_ ? 0 : last_character(text);
+    write(text);
   }
 
  private:
@@ -49,6 +54,8 @@ class RunReader : public MarkupHandler {
 
   bool is_in_text_ = false;
   bool is_hidden_ = false;
+  bool is_raised_ = false;
+  char32_t last_ = 0;  // the last character, unless it was raised
 };
 
 /// Collects the texts beside the body, under keys such as "footnote2".

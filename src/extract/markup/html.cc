@@ -4,11 +4,13 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/trim.h"
 #include "extract/markup/parser.h"
 #include "extract/text/ascii.h"
+#include "extract/text/characters.h"
 #include "extract/text/text_builder.h"
 
 namespace murmur::extract {
@@ -53,8 +55,8 @@ class PageReader final : public MarkupHandler {
       marker_ = !lists_.empty() && lists_.back() ? std::to_string((*lists_.back())++) + ". " : "- ";
     } else if (name == "img" && !element["alt"].empty()) {
       text(" " + std::string(element["alt"]) + " ");
-    } else if (name == "sup" && ends_with_digit_) {
-      is_exponent_ = true;
+    } else if (name == "sup") {
+      is_raised_ = true;
     } else if (name == "pre") {
       ++verbatim_depth_;
     }
@@ -66,17 +68,18 @@ class PageReader final : public MarkupHandler {
     if ((name == "ul" || name == "ol") && !lists_.empty()) { lists_.pop_back(); }
     if (name == "pre" && verbatim_depth_ > 0) { --verbatim_depth_; }
     if (name == "li") { marker_.clear(); }
-    if (name == "sup") { is_exponent_ = false; }
+    if (name == "sup") { is_raised_ = false; }
     separate(name);
   }
 
   void text(std::string_view text) override {
     if (!trimmed(text).empty()) {
       out_.add(std::exchange(marker_, {}));
-      // Otherwise 10<sup>3</sup> would read 103.
-      if (std::exchange(is_exponent_, false) && !text.starts_with('[')) { out_.add("^"); }
+      if (std::exchange(is_raised_, false) && is_exponent(last_, first_character(text))) {
+        out_.add("^");
+      }
     }
-    ends_with_digit_ = !text.empty() && text.back() >= '0' && text.back() <= '9';
+    last_ = last_character(text);
     if (verbatim_depth_ > 0) {
       out_.add_verbatim(text);
     } else {
@@ -102,8 +105,8 @@ class PageReader final : public MarkupHandler {
   std::string marker_;                              // waits for the text of its item
   std::size_t verbatim_depth_ = 0;
   int spanned_ = 0;  // further columns of the last cell
-  bool ends_with_digit_ = false;
-  bool is_exponent_ = false;
+  char32_t last_ = 0;
+  bool is_raised_ = false;
 };
 
 }  // namespace

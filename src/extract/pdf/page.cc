@@ -76,13 +76,19 @@ float coordinate(std::string_view field) {
   return std::isfinite(value) ? std::clamp(value, -1e6F, 1e6F) : 0;
 }
 
-/// Poppler also begins a word where the font changes, and between spread Chinese characters.
-bool is_spaced(const Box& first, const Box& second, bool needs_none) {
-  const float height = std::max(first.height(), second.height());
-  const float gap = std::max(second.left - first.right, first.left - second.right);
-  if (first.shared_height(second) <= 0) { return !needs_none; }
-  const bool is_raised = second.height() < 0.8F * height && second.bottom < first.bottom - 1;
-  return is_raised || gap > (needs_none ? 0.7F : 0.06F) * height;
+/// Returns the text between two words. Poppler also begins a word where the font changes, and
+/// between Chinese characters that are spread to fill their line.
+std::string_view between(const PdfWord& first, const PdfWord& second) {
+  const char32_t before = last_character(first.text);
+  const char32_t after = first_character(second.text);
+  const bool needs_none = needs_no_space(before) && needs_no_space(after);
+  if (first.box.shared_height(second.box) <= 0) { return needs_none ? "" : " "; }
+  const float height = std::max(first.box.height(), second.box.height());
+  const float gap = std::max(second.box.left - first.box.right, first.box.left - second.box.right);
+  const bool is_spread = needs_none && std::min(first.text.size(), second.text.size()) <= 3;
+  if (gap > (is_spread ? 0.7F : 0.06F) * height) { return " "; }
+  const bool is_raised = second.box.bottom < first.box.bottom - 0.2F * height;
+  return is_raised && is_exponent(before, after) ? "^" : "";
 }
 
 }  // namespace
@@ -126,13 +132,11 @@ std::vector<PdfPage> PageCollector::finish() {
 
 void PageCollector::end_line() {
   if (words_.empty()) { return; }
-  const std::vector<Word> words = std::exchange(words_, {});
+  const std::vector<PdfWord> words = std::exchange(words_, {});
   PdfLine line{words[0].text, words[0].box};
-  const Word* longest = words.data();
+  const PdfWord* longest = words.data();
   for (std::size_t i = 1; i < words.size(); ++i) {
-    const bool needs_none =
-        needs_no_space(last_character(line.text)) && needs_no_space(first_character(words[i].text));
-    if (is_spaced(words[i - 1].box, words[i].box, needs_none)) { line.text += ' '; }
+    line.text += between(words[i - 1], words[i]);
     line.text += words[i].text;
     line.box.include(words[i].box);
     if (words[i].text.size() > longest->text.size()) { longest = &words[i]; }

@@ -21,6 +21,11 @@ struct Box {
   void include(const Box& other);
 };
 
+struct PdfWord {
+  std::string text;
+  Box box;
+};
+
 struct PdfLine {
   std::string text;
   Box box;
@@ -46,14 +51,10 @@ class PageCollector {
   [[nodiscard]] std::vector<PdfPage> finish();
 
  private:
-  struct Word {
-    std::string text;
-    Box box;
-  };
   void end_line();
 
   std::vector<PdfPage> pages_;
-  std::vector<Word> words_;  // of the open line
+  std::vector<PdfWord> words_;  // of the open line
   bool begins_block_ = true;
   std::size_t tokens_ = 0;
 };

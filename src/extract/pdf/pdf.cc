@@ -76,9 +76,12 @@ class HeadingTest {
   }
 
   bool operator()(const PdfParagraph& paragraph) const {
-    const std::string& text = paragraph.cells[0];
-    if (paragraph.cells.size() > 1 || text.size() > 150 || text.size() < 3 || text.ends_with('.') ||
-        text.find_first_not_of("0123456789.,%$ ") == std::string::npos) {
+    const std::string& text = paragraph.cells.back();
+    const bool follows_number =
+        paragraph.cells.size() == 2 &&
+        paragraph.cells[0].find_first_not_of("0123456789.") == std::string::npos;
+    if ((paragraph.cells.size() > 1 && !follows_number) || text.size() > 150 || text.size() < 3 ||
+        text.ends_with('.') || text.find_first_not_of("0123456789.,%$ ") == std::string::npos) {
       return false;
     }
     const auto top = page_tops_.find(text);
@@ -97,7 +100,7 @@ class HeadingTest {
 };
 
 void write_paragraph(const PdfParagraph& paragraph, bool is_heading, TextBuilder& out) {
-  if (paragraph.cells.size() > 1) {
+  if (paragraph.cells.size() > 1 && !is_heading) {
     for (const std::string& cell : paragraph.cells) {
       out.begin_cell();
       out.add(cell);
@@ -105,8 +108,8 @@ void write_paragraph(const PdfParagraph& paragraph, bool is_heading, TextBuilder
     return out.end_row();
   }
   is_heading ? out.begin_heading() : out.end_paragraph();
-  for (std::string_view rest = paragraph.cells[0]; !rest.empty(); out.end_line()) {
-    out.add(take_until(rest, '\n'));
+  for (std::string_view rest : paragraph.cells) {
+    for (; !rest.empty(); out.end_line()) { out.add(take_until(rest, '\n')); }
   }
   out.end_heading();
   out.end_paragraph();

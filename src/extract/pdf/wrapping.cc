@@ -57,8 +57,8 @@ bool continues_sentence(const PdfLine& line, const PdfLine& next) {
   const bool is_alike = line.size > 0 && std::abs(line.size - next.size) < 0.1F * line.size;
   if (!is_alike || ends_sentence(line.text) || begins_item(next)) { return false; }
   const float gap = next.box.top - line.box.bottom;
-  const bool is_below = gap > -0.3F * line.size && gap < 1.5F * line.size &&
-                        next.box.left < line.box.left + line.size &&
+  const bool is_below = gap > -0.3F * line.size && gap < 2 * line.size &&
+                        next.box.left < line.box.left + 3 * line.size &&
                         next.box.right < line.box.right + 4 * line.size;
   const bool is_next_column =
       gap < 0 && next.box.left > line.box.right && next.box.shared_height(line.box) <= 0;

@@ -31,7 +31,7 @@ bool is_invisible(char32_t c) {
 }
 
 bool is_rare_break(char32_t c) {
-  return c == '\f' || c == '\v' || c == 0x85 || c == 0x2028 || c == 0x2029;
+  return c == 0 || c == '\f' || c == '\v' || c == 0x85 || c == 0x2028 || c == 0x2029;
 }
 
 }  // namespace
@@ -69,6 +69,11 @@ bool needs_no_space(char32_t character) {
   const int width = u_getIntPropertyValue(c, UCHAR_EAST_ASIAN_WIDTH);
   const bool is_korean = u_getIntPropertyValue(c, UCHAR_HANGUL_SYLLABLE_TYPE) != 0;
   return (width == U_EA_WIDE || width == U_EA_FULLWIDTH) && !is_korean;
+}
+
+bool is_exponent(char32_t before, char32_t raised) {
+  const auto is_digit = [](char32_t c) { return c >= '0' && c <= '9'; };
+  return is_digit(before) && (is_digit(raised) || raised == '-' || raised == U'−');
 }
 
 std::string cleaned(std::string_view text) {

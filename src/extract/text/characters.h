@@ -17,6 +17,9 @@ void append_character(std::string& text, char32_t character);
 /// Returns whether a character belongs to a script without spaces between words, such as Chinese.
 [[nodiscard]] bool needs_no_space(char32_t character);
 
+/// Returns whether a raised character needs a "^" before it, so that 10³ does not read 103.
+[[nodiscard]] bool is_exponent(char32_t before, char32_t raised);
+
 /// Returns valid UTF-8 with the same lines. Each line end becomes a line feed. Other control
 /// characters, a terminal's colour codes, byte order marks and soft hyphens are removed.
 [[nodiscard]] std::string cleaned(std::string_view text);

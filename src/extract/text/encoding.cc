@@ -80,15 +80,19 @@ bool has_many_controls(std::string_view bytes) {
 std::optional<std::string> unmarked_utf16(std::string_view bytes) {
   std::optional<std::string> best;
   std::size_t most_ascii = 0;
+  std::size_t all_ascii = 0;
   for (const char* encoding : {"UTF-16LE", "UTF-16BE"}) {
     const Census census = census_of(to_utf8(bytes.substr(0, kSampleBytes), encoding).value_or(""));
     const bool is_plausible = census.broken + census.odd <= (census.ascii + census.others) / 200;
+    all_ascii += census.ascii;
     if (is_plausible && census.ascii > most_ascii) {
       best = encoding;
       most_ascii = census.ascii;
     }
   }
-  return best;
+  // Words with NUL between them pass for Chinese, but equally well in both orders.
+  const bool is_unclear = 4 * most_ascii < 3 * all_ascii && is_valid_utf8(bytes);
+  return is_unclear ? std::nullopt : best;
 }
 
 bool is_beyond_ascii(char byte) { return static_cast<unsigned char>(byte) >= 0x80; }
