@@ -10,7 +10,7 @@
 namespace murmur::engine {
 namespace {
 
-class FreeMemory : public testing::Test {
+class FreeMemory : public ::testing::Test {
  protected:
   void write(const std::string& path, const std::string& text) {
     const std::filesystem::path file = root_.path() + path;
