@@ -109,12 +109,12 @@ test('a node in front of Ollama', async (t) => {
     });
 
     await t.test(`${model}: a prompt that is too long is refused, not cut`, async () => {
-      await assert.rejects(chat(plain, { max_tokens: 1 }, 'red '.repeat(500)), {
+      const fields = { max_tokens: 1, murmur: { long_input: 'refuse' } };
+      await assert.rejects(chat(plain, fields, 'red '.repeat(500)), {
         status: 400,
         code: 'context_length_exceeded',
       });
-      const message = (text) =>
-        post(`${plain.url}/v1/messages`, ask(text, { model, max_tokens: 1 }));
+      const message = (text) => post(`${plain.url}/v1/messages`, ask(text, { model, ...fields }));
       assert.equal((await message(question)).status, 200);
       assert.match((await message('red '.repeat(500))).body.error.message, /^prompt is too long/);
     });

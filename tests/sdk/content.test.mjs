@@ -26,7 +26,7 @@ test('what a client gives reaches the model', async (t) => {
     const generate = (fields) =>
       post('/api/generate', { model, stream: false, options: { num_predict: 3 }, ...fields });
 
-    await t.test(`${model}: a text document is read and counted; a PDF is refused`, async () => {
+    await t.test(`${model}: a text document is read and counted; a damaged PDF is refused`, async () => {
       const bodyWith = (...blocks) => ask([...blocks, text('When?')], { model, max_tokens: 1 });
       const result = (...content) => ({ type: 'tool_result', tool_use_id: 't', content });
       for (const path of ['/v1/messages', '/v1/messages/count_tokens']) {
@@ -35,9 +35,15 @@ test('what a client gives reaches the model', async (t) => {
           const usage = answer.usage ?? answer;
           return usage.input_tokens + (usage.cache_read_input_tokens ?? 0);
         };
-        assert.ok((await read(document)) >= (await read(text(notes))));
+        const counts = path.endsWith('count_tokens');
+        if (counts || model === 'local') {
+          assert.ok((await read(document)) >= (await read(text(notes))));
+        } else {
+          assert.equal((await post(path, bodyWith(document))).murmur.reading.parts_read, 1);
+        }
         assert.ok((await read(result(document))) >= (await read(result(text(notes)))));
-        assert.match((await post(path, bodyWith(pdf), 400)).error.message, /source\.type: .*PDF/);
+        const { error } = await post(path, bodyWith(pdf), 400);
+        assert.match(error.message, counts ? /source\.type: .*PDF/ : /^document .*PDF/);
       }
     });
 

@@ -219,9 +219,9 @@ for (const { state, body, content = 'go on', slots, running, waiting } of cancel
 test('a question that does not fit is refused; proposals are cut to fit', async (t) => {
   const args = ['--model', tinyModel(1), '--ctx', '640', '--threads', '1'];
   const node = await startNode(t, 'small', args);
-  for (const model of ['murmur', 'local']) {
+  for (const fields of [{ murmur: { long_input: 'refuse' } }, { model: 'local' }]) {
     await assert.rejects(
-      node.client.chat.completions.create(ask('x'.repeat(3000), { model })),
+      node.client.chat.completions.create(ask('x'.repeat(3000), fields)),
       (error) => {
         assert.ok(error instanceof OpenAI.BadRequestError, String(error));
         assert.equal(error.code, 'context_length_exceeded');

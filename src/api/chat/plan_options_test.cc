@@ -45,6 +45,13 @@ TEST(PlanOptions, OnlyMoaHasAChoiceOfAggregator) {
   }
 }
 
+TEST(PlanOptions, AWayOfReadingHasNoLayersOfDrawnPeers) {
+  EXPECT_EQ(verdict("minions", R"({"layers":1,"supervisor":"attic"})"), "used");
+  EXPECT_TRUE(verdict("lookup", R"({"layers":2})").starts_with("layers must be 0 or 1"));
+  EXPECT_TRUE(verdict("read-all", R"({"fan_out":2})").starts_with("fan_out has no effect"));
+  EXPECT_TRUE(verdict("lookup", R"({"supervisor":"a"})").starts_with("supervisor has no effect"));
+}
+
 TEST(PlanOptions, NeitherAppliesWithoutLayers) {
   EXPECT_TRUE(verdict("self-moa", R"({"samples":3,"layers":0})")
                   .starts_with("samples has no effect with 0 layers"));
