@@ -43,7 +43,10 @@ struct Extraction::State : std::enable_shared_from_this<State> {
     timer.async_wait([self, time_max](net::error_code error) {
       if (error) { return; }
       const auto seconds = std::chrono::ceil<std::chrono::seconds>(time_max).count();
-      self->end(extract::too_large("takes more than " + std::to_string(seconds) + " s to read"));
+      // With its low priority, the child is also slow while other programs use all cores.
+      const std::string cure = "; split it, or try again when the device is less busy";
+      self->end(extract::Refusal{"takes more than " + std::to_string(seconds) + " s to read" + cure,
+                                 true});
     });
   }
 
