@@ -26,7 +26,7 @@ test('a pipe gets only the answer, without the escapes of a document', async (t)
   const { code, stdout, stderr } = await run(['ask', ...flags, 'When?']);
   assert.equal(code, 0, stderr);
   assert.equal(stdout, 'In May.\n');
-  assert.match(stderr, /lease.txt, line 7\n.*in May."\nRead 3 of 60 parts: 3 by attic.\nNote: /);
+  assert.match(stderr, /lease.txt, line 7\n.*in May."\nRead 3 of 60 parts: attic 3.\nNote: /);
   assert.ok(!stderr.includes('\x1b') && !stderr.includes('reranker'));
   assert.equal(node.uploads[0].name, 'Mietvertrag ä&b.txt');
   assert.equal(node.uploads[0].type, 'application/octet-stream');
@@ -110,7 +110,7 @@ test('a terminal shows who reads what, then the answer, its sources and a hint',
   await terminal.sees(' left');
   await terminal.sees('attic reads parts 4-6');
   release('In May.');
-  for (const text of ['May.', 'Sources:', 'line 7', '3 by attic', 'murmur pull reranker']) {
+  for (const text of ['May.', 'Sources:', 'line 7', 'attic 3', 'murmur pull reranker']) {
     await terminal.sees(text);
   }
   assert.ok(!terminal.shown.includes('\x1b]'));

@@ -1,6 +1,7 @@
 #include "cli/ask/answer_event.h"
 
 #include "api/chat/truncation.h"
+#include "api/documents/reading_json.h"
 #include "base/utf8.h"
 #include "cli/terminal/text_width.h"
 #include "json/json_members.h"
@@ -59,8 +60,12 @@ Result<AnswerEvent> parse_answer_event(std::string_view text) {
   MemberReader{murmur}("proposal", event.proposal, kPieceMembers);
   MemberReader{murmur}("progress", event.progress, kProgressMembers);
   if (murmur["path"].exists()) { event.report = read_run_report(murmur); }
-  event.reading = parse_reading(murmur["reading"]);
-  event.reading_progress = parse_reading_progress(murmur["reading_progress"]);
+  if (const Field reading = murmur["reading"]; reading.is_object()) {
+    event.reading = Reading{openai::read_reading_report(reading), reading.json()};
+  }
+  if (const Field progress = murmur["reading_progress"]; progress.is_object()) {
+    event.reading_progress = openai::read_reading_progress(progress);
+  }
   MemberReader{chunk}("usage", event.usage, kUsageMembers);
   event.messages_not_read = openai::read_truncated(chunk).messages;
   return event;

@@ -7,7 +7,7 @@
 
 #include "api/chat/run_report.h"
 #include "base/result.h"
-#include "cli/ask/reading_news.h"
+#include "moa/reading/report.h"
 
 namespace murmur::cli {
 
@@ -21,6 +21,12 @@ struct ProposalProgress {
   std::string state;  ///< "pending", or how it ended, like the outcome in a GenerationReport
   bool busy = false;  ///< the node had no free slot when it was asked
   std::optional<prompt::Prefill> prefill = {};
+};
+
+/// A node's report about the documents behind an answer.
+struct Reading {
+  moa::ReadingReport report;
+  std::string json;  ///< as the node wrote it
 };
 
 struct TokenUsage {

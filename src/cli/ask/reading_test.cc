@@ -34,11 +34,11 @@ TEST(ReadingText, HasSourcesReadersAndNotesWithoutControlCharacters) {
   EXPECT_TRUE(misses_reranker(event->reading->report));
   EXPECT_EQ(reading_text(event->reading->report, 80),
             "Sources:\n"
-            "  a.pdf, page 4 (Term)\n"
+            "  a.pdf, page 4\n"
             "    \"It ends .\"\n"
             "  b.md, line 9\n"
             "    \"Yes.\"\n"
-            "Read 3 of 60 parts: 2 by a, 1 by b.\n"
+            "Read 3 of 60 parts: a 2, b 1.\n"
             "Note: Page 3 is a scan.\n");
 }
 
