@@ -67,7 +67,7 @@ UChar32 take_character(std::string_view text, std::size_t& at) {
 Term term_of(std::string_view letters) {
   TraceHash hash;
   hash.add(letters);
-  return static_cast<Term>(hash.value() ^ (hash.value() >> 32U));
+  return static_cast<Term>(hash.value());
 }
 
 /// Returns the part of a folded word that is compared. Numbers and codes count whole.

@@ -102,8 +102,8 @@ struct Tuning {
 
     // Searching.
     std::size_t hits = 96;          ///< passages that one search returns
-    std::size_t reranked = 20;      ///< the first of them. Each costs a twentieth of reading it.
-    double reranker_weight = 1;     ///< of its best passage, beside BM25's
+    std::size_t reranked = 32;      ///< the first of them. Each costs a twentieth of reading it.
+    double reranker_weight = 0.7;   ///< of its best passage, beside BM25's
     Duration ranking_time = 30s;    ///< the longest wait for the reranker
     double earlier_weight = 0.3;    ///< of the words of the last question and its answer
     double follow_up_weight = 1.5;  ///< of the words that the leader asks for
@@ -119,6 +119,7 @@ struct Tuning {
     double words_known = 0.45;
     double known_neutral = 0.6;  ///< a greater share adds to the support, and a smaller one takes
     double known_weight = 6;     ///< for each unit of the difference
+    double known_tokens = 6000;  ///< the share counts in full for documents of this length
     double settled = 2;          ///< with this support, no further wave is read
     double supported = 1;        ///< with less in every wave, the answer is "not found"
     double later_margin = 0.5;   ///< by which a later wave must beat an earlier one

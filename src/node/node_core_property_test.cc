@@ -3,11 +3,14 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <array>
 #include <iterator>
 #include <set>
 
 #include "base/rng.h"
+#include "document/document_test_support.h"
 #include "moa/helpers/synthesis.h"
+#include "moa/reading/documents.h"
 #include "node/cluster_test_support.h"
 #include "node/node_core.h"
 #include "node/referee_test_support.h"
@@ -139,7 +142,15 @@ class Walk {
     plan.samples = static_cast<std::uint32_t>(1 + rng_.below(9));
     plan.aggregator = static_cast<moa::Aggregator>(rng_.below(2));
     plan.trace = static_cast<moa::TraceLevel>(rng_.below(3));
+    if (rng_.below(3) == 0) { plan.documents = any_documents(); }
     tell(PromptSubmitted{new_request(), {{conversation_}}, plan});
+  }
+  std::shared_ptr<const moa::Documents> any_documents() {
+    static const std::array files{
+        document::test::named("short", {"That is why."}),
+        document::test::named("long", {document::test::filler(50) + "That is why."})};
+    return std::make_shared<const moa::Documents>(
+        moa::Documents{{files.at(rng_.below(2))}, rng_.below(4) == 0});
   }
   void plain(std::size_t bytes) { tell(PlainSubmitted{new_request(), {.bytes = bytes}}); }
   void ask() {
@@ -244,6 +255,8 @@ class Walk {
     return rng_.below(4) == 0 ? prompt::FinishReason::Length : prompt::FinishReason::Stop;
   }
   std::string any_text() {
+    constexpr std::array kWords{"Yes", "No", "sum", "list", "count", "top", "- why", "EVERY: Why?"};
+    if (rng_.below(4) == 0) { return kWords.at(rng_.below(kWords.size())); }
     switch (rng_.below(8)) {
       case 0: return {};
       case 1: return " \n";

@@ -37,7 +37,7 @@ Duration median_latency(moa::Strategy strategy, double fourth_tokens_per_s) {
 }
 
 TEST(SlowMember, CostsTheOthersAtMostAFifthOfTheirMedianLatency) {
-  for (const moa::Strategy strategy : {moa::Strategy::kAuto, moa::Strategy::kSelect}) {
+  for (const moa::Strategy& strategy : {moa::Strategy::kAuto, moa::Strategy::kSelect}) {
     const Duration usual = median_latency(strategy, 20);
     const Duration with_slow_one = median_latency(strategy, 0.01);
     EXPECT_LE(to_seconds(with_slow_one) / to_seconds(usual), 1.2) << strategy.name;

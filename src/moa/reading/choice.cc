@@ -76,9 +76,8 @@ class Choosing final : public Machine {
     const bool is_count = guess.request == Request::Mentions || guess.request == Request::Words;
     const bool is_possible = guess.odds >= tuning.kind_possible && !is_count;
     // A request for a summary shares hardly a word with its document, so no search could serve it.
-    const bool is_likely =
-        guess.odds >= tuning.kind_likely ||
-        (is_possible && share_known(collection, inquiry_->question()) < tuning.words_known);
+    const bool is_likely = guess.odds >= tuning.kind_likely ||
+                           (is_possible && inquiry_->words_known() < tuning.words_known);
     if (is_likely && is_count) {
       return count(inquiry_, guess.request, reads_all_ || guess.odds >= tuning.kind_sure);
     }

@@ -1,6 +1,7 @@
 #include "moa/reading/inquiry.h"
 
 #include <algorithm>
+#include <cmath>
 #include <utility>
 
 #include "base/utf8.h"
@@ -58,6 +59,12 @@ document::Query Inquiry::query() const {
     query.add(utf8_prefix(message->content, kRecalledBytes), kTuning.reading.earlier_weight);
   }
   return query;
+}
+
+double Inquiry::words_known() const {
+  const Tuning::Reading& tuning = kTuning.reading;
+  const double trust = static_cast<double>(collection_.tokens()) / tuning.known_tokens;
+  return std::lerp(tuning.known_neutral, share_known(collection_, question_), std::min(trust, 1.0));
 }
 
 bool Inquiry::replace_leader() {

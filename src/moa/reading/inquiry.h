@@ -29,6 +29,10 @@ class Inquiry {
   /// Returns the question's terms and, with less weight, those of the exchange before it.
   [[nodiscard]] document::Query query() const;
 
+  /// Returns the share of the question's words that the documents have. A short text lacks even
+  /// common words, so its share is drawn towards the neutral one.
+  [[nodiscard]] double words_known() const;
+
   /// Returns the member that leads and writes the answer: the strongest that has not failed.
   [[nodiscard]] const Member& leader() const { return leaders_.front(); }
   /// Makes the next strongest member the leader. Returns false if there is none.

@@ -71,7 +71,7 @@ TEST(RunTime, ALayerClosesAtItsDeadlineWithWhatIsThere) {
 }
 
 TEST(RunTime, ALayerWaitsInProportionToTheTimeOfTheOthers) {
-  for (const Strategy strategy : {Strategy::kAuto, Strategy::kSelect}) {
+  for (const Strategy& strategy : {Strategy::kAuto, Strategy::kSelect}) {
     auto run = make_run({.strategy = strategy});
     open_layer(run, 3, at(100s));
     write(run, 0, at(108s)), write(run, 1, at(120s)), write(run, 3, at(142s));

@@ -52,7 +52,7 @@ class LookingUp final : public Machine {
   bool begin(const RunView& run, const Event& /*event*/, Orders& orders) {
     const document::Collection& collection = inquiry_->collection();
     inquiry_->report.way = is_whole_ ? "whole" : "lookup";
-    known_ = share_known(collection, inquiry_->question());
+    known_ = inquiry_->words_known();
     if (is_whole_ || collection.tokens() <= wave_tokens()) {
       wave_.passages.resize(collection.passages());
       for (std::uint32_t i = 0; i < collection.passages(); ++i) { wave_.passages[i] = i; }
@@ -128,7 +128,7 @@ class LookingUp final : public Machine {
       // Its doubt means nothing, and it could not tell a better wave either.
       inquiry_->note(inquiry_->leader().name +
                      "'s model cannot tell whether a text has an answer.");
-      best_->support = known_ >= kTuning.reading.words_known ? kTuning.reading.settled : -1e9;
+      if (known_ >= kTuning.reading.words_known) { best_->support = kTuning.reading.settled; }
       return finish(run, orders);
     }
     const bool is_in_a_hurry = run.plan.deadline && run.deadline - run.now < *run.plan.deadline / 2;
