@@ -8,7 +8,7 @@ const notes = 'The boiler was serviced in March.';
 const document = { type: 'document', source: { type: 'text', data: notes } };
 const pdf = {
   type: 'document',
-  source: { type: 'base64', media_type: 'application/pdf', data: 'JVBERg==' },
+  source: { type: 'base64', media_type: 'application/pdf', data: 'JVBERi0xLjQK' },
 };
 
 test('what a client gives reaches the model', async (t) => {
