@@ -11,6 +11,7 @@ import {
   gossipNode,
   run,
   scratch,
+  script,
   startNode,
   tinyModel,
 } from './murmur.mjs';
@@ -123,6 +124,32 @@ test('a reranker is offered, and is never taken for a model that chats', async (
   assert.deepEqual(rerankers.map((model) => model.in_use), [true]);
   const used = await post(`${node.url}/murmur/models/use`, { model: rerankers[0].name });
   assert.match((await used.json()).error.message, /cannot chat/);
+});
+
+test('a running node ranks with a reranker from its pull to its removal', async (t) => {
+  const { data, murmur } = await setUp(t, new CrossEncoder('bert').files);
+  const engine = ['--script', script(t, 'scripted', [{ answer: 'Anna owns it.' }])];
+  const node = await gossipNode(t, 'attic', ['up'], engine, data);
+  const lines = Array.from({ length: 900 }, (_, i) => `Rain falls on the red boat number ${i}.`);
+  const text = Buffer.from(lines.join('\n')).toString('base64');
+  const file = { filename: 'boats.txt', file_data: `data:text/plain;base64,${text}` };
+  const content = [
+    { type: 'file', file },
+    { type: 'text', text: 'Who owns the red boat?' },
+  ];
+  const rankedBy = async () => {
+    const body = { model: 'murmur:lookup', messages: [{ role: 'user', content }] };
+    const answer = await (await post(`${node.url}/v1/chat/completions`, body)).json();
+    assert.equal(answer.error, undefined);
+    assert.doesNotMatch(answer.murmur.reading.notes.join(), /reranker/);
+    return answer.murmur.reading.reranker;
+  };
+  assert.equal(await rankedBy(), null);
+  await murmur('pull', 'acme/ranker');
+  assert.equal(await rankedBy(), 'ranker');
+  await murmur('rm', 'ranker');
+  assert.equal(await rankedBy(), null);
+  assert.equal(await node.stop(), 0);
 });
 
 test("the hub's ms-marco-MiniLM-L6-v2 gives the scores on its page", async (t) => {
