@@ -1,8 +1,8 @@
 #include "api/documents/file_parts.h"
 
+#include <array>
 #include <utility>
 
-#include "base/base64.h"
 #include "base/printable.h"
 #include "base/trim.h"
 #include "base/utf8.h"
@@ -27,24 +27,44 @@ ApiError url_refusal(const std::string& param) {
                        "bytes in base64");
 }
 
-/// Accepts what clients' encoders write: with line breaks, without padding, or in the alphabet for
-/// URLs. Works in slices, so that a large file is not copied again.
-std::optional<std::string> decode_file(std::string_view text) {
-  constexpr std::size_t kSliceDigits = 64U << 10U;
-  std::string bytes;
-  bytes.reserve(text.size() / 4 * 3 + 3);
-  std::string slice;
-  while (!text.empty()) {
-    for (slice.clear(); !text.empty() && slice.size() < kSliceDigits; text.remove_prefix(1)) {
-      const char digit = text.front();
-      if (digit == '\n' || digit == '\r' || digit == ' ') { continue; }
-      slice += digit == '-' ? '+' : (digit == '_' ? '/' : digit);
-    }
-    slice.append((4 - slice.size() % 4) % 4, '=');
-    const std::optional<std::string> decoded = from_base64(slice);
-    if (!decoded) { return std::nullopt; }
-    bytes += *decoded;
+constexpr signed char kNoDigit = -1;
+constexpr signed char kSkipped = -2;
+/// The value of each byte in base64, in the standard alphabet and in that for URLs.
+constexpr auto kDigitValues = [] {
+  constexpr std::string_view kShared =
+      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
+  std::array<signed char, 256> values{};
+  values.fill(kNoDigit);
+  for (std::size_t i = 0; i < kShared.size(); ++i) {
+    values.at(static_cast<unsigned char>(kShared[i])) = static_cast<signed char>(i);
   }
+  values['+'] = values['-'] = 62;
+  values['/'] = values['_'] = 63;
+  values[' '] = values['\r'] = values['\n'] = kSkipped;
+  return values;
+}();
+
+/// Unlike from_base64(), it accepts what clients' encoders write (line breaks, no padding, either
+/// alphabet), and reads a large file in one pass.
+std::optional<std::string> decode_file(std::string_view text) {
+  text = text.substr(0, text.find_last_not_of("= \r\n") + 1);
+  std::string bytes(text.size() / 4 * 3 + 2, '\0');
+  char* out = bytes.data();
+  const signed char* const values = kDigitValues.data();
+  unsigned group = 0;
+  unsigned bits = 0;
+  for (const char digit : text) {
+    const signed char value = values[static_cast<unsigned char>(digit)];
+    if (value == kSkipped) { continue; }
+    if (value == kNoDigit) { return std::nullopt; }
+    group = group << 6U | static_cast<unsigned char>(value);
+    bits += 6;
+    if (bits < 8) { continue; }
+    bits -= 8;
+    *out++ = static_cast<char>(group >> bits);
+  }
+  if (bits == 6) { return std::nullopt; }  // a digit without a byte
+  bytes.resize(static_cast<std::size_t>(out - bytes.data()));
   return bytes;
 }
 
