@@ -6,7 +6,16 @@ import test from 'node:test';
 import { open, put, skip } from './browser.mjs';
 import { CrossEncoder } from './cross_encoder.mjs';
 import { Hub } from './hub.mjs';
-import { cluster, freePort, gossipNode, memberNode, scratch, script, startNode, tinyModel } from './murmur.mjs';
+import {
+  cluster,
+  freePort,
+  gossipNode,
+  memberNode,
+  scratch,
+  script,
+  startNode,
+  tinyModel,
+} from './murmur.mjs';
 import { attach, chip, drop } from './page_files.mjs';
 
 const fact = 'The rent is 900 euros a month.';
@@ -31,7 +40,9 @@ const notes = { 'notes.txt': sections.join('\n\n') };
 /** Prints the sections into a PDF, one on each page. Returns its path. */
 async function printLease(t, page) {
   const printer = await page.context().newPage();
-  await printer.setContent(sections.map((text) => `<p style="break-after: page">${text}</p>`).join(''));
+  await printer.setContent(
+    sections.map((text) => `<p style="break-after: page">${text}</p>`).join(''),
+  );
   const path = join(scratch(t), 'lease.pdf');
   writeFileSync(path, await printer.pdf());
   await printer.close();
@@ -54,8 +65,12 @@ test('three devices read a dropped PDF, and a click opens the passage', { skip }
 
   await put(page, 'Sum it up.');
   const legend = page.getByRole('group', { name: 'Who reads which part' });
-  await Promise.all(['pi', 'desk', 'attic'].map((name) => legend.getByText(name, { exact: true }).waitFor()));
-  await page.getByText(/^(\d+) of \1 parts read by \w+ \(\d+\), \w+ \(\d+\),? and/).waitFor({ timeout: 30_000 });
+  await Promise.all(
+    ['pi', 'desk', 'attic'].map((name) => legend.getByText(name, { exact: true }).waitFor()),
+  );
+  await page
+    .getByText(/^(\d+) of \1 parts read by \w+ \(\d+\), \w+ \(\d+\),? and/)
+    .waitFor({ timeout: 30_000 });
   await page.getByText('It is about hedges.').first().waitFor();
   assert.deepEqual(page.complaints, []);
 });
@@ -75,7 +90,10 @@ test('a follow-up is answered after the node has restarted', { skip }, async (t)
   const first = await startNode(t, 'desk', flags);
   const page = await open(t, first);
   await attach(page, { ...notes, 'broken.pdf': '%PDF-1.4 and nothing else' });
-  await chip(page, 'broken.pdf').getByRole('alert').getByText(/damaged/).waitFor();
+  await chip(page, 'broken.pdf')
+    .getByRole('alert')
+    .getByText(/damaged/)
+    .waitFor();
   await put(page, question);
   await page.getByText('notes.txt, line 13').waitFor();
   await first.stop();
@@ -88,9 +106,15 @@ test('a follow-up is answered after the node has restarted', { skip }, async (t)
 
 test('a message that is too long gets sources like a file', { skip }, async (t) => {
   // A scripted engine takes a prompt of any length.
-  const page = await open(t, await startNode(t, 'desk', ['--model', tinyModel(1), '--ctx', '4096']));
+  const page = await open(
+    t,
+    await startNode(t, 'desk', ['--model', tinyModel(1), '--ctx', '4096']),
+  );
   await put(page, `${notes['notes.txt']}\n\n${question}`);
-  await page.getByText(/^your message, line \d+$/).first().click({ timeout: 60_000 });
+  await page
+    .getByText(/^your message, line \d+$/)
+    .first()
+    .click({ timeout: 60_000 });
   const quote = await page.locator('[open] mark').textContent();
   assert.ok(quote && notes['notes.txt'].includes(quote), quote);
 });
@@ -99,16 +123,25 @@ test('a look-up offers the reranker, which is downloaded in Models', { skip }, a
   const repository = 'cross-encoder/mmarco-mMiniLMv2-L12-H384-v1';
   const hub = await Hub.start(t, { [repository]: new CrossEncoder('roberta').files });
   const place = ['--gossip', '127.0.0.1:0', '--peer-port', '0', '--port', '0'];
-  const desk = await memberNode(t, 'desk', ['up'], [...place, '--model', tinyModel(1), '--ctx', '4096'], {
-    under: ['env', `HF_ENDPOINT=${hub.url}`],
-  });
+  const desk = await memberNode(
+    t,
+    'desk',
+    ['up'],
+    [...place, '--model', tinyModel(1), '--ctx', '4096'],
+    {
+      under: ['env', `HF_ENDPOINT=${hub.url}`],
+    },
+  );
   const page = await open(t, desk);
   await attach(page, notes);
   await page.getByText('More settings').click();
   await page.getByRole('radio', { name: 'Look it up' }).check();
   await put(page, question);
   await page.getByRole('link', { name: 'Get it in Models' }).click({ timeout: 60_000 });
-  await page.getByRole('listitem', { name: 'reranker' }).getByRole('button', { name: 'Download' }).click();
+  await page
+    .getByRole('listitem', { name: 'reranker' })
+    .getByRole('button', { name: 'Download' })
+    .click();
   const row = page.getByRole('listitem', { name: /^mmarco/ });
   await row.getByText('in use').waitFor();
   assert.equal(await row.getByRole('button').count(), 0);

@@ -29,7 +29,12 @@ async function start(t, options) {
 }
 
 /** Asks, lets the node answer, and waits for the end. Returns the request. */
-async function exchange({ node, page }, question, text = 'It is 900 euros.', report = { citations: [rent] }) {
+async function exchange(
+  { node, page },
+  question,
+  text = 'It is 900 euros.',
+  report = { citations: [rent] },
+) {
   await put(page, question);
   const call = await node.asked();
   call.end(text, report);
@@ -47,7 +52,9 @@ async function startWithLease(t, options) {
 }
 
 test('a source opens its passage, also in a saved chat, and is copied', { skip }, async (t) => {
-  const { node, page } = await startWithLease(t, { permissions: ['clipboard-read', 'clipboard-write'] });
+  const { node, page } = await startWithLease(t, {
+    permissions: ['clipboard-read', 'clipboard-write'],
+  });
   node.documents.clear();
   await page.reload();
   await page.locator('.question').getByText('40 pages').waitFor();
@@ -56,7 +63,10 @@ test('a source opens its passage, also in a saved chat, and is copied', { skip }
   await page.getByText('lease.pdf, page 7').click();
   await page.getByText('4. Rent').waitFor();
   assert.equal(await page.locator('.passage mark').innerText(), rent.quote);
-  assert.equal(await page.locator('.passage blockquote').innerText(), rent.before + rent.quote + rent.after);
+  assert.equal(
+    await page.locator('.passage blockquote').innerText(),
+    rent.before + rent.quote + rent.after,
+  );
   const link = page.getByRole('link', { name: 'Open the PDF at page 7' });
   assert.match(await link.getAttribute('href'), /^blob:.*#page=7$/);
 
@@ -64,7 +74,8 @@ test('a source opens its passage, also in a saved chat, and is copied', { skip }
   await page.getByText('Copied').waitFor();
   assert.equal(
     await page.evaluate(() => navigator.clipboard.readText()),
-    'It is 900 euros.\n\nSources\n1. lease.pdf, page 7: “The rent is 900 euros.”\n\n3 of 60 parts read by desk (3).',
+    'It is 900 euros.\n\nSources\n1. lease.pdf, page 7: “The rent is 900 euros.”\n\n' +
+      '3 of 60 parts read by desk (3).',
   );
   assert.deepEqual(page.complaints, []);
 });
@@ -72,7 +83,12 @@ test('a source opens its passage, also in a saved chat, and is copied', { skip }
 test('"not found" is an answer, with the closest passages and the notes', { skip }, async (t) => {
   const { node, page } = await start(t);
   await attach(page, { 'notes.md': 'Some notes.' });
-  const citations = [1, 2, 3, 4, 5, 6].map((line) => ({ ...rent, file: 'notes.md', page: null, line }));
+  const citations = [1, 2, 3, 4, 5, 6].map((line) => ({
+    ...rent,
+    file: 'notes.md',
+    page: null,
+    line,
+  }));
   const report = { found: false, citations, notes: ['pi did not read.'] };
   await exchange({ node, page }, 'Who?', 'Not found in 3 of 60 parts.', report);
   await page.getByRole('heading', { name: 'The closest passages' }).waitFor();
@@ -86,7 +102,8 @@ test('files and folders are dropped in any view, and pasted', { skip }, async (t
   const { node, page } = await start(t);
   const folder = scratch(t);
   mkdirSync(join(folder, 'notes/2024'), { recursive: true });
-  for (const name of ['a.txt', 'notes/b.md', 'notes/2024/c.md', 'notes/.env']) writeFileSync(join(folder, name), name);
+  for (const name of ['a.txt', 'notes/b.md', 'notes/2024/c.md', 'notes/.env'])
+    writeFileSync(join(folder, name), name);
   await page.getByRole('link', { name: 'Devices' }).click();
   await drop(page, [join(folder, 'a.txt'), join(folder, 'notes')]);
   await page.getByText('hidden or cannot be opened: notes/.env').waitFor();
@@ -145,7 +162,9 @@ test('a file that is too large is refused before its upload', { skip }, async (t
   writeFileSync(path, '');
   truncateSync(path, 52 * 2 ** 20 + 1);
   await drop(page, [path]);
-  await chip(page, 'huge.txt').getByText('This file has 52.1 MB, and the limit is 52 MB.').waitFor();
+  await chip(page, 'huge.txt')
+    .getByText('This file has 52.1 MB, and the limit is 52 MB.')
+    .waitFor();
   assert.deepEqual(node.uploads, []);
 });
 
@@ -225,7 +244,10 @@ test('a file that nobody has any more is asked for', { skip }, async (t) => {
   await choose(page, { 'lease.pdf': '%PDF-1.4 a newer lease' }, 'Attach again');
   const call = await node.asked();
   assert.equal(call.body.messages.at(-1).content, 'And the deposit?');
-  assert.deepEqual(filesIn(call.body).map((it) => it.file_id), [...node.documents]);
+  assert.deepEqual(
+    filesIn(call.body).map((it) => it.file_id),
+    [...node.documents],
+  );
 });
 
 test('the bytes of a file are deleted with the last chat that has it', { skip }, async (t) => {
@@ -233,7 +255,8 @@ test('the bytes of a file are deleted with the last chat that has it', { skip },
   await page.getByRole('button', { name: 'New chat' }).click();
   await attach(page, { ...lease, 'notes.md': 'Some notes.' });
   await exchange({ node, page }, 'Compare them.');
-  const kept = (count) => eventually(async () => (await keptFiles(page, 'count')) === count, `${count} files`);
+  const kept = (count) =>
+    eventually(async () => (await keptFiles(page, 'count')) === count, `${count} files`);
   await kept(2);
   await page.getByRole('button', { name: 'Delete: Compare them.' }).click();
   await kept(1);
@@ -260,7 +283,10 @@ test('plans that read are offered only with a document', { skip }, async (t) => 
   await attach(page, lease);
   await readAll.check();
   const { body } = await exchange({ node, page }, 'Sum it up.');
-  assert.deepEqual([body.model, body.murmur], ['murmur:read-all', { trace: 'stream', sources: 'apart' }]);
+  assert.deepEqual(
+    [body.model, body.murmur],
+    ['murmur:read-all', { trace: 'stream', sources: 'apart' }],
+  );
   await page.getByRole('button', { name: 'New chat' }).click();
   assert.equal((await exchange({ node, page }, 'Hello.', 'Hello!', null)).body.model, 'murmur');
 });
@@ -280,7 +306,12 @@ test('a chat for this device only stays so until the user says otherwise', { ski
 });
 
 test('documents work on a phone, in the dark, and for screen readers', { skip }, async (t) => {
-  const phone = { viewport: { width: 360, height: 640 }, hasTouch: true, isMobile: true, colorScheme: 'dark' };
+  const phone = {
+    viewport: { width: 360, height: 640 },
+    hasTouch: true,
+    isMobile: true,
+    colorScheme: 'dark',
+  };
   for (const options of [{}, phone]) {
     const { node, page } = await startWithLease(t, options);
     const name = `${'a_long_name_'.repeat(12)}.pdf`;
@@ -293,8 +324,12 @@ test('documents work on a phone, in the dark, and for screen readers', { skip },
     await attach(page, { [name]: 'pictures' });
     await page.evaluate(axe.source);
     const { violations } = await page.evaluate(() => globalThis.axe.run());
-    assert.deepEqual(violations.map(({ id, nodes }) => [id, nodes[0].html]), []);
+    assert.deepEqual(
+      violations.map(({ id, nodes }) => [id, nodes[0].html]),
+      [],
+    );
     const isWide = (element) => element.scrollWidth > element.clientWidth;
-    for (const part of ['html', '.turns', '.composer']) assert.equal(await page.locator(part).evaluate(isWide), false, part);
+    for (const part of ['html', '.turns', '.composer'])
+      assert.equal(await page.locator(part).evaluate(isWide), false, part);
   }
 });

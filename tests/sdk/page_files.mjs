@@ -20,7 +20,7 @@ export async function attach(page, files) {
   }
 }
 
-/** Drags files and folders from the disk onto the top of the page, through the browser's own input. */
+/** Drags files and folders from the disk onto the page, through the browser's own input. */
 export async function drop(page, paths) {
   const browser = await page.context().newCDPSession(page);
   const data = { items: [], files: paths, dragOperationsMask: 1 };
@@ -29,14 +29,17 @@ export async function drop(page, paths) {
   }
 }
 
-/** Pastes into the question. `texts` are by media type, `files` by name. Returns whether the page took it. */
+/** Pastes `texts` (by media type) and `files` (by name). Returns whether the page took them. */
 export const paste = (page, texts, files = {}) =>
   page.getByRole('textbox', { name: 'Ask something' }).evaluate(
     (area, given) => {
       const clipboardData = new DataTransfer();
       for (const [type, text] of Object.entries(given.texts)) clipboardData.setData(type, text);
-      for (const [name, text] of Object.entries(given.files)) clipboardData.items.add(new File([text], name));
-      return !area.dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true, cancelable: true }));
+      for (const [name, text] of Object.entries(given.files))
+        clipboardData.items.add(new File([text], name));
+      return !area.dispatchEvent(
+        new ClipboardEvent('paste', { clipboardData, bubbles: true, cancelable: true }),
+      );
     },
     { texts, files },
   );
@@ -44,7 +47,8 @@ export const paste = (page, texts, files = {}) =>
 /** Calls a method of the browser's store of files, such as "count" or "clear". */
 export const keptFiles = (page, method) =>
   page.evaluate(async (method) => {
-    const result = (call) => new Promise((resolve) => (call.onsuccess = () => resolve(call.result)));
+    const result = (call) =>
+      new Promise((resolve) => (call.onsuccess = () => resolve(call.result)));
     const database = await result(indexedDB.open('murmur-files'));
     return result(database.transaction('files', 'readwrite').objectStore('files')[method]());
   }, method);

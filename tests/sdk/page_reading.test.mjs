@@ -34,7 +34,10 @@ test('each part lies in exactly the cell that shows it', { skip }, async () => {
   for (const parts of [1, 119, 121, 239, 6001]) {
     const cells = cellsOf({ parts, readers: [] }, 120);
     assert.equal(cells.length, Math.min(parts, 120));
-    assert.deepEqual(cells.flatMap((it) => from(it.first, it.last)), from(1, parts));
+    assert.deepEqual(
+      cells.flatMap((it) => from(it.first, it.last)),
+      from(1, parts),
+    );
     for (const [index, { first, last }] of cells.entries()) {
       const readers = [{ node: 'pi', now: [], done: from(first, last) }];
       const touched = cellsOf({ parts, readers }, 120).filter((it) => it.state !== 'unread');
@@ -63,10 +66,16 @@ test('two files of a chat never have the same name', { skip }, async () => {
   assert.equal(freeName('v1.2/README', ['v1.2/README']), 'v1.2/README (2)');
 });
 
-test('a file that is attached again replaces only the one that it stands for', { skip }, async () => {
+test('a file attached again replaces only the one that it stands for', { skip }, async () => {
   const { substitute } = await pageModule('documents/files.ts');
-  const [a, b] = [{ id: '1', name: 'a' }, { id: '2', name: 'b' }];
-  const [newA, other] = [{ id: '3', name: 'a' }, { id: '4', name: 'c' }];
+  const [a, b] = [
+    { id: '1', name: 'a' },
+    { id: '2', name: 'b' },
+  ];
+  const [newA, other] = [
+    { id: '3', name: 'a' },
+    { id: '4', name: 'c' },
+  ];
   assert.equal(substitute(a, [a], [{ id: '1', name: 'renamed' }]), a);
   assert.equal(substitute(a, [a, b], [newA]), newA);
   assert.equal(substitute(b, [a, b], [newA]), b);

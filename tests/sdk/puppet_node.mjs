@@ -48,7 +48,7 @@ export class PuppetNode {
   uploads = [];
   /** The ids of the documents that it holds. */
   documents = new Set();
-  /** Decides on an upload by its name. May wait, and may return `{ status, message }` to refuse it. */
+  /** Gets the name of an upload. May wait, and may return `{ status, message }` to refuse it. */
   onUpload = () => undefined;
   #calls = [];
 
@@ -73,7 +73,8 @@ export class PuppetNode {
   async #serve(real, request, response) {
     const { pathname, searchParams } = new URL(request.url, this.url);
     const body = await buffer(request);
-    if (pathname === '/murmur/documents') return this.#take(searchParams.get('name'), body, response);
+    if (pathname === '/murmur/documents')
+      return this.#take(searchParams.get('name'), body, response);
     if (pathname === '/v1/chat/completions') return this.#answer(JSON.parse(body), response);
     const { method, headers } = request;
     const relay = (answer) => answer.pipe(response.writeHead(answer.statusCode, answer.headers));

@@ -91,7 +91,9 @@ export function Dial() {
       </fieldset>
       <StayHere />
       <details>
-        <summary>{usualPlans.includes(plan.value) || staysHere.value ? w.more : nameOf(plan.value)}</summary>
+        <summary>
+          {usualPlans.includes(plan.value) || staysHere.value ? w.more : nameOf(plan.value)}
+        </summary>
         {hasDocuments.value && <div>{readingPlans.map(choice)}</div>}
         <div>
           {choice('moa')}

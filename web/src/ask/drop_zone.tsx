@@ -3,7 +3,8 @@ import { useEffect, useState } from 'preact/hooks';
 import { words } from '../language.ts';
 import { addTransferred } from './draft.ts';
 
-const hasFiles = (data: DataTransfer | null): data is DataTransfer => data?.types.includes('Files') ?? false;
+const hasFiles = (data: DataTransfer | null): data is DataTransfer =>
+  data?.types.includes('Files') ?? false;
 
 /** Returns whether a paste is one of files. Office programs add a picture to the text that they copy. */
 export const pastesFiles = (data: DataTransfer | null): data is DataTransfer =>

@@ -23,7 +23,9 @@ const isPending = ({ accepted, refusal }: Attachment) => !accepted && !refusal;
 export const isUploading = computed(() => attachments.value.some(isPending));
 
 function update({ abort }: Attachment, change: Partial<Attachment>) {
-  attachments.value = attachments.value.map((it) => (it.abort === abort ? { ...it, ...change } : it));
+  attachments.value = attachments.value.map((it) =>
+    it.abort === abort ? { ...it, ...change } : it,
+  );
 }
 
 export function detach({ abort }: Attachment) {
@@ -41,7 +43,9 @@ async function send(attachment: Attachment) {
   const onProgress = (sent: number) => update(attachment, { sent });
   onProgress(0);
   try {
-    update(attachment, { accepted: await offer(name, source, { signal: abort.signal, onProgress }) });
+    update(attachment, {
+      accepted: await offer(name, source, { signal: abort.signal, onProgress }),
+    });
   } catch (error) {
     update(attachment, { refusal: { cause: causeOf(error), mayPass: mayPass(error) } });
   }
@@ -57,7 +61,12 @@ export function enqueue(attachment: Attachment) {
 
 export function attach(wanted: string, source: Blob, pasted?: string) {
   const taken = [...filesOf(current.value.turns), ...attachments.value].map((it) => it.name);
-  const attachment = { name: freeName(wanted, taken), source, pasted, abort: new AbortController() };
+  const attachment = {
+    name: freeName(wanted, taken),
+    source,
+    pasted,
+    abort: new AbortController(),
+  };
   attachments.value = [...attachments.value, attachment];
   enqueue(attachment);
 }

@@ -20,7 +20,12 @@ function Chip({ name, extent, isRefused, onRemove, children }: ChipProps) {
         <bdi title={name}>{name}</bdi>
         <small>{extent}</small>
         {onRemove && (
-          <button type="button" class="quiet" aria-label={words.value.detach(name)} onClick={onRemove}>
+          <button
+            type="button"
+            class="quiet"
+            aria-label={words.value.detach(name)}
+            onClick={onRemove}
+          >
             ×
           </button>
         )}
@@ -81,12 +86,23 @@ export function Attachments({ onText }: { onText: (text: string) => void }) {
   );
 }
 
-export function Files({ files, onRemove }: { files: ChatFile[]; onRemove?: (file: ChatFile) => void }) {
+export function Files({
+  files,
+  onRemove,
+}: {
+  files: ChatFile[];
+  onRemove?: (file: ChatFile) => void;
+}) {
   if (files.length === 0) return null;
   return (
     <ul class="chips" aria-label={words.value.files}>
       {files.map((it) => (
-        <Chip key={it.name} name={it.name} extent={extentOf(it)} onRemove={onRemove && (() => onRemove(it))} />
+        <Chip
+          key={it.name}
+          name={it.name}
+          extent={extentOf(it)}
+          onRemove={onRemove && (() => onRemove(it))}
+        />
       ))}
     </ul>
   );

@@ -20,7 +20,13 @@ export function FileButton({ label, onFiles, children, ...rest }: Props) {
   };
   return (
     <>
-      <button type="button" aria-label={label} title={label} onClick={() => input.current?.click()} {...rest}>
+      <button
+        type="button"
+        aria-label={label}
+        title={label}
+        onClick={() => input.current?.click()}
+        {...rest}
+      >
         {children ?? label}
       </button>
       <input ref={input} type="file" multiple hidden onChange={take} />

@@ -37,7 +37,8 @@ export function freeName(name: string, taken: string[]): string {
  * name, else the only one given for the only one missing.
  */
 export function substitute(file: ChatFile, missing: ChatFile[], given: ChatFile[]): ChatFile {
-  if (!missing.some((it) => it.id === file.id) || given.some((it) => it.id === file.id)) return file;
+  if (!missing.some((it) => it.id === file.id) || given.some((it) => it.id === file.id))
+    return file;
   const only = missing.length === 1 && given.length === 1 ? given[0] : undefined;
   return given.find((it) => it.name === file.name) ?? only ?? file;
 }

@@ -26,7 +26,9 @@ async function search(entry: FileSystemEntry, found: Found) {
   const name = entry.fullPath.replace(/^\//, '');
   try {
     if (entry.isFile) {
-      const file = await new Promise<File>((...ends) => (entry as FileSystemFileEntry).file(...ends));
+      const file = await new Promise<File>((...ends) =>
+        (entry as FileSystemFileEntry).file(...ends),
+      );
       found.files.push({ name, file });
       return;
     }

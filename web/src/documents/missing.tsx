@@ -27,7 +27,11 @@ export function Missing({ files, index }: { files: ChatFile[]; index: number }) 
   return (
     <div class="end" role="alert">
       <span class="failure">{w.gone(listed(files.map((it) => it.name)), files.length === 1)}</span>
-      <FileButton label={isBusy ? w.oneMoment : w.attachAgain} disabled={isBusy} onFiles={(it) => void take(it)} />
+      <FileButton
+        label={isBusy ? w.oneMoment : w.attachAgain}
+        disabled={isBusy}
+        onFiles={(it) => void take(it)}
+      />
       {cause && <span class="failure">{cause}</span>}
     </div>
   );

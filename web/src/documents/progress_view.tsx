@@ -34,13 +34,19 @@ export function ProgressView({ progress }: { progress: Progress }) {
     <div class="parts" role="group" aria-label={w.reading}>
       <div class="map" role="img" aria-label={amount}>
         {cellsOf(progress, cellsMax).map(({ first, last, reader, state }) => (
-          <span key={first} class={`cell ${state} ${colourOf(reader)}`} title={first === last ? `${first}` : `${first}–${last}`} />
+          <span
+            key={first}
+            class={`cell ${state} ${colourOf(reader)}`}
+            title={first === last ? `${first}` : `${first}–${last}`}
+          />
         ))}
       </div>
       <p>
         <span>{amount}</span>
         {goesOn && partsPlanned < parts && <span>{w.planned(partsPlanned)}</span>}
-        {goesOn && secondsLeft !== undefined && <TimeLeft key={secondsLeft} seconds={secondsLeft} />}
+        {goesOn && secondsLeft !== undefined && (
+          <TimeLeft key={secondsLeft} seconds={secondsLeft} />
+        )}
       </p>
       <ul>
         {readers.map((reader, index) => (

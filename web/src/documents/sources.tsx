@@ -14,7 +14,8 @@ async function pdfAddress(id: string): Promise<string | undefined> {
   const bytes = await bytesOf(id);
   if (!bytes || !(await bytes.slice(0, 1024).text()).includes('%PDF-')) return undefined;
   // The address has the page's origin. With this type no browser runs the bytes as a page.
-  if (!addresses.has(id)) addresses.set(id, URL.createObjectURL(new Blob([bytes], { type: 'application/pdf' })));
+  if (!addresses.has(id))
+    addresses.set(id, URL.createObjectURL(new Blob([bytes], { type: 'application/pdf' })));
   return addresses.get(id);
 }
 

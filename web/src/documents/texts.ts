@@ -31,7 +31,8 @@ export function account({ parts, parts_read, readers, supervisor }: Report): str
   return [w.wasRead(parts_read, parts, shares), ...led].join(' ');
 }
 
-export const sourcesTitle = ({ found }: Report) => (found ? words.value.sources : words.value.closest);
+export const sourcesTitle = ({ found }: Report) =>
+  found ? words.value.sources : words.value.closest;
 
 /** Returns an answer with its sources and notes, for the clipboard. */
 export function withSources(text: string, report: Report): string {

@@ -17,7 +17,11 @@ export interface Accepted {
 export const causeOf = (error: unknown) => (error as Error).message || words.value.unreachable;
 
 /** Uploads a file. Throws an error for `causeOf` if it is too large, unreadable or refused. */
-export async function offer(name: string, source: Blob, options?: UploadOptions): Promise<Accepted> {
+export async function offer(
+  name: string,
+  source: Blob,
+  options?: UploadOptions,
+): Promise<Accepted> {
   const w = words.value;
   if (source.size > bytesMax) throw new Error(w.tooLarge(sizeOf(source.size), sizeOf(bytesMax)));
   // A copy, because a File cannot be read any more once it has changed on the disk.
