@@ -7,6 +7,7 @@
 #include "moa/reading/conclusion.h"
 #include "moa/reading/consultation.h"
 #include "moa/reading/prompts.h"
+#include "moa/reading/readers.h"
 #include "moa/reading/ways.h"
 #include "moa/tuning.h"
 
@@ -38,6 +39,11 @@ Task classifying(std::string_view question) {
   }
   messages.push_back({prompt::Role::User, std::string(utf8_prefix(question, kClassifiedBytesMax))});
   return task_for(std::move(messages), {.form = odds_form()});
+}
+
+bool has_question_mark(std::string_view request) {
+  return std::ranges::any_of(std::array{"?", "？", "؟"},
+                             [&](const char* mark) { return request.find(mark) != request.npos; });
 }
 
 struct Guess {
@@ -92,6 +98,8 @@ class Choosing final : public Machine {
       const Request wanted = request == Request::Fact ? Request::List : request;
       return fits ? whole_for(wanted) : read_all(inquiry_, wanted);
     }
+    // A task such as "Write a reply" has no answer that could be found or missed.
+    if (fits && !has_question_mark(inquiry_->question())) { return whole_for(Request::Fact); }
     if (!is_possible) { return look_up(inquiry_, fits); }
     return look_up(inquiry_, fits,
                    fits ? whole_for(guess.request) : read_all(inquiry_, guess.request));
@@ -100,19 +108,40 @@ class Choosing final : public Machine {
   [[nodiscard]] std::unique_ptr<Machine> whole_for(Request request) const {
     const std::vector<document::Range> all = everything_in(inquiry_->collection());
     inquiry_->report.way = "whole";
-    return conclude(
-        inquiry_,
-        {.conversation = inquiry_->conversation(excerpt_of(inquiry_->collection(), all),
-                                                inquiry_->question(), true),
-         .reads = all,
-         .reason = "the documents fit into the strongest member's context",
-         .citations_max = kTuning.reading.summary_citations,
-         .if_too_long = [inquiry = inquiry_, request] { return read_all(inquiry, request); }});
+    return conclude(inquiry_,
+                    {.conversation = inquiry_->conversation(excerpt_of(inquiry_->collection(), all),
+                                                            inquiry_->question(), true),
+                     .reads = all,
+                     .reason = "the documents fit into the strongest member's context",
+                     .citations_max = kTuning.reading.summary_citations,
+                     .if_too_long = [inquiry = inquiry_, request] {
+                       return request == Request::Fact ? look_up(inquiry, false)
+                                                       : read_all(inquiry, request);
+                     }});
   }
 
   bool reads_all_;
   InquiryPtr inquiry_;
   Consultation kind_;
+};
+
+/// Probes all models first if the size of one is not known, so that the right member leads.
+class Introducing final : public Machine {
+ public:
+  void step(const RunView& run, const Event& event, Orders& orders) override {
+    if (event.kind == Event::Kind::Begun) {
+      const std::vector<Member> members = run.cluster.members();
+      probes_needed_ =
+          members.size() > 1 && std::ranges::count(members, 0U, &Member::parameters) > 0;
+    }
+    if (probes_needed_ && probes_.waits(run, orders)) { return; }
+    const Strategy& strategy = run.plan.strategy;
+    orders.hand_over(strategy.reads_documents ? strategy.make() : choose_way(false));
+  }
+
+ private:
+  bool probes_needed_ = false;
+  Readers probes_{Craft::Judge};
 };
 
 }  // namespace
@@ -121,9 +150,7 @@ std::unique_ptr<Machine> choose_way(bool reads_all) {
   return std::make_unique<Choosing>(reads_all);
 }
 
-std::unique_ptr<Machine> read_documents(const Strategy& strategy) {
-  return strategy.reads_documents ? strategy.make() : choose_way(false);
-}
+std::unique_ptr<Machine> read_documents() { return std::make_unique<Introducing>(); }
 
 std::vector<document::Range> everything_in(const document::Collection& collection) {
   std::vector<document::Range> all;

@@ -70,6 +70,9 @@ class Concluding final : public Machine {
   void start(const RunView& run, Orders& orders) {
     prompt::Sampling sampling = run.sampling;
     sampling.truncates = false;  // the oldest turn may hold the text
+    if (!conclusion_.reads.empty()) {
+      orders.expect(inquiry_->collection().parts(), inquiry_->time_to_read(conclusion_.reads));
+    }
     relay_.start(run, orders,
                  {.prompt = {conversation_},
                   .sampling = std::move(sampling),

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "moa/reading/prompts.h"
+
 namespace murmur::moa {
 
 void Consultation::start(Inquiry& inquiry, Task task, Orders& orders) {
@@ -12,9 +14,7 @@ void Consultation::start(Inquiry& inquiry, Task task, Orders& orders) {
   attempt_ = orders.start(task_);
 }
 
-bool Consultation::has_reply() const {
-  return is_usable(*attempt_) || attempt_->outcome == ProposalOutcome::Empty;
-}
+bool Consultation::has_reply() const { return has_replied(*attempt_); }
 
 bool Consultation::waits(Inquiry& inquiry, const RunView& run, Orders& orders) {
   if (!attempt_) { return false; }
@@ -27,11 +27,8 @@ bool Consultation::waits(Inquiry& inquiry, const RunView& run, Orders& orders) {
   }
   orders.cancel(attempt_);
   if (has_reply() || was_too_long(*attempt_) || run.obstacle()) { return false; }
-  const bool is_plain = !task_.form && task_.sampling.template_fields.empty();
-  if (attempt_->failure == FailureKind::BadRequest && !is_plain) {
-    task_.form = nullptr;
-    task_.sampling.template_fields.clear();
-  } else if (run.failed_engines.is_suspect() || !inquiry.replace_leader()) {
+  const bool asks_again = attempt_->failure == FailureKind::BadRequest && make_plain(task_);
+  if (!asks_again && (run.failed_engines.is_suspect() || !inquiry.replace_leader())) {
     return false;
   }
   start(inquiry, std::move(task_), orders);

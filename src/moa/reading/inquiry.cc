@@ -17,6 +17,28 @@ std::size_t context_of(const Member& member) {
   return member.context_tokens > 0 ? member.context_tokens : kTuning.reading.usual_context;
 }
 
+/// Returns the members that may lead, the best first. Probes correct the order by size and
+/// reliability: they show a large model that cannot judge, and a good one of unknown size.
+std::vector<Member> leaders_for(const RunView& run) {
+  const Effort effort = run.plan.strategy.effort == Effort::Fast ? Effort::Fast : Effort::Best;
+  std::vector<Member> all =
+      best_of(candidates_among(run.cluster.members(), run), run, effort, kPanelMax);
+  if (all.empty()) { return {run.cluster.own()}; }
+  const auto judging = [&](const Member& member) {
+    return run.cluster.memory().aptitude_of(member.model).judging;
+  };
+  for (auto other = all.begin() + 1; other != all.end(); ++other) {
+    const std::optional<Judging> first = judging(all.front());
+    const std::optional<Judging> its = judging(*other);
+    if (!first || !its || !its->is_able) { continue; }
+    if (!first->is_able || (other->parameters == 0 && its->margin > 2 * first->margin)) {
+      std::rotate(all.begin(), other, other + 1);
+    }
+  }
+  all.resize(std::min(all.size(), kTuning.joining.writers_max));
+  return all;
+}
+
 bool is_question(const prompt::Message& message) { return message.role == prompt::Role::User; }
 
 }  // namespace
@@ -25,12 +47,9 @@ Inquiry::Inquiry(const RunView& run)
     : documents_(run.plan.documents),
       collection_(documents_->files),
       question_(prompt::question_of(*run.conversation)),
-      leaders_(best_of(candidates_among(run.cluster.members(), run), run,
-                       run.plan.strategy.effort == Effort::Fast ? Effort::Fast : Effort::Best,
-                       kTuning.joining.writers_max)),
+      leaders_(leaders_for(run)),
       answer_tokens_(std::min<std::size_t>(run.sampling.max_tokens.value_or(UINT32_MAX),
                                            kTuning.reading.answer_tokens)) {
-  if (leaders_.empty()) { leaders_.push_back(run.cluster.own()); }
   const prompt::Conversation& all = *run.conversation;
   const auto last = std::find_if(all.rbegin(), all.rend(), is_question);
   earlier_.assign(all.begin(), last == all.rend() ? all.end() : std::prev(last.base()));

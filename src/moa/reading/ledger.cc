@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "moa/reading/prompts.h"
+
 namespace murmur::moa {
 
 ReadingLedger::ReadingLedger(std::shared_ptr<const Documents> documents)
@@ -31,7 +33,7 @@ std::optional<Duration> ReadingLedger::time_left(Instant now) const {
 
 ReadingProgress ReadingLedger::note(const TaskState& attempt, Instant now) {
   using enum ReadingProgress::State;
-  const bool has_read = is_usable(attempt) || attempt.outcome == ProposalOutcome::Empty;
+  const bool has_read = has_replied(attempt);
   std::set<std::uint32_t> parts;
   for (const document::Range range : attempt.task.reads) {
     for (std::uint32_t passage = range.first; passage < range.end; ++passage) {

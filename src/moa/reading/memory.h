@@ -13,6 +13,7 @@ namespace murmur::moa {
 /// How a model's odds for "Yes" tell a text with an answer from one without.
 struct Judging {
   bool is_able = false;
+  double margin = 0;  ///< the difference of the log-odds
   double middle = 0;  ///< the log-odds that lie between the two
 };
 /// The results of a model's probes (readers.h). Empty: it has not been probed for that.

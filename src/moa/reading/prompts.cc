@@ -77,6 +77,15 @@ Task task_on(std::string_view text, const Job& job) {
   return task_for({{prompt::Role::User, as_data(text) + job.ask}}, job);
 }
 
+bool make_plain(Task& task) {
+  task.form = nullptr;
+  return !std::exchange(task.sampling.template_fields, {}).empty();
+}
+
+bool has_replied(const TaskState& task) {
+  return is_usable(task) || task.outcome == ProposalOutcome::Empty;
+}
+
 prompt::AnswerFormPtr grammar_form(std::string_view grammar) {
   std::string fields = R"("grammar":")";
   for (const char letter : grammar) {

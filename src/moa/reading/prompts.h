@@ -31,6 +31,11 @@ struct Job {
 [[nodiscard]] Task task_for(prompt::Conversation conversation, const Job& job);
 [[nodiscard]] Task task_on(std::string_view text, const Job& job);
 
+/// Takes from a task all that some servers refuse. Returns false if there was nothing.
+bool make_plain(Task& task);
+/// Returns whether the member replied, even if with nothing.
+[[nodiscard]] bool has_replied(const TaskState& task);
+
 /// Returns the form that allows only the texts of a grammar in llama.cpp's notation.
 [[nodiscard]] prompt::AnswerFormPtr grammar_form(std::string_view grammar);
 /// Returns the form that reports the odds of the first token.

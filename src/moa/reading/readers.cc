@@ -29,7 +29,9 @@ Judging judging_by(const std::vector<TaskPtr>& replies) {
   };
   const double yes = std::min(said(0, 0), said(1, 1));
   const double no = std::max(said(0, 1), said(1, 0));
-  return {.is_able = yes - no >= kTuning.reading.probe_margin, .middle = (yes + no) / 2};
+  return {.is_able = yes - no >= kTuning.reading.probe_margin,
+          .margin = yes - no,
+          .middle = (yes + no) / 2};
 }
 
 bool extracts_by(const TaskState& reply) {
@@ -39,7 +41,7 @@ bool extracts_by(const TaskState& reply) {
       return item.find(city) != item.npos && item.size() < kProbeTexts[0].size() / 2;
     });
   };
-  return items.size() <= kProbeItems.size() + 1 && std::ranges::all_of(kProbeItems, is_listed);
+  return items.size() == kProbeItems.size() && std::ranges::all_of(kProbeItems, is_listed);
 }
 
 /// Returns nothing if the model has not been probed for this.
@@ -68,28 +70,30 @@ void Readers::start(const Member& member, Orders& orders) {
   }
 }
 
-bool Readers::waits(const Inquiry& inquiry, const RunView& run, Orders& orders) {
+bool Readers::waits(const RunView& run, Orders& orders, const std::string& exempt) {
   ReadingMemory& memory = run.cluster.memory();
   if (!ends_at_) {
     ends_at_ = run.now + std::min(kTuning.reading.probe_time, share_of_time(run, 1, 4));
     for (const Member& member : run.cluster.members()) {
-      const bool is_exempt = !probes_leader_ && member.model == inquiry.leader().model;
-      if (!is_exempt && !probes_.contains(member.model) &&
+      if (member.model != exempt && !probes_.contains(member.model) &&
           !is_able(memory.aptitude_of(member.model), craft_).has_value()) {
         start(member, orders);
       }
     }
   }
   std::erase_if(probes_, [&](const auto& probe) {
-    const auto& [model, replies] = probe;
+    const std::vector<TaskPtr>& replies = probe.second;
     if (run.now >= *ends_at_) {
       for (const TaskPtr& reply : replies) { orders.cancel(reply); }
     }
     if (std::ranges::any_of(replies, &TaskState::is_open)) { return false; }
     // A member that was busy or away says nothing about its model.
-    const bool is_complete = std::ranges::all_of(replies, [](const TaskPtr& reply) {
-      return is_usable(*reply) || reply->outcome == ProposalOutcome::Empty;
-    });
+    const bool is_complete =
+        std::ranges::all_of(replies, [](const TaskPtr& reply) { return has_replied(*reply); });
+    // A peer that was named by hand has told its model only now.
+    const std::vector<Member> members = run.cluster.members();
+    const auto member = std::ranges::find(members, replies[0]->proposer, &Member::node);
+    const std::string& model = member == members.end() ? probe.first : member->model;
     Aptitude aptitude = memory.aptitude_of(model);
     if (is_complete && craft_ == Craft::Judge) { aptitude.judging = judging_by(replies); }
     if (is_complete && craft_ == Craft::Extract) { aptitude.extracts = extracts_by(*replies[0]); }

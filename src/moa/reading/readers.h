@@ -19,11 +19,11 @@ enum class Craft { Judge, Extract };
 /// texts with planted answers; the node remembers how it did.
 class Readers {
  public:
-  /// With `probes_leader` the leader is probed too. It may read in any case.
-  Readers(Craft craft, bool probes_leader) : craft_(craft), probes_leader_(probes_leader) {}
+  explicit Readers(Craft craft) : craft_(craft) {}
 
-  /// Call it in every step, from the first on. Returns true while probes are open.
-  [[nodiscard]] bool waits(const Inquiry& inquiry, const RunView& run, Orders& orders);
+  /// Call it in every step, from the first on. Returns true while probes are open. The
+  /// model `exempt` is not probed.
+  [[nodiscard]] bool waits(const RunView& run, Orders& orders, const std::string& exempt = {});
   /// Returns the members that passed, and those with the leader's model. It notes the others in the
   /// report. Never empty.
   [[nodiscard]] std::vector<Member> able(Inquiry& inquiry, const RunView& run) const;
@@ -32,7 +32,6 @@ class Readers {
   void start(const Member& member, Orders& orders);
 
   Craft craft_;
-  bool probes_leader_;
   std::map<std::string, std::vector<TaskPtr>> probes_;  // by Member::model
   std::optional<Instant> ends_at_;
 };

@@ -63,7 +63,10 @@ class ReadingRun : public TestRun {
     std::vector<double> accuracies(members, 0.4);
     accuracies.back() = 0.8;
     cluster.all = members_with(accuracies);
-    for (Member& member : cluster.all) { member.context_tokens = 4096; }
+    for (Member& member : cluster.all) {
+      member.context_tokens = 4096;
+      member.parameters = 1'000'000'000;
+    }
   }
   ReadingRun(const Plan& plan, const std::string& question, std::size_t members)
       : ReadingRun(plan, prompt::Conversation{{prompt::Role::User, question}}, members) {}

@@ -143,7 +143,7 @@ void Supervised::finish(const RunView& run, Orders& orders) {
 void Supervised::step(const RunView& run, const Event& event, Orders& orders) {
   if (!inquiry_ && !begin(run, orders)) { return; }
   if (stage_ == Stage::Probing) {
-    if (probes_.waits(*inquiry_, run, orders)) { return; }
+    if (probes_.waits(run, orders, inquiry_->leader().model)) { return; }
     choose_readers(run);
     ask_for_jobs(orders);
   }

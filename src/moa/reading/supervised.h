@@ -60,7 +60,7 @@ class Supervised : public Machine {
   Rules rules_;
   InquiryPtr inquiry_;
   Stage stage_ = Stage::Probing;
-  Readers probes_{Craft::Judge, false};
+  Readers probes_{Craft::Judge};
   std::vector<Member> readers_;
   Consultation planning_;
   std::vector<Order> jobs_;

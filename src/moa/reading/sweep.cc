@@ -83,6 +83,7 @@ void Sweep::start(const Inquiry& inquiry, Piece piece, const RunView& run, Order
   const bool is_notes = piece.passages.empty();
   Task task =
       task_on(is_notes ? piece.text : excerpt_of(collection, piece.passages), jobs_[piece.job]);
+  if (piece.is_plain) { make_plain(task); }
   task.among = readers_;
   task.reads = piece.passages;
   const auto last = run.cluster.memory().last_read(cache_key(collection, piece));
@@ -99,7 +100,10 @@ void Sweep::take(Inquiry& inquiry, Open ended, const RunView& run) {
     waiting_.insert(waiting_.begin(), halves.begin(), halves.end());
     if (!halves.empty()) { return; }
   }
-  if (!is_usable(task) && task.outcome != ProposalOutcome::Empty) {
+  if (task.failure == FailureKind::BadRequest && !std::exchange(ended.piece.is_plain, true)) {
+    return waiting_.push_front(std::move(ended.piece));
+  }
+  if (!has_replied(task)) {
     ++misses_in_a_row_;
     failure_ = was_too_long(task) && task.error
                    ? *task.error

@@ -25,6 +25,7 @@ class Sweep {
     std::string text = {};  ///< instead of passages: notes that models wrote
     std::size_t job = 0;    ///< an index into the jobs
     std::size_t rank = 0;   ///< the caller's order
+    bool is_plain = false;  ///< a server has refused its grammar or odds
   };
   struct Result {
     Piece piece;

@@ -10,7 +10,7 @@
 namespace murmur::moa {
 
 /// Returns the first machine of a run with Plan::documents.
-[[nodiscard]] std::unique_ptr<Machine> read_documents(const Strategy& strategy);
+[[nodiscard]] std::unique_ptr<Machine> read_documents();
 
 /// The kinds of request.
 enum class Request { Fact, Summary, List, Mentions, Words };

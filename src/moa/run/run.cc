@@ -12,7 +12,7 @@ namespace murmur::moa {
 namespace {
 
 std::unique_ptr<Machine> first_machine(const Plan& plan) {
-  if (plan.documents) { return read_documents(plan.strategy); }
+  if (plan.documents) { return read_documents(); }
   if (plan.layers == 0) { return answer_alone("the plan has no layers"); }
   return (plan.strategy.reads_documents ? Strategy::kAuto : plan.strategy).make();
 }

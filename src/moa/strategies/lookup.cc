@@ -122,7 +122,7 @@ class LookingUp final : public Machine {
   }
 
   bool doubting(const RunView& run, const Event& /*event*/, Orders& orders) {
-    if (probes_.waits(*inquiry_, run, orders)) { return false; }
+    if (probes_.waits(run, orders)) { return false; }
     const Aptitude aptitude = run.cluster.memory().aptitude_of(inquiry_->leader().model);
     if (aptitude.judging && !aptitude.judging->is_able) {
       // Its doubt means nothing, and it could not tell a better wave either.
@@ -155,6 +155,9 @@ class LookingUp final : public Machine {
     if (otherwise_) {
       orders.hand_over(std::move(otherwise_));
     } else {
+      if (seen_.size() < inquiry_->collection().passages()) {
+        inquiry_->note("The plan best searches longer, and read-all reads every part.");
+      }
       end_unanswered(inquiry_, read_, best_->ranges, run, orders);
     }
     return false;
@@ -231,7 +234,7 @@ class LookingUp final : public Machine {
   Stage stage_ = &LookingUp::begin;
   double known_ = 0;  // the share of the question's words that the documents have
   std::optional<Finder> finder_;
-  Readers probes_{Craft::Judge, true};
+  Readers probes_{Craft::Judge};
   std::vector<Member> readers_;  // empty in the first wave, which has to be quick
   std::optional<Sweep> sifting_;
   Consultation consultation_;

@@ -99,6 +99,22 @@ TEST(Lookup, GoesOnWithTheNextMemberIfTheStrongestDies) {
   EXPECT_EQ(run.notes(), "node-2 failed, so node-1 went on.");
 }
 
+TEST(Lookup, LetsAPeerOfUnknownSizeLeadIfOnlyItPassesTheProbe) {
+  ReadingRun run(plan_to_read("auto", handbook({kShed})), kShedQuestion, 2);
+  run.cluster.all[0].parameters = 0;
+  run.play([&](const Seen& it) {
+    run.cluster.all[0].model = "told with its first answer";
+    return it.node == "node-1" ? knows_the_shed(it) : yes_if(true);
+  });
+  EXPECT_EQ(run.tasks.back().node, "node-1");
+}
+
+TEST(Lookup, LeavesATaskOnAShortTextToTheModel) {
+  ReadingRun run(plan_to_read("auto", "Dear Ada, can you come?"), "Write a reply.", 1);
+  EXPECT_EQ(run.play([](const Seen& it) { return it.judges() ? yes_if(false) : Reply{"Gladly."}; }),
+            "Gladly.");
+}
+
 TEST(Lookup, AsksAServerThatRefusesOddsForAPlainWord) {
   ReadingRun run(plan_to_read("lookup", handbook({kShed})), kShedQuestion, 1);
   EXPECT_EQ(run.play([&](const Seen& it) {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/trim.h"
+#include "base/utf8.h"
 #include "document/words.h"
 #include "moa/reading/conclusion.h"
 #include "moa/reading/readers.h"
@@ -68,7 +69,7 @@ class Folding final : public Machine {
   void step(const RunView& run, const Event& event, Orders& orders) override {
     for (;;) {
       if (sweep_ && sweep_->waits(*inquiry_, run, event, orders)) { return; }
-      if (sweep_ && !take_notes()) { return orders.end(sweep_->failure()); }
+      if (sweep_) { take_notes(); }
       const std::size_t room = std::min(inquiry_->room(), kTuning.reading.notes_tokens);
       const std::vector<Sweep::Piece> all = groups_within(room);
       if (all.size() == 1) { return orders.hand_over(conclusion_from(all.front().text)); }
@@ -95,13 +96,16 @@ class Folding final : public Machine {
     return groups;
   }
 
-  bool take_notes() {
-    if (!sweep_->missed().empty()) { return false; }
-    notes_.clear();
+  void take_notes() {
+    constexpr std::size_t kKeptBytes = 300;
+    notes_.assign(sweep_->results().size() + sweep_->missed().size(), "");
     for (const Sweep::Result& result : sweep_->results()) {
-      notes_.push_back(folded(result.reply));
+      notes_[result.piece.rank] = folded(result.reply);
     }
-    return true;
+    for (const Sweep::Piece& piece : sweep_->missed()) {
+      notes_[piece.rank] = utf8_prefix(piece.text, kKeptBytes);
+      inquiry_->note("Some notes were cut instead of joined: " + sweep_->failure().message + ".");
+    }
   }
 
   [[nodiscard]] std::unique_ptr<Machine> conclusion_from(const std::string& text) const {
@@ -130,7 +134,7 @@ class ReadingAll final : public Machine {
 
   void step(const RunView& run, const Event& event, Orders& orders) override {
     if (!sweep_) {
-      if (probes_.waits(*inquiry_, run, orders)) { return; }
+      if (probes_.waits(run, orders, inquiry_->leader().model)) { return; }
       inquiry_->report.way = "read-all";
       readers_ = probes_.able(*inquiry_, run);
       const std::string& question = inquiry_->question();
@@ -165,7 +169,7 @@ class ReadingAll final : public Machine {
 
   InquiryPtr inquiry_;
   bool lists_;
-  Readers probes_{Craft::Extract, false};
+  Readers probes_{Craft::Extract};
   std::vector<Member> readers_;
   std::optional<Sweep> sweep_;
 };

@@ -96,6 +96,16 @@ TEST(ReadAll, SplitsWhatIsTooLongForAReader) {
   EXPECT_EQ(run.report().tokens_read, run.report().tokens);
 }
 
+TEST(ReadAll, AsksAgainWithoutTheFieldsThatAServerRefuses) {
+  ReadingRun run = summary_run(1);
+  run.play([&](const Seen& it) {
+    const Task& task = run.states.at(run.running.front())->task;
+    return task.sampling.template_fields.empty() ? takes_notes(it)
+                                                 : failing(FailureKind::BadRequest);
+  });
+  EXPECT_EQ(run.report().tokens_read, run.report().tokens);
+}
+
 TEST(ReadAll, AnswersFromWhatWasReadByTheDeadlineAndSaysSo) {
   ReadingRun run = summary_run(1, {.deadline = 15s});
   run.play(takes_notes);
