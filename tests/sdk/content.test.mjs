@@ -26,7 +26,7 @@ test('what a client gives reaches the model', async (t) => {
     const generate = (fields) =>
       post('/api/generate', { model, stream: false, options: { num_predict: 3 }, ...fields });
 
-    await t.test(`${model}: a text document is read and counted; a damaged PDF is refused`, async () => {
+    await t.test(`${model}: a text document is counted; a damaged PDF is refused`, async () => {
       const bodyWith = (...blocks) => ask([...blocks, text('When?')], { model, max_tokens: 1 });
       const result = (...content) => ({ type: 'tool_result', tool_use_id: 't', content });
       for (const path of ['/v1/messages', '/v1/messages/count_tokens']) {
