@@ -4,6 +4,7 @@
 #include <set>
 
 #include "base/assert.h"
+#include "document/words.h"
 
 namespace murmur::document {
 namespace {
@@ -21,6 +22,7 @@ Collection::Collection(std::span<const Named> files) : files_(files) {
     const Document& document = *file.document;
     first_passage_.push_back(passages() + static_cast<std::uint32_t>(document.passages.size()));
     first_part_.push_back(parts() + static_cast<std::uint32_t>(document.parts.size()));
+    names_.push_back(files.size() > 1 ? terms_in(file.name) : std::vector<Term>());
     tokens_ += document.tokens;
   }
 }
@@ -31,6 +33,10 @@ std::size_t Collection::file_of(std::uint32_t passage) const {
 
 Range Collection::passages_of_file(std::size_t file) const {
   return {first_passage_[file], first_passage_[file + 1]};
+}
+
+bool Collection::is_named(std::size_t file, Term term) const {
+  return std::ranges::count(names_[file], term) > 0;
 }
 
 const Source& Collection::source_of(std::uint32_t passage) const {

@@ -39,6 +39,8 @@ class Collection {
   /// Returns the index of the file that has this passage.
   [[nodiscard]] std::size_t file_of(std::uint32_t passage) const;
   [[nodiscard]] Range passages_of_file(std::size_t file) const;
+  /// Returns whether the file's name has this term. The name of a single file tells nothing.
+  [[nodiscard]] bool is_named(std::size_t file, Term term) const;
   [[nodiscard]] const Source& source_of(std::uint32_t passage) const;
   /// Its `part` is counted within its file.
   [[nodiscard]] const Passage& at(std::uint32_t passage) const;
@@ -56,6 +58,7 @@ class Collection {
   std::span<const Named> files_;
   std::vector<std::uint32_t> first_passage_{0};  // of each file, and the total
   std::vector<std::uint32_t> first_part_{0};
+  std::vector<std::vector<Term>> names_;
   std::uint64_t tokens_ = 0;
 };
 

@@ -18,8 +18,8 @@ constexpr double kLengthEffect = 0.5;
 constexpr double kNeighbourShare = 0.3;
 /// Texts begin with their main facts. The first passage counts twice, and the effect ends here.
 constexpr double kOpeningPassages = 24;
-/// A longer question is searched by its first so many different terms.
-constexpr std::size_t kQueryTermsMax = 128;
+/// A longer text is searched by its first so many different terms.
+constexpr std::size_t kQueryTermsMax = 400;
 
 /// A passage gets this share of the score of a chosen one that names it, or shares a rare word.
 constexpr double kNamedLink = 0.5;
@@ -33,18 +33,25 @@ constexpr double kTitleNamed = 0.8;  // the share of a title that must stand in 
 /// A passage with less than this share of the best score would only distract.
 constexpr double kWorthReading = 0.08;
 
-/// Calls `take(passage, times)` for each passage that has the term, in order.
+/// Calls `take(passage, times)` for each passage that has the term, in order. A file's name counts
+/// as a part of each of its passages.
 template <class Take>
 void each_passage_with(const Collection& collection, Term term, const Take& take) {
   for (std::size_t file = 0; file < collection.files().size(); ++file) {
     const std::vector<Posting>& postings = collection.files()[file].document->postings;
-    const std::uint32_t first = collection.passages_of_file(file).first;
+    const Range all = collection.passages_of_file(file);
     auto next = std::ranges::lower_bound(postings, term, {}, &Posting::term);
-    while (next != postings.end() && next->term == term) {
+    const auto take_next = [&](std::uint32_t passage, double in_name) {
       const auto begin = next;
-      next = std::find_if(next, postings.end(), [&](const Posting& it) { return it != *begin; });
-      take(first + begin->passage, static_cast<double>(next - begin));
+      next = std::find_if(next, postings.end(), [&](Posting it) {
+        return it != Posting{term, passage};
+      });
+      take(all.first + passage, in_name + static_cast<double>(next - begin));
+    };
+    if (collection.is_named(file, term)) {
+      for (std::uint32_t i = 0; i < all.end - all.first; ++i) { take_next(i, 1); }
     }
+    while (next != postings.end() && next->term == term) { take_next(next->passage, 0); }
   }
 }
 
@@ -141,8 +148,9 @@ void add_links(const Collection& collection, Hit from, bool names, const Query& 
 }  // namespace
 
 Query& Query::add(std::string_view text, double weight) {
+  const std::size_t most = terms_.size() + kQueryTermsMax;
   for (const Term term : terms_in(text)) {
-    if (terms_.size() == kQueryTermsMax) { break; }
+    if (terms_.size() == most) { break; }
     terms_[term] = std::max(terms_[term], weight);
   }
   return *this;

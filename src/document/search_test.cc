@@ -57,6 +57,14 @@ TEST(Search, ReadsFromTheStartIfNothingMatches) {
   EXPECT_EQ(share_known(hay.collection, "staff"), 1);
 }
 
+TEST(Search, FindsAFileByItsName) {
+  const std::vector files{test::named("queue.cc", {"int push();"}),
+                          test::named("timer.cc", {"int tick();"})};
+  const Collection collection(files);
+  EXPECT_EQ(search(collection, Query().add("What does timer.cc do?"), 1).at(0).passage, 1U);
+  EXPECT_EQ(share_known(collection, "timer"), 1);
+}
+
 TEST(Search, FollowsANameToItsOwnParagraph) {
   const Haystack hay({"Lumen Rides\nFounded in Bern.", "Lumen Rides built Vortex.",
                       "Lumen Rides is one of many firms on a list."});
@@ -81,7 +89,7 @@ TEST(Support, IsTheSentenceWithTheAnswerThatIsClosestToTheQuestion) {
 
 TEST(Tally, CountsWholeWordsInAnyCase) {
   const Haystack hay(
-      {"Ann Berg: hello.\nANN BERG: Anna Berg? Ask Ann Berg.", "北京很大，我爱北京。"});
+      {"Ann Berg: hello.\nANN BERG: Anna Berg? Ask Ann Berg's son.", "北京市很大，我爱北京。"});
   Mentions name("Ann Berg");
   Mentions city("北京");
   WordCounts words;

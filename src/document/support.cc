@@ -88,14 +88,16 @@ std::vector<Quote> support_for(const Collection& collection, std::span<const Ran
   return quotes;
 }
 
-double share_in(std::string_view claim, std::string_view text, std::string_view given) {
-  const std::set<Term> there = term_set(text);
-  const std::set<Term> free = term_set(given);
+Wording::Wording(std::string_view text, std::string_view given)
+    : text_(term_set(text)),
+      given_(term_set(given)) {}
+
+double Wording::share_of(std::string_view claim) const {
   double all = 0;
   double found = 0;
   for (const Term term : term_set(claim)) {
-    found += there.contains(term) ? 1 : 0;
-    all += there.contains(term) || !free.contains(term) ? 1 : 0;
+    found += text_.contains(term) ? 1 : 0;
+    all += text_.contains(term) || !given_.contains(term) ? 1 : 0;
   }
   return all > 0 ? found / all : 0;
 }

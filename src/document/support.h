@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <set>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -27,9 +28,17 @@ struct Quote {
                                              std::string_view question, std::string_view answer,
                                              std::size_t count);
 
-/// Returns the share of a claim's terms that are in `text`, or 0 if it has none. Terms of `given`,
-/// such as the instruction, are not counted unless the text has them.
-[[nodiscard]] double share_in(std::string_view claim, std::string_view text,
-                              std::string_view given = {});
+/// The words of a text, for checking that claims were copied from it.
+class Wording {
+ public:
+  /// Words of `given`, such as an instruction, count neither for nor against a claim.
+  explicit Wording(std::string_view text, std::string_view given = {});
+  /// Returns the share of a claim's terms that are in the text, or 0 if it has none.
+  [[nodiscard]] double share_of(std::string_view claim) const;
+
+ private:
+  std::set<Term> text_;
+  std::set<Term> given_;
+};
 
 }  // namespace murmur::document

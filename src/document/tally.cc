@@ -1,6 +1,7 @@
 #include "document/tally.h"
 
 #include <algorithm>
+#include <span>
 
 #include "document/words.h"
 
@@ -12,29 +13,24 @@ constexpr std::size_t kMentionsKept = 5;
 }  // namespace
 
 Mentions::Mentions(std::string_view phrase) {
-  for (const Span word : words_in(phrase)) { words_.push_back(comparable(word.in(phrase))); }
+  for (const Span word : atoms_in(phrase)) { words_.push_back(comparable(word.in(phrase))); }
 }
 
 void Mentions::add(const Collection& collection, std::uint32_t passage) {
   if (words_.empty()) { return; }
-  // A phrase may go on in the next passage, and a dictionary may split it in another way.
+  // A phrase may go on in the next passage.
   const Span own = collection.at(passage).span;
   const bool is_last = passage + 1 == collection.passages_of_file(collection.file_of(passage)).end;
   const std::string_view text = collection.text_of({passage, passage + (is_last ? 1 : 2)});
-  std::string wanted;
-  for (const std::string& word : words_) { wanted += word; }
   if (comparable(text).find(words_.front()) == std::string::npos) { return; }
-  const std::vector<Span> words = words_in(text);
+  const std::vector<Span> words = atoms_in(text);
   const std::string& whole = collection.source_of(passage).text;
-  for (std::size_t i = 0; i < words.size() && own.begin + words[i].begin < own.end; ++i) {
-    std::string seen;
-    std::size_t end = i;
-    while (end < words.size() && seen.size() < wanted.size() && wanted.starts_with(seen)) {
-      const bool is_apart = end > i && words[end - 1].end < words[end].begin;
-      if (is_apart && words_.size() == 1) { break; }
-      seen += comparable(words[end++].in(text));
-    }
-    if (seen != wanted) { continue; }
+  for (std::size_t i = 0; i + words_.size() <= words.size(); ++i) {
+    const std::size_t end = i + words_.size();
+    const bool is_here =
+        std::ranges::equal(words_, std::span(words).subspan(i, words_.size()), {}, {},
+                           [&](Span word) { return comparable(word.in(text)); });
+    if (!is_here || own.begin + words[i].begin >= own.end) { continue; }
     const Span span{own.begin + words[i].begin, own.begin + words[end - 1].end};
     ++count_;
     line_starts_ += span.begin == 0 || whole[span.begin - 1] == '\n' ? 1U : 0U;

@@ -21,6 +21,8 @@ namespace {
 /// has them, and needs no knowledge of the language.
 constexpr int kStemLetters = 5;
 
+constexpr std::string_view kDigits = "0123456789";
+
 using Breaks = std::unique_ptr<icu::BreakIterator>;
 
 /// Calls `take(span, status)` for each piece between two breaks.
@@ -70,13 +72,31 @@ Term term_of(std::string_view letters) {
   return static_cast<Term>(hash.value());
 }
 
-/// Returns the part of a folded word that is compared. Numbers and codes count whole.
+/// Returns the part of a word that is compared. Numbers and codes count whole.
 std::string_view stem_of(std::string_view word) {
-  if (word.find_first_of("0123456789_") != std::string_view::npos) { return word; }
-  word = word.substr(0, std::min(word.find('\''), word.find("’")));
+  if (word.find_first_of(kDigits) != std::string_view::npos) { return word; }
   std::size_t end = 0;
   for (int i = 0; i < kStemLetters && end < word.size(); ++i) { take_character(word, end); }
-  return word.substr(0, end);
+  // Short words would keep the most common ending of plurals.
+  return word.substr(0, end > 3 && word[end - 1] == 's' ? end - 1 : end);
+}
+
+bool is_ideograph(UChar32 sign) { return u_hasBinaryProperty(sign, UCHAR_IDEOGRAPHIC) != 0; }
+
+void add_atoms(std::string_view text, Span word, std::vector<Span>& atoms) {
+  const bool is_decimal = word.in(text).find_first_not_of("0123456789.") == std::string_view::npos;
+  bool is_open = false;
+  for (std::size_t at = word.begin; at < word.end;) {
+    const auto begin = static_cast<std::uint32_t>(at);
+    const UChar32 sign = take_character(text, at);
+    if (u_ispunct(sign) != 0 && !is_decimal) {
+      is_open = false;
+      continue;
+    }
+    if (!is_open || is_ideograph(sign)) { atoms.push_back({begin, begin}); }
+    atoms.back().end = static_cast<std::uint32_t>(at);
+    is_open = !is_ideograph(sign);
+  }
 }
 
 /// Returns whether a sentence ends with an initial or a short title, as in "F." and "Dr.". ICU
@@ -140,27 +160,25 @@ std::string comparable(std::string_view text) {
   return result;
 }
 
+std::vector<Span> atoms_in(std::string_view text) {
+  std::vector<Span> atoms;
+  for (const Span word : words_in(text)) { add_atoms(text, word, atoms); }
+  return atoms;
+}
+
 std::vector<Term> terms_in(std::string_view text) {
   const std::string plain = comparable(text);
   std::vector<Term> terms;
   Span last_sign;  // the last ideograph
-  for (const Span word : words_in(plain)) {
-    std::size_t at = word.begin;
-    if (u_hasBinaryProperty(take_character(plain, at), UCHAR_IDEOGRAPHIC) == 0) {
-      terms.push_back(term_of(stem_of(word.in(plain))));
-      continue;
-    }
+  for (const Span atom : atoms_in(plain)) {
+    terms.push_back(term_of(stem_of(atom.in(plain))));
+    std::size_t at = atom.begin;
+    if (!is_ideograph(take_character(plain, at))) { continue; }
     // The dictionary splits a name differently in each sentence. Pairs of signs always match.
-    for (at = word.begin; at < word.end;) {
-      Span sign{static_cast<std::uint32_t>(at), 0};
-      take_character(plain, at);
-      sign.end = static_cast<std::uint32_t>(at);
-      terms.push_back(term_of(sign.in(plain)));
-      if (last_sign.end == sign.begin && last_sign.end > 0) {
-        terms.push_back(term_of(Span{last_sign.begin, sign.end}.in(plain)));
-      }
-      last_sign = sign;
+    if (last_sign.end == atom.begin && last_sign.end > 0) {
+      terms.push_back(term_of(Span{last_sign.begin, atom.end}.in(plain)));
     }
+    last_sign = atom;
   }
   return terms;
 }

@@ -16,6 +16,10 @@ namespace murmur::document {
 /// Returns the words and numbers. Scripts without spaces are split by a dictionary.
 [[nodiscard]] std::vector<Span> words_in(std::string_view text);
 
+/// Returns the smallest pieces that can be searched for: words without the punctuation within them,
+/// as in "cfg.timeout", "17,2024" and "Anna's", and single ideographs. Decimals stay whole.
+[[nodiscard]] std::vector<Span> atoms_in(std::string_view text);
+
 /// Returns the text in the form in which it is compared: without case and compatibility forms.
 [[nodiscard]] std::string comparable(std::string_view text);
 

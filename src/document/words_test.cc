@@ -35,7 +35,10 @@ TEST(Words, AreFoundWithoutSpaces) {
 }
 
 TEST(Terms, IgnoreCaseWidthAndEndings) {
-  EXPECT_EQ(terms_in("STRASSE Ｔｏｋｙｏ running Anna's"), terms_in("Straße tokyo runniest anna"));
+  EXPECT_EQ(terms_in("STRASSE Ｔｏｋｙｏ running fees"), terms_in("Straße tokyo runniest fee"));
+  EXPECT_EQ(terms_in("1042,2024;x self.max_size l'eau"),
+            terms_in("1042 2024 x self max size l eau"));
+  EXPECT_EQ(terms_in("3.14").size(), 1U);
   EXPECT_NE(terms_in("1234567"), terms_in("1234568"));
 }
 

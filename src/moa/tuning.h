@@ -141,7 +141,8 @@ struct Tuning {
 
     // Probes.
     Duration probe_time = 60s;
-    double probe_margin = 0.5;  ///< log-odds between texts with the answer and those without
+    Duration probe_rest = 600s;  ///< after a probe that took longer
+    double probe_margin = 0.5;   ///< log-odds between texts with the answer and those without
     std::uint32_t probe_tokens = 24;
   } reading;
 

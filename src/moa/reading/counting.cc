@@ -74,7 +74,7 @@ class Counting final : public Machine {
     if (naming_.waits(*inquiry_, run, orders)) { return; }
     if (!counts_words_ && !mentions_) {
       if (phrase_.empty()) { phrase_ = trimmed(naming_.reply().text); }
-      if (document::share_in(phrase_, question) < 1) { return look_up_instead(orders); }
+      if (document::Wording(question).share_of(phrase_) < 1) { return look_up_instead(orders); }
       mentions_.emplace(phrase_);
     }
     const document::Collection& collection = inquiry_->collection();

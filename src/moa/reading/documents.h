@@ -13,7 +13,7 @@ struct Documents {
   /// At least one, each with a passage; at most document::kTokensMax in all.
   std::vector<document::Named> files;
   bool stay_here = false;  ///< no other node gets any of it
-  /// The member or model that leads `minions` and `minion`, by name. Empty: the strongest.
+  /// The member that leads `minions` and `minion`, by name. Empty: the strongest.
   std::string supervisor = {};
   /// The things that the client's schema asks for, in words: "name, price (in euros), date". Empty:
   /// it has no schema.

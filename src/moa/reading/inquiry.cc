@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/utf8.h"
+#include "document/words.h"
 #include "moa/helpers/candidates.h"
 #include "moa/reading/prompts.h"
 #include "moa/tuning.h"
@@ -12,6 +13,9 @@
 
 namespace murmur::moa {
 namespace {
+
+constexpr std::size_t kRecalledBytes = 200;
+constexpr std::size_t kFewWords = 3;
 
 std::size_t context_of(const Member& member) {
   return member.context_tokens > 0 ? member.context_tokens : kTuning.reading.usual_context;
@@ -68,8 +72,16 @@ Inquiry::Inquiry(const RunView& run)
   }
 }
 
+std::string Inquiry::request() const {
+  const auto before = std::find_if(earlier_.rbegin(), earlier_.rend(), is_question);
+  if (before == earlier_.rend() || document::words_in(question_).size() > kFewWords) {
+    return question_;
+  }
+  return question_ +
+         " (Asked before: " + std::string(utf8_prefix(before->content, kRecalledBytes)) + ")";
+}
+
 document::Query Inquiry::query() const {
-  constexpr std::size_t kRecalledBytes = 200;
   document::Query query;
   query.add(question_);
   const auto before = std::find_if(earlier_.rbegin(), earlier_.rend(), is_question);
@@ -82,6 +94,7 @@ document::Query Inquiry::query() const {
 
 double Inquiry::words_known() const {
   const Tuning::Reading& tuning = kTuning.reading;
+  if (request() != question_) { return tuning.known_neutral; }  // its own words say too little
   const double trust = static_cast<double>(collection_.tokens()) / tuning.known_tokens;
   return std::lerp(tuning.known_neutral, share_known(collection_, question_), std::min(trust, 1.0));
 }

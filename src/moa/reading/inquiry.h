@@ -26,6 +26,9 @@ class Inquiry {
   [[nodiscard]] const Documents& documents() const { return *documents_; }
   [[nodiscard]] const document::Collection& collection() const { return collection_; }
   [[nodiscard]] const std::string& question() const { return question_; }
+  /// Returns the question for those who lack the conversation. One of very few words, such as "List
+  /// them all", comes with the question before it.
+  [[nodiscard]] std::string request() const;
   /// Returns the question's terms and, with less weight, those of the exchange before it.
   [[nodiscard]] document::Query query() const;
 

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "base/ids.h"
+#include "base/time.h"
 
 namespace murmur::moa {
 
@@ -20,6 +21,7 @@ struct Judging {
 struct Aptitude {
   std::optional<Judging> judging;
   std::optional<bool> extracts;  ///< it copies what it is asked for out of a text
+  Instant rests_until = {};      ///< it let a probe's time pass, and gets no other until then
 };
 
 /// All that a node keeps from one question about documents to the next. It holds no text.

@@ -75,8 +75,9 @@ bool Readers::waits(const RunView& run, Orders& orders, const std::string& exemp
   if (!ends_at_) {
     ends_at_ = run.now + std::min(kTuning.reading.probe_time, share_of_time(run, 1, 4));
     for (const Member& member : run.cluster.members()) {
-      if (member.model != exempt && !probes_.contains(member.model) &&
-          !is_able(memory.aptitude_of(member.model), craft_).has_value()) {
+      const Aptitude known = memory.aptitude_of(member.model);
+      if (run.now >= known.rests_until && member.model != exempt &&
+          !probes_.contains(member.model) && !is_able(known, craft_).has_value()) {
         start(member, orders);
       }
     }
@@ -97,6 +98,9 @@ bool Readers::waits(const RunView& run, Orders& orders, const std::string& exemp
     Aptitude aptitude = memory.aptitude_of(model);
     if (is_complete && craft_ == Craft::Judge) { aptitude.judging = judging_by(replies); }
     if (is_complete && craft_ == Craft::Extract) { aptitude.extracts = extracts_by(*replies[0]); }
+    if (!is_complete && run.now >= *ends_at_ && !run.plan.deadline) {
+      aptitude.rests_until = run.now + kTuning.reading.probe_rest;
+    }
     memory.probed(model, aptitude);
     return true;
   });

@@ -1,7 +1,9 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -10,6 +12,7 @@
 #include "moa/reading/inquiry.h"
 #include "moa/reading/readers.h"
 #include "moa/reading/sweep.h"
+#include "moa/reading/ways.h"
 #include "moa/run/machine.h"
 
 namespace murmur::moa {
@@ -22,11 +25,6 @@ class Supervised : public Machine {
   void step(const RunView& run, const Event& event, Orders& orders) final;
 
  protected:
-  /// A job as the supervisor wrote it.
-  struct Order {
-    std::string question;
-    bool is_for_all = false;  ///< every part has to be read for it
-  };
   struct Rules {
     std::string_view way;  ///< for the report
     std::size_t jobs_max;  ///< in one round
@@ -36,23 +34,24 @@ class Supervised : public Machine {
   explicit Supervised(Rules rules) : rules_(rules) {}
 
   /// Takes steps until the jobs are done, and returns true until then. `is_new` marks the first
-  /// step of a round. It calls add_extract() for each reply.
+  /// step of a round. It calls add_read() and add_extract().
   [[nodiscard]] virtual bool work(bool is_new, const RunView& run, const Event& event,
                                   Orders& orders) = 0;
+  void add_read(const Sweep::Piece& piece);
   /// Gives the supervisor a reader's reply to a job, with the sentence from which it came.
   void add_extract(const Sweep::Result& result);
 
   [[nodiscard]] Inquiry& inquiry() const { return *inquiry_; }
-  [[nodiscard]] const std::vector<Order>& jobs() const { return jobs_; }
+  [[nodiscard]] const std::vector<std::string>& jobs() const { return jobs_; }
   /// Returns the members that read: not the supervisor, if any other can. Never empty.
   [[nodiscard]] const std::vector<Member>& readers() const { return readers_; }
 
  private:
   [[nodiscard]] bool begin(const RunView& run, Orders& orders);
-  void choose_readers(const RunView& run);
+  [[nodiscard]] bool choose_readers(const RunView& run, Orders& orders);
   void ask_for_jobs(Orders& orders);
   void take_jobs();
-  [[nodiscard]] std::string extracts() const;
+  [[nodiscard]] bool begins_round(const RunView& run, Orders& orders);
   void finish(const RunView& run, Orders& orders);
 
   enum class Stage { Probing, Planning, Working };
@@ -63,7 +62,8 @@ class Supervised : public Machine {
   Readers probes_{Craft::Judge};
   std::vector<Member> readers_;
   Consultation planning_;
-  std::vector<Order> jobs_;
+  std::vector<std::string> jobs_;
+  std::optional<Request> for_all_;     // the supervisor wants every part read
   std::vector<std::string> asked_;     // the questions of all rounds
   std::vector<std::string> extracts_;  // oldest first
   std::vector<document::Range> read_;

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "base/hash.h"
-#include "moa/helpers/layer.h"
 #include "moa/tuning.h"
 
 namespace murmur::moa {
@@ -53,7 +52,7 @@ Sweep::Sweep(std::vector<Job> jobs, std::vector<Piece> pieces, const std::vector
 
 void Sweep::begin(const Inquiry& inquiry, const RunView& run, Orders& orders) {
   const document::Collection& collection = inquiry.collection();
-  ends_at_ = run.plan.deadline ? run.now + share_of_time(run, 2, 3) : Instant::never();
+  ends_at_ = run.plan.deadline ? run.now + (run.deadline - run.now) / 3 * 2 : Instant::never();
   // A cache drops its oldest texts first. The newest are asked before other texts push them out.
   const auto age = [&](const Piece& piece) {
     const auto last = run.cluster.memory().last_read(cache_key(collection, piece));
@@ -116,8 +115,9 @@ void Sweep::take(Inquiry& inquiry, Open ended, const RunView& run) {
   if (!ended.piece.passages.empty()) {
     memory.read(cache_key(inquiry.collection(), ended.piece), task.proposer);
   }
-  const Judging judging = memory.aptitude_of(task.model_key).judging.value_or(Judging{});
-  results_.push_back({std::move(ended.piece), task.text, judgement_of(task) - judging.middle});
+  const Judging judging = memory.aptitude_of(task.model_key).judging.value_or(Judging{true});
+  const double judgement = judging.is_able ? judgement_of(task) - judging.middle : 0;
+  results_.push_back({std::move(ended.piece), task.text, judgement});
 }
 
 void Sweep::give_up(Failure cause, Orders& orders) {
@@ -156,15 +156,12 @@ bool Sweep::waits(Inquiry& inquiry, const RunView& run, const Event& event, Orde
   return false;
 }
 
-std::vector<Sweep::Piece> Sweep::best_first() const {
+std::vector<Sweep::Result> Sweep::best_first() const {
   std::vector<Result> sorted = results_;
   std::ranges::stable_sort(sorted, std::ranges::greater(), [](const Result& it) {
     return it.judgement - kTuning.reading.rank_cost * static_cast<double>(it.piece.rank);
   });
-  std::vector<Piece> pieces;
-  pieces.reserve(sorted.size());
-  for (Result& result : sorted) { pieces.push_back(std::move(result.piece)); }
-  return pieces;
+  return sorted;
 }
 
 std::vector<Sweep::Piece> pieces_of(const document::Collection& collection) {

@@ -30,7 +30,8 @@ class Sweep {
   struct Result {
     Piece piece;
     std::string reply;
-    double judgement = 0;  ///< above that which the reader's probe found neutral
+    double judgement =
+        0;  ///< above that which the reader's probe found neutral; 0 if it failed that
   };
 
   /// With `needs_whole_replies`, a piece whose reply was cut is read again in halves. So is any
@@ -45,8 +46,8 @@ class Sweep {
 
   /// Returns the replies by rank, and within one in the order of the documents.
   [[nodiscard]] const std::vector<Result>& results() const { return results_; }
-  /// Returns the pieces by their judgements and ranks together, the best first.
-  [[nodiscard]] std::vector<Piece> best_first() const;
+  /// Returns the replies by their judgements and ranks together, the best first.
+  [[nodiscard]] std::vector<Result> best_first() const;
   /// Returns the pieces that nobody could read.
   [[nodiscard]] const std::vector<Piece>& missed() const { return missed_; }
   /// Returns the cause of the last of them.

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <memory>
+#include <string>
 #include <vector>
 
 #include "moa/reading/inquiry.h"
@@ -27,6 +28,9 @@ enum class Request { Fact, Summary, List, Mentions, Words };
 
 /// Has the members read everything. They write notes for a Fact or a Summary, or items for a List.
 [[nodiscard]] std::unique_ptr<Machine> read_all(InquiryPtr inquiry, Request request);
+/// Does the same with these readers, who get `job` in place of the client's question.
+[[nodiscard]] std::unique_ptr<Machine> read_all(InquiryPtr inquiry, Request request,
+                                                std::string job, std::vector<Member> readers);
 
 /// Has code count Mentions or Words. Unless it `is_sure` that the request is about mentions, it
 /// counts only a phrase that is quoted or that labels lines, and else looks the answer up.

@@ -55,10 +55,13 @@ void RunRecord::ended(const TaskState& attempt) {
     omitted_traffic_.sent += attempt.bytes_sent;
     omitted_traffic_.received += attempt.bytes_received;
   }
+  // Each part of a document is another prompt, which the scheduler watches by itself.
+  const bool is_part = attempt.task.purpose == Purpose::Read && !attempt.task.member;
+  const bool is_deadly = !is_part && has_ended_engine(attempt);
   if (attempt.own) {
-    own_failed_ = own_failed_ || has_ended_engine(attempt);
+    own_failed_ = own_failed_ || is_deadly;
   } else {
-    if (has_ended_engine(attempt)) { failed_.insert(attempt.proposer); }
+    if (is_deadly) { failed_.insert(attempt.proposer); }
     ++tally_.asked[static_cast<std::size_t>(attempt.outcome)];
     tally_.bytes_sent += attempt.bytes_sent;
     tally_.bytes_received += attempt.bytes_received;

@@ -54,7 +54,8 @@ struct Task {
   bool votes = true;        ///< see ProposalTrace
   bool teaches = false;     ///< the node compares it with the others, to learn who is reliable
   bool live = false;        ///< a peer sends the text in small pieces
-  /// A grammar or log-probabilities for a task without a gate (reading/forms.h); null: plain text.
+  /// A grammar or log-probabilities for a task without a gate (reading/prompts.h); null: plain
+  /// text.
   prompt::AnswerFormPtr form = nullptr;
   /// The scheduler chooses only among these members, if set.
   std::shared_ptr<const std::vector<NodeId>> among = nullptr;

@@ -58,7 +58,7 @@ class LookingUp final : public Machine {
       for (std::uint32_t i = 0; i < collection.passages(); ++i) { wave_.passages[i] = i; }
       return judge(orders);
     }
-    finder_.emplace(*inquiry_, inquiry_->query(), inquiry_->question(), seen_, run, orders);
+    finder_.emplace(*inquiry_, inquiry_->query(), inquiry_->request(), seen_, run, orders);
     return go_on(&LookingUp::searching);
   }
 
@@ -66,7 +66,7 @@ class LookingUp final : public Machine {
     if (finder_->waits(*inquiry_, run, orders)) { return false; }
     if (finder_->hits().empty()) { return finish(run, orders); }
     if (readers_.size() > 1) {
-      sifting_.emplace(std::vector{judging(inquiry_->question())}, bundles(), readers_);
+      sifting_.emplace(std::vector{judging(inquiry_->request())}, bundles(), readers_);
       return go_on(&LookingUp::sifting);
     }
     wave_.passages = with_the_best_so_far(
@@ -78,7 +78,8 @@ class LookingUp final : public Machine {
   bool sifting(const RunView& run, const Event& event, Orders& orders) {
     if (sifting_->waits(*inquiry_, run, event, orders)) { return false; }
     std::vector<std::uint32_t> passages;
-    for (const Sweep::Piece& piece : sifting_->best_first()) {
+    for (const Sweep::Result& result : sifting_->best_first()) {
+      const Sweep::Piece& piece = result.piece;
       read_.insert(read_.end(), piece.passages.begin(), piece.passages.end());
       for (const document::Range range : piece.passages) {
         for (auto i = range.first; i < range.end; ++i) { passages.push_back(i); }
@@ -146,7 +147,7 @@ class LookingUp final : public Machine {
     const std::string words(trimmed(consultation_.reply().text));
     ++wave_.number;
     finder_.emplace(*inquiry_, inquiry_->query().add(words, kTuning.reading.follow_up_weight),
-                    inquiry_->question() + " " + words, seen_, run, orders);
+                    inquiry_->request() + " " + words, seen_, run, orders);
     return go_on(&LookingUp::searching);
   }
 

@@ -15,7 +15,7 @@ class Minion final : public Supervised {
 
  private:
   bool work(bool is_new, const RunView& run, const Event& event, Orders& orders) override {
-    const std::string& question = jobs().front().question;
+    const std::string& question = jobs().front();
     if (is_new) {
       finder_.emplace(inquiry(), document::Query().add(question), question,
                       std::set<std::uint32_t>(), run, orders);
@@ -27,12 +27,19 @@ class Minion final : public Supervised {
       const document::Collection& collection = inquiry().collection();
       const auto passages =
           choose(collection, finder_->hits(), finder_->query(), kTuning.reading.wave_tokens);
-      reply_.emplace(std::vector{answering(question)},
-                     std::vector{Sweep::Piece{document::as_ranges(collection, passages)}},
+      const std::vector<document::Range> ranges = document::as_ranges(collection, passages);
+      reply_.emplace(std::vector{answering(question), judging(question)},
+                     std::vector<Sweep::Piece>{{ranges, "", 0}, {ranges, "", 1}},
                      best_of(readers(), run, Effort::Best, 1));
     }
     if (reply_->waits(inquiry(), run, event, orders)) { return true; }
-    for (const Sweep::Result& result : reply_->results()) { add_extract(result); }
+    const std::vector<Sweep::Result>& results = reply_->results();
+    const bool is_denied =
+        !results.empty() && results.back().piece.job == 1 && results.back().judgement < 0;
+    for (const Sweep::Result& result : results) {
+      add_read(result.piece);
+      if (result.piece.job == 0 && !is_denied) { add_extract(result); }
+    }
     return false;
   }
 

@@ -31,12 +31,10 @@ class Minions final : public Supervised {
     const std::size_t count = std::max(kTuning.reading.job_parts, 2 * readers().size());
     std::vector<Job> asks;
     std::vector<Sweep::Piece> pieces;
-    for (const Order& job : jobs()) {
-      asks.push_back(judging(job.question));
-      if (job.is_for_all) { continue; }
+    for (const std::string& job : jobs()) {
+      asks.push_back(judging(job));
       std::vector<std::uint32_t> parts;
-      for (const auto hit :
-           search(collection, document::Query().add(job.question), kTuning.reading.hits)) {
+      for (const auto hit : search(collection, document::Query().add(job), kTuning.reading.hits)) {
         const std::uint32_t part = collection.part_of(hit.passage);
         if (parts.size() == count || std::ranges::count(parts, part) > 0) { continue; }
         pieces.push_back({{collection.passages_of_part(part)}, "", asks.size() - 1, parts.size()});
@@ -48,18 +46,14 @@ class Minions final : public Supervised {
   }
 
   void start_answering() {
-    const std::vector<Sweep::Piece> best = judgements_->best_first();
     std::vector<Job> asks;
+    for (const std::string& job : jobs()) { asks.push_back(answering(job)); }
     std::vector<Sweep::Piece> pieces;
-    for (const Order& job : jobs()) {
-      const std::size_t index = asks.size();
-      asks.push_back(job.is_for_all ? noting(job.question) : answering(job.question));
-      std::size_t left = job.is_for_all ? SIZE_MAX : kTuning.reading.job_extracts;
-      for (Sweep::Piece piece : job.is_for_all ? pieces_of(inquiry().collection()) : best) {
-        if (left == 0 || (!job.is_for_all && piece.job != index)) { continue; }
-        --left;
-        piece.job = index;
-        pieces.push_back(std::move(piece));
+    for (const Sweep::Result& result : judgements_->best_first()) {
+      add_read(result.piece);
+      const auto taken = std::ranges::count(pieces, result.piece.job, &Sweep::Piece::job);
+      if (result.judgement >= 0 && std::cmp_less(taken, kTuning.reading.job_extracts)) {
+        pieces.push_back(result.piece);
       }
     }
     answers_.emplace(std::move(asks), std::move(pieces), readers());

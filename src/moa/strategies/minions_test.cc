@@ -18,9 +18,9 @@ Reply two_steps(const Seen& task) {
   if (task.is_shown) { return {"Bern."}; }
   if (task.has("You cannot see the document")) {
     if (task.has("Bern")) { return {"DONE"}; }
-    return {task.has("Lumen") ? "FIND: Where is Lumen?" : "FIND: Who built Vortex?"};
+    return {task.has("Lumen") ? "Job 1: **FIND:** Where is Lumen?" : "FIND: Who built Vortex?"};
   }
-  const bool asks_where = task.has("Where is Lumen");
+  const bool asks_where = task.has("Question: Where is Lumen");
   const bool has_it = task.has(asks_where ? "in Bern" : "built by");
   if (task.judges()) { return yes_if(has_it); }
   if (!has_it) { return {"Unknown."}; }
@@ -51,13 +51,33 @@ TEST(Supervised, TakesTheSupervisorThatTheClientNames) {
   EXPECT_TRUE(wrong.failure().message.ends_with("node-1 node-2"));
 }
 
+TEST(Supervised, NeverLetsAnotherNodeBothSuperviseAndRead) {
+  ReadingRun run(supervised_plan("minions", "node-2"), "Who built Vortex?", 2);
+  run.cluster.all.erase(run.cluster.all.begin());  // the own engine is down
+  EXPECT_EQ(run.play(two_steps), "engine_unavailable");
+  EXPECT_TRUE(run.tasks.empty());
+}
+
 TEST(Supervised, HasEveryPartReadIfTheSupervisorSaysSo) {
   ReadingRun run(supervised_plan("minions"), "Summarize.", 2);
   run.play([](const Seen& it) {
     if (it.is_probe()) { return probe_passed(it); }
-    return Reply{it.has("You cannot see") ? "EVERY: What happens?" : "Staff meets."};
+    return Reply{it.has("You cannot see") ? "SUMMARIZE: What happens?" : "Staff meets."};
   });
   EXPECT_EQ(run.report().parts_read, run.report().parts);
+  EXPECT_EQ(run.report().way, "minions");
+  EXPECT_EQ(run.report().readers.size(), 1U);
+}
+
+TEST(Supervised, SaysNotFoundIfNoReaderHasAnAnswer) {
+  for (const char* strategy : {"minions", "minion"}) {
+    ReadingRun run(supervised_plan(strategy), "Who is our boss?", 2);
+    const std::string answer = run.play([](const Seen& it) {
+      if (it.is_probe()) { return probe_passed(it); }
+      return it.judges() ? yes_if(false) : Reply{"FIND: Who is our boss?"};
+    });
+    EXPECT_TRUE(answer.starts_with("Not found in ")) << answer;
+  }
 }
 
 TEST(Supervised, TakesCodeForWordsAndAsksTheQuestionItself) {

@@ -1,12 +1,11 @@
 #include <algorithm>
 #include <optional>
-#include <set>
 #include <utility>
 
 #include "base/trim.h"
 #include "base/utf8.h"
-#include "document/words.h"
 #include "moa/reading/conclusion.h"
+#include "moa/reading/item_list.h"
 #include "moa/reading/readers.h"
 #include "moa/reading/sweep.h"
 #include "moa/reading/ways.h"
@@ -15,48 +14,6 @@
 
 namespace murmur::moa {
 namespace {
-
-/// Returns an item's words without case and punctuation, by which duplicates are recognised.
-std::string identity_of(std::string_view item) {
-  const std::string plain = document::comparable(item);
-  std::string words;
-  for (const document::Span word : document::words_in(plain)) {
-    words.append(word.in(plain)).append(" ");
-  }
-  return words;
-}
-
-/// Joins the readers' lists. An item whose words are not in its passages was invented.
-Finding joined_list(Inquiry& inquiry, const std::vector<Sweep::Result>& results) {
-  const document::Collection& collection = inquiry.collection();
-  const std::string given = inquiry.documents().fields;
-  Finding finding{.reason = "the members listed, and code removed duplicates"};
-  std::set<std::string> known;
-  std::size_t invented = 0;
-  for (const Sweep::Result& result : results) {
-    const std::vector<std::string> items = items_of(result.reply);
-    const std::string text = items.empty() ? "" : excerpt_of(collection, result.piece.passages);
-    for (const std::string& item : items) {
-      if (known.contains(identity_of(item))) { continue; }
-      if (document::share_in(item, text, given) < kTuning.reading.item_in_text) {
-        ++invented;
-        continue;
-      }
-      known.insert(identity_of(item));
-      finding.text.append("\n").append(std::to_string(known.size())).append(". ").append(item);
-      if (finding.quotes.size() >= kTuning.reading.list_citations) { continue; }
-      for (const auto quote : support_for(collection, result.piece.passages, "", item, 1)) {
-        if (std::ranges::count(finding.quotes, quote) == 0) { finding.quotes.push_back(quote); }
-      }
-    }
-  }
-  if (invented > 0) {
-    inquiry.note("Left out, because their words are not in the text: " + std::to_string(invented) +
-                 " of the readers' items.");
-  }
-  if (!known.empty()) { finding.text.insert(0, "Found " + std::to_string(known.size()) + ":"); }
-  return finding;
-}
 
 /// Has the readers join neighbouring notes until all fit, and then the leader answer from them.
 class Folding final : public Machine {
@@ -109,9 +66,8 @@ class Folding final : public Machine {
   }
 
   [[nodiscard]] std::unique_ptr<Machine> conclusion_from(const std::string& text) const {
-    const std::string ask =
-        "These are notes on all parts of a document, in order. Use only them.\n" +
-        inquiry_->question();
+    const std::string ask = "These are notes on all parts of the text, in order. Use only them.\n" +
+                            inquiry_->question();
     return conclude(inquiry_, {.conversation = inquiry_->conversation(text, ask),
                                .reason = "the members read everything, and wrote notes",
                                .citations_max = kTuning.reading.summary_citations,
@@ -128,50 +84,67 @@ class Folding final : public Machine {
 
 class ReadingAll final : public Machine {
  public:
-  ReadingAll(InquiryPtr inquiry, Request request)
+  /// Without `readers`, all read that can.
+  ReadingAll(InquiryPtr inquiry, Request request, std::string job, std::vector<Member> readers)
       : inquiry_(std::move(inquiry)),
-        lists_(request == Request::List) {}
+        lists_(request == Request::List),
+        job_(std::move(job)),
+        readers_(std::move(readers)) {}
 
   void step(const RunView& run, const Event& event, Orders& orders) override {
-    if (!sweep_) {
+    if (readers_.empty()) {
       if (probes_.waits(run, orders, inquiry_->leader().model)) { return; }
       inquiry_->report.way = "read-all";
       readers_ = probes_.able(*inquiry_, run);
-      const std::string& question = inquiry_->question();
-      const Job job = lists_ ? listing(question, inquiry_->documents().fields) : noting(question);
+    }
+    if (!sweep_) {
+      const Job job = lists_ ? listing(job_, inquiry_->documents().fields) : noting(job_);
       sweep_.emplace(std::vector{job}, pieces_of(inquiry_->collection()), readers_, lists_);
     }
-    if (sweep_->waits(*inquiry_, run, event, orders)) { return; }
+    if (joined_ == 0 && sweep_->waits(*inquiry_, run, event, orders)) { return; }
     if (sweep_->results().empty()) { return orders.end(sweep_->failure()); }
     if (!sweep_->missed().empty()) {
       inquiry_->note("Some parts were not read, so the answer may be incomplete: " +
                      sweep_->failure().message + ".");
     }
-    lists_ ? end_list(run, orders) : fold(orders);
+    lists_ ? join_list(run, orders) : fold(orders);
   }
 
  private:
-  void end_list(const RunView& run, Orders& orders) const {
-    Finding finding = joined_list(*inquiry_, sweep_->results());
-    if (!finding.text.empty()) { return end_with(inquiry_, std::move(finding), run, orders); }
-    std::vector<document::Range> read;
-    for (const Sweep::Result& result : sweep_->results()) {
-      read.push_back(result.piece.passages.front());
+  void join_list(const RunView& run, Orders& orders) {
+    constexpr std::size_t kJoinedInStep = 50;  // then the node does other work
+    const std::vector<Sweep::Result>& results = sweep_->results();
+    for (const auto end = std::min(joined_ + kJoinedInStep, results.size()); joined_ < end;) {
+      const Sweep::Result& result = results[joined_++];
+      list_.add(*inquiry_, result.piece.passages, result.reply);
+      read_.push_back(result.piece.passages.front());
     }
-    end_unanswered(inquiry_, read, {}, run, orders);
+    if (joined_ < results.size()) { return orders.wake_at(run.now + 20ms); }
+    Finding finding = list_.finding(*inquiry_);
+    if (finding.text.empty()) { return end_unanswered(inquiry_, read_, {}, run, orders); }
+    end_with(inquiry_, std::move(finding), run, orders);
   }
 
   void fold(Orders& orders) const {
+    const document::Collection& collection = inquiry_->collection();
     std::vector<std::string> notes;
-    for (const Sweep::Result& result : sweep_->results()) { notes.push_back(folded(result.reply)); }
+    for (const Sweep::Result& result : sweep_->results()) {
+      const std::size_t file = collection.file_of(result.piece.passages.front().first);
+      const bool is_one = collection.files().size() == 1;
+      notes.push_back((is_one ? "" : collection.files()[file].name + ": ") + folded(result.reply));
+    }
     orders.hand_over(std::make_unique<Folding>(inquiry_, std::move(notes), readers_));
   }
 
   InquiryPtr inquiry_;
   bool lists_;
-  Readers probes_{Craft::Extract};
+  std::string job_;
   std::vector<Member> readers_;
+  Readers probes_{Craft::Extract};
   std::optional<Sweep> sweep_;
+  ItemList list_;
+  std::size_t joined_ = 0;  // results
+  std::vector<document::Range> read_;
 };
 
 std::unique_ptr<Machine> make_read_all() { return choose_way(true); }
@@ -179,7 +152,14 @@ std::unique_ptr<Machine> make_read_all() { return choose_way(true); }
 }  // namespace
 
 std::unique_ptr<Machine> read_all(InquiryPtr inquiry, Request request) {
-  return std::make_unique<ReadingAll>(std::move(inquiry), request);
+  std::string job = request == Request::Summary ? inquiry->question() : inquiry->request();
+  return read_all(std::move(inquiry), request, std::move(job), {});
+}
+
+std::unique_ptr<Machine> read_all(InquiryPtr inquiry, Request request, std::string job,
+                                  std::vector<Member> readers) {
+  return std::make_unique<ReadingAll>(std::move(inquiry), request, std::move(job),
+                                      std::move(readers));
 }
 
 /// All members that can do it read parts of the documents, for a summary, a list or a schema.

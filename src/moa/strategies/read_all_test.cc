@@ -1,5 +1,7 @@
 #include <gtest/gtest.h>
 
+#include <set>
+
 #include "moa/reading/reading_test_support.h"
 
 namespace murmur::moa::test {
@@ -8,6 +10,13 @@ namespace {
 Reply takes_notes(const Seen& task) {
   if (task.is_probe()) { return probe_passed(task); }
   return {task.is_shown || task.has("Oslo") ? "We opened in Oslo." : "Staff meets."};
+}
+
+/// Returns a text in which all parts differ.
+std::string numbered_text() {
+  std::string text;
+  for (int i = 0; i < 80; ++i) { text += "No. " + std::to_string(i) + document::test::filler(3); }
+  return text;
 }
 
 ReadingRun summary_run(std::size_t members, Plan plan = {}) {
@@ -60,9 +69,7 @@ TEST(ReadAll, LosesNothingWhenAReaderDies) {
 }
 
 TEST(ReadAll, GivesEachPartToTheMemberThatReadItBefore) {
-  std::string text;
-  for (int i = 0; i < 80; ++i) { text += "No. " + std::to_string(i) + document::test::filler(3); }
-  const Plan plan = plan_to_read("read-all", text);
+  const Plan plan = plan_to_read("read-all", numbered_text());
   const auto readers = [](const ReadingRun& run) {
     std::map<std::uint32_t, std::string> by_part;
     for (const ReadingProgress& news : run.progress) {
@@ -113,6 +120,20 @@ TEST(ReadAll, AnswersFromWhatWasReadByTheDeadlineAndSaysSo) {
   EXPECT_NE(run.notes().find("the deadline came first"), std::string::npos);
 }
 
+TEST(ReadAll, UsesALongDeadlineAndOutlivesTwoEngines) {
+  Plan plan{.deadline = 600s, .layer_deadline = 5s};
+  plan.documents = plan_to_read("auto", numbered_text()).documents;
+  ReadingRun run(plan, "Summarize.", 2);
+  run.kind = "sum";
+  std::set<std::string> died;
+  run.play([&](const Seen& it) {
+    const bool dies = run.tasks.size() > 5 * (died.size() + 1) && died.insert(it.node).second;
+    return dies ? failing(FailureKind::EngineFailed) : takes_notes(it);
+  });
+  EXPECT_EQ(died.size(), 2U);
+  EXPECT_EQ(run.report().parts_read, run.report().parts);
+}
+
 TEST(ReadAll, ListsEachItemOnceAndDropsInventedOnes) {
   ReadingRun run(plan_to_read("auto", handbook({"We sell in Oslo.", "Rome and OSLO pay late."})),
                  "Nenne alle Städte.", 2);
@@ -125,6 +146,7 @@ TEST(ReadAll, ListsEachItemOnceAndDropsInventedOnes) {
             "Found 2:\n1. Oslo\n2. Rome");
   EXPECT_EQ(run.report().citations.at(1).quote, "Rome and OSLO pay late.");
   EXPECT_NE(run.notes().find("1 of the readers' items"), std::string::npos);
+  EXPECT_NE(run.notes().find("named 3 with the repetitions"), std::string::npos);
 }
 
 TEST(ReadAll, HasTheLeaderPutTheItemsIntoTheClientsSchema) {

@@ -1,0 +1,29 @@
+#pragma once
+
+#include <cstddef>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "moa/reading/conclusion.h"
+#include "moa/reading/inquiry.h"
+
+namespace murmur::moa {
+
+/// Joins the readers' lists. It drops duplicates, and items whose words are not in their passages.
+class ItemList {
+ public:
+  void add(const Inquiry& inquiry, std::span<const document::Range> passages,
+           std::string_view reply);
+  /// Returns the numbered list, or one without text if it has no item. Notes what was left out.
+  [[nodiscard]] Finding finding(Inquiry& inquiry) const;
+
+ private:
+  Finding finding_{.reason = "the members listed, and code removed duplicates"};
+  std::set<std::string> known_;
+  std::size_t invented_ = 0;
+  std::size_t repeated_ = 0;
+};
+
+}  // namespace murmur::moa
