@@ -33,6 +33,15 @@ std::size_t end_of_code_span(std::string_view line) {
   return 0;
 }
 
+/// Returns whether a text has a bar at which some renderer would end a table's cell.
+bool may_end_cell(std::string_view text) {
+  for (std::size_t at = text.find('|'); at != text.npos; at = text.find('|', at + 1)) {
+    const std::string_view before = text.substr(0, at);
+    if (!before.ends_with('\\') || before.ends_with(R"(\\)")) { return true; }
+  }
+  return false;
+}
+
 }  // namespace
 
 std::string MarkupFilter::add(std::string_view piece) {
@@ -97,14 +106,27 @@ std::size_t MarkupFilter::pass_span(std::string_view line, bool is_whole) {
   }
   const std::string_view span = line.substr(0, end);
   // A table is cut into cells, and a label or a bare URL is read, before code spans are found.
-  const bool follows_space = previous_ == ' ' || previous_ == '(' || ends_line(previous_);
-  if (span.find('|') == span.npos && !may_define_ && follows_space) {
+  if (!may_end_cell(span) && !may_define_ && !may_be_address_ && previous_ != '`') {
     out_ += span;
     previous_ = '`';
-  } else {
-    for (const char byte : span) { pass_text(byte); }
+    word_end_.clear();
+    return end;
+  }
+  // A backtick that lost its partner would pair with the next span, and lay that one's code open.
+  for (const char byte : span) {
+    if (byte == '`' && !is_escaped_) { pass_text('\\'); }
+    pass_text(byte);
   }
   return end;
+}
+
+void MarkupFilter::follow_word(char byte) {
+  constexpr std::string_view kWebPrefix = "www.";
+  word_end_ += byte == 'W' ? 'w' : byte;
+  if (word_end_.size() > kWebPrefix.size()) { word_end_.erase(0, 1); }
+  // An address in angle brackets may contain backticks, too.
+  const bool begins = word_end_ == kWebPrefix || word_end_.ends_with("://") || byte == '<';
+  may_be_address_ = (may_be_address_ || begins) && byte != ' ' && !ends_line(byte);
 }
 
 void MarkupFilter::pass_text(char byte) {
@@ -119,6 +141,7 @@ void MarkupFilter::pass_text(char byte) {
   is_after_escape_ = is_escaped_;
   is_escaped_ = byte == '\\' && !is_escaped_;
   at_line_start_ = ends_line(byte);
+  follow_word(byte);
   previous_ = byte;
 }
 

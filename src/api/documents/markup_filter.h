@@ -12,8 +12,9 @@ namespace murmur::openai {
 ///
 /// A space takes the effect from each: `! [a] (url)`, `[a] : url`, `< img>`. Code spans and fenced
 /// code pass unchanged. So that every renderer sees code in the same places, a fence loses its
-/// indentation, and backticks that their line does not close are escaped. The output does not
-/// depend on how the text is cut into pieces.
+/// indentation, and backticks are escaped if their line does not close them, or if a URL, a label
+/// or a table's cell may take one of a pair. The output does not depend on how the text is cut into
+/// pieces.
 class MarkupFilter {
  public:
   /// Returns the text that can go out now. Holds back a few kB at most.
@@ -28,6 +29,7 @@ class MarkupFilter {
   std::size_t pass_fence(std::string_view line, bool is_whole);
   std::size_t pass_span(std::string_view line, bool is_whole);
   void pass_text(char byte);
+  void follow_word(char byte);
 
   std::string held_;
   std::string out_;
@@ -38,6 +40,8 @@ class MarkupFilter {
   bool is_after_escape_ = false;  // one escaped the previous character
   bool line_has_words_ = false;   // so no definition of a link can begin in it
   bool may_define_ = false;       // the open bracket may begin such a definition
+  std::string word_end_;          // the last bytes of the current word, in lower case
+  bool may_be_address_ = false;   // a renderer may read the rest of this word as a link
 };
 
 /// Returns a text as one line in which no Markdown or HTML takes effect.

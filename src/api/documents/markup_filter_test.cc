@@ -32,11 +32,27 @@ TEST(MarkupFilter, OrdinaryTextAndCodePassUnchanged) {
 }
 
 TEST(MarkupFilter, NothingHidesBehindWhatOnlyLooksLikeCode) {
-  EXPECT_EQ(disarmed("`a\nb` <b> `c"), "\\`a\nb` < b> `c");
+  EXPECT_EQ(disarmed("`a\n<b> b` c"), "\\`a\n< b> b\\` c");
   EXPECT_EQ(disarmed("a \\` <b> `"), "a \\` < b> \\`");
-  EXPECT_EQ(disarmed("| `a | <b> ` |"), "| `a | < b> ` |");
+  EXPECT_EQ(disarmed("| `a | <b> ` |"), "| \\`a | < b> \\` |");
   EXPECT_EQ(disarmed("``` a`\n<b>"), "\\`\\`\\` a\\`\n< b>");
   EXPECT_EQ(disarmed("- a\n  ```\n<b>\n  ```\r\n<b>"), "- a\n```\n<b>\n```\r\n< b>");
+}
+
+TEST(MarkupFilter, ADistrustedSpanCannotPairWithTheNext) {
+  const std::string next = " `![x](http://e.example/p)`";
+  for (const std::string before : {"http://a.example/", "(WWW.a.example/", "<1", "[a"}) {
+    EXPECT_TRUE(disarmed(before + "`x y`]" + next).starts_with(before + R"(\`x y\`] )")) << before;
+  }
+  EXPECT_EQ(disarmed("| `a|b`" + next + " |"), R"(| \`a|b\`)" + next + " |");
+  EXPECT_EQ(disarmed(R"(``a\\|`b\``)" + next), R"(\`\`a\\|\`b\`\`)" + next);
+}
+
+TEST(MarkupFilter, ASpanNeedsNoSpaceBeforeIt) {
+  for (const std::string_view text : {"使用`vector<int>`保存", "**`List<T>`**", "`<a>`/`<b>`",
+                                      "http://a.example `<b>`", R"(|`<a>\|<b>`|)"}) {
+    EXPECT_EQ(disarmed(text), text);
+  }
 }
 
 TEST(MarkupFilter, AnOpenFenceIsClosedAtTheEnd) { EXPECT_EQ(disarmed("```\na"), "```\na\n```"); }
