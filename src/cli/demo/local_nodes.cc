@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <boost/asio/steady_timer.hpp>
 #include <chrono>
+#include <filesystem>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -16,6 +17,8 @@
 #include "cli/terminal/units.h"
 #include "crypto/random_key.h"
 #include "engine/core_use.h"
+#include "engine/free_memory.h"
+#include "engine/launch.h"
 #include "engine/spawn.h"
 #include "files/private_file.h"
 #include "gossip/join_token.h"
@@ -64,6 +67,23 @@ void pause(CommandContext& command, Duration time) {
   bool over = false;
   timer.async_wait([&over](const boost::system::error_code&) { over = true; });
   while (!over) { command.context.run_one(); }
+}
+
+/// Adds the size of the prompt cache. Each engine would take its part of all free memory, so it
+/// gets the size that it would choose on a machine with only its share.
+std::vector<std::string> with_cache_share(std::vector<std::string> arguments,
+                                          const LocalNodesPlan& plan, std::size_t index,
+                                          std::optional<std::uint64_t> free_bytes) {
+  const std::string flag = "--prompt-cache-mb";
+  const auto is_flag = [&](const std::string& word) { return word.starts_with(flag); };
+  if (plan.scripted || !free_bytes || std::ranges::any_of(arguments, is_flag)) { return arguments; }
+  std::error_code error;
+  const auto bytes = std::filesystem::file_size(plan.sources[index % plan.sources.size()], error);
+  engine::GgufSummary model;
+  model.bytes = error ? 0 : bytes;
+  const std::uint32_t mib = engine::prompt_cache_mib({}, model, *free_bytes / plan.nodes);
+  arguments.insert(arguments.end(), {flag, std::to_string(mib)});
+  return arguments;
 }
 
 }  // namespace
@@ -151,10 +171,12 @@ Result<void> LocalNodes::launch(boost::asio::io_context& context, const LocalNod
     node.port = reservation->port();
     node.reservation = std::move(*reservation);
   }
+  const std::optional<std::uint64_t> free_bytes = engine::free_memory_bytes();
   for (std::size_t i = 0; i < nodes_.size(); ++i) {
     const engine::ChildCommand command{
         .program = plan.program,
-        .arguments = node_arguments(plan, i, nodes_[i].port, acquainted(plan, i)),
+        .arguments = with_cache_share(node_arguments(plan, i, nodes_[i].port, acquainted(plan, i)),
+                                      plan, i, free_bytes),
         .niceness = 0,
         .dropped_environment = "MURMUR_"};
     auto process = engine::ChildProcess::start(
