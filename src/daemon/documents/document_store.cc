@@ -21,6 +21,8 @@ constexpr std::size_t kDocumentIdBytes = 16;
 constexpr const char* kTooManyFiles =
     "has to wait, because this node is reading too many other files; try again in a minute";
 
+static_assert(2 * extract::kTimeMax <= DocumentStore::kAddTimeMax);
+
 }  // namespace
 
 /// One call of add(). Its Ticket owns it.
@@ -29,6 +31,7 @@ struct DocumentStore::Upload {
   std::string hint;
   std::string bytes;
   Done done;  ///< empty once it has been answered or abandoned
+  bool is_repeated = false;
   crypto::Sha256 hash;
   std::size_t hashed_bytes = 0;
   std::optional<std::size_t> counted_bytes;  ///< set while it counts as pending
@@ -70,7 +73,21 @@ DocumentStore::~DocumentStore() = default;
 
 std::unique_ptr<DocumentStore::Pending> DocumentStore::add(std::string name, std::string media_type,
                                                            std::string bytes, Done done) {
+  return admit(std::make_shared<Upload>(), name, media_type, std::move(bytes), std::move(done));
+}
+
+std::unique_ptr<DocumentStore::Pending> DocumentStore::add_again(std::string name,
+                                                                 std::string media_type,
+                                                                 std::string bytes, Done done) {
   const auto upload = std::make_shared<Upload>();
+  upload->is_repeated = true;
+  return admit(upload, name, media_type, std::move(bytes), std::move(done));
+}
+
+std::unique_ptr<DocumentStore::Pending> DocumentStore::admit(const std::shared_ptr<Upload>& upload,
+                                                             const std::string& name,
+                                                             const std::string& media_type,
+                                                             std::string bytes, Done done) {
   upload->hint = extract::to_word(extract::hint_of(name, media_type));
   upload->name = name.empty() ? "the file" : printable(name);
   upload->done = std::move(done);
@@ -110,6 +127,12 @@ void DocumentStore::enqueue(const std::shared_ptr<Upload>& upload) {
   const std::string id = "doc-" + to_hex(upload->hash.finish().substr(0, kDocumentIdBytes));
   std::string bytes = std::move(upload->bytes);
   if (auto known = cache_.find(id)) { return answer(*upload, Stored{id, std::move(known)}); }
+  // A new attempt may succeed: the device may be less busy, or a missing program installed.
+  const auto refused = std::ranges::find(refusals_, id, &Refused::first);
+  if (refused != refusals_.end()) {
+    if (upload->is_repeated) { return answer(*upload, refused->second); }
+    refusals_.erase(refused);
+  }
   auto found = std::ranges::find(jobs_, id, [](const auto& job) { return job->id; });
   if (found == jobs_.end()) {
     found = jobs_.insert(found, std::make_shared<Job>(executor_));
@@ -153,8 +176,11 @@ void DocumentStore::start_jobs() {
 void DocumentStore::on_extracted(const std::shared_ptr<Job>& job, Outcome outcome) {
   if (!outcome) {
     const bool is_too_large = outcome.error().is_too_large;
-    return refuse(job, is_too_large ? Refusal::Kind::TooLarge : Refusal::Kind::Unreadable,
-                  outcome.error().reason);
+    const Refusal refusal{is_too_large ? Refusal::Kind::TooLarge : Refusal::Kind::Unreadable,
+                          outcome.error().reason};
+    refusals_.emplace_back(job->id, refusal);
+    if (refusals_.size() > config_.refusals_max) { refusals_.pop_front(); }
+    return end(job, refusal);
   }
   const auto document = std::make_shared<const document::Document>(*std::move(outcome));
   cache_.add(job->id, document);

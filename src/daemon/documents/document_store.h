@@ -2,10 +2,12 @@
 
 #include <boost/asio/any_io_executor.hpp>
 #include <cstddef>
+#include <deque>
 #include <list>
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/time.h"
@@ -27,6 +29,7 @@ struct DocumentStoreConfig {
   std::size_t pending_max = 1024;
   std::size_t pending_bytes_max = 256U << 20U;
   std::size_t kept_bytes_max = 256U << 20U;
+  std::size_t refusals_max = 1024;  ///< the latest ones are kept for add_again()
 };
 
 /// The node's documents. It hashes each file in small steps, and has a child process read it unless
@@ -38,6 +41,8 @@ class DocumentStore final : public http::DocumentService {
 
   [[nodiscard]] std::unique_ptr<Pending> add(std::string name, std::string media_type,
                                              std::string bytes, Done done) override;
+  [[nodiscard]] std::unique_ptr<Pending> add_again(std::string name, std::string media_type,
+                                                   std::string bytes, Done done) override;
   [[nodiscard]] document::DocumentPtr find(std::string_view id) override { return cache_.find(id); }
 
  private:
@@ -46,6 +51,8 @@ class DocumentStore final : public http::DocumentService {
   class Ticket;
   using Outcome = extract::Extracted<document::Document>;
 
+  std::unique_ptr<Pending> admit(const std::shared_ptr<Upload>& upload, const std::string& name,
+                                 const std::string& media_type, std::string bytes, Done done);
   void hash_next(const std::shared_ptr<Upload>& upload);
   void enqueue(const std::shared_ptr<Upload>& upload);
   void start_jobs();
@@ -59,6 +66,8 @@ class DocumentStore final : public http::DocumentService {
   DocumentStoreConfig config_;
   DocumentCache cache_;
   std::list<std::shared_ptr<Job>> jobs_;  // running and waiting, oldest first
+  using Refused = std::pair<std::string, Refusal>;
+  std::deque<Refused> refusals_;  // with their files' ids, oldest first
   std::size_t pending_ = 0;
   std::size_t pending_bytes_ = 0;
   /// Ends with the store. A Pending that the executor's own end destroys later checks it.

@@ -59,6 +59,12 @@ class DocumentStoreTest : public testing::Test {
 
   static bool has_children() { return ::waitpid(-1, nullptr, WNOHANG) >= 0 || errno != ECHILD; }
 
+  bool leaves_children() {
+    io_.restart();
+    io_.run();
+    return has_children();
+  }
+
   boost::asio::io_context io_;
   std::optional<DocumentStore> store_;
   std::list<Call> calls_;
@@ -99,6 +105,23 @@ TEST_F(DocumentStoreTest, ARefusalNamesEachFile) {
   EXPECT_TRUE(ended(huge).is_refused(Kind::TooLarge, "a.txt has more than 52 MB"));
 }
 
+TEST_F(DocumentStoreTest, TheLatestRefusalsAreRepeatedForFilesOfEarlierTurns) {
+  open("exit $(($$ % 255 + 1))", {.refusals_max = 1});  // each child fails in its own way
+  const auto reason = [&](const Call& call) { return ended(call).result.value().error().message; };
+  const auto again = [&](std::string bytes) {
+    Call& call = calls_.emplace_back();
+    call.pending = store_->add_again("a.txt", "", std::move(bytes),
+                                     [&call](auto result) { call.result = std::move(result); });
+    return reason(call);
+  };
+  const std::string first = reason(add("x"));
+  EXPECT_EQ(again("x"), first);
+  const std::string second = reason(add("x"));
+  EXPECT_NE(second, first);
+  again("y");
+  EXPECT_NE(again("x"), second);
+}
+
 TEST_F(DocumentStoreTest, SurvivesAChildThatCrashesLiesOrNeverEnds) {
   open("kill -TERM $$");
   EXPECT_TRUE(ended(add("x")).is_refused(Kind::Unreadable, "a.txt could not be read"));
@@ -108,7 +131,7 @@ TEST_F(DocumentStoreTest, SurvivesAChildThatCrashesLiesOrNeverEnds) {
   EXPECT_TRUE(ended(add("x")).is_refused(Kind::TooLarge, "a.txt has more text"));
   open("tail -f /dev/null", {.time_max = 0s});
   EXPECT_TRUE(ended(add("x")).is_refused(Kind::TooLarge, "a.txt takes more than"));
-  EXPECT_FALSE(has_children());
+  EXPECT_FALSE(leaves_children());
 }
 
 TEST_F(DocumentStoreTest, AbandoningAFileKillsItsChildAndStartsTheNext) {
@@ -119,8 +142,8 @@ TEST_F(DocumentStoreTest, AbandoningAFileKillsItsChildAndStartsTheNext) {
   EXPECT_TRUE(has_children());
   EXPECT_FALSE(next.result);
   stuck.pending.reset();
-  EXPECT_FALSE(has_children());
   EXPECT_TRUE(ended(next).stored().document);
+  EXPECT_FALSE(leaves_children());
   EXPECT_FALSE(stuck.result);
 }
 
@@ -141,7 +164,7 @@ TEST_F(DocumentStoreTest, WaitingIsLimitedInTimeAndBytes) {
   EXPECT_TRUE(ended(add("ccc")).is_refused(Kind::Busy, "a.txt has to wait"));
   EXPECT_FALSE(running.result);
   store_.reset();
-  EXPECT_FALSE(has_children());
+  EXPECT_FALSE(leaves_children());
 }
 
 }  // namespace

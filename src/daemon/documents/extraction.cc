@@ -71,10 +71,14 @@ struct Extraction::State : std::enable_shared_from_this<State> {
 
   void close() {
     done = nullptr;
-    child.reset();
     timer.cancel();
     net::error_code ignored;
     channel.close(ignored);
+    if (!child || !child->running()) { return child.reset(); }
+    // Destroying a child that runs would block the thread, so the timer keeps it until its exit.
+    child->kill();
+    timer.expires_at(net::asio::steady_timer::time_point::max());
+    timer.async_wait([self = shared_from_this()](net::error_code) {});
   }
 
   net::asio::local::stream_protocol::socket channel;
@@ -100,7 +104,7 @@ Result<std::unique_ptr<Extraction>> Extraction::start(const net::asio::any_io_ex
   const auto on_exit = [weak = std::weak_ptr(state)](const engine::ChildExit& exit) {
     const std::shared_ptr<State> self = weak.lock();
     self->exit = exit;
-    self->end_if_complete();
+    self->done ? self->end_if_complete() : self->close();
   };
   auto child = engine::ChildProcess::start(executor, command, {.on_exit = on_exit});
   ::close(ends[1]);

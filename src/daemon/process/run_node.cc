@@ -141,7 +141,7 @@ class NodeProcess {
         std::max(server.limits.held_bytes_in_all, 2 * config_.body_bytes_max);
     server.on_escape = log_escape;
     server.device = &device_;
-    server.documents = &documents_;
+    if (!server.proposals_only) { server.documents = &documents_; }
     auto listening = http::Server::listen(io_.get_executor(), std::move(server), driver_.clients(),
                                           driver_.cluster_service());
     if (!listening) { return listening.error(); }

@@ -47,8 +47,9 @@ void FileLoader::go_on() {
   }
   if (next_ == files_.size()) { return end(std::nullopt); }
   openai::AttachedFile& file = files_[next_];
-  pending_ = service_.add(shown_name(file.name), file.media_type, std::move(file.bytes),
-                          [this](const auto& read) { on_read(read); });
+  const auto add = file.is_old ? &DocumentService::add_again : &DocumentService::add;
+  pending_ = (service_.*add)(shown_name(file.name), file.media_type, std::move(file.bytes),
+                             [this](const auto& read) { on_read(read); });
 }
 
 void FileLoader::on_read(const Result<DocumentService::Stored, DocumentService::Refusal>& read) {

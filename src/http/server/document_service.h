@@ -1,10 +1,12 @@
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "base/result.h"
 #include "document/document.h"
@@ -17,6 +19,8 @@ class DocumentService {
  public:
   /// The largest file that add() accepts: 50 MiB and a little.
   static constexpr std::size_t kFileBytesMax = std::size_t{52} << 20U;
+  /// The longest time that a file may wait and then be read.
+  static constexpr std::chrono::seconds kAddTimeMax{360};
 
   struct Stored {
     std::string id;  ///< "doc-" and a SHA-256 prefix of the bytes and their format
@@ -50,6 +54,13 @@ class DocumentService {
   [[nodiscard]] virtual std::unique_ptr<Pending> add(std::string name, std::string media_type,
                                                      std::string bytes, Done done) = 0;
   static constexpr std::string_view kPlainText = "text/plain";
+
+  /// Like add(), for a file of an earlier turn: if it was refused then, the refusal may be repeated
+  /// without another attempt.
+  [[nodiscard]] virtual std::unique_ptr<Pending> add_again(std::string name, std::string media_type,
+                                                           std::string bytes, Done done) {
+    return add(std::move(name), std::move(media_type), std::move(bytes), std::move(done));
+  }
 
   /// Returns the document, or null if the id is unknown or its document had to make room.
   [[nodiscard]] virtual document::DocumentPtr find(std::string_view id) = 0;
