@@ -52,11 +52,21 @@ std::optional<UnusedOption> option_for_reading(const RunOptions& options, std::s
                           ", which gives parts to every member that can read them; leave it out";
   if (options.fan_out) { return UnusedOption{"fan_out", why}; }
   if (options.choice) { return UnusedOption{"choice", why}; }
-  if (!options.supervisor.empty() && !plan.starts_with("minion")) {
-    return UnusedOption{"supervisor", "has no effect" + with_plan +
+  return std::nullopt;
+}
+
+bool has_supervisor(std::string_view plan) { return plan.starts_with("minion"); }
+
+std::optional<UnusedOption> unless_supervised(const RunOptions& options, std::string_view plan) {
+  if (options.supervisor.empty()) { return std::nullopt; }
+  if (!has_supervisor(plan)) {
+    return UnusedOption{"supervisor", "has no effect with the plan " + std::string(plan) +
                                           "; leave it out, or ask for the plan minions or minion"};
   }
-  return std::nullopt;
+  if (options.layers != 0U) { return std::nullopt; }
+  return UnusedOption{"supervisor",
+                      "has no effect with 0 layers, where the node's own model reads alone; leave "
+                      "it out, or ask for 1 layer"};
 }
 
 }  // namespace
@@ -92,9 +102,21 @@ std::optional<UnusedOption> unused_option(const moa::Plan& plan, const RunOption
       return unused;
     }
   }
+  if (auto unused = unless_supervised(options, plan.strategy.name)) { return unused; }
   if (plan.strategy.reads_documents) { return option_for_reading(options, plan.strategy.name); }
   if (!plan.strategy.takes_samples) { return std::nullopt; }
   return option_for_layers(options, plan.strategy.name);
+}
+
+std::optional<UnusedOption> unused_by_local(const RunOptions& options) {
+  return unless_supervised(options, "local");
+}
+
+moa::Plan with_implied_strategy(moa::Plan plan, const RunOptions& options) {
+  if (!options.supervisor.empty() && !has_supervisor(plan.strategy.name)) {
+    plan.strategy = moa::strategy_from("minions").value_or(plan.strategy);
+  }
+  return plan;
 }
 
 }  // namespace murmur::openai

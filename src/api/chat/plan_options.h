@@ -23,4 +23,11 @@ struct UnusedOption {
 [[nodiscard]] std::optional<UnusedOption> unused_option(const moa::Plan& plan,
                                                         const RunOptions& options);
 
+/// The same for the local model, when it reads a request's files alone.
+[[nodiscard]] std::optional<UnusedOption> unused_by_local(const RunOptions& options);
+
+/// Returns the plan for a request that names none: a supervisor implies `minions`, unless the
+/// node's default has a supervisor.
+[[nodiscard]] moa::Plan with_implied_strategy(moa::Plan plan, const RunOptions& options);
+
 }  // namespace murmur::openai

@@ -50,6 +50,9 @@ TEST(PlanOptions, AWayOfReadingHasNoLayersOfDrawnPeers) {
   EXPECT_TRUE(verdict("lookup", R"({"layers":2})").starts_with("layers must be 0 or 1"));
   EXPECT_TRUE(verdict("read-all", R"({"fan_out":2})").starts_with("fan_out has no effect"));
   EXPECT_TRUE(verdict("lookup", R"({"supervisor":"a"})").starts_with("supervisor has no effect"));
+  EXPECT_TRUE(verdict("auto", R"({"supervisor":"a"})").starts_with("supervisor has no effect"));
+  EXPECT_TRUE(verdict("minion", R"({"supervisor":"a","layers":0})")
+                  .starts_with("supervisor has no effect with 0 layers"));
 }
 
 TEST(PlanOptions, NeitherAppliesWithoutLayers) {

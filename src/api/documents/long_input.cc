@@ -31,9 +31,10 @@ std::string_view name_of_message(Role role) {
   return "your message";
 }
 
-std::string note_on_message(Role role, std::string_view question) {
+std::string note_on_message(Role role, std::string_view question,
+                            std::string_view cause = "too long for the context") {
   constexpr std::size_t kShownBytes = 200;
-  std::string note = "too long for the context, so read as a document: ";
+  std::string note = std::string(cause) + ", so read as a document: ";
   note += name_of_message(role);
   if (role != Role::User) { return note; }
   const std::string line = folded(question);
@@ -137,6 +138,20 @@ std::optional<Shortened> without_long_messages(const prompt::Conversation& conve
     staying -= sizes[i].stays ? sizes[i].share : 0;
   }
   if (shortened.files.empty() || staying > kFillingShare) { return std::nullopt; }
+  return shortened;
+}
+
+std::optional<Shortened> without_pasted_texts(const prompt::Conversation& conversation) {
+  constexpr std::size_t kQuestionOnlyBytesMax = 2000;
+  Shortened shortened{conversation, {}};
+  for (prompt::Message& message : shortened.conversation) {
+    if (message.role != Role::User || message.content.size() <= kQuestionOnlyBytesMax) { continue; }
+    LongMessage split = split_long_message(message.role, message.content);
+    split.file.note = note_on_message(message.role, split.rest, "too long for a question");
+    message.content = std::move(split.rest);
+    shortened.files.push_back(std::move(split.file));
+  }
+  if (shortened.files.empty()) { return std::nullopt; }
   return shortened;
 }
 

@@ -46,4 +46,9 @@ enum class OldTurns {
 [[nodiscard]] std::optional<Shortened> without_long_messages(
     const prompt::Conversation& conversation, const Overflow& overflow, OldTurns old_turns);
 
+/// For the plans that read documents: takes each long message of the user out of a conversation,
+/// whether or not it would fit. Returns nothing if there is none.
+[[nodiscard]] std::optional<Shortened> without_pasted_texts(
+    const prompt::Conversation& conversation);
+
 }  // namespace murmur::openai

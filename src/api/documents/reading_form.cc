@@ -78,4 +78,17 @@ ReadingForm reading_form(const prompt::AnswerFormPtr& form) {
   return reading;
 }
 
+std::string_view field_against_filter(const prompt::AnswerFormPtr& form) {
+  if (form == nullptr) { return {}; }
+  const std::string json = '{' + form->fields + '}';
+  JsonReader reader(json, kTranslationLimits);
+  const Field request = reader.root();
+  const bool has_shape = request.child("response_format").exists() ||
+                         request.child("grammar").exists() ||
+                         request.child("json_schema").exists() || !demanded_tools(request).empty();
+  if (has_shape) { return {}; }
+  if (form->choices > 1) { return "n"; }
+  return request.child("logprobs").exists() ? "logprobs" : "";
+}
+
 }  // namespace murmur::openai

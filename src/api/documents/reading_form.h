@@ -1,6 +1,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "prompt/generation.h"
 
@@ -16,5 +17,9 @@ struct ReadingForm {
 /// Takes the tools out of a client's form, which may be null, so that no instruction in a document
 /// can call one. They stay if the client demands a call: that is extraction into a schema.
 [[nodiscard]] ReadingForm reading_form(const prompt::AnswerFormPtr& form);
+
+/// Returns "n" or "logprobs" if that field makes free text pass as the engine's own events, whose
+/// markup cannot be disarmed. Otherwise empty.
+[[nodiscard]] std::string_view field_against_filter(const prompt::AnswerFormPtr& form);
 
 }  // namespace murmur::openai

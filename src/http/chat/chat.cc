@@ -111,7 +111,8 @@ prompt::ConversationPtr without_sources(prompt::ConversationPtr conversation) {
 void submit_run(openai::ChatRequest asked, const moa::Plan& plan, bool reads_long_input,
                 ActiveChat& active, ChatPlace& place) {
   asked.chat.prompt.conversation = without_sources(asked.chat.prompt.conversation);
-  if (place.documents == nullptr || (place.files.empty() && !reads_long_input)) {
+  const bool may_read = !place.files.empty() || reads_long_input || plan.strategy.reads_documents;
+  if (place.documents == nullptr || !may_read) {
     active.request = place.service.submit_prompt(std::move(asked.chat), plan, *active.reply);
     return;
   }
@@ -139,7 +140,9 @@ Result<ActiveChat, Response> start_run(openai::RequestBody& body, const ClientAp
                           api.api_format);
   }
   moa::Plan plan = named.value_or(place.service.default_plan());
-  if (const auto unused = named ? openai::unused_option(plan, asked->murmur) : std::nullopt) {
+  if (model == "murmur") { plan = openai::with_implied_strategy(plan, asked->murmur); }
+  if (const auto unused = named ? openai::unused_option(plan, asked->murmur)
+                                : openai::unused_by_local(asked->murmur)) {
     const std::string param = "murmur." + std::string(unused->field);
     return error_response({.message = param + ": " + unused->why, .param = param, .code = {}},
                           api.api_format);

@@ -9,6 +9,17 @@
 #include "moa/reading/documents.h"
 
 namespace murmur::http {
+namespace {
+
+openai::ApiError unfiltered_answer(const std::string& field) {
+  return {.message = field +
+                     ": cannot be used with documents, because links and images that a document "
+                     "puts into such an answer would stay active; leave it out, or ask for JSON",
+          .param = field,
+          .code = {}};
+}
+
+}  // namespace
 
 DocumentRun::DocumentRun(NodeService& service, DocumentService& documents, Reply& reply,
                          Order order)
@@ -22,6 +33,18 @@ DocumentRun::~DocumentRun() {
 }
 
 void DocumentRun::start(std::vector<openai::AttachedFile> files) {
+  // An ordinary prompt would show the whole text to a supervisor.
+  if (files.empty() && order_.plan.strategy.reads_documents) {
+    if (auto shortened = openai::without_pasted_texts(*order_.chat.prompt.conversation)) {
+      order_.chat.prompt.conversation =
+          std::make_shared<const prompt::Conversation>(std::move(shortened->conversation));
+      files = std::move(shortened->files);
+    }
+  }
+  if (const std::string field(openai::field_against_filter(order_.chat.form)); !field.empty()) {
+    if (!files.empty()) { return reply_.refuse(unfiltered_answer(field)); }
+    order_.reads_long_input = false;
+  }
   // Truncation would drop the document of an earlier turn without an error to react to.
   keeps_old_turns_ = order_.reads_long_input && order_.chat.sampling.truncates &&
                      openai::may_forget_long_message(*order_.chat.prompt.conversation,

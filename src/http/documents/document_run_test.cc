@@ -269,6 +269,57 @@ TEST_F(DocumentTest, OnlyUsersFilesMayMakeABodyLarger) {
   EXPECT_NE(announced.body.find("limit of 20000 bytes"), std::string::npos);
 }
 
+TEST_F(DocumentTest, ALoweredLimitHoldsForUploads) {
+  limits_.body_bytes = 1000;
+  limits_.file_body_bytes = 0;
+  serve();
+  const auto status_for = [&](std::size_t bytes) {
+    return send(post_to("/murmur/documents", std::string(bytes, 'x'))).read_response().status;
+  };
+  EXPECT_EQ(status_for(1000), 200U);
+  EXPECT_EQ(status_for(1001), 413U);
+}
+
+TEST_F(DocumentTest, FreeTextThatCannotBeDisarmedIsRefused) {
+  serve();
+  const std::string messages = asking_about(file_part("a", "text"));
+  for (const auto& [field, more] : std::map<std::string, std::string>{
+           {"n", std::string(R"(,"n":2)") + kOneTool}, {"logprobs", R"(,"logprobs":true)"}}) {
+    const Seen seen = send(post(chat_of(messages, more))).read_response();
+    EXPECT_EQ(seen.status, 400U);
+    EXPECT_EQ(json_of(seen).at("error").at("param").as_string(), field);
+  }
+  Client pasting = run(post(chat_of(turn_of("user", prose(600)), R"(,"n":2)")));
+  overflow(6000);
+  EXPECT_EQ(code_of(pasting.read_response()), "context_length_exceeded");
+  run(post(chat_of(messages, R"(,"n":2,"response_format":{"type":"json_object"})")));
+}
+
+TEST_F(DocumentTest, APlanThatReadsNeverGetsALongMessageAsAPrompt) {
+  serve();
+  const std::string messages = turn_of("user", prose(60) + "Who?") + "," +
+                               turn_of("assistant", "Ada") + "," + turn_of("user", "When?");
+  for (const char* const more : {"", R"(,"murmur":{"long_input":"refuse"})"}) {
+    const Client client = run(post(chat_of(messages, more, "murmur:minions")));
+    EXPECT_EQ(given().files.size(), 1U);
+    EXPECT_EQ(conversation().at(0).content, "Who?");
+    EXPECT_EQ(conversation().at(2).content, "When?");
+  }
+}
+
+TEST_F(DocumentTest, ASupervisorImpliesMinionsUnlessAPlanIsNamed) {
+  serve();
+  const std::string messages = asking_about(file_part("a", "text"));
+  const std::string more = R"(,"murmur":{"supervisor":"attic"})";
+  const Client client = run(post(chat_of(messages, more)));
+  EXPECT_EQ(service_.asked_plan.strategy.name, "minions");
+  EXPECT_EQ(given().supervisor, "attic");
+  for (const char* const model : {"murmur:auto", "local"}) {
+    const Seen seen = send(post(chat_of(messages, more, model))).read_response();
+    EXPECT_EQ(json_of(seen).at("error").at("param"), "murmur.supervisor");
+  }
+}
+
 TEST_F(DocumentTest, FilesThatWaitShareABoundOnMemory) {
   limits_.file_bytes_in_all = 3000;
   serve();

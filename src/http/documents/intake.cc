@@ -36,11 +36,11 @@ asio::awaitable<DetachedOrError> detach_large(std::string body, openai::DetachOp
 
 std::size_t body_bytes_max(const Request& request, const ServerContext& context) {
   const Limits& limits = context.limits;
+  const std::size_t with_files = std::max(limits.body_bytes, limits.file_body_bytes);
   if (context.documents != nullptr && request.path == kUploadPath) {
-    return DocumentService::kFileBytesMax;
+    return std::min(with_files, DocumentService::kFileBytesMax);
   }
-  return api_with_files(request, context) ? std::max(limits.body_bytes, limits.file_body_bytes)
-                                          : limits.body_bytes;
+  return api_with_files(request, context) ? with_files : limits.body_bytes;
 }
 
 std::optional<Response> FileMemory::take(const Request& request) {

@@ -12,6 +12,7 @@ std::string path_of(std::string_view target) {
   return std::string(target.substr(0, target.find_first_of("?#")));
 }
 
+// Boost.URL refuses a query with raw UTF-8 or a stray "%", which curl sends as it was typed.
 std::string query_value(std::string_view query, std::string_view name) {
   const std::string key = '&' + std::string(name) + '=';
   const std::size_t at = ('&' + std::string(query)).find(key);
