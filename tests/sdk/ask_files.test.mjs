@@ -79,6 +79,18 @@ test('piped input stays in the prompt if it fits, and is a document otherwise', 
   assert.equal(node.uploads.length, 3);
 });
 
+test('with a plan that reads documents, piped input is never sent as a prompt', async (t) => {
+  const node = await readingMock(t);
+  for (const flag of ['--plan=minions', '--supervisor=desk']) {
+    await run(['ask', ...node.at, flag, 'When?', '-'], { input: 'secret' });
+  }
+  assert.equal(node.asked.length, 2);
+  assert.equal(node.uploads.length, 2);
+  assert.doesNotMatch(JSON.stringify(node.asked), /secret/);
+  const unused = await run(['ask', ...node.at, '--plan=auto', '--supervisor=desk', 'When?']);
+  assert.match(unused.stderr, /--supervisor has no effect with the plan auto/);
+});
+
 test('a node of an earlier version still gets piped text, and says so about files', async (t) => {
   const node = await readingMock(t);
   node.isOld = true;

@@ -8,6 +8,7 @@
 #include "cli/ask/upload.h"
 #include "files/read_text.h"
 #include "json/json_reader.h"
+#include "moa/run/strategy.h"
 
 namespace murmur::cli {
 namespace {
@@ -33,12 +34,19 @@ Result<AskInput> with_piped_prompt(Question question) {
   return AskInput{std::move(question)};
 }
 
+bool plan_reads_documents(const Question& question) {
+  const auto strategy = moa::strategy_from(question.plan);
+  return strategy ? strategy->reads_documents : !question.supervisor.empty();
+}
+
 Result<AskInput> with_piped_text(Question question) {
   if (const Result<void> good = check_prompt(question.prompt); !good) { return good.error(); }
   const Result<AttachedFile> piped = standard_input_file();
   if (!piped) { return piped.error(); }
   Question about_file = question;
   about_file.files.push_back(*piped);
+  // As a prompt, the whole text would reach a supervisor.
+  if (plan_reads_documents(question)) { return AskInput{about_file}; }
   const bool may_read = question.long_input != "refuse";
   if (may_read && piped->bytes->size() > kPipedPromptBytesMax) { return AskInput{about_file}; }
   const Result<std::string> text = decode_text(*piped->bytes);

@@ -18,8 +18,8 @@ struct AskInput {
 };
 
 /// Reads the files' names, the schema and standard input. Piped input joins the prompt. Beside a
-/// question it becomes a file instead, if it is not text or too long for any prompt. Says on
-/// `notes` what it skips in folders.
+/// question it becomes a file instead, if it is not text, if it is too long for any prompt, or if
+/// the plan reads documents. Says on `notes` what it skips in folders.
 [[nodiscard]] Result<AskInput> read_ask_input(const AskOptions& ask, Output& notes);
 
 /// Returns whether the node refused a question for its length.

@@ -11,11 +11,22 @@
 #include "cli/terminal/text_width.h"
 #include "files/read_file.h"
 #include "files/read_text.h"
+#include "http/server/document_service.h"
 
 namespace murmur::cli {
 namespace {
 
 namespace fs = std::filesystem;
+
+constexpr std::size_t kAttachedBytesMax = http::DocumentService::kFileBytesMax;
+
+/// Adds the cure to the error for a file that is too large.
+Result<std::string> with_cure_for_size(Result<std::string> bytes) {
+  if (bytes || !bytes.error().message.ends_with(std::to_string(kAttachedBytesMax) + " bytes")) {
+    return bytes;
+  }
+  return Error{bytes.error().message + "; split it, and give only the part that you need"};
+}
 
 /// Returns a path below the working folder as it is, and of any other only the last part.
 fs::path cited_name(const fs::path& path) {
@@ -40,7 +51,7 @@ class FileSearch {
       add_file(path, cited_name(path), false);
       return {};
     }
-    Result<std::string> bytes = read_file(path, kAttachedBytesMax);
+    Result<std::string> bytes = read_attached(path);
     if (!bytes) { return bytes.error(); }
     return add_once(file_in_memory(cited_name(path).string(), *std::move(bytes)));
   }
@@ -64,6 +75,8 @@ class FileSearch {
     const std::size_t met = files_met_;
     const std::size_t skipped = found_.skipped.size();
     entered_.clear();
+    std::error_code error;
+    root_ = fs::canonical(path, error);
     std::vector<Entry> open{{path, cited_name(path)}};
     while (!open.empty() && !is_full()) {
       const Entry entry = std::move(open.back());
@@ -76,10 +89,18 @@ class FileSearch {
                  (has_cause ? found_.skipped.back() : "hidden ones are left out")};
   }
 
+  [[nodiscard]] bool leads_outside(const fs::path& path) const {
+    std::error_code error;
+    const fs::path real = fs::canonical(path, error);
+    return std::mismatch(root_.begin(), root_.end(), real.begin(), real.end()).first != root_.end();
+  }
+
   void visit(const Entry& entry, std::vector<Entry>& open) {
     std::error_code error;
     const fs::file_status status = fs::status(entry.path, error);
-    if (fs::is_directory(status)) {
+    if (!error && leads_outside(entry.path)) {
+      skip(entry.path, "a link that leads out of the folder; name it with --file to read it");
+    } else if (fs::is_directory(status)) {
       enter(entry, open);
     } else if (fs::is_regular_file(status)) {
       add_file(entry.path, entry.name, true);
@@ -126,6 +147,7 @@ class FileSearch {
   FoundFiles found_;
   std::set<std::string> seen_;
   std::set<fs::path> names_;
+  fs::path root_;               // the named folder, without links
   std::set<fs::path> entered_;  // a link may lead back to one of them
   std::size_t files_met_ = 0;   // those that are met twice count twice
 };
@@ -144,9 +166,13 @@ Result<FoundFiles> find_files(const std::vector<std::string>& paths) {
   return search.take();
 }
 
+Result<std::string> read_attached(const std::string& path) {
+  return with_cure_for_size(read_file(path, kAttachedBytesMax));
+}
+
 Result<AttachedFile> standard_input_file() {
   const std::string name = "standard input";
-  Result<std::string> bytes = read_bytes(STDIN_FILENO, name, kAttachedBytesMax);
+  Result<std::string> bytes = with_cure_for_size(read_bytes(STDIN_FILENO, name, kAttachedBytesMax));
   if (!bytes) { return bytes.error(); }
   return file_in_memory(name, *std::move(bytes));
 }

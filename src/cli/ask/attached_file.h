@@ -9,8 +9,6 @@
 
 namespace murmur::cli {
 
-/// A node takes a file of 50 MB; its refusal names the exact limit.
-inline constexpr std::size_t kAttachedBytesMax = 64U << 20U;
 inline constexpr std::size_t kAttachedFilesMax = 1000;
 
 /// A file that questions are about.
@@ -28,11 +26,15 @@ struct FoundFiles {
 };
 
 /// Returns the files that these paths name, each once. "-" is standard input. A folder stands for
-/// the files below it, sorted, without hidden ones. Reads pipes to their end. Fails for a path
-/// that does not exist, for a folder without files, and for more than kAttachedFilesMax files.
+/// the files below it, sorted, without hidden ones and links that lead out of it. Reads pipes to
+/// their end. Fails for a path that does not exist, for a folder without files, and for more than
+/// kAttachedFilesMax files.
 [[nodiscard]] Result<FoundFiles> find_files(const std::vector<std::string>& paths);
 
-/// Returns all of standard input as a file. Fails if it is over kAttachedBytesMax.
+/// Returns a file's bytes. Fails if it cannot be read, or has more than a node accepts.
+[[nodiscard]] Result<std::string> read_attached(const std::string& path);
+
+/// Returns all of standard input as a file. Fails if it has more than a node accepts.
 [[nodiscard]] Result<AttachedFile> standard_input_file();
 
 }  // namespace murmur::cli

@@ -42,6 +42,24 @@ TEST_F(FindFilesTest, AFolderGivesItsFilesInOrderWithoutHiddenOnesAndLoops) {
   EXPECT_EQ(found->skipped.size(), 2);
 }
 
+TEST_F(FindFilesTest, LinksOutOfAFolderAreSkippedWithANote) {
+  for (const char* name : {"d/a.txt", "d2/secret.txt"}) { make(name); }
+  std::filesystem::create_directory_symlink(at("d2"), at("d/folder"));
+  std::filesystem::create_symlink(at("d2/secret.txt"), at("d/link"));
+  const Result<FoundFiles> found = find_files({at("d")});
+  ASSERT_TRUE(found);
+  EXPECT_EQ(names(*found), std::vector<std::string>{"d/a.txt"});
+  EXPECT_EQ(found->skipped.size(), 2);
+  EXPECT_TRUE(find_files({at("d/link")}));
+  EXPECT_TRUE(find_files({at("d/folder")}));
+}
+
+TEST_F(FindFilesTest, AFileThatNoNodeTakesIsRefusedWithACure) {
+  make("big");
+  std::filesystem::resize_file(at("big"), 53U << 20U);
+  EXPECT_NE(read_attached(at("big")).error().message.find("split it"), std::string::npos);
+}
+
 TEST_F(FindFilesTest, ANamedFileCountsOnceAndIsNotOptional) {
   make("d/a.txt");
   const Result<FoundFiles> found = find_files({at("d"), at("d/a.txt"), at("d")});

@@ -17,12 +17,13 @@ struct PlanFlag {
   void (*unset)(Question& question);
 };
 
-constexpr std::array<PlanFlag, 5> kPlanFlags{{
+constexpr std::array<PlanFlag, 6> kPlanFlags{{
     {"layers", "layers", [](Question& it) { it.layers.reset(); }},
     {"fan_out", "fan-out", [](Question& it) { it.fan_out.reset(); }},
     {"choice", "choose", [](Question& it) { it.choice.clear(); }},
     {"samples", "samples", [](Question& it) { it.samples.reset(); }},
     {"aggregator", "aggregator", [](Question& it) { it.aggregator.clear(); }},
+    {"supervisor", "supervisor", [](Question& it) { it.supervisor.clear(); }},
 }};
 
 moa::Plan plan_of(const Question& question) {
@@ -43,6 +44,7 @@ std::optional<UnusedFlag> unused_flag(const Question& question) {
   options.choice = moa::peer_choice_from(question.choice);
   options.samples = question.samples;
   options.aggregator = moa::aggregator_from(question.aggregator);
+  options.supervisor = question.supervisor;
   const auto unused = openai::unused_option(plan_of(question), options);
   if (!unused) { return std::nullopt; }
   const auto* const flag = std::ranges::find(kPlanFlags, unused->field, &PlanFlag::field);

@@ -2,19 +2,22 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/url/encode.hpp>
+#include <boost/url/rfc/unreserved_chars.hpp>
 #include <string_view>
 #include <utility>
 
-#include "base/hex.h"
 #include "cli/ask/node_request.h"
 #include "cli/terminal/progress_line.h"
 #include "cli/terminal/text_width.h"
 #include "cli/terminal/ticker.h"
-#include "files/read_file.h"
+#include "http/server/document_service.h"
 #include "json/json_members.h"
 
 namespace murmur::cli {
 namespace {
+
+constexpr Duration kUploadPatience = http::DocumentService::kAddTimeMax + std::chrono::seconds(30);
 
 /// The node's description of a file that it has stored.
 struct Receipt {
@@ -28,16 +31,6 @@ struct UploadFailure {
   AskFailure failure;
   bool is_about_file = false;  ///< other files may still be taken
 };
-
-std::string percent_encoded(std::string_view text) {
-  std::string encoded;
-  for (const char& c : text) {
-    const bool is_plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
-                          (c >= '0' && c <= '9') || c == '.' || c == '-' || c == '_';
-    encoded += is_plain ? std::string(1, c) : "%" + to_hex({&c, 1});
-  }
-  return encoded;
-}
 
 UploadFailure upload_refusal(const net::HttpResponse& response, const AttachedFile& file) {
   constexpr unsigned kNoSuchRoute = 404;
@@ -65,16 +58,17 @@ Result<Receipt, UploadFailure> read_receipt(const std::string& body) {
 
 Result<Receipt, UploadFailure> upload_file(AskPlace place, const NodeAddress& node,
                                            const AttachedFile& file) {
+  const std::string name = boost::urls::encode(file.name, boost::urls::unreserved_chars);
   net::HttpRequest request{.method = "POST",
-                           .target = "/murmur/documents?name=" + percent_encoded(file.name),
+                           .target = "/murmur/documents?name=" + name,
                            .headers = {{"Content-Type", "application/octet-stream"}},
                            .body = file.bytes ? *file.bytes : ""};
   if (!file.bytes) {
-    Result<std::string> bytes = read_file(file.path, kAttachedBytesMax);
+    Result<std::string> bytes = read_attached(file.path);
     if (!bytes) { return UploadFailure{{bytes.error().message}, true}; }
     request.body = *std::move(bytes);
   }
-  net::HttpClient client = client_of(place.context, node, {.silence = kOperationPatience});
+  net::HttpClient client = client_of(place.context, node, {.silence = kUploadPatience});
   const auto response = fetch(place, client, with_key(std::move(request), node));
   if (!response) { return UploadFailure{{response.error().message, true}}; }
   if (response->status != 200) { return upload_refusal(*response, file); }
