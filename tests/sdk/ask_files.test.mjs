@@ -22,8 +22,8 @@ test('a pipe gets only the answer, without the escapes of a document', async (t)
   const node = await readingMock(t);
   node.answer = () => 'In \x1bMay.';
   const file = ['--file', filesIn(t, 'Mietvertrag ä&b.txt')('Mietvertrag ä&b.txt')];
-  const flags = ['--supervisor', 'desk', ...node.at, ...file];
-  const { code, stdout, stderr } = await run(['ask', ...flags, 'When?']);
+  const flags = [...node.at, ...file];
+  const { code, stdout, stderr } = await run(['ask', ...flags, '--supervisor=desk', 'When?']);
   assert.equal(code, 0, stderr);
   assert.equal(stdout, 'In May.\n');
   assert.match(stderr, /lease.txt, line 7\n.*in May."\nRead 3 of 60 parts: attic 3.\nNote: /);
