@@ -90,12 +90,15 @@ Result<ChatCommand> parse_chat_command(std::string_view input) {
 
 std::string chat_help() {
   constexpr std::size_t kUsageColumns = 19;
+  constexpr std::size_t kHelpColumns = 100;
   std::string text;
   for (const CommandForm& form : kForms) {
     text.append("  ").append(pad_right(usage_of(form), kUsageColumns)).append(form.help);
     text.append("\n");
   }
-  return text + "Plans: " + plan_help() + ".\n" + kOtherInput;
+  std::string plans = "Plans: " + plan_help() + ".";
+  if (plans.size() > kHelpColumns) { plans[plans.rfind(' ', kHelpColumns)] = '\n'; }
+  return text + plans + "\n" + kOtherInput;
 }
 
 }  // namespace murmur::cli
