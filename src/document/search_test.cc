@@ -87,6 +87,12 @@ TEST(Support, IsTheSentenceWithTheAnswerThatIsClosestToTheQuestion) {
   EXPECT_EQ(hay.quotes("Zebra?", "Giraffe"), Quotes{});
 }
 
+TEST(Wording, DropsSentencesWithInventedNumbers) {
+  const Wording wording("We add 8.5 per cent after 4 years.");
+  EXPECT_EQ(wording.without_foreign_numbers("Pay is good. It is 10.00 a week.\n- Pension: 8.5%"),
+            "Pay is good. - Pension: 8.5%");
+}
+
 TEST(Tally, CountsWholeWordsInAnyCase) {
   const Haystack hay(
       {"Ann Berg: hello.\nANN BERG: Anna Berg? Ask Ann Berg's son.", "北京市很大，我爱北京。"});

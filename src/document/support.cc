@@ -92,6 +92,19 @@ Wording::Wording(std::string_view text, std::string_view given)
     : text_(term_set(text)),
       given_(term_set(given)) {}
 
+std::string Wording::without_foreign_numbers(std::string_view claim) const {
+  std::string kept;
+  for (const Span span : sentences_in(claim)) {
+    const std::string_view sentence = span.in(claim);
+    const bool is_invented = std::ranges::any_of(atoms_in(sentence), [&](Span atom) {
+      const std::string_view word = atom.in(sentence);
+      return word.find_first_of("0123456789") != word.npos && share_of(word) < 1;
+    });
+    if (!is_invented) { kept.append(kept.empty() ? "" : " ").append(sentence); }
+  }
+  return kept;
+}
+
 double Wording::share_of(std::string_view claim) const {
   double all = 0;
   double found = 0;

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <set>
 #include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -35,6 +36,8 @@ class Wording {
   explicit Wording(std::string_view text, std::string_view given = {});
   /// Returns the share of a claim's terms that are in the text, or 0 if it has none.
   [[nodiscard]] double share_of(std::string_view claim) const;
+  /// Returns the sentences of a claim without those that have a number which the text lacks.
+  [[nodiscard]] std::string without_foreign_numbers(std::string_view claim) const;
 
  private:
   std::set<Term> text_;

@@ -20,8 +20,11 @@ struct Judging {
 /// The results of a model's probes (readers.h). Empty: it has not been probed for that.
 struct Aptitude {
   std::optional<Judging> judging;
-  std::optional<bool> extracts;  ///< it copies what it is asked for out of a text
-  Instant rests_until = {};      ///< it let a probe's time pass, and gets no other until then
+  std::optional<bool> notes;  ///< it finds what it is asked for in a text
+  /// It also understands a request in another language, and lists nothing if there is nothing. No
+  /// model reads a list again, so each mistake would reach the client.
+  std::optional<bool> lists;
+  Instant rests_until = {};  ///< it let a probe's time pass, and gets no other until then
 };
 
 /// All that a node keeps from one question about documents to the next. It holds no text.

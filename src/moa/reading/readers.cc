@@ -20,6 +20,7 @@ constexpr std::array<std::string_view, 2> kProbeTexts{
 constexpr std::array<std::string_view, 2> kProbeQuestions{"When was the Orla bridge opened?",
                                                           "How long is the Orla bridge?"};
 constexpr std::string_view kProbeRequest = "List all cities.";
+constexpr std::string_view kForeignRequest = "Nenne alle Städte.";
 constexpr std::array<std::string_view, 2> kProbeItems{"Turin", "Ghent"};
 
 /// The replies are to each text with each question; equal numbers belong together.
@@ -46,7 +47,7 @@ bool extracts_by(const TaskState& reply) {
 
 /// Returns nothing if the model has not been probed for this.
 std::optional<bool> is_able(const Aptitude& aptitude, Craft craft) {
-  if (craft == Craft::Extract) { return aptitude.extracts; }
+  if (craft != Craft::Judge) { return craft == Craft::Note ? aptitude.notes : aptitude.lists; }
   return aptitude.judging ? std::optional(aptitude.judging->is_able) : std::nullopt;
 }
 
@@ -60,11 +61,17 @@ void Readers::start(const Member& member, Orders& orders) {
     task.due = *ends_at_;
     probes_[member.model].push_back(orders.start(std::move(task)));
   };
-  if (craft_ == Craft::Extract) {
-    Job job = listing(kProbeRequest, "");
+  const auto ask_for_list = [&](std::string_view text, std::string_view request) {
+    Job job = listing(request, "");
     job.tokens_max = kTuning.reading.probe_tokens;
-    return ask(kProbeTexts[0], job);
+    ask(text, job);
+  };
+  if (craft_ != Craft::Judge) { ask_for_list(kProbeTexts[0], kProbeRequest); }
+  if (craft_ == Craft::List) {
+    ask_for_list(kProbeTexts[0], kForeignRequest);
+    ask_for_list(kProbeTexts[1], kProbeRequest);
   }
+  if (craft_ != Craft::Judge) { return; }
   for (const std::string_view text : kProbeTexts) {
     for (const std::string_view question : kProbeQuestions) { ask(text, judging(question)); }
   }
@@ -97,7 +104,11 @@ bool Readers::waits(const RunView& run, Orders& orders, const std::string& exemp
     const std::string& model = member == members.end() ? probe.first : member->model;
     Aptitude aptitude = memory.aptitude_of(model);
     if (is_complete && craft_ == Craft::Judge) { aptitude.judging = judging_by(replies); }
-    if (is_complete && craft_ == Craft::Extract) { aptitude.extracts = extracts_by(*replies[0]); }
+    if (is_complete && craft_ == Craft::Note) { aptitude.notes = extracts_by(*replies[0]); }
+    if (is_complete && craft_ == Craft::List) {
+      aptitude.lists = extracts_by(*replies[0]) && extracts_by(*replies[1]) &&
+                       items_of(replies[2]->text).empty();
+    }
     if (!is_complete && run.now >= *ends_at_ && !run.plan.deadline) {
       aptitude.rests_until = run.now + kTuning.reading.probe_rest;
     }

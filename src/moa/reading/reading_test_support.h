@@ -35,7 +35,7 @@ inline Reply failing(FailureKind kind) { return {"", 0, {.failure = Failure{kind
 
 /// Returns the reply of a model that passes the probes.
 inline Reply probe_passed(const Seen& task) {
-  if (!task.judges()) { return {"- Turin\n- Ghent"}; }
+  if (!task.judges()) { return {task.has("Turin") ? "- Turin\n- Ghent" : "- none"}; }
   return yes_if(task.has("1931") == task.has("When was"));
 }
 

@@ -107,42 +107,39 @@ class ReadingAll final : public Machine {
       inquiry_->note("Some parts were not read, so the answer may be incomplete: " +
                      sweep_->failure().message + ".");
     }
-    lists_ ? join_list(run, orders) : fold(orders);
-  }
-
- private:
-  void join_list(const RunView& run, Orders& orders) {
     constexpr std::size_t kJoinedInStep = 50;  // then the node does other work
     const std::vector<Sweep::Result>& results = sweep_->results();
     for (const auto end = std::min(joined_ + kJoinedInStep, results.size()); joined_ < end;) {
-      const Sweep::Result& result = results[joined_++];
-      list_.add(*inquiry_, result.piece.passages, result.reply);
-      read_.push_back(result.piece.passages.front());
+      join(results[joined_++]);
     }
     if (joined_ < results.size()) { return orders.wake_at(run.now + 20ms); }
+    if (!lists_) {
+      return orders.hand_over(std::make_unique<Folding>(inquiry_, std::move(notes_), readers_));
+    }
     Finding finding = list_.finding(*inquiry_);
     if (finding.text.empty()) { return end_unanswered(inquiry_, read_, {}, run, orders); }
     end_with(inquiry_, std::move(finding), run, orders);
   }
 
-  void fold(Orders& orders) const {
+ private:
+  void join(const Sweep::Result& result) {
     const document::Collection& collection = inquiry_->collection();
-    std::vector<std::string> notes;
-    for (const Sweep::Result& result : sweep_->results()) {
-      const std::size_t file = collection.file_of(result.piece.passages.front().first);
-      const bool is_one = collection.files().size() == 1;
-      notes.push_back((is_one ? "" : collection.files()[file].name + ": ") + folded(result.reply));
-    }
-    orders.hand_over(std::make_unique<Folding>(inquiry_, std::move(notes), readers_));
+    read_.push_back(result.piece.passages.front());
+    if (lists_) { return list_.add(*inquiry_, result.piece.passages, result.reply); }
+    const document::Wording wording(excerpt_of(collection, result.piece.passages));
+    const std::string& file = collection.files()[collection.file_of(read_.back().first)].name;
+    notes_.push_back((collection.files().size() == 1 ? "" : file + ": ") +
+                     folded(wording.without_foreign_numbers(result.reply)));
   }
 
   InquiryPtr inquiry_;
   bool lists_;
   std::string job_;
   std::vector<Member> readers_;
-  Readers probes_{Craft::Extract};
+  Readers probes_{lists_ ? Craft::List : Craft::Note};
   std::optional<Sweep> sweep_;
   ItemList list_;
+  std::vector<std::string> notes_;
   std::size_t joined_ = 0;  // results
   std::vector<document::Range> read_;
 };

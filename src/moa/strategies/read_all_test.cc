@@ -89,7 +89,10 @@ TEST(ReadAll, GivesEachPartToTheMemberThatReadItBefore) {
 TEST(ReadAll, FoldsNotesUntilTheyFit) {
   ReadingRun run = summary_run(2);
   for (Member& member : run.cluster.all) { member.context_tokens = 1024; }
-  run.play([](const Seen& it) { return it.is_probe() ? probe_passed(it) : Reply{long_prose()}; });
+  run.play([](const Seen& it) {
+    return it.is_probe() ? probe_passed(it)
+                         : Reply{times("Red apples are sold here. ", 5) + times("Pears too. ", 15)};
+  });
   EXPECT_GT(run.count([](const Seen& it) { return it.has("apples") && !it.is_shown; }), 3U);
   EXPECT_LT(run.tasks.back().prompt.size(), 2500U);
 }
@@ -147,6 +150,15 @@ TEST(ReadAll, ListsEachItemOnceAndDropsInventedOnes) {
   EXPECT_EQ(run.report().citations.at(1).quote, "Rome and OSLO pay late.");
   EXPECT_NE(run.notes().find("1 of the readers' items"), std::string::npos);
   EXPECT_NE(run.notes().find("named 3 with the repetitions"), std::string::npos);
+}
+
+TEST(ReadAll, LetsAModelThatListsWhatIsNotAskedWriteOnlyNotes) {
+  for (const char* kind : {"sum", "list"}) {
+    ReadingRun run = summary_run(2);
+    run.kind = kind;
+    run.play([](const Seen&) { return Reply{"- Turin\n- Ghent"}; });
+    EXPECT_EQ(run.report().readers.size(), run.kind == "sum" ? 2U : 1U);
+  }
 }
 
 TEST(ReadAll, HasTheLeaderPutTheItemsIntoTheClientsSchema) {
