@@ -32,6 +32,7 @@ constexpr std::size_t kTitleBytes = 80;
 constexpr double kTitleNamed = 0.8;  // the share of a title that must stand in the naming passage
 /// A passage with less than this share of the best score would only distract.
 constexpr double kWorthReading = 0.08;
+constexpr std::size_t kCompleteTermsMin = 4;  // fewer stand together by chance
 
 /// Calls `take(passage, times)` for each passage that has the term, in order. A file's name counts
 /// as a part of each of its passages.
@@ -100,6 +101,30 @@ std::vector<double> bm25(const Collection& collection, const Query& query) {
     }
   }
   return scores;
+}
+
+/// If a sentence has every word of the query that the documents have at all, passages without such
+/// a sentence are near misses. In a list of similar entries, a small model would mix them up.
+void prefer_complete_matches(const Collection& collection, const Query& query,
+                             std::vector<Hit>& hits) {
+  std::vector<Term> known;
+  for (const auto& term : query.terms()) {
+    if (!passages_with(collection, term.first).empty()) { known.push_back(term.first); }
+  }
+  const auto is_complete = [&](const Hit& hit) {
+    const std::string_view text = collection.text_of(hit.passage);
+    return std::ranges::any_of(sentences_in(text), [&](Span sentence) {
+      std::vector<Term> terms = terms_in(sentence.in(text));
+      std::ranges::sort(terms);
+      return std::ranges::includes(terms, known);
+    });
+  };
+  if (known.size() < kCompleteTermsMin) { return; }
+  const auto misses = std::stable_partition(hits.begin(), hits.end(), is_complete);
+  if (misses == hits.begin()) { return; }
+  const double share =
+      kWorthReading / 2 * (misses - 1)->score / std::ranges::max(hits, {}, &Hit::score).score;
+  std::for_each(misses, hits.end(), [&](Hit& hit) { hit.score *= share; });
 }
 
 /// Returns whether the passage begins a paragraph with a name that has `term`, and is in `named`.
@@ -179,6 +204,7 @@ std::vector<Hit> search(const Collection& collection, const Query& query, std::s
     return std::pair(-a.score, a.passage) < std::pair(-b.score, b.passage);
   });
   hits.erase(last, hits.end());
+  prefer_complete_matches(collection, query, hits);
   const double best = hits.empty() ? 0 : hits.front().score;
   for (Hit& hit : hits) { hit.score = best > 0 ? hit.score / best : 0; }
   return hits;

@@ -57,6 +57,15 @@ TEST(Search, ReadsFromTheStartIfNothingMatches) {
   EXPECT_EQ(share_known(hay.collection, "staff"), 1);
 }
 
+TEST(Search, LeavesOutNearMissesIfOneSentenceHasAllWords) {
+  const Haystack hay({"The pin of red fox is 1. The pin of old owl is 2.",
+                      "The pin of red owl is 3.", "The pin of red cat is 4."});
+  const std::string one = hay.chosen_for("Tell me the pin of red owl");
+  EXPECT_TRUE(one.starts_with("The pin of red owl is 3."));
+  EXPECT_EQ(one.find("cat"), std::string::npos);
+  EXPECT_NE(hay.chosen_for("Tell me the pin of owl and cat").find("cat"), std::string::npos);
+}
+
 TEST(Search, FindsAFileByItsName) {
   const std::vector files{test::named("queue.cc", {"int push();"}),
                           test::named("timer.cc", {"int tick();"})};

@@ -16,6 +16,7 @@ namespace {
 
 constexpr std::size_t kRecalledBytes = 200;
 constexpr std::size_t kFewWords = 3;
+constexpr std::size_t kCodeBytesMin = 5;  // longer than a year
 
 std::size_t context_of(const Member& member) {
   return member.context_tokens > 0 ? member.context_tokens : kTuning.reading.usual_context;
@@ -95,8 +96,17 @@ document::Query Inquiry::query() const {
 double Inquiry::words_known() const {
   const Tuning::Reading& tuning = kTuning.reading;
   if (request() != question_) { return tuning.known_neutral; }  // its own words say too little
+  // A long number or a code does not stand in both by chance, whatever the other words are.
+  const bool shares_code =
+      std::ranges::any_of(document::atoms_in(question_), [&](document::Span at) {
+        const std::string_view word = at.in(question_);
+        return word.size() >= kCodeBytesMin && word.find_first_of("0123456789") != word.npos &&
+               share_known(collection_, word) == 1;
+      });
   const double trust = static_cast<double>(collection_.tokens()) / tuning.known_tokens;
-  return std::lerp(tuning.known_neutral, share_known(collection_, question_), std::min(trust, 1.0));
+  const double known =
+      std::lerp(tuning.known_neutral, share_known(collection_, question_), std::min(trust, 1.0));
+  return shares_code ? std::max(known, tuning.known_neutral) : known;
 }
 
 bool Inquiry::replace_leader() {

@@ -65,6 +65,14 @@ TEST(Lookup, DoesNotExpectTheQuestionsWordsInAShortNote) {
             "7391");
 }
 
+TEST(Lookup, NeedsNoOtherWordsIfTheTextHasTheQuestionsCode) {
+  ReadingRun run(plan_to_read("auto", handbook({"X = 47110."})), "Which name has value 47110?", 1);
+  EXPECT_EQ(run.play([](const Seen& it) {
+    return it.judges() ? Reply{"Yes", 0.9} : Reply{"X"};
+  }),
+            "X");
+}
+
 TEST(Lookup, IgnoresTheDoubtOfAModelThatAlwaysSaysNo) {
   ReadingRun run(plan_to_read("auto", handbook({kShed})), kShedQuestion, 1);
   EXPECT_EQ(run.play([](const Seen& it) { return it.judges() ? yes_if(false) : Reply{"7391"}; }),
