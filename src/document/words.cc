@@ -44,13 +44,13 @@ void split(icu::BreakIterator& breaks, std::string_view text, const Take& take) 
 /// Returns a new iterator. Copying one is far cheaper than loading its rules.
 template <icu::BreakIterator* (*Create)(const icu::Locale&, UErrorCode&)>
 Breaks breaks_by() {
-  static const Breaks original = [] {
+  static const Breaks kOriginal = [] {
     UErrorCode error = U_ZERO_ERROR;
     Breaks made(Create(icu::Locale::getRoot(), error));
     MURMUR_ASSERT(U_SUCCESS(error));
     return made;
   }();
-  return Breaks(original->clone());
+  return Breaks(kOriginal->clone());
 }
 
 /// Returns the character at `at`, and moves behind it.

@@ -53,6 +53,7 @@ void unpack_changed(std::string_view changes) {
 }  // namespace
 }  // namespace murmur::extract
 
+// NOLINTNEXTLINE(readability-identifier-naming): libFuzzer's name
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   constexpr std::array<std::string_view, 4> kNames{"a", "a.md", "a.html", "a.csv"};
   if (size == 0) { return 0; }

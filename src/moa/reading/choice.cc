@@ -58,7 +58,7 @@ Guess guess_of(const TaskState& reply) {
       {Guess{Request::Summary, summary}, Guess{Request::List, odds_of(reply, "list_all")},
        Guess{Request::Mentions, odds_of(reply, "count_mentions")},
        Guess{Request::Words, odds_of(reply, "top_words")}},
-      {}, &Guess::odds);
+      [](Guess a, Guess b) { return a.odds < b.odds; });
 }
 
 class Choosing final : public Machine {
