@@ -54,7 +54,7 @@ struct Guess {
 /// Returns the most probable kind other than Fact.
 Guess guess_of(const TaskState& reply) {
   const double summary = std::max(odds_of(reply, "summarize"), odds_of(reply, "summary"));
-  return std::ranges::max(
+  return std::max(
       {Guess{Request::Summary, summary}, Guess{Request::List, odds_of(reply, "list_all")},
        Guess{Request::Mentions, odds_of(reply, "count_mentions")},
        Guess{Request::Words, odds_of(reply, "top_words")}},
