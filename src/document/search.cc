@@ -109,7 +109,9 @@ void prefer_complete_matches(const Collection& collection, const Query& query,
                              std::vector<Hit>& hits) {
   std::vector<Term> known;
   for (const auto& term : query.terms()) {
-    if (!passages_with(collection, term.first).empty()) { known.push_back(term.first); }
+    if (term.second > kAsideWeight && !passages_with(collection, term.first).empty()) {
+      known.push_back(term.first);
+    }
   }
   const auto is_complete = [&](const Hit& hit) {
     const std::string_view text = collection.text_of(hit.passage);

@@ -12,6 +12,9 @@
 
 namespace murmur::document {
 
+/// The weight of words that accompany a question. A complete match does not need them.
+inline constexpr double kAsideWeight = 0.05;
+
 /// The terms of a search, with their weights.
 class Query {
  public:

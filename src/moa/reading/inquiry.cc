@@ -84,7 +84,12 @@ std::string Inquiry::request() const {
 
 document::Query Inquiry::query() const {
   document::Query query;
-  query.add(question_);
+  // The first line of a long message may stand in both its question and its document.
+  const std::string_view opening = collection_.text_of(0);
+  const std::string_view first_line = std::string_view(question_).substr(0, question_.find('\n'));
+  const bool is_echo = first_line.size() < question_.size() && opening.starts_with(first_line);
+  query.add(std::string_view(question_).substr(is_echo ? first_line.size() : 0));
+  query.add(first_line, document::kAsideWeight);
   const auto before = std::find_if(earlier_.rbegin(), earlier_.rend(), is_question);
   if (before == earlier_.rend()) { return query; }
   for (auto message = std::prev(before.base()); message != earlier_.end(); ++message) {

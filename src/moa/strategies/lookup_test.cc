@@ -73,6 +73,15 @@ TEST(Lookup, NeedsNoOtherWordsIfTheTextHasTheQuestionsCode) {
             "X");
 }
 
+TEST(Lookup, DoesNotSearchForALineThatQuestionAndDocumentShare) {
+  const std::string line = "Here come some puzzling notes.\n\n";
+  ReadingRun run(plan_to_read("auto", line + handbook({"The code of the car is 1.", kShed})),
+                 line + kShedQuestion, 1);
+  run.play(knows_the_shed);
+  EXPECT_TRUE(run.tasks.front().has("7391"));
+  EXPECT_FALSE(run.tasks.front().has("the car"));
+}
+
 TEST(Lookup, IgnoresTheDoubtOfAModelThatAlwaysSaysNo) {
   ReadingRun run(plan_to_read("auto", handbook({kShed})), kShedQuestion, 1);
   EXPECT_EQ(run.play([](const Seen& it) { return it.judges() ? yes_if(false) : Reply{"7391"}; }),
