@@ -75,6 +75,8 @@ struct Tuning {
     double unknown_write_per_s = 10;  ///< tokens, of a member that has not been measured
     double read_over_write = 8;       ///< how much faster such a member reads
     double cached_share = 0.9;        ///< of a prompt with an excerpt that its member read before
+    /// Such a prompt waits this many times the time to read it before it goes to another member.
+    double reading_again_cost = 4;
   } scheduling;
 
   /// How samples and proposals are joined.

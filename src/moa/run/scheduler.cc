@@ -143,6 +143,7 @@ std::optional<Scheduler::Choice> Scheduler::choose(const Entry& entry,
                                                    const std::vector<Slots>& slots) {
   const std::vector<bool> able = able_for(entry, members);
   std::optional<Choice> best;
+  double least = 0;
   for (std::size_t i = 0; i < members.size(); ++i) {
     if (!able[i]) { continue; }
     const Member& member = members[i];
@@ -151,9 +152,15 @@ std::optional<Scheduler::Choice> Scheduler::choose(const Entry& entry,
     // Once a member has a task, the queue that it reports may be this run's own.
     const double queued = pace_.knows(member.node) ? 0 : member.wait_seconds;
     const double starts_in = std::ranges::min(slots[i]);
-    const double ends_in =
-        starts_in + queued + pace_.seconds(pace_.estimate(entry.work, member, batch));
-    if (!best || ends_in < best->ends_in) { best = Choice{i, starts_in, ends_in}; }
+    const Pace::Estimate estimate = pace_.estimate(entry.work, member, batch);
+    const double ends_in = starts_in + queued + pace_.seconds(estimate);
+    // Reading again what another member has cached also delays the tasks that are cached here.
+    const bool reads_again = entry.work.cached_on && entry.work.cached_on != member.node;
+    const double waste = reads_again ? pace_.seconds({member.node, estimate.read_seconds}) : 0;
+    const double cost = ends_in + kTuning.scheduling.reading_again_cost * waste;
+    if (best && cost >= least) { continue; }
+    best = Choice{i, starts_in, ends_in};
+    least = cost;
   }
   return best;
 }
