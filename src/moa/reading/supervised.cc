@@ -7,6 +7,7 @@
 #include "moa/helpers/candidates.h"
 #include "moa/reading/conclusion.h"
 #include "moa/reading/prompts.h"
+#include "moa/tuning.h"
 #include "prompt/token_estimate.h"
 
 namespace murmur::moa {
@@ -98,10 +99,11 @@ bool Supervised::choose_readers(const RunView& run, Orders& orders) {
 
 void Supervised::ask_for_jobs(Orders& orders) {
   const bool is_first = asked_.empty();
-  std::string ask = "Question: " + inquiry_->question() +
-                    "\nYou cannot see the document. Assistants read it for you. Write " +
-                    (rules_.jobs_max == 1 ? "one line" : "a line for each fact that you need") +
-                    ": \"FIND: \" and a short question about one fact.";
+  std::string ask =
+      "Question: " + inquiry_->question() +
+      "\nYou cannot see the document. Assistants read it for you. Write " +
+      (rules_.jobs_max == 1 ? "one line" : "a line for each fact that you need") +
+      ": \"FIND: \" and a short question about one fact, in the language of the question.";
   if (rules_.offers_all) {
     ask +=
         " Only if the question asks for a complete list or a summary, write \"LIST: \" or "
@@ -146,6 +148,11 @@ void Supervised::take_jobs() {
   supervision.rounds += jobs_.empty() ? 0U : 1U;
 }
 
+/// A small supervisor may write its job in another language than the client and the documents.
+document::Query Supervised::query_for(std::string_view job) const {
+  return document::Query().add(job).add(inquiry_->question(), kTuning.reading.earlier_weight);
+}
+
 void Supervised::add_read(const Sweep::Piece& piece) {
   read_.insert(read_.end(), piece.passages.begin(), piece.passages.end());
 }
@@ -153,7 +160,8 @@ void Supervised::add_read(const Sweep::Piece& piece) {
 void Supervised::add_extract(const Sweep::Result& result) {
   const document::Collection& collection = inquiry_->collection();
   const std::string& job = jobs_[result.piece.job];
-  const auto quotes = support_for(collection, result.piece.passages, job, result.reply, 1);
+  const auto quotes = support_for(collection, result.piece.passages,
+                                  job + " " + inquiry_->question(), result.reply, 1);
   if (trimmed(result.reply).empty() || quotes.empty()) { return; }
   const document::Quote quote = quotes.front();
   std::string extract = "Asked: " + job + "\nReply: " + folded(result.reply) + "\nSource: " +

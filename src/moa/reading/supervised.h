@@ -37,6 +37,7 @@ class Supervised : public Machine {
   /// step of a round. It calls add_read() and add_extract().
   [[nodiscard]] virtual bool work(bool is_new, const RunView& run, const Event& event,
                                   Orders& orders) = 0;
+  [[nodiscard]] document::Query query_for(std::string_view job) const;
   void add_read(const Sweep::Piece& piece);
   /// Gives the supervisor a reader's reply to a job, with the sentence from which it came.
   void add_extract(const Sweep::Result& result);

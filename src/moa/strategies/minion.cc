@@ -17,8 +17,8 @@ class Minion final : public Supervised {
   bool work(bool is_new, const RunView& run, const Event& event, Orders& orders) override {
     const std::string& question = jobs().front();
     if (is_new) {
-      finder_.emplace(inquiry(), document::Query().add(question), question,
-                      std::set<std::uint32_t>(), run, orders);
+      finder_.emplace(inquiry(), query_for(question), question, std::set<std::uint32_t>(), run,
+                      orders);
       reply_.reset();
     }
     if (finder_->waits(inquiry(), run, orders)) { return true; }

@@ -34,7 +34,7 @@ class Minions final : public Supervised {
     for (const std::string& job : jobs()) {
       asks.push_back(judging(job));
       std::vector<std::uint32_t> parts;
-      for (const auto hit : search(collection, document::Query().add(job), kTuning.reading.hits)) {
+      for (const auto hit : search(collection, query_for(job), kTuning.reading.hits)) {
         const std::uint32_t part = collection.part_of(hit.passage);
         if (parts.size() == count || std::ranges::count(parts, part) > 0) { continue; }
         pieces.push_back({{collection.passages_of_part(part)}, "", asks.size() - 1, parts.size()});

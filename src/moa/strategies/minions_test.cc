@@ -58,6 +58,16 @@ TEST(Supervised, NeverLetsAnotherNodeBothSuperviseAndRead) {
   EXPECT_TRUE(run.tasks.empty());
 }
 
+TEST(Supervised, FindsThePassageIfTheJobIsInAnotherLanguage) {
+  ReadingRun run(plan_to_read("minions", handbook({"年假有十六天。"})), "年假有多少天？", 2);
+  run.play([](const Seen& it) {
+    if (it.is_probe()) { return probe_passed(it); }
+    if (it.judges()) { return yes_if(it.has("十六")); }
+    return Reply{it.has("You cannot see") ? "FIND: How much leave?" : "Sixteen."};
+  });
+  EXPECT_EQ(run.report().citations.at(0).quote, "年假有十六天。");
+}
+
 TEST(Supervised, HasEveryPartReadIfTheSupervisorSaysSo) {
   ReadingRun run(supervised_plan("minions"), "Summarize.", 2);
   run.play([](const Seen& it) {
