@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -41,6 +42,14 @@ struct ProposalAsked {
 /// The client or peer that made the request hung up. Nothing more is sent to it.
 struct RequestAbandoned {
   RequestId request;
+};
+
+/// A user says whether an answer of this node was right. One ReplyEnd follows; it has a failure if
+/// the node does not remember that run. A later verdict on the same run replaces this one.
+struct VerdictGiven {
+  RequestId request;
+  RunId run;
+  std::optional<bool> is_right;  ///< empty: the user takes the verdict back
 };
 
 // From peers that were asked. A call ends with one of ProposalEnded, ProposalRefused, PeerFailed.
@@ -151,6 +160,6 @@ using Input =
     std::variant<PromptSubmitted, PlainSubmitted, ProposalAsked, RequestAbandoned, ProposalText,
                  ProposalEnded, ProposalRefused, PeerLoad, PeerFailed, Generated, JobEnded,
                  EngineReady, EngineLost, ClusterEntered, ClusterMoved, GossipHeard, DrainStarted,
-                 DeadlineReached, RerankerChanged, TextsRanked>;
+                 DeadlineReached, RerankerChanged, TextsRanked, VerdictGiven>;
 
 }  // namespace murmur::node

@@ -74,6 +74,7 @@ class NodeCore {
   void on(Instant now, const PlainSubmitted& input, Effects& out);
   void on(Instant now, const ProposalAsked& input, Effects& out);
   void on(Instant now, const RequestAbandoned& input, Effects& out);
+  void on(Instant now, const VerdictGiven& input, Effects& out);
   // Inputs: from peers that were asked, for the runs.
   void on(Instant now, const ProposalText& input, Effects& out) { runs_.on(now, input, out); }
   void on(Instant now, const ProposalEnded& input, Effects& out) { runs_.on(now, input, out); }

@@ -54,6 +54,10 @@ void NodeCore::answer_by_job(Instant now, AnswerOfRequest answer, queueing::JobC
   requests_.emplace(answer.request, std::get<JobId>(offered));
 }
 
+void NodeCore::on(Instant /*now*/, const VerdictGiven& input, Effects& out) {
+  fail(input.request, {FailureKind::BadRequest, "this node does not remember that answer"}, out);
+}
+
 void NodeCore::on(Instant now, const RequestAbandoned& input, Effects& out) {
   if (runs_.abandon(now, input.request, out)) { return; }
   const auto found = requests_.find(input.request);

@@ -19,6 +19,9 @@ constexpr auto kSkill = [](auto& skill, const auto& member) {
   member("kind", skill.kind);
   member("accuracy", skill.accuracy);
   member("checked", skill.checked);
+  member("examined", skill.examined);
+  member("passed", skill.passed);
+  member("judged", skill.judged);
 };
 
 constexpr auto kPeer = [](auto& peer, const auto& member) {
@@ -37,6 +40,7 @@ constexpr auto kPeer = [](auto& peer, const auto& member) {
   member("prefill_tokens_per_s", peer.prefill_tokens_per_s);
   member("decode_tokens_per_s", peer.decode_tokens_per_s);
   member("skills", peer.skills, kSkill);
+  member("exam", peer.exam);
   member("outvoted", peer.outvoted);
   member("peer_url", peer.peer_url);
   member("fingerprint", peer.fingerprint);

@@ -13,9 +13,12 @@ namespace murmur::http {
 
 /// The node's estimate of how well a member's model answers one kind of question.
 struct SkillView {
-  std::string kind;           ///< "facts", "numbers" or "multiple choice"
-  double accuracy = 0;        ///< estimated share of right answers
-  std::uint64_t checked = 0;  ///< how many were compared with those of others; > 0
+  std::string kind;            ///< "facts", "numbers", "multiple choice" or "open questions"
+  double accuracy = 0;         ///< estimated share of right answers
+  std::uint64_t checked = 0;   ///< how many were compared with those of others
+  std::uint64_t examined = 0;  ///< questions of the exam that it has answered
+  std::uint64_t passed = 0;    ///< the right ones among these
+  std::uint64_t judged = 0;    ///< answers that the user has called right or wrong
 
   friend bool operator==(const SkillView&, const SkillView&) = default;
 };
@@ -38,7 +41,8 @@ struct PeerView {
   bool on_gpu = false;  ///< the model runs on a GPU, at least in part
   double prefill_tokens_per_s = 0;
   double decode_tokens_per_s = 0;
-  std::vector<SkillView> skills;  ///< the best first; empty: nothing was compared yet
+  std::vector<SkillView> skills;  ///< the best first; empty: nothing is known yet
+  std::string exam;               ///< "open", "done" or "off"
   bool outvoted = false;          ///< so often that the size of its model is not believed
   std::string peer_url;
   std::string fingerprint;

@@ -84,6 +84,7 @@ struct InputWriter {
   }
   void operator()(const node::RerankerChanged&) const { out.member("event", "reranker_changed"); }
   void operator()(const node::TextsRanked&) const { out.member("event", "texts_ranked"); }
+  void operator()(const node::VerdictGiven&) const { out.member("event", "verdict_given"); }
   void operator()(const node::ClusterEntered&) const { out.member("event", "cluster_entered"); }
   void operator()(const node::ClusterMoved&) const { out.member("event", "cluster_moved"); }
   void operator()(const node::GossipHeard&) const { out.member("event", "gossip_heard"); }

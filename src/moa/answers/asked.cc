@@ -261,7 +261,7 @@ Asked asked_by(std::string_view question) {
   const bool yes_or_no = options.empty() && asks_yes_or_no(words);
   const Wanted wanted = yes_or_no ? Wanted::Option : wanted_by(words, !options.empty());
   lower.erase(0, lower.size() - std::min(lower.size(), kKeptBytes));
-  return {wanted, words_of(lower), std::move(options), yes_or_no};
+  return {wanted, words_of(lower), std::move(options), yes_or_no, document::script_of(question)};
 }
 
 std::string_view in_words(Wanted kind) {

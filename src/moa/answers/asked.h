@@ -1,10 +1,13 @@
 #pragma once
 
 #include <array>
+#include <compare>
 #include <cstddef>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "document/script.h"
 
 namespace murmur::moa {
 
@@ -18,6 +21,7 @@ enum class Wanted {
 inline constexpr std::size_t kWantedCount = 4;
 /// The kinds of questions whose answers can be compared.
 inline constexpr std::array kClosedKinds{Wanted::Fact, Wanted::Number, Wanted::Option};
+inline constexpr std::array kKinds{Wanted::Anything, Wanted::Fact, Wanted::Number, Wanted::Option};
 /// The closed kinds on which models rarely agree by chance.
 inline constexpr std::array kUnguessableKinds{Wanted::Fact, Wanted::Number};
 /// Returns "open questions", "facts", "numbers" or "multiple choice".
@@ -29,6 +33,15 @@ struct Asked {
   std::string words = {};  ///< its last 2 KiB of words, in lower case, each between spaces
   std::vector<std::string> options = {};  ///< as listed_options() gives them
   bool yes_or_no = false;                 ///< its options are these two, which it need not list
+  document::Script script = document::Script::Latin;
+};
+
+/// A field of knowledge. A node estimates each model's accuracy for each of them.
+struct Topic {
+  Wanted kind = Wanted::Anything;
+  document::Script script = document::Script::Latin;
+
+  friend auto operator<=>(const Topic&, const Topic&) = default;
 };
 
 /// Classifies a question by its English words. In other languages it recognises only options and

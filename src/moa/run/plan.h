@@ -67,6 +67,7 @@ struct Plan {
   bool formed = false;
   /// The documents that the question is about (reading/documents.h); null: there are none.
   std::shared_ptr<const Documents> documents = nullptr;
+  std::optional<Wanted> kind = {};  ///< of the question, if the client states it
 
   /// Returns whether such an answer is held back until it is complete, so that another member can
   /// begin again if its writer fails.
