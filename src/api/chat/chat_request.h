@@ -22,6 +22,7 @@ struct RunOptions {
   std::optional<moa::PeerChoice> choice;         ///< "choice": uniform, capacity or distinct
   std::optional<std::uint32_t> samples;          ///< "samples", 1 to moa::kSamplesMax
   std::optional<moa::Aggregator> aggregator;     ///< "aggregator": own or strongest
+  std::optional<moa::Wanted> kind;               ///< "kind": number, fact, choice or open
   std::optional<bool> read_ahead;                ///< "read_ahead"
   std::optional<Duration> deadline;              ///< "deadline_ms", 1 to 86,400,000
   bool wait_for_all = false;                     ///< "wait_for_all"

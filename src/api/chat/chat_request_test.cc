@@ -268,7 +268,9 @@ TEST(ChatRequest, NamesTheInvalidOption) {
   EXPECT_EQ(refusal_of(body_with(R"(,"murmur":{"layer":2})")),
             "murmur.layer: is not supported; use one of layers, fan_out, choice, samples, "
             "aggregator, deadline_ms, wait_for_all, read_ahead, trace, sources, long_input, "
-            "supervisor, proposals");
+            "supervisor, kind, proposals");
+  EXPECT_EQ(refusal_of(body_with(R"(,"murmur":{"kind":"sum"})")),
+            "murmur.kind: must be number, fact, choice or open");
   for (const std::string samples : {"0", "1025", "2.5", R"("4")"}) {
     EXPECT_EQ(refusal_of(body_with(R"(,"murmur":{"samples":)" + samples + "}")),
               "murmur.samples: must be a whole number from 1 to 1024");

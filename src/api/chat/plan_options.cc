@@ -79,6 +79,7 @@ moa::Plan with_options(moa::Plan plan, const RunOptions& options) {
   plan.aggregator = options.aggregator.value_or(plan.aggregator);
   plan.read_ahead = options.read_ahead.value_or(plan.read_ahead);
   if (options.deadline) { plan.deadline = options.deadline; }
+  if (options.kind) { plan.kind = options.kind; }
   plan.wait_for_all = options.wait_for_all;
   plan.trace = options.trace;
   return plan;

@@ -30,6 +30,13 @@ TEST(PlanOptions, ReplaceOnlyTheValuesThatARequestGives) {
   EXPECT_EQ(with_options(plan, options).aggregator, moa::Aggregator::Own);
 }
 
+TEST(PlanOptions, APlanHasAKindOnlyIfTheRequestStatesOne) {
+  RunOptions options;
+  EXPECT_EQ(with_options({}, options).kind, std::nullopt);
+  options.kind = moa::Wanted::Anything;
+  EXPECT_EQ(with_options({}, options).kind, moa::Wanted::Anything);
+}
+
 TEST(PlanOptions, SamplesNeedAPlanThatTakesThem) {
   EXPECT_EQ(verdict("self-moa", R"({"samples":3})"), "used");
   EXPECT_EQ(verdict("self-moa-seq", R"({"samples":3,"layers":1})"), "used");

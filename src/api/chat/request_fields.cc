@@ -218,6 +218,14 @@ std::optional<moa::Aggregator> read_aggregator(const Field& aggregator) {
   return known;
 }
 
+std::optional<moa::Wanted> read_kind(const Field& kind) {
+  const auto name = kind.text();
+  if (!name) { return std::nullopt; }
+  const auto known = moa::wanted_from(*name);
+  if (!known) { kind.complain("must be number, fact, choice or open"); }
+  return known;
+}
+
 /// Returns whether the field has the second of its two values.
 bool is_other_value(const Field& field, std::string_view usual, std::string_view other) {
   const std::string_view value = field.text().value_or(usual);
@@ -230,7 +238,7 @@ bool is_other_value(const Field& field, std::string_view usual, std::string_view
 void refuse_unknown_options(const Field& murmur) {
   constexpr std::string_view kKnown =
       "layers, fan_out, choice, samples, aggregator, deadline_ms, wait_for_all, read_ahead, trace, "
-      "sources, long_input, supervisor, proposals,";
+      "sources, long_input, supervisor, kind, proposals,";
   for (const std::string_view key : murmur.keys()) {
     const std::string item = std::string(key) + ",";
     const std::size_t at = kKnown.find(item);
@@ -329,6 +337,7 @@ RunOptions read_run_options(const Field& murmur) {
     options.samples = static_cast<std::uint32_t>(*samples);
   }
   options.aggregator = read_aggregator(murmur["aggregator"]);
+  options.kind = read_kind(murmur["kind"]);
   options.read_ahead = murmur["read_ahead"].boolean();
   if (const auto deadline = murmur["deadline_ms"].whole_number(1, wire::kTimeLeftMax / 1ms)) {
     options.deadline = std::chrono::milliseconds(*deadline);

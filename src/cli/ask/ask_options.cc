@@ -117,6 +117,10 @@ void add_question_flags(Options& options, Question& question) {
               choice_into(question.choice, {"uniform", "capacity", "distinct"}));
   options.add({"--samples", "N", kSamplesHelp}, samples_into(question));
   options.add({"--aggregator", "WHO", kAggregatorHelp}, aggregator_into(question));
+  options.add({"--kind", "KIND",
+               "The answer that you want: number, fact or choice (the devices can vote), or open "
+               "(it streams); default: read from the prompt"},
+              choice_into(question.kind, {"number", "fact", "choice", "open"}));
   options.add({"--deadline", "SECONDS", "Time limit for the whole answer"},
               seconds_into(question.deadline));
   options.add({"--max-tokens", "N", "Maximum length of each proposal and of the answer"},

@@ -37,6 +37,7 @@ void write_run_options(JsonWriter& out, const Question& question) {
   if (!question.choice.empty()) { out.member("choice", question.choice); }
   if (question.samples) { out.member("samples", *question.samples); }
   if (!question.aggregator.empty()) { out.member("aggregator", question.aggregator); }
+  if (!question.kind.empty()) { out.member("kind", question.kind); }
   if (question.deadline) {
     const double milliseconds = std::ceil(to_milliseconds(*question.deadline));
     out.member("deadline_ms", static_cast<std::int64_t>(milliseconds));

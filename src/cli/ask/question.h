@@ -23,6 +23,7 @@ struct Question {
   std::string choice;  ///< "uniform", "capacity", "distinct", or empty: the node's default
   std::optional<std::uint32_t> samples;
   std::string aggregator;  ///< "own", "strongest", or empty: the node's default
+  std::string kind;        ///< "number", "fact", "choice", "open", or empty: the node finds it
   std::optional<Duration> deadline;
   bool wait_for_all = false;  ///< also for proposals that take much longer than the others
   bool read_ahead = true;     ///< an idle aggregator may read the proposals as they end

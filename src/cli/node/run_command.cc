@@ -69,7 +69,7 @@ Result<RunOptions, Stop> parse_run(const CommandLine& line, bool stdin_is_termin
   Question& question = run.ask.question;
   const bool asks_others = !question.plan.empty() || question.layers || question.fan_out ||
                            question.samples || !question.aggregator.empty() ||
-                           !question.supervisor.empty();
+                           !question.supervisor.empty() || !question.kind.empty();
   if (!asks_others) { question.layers = 0; }
   if (const auto good = check_plan_flags(question); !good) {
     return options.wrong_usage(good.error().message);

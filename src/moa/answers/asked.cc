@@ -252,7 +252,7 @@ Wanted wanted_by(std::string_view words, bool lists_options) {
 
 }  // namespace
 
-Asked asked_by(std::string_view question) {
+Asked asked_by(std::string_view question, std::optional<Wanted> stated) {
   constexpr std::size_t kKeptBytes = 2048;  // each word of an answer is looked up in them
   std::string lower = without_tagged_parts(plain(question));
   if (trimmed(lower).empty()) { lower = plain(question); }
@@ -261,7 +261,8 @@ Asked asked_by(std::string_view question) {
   const bool yes_or_no = options.empty() && asks_yes_or_no(words);
   const Wanted wanted = yes_or_no ? Wanted::Option : wanted_by(words, !options.empty());
   lower.erase(0, lower.size() - std::min(lower.size(), kKeptBytes));
-  return {wanted, words_of(lower), std::move(options), yes_or_no, document::script_of(question)};
+  return {stated.value_or(wanted), words_of(lower), std::move(options),
+          yes_or_no && stated.value_or(wanted) == Wanted::Option, document::script_of(question)};
 }
 
 std::string_view in_words(Wanted kind) {
@@ -272,6 +273,23 @@ std::string_view in_words(Wanted kind) {
     case Wanted::Option: return "multiple choice";
   }
   return "questions";
+}
+
+std::string_view to_string(Wanted kind) {
+  switch (kind) {
+    case Wanted::Anything: return "open";
+    case Wanted::Fact: return "fact";
+    case Wanted::Number: return "number";
+    case Wanted::Option: return "choice";
+  }
+  return "open";
+}
+
+std::optional<Wanted> wanted_from(std::string_view name) {
+  for (const Wanted kind : kKinds) {
+    if (to_string(kind) == name) { return kind; }
+  }
+  return std::nullopt;
 }
 
 }  // namespace murmur::moa

@@ -3,6 +3,7 @@
 #include <array>
 #include <compare>
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -26,6 +27,10 @@ inline constexpr std::array kKinds{Wanted::Anything, Wanted::Fact, Wanted::Numbe
 inline constexpr std::array kUnguessableKinds{Wanted::Fact, Wanted::Number};
 /// Returns "open questions", "facts", "numbers" or "multiple choice".
 [[nodiscard]] std::string_view in_words(Wanted kind);
+/// Returns the name that clients use: "open", "fact", "number" or "choice".
+[[nodiscard]] std::string_view to_string(Wanted kind);
+/// Returns the kind with this name, or nothing.
+[[nodiscard]] std::optional<Wanted> wanted_from(std::string_view name);
 
 /// The properties of a question that are needed to read its answers.
 struct Asked {
@@ -44,8 +49,12 @@ struct Topic {
   friend auto operator<=>(const Topic&, const Topic&) = default;
 };
 
-/// Classifies a question by its English words. In other languages it recognises only options and
-/// formulas such as "17 * 24"; all other questions are open.
-[[nodiscard]] Asked asked_by(std::string_view question);
+class SentenceModel;
+
+/// Reads a question in any language (docs/languages.md). A kind that the client has `stated`
+/// replaces the one that the question shows.
+[[nodiscard]] Asked asked_by(std::string_view question, std::optional<Wanted> stated = {});
+/// Reads a question with another model than the built-in one.
+[[nodiscard]] Asked asked_by(std::string_view question, const SentenceModel& model);
 
 }  // namespace murmur::moa
