@@ -15,6 +15,10 @@ export function layCables() {
     if (why) return `this needs bridges between network namespaces (${why})`;
     ip(`link set ${bridge} addrgenmode none up`);
   }
+  // A bridge without a MAC address of its own takes the lowest one of its ports. So a new machine
+  // could change it, and the packets of all others to the test would be lost until the test sends
+  // again. If one is the FIN of a node that stops, fetch() uses the dead connection once more.
+  ip('link set wire address 02:00:0a:4e:00:fe');
   ip('address add 10.78.0.254/24 dev wire');
   return false;
 }

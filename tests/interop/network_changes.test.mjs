@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { binary, eventually, runProgram } from '../sdk/murmur.mjs';
-import { enterNamespaces } from '../sdk/namespaces.mjs';
+import { enterNamespaces, execute } from '../sdk/namespaces.mjs';
 import { Device, meet, newSwitch } from './devices.mjs';
 import { layCables } from './machines.mjs';
 
@@ -77,6 +77,17 @@ const stories = {
     await desk.setAddress('eth0', 'fd00:5::7/64');
     await pi.setAddress('eth0', 'fd00:5::8/64');
     await timed(t, meet([desk, pi], '[fd00:5::'));
+  },
+
+  async 'the test reaches a restarted node although other stories have added devices'(t) {
+    const addPort = (name, mac) =>
+      execute('ip', 'link', 'add', name, 'address', mac, 'master', 'wire', 'type', 'veth');
+    const pi = await Device.make(t, 'pi', {});
+    addPort('earlier', '00:00:00:00:00:02');
+    await (await pi.start()).health();
+    addPort('later', '00:00:00:00:00:01');
+    await pi.node.stop();
+    assert.equal((await (await pi.start()).health()).status, 'ok');
   },
 
   async 'a node answers alone until its address comes'(t) {
