@@ -32,6 +32,8 @@ constexpr std::string_view kSlots = "s";
 constexpr std::string_view kSpeeds = "r";  // prefill/decode
 constexpr std::string_view kOwn = "o";     // per cent
 constexpr std::string_view kLoad = "l";
+constexpr std::string_view kDevice = "d";  // type/MiB
+constexpr std::string_view kDisplayName = "n";
 constexpr std::string_view kSignature = "g";
 
 constexpr std::size_t kUrlBytesMax = 64;
@@ -39,6 +41,7 @@ constexpr std::size_t kWordBytesMax = 24;
 constexpr std::size_t kKeyBytes = 32;
 constexpr std::size_t kSignatureBytes = 64;
 constexpr std::uint64_t kMillion = 1'000'000;
+constexpr std::uint64_t kMebibyte = 1U << 20U;
 
 /// Returns the bytes, or an empty text if it is not exactly `bytes` bytes in hex.
 std::string from_hex(std::string_view digits, std::size_t bytes) {
@@ -116,6 +119,23 @@ bool read_parameters(std::string_view text, std::uint64_t& into) {
   return true;
 }
 
+void read_device(std::string_view text, DeviceFacts& into) {
+  const std::size_t slash = text.find_first_not_of("abcdefghijklmnopqrstuvwxyz");
+  if (slash > kWordBytesMax || text[slash] != '/') { return; }
+  std::uint32_t mebibytes = 0;
+  if (!read(text.substr(slash + 1), mebibytes)) { return; }
+  into.type = text.substr(0, slash);
+  into.memory_bytes = mebibytes * kMebibyte;
+}
+
+/// Reads a tag about the device, and skips an invalid one. Earlier versions do not know these tags,
+/// and all versions must accept the same members.
+void read_device_tag(const Tag& tag, DeviceFacts& into) {
+  if (tag.key == kDevice) { read_device(tag.value, into); }
+  if (tag.key != kDisplayName) { return; }
+  if (const auto name = to_display_name(tag.value)) { into.display_name = *name; }
+}
+
 /// Reads a tag. Returns false if its value is invalid; unknown tags are fine.
 bool read_tag(const Tag& tag, NodeMeta& into) {
   if (tag.key == kVersion) { return read_text(tag.value, into.version); }
@@ -133,6 +153,7 @@ bool read_tag(const Tag& tag, NodeMeta& into) {
     into.public_key = from_hex(tag.value, kKeyBytes);
     return !into.public_key.empty();
   }
+  read_device_tag(tag, into.device);
   return true;
 }
 
@@ -150,6 +171,23 @@ std::string encoded(const std::vector<Tag>& tags) {
   const auto bytes = gossip::encode_tags(tags);
   MURMUR_ASSERT(bytes);
   return *bytes;
+}
+
+/// Adds a tag if it has a value and leaves room for the signature. Returns whether it did.
+bool add_if_room(std::vector<Tag>& tags, const Tag& tag) {
+  if (tag.value.empty()) { return false; }
+  const std::string signature(2 * kSignatureBytes, '0');
+  std::vector<Tag> all = tags;
+  all.insert(all.end(), {tag, Tag{kSignature, signature}});
+  if (!gossip::encode_tags(all)) { return false; }
+  tags.push_back(tag);
+  return true;
+}
+
+/// Returns the value of kDevice; empty if nothing is known.
+std::string device_text(const DeviceFacts& device) {
+  if (device.type.empty() && device.memory_bytes == 0) { return {}; }
+  return device.type + '/' + std::to_string(device.memory_bytes / kMebibyte);
 }
 
 }  // namespace
@@ -183,6 +221,12 @@ std::string encode_node_meta(std::string_view name, const NodeMeta& meta, Signat
   add(kSpeeds, speeds);
   add(kOwn, own);
   add(kLoad, load);
+  const std::string device = device_text(meta.device);
+  add_if_room(tags, {kDevice, device});
+  std::string_view shown = utf8_prefix(meta.device.display_name, DeviceFacts::kNameBytesMax);
+  while (!shown.empty() && !add_if_room(tags, {kDisplayName, shown})) {
+    shown = utf8_prefix(shown, shown.size() - 1);
+  }
   const std::string signature = to_hex(signatures.sign(signed_text(name, encoded(tags))));
   add(kSignature, signature);
   return encoded(tags);

@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "membership/device_facts.h"
 #include "membership/signatures.h"
 
 namespace murmur::membership {
@@ -37,6 +38,7 @@ struct NodeMeta {
   /// none, or an earlier version, which does not report it.
   std::uint32_t own_percent = 0;
   LoadBucket load = LoadBucket::Free;
+  DeviceFacts device;  ///< gets the room that the other fields leave
 
   [[nodiscard]] bool has_feature(std::string_view word) const;
 

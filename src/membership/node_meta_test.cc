@@ -26,6 +26,7 @@ NodeMeta attic() {
   meta.decode_tokens_per_s = 11;
   meta.own_percent = 35;
   meta.load = LoadBucket::Queued;
+  meta.device = {.type = "laptop", .memory_bytes = 16ULL << 30U, .display_name = "客廳電腦"};
   return meta;
 }
 
@@ -52,6 +53,47 @@ TEST(NodeMeta, FitsWhateverItsFieldsHold) {
   EXPECT_TRUE(read->genuine);
   EXPECT_EQ(read->meta.peer_url, meta.peer_url);
   EXPECT_EQ(read->meta.model, std::string(64, 'x'));
+}
+
+TEST(NodeMeta, HasRoomForTheLongestDisplayNameBesideTheLongestModel) {
+  NodeMeta meta = attic();
+  meta.version = "0.2.0+g1a2b3c4";
+  meta.peer_url = "https://192.168.178.123:54321";
+  meta.features = "load,tools,forms,gpu";
+  meta.model = std::string(NodeMeta::kModelBytesMax, 'm');
+  meta.device = {"container", 128ULL << 30U, std::string(DeviceFacts::kNameBytesMax, 'n')};
+  const std::string bytes = encode_node_meta("attic", meta, checksums);
+  EXPECT_EQ(decode_node_meta("attic", bytes, checksums)->meta, meta);
+}
+
+TEST(NodeMeta, CutsTheDisplayNameAtACharacterIfNothingElseFits) {
+  NodeMeta meta = attic();
+  meta.version = meta.features = std::string(24, 'x');
+  meta.model = std::string(NodeMeta::kModelBytesMax, 'm');
+  meta.peer_url = "https://[1111:2222:3333:4444:5555:6666:7777:8888]:65535";
+  meta.device.display_name.clear();
+  for (int i = 0; i < 21; ++i) { meta.device.display_name += "電"; }
+  const auto read = decode_node_meta("attic", encode_node_meta("attic", meta, checksums), checksums);
+  ASSERT_TRUE(read);
+  EXPECT_TRUE(read->genuine);
+  const std::string& cut = read->meta.device.display_name;
+  EXPECT_TRUE(cut.starts_with("電電電"));
+  EXPECT_LT(cut.size(), meta.device.display_name.size());
+  meta.device.display_name = cut;
+  EXPECT_EQ(read->meta, meta);
+}
+
+TEST(NodeMeta, WithInvalidFactsOfItsDeviceOnlyLacksThem) {
+  const auto device_with = [](std::string_view key, std::string_view value) {
+    const gossip::Tag tags[] = {{"app", "murmur"}, {key, value}};
+    return decode_node_meta("attic", *gossip::encode_tags(tags), checksums).value().meta.device;
+  };
+  for (const char* value : {"", "laptop", "laptop/", "laptop/-1", "<b>/1", "a/99999999999999999"}) {
+    EXPECT_EQ(device_with("d", value), DeviceFacts{}) << value;
+  }
+  EXPECT_EQ(device_with("n", "\x1b[2J"), DeviceFacts{});
+  EXPECT_EQ(device_with("d", "/1").memory_bytes, 1U << 20U);
+  EXPECT_EQ(device_with("d", "toaster/0").type, "toaster");
 }
 
 TEST(NodeMeta, OfAnEarlierVersionHasNoOwnPercent) {

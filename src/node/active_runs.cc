@@ -368,9 +368,9 @@ void ActiveRuns::stop(Instant now, ActiveRun& active, const moa::StopAttempt& st
 
 void ActiveRuns::end_run(Instant now, ActiveRun& active, moa::Ending ending, Effects& out) {
   if (auto* answer = std::get_if<moa::Answer>(&ending)) {
-    const moa::AnswerPath path = answer->path;
+    RunEnded ended{.answered = true, .path = answer->path, .writer = answer->written.node};
     active.client.finish(active.run, std::move(*answer), out);
-    return forget_run(now, active, {.answered = true, .path = path}, out);
+    return forget_run(now, active, std::move(ended), out);
   }
   const FailureKind kind = std::get<Failure>(ending).kind;
   out.actions.push_back(ReplyEnd{active.client.request(), std::get<Failure>(std::move(ending))});

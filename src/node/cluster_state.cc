@@ -30,6 +30,7 @@ NodeMeta first_meta(const ClusterEntered& entered, std::uint32_t slots) {
   meta.public_key = entered.public_key;
   meta.features = own_features();
   meta.slots = slots;
+  meta.device = entered.device;
   return meta;
 }
 
@@ -134,13 +135,23 @@ void ClusterState::announce_due(Instant now, Effects& out) {
   (void)hear(now, membership::MetaChanged{own_bytes_}, out);
 }
 
-void ClusterState::move(Instant now, const ClusterMoved& moved, Effects& out) {
-  own_.peer_url = moved.peer_url;
+void ClusterState::announce_at_once(Instant now, Effects& out) {
   wanted_ = own_;
   announcer_ = Announcer(own_);  // other changes follow with the next report
   own_bytes_ = membership::encode_node_meta(name_, own_, signatures_);
   (void)hear(now, membership::MetaChanged{own_bytes_}, out);
+}
+
+void ClusterState::move(Instant now, const ClusterMoved& moved, Effects& out) {
+  own_.peer_url = moved.peer_url;
+  announce_at_once(now, out);
   (void)hear(now, membership::AddressChanged{moved.endpoint}, out);
+}
+
+void ClusterState::rename(Instant now, std::string display_name, Effects& out) {
+  if (display_name == own_.device.display_name) { return; }
+  own_.device.display_name = std::move(display_name);
+  announce_at_once(now, out);
 }
 
 void ClusterState::hear_load(Instant now, std::string_view name, const wire::Load& load) {

@@ -84,6 +84,8 @@ class ClusterState {
   /// Notes the node's current state, which is announced when that is due.
   void report(Instant now, const SelfReport& report, Effects& out);
   void move(Instant now, const ClusterMoved& moved, Effects& out);
+  /// Announces the name for people at once, because the owner waits to see it.
+  void rename(Instant now, std::string display_name, Effects& out);
   /// Records the load that a peer reported with a proposal.
   void hear_load(Instant now, std::string_view name, const wire::Load& load);
 
@@ -106,6 +108,8 @@ class ClusterState {
   static constexpr std::size_t kAwayMax = 256;  // further ones are not noted
 
   void announce_due(Instant now, Effects& out);
+  /// Announces a change of own_ without waiting for the announcer.
+  void announce_at_once(Instant now, Effects& out);
   void tell_load(Instant now, const wire::Load& load, Effects& out);
 
   void note(Instant now, const membership::MemberChanged& changed, std::vector<PeerChange>& out);

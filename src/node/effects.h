@@ -127,6 +127,7 @@ struct RunEnded {
   std::uint64_t bytes_sent = 0;  ///< on the network, for all of them
   std::uint64_t bytes_received = 0;
   std::string mishaps = {};  ///< for the log: "; desk late; pi refused"
+  std::string writer = {};   ///< the name of the node whose text is the answer
 };
 /// These two come only with Setup::reports_tasks.
 struct TaskBegun {

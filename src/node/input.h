@@ -10,6 +10,7 @@
 #include "base/failure.h"
 #include "base/ids.h"
 #include "membership/config.h"
+#include "membership/device_facts.h"
 #include "membership/input.h"
 #include "moa/run/plan.h"
 #include "prompt/generation.h"
@@ -139,6 +140,11 @@ struct ClusterEntered {
   std::string peer_url;    ///< where peers ask this node for proposals
   std::string public_key;  ///< the key by which peers recognise it
   std::string version;     ///< of murmur
+  membership::DeviceFacts device = {};
+};
+/// The owner has given this node's device another name for people. Requires ClusterEntered.
+struct DeviceRenamed {
+  std::string display_name;  ///< as to_display_name() returns it; empty: none
 };
 /// This node has another address from now on, because of a new network or a new lease. Requires
 /// ClusterEntered.
@@ -160,6 +166,6 @@ using Input =
     std::variant<PromptSubmitted, PlainSubmitted, ProposalAsked, RequestAbandoned, ProposalText,
                  ProposalEnded, ProposalRefused, PeerLoad, PeerFailed, Generated, JobEnded,
                  EngineReady, EngineLost, ClusterEntered, ClusterMoved, GossipHeard, DrainStarted,
-                 DeadlineReached, RerankerChanged, TextsRanked, VerdictGiven>;
+                 DeadlineReached, RerankerChanged, TextsRanked, VerdictGiven, DeviceRenamed>;
 
 }  // namespace murmur::node

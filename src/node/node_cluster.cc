@@ -35,6 +35,11 @@ void NodeCore::on(Instant now, const ClusterMoved& input, Effects& out) {
   cluster_->move(now, input, out);
 }
 
+void NodeCore::on(Instant now, const DeviceRenamed& input, Effects& out) {
+  MURMUR_ASSERT(cluster_ != nullptr);
+  cluster_->rename(now, input.display_name, out);
+}
+
 void NodeCore::on(Instant now, const GossipHeard& input, Effects& out) {
   MURMUR_ASSERT(cluster_ != nullptr);
   handle(now, cluster_->hear(now, input.fact, out), out);

@@ -312,6 +312,17 @@ TEST_F(ClusterNodeTest, AnnouncesItsNewAddress) {
   EXPECT_EQ(core_->cluster()->membership().find("attic")->record->endpoint, test::endpoint(77));
 }
 
+TEST_F(ClusterNodeTest, AnnouncesANewDisplayNameAtOnceAndKeepsIt) {
+  ask(0);  // its load is news that has to wait
+  tell(DeviceRenamed{"客廳電腦"});
+  EXPECT_EQ(announced().device.display_name, "客廳電腦");
+  wake_until(now_ + 20s);
+  EXPECT_EQ(announced().device.display_name, "客廳電腦");
+  EXPECT_EQ(announced().model, "small");
+  tell(DeviceRenamed{""});
+  EXPECT_EQ(announced().device.display_name, "");
+}
+
 TEST_F(ClusterNodeTest, AnnouncesItsSpeedAfterAWhile) {
   ask(0);
   const JobId job = *referee_.running().begin();

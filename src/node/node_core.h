@@ -84,6 +84,7 @@ class NodeCore {
   void on(Instant now, const PeerLoad& input, Effects& out);
   void on(Instant now, const ClusterEntered& input, Effects& out);
   void on(Instant now, const ClusterMoved& input, Effects& out);
+  void on(Instant now, const DeviceRenamed& input, Effects& out);
   void on(Instant now, const GossipHeard& input, Effects& out);
   // Inputs: from the engine, the driver and the clock (node_core.cc).
   void on(Instant now, const Generated& input, Effects& out);
