@@ -1,0 +1,112 @@
+#!/usr/bin/env python3
+"""Gives models the exam, and prints how many questions of each kind and level they get right.
+
+  bench/exam.py ANSWERS.jsonl MODEL.gguf... [--script NAME] [--count N] [--seed N]
+
+ANSWERS keeps each answer, and no question in it is asked again. So a run can be stopped and
+continued, and a changed grader needs no model. Needs a release build: scripts/setup --for bench.
+"""
+import argparse
+import concurrent.futures
+import json
+import pathlib
+import subprocess
+from typing import Any, NamedTuple
+
+from serving import BUILD, engine_only
+
+KINDS = ["number", "fact", "option", "open"]
+LEVELS = 6
+SLOTS = 8
+CONTEXT_TOKENS = 1024
+Answer = dict[str, Any]
+
+
+class Question(NamedTuple):
+    prompt: str
+    max_tokens: int
+
+
+def exam_question(verb: str, place: list[str], text: str = "") -> str:
+    command = [str(BUILD / "bin" / "exam_question"), verb, *place]
+    done = subprocess.run(command, input=text, stdout=subprocess.PIPE, encoding="utf-8", check=True)
+    return done.stdout
+
+
+def ask(server: Any, question: Question) -> Answer:
+    connection, response = server.stream(
+        {
+            "messages": [{"role": "user", "content": question.prompt}],
+            "temperature": 0,
+            "max_tokens": question.max_tokens,
+            "chat_template_kwargs": {"enable_thinking": False},
+        }
+    )
+    reply = json.load(response)
+    connection.close()
+    return {
+        "text": reply["choices"][0]["message"]["content"],
+        "is_cut": reply["choices"][0]["finish_reason"] == "length",
+        "read": reply["usage"]["prompt_tokens"],
+        "written": reply["usage"]["completion_tokens"],
+    }
+
+
+def answers_of(model: pathlib.Path, questions: list[Question], path: pathlib.Path) -> list[Answer]:
+    """Returns the model's answers in order. Asks for those that the file lacks, and adds them."""
+    path.touch()
+    with path.open("r+", encoding="utf-8") as file:
+        kept = [it for it in map(json.loads, file) if it["model"] == model.stem]
+        known = {Question(it["prompt"], it["max_tokens"]): it for it in kept}
+        missing = [it for it in questions if it not in known]
+        if missing:
+            with engine_only(model, SLOTS, CONTEXT_TOKENS) as server:
+                with concurrent.futures.ThreadPoolExecutor(SLOTS) as pool:
+                    for question, answer in zip(missing, pool.map(lambda q: ask(server, q), missing)):
+                        known[question] = {"model": model.stem} | question._asdict() | answer
+                        print(json.dumps(known[question], ensure_ascii=False), file=file, flush=True)
+    return [known[it] for it in questions]
+
+
+def examine(model: pathlib.Path, options: argparse.Namespace) -> None:
+    places, questions = [], []
+    for kind in options.kinds:
+        for number in range(options.count):
+            place = [str(options.seed), options.script, kind, str(number)]
+            max_tokens, _, prompt = exam_question("print", place).partition("\n")
+            if prompt:
+                places.append(place)
+                questions.append(Question(prompt, int(max_tokens)))
+    by_kind: dict[str, list[Answer]] = {}
+    for place, answer in zip(places, answers_of(model, questions, options.answers)):
+        answer["is_right"] = exam_question("grade", place, answer["text"]) == "1"
+        by_kind.setdefault(place[2], []).append(answer)
+    for kind, answers in by_kind.items():
+        rights = [it["is_right"] for it in answers]
+        levels = " ".join(str(sum(rights[level::LEVELS])) for level in range(LEVELS))
+        read, written, cut = (sum(it[key] for it in answers) for key in ("read", "written", "is_cut"))
+        print(
+            f"{model.stem:16} {kind:6} {sum(rights):2} of {len(answers)} right (by level {levels}), "
+            f"{cut} cut; tokens a question: {read / len(answers):.0f} read, "
+            f"{written / len(answers):.0f} written",
+            flush=True,
+        )
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
+    parser.add_argument("answers", type=pathlib.Path)
+    parser.add_argument("models", nargs="+", type=pathlib.Path)
+    parser.add_argument("--script", default="latin", help="latin, chinese, cyrillic and so on")
+    parser.add_argument("--kinds", nargs="+", choices=KINDS, default=KINDS)
+    parser.add_argument("--count", type=int, default=24, help="questions of each kind")
+    parser.add_argument("--seed", type=int, default=1)
+    options = parser.parse_args()
+    for model in options.models:
+        examine(model, options)
+
+
+if __name__ == "__main__":
+    main()
