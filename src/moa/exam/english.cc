@@ -1,5 +1,3 @@
-#include "moa/exam/english.h"
-
 #include "moa/exam/language.h"
 
 namespace murmur::moa::exam {
@@ -48,8 +46,343 @@ remainders | What is the smallest number above 110 that leaves remainder {a} whe
 seats | A hall has {c} rows. The first row has {a} seats, and each row has {b} more seats than the one before. A seat costs ${e} in the first {d} rows and ${f} in the others. How many dollars does a full hall bring in?
 coins | A box holds coins worth 2, 5 and 10 cents, {d} cents in all. There are {a} times as many 2-cent coins as 10-cent coins, and {b} fewer 5-cent coins than 2-cent coins. How many coins are in the box?
 )",
-    .facts = kEnglishFacts,
-    .options = kEnglishOptions,
+    .facts = R"(
+What is the capital of {a}?
+1 | France | Paris
+1 | Japan | Tokyo
+1 | Italy | Rome
+1 | England | London
+1 | Germany | Berlin
+2 | Egypt | Cairo
+2 | Norway | Oslo
+2 | Canada | Ottawa
+2 | Portugal | Lisbon
+3 | Australia | Canberra
+3 | Turkey | Ankara
+3 | Nigeria | Abuja
+3 | Morocco | Rabat
+4 | Slovenia | Ljubljana
+4 | Namibia | Windhoek
+4 | Laos | Vientiane
+4 | Paraguay | Asunción; Asuncion
+5 | Eritrea | Asmara
+5 | Suriname | Paramaribo
+5 | Bhutan | Thimphu
+5 | Belize | Belmopan
+6 | Vanuatu | Vila
+6 | the Comoros | Moroni
+6 | Dominica | Roseau
+6 | Nunavut | Iqaluit
+6 | the Indian state of Mizoram | Aizawl
+Which element has the chemical symbol {a}?
+1 | O | oxygen
+1 | H | hydrogen
+2 | Fe | iron
+2 | Na | sodium
+2 | Au | gold
+3 | K | potassium
+3 | Pb | lead
+3 | Hg | mercury
+4 | W | tungsten; wolfram
+4 | Sn | tin
+5 | Sb | antimony
+5 | Ta | tantalum
+6 | Tm | thulium
+6 | Pa | protactinium
+What is the atomic number of {a}?
+2 | carbon | 6; six
+3 | iron | 26
+4 | zinc | 30
+5 | barium | 56
+6 | osmium | 76
+6 | samarium | 62
+Who wrote {a}?
+1 | "Romeo and Juliet" | Shakespeare
+1 | the Harry Potter books | Rowling
+2 | "Pride and Prejudice" | Austen
+2 | "Oliver Twist" | Dickens
+2 | "War and Peace" | Tolstoy; Tolstoi
+3 | "Don Quixote" | Cervantes
+3 | "Brave New World" | Huxley
+3 | "Moby-Dick" | Melville
+4 | "Madame Bovary" | Flaubert
+4 | "Things Fall Apart" | Achebe
+4 | "The Name of the Rose" | Eco
+4 | "A Doll's House" | Ibsen
+5 | "The Tin Drum" | Grass
+5 | "The Master and Margarita" | Bulgakov
+5 | "The Woman in White" | Collins
+5 | "Snow Country" | Kawabata
+6 | "Oblomov" | Goncharov
+6 | "Effi Briest" | Fontane
+6 | "Pedro Páramo" | Rulfo
+6 | "Independent People" | Laxness
+6 | "Zeno's Conscience" | Svevo
+6 | "The Bridge on the Drina" | Andrić; Andric
+Who painted {a}?
+1 | the Mona Lisa | Leonardo; Vinci
+2 | "The Starry Night" | Gogh
+2 | the ceiling of the Sistine Chapel | Michelangelo
+3 | "Guernica" | Picasso
+3 | "The Scream" | Munch
+4 | "Girl with a Pearl Earring" | Vermeer
+4 | "Las Meninas" | Velázquez; Velazquez; Velasquez
+5 | "Nighthawks" | Hopper
+5 | "The Raft of the Medusa" | Géricault; Gericault
+6 | "The Ambassadors" of 1533 | Holbein
+6 | the Isenheim Altarpiece | Grünewald; Grunewald
+6 | "Barge Haulers on the Volga" | Repin
+Who composed {a}?
+2 | the "Moonlight Sonata" | Beethoven
+2 | "The Magic Flute" | Mozart
+3 | "Swan Lake" | Tchaikovsky
+3 | the violin concertos "The Four Seasons" | Vivaldi
+4 | the opera "Carmen" | Bizet
+4 | "The Rite of Spring" | Stravinsky
+5 | the music for "Peer Gynt" | Grieg
+5 | the suite "The Planets" | Holst
+5 | "The Bartered Bride" | Smetana
+6 | the opera "Jenůfa" | Janáček; Janacek
+6 | the opera "Pagliacci" | Leoncavallo
+6 | the opera "Lakmé" | Delibes
+In which year {a}?
+1 | did the Second World War end | 1945
+2 | did people first land on the Moon | 1969
+2 | did Columbus first reach America | 1492
+2 | did the Titanic sink | 1912
+3 | did the Berlin Wall fall | 1989
+3 | was the Bastille stormed | 1789
+3 | was the Battle of Hastings | 1066
+4 | did the Ottomans take Constantinople | 1453
+4 | was the Battle of Trafalgar | 1805
+4 | was the Peace of Westphalia signed | 1648
+5 | did the Suez Canal open | 1869
+5 | was the Battle of Lepanto | 1571
+5 | did an earthquake and a tsunami destroy Lisbon | 1755
+6 | was the Battle of Poltava | 1709
+6 | was the Treaty of Nerchinsk signed | 1689
+6 | was the Battle of Manzikert | 1071
+6 | was the Battle of Adwa | 1896
+In which country is {a}?
+1 | the Eiffel Tower | France
+1 | the Great Wall | China
+1 | the Taj Mahal | India
+1 | the Great Pyramid of Giza | Egypt
+2 | Machu Picchu | Peru
+2 | the Acropolis | Greece
+3 | Angkor Wat | Cambodia
+3 | the rock city of Petra | Jordan
+4 | Timbuktu | Mali
+4 | Lake Balaton | Hungary
+5 | the town of Lalibela | Ethiopia
+5 | the lake Issyk-Kul | Kyrgyzstan; Kyrgyz
+6 | the town of Chinguetti | Mauritania
+6 | the ancient city of Merv | Turkmenistan
+Which river flows through {a}?
+1 | Cairo | Nile
+2 | London | Thames
+2 | Paris | Seine
+3 | Budapest | Danube
+3 | Rome | Tiber
+4 | Baghdad | Tigris
+4 | Florence | Arno
+5 | Warsaw | Vistula; Wisła; Wisla
+5 | Dublin | Liffey
+6 | Verona | Adige
+6 | Tbilisi | Kura; Mtkvari
+6 | Zaragoza | Ebro
+What is the currency of {a} called?
+1 | the United States | dollar; USD
+2 | Japan | yen; JPY
+2 | India | rupee; INR
+3 | Thailand | baht; THB
+3 | South Africa | rand; ZAR
+4 | Hungary | forint; HUF
+4 | Malaysia | ringgit; MYR
+5 | Ghana | cedi; GHS
+5 | Guatemala | quetzal; GTQ
+6 | Papua New Guinea | kina; PGK
+6 | Madagascar | ariary; MGA
+Who directed the film {a}?
+2 | "Jurassic Park" | Spielberg
+3 | "Pulp Fiction" | Tarantino
+3 | "Psycho" of 1960 | Hitchcock
+4 | "Seven Samurai" | Kurosawa
+4 | "La Dolce Vita" | Fellini
+5 | "Bicycle Thieves" | Sica
+5 | "Tokyo Story" | Ozu
+6 | "The Battle of Algiers" | Pontecorvo
+6 | "The Wages of Fear" of 1953 | Clouzot
+What is the SI unit of {a}?
+2 | force | newton
+3 | electrical resistance | ohm; Ω
+3 | pressure | pascal
+4 | capacitance | farad
+5 | inductance | henry; henries
+5 | magnetic flux | weber; Wb
+6 | catalytic activity | katal; kat
+{a}
+1 | Which planet is called the Red Planet? | Mars
+1 | Which is the largest planet of the solar system? | Jupiter
+1 | How many days are in a week? | 7; seven
+1 | How many months are in a year? | 12; twelve
+1 | Which animal says "moo"? | cow; cattle
+1 | Which insect makes honey? | bee; honeybee
+1 | What colour is a ripe banana? | yellow
+1 | Which organ pumps blood through the body? | heart
+1 | Which day comes after Monday? | Tuesday
+1 | What is frozen water called? | ice
+1 | Which is the largest ocean? | Pacific
+1 | Who was the first president of the United States? | Washington
+1 | What is the opposite of "hot"? | cold
+1 | Which language is spoken in most of Mexico? | Spanish
+2 | Which is the highest mountain above sea level? | Everest
+2 | How many legs does a spider have? | 8; eight
+2 | Who developed the theory of relativity? | Einstein
+2 | Which planet is closest to the Sun? | Mercury
+2 | What is the hardest natural mineral? | diamond
+2 | Which language is spoken in most of Brazil? | Portuguese
+2 | Who was the first person to walk on the Moon? | Armstrong
+2 | Which is the fastest land animal? | cheetah
+2 | How many sides does a hexagon have? | 6; six
+3 | Which organ makes insulin? | pancreas
+3 | Who discovered penicillin? | Fleming
+3 | Which gas makes up most of the air? | nitrogen
+3 | Which is the longest bone of the human body? | femur; thigh; thighbone
+3 | Who was the first person in space? | Gagarin
+3 | Which is the largest moon of Saturn? | Titan
+3 | Who is the Greek god of the sea? | Poseidon
+3 | Which is the highest mountain in Africa? | Kilimanjaro
+3 | Who created the programming language Python? | Rossum
+3 | A lack of which vitamin causes scurvy? | C; ascorbic
+4 | Which is the deepest lake in the world? | Baikal
+4 | Which is the smallest bone of the human body? | stapes; stirrup
+4 | Who first reached the South Pole? | Amundsen
+4 | Which metal is made from bauxite? | aluminium; aluminum
+4 | Which country won the first football World Cup? | Uruguay
+4 | Which is the largest moon of Neptune? | Triton
+4 | Which flower gives saffron? | crocus
+4 | Who discovered the neutron? | Chadwick
+4 | Which is the highest mountain in South America? | Aconcagua
+4 | What is the official language of Iran? | Persian; Farsi
+5 | Who founded the Mughal Empire? | Babur
+5 | Who was the mother of Achilles? | Thetis
+5 | Which mineral defines hardness 8 on the Mohs scale? | topaz
+5 | Who discovered Pluto? | Tombaugh
+5 | Which strait separates the two main islands of New Zealand? | Cook
+5 | What is the official language of Andorra? | Catalan
+5 | Who designed the Sydney Opera House? | Utzon
+5 | Which is the largest moon of Uranus? | Titania
+5 | What is the name of Odin's horse? | Sleipnir
+5 | Who was the first secretary-general of the United Nations? | Lie
+6 | Who discovered the dwarf planet Ceres? | Piazzi
+6 | Which Roman emperor came directly before Trajan? | Nerva
+6 | Which strait separates Java from Sumatra? | Sunda
+6 | Who is the muse of astronomy? | Urania
+6 | Which metal is made from the ore cassiterite? | tin
+6 | What is the name of the fourth cranial nerve? | trochlear
+6 | Which is the highest mountain in Iran? | Damavand
+6 | Which is the brightest star of the constellation Aquila? | Altair
+6 | Who founded the Sasanian Empire? | Ardashir
+)",
+    .options = R"(
+1 | Which of these is a fruit? | apple; chair; hammer; shoe
+1 | Which of these animals can fly? | eagle; cow; horse; pig
+1 | What do people drink when they are thirsty? | water; sand; paper; glass
+1 | What colour is fresh grass? | green; purple; black; pink
+1 | Which of these lives in the sea? | shark; camel; rabbit; chicken
+1 | What do we see with? | eyes; ears; knees; teeth
+1 | Which season is the coldest? | winter; summer; spring; autumn
+1 | What keeps you dry in the rain? | umbrella; spoon; pillow; candle
+1 | Which of these is a musical instrument? | piano; carrot; towel; bucket
+1 | Which animal is the largest? | elephant; mouse; cat; frog
+1 | Where do people cook? | kitchen; garage; bedroom; cellar
+1 | What gives the Earth daylight? | the Sun; the wind; the sea; the soil
+1 | Which of these is a vehicle? | bus; banana; sofa; cloud
+1 | Who treats sick people? | doctor; pilot; baker; painter
+1 | What do you cut paper with? | scissors; socks; soap; bread
+1 | Which animal barks? | dog; fish; duck; sheep
+2 | Which gas do plants take in for photosynthesis? | carbon dioxide; helium; nitrogen; hydrogen
+2 | Which of these animals is a mammal? | dolphin; trout; lizard; penguin
+2 | Which material conducts electricity best? | copper; rubber; wood; glass
+2 | What makes a dropped stone fall? | gravity; magnetism; friction; sunlight
+2 | Which source of energy is renewable? | wind; coal; oil; natural gas
+2 | Which instrument measures temperature? | thermometer; barometer; compass; ruler
+2 | Which part of a plant takes water from the soil? | root; flower; leaf; fruit
+2 | What does a tadpole grow into? | frog; snake; beetle; crab
+2 | Sam left ice cream in the sun for an hour. What happened to it? | It melted; It froze; It grew; It caught fire
+2 | Which organ do people breathe with? | lungs; liver; kidneys; stomach
+2 | On which continent is Kenya? | Africa; Asia; Europe; South America
+2 | Which word means nearly the same as "rapid"? | quick; heavy; quiet; narrow
+2 | What is it called when a liquid turns into a gas? | evaporation; freezing; melting; condensation
+2 | Which of these does a magnet attract? | iron nail; plastic cup; wool sock; paper bag
+2 | Which animal eats only plants? | rabbit; wolf; lion; owl
+2 | Which molecule carries the genes? | DNA; glucose; fat; water
+3 | What causes day and night? | the Earth's rotation; the Earth's orbit around the Sun; the Moon's shadow; the tilt of the Earth's axis
+3 | Which of these is a chemical change? | iron rusting; ice melting; glass breaking; sugar dissolving
+3 | Which part of a cell makes most of its ATP? | mitochondrion; nucleus; ribosome; vacuole
+3 | Which number is prime? | 29; 21; 27; 33
+3 | Ann is taller than Bo, and Bo is taller than Cy. Di is shorter than Cy. Who is the shortest? | Di; Ann; Bo; Cy
+3 | Demand for a good rises while its supply stays the same. What usually happens to its price? | It rises; It falls; It stays the same; It drops to zero
+3 | Which kind of rock forms when lava cools? | igneous; sedimentary; metamorphic; limestone
+3 | Through which of these can sound not travel? | vacuum; water; steel; air
+3 | Which cells fight infections? | white blood cells; red blood cells; platelets; fat cells
+3 | Which data structure returns the last item put in first? | stack; queue; heap; hash table
+3 | Which particle has a negative charge? | electron; proton; neutron; photon
+3 | Which of these came first? | the Roman Empire; the Renaissance; the Crusades; the Industrial Revolution
+3 | What is the main role of fungi in a forest? | breaking down dead matter; making oxygen; pollinating flowers; capturing sunlight
+3 | Which liquid is acidic? | vinegar; pure water; soapy water; bleach
+3 | Hand is to glove as foot is to what? | sock; toe; leg; hat
+3 | Why do we see lightning before we hear thunder? | Light is faster than sound; Thunder starts later; Sound is faster than light; Clouds hold the sound back
+4 | What is the main cause of the seasons? | the tilt of the Earth's axis; the changing distance from the Sun; the phases of the Moon; changes in the Sun's output
+4 | In what do two isotopes of an element differ? | number of neutrons; number of protons; nuclear charge; atomic number
+4 | Which fraction is the largest? | 4/5; 3/4; 2/3; 7/10
+4 | Today is Friday. Which day is it in 10 days? | Monday; Sunday; Tuesday; Wednesday
+4 | Which vessel carries blood rich in oxygen into the heart? | pulmonary vein; pulmonary artery; vena cava; aorta
+4 | An astronaut flies from the Earth to the Moon. What is true there? | same mass, less weight; less mass, same weight; less mass, less weight; same mass, same weight
+4 | Which radiation has the shortest wavelength? | X-rays; ultraviolet; microwaves; infrared
+4 | How does the time of a binary search grow with the length of the list? | logarithmically; linearly; quadratically; not at all
+4 | Two parents both have the genotype Tt. Which share of their offspring is expected to be tt? | 25%; 50%; 75%; 0%
+4 | What does a catalyst do? | lowers the activation energy; shifts the equilibrium; raises the heat of reaction; increases the final yield
+4 | Which measure does one extreme value change most? | mean; median; mode; interquartile range
+4 | Who is my mother's brother's daughter? | my cousin; my niece; my aunt; my sister
+4 | Which philosopher is known for the categorical imperative? | Kant; Hume; Mill; Locke
+4 | What does a central bank usually do against high inflation? | raise interest rates; lower interest rates; buy government bonds; lower reserve requirements
+4 | Which organ makes bile? | liver; gallbladder; pancreas; spleen
+4 | Why does a metal spoon feel colder than a wooden one in the same room? | It conducts heat better; It has a lower temperature; It reflects more light; It holds less air
+5 | A car doubles its speed. By which factor does its kinetic energy grow? | 4; 2; 8; 16
+5 | If it rains, the street is wet. The street is not wet. What follows? | It is not raining; It is raining; It will rain soon; Nothing follows
+5 | Two resistors of 6 and 3 ohms are in parallel. What is their total resistance in ohms? | 2; 9; 4.5; 18
+5 | Which molecule has no dipole moment? | carbon tetrachloride; ammonia; water; sulfur dioxide
+5 | Two fair dice are thrown. What is the probability that the sum is 9? | 1/9; 1/6; 1/12; 5/36
+5 | Market interest rates rise. What happens to existing bonds with a fixed coupon? | Their price falls; Their price rises; Their coupon rises; Their face value falls
+5 | In which phase of meiosis does crossing over occur? | prophase I; metaphase I; prophase II; anaphase II
+5 | A price rises by 20% and then falls by 20%. How does it compare with the start? | 4% lower; the same; 4% higher; 2% lower
+5 | What is a type I error? | rejecting a true null hypothesis; keeping a false null hypothesis; rejecting a false null hypothesis; keeping a true null hypothesis
+5 | Which sorting algorithm takes O(n log n) even in the worst case? | heapsort; quicksort; insertion sort; bubble sort
+5 | You face north, turn right, turn around, and turn right again. Where do you face? | north; south; east; west
+5 | Which hormone raises the calcium level of the blood? | parathyroid hormone; calcitonin; insulin; aldosterone
+5 | Which element has the highest first ionization energy? | nitrogen; oxygen; carbon; boron
+5 | Ice floats in a full glass of fresh water and melts. What happens to the water level? | It stays the same; It rises; It falls; It first rises, then falls
+5 | Which of these events came last? | the Congress of Vienna; the storming of the Bastille; the Battle of Austerlitz; the Peace of Utrecht
+5 | What is the binary number 101101 in decimal? | 45; 43; 53; 37
+6 | A pendulum is made nine times as long. What happens to its frequency? | It falls to a third; It triples; It falls to a ninth; It stays the same
+6 | What is the oxidation state of sulfur in the thiosulfate ion, on average? | +2; +4; +6; -2
+6 | What is the last digit of 7 to the power of 83? | 3; 7; 9; 1
+6 | A 3 by 3 matrix has the determinant 5. What is the determinant of twice that matrix? | 40; 10; 20; 30
+6 | No poets are pilots. Some pilots are cooks. What follows? | Some cooks are not poets; No cooks are poets; Some poets are not cooks; Some cooks are poets
+6 | How many usable host addresses does an IPv4 subnet with the prefix /27 have? | 30; 32; 62; 14
+6 | Which nerve is at risk when the shaft of the humerus breaks in the middle? | radial; ulnar; median; axillary
+6 | What does a competitive inhibitor do to an enzyme? | raises Km, leaves Vmax; lowers Vmax, leaves Km; lowers both Km and Vmax; lowers Km, leaves Vmax
+6 | Independent X and Y have the variances 4 and 9. What is the variance of 2X - Y? | 25; 7; 17; 13
+6 | What is the shape of the molecule xenon tetrafluoride? | square planar; tetrahedral; seesaw; trigonal pyramidal
+6 | A planet has twice the Earth's mass and twice its radius. How strong is gravity on its surface? | half the Earth's; the same as the Earth's; twice the Earth's; a quarter of the Earth's
+6 | Under which operation are context-free languages not closed? | intersection; union; concatenation; reversal
+6 | The day before yesterday was two days after Saturday. Which day is tomorrow? | Thursday; Wednesday; Tuesday; Friday
+6 | One in 100 people has a recessive trait. Under Hardy-Weinberg, which share are heterozygous? | 18%; 10%; 2%; 9%
+6 | How many different arrangements do the letters of LEVEL have? | 30; 60; 120; 20
+6 | Which note is a major sixth above E? | C sharp; C natural; B natural; D sharp
+)",
     .formats = R"(
 word | Reply with the single word "{u}" and nothing else.
 count | Count from {a} to {e}, with commas between the numbers. Write nothing else.

@@ -12,8 +12,16 @@ namespace {
 const Language* language_in(document::Script script) {
   switch (script) {
     case document::Script::Latin: return &kEnglish;
-    default: return nullptr;
+    case document::Script::Chinese: return &kChinese;
+    case document::Script::Japanese: return &kJapanese;
+    case document::Script::Korean: return &kKorean;
+    case document::Script::Cyrillic: return &kRussian;
+    case document::Script::Arabic: return &kArabic;
+    case document::Script::Devanagari: return &kHindi;
+    case document::Script::Thai: return &kThai;
+    case document::Script::Other: break;
   }
+  return nullptr;
 }
 
 /// Formats and paragraphs take turns, both from one level to the next and within a level.

@@ -34,5 +34,12 @@ struct Language {
 };
 
 extern const Language kEnglish;
+extern const Language kChinese;
+extern const Language kJapanese;
+extern const Language kKorean;
+extern const Language kRussian;
+extern const Language kArabic;
+extern const Language kHindi;
+extern const Language kThai;
 
 }  // namespace murmur::moa::exam
