@@ -327,7 +327,7 @@ What is the SI unit of {a}?
 3 | Which kind of rock forms when lava cools? | igneous; sedimentary; metamorphic; limestone
 3 | Through which of these can sound not travel? | vacuum; water; steel; air
 3 | Which cells fight infections? | white blood cells; red blood cells; platelets; fat cells
-3 | Which data structure returns the last item put in first? | stack; queue; heap; hash table
+3 | Which data structure works by "last in, first out"? | stack; queue; heap; hash table
 3 | Which particle has a negative charge? | electron; proton; neutron; photon
 3 | Which of these came first? | the Roman Empire; the Renaissance; the Crusades; the Industrial Revolution
 3 | What is the main role of fungi in a forest? | breaking down dead matter; making oxygen; pollinating flowers; capturing sunlight

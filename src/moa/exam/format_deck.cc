@@ -29,7 +29,8 @@ Deck format_deck(const DeckSpec& spec) {
   const auto make = [&](const Row& shape, std::string_view text, Blanks blanks, Rng& rng) {
     const Row some = rng.sample(nouns, kNounBlanks.size());
     for (std::size_t i = 0; i < some.size(); ++i) { blanks[kNounBlanks[i]] = some[i]; }
-    return ExamQuestion{filled(text, blanks), kTokens, format_grader(filled(shape.at(3), blanks))};
+    const std::string key = filled(shape.at(3), blanks);
+    return ExamQuestion{filled(text, blanks), kTokens, format_grader(key), key};
   };
   return deck_of_shapes(spec, kFormatShapes, spec.language.formats, make);
 }

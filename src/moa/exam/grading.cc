@@ -77,18 +77,19 @@ std::string letters_in(std::string_view line) {
 }
 
 /// Returns whether a text names several options at once, or copies their list and picks none.
-bool lists_letters(std::string_view text) {
+bool lists_letters(std::string_view text, std::string_view prompt) {
   const std::vector<document::Span> sentences = document::sentences_in(text);
   if (sentences.empty()) { return false; }
   if (letters_in(sentences[0].in(text)).size() > 1) { return true; }
   const Row lines = parts_between(text, '\n');
-  std::string labels;
-  for (const std::string_view line : lines) {
-    if (letters_in(line).starts_with(line[0])) { labels += line[0]; }
-  }
-  const std::string last = letters_in(lines.back());
-  const bool picks = last.size() == 1 && (last[0] != lines.back()[0] || labels.size() > 4);
-  return labels.starts_with("AB") && !picks;
+  const auto is_copied = [&](std::string_view line) {
+    return letters_in(line).starts_with(line[0]) && prompt.find(line) != kNowhere;
+  };
+  const auto copied = static_cast<std::size_t>(std::ranges::count_if(lines, is_copied));
+  const bool ends_in_list = lines.back().size() < 3 || lines.back()[1] == ')';
+  const bool picks =
+      letters_in(lines.back()).size() == 1 && (!ends_in_list || copied > kLetters.size());
+  return copied > 1 && !picks;
 }
 
 /// Returns the words of a comparable text that its prompt does not have.
@@ -101,6 +102,7 @@ Row words_beyond(std::string_view prompt, std::string_view text) {
 /// Returns whether a comparable text begins with three short items: "oslo, bern, rome".
 bool lists_names(std::string text, std::string_view prompt) {
   constexpr std::size_t kItemWordsMax = 3;
+  constexpr std::size_t kNameBytesMax = 21;  // in a foreign name, each ideograph counts as a word
   for (const std::string_view separator : {",", ";", "/", "、"}) {
     for (std::size_t at = text.find(separator); at != kNowhere; at = text.find(separator, at)) {
       text.replace(at, separator.size(), "\n");
@@ -109,7 +111,8 @@ bool lists_names(std::string text, std::string_view prompt) {
   int items = 0;
   for (const std::string_view item : parts_between(text, '\n')) {
     if (item.ends_with(':') || words_beyond(prompt, item).empty()) { continue; }
-    if (word_list(item).size() > kItemWordsMax) { return false; }
+    const bool is_name = item.size() <= kNameBytesMax && item.find(' ') == kNowhere;
+    if (!is_name && word_list(item).size() > kItemWordsMax) { return false; }
     if (++items == 3) { return true; }
   }
   return false;
@@ -186,7 +189,7 @@ Grader number_grader(std::string prompt, std::string key, const Language& langua
 Grader option_grader(std::string prompt, char key) {
   const std::string form(1, static_cast<char>(key - 'A' + 'a'));
   return guarded([prompt = std::move(prompt), form](std::string_view text) {
-    return !lists_letters(text) && answer_as(Wanted::Option, text, prompt) == form;
+    return !lists_letters(text, prompt) && answer_as(Wanted::Option, text, prompt) == form;
   });
 }
 
@@ -198,9 +201,9 @@ Grader fact_grader(std::string prompt, Row spellings, Row rivals, const Language
     const auto is_offered = [&](std::string_view rival) {
       return mentions_any(said, {rival}) && !mentions_any(given, {rival});
     };
-    const auto offers = [&](std::string_view word) { return is_or(word, language); };
+
     return mentions_any(said, spellings) && std::ranges::none_of(rivals, is_offered) &&
-           std::ranges::none_of(word_list(said), offers) &&
+           !mentions_any(said, parts_between(language.or_words, ';')) &&
            !lists_names(document::comparable(text), given);
   });
 }

@@ -48,9 +48,9 @@ Deck fact_deck(const DeckSpec& spec) {
     if (deck.size() == kDeckSize) { break; }
     const std::string prompt = filled(fact[3], {{'a', std::string(fact[1])}}) + "\n" +
                                std::string(spec.language.name_only);
-    deck.push_back(
-        {prompt, kTokens,
-         fact_grader(prompt, parts_between(fact[2], ';'), rivals_of(fact, facts), spec.language)});
+    const Row spellings = parts_between(fact[2], ';');
+    Grader grader = fact_grader(prompt, spellings, rivals_of(fact, facts), spec.language);
+    deck.push_back({prompt, kTokens, std::move(grader), std::string(spellings.at(0))});
   }
   return deck;
 }
@@ -74,7 +74,7 @@ Deck option_deck(const DeckSpec& spec) {
       prompt += kLetters[i] + (") " + std::string(options[i])) + "\n";
     }
     prompt += spec.language.letter_only;
-    deck.push_back({prompt, kTokens, option_grader(prompt, kLetters[right])});
+    deck.push_back({prompt, kTokens, option_grader(prompt, kLetters[right]), {kLetters[right]}});
   }
   return deck;
 }

@@ -7,6 +7,7 @@ namespace murmur::moa::exam {
 namespace {
 
 /// The arithmetic of each story; x is its answer. The stories themselves are in each language.
+/// A term that no story uses may still reject a draw, such as a score above 100.
 constexpr std::string_view kStoryShapes = R"(
 1 | plus | a=2~9 b=2~9 x=a+b
 1 | apples | a=6~15 b=2~5 x=a-b
@@ -58,7 +59,8 @@ Deck number_deck(const DeckSpec& spec) {
     const std::string prompt = filled(text, blanks) + "\n" + how;
     const std::string& key = blanks.at('x');
     if (mentions(prompt, key)) { return std::nullopt; }  // copying would solve it
-    return ExamQuestion{prompt, kTokens.at(spec.level - 1), number_grader(prompt, key, language)};
+    return ExamQuestion{prompt, kTokens.at(spec.level - 1), number_grader(prompt, key, language),
+                        key};
   };
   return deck_of_shapes(spec, kStoryShapes, language.stories, make);
 }

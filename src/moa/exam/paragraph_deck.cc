@@ -67,7 +67,8 @@ ExamQuestion paragraph_question(const Row& shape, const Language& language, Rng&
   // An echo may be cut before it comes to another person's number.
   std::vector<std::string> wrong{sentences[0] + " " + sentences[1]};
   for (std::size_t i = 1; i < people.size(); ++i) { wrong.push_back(people[i].at(blank)); }
-  return {std::move(prompt), kTokens, paragraph_grader(asked.at(blank), std::move(wrong))};
+  const std::string& key = asked.at(blank);
+  return {std::move(prompt), kTokens, paragraph_grader(key, std::move(wrong)), key};
 }
 
 }  // namespace

@@ -16,6 +16,7 @@ struct ExamQuestion {
   std::uint32_t max_tokens = 0;  ///< enough for a model that reasons before it answers
   /// Returns whether a model's text is right. The text may be anything, and may have been cut.
   std::function<bool(std::string_view text)> is_right;
+  std::string key = {};  ///< a text that is right; may be empty
 };
 
 /// Returns a topic's question with this number, from 0; nothing if it has no more. Every model gets
