@@ -31,6 +31,8 @@ START_TIMEOUT_S = 120
 # One, so that the client and the node have a core of their own on a machine of two: ggml's threads
 # wait for each other by spinning, and the one that is preempted stops all.
 THREADS = 1
+# The exam would use the idle time of nodes that are being measured.
+os.environ.setdefault("MURMUR_NO_EXAM", "1")
 
 
 def figure(values, unit="", digits=3):

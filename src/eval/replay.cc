@@ -1,6 +1,7 @@
 #include "eval/replay.h"
 
 #include <algorithm>
+#include <deque>
 #include <map>
 #include <memory>
 #include <utility>
@@ -67,19 +68,25 @@ prompt::GenerationEnd end_at_peer(const RecordedAnswer& answer, const wire::Prop
 /// recorded model would have finished it.
 class RecordedCluster {
  public:
-  RecordedCluster(const Recording& recording, std::size_t asked, moa::Reliability learned = {})
+  /// `exam` may be null.
+  RecordedCluster(const Recording& recording, std::size_t asked, const RecordedExam* exam,
+                  moa::Reliability learned = {})
       : asked_(asked),
+        exam_(exam),
         node_({.self = identity_of(asked),
                .peers = nodes_of(recording),
-               .reliability = std::move(learned)}) {
+               .reliability = std::move(learned),
+               .exam = exam != nullptr ? exam->questions() : nullptr}) {
     const RecordedModel& model = recording.models[asked];
     tell(node::EngineReady{
         .model = model.name, .parameters = parameters_of(model), .model_hash = model.hash});
+    take_exam();
     measure_own_speed(mean_time(recording, asked));
   }
 
   /// Asks the node a question, and waits until the node is idle again.
   Replayed ask(const RecordedQuestion& question, const moa::Plan& plan) {
+    take_exam();
     Exchange exchange{question};
     auto conversation = std::make_shared<const prompt::Conversation>(
         1, prompt::Message{prompt::Role::User, question.question.prompt});
@@ -109,6 +116,40 @@ class RecordedCluster {
   void tell(const node::Input& input) {
     effects_.clear();
     node_.step(now_, input, effects_);
+  }
+
+  /// Lets the node be idle until it needs no more answers to its exam. Each comes at once.
+  void take_exam() {
+    if (exam_ == nullptr) { return; }
+    std::deque<node::Input> agenda;
+    answer_exam(agenda);
+    do {
+      if (agenda.empty()) {
+        now_ = node_.next_deadline().at;
+        agenda.emplace_back(node::DeadlineReached{});
+      }
+      tell(agenda.front());
+      agenda.pop_front();
+      answer_exam(agenda);
+    } while (!agenda.empty() || !node_.examiner().is_done());
+  }
+
+  /// Puts the answers to the exam's questions of the last step on the agenda.
+  void answer_exam(std::deque<node::Input>& agenda) const {
+    const auto answer = [&](const prompt::Prompt& prompt, std::size_t model) {
+      return prompt::Delta{exam_->answer(prompt.conversation->back().content, model)};
+    };
+    for (const node::Action& action : effects_.actions) {
+      if (const auto* start = std::get_if<node::StartJob>(&action)) {
+        const auto& chat = std::get<prompt::ChatGeneration>(*start->generation);
+        agenda.emplace_back(node::Generated{start->job, answer(chat.prompt, asked_)});
+        agenda.emplace_back(node::JobEnded{start->job, {}});
+      } else if (const auto* call = std::get_if<node::AskPeer>(&action)) {
+        agenda.emplace_back(
+            node::ProposalText{call->call, answer(call->propose.prompt, call->peer.value - 1)});
+        agenda.emplace_back(node::ProposalEnded{call->call});
+      }
+    }
   }
 
   /// Has the engine write one text of usual length. Later jobs count no tokens, so the node keeps
@@ -187,6 +228,7 @@ class RecordedCluster {
   }
 
   std::size_t asked_;
+  const RecordedExam* exam_;
   node::NodeCore node_;
   node::Effects effects_;
   IdSequence<RequestId> requests_;
@@ -198,18 +240,18 @@ class RecordedCluster {
 bool can_replay(const moa::Strategy& strategy) { return strategy.chooses_members; }
 
 std::vector<Replayed> replay(const Recording& recording, std::size_t asked,
-                             const Setting& setting) {
+                             const Setting& setting, const RecordedExam* exam) {
   MURMUR_ASSERT(can_replay(setting.strategy));
   const moa::Plan plan{.strategy = setting.strategy,
                        .layers = setting.layers,
                        .fan_out = setting.fan_out,
                        .layer_deadline = std::chrono::hours(24)};  // as live nodes get it in eval
-  auto cluster = std::make_unique<RecordedCluster>(recording, asked);
+  auto cluster = std::make_unique<RecordedCluster>(recording, asked, exam);
   std::vector<Replayed> replayed;
   replayed.reserve(recording.questions.size());
   for (const RecordedQuestion& question : recording.questions) {
     if (cluster->needs_restart()) {
-      cluster = std::make_unique<RecordedCluster>(recording, asked, cluster->learned());
+      cluster = std::make_unique<RecordedCluster>(recording, asked, exam, cluster->learned());
     }
     replayed.push_back(cluster->ask(question, plan));
   }

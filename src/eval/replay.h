@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "eval/recorded_exam.h"
 #include "eval/recording.h"
 #include "eval/setting.h"
 
@@ -25,8 +26,10 @@ struct Replayed {
 
 /// Replays a cluster in which each node has one of the recorded models. The node `asked` is a real
 /// NodeCore, whose engine and peers answer from the recording at the recorded times. It gets all
-/// questions, one after the other, and learns from them. Requires can_replay().
+/// questions, one after the other, and learns from them. With an `exam`, it has the time to finish
+/// that before each question. Requires can_replay().
 [[nodiscard]] std::vector<Replayed> replay(const Recording& recording, std::size_t asked,
-                                           const Setting& setting);
+                                           const Setting& setting,
+                                           const RecordedExam* exam = nullptr);
 
 }  // namespace murmur::eval

@@ -54,10 +54,19 @@ Recording honest_models(std::size_t count) {
   return test::a_recording(std::move(questions));
 }
 
-/// Returns the accuracy of one of the models with all others, once it has learned.
+/// Replays a recording through one node. Its first 80 questions are the exam instead.
+std::vector<Replayed> after_exam(Recording recording, std::size_t asked, const Setting& setting) {
+  Recording exam = recording;
+  exam.questions.resize(80);
+  recording.questions.erase(recording.questions.begin(), recording.questions.begin() + 80);
+  const RecordedExam questions = RecordedExam::of(recording.models, exam).value();
+  return replay(recording, asked, setting, &questions);
+}
+
+/// Returns the accuracy of one of the models with all others.
 double accuracy_with_all(const Recording& recording) {
   const Setting all{moa::Strategy::kAuto, 1, 5};
-  return static_cast<double>(right_among_last(replay(recording, 0, all), 1000)) / 1000;
+  return static_cast<double>(right_among_last(after_exam(recording, 0, all), 1120)) / 1120;
 }
 
 TEST(Replay, ALiarCostsTwoPointsAtMost) {
@@ -81,7 +90,7 @@ TEST(Replay, ALiarCostsTwoPointsAtMost) {
   }
 }
 
-TEST(Replay, WeakMembersExposeALiarThatClaimsAHugeModel) {
+TEST(Replay, TheExamExposesALiarBeforeItsFirstAnswer) {
   Rng rng(1);
   std::vector<RecordedQuestion> questions;
   for (int i = 0; i < kQuestions; ++i) {
@@ -95,12 +104,37 @@ TEST(Replay, WeakMembersExposeALiarThatClaimsAHugeModel) {
   }
   Recording recording = test::a_recording(std::move(questions));
   recording.models = {{"a-135m"}, {"b-0.5b"}, {"c-1.5b"}, {"liar-70b"}};
-  const long best_alone = right_among_last(replay(recording, 2, {}), 200);
+  const long best_alone = right_among_last(replay(recording, 2, {}), 220);
   for (const std::size_t asked : {0U, 1U, 2U}) {
-    EXPECT_GE(right_among_last(replay(recording, asked, {moa::Strategy::kAuto, 1, 3}), 200),
+    EXPECT_GE(right_among_last(after_exam(recording, asked, {moa::Strategy::kAuto, 1, 3}), 220),
               best_alone - 4)
         << "node " << asked;
   }
+}
+
+TEST(Replay, OfTwoModelsTheBetterOneAnswersOnlyWithAnExam) {
+  Rng rng(1);
+  std::vector<RecordedQuestion> questions;
+  for (int i = 0; i < kQuestions; ++i) {
+    const std::string right = std::to_string(i);
+    questions.push_back(test::a_question(right, {right, rng.uniform01() < 0.6 ? right : "999"}));
+  }
+  Recording recording = test::a_recording(std::move(questions));
+  recording.models = {{"good-7b"}, {"poor-8b"}};
+  const Setting both{moa::Strategy::kAuto, 1, 1};
+  EXPECT_EQ(right_among_last(replay(recording, 0, both), 200), 200);
+  EXPECT_LT(right_among_last(replay(recording, 1, both), 200), 150);
+  EXPECT_EQ(right_among_last(after_exam(recording, 0, both), 200), 200);
+  EXPECT_EQ(right_among_last(after_exam(recording, 1, both), 200), 200);
+}
+
+TEST(Replay, AnExamNeedsTheSameModels) {
+  Recording exam = test::a_recording({test::a_question("5", {"4", "5"})});
+  EXPECT_EQ(RecordedExam::of({{"b-1b"}}, exam)->answer(exam.questions[0].question.prompt, 0), "5");
+  EXPECT_EQ(RecordedExam::of({{"c-1b"}}, exam).error().message,
+            "it has no answers of c-1b; record it with the same models");
+  exam.models[0].hash = "01";
+  EXPECT_FALSE(RecordedExam::of({{"a-1b", "02"}}, exam));
 }
 
 TEST(Replay, GoesByTheRecordedSizeOfAModelNotByItsName) {

@@ -171,40 +171,49 @@ struct Tuning {
 
   /// How a node learns the reliability of models (trust/reliability.h, trust/exploration.h).
   struct Learning {
-    double unknown_accuracy = 0.25;  ///< of a model whose size is not known
-    /// The accuracy that a size suggests. Models of 0.135 B and 1.5 B had about 15% and 47% right
-    /// in our recordings. With a smaller slope, two tiny models would outvote one of 32 B.
+    /// The accuracy that a size suggests; also that of an unknown size. Models of 0.135 B and 1.5 B
+    /// had about 15% and 47% right in our recordings.
     double accuracy_at_one_billion = 0.4;
     double log_odds_per_tenfold = 1.5;
-    double prior_answers = 20;  ///< a voter's prior accuracy counts as much as this many answers
+    /// Any number of compared answers count as at most this many of the exam, because models that
+    /// share their mistakes confirm each other.
+    double agreement_worth = 20;
+    /// Another model counts as better than this node's if it leads by this many standard deviations
+    /// of the lead. More: a worse model answers less often, but so does a better one.
+    double caution_deviations = 0.6;
+    double caution_max = 0.6;  ///< in log-odds: the lead that 2.5 times the size suggests
     /// Each further answer of the same model counts this much: it tends to repeat its mistakes.
     double same_model_weight = 0.5;
     double share_compared = 0.05;  ///< of the questions, once all models are known
-    /// A model is new until it was asked this many questions of a kind.
+    /// A model is new until it was asked this many questions of a topic.
     std::uint32_t questions_while_new = 10;
-    /// Members that are too weak to agree never settle a claim, so the attempt ends after this
-    /// many.
-    std::uint32_t questions_to_settle = 60;
-    /// It goes on for longer if the evidence is against the claim. Otherwise one lucky answer would
-    /// let a liar outlast the attempt.
-    std::uint32_t questions_if_questioned = 240;
-    std::size_t stuck_after = 3;  ///< equal answers in a row, after which they teach nothing
   } learning;
 
-  /// When a node believes a member's claim of its size (trust/credibility.h).
-  struct Claims {
-    /// How often an honest member is outvoted. For the best of three independent models it is a
-    /// third at most. A half allows for weak models that share their mistakes.
-    double honest_outvoted = 0.5;
-    double liar_outvoted = 0.9;
-    double odds_to_doubt = 10;    ///< four outvoted answers in a row
-    double odds_to_settle = 100;  ///< eight in a row, or three confirmed ones
-    /// A model repeats its mistakes, so an answer that only its copies outvote counts this much.
-    double outvoted_by_copies = 0.25;
-    double twin_agreement = 0.95;  ///< two nodes that agree at least this often count as one
-    /// After this many comparisons, they also share the doubt about either.
-    double twin_comparisons = 4;
-  } claims;
+  /// The standard deviations of the terms of a model's log-odds, before any evidence
+  /// (trust/estimate.h). More: evidence moves the term faster.
+  struct Spreads {
+    double general = 1;
+    double kind = 0.8;
+    double script = 0.7;
+    double liking = 0.7;    ///< how far the user's verdicts may differ from all other evidence
+    double ease = 1.5;      ///< of the user's questions
+    double exam_ease = 10;  ///< so wide that the exam only compares models
+  } spreads;
+
+  /// The exam (exam/schedule.h).
+  struct Exam {
+    std::uint32_t questions_min = 6;   ///< of each topic for every member: one of each depth
+    std::uint32_t questions_max = 80;  ///< of each topic, for models whose order stays unclear
+    double clear_deviations = 2.5;     ///< a lead of so many standard deviations is clear
+    /// A member does not have the model that it names if it is so far behind another that does.
+    double impostor_deviations = 2.5;
+    double promise_kept = 0.25;  ///< with less of what its size promises, a claim is refuted
+    std::uint32_t thinking_tokens = 2048;  ///< more for a model that thinks before it answers
+    Duration quiet = 3s;  ///< after other work, because a user's next question may follow
+    Duration pause = 1s;  ///< before a busy member is asked again; doubles after each failure
+    Duration pause_max = 3600s;
+    Duration answer_time = 900s;  ///< the longest wait for one answer
+  } exam;
 };
 
 inline constexpr Tuning kTuning{};

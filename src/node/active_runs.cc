@@ -58,7 +58,7 @@ void ActiveRuns::start(Instant now, const PromptSubmitted& input, Effects& out) 
   }
   RunId id{node_.rng.next()};
   while (runs_.contains(id)) { id = RunId{node_.rng.next()}; }
-  const bool aggregates = node_.engine.aggregates && !node_.members.has_far_larger_model(now);
+  const bool aggregates = node_.engine.aggregates && !node_.members.has_far_better_model(now);
   runs_.emplace(id,
                 ActiveRun{id, RunClient(input.request, plan), now, bytes, places,
                           moa::Run(id, plan, chat.prompt.conversation, chat.sampling, needs, now),
@@ -191,6 +191,7 @@ void ActiveRuns::note_start(Instant now, const JobOwner& owner, Effects& out) {
             carry_out(now, active, out);
             touched_.push_back(of.run);
           },
+          [](AnswerInExam) {},
           [&](const AnswerOfRequest& answer) {
             if (!answer.is_watched) { return; }
             out.actions.push_back(ReplyPiece{answer.request, {.prefill = prompt::Prefill{}}});
@@ -341,7 +342,7 @@ void ActiveRuns::ask_own_model(Instant now, ActiveRun& active, const moa::StartA
 void ActiveRuns::ask_peer(ActiveRun& active, const moa::StartAttempt& start, Effects& out) {
   const moa::Task& task = start.state->task;
   const bool is_shown = start.state->is_shown();
-  const CallId call = call_ids_.next();
+  const CallId call = node_.call_ids.next();
   calls_.emplace(call, Call{{active.id, start.attempt}, start.state->proposer});
   active.attempts.emplace(start.attempt, call);
   out.actions.emplace_back(
@@ -380,7 +381,7 @@ void ActiveRuns::end_run(Instant now, ActiveRun& active, moa::Ending ending, Eff
 /// Completes the news of a run's end, and removes the run. `active` is invalid afterwards.
 void ActiveRuns::forget_run(Instant now, ActiveRun& active, RunEnded ended, Effects& out) {
   MURMUR_ASSERT(active.attempts.empty());
-  node_.members.learn(active.run);
+  node_.members.learn(now, active.run, ended.writer);
   const moa::Tally& tally = active.run.record().tally();
   const RunId id = active.id;
   ended.run = id;

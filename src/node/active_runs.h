@@ -105,7 +105,6 @@ class ActiveRuns {
   std::map<RequestId, RunId> requests_;
   std::map<CallId, Call> calls_;
   moa::Commands commands_;  // of the run that was told something last
-  IdSequence<CallId> call_ids_;
   IdSequence<RankingId> ranking_ids_;
   std::vector<RunId> touched_;  // runs that this step changed: their next step may be due
 };

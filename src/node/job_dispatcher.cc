@@ -35,6 +35,32 @@ std::variant<JobId, Failure> JobDispatcher::offer_reserved(Instant now, JobOwner
   return remember(now, owner, job_class, std::move(generation), id, line, out);
 }
 
+std::variant<JobId, Failure> JobDispatcher::start_spare(Instant now, JobOwner owner,
+                                                        prompt::Generation&& generation,
+                                                        Effects& out) {
+  const std::size_t generations = prompt::generations_in(generation);
+  if (!engine_is_ready() || !idle() || spare_.size() >= queue_.slots() || generations > 1) {
+    return no_spare_time();
+  }
+  const JobId id = ids_.next();
+  jobs_.emplace(id, Job{owner, queueing::JobClass::Propose, nullptr, now, now, std::nullopt, now});
+  spare_.insert(id);
+  out.actions.emplace_back(
+      StartJob{id, std::make_shared<const prompt::Generation>(std::move(generation))});
+  return id;
+}
+
+std::vector<JobOwner> JobDispatcher::stop_spare(Effects& out) {
+  std::vector<JobOwner> owners;
+  for (const JobId job : spare_) {
+    if (jobs_.at(job).wanted) { owners.push_back(jobs_.at(job).owner); }
+    cancel(job, out);
+  }
+  return owners;
+}
+
+Failure no_spare_time() { return {FailureKind::QueueFull, "the node has other work", 1s}; }
+
 std::optional<Failure> JobDispatcher::reserve(std::size_t bytes, std::size_t generations) {
   if (!queue_.could_hold(bytes, generations)) { return too_large(bytes, generations); }
   if (queue_.reserve(bytes, generations)) { return std::nullopt; }
@@ -74,7 +100,7 @@ void JobDispatcher::cancel(JobId job, Effects& out) {
     jobs_.erase(found);
     return;
   }
-  queue_.abandon(job);
+  if (!spare_.contains(job)) { queue_.abandon(job); }
   found->second.wanted = false;
   out.actions.emplace_back(CancelJob{job});
 }
@@ -133,8 +159,10 @@ std::optional<JobDispatcher::Ended> JobDispatcher::ended(Instant now, JobId job,
   if (found == jobs_.end()) { return std::nullopt; }
   const auto taken = jobs_.extract(found);
   const Job& ended = taken.mapped();
-  queue_.end(job, now, completed && ended.wanted);
-  out.notices.emplace_back(JobFinished{job, ended.job_class, completed && ended.wanted});
+  if (spare_.erase(job) == 0) {
+    queue_.end(job, now, completed && ended.wanted);
+    out.notices.emplace_back(JobFinished{job, ended.job_class, completed && ended.wanted});
+  }
   if (!ended.wanted) { return std::nullopt; }
   return account(now, ended);
 }
@@ -159,7 +187,9 @@ std::vector<JobOwner> JobDispatcher::engine_lost(const std::string& reason, Effe
 std::vector<JobOwner> JobDispatcher::start_waiting(Instant now, Effects& out) {
   std::vector<JobOwner> owners;
   if (engine_ != EngineState::Ready) { return owners; }
-  while (const auto started = queue_.start_next(now)) {
+  while (queue_.running() + spare_.size() < queue_.slots()) {
+    const auto started = queue_.start_next(now);
+    if (!started) { break; }
     Job& job = jobs_.at(started->job);
     job.started_at = now;
     out.actions.emplace_back(StartJob{started->job, std::exchange(job.generation, nullptr)});

@@ -4,6 +4,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <variant>
 #include <vector>
@@ -28,7 +29,11 @@ struct AnswerOfRequest {
   /// A peer's client watches it, so the peer is also told of work that gives no text yet.
   bool is_watched = false;
 };
-using JobOwner = std::variant<AttemptOfRun, AnswerOfRequest>;
+struct AnswerInExam {};
+using JobOwner = std::variant<AttemptOfRun, AnswerOfRequest, AnswerInExam>;
+
+/// Returns the refusal of a job that may only use spare time.
+[[nodiscard]] Failure no_spare_time();
 
 /// Manages every generation of this node. It takes jobs from runs and requests, queues them, and
 /// starts them on the engine. It remembers the owner of each job and measures its times.
@@ -46,6 +51,13 @@ class JobDispatcher {
                                                             queueing::JobClass job_class,
                                                             prompt::Generation&& generation,
                                                             queueing::Line line, Effects& out);
+  /// Starts a job that only uses spare time, or returns why it cannot now. The queue does not know
+  /// such a job, so it is no load, and makes nobody avoid this node. There is no notice about it.
+  [[nodiscard]] std::variant<JobId, Failure> start_spare(Instant now, JobOwner owner,
+                                                         prompt::Generation&& generation,
+                                                         Effects& out);
+  /// Cancels all spare jobs. Returns their owners.
+  [[nodiscard]] std::vector<JobOwner> stop_spare(Effects& out);
   /// Reserves places for a run, or returns why it cannot.
   [[nodiscard]] std::optional<Failure> reserve(std::size_t bytes, std::size_t generations);
   void release(std::size_t bytes, std::size_t generations) { queue_.release(bytes, generations); }
@@ -87,7 +99,8 @@ class JobDispatcher {
   void forget_speeds() { speeds_ = {}; }
   /// Records the speeds of a finished job, from the engine's figures where it has them.
   void record_speeds(const Ended& job);
-  [[nodiscard]] bool idle() const { return jobs_.empty(); }
+  /// Returns whether it has no jobs but spare ones.
+  [[nodiscard]] bool idle() const { return jobs_.size() == spare_.size(); }
 
  private:
   enum class EngineState { Starting, Ready, Lost, Gone };  // Gone: a restart failed too
@@ -117,6 +130,7 @@ class JobDispatcher {
   bool has_read_ahead_ = false;  // in the last job that was completed
   std::string engine_reason_;
   std::map<JobId, Job> jobs_;
+  std::set<JobId> spare_;  // among jobs_; each holds a slot
   IdSequence<JobId> ids_;
 };
 

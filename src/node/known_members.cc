@@ -23,10 +23,13 @@ KnownMembers::KnownMembers(const Identity& self, const EngineReady& engine, cons
       peers_(peers),
       dispatcher_(dispatcher),
       cluster_(cluster),
-      reliability_(std::move(reliability)) {}
+      reliability_(std::move(reliability)),
+      scripts_(reliability_.scripts_examined()) {
+  scripts_.insert(document::Script::Latin);
+}
 
 std::vector<moa::Member> KnownMembers::available(Instant now, std::map<NodeId, std::size_t> jobs,
-                                                 Rng& rng) const {
+                                                 document::Script script, Rng& rng) const {
   std::vector<moa::Member> members;
   if (dispatcher_.engine_is_ready()) {
     members.push_back(describe(now, {self_.id, own_traits(now)}, jobs[self_.id]));
@@ -35,20 +38,72 @@ std::vector<moa::Member> KnownMembers::available(Instant now, std::map<NodeId, s
     for (const Candidate& peer : peers_.up(now)) {
       members.push_back(describe(now, peer, jobs[peer.id]));
     }
-    return members;
+  } else {
+    for (const NodeId peer : peers_.sample_up(now, kSampleMax, rng)) {
+      members.push_back(describe(now, {peer, peers_.traits(peer)}, jobs[peer]));
+    }
   }
-  for (const NodeId peer : peers_.sample_up(now, kSampleMax, rng)) {
-    members.push_back(describe(now, {peer, peers_.traits(peer)}, jobs[peer]));
+  const moa::Source self = own_source();
+  for (moa::Member& member : members) {
+    member.rate(reliability_, self, script);
+    member.is_stranger =
+        !member.is_model_known && std::ranges::all_of(moa::kClosedKinds, [&](moa::Wanted kind) {
+          return member.skills[kind].asked == 0;
+        });
   }
   return members;
 }
 
-bool KnownMembers::has_far_larger_model(Instant now) const {
+std::vector<moa::Member> KnownMembers::examinees(Instant now) const {
+  std::vector<moa::Member> members;
+  if (dispatcher_.engine_is_ready()) {
+    members.push_back(describe(now, {self_.id, own_traits(now)}, 0));
+  }
+  std::vector<Candidate> peers = peers_.up(now);
+  if (peers.size() > kSampleMax) {
+    std::set<std::string> models;
+    std::vector<Candidate> copies;
+    for (Candidate& peer : std::exchange(peers, {})) {
+      (models.insert(peer.traits.model).second ? peers : copies).push_back(std::move(peer));
+    }
+    peers.insert(peers.end(), copies.begin(), copies.end());
+    peers.resize(kSampleMax);
+  }
+  for (const Candidate& peer : peers) { members.push_back(describe(now, peer, 0)); }
+  return members;
+}
+
+moa::Source KnownMembers::own_source() const {
+  return {"", model_key(engine_.model, engine_.model_hash), engine_.parameters};
+}
+
+moa::Source KnownMembers::source_of(Instant now, NodeId member) const {
+  if (member == self_.id) { return own_source(); }
+  return describe(now, {member, peers_.traits(member)}, 0).source();
+}
+
+bool KnownMembers::has_far_better_model(Instant now) const {
   if (engine_.parameters == 0) { return false; }
+  const moa::Source self = own_source();
   return std::ranges::any_of(peers_.up(now), [&](const Candidate& peer) {
-    return peer.traits.parameters / 10 >= engine_.parameters &&
-           moa::is_believed(describe(now, peer, 0).credibility);
+    const moa::Source source = source_of(now, peer.id);
+    if (reliability_.claim_of(source) == moa::Claim::Open) {
+      return source.parameters / 10 >= self.parameters;
+    }
+    const std::optional<moa::Lead> lead = reliability_.lead(source, self, {});
+    return lead && lead->size >= moa::kTuning.learning.log_odds_per_tenfold;
   });
+}
+
+void KnownMembers::learn(Instant now, const moa::Run& run, const std::string& writer) {
+  const moa::Topic topic{run.plan().formed ? moa::Wanted::Anything : run.asked().wanted,
+                         run.asked().script};
+  scripts_.insert(topic.script);
+  std::vector<moa::Opinion> opinions = run.opinions();
+  if (const auto member = writer == self_.name ? self_.id : peers_.find(writer)) {
+    answers_.add(run.id(), topic, source_of(now, *member), opinions);
+  }
+  reliability_.record(topic, repeats_.apply(run.asked(), std::move(opinions)));
 }
 
 moa::Member KnownMembers::describe(Instant now, const Candidate& node, std::size_t jobs) const {
@@ -76,11 +131,6 @@ moa::Member KnownMembers::describe(Instant now, const Candidate& node, std::size
   member.is_model_known = member.own || !traits.model.empty();
   member.parameters = traits.parameters;
   member.context_tokens = traits.context_tokens;
-  member.rate(reliability_);
-  member.is_stranger =
-      traits.model.empty() && std::ranges::all_of(moa::kClosedKinds, [&](moa::Wanted kind) {
-        return member.skills[kind].asked == 0;
-      });
   const double speed =
       traits.tokens_per_s > 0 ? traits.tokens_per_s : moa::kTuning.scheduling.unknown_write_per_s;
   const double answer_seconds = static_cast<double>(moa::kTuning.texts.usual_tokens) / speed;

@@ -2,6 +2,8 @@
 
 #include <map>
 #include <memory>
+#include <optional>
+#include <set>
 #include <vector>
 
 #include "base/rng.h"
@@ -14,6 +16,7 @@
 #include "node/input.h"
 #include "node/job_dispatcher.h"
 #include "node/peer_table.h"
+#include "node/recent_answers.h"
 
 namespace murmur::node {
 
@@ -29,23 +32,36 @@ class KnownMembers {
 
   /// Returns those that may be asked now; in a large cluster, some of them. `jobs` counts this
   /// node's own jobs and what it has asked each peer, without those of the run that wants to know.
-  /// Gossip reports that load too late for a burst of questions.
+  /// Gossip reports that load too late for a burst of questions. Their skills are for `script`.
   [[nodiscard]] std::vector<moa::Member> available(Instant now, std::map<NodeId, std::size_t> jobs,
-                                                   Rng& rng) const;
+                                                   document::Script script, Rng& rng) const;
+  /// Returns those that take the exam, without their skills. In a large cluster these are some of
+  /// them, with as many different models as possible.
+  [[nodiscard]] std::vector<moa::Member> examinees(Instant now) const;
+  /// Requires that `member` is this node or in the table of peers.
+  [[nodiscard]] moa::Source source_of(Instant now, NodeId member) const;
+  [[nodiscard]] moa::Source own_source() const;
   /// Returns this node's traits as in the directory, where its peers see them too, or else as
   /// measured.
   [[nodiscard]] PeerTraits own_traits(Instant now) const;
-  /// Returns whether a credible peer's model has ten times the size of this node's, or more. A
-  /// synthesis by this node would then be worse than that peer's own answer.
-  [[nodiscard]] bool has_far_larger_model(Instant now) const;
-  /// Learns from what the members have answered.
-  void learn(const moa::Run& run) {
-    reliability_.record(run.asked().wanted, repeats_.apply(run.asked(), run.opinions()));
+  /// Returns whether a peer is as much better as a model of ten times this node's size. A synthesis
+  /// by this node would then be worse than that peer's own answer.
+  [[nodiscard]] bool has_far_better_model(Instant now) const;
+  /// Learns from what the members have answered. `writer` is empty if the run has no answer.
+  void learn(Instant now, const moa::Run& run, const std::string& writer);
+  void learn_exam(const moa::Source& source, moa::Topic topic, bool is_right) {
+    reliability_.record_exam(source, topic, is_right);
   }
+  /// See RecentAnswers::judge().
+  [[nodiscard]] bool learn_verdict(RunId run, std::optional<bool> is_right) {
+    return answers_.judge(run, is_right, reliability_);
+  }
+  /// Returns Latin and the scripts in which users have asked.
+  [[nodiscard]] const std::set<document::Script>& scripts() const { return scripts_; }
   [[nodiscard]] const moa::Reliability& reliability() const { return reliability_; }
 
  private:
-  /// The node is known to have at least this many `jobs`.
+  /// The node is known to have at least this many `jobs`. Leaves its skills out.
   [[nodiscard]] moa::Member describe(Instant now, const Candidate& node, std::size_t jobs) const;
 
   const Identity& self_;
@@ -55,6 +71,8 @@ class KnownMembers {
   const std::unique_ptr<ClusterState>& cluster_;
   moa::RepeatFilter repeats_;
   moa::Reliability reliability_;
+  RecentAnswers answers_;
+  std::set<document::Script> scripts_;
 };
 
 }  // namespace murmur::node

@@ -91,6 +91,7 @@ void NodeCore::handle(Instant now, const PeerWent& change, Effects& out) {
 /// Removes a peer. Calls to it end at once, not at the layer's deadline.
 void NodeCore::part_with(Instant now, NodeId peer, const std::string& reason, Effects& out) {
   runs_.cancel_calls(now, peer, reason, out);
+  examiner_.forget(peer, out);
   out.actions.push_back(DetachPeer{peer});
   found_.erase(peer);
   peers_.remove(peer);

@@ -33,9 +33,14 @@ NodeCore::NodeCore(Setup setup)
       records_(setup.records),
       signatures_(setup.signatures),
       members_(self_, engine_, peers_, dispatcher_, cluster_, std::move(setup.reliability)),
-      runs_({self_, engine_, peers_, members_, dispatcher_, rng_, reranker_, reading_memory_},
-            setup.reports_tasks) {
+      runs_(parts(), setup.reports_tasks),
+      examiner_(parts(), std::move(setup.exam)) {
   MURMUR_ASSERT((records_ == nullptr) == (signatures_ == nullptr));
+}
+
+NodeParts NodeCore::parts() {
+  return {self_, engine_,   peers_,          members_, dispatcher_,
+          rng_,  reranker_, reading_memory_, call_ids_};
 }
 
 void NodeCore::step(Instant now, const Input& input, Effects& out) {
@@ -45,13 +50,26 @@ void NodeCore::step(Instant now, const Input& input, Effects& out) {
   do {
     if (cluster_) { handle(now, cluster_->wake(now, out), out); }
     runs_.settle(now, out);
+    use_spare_time(now, out);
     // The node's new state may be due for an announcement at once.
     if (cluster_) { cluster_->report(now, self_report(now), out); }
   } while (cluster_ && cluster_->next_deadline() <= now);
 }
 
+void NodeCore::use_spare_time(Instant now, Effects& out) {
+  const bool had_work = std::exchange(has_work_, runs_.size() > 0 || !dispatcher_.idle() || draining_);
+  if (!had_work && !has_work_) { return examiner_.settle(now, out); }
+  examiner_.give_way(now, out);
+  for (const JobOwner& owner : dispatcher_.stop_spare(out)) {
+    deliver_end(now, {owner}, no_spare_time(), out);
+  }
+}
+
 Deadline NodeCore::next_deadline() const {
-  const Deadline next = runs_.next_deadline();
+  Deadline next = runs_.next_deadline();
+  if (!has_work_ && examiner_.next_deadline() < next.at) {
+    next = {examiner_.next_deadline(), "exam"};
+  }
   if (cluster_ && cluster_->next_deadline() < next.at) {
     return {cluster_->next_deadline(), "gossip"};
   }
@@ -65,6 +83,30 @@ void NodeCore::check_invariants() const {
   if (cluster_) { cluster_->check_invariants(); }
   for (const auto& [peer, record] : found_) { MURMUR_ASSERT(!peers_.name(peer).empty()); }
   runs_.check_invariants();
+}
+
+void NodeCore::on(Instant now, const ProposalText& input, Effects& out) {
+  const std::optional<NodeId> examinee = examiner_.peer_of(input.call);
+  if (!examinee) { return runs_.on(now, input, out); }
+  examiner_.add_text(*examinee, input.delta);
+}
+
+void NodeCore::on(Instant now, const ProposalEnded& input, Effects& out) {
+  const std::optional<NodeId> examinee = examiner_.peer_of(input.call);
+  if (!examinee) { return runs_.on(now, input, out); }
+  examiner_.end(now, *examinee, input.end);
+}
+
+void NodeCore::on(Instant now, const ProposalRefused& input, Effects& out) {
+  const std::optional<NodeId> examinee = examiner_.peer_of(input.call);
+  if (!examinee) { return runs_.on(now, input, out); }
+  examiner_.fail(now, *examinee, input.failure.kind);
+}
+
+void NodeCore::on(Instant now, const PeerFailed& input, Effects& out) {
+  const std::optional<NodeId> examinee = examiner_.peer_of(input.call);
+  if (!examinee) { return runs_.on(now, input, out); }
+  examiner_.fail(now, *examinee, FailureKind::EngineUnavailable);
 }
 
 void NodeCore::on(Instant now, const Generated& input, Effects& out) {
@@ -89,7 +131,8 @@ void NodeCore::deliver_text(Instant now, const JobOwner& owner, const prompt::De
                      out.actions.emplace_back(ReplyPiece{answer.request, delta});
                    }
                  },
-                 [&](const auto& of_run) { runs_.add_text(now, of_run, delta, out); },
+                 [&](AnswerInExam) { examiner_.add_text(self_.id, delta); },
+                 [&](const AttemptOfRun& of_run) { runs_.add_text(now, of_run, delta, out); },
              },
              owner);
 }
@@ -117,7 +160,11 @@ void NodeCore::deliver_end(Instant now, JobDispatcher::Ended&& job,
                    requests_.erase(answer.request);
                    out.actions.emplace_back(ReplyEnd{answer.request, std::move(job.end)});
                  },
-                 [&](const auto& of_run) {
+                 [&](AnswerInExam) {
+                   if (failure) { return examiner_.fail(now, self_.id, failure->kind); }
+                   examiner_.end(now, self_.id, job.end);
+                 },
+                 [&](const AttemptOfRun& of_run) {
                    runs_.end_job(now, of_run,
                                  {.failure = std::move(failure), .end = std::move(job.end)}, out);
                  },

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <variant>
 #include <vector>
 
 #include "base/ids.h"
@@ -15,6 +16,7 @@
 #include "node/active_runs.h"
 #include "node/cluster_state.h"
 #include "node/effects.h"
+#include "node/examiner.h"
 #include "node/input.h"
 #include "node/job_dispatcher.h"
 #include "node/known_members.h"
@@ -34,6 +36,7 @@ struct Setup {
   membership::Signatures* signatures = nullptr;
   moa::Reliability reliability = {};  ///< what it has learned before
   bool reports_tasks = false;         ///< by the notices TaskBegun and TaskEnded
+  moa::ExamQuestions exam = nullptr;  ///< null: it examines nobody
 };
 
 /// One node as a deterministic state machine: queue, runs, peers, cluster. Its input is facts and
@@ -62,6 +65,8 @@ class NodeCore {
   [[nodiscard]] const ClusterState* cluster() const { return cluster_.get(); }
   /// Returns what the node has learned of the models that it asked.
   [[nodiscard]] const moa::Reliability& reliability() const { return members_.reliability(); }
+  [[nodiscard]] const KnownMembers& members() const { return members_; }
+  [[nodiscard]] const Examiner& examiner() const { return examiner_; }
   /// Returns the load that this node reports to others.
   [[nodiscard]] wire::Load load(Instant now) const;
 
@@ -75,11 +80,11 @@ class NodeCore {
   void on(Instant now, const ProposalAsked& input, Effects& out);
   void on(Instant now, const RequestAbandoned& input, Effects& out);
   void on(Instant now, const VerdictGiven& input, Effects& out);
-  // Inputs: from peers that were asked, for the runs.
-  void on(Instant now, const ProposalText& input, Effects& out) { runs_.on(now, input, out); }
-  void on(Instant now, const ProposalEnded& input, Effects& out) { runs_.on(now, input, out); }
-  void on(Instant now, const ProposalRefused& input, Effects& out) { runs_.on(now, input, out); }
-  void on(Instant now, const PeerFailed& input, Effects& out) { runs_.on(now, input, out); }
+  // Inputs: from peers that were asked, for the runs or the exam (node_core.cc).
+  void on(Instant now, const ProposalText& input, Effects& out);
+  void on(Instant now, const ProposalEnded& input, Effects& out);
+  void on(Instant now, const ProposalRefused& input, Effects& out);
+  void on(Instant now, const PeerFailed& input, Effects& out);
   // Inputs: from the cluster (node_cluster.cc).
   void on(Instant now, const PeerLoad& input, Effects& out);
   void on(Instant now, const ClusterEntered& input, Effects& out);
@@ -105,7 +110,13 @@ class NodeCore {
   void deliver_end(Instant now, JobDispatcher::Ended&& job, std::optional<Failure>&& failure,
                    Effects& out);
 
+  [[nodiscard]] NodeParts parts();
+  /// Lets the exam go on if the node has nothing else to do, and else ends all spare work.
+  void use_spare_time(Instant now, Effects& out);
+
   void fail(RequestId request, Failure failure, Effects& out);
+  /// Notes which job answers a request, or tells it why there is none.
+  void await(RequestId request, std::variant<JobId, Failure> job, Effects& out);
   void answer_by_job(Instant now, AnswerOfRequest answer, queueing::JobClass job_class,
                      prompt::Generation&& generation, Effects& out);
 
@@ -131,8 +142,11 @@ class NodeCore {
   EngineReady engine_;  // its newest state
   std::string reranker_;
   moa::ReadingMemory reading_memory_;
+  IdSequence<CallId> call_ids_;
   KnownMembers members_;
   ActiveRuns runs_;
+  Examiner examiner_;
+  bool has_work_ = false;  // as of the last step; spare jobs do not count
   std::map<RequestId, JobId> requests_;  // that a single job answers
   Instant last_step_;
 };

@@ -30,6 +30,14 @@ void NodeCore::on(Instant now, const PlainSubmitted& input, Effects& out) {
 void NodeCore::on(Instant now, const ProposalAsked& input, Effects& out) {
   if (draining_) { return fail(input.request, kDraining, out); }
   const wire::Propose& propose = input.propose;
+  if (propose.is_spare) {
+    auto started = runs_.size() > 0
+                       ? no_spare_time()
+                       : dispatcher_.start_spare(
+                             now, AnswerOfRequest{input.request},
+                             prompt::ChatGeneration{propose.prompt, propose.sampling}, out);
+    return await(input.request, std::move(started), out);
+  }
   const Duration wait = dispatcher_.queue().wait_estimate();
   if (wait >= propose.time_left) {
     // Work that would end after its asker gave up would only delay others.
@@ -47,15 +55,20 @@ void NodeCore::on(Instant now, const ProposalAsked& input, Effects& out) {
 void NodeCore::answer_by_job(Instant now, AnswerOfRequest answer, queueing::JobClass job_class,
                              prompt::Generation&& generation, Effects& out) {
   if (draining_) { return fail(answer.request, kDraining, out); }
-  auto offered = dispatcher_.offer(now, answer, job_class, std::move(generation), out);
-  if (auto* failure = std::get_if<Failure>(&offered)) {
-    return fail(answer.request, std::move(*failure), out);
-  }
-  requests_.emplace(answer.request, std::get<JobId>(offered));
+  await(answer.request, dispatcher_.offer(now, answer, job_class, std::move(generation), out), out);
+}
+
+void NodeCore::await(RequestId request, std::variant<JobId, Failure> job, Effects& out) {
+  if (auto* failure = std::get_if<Failure>(&job)) { return fail(request, std::move(*failure), out); }
+  requests_.emplace(request, std::get<JobId>(job));
 }
 
 void NodeCore::on(Instant /*now*/, const VerdictGiven& input, Effects& out) {
-  fail(input.request, {FailureKind::BadRequest, "this node does not remember that answer"}, out);
+  if (!members_.learn_verdict(input.run, input.is_right)) {
+    return fail(input.request, {FailureKind::BadRequest, "this node does not remember that answer"},
+                out);
+  }
+  out.actions.emplace_back(ReplyEnd{input.request, prompt::GenerationEnd{}});
 }
 
 void NodeCore::on(Instant now, const RequestAbandoned& input, Effects& out) {

@@ -27,7 +27,8 @@ std::vector<moa::Member> RunCluster::members() {
   // In a large cluster, a run whose tasks stay with one model must see the same members each time.
   Rng steady(asker_.run.id().value);
   Rng& rng = asker_.run.plan().strategy.chooses_members ? node_.rng : steady;
-  std::vector<moa::Member> members = node_.members.available(now_, other_jobs_(), rng);
+  std::vector<moa::Member> members =
+      node_.members.available(now_, other_jobs_(), asker_.run.asked().script, rng);
   const auto& documents = asker_.run.plan().documents;
   const bool needs_own_model =
       own_model().is_needed ||

@@ -18,7 +18,7 @@
 
 namespace murmur::node {
 
-/// The parts of a node that its runs use. They must outlive the runs.
+/// The parts of a node that its runs and its exam use. They must outlive those.
 struct NodeParts {
   const Identity& self;
   const EngineReady& engine;  ///< its newest state
@@ -28,6 +28,7 @@ struct NodeParts {
   Rng& rng;
   const std::string& reranker;  ///< empty: there is none
   moa::ReadingMemory& memory;
+  IdSequence<CallId>& call_ids;
 };
 
 /// How many calls are open to each peer, or how many jobs are at the node's own engine.

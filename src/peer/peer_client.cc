@@ -25,14 +25,11 @@ HttpRequest proposal_request(const wire::Propose& propose, std::string body) {
   request.headers = {{std::string(wire::kRunHeader), std::move(values.run)},
                      {std::string(wire::kLayerHeader), std::move(values.layer)},
                      {std::string(wire::kTimeLeftHeader), std::move(values.time_left_ms)}};
-  if (!values.live.empty()) {
-    request.headers.emplace_back(std::string(wire::kLiveHeader), std::move(values.live));
-  }
-  if (!values.answer.empty()) {
-    request.headers.emplace_back(std::string(wire::kAnswerHeader), std::move(values.answer));
-  }
-  if (!values.siblings.empty()) {
-    request.headers.emplace_back(std::string(wire::kSiblingsHeader), std::move(values.siblings));
+  for (const auto& [name, value] :
+       {std::pair{wire::kLiveHeader, &values.live}, std::pair{wire::kAnswerHeader, &values.answer},
+        std::pair{wire::kSiblingsHeader, &values.siblings},
+        std::pair{wire::kSpareHeader, &values.spare}}) {
+    if (!value->empty()) { request.headers.emplace_back(std::string(name), std::move(*value)); }
   }
   return request;
 }

@@ -43,7 +43,8 @@ ProposeHeaders encode_headers(const Propose& propose) {
           .time_left_ms = std::to_string(milliseconds),
           .live = propose.live ? "1" : "",
           .answer = propose.is_answer ? "1" : "",
-          .siblings = siblings > 1 ? std::to_string(siblings) : ""};
+          .siblings = siblings > 1 ? std::to_string(siblings) : "",
+          .spare = propose.is_spare ? "1" : ""};
 }
 
 Result<void> decode_headers(const ProposeHeaders& headers, Propose& into) {
@@ -56,7 +57,8 @@ Result<void> decode_headers(const ProposeHeaders& headers, Propose& into) {
   const auto time_left = parse_number(headers.time_left_ms, 10, 1, kTimeLeftMax / 1ms);
   if (!time_left) { return about(kTimeLeftHeader, time_left.error()); }
   for (const auto& [name, value] :
-       {std::pair{kLiveHeader, &headers.live}, std::pair{kAnswerHeader, &headers.answer}}) {
+       {std::pair{kLiveHeader, &headers.live}, std::pair{kAnswerHeader, &headers.answer},
+        std::pair{kSpareHeader, &headers.spare}}) {
     if (!value->empty() && *value != "1") {
       return about(name, Error{"must be 1 or absent"});
     }
@@ -69,6 +71,7 @@ Result<void> decode_headers(const ProposeHeaders& headers, Propose& into) {
   into.time_left = std::chrono::milliseconds(*time_left);
   into.live = headers.live == "1";
   into.is_answer = headers.answer == "1";
+  into.is_spare = headers.spare == "1";
   into.sampling.siblings = static_cast<std::uint32_t>(*siblings);
   return {};
 }

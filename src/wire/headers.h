@@ -19,6 +19,7 @@ inline constexpr std::string_view kTimeLeftHeader = "Murmur-Time-Left-Ms";  ///<
 inline constexpr std::string_view kLiveHeader = "Murmur-Live";              ///< 1, or absent
 inline constexpr std::string_view kAnswerHeader = "Murmur-Answer";          ///< 1, or absent
 inline constexpr std::string_view kSiblingsHeader = "Murmur-Siblings";      ///< from 1, or absent
+inline constexpr std::string_view kSpareHeader = "Murmur-Spare";            ///< 1, or absent
 
 /// More layers than this are refused everywhere: each multiplies the load on the cluster.
 inline constexpr std::uint32_t kLayersMax = 8;
@@ -32,11 +33,12 @@ struct ProposeHeaders {
   std::string live;
   std::string answer;
   std::string siblings;
+  std::string spare = {};
 };
 
 [[nodiscard]] ProposeHeaders encode_headers(const Propose& propose);
-/// Fills the scalar fields of `into` (run, layer, time_left, live, is_answer, sampling.siblings).
-/// The error names the header.
+/// Fills the scalar fields of `into` (run, layer, time_left, live, is_answer, is_spare,
+/// sampling.siblings). The error names the header.
 [[nodiscard]] Result<void> decode_headers(const ProposeHeaders& headers, Propose& into);
 
 /// Returns 16 lower-case hex digits.

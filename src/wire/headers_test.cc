@@ -58,6 +58,7 @@ TEST(ProposeHeaders, AnErrorNamesTheHeaderWithTheBadValue) {
       {&ProposeHeaders::time_left_ms, "0", kTimeLeftHeader},
       {&ProposeHeaders::time_left_ms, "99999999999999999999", kTimeLeftHeader},
       {&ProposeHeaders::live, "yes", kLiveHeader},
+      {&ProposeHeaders::spare, "yes", kSpareHeader},
       {&ProposeHeaders::siblings, "0", kSiblingsHeader},
       {&ProposeHeaders::siblings, "4294967296", kSiblingsHeader},
   };

@@ -23,6 +23,8 @@ struct Propose {
   /// The form that the client requires of its answer; then the text comes as events of the engine
   /// (prompt::Delta::event). Null: any text will do.
   prompt::AnswerFormPtr form = nullptr;
+  /// Nobody waits for it. A busy node refuses it, and gives it up as soon as other work comes.
+  bool is_spare = false;
 };
 
 }  // namespace murmur::wire

@@ -125,7 +125,8 @@ class Host:
 
     def _run(self, words, environment, **files):
         command = self.beside(self.share.command([str(word) for word in words]))
-        whole = {**os.environ, **environment}
+        # Murmur's exam would use the idle time of nodes that are being measured.
+        whole = {**os.environ, "MURMUR_NO_EXAM": "1", **environment}
         process = subprocess.Popen(command, env=whole, start_new_session=True, **files)
         self.processes.append(process)
         return process

@@ -27,7 +27,8 @@ export class Program {
   #spawn(words, env) {
     const child = spawn(this.file, words, {
       cwd: this.home,
-      env: { PATH: process.env.PATH, HOME: this.home, LANG: 'C.UTF-8', ...env },
+      // The scripted models only claim their sizes, so they take no exam.
+      env: { PATH: process.env.PATH, HOME: this.home, LANG: 'C.UTF-8', MURMUR_NO_EXAM: '1', ...env },
     });
     const said = { stdout: '', stderr: '' };
     for (const stream of ['stdout', 'stderr']) {

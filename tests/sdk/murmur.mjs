@@ -9,6 +9,8 @@ import { fileURLToPath } from 'node:url';
 import OpenAI from 'openai';
 
 process.setMaxListeners(0); // one for each scratch folder
+// Tests count an engine's requests, and their models only claim a size. exam.test.mjs turns it on.
+process.env.MURMUR_NO_EXAM = '1';
 export const binary = required('MURMUR');
 export const buildDir = required('MURMUR_BUILD_DIR');
 

@@ -112,6 +112,8 @@ std::vector<std::string> node_arguments(const LocalNodesPlan& plan, std::size_t 
   if (!plan.scripted) { arguments.insert(arguments.end(), {"--gpu", "off"}); }
   // On a busy machine any shorter limit could leave out a proposal.
   if (plan.repeatable) { arguments.insert(arguments.end(), {"--layer-deadline", "86400"}); }
+  // The exam would disturb measurements, and make answers depend on how far it has come.
+  if (plan.repeatable || !gossips) { arguments.emplace_back("--no-exam"); }
   if (plan.repeatable && !plan.scripted) {
     arguments.insert(arguments.end(),
                      {"--engine-arg", "--no-cache-prompt", "--engine-arg", "--fixed-threads"});

@@ -1,10 +1,10 @@
 #include "daemon/cluster/member_views.h"
 
 #include <algorithm>
-#include <functional>
 #include <vector>
 
 #include "crypto/identity.h"
+#include "daemon/cluster/skill_views.h"
 #include "node/peer_choice.h"
 
 namespace murmur::daemon {
@@ -35,43 +35,30 @@ void describe(const membership::NodeMeta& meta, http::PeerView& view) {
   if (!meta.public_key.empty()) { view.fingerprint = crypto::fingerprint(meta.public_key); }
 }
 
-std::vector<http::SkillView> views_of(const moa::Skills& skills) {
-  std::vector<http::SkillView> views;
-  for (const moa::Wanted kind : moa::kClosedKinds) {
-    const moa::Skill& skill = skills[kind];
-    if (skill.checked == 0) { continue; }
-    views.push_back({std::string(moa::in_words(kind)), skill.accuracy, skill.checked});
-  }
-  std::ranges::stable_sort(views, std::greater(), &http::SkillView::accuracy);
-  return views;
+/// `member` is empty for the node itself.
+moa::Source source_of(const std::string& member, const membership::NodeMeta& meta) {
+  return {member, node::model_key(meta.model, meta.model_hash), meta.parameters};
 }
 
-/// Adds what the node has learned of a member's model. `member` is empty for the node itself.
-void rate(const moa::Reliability& reliability, const std::string& member,
-          const membership::NodeMeta& meta, http::PeerView& view) {
-  const moa::Source source{member, node::model_key(meta.model, meta.model_hash), meta.parameters};
-  view.skills = views_of(reliability.of(source));
-  view.outvoted = !moa::is_believed(reliability.credibility_of(source));
-}
-
-http::PeerView view_of_self(const CoreLoop& loop, const membership::Record& record,
-                            membership::Signatures& signatures) {
+http::PeerView view_of_self(const CoreLoop& loop, const SkillViews& skills,
+                            const membership::Record& record, membership::Signatures& signatures) {
   http::PeerView view{.name = record.name, .is_self = true, .trusted = true};
   if (const auto& own = record.signed_meta(signatures)) {
     describe(own->meta, view);
-    rate(loop.core().reliability(), "", own->meta, view);
+    skills.rate(source_of("", own->meta), view);
   }
   view.load = loop.core().load(loop.now());
   return view;
 }
 
-http::PeerView view_of_peer(const CoreLoop& loop, const std::string& name) {
+http::PeerView view_of_peer(const CoreLoop& loop, const SkillViews& skills,
+                            const std::string& name) {
   http::PeerView view{.name = name};
   const node::PeerInfo* known = loop.core().cluster()->peer_info(name);
   if (known == nullptr) { return view; }
   if (known->meta != nullptr) {
     describe(*known->meta, view);
-    rate(loop.core().reliability(), name, *known->meta, view);
+    skills.rate(source_of(name, *known->meta), view);
   }
   view.trusted = known->genuine;
   view.load = known->load;
@@ -85,11 +72,12 @@ http::PeerView view_of_peer(const CoreLoop& loop, const std::string& name) {
 void list_members(const CoreLoop& loop, membership::Signatures& signatures,
                   const std::set<std::string>& removed, http::ClusterView& view) {
   const node::ClusterState& cluster = *loop.core().cluster();
+  const SkillViews skills(loop.core(), loop.now());
   for (const membership::Member& member : cluster.membership().members()) {
     const membership::Record& record = *member.record;
-    http::PeerView& listed = view.members.emplace_back(record.name == loop.name()
-                                                           ? view_of_self(loop, record, signatures)
-                                                           : view_of_peer(loop, record.name));
+    http::PeerView& listed = view.members.emplace_back(
+        record.name == loop.name() ? view_of_self(loop, skills, record, signatures)
+                                   : view_of_peer(loop, skills, record.name));
     listed.address = to_string(record.endpoint);
     const bool is_removed = member.gone() && removed.contains(record.name);
     listed.state = is_removed ? "removed" : in_words(member.state);

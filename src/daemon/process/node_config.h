@@ -54,6 +54,7 @@ struct NodeConfig {
 
   std::vector<std::string> peers;  ///< [NAME=]URL[#model], see peer_option.h
   ClusterConfig cluster;           ///< for peers that are found by gossip
+  bool no_exam = false;            ///< it examines neither its own model nor those of its peers
   moa::Plan plan;                  ///< for requests that set nothing else
 
   std::size_t queue_jobs = 64;  ///< waiting and running; more means longer waits before a refusal

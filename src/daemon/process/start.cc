@@ -10,6 +10,7 @@
 #include "base/printable.h"
 #include "engine/launch.h"
 #include "gossip/messages.h"
+#include "moa/exam/generated.h"
 
 namespace murmur::daemon {
 namespace {
@@ -99,6 +100,9 @@ node::Setup core_setup(const NodeConfig& config, const StartPlan& plan, std::str
   setup.queue_limits = {.jobs = config.queue_jobs, .bytes = config.queue_bytes};
   setup.slots = config.slots;
   setup.seed = plan.seed;
+  // A node without peers has nothing to choose, and no list of members that shows the results.
+  const bool can_have_peers = config.cluster.enabled || !plan.peers.empty();
+  if (can_have_peers && !config.no_exam) { setup.exam = moa::generated_questions(plan.seed); }
   return setup;
 }
 

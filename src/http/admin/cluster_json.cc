@@ -22,6 +22,8 @@ constexpr auto kSkill = [](auto& skill, const auto& member) {
   member("examined", skill.examined);
   member("passed", skill.passed);
   member("judged", skill.judged);
+  member("script", skill.script);
+  member("role", skill.role);
 };
 
 constexpr auto kPeer = [](auto& peer, const auto& member) {
@@ -40,6 +42,7 @@ constexpr auto kPeer = [](auto& peer, const auto& member) {
   member("prefill_tokens_per_s", peer.prefill_tokens_per_s);
   member("decode_tokens_per_s", peer.decode_tokens_per_s);
   member("skills", peer.skills, kSkill);
+  member("other_scripts", peer.other_scripts, kSkill);
   member("exam", peer.exam);
   member("outvoted", peer.outvoted);
   member("peer_url", peer.peer_url);

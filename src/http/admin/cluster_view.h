@@ -19,6 +19,9 @@ struct SkillView {
   std::uint64_t examined = 0;  ///< questions of the exam that it has answered
   std::uint64_t passed = 0;    ///< the right ones among these
   std::uint64_t judged = 0;    ///< answers that the user has called right or wrong
+  std::string script = {};  ///< of the questions: "latin", "chinese" and so on
+  /// "answers" or "votes" if `auto` asks it such questions while all are idle; else empty.
+  std::string role = {};
 
   friend bool operator==(const SkillView&, const SkillView&) = default;
 };
@@ -42,8 +45,9 @@ struct PeerView {
   double prefill_tokens_per_s = 0;
   double decode_tokens_per_s = 0;
   std::vector<SkillView> skills;  ///< the best first; empty: nothing is known yet
+  std::vector<SkillView> other_scripts;  ///< the same for other scripts than Latin
   std::string exam;               ///< "open", "done" or "off"
-  bool outvoted = false;          ///< so often that the size of its model is not believed
+  bool outvoted = false;          ///< the exam has refuted what it says about its model
   std::string peer_url;
   std::string fingerprint;
   std::string version;

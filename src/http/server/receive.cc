@@ -120,7 +120,8 @@ Request to_request(const Head& head) {
                      .time_left_ms = header(head, wire::kTimeLeftHeader),
                      .live = header(head, wire::kLiveHeader),
                      .answer = header(head, wire::kAnswerHeader),
-                     .siblings = header(head, wire::kSiblingsHeader)};
+                     .siblings = header(head, wire::kSiblingsHeader),
+                     .spare = header(head, wire::kSpareHeader)};
   request.is_proposal =
       head.count(beast::string_view(wire::kRunHeader.data(), wire::kRunHeader.size())) > 0;
   request.http_1_0 = head.version() < 11;

@@ -182,6 +182,10 @@ class EvalFlags {
         {"--recorded", "FILE",
          "Replay recorded answers instead of starting nodes; several files are one dataset"},
         cli::list_into(eval_.recordings));
+    options_.add_list({"--exam", "FILE",
+                       "With --recorded: other questions that the same models have answered, which "
+                       "the nodes use as their exam; repeatable"},
+                      cli::list_into(eval_.exams));
     add({"--learn", "N",
          "With --recorded: questions at the start from which the nodes learn, and which do not "
          "count"},
@@ -208,6 +212,7 @@ class EvalFlags {
     for (const Given& flag : given_) {
       if (flag.use == Use::OnlyRecorded) { return Error{flag.name + " needs --recorded"}; }
     }
+    if (!eval_.exams.empty()) { return Error{"--exam needs --recorded"}; }
     if (eval_.dataset.empty()) { return Error{"a dataset is needed: --dataset FILE"}; }
     if (!eval_.models.empty() && !eval_.scripts.empty()) {
       return Error{"give --model or --script, not both"};

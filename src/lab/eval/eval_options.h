@@ -48,6 +48,7 @@ struct EvalOptions {
 
   // --- With recorded answers
   std::vector<std::string> recordings;  ///< files; empty: asks real nodes
+  std::vector<std::string> exams;       ///< recordings that are the exam; empty: there is none
   std::size_t learn = 100;              ///< questions at the start that do not count
   bool writes_files = false;            ///< a folder was named
 };

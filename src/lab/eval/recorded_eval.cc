@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -30,9 +31,31 @@ std::string shapes_for(std::size_t models) {
   return shapes;
 }
 
+/// Returns nothing if no exam was named.
+Result<std::optional<eval::RecordedExam>> load_exam(const EvalOptions& options,
+                                                    const eval::Recording& recording) {
+  if (options.exams.empty()) { return std::optional<eval::RecordedExam>(); }
+  auto loaded = eval::load_recordings(options.exams);
+  if (!loaded) { return Error{"--exam: " + loaded.error().message}; }
+  const auto warn = [](std::size_t count, const std::string& news) {
+    if (count == 0) { return; }
+    (void)cli::report("eval", "--exam: " + std::to_string(count) + " " + news, cli::kDone);
+  };
+  warn(loaded->left_out.size(), "of its questions are left out: a right answer or a model's is missing");
+  auto exam =
+      eval::RecordedExam::of(recording.models, eval::shuffled(*std::move(loaded), options.sampling.seed));
+  if (!exam) { return Error{"--exam: " + exam.error().message}; }
+  const auto seen = std::ranges::count_if(
+      recording.questions, [&](const auto& it) { return exam->contains(it.question.prompt); });
+  warn(static_cast<std::size_t>(seen),
+       "of its questions are also in --recorded, so the result is too good");
+  return std::optional(*std::move(exam));
+}
+
 /// Returns each setting through each node.
 std::vector<eval::ReplayedSetting> replay_all(const eval::Recording& recording,
-                                              const std::vector<eval::Setting>& settings) {
+                                              const std::vector<eval::Setting>& settings,
+                                              const eval::RecordedExam* exam) {
   std::vector<eval::ReplayedSetting> replays;
   for (const eval::Setting& setting : settings) {
     for (std::size_t asked = 0; asked < recording.models.size(); ++asked) {
@@ -42,7 +65,7 @@ std::vector<eval::ReplayedSetting> replay_all(const eval::Recording& recording,
   on_all_cores(
       replays.size(),
       [&](std::size_t i) {
-        replays[i].answers = eval::replay(recording, replays[i].asked, replays[i].setting);
+        replays[i].answers = eval::replay(recording, replays[i].asked, replays[i].setting, exam);
       },
       [](std::size_t /*done*/) {});
   return replays;
@@ -74,8 +97,12 @@ Result<void> evaluate_recordings(const EvalOptions& options, cli::Output& output
       options.sweep.settings(shapes_for(loaded->models.size()), {.layers = 1, .fan_out = others});
   if (!settings) { return settings.error(); }
 
+  const auto exam = load_exam(options, *loaded);
+  if (!exam) { return exam.error(); }
+
   eval::Recording recording = eval::shuffled(*std::move(loaded), options.sampling.seed);
-  std::vector<eval::ReplayedSetting> replays = replay_all(recording, *settings);
+  std::vector<eval::ReplayedSetting> replays =
+      replay_all(recording, *settings, *exam ? &**exam : nullptr);
   eval::drop_first(options.learn, recording, replays);
   eval::Summary summary = eval::summarise(recording, replays);
   summary.seed = options.sampling.seed;

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "base/trim.h"
-#include "moa/trust/reliability.h"
+#include "moa/trust/skill.h"
 #include "moa/tuning.h"
 
 namespace murmur::moa {

@@ -31,16 +31,8 @@ std::vector<Member> candidates_among(std::vector<Member> members, const RunView&
     const double most = std::max(to_seconds(*run.plan.deadline), fastest);
     std::erase_if(members, [&](const Member& member) { return seconds(member) > most; });
   }
-  for (Member& member : members) {
-    if (run.plan.wait_for_all) { member.seconds = 1; }
-    if (!run.plan.formed) { continue; }
-    // Nothing shows how well a model calls tools, so its size has to. But sizes are only claimed:
-    // who is often wrong elsewhere is not believed.
-    Skill& skill = member.skills[kind_of(run)];
-    const double expected = expected_accuracy(member.parameters);
-    const bool is_known =
-        skill.checked >= kTuning.learning.prior_answers || !is_believed(member.credibility);
-    skill = {is_known ? std::min(expected, skill.accuracy) : expected};
+  if (run.plan.wait_for_all) {
+    for (Member& member : members) { member.seconds = 1; }
   }
   return members;
 }

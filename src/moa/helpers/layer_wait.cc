@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "moa/trust/dawid_skene.h"
+#include "moa/trust/skill.h"
 #include "moa/tuning.h"
 
 namespace murmur::moa {
@@ -59,8 +59,8 @@ double slowness_of_missing(Proposals layer) {
 /// the usable ones. With 3 of 4 there, that is a sixth more; with 2 of 4, a half.
 ///
 /// The first member is the strategy's first choice. If it is clearly the best, its answer is the
-/// one that matters: quick weak members do not cut it off, and slow ones do not hold it up. They
-/// still get their time while they are needed to check its claim, which takes two of them.
+/// one that matters: quick weak members do not cut it off, and slow ones do not hold it up. Until
+/// it has taken the exam, they still get their time if they are enough to outvote it.
 Duration layer_wait(std::span<const ProposalTrace* const> layer, Duration took) {
   const auto usable = count(layer, is_usable);
   const auto missing = count(layer, is_missing);

@@ -45,7 +45,7 @@ std::optional<Verdict> verdict_of(std::span<const TaskPtr> proposals, const Aske
   for (const TaskPtr& proposal : proposals) {
     const bool complete = proposal->outcome == ProposalOutcome::Done;
     ballots.push_back({complete ? std::string_view(proposal->text) : std::string_view(),
-                       proposal->model_key, proposal->accuracy});
+                       proposal->model_key, proposal->proven});
   }
   return weighted_vote(ballots, asked);
 }

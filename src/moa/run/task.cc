@@ -43,10 +43,11 @@ void TaskState::begin(const Member& member, Wanted kind, Instant now) {
   parameters = member.parameters;
   votes = task.votes;
   accuracy = member.skills[kind].accuracy;
+  proven = member.skills[kind].proven();
   expected_seconds = member.seconds;
   busy = member.busy;
   is_stranger = member.is_stranger;
-  confirmed = member.credibility == Credibility::Confirmed;
+  confirmed = member.own || member.claim == Claim::Upheld;
   asked_at = now;
   continued_bytes = task.gate ? task.gate->text().size() : 0;
 }

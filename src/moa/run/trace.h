@@ -73,9 +73,10 @@ struct ProposalTrace : GenerationTrace {
   std::string model_key;
   std::uint64_t parameters = 0;
   double accuracy = 0.5;        ///< expected for this kind of question
+  double proven = 0.5;          ///< the same, as it counts in a vote: see Skill
   double expected_seconds = 0;  ///< 0: not known
   bool votes = true;            ///< false: it was asked only to learn how reliable it is
-  bool confirmed = false;       ///< its credibility was Confirmed
+  bool confirmed = false;       ///< it is this node, or the exam has upheld its claim
   bool is_stranger = false;     ///< see Member
   bool busy = false;            ///< it had no free slot, and has shown no work on the answer since
 };

@@ -35,7 +35,7 @@ std::string why_alone(const RunView& run, const Member& chosen, const std::vecto
     return "only the asked node writes several answers (n)";
   }
   if (able.size() == 1) { return "no other node can be asked"; }
-  const auto accuracy = [&](const Member& it) { return it.skills[kind_of(run)].accuracy; };
+  const auto accuracy = [&](const Member& it) { return it.skills[kind_of(run)].proven(); };
   const Member& strongest = *std::ranges::max_element(able, {}, accuracy);
   if (!run.plan.formed && accuracy(strongest) > accuracy(chosen) + kTuning.choice.noticeably_more) {
     const std::string but = strongest.name + " knows more, but ";
@@ -58,7 +58,7 @@ Duration start_limit(const RunView& run, const Member& chosen, const std::vector
   const Effort effort = run.plan.strategy.effort;
   Duration limit = worth_waiting(chosen, members, kind_of(run), effort);
   const bool has_substitute = std::ranges::any_of(able, [&](const Member& it) {
-    return it.node != chosen.node && !it.busy && is_believed(it.credibility);
+    return it.node != chosen.node && !it.busy && it.claim != Claim::Refuted;
   });
   if (!has_substitute) { return limit; }
   if (effort == Effort::Fast) { limit = std::min(limit, kTuning.waiting.fast_max); }
@@ -97,7 +97,7 @@ std::vector<Member> best_voters(std::vector<Member> able, const std::vector<Task
     return std::ranges::count(voters, member.node, &ProposalTrace::proposer) == 0;
   });
   std::ranges::stable_sort(able, std::greater(),
-                           [&](const Member& member) { return member.skills[kind].accuracy; });
+                           [&](const Member& member) { return member.skills[kind].proven(); });
   able.resize(std::min(able.size(), kTuning.choice.asked_again_max));
   return able;
 }
@@ -117,7 +117,7 @@ Answer winner(const std::vector<TaskPtr>& voters, const std::optional<Verdict>& 
         *voters[verdict->winner], AnswerPath::Vote,
         std::to_string(verdict->votes) + " of " + std::to_string(voters.size()) + " answers agree");
   }
-  const auto strongest = std::ranges::max_element(voters, {}, &ProposalTrace::accuracy);
+  const auto strongest = std::ranges::max_element(voters, {}, &ProposalTrace::proven);
   const TaskState& chosen = verdict ? *voters[verdict->winner] : **strongest;
   std::string reason = why_this_one(chosen.node, kind);
   if (voters.size() > 1) {
@@ -203,7 +203,7 @@ class Auto final : public Machine {
     const Effort effort = run.plan.strategy.effort;
     const std::vector<Member> members = candidates_among(able, run);
     const double chance = Rng(run.draw_seed(layers_ + 1).value_or(run.id.value)).uniform01();
-    const bool checks = should_compare(members, kind, run.plan.fan_out, chance);
+    const bool checks = should_compare(members, kind, chance);
     std::vector<Member> panel;
     for (const std::size_t i : choose_panel(members, kind, run.plan.fan_out, effort, checks)) {
       panel.push_back(members[i]);

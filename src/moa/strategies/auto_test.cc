@@ -21,13 +21,7 @@ class AutoAmongMembers : public testing::Test {
     members_ = members_with(accuracies);
   }
   /// Node-2 has the largest model, although others know more.
-  void ask_for_tools() {
-    ask(kSum, {0.5, 0.6, 0.7}, {.formed = true});
-    constexpr std::uint64_t kBillion = 1'000'000'000;
-    members_[0].parameters = kBillion;
-    members_[1].parameters = 7 * kBillion;
-    members_[2].parameters = 3 * kBillion;
-  }
+  void ask_for_tools() { ask(kSum, {0.5, 0.7, 0.6}, {.formed = true}); }
   /// Returns the names of the members that the run asks next, or else what it does.
   std::string open(Instant now = at(0s)) {
     run_->cluster.all = members_;
@@ -266,7 +260,7 @@ TEST_F(AutoAmongMembers, AMemberThatOnlySaysThatItWorksIsBelievedForAWhile) {
   EXPECT_FALSE(waits(at(600s)));
 }
 
-TEST_F(AutoAmongMembers, ToolsAreForTheLargestFromTheQuestionAlone) {
+TEST_F(AutoAmongMembers, ToolsAreForTheStrongestFromTheQuestionAlone) {
   ask_for_tools();
   ASSERT_EQ(open(), "node-2");
   EXPECT_EQ(run_->task().prompt.proposals, nullptr);
@@ -417,7 +411,6 @@ TEST_F(AutoAmongMembers, SaysWhyTheStrongestWasNotAsked) {
 TEST_F(AutoAmongMembers, TheWeakerOfTwoNewMembersDoesNotHoldUpTheAnswer) {
   ask(kSum, {0.3, 0.7});
   members_[1].skills[Wanted::Number].asked = 0;
-  members_[1].credibility = Credibility::Unproven;
   ASSERT_EQ(open(), "node-2 node-1");
   say(0, "42", at(4s));
   finish(0, Done, at(4s));
@@ -430,10 +423,9 @@ TEST_F(AutoAmongMembers, CopiesOfAWeakerModelDoNotOutvoteTheStrongest) {
   EXPECT_EQ(open(), "node-2");
 }
 
-TEST_F(AutoAmongMembers, ToolsAreNotForAMemberThatWasJustOutvoted) {
+TEST_F(AutoAmongMembers, ToolsAreForTheMemberThatFollowsInstructionsBest) {
   ask_for_tools();
-  members_[1].skills[Wanted::Anything] = {.accuracy = 0.02, .checked = 4};
-  members_[1].credibility = Credibility::Doubted;
+  members_[1].skills[Wanted::Anything].accuracy = 0.3;
   EXPECT_EQ(open(), "node-3");
 }
 

@@ -7,74 +7,45 @@
 namespace murmur::moa {
 namespace {
 
-/// Returns three members that have answered twenty questions. The last one leads.
-std::vector<Member> led_by(Credibility credibility) {
-  std::vector<Member> members = test::members_with({0.2, 0.4, 0.7});
+/// Returns examined members that have answered twenty questions. The last one leads.
+std::vector<Member> known_members(const std::vector<double>& accuracies = {0.2, 0.4, 0.7}) {
+  std::vector<Member> members = test::members_with(accuracies);
   for (Member& member : members) {
-    member.parameters = member.node.value;
+    member.claim = Claim::Upheld;
     for (const Wanted kind : kClosedKinds) { member.skills[kind].asked = 20; }
   }
-  members.back().credibility = credibility;
   return members;
 }
 
 TEST(Exploration, ComparesKnownMembersInOneRunOfTwenty) {
-  const auto members = led_by(Credibility::Confirmed);
-  EXPECT_TRUE(should_compare(members, Wanted::Number, 3, 0.049));
-  EXPECT_FALSE(should_compare(members, Wanted::Number, 3, 0.051));
-  EXPECT_FALSE(should_compare(members, Wanted::Anything, 3, 0));
+  const auto members = known_members();
+  EXPECT_TRUE(should_compare(members, Wanted::Number, 0.049));
+  EXPECT_FALSE(should_compare(members, Wanted::Number, 0.051));
+  EXPECT_FALSE(should_compare(members, Wanted::Anything, 0));
 }
 
 TEST(Exploration, ComparesANewModelUnlessItIsBusy) {
-  auto members = led_by(Credibility::Confirmed);
+  auto members = known_members();
   members[1].skills = {};
-  EXPECT_TRUE(should_compare(members, Wanted::Number, 3, 0.5));
+  EXPECT_TRUE(should_compare(members, Wanted::Number, 0.5));
   members[1].busy = true;
-  EXPECT_FALSE(should_compare(members, Wanted::Number, 3, 0.5));
+  EXPECT_FALSE(should_compare(members, Wanted::Number, 0.5));
 }
 
-TEST(Exploration, ComparesAnUnprovenLeaderWhileThatCanSettleItsClaim) {
-  auto members = led_by(Credibility::Unproven);
-  EXPECT_TRUE(should_compare(members, Wanted::Number, 3, 0.5));
-  EXPECT_FALSE(should_compare(members, Wanted::Option, 3, 0.5)) << "they agree by chance";
-  EXPECT_FALSE(should_compare(members, Wanted::Number, 1, 0.5)) << "one can't outvote it";
-  members.back().skills[Wanted::Number].asked = 60;
-  EXPECT_FALSE(should_compare(members, Wanted::Number, 3, 0.5));
+TEST(Exploration, TwoModelsAreComparedOnlyUntilTheyHaveTakenTheExam) {
+  auto members = known_members({0.4, 0.7});
+  EXPECT_FALSE(should_compare(members, Wanted::Number, 0));
+  members[1].claim = Claim::Open;
+  EXPECT_TRUE(should_compare(members, Wanted::Number, 0));
 }
 
-TEST(Exploration, ChecksAClaimForLongerIfTheEvidenceIsAgainstIt) {
-  auto members = led_by(Credibility::Questioned);
-  members.back().skills[Wanted::Number].asked = 60;
-  EXPECT_TRUE(should_compare(members, Wanted::Number, 3, 0.5));
-  members.back().skills[Wanted::Number].asked = 240;
-  EXPECT_FALSE(should_compare(members, Wanted::Number, 3, 0.5));
-}
-
-TEST(Exploration, ADoubtedMemberGetsTheChanceToProveItself) {
-  auto members = led_by(Credibility::Doubted);
-  members[1].credibility = Credibility::Confirmed;
-  members.back().skills[Wanted::Number].accuracy = 0.02;
-  EXPECT_TRUE(should_compare(members, Wanted::Number, 3, 0.5));
-  members.back().credibility = Credibility::Discredited;
-  EXPECT_FALSE(should_compare(members, Wanted::Number, 3, 0.5));
-}
-
-TEST(Exploration, TheStrongestWitnessesCheckAClaimBeforeOtherClaimants) {
-  auto members = led_by(Credibility::Unproven);
-  members.push_back(members.back());
-  members.back().model = "as large";
-  std::vector<std::size_t> order{2, 3, 1, 0};
+TEST(Exploration, TheBestIsFollowedByThoseThatWereAskedLeast) {
+  auto members = known_members({0.2, 0.3, 0.4, 0.7});
+  members[1].skills[Wanted::Number].asked = 3;
+  members[2].model = members[3].model;
+  std::vector<std::size_t> order{3, 2, 0, 1};
   order_for_comparison(order, members, Wanted::Number, 2);
-  EXPECT_EQ(order, (std::vector<std::size_t>{2, 1, 0, 3}));
-}
-
-TEST(Exploration, ACopyOfThisNodesModelHelpsToCheckAClaim) {
-  auto members = led_by(Credibility::Unproven);
-  members[1].model = members[0].model;
-  EXPECT_TRUE(should_compare(members, Wanted::Number, 3, 0.5));
-  std::vector<std::size_t> order{2, 1, 0};
-  order_for_comparison(order, members, Wanted::Number, 3);
-  EXPECT_EQ(order, (std::vector<std::size_t>{2, 0, 1}));
+  EXPECT_EQ(order, (std::vector<std::size_t>{3, 1, 0}));
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include <numeric>
 
 #include "moa/trust/exploration.h"
+#include "moa/trust/reliability.h"
 #include "moa/tuning.h"
 
 namespace murmur::moa {
@@ -23,8 +24,9 @@ double seconds(const Member& member) {
 /// Returns the member's odds of being right, as a power of two.
 double strength(const Member& member, Wanted kind) {
   const Skill& skill = member.skills[kind];
-  const bool is_unknown = member.parameters == 0 && skill.checked == 0;
-  const double accuracy = is_unknown ? 0.01 : skill.accuracy;
+  const bool is_unknown =
+      !member.own && member.parameters == 0 && skill.checked == 0 && member.claim == Claim::Open;
+  const double accuracy = is_unknown ? 0.01 : skill.proven();
   return std::log2(accuracy / (1 - accuracy));
 }
 
@@ -55,10 +57,9 @@ Duration worth_waiting(const Member& chosen, std::span<const Member> members, Wa
   return wait;
 }
 
-void Member::rate(const Reliability& reliability) {
-  const Source source{own ? "" : name, model, parameters};
-  skills = reliability.of(source);
-  credibility = reliability.credibility_of(source);
+void Member::rate(const Reliability& reliability, const Source& self, document::Script script) {
+  skills = reliability.of(source(), self, script);
+  claim = reliability.claim_of(source());
 }
 
 double accuracy_of_vote(std::span<const double> accuracies, Wanted kind) {

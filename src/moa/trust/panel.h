@@ -8,9 +8,11 @@
 
 #include "base/ids.h"
 #include "base/time.h"
-#include "moa/trust/reliability.h"
+#include "moa/trust/skill.h"
 
 namespace murmur::moa {
+
+class Reliability;
 
 /// A node that may be asked, this one included.
 struct Member {
@@ -23,7 +25,7 @@ struct Member {
   Skills skills;
   double seconds = 0;  ///< until it has written an answer of usual length, its queue included
   bool busy = false;   ///< it has no free slot
-  Credibility credibility = Credibility::Unproven;
+  Claim claim = Claim::Open;
   std::string model_name = {};  ///< for people; empty: not known
   bool is_stranger = false;     ///< its model is not known, and it was never asked beside others
   bool is_model_known = true;   ///< false: a peer that was named by hand and has not answered yet
@@ -34,8 +36,9 @@ struct Member {
   double read_per_s = 0;         ///< tokens of a prompt; 0: not known
   double write_per_s = 0;        ///< tokens of one text; 0: not known
 
-  /// Sets its skills and credibility to what this node has learned.
-  void rate(const Reliability& reliability);
+  [[nodiscard]] Source source() const { return {own ? "" : name, model, parameters}; }
+  /// Sets its skills in a script, and its claim, to what this node has learned. `self` is this node.
+  void rate(const Reliability& reliability, const Source& self, document::Script script);
 };
 
 /// What the client wants more of.
@@ -47,9 +50,9 @@ enum class Effort {
 
 /// Returns the members to ask, the best first, as indices. At most `others_max` are other nodes.
 ///
-/// The first is the one with the highest accuracy for this kind of question. If it takes twice as
+/// The first is the one with the highest Skill::proven() for this kind. If it takes twice as
 /// long as another one, its odds of being right must be better by a factor that depends on the
-/// effort. It is never one of which nothing is known, if there is another. Others join it only if
+/// effort. It is never a peer of which nothing is known, if there is another. Others join it only if
 /// their votes are expected to correct it more often than they mislead; never if answers of this
 /// kind can't be compared. With `checks`, all that are not busy join, up to the limits, to learn
 /// how reliable they are.

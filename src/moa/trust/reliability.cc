@@ -3,259 +3,259 @@
 #include <algorithm>
 #include <charconv>
 #include <cmath>
-#include <set>
 #include <utility>
 
-#include "moa/trust/dawid_skene.h"
 #include "moa/tuning.h"
 
 namespace murmur::moa {
 namespace {
 
-/// The first field of each line of to_text().
-constexpr std::string_view kFormatVersion = "2";
+using Scores = std::map<Topic, Score>;
 
-std::string_view name_of(Wanted kind) {
-  switch (kind) {
-    case Wanted::Anything: return "open";
-    case Wanted::Fact: return "fact";
-    case Wanted::Number: return "number";
-    case Wanted::Option: return "option";
+/// The numbers of two voters of which nothing is known.
+constexpr std::size_t kNewcomer = SIZE_MAX - 1;
+constexpr std::size_t kOtherNewcomer = SIZE_MAX - 2;
+
+template <class Value>
+Value value_for(const std::map<Topic, Value>& values, Topic topic) {
+  const auto found = values.find(topic);
+  return found == values.end() ? Value{} : found->second;
+}
+
+Score total_of(const Scores& scores) {
+  Score total;
+  for (const auto& [topic, score] : scores) { total += score; }
+  return total;
+}
+
+/// Returns how much of the exam's first round is done, from 0 to 1.
+double first_round_done(const Scores& exam) {
+  constexpr double kFirstRound = kTuning.exam.questions_min * kWantedCount;
+  return std::min(1.0, total_of(exam).answers / kFirstRound);
+}
+
+/// Returns whether one member's results are too far below another's for them to have one model.
+bool falls_short(const Scores& exam, const Scores& reference) {
+  double missing = 0;
+  double variance = 0;
+  for (const auto& [topic, own] : exam) {
+    const Score other = value_for(reference, topic);
+    if (own.answers == 0 || other.answers == 0) { continue; }
+    const double answers = own.answers;
+    const double share = (own.right + other.right + 0.5) / (answers + other.answers + 1);
+    missing += (answers * other.right / other.answers) - own.right;
+    variance += answers * share * (1 - share) * (1 + (answers / other.answers));
   }
-  return "open";
-}
-
-/// Removes the text up to the next separator, and returns it.
-std::string_view next_part(std::string_view& text, char separator) {
-  const std::size_t end = std::min(text.find(separator), text.size());
-  const std::string_view part = text.substr(0, end);
-  text.remove_prefix(std::min(end + 1, text.size()));
-  return part;
-}
-
-/// Returns the number that Reliability::add() gave to an answer.
-std::size_t answer_number(std::string_view text) {
-  std::size_t number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return number;
+  return missing > kTuning.exam.impostor_deviations * std::sqrt(variance);
 }
 
 /// Adds an opinion, unless it has no answer or its voter has voted already.
 void add_vote(Comparison& votes, std::size_t voter, const Opinion& opinion) {
   if (opinion.answer.empty() || std::ranges::count(votes, voter, &Vote::voter) > 0) { return; }
-  votes.push_back({voter, answer_number(opinion.answer)});
-}
-
-/// Returns whether a peer's text can be a field of to_text().
-bool is_one_field(std::string_view text) {
-  return text.find_first_of("\t\n") == std::string_view::npos;
+  std::size_t number = 0;  // that Reliability::add() gave to the answer
+  std::from_chars(opinion.answer.data(), opinion.answer.data() + opinion.answer.size(), number);
+  votes.push_back({voter, number});
 }
 
 }  // namespace
 
-double vote_weight(double accuracy, Wanted kind) {
-  return std::max(0.0, std::log(wrong_answers(kind)) + log_odds(accuracy));
-}
+// --- Evidence
 
-double wrong_answers(Wanted kind) { return kind == Wanted::Option ? 3 : 10; }
-
-double expected_accuracy(std::uint64_t parameters) {
-  if (parameters == 0) { return kTuning.learning.unknown_accuracy; }
-  const double tenfolds = std::log10(static_cast<double>(parameters) / 1e9);
-  return std::clamp(shifted(kTuning.learning.accuracy_at_one_billion,
-                            kTuning.learning.log_odds_per_tenfold * tenfolds),
-                    0.1, 0.9);
-}
-
-std::uint64_t parameters_in(std::string_view model_name) {
-  constexpr std::string_view kSeparators = "-_:/ ";
-  while (!model_name.empty()) {
-    const std::size_t end = std::min(model_name.find_first_of(kSeparators), model_name.size());
-    std::string_view word = model_name.substr(0, end);
-    model_name.remove_prefix(std::min(end + 1, model_name.size()));
-    if (word.ends_with(".gguf")) { word.remove_suffix(5); }
-    double number = 0;
-    const auto read = std::from_chars(word.data(), word.data() + word.size(), number);
-    if (read.ec != std::errc() || read.ptr + 1 != word.data() + word.size()) { continue; }
-    const char unit = *read.ptr;
-    if (number <= 0 || number > 1e4) { continue; }
-    if (unit == 'b' || unit == 'B') { return static_cast<std::uint64_t>(number * 1e9); }
-    if (unit == 'm' || unit == 'M') { return static_cast<std::uint64_t>(number * 1e6); }
-  }
-  return 0;
-}
-
-void Reliability::record(Wanted kind, std::vector<Opinion> opinions) {
-  if (add(kind, std::move(opinions))) { learn(); }
+void Reliability::record(Topic topic, std::vector<Opinion> opinions) {
+  if (add(topic, std::move(opinions))) { learn(); }
 }
 
 /// Returns whether the question was worth keeping.
-bool Reliability::add(Wanted kind, Question question) {
+bool Reliability::add(Topic topic, Question question) {
   const bool models_differ = std::ranges::any_of(question, [&](const Opinion& opinion) {
     return opinion.source.model != question.front().source.model;
   });
-  if (kind == Wanted::Anything || !models_differ) { return false; }
+  if (topic.kind == Wanted::Anything || !models_differ) { return false; }
   std::map<std::string, std::size_t> numbers;
   for (Opinion& opinion : question) {
     if (opinion.answer.empty()) { continue; }
     opinion.answer =
         std::to_string(numbers.try_emplace(opinion.answer, numbers.size()).first->second);
   }
-  auto& questions = kinds_[static_cast<std::size_t>(kind)].questions;
+  auto& questions = questions_[topic];
   questions.push_back(std::move(question));
   if (questions.size() > kQuestionsMax) { questions.pop_front(); }
   ++recorded_;
   return true;
 }
 
-std::string Reliability::to_text() const {
-  std::string text;
-  for (const Wanted kind : kClosedKinds) {
-    for (const Question& question : kinds_[static_cast<std::size_t>(kind)].questions) {
-      text.append(kFormatVersion).append("\t").append(name_of(kind));
-      for (const auto& [source, answer] : question) {
-        if (!is_one_field(source.node) || !is_one_field(source.model)) { continue; }
-        text += '\t' + source.node + '\t' + source.model + '\t' +
-                std::to_string(source.parameters) + '\t' + answer;
-      }
-      text += '\n';
-    }
+Reliability::Results& Reliability::results_of(const Source& source) {
+  if (results_.size() >= kSourcesMax && !results_.contains(source)) {
+    results_.erase(std::ranges::min_element(results_, {}, [](const auto& it) {
+      return total_of(it.second.exam).answers + total_of(it.second.verdicts).answers;
+    }));
   }
-  return text;
+  ++recorded_;
+  return results_[source];
 }
 
-Reliability Reliability::from_text(std::string_view text) {
-  Reliability reliability;
-  while (!text.empty()) {
-    std::string_view line = next_part(text, '\n');
-    if (next_part(line, '\t') != kFormatVersion) { continue; }
-    const auto kind = std::ranges::find(kClosedKinds, next_part(line, '\t'), name_of);
-    Question question;
-    bool valid = kind != kClosedKinds.end();
-    while (valid && !line.empty()) {
-      auto& [source, answer] = question.emplace_back();
-      source.node = next_part(line, '\t');
-      source.model = next_part(line, '\t');
-      const std::string_view size = next_part(line, '\t');
-      valid = std::from_chars(size.data(), size.data() + size.size(), source.parameters).ec ==
-              std::errc();
-      answer = next_part(line, '\t');
-    }
-    if (valid) { reliability.add(*kind, std::move(question)); }
-  }
-  reliability.learn();
-  return reliability;
+void Reliability::record_exam(const Source& source, Topic topic, bool is_right) {
+  results_of(source).exam[topic] += {is_right ? 1U : 0U, 1};
+  learn();
 }
+
+void Reliability::record_verdict(const Source& source, Topic topic, std::optional<bool> before,
+                                 std::optional<bool> now) {
+  Score& score = results_of(source).verdicts[topic];
+  // The earlier verdict is missing if the member was forgotten in between.
+  if (before && (*before ? score.right : score.answers - score.right) > 0) {
+    score.right -= *before ? 1U : 0U;
+    --score.answers;
+  }
+  if (now) { score += {*now ? 1U : 0U, 1}; }
+  learn();
+}
+
+// --- The estimate
 
 void Reliability::learn() {
-  judge_members();
-  for (const Wanted kind : kClosedKinds) { estimate_skills(kind); }
+  find_impostors();
+  numbers_.clear();
+  voters_.clear();
+  compared_.clear();
+  for (const auto& [source, results] : results_) {
+    Testimony& voter = voters_[enrol(source)];
+    // All members get the same questions, so a second one with this model adds nothing new.
+    for (const auto& [topic, score] : results.exam) {
+      if (score.answers > voter.exam[topic].answers) { voter.exam[topic] = score; }
+    }
+    for (const auto& [topic, score] : results.verdicts) { voter.verdicts[topic] += score; }
+  }
+  const Estimate::Comparisons comparisons = enrol_compared();
+  discount_sizes();
+  estimate_ = Estimate(voters_, comparisons);
 }
 
-void Reliability::judge_members() {
-  std::map<Source, std::size_t> numbers;
-  std::vector<Witness> witnesses;
-  std::vector<Comparison> comparisons;
-  for (const Wanted kind : kUnguessableKinds) {
-    for (const Question& question : kinds_[static_cast<std::size_t>(kind)].questions) {
-      Comparison& votes = comparisons.emplace_back();
+void Reliability::find_impostors() {
+  impostors_.clear();
+  for (const auto& [source, results] : results_) {
+    for (const auto& [other, its] : results_) {
+      if (other.model == source.model && falls_short(results.exam, its.exam)) {
+        impostors_.insert(source);
+      }
+    }
+  }
+}
+
+/// Returns the number of a member's voter, which it adds if necessary.
+std::size_t Reliability::enrol(const Source& source) {
+  const auto [found, is_new] = numbers_.try_emplace(key_of(source), numbers_.size());
+  if (is_new) {
+    voters_.push_back({log_odds(expected_accuracy(source.parameters))});
+    compared_.emplace_back();
+  }
+  return found->second;
+}
+
+Estimate::Comparisons Reliability::enrol_compared() {
+  Estimate::Comparisons comparisons;
+  std::vector<std::size_t> asked;
+  for (const auto& [topic, questions] : questions_) {
+    for (const Question& question : questions) {
+      Comparison votes;
+      asked.clear();
       for (const Opinion& opinion : question) {
-        const auto [found, is_new] = numbers.try_emplace(opinion.source, numbers.size());
-        if (is_new) {
-          witnesses.push_back(
-              {opinion.source.model, opinion.source.node.empty(), opinion.source.parameters});
-        }
-        add_vote(votes, found->second, opinion);
+        const std::size_t voter = enrol(opinion.source);
+        if (std::ranges::count(asked, voter) == 0) { ++compared_[voter][topic].asked; }
+        asked.push_back(voter);
+        add_vote(votes, voter, opinion);
       }
+      if (votes.size() < 2) { continue; }  // a single answer says nothing
+      for (const Vote& vote : votes) { ++compared_[vote.voter][topic].checked; }
+      comparisons[topic].push_back(std::move(votes));
     }
   }
-  const std::vector<Credibility> verdicts = judge_credibility(comparisons, witnesses);
-  credibility_.clear();
-  for (const auto& [source, number] : numbers) { credibility_.emplace(source, verdicts[number]); }
+  return comparisons;
 }
 
-void Reliability::estimate_skills(Wanted kind) {
-  Kind& learned = kinds_[static_cast<std::size_t>(kind)];
-  std::map<Source, std::size_t> numbers;  // by voter_for()
-  std::vector<Voter> voters;
-  std::vector<Skill> skills;
-  std::vector<Comparison> comparisons;
-  for (const Question& question : learned.questions) {
-    Comparison votes;
-    std::set<std::size_t> asked;
-    for (const Opinion& opinion : question) {
-      const auto [found, is_new] = numbers.try_emplace(voter_for(opinion.source), numbers.size());
-      if (is_new) {
-        voters.push_back({prior_for(opinion.source), is_believed(credibility_of(opinion.source))});
-        skills.emplace_back();
-      }
-      asked.insert(found->second);
-      if (!repeats_relative(opinion, question)) { add_vote(votes, found->second, opinion); }
-    }
-    for (const std::size_t voter : asked) { ++skills[voter].asked; }
-    if (votes.size() < 2) { continue; }  // a single answer says nothing
-    for (const Vote& vote : votes) { ++skills[vote.voter].checked; }
-    comparisons.push_back(std::move(votes));
+/// A size is only a claim. During the first round of its exam, a voter's prior moves to the mean of
+/// all examined voters. So among models that fail the exam, one that claims more has no advantage.
+void Reliability::discount_sizes() {
+  double sum = 0;
+  double weights = 0;
+  for (const Testimony& voter : voters_) {
+    sum += first_round_done(voter.exam) * voter.prior;
+    weights += first_round_done(voter.exam);
   }
-  const AccuracyEstimate estimate = estimate_accuracies(comparisons, voters, wrong_answers(kind));
-  learned.ease = estimate.ease;
-  learned.skills.clear();
-  for (const auto& [voter, number] : numbers) {
-    skills[number].accuracy = estimate.accuracies[number];
-    learned.skills.emplace(voter, skills[number]);
+  if (weights == 0) { return; }
+  for (Testimony& voter : voters_) {
+    voter.prior = std::lerp(voter.prior, sum / weights, first_round_done(voter.exam));
   }
-}
-
-/// Models of exactly the same size are usually quantisations or fine-tunes of one model, and share
-/// its mistakes. Beside a much larger model, only the first of them counts. Otherwise their
-/// agreement would make the larger one look unreliable.
-bool Reliability::repeats_relative(const Opinion& opinion, const Question& question) const {
-  const std::uint64_t size = opinion.source.parameters;
-  const Opinion* first = nullptr;
-  bool has_larger = false;
-  for (const Opinion& other : question) {
-    const bool is_larger = other.source.parameters / 2 >= size;
-    if (other.answer.empty() || !is_believed(credibility_of(other.source))) { continue; }
-    if (first == nullptr && other.source.parameters == size) { first = &other; }
-    has_larger = has_larger || is_larger;
-  }
-  return size > 0 && has_larger && first != nullptr && first != &opinion;
-}
-
-Credibility Reliability::credibility_of(const Source& source) const {
-  if (source.node.empty()) { return Credibility::Confirmed; }
-  const auto found = credibility_.find(source);
-  return found == credibility_.end() ? Credibility::Unproven : found->second;
 }
 
 /// Returns the same value for all members that share an estimate.
-Source Reliability::voter_for(const Source& source) const {
-  return is_believed(credibility_of(source)) ? Source{{}, source.model} : source;
+Source Reliability::key_of(const Source& source) const {
+  if (!impostors_.contains(source)) { return {{}, source.model}; }
+  return {"impostor " + source.node, source.model};
 }
 
-double Reliability::prior_for(const Source& source) const {
-  return is_believed(credibility_of(source)) ? expected_accuracy(source.parameters) : kAccuracyMin;
+Estimate::Voter Reliability::voter_of(const Source& source, std::size_t if_new) const {
+  const auto found = numbers_.find(key_of(source));
+  if (found == numbers_.end()) { return {if_new, log_odds(expected_accuracy(source.parameters))}; }
+  return {found->second, voters_[found->second].prior};
 }
 
-Skills Reliability::of(const Source& source) const {
-  const Source voter = voter_for(source);
-  const double prior = prior_for(source);
-  const bool believed = is_believed(credibility_of(source));
+// --- Questions
+
+Skills Reliability::of(const Source& source, const Source& own, document::Script script) const {
+  const Estimate::Voter voter = voter_of(source, kNewcomer);
   Skills skills;
-  double surplus = 0;  // over the prior, in log-odds
-  double weights = 0;
-  for (const Wanted kind : kClosedKinds) {
-    const Kind& learned = kinds_[static_cast<std::size_t>(kind)];
-    const double expected = shifted(prior, believed ? learned.ease : 0);
-    const auto found = learned.skills.find(voter);
-    skills[kind] = found == learned.skills.end() ? Skill{expected} : found->second;
-    const double weight = skills[kind].checked + kTuning.learning.prior_answers;
-    surplus += (log_odds(skills[kind].accuracy) - log_odds(expected)) * weight;
-    weights += weight;
-    skills[Wanted::Anything].checked += skills[kind].checked;
+  for (const Wanted kind : kKinds) {
+    const Topic topic{kind, script};
+    Skill& skill = skills[kind];
+    skill.accuracy = estimate_.accuracy(voter, topic);
+    if (const std::optional<Lead> over_own = lead(source, own, topic)) {
+      skill.caution = std::min(kTuning.learning.caution_deviations * over_own->doubt,
+                               kTuning.learning.caution_max);
+    }
+    if (voter.number == kNewcomer) { continue; }
+    const Compared compared = value_for(compared_[voter.number], topic);
+    skill.asked = compared.asked;
+    skill.checked = compared.checked;
+    skill.exam = value_for(voters_[voter.number].exam, topic);
+    skill.verdicts = value_for(voters_[voter.number].verdicts, topic);
   }
-  skills[Wanted::Anything].accuracy = believed ? shifted(prior, surplus / weights) : prior;
   return skills;
+}
+
+double Reliability::accuracy_in_exam(const Source& source, Topic topic) const {
+  return estimate_.accuracy_in_exam(voter_of(source, kNewcomer), topic);
+}
+
+std::optional<Lead> Reliability::lead(const Source& one, const Source& other, Topic topic) const {
+  if (key_of(one) == key_of(other)) { return std::nullopt; }
+  return estimate_.lead(voter_of(one, kNewcomer), voter_of(other, kOtherNewcomer), topic);
+}
+
+Claim Reliability::claim_of(const Source& source) const {
+  if (impostors_.contains(source)) { return Claim::Refuted; }
+  const auto found = results_.find(source);
+  if (found == results_.end() || first_round_done(found->second.exam) < 1) { return Claim::Open; }
+  // Only English counts: a large model need not know every language.
+  Score english;
+  for (const Wanted kind : kKinds) { english += value_for(found->second.exam, {kind}); }
+  const double promised = expected_accuracy(source.parameters);
+  const bool promises_much = promised > 0.5;
+  const bool fails = english.right < kTuning.exam.promise_kept * promised * english.answers;
+  return promises_much && fails ? Claim::Refuted : Claim::Upheld;
+}
+
+Score Reliability::exam_of(const Source& source, Topic topic) const {
+  const auto found = results_.find(source);
+  return found == results_.end() ? Score{} : value_for(found->second.exam, topic);
+}
+
+std::set<document::Script> Reliability::scripts_examined() const {
+  std::set<document::Script> scripts;
+  for (const auto& [source, results] : results_) {
+    for (const auto& [topic, score] : results.exam) { scripts.insert(topic.script); }
+  }
+  return scripts;
 }
 
 }  // namespace murmur::moa

@@ -1,109 +1,94 @@
 #pragma once
 
-#include <array>
-#include <compare>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "document/script.h"
 #include "moa/answers/asked.h"
-#include "moa/trust/credibility.h"
+#include "moa/trust/estimate.h"
+#include "moa/trust/skill.h"
 
 namespace murmur::moa {
 
-/// How well a model answers one kind of question.
-struct Skill {
-  double accuracy = 0.5;      ///< estimated share of right answers; in (0, 1)
-  std::uint32_t asked = 0;    ///< how many such questions it was asked together with others
-  std::uint32_t checked = 0;  ///< how many of its answers were compared with those of others; 0:
-                              ///< the accuracy is what its size promises
-};
-
-/// A member's skills, by the kind of question.
-class Skills {
- public:
-  [[nodiscard]] const Skill& operator[](Wanted kind) const { return by_kind_[index(kind)]; }
-  [[nodiscard]] Skill& operator[](Wanted kind) { return by_kind_[index(kind)]; }
-
- private:
-  static std::size_t index(Wanted kind) { return static_cast<std::size_t>(kind); }
-  std::array<Skill, kWantedCount> by_kind_;
-};
-
-/// A member, and what it claims to run.
-struct Source {
-  std::string node;   ///< its name; empty: this node
-  std::string model;  ///< its key: equal for equal models
-  std::uint64_t parameters = 0;
-
-  friend auto operator<=>(const Source&, const Source&) = default;
-};
-
-/// The answer that a member gave to a question.
-struct Opinion {
-  Source source;
-  std::string answer;  ///< equal for equal answers; empty: it is not known what it would say
-};
-
-/// Returns about how many wrong answers a question invites.
-[[nodiscard]] double wrong_answers(Wanted kind);
-
-/// Returns how much a model's answer counts in a vote: its log-odds against an equally likely wrong
-/// answer. That is 0 for a model that is no better than a guess.
-[[nodiscard]] double vote_weight(double accuracy, Wanted kind);
-
-/// Learns how often each member is right, from who agrees with whom (dawid_skene.h). The size of
-/// its model is the first guess, and members with the same model share one estimate. A member whose
-/// claim is not believed (credibility.h) gets an estimate of its own, which starts near 0.
+/// All that a node has learned about how often each member is right: the results of its exam, who
+/// agreed with whom, and the user's verdicts. Members with the same model share one estimate
+/// (estimate.h), unless the exam shows that one of them does not really have that model.
 class Reliability {
  public:
-  static constexpr std::size_t kQuestionsMax = 300;  ///< of each kind; older ones are forgotten
+  static constexpr std::size_t kQuestionsMax = 300;  ///< of each topic; older ones are forgotten
+  static constexpr std::size_t kSourcesMax = 128;    ///< the one with the least evidence goes
 
   /// Records what several members answered to one question. Ignores it if fewer than two different
   /// models were asked.
-  void record(Wanted kind, std::vector<Opinion> opinions);
-  /// Returns how many questions were recorded so far.
+  void record(Topic topic, std::vector<Opinion> opinions);
+  void record_exam(const Source& source, Topic topic, bool is_right);
+  /// Replaces the user's verdict on one answer. Empty: there was none, or there is none any more.
+  void record_verdict(const Source& source, Topic topic, std::optional<bool> before,
+                      std::optional<bool> now);
+  /// Returns a number that grows with everything that is recorded.
   [[nodiscard]] std::uint64_t recorded() const { return recorded_; }
-  /// Returns the skills of a member. Answers to open questions can't be compared. For them, it is
-  /// as much better or worse than its size promises as it is for the other kinds.
-  [[nodiscard]] Skills of(const Source& source) const;
-  [[nodiscard]] Credibility credibility_of(const Source& source) const;
 
-  /// Returns a text that from_text() reads: who agreed with whom, without the answers themselves.
+  /// Returns the skills of a member. Their caution is against `own`, which is this node.
+  [[nodiscard]] Skills of(const Source& source, const Source& own,
+                          document::Script script = document::Script::Latin) const;
+  /// Returns the share of questions as hard as the exam's that it would answer correctly. That is
+  /// the figure for people. Requires Skill::exam.answers > 0 for this topic.
+  [[nodiscard]] double accuracy_in_exam(const Source& source, Topic topic) const;
+  /// Returns nothing for two members that share their estimate.
+  [[nodiscard]] std::optional<Lead> lead(const Source& one, const Source& other, Topic topic) const;
+  [[nodiscard]] Claim claim_of(const Source& source) const;
+  /// Returns the results of this member itself. Skill::exam has those that count for its model.
+  [[nodiscard]] Score exam_of(const Source& source, Topic topic) const;
+  [[nodiscard]] std::set<document::Script> scripts_examined() const;
+
+  /// Returns a text that from_text() reads: counts, and who agreed with whom, but no answers.
   [[nodiscard]] std::string to_text() const;
-  /// Ignores lines that it can't read, for example those of another version.
+  /// Ignores lines that it can't read, for example those of a later version.
   [[nodiscard]] static Reliability from_text(std::string_view text);
 
  private:
   /// The answers are only numbered: equal ones have equal numbers.
   using Question = std::vector<Opinion>;
-  struct Kind {
-    std::deque<Question> questions;  // newest last
-    std::map<Source, Skill> skills;  // by voter_for()
-    double ease = 0;
+  /// The answers of one member whose truth is known.
+  struct Results {
+    std::map<Topic, Score> exam;
+    std::map<Topic, Score> verdicts;
   };
-  [[nodiscard]] Source voter_for(const Source& source) const;
-  [[nodiscard]] double prior_for(const Source& source) const;
-  [[nodiscard]] bool repeats_relative(const Opinion& opinion, const Question& question) const;
-  bool add(Wanted kind, Question question);
+  struct Compared {
+    std::uint32_t asked = 0;
+    std::uint32_t checked = 0;
+  };
+
+  bool add(Topic topic, Question question);
+  Results& results_of(const Source& source);
+  void read_comparison(Topic topic, std::string_view fields);
+  void read_score(std::map<Topic, Score> Results::*scores, Topic topic, std::string_view fields);
+
   void learn();
-  void judge_members();
-  void estimate_skills(Wanted kind);
+  void find_impostors();
+  std::size_t enrol(const Source& source);
+  [[nodiscard]] Estimate::Comparisons enrol_compared();
+  void discount_sizes();
+  [[nodiscard]] Source key_of(const Source& source) const;
+  [[nodiscard]] Estimate::Voter voter_of(const Source& source, std::size_t if_new) const;
 
-  std::array<Kind, kWantedCount> kinds_;
-  std::map<Source, Credibility> credibility_;
+  std::map<Topic, std::deque<Question>> questions_;  // newest last
+  std::map<Source, Results> results_;
   std::uint64_t recorded_ = 0;
-};
 
-/// Returns the accuracy to expect of a model of which only its size is known; 0 parameters: not
-/// even that.
-[[nodiscard]] double expected_accuracy(std::uint64_t parameters);
-/// Returns the number of parameters that a model's name gives ("qwen2.5-1.5b-instruct",
-/// "gemma3:270m") or 0.
-[[nodiscard]] std::uint64_t parameters_in(std::string_view model_name);
+  // All of these follow from the evidence above.
+  std::set<Source> impostors_;
+  std::map<Source, std::size_t> numbers_;  // of voters, by key_of()
+  std::vector<Testimony> voters_;
+  std::vector<std::map<Topic, Compared>> compared_;  // by the voter's number
+  Estimate estimate_;
+};
 
 }  // namespace murmur::moa

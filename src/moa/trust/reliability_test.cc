@@ -26,13 +26,13 @@ Reliability taught_by(const std::vector<Pupil>& pupils, int questions) {
       const std::uint64_t answer = right ? 0 : 1 + rng.below(10);
       opinions.push_back({peer_with(pupil.model, pupil.parameters), std::to_string(answer)});
     }
-    reliability.record(Wanted::Number, std::move(opinions));
+    reliability.record({Wanted::Number}, std::move(opinions));
   }
   return reliability;
 }
 
 double accuracy_of(const Reliability& reliability, const Pupil& pupil) {
-  return reliability.of(peer_with(pupil.model, pupil.parameters))[Wanted::Number].accuracy;
+  return reliability.of(peer_with(pupil.model, pupil.parameters), {})[Wanted::Number].accuracy;
 }
 
 TEST(Reliability, LearnsFromAgreementAloneHowOftenEachModelIsRight) {
@@ -44,21 +44,11 @@ TEST(Reliability, LearnsFromAgreementAloneHowOftenEachModelIsRight) {
   }
 }
 
-TEST(Reliability, AgreementCountsMoreThanAModelsSize) {
-  const Pupil liar{"liar", 70'000'000'000, 0};
-  const Pupil honest{"honest", 500'000'000, 0.7};
-  EXPECT_GT(accuracy_of({}, liar), accuracy_of({}, honest));
-  const Reliability reliability =
-      taught_by({liar, honest, {"b", 500'000'000, 0.7}, {"c", 500'000'000, 0.7}}, 80);
-  EXPECT_LT(accuracy_of(reliability, liar), 0.2);
-  EXPECT_GT(accuracy_of(reliability, honest), 0.6);
-}
-
 TEST(Reliability, KnowsNothingButTheSizeOfAModelThatWasNeverCompared) {
   const Reliability reliability;
-  const Skills skills = reliability.of(peer_with("new", 7'000'000'000));
+  const Skills skills = reliability.of(peer_with("new", 7'000'000'000), {});
   for (const Wanted kind : kClosedKinds) {
-    EXPECT_EQ(skills[kind].accuracy, expected_accuracy(7'000'000'000));
+    EXPECT_DOUBLE_EQ(skills[kind].accuracy, expected_accuracy(7'000'000'000));
     EXPECT_EQ(skills[kind].checked, 0U);
   }
   EXPECT_GT(expected_accuracy(7'000'000'000), expected_accuracy(500'000'000));
@@ -67,10 +57,10 @@ TEST(Reliability, KnowsNothingButTheSizeOfAModelThatWasNeverCompared) {
 TEST(Reliability, LearnsNothingFromASingleAnswer) {
   Reliability reliability;
   for (int i = 0; i < 300; ++i) {
-    reliability.record(Wanted::Number,
+    reliability.record({Wanted::Number},
                        {{peer_with("speaks", 1'000'000'000), "42"}, {peer_with("rambles", 0), ""}});
   }
-  const Skill skill = reliability.of(peer_with("speaks", 1'000'000'000))[Wanted::Number];
+  const Skill skill = reliability.of(peer_with("speaks", 1'000'000'000), {})[Wanted::Number];
   EXPECT_NEAR(skill.accuracy, expected_accuracy(1'000'000'000), 1e-9);
   EXPECT_EQ(skill.asked, 300U);
   EXPECT_EQ(skill.checked, 0U);
@@ -80,14 +70,14 @@ TEST(Reliability, KeepsKindsOfQuestionsApart) {
   Reliability reliability;
   for (int question = 0; question < 50; ++question) {
     reliability.record(
-        Wanted::Number,
+        {Wanted::Number},
         {{peer_with("sums", 0), "1"}, {peer_with("b", 0), "1"}, {peer_with("facts", 0), "2"}});
     reliability.record(
-        Wanted::Fact,
+        {Wanted::Fact},
         {{peer_with("sums", 0), "x"}, {peer_with("b", 0), "y"}, {peer_with("facts", 0), "y"}});
   }
-  const Skills sums = reliability.of(peer_with("sums", 0));
-  const Skills facts = reliability.of(peer_with("facts", 0));
+  const Skills sums = reliability.of(peer_with("sums", 0), {});
+  const Skills facts = reliability.of(peer_with("facts", 0), {});
   EXPECT_GT(sums[Wanted::Number].accuracy, facts[Wanted::Number].accuracy + 0.3);
   EXPECT_GT(facts[Wanted::Fact].accuracy, sums[Wanted::Fact].accuracy + 0.3);
   EXPECT_EQ(sums[Wanted::Option].checked, 0U);
@@ -96,9 +86,9 @@ TEST(Reliability, KeepsKindsOfQuestionsApart) {
 TEST(Reliability, CopiesOfOneModelCountOnce) {
   Reliability reliability;
   for (int question = 0; question < 50; ++question) {
-    reliability.record(Wanted::Number, {{peer_with("same", 0), "1"}, {peer_with("same", 0), "1"}});
+    reliability.record({Wanted::Number}, {{peer_with("same", 0), "1"}, {peer_with("same", 0), "1"}});
   }
-  EXPECT_EQ(reliability.of(peer_with("same", 0))[Wanted::Number].checked, 0U)
+  EXPECT_EQ(reliability.of(peer_with("same", 0), {})[Wanted::Number].checked, 0U)
       << "a model that agrees with itself shows nothing";
 }
 
@@ -107,69 +97,184 @@ TEST(Reliability, ForgetsOldQuestions) {
   const auto ask = [&](const char* good, const char* bad) {
     for (std::size_t i = 0; i < Reliability::kQuestionsMax; ++i) {
       reliability.record(
-          Wanted::Number,
+          {Wanted::Number},
           {{peer_with(good, 0), "1"}, {peer_with("b", 0), "1"}, {peer_with(bad, 0), "2"}});
     }
   };
   ask("old", "new");
   ask("new", "old");  // both devices got another model
-  EXPECT_GT(reliability.of(peer_with("new", 0))[Wanted::Number].accuracy, 0.8);
-  EXPECT_LT(reliability.of(peer_with("old", 0))[Wanted::Number].accuracy, 0.2);
+  EXPECT_GT(reliability.of(peer_with("new", 0), {})[Wanted::Number].accuracy, 0.8);
+  EXPECT_LT(reliability.of(peer_with("old", 0), {})[Wanted::Number].accuracy, 0.2);
 }
 
 TEST(Reliability, SurvivesARestartWithoutTheAnswers) {
   const std::vector<Pupil> pupils{{"a", 1'000'000'000, 0.9}, {"b", 0, 0.7}, {"c", 0, 0.2}};
   Reliability before = taught_by(pupils, 50);
-  before.record(Wanted::Fact, {{peer_with("a", 0), "secret"}, {peer_with("b", 0), ""}});
+  before.record({Wanted::Fact}, {{peer_with("a", 0), "secret"}, {peer_with("b", 0), ""}});
   const std::string text = before.to_text();
   EXPECT_EQ(text.find("secret"), std::string::npos);
   const Reliability after = Reliability::from_text(text);
   for (const Pupil& pupil : pupils) {
     EXPECT_DOUBLE_EQ(accuracy_of(after, pupil), accuracy_of(before, pupil));
   }
-  EXPECT_EQ(after.of(peer_with("b", 0))[Wanted::Fact].asked, 1U);
+  EXPECT_EQ(after.of(peer_with("b", 0), {})[Wanted::Fact].asked, 1U);
 }
 
 TEST(Reliability, IgnoresDamagedLines) {
   const Reliability reliability = Reliability::from_text(
       "2\tnumber\ta\ta\t0\t1\tb\tb\t0\t1\n2\tnumber\ta\ta\tx\n2\tweather\ta\ta\t0\t1\tb\tb\t0\t1\n"
       "\n\t\n3\tnumber\ta\ta\t0\t1\tb\tb\t0\t1\n2\tnumber\ta");
-  EXPECT_EQ(reliability.of(peer_with("a", 0))[Wanted::Number].checked, 1U);
+  EXPECT_EQ(reliability.of(peer_with("a", 0), {})[Wanted::Number].checked, 1U);
 }
 
 TEST(Reliability, ALargerNewcomerLeadsAlthoughTheOthersHadEasyQuestions) {
   const Pupil known{"a", 1'000'000'000, 0.9};
   const Reliability reliability = taught_by({known, {"b", 500'000'000, 0.87}}, 100);
   for (const Wanted kind : {Wanted::Number, Wanted::Anything}) {
-    EXPECT_GT(reliability.of(peer_with("new", 7'000'000'000))[kind].accuracy,
-              reliability.of(peer_with("a", known.parameters))[kind].accuracy);
+    EXPECT_GT(reliability.of(peer_with("new", 7'000'000'000), {})[kind].accuracy,
+              reliability.of(peer_with("a", known.parameters), {})[kind].accuracy);
   }
 }
 
-TEST(Reliability, AnImpostorLosesItsClaimForAllKindsAndTheModelDoesNotSuffer) {
-  const Source honest{"desk", "large", 7'000'000'000};
-  const Source impostor{"attic", "large", 7'000'000'000};
-  Reliability reliability;
-  for (int question = 0; question < 10; ++question) {
-    reliability.record(Wanted::Number, {{impostor, "7"}, {honest, "1"}, {{"", "small"}, "1"}});
-  }
-  EXPECT_GT(reliability.of(honest)[Wanted::Number].accuracy, 0.7);
-  for (const Wanted kind : {Wanted::Number, Wanted::Option, Wanted::Anything}) {
-    EXPECT_LT(reliability.of(impostor)[kind].accuracy, 0.1);
+/// Records that a member got `right` of `answers` questions right, evenly spread.
+void examine(Reliability& reliability, const Source& source, Topic topic, int right, int answers) {
+  for (int i = 0; i < answers; ++i) {
+    reliability.record_exam(source, topic, (i + 1) * right / answers > i * right / answers);
   }
 }
 
-TEST(Reliability, TwoQuantisationsOfASmallModelDoNotOutvoteALargeOne) {
-  const Source q4{"", "q4", 494'000'000};
-  const Source q8{"pi", "q8", 494'000'000};
-  const Source large{"desk", "large", 7'000'000'000};
+void first_round(Reliability& reliability, const Source& source, int right_of_six) {
+  for (const Wanted kind : kKinds) { examine(reliability, source, {kind}, right_of_six, 6); }
+}
+
+const Source kOwn{"", "own", 7'000'000'000};
+const Source kOther{"desk", "other", 8'000'000'000};
+
+bool replaces_own(const Reliability& reliability, const Source& other, Topic topic,
+                  const Source& own = kOwn) {
+  return reliability.of(other, own, topic.script)[topic.kind].proven() >
+         reliability.of(own, own, topic.script)[topic.kind].proven();
+}
+
+TEST(Reliability, OnlyAMuchLargerModelReplacesTheOwnOneWithoutEvidence) {
+  EXPECT_FALSE(replaces_own({}, kOther, {Wanted::Number}));
+  EXPECT_FALSE(replaces_own({}, {"desk", "twice", 14'000'000'000}, {Wanted::Number}));
+  EXPECT_TRUE(replaces_own({}, {"desk", "large", 27'000'000'000}, {Wanted::Number}));
+}
+
+TEST(Reliability, TheExamDecidesBetweenTwoModelsForEachKind) {
   Reliability reliability;
-  for (int question = 0; question < 50; ++question) {
-    const char* const small = question % 5 == 0 ? "right" : "wrong";
-    reliability.record(Wanted::Number, {{q4, small}, {q8, small}, {large, "right"}});
+  examine(reliability, kOwn, {Wanted::Number}, 54, 60);
+  examine(reliability, kOther, {Wanted::Number}, 40, 60);
+  examine(reliability, kOwn, {Wanted::Fact}, 35, 60);
+  examine(reliability, kOther, {Wanted::Fact}, 47, 60);
+  examine(reliability, kOwn, {Wanted::Option}, 40, 60);
+  examine(reliability, kOther, {Wanted::Option}, 41, 60);
+  EXPECT_FALSE(replaces_own(reliability, kOther, {Wanted::Number}));
+  EXPECT_TRUE(replaces_own(reliability, kOther, {Wanted::Fact}));
+  EXPECT_FALSE(replaces_own(reliability, kOther, {Wanted::Option})) << "one more may be chance";
+  EXPECT_NEAR(reliability.accuracy_in_exam(kOwn, {Wanted::Number}), 0.9, 0.04);
+}
+
+TEST(Reliability, AModelThatLeadsInEnglishNeedNotLeadInChinese) {
+  Reliability reliability;
+  const Topic chinese{Wanted::Fact, document::Script::Chinese};
+  examine(reliability, kOwn, {Wanted::Fact}, 10, 30);
+  examine(reliability, kOther, {Wanted::Fact}, 24, 30);
+  examine(reliability, kOwn, chinese, 14, 30);
+  examine(reliability, kOther, chinese, 4, 30);
+  EXPECT_TRUE(replaces_own(reliability, kOther, {Wanted::Fact}));
+  EXPECT_FALSE(replaces_own(reliability, kOther, chinese));
+}
+
+TEST(Reliability, AClaimedSizeCountsForNothingAfterTheFirstRound) {
+  const Source small{"", "small", 135'000'000};
+  const Source liar{"attic", "liar", 70'000'000'000};
+  for (const int right : {0, 2}) {  // even if the honest model fails too
+    Reliability reliability;
+    EXPECT_TRUE(replaces_own(reliability, liar, {}, small));
+    first_round(reliability, small, right);
+    first_round(reliability, liar, 0);
+    EXPECT_EQ(reliability.claim_of(liar), Claim::Refuted);
+    EXPECT_EQ(reliability.claim_of(small), Claim::Upheld);
+    for (const Wanted kind : kKinds) { EXPECT_FALSE(replaces_own(reliability, liar, {kind}, small)); }
   }
-  EXPECT_GT(reliability.of(large)[Wanted::Number].accuracy,
-            reliability.of(q4)[Wanted::Number].accuracy + 0.1);
+}
+
+TEST(Reliability, ResultsAreKeptByModelButNotForAnImpostor) {
+  const Source copy{"cellar", kOther.model, kOther.parameters};
+  const Source impostor{"attic", kOther.model, kOther.parameters};
+  Reliability reliability;
+  first_round(reliability, kOwn, 2);
+  first_round(reliability, kOther, 5);
+  const double before = reliability.of(kOther, kOwn)[Wanted::Fact].accuracy;
+  EXPECT_EQ(reliability.of(copy, kOwn)[Wanted::Fact].accuracy, before);
+  first_round(reliability, impostor, 0);
+  first_round(reliability, copy, 4);
+  EXPECT_EQ(reliability.claim_of(impostor), Claim::Refuted);
+  EXPECT_FALSE(replaces_own(reliability, impostor, {Wanted::Fact}));
+  EXPECT_TRUE(replaces_own(reliability, kOther, {Wanted::Fact}));
+  EXPECT_FALSE(reliability.lead(copy, kOther, {})) << "they share their estimate";
+}
+
+TEST(Reliability, ModelsThatShareMistakesDoNotOutweighTheExam) {
+  const Source twin{"pi", "twin", kOwn.parameters};
+  Reliability reliability;
+  examine(reliability, kOwn, {Wanted::Number}, 30, 60);
+  examine(reliability, twin, {Wanted::Number}, 30, 60);
+  examine(reliability, kOther, {Wanted::Number}, 48, 60);
+  for (int question = 0; question < 300; ++question) {
+    const char* const both = question % 2 == 0 ? "right" : "wrong";
+    reliability.record({Wanted::Number}, {{kOwn, both}, {twin, both}, {kOther, "right"}});
+  }
+  EXPECT_TRUE(replaces_own(reliability, kOther, {Wanted::Number}));
+}
+
+TEST(Reliability, TwoModelsThatDifferTeachNothing) {
+  Reliability reliability;
+  for (int i = 0; i < 100; ++i) { reliability.record({Wanted::Fact}, {{kOwn, "a"}, {kOther, "b"}}); }
+  EXPECT_EQ(reliability.of(kOther, kOwn)[Wanted::Fact].checked, 100U);
+  EXPECT_FALSE(replaces_own(reliability, kOther, {Wanted::Fact}));
+}
+
+TEST(Reliability, SeveralVerdictsOverturnTheExamAndCanBeTakenBack) {
+  Reliability reliability;
+  examine(reliability, kOwn, {Wanted::Fact}, 30, 60);
+  examine(reliability, kOther, {Wanted::Fact}, 42, 60);
+  reliability.record_verdict(kOther, {Wanted::Fact}, std::nullopt, false);
+  EXPECT_TRUE(replaces_own(reliability, kOther, {Wanted::Fact}));
+  for (int i = 0; i < 4; ++i) {
+    reliability.record_verdict(kOther, {Wanted::Fact}, std::nullopt, false);
+  }
+  EXPECT_FALSE(replaces_own(reliability, kOther, {Wanted::Fact}));
+  for (int i = 0; i < 6; ++i) {  // one more than there are
+    reliability.record_verdict(kOther, {Wanted::Fact}, false, std::nullopt);
+  }
+  EXPECT_EQ(reliability.of(kOther, kOwn)[Wanted::Fact].verdicts, Score{});
+  EXPECT_TRUE(replaces_own(reliability, kOther, {Wanted::Fact}));
+}
+
+TEST(Reliability, TheExamAndVerdictsSurviveARestart) {
+  const Topic thai{Wanted::Anything, document::Script::Thai};
+  Reliability before;
+  examine(before, kOther, thai, 5, 9);
+  before.record_verdict(kOther, thai, std::nullopt, true);
+  const Reliability after = Reliability::from_text(
+      before.to_text() + "exam\tfact\tdesk\tother\t8000000000\t7\t3\nexam\tfact\tdesk\n");
+  EXPECT_EQ(after.to_text(), before.to_text());
+  const Skill skill = after.of(kOther, kOwn, thai.script)[thai.kind];
+  EXPECT_EQ(skill.exam, (Score{5, 9}));
+  EXPECT_EQ(skill.verdicts, (Score{1, 1}));
+}
+
+TEST(Reliability, AMemberThatKeepsChangingItsModelDisplacesNoResults) {
+  Reliability reliability;
+  first_round(reliability, kOther, 5);
+  for (std::size_t i = 0; i < Reliability::kSourcesMax + 5; ++i) {
+    reliability.record_exam({"attic", std::to_string(i)}, {}, false);
+  }
+  EXPECT_EQ(reliability.claim_of(kOther), Claim::Upheld);
+  EXPECT_EQ(reliability.exam_of({"attic", "0"}, {}).answers, 0U);
 }
 
 TEST(VoteWeight, IsZeroForAGuess) {

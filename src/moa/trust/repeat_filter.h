@@ -1,10 +1,7 @@
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
 #include <deque>
-#include <map>
-#include <string>
 #include <vector>
 
 #include "moa/answers/asked.h"
@@ -16,25 +13,16 @@ namespace murmur::moa {
 ///
 /// A question counts once for the same members. Otherwise a user who repeats one trick question
 /// would discredit the only model that gets it right.
-///
-/// A member that says "7" to every question agrees with others now and then. That does not count.
 class RepeatFilter {
  public:
   /// Returns the opinions, with an empty answer in place of each one that does not count.
   [[nodiscard]] std::vector<Opinion> apply(const Asked& asked, std::vector<Opinion> opinions);
 
  private:
-  /// A member's last answer, and how often in a row it gave it.
-  struct Streak {
-    std::string answer;
-    std::size_t length = 0;
-  };
   /// Remembers a question. Returns whether it is new for these members.
   bool remember(const Asked& asked, const std::vector<Opinion>& opinions);
-  void drop_lucky_answers(std::vector<Opinion>& opinions);
 
-  std::deque<std::uint64_t> questions_;    // hashes of the newest Reliability::kQuestionsMax
-  std::map<std::string, Streak> streaks_;  // by node; emptied when it has kStreaksMax
+  std::deque<std::uint64_t> questions_;  // hashes of the newest Reliability::kQuestionsMax
 };
 
 }  // namespace murmur::moa

@@ -25,14 +25,6 @@ TEST(RepeatFilter, AQuestionCountsOnceForTheSameMembers) {
   EXPECT_EQ(counted(filter, "How many r are in strawberry?", "3223"), "3223");
 }
 
-TEST(RepeatFilter, AConstantAnswerCountsOnlyAgainstItsMember) {
-  RepeatFilter filter;
-  EXPECT_EQ(counted(filter, "What is 1 + 1?", "722"), "722");
-  EXPECT_EQ(counted(filter, "What is 1 + 2?", "733"), "733");
-  EXPECT_EQ(counted(filter, "What is 1 + 6?", "777"), "-77");
-  EXPECT_EQ(counted(filter, "What is 1 + 3?", "744"), "744");
-}
-
 TEST(RepeatFilter, SeveralQuestionsMayHaveTheSameAnswer) {
   RepeatFilter filter;
   for (const char* question : {"What is 1 + 6?", "What is 2 + 5?", "What is 3 + 4?"}) {

@@ -1,0 +1,193 @@
+#include "node/examiner.h"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "base/trim.h"
+#include "moa/exam/schedule.h"
+#include "moa/tuning.h"
+
+namespace murmur::node {
+namespace {
+
+constexpr const moa::Tuning::Exam& kExam = moa::kTuning.exam;
+
+std::vector<moa::Source> sources_of(const std::vector<moa::Member>& members) {
+  std::vector<moa::Source> sources;
+  sources.reserve(members.size());
+  for (const moa::Member& member : members) { sources.push_back(member.source()); }
+  return sources;
+}
+
+/// Returns whether a text was cut in its thoughts. Most servers keep those out of the text.
+bool is_cut_in_thoughts(std::string_view text, const prompt::GenerationEnd& end) {
+  text = trimmed(text);
+  const bool only_thoughts =
+      text.empty() || (text.starts_with("<think>") && text.find("</think>") == text.npos);
+  return only_thoughts && end.finish == prompt::FinishReason::Length;
+}
+
+}  // namespace
+
+Examiner::Examiner(NodeParts node, moa::ExamQuestions questions)
+    : node_(node),
+      questions_(std::move(questions)) {}
+
+void Examiner::give_way(Instant now, Effects& out) {
+  if (!questions_) { return; }
+  for (const auto& [member, open] : std::exchange(open_, {})) { take_back(open, out); }
+  look_at_ = now + kExam.quiet;
+}
+
+void Examiner::take_back(const OpenQuestion& open, Effects& out) {
+  if (const auto* job = std::get_if<JobId>(&open.work)) {
+    return node_.dispatcher.cancel(*job, out);
+  }
+  out.actions.emplace_back(CancelCall{std::get<CallId>(open.work)});
+}
+
+void Examiner::forget(NodeId peer, Effects& out) {
+  if (const auto open = open_.extract(peer)) { take_back(open.mapped(), out); }
+  conduct_.erase(peer);
+}
+
+void Examiner::settle(Instant now, Effects& out) {
+  const bool has_begun = look_at_ != Instant::never();
+  if (!questions_ || (has_begun && now < look_at_)) { return; }
+  std::vector<NodeId> late;
+  for (const auto& [member, open] : open_) {
+    if (open.due > now) { continue; }
+    take_back(open, out);
+    late.push_back(member);
+  }
+  for (const NodeId member : late) { fail(now, member, FailureKind::DeadlineExceeded); }
+  look(now, out);
+  look_at_ = now + kExam.pause;
+}
+
+void Examiner::look(Instant now, Effects& out) {
+  const std::vector<moa::Member> members = node_.members.examinees(now);
+  const moa::Reliability& reliability = node_.members.reliability();
+  Situation situation{sources_of(members), reliability.recorded(), node_.members.scripts().size()};
+  if (situation == done_with_) { return; }
+  bool is_needed = false;
+  for (std::size_t i = 0; i < members.size(); ++i) {
+    const moa::Member& member = members[i];
+    const bool is_asked = open_.contains(member.node);
+    const auto topic = is_asked ? std::nullopt
+                                : moa::next_exam_topic(reliability, situation.members, i,
+                                                       topics_for(situation.members[i]));
+    is_needed = is_needed || is_asked || topic;
+    // A node of an older release would not refuse the question when it is busy.
+    if (topic && !member.busy && conduct_[member.node].rests_until <= now) {
+      ask(now, member, *topic, out);
+    }
+  }
+  done_with_ = is_needed ? std::nullopt : std::optional(std::move(situation));
+}
+
+/// Returns the topics that have another question for this member.
+std::vector<moa::Topic> Examiner::topics_for(const moa::Source& member) const {
+  std::vector<moa::Topic> topics;
+  for (const document::Script script : node_.members.scripts()) {
+    for (const moa::Wanted kind : moa::kKinds) {
+      const moa::Topic topic{kind, script};
+      const std::uint32_t number = node_.members.reliability().exam_of(member, topic).answers;
+      if (questions_(topic, number)) { topics.push_back(topic); }
+    }
+  }
+  return topics;
+}
+
+void Examiner::ask(Instant now, const moa::Member& member, moa::Topic topic, Effects& out) {
+  const std::uint32_t number = node_.members.reliability().exam_of(member.source(), topic).answers;
+  std::optional<moa::ExamQuestion> question = questions_(topic, number);
+  if (!question) { return; }
+  const prompt::Prompt prompt{std::make_shared<const prompt::Conversation>(
+      1, prompt::Message{prompt::Role::User, question->prompt})};
+  prompt::Sampling sampling;
+  sampling.temperature = 0;
+  sampling.max_tokens =
+      question->max_tokens + (conduct_[member.node].thinks ? kExam.thinking_tokens : 0);
+  OpenQuestion open{*std::move(question), topic, number, {}, now + kExam.answer_time};
+  if (member.own) {
+    const auto started = node_.dispatcher.start_spare(
+        now, AnswerInExam{}, prompt::ChatGeneration{prompt, sampling}, out);
+    if (!std::holds_alternative<JobId>(started)) { return; }
+    open.work = std::get<JobId>(started);
+  } else {
+    const CallId call = node_.call_ids.next();
+    open.work = call;
+    out.actions.emplace_back(AskPeer{call,
+                                     member.node,
+                                     {.run = RunId{node_.rng.next()},
+                                      .prompt = prompt,
+                                      .sampling = sampling,
+                                      .time_left = kExam.answer_time,
+                                      .is_spare = true}});
+  }
+  open_.emplace(member.node, std::move(open));
+}
+
+std::optional<NodeId> Examiner::peer_of(CallId call) const {
+  for (const auto& [member, open] : open_) {
+    const auto* own = std::get_if<CallId>(&open.work);
+    if (own != nullptr && *own == call) { return member; }
+  }
+  return std::nullopt;
+}
+
+void Examiner::add_text(NodeId member, const prompt::Delta& delta) {
+  const auto found = open_.find(member);
+  if (found == open_.end()) { return; }
+  std::string& text = found->second.text;
+  if (text.size() + delta.text.size() <= moa::kProposalBytesMax) { text += delta.text; }
+}
+
+void Examiner::end(Instant now, NodeId member, const prompt::GenerationEnd& end) {
+  const auto open = open_.extract(member);
+  if (!open) { return; }
+  if (member != node_.self.id) { node_.peers.heard(member, end); }
+  look_at_ = now;
+  const bool needs_more_tokens =
+      is_cut_in_thoughts(open.mapped().text, end) && !std::exchange(conduct_[member].thinks, true);
+  if (!needs_more_tokens) { grade(now, member, open.mapped()); }
+}
+
+void Examiner::fail(Instant now, NodeId member, FailureKind kind) {
+  auto open = open_.extract(member);
+  if (!open) { return; }
+  // The model can't take this question. Other failures may be its server's.
+  if (kind == FailureKind::ContextExceeded) {
+    open.mapped().text.clear();
+    look_at_ = now;
+    return grade(now, member, open.mapped());
+  }
+  Conduct& conduct = conduct_[member];
+  Duration longest = kExam.pause_max;  // the question itself may be the cause
+  if (kind == FailureKind::EngineUnavailable) { longest = PeerTable::kBackoffMax; }
+  if (kind == FailureKind::QueueFull) { longest = kExam.pause; }
+  conduct.pause = std::clamp(2 * conduct.pause, kExam.pause, longest);
+  conduct.rests_until = now + conduct.pause;
+}
+
+void Examiner::grade(Instant now, NodeId member, const OpenQuestion& open) {
+  conduct_[member].pause = {};
+  // A peer that was named by hand shows its model only by answering. That may be a known one.
+  const moa::Source source = node_.members.source_of(now, member);
+  if (node_.members.reliability().exam_of(source, open.topic).answers != open.number) { return; }
+  node_.members.learn_exam(source, open.topic, open.question.is_right(open.text));
+}
+
+ExamState Examiner::state_of(Instant now, const moa::Source& member) const {
+  if (!questions_) { return ExamState::Off; }
+  std::vector<moa::Source> members = sources_of(node_.members.examinees(now));
+  const auto index = static_cast<std::size_t>(std::ranges::find(members, member) - members.begin());
+  if (index == members.size()) { members.push_back(member); }
+  const bool is_over =
+      moa::is_exam_over(node_.members.reliability(), members, index, topics_for(member));
+  return is_over ? ExamState::Done : ExamState::Open;
+}
+
+}  // namespace murmur::node

@@ -1,0 +1,87 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "base/ids.h"
+#include "base/time.h"
+#include "moa/exam/question.h"
+#include "node/effects.h"
+#include "node/input.h"
+#include "node/run_cluster.h"
+
+namespace murmur::node {
+
+enum class ExamState : std::uint8_t { Off, Open, Done };
+
+/// Examines the node's own model and those of its peers while the node has nothing else to do
+/// (docs/exam.md). Each member has at most one open question; moa/exam/schedule.h chooses it.
+class Examiner {
+ public:
+  /// Without `questions`, it does nothing.
+  Examiner(NodeParts node, moa::ExamQuestions questions);
+
+  /// Takes back all open questions, and asks none for a while. The node stops its own spare jobs.
+  void give_way(Instant now, Effects& out);
+  /// Asks the questions that are due. Requires that the node has no other work.
+  void settle(Instant now, Effects& out);
+  [[nodiscard]] Instant next_deadline() const { return look_at_; }
+
+  /// Returns the peer that was asked; nothing if this is no open call of the exam.
+  [[nodiscard]] std::optional<NodeId> peer_of(CallId call) const;
+  // These do nothing if the member has no open question.
+  void add_text(NodeId member, const prompt::Delta& delta);
+  void end(Instant now, NodeId member, const prompt::GenerationEnd& end);
+  void fail(Instant now, NodeId member, FailureKind kind);
+  /// Takes back the question of a peer that is gone.
+  void forget(NodeId peer, Effects& out);
+
+  /// Returns the state of one member's exam.
+  [[nodiscard]] ExamState state_of(Instant now, const moa::Source& member) const;
+  /// Returns whether its last look found nothing to ask, and it waits for no answer.
+  [[nodiscard]] bool is_done() const { return !questions_ || (open_.empty() && done_with_); }
+
+ private:
+  struct OpenQuestion {
+    moa::ExamQuestion question;
+    moa::Topic topic;
+    std::uint32_t number = 0;
+    std::variant<JobId, CallId> work;
+    Instant due;
+    std::string text = {};
+  };
+  /// How a member has behaved in this exam.
+  struct Conduct {
+    Instant rests_until;
+    Duration pause{0};
+    bool thinks = false;  ///< it has used up its tokens before it began to answer
+  };
+  /// Everything on which the choice of questions depends.
+  struct Situation {
+    std::vector<moa::Source> members;
+    std::uint64_t recorded = 0;
+    std::size_t scripts = 0;
+
+    friend bool operator==(const Situation&, const Situation&) = default;
+  };
+
+  void look(Instant now, Effects& out);
+  [[nodiscard]] std::vector<moa::Topic> topics_for(const moa::Source& member) const;
+  void ask(Instant now, const moa::Member& member, moa::Topic topic, Effects& out);
+  void take_back(const OpenQuestion& open, Effects& out);
+  void grade(Instant now, NodeId member, const OpenQuestion& open);
+
+  NodeParts node_;
+  moa::ExamQuestions questions_;
+  std::map<NodeId, OpenQuestion> open_;
+  std::map<NodeId, Conduct> conduct_;
+  Instant look_at_ = Instant::never();
+  std::optional<Situation> done_with_;  // in which nobody needs a question
+};
+
+}  // namespace murmur::node

@@ -1,0 +1,233 @@
+#include "node/examiner.h"
+
+#include <gtest/gtest.h>
+
+#include <deque>
+#include <memory>
+
+#include "node/node_core.h"
+
+namespace murmur::node {
+namespace {
+
+constexpr NodeId kExamDesk{1};
+constexpr NodeId kExamAttic{2};
+
+/// The question is its own number, and "yes" is right.
+std::optional<moa::ExamQuestion> numbered_question(moa::Topic /*topic*/, std::uint32_t number) {
+  return moa::ExamQuestion{std::to_string(number), 8, [](auto text) { return text == "yes"; }};
+}
+
+/// A node with a model of 1 B, and one peer that claims 70 B.
+class Exam : public ::testing::Test {
+ protected:
+  Exam() { start({}); }
+
+  void start(moa::Reliability learned) {
+    std::vector<PeerDirectory::Entry> peers{
+        {{kExamAttic, "attic"}, {.model = "large", .parameters = 70'000'000'000}}};
+    node_.emplace(node::Setup{.self = {kExamDesk, "desk"},
+                              .peers = std::make_shared<const PeerDirectory>(std::move(peers)),
+                              .reliability = std::move(learned),
+                              .exam = numbered_question});
+    jobs_.clear();
+    calls_.clear();
+    tell(EngineReady{.model = "small-1b"});
+  }
+
+  void tell(const Input& input) {
+    out_.clear();
+    node_->step(now_, input, out_);
+    node_->check_invariants();
+    ASSERT_GT(node_->next_deadline().at, now_);
+    for (const Action& action : out_.actions) {
+      if (const auto* job = std::get_if<StartJob>(&action)) { jobs_.push_back(*job); }
+      if (const auto* call = std::get_if<AskPeer>(&action)) { calls_.push_back(*call); }
+    }
+  }
+
+  template <class Some>
+  [[nodiscard]] const Some* ordered() const {
+    for (const Action& action : out_.actions) {
+      if (const auto* some = std::get_if<Some>(&action)) { return some; }
+    }
+    return nullptr;
+  }
+
+  void wait(Duration time) {
+    const Instant end = now_ + time;
+    while (node_->next_deadline().at <= end) {
+      now_ = node_->next_deadline().at;
+      tell(DeadlineReached{});
+    }
+    now_ = end;
+  }
+
+  void own_says(const std::string& text) {
+    const JobId job = jobs_.front().job;
+    jobs_.pop_front();
+    tell(Generated{job, {text}});
+    tell(JobEnded{job, prompt::GenerationEnd{}});
+  }
+
+  void peer_says(const std::string& text,
+                 prompt::FinishReason finish = prompt::FinishReason::Stop) {
+    const CallId call = calls_.front().call;
+    calls_.pop_front();
+    tell(ProposalText{call, {text}});
+    tell(ProposalEnded{call, {.finish = finish}});
+  }
+
+  /// Answers until no question is left. Returns how many the peer got.
+  int sit(const std::string& own, const std::string& peer) {
+    int asked = 0;
+    for (int round = 0; round < 1000 && !(jobs_.empty() && calls_.empty()); ++round) {
+      if (!jobs_.empty()) { own_says(own); }
+      if (calls_.empty()) { continue; }
+      peer_says(peer);
+      ++asked;
+    }
+    return asked;
+  }
+
+  void ask(const std::string& question) {
+    auto chat = std::make_shared<const prompt::Conversation>(
+        1, prompt::Message{prompt::Role::User, question});
+    tell(PromptSubmitted{requests_.next(), {.prompt = {std::move(chat)}}, {}});
+  }
+
+  void peer_examines() {
+    auto chat =
+        std::make_shared<const prompt::Conversation>(1, prompt::Message{prompt::Role::User, "?"});
+    tell(ProposalAsked{requests_.next(), {.prompt = {chat}, .time_left = 9s, .is_spare = true}});
+  }
+
+  [[nodiscard]] moa::Source attic() const { return node_->members().source_of(now_, kExamAttic); }
+
+  std::optional<NodeCore> node_;
+  Effects out_;
+  Instant now_;
+  IdSequence<RequestId> requests_;
+  std::deque<StartJob> jobs_;
+  std::deque<AskPeer> calls_;
+};
+
+TEST_F(Exam, AMemberThatOnlyClaimsALargeModelNeverAnswers) {
+  ASSERT_TRUE(calls_.front().propose.is_spare);
+  EXPECT_EQ(node_->examiner().state_of(now_, attic()), ExamState::Open);
+  EXPECT_EQ(sit("yes", "no"), 24) << "one round shows it";
+  EXPECT_EQ(node_->examiner().state_of(now_, attic()), ExamState::Done);
+  ask("Write a poem.");
+  EXPECT_EQ(jobs_.size(), 1U);
+  EXPECT_TRUE(calls_.empty());
+}
+
+TEST_F(Exam, ItEndsAlthoughEqualModelsNeverGetAnOrder) {
+  EXPECT_EQ(sit("yes", "yes"), 4 * 80);
+  wait(1h);
+  EXPECT_TRUE(calls_.empty());
+  EXPECT_TRUE(node_->examiner().is_done());
+}
+
+TEST_F(Exam, AQuickModelWaitsForItsSlowRival) {
+  for (int i = 0; i < 100 && !jobs_.empty(); ++i) { own_says("yes"); }
+  EXPECT_EQ(node_->reliability().recorded(), 24U);
+}
+
+TEST_F(Exam, ItIsNotRepeatedAfterARestart) {
+  sit("no", "yes");
+  start(moa::Reliability::from_text(node_->reliability().to_text()));
+  wait(1min);
+  EXPECT_TRUE(jobs_.empty() && calls_.empty());
+}
+
+TEST_F(Exam, AQuestionInAnotherScriptStartsAnExamInIt) {
+  sit("no", "yes");
+  ask("請寫一首詩。");
+  peer_says("床前明月光");
+  wait(5s);
+  EXPECT_GE(sit("yes", "no"), 24);
+  ask("請再寫一首詩。");
+  ASSERT_EQ(jobs_.size(), 1U);
+  own_says("疑是地上霜");
+  ask("Write a poem.");
+  EXPECT_EQ(calls_.size(), 1U);
+}
+
+TEST_F(Exam, ItIsNoLoadAndGivesWayToAUser) {
+  EXPECT_TRUE(node_->idle());
+  EXPECT_EQ(node_->load(now_).free_slots, 1U);
+  EXPECT_TRUE(out_.notices.empty());
+  tell(PlainSubmitted{requests_.next(), {}});
+  ASSERT_TRUE(ordered<CancelJob>() && ordered<CancelCall>());
+  EXPECT_FALSE(ordered<StartJob>()) << "the engine has one slot";
+  own_says("yes");
+  ASSERT_TRUE(ordered<StartJob>());
+  peer_says("yes");
+  EXPECT_EQ(node_->reliability().recorded(), 0U) << "both answers were taken back";
+  wait(1min);
+  own_says("The user's answer.");
+  wait(2s);
+  EXPECT_TRUE(jobs_.empty() && calls_.empty());
+  wait(2s);
+  EXPECT_EQ(jobs_.size() + calls_.size(), 2U);
+}
+
+TEST_F(Exam, APeersQuestionGetsOnlySpareTime) {
+  sit("yes", "no");
+  peer_examines();
+  ASSERT_TRUE(ordered<StartJob>());
+  tell(PlainSubmitted{requests_.next(), {}});
+  ASSERT_TRUE(ordered<CancelJob>());
+  EXPECT_EQ(std::get<Failure>(ordered<ReplyEnd>()->end).kind, FailureKind::QueueFull);
+  own_says("");
+  peer_examines();
+  EXPECT_EQ(std::get<Failure>(ordered<ReplyEnd>()->end).kind, FailureKind::QueueFull);
+}
+
+TEST_F(Exam, AModelThatThinksGetsTheTokensForIt) {
+  EXPECT_EQ(calls_.front().propose.sampling.max_tokens, 8U);
+  peer_says("<think>Let me see", prompt::FinishReason::Length);
+  EXPECT_EQ(node_->reliability().recorded(), 0U);
+  EXPECT_GT(calls_.front().propose.sampling.max_tokens, 2000U);
+  peer_says("", prompt::FinishReason::Length);
+  EXPECT_EQ(node_->reliability().exam_of(attic(), {}), (moa::Score{0, 1}));
+}
+
+TEST_F(Exam, AFailureIsNoWrongAnswerAndIsRetriedLessAndLessOften) {
+  int tries = 0;
+  for (int second = 0; second < 600; ++second) {
+    for (const AskPeer& call : std::exchange(calls_, {})) {
+      ++tries;
+      tell(ProposalRefused{call.call, {FailureKind::EngineFailed, "it died"}});
+    }
+    wait(1s);
+  }
+  EXPECT_GE(tries, 5);
+  EXPECT_LE(tries, 11);
+  EXPECT_EQ(node_->reliability().recorded(), 0U);
+}
+
+TEST_F(Exam, AQuestionWithoutAnswerIsAskedAgain) {
+  wait(16min);
+  EXPECT_EQ(calls_.size(), 2U);
+}
+
+TEST_F(Exam, AUsersVerdictCountsOnceForTheWriter) {
+  sit("no", "yes");
+  ask("Write a poem.");
+  peer_says("Roses are blue.");
+  const RunId run = std::get<RunEnded>(out_.notices.back()).run;
+  const auto verdicts = [&] { return node_->reliability().of(attic(), {})[{}].verdicts; };
+  tell(VerdictGiven{requests_.next(), run, true});
+  tell(VerdictGiven{requests_.next(), run, false});
+  EXPECT_TRUE(std::holds_alternative<prompt::GenerationEnd>(ordered<ReplyEnd>()->end));
+  EXPECT_EQ(verdicts(), (moa::Score{0, 1}));
+  tell(VerdictGiven{requests_.next(), run, std::nullopt});
+  EXPECT_EQ(verdicts(), moa::Score{});
+  tell(VerdictGiven{requests_.next(), RunId{run.value + 1}, true});
+  EXPECT_TRUE(std::holds_alternative<Failure>(ordered<ReplyEnd>()->end));
+}
+
+}  // namespace
+}  // namespace murmur::node
