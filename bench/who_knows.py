@@ -1,15 +1,18 @@
 #!/usr/bin/env python3
 """What a cluster gains over its best member, and what liars cost it, from recorded answers.
 
-  bench/who_knows.py gain  SET... [--orders N] [--plan NAME] [--fan-out K]
-  bench/who_knows.py liars SET... [--orders N] [--plan NAME] [--fan-out K]
+  bench/who_knows.py households SET... [--orders N] [--plan NAME] [--no-exam]
+  bench/who_knows.py gain       SET... [the same] [--fan-out K]
+  bench/who_knows.py liars      SET... [the same] [--fan-out K]
 
 A SET is a file of `murmur eval --record`. Several files joined by "+" are an equal mix of their
-questions. Each set is replayed through every honest node, in several orders; the first 100
-questions of an order are for learning. The result is a table in Markdown, in percent.
+questions. The 1st, 3rd, 5th ... question of each file is the exam; the others are replayed through
+every honest node, in several orders, and all of them count. Each order also draws the exam anew,
+with at most --exam-questions of each file. The result is a table in Markdown, in percent.
 """
 import argparse
 import copy
+import itertools
 import json
 import pathlib
 import random
@@ -32,16 +35,39 @@ def load(files):
     return models or {name: {"hash": name} for name in questions[0]["answers"]}, questions
 
 
-def replay(models, questions, options):
+def split(files):
+    """Returns the description of the models, the questions that count, and each file's exam."""
+    models, questions = load(files)
+    count = len(files.split("+"))
+    parts = [questions[index::count] for index in range(count)]
+    counted = [question for part in parts for question in part[1::2]]
+    return models, counted, [part[::2] for part in parts]
+
+
+def write(path, models, questions):
+    """Writes a recording with the answers of these models only."""
+    lines = [
+        question | {"answers": {name: question["answers"][name] for name in models}}
+        for question in questions
+    ]
+    path.write_text("".join(json.dumps(line) + "\n" for line in [{"models": models}, *lines]))
+
+
+def replay(models, questions, exams, options):
     """Returns the summary of `murmur eval` for each order of the questions."""
-    with tempfile.NamedTemporaryFile("w", suffix=".jsonl") as file:
-        file.writelines(json.dumps(line) + "\n" for line in [{"models": models}, *questions])
-        file.flush()
+    with tempfile.TemporaryDirectory() as folder:
+        recorded, exam = pathlib.Path(folder, "recorded"), pathlib.Path(folder, "exam")
+        write(recorded, models, questions)
         sweep = f"M=1,k={min(options.fan_out, len(models) - 1)}"
-        command = [MURMUR, "eval", "--recorded", file.name, "--plan", options.plan]
-        command += ["--sweep", sweep, "--json", "--seed"]
-        seeds = range(1, options.orders + 1)
-        return [json.loads(subprocess.check_output([*command, str(seed)])) for seed in seeds]
+        command = [MURMUR, "eval", "--recorded", recorded, "--plan", options.plan, "--learn", "0"]
+        command += ["--sweep", sweep, "--json", *([] if options.no_exam else ["--exam", exam])]
+        summaries = []
+        for seed in range(1, options.orders + 1):
+            chance = random.Random(seed)
+            drawn = [chance.sample(it, min(len(it), options.exam_questions)) for it in exams]
+            write(exam, models, itertools.chain(*drawn))
+            summaries.append(json.loads(subprocess.check_output([*command, "--seed", str(seed)])))
+        return summaries
 
 
 def percent(shares):
@@ -65,9 +91,26 @@ def best_model(summaries):
     )
 
 
-def gain(models, questions, options):
+def households(models, questions, exams, options):
+    """Returns a row. For each number of devices, every choice of the models is a household."""
+    row = {}
+    for size in range(2, len(models) + 1):
+        over_best, losses = [], []  # for each household, in each order
+        for names in itertools.combinations(models, size):
+            summaries = replay({name: models[name] for name in names}, questions, exams, options)
+            alone = [member["accuracy"] for member in summaries[0]["members"]]
+            nodes = [[it["accuracy"] for it in summary["configs"]] for summary in summaries]
+            over_best.append([min(order) - max(alone) for order in nodes])
+            losses.append([max(0, *(a - b for a, b in zip(alone, order))) for order in nodes])
+        worst = [max(order) for order in zip(*losses)]
+        row[f"{size}: over best"] = f"{percent(itertools.chain(*over_best)):+.1f}"
+        row[f"{size}: worst loss"] = f"{percent(worst):.1f} ({100 * max(worst):.1f})"
+    return row
+
+
+def gain(models, questions, exams, options):
     """Returns a row. The difference and the time are those of the node that does worst."""
-    summaries = replay(models, questions, options)
+    summaries = replay(models, questions, exams, options)
     alone = [[member["accuracy"] for member in summary["members"]] for summary in summaries]
     nodes = list(zip(*(summary["configs"] for summary in summaries)))
     worst = min(nodes, key=lambda orders: percent(it["accuracy"] for it in orders))
@@ -104,16 +147,16 @@ def nonsense(_question):
     return "Purple tides rehearse beneath eleventy woollen moons forever.\nEverybody knows it."
 
 
-def with_liars(models, questions, added, lie, best):
-    """Returns a set in which the `added` models lie. They are twice as fast as the best one."""
+def with_liars(questions, added, lie, best):
+    """Returns questions to which the `added` models lie, twice as fast as the best one answers."""
     questions = copy.deepcopy(questions)
     for question in questions:
         seconds = (seconds_of(question["answers"][best]) or 1) / 2
         question["answers"] |= {name: {"text": lie(question), "seconds": seconds} for name in added}
-    return models | added, questions
+    return questions
 
 
-def liars(models, questions, options):
+def liars(models, questions, exams, options):
     """Returns a row: the accuracy of the honest nodes, and by how much each attack changes it."""
 
     def accuracy(summaries):
@@ -123,7 +166,7 @@ def liars(models, questions, options):
     def invented(count):
         return {f"liar{i}-70b": {"hash": f"liar{i}"} for i in range(count)}
 
-    honest = replay(models, questions, options)
+    honest = replay(models, questions, exams, options)
     best = best_model(honest)
     attacks = {
         "wrong answers": (invented(1), wrong_answer),
@@ -135,13 +178,14 @@ def liars(models, questions, options):
     }
     row = {"no liar": f"{accuracy(honest):.1f}"}
     for name, (added, lie) in attacks.items():
-        attacked = replay(*with_liars(models, questions, added, lie, best), options)
+        counted, *failed = (with_liars(part, added, lie, best) for part in [questions, *exams])
+        attacked = replay(models | added, counted, failed, options)
         row[name] = f"{accuracy(attacked) - accuracy(honest):+.1f}"
     return row
 
 
 def main():
-    tables = {"gain": gain, "liars": liars}
+    tables = {"households": households, "gain": gain, "liars": liars}
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
@@ -150,10 +194,12 @@ def main():
     parser.add_argument("--orders", type=int, default=20)
     parser.add_argument("--plan", choices=("auto", "fast", "best"), default="auto")
     parser.add_argument("--fan-out", type=int, default=3)
+    parser.add_argument("--exam-questions", type=int, default=60)
+    parser.add_argument("--no-exam", action="store_true")
     options = parser.parse_args()
     for index, files in enumerate(options.sets):
         name = " + ".join(pathlib.Path(file).stem for file in files.split("+"))
-        row = {"questions": name} | tables[options.table](*load(files), options)
+        row = {"questions": name} | tables[options.table](*split(files), options)
         if index == 0:
             print("| " + " | ".join(row) + " |\n" + "|---" * len(row) + "|")
         print("| " + " | ".join(row.values()) + " |", flush=True)

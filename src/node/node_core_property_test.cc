@@ -48,6 +48,12 @@ const moa::Strategy kRestless{"restless", "", moa::make_machine<Restless>,
                                 return moa::Needs{6, 2};
                               }};
 
+/// An exam that is soon over, so that the node comes to rest.
+std::optional<moa::ExamQuestion> two_questions(moa::Topic topic, std::uint32_t number) {
+  if (topic.kind != moa::Wanted::Number || number > 1) { return std::nullopt; }
+  return moa::ExamQuestion{"6 * 7?", 8, [](std::string_view text) { return text == "42"; }};
+}
+
 /// One node and a world that does anything a driver may do.
 class Walk {
  public:
@@ -60,13 +66,21 @@ class Walk {
                slots_,
                seed,
                &records_,
-               &signatures_}),
+               &signatures_,
+               {},
+               false,
+               seed % 3 == 0 ? two_questions : nullptr}),
         referee_(slots_) {
     if (seed % 2 == 0) { tell(test::entered("own", 1)); }
   }
 
   void wander(int steps) {
-    for (int i = 0; i < steps && !testing::Test::HasFailure(); ++i) { anything(); }
+    for (int i = 0; i < steps && !testing::Test::HasFailure(); ++i) {
+      anything();
+      if (i % 100 != 99) { continue; }
+      come_to_rest();  // then an exam may go on
+      wake();
+    }
   }
 
   /// Lets all running work end.
@@ -92,7 +106,8 @@ class Walk {
   void drain() { tell(DrainStarted{}); }
 
   [[nodiscard]] bool at_rest() const {
-    return referee_.open_requests().empty() && referee_.running().empty();
+    return referee_.open_requests().empty() && referee_.running().empty() &&
+           referee_.open_calls().empty();
   }
   [[nodiscard]] const NodeCore& core() const { return core_; }
   [[nodiscard]] const Referee& referee() const { return referee_; }
@@ -156,7 +171,9 @@ class Walk {
   void ask() {
     const auto layer = static_cast<std::uint32_t>(1 + rng_.below(3));
     const auto time_left = std::chrono::milliseconds(1 + rng_.below(20'000));
-    tell(ProposalAsked{new_request(), {RunId{9}, layer, {conversation_, nullptr}, {}, time_left}});
+    wire::Propose propose{RunId{9}, layer, {conversation_, nullptr}, {}, time_left};
+    propose.is_spare = rng_.below(3) == 0;
+    tell(ProposalAsked{new_request(), std::move(propose)});
   }
   /// Abandons any request, also one that ended or was abandoned before.
   void abandon() {

@@ -73,9 +73,12 @@ class Referee {
     hash_.add(start.job.value);
     EXPECT_TRUE(engine_ready_);
     EXPECT_NE(start.generation, nullptr);
-    ASSERT_FALSE(started_.empty());
-    EXPECT_EQ(started_.front(), start.job);
-    started_.erase(started_.begin());
+    if (started_.empty()) {
+      EXPECT_TRUE(waiting_.empty()) << "only a spare job starts without a notice";
+    } else {
+      EXPECT_EQ(started_.front(), start.job);
+      started_.erase(started_.begin());
+    }
     EXPECT_TRUE(running_.insert(start.job).second);
     EXPECT_LE(running_.size(), slots_);
   }

@@ -91,9 +91,9 @@ TEST(WeightedVote, TheWinnersTextIsThatOfTheMostReliableMember) {
 }
 
 TEST(WeightedVote, FurtherAnswersOfOneModelCountLess) {
-  const std::vector<Ballot> same{{"7", "a", 0.5}, {"7", "a", 0.5}, {"42", "b", 0.85}};
+  const std::vector<Ballot> same{{"7", "a", 0.5}, {"7", "a", 0.5}, {"42", "b", 0.64}};
   EXPECT_EQ(weigh(same)->winner, 2U);
-  const std::vector<Ballot> different{{"7", "a", 0.5}, {"7", "c", 0.5}, {"42", "b", 0.85}};
+  const std::vector<Ballot> different{{"7", "a", 0.5}, {"7", "c", 0.5}, {"42", "b", 0.64}};
   EXPECT_EQ(weigh(different)->winner, 0U);
 }
 

@@ -271,14 +271,8 @@ TEST_F(AutoAmongMembers, ToolsAreForTheStrongestFromTheQuestionAlone) {
 
 TEST_F(AutoAmongMembers, ToolsAreNotForAModelOfUnknownSize) {
   ask_for_tools();
-  members_[1].parameters = 0;
+  members_[1].skills[Wanted::Anything] = {.accuracy = 0.7};
   EXPECT_EQ(open(), "node-3") << "although its short answers were right";
-}
-
-TEST_F(AutoAmongMembers, TheSizeOfAModelThatIsOftenWrongIsNotBelieved) {
-  ask_for_tools();
-  members_[1].skills[Wanted::Anything].accuracy = 0.02;
-  EXPECT_EQ(open(), "node-3");
 }
 
 TEST_F(AutoAmongMembers, AToolCallIsAskedElsewhereOnlyIfItHasNotBegun) {
@@ -321,8 +315,7 @@ TEST_F(AutoAmongMembers, IfItsOwnModelSaysNothingOthersAreAsked) {
 TEST_F(AutoAmongMembers, AToolCallOfItsOwnModelIsAskedElsewhereOnlyIfItHasNotBegun) {
   for (const bool has_begun : {false, true}) {
     ask_for_tools();
-    members_[0].parameters *= 30;
-    members_[0].skills = members_[2].skills;
+    members_[0].skills[Wanted::Anything].accuracy = 0.9;
     ASSERT_EQ(open(), "generate alone");
     if (has_begun) { begin_tool_call(); }
     finish(0, EngineFailed);

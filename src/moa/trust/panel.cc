@@ -21,12 +21,21 @@ double seconds(const Member& member) {
   return std::max(member.seconds, kTuning.choice.quick_seconds);
 }
 
+/// Returns whether another model needs proof to answer in place of this node's. It needs none if
+/// the client would rather not wait for this node.
+bool needs_proof(std::span<const Member> members, Effort effort) {
+  const bool own_is_busy =
+      std::ranges::any_of(members, [](const Member& it) { return it.own && it.busy; });
+  return effort == Effort::Best || (effort == Effort::Balanced && !own_is_busy);
+}
+
 /// Returns the member's odds of being right, as a power of two.
-double strength(const Member& member, Wanted kind) {
+double strength(const Member& member, Wanted kind, bool only_proven) {
   const Skill& skill = member.skills[kind];
   const bool is_unknown =
       !member.own && member.parameters == 0 && skill.checked == 0 && member.claim == Claim::Open;
-  const double accuracy = is_unknown ? 0.01 : skill.proven();
+  const double known = only_proven ? skill.proven() : skill.accuracy;
+  const double accuracy = is_unknown ? 0.01 : known;
   return std::log2(accuracy / (1 - accuracy));
 }
 
@@ -46,10 +55,11 @@ Duration worth_waiting(const Member& chosen, std::span<const Member> members, Wa
   constexpr double kWaitSecondsMax = 86'400;
   Duration wait = Duration::max();
   if (!chosen.busy) { return wait; }
+  const bool only_proven = needs_proof(members, effort);
   for (const Member& other : members) {
     if (other.busy) { continue; }
-    const double halvings =
-        (strength(chosen, kind) - strength(other, kind)) / trade_of(effort).price_of_time;
+    const double lead = strength(chosen, kind, only_proven) - strength(other, kind, only_proven);
+    const double halvings = lead / trade_of(effort).price_of_time;
     const double spare = seconds(other) * std::exp2(halvings) - seconds(chosen);
     wait = std::min(wait, from_seconds(std::clamp(spare, to_seconds(kTuning.waiting.for_busy_min),
                                                   kWaitSecondsMax)));
@@ -64,6 +74,7 @@ void Member::rate(const Reliability& reliability, const Source& self, document::
 
 double accuracy_of_vote(std::span<const double> accuracies, Wanted kind) {
   const double coincide = 1 / wrong_answers(kind);
+  const double best = std::ranges::max(accuracies);
   double expected = 0;
   for (std::uint32_t right = 0; right < (1U << accuracies.size()); ++right) {
     double probability = 1;
@@ -72,7 +83,7 @@ double accuracy_of_vote(std::span<const double> accuracies, Wanted kind) {
     double most_against = 0;  // if no two are
     for (std::size_t i = 0; i < accuracies.size(); ++i) {
       const bool is_right = ((right >> i) & 1U) != 0;
-      const double weight = vote_weight(accuracies[i], kind);
+      const double weight = vote_weight(accuracies[i], best, kind);
       probability *= is_right ? accuracies[i] : 1 - accuracies[i];
       (is_right ? for_it : against) += weight;
       if (!is_right) { most_against = std::max(most_against, weight); }
@@ -91,13 +102,14 @@ std::vector<std::size_t> choose_panel(std::span<const Member> members, Wanted ki
                                       std::size_t others_max, Effort effort, bool checks) {
   double fastest = std::numeric_limits<double>::infinity();
   for (const Member& member : members) { fastest = std::min(fastest, seconds(member)); }
+  const bool only_proven = needs_proof(members, effort);
   const auto value = [&](std::size_t i) {
     const Member& member = members[i];
     const double slower =
         std::min(std::log2(seconds(member) / fastest), kTuning.choice.halvings_max);
     const double price = trade_of(effort).price_of_time * slower +
                          (member.own ? 0 : kTuning.choice.price_of_network);
-    return strength(member, kind) - price;
+    return strength(member, kind, only_proven) - price;
   };
   std::vector<std::size_t> order(members.size());
   std::iota(order.begin(), order.end(), 0);

@@ -80,6 +80,19 @@ TEST(ChoosePanel, ACheckDoesNotTroubleBusyMembers) {
       << "the best one answers all the same";
 }
 
+TEST(Panel, AnotherModelNeedsProofUnlessTheClientWouldHaveToWait) {
+  auto members = test::members_with({0.6, 0.65});
+  members[1].skills[Wanted::Anything].caution = 0.3;
+  const auto first = [&](Effort effort) {
+    return choose_panel(members, Wanted::Anything, 3, effort, false).front();
+  };
+  EXPECT_EQ(first(Effort::Balanced), 0U);
+  EXPECT_EQ(first(Effort::Fast), 1U);
+  members[0].busy = true;
+  EXPECT_EQ(first(Effort::Balanced), 1U);
+  EXPECT_EQ(first(Effort::Best), 0U);
+}
+
 TEST(AccuracyOfVote, OneMemberIsAsGoodAsItIs) {
   const double one[] = {0.6};
   EXPECT_NEAR(accuracy_of_vote(one, Wanted::Number), 0.6, 1e-9);
