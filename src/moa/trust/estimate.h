@@ -35,7 +35,7 @@ struct Lead {
 };
 
 /// One estimate of how often each voter is right, from its exam, from its agreement with others and
-/// from the user's verdicts (docs/decisions/0018-models-take-an-exam.md).
+/// from the user's verdicts (docs/decisions/0014-models-take-an-exam.md).
 ///
 /// A voter's log-odds are the sum of its prior, its general ability, its ability for the kind of
 /// question and for the script, and the ease of the questions. So evidence on one topic says a
