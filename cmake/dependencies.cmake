@@ -7,7 +7,7 @@ find_package(spdlog REQUIRED)
 find_package(OpenSSL 3.0 REQUIRED COMPONENTS Crypto SSL)
 find_package(CURL 7.88 REQUIRED)
 find_package(tomlplusplus 3.3 REQUIRED)
-find_package(ICU REQUIRED COMPONENTS uc)
+find_package(ICU REQUIRED COMPONENTS i18n uc)
 find_package(LibXml2 2.9 REQUIRED)
 
 # libedit has no CMake package, and pkg-config is one more thing to have.

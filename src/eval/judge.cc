@@ -1,33 +1,32 @@
 #include "eval/judge.h"
 
+#include <algorithm>
+#include <vector>
+
 #include "base/trim.h"
 #include "eval/composed.h"
 #include "moa/answers/final_answer.h"
+#include "moa/answers/plain_text.h"
+#include "moa/answers/vocabulary.h"
+#include "moa/answers/wording.h"
 
 namespace murmur::eval {
 namespace {
 
-/// Returns the words of a text in lower case, each between spaces.
-std::string words_of(std::string_view text) {
-  std::string words = " ";
-  for (const char c : text) {
-    const bool is_letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c & 0x80) != 0;
-    if (is_letter || (c >= '0' && c <= '9')) {
-      words += (c >= 'A' && c <= 'Z') ? static_cast<char>(c - 'A' + 'a') : c;
-    } else if (words.back() != ' ') {
-      words += ' ';
-    }
-  }
-  if (words.back() != ' ') { words += ' '; }
-  return words;
+/// Returns the words of a text as they are compared. Lists of accepted answers often have a space
+/// for each sign, even within a numeral.
+std::vector<std::string> compared_words(std::string text) {
+  constexpr std::string_view kSigns = ".,$\\{}\"`*";
+  std::ranges::replace_if(
+      text, [&](char c) { return kSigns.find(c) != kSigns.npos; }, ' ');
+  return moa::word_keys(moa::plain(text));
 }
 
 /// Returns the first accepted answer whose words are in the text; empty if there is none.
-std::string accepted_in(std::string_view text, const Question& question) {
-  const std::string words = words_of(text);
+std::string accepted_in(const std::string& text, const Question& question) {
+  const std::vector<std::string> words = compared_words(text);
   for (const std::string& accepted : question.accepted) {
-    const std::string wanted = words_of(composed(accepted));
-    if (wanted != " " && words.find(wanted) != std::string::npos) { return accepted; }
+    if (moa::has_phrase(words, compared_words(accepted))) { return accepted; }
   }
   return {};
 }
@@ -37,13 +36,20 @@ std::string accepted_in(std::string_view text, const Question& question) {
 std::string read_answer(std::string_view written, const Question& question) {
   const std::string text = composed(written);
   if (!question.answer) { return accepted_in(text, question); }
-  const auto right = moa::final_answer(composed(*question.answer));
+  auto right = moa::final_answer(*question.answer);
   if (!right) { return folded(text); }
   moa::Asked asked = moa::asked_by(composed(question.prompt));
   asked.wanted = moa::wanted_for(*right);
-  if (asked.wanted == moa::Wanted::Fact && moa::first_sentence_gives(text, *right)) {
+  if (asked.wanted == moa::Wanted::Number) {  // the question shows its decimal sign
+    right = moa::final_answer(*question.answer, asked).value_or(*right);
+  }
+  // A sentence may contain "no" without saying it.
+  const bool is_yes_or_no = asked.yes_or_no && moa::as_yes_or_no(*right);
+  if (asked.wanted == moa::Wanted::Fact && !is_yes_or_no &&
+      moa::first_sentence_gives(text, *right, asked)) {
     return *right;
   }
+  if (std::ranges::count(moa::possible_numbers(text, asked), *right) > 0) { return *right; }
   return moa::final_answer(text, asked).value_or("");
 }
 

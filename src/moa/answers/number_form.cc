@@ -6,33 +6,25 @@
 #include <cstdint>
 #include <numeric>
 #include <utility>
+#include <vector>
 
 #include "base/trim.h"
 #include "moa/answers/characters.h"
 #include "moa/answers/plain_text.h"
+#include "moa/answers/wording.h"
 
 namespace murmur::moa {
 namespace {
 
 constexpr std::string_view kDigits = "0123456789";
 
-/// Returns whether the comma at `at` separates thousands: a digit before it, exactly three after
-/// it.
-bool separates_thousands(std::string_view text, std::size_t at) {
-  const std::string_view behind = text.substr(at + 1);
-  const std::size_t digits = std::min(behind.find_first_not_of(kDigits), behind.size());
-  return at > 0 && is_digit(text[at - 1]) && digits == 3;
-}
-
-/// Reads digits with optional sign, thousands commas and decimals, and returns their shortest form.
+/// Reads digits with optional sign and decimals, and returns their shortest form.
 std::optional<std::string> as_decimal(std::string_view text) {
   std::string digits;
   std::size_t points = 0;
   const bool negative = text.starts_with('-');
   if (negative || text.starts_with('+')) { text.remove_prefix(1); }
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const char c = text[i];
-    if (c == ',' && points == 0 && separates_thousands(text, i)) { continue; }
+  for (const char c : text) {
     if (!is_digit(c) && c != '.') { return std::nullopt; }
     points += c == '.' ? 1U : 0U;
     digits += c;
@@ -83,28 +75,39 @@ std::optional<std::string> as_fraction(std::string_view above, std::string_view 
   return sign + std::to_string(over) + "/" + std::to_string(under);
 }
 
-/// Returns the digits at the start of a text, with the signs between them: "1,200.5", "3:45".
+/// Returns the digits at the start of a text, with the signs between them: "1200.5", "3:45".
 std::string_view numeral_at(std::string_view text) {
   text = text.substr(0, text.find_first_not_of("0123456789.,/:^"));
   return text.substr(0, text.find_last_of(kDigits) + 1);
 }
 
-/// Reads a factor such as " million" or " x 10^8" from the start of `text`, and removes it. Returns
-/// its power of ten; 0: there is none.
-std::size_t take_power_of_ten(std::string_view& text) {
-  constexpr std::array<std::string_view, 4> kNames{" thousand", " million", " billion",
-                                                   " trillion"};
-  for (std::size_t i = 0; i < kNames.size(); ++i) {
-    if (!text.starts_with(kNames[i]) || text.substr(kNames[i].size()).starts_with("th")) {
-      continue;
-    }
-    text.remove_prefix(kNames[i].size());
-    return 3 * (i + 1);
+/// Returns the word that a text begins with, after one space.
+std::string_view word_behind_space(std::string_view text) {
+  constexpr std::size_t kWordBytesMax = 48;
+  if (!text.starts_with(' ') || !is_in_word(first_code_point(text.substr(1)).code)) { return {}; }
+  const std::vector<std::string_view> words = split_words(text.substr(1, kWordBytesMax));
+  return words.empty() || words[0].data() != text.data() + 1 ? std::string_view() : words[0];
+}
+
+/// Reads a factor such as " million", " mil millones" or " x 10^8" from the start of `text`, and
+/// removes it. Returns its power of ten; 0: there is none.
+std::size_t take_power_of_ten(std::string_view& text, Tongue tongue) {
+  std::size_t named = 0;
+  for (int i = 0; i < 2; ++i) {
+    const std::string_view word = word_behind_space(text);
+    const std::size_t power = power_named(word, tongue);
+    if (power == 0) { break; }
+    named += power;
+    text.remove_prefix(1 + word.size());
   }
-  for (const std::string_view times : {" times 10^", " x 10^", " × 10^", " * 10^"}) {
-    if (!text.starts_with(times)) { continue; }
+  if (named > 0) { return named; }
+  const auto behind_space = [](std::string_view it) { return it.substr(it.starts_with(' ')); };
+  for (const std::string_view times : {"times", "cdot", "x", "×", "·", "*"}) {
+    if (!behind_space(text).starts_with(times)) { continue; }
+    const std::string_view ten = behind_space(behind_space(text).substr(times.size()));
+    if (!ten.starts_with("10^")) { continue; }
     std::uint8_t power = 0;
-    const auto read = std::from_chars(text.data() + times.size(), text.data() + text.size(), power);
+    const auto read = std::from_chars(ten.data() + 3, ten.data() + ten.size(), power);
     if (read.ec == std::errc()) {
       text.remove_prefix(static_cast<std::size_t>(read.ptr - text.data()));
     }
@@ -135,11 +138,12 @@ std::string as_time(std::string_view numeral, std::string_view behind) {
 }
 
 /// Returns the number whose first digit is at `at`, if there is one, and moves `at` past it.
-std::optional<std::string> number_at(std::string_view text, std::size_t& at) {
+std::optional<std::string> number_at(std::string_view text, std::size_t& at, Tongue tongue) {
   std::size_t first = at;
   const std::string_view numeral = numeral_at(text.substr(at));
   at += numeral.size();
-  if (first > 0 && is_letter(text[first - 1])) { return std::nullopt; }
+  // Neither "h2o" nor "cm^2" has one.
+  if (first > 0 && (is_letter(text[first - 1]) || text[first - 1] == '^')) { return std::nullopt; }
   // A time or a power stays whole: its first number alone would be another answer.
   if (numeral.find(':') != std::string_view::npos) { return as_time(numeral, text.substr(at)); }
   if (numeral.find('^') != std::string_view::npos) { return std::string(numeral); }
@@ -155,27 +159,23 @@ std::optional<std::string> number_at(std::string_view text, std::size_t& at) {
   }
   const auto number = as_number(text.substr(first, at - first));
   std::string_view rest = text.substr(at);
-  const std::size_t power = take_power_of_ten(rest);
+  const std::size_t power = take_power_of_ten(rest, tongue);
   at = text.size() - rest.size();
   return number && power > 0 ? times_power_of_ten(*number, power) : number;
 }
 
-/// Returns whether `word` is the name of a month or its beginning.
-bool names_month(std::string_view word) {
-  constexpr std::array<std::string_view, 12> kMonths{
-      "january", "february", "march",     "april",   "may",      "june",
-      "july",    "august",   "september", "october", "november", "december"};
-  word = word.substr(0, word.find_first_of(" .,;"));
-  return word.size() >= 3 &&
-         std::any_of(kMonths.begin(), kMonths.end(),
-                     [&](std::string_view month) { return month.starts_with(word); });
-}
-
-/// Returns whether the number from `first` to `end` is the day of a date: "december 18, 1958".
-bool is_day(std::string_view text, std::size_t first, std::size_t end) {
+/// Returns whether the number from `first` to `end` is the day of a date: "december 18, 1958",
+/// "8. mai", "8 de mayo".
+bool is_day(std::string_view text, std::size_t first, std::size_t end, Tongue tongue) {
+  if (end - first > 2) { return false; }
   const std::string_view before = trimmed(text.substr(0, first));
-  const std::string_view behind = trimmed(text.substr(end));
-  return names_month(before.substr(before.rfind(' ') + 1)) || names_month(behind);
+  if (names_month(without_punctuation(before.substr(before.rfind(' ') + 1)), tongue)) {
+    return true;
+  }
+  std::string_view behind = text.substr(end);
+  if (behind.starts_with('.') && tongue != Tongue::English) { behind.remove_prefix(1); }
+  if (behind.starts_with(" de ")) { behind.remove_prefix(3); }
+  return names_month(word_behind_space(behind), tongue);
 }
 
 }  // namespace
@@ -210,46 +210,47 @@ std::optional<std::string> as_formula(std::string_view text) {
   return has_operation && has_digit ? std::optional(formula) : std::nullopt;
 }
 
-std::optional<std::string> first_number(std::string_view part) {
+std::optional<std::string> as_tuple(std::string_view text) {
+  const bool is_enclosed = (text.starts_with('(') || text.starts_with('[')) &&
+                           (text.ends_with(')') || text.ends_with(']'));
+  const bool has_items = text.find(',') != text.npos && std::ranges::any_of(text, is_digit);
+  if (!is_enclosed || !has_items) { return std::nullopt; }
+  std::string tuple(text);
+  std::erase_if(tuple, is_space);
+  return tuple;
+}
+
+std::optional<std::string> first_number(std::string_view part, Tongue tongue) {
   std::size_t at = 0;
   while ((at = part.find_first_of(kDigits, at)) != std::string_view::npos) {
     const std::size_t first = at;
-    auto number = number_at(part, at);
-    if (number && !is_day(part, first, at)) { return number; }
+    auto number = number_at(part, at, tongue);
+    if (number && !is_day(part, first, at, tongue)) { return number; }
   }
   return std::nullopt;
 }
 
-std::optional<std::string> first_number_word(std::string_view part) {
-  constexpr std::array<std::string_view, 11> kWords{
-      "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten", "eleven", "twelve"};
-  while (!part.empty()) {
-    const std::size_t begin =
-        static_cast<std::size_t>(std::find_if(part.begin(), part.end(), is_letter) - part.begin());
-    part.remove_prefix(begin);
-    const std::size_t size = static_cast<std::size_t>(
-        std::find_if_not(part.begin(), part.end(), is_letter) - part.begin());
-    const auto* const word = std::find(kWords.begin(), kWords.end(), part.substr(0, size));
-    if (word != kWords.end()) { return std::to_string(2 + (word - kWords.begin())); }
-    part.remove_prefix(size);
-  }
-  return std::nullopt;
-}
-
-std::optional<std::string> last_number(std::string_view text, std::string_view given) {
+std::optional<std::string> last_number(std::string_view text, std::string_view given,
+                                       Tongue tongue) {
   std::optional<std::string> last;
   bool last_is_result = false;
+  std::size_t last_end = 0;
   std::size_t at = 0;
   while ((at = text.find_first_of(kDigits, at)) != std::string_view::npos) {
     const std::size_t first = at;
-    auto number = number_at(text, at);
+    auto number = number_at(text, at, tongue);
     if (!number) { continue; }
     const std::string_view before = text.substr(0, first);
     if (before.ends_with(" not ")) { continue; }
     const bool is_result =
         before.ends_with("=") || before.ends_with("= ") || before.ends_with(" is ") ||
         given.find(words_of(text.substr(first, at - first))) == std::string_view::npos;
-    if (last_is_result && !is_result) { continue; }
+    // A remark in brackets does not replace a result: "18 dollars (9 eggs at 2 dollars)".
+    const std::size_t bracket = before.find_last_of("()");
+    const bool is_remark = bracket != before.npos && before[bracket] == '(' &&
+                           bracket >= last_end && before.find('=', bracket) == before.npos;
+    if (last_is_result && (!is_result || is_remark)) { continue; }
+    last_end = at;
     last = std::move(number);
     last_is_result = is_result;
   }

@@ -5,29 +5,34 @@
 #include <string_view>
 
 #include "moa/answers/number_form.h"
+#include "moa/answers/number_words.h"
 #include "moa/answers/plain_text.h"
+#include "moa/answers/setting.h"
 #include "moa/answers/vote.h"
+#include "moa/answers/wording.h"
 
 namespace murmur::moa {
 namespace {
 
 /// Returns whether a text contains an answer, anywhere and in any spelling.
-bool mentions(const std::string& plain_text, const std::string& answer) {
-  return words_of(plain_text).find(words_of(answer)) != std::string::npos ||
-         first_number(plain_text) == answer || first_number_word(plain_text) == answer;
+bool mentions(const std::string& plain_text, const std::string& answer, Notation notation) {
+  return has_phrase(word_keys(plain_text), word_keys(answer)) ||
+         first_number(plain_text, notation.tongue) == answer ||
+         spelled_number(plain_text, notation) == answer;
 }
 
 /// Returns what counts as a proposal's answer. `read` is its entry in `answers`.
 std::string answer_of(const ProposalTrace& proposal, const std::string& read,
-                      std::span<const std::string> answers, Wanted kind, bool had_room) {
+                      std::span<const std::string> answers, const Asked& asked, bool had_room) {
   if (!is_usable(proposal) || std::ranges::all_of(answers, &std::string::empty)) { return {}; }
   if (proposal.outcome != ProposalOutcome::Done) { return had_room ? proposal.text : ""; }
   const bool may_be_misread =
-      read.empty() || (kind == Wanted::Fact && std::ranges::count(answers, read) == 1);
+      read.empty() || (asked.wanted == Wanted::Fact && std::ranges::count(answers, read) == 1);
   if (!may_be_misread) { return read; }
-  const std::string text = plain(proposal.text);
+  const Setting setting = setting_for(proposal.text, asked);
+  const std::string text = without_case(as_read(proposal.text, setting));
   const bool may_agree = std::ranges::any_of(answers, [&](const std::string& other) {
-    return !other.empty() && other != read && mentions(text, other);
+    return !other.empty() && other != read && mentions(text, other, setting.notation);
   });
   if (may_agree) { return {}; }
   return declines(proposal.text) ? proposal.node + " declines" : proposal.text;
@@ -48,7 +53,7 @@ std::vector<Opinion> opinions_of(std::span<const ProposalTrace* const> proposals
     const ProposalTrace& proposal = *proposals[i];
     opinions.push_back(
         {{proposal.own ? "" : proposal.node, proposal.model_key, proposal.parameters},
-         answer_of(proposal, answers[i], answers, asked.wanted, had_room)});
+         answer_of(proposal, answers[i], answers, asked, had_room)});
   }
   return opinions;
 }
