@@ -7,17 +7,20 @@ ANSWERS keeps each answer, and no question in it is asked again. So a run can be
 continued, and a changed grader needs no model. Needs a release build: scripts/setup --for bench.
 """
 import argparse
-import concurrent.futures
 import json
 import pathlib
 import subprocess
+import urllib.request
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor, as_completed
 from typing import Any, NamedTuple
 
 from serving import BUILD, engine_only
 
 KINDS = ["number", "fact", "option", "open"]
 LEVELS = 6
-SLOTS = 8
+SLOTS = 12
+ANSWER_TIMEOUT_S = 3600
 CONTEXT_TOKENS = 1024
 Answer = dict[str, Any]
 
@@ -33,23 +36,30 @@ def exam_question(verb: str, place: list[str], text: str = "") -> str:
     return done.stdout
 
 
-def ask(server: Any, question: Question) -> Answer:
-    connection, response = server.stream(
-        {
-            "messages": [{"role": "user", "content": question.prompt}],
-            "temperature": 0,
-            "max_tokens": question.max_tokens,
-            "chat_template_kwargs": {"enable_thinking": False},
-        }
-    )
-    reply = json.load(response)
-    connection.close()
-    return {
+def ask(port: int, question: Question) -> Answer:
+    body = {
+        "messages": [{"role": "user", "content": question.prompt}],
+        "temperature": 0,
+        "max_tokens": question.max_tokens,
+        "chat_template_kwargs": {"enable_thinking": False},
+    }
+    url = f"http://127.0.0.1:{port}/v1/chat/completions"
+    with urllib.request.urlopen(url, json.dumps(body).encode(), ANSWER_TIMEOUT_S) as response:
+        reply = json.load(response)
+    return question._asdict() | {
         "text": reply["choices"][0]["message"]["content"],
         "is_cut": reply["choices"][0]["finish_reason"] == "length",
         "read": reply["usage"]["prompt_tokens"],
         "written": reply["usage"]["completion_tokens"],
     }
+
+
+def ask_all(model: pathlib.Path, questions: list[Question]) -> Iterator[Answer]:
+    """Yields the answers as they come. Long ones start first, so that the slots stay full."""
+    longest_first = sorted(questions, key=lambda it: -it.max_tokens)
+    with engine_only(model, SLOTS, CONTEXT_TOKENS) as server, ThreadPoolExecutor(SLOTS) as pool:
+        for done in as_completed(pool.submit(ask, server.port, it) for it in longest_first):
+            yield {"model": model.stem} | done.result()
 
 
 def answers_of(model: pathlib.Path, questions: list[Question], path: pathlib.Path) -> list[Answer]:
@@ -59,12 +69,9 @@ def answers_of(model: pathlib.Path, questions: list[Question], path: pathlib.Pat
         kept = [it for it in map(json.loads, file) if it["model"] == model.stem]
         known = {Question(it["prompt"], it["max_tokens"]): it for it in kept}
         missing = [it for it in questions if it not in known]
-        if missing:
-            with engine_only(model, SLOTS, CONTEXT_TOKENS) as server:
-                with concurrent.futures.ThreadPoolExecutor(SLOTS) as pool:
-                    for question, answer in zip(missing, pool.map(lambda q: ask(server, q), missing)):
-                        known[question] = {"model": model.stem} | question._asdict() | answer
-                        print(json.dumps(known[question], ensure_ascii=False), file=file, flush=True)
+        for answer in ask_all(model, missing) if missing else []:
+            known[Question(answer["prompt"], answer["max_tokens"])] = answer
+            print(json.dumps(answer, ensure_ascii=False), file=file, flush=True)
     return [known[it] for it in questions]
 
 
@@ -84,10 +91,11 @@ def examine(model: pathlib.Path, options: argparse.Namespace) -> None:
     for kind, answers in by_kind.items():
         rights = [it["is_right"] for it in answers]
         levels = " ".join(str(sum(rights[level::LEVELS])) for level in range(LEVELS))
-        read, written, cut = (sum(it[key] for it in answers) for key in ("read", "written", "is_cut"))
+        cut = sum(it["is_cut"] for it in answers)
+        read, written = (sum(it[key] for it in answers) for key in ("read", "written"))
         print(
-            f"{model.stem:16} {kind:6} {sum(rights):2} of {len(answers)} right (by level {levels}), "
-            f"{cut} cut; tokens a question: {read / len(answers):.0f} read, "
+            f"{model.stem:16} {kind:6} {sum(rights):2} of {len(answers)} right (by level {levels}),"
+            f" {cut} cut; tokens a question: {read / len(answers):.0f} read, "
             f"{written / len(answers):.0f} written",
             flush=True,
         )

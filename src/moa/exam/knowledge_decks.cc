@@ -56,7 +56,7 @@ Deck fact_deck(const DeckSpec& spec) {
 }
 
 Deck option_deck(const DeckSpec& spec) {
-  constexpr std::uint32_t kTokens = 48;
+  const std::uint32_t tokens = spec.level < 4 ? 64 : 192;  // deep ones invite reasoning
   Rng rng = spec.rng();
   Deck deck;
   for (const Row& row : rows_at(spec.level, rows_of(spec.language.options), rng)) {
@@ -74,7 +74,7 @@ Deck option_deck(const DeckSpec& spec) {
       prompt += kLetters[i] + (") " + std::string(options[i])) + "\n";
     }
     prompt += spec.language.letter_only;
-    deck.push_back({prompt, kTokens, option_grader(prompt, kLetters[right]), {kLetters[right]}});
+    deck.push_back({prompt, tokens, option_grader(prompt, kLetters[right]), {kLetters[right]}});
   }
   return deck;
 }
