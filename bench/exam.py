@@ -17,7 +17,7 @@ from typing import Any, NamedTuple
 
 from serving import BUILD, engine_only
 
-KINDS = ["number", "fact", "option", "open"]
+KINDS = ["number", "fact", "choice", "open"]
 LEVELS = 6
 SLOTS = 12
 ANSWER_TIMEOUT_S = 3600
@@ -28,6 +28,13 @@ Answer = dict[str, Any]
 class Question(NamedTuple):
     prompt: str
     max_tokens: int
+
+    def is_answered_by(self, answer: Answer | None) -> bool:
+        """Returns whether a kept answer is the one that today's max_tokens would give."""
+        if answer is None:
+            return False
+        written: int = answer["written"]
+        return written == self.max_tokens if answer["is_cut"] else written <= self.max_tokens
 
 
 def exam_question(verb: str, place: list[str], text: str = "") -> str:
@@ -66,13 +73,12 @@ def answers_of(model: pathlib.Path, questions: list[Question], path: pathlib.Pat
     """Returns the model's answers in order. Asks for those that the file lacks, and adds them."""
     path.touch()
     with path.open("r+", encoding="utf-8") as file:
-        kept = [it for it in map(json.loads, file) if it["model"] == model.stem]
-        known = {Question(it["prompt"], it["max_tokens"]): it for it in kept}
-        missing = [it for it in questions if it not in known]
+        known = {it["prompt"]: it for it in map(json.loads, file) if it["model"] == model.stem}
+        missing = [it for it in questions if not it.is_answered_by(known.get(it.prompt))]
         for answer in ask_all(model, missing) if missing else []:
-            known[Question(answer["prompt"], answer["max_tokens"])] = answer
+            known[answer["prompt"]] = answer
             print(json.dumps(answer, ensure_ascii=False), file=file, flush=True)
-    return [known[it] for it in questions]
+    return [known[it.prompt] for it in questions]
 
 
 def examine(model: pathlib.Path, options: argparse.Namespace) -> None:

@@ -1,7 +1,6 @@
 // Prints or grades one question of the exam, for bench/exam.py.
 
 #include <algorithm>
-#include <array>
 #include <iostream>
 #include <iterator>
 #include <string>
@@ -13,10 +12,9 @@
 namespace {
 
 constexpr std::string_view kUsage =
-    "usage: exam_question print|grade SEED SCRIPT open|fact|number|option NUMBER\n"
+    "usage: exam_question print|grade SEED SCRIPT open|fact|number|choice NUMBER\n"
     "print writes max_tokens and the prompt, or nothing if there is no such question.\n"
     "grade reads an answer, and writes 1 if it is right and 0 if not.\n";
-constexpr std::array<std::string_view, 4> kKindNames{"open", "fact", "number", "option"};
 
 bool is_count(const std::string& text) {
   return !text.empty() && text.size() < 10 && text.find_first_not_of("0123456789") == text.npos;
@@ -31,14 +29,13 @@ int main(int argc, char** argv) {
   words.resize(5);
   const auto* script = std::ranges::find_if(
       document::kScripts, [&](document::Script it) { return to_string(it) == words[2]; });
-  const auto* kind = std::ranges::find(kKindNames, words[3]);
+  const auto kind = moa::wanted_from(words[3]);
   if ((words[0] != "print" && words[0] != "grade") || !is_count(words[1]) || !is_count(words[4]) ||
-      script == document::kScripts.end() || kind == kKindNames.end()) {
+      script == document::kScripts.end() || !kind) {
     std::cerr << kUsage;
     return 2;
   }
-  const moa::Topic topic{moa::kKinds.at(static_cast<std::size_t>(kind - kKindNames.begin())),
-                         *script};
+  const moa::Topic topic{*kind, *script};
   const auto question = moa::generated_questions(std::stoul(words[1]))(
       topic, static_cast<std::uint32_t>(std::stoul(words[4])));
   if (!question) { return 0; }

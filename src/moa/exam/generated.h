@@ -12,7 +12,7 @@ inline constexpr std::uint32_t kExamLevels = 6;
 inline constexpr std::uint32_t kExamQuestionsMax = 14 * kExamLevels;
 
 /// Returns Murmur's own questions. Each depends only on the seed, its topic and its number.
-/// Their max_tokens leave no room for thoughts, which a thinking model needs on top.
+/// Their max_tokens (48 to 640) leave no room for thoughts, which a thinking model needs on top.
 [[nodiscard]] ExamQuestions generated_questions(std::uint64_t seed);
 
 }  // namespace murmur::moa

@@ -32,13 +32,6 @@ Grader guarded(Grader check) {
   };
 }
 
-std::optional<std::string> answer_as(Wanted kind, std::string_view text, std::string_view prompt) {
-  Asked asked = asked_by(prompt);
-  asked.wanted = kind;
-  asked.yes_or_no = false;
-  return final_answer(text, asked);
-}
-
 Row word_list(std::string_view text) {
   Row words;
   for (const document::Span word : document::words_in(text)) { words.push_back(word.in(text)); }
@@ -182,14 +175,15 @@ Grader number_grader(std::string prompt, std::string key, const Language& langua
         const std::string all = document::comparable(text);
         const std::string_view end = std::string_view(all).substr(all.find_last_of(":\n") + 1);
         return !lists_numbers(all, language) && !lists_numbers(end, language) &&
-               answer_as(Wanted::Number, text, prompt) == key;
+               final_answer(text, asked_by(prompt, Wanted::Number)) == key;
       });
 }
 
 Grader option_grader(std::string prompt, char key) {
   const std::string form(1, static_cast<char>(key - 'A' + 'a'));
   return guarded([prompt = std::move(prompt), form](std::string_view text) {
-    return !lists_letters(text, prompt) && answer_as(Wanted::Option, text, prompt) == form;
+    return !lists_letters(text, prompt) &&
+           final_answer(text, asked_by(prompt, Wanted::Option)) == form;
   });
 }
 

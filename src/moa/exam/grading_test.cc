@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <initializer_list>
+#include <utility>
 
 namespace murmur::moa::exam {
 namespace {
@@ -20,6 +21,18 @@ TEST(ExamGrading, ANumberMayFollowItsReasons) {
                  "The sum is \\(\\boxed{17}\\).", "Answer: 17.0"},
                 {"18", "170", "1.7", "-17", "16 or 17", "17 or 18", "Answer: 17, 18, 19",
                  "15\n16\n17", "It is not 17.\nAnswer: 18"});
+}
+
+TEST(ExamGrading, ANumberIsReadAfterEachLanguagesLabelAndInItsDigits) {
+  const std::initializer_list<std::pair<const Language*, std::string>> endings{
+      {&kChinese, "答案：十七个"},   {&kJapanese, "答え：１７個です。"}, {&kKorean, "답: 17개"},
+      {&kRussian, "Ответ: 17 руб."}, {&kArabic, "الإجابة: ١٧"},          {&kHindi, "उत्तर: १७ सेब"},
+      {&kThai, "คำตอบ: ๑๗ ผล"}};
+  for (const auto& [language, ending] : endings) {
+    const std::string prompt = "3 * 4 + 5\n" + std::string(language->reason_first);
+    EXPECT_TRUE(number_grader(prompt, "17", *language)("3 * 4 = 12\n" + ending)) << ending;
+    EXPECT_FALSE(number_grader(prompt, "12", *language)("3 * 4 = 12\n" + ending)) << ending;
+  }
 }
 
 TEST(ExamGrading, AnOptionIsOneLetterOrItsText) {

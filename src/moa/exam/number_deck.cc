@@ -52,7 +52,7 @@ constexpr std::string_view kStoryShapes = R"(
 Deck number_deck(const DeckSpec& spec) {
   constexpr std::uint32_t kReasonedFrom = 3;
   // Some models explain even when asked for the number only.
-  constexpr std::array<std::uint32_t, kExamLevels> kTokens{128, 192, 256, 320, 448, 512};
+  constexpr std::array<std::uint32_t, kExamLevels> kTokens{128, 192, 384, 448, 576, 640};
   const Language& language = spec.language;
   const std::string how(spec.level < kReasonedFrom ? language.number_only : language.reason_first);
   const auto make = [&](const Row&, std::string_view text, const Blanks& blanks,
