@@ -91,7 +91,8 @@ def examine(model: pathlib.Path, options: argparse.Namespace) -> None:
                 places.append(place)
                 questions.append(Question(prompt, int(max_tokens)))
     by_kind: dict[str, list[Answer]] = {}
-    for place, answer in zip(places, answers_of(model, questions, options.answers)):
+    written_answers = answers_of(model, questions, options.answers)
+    for place, answer in zip(places, written_answers, strict=True):
         answer["is_right"] = exam_question("grade", place, answer["text"]) == "1"
         by_kind.setdefault(place[2], []).append(answer)
     for kind, answers in by_kind.items():
