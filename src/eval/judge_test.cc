@@ -54,6 +54,18 @@ TEST(Judge, ReturnsWhatItReadAsTheAnswer) {
             "");
 }
 
+TEST(Judge, GradesAnswersInAnyScript) {
+  const Question capital{.prompt = "澳大利亚的首都是哪里？", .answer = "堪培拉"};
+  EXPECT_TRUE(is_right("澳大利亚的首都是堪培拉。", capital));
+  EXPECT_FALSE(is_right("澳大利亚的首都是悉尼，不是堪培拉。", capital));
+  EXPECT_TRUE(is_right("首都是堪培拉。", Question{.accepted = {"Canberra", "堪培拉"}}));
+  EXPECT_FALSE(is_right("它在罗马尼亚。", Question{.accepted = {"罗马"}}));
+  EXPECT_TRUE(
+      is_right("Gern! Das ist Köln.", Question{.prompt = "Welche Stadt?", .answer = "KÖLN"}));
+  EXPECT_TRUE(is_right("Es sind 1.250 Euro.", Question{.prompt = "Wie viel?", .answer = "1250"}));
+  EXPECT_FALSE(is_right("It is 1.250 dollars.", Question{.prompt = "How much?", .answer = "1250"}));
+}
+
 TEST(Judge, AnAccentMayBeACharacterOfItsOwn) {
   EXPECT_TRUE(is_right("Zürich", Question{.prompt = "Which city?", .answer = "Zu\u0308rich"}));
   EXPECT_TRUE(is_right("Zu\u0308rich", Question{.accepted = {"Bern", "Zürich"}}));

@@ -1,5 +1,6 @@
 // Tests every parser of text from strangers; the first byte selects it. None may crash, hang or
 // read beyond the end. The values of accepted texts must be within the limits.
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -17,6 +18,7 @@
 #include "moa/answers/final_answer.h"
 #include "moa/answers/repetition.h"
 #include "moa/answers/selection.h"
+#include "moa/answers/vote.h"
 #include "prompt/prompt_template.h"
 #include "wire/headers.h"
 
@@ -98,6 +100,11 @@ void answer(std::string_view text) {
     (void)moa::final_answer(text, {wanted, " what is it "});
   }
   (void)moa::final_answer(text, moa::asked_by(text));
+  const std::array<std::string_view, 2> halves{text.substr(0, text.size() / 2),
+                                               text.substr(text.size() / 2)};
+  for (const auto wanted : moa::kClosedKinds) {
+    (void)moa::final_answers(halves, {wanted, " was ist а 一 б 二 ", {" 一 ", " 二 "}});
+  }
   (void)moa::first_sentence_gives(text, "42");
   const prompt::Proposals offered{"41", std::string(text)};
   for (const auto selection_mode : {prompt::SelectionMode::Number, prompt::SelectionMode::Text}) {

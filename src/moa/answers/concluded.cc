@@ -1,6 +1,7 @@
 #include "moa/answers/concluded.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "moa/answers/fact_form.h"
 #include "moa/answers/number_form.h"
@@ -29,6 +30,56 @@ std::string without_numbers_of(const Asked& asked, std::string_view sentence) {
   return rest;
 }
 
+bool has_number(std::string_view part, Notation notation) {
+  return first_number(part, notation.tongue) || spelled_number(part, notation);
+}
+
+/// Returns the number with which a text opens, and whether it is the answer whatever follows.
+std::pair<std::optional<std::string>, bool> opening_number(std::string_view text,
+                                                           const Setting& setting) {
+  constexpr std::size_t kAddedWordsMax = 2;
+  constexpr std::size_t kStatementWordsMax = 5;
+  const std::string& given = setting.asked.words;
+  if (!has_number(first_sentence(text), setting.notation)) { text = without_exclamation(text); }
+  const std::string_view first = first_sentence(text);
+  // "A spider has 8 legs." adds little to its question but the number.
+  const std::string added = fact_in(first, setting).value_or("");
+  const auto number =
+      has_number(added, setting.notation) ? number_in(first, setting) : as_number(first);
+  if (!number || first == "1") { return {number, false}; }
+  // A question that gives no numbers asks for knowledge, and more numbers are only remarks.
+  const bool is_recalled = given.size() > 1 && !has_number(given, setting.notation) &&
+                           text.find('=') == std::string_view::npos;
+  const bool adds_little = split_words(added).size() <= kAddedWordsMax || !setting.is_english();
+  // "Die Antwort ist 18.", and then "Erklärung: ..."
+  const std::string_view rest = text_behind(text, first);
+  const bool is_explained = split_words(first).size() <= kStatementWordsMax && *number != "1" &&
+                            first.find_first_of("=#") == std::string_view::npos &&
+                            rest.substr(0, 3).find('\n') != std::string_view::npos &&
+                            begins_with_label(without_punctuation(rest.substr(1)));
+  return {number, (is_recalled && adds_little) || (is_explained && !setting.is_english())};
+}
+
+std::optional<std::string> last_number_of_line(std::string_view line, const Setting& setting) {
+  const Tongue tongue = setting.notation.tongue;
+  line.remove_prefix(line.size() - std::min(line.size(), kSentenceBytesMax));
+  const auto number = last_number(behind_last(line, ". "), setting.asked.words, tongue);
+  return number ? number : last_number(line, setting.asked.words, tongue);
+}
+
+/// Returns the result of the last equation if the closing line names it, and then only goes back to
+/// an earlier step: "she earns 18 by selling 9 eggs". Else returns the line's `last` number.
+std::string concluding(std::string_view steps, std::string_view line, std::string last,
+                       Tongue tongue) {
+  const std::size_t equals = steps.rfind('=');
+  if (equals == steps.npos || line.find('=') != line.npos) { return last; }
+  const auto result = first_number(first_sentence(steps.substr(equals + 1)), tongue);
+  const auto has = [](std::string_view text, const std::string& number) {
+    return words_of(text).find(words_of(number)) != std::string::npos;
+  };
+  return result && has(line, *result) && has(steps.substr(0, equals), last) ? *result : last;
+}
+
 }  // namespace
 
 std::optional<std::string> number_in(std::string_view sentence, const Setting& setting) {
@@ -36,7 +87,9 @@ std::optional<std::string> number_in(std::string_view sentence, const Setting& s
   const Tongue tongue = notation.tongue;
   const std::string& given = setting.asked.words;
   if (auto number = as_number(without_punctuation(sentence))) { return number; }
-  if (auto tuple = as_tuple(without_punctuation(behind_last(sentence, "=")))) { return tuple; }
+  if (auto tuple = as_tuple(without_punctuation(behind_last(behind_last(sentence, "="), " in ")))) {
+    return tuple;
+  }
   if (parts_of(sentence).predicate.starts_with("not ")) { return std::nullopt; }
   if (auto formula = as_formula(behind_last(parts_of(sentence).predicate, "="))) { return formula; }
   bool concludes = false;
@@ -64,35 +117,21 @@ std::optional<std::string> number_in(std::string_view sentence, const Setting& s
 }
 
 std::optional<std::string> unmarked_number(std::string_view text, const Setting& setting) {
-  constexpr std::size_t kOpeningWordsMax = 2;
-  const std::string& given = setting.asked.words;
-  const Notation notation = setting.notation;
-  const auto has_number = [&](std::string_view part) {
-    return first_number(part, notation.tongue) || spelled_number(part, notation);
-  };
-  const std::string_view first = first_sentence(text);
-  // "A spider has 8 legs." adds little to its question but the number.
-  const std::string added = fact_in(first, setting).value_or("");
-  const auto opening = has_number(added) ? number_in(first, setting) : as_number(first);
-  // A question that gives no numbers asks for knowledge, and more numbers are only remarks.
-  const bool is_recalled = given.size() > 1 && !has_number(given) &&
-                           text.find('=') == std::string_view::npos && first != "1";
-  const bool adds_little = split_words(added).size() <= kOpeningWordsMax || !setting.is_english();
-  if (opening && is_recalled && adds_little) { return opening; }
-  const auto last_in = [&](std::string_view line) {
-    line.remove_prefix(line.size() - std::min(line.size(), kSentenceBytesMax));
-    const auto number = last_number(behind_last(line, ". "), given, notation.tongue);
-    return number ? number : last_number(line, given, notation.tongue);
-  };
+  const auto [opening, is_final] = opening_number(text, setting);
+  if (is_final) { return opening; }
   const std::string_view line = closing_line(text);
-  if (auto number = last_in(line)) { return number; }
-  const std::string_view above =
-      last_line(text.substr(0, text.size() - text_behind(text, line).size() - line.size()));
-  const bool has_result = above.find('=') != std::string_view::npos;
-  if (opening && !has_result) { return opening; }
+  const std::string_view steps = text_before(text, line);
+  if (auto number = last_number_of_line(line, setting)) {
+    return concluding(steps, line, *std::move(number), setting.notation.tongue);
+  }
   if (line.size() > kSentenceBytesMax) { return opening; }
-  if (has_result) { return last_in(above); }
-  return spelled_number(behind_last(without_punctuation(line), ". "), notation, given);
+  const auto spelled = spelled_number(behind_last(without_punctuation(line), ". "),
+                                      setting.notation, setting.asked.words);
+  if (steps.find('=') == std::string_view::npos || has_denial(line)) {
+    return opening ? opening : spelled;
+  }
+  const auto above = last_number_of_line(last_line(steps), setting);
+  return above ? above : opening ? opening : spelled;
 }
 
 std::optional<std::string> unmarked_option(std::string_view cased, const Asked& asked) {
@@ -100,18 +139,18 @@ std::optional<std::string> unmarked_option(std::string_view cased, const Asked& 
   const std::string first = without_case(first_sentence(cased));
   const std::string line = without_case(without_punctuation(cased_line));
   const auto opening = as_option(first);
+  const std::string_view last = behind_last(without_punctuation(cased_line), ". ");
+  const auto closing = lone_option(last.substr(0, kSentenceBytesMax), asked.options);
   if (opening && cased_line.size() == cased.size()) { return opening; }
   // A last line that begins with a letter may only end a list that discusses each option.
   const auto named = lone_option(first_sentence(cased), asked.options);
   if ((opening || named) && as_option(line)) { return opening ? opening : named; }
   if (auto option = last_option(line)) { return option; }
-  if (opening) { return opening; }
+  const bool lists_options = opening == "a" && cased.find("\nB") != std::string_view::npos;
+  if (opening) { return lists_options && closing ? closing : opening; }
   if (auto option = last_option(first)) { return option; }
   if (named) { return named; }
-  const std::string_view last = behind_last(without_punctuation(cased_line), ". ");
-  if (auto option = lone_option(last.substr(0, kSentenceBytesMax), asked.options)) {
-    return option;
-  }
+  if (closing) { return closing; }
   if (auto option = quoted_option(first, asked.options)) { return option; }
   return quoted_option(without_case(last), asked.options);
 }

@@ -39,10 +39,12 @@ bool asks_with(std::span<const std::string> question, const StatedWord& word, bo
   });
 }
 
-bool is_english_particle(const std::string& key) {
+/// Shape does not show the particles of Chinese, and English has the most answers to tell apart.
+bool is_known_particle(const std::string& key) {
   constexpr std::string_view kParticles =
       " the a an of in s is are was were be been by on at to and for with from as it its this that "
-      "he she they his her their who which whose called known located refers referring ";
+      "he she they his her their who which whose called known located refers referring "
+      "是 的 为 由 在 了 和 ";
   return kParticles.find(" " + key + " ") != std::string_view::npos;
 }
 
@@ -81,7 +83,7 @@ std::vector<StatedWord> clause_words(std::string_view clause, std::span<const st
   for (const std::string_view text : split_words(clause)) {
     StatedWord word{text, word_key(text)};
     word.is_asked = asks_with(question, word, is_english);
-    word.is_new = !word.is_asked && !is_english_particle(word.key);
+    word.is_new = !word.is_asked && !is_known_particle(word.key);
     word.is_name = word.is_new && is_capital(initial_of(word));
     if (word.key == "by" && !words.empty()) {  // "written by"
       words.back().is_new = words.back().is_name = false;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <span>
 #include <utility>
 
 #include "base/trim.h"
@@ -72,6 +73,20 @@ std::string_view without_article(std::string_view text) {
   return text;
 }
 
+/// Returns "yes" for words that only repeat their question, and "no" if they add only a denial.
+std::optional<std::string> echo_of_question(std::span<const std::string_view> words,
+                                            const Asked& asked) {
+  constexpr std::size_t kEchoWordsMin = 3;
+  if (words.size() < kEchoWordsMin || has_denial(asked.words)) { return std::nullopt; }
+  const std::vector<std::string> question = word_keys(asked.words);
+  bool denies = false;
+  for (const std::string_view word : words) {
+    denies = denies || has_denial(word);
+    if (!has_denial(word) && !has_phrase(question, word_keys(word))) { return std::nullopt; }
+  }
+  return denies ? "no" : "yes";
+}
+
 /// Returns "yes" or "no" if a text begins with such a word. Any other single word before a comma or
 /// a full stop is taken for one in a language that the vocabulary lacks.
 std::optional<std::string> yes_or_no_in(std::string_view sentence, const Setting& setting) {
@@ -84,8 +99,12 @@ std::optional<std::string> yes_or_no_in(std::string_view sentence, const Setting
   if (auto known = as_yes_or_no(word)) { return known; }
   if (!setting.asked.yes_or_no) { return std::nullopt; }
   const std::vector<std::string_view> words = split_words(word);
-  if (!words.empty() && words.size() <= 2 && has_denial(words[0])) { return "no"; }
-  if (words.size() != 1) { return std::nullopt; }
+  if (words.empty()) { return std::nullopt; }
+  if (words.size() <= 2 && has_denial(words[0])) { return "no"; }
+  if (words.size() > 1) {
+    const bool affirms = !is_unspaced(first) && as_yes_or_no(words[0]) == "yes";
+    return affirms ? "yes" : echo_of_question(words, setting.asked);
+  }
   // Chinese affirms with the question's verb. "Si" is "Sí" without its accent.
   const bool repeats_verb = is_han(first) && code_point_count(word) == 1 &&
                             setting.asked.words.find(simplified(word)) != std::string::npos;
@@ -137,7 +156,9 @@ std::optional<std::string> boxed(std::string_view text, const Setting& setting) 
     if (text[end] == '}') { --open; }
   }
   if (open > 0) { return std::nullopt; }
-  return marked_form(without_case(as_read(text.substr(0, end - 1), setting)), setting);
+  const std::string inside =
+      std::string(text.substr(0, end - 1)).append(myriads_behind(text.substr(end)));
+  return marked_form(without_case(as_read(inside, setting)), setting);
 }
 
 /// Returns the answer after the last "answer is" or "answer:".
@@ -282,8 +303,9 @@ std::optional<std::string> final_answer(std::string_view text, const Asked& aske
 
 std::vector<std::string> possible_numbers(std::string_view text, const Asked& asked) {
   text = without_sequel(without_thoughts(text));
-  Setting setting = setting_for(text, asked);
   std::vector<std::string> numbers;
+  if (tongue_of(asked.words) == Tongue::English) { return numbers; }
+  Setting setting = setting_for(text, asked);
   if (setting.notation.sign != DecimalSign::Unknown) { return numbers; }
   for (const DecimalSign sign : {DecimalSign::Point, DecimalSign::Comma}) {
     setting.notation.sign = sign;
@@ -313,7 +335,8 @@ bool first_sentence_gives(std::string_view text, std::string_view form, const As
   const bool has_language =
       asked.words.size() > 1 || std::ranges::any_of(sentence, is_beyond_ascii);
   if (has_language && !fact.is_english()) {
-    return foreign_sentence_gives(first_sentence(cased), form);
+    return foreign_sentence_gives(first_sentence(cased), form) ||
+           foreign_sentence_gives(first_sentence(without_exclamation(cased)), form);
   }
   // "Paris, Texas" is a different answer from "Paris", not a sentence about it.
   if (is_brief(sentence) && parts_of(sentence).subject.empty()) { return false; }

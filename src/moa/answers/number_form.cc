@@ -164,6 +164,16 @@ std::optional<std::string> number_at(std::string_view text, std::size_t& at, Ton
   return number && power > 0 ? times_power_of_ten(*number, power) : number;
 }
 
+/// Returns whether a number between these texts is the month or the day of "1945 年 9 月 2 日".
+bool follows_year_or_month(std::string_view before, std::string_view behind) {
+  using Units = std::pair<std::string_view, std::string_view>;
+  constexpr std::array<Units, 4> kUnits{
+      {{" 年", " 月"}, {" 月", " 日"}, {" 년", " 월"}, {" 월", " 일"}}};
+  return std::ranges::any_of(kUnits, [&](const Units& units) {
+    return before.ends_with(units.first) && behind.starts_with(units.second);
+  });
+}
+
 /// Returns whether the number from `first` to `end` is the day of a date: "december 18, 1958",
 /// "8. mai", "8 de mayo".
 bool is_day(std::string_view text, std::size_t first, std::size_t end, Tongue tongue) {
@@ -173,6 +183,7 @@ bool is_day(std::string_view text, std::size_t first, std::size_t end, Tongue to
     return true;
   }
   std::string_view behind = text.substr(end);
+  if (follows_year_or_month(before, behind)) { return true; }
   if (behind.starts_with('.') && tongue != Tongue::English) { behind.remove_prefix(1); }
   if (behind.starts_with(" de ")) { behind.remove_prefix(3); }
   return names_month(word_behind_space(behind), tongue);
@@ -241,7 +252,9 @@ std::optional<std::string> last_number(std::string_view text, std::string_view g
     auto number = number_at(text, at, tongue);
     if (!number) { continue; }
     const std::string_view before = text.substr(0, first);
-    if (before.ends_with(" not ")) { continue; }
+    if (before.ends_with(" not ") || follows_year_or_month(trimmed(before), text.substr(at))) {
+      continue;
+    }
     const bool is_result =
         before.ends_with("=") || before.ends_with("= ") || before.ends_with(" is ") ||
         given.find(words_of(text.substr(first, at - first))) == std::string_view::npos;

@@ -122,8 +122,16 @@ Sign unicode_sign_at(std::string_view text, char32_t before) {
   return {size, std::move(usual), false, closes};
 }
 
+/// Returns how many bytes at the start of a text are ASCII, and cannot begin markup.
+std::size_t unchanged_size(std::string_view text) {
+  const auto may_change = [](char c) {
+    return is_beyond_ascii(c) || c == '\\' || c == '{' || c == '}' || c == '*' || c == '`' ||
+           c == '"' || c == '$';
+  };
+  return static_cast<std::size_t>(std::ranges::find_if(text, may_change) - text.begin());
+}
+
 Sign sign_at(std::string_view text, char32_t before) {
-  if (is_letter(text[0]) || text[0] == ' ') { return {1, {text[0]}}; }
   if (auto markup = markup_at(text)) { return *std::move(markup); }
   return is_beyond_ascii(text[0]) ? unicode_sign_at(text, before) : Sign{1, {text[0]}};
 }
@@ -147,6 +155,14 @@ std::string plain_with_case(std::string_view text) {
   char32_t before = 0;
   bool is_parted = false;
   while (!text.empty()) {
+    // Most text needs no change.
+    const bool may_copy = !is_parted && (out.empty() || !is_beyond_ascii(out.back()));
+    if (const std::size_t size = may_copy ? unchanged_size(text) : 0; size > 0) {
+      out += text.substr(0, size);
+      before = static_cast<char32_t>(out.back());
+      text.remove_prefix(size);
+      continue;
+    }
     const Sign sign = sign_at(text, before);
     if (needs_space(out, sign, is_parted)) { out += ' '; }
     const bool doubles_space = sign.meaning == " (" && (out.empty() || is_space(out.back()));

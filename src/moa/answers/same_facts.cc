@@ -61,11 +61,15 @@ std::vector<std::size_t> cores_of(std::span<const KeySet> sets,
 }
 
 /// Returns whether a statement has a fact as a whole run of new words. Other new words are then no
-/// part of it: "作者是曹雪芹".
+/// part of it: "作者是曹雪芹". Without spaces, a whole word may describe it: "物理学家牛顿", unlike
+/// the "南" of "南朝鲜".
 bool has_as_run(std::span<const StatedWord> statement, const KeySet& fact) {
   KeySet run;
   for (const StatedWord& word : statement) {
+    const bool describes = is_unspaced(first_code_point(word.key).code) &&
+                           code_point_count(word.key) > 1 && !fact.contains(word.key);
     if (word.is_new) { run.insert(word.key); }
+    if (describes && word.is_new) { run.clear(); }
     if (word.is_new && !word.ends_clause) { continue; }
     if (std::exchange(run, {}) == fact) { return true; }
   }

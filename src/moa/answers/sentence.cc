@@ -35,10 +35,6 @@ bool point_abbreviates(std::string_view before, std::string_view behind) {
   return is_initial || std::ranges::count(kTitles, word) > 0;
 }
 
-std::string_view lines_before(std::string_view text, std::string_view line) {
-  return text.substr(0, static_cast<std::size_t>(line.data() - text.data()));
-}
-
 /// Returns where the colon of a line such as "richtige antwort: b" stands, or npos.
 std::size_t label_end(std::string_view line) {
   constexpr std::size_t kLabelWordsMax = 3;
@@ -89,8 +85,17 @@ std::string_view behind_last(std::string_view text, std::string_view mark) {
   return at == std::string_view::npos ? text : text.substr(at + mark.size());
 }
 
+std::string_view text_before(std::string_view text, std::string_view part) {
+  return text.substr(0, static_cast<std::size_t>(part.data() - text.data()));
+}
+
 std::string_view text_behind(std::string_view text, std::string_view part) {
-  return text.substr(lines_before(text, part).size() + part.size());
+  return text.substr(text_before(text, part).size() + part.size());
+}
+
+std::string_view without_exclamation(std::string_view text) {
+  const std::string_view rest = text_behind(text, first_sentence(text));
+  return rest.starts_with('!') && !trimmed(rest.substr(1)).empty() ? trimmed(rest.substr(1)) : text;
 }
 
 std::string_view last_line(std::string_view text) {
@@ -100,15 +105,26 @@ std::string_view last_line(std::string_view text) {
 
 std::string_view closing_line(std::string_view text) {
   const std::string_view line = last_line(text);
-  const std::string_view before = lines_before(text, line);
+  const std::string_view before = text_before(text, line);
   const bool is_courtesy = (line.ends_with('!') || line.ends_with('?')) &&
                            line.find_first_of("0123456789):") == std::string_view::npos;
   return is_courtesy && !trimmed(before).empty() ? last_line(before) : line;
 }
 
+bool begins_with_label(std::string_view text) {
+  return label_end(text.substr(0, text.find('\n'))) != std::string_view::npos;
+}
+
+std::string_view myriads_behind(std::string_view text) {
+  constexpr std::array<std::string_view, 6> kUnits{"万", "萬", "亿", "億", "만", "억"};
+  text = text.substr(std::min(text.find_first_not_of(" \\)]$*"), text.size()));
+  const std::string_view sign = text.substr(0, first_code_point(text).size);
+  return std::ranges::count(kUnits, sign) > 0 ? sign : std::string_view();
+}
+
 std::string_view labelled_value(std::string_view text) {
   const std::string_view line = closing_line(text);
-  const std::string_view above = last_line(lines_before(text, line));
+  const std::string_view above = last_line(text_before(text, line));
   const std::size_t colon = label_end(line);
   const std::size_t colon_above = label_end(above);
   if (colon_above == std::string_view::npos) {
@@ -132,7 +148,9 @@ std::vector<std::string_view> bold_parts(std::string_view markdown) {
     const std::string_view behind = markdown.substr(close + kStars.size());
     const bool is_label = part.find(':') != part.npos || part.find("：") != part.npos ||
                           behind.starts_with(':') || behind.starts_with("：");
-    if (!is_label && part.size() <= kBoldBytesMax) { parts.push_back(part); }
+    if (!is_label && part.size() <= kBoldBytesMax && myriads_behind(behind).empty()) {
+      parts.push_back(part);
+    }
     open = markdown.find(kStars, close + kStars.size());
   }
   return parts;

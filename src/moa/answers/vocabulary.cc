@@ -30,7 +30,8 @@ constexpr std::string_view kNoWords =
     " no nein non não nee nej nie hayır tidak không нет ні όχι لا كلا خیر לא नहीं ไม่ ไม่ใช่ 아니요"
     " 아니오 いいえ 不 否 不是 不是的 不对 不對 ";
 constexpr std::string_view kDenialWords =
-    " no not never nicht kein keine keinen nie pas non não niet geen inte değil tidak bukan không"
+    " no not never cannot nicht kein keine keinen nie pas non não niet geen inte değil tidak bukan "
+    "không"
     " не нет ні δεν لا ليس ليست لم לא नहीं ไม่ 不 没 没有 无法 并非 而非 ";
 /// These are parts of longer words.
 constexpr std::array kDenialParts{"不是",   "不能",   "不会",   "不在",   "不知",   "不清楚",
@@ -66,14 +67,23 @@ void add_number_words(const icu::Locale& locale, Lexicon& lexicon) {
   for (std::int32_t set = 0; U_SUCCESS(error) && set < rules.getNumberOfRuleSetNames(); ++set) {
     const icu::UnicodeString name = rules.getRuleSetName(set);  // one for each gender and case
     if (name.startsWith(u"%spellout-cardinal") == 0) { continue; }
-    for (std::int32_t value = 0; value < 1000; value += value < 100 ? 1 : 100) {
-      icu::UnicodeString spelled;
+    const auto spelled = [&](std::int32_t value) {
+      icu::UnicodeString text;
       icu::FieldPosition unused;
       std::string keys;
-      rules.format(value, name, spelled, unused, error);
-      for (const std::string& key : word_keys(plain_of(spelled))) { keys += key; }
+      rules.format(value, name, text, unused, error);
+      for (const std::string& key : word_keys(plain_of(text))) { keys += key; }
+      return keys;
+    };
+    const auto add = [&](const std::string& keys, std::int32_t value) {
       if (is_distinctive(keys)) { lexicon.emplace(keys, static_cast<unsigned>(value)); }
+    };
+    for (std::int32_t value = 0; value < 1000; value += value < 100 ? 1 : 100) {
+      add(spelled(value), value);
     }
+    const std::string both = spelled(120);  // Spanish has another word for 100 in it
+    const std::string twenty = spelled(20);
+    if (both.ends_with(twenty)) { add(both.substr(0, both.size() - twenty.size()), 100); }
   }
 }
 

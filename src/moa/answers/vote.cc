@@ -1,7 +1,6 @@
 #include "moa/answers/vote.h"
 
 #include <algorithm>
-#include <array>
 #include <functional>
 #include <map>
 #include <numeric>
@@ -11,6 +10,7 @@
 #include <vector>
 
 #include "base/trim.h"
+#include "moa/answers/same_facts.h"
 #include "moa/trust/skill.h"
 #include "moa/tuning.h"
 
@@ -21,64 +21,36 @@ namespace {
 /// final answer or that text. So an open answer never equals a final one.
 using Said = std::pair<bool, std::string>;
 
-/// Returns nothing for a text that declines to answer.
-std::optional<Said> said_by(std::string_view text, const Asked& asked) {
-  if (auto form = final_answer(text, asked)) { return Said{false, *std::move(form)}; }
-  if (declines(text)) { return std::nullopt; }
-  return Said{true, folded(text)};
-}
-
-std::set<std::string_view> words_in(std::string_view text) {
-  std::set<std::string_view> words;
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find(' '), text.size());
-    words.insert(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
+/// Reads a numeral such as "1.250" as the other answers do. Those that have only one reading decide
+/// first.
+void settle_decimal_signs(std::vector<std::string>& answers,
+                          std::span<const std::string_view> texts, const Asked& asked) {
+  std::vector<std::vector<std::string>> readings;
+  std::vector<std::string> settled;
+  for (std::size_t i = 0; i < texts.size(); ++i) {
+    readings.push_back(possible_numbers(texts[i], asked));
+    if (readings[i].empty()) { settled.push_back(answers[i]); }
   }
-  return words;
-}
-
-/// Returns whether a fact is another one with fewer words, as "marple" is "miss marple".
-bool is_part_of(std::string_view fact, std::string_view longer) {
-  const auto words = words_in(fact);
-  const auto all = words_in(longer);
-  if (words.empty() || !std::ranges::includes(all, words)) { return false; }
-  return std::ranges::none_of(std::array{"no", "not", "never"}, [&](std::string_view denial) {
-    return all.contains(denial) && !words.contains(denial);
-  });
-}
-
-/// Returns whether the longer forms of a fact mean the same. Those of "korea" may not: "north
-/// korea" and "south korea".
-bool is_unambiguous(std::string_view fact, const std::vector<std::string>& shorter_first) {
-  std::string_view longest = fact;
-  for (const std::string& longer : shorter_first) {
-    if (!is_part_of(fact, longer)) { continue; }
-    if (!is_part_of(longest, longer)) { return false; }
-    longest = longer;
+  for (std::size_t i = 0; i < texts.size(); ++i) {
+    if (readings[i].empty() || std::ranges::count(settled, answers[i]) > 0) { continue; }
+    const auto same = std::ranges::find_first_of(settled, readings[i]);
+    if (same != settled.end()) { answers[i] = *same; }
+    settled.push_back(answers[i]);
   }
-  return true;
-}
-
-/// Returns the only one of these facts that the first sentence of a text contains, or an empty
-/// text.
-std::string fact_given_by(std::string_view text, std::set<std::string> facts) {
-  std::erase_if(facts, [&](const std::string& fact) {
-    return fact.empty() || !first_sentence_gives(text, fact);
-  });
-  return facts.size() == 1 ? *facts.begin() : "";
 }
 
 }  // namespace
 
 std::optional<Plurality> plurality(std::span<const std::string_view> answers, const Asked& asked) {
   std::map<Said, Plurality> groups;
-  std::size_t final_answers = 0;
+  const std::vector<std::string> forms = final_answers(answers, asked);
+  std::size_t closed = 0;
   for (std::size_t i = 0; i < answers.size(); ++i) {
-    auto said = said_by(answers[i], asked);
-    if (!said) { continue; }
-    final_answers += said->first ? 0U : 1U;
-    ++groups.try_emplace(*std::move(said), Plurality{i, 0}).first->second.votes;
+    const bool is_open = forms[i].empty();
+    if (is_open && declines(answers[i])) { continue; }
+    closed += is_open ? 0U : 1U;
+    Said said{is_open, is_open ? folded(answers[i]) : forms[i]};
+    ++groups.try_emplace(std::move(said), Plurality{i, 0}).first->second.votes;
   }
   const auto fewer = [](const auto& a, const auto& b) { return a.second.votes < b.second.votes; };
   const auto most = std::max_element(groups.begin(), groups.end(), fewer);
@@ -87,7 +59,7 @@ std::optional<Plurality> plurality(std::span<const std::string_view> answers, co
     return group.second.votes == most->second.votes;
   });
   const bool open = most->first.first;
-  if (ties > 1 || (!open && final_answers * 2 <= answers.size())) { return std::nullopt; }
+  if (ties > 1 || (!open && closed * 2 <= answers.size())) { return std::nullopt; }
   return most->second;
 }
 
@@ -97,20 +69,9 @@ std::vector<std::string> final_answers(std::span<const std::string_view> texts,
   for (const std::string_view text : texts) {
     answers.push_back(final_answer(text, asked).value_or(""));
   }
+  settle_decimal_signs(answers, texts, asked);
   if (asked.wanted != Wanted::Fact) { return answers; }
-  std::vector<std::string> shorter_first = answers;
-  std::ranges::stable_sort(shorter_first, {}, [](const auto& one) { return words_in(one).size(); });
-  for (std::string& answer : answers) {
-    const auto within = std::ranges::find_if(shorter_first, [&](const std::string& other) {
-      return is_part_of(other, answer) && is_unambiguous(other, shorter_first);
-    });
-    if (within != shorter_first.end()) { answer = *within; }
-  }
-  const std::set<std::string> facts(answers.begin(), answers.end());
-  for (std::size_t i = 0; i < answers.size(); ++i) {
-    if (answers[i].empty()) { answers[i] = fact_given_by(texts[i], facts); }
-  }
-  return answers;
+  return with_facts_joined(std::move(answers), texts, asked);
 }
 
 std::optional<Verdict> weighted_vote(std::span<const Ballot> ballots, const Asked& asked) {

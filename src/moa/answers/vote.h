@@ -20,15 +20,15 @@ struct Plurality {
 /// Returns the answer that was given most often, if at least twice and more often than any other.
 /// It needs no model and cannot garble the answer that it picks.
 ///
-/// Two answers agree if their final answers are equal (final_answer.h) or, for open answers, if
+/// Two answers agree if their final_answers() are equal or, for open answers, if
 /// their whole texts are equal except for white space. A final answer wins only if most answers
 /// have one.
 [[nodiscard]] std::optional<Plurality> plurality(std::span<const std::string_view> answers,
                                                  const Asked& asked);
 
 /// Returns the final answer of each text, so that texts that agree have equal answers; empty: the
-/// text has none. Facts agree too if one has all words of the other: "Marple" and "Miss Marple".
-/// A sentence that is too long to be a fact agrees with the fact of another text that it contains.
+/// text has none. Spellings of a fact are joined (same_facts.h), and a numeral such as "1.250" is
+/// read as the other texts read it.
 [[nodiscard]] std::vector<std::string> final_answers(std::span<const std::string_view> texts,
                                                      const Asked& asked);
 
