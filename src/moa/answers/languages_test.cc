@@ -178,7 +178,7 @@ TEST(AnyScript, SentencesAgreeOnTheirFact) {
                    "澳大利亚的首都是悉尼。", "澳大利亞的首都是**堪培拉**。"}),
             "aaaba");
   EXPECT_EQ(camps("《红楼梦》是谁写的？",
-                  {"曹雪芹", "《红楼梦》的作者是曹雪芹。", "《红楼梦》是清代作家曹雪芹写的。",
+                  {"曹雪芹", "《红楼梦》的作者是曹雪芹。", "《红楼梦》是清代文学家曹雪芹的著作。",
                    "《红楼梦》的作者是罗贯中。"}),
             "aaab");
   EXPECT_EQ(camps("誰發現了萬有引力？", {"牛顿", "是由艾萨克·牛顿发现的。",
@@ -193,7 +193,7 @@ TEST(AnyScript, SentencesAgreeOnTheirFact) {
                    "Sydney ist es wohl kaum.\nAntwort: Canberra"}),
             "aaaba");
   EXPECT_EQ(
-      camps("¿Quién escribió el Quijote?", {"Fue escrito por Miguel de Cervantes.",
+      camps("¿Quién escribió el Quijote?", {"Fue escrito por Miguel de Cervantes en 1605.",
                                             "El autor es Cervantes.", "El autor es Lope de Vega."}),
       "aab");
   EXPECT_EQ(camps("Кто написал «Войну и мир»?",

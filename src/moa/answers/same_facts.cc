@@ -65,11 +65,13 @@ std::vector<std::size_t> cores_of(std::span<const KeySet> sets,
 /// the "南" of "南朝鲜".
 bool has_as_run(std::span<const StatedWord> statement, const KeySet& fact) {
   KeySet run;
+  bool describes = false;
   for (const StatedWord& word : statement) {
-    const bool describes = is_unspaced(first_code_point(word.key).code) &&
-                           code_point_count(word.key) > 1 && !fact.contains(word.key);
+    // The dictionary may split off the last character of such a word.
+    describes = word.is_new && is_unspaced(first_code_point(word.key).code) &&
+                (describes || code_point_count(word.key) > 1) && !fact.contains(word.key);
     if (word.is_new) { run.insert(word.key); }
-    if (describes && word.is_new) { run.clear(); }
+    if (describes) { run.clear(); }
     if (word.is_new && !word.ends_clause) { continue; }
     if (std::exchange(run, {}) == fact) { return true; }
   }
