@@ -103,7 +103,7 @@ void adopt_bare_facts(std::vector<std::string>& answers, std::vector<Claimed>& c
 KeySet names_of(std::span<const StatedWord> statement) {
   const std::size_t size = statement.size();
   if (size > 1 && statement[size - 1].is_new && !statement[size - 1].is_name &&
-      !statement[size - 2].is_name) {
+      !statement[size - 2].is_name && !is_digit(statement[size - 1].key[0])) {
     return {};
   }
   // Any first word has a capital: "Electric eel".
