@@ -110,7 +110,8 @@ std::size_t half_words_in(std::string_view word) {
 
 /// Other words count half beside a name: "fue pintada por Leonardo da Vinci en 1502".
 bool has_too_many_new(StatedWords words) {
-  const bool has_name = words.size() > 1 && std::ranges::any_of(words.subspan(1), &StatedWord::is_name);
+  const bool has_name =
+      words.size() > 1 && std::ranges::any_of(words.subspan(1), &StatedWord::is_name);
   std::size_t halves = 0;
   for (const StatedWord& word : words) {
     if (word.is_new) { halves += has_name && !word.is_name ? 1 : half_words_in(word.text); }
