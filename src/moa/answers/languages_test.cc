@@ -137,7 +137,7 @@ TEST(AnyScript, AReasonedTextEndsWithItsNumber) {
                  "Wir zählen.\nEs sind 12 Stifte (2 Kisten haben 8)."});
   expect_number("3个盒子各有4支笔，一共有多少支？", "12",
                 {"首先，3 × 4 = 12（支）。\n答：3个盒子一共有12支笔。", "3×4=12\n希望对你有帮助！",
-                 "每盒4支。\n所以一共有十二支。"});
+                 "每盒4支。\n所以一共有十二支。", "4 + 4 = 8\n答案：十二支"});
   expect_number("Sie hat 16 Eier, isst 7 und verkauft den Rest zu je 2 Euro. Was verdient sie?",
                 "18",
                 {"Die Antwort ist 18.\n\nErklärung: Es bleiben 16 - 7 = 9 Eier.",

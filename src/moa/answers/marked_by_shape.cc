@@ -1,5 +1,6 @@
 #include "moa/answers/marked_by_shape.h"
 
+#include <algorithm>
 #include <set>
 #include <utility>
 
@@ -8,6 +9,7 @@
 #include "moa/answers/concluded.h"
 #include "moa/answers/fact_form.h"
 #include "moa/answers/number_form.h"
+#include "moa/answers/number_words.h"
 #include "moa/answers/option_form.h"
 #include "moa/answers/plain_text.h"
 #include "moa/answers/sentence.h"
@@ -60,6 +62,10 @@ std::optional<std::string> labelled_answer(std::string_view cased, const Setting
   const bool is_all = last_line(cased).size() == trimmed(cased).size();
   if (setting.asked.yes_or_no) { return as_yes_or_no(lower); }
   if (setting.asked.wanted == Wanted::Option) { return as_option(lower); }
+  const bool may_be_spelled = setting.asked.wanted == Wanted::Number &&
+                              std::ranges::none_of(lower, is_digit) && !setting.is_english() &&
+                              std::ranges::count(lower, ' ') <= 1;  // "zwölf Stifte"
+  if (may_be_spelled) { return spelled_number(lower, setting.notation, setting.asked.words); }
   if (setting.asked.wanted != Wanted::Fact) {
     const bool may_count = is_all || setting.asked.wanted == Wanted::Number;
     const auto number = may_count ? as_number(lower) : std::nullopt;
