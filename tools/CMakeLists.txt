@@ -1,1 +1,2 @@
+add_subdirectory(kinds)
 add_subdirectory(tiny_gguf)

@@ -99,5 +99,14 @@ TEST(AskedBy, YesAndNoAreTheOptionsOfAPlainQuestion) {
   EXPECT_EQ(final_answer("Yes", asked), "yes");
 }
 
+TEST(AskedBy, AStatedKindReplacesTheOneThatTheQuestionShows) {
+  EXPECT_EQ(asked_by("Why?", Wanted::Number).wanted, Wanted::Number);
+  EXPECT_EQ(asked_by("What is 17*24?", Wanted::Anything).wanted, Wanted::Anything);
+  EXPECT_TRUE(asked_by("Do whales lay eggs?", Wanted::Option).yes_or_no);
+  EXPECT_FALSE(asked_by("Do whales lay eggs?", Wanted::Number).yes_or_no);
+  for (const Wanted kind : kKinds) { EXPECT_EQ(wanted_from(to_string(kind)), kind); }
+  EXPECT_EQ(wanted_from("sum"), std::nullopt);
+}
+
 }  // namespace
 }  // namespace murmur::moa

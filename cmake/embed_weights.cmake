@@ -1,0 +1,14 @@
+# Makes a C++ source of the sentence model's weights (src/moa/kind/sentence_model.h).
+#
+#   cmake -DWEIGHTS=FILE -DOUT=SOURCE -P embed_weights.cmake
+
+file(READ ${WEIGHTS} bytes HEX)
+string(REGEX REPLACE "(..)" "\\\\x\\1" bytes "${bytes}")
+file(WRITE ${OUT} "// Made by cmake/embed_weights.cmake.
+#include <string_view>
+
+namespace murmur::moa {
+using namespace std::string_view_literals;
+extern constinit const std::string_view kSentenceWeights = \"${bytes}\"sv;
+}
+")

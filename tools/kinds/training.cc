@@ -1,0 +1,157 @@
+#include "kinds/training.h"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <cstdint>
+#include <functional>
+#include <numeric>
+#include <optional>
+#include <utility>
+
+#include "base/rng.h"
+#include "base/trim.h"
+#include "base/utf8.h"
+#include "moa/kind/signs.h"
+
+namespace murmur::kinds {
+namespace {
+
+using moa::kIntentCount;
+using Row = std::array<double, kIntentCount>;
+
+/// In the order of moa::Intent.
+constexpr std::array<std::string_view, kIntentCount> kHeadings{"[text]", "[nothing]", "[fact]",
+                                                               "[number]", "[yes or no]"};
+constexpr std::size_t kFeaturesMax = 32'000;  // 288 kB
+constexpr int kEpochs = 60;
+constexpr double kLearningRate = 0.015;
+/// Each step hides this share of an example's features, so that no weight relies on another one.
+constexpr double kDropout = 0.7;
+/// Rare intents count more. In the order of moa::Intent.
+constexpr Row kImportance{1, 1, 1, 1.5, 3};
+
+/// An example whose features are indices of rows.
+struct Sample {
+  std::size_t intent;
+  std::vector<std::size_t> rows;
+};
+
+/// Returns about e^x for x <= 0. Libraries differ in the last bits of std::exp().
+double exponential(double x) {
+  double value = std::max(0.0, 1 + (x / 1024));
+  for (int i = 0; i < 10; ++i) { value *= value; }
+  return value;
+}
+
+/// Takes one step of gradient descent on the cross-entropy.
+void learn(const Sample& sample, double rate, Rng& rng, std::vector<Row>& weights) {
+  std::vector<Row*> shown;
+  Row odds{};
+  for (const std::size_t row : sample.rows) {
+    if (rng.uniform01() < kDropout) { continue; }
+    shown.push_back(&weights[row]);
+    std::ranges::transform(odds, weights[row], odds.begin(), std::plus());
+  }
+  const double highest = std::ranges::max(odds);
+  for (double& it : odds) { it = exponential((it - highest) / (1 - kDropout)); }
+  const double sum = std::accumulate(odds.begin(), odds.end(), 0.0);
+  for (double& it : odds) { it *= -rate / sum; }
+  odds.at(sample.intent) += rate;
+  for (Row* row : shown) { std::ranges::transform(*row, odds, row->begin(), std::plus()); }
+}
+
+std::vector<Row> fit(const std::vector<Sample>& samples, std::size_t rows) {
+  std::vector<Row> weights(rows);
+  std::vector<std::size_t> order(samples.size());
+  std::iota(order.begin(), order.end(), 0);
+  Rng rng(1);
+  for (int epoch = 0; epoch < kEpochs; ++epoch) {
+    const double rate = kLearningRate * (kEpochs - epoch) / kEpochs;
+    for (const std::size_t i : rng.sample(order, order.size())) {
+      learn(samples[i], rate * kImportance.at(samples[i].intent), rng, weights);
+    }
+  }
+  return weights;
+}
+
+/// Returns for each row whether it is among the kFeaturesMax that matter most.
+std::vector<bool> most_telling(const std::vector<Sample>& samples,
+                               const std::vector<Row>& weights) {
+  std::vector<double> uses(weights.size());
+  for (const Sample& sample : samples) {
+    for (const std::size_t row : sample.rows) { ++uses[row]; }
+  }
+  std::vector<std::pair<double, std::size_t>> ranked;
+  for (std::size_t row = 0; row < weights.size(); ++row) {
+    const double spread = std::ranges::max(weights[row]) - std::ranges::min(weights[row]);
+    ranked.emplace_back(-spread * uses[row], row);
+  }
+  std::ranges::sort(ranked);
+  ranked.resize(std::min(ranked.size(), kFeaturesMax));
+  std::vector<bool> is_kept(weights.size());
+  for (const auto& [rank, row] : ranked) { is_kept[row] = true; }
+  return is_kept;
+}
+
+moa::SentenceModel::Weights rounded(const Row& row) {
+  moa::SentenceModel::Weights weights;
+  std::ranges::transform(row, weights.values.begin(), [](double weight) {
+    const double scaled = std::round(weight * moa::SentenceModel::kScale);
+    return static_cast<std::int8_t>(std::clamp(scaled, -127.0, 127.0));
+  });
+  return weights;
+}
+
+}  // namespace
+
+Result<std::vector<Example>> examples_in(std::string_view text) {
+  std::vector<Example> examples;
+  std::optional<moa::Intent> intent;
+  for (std::size_t number = 1; !text.empty(); ++number) {
+    const std::size_t end = std::min(text.find('\n'), text.size());
+    const std::string_view line = trimmed(text.substr(0, end));
+    text.remove_prefix(std::min(end + 1, text.size()));
+    if (line.empty() || line.starts_with('#')) { continue; }
+    const std::string place = "line " + std::to_string(number);
+    if (!is_valid_utf8(line)) { return Error{place + " is not UTF-8; save the file as UTF-8"}; }
+    if (const auto* heading = std::ranges::find(kHeadings, line); heading != kHeadings.end()) {
+      intent = static_cast<moa::Intent>(heading - kHeadings.begin());
+      continue;
+    }
+    if (!intent || line.starts_with('[')) {
+      return Error{place + " must be one of [text], [nothing], [fact], [number] and [yes or no]"};
+    }
+    std::u32string sentence;
+    for (const moa::PromptSentence& part : moa::signs_of(line).sentences) {
+      sentence += part.text + U' ';
+    }
+    examples.push_back({*intent, moa::units_of(sentence)});
+  }
+  return examples;
+}
+
+std::map<moa::Feature, moa::SentenceModel::Weights> train(const std::vector<Example>& examples) {
+  std::map<moa::Feature, std::size_t> rows;
+  std::vector<Sample> samples;
+  for (const Example& example : examples) {
+    Sample sample{.intent = static_cast<std::size_t>(example.intent)};
+    for (const moa::Feature feature : moa::features_of(example.units)) {
+      sample.rows.push_back(rows.try_emplace(feature, rows.size()).first->second);
+    }
+    samples.push_back(std::move(sample));
+  }
+  // The features that are kept learn again, to make up for the others.
+  const std::vector<bool> is_kept = most_telling(samples, fit(samples, rows.size()));
+  for (Sample& sample : samples) {
+    std::erase_if(sample.rows, [&](std::size_t row) { return !is_kept[row]; });
+  }
+  const std::vector<Row> weights = fit(samples, rows.size());
+  std::map<moa::Feature, moa::SentenceModel::Weights> kept;
+  for (const auto& [feature, row] : rows) {
+    if (is_kept[row]) { kept.emplace(feature, rounded(weights[row])); }
+  }
+  return kept;
+}
+
+}  // namespace murmur::kinds
