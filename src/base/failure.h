@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/sentence.h"
 #include "base/time.h"
 
 namespace murmur::openai {
@@ -34,7 +35,7 @@ inline constexpr std::array kFailureKinds{
 
 struct Failure {
   FailureKind kind = FailureKind::EngineFailed;
-  std::string message;
+  Sentence message;
   Duration retry_after{0};  ///< zero: no advice
   /// The engine's own error response, for a client whose request was forwarded unchanged; else
   /// null.

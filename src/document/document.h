@@ -7,6 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "base/sentence.h"
+
 namespace murmur::document {
 
 /// The most that one request may have read, in estimated tokens and in bytes of text.
@@ -40,7 +42,7 @@ struct Source {
   Span legend = {};
   /// Sentences for the user about things in the file that are not in the text: "pages 3 and 4 have
   /// no text".
-  std::vector<std::string> gaps = {};
+  std::vector<Sentence> gaps = {};
 };
 
 /// A few whole sentences: the unit that is searched.

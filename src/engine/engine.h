@@ -9,6 +9,7 @@
 #include "api/chat/api_error.h"
 #include "base/failure.h"
 #include "base/ids.h"
+#include "base/sentence.h"
 #include "prompt/generation.h"
 
 namespace murmur::engine {
@@ -47,7 +48,7 @@ class EngineSink {
   /// after this call, never before it: otherwise the node would give the next waiting job to a dead
   /// engine. A job that has generated nothing yet may start over, once, when the engine is back. A
   /// second loss without a ready in between means that the restart failed.
-  virtual void on_engine_lost(const std::string& reason) = 0;
+  virtual void on_engine_lost(const Sentence& reason) = 0;
   /// A piece without text or tokens means that the prompt is still being read.
   virtual void on_generated(JobId job, prompt::Delta delta) = 0;
   /// Called exactly once for each started job. The node sets the model and the times itself; an

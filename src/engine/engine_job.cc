@@ -9,6 +9,7 @@
 #include "api/chat/chat_request.h"
 #include "api/chat/truncation.h"
 #include "base/hash.h"
+#include "base/say.h"
 #include "json/json_reader.h"
 #include "json/member_edit.h"
 
@@ -130,8 +131,7 @@ Failure refusal(const EngineJob& job, net::HttpResponse response) {
   const unsigned status = response.status;
   Failure failure = openai::to_failure(status, response.body, response.retry_after);
   if (status == 401 || status == 403) {
-    return {FailureKind::EngineFailed,
-            "the engine's server rejects this node's key; check --engine-key-file"};
+    return {FailureKind::EngineFailed, say("engine_rejects_key")};
   }
   if (plain_of(job) != nullptr && status >= 400 && is_json_object(response.body)) {
     failure.said = std::make_shared<const openai::EngineReply>(

@@ -16,6 +16,7 @@
 #include "api/chat/chat_request.h"
 #include "api/embeddings/embedding_size.h"
 #include "api/embeddings/long_embeddings.h"
+#include "base/say.h"
 #include "engine/client_group.h"
 #include "engine/death_record.h"
 #include "engine/embed_long.h"
@@ -47,11 +48,11 @@ constexpr std::size_t kWholeBytesMax = 16U << 20U;
 /// A server is silent while it works on such an answer.
 constexpr Duration kWholeSilenceMax = std::chrono::minutes(15);
 
-const Failure kNotAgain{FailureKind::BadRequest,
-                        std::string(prompt::kEngineDiedTwice) + "; change it, or restart the node"};
+const Failure kNotAgain{FailureKind::BadRequest, say("engine_died_twice")};
+static_assert(find_wording("engine_died_twice")->english.starts_with(prompt::kEngineDiedTwice));
 
 Failure broke_off(const Error& error) {
-  return {FailureKind::EngineFailed, "the request to the engine failed: " + error.message};
+  return {FailureKind::EngineFailed, say("engine_request_failed", error.message)};
 }
 
 asio::awaitable<void> sleep(asio::steady_timer& timer, Duration time) {
@@ -105,7 +106,7 @@ class EngineJobs::Impl {
     for (const auto& [id, job] : jobs_) { job->pause.cancel(); }  // wakes those that start over
   }
 
-  void was_lost(const std::string& reason) {
+  void was_lost(const Sentence& reason) {
     info_.reset();
     sink_.on_engine_lost(reason);  // must precede the ends of its jobs: see EngineSink
     // If several jobs started over together, they would also be running together at the next death,
@@ -117,7 +118,7 @@ class EngineJobs::Impl {
     });
   }
 
-  void died(const std::string& reason) {
+  void died(const Sentence& reason) {
     if (info_) {  // otherwise a restart failed, during which nothing was running
       std::vector<std::uint64_t> under_way(asked_.begin(), asked_.end());
       for (const auto& [id, job] : jobs_) { under_way.push_back(job->fingerprint); }
@@ -126,7 +127,7 @@ class EngineJobs::Impl {
     was_lost(reason);
   }
 
-  void stop(const std::string& reason) {
+  void stop(const Sentence& reason) {
     info_.reset();
     break_off(reason, [](const Job&) { return false; });
   }
@@ -148,7 +149,7 @@ class EngineJobs::Impl {
   asio::awaitable<void> answer(Query query, OnReply on_reply) {
     co_await asio::post(executor_, asio::use_awaitable);  // not inside query()
     if (!info_) {
-      on_reply(Failure{FailureKind::EngineUnavailable, "the engine is not running"});
+      on_reply(Failure{FailureKind::EngineUnavailable, say("engine_not_running")});
       co_return;
     }
     const std::optional<std::uint64_t> fingerprint = fingerprint_of(query);
@@ -175,7 +176,7 @@ class EngineJobs::Impl {
     co_await asio::post(executor_, asio::use_awaitable);  // not inside start()
     if (job->ended) { co_return; }
     if (!info_) {
-      end(*job, Failure{FailureKind::EngineUnavailable, "the engine is not running"});
+      end(*job, Failure{FailureKind::EngineUnavailable, say("engine_not_running")});
       co_return;
     }
     co_await begin(job);
@@ -432,7 +433,7 @@ class EngineJobs::Impl {
   }
 
   /// Ends all jobs except those that may start over.
-  void break_off(const std::string& reason, const std::function<bool(Job&)>& may_start_over) {
+  void break_off(const Sentence& reason, const std::function<bool(Job&)>& may_start_over) {
     const auto jobs = jobs_;  // ending a job removes it
     for (const auto& [id, job] : jobs) {
       job->starts_over = may_start_over(*job);
@@ -482,9 +483,9 @@ void EngineJobs::query(Query query, Engine::OnReply on_reply) {
 void EngineJobs::became_ready(const EngineInfo& info, ServerTraits traits) {
   impl_->became_ready(info, std::move(traits));
 }
-void EngineJobs::was_lost(const std::string& reason) { impl_->was_lost(reason); }
-void EngineJobs::died(const std::string& reason) { impl_->died(reason); }
-void EngineJobs::stop(const std::string& reason) { impl_->stop(reason); }
+void EngineJobs::was_lost(const Sentence& reason) { impl_->was_lost(reason); }
+void EngineJobs::died(const Sentence& reason) { impl_->died(reason); }
+void EngineJobs::stop(const Sentence& reason) { impl_->stop(reason); }
 asio::awaitable<void> EngineJobs::drained() { return impl_->drained(); }
 Awaited EngineJobs::awaited() const { return impl_->awaited(); }
 std::uint64_t EngineJobs::events() const { return impl_->events(); }

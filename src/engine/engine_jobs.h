@@ -7,6 +7,7 @@
 #include <memory>
 #include <string>
 
+#include "base/sentence.h"
 #include "engine/awaited.h"
 #include "engine/engine.h"
 #include "engine/server_traits.h"
@@ -41,12 +42,12 @@ class EngineJobs {
 
   void became_ready(const EngineInfo& info, ServerTraits traits);
   /// Ends all jobs with EngineFailed, except those that start over.
-  void was_lost(const std::string& reason);
+  void was_lost(const Sentence& reason);
   /// Does the same after the server died. A request that was running at two deaths is refused from
   /// then on.
-  void died(const std::string& reason);
+  void died(const Sentence& reason);
   /// Ends all jobs and accepts no new ones until became_ready().
-  void stop(const std::string& reason);
+  void stop(const Sentence& reason);
   [[nodiscard]] boost::asio::awaitable<void> drained();
 
   /// Returns what the jobs wait for from the server.

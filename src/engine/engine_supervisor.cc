@@ -11,6 +11,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/say.h"
 #include "engine/child_process.h"
 #include "engine/free_memory.h"
 #include "engine/gguf_check.h"
@@ -91,7 +92,7 @@ class EngineSupervisor::Impl {
     co_return *info;
   }
 
-  void kill(std::string reason) {
+  void kill(Sentence reason) {
     if (!child_ || !child_->running()) { return; }
     kill_reason_ = std::move(reason);
     child_->kill();
@@ -124,18 +125,18 @@ class EngineSupervisor::Impl {
     const bool use = config_.gpu == GpuUse::On || found->speedup >= kSpeedupMin;
     char times[32];
     std::snprintf(times, sizeof times, "%.1f", found->speedup);
-    say(found->name + " is " + times + " times as fast as the processor: the engine uses the " +
-        (use ? "GPU" : "processor"));
+    report(found->name + " is " + times + " times as fast as the processor: the engine uses the " +
+           (use ? "GPU" : "processor"));
     if (use) { gpu_ = std::move(found); }
     co_return Result<void>();
   }
 
   void leave_gpu(const std::string& reason) {
-    say("the engine switches from the GPU to the processor: " + reason);
+    report("the engine switches from the GPU to the processor: " + reason);
     gpu_.reset();
   }
 
-  void say(const std::string& line) {
+  void report(const std::string& line) {
     if (handlers_.on_line) { handlers_.on_line(line); }
   }
 
@@ -147,7 +148,7 @@ class EngineSupervisor::Impl {
       if (stopping_) { co_return; }
       if (std::chrono::steady_clock::now() - ready_at > kSettled) { pause = kPauseFirst; }
       if (gpu_) { leave_gpu(why_it_ended()); }
-      handlers_.on_lost(why_it_ended() + "; it is being restarted");
+      handlers_.on_lost(say("engine_restarts", why_it_ended()));
       co_await restart(pause);
     }
   }
@@ -165,7 +166,7 @@ class EngineSupervisor::Impl {
         co_return;
       }
       if (gpu_) { leave_gpu(info.error().message); }
-      handlers_.on_lost("the engine could not be restarted: " + info.error().message);
+      handlers_.on_lost(say("engine_not_restarted", info.error().message));
     }
   }
 
@@ -173,7 +174,7 @@ class EngineSupervisor::Impl {
   asio::awaitable<Result<EngineInfo>> launch() {
     ::unlink(socket_path_.c_str());  // left by an earlier run; the server could not bind to it
     exit_.reset();
-    kill_reason_.clear();
+    kill_reason_ = {};
     auto child = ChildProcess::start(
         executor_,
         {.program = config_.program,
@@ -215,13 +216,13 @@ class EngineSupervisor::Impl {
       const bool healthy = co_await is_healthy(client_);
       if (healthy) { co_return Result<void>(); }
       if (std::chrono::steady_clock::now() > give_up_at) {
-        co_return Error{"the engine did not load " + config_.model_path + " in 15 minutes"};
+        co_return Error{say("engine_load_late", config_.model_path)};
       }
       if (!exit_ && !stopping_) { co_await wait(pause); }
       pause = std::min(pause * 3 / 2, kPollMax);
     }
     if (stopping_) { co_return Error{"the engine is being stopped"}; }
-    co_return Error{why_it_ended() + " while it started: " + telling_line(child_->last_lines())};
+    co_return Error{say("engine_start_failed", why_it_ended(), telling_line(child_->last_lines()))};
   }
 
   /// Returns when the child has ended, or was killed and can't end because a driver holds it.
@@ -238,12 +239,12 @@ class EngineSupervisor::Impl {
     co_await changed_.async_wait(net::kNoThrow);
   }
 
-  [[nodiscard]] std::string why_it_ended() const {
+  [[nodiscard]] Sentence why_it_ended() const {
     if (!kill_reason_.empty()) { return kill_reason_; }
-    if (!exit_) { return "the engine was stopped"; }
+    if (!exit_) { return say("engine_stopped"); }
     const bool is_killed = exit_->by_signal && exit_->number == SIGKILL;  // and not by the node
-    return "the engine ended with " + to_string(*exit_) +
-           (is_killed ? ", perhaps because memory ran out" : "");
+    return is_killed ? say("engine_killed", to_string(*exit_))
+                     : say("engine_ended", to_string(*exit_));
   }
 
   asio::any_io_executor executor_;
@@ -256,7 +257,7 @@ class EngineSupervisor::Impl {
   std::optional<Gpu> gpu_;  // the one that the engine uses
   std::unique_ptr<ChildProcess> child_;
   std::optional<ChildExit> exit_;
-  std::string kill_reason_;
+  Sentence kill_reason_;
   bool stopping_ = false;
   net::TaskGroup tasks_;
 };
@@ -267,7 +268,7 @@ EngineSupervisor::EngineSupervisor(asio::any_io_executor executor, EngineConfig 
 EngineSupervisor::~EngineSupervisor() = default;
 
 asio::awaitable<Result<EngineInfo>> EngineSupervisor::start() { return impl_->start(); }
-void EngineSupervisor::kill(std::string reason) { impl_->kill(std::move(reason)); }
+void EngineSupervisor::kill(Sentence reason) { impl_->kill(std::move(reason)); }
 asio::awaitable<void> EngineSupervisor::stop() { return impl_->stop(); }
 const std::string& EngineSupervisor::socket_path() const { return impl_->socket_path(); }
 bool EngineSupervisor::is_stopped() const { return impl_->is_stopped(); }

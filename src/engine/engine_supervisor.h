@@ -9,6 +9,7 @@
 #include <string>
 
 #include "base/result.h"
+#include "base/sentence.h"
 #include "engine/engine.h"
 #include "engine/launch.h"
 
@@ -26,7 +27,7 @@ class EngineSupervisor {
     std::function<void(const EngineInfo& info)> on_ready;
     /// Called when the server ended or a restart failed; another restart follows. Not called for
     /// the first start or after stop().
-    std::function<void(const std::string& reason)> on_lost;
+    std::function<void(const Sentence& reason)> on_lost;
     /// Called for each line of output; may be empty.
     std::function<void(const std::string& line)> on_line;
   };
@@ -38,7 +39,7 @@ class EngineSupervisor {
   /// Nothing runs then.
   [[nodiscard]] boost::asio::awaitable<Result<EngineInfo>> start();
   /// Kills an engine that is stuck. on_lost() follows with `reason`, and then a restart.
-  void kill(std::string reason);
+  void kill(Sentence reason);
   /// Ends the engine for good, even if it is still starting.
   [[nodiscard]] boost::asio::awaitable<void> stop();
 

@@ -8,6 +8,7 @@
 #include "api/backends/engine_event.h"
 #include "api/chat/api_error.h"
 #include "api/chat/chat_chunk.h"
+#include "base/say.h"
 #include "engine/engine_job.h"
 
 namespace murmur::engine {
@@ -99,9 +100,7 @@ std::optional<prompt::Delta> EventReader::read_chunk(std::string_view data) {
 
 std::variant<prompt::GenerationEnd, Failure> EventReader::end() const {
   if (failure_) { return *failure_; }
-  if (!finish_) {
-    return Failure{FailureKind::EngineFailed, "the engine broke off in the middle of an answer"};
-  }
+  if (!finish_) { return Failure{FailureKind::EngineFailed, say("engine_broke_off")}; }
   prompt::Usage usage = usage_;
   if (usage.completion_tokens == 0) { usage.completion_tokens = tokens_; }
   if (only_reads_) { usage.completion_tokens = 0; }

@@ -83,7 +83,7 @@ std::string accessory_of(const std::string& key, const std::string& value,
     bytes.pad(32).raw("abcd");
   }
   const auto summary = parse(bytes.data());
-  return summary ? summary->accessory : summary.error().message;
+  return summary ? summary->accessory : summary.error().message.text();
 }
 
 TEST(GgufCheck, DistinguishesAModelFromAnAccessory) {

@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "base/say.h"
 #include "engine/engine_jobs.h"
 #include "engine/engine_supervisor.h"
 #include "engine/stall_watch.h"
@@ -36,7 +37,7 @@ class LlamaEngine::Impl {
         jobs_(executor, config.templates, kStreamSilenceMax, sink, callbacks(on_line)),
         supervisor_(executor, std::move(config),
                     {.on_ready = [this](const EngineInfo& info) { become_ready(info); },
-                     .on_lost = [this](const std::string& reason) { be_lost(reason); },
+                     .on_lost = [this](const Sentence& reason) { be_lost(reason); },
                      .on_line = on_line}),
         tasks_(executor, [on_line](const char* what) {
           if (on_line) { on_line(std::string("engine: ") + what); }
@@ -51,7 +52,7 @@ class LlamaEngine::Impl {
   asio::awaitable<void> stop() {
     stopping_ = true;
     stall_timer_.cancel();
-    jobs_.stop("the engine is stopping");
+    jobs_.stop(say("engine_stopping"));
     co_await supervisor_.stop();
     co_await jobs_.drained();
     co_await tasks_.drained();
@@ -77,7 +78,7 @@ class LlamaEngine::Impl {
     jobs_.became_ready(info, traits_);
   }
 
-  void be_lost(const std::string& reason) {
+  void be_lost(const Sentence& reason) {
     is_ready_ = false;
     jobs_.died(reason);
   }
@@ -86,9 +87,7 @@ class LlamaEngine::Impl {
     const auto begin = std::chrono::steady_clock::now();
     while (!stopping_) {
       if (is_stuck(Instant(std::chrono::steady_clock::now() - begin))) {
-        supervisor_.kill("the engine was stuck (no output for " +
-                         std::to_string(std::lround(to_seconds(stall_watch_.silence()))) +
-                         " s) and was killed");
+        supervisor_.kill(say("engine_stuck", std::lround(to_seconds(stall_watch_.silence()))));
       }
       stall_timer_.expires_after(kLookEvery);
       co_await stall_timer_.async_wait(net::kNoThrow);

@@ -54,7 +54,7 @@ struct LlamaReranker::Server {
         folder(std::move(socket_folder)),
         supervisor(executor, reranking_engine(config, model_path, folder),
                    {.on_ready = [](const EngineInfo&) {},
-                    .on_lost = [this](const std::string&) { was_lost = true; },
+                    .on_lost = [this](const Sentence&) { was_lost = true; },
                     .on_line = config.on_line}),
         client(executor, {.socket_path = supervisor.socket_path()},
                {.silence = kRankingSilenceMax}) {}

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "api/chat/overflow.h"
+#include "base/say.h"
 #include "engine/token_cut.h"
 #include "prompt/fit.h"
 
@@ -45,9 +46,9 @@ Failure engine_failed(const Error& error) { return {FailureKind::EngineFailed, e
 
 Failure question_too_long(std::uint32_t tokens, std::uint32_t context) {
   return {FailureKind::ContextExceeded,
-          openai::to_message({std::uint64_t{tokens} + prompt::kAnswerTokensMin, context}) +
-              "; that includes " + std::to_string(prompt::kAnswerTokensMin) +
-              " for the shortest answer"};
+          say("includes_answer",
+              openai::to_message({std::uint64_t{tokens} + prompt::kAnswerTokensMin, context}),
+              prompt::kAnswerTokensMin)};
 }
 
 using Pieces = std::vector<std::string>;

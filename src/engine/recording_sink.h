@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "api/chat/plain_request.h"
+#include "base/sentence.h"
 #include "engine/engine.h"
 
 namespace murmur::engine {
@@ -36,7 +37,7 @@ struct RecordingSink final : EngineSink {
     ready.push_back(info);
     history.emplace_back("ready");
   }
-  void on_engine_lost(const std::string& reason) override {
+  void on_engine_lost(const Sentence& reason) override {
     lost.push_back(reason);
     history.emplace_back("lost");
   }

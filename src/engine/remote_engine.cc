@@ -5,6 +5,7 @@
 #include <chrono>
 #include <utility>
 
+#include "base/say.h"
 #include "engine/engine_jobs.h"
 #include "net/asio.h"
 #include "net/http_client.h"
@@ -59,7 +60,7 @@ class RemoteEngine::Impl {
     stopping_ = true;
     changed_.cancel();
     client_.abort();
-    jobs_.stop("the engine is stopping");
+    jobs_.stop(say("engine_stopping"));
     co_await jobs_.drained();
     co_await tasks_.drained();
   }
@@ -164,7 +165,7 @@ class RemoteEngine::Impl {
       }
       // The second loss tells waiting clients that this may take long.
       if (std::exchange(told, found.error().message) != found.error().message) {
-        jobs_.was_lost("the engine is still unavailable: " + about(found.error().message));
+        jobs_.was_lost(say("engine_still_unavailable", about(found.error().message)));
       }
     }
   }

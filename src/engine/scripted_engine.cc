@@ -11,6 +11,7 @@
 #include "api/chat/api_error.h"
 #include "api/chat/chat_chunk.h"
 #include "api/chat/token_odds.h"
+#include "base/say.h"
 #include "engine/scripted_answer.h"
 
 namespace murmur::engine {
@@ -132,7 +133,7 @@ class ScriptedEngine::Impl : public std::enable_shared_from_this<Impl> {
 
   void begin(const ScriptedJobPtr& job) {
     if (!ready_) {
-      return end(job, Failure{FailureKind::EngineUnavailable, "the engine is not running"});
+      return end(job, Failure{FailureKind::EngineUnavailable, say("engine_not_running")});
     }
     auto answer = answer_from(script_, *job->generation, templates_);
     if (!answer) { return end(job, answer.error()); }
@@ -208,7 +209,7 @@ class ScriptedEngine::Impl : public std::enable_shared_from_this<Impl> {
   }
 
   void crash(Duration away) {
-    const std::string reason = "the engine crashed, as the script says; it is being restarted";
+    const Sentence reason = say("engine_restarts", say("engine_crashed_by_script"));
     ready_ = false;
     sink_.on_engine_lost(reason);  // must precede the ends of its jobs: see EngineSink
     const auto jobs = jobs_;       // ending a job removes it

@@ -1,3 +1,3 @@
 murmur_module(extract
-  DEPENDS base files prompt document
+  DEPENDS base json files prompt document
   LIBRARIES ICU::uc LibXml2::LibXml2 libzip uchardet)

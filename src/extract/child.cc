@@ -9,6 +9,7 @@
 #include <string>
 #include <utility>
 
+#include "base/say.h"
 #include "extract/child_limits.h"
 #include "extract/descriptor.h"
 #include "extract/extract.h"
@@ -45,7 +46,7 @@ Extracted<document::Source> extract_input(const Hint& hint) {
     bytes += piece;
     return bytes.size() <= document::kTextBytesMax;
   });
-  if (!is_whole) { return too_large("did not arrive whole"); }
+  if (!is_whole) { return too_large(say("not_arrived_whole")); }
   return extract(bytes, hint);
 }
 
@@ -59,7 +60,7 @@ int run_child(std::string_view hint_word) {
   Extracted<document::Source> source = extract_input(hint_from_word(hint_word));
   if (!source) { return write_all(STDOUT_FILENO, pack(source.error())) ? 0 : 1; }
   Extracted<document::Document> document = document::index(*std::move(source));
-  if (document->passages.empty()) { document = Refusal{"has only white space; check the file"}; }
+  if (document->passages.empty()) { document = Refusal{say("file_blank")}; }
   return write_all(STDOUT_FILENO, pack(document)) ? 0 : 1;
 }
 

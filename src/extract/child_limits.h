@@ -3,6 +3,7 @@
 #include <chrono>
 #include <cstddef>
 
+#include "base/say.h"
 #include "extract/refusal.h"
 
 namespace murmur::extract {
@@ -12,8 +13,7 @@ inline constexpr std::size_t kMemoryBytesMax = 1U << 30U;
 inline constexpr std::chrono::seconds kTimeMax{180};
 
 [[nodiscard]] inline Refusal out_of_memory() {
-  return too_large("needs more than " + std::to_string(kMemoryBytesMax >> 20U) +
-                   " MB of memory to read");
+  return too_large(say("over_memory", kMemoryBytesMax >> 20U));
 }
 
 }  // namespace murmur::extract

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/say.h"
 #include "base/trim.h"
 #include "base/utf8.h"
 #include "extract/markup/docx.h"
@@ -52,7 +53,7 @@ Extracted<document::Source> read_any(std::string_view bytes, const Hint& hint) {
 }  // namespace
 
 Extracted<document::Source> extract(std::string_view bytes, const Hint& hint) {
-  const Refusal empty{"is empty; check that it is the right file, and that it was saved"};
+  const Refusal empty{say("file_empty")};
   if (bytes.empty()) { return empty; }
   Extracted<document::Source> source = read_any(bytes, hint);
   if (!source) { return source; }

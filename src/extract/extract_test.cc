@@ -68,7 +68,7 @@ TEST(Extract, KeepsLineNumbersAndRemovesControlCharacters) {
 TEST(Extract, NamesTheLineOfDamagedCharacters) {
   const auto source = source_of_file("Grüße aus Köln\nschön \xC3");
   EXPECT_EQ(source.text, "Grüße aus Köln\nschön \uFFFD");
-  EXPECT_EQ(source.gaps, Texts{"some characters are damaged, the first in line 2"});
+  EXPECT_EQ(source.gaps, std::vector<Sentence>{"some characters are damaged, the first in line 2"});
 }
 
 TEST(Extract, PlainTextIsNeverTakenForAnotherFormat) {

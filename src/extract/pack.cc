@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/utf8.h"
+#include "json/sentence_json.h"
 
 namespace murmur::extract {
 namespace {
@@ -16,6 +17,7 @@ using document::Document;
 using document::Span;
 
 constexpr std::size_t kSentenceBytesMax = 1000;
+constexpr std::size_t kSentenceJsonBytesMax = 16 * kSentenceBytesMax;
 constexpr std::size_t kGapsMax = 16;
 
 template <class T>
@@ -34,9 +36,14 @@ struct Packer {
     if (values.empty()) { return; }
     bytes.append(reinterpret_cast<const char*>(values.data()), values.size() * sizeof(values[0]));
   }
-  void operator()(const std::vector<std::string>& texts) {
-    (*this)(std::uint64_t{texts.size()});
-    for (const std::string& text : texts) { (*this)(text); }
+  void operator()(const Sentence& sentence) {
+    openai::JsonWriter json;
+    openai::write_sentence(json, sentence);
+    (*this)(json.take());
+  }
+  void operator()(const std::vector<Sentence>& sentences) {
+    (*this)(std::uint64_t{sentences.size()});
+    for (const Sentence& sentence : sentences) { (*this)(sentence); }
   }
 };
 
@@ -56,9 +63,16 @@ struct Unpacker {
     values.resize(take_count(rest.size() / sizeof(values[0])));
     take(values.data(), values.size() * sizeof(values[0]));
   }
-  void operator()(std::vector<std::string>& texts) {
-    texts.resize(take_count(kGapsMax));
-    for (std::string& text : texts) { (*this)(text); }
+  void operator()(Sentence& sentence) {
+    std::string json(take_count(kSentenceJsonBytesMax), ' ');
+    take(json.data(), json.size());
+    openai::JsonReader reader(json, {});
+    sentence = openai::read_sentence(reader.root());
+    has_failed = has_failed || reader.problem();
+  }
+  void operator()(std::vector<Sentence>& sentences) {
+    sentences.resize(take_count(kGapsMax));
+    for (Sentence& sentence : sentences) { (*this)(sentence); }
   }
 
   std::size_t take_count(std::size_t most) {

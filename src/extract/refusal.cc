@@ -1,12 +1,10 @@
 #include "extract/refusal.h"
 
+#include "base/say.h"
 #include "document/document.h"
 
 namespace murmur::extract {
 
-Refusal too_much_text() {
-  return too_large("has more text than the limit of " + std::to_string(document::kTokensMax) +
-                   " tokens");
-}
+Refusal too_much_text() { return too_large(say("over_tokens", document::kTokensMax)); }
 
 }  // namespace murmur::extract

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/say.h"
 #include "base/trim.h"
 #include "base/utf8.h"
 #include "extract/text/ascii.h"
@@ -12,15 +13,14 @@ namespace {
 
 using std::string_view_literals::operator""sv;
 
-constexpr const char* kPicture =
-    "is a picture; run text recognition (OCR) on it, for example with tesseract, and give the text";
-constexpr const char* kRecording = "is a picture, sound or video; give its text or a transcript";
-constexpr const char* kArchive = "is a compressed file or an archive; unpack it first";
+constexpr SentenceCode<0> kPicture = "file_picture";
+constexpr SentenceCode<0> kRecording = "file_recording";
+constexpr SentenceCode<0> kArchive = "file_archive";
 
 struct Signature {
   std::size_t offset;
   std::string_view bytes;
-  const char* reason;
+  SentenceCode<0> reason;
 };
 
 /// A text may begin with the letters of these, so they count only for bytes that are no text.
@@ -41,15 +41,15 @@ constexpr std::array<Signature, 17> kBinarySignatures{{
     {0, "\x28\xB5\x2F\xFD", kArchive},
     {0, "Rar!", kArchive},
     {257, "ustar", kArchive},
-    {0, "SQLite format 3", "is a database; export its tables as CSV"},
+    {0, "SQLite format 3", "file_database"},
 }};
 
 /// Office keeps its old formats in a compound file, and also the new ones once they are locked.
 Refusal compound_file(std::string_view bytes) {
   if (contains(bytes, "E\0n\0c\0r\0y\0p\0t\0e\0d\0P\0a\0c\0k\0a\0g\0e"sv)) {
-    return {"is locked with a password; open it, and save a copy without one"};
+    return {say("file_office_locked")};
   }
-  return {"is in an old format of Office, such as .doc, .xls or .ppt; save it as DOCX, PDF or CSV"};
+  return {say("file_old_office")};
 }
 
 }  // namespace
@@ -68,13 +68,11 @@ bool is_zip(std::string_view bytes) {
 
 std::optional<Refusal> unsupported_format(std::string_view bytes) {
   if (bytes.starts_with("\xD0\xCF\x11\xE0")) { return compound_file(bytes); }
-  if (bytes.starts_with("{\\rtf")) {
-    return Refusal{"is in Rich Text Format, which Murmur does not read; save it as DOCX or text"};
-  }
+  if (bytes.starts_with("{\\rtf")) { return Refusal{say("file_rtf")}; }
   if (!contains(bytes.substr(0, 1024), "\0"sv) && is_valid_utf8(bytes)) { return std::nullopt; }
   for (const Signature& signature : kBinarySignatures) {
     if (bytes.substr(std::min(signature.offset, bytes.size())).starts_with(signature.bytes)) {
-      return Refusal{signature.reason};
+      return Refusal{say(signature.reason)};
     }
   }
   return std::nullopt;

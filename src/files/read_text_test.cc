@@ -17,7 +17,7 @@ class ReadText : public testing::Test {
  protected:
   void TearDown() override { std::remove(path_.c_str()); }
   static std::string outcome(const Result<std::string>& text) {
-    return text ? *text : text.error().message;
+    return text ? *text : text.error().message.text();
   }
   [[nodiscard]] const std::string& path() const { return path_; }
 

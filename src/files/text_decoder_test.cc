@@ -13,13 +13,13 @@ using std::string_literals::operator""s;
 
 std::string decoded(std::string_view bytes, Alphabet alphabet = Alphabet::Unicode) {
   const auto text = decode_text(bytes, alphabet);
-  return text ? *text : text.error().message;
+  return text ? *text : text.error().message.text();
 }
 
 std::vector<std::string> lines_so_far(TextDecoder& decoder) {
   std::vector<std::string> lines;
   while (const auto line = decoder.next_line()) {
-    lines.push_back(*line ? **line : line->error().message);
+    lines.push_back(*line ? **line : line->error().message.text());
   }
   return lines;
 }

@@ -9,9 +9,11 @@
 #include <string_view>
 #include <vector>
 
+#include "base/sentence.h"
 #include "base/time.h"
 #include "json/json_reader.h"
 #include "json/json_writer.h"
+#include "json/sentence_json.h"
 
 // A format that a node writes and another program of ours reads is described once, by a function
 // that names each member:
@@ -23,8 +25,13 @@
 //   kQueue(queue, MemberWriter{out});   // out is in an open object
 //   kQueue(queue, MemberReader{from});  // what is missing or has another type becomes empty
 //
-// A Duration is a number of milliseconds.
+// A Duration is a number of milliseconds. A Sentence, or a list of them, is its text; if it has a
+// code, a second member with the suffix "_coded" has that.
 namespace murmur::openai {
+
+[[nodiscard]] inline std::string coded_name(std::string_view name) {
+  return std::string(name) + "_coded";
+}
 
 struct MemberWriter {
   JsonWriter& out;
@@ -33,6 +40,19 @@ struct MemberWriter {
   void operator()(std::string_view name, const Value& value) const {
     out.key(name);
     write(value);
+  }
+  void operator()(std::string_view name, const Sentence& sentence) const {
+    out.member(name, sentence.text());
+    if (sentence.coded() != nullptr) { write_sentence(out.key(coded_name(name)), sentence); }
+  }
+  void operator()(std::string_view name, const std::vector<Sentence>& sentences) const {
+    out.key(name).begin_array();
+    for (const Sentence& sentence : sentences) { out.value(sentence.text()); }
+    out.end_array();
+    if (std::ranges::none_of(sentences, &Sentence::coded)) { return; }
+    out.key(coded_name(name)).begin_array();
+    for (const Sentence& sentence : sentences) { write_sentence(out, sentence); }
+    out.end_array();
   }
   template <class Object, class Describe>
   void operator()(std::string_view name, const std::optional<Object>& object,
@@ -97,6 +117,9 @@ struct MemberReader {
   static void read(const Field& field, std::string& text) {
     text = field.is_text() ? *field.text() : std::string_view();
   }
+  static void read(const Field& field, Sentence& sentence) {
+    sentence = field.is_text() ? std::string(*field.text()) : std::string();
+  }
   static void read(const Field& field, bool& truth) { truth = field.boolean().value_or(false); }
   static void read(const Field& field, double& number) { number = field.if_number().value_or(0); }
   template <std::unsigned_integral Count>
@@ -111,10 +134,11 @@ struct MemberReader {
     time.reset();
     if (field.if_number()) { read(field, time.emplace()); }
   }
-  static void read(const Field& field, std::vector<std::string>& texts) {
+  template <class Text>
+  static void read(const Field& field, std::vector<Text>& texts) {
     texts.clear();
     for (const Field& text : field.items(field.size())) {
-      if (text.is_text()) { texts.emplace_back(*text.text()); }
+      if (text.is_text()) { read(text, texts.emplace_back()); }
     }
   }
 };

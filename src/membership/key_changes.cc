@@ -22,7 +22,7 @@ std::string objection(KeyChange change, std::string_view key, bool keyed) {
   if (!keyed) { return std::string(change == KeyChange::List ? kEmptyKeyring : kNoKeyring); }
   if (change == KeyChange::List) { return {}; }
   const auto checked = gossip::Key::from_bytes(key);
-  return checked ? std::string() : checked.error().message;
+  return checked ? std::string() : checked.error().message.text();
 }
 
 }  // namespace

@@ -2,12 +2,13 @@
 
 #include <utility>
 
+#include "base/say.h"
 #include "models/url.h"
 
 namespace murmur::models {
 namespace {
 
-TransferError final_error(std::string message) { return {std::move(message), false, std::nullopt}; }
+TransferError final_error(Sentence message) { return {std::move(message), false, std::nullopt}; }
 
 }  // namespace
 
@@ -51,7 +52,7 @@ std::optional<TransferError> FilePull::attempt() {
   if (!head) { return head.error(); }
   if (!wanted_.bytes) { wanted_.bytes = part_.bytes(); }  // for a server that sent no size
   if (is_whole()) { return std::nullopt; }
-  return TransferError{shown_ + ": ended too early", true, std::nullopt};
+  return TransferError{say("about", shown_, say("transfer_ended_early")), true, std::nullopt};
 }
 
 bool FilePull::on_head(const WebHead& head) {

@@ -5,6 +5,7 @@
 #include <cstdlib>
 
 #include "base/printable.h"
+#include "base/say.h"
 #include "base/trim.h"
 #include "files/read_file.h"
 #include "files/read_text.h"
@@ -116,24 +117,22 @@ std::string sha256_from(std::string_view text) {
   return digits.size() == kDigits ? digits : "";
 }
 
-std::string refusal(const Hub& hub, const WebHead& head, const std::string& what) {
+Sentence refusal(const Hub& hub, const WebHead& head, const std::string& what) {
   const std::string_view code = head.field("x-error-code");
   const std::string status = " (" + std::to_string(head.status) + ")";
-  if (head.status == 404) { return what + ": not found" + status; }
-  if (head.status == 429) { return what + ": too many requests" + status; }
+  if (head.status == 404) { return say("hub_not_found", what); }
+  if (head.status == 429) { return say("hub_too_many_requests", what); }
   const std::string said = printable(head.field("x-error-message").substr(0, 200));
   // The hub itself would give a reason.
   if (head.status == 403 && hub.token.empty() && code.empty() && said.empty()) {
-    return what + ": refused" + status + ", perhaps by a proxy or firewall of this network";
+    return say("hub_blocked", what);
   }
   if (head.status == 401 || head.status == 403) {
     const std::string accept =
         code == "GatedRepo" ? "accept its terms on its page there, and " : "";
     if (hub.token.empty()) {
-      const std::string why = code == "GatedRepo"
-                                  ? ": is only for users who have accepted its terms"
-                                  : ": is private, gated, or does not exist";
-      return what + why + status + "; " + accept + "set HF_TOKEN to a token that has access";
+      return code == "GatedRepo" ? say("hub_gated", what, head.status)
+                                 : say("hub_private", what, head.status);
     }
     if (!keeps_secrets(hub.endpoint)) {
       return what + ": requires a token" + status +
@@ -143,7 +142,8 @@ std::string refusal(const Hub& hub, const WebHead& head, const std::string& what
            (accept.empty() ? "accept its terms on its page there, if it has any, and " : accept) +
            "check HF_TOKEN";
   }
-  return what + ": the server refused the request" + status + (said.empty() ? "" : ": " + said);
+  const Sentence refused = say("hub_refused", what, head.status);
+  return said.empty() ? refused : say("about", refused, said);
 }
 
 bool may_pass(unsigned status) {

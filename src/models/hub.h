@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "base/result.h"
+#include "base/sentence.h"
 #include "models/web_head.h"
 
 namespace murmur::models {
@@ -48,7 +49,7 @@ struct LinkedFile {
 
 /// Returns why the hub or another server refuses `what`, and what to do. Requires an unsuccessful
 /// status.
-[[nodiscard]] std::string refusal(const Hub& hub, const WebHead& head, const std::string& what);
+[[nodiscard]] Sentence refusal(const Hub& hub, const WebHead& head, const std::string& what);
 /// Returns whether the same request may succeed later.
 [[nodiscard]] bool may_pass(unsigned status);
 

@@ -19,7 +19,7 @@ Result<Listing> listing_of(const std::vector<std::string>& siblings) {
 
 std::string chosen(const std::vector<std::string>& siblings, const std::string& quant) {
   const auto model = choose(listing_of(siblings).value(), "o/r", quant);
-  return model ? model->stem : model.error().message;
+  return model ? model->stem : model.error().message.text();
 }
 
 TEST(Listing, HasModelsWithSizesAndHashes) {

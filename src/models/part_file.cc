@@ -14,6 +14,7 @@
 
 #include "base/assert.h"
 #include "base/hex.h"
+#include "base/say.h"
 #include "files/private_file.h"
 #include "files/read_file.h"
 #include "json/json_reader.h"
@@ -80,8 +81,8 @@ Result<PartFile> PartFile::open(const std::string& path) {
 
 Error PartFile::failed(const char* what) const {
   const bool is_full = errno == ENOSPC || errno == EDQUOT || errno == EFBIG;
-  return Error{std::string("cannot ") + what + " " + part() + ": " + std::strerror(errno) +
-               (is_full ? "; free some space and pull it again: it resumes where it stopped" : "")};
+  const Sentence cause = std::string("cannot ") + what + " " + part() + ": " + std::strerror(errno);
+  return Error{is_full ? say("disk_full", cause) : cause};
 }
 
 bool PartFile::can_become(const PartOrigin& wanted) const {

@@ -5,6 +5,7 @@
 #include <thread>
 #include <utility>
 
+#include "base/say.h"
 #include "engine/gguf_check.h"
 #include "models/convert/conversion.h"
 #include "models/convert/cross_encoder.h"
@@ -78,10 +79,7 @@ Result<Pulled> Pull::run() {
   if (!is_model_name(name)) { return Error{"--name: a model cannot be called \"" + name + "\""}; }
   const auto lock = store_.lock(name);
   if (!lock) { return lock.error(); }
-  if (!*lock) {
-    return Error{"another murmur process is pulling or removing " + name +
-                 "; wait until it has finished"};
-  }
+  if (!*lock) { return Error{say("pulled_elsewhere", name)}; }
   if (auto other = conflict(store_, *planned)) { return *std::move(other); }
   if (is_there(store_, *planned)) { return Pulled{*store_.find(name)->manifest, true}; }
   if (const auto room = make_sure_of_room(*planned); !room) { return room.error(); }
@@ -214,8 +212,7 @@ Result<ManifestFile> Pull::finish_file(const PlannedFile& file, const std::strin
   if (!hash) { return hash.error(); }
   if (!sha256.empty() && *hash != sha256) {
     part.discard();
-    return Error{file.name + " is damaged: its SHA-256 is " + *hash + " and should be " + sha256 +
-                 "; the file was deleted, pull it again"};
+    return Error{say("pull_damaged", file.name, *hash, sha256)};
   }
   if (file.is_gguf && progress_.file == 1) {  // of a split model only the first file can be checked
     const std::string path = store_.path_of(file.name) + ".part";
@@ -254,10 +251,7 @@ Result<void> Pull::with_retries(const Attempt& attempt) {
     if (!error->may_pass) { return Error{error->message}; }
     retry_policy.take(client_.received() - before);
     const auto wait = retry_policy.after_failure(error->asked);
-    if (!wait) {
-      return Error{error->message + " (tried " + std::to_string(retry_policy.failures()) +
-                   " times); try again later"};
-    }
+    if (!wait) { return Error{say("pull_given_up", error->message, retry_policy.failures())}; }
     callbacks_.say(error->message + "; trying again in " + seconds_text(*wait));
     if (!pause(*wait)) { return Error{"stopped"}; }
   }

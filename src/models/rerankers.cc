@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/say.h"
 #include "engine/gguf_check.h"
 
 namespace murmur::models {
@@ -11,11 +12,7 @@ bool is_reranker(const std::string& path) {
   return summary && summary->is_reranker;
 }
 
-Error cannot_chat(const std::string& name) {
-  return Error{name +
-               " is a reranker: it orders the passages of documents, and cannot chat; choose a "
-               "language model (murmur pull lists some)"};
-}
+Error cannot_chat(const std::string& name) { return Error{say("model_is_reranker", name)}; }
 
 const RerankerFinder::Seen& RerankerFinder::look_at(const StoredModel& model) {
   std::error_code gone;

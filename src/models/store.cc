@@ -5,6 +5,7 @@
 #include <map>
 #include <system_error>
 
+#include "base/say.h"
 #include "files/private_file.h"
 #include "files/private_folder.h"
 #include "files/read_file.h"
@@ -191,9 +192,7 @@ std::optional<Error> room_for(const Store& store, std::uint64_t bytes) {
     return count < kMegabyte ? std::to_string(count) + " bytes"
                              : std::to_string(count / kMegabyte) + " MB";
   };
-  return Error{"not enough free space: " + megabytes(bytes) + " are needed, but " + store.folder() +
-               " has only " + megabytes(*room) +
-               "; free some space, or choose another folder with --data"};
+  return Error{say("no_space", megabytes(bytes), store.folder(), megabytes(*room))};
 }
 
 }  // namespace murmur::models

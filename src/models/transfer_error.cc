@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/say.h"
 #include "models/url.h"
 
 namespace murmur::models {
@@ -13,12 +14,10 @@ TransferError transfer_error_of(const Hub& hub, const WebHead& head, const std::
   std::optional<std::uint64_t> seconds = head.number("retry-after");
   if (!seconds) { seconds = seconds_until_quota(head); }
   if (seconds) { error.asked = std::chrono::seconds(std::min(*seconds, kSecondsMax)); }
-  if (seconds > 0U) {
-    error.message += "; the server asks to wait " + std::to_string(*seconds) + " s";
-  }
+  if (seconds > 0U) { error.message = say("hub_asks_to_wait", error.message, *seconds); }
   // Without a token, all devices behind one address share the hub's lowest quota.
   if (head.status == 429 && hub.token.empty() && origin_of(what) == origin_of(hub.endpoint)) {
-    error.message += "; set HF_TOKEN for a higher limit";
+    error.message = say("hub_wants_token", error.message);
   }
   return error;
 }

@@ -3,6 +3,7 @@
 #include <optional>
 #include <string>
 
+#include "base/sentence.h"
 #include "base/time.h"
 #include "models/hub.h"
 
@@ -10,7 +11,7 @@ namespace murmur::models {
 
 /// A failure of a server or the network that interrupts a pull.
 struct TransferError {
-  std::string message;  ///< one line
+  Sentence message;  ///< one line
   bool may_pass = false;
   std::optional<Duration> asked;  ///< the pause that the server asks for
 };

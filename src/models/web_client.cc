@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "base/say.h"
 #include "models/url.h"
 #include "net/tls_trouble.h"
 
@@ -150,29 +151,31 @@ TransferError WebClient::error_of(CURLcode code, const std::string& url) const {
   long proxy_status = 0;
   curl_easy_getinfo(curl_.get(), CURLINFO_REQUEST_SIZE, &request_bytes);
   curl_easy_getinfo(curl_.get(), CURLINFO_HTTP_CONNECTCODE, &proxy_status);
-  const std::string who = origin_of(url) + ": ";
+  const auto at_server = [&url](const Sentence& what) {
+    return say("about", origin_of(url), what);
+  };
   const std::string why = problem_[0] == '\0' ? curl_easy_strerror(code) : problem_.data();
   if (proxy_status >= 300) {
-    const std::string refusal = "the proxy refuses the connection (" + std::to_string(proxy_status);
-    return {who + refusal + ")", may_pass(static_cast<unsigned>(proxy_status)), {}};
+    return {at_server(say("proxy_refuses", proxy_status)),
+            may_pass(static_cast<unsigned>(proxy_status)),
+            {}};
   }
   // If no server has answered yet, there may be no network, or the name may be wrong.
   const bool is_connected = request_bytes > 0;
   const bool is_temporary = is_connected || contacted_;
   switch (code) {
-    case CURLE_COULDNT_RESOLVE_HOST:
-      return {who + "cannot be found; is there a network?", is_temporary, {}};
+    case CURLE_COULDNT_RESOLVE_HOST: return {at_server(say("host_not_found")), is_temporary, {}};
     case CURLE_COULDNT_CONNECT:
     case CURLE_GOT_NOTHING:
     case CURLE_OPERATION_TIMEDOUT:
     case CURLE_PARTIAL_FILE:
     case CURLE_RECV_ERROR:
     case CURLE_SEND_ERROR: {
-      const char* const what = is_connected ? "broke off" : "cannot connect";
-      return {who + what + " (" + why + ")", is_temporary, {}};
+      const Sentence what = is_connected ? say("transfer_broke_off") : say("cannot_connect");
+      return {at_server(say("with_detail", what, why)), is_temporary, {}};
     }
-    case CURLE_PEER_FAILED_VERIFICATION: return {who + certificate_error(curl_.get())};
-    default: return {who + why};
+    case CURLE_PEER_FAILED_VERIFICATION: return {at_server(certificate_error(curl_.get()))};
+    default: return {at_server(why)};
   }
 }
 

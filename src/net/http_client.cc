@@ -9,6 +9,7 @@
 #include <variant>
 
 #include "base/assert.h"
+#include "base/say.h"
 #include "net/asio.h"
 #include "net/connection.h"
 #include "net/request_text.h"
@@ -128,12 +129,12 @@ class HttpClient::Impl {
   asio::awaitable<Result<HttpResponse>> attempt(const std::string& request, ResponseBody& body) {
     if (!connection_.is_warm()) {
       const error_code ec = co_await connection_.open();
-      if (ec) { co_return failed("cannot connect", ec); }
+      if (ec) { co_return failed(say("cannot_connect"), ec); }
     }
     // A server that refuses a request answers and closes before it has read all of it. So look for
     // an answer even if the write failed.
     const error_code written = co_await connection_.write(request);
-    if (connection_.broken()) { co_return failed("cannot send the request", written); }
+    if (connection_.broken()) { co_return failed(say("cannot_send"), written); }
     buffer_.clear();
     std::optional<ResponseParser> parser;
     error_code ec;
@@ -179,27 +180,27 @@ class HttpClient::Impl {
     if (!body.error().empty()) { return about(body.error()); }
     if (body.refused() || body.done()) { return std::nullopt; }  // the caller has all it wants
     if (!ec && parser.is_done() && !parser.is_interim()) { return std::nullopt; }
-    if (connection_.bytes().received == 0) { return failed("gave no answer", ec); }
+    if (connection_.bytes().received == 0) { return failed(say("no_response"), ec); }
     const bool is_cut = !ec || ec == http::error::partial_message || !is_http(ec);
-    if (is_cut) { return failed("broke off in the middle of its answer", ec); }
+    if (is_cut) { return failed(say("response_broke_off"), ec); }
     return failed("its answer is not HTTP/1.1", ec);
   }
 
-  [[nodiscard]] Error failed(std::string_view what, const error_code& ec) const {
+  [[nodiscard]] Error failed(const Sentence& what, const error_code& ec) const {
     if (connection_.broken() == asio::error::operation_aborted) { return about("aborted"); }
-    std::string text(what);
+    Sentence text = what;
     if (const std::string trouble = connection_.trouble(); !trouble.empty()) {
       text = trouble;
     } else if (connection_.broken()) {
-      text += ": silence for too long";
+      text = say("about", what, say("silence"));
     } else if (ec && ec != asio::error::eof && ec != http::error::partial_message) {
-      text += ": " + ec.message();
+      text = say("about", what, ec.message());
     }
     return about(text);
   }
 
-  [[nodiscard]] Error about(std::string_view what) const {
-    return Error{shown_ + ": " + std::string(what)};
+  [[nodiscard]] Error about(const Sentence& what) const {
+    return Error{say("about", shown_, what)};
   }
 
   Endpoint endpoint_;

@@ -5,13 +5,11 @@
 
 #include "base/assert.h"
 #include "base/overloaded.h"
+#include "base/say.h"
 #include "moa/tuning.h"
 
 namespace murmur::node {
 namespace {
-
-constexpr std::string_view kTooOld =
-    "its Murmur is too old for tools, formats and further sampler settings; upgrade it";
 
 /// Returns what a run may hold. More own jobs than slots would only wait in the queue.
 moa::Needs needs_of(const moa::Plan& plan, std::size_t peers, const queueing::JobQueue& queue) {
@@ -137,7 +135,7 @@ void ActiveRuns::on(Instant now, const ProposalRefused& input, Effects& out) {
   if (failure.kind == FailureKind::BadRequest &&
       failure.message.find(wire::kAbilityProbe) != std::string::npos) {
     node_.peers.lacks_abilities(*peer);
-    return end_call(now, input.call, {moa::ProposalOutcome::Refused, std::string(kTooOld)},
+    return end_call(now, input.call, {moa::ProposalOutcome::Refused, say("peer_too_old")},
                     input.traffic, out);
   }
   const bool is_engines =
@@ -151,7 +149,7 @@ void ActiveRuns::on(Instant now, const ProposalRefused& input, Effects& out) {
   const auto outcome = failure.kind == FailureKind::EngineFailed
                            ? moa::ProposalOutcome::EngineFailed
                            : moa::ProposalOutcome::Refused;
-  failure.message = std::string(to_string(failure.kind)) + ": " + failure.message;
+  failure.message = say("peer_refused", to_string(failure.kind), failure.message);
   end_call(now, input.call, {.outcome = outcome, .failure = std::move(failure)}, input.traffic,
            out);
 }
@@ -169,7 +167,7 @@ std::optional<NodeId> ActiveRuns::peer_of(CallId call) const {
   return found == calls_.end() ? std::nullopt : std::optional(found->second.peer);
 }
 
-void ActiveRuns::cancel_calls(Instant now, NodeId peer, const std::string& reason, Effects& out) {
+void ActiveRuns::cancel_calls(Instant now, NodeId peer, const Sentence& reason, Effects& out) {
   std::vector<CallId> open;
   for (const auto& [id, call] : calls_) {
     if (call.peer == peer) { open.push_back(id); }

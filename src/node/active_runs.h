@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/ids.h"
+#include "base/sentence.h"
 #include "base/time.h"
 #include "moa/run/run.h"
 #include "node/effects.h"
@@ -52,7 +53,7 @@ class ActiveRuns {
   /// Returns the peer that was asked; nothing if the call has ended.
   [[nodiscard]] std::optional<NodeId> peer_of(CallId call) const;
   /// Ends all calls to a peer that is gone.
-  void cancel_calls(Instant now, NodeId peer, const std::string& reason, Effects& out);
+  void cancel_calls(Instant now, NodeId peer, const Sentence& reason, Effects& out);
 
   /// Takes every step that is due, and starts waiting jobs while the engine has free slots.
   void settle(Instant now, Effects& out);

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <utility>
 
+#include "base/say.h"
 #include "wire/abilities.h"
 
 namespace murmur::node {
@@ -175,8 +176,8 @@ void ClusterState::note(Instant /*now*/, const MemberChanged& changed,
       if (const PeerInfo* known = peer_info(name); !known || !known->asked_by) { return; }
       out.push_back(PeerDoubted{name, changed.what == What::Suspected});
       return;
-    case What::Failed: return lose(name, "nobody in the cluster can reach it", out);
-    case What::Left: return lose(name, "it left the cluster", out);
+    case What::Failed: return lose(name, say("peer_unreachable"), out);
+    case What::Left: return lose(name, say("peer_left"), out);
     case What::Forgotten: peer_infos_.erase(name); return;
   }
 }
@@ -210,15 +211,13 @@ void ClusterState::read_record(const membership::RecordPtr& record, std::vector<
     member.genuine = member.meta->public_key == meta_of(*member.first_genuine).public_key;
     if (!member.genuine) { out.push_back(OtherIdentity{record->name}); }
   }
-  if (!takes_proposals(member)) {
-    return lose(record->name, "it no longer takes proposal requests", out);
-  }
+  if (!takes_proposals(member)) { return lose(record->name, say("peer_takes_no_proposals"), out); }
   const membership::RecordPtr before = std::exchange(member.asked_by, record);
   if (before && meta_of(*before) == *member.meta) { return; }
   out.push_back(PeerCame{record});
 }
 
-void ClusterState::lose(std::string_view name, std::string reason, std::vector<PeerChange>& out) {
+void ClusterState::lose(std::string_view name, Sentence reason, std::vector<PeerChange>& out) {
   const auto found = peer_infos_.find(name);
   if (found == peer_infos_.end() || !found->second.asked_by) { return; }
   found->second.asked_by.reset();

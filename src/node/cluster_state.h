@@ -8,6 +8,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/sentence.h"
 #include "base/time.h"
 #include "membership/membership.h"
 #include "membership/node_meta.h"
@@ -47,7 +48,7 @@ struct PeerDoubted {
 /// A peer takes no proposals any more.
 struct PeerWent {
   std::string name;
-  std::string reason;
+  Sentence reason;
 };
 /// A member's record is signed by a key that is not its owner's.
 struct OtherIdentity {
@@ -120,7 +121,7 @@ class ClusterState {
 
   void read_record(const membership::RecordPtr& record, std::vector<PeerChange>& out);
   [[nodiscard]] const membership::NodeMeta& meta_of(const membership::Record& record) const;
-  void lose(std::string_view name, std::string reason, std::vector<PeerChange>& out);
+  void lose(std::string_view name, Sentence reason, std::vector<PeerChange>& out);
 
   /// Converts to Membership's time, which begins when the node enters the cluster. That may be long
   /// after its start.

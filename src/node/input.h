@@ -9,6 +9,7 @@
 #include "base/byte_count.h"
 #include "base/failure.h"
 #include "base/ids.h"
+#include "base/sentence.h"
 #include "membership/config.h"
 #include "membership/device_facts.h"
 #include "membership/input.h"
@@ -78,7 +79,7 @@ struct ProposalRefused {
 /// The connection could not be made, broke, went silent, or carried invalid data.
 struct PeerFailed {
   CallId call;
-  std::string reason;
+  Sentence reason;
   ByteCount traffic;
 };
 
@@ -112,7 +113,7 @@ struct EngineReady {
 /// The engine is gone; the ends of its jobs follow. Two of these in a row mean that a restart
 /// failed too.
 struct EngineLost {
-  std::string reason;
+  Sentence reason;
 };
 
 // From the reranker.
@@ -124,7 +125,7 @@ struct RerankerChanged {
 struct TextsRanked {
   RankingId ranking;
   std::vector<double> scores;  ///< one for each text, higher is better; empty if it failed
-  std::string failure = {};    ///< the reason then, for the user
+  Sentence failure = {};       ///< the reason then, for the user
 };
 
 // From the cluster.

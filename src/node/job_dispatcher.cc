@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "base/say.h"
 
 namespace murmur::node {
 
@@ -20,7 +21,7 @@ std::variant<JobId, Failure> JobDispatcher::offer(Instant now, JobOwner owner,
       job_class == queueing::JobClass::Local ? queueing::Line::Owner : queueing::Line::Common;
   const queueing::Admission admission = queue_.offer(id, job_class, bytes, now, generations, line);
   if (const auto* rejected = std::get_if<queueing::Rejected>(&admission)) {
-    return Failure{FailureKind::QueueFull, "the queue is full", rejected->retry_after};
+    return Failure{FailureKind::QueueFull, say("queue_full"), rejected->retry_after};
   }
   return remember(now, owner, job_class, std::move(generation), id, line, out);
 }
@@ -64,17 +65,14 @@ Failure no_spare_time() { return {FailureKind::QueueFull, "the node has other wo
 std::optional<Failure> JobDispatcher::reserve(std::size_t bytes, std::size_t generations) {
   if (!queue_.could_hold(bytes, generations)) { return too_large(bytes, generations); }
   if (queue_.reserve(bytes, generations)) { return std::nullopt; }
-  return Failure{FailureKind::QueueFull, "the queue is full",
+  return Failure{FailureKind::QueueFull, say("queue_full"),
                  std::max<Duration>(queue_.wait_estimate(), 1s)};
 }
 
 Failure JobDispatcher::too_large(std::size_t bytes, std::size_t generations) const {
   const queueing::QueueLimits& limits = queue_.limits();
-  return {FailureKind::BadRequest, "this request needs " + std::to_string(generations) +
-                                       " generations and " + std::to_string(bytes) +
-                                       " bytes, but the node's whole queue holds " +
-                                       std::to_string(limits.jobs) + " and " +
-                                       std::to_string(limits.bytes) + ": send a smaller request"};
+  return {FailureKind::BadRequest,
+          say("larger_than_queue", generations, bytes, limits.jobs, limits.bytes)};
 }
 
 JobId JobDispatcher::remember(Instant now, JobOwner owner, queueing::JobClass job_class,
@@ -89,7 +87,7 @@ JobId JobDispatcher::remember(Instant now, JobOwner owner, queueing::JobClass jo
 }
 
 Failure JobDispatcher::engine_gone() const {
-  return {FailureKind::EngineUnavailable, "the engine is not running: " + engine_reason_};
+  return {FailureKind::EngineUnavailable, say("engine_down", engine_reason_)};
 }
 
 void JobDispatcher::cancel(JobId job, Effects& out) {
@@ -169,7 +167,7 @@ std::optional<JobDispatcher::Ended> JobDispatcher::ended(Instant now, JobId job,
 
 void JobDispatcher::engine_ready() { engine_ = EngineState::Ready; }
 
-std::vector<JobOwner> JobDispatcher::engine_lost(const std::string& reason, Effects& out) {
+std::vector<JobOwner> JobDispatcher::engine_lost(const Sentence& reason, Effects& out) {
   engine_reason_ = reason;
   if (engine_ == EngineState::Ready) {
     engine_ = EngineState::Lost;  // a restart follows: waiting jobs may wait for it

@@ -11,6 +11,7 @@
 
 #include "base/failure.h"
 #include "base/ids.h"
+#include "base/sentence.h"
 #include "moa/answers/repetition.h"
 #include "node/effects.h"
 #include "prompt/generation.h"
@@ -88,7 +89,7 @@ class JobDispatcher {
   /// Returns whether the engine was lost and a restart failed.
   [[nodiscard]] bool engine_is_gone() const { return engine_ == EngineState::Gone; }
   /// Returns the owners of jobs that will never run, if the engine did not come back.
-  [[nodiscard]] std::vector<JobOwner> engine_lost(const std::string& reason, Effects& out);
+  [[nodiscard]] std::vector<JobOwner> engine_lost(const Sentence& reason, Effects& out);
 
   /// Starts waiting jobs while the engine has free slots. Returns their owners.
   std::vector<JobOwner> start_waiting(Instant now, Effects& out);
@@ -128,7 +129,7 @@ class JobDispatcher {
   queueing::TokenSpeeds speeds_;
   EngineState engine_ = EngineState::Starting;
   bool has_read_ahead_ = false;  // in the last job that was completed
-  std::string engine_reason_;
+  Sentence engine_reason_;
   std::map<JobId, Job> jobs_;
   std::set<JobId> spare_;  // among jobs_; each holds a slot
   IdSequence<JobId> ids_;

@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "base/say.h"
 #include "node/node_core.h"
 #include "node/peer_choice.h"
 
@@ -67,7 +68,7 @@ void NodeCore::handle(Instant now, const PeerCame& change, Effects& out) {
       found->second = change.record;
       return peers_.set_traits(*known, traits_of(meta));
     }
-    part_with(now, *known, "it moved", out);
+    part_with(now, *known, say("peer_moved"), out);
   }
   const NodeId peer = peers_.add(record.name, traits_of(meta));
   found_.emplace(peer, change.record);
@@ -89,7 +90,7 @@ void NodeCore::handle(Instant now, const PeerWent& change, Effects& out) {
 }
 
 /// Removes a peer. Calls to it end at once, not at the layer's deadline.
-void NodeCore::part_with(Instant now, NodeId peer, const std::string& reason, Effects& out) {
+void NodeCore::part_with(Instant now, NodeId peer, const Sentence& reason, Effects& out) {
   runs_.cancel_calls(now, peer, reason, out);
   examiner_.forget(peer, out);
   out.actions.push_back(DetachPeer{peer});

@@ -5,6 +5,7 @@
 
 #include "base/assert.h"
 #include "base/overloaded.h"
+#include "base/say.h"
 
 namespace murmur::node {
 namespace {
@@ -180,8 +181,7 @@ void NodeCore::on(Instant /*now*/, const EngineReady& input, Effects& /*out*/) {
 }
 
 void NodeCore::on(Instant now, const EngineLost& input, Effects& out) {
-  const Failure failure{FailureKind::EngineUnavailable,
-                        "the engine could not be restarted: " + input.reason};
+  const Failure failure{FailureKind::EngineUnavailable, say("engine_not_restarted", input.reason)};
   for (const JobOwner& owner : dispatcher_.engine_lost(input.reason, out)) {
     deliver_end(now, {owner}, failure, out);
   }

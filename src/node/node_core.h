@@ -12,6 +12,7 @@
 
 #include "base/ids.h"
 #include "base/rng.h"
+#include "base/sentence.h"
 #include "base/time.h"
 #include "node/active_runs.h"
 #include "node/cluster_state.h"
@@ -127,7 +128,7 @@ class NodeCore {
   void handle(Instant now, const PeerWent& change, Effects& out);
   void handle(Instant now, const OtherIdentity& change, Effects& out);
   [[nodiscard]] const membership::NodeMeta& meta_of(const membership::Record& record) const;
-  void part_with(Instant now, NodeId peer, const std::string& reason, Effects& out);
+  void part_with(Instant now, NodeId peer, const Sentence& reason, Effects& out);
   [[nodiscard]] SelfReport self_report(Instant now) const;
 
   Identity self_;

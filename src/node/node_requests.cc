@@ -2,12 +2,13 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "base/say.h"
 #include "node/node_core.h"
 
 namespace murmur::node {
 namespace {
 
-const Failure kDraining{FailureKind::Draining, "the node is stopping"};
+const Failure kDraining{FailureKind::Draining, say("node_stopping")};
 
 }  // namespace
 
@@ -41,9 +42,7 @@ void NodeCore::on(Instant now, const ProposalAsked& input, Effects& out) {
   const Duration wait = dispatcher_.queue().wait_estimate();
   if (wait >= propose.time_left) {
     // Work that would end after its asker gave up would only delay others.
-    return fail(input.request,
-                {FailureKind::QueueFull, "the queue is longer than the time that is left", wait},
-                out);
+    return fail(input.request, {FailureKind::QueueFull, say("queue_too_long"), wait}, out);
   }
   const auto job_class = propose.is_answer   ? queueing::JobClass::Aggregate
                          : propose.layer > 1 ? queueing::JobClass::Refine

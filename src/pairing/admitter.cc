@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/say.h"
 #include "crypto/aes_gcm.h"
 #include "crypto/wipe.h"
 #include "gossip/sealing.h"
@@ -104,18 +105,10 @@ Result<JoinRequest> Admitter::admit(Instant now, std::string_view digits) {
   Device* found = nullptr;
   for (Device& device : devices_) {
     if (!waits(now, device) || device.request->digits != digits) { continue; }
-    if (found != nullptr) {
-      return Error{
-          "two devices show these digits, which may be an attack; end murmur join on the new "
-          "device and start it again"};
-    }
+    if (found != nullptr) { return Error{say("digits_twice")}; }
     found = &device;
   }
-  if (found == nullptr) {
-    return Error{
-        "no device with these digits is waiting; compare them with those that murmur join shows "
-        "there"};
-  }
+  if (found == nullptr) { return Error{say("digits_unknown")}; }
   found->admitted = true;
   return *found->request;
 }

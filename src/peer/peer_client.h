@@ -9,6 +9,7 @@
 
 #include "base/failure.h"
 #include "base/ids.h"
+#include "base/sentence.h"
 #include "net/endpoint.h"
 #include "net/http_client.h"
 #include "net/tls_identity.h"
@@ -30,7 +31,7 @@ class PeerSink {
   // Exactly one of these ends a call that was not cancelled.
   virtual void on_proposal_ended(CallId call, prompt::GenerationEnd end, ByteCount bytes) = 0;
   virtual void on_proposal_refused(CallId call, Failure failure, ByteCount bytes) = 0;
-  virtual void on_peer_failed(CallId call, std::string reason, ByteCount bytes) = 0;
+  virtual void on_peer_failed(CallId call, Sentence reason, ByteCount bytes) = 0;
 };
 
 struct PeerConfig {

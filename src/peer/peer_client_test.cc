@@ -56,7 +56,7 @@ class RecordingSink final : public PeerSink {
     calls[call].refused = std::move(failure);
     ended(call, bytes);
   }
-  void on_peer_failed(CallId call, std::string reason, ByteCount bytes) override {
+  void on_peer_failed(CallId call, Sentence reason, ByteCount bytes) override {
     calls[call].failed = std::move(reason);
     ended(call, bytes);
   }

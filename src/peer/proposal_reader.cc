@@ -4,6 +4,7 @@
 
 #include "api/chat/api_error.h"
 #include "api/chat/chat_chunk.h"
+#include "base/say.h"
 
 namespace murmur::net {
 namespace {
@@ -65,7 +66,7 @@ CallEnd ProposalReader::end(const Result<HttpResponse>& response, Duration since
     return openai::to_failure(response->status, response->body, response->retry_after);
   }
   if (response->status >= 200 && response->status < 300) {
-    return PeerLost{"its answer is not a complete chat completion stream"};
+    return PeerLost{say("peer_stream_incomplete")};
   }
   return PeerLost{"answered with HTTP status " + std::to_string(response->status)};
 }

@@ -9,6 +9,7 @@
 
 #include "base/failure.h"
 #include "base/result.h"
+#include "base/sentence.h"
 #include "base/time.h"
 #include "net/http_client.h"
 #include "prompt/generation.h"
@@ -18,7 +19,7 @@ namespace murmur::net {
 
 /// The peer is unreachable, or its answer is unusable.
 struct PeerLost {
-  std::string reason;
+  Sentence reason;
 };
 /// How a call to a peer ended: with a proposal, with its refusal, or not properly.
 using CallEnd = std::variant<prompt::GenerationEnd, Failure, PeerLost>;

@@ -122,7 +122,7 @@ Heard hear(const std::vector<std::string_view>& pieces) {
 void check(const Failure& failure) {
   MURMUR_ASSERT(!failure.message.empty());
   MURMUR_ASSERT(is_valid_utf8(failure.message));
-  MURMUR_ASSERT(failure.message.find_first_of("\r\n") == std::string::npos);
+  MURMUR_ASSERT(failure.message.text().find_first_of("\r\n") == std::string::npos);
   MURMUR_ASSERT(failure.message.size() < 1024);
   MURMUR_ASSERT(failure.retry_after >= Duration::zero());
   MURMUR_ASSERT(failure.retry_after <= std::chrono::hours(1));

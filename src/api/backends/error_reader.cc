@@ -5,6 +5,7 @@
 
 #include "api/chat/overflow.h"
 #include "base/utf8.h"
+#include "json/sentence_json.h"
 
 namespace murmur::openai {
 namespace {
@@ -31,11 +32,13 @@ unsigned status_for(std::string_view message) {
 
 /// Returns the error's message. llama-server's about a context that is too small does not say how
 /// to enlarge it.
-std::string message_of(const Field& error) {
+Sentence message_of(const Field& error) {
   const auto tokens = error["n_prompt_tokens"].whole_number(1, UINT32_MAX);
   const auto context = error["n_ctx"].whole_number(1, UINT32_MAX);
-  if (!tokens || !context) { return text_or_empty(error["message"], kMessageBytesMax); }
-  return to_message({*tokens, *context});
+  if (tokens && context) { return to_message({*tokens, *context}); }
+  const Sentence text = text_or_empty(error["message"], kMessageBytesMax);
+  const Sentence coded = read_sentence(error["message_coded"]);  // from another node
+  return coded == text ? coded : text;
 }
 
 }  // namespace
@@ -49,7 +52,7 @@ ApiError read_error(const Field& object, unsigned status) {
   if (!error.exists()) { error = object; }
   const Field code = error["code"];
   if (status == 0) { status = status_in(code); }
-  std::string message = message_of(error);
+  Sentence message = message_of(error);
   return {.status = status == 0 ? status_for(message) : status,
           .message = std::move(message),
           .type = text_or_empty(error["type"], kNameBytesMax),

@@ -13,7 +13,7 @@ namespace json = boost::json;
 /// Returns what the server gets for a chat with these members, or else the refusal as a JSON text.
 json::value sent_to(const ServerDialect& dialect, const std::string& members) {
   const auto body = in_dialect("{" + members + "}", ApiFormat::Chat, dialect);
-  return body ? json::parse(*body) : json::value(body.error().message);
+  return body ? json::parse(*body) : json::value(body.error().message.text());
 }
 
 json::value object_of(const std::string& members) { return json::parse("{" + members + "}"); }

@@ -8,6 +8,7 @@
 
 #include "api/backends/error_reader.h"
 #include "base/assert.h"
+#include "json/json_members.h"
 #include "json/json_reader.h"
 #include "json/json_writer.h"
 
@@ -126,15 +127,16 @@ Failure to_failure(unsigned status, std::string_view body, std::string_view retr
 }
 
 Failure to_failure(const ApiError& error) {
-  return {
-      .kind = kind_of(error),
-      .message = error.message.empty() ? "status " + std::to_string(error.status) : error.message};
+  return {.kind = kind_of(error),
+          .message = error.message.empty() ? Sentence("status " + std::to_string(error.status))
+                                           : error.message};
 }
 
 std::string to_json(const ApiError& error) {
   JsonWriter out;
   out.begin_object().key("error").begin_object();
-  out.member("message", error.message).member("type", error.type);
+  MemberWriter{out}("message", error.message);
+  out.member("type", error.type);
   write_or_null(out, "param", error.param);
   write_or_null(out, "code", error.code);
   out.end_object().end_object();

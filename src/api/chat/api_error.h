@@ -5,13 +5,15 @@
 #include <string_view>
 
 #include "base/failure.h"
+#include "base/sentence.h"
 
 namespace murmur::openai {
 
 /// An error in the form of OpenAI's API: {"error":{"message","type","param","code"}} and a status.
+/// A message with a code adds "message_coded".
 struct ApiError {
   unsigned status = 400;
-  std::string message;
+  Sentence message;
   std::string type = "invalid_request_error";
   std::string param;  ///< path of the invalid field, such as "messages[2].role"; empty: null
   std::string code;   ///< empty: null

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "base/say.h"
+
 namespace murmur::openai {
 namespace {
 
@@ -18,6 +20,21 @@ TEST(ApiError, EveryFailureOfAPeerArrivesAsTheSameFailure) {
     EXPECT_EQ(there.message, "because");
     EXPECT_EQ(there.retry_after, 7s);
   }
+}
+
+TEST(ApiError, TheCodeOfAMessageArrivesFromAPeer) {
+  const ApiError error = to_api_error({FailureKind::QueueFull, say("queue_too_long")});
+  const Failure there = to_failure(error.status, to_json(error), "");
+  ASSERT_NE(there.message.coded(), nullptr);
+  EXPECT_EQ(there.message.coded()->wording->code, "queue_too_long");
+}
+
+TEST(ApiError, ACodeThatSaysSomethingElseThanTheMessageIsDropped) {
+  const Failure there = to_failure(429, R"({"error":{"message":"busy","message_coded":
+      {"code":"queue_full","text":"the queue is full"}}})",
+                                   "");
+  EXPECT_EQ(there.message, "busy");
+  EXPECT_EQ(there.message.coded(), nullptr);
 }
 
 TEST(ApiError, IsWrittenInOpenAisShape) {
@@ -92,7 +109,7 @@ TEST(ApiError, APeersMessageIsCutToOneShortLine) {
   const std::string body =
       R"({"error":{"message":"a\n\u001b[31m)" + std::string(9999, 'x') + R"("}})";
   const Failure failure = to_failure(500, body, "");
-  EXPECT_EQ(failure.message.substr(0, 5), "a  [3");
+  EXPECT_EQ(failure.message.text().substr(0, 5), "a  [3");
   EXPECT_LE(failure.message.size(), 500U);
 }
 

@@ -7,6 +7,7 @@
 
 #include "api/chat/api_error.h"
 #include "api/ollama/ollama.h"
+#include "base/say.h"
 #include "json/json_reader.h"
 #include "json/json_writer.h"
 #include "json/member_edit.h"
@@ -14,6 +15,7 @@
 namespace murmur::openai {
 namespace {
 
+/// The middle of to_message().
 constexpr std::string_view kBetweenCounts = " tokens, but the model's context holds ";
 
 /// Returns the number at the start of a text, or 0.
@@ -63,9 +65,8 @@ std::shared_ptr<const EngineReply> reworded(const EngineReply& said, const std::
 
 }  // namespace
 
-std::string to_message(const Overflow& overflow) {
-  return "the conversation has " + std::to_string(overflow.prompt_tokens) +
-         std::string(kBetweenCounts) + std::to_string(overflow.context_tokens) + " (--ctx)";
+Sentence to_message(const Overflow& overflow) {
+  return say("context_exceeded", overflow.prompt_tokens, overflow.context_tokens);
 }
 
 std::optional<Overflow> overflow_in(std::string_view message) {
@@ -85,7 +86,7 @@ Failure in_words_of(ApiFormat api_format, Failure failure) {
   if (failure.kind != FailureKind::ContextExceeded) { return failure; }
   const auto words = overflow_words(api_format, overflow_in(failure.message));
   if (!words) { return failure; }
-  failure.message = *words + " (" + failure.message + ")";
+  failure.message = say("in_api_words", *words, failure.message);
   if (failure.said) { failure.said = reworded(*failure.said, *words); }
   return failure;
 }

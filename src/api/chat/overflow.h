@@ -7,6 +7,7 @@
 
 #include "api/chat/plain_request.h"
 #include "base/failure.h"
+#include "base/sentence.h"
 
 // A prompt that is too long for the model's context. Libraries and agents recognise this error by
 // the words of each API's own server, and then shorten the conversation or choose another model.
@@ -18,7 +19,7 @@ struct Overflow {
 };
 
 /// Returns the node's own words for it, which its peers get, too.
-[[nodiscard]] std::string to_message(const Overflow& overflow);
+[[nodiscard]] Sentence to_message(const Overflow& overflow);
 /// Finds the numbers in a message with those words. If it tells of several models, returns those of
 /// the largest context.
 [[nodiscard]] std::optional<Overflow> overflow_in(std::string_view message);

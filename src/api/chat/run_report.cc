@@ -147,7 +147,8 @@ std::vector<GenerationReport> read_aggregations(const Field& murmur) {
 std::string trace_json(const moa::RunTrace& trace) {
   JsonWriter out;
   out.begin_object().member("run", wire::to_hex(trace.run));
-  out.member("path", to_string(trace.path)).member("reason", trace.reason);
+  out.member("path", to_string(trace.path));
+  MemberWriter{out}("reason", trace.reason);
   if (!trace.begun_by.empty()) { out.member("begun_by", trace.begun_by); }
   write_layers(out, trace.layers);
   write_aggregations(out, trace);

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "base/sentence.h"
 #include "json/json_reader.h"
 #include "moa/run/trace.h"
 
@@ -17,7 +18,7 @@ struct GenerationReport {
   std::uint32_t layer = 0;  ///< 1-based; 0: the aggregation
   bool own = false;         ///< written by the node that got the question
   std::string outcome;      ///< "done", "cut", "late", ...
-  std::string detail;       ///< the reason for a failure
+  Sentence detail;          ///< the reason for a failure
   std::string text;
   bool agrees = false;  ///< with the answer of the run
   double accuracy = 0;  ///< share of right answers that was expected of it; 0: it was drawn

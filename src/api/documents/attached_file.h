@@ -3,6 +3,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/sentence.h"
+
 namespace murmur::openai {
 
 /// A file that a request brings or names, or a message that is read like one.
@@ -14,7 +16,7 @@ struct AttachedFile {
   std::string param = {};  ///< its path in the request
   /// It is in an earlier turn, so the request does not fail if it cannot be read.
   bool is_old = false;
-  std::string note = {};  ///< a sentence about it for the report; may be empty
+  Sentence note = {};  ///< for the report; may be empty
 };
 
 /// The question for a document that comes without one.

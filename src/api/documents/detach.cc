@@ -7,6 +7,7 @@
 #include "api/chat/chat_translation.h"
 #include "api/documents/file_parts.h"
 #include "api/documents/long_input.h"
+#include "base/say.h"
 #include "base/trim.h"
 #include "json/member_edit.h"
 
@@ -209,11 +210,8 @@ class LongTextTaker {
   std::vector<AttachedFile>& files_;
 };
 
-ApiError body_too_large(std::size_t bytes_max, std::string_view more) {
-  return {.status = 413,
-          .message = "the request body is over the limit of " + std::to_string(bytes_max) +
-                     " bytes without its files" + std::string(more),
-          .code = "request_too_large"};
+ApiError body_too_large(Sentence message) {
+  return {.status = 413, .message = std::move(message), .code = "request_too_large"};
 }
 
 Result<void, ApiError> take_long_texts(Detached& request, const DetachOptions& options) {
@@ -221,7 +219,8 @@ Result<void, ApiError> take_long_texts(Detached& request, const DetachOptions& o
   JsonReader reader(request.body, kTranslationLimits);
   const Field root = reader.root();
   if (reader.problem()) {
-    return body_too_large(options.body_bytes_max, ", and " + reader.problem()->message);
+    return body_too_large(say("body_too_large", options.body_bytes_max) +
+                          " without its files, and " + reader.problem()->message);
   }
   if (is_for_plan(root, options) && reads_long_input(root)) {
     LongTextTaker taker(options.body_bytes_max / kLongShare, request.files);
@@ -236,7 +235,7 @@ Result<void, ApiError> take_long_texts(Detached& request, const DetachOptions& o
     request.body.shrink_to_fit();
   }
   if (request.body.size() <= options.body_bytes_max) { return {}; }
-  return body_too_large(options.body_bytes_max, "; send long texts as files");
+  return body_too_large(say("texts_too_large", options.body_bytes_max));
 }
 
 bool mentions_file_part(std::string_view body, ApiFormat api_format) {

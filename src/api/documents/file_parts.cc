@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/printable.h"
+#include "base/say.h"
 #include "base/trim.h"
 #include "base/utf8.h"
 
@@ -156,9 +157,7 @@ FileOrError read_file_part(ApiFormat api_format, const Field& part, const std::s
 
 ApiError document_not_found(const AttachedFile& file) {
   return {.status = 404,
-          .message = "this node has no document " + printable(file.id) +
-                     ": it keeps documents only in memory, and the oldest make room for new "
-                     "ones; upload the file with POST /murmur/documents, or send its bytes",
+          .message = say("document_not_found", printable(file.id)),
           .param = file.param,
           .code = "document_not_found"};
 }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "api/documents/question_split.h"
+#include "base/say.h"
 #include "base/trim.h"
 #include "base/utf8.h"
 #include "prompt/token_estimate.h"
@@ -21,25 +22,22 @@ constexpr double kMayFillShare = 0.6;
 /// For the role and the marks that a template puts around a message.
 constexpr double kTokensAroundMessage = 4;
 
-std::string_view name_of_message(Role role) {
+Sentence name_of_message(Role role) {
   switch (role) {
-    case Role::System: return "the system message";
-    case Role::Assistant: return "an earlier answer";
-    case Role::Tool: return "a tool's result";
+    case Role::System: return say("system_message");
+    case Role::Assistant: return say("earlier_answer");
+    case Role::Tool: return say("tool_result");
     case Role::User: break;
   }
   return "your message";
 }
 
-std::string note_on_message(Role role, std::string_view question,
-                            std::string_view cause = "too long for the context") {
+Sentence message_with(Role role, std::string_view question) {
+  if (role != Role::User) { return name_of_message(role); }
   constexpr std::size_t kShownBytes = 200;
-  std::string note = std::string(cause) + ", so read as a document: ";
-  note += name_of_message(role);
-  if (role != Role::User) { return note; }
   const std::string line = folded(question);
-  note.append(", with the question \"").append(utf8_prefix(line, kShownBytes));
-  return note + (line.size() > kShownBytes ? "…\"" : "\"");
+  const std::string shown(utf8_prefix(line, kShownBytes));
+  return say("your_message", line.size() > kShownBytes ? shown + "…" : shown);
 }
 
 std::size_t start_of_last_turn(const prompt::Conversation& conversation) {
@@ -93,10 +91,10 @@ LongMessage split_long_message(Role role, std::string_view text) {
   if (split.question.empty()) {
     split.question = role == Role::User ? kDefaultQuestion : "(a long text, given as a document)";
   }
-  AttachedFile file{.name = std::string(name_of_message(role)),
+  AttachedFile file{.name = name_of_message(role),
                     .media_type = std::string(kPlainTextType),
                     .bytes = std::move(split.text),
-                    .note = note_on_message(role, split.question)};
+                    .note = say("too_long_for_context", message_with(role, split.question))};
   return {std::move(split.question), std::move(file)};
 }
 
@@ -147,7 +145,7 @@ std::optional<Shortened> without_pasted_texts(const prompt::Conversation& conver
   for (prompt::Message& message : shortened.conversation) {
     if (message.role != Role::User || message.content.size() <= kQuestionOnlyBytesMax) { continue; }
     LongMessage split = split_long_message(message.role, message.content);
-    split.file.note = note_on_message(message.role, split.rest, "too long for a question");
+    split.file.note = say("too_long_for_question", message_with(message.role, split.rest));
     message.content = std::move(split.rest);
     shortened.files.push_back(std::move(split.file));
   }

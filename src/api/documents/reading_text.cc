@@ -71,7 +71,7 @@ std::string sources_text(const moa::ReadingReport& report) {
             escaped_markup(citation.quote) + "\"\n";
   }
   text += escaped_markup(coverage_of(report));
-  for (const std::string& note : report.notes) {
+  for (const Sentence& note : report.notes) {
     text.append("\n").append(kNotePrefix).append(escaped_markup(note));
   }
   return text;

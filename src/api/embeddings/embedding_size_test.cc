@@ -15,7 +15,7 @@ constexpr std::string_view kAnswer =
 
 std::string answer_to(std::string_view request, std::string_view answer = kAnswer) {
   const auto sized = with_dimensions(request, std::string(answer));
-  return sized ? *sized : sized.error().message;
+  return sized ? *sized : sized.error().message.text();
 }
 
 TEST(EmbeddingSize, KeepsTheFirstNumbersAndTheLength) {

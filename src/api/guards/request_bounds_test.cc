@@ -18,7 +18,7 @@ std::string told_of(std::string_view name, std::string_view value) {
   EXPECT_EQ(head.error().status, 400U);
   EXPECT_EQ(head.error().code, "bad_request");
   EXPECT_TRUE(head.error().param.starts_with(name)) << head.error().param;
-  return head.error().message.substr(head.error().param.size() + 2);
+  return head.error().message.text().substr(head.error().param.size() + 2);
 }
 
 std::string list_of(std::size_t count, std::string_view entry) {

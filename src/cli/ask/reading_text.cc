@@ -41,7 +41,7 @@ std::string reading_text(const moa::ReadingReport& report, std::size_t columns) 
   }
   text += one_line(openai::coverage_of(report)) + "\n";
   if (report.supervisor) { text += supervisor_line(*report.supervisor); }
-  for (const std::string& note : report.notes) { text += "Note: " + one_line(note) + "\n"; }
+  for (const Sentence& note : report.notes) { text += "Note: " + one_line(note) + "\n"; }
   return text;
 }
 

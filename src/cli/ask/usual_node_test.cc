@@ -21,7 +21,7 @@ daemon::RunningNode idle_node_at(const std::string& port) {
 
 std::string chosen(std::vector<daemon::RunningNode> nodes) {
   const auto node = choose_usual_node(std::move(nodes), "/home/eve/murmur");
-  return node ? node->url : node.error().message;
+  return node ? node->url : node.error().message.text();
 }
 
 TEST(UsualNode, IsTheOnlyOneWhateverItsPort) {

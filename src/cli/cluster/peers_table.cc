@@ -253,7 +253,7 @@ std::vector<std::string> peers_lines(const ClusterView& view, const PeersLook& l
   std::string away;
   for (const PeerView& peer : view.away) { away += (away.empty() ? "away: " : ", ") + peer.name; }
   if (!away.empty()) { lines.push_back(cut_end(one_line(away), look.columns)); }
-  for (const std::string& trouble : view.troubles) {
+  for (const Sentence& trouble : view.troubles) {
     // Not cut, unless the screen is redrawn in place.
     const std::string line = one_line("! " + trouble);
     lines.push_back(look.rows == PeersLook{}.rows ? line : cut_end(line, look.columns));
@@ -270,7 +270,7 @@ std::vector<std::string> peers_changes(const ClusterView& before, const ClusterV
   for (const PeerView& peer : before.members) {
     if (find(now, peer.name) == nullptr) { lines.push_back(one_line(peer.name + ": forgotten")); }
   }
-  for (const std::string& trouble : now.troubles) {
+  for (const Sentence& trouble : now.troubles) {
     const auto& known = before.troubles;
     const bool is_new = std::find(known.begin(), known.end(), trouble) == known.end();
     if (is_new) { lines.push_back(one_line("! " + trouble)); }

@@ -5,20 +5,18 @@
 #include "base/base64.h"
 #include "base/overloaded.h"
 #include "base/printable.h"
+#include "base/say.h"
 #include "crypto/random_key.h"
 #include "daemon/cluster/member_views.h"
 
 namespace murmur::daemon {
 namespace {
 
-Error still_loading() {
-  return Error{
-      "this node is still loading its model and joins its cluster after that; try again later"};
-}
+Error still_loading() { return Error{say("cluster_not_entered")}; }
 
 Error no_key() { return Error{"this cluster has no key"}; }
 
-Error open_to_all() { return Error{"this cluster has no key, so every device can join it"}; }
+Error open_to_all() { return Error{say("cluster_open")}; }
 
 }  // namespace
 
@@ -74,14 +72,11 @@ http::ClusterView ClusterAdmin::view() const {
   return view;
 }
 
-std::vector<std::string> ClusterAdmin::troubles(std::size_t members) const {
-  std::vector<std::string> texts = gossip_.troubles().shown(loop_.now());
-  if (cluster_.config().is_offline()) {
-    texts.emplace_back("this device waits for its network address, and answers alone");
-  }
+std::vector<Sentence> ClusterAdmin::troubles(std::size_t members) const {
+  std::vector<Sentence> texts = gossip_.troubles().shown(loop_.now());
+  if (cluster_.config().is_offline()) { texts.emplace_back(say("waits_for_network")); }
   if (members == 1 && texts.empty() && cluster_.remembers_others()) {
-    texts.emplace_back(
-        "no other device of this cluster can be reached; they appear here when they are back");
+    texts.emplace_back(say("others_unreachable"));
   }
   return texts;
 }
@@ -151,13 +146,11 @@ void ClusterAdmin::remove_member(std::string name,
 std::optional<Error> ClusterAdmin::obstacle_to_removing(const std::string& name) const {
   if (!gossip_.has_entered()) { return still_loading(); }
   if (!cluster_.keyed()) { return open_to_all(); }
-  if (is_removing()) { return Error{"another member is being removed"}; }
-  if (name == loop_.name()) {
-    return Error{"this is the device itself: murmur leave takes it out"};
-  }
+  if (is_removing()) { return Error{say("removal_under_way")}; }
+  if (name == loop_.name()) { return Error{say("removal_of_self")}; }
   // One that has left may still have the key on its disk.
   if (state().membership().find(name) == nullptr && !state().away().contains(name)) {
-    return Error{"the cluster has no member " + printable(name) + "; murmur peers lists the names"};
+    return Error{say("no_such_member", printable(name))};
   }
   return std::nullopt;
 }
@@ -170,8 +163,7 @@ Result<std::vector<MemberRemoval::Recipient>> ClusterAdmin::members_without(
     if (other == name || other == loop_.name() || member.gone()) { continue; }
     const node::PeerInfo* known = state().peer_info(other);
     if (known == nullptr || !known->genuine) {
-      return Error{printable(other) +
-                   " is not a Murmur node, so it cannot get the new key secretly; stop it first"};
+      return Error{say("member_not_murmur", printable(other))};
     }
     recipients.push_back({other, cluster_.client_for(loop_.executor(), *known->meta)});
   }

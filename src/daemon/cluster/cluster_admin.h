@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/sentence.h"
 #include "daemon/cluster/cluster.h"
 #include "daemon/cluster/gossip_link.h"
 #include "daemon/cluster/join_requests.h"
@@ -49,7 +50,7 @@ class ClusterAdmin final : public http::ClusterService {
  private:
   /// Requires that the node has entered.
   [[nodiscard]] const node::ClusterState& state() const { return *loop_.core().cluster(); }
-  [[nodiscard]] std::vector<std::string> troubles(std::size_t members) const;
+  [[nodiscard]] std::vector<Sentence> troubles(std::size_t members) const;
   [[nodiscard]] bool is_removing() const { return removal_ && removal_->running(); }
   /// Returns why this member cannot be removed now; nothing if it can.
   [[nodiscard]] std::optional<Error> obstacle_to_removing(const std::string& name) const;

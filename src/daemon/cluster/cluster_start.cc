@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/say.h"
 #include "crypto/random_key.h"
 #include "net/host_port.h"
 
@@ -77,12 +78,12 @@ Result<RememberedMembers> remembered_members(const DataFolder& folder,
   return remembered;
 }
 
-std::string hint_at_cluster() {
+Sentence hint_at_cluster() {
   const Result<std::string> folder = default_data_folder();
   if (!folder) { return ""; }
   const Result<gossip::Keyring> keys = keyring_in(*folder);
   if (!keys || keys->empty()) { return ""; }
-  return "this device belongs to a cluster; murmur up starts it there";
+  return say("cluster_not_started");
 }
 
 }  // namespace murmur::daemon

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "base/sentence.h"
 #include "daemon/cluster/cluster_config.h"
 #include "daemon/device/data_folder.h"
 
@@ -32,6 +33,6 @@ struct RememberedMembers {
 
 /// Returns how to start a node in the cluster of the default data folder, for one that was started
 /// without gossip; empty if that folder belongs to no cluster.
-[[nodiscard]] std::string hint_at_cluster();
+[[nodiscard]] Sentence hint_at_cluster();
 
 }  // namespace murmur::daemon

@@ -3,6 +3,7 @@
 #include <spdlog/spdlog.h>
 
 #include "base/printable.h"
+#include "base/say.h"
 #include "gossip/decode_error.h"
 
 namespace murmur::daemon {
@@ -13,21 +14,13 @@ constexpr const char* kAboutName = "name ";
 constexpr const char* kAboutDatagrams = "datagrams ";
 constexpr const char* kAboutKey = "key";
 
-std::string advice_on(const membership::NameConflict& conflict, const std::string& own_name) {
+Sentence advice_on(const membership::NameConflict& conflict, const std::string& own_name) {
   const std::string name = printable(conflict.known->name);
   const std::string first = to_string(conflict.known->endpoint);
   const std::string second = to_string(conflict.claimed);
-  if (conflict.is_copy) {
-    return "two devices have the identity of " + name + ", at " + first + " and at " + second +
-           ": one is a copy of the other's disk. On the copy, stop the node, delete identity.pem "
-           "in its data folder and start it again";
-  }
-  if (conflict.known->name == own_name) {
-    return "another node is called " + name + " too, at " + second +
-           ": start one of them with another --name";
-  }
-  return "two nodes are called " + name + ", at " + first + " and at " + second +
-         ": the second one is ignored";
+  if (conflict.is_copy) { return say("identity_copied", name, first, second); }
+  if (conflict.known->name == own_name) { return say("own_name_taken", name, second); }
+  return say("name_twice", name, first, second);
 }
 
 }  // namespace
@@ -47,23 +40,13 @@ void ClusterTroubles::note(const membership::ProbeAnswered& answered, Instant no
   if (++without_datagrams_[name] < kProbesMin) { return; }
   const gossip::Endpoint& there = answered.record->endpoint;
   warn_once(kAboutDatagrams + name,
-            "UDP does not get through to " + printable(name) + " at " + to_string(there) +
-                ", only TCP does: cluster updates are delayed. Allow UDP port " +
-                std::to_string(there.port()) + " in the firewall or router between the two nodes",
-            now);
+            say("udp_blocked", printable(name), to_string(there), there.port()), now);
 }
 
 void ClusterTroubles::note(const membership::JoinFailed& failed, bool was_member, Instant now) {
   const std::string seed = to_string(failed.through);
   const bool has_other_key = failed.reason == to_string(gossip::DecodeError::CannotDecrypt);
-  if (has_other_key && was_member) {
-    return warn_once(kAboutKey,
-                     "the device at " + seed +
-                         " has another key now. Either it is in a new cluster, or this device was "
-                         "removed or missed a change of the key. To be with it again, type murmur "
-                         "leave and then murmur join here",
-                     now);
-  }
+  if (has_other_key && was_member) { return warn_once(kAboutKey, say("key_changed", seed), now); }
   const std::string why =
       has_other_key ? "it has another key; get a new token from that node with murmur keys token"
                     : printable(failed.reason);
@@ -76,8 +59,8 @@ void ClusterTroubles::note(const membership::Joined& joined) {
 
 void ClusterTroubles::note_company() { troubles_.erase(kAboutKey); }
 
-std::vector<std::string> ClusterTroubles::shown(Instant now) const {
-  std::vector<std::string> texts;
+std::vector<Sentence> ClusterTroubles::shown(Instant now) const {
+  std::vector<Sentence> texts;
   for (const auto& [subject, trouble] : troubles_) {
     const bool is_for_owner = subject.starts_with(kAboutName) ||
                               subject.starts_with(kAboutDatagrams) || subject == kAboutKey;
@@ -91,12 +74,12 @@ bool ClusterTroubles::missed_key_change(Instant now) const {
   return trouble != troubles_.end() && now - trouble->second.at < kShownFor;
 }
 
-void ClusterTroubles::warn_once(const std::string& subject, std::string text, Instant now) {
+void ClusterTroubles::warn_once(const std::string& subject, Sentence text, Instant now) {
   if (troubles_.size() >= kSubjectsMax) { troubles_.clear(); }
   Trouble& trouble = troubles_[subject];
   trouble.at = now;
   if (trouble.text == text) { return; }
-  spdlog::warn("{}", text);
+  spdlog::warn("{}", text.text());
   trouble.text = std::move(text);
 }
 

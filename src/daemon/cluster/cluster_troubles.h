@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/sentence.h"
 #include "base/time.h"
 #include "membership/effects.h"
 
@@ -32,7 +33,7 @@ class ClusterTroubles {
 
   /// Returns the problems for the owner's view of the cluster, each with its remedy. An attempt to
   /// join that failed for an ordinary reason is only logged.
-  [[nodiscard]] std::vector<std::string> shown(Instant now) const;
+  [[nodiscard]] std::vector<Sentence> shown(Instant now) const;
   /// Returns whether the others seem to have changed the key while this node was away.
   [[nodiscard]] bool missed_key_change(Instant now) const;
 
@@ -41,12 +42,12 @@ class ClusterTroubles {
 
   /// The last message about a subject, and when it last applied.
   struct Trouble {
-    std::string text;
+    Sentence text;
     Instant at;
   };
 
   /// Logs the text unless it was the last one about `subject`.
-  void warn_once(const std::string& subject, std::string text, Instant now);
+  void warn_once(const std::string& subject, Sentence text, Instant now);
 
   std::string node_;
   std::map<std::string, Trouble> troubles_;

@@ -34,8 +34,8 @@ TEST_F(Troubles, AProblemIsShownOnceUntilAWhileAfterItLastApplied) {
   troubles_.note(conflict, start_);
   troubles_.note(conflict, last);
   EXPECT_EQ(troubles_.shown(start_ + ClusterTroubles::kShownFor),
-            std::vector<std::string>{"another node is called attic too, at 10.0.0.8:7946: start "
-                                     "one of them with another --name"});
+            std::vector<Sentence>{"another node is called attic too, at 10.0.0.8:7946: start "
+                                  "one of them with another --name"});
   EXPECT_TRUE(troubles_.shown(last + ClusterTroubles::kShownFor).empty());
 }
 

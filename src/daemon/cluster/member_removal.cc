@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "api/chat/api_error.h"
+#include "base/say.h"
 #include "crypto/wipe.h"
 #include "http/admin/cluster_json.h"
 
@@ -56,8 +57,7 @@ asio::awaitable<void> MemberRemoval::run(http::NewKey order,
   const http::NewKey question{.removed = order.removed, .key = {}};
   std::vector<std::string> failures = co_await send(question);
   if (!failures.empty()) {
-    done(Error{"nothing was changed, because a member cannot get the new key: " + failures.front() +
-               "; switch that device off or mend it, then try again"});
+    done(Error{say("key_not_delivered", failures.front())});
     co_return;
   }
   if (const Result<void> changed = change_own(); !changed) {

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/say.h"
 #include "daemon/cluster/cluster_start.h"
 #include "http/admin/cluster_service.h"
 
@@ -18,7 +19,7 @@ class NoCluster final : public http::ClusterService {
 
   [[nodiscard]] http::ClusterView view() const override {
     http::ClusterView view{.self = node_};
-    std::string hint = hint_at_cluster();
+    Sentence hint = hint_at_cluster();
     if (!hint.empty()) { view.troubles.push_back(std::move(hint)); }
     return view;
   }
@@ -37,11 +38,7 @@ class NoCluster final : public http::ClusterService {
   }
 
  private:
-  static Error refusal() {
-    return Error{
-        "this node is not in a cluster and asks only its --peer nodes; to join a cluster, start it "
-        "with murmur up or murmur join"};
-  }
+  static Error refusal() { return Error{say("not_in_cluster")}; }
 
   std::string node_;
 };

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/say.h"
 #include "daemon/process/node_config.h"
 #include "models/catalogue.h"
 #include "models/hub.h"
@@ -132,14 +133,14 @@ Result<std::string> DeviceModels::path_of(const std::string& name) const {
     }
   }
   const auto model = models::Store(folder_).find(name);
-  if (!model) { return Error{"the model " + name + " is not on this device; pull it first"}; }
+  if (!model) { return Error{say("model_not_here", name)}; }
   if (models::is_reranker(model->path)) { return models::cannot_chat(name); }
   return Result<std::string>(boost::system::in_place_value, model->path);
 }
 
 Result<void> DeviceModels::pull(const std::string& name) {
   if (pull_ != nullptr && pull_->view.running) {
-    return Error{pull_->view.model + " is still being pulled"};
+    return Error{say("still_pulling", pull_->view.model)};
   }
   const auto what = models::parse_reference(name);
   if (!what) { return what.error(); }
@@ -159,7 +160,7 @@ Result<void> DeviceModels::pull(const std::string& name) {
     };
     const auto ignore = [](const std::string&) {};
     const auto pulled = models::pull(request, hub, models::Store(folder_), {ignore, on_progress});
-    const std::string error = pulled || pull->stop ? "" : pulled.error().message;
+    const Sentence error = pulled || pull->stop ? "" : pulled.error().message;
     boost::asio::post(executor_, [this, pull, error] {
       pull->view.running = false;
       pull->view.error = error;

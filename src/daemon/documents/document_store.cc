@@ -8,6 +8,7 @@
 
 #include "base/hex.h"
 #include "base/printable.h"
+#include "base/say.h"
 #include "crypto/sha256.h"
 #include "daemon/documents/extraction.h"
 #include "extract/hint.h"
@@ -18,8 +19,6 @@ namespace {
 
 constexpr std::size_t kHashStepBytes = 1U << 20U;
 constexpr std::size_t kDocumentIdBytes = 16;
-constexpr const char* kTooManyFiles =
-    "has to wait, because this node is reading too many other files; try again in a minute";
 
 static_assert(2 * extract::kTimeMax <= DocumentStore::kAddTimeMax);
 
@@ -94,12 +93,11 @@ std::unique_ptr<DocumentStore::Pending> DocumentStore::admit(const std::shared_p
   upload->hash.add(upload->hint + "\n");
   std::optional<Refusal> refusal;
   if (bytes.size() > kFileBytesMax) {
-    const std::string limit = std::to_string(kFileBytesMax >> 20U);
     refusal = {Refusal::Kind::TooLarge,
-               extract::too_large("has more than " + limit + " MB").reason};
+               extract::too_large(say("over_megabytes", kFileBytesMax >> 20U)).reason};
   } else if (pending_ >= config_.pending_max ||
              pending_bytes_ + bytes.size() > config_.pending_bytes_max) {
-    refusal = {Refusal::Kind::Busy, kTooManyFiles};
+    refusal = {Refusal::Kind::Busy, say("file_must_wait")};
   } else {
     ++pending_;
     pending_bytes_ += bytes.size();
@@ -143,7 +141,9 @@ void DocumentStore::enqueue(const std::shared_ptr<Upload>& upload) {
     job.wait.expires_after(config_.wait_max);
     job.wait.async_wait([this, weak = std::weak_ptr(*found)](net::error_code error) {
       const std::shared_ptr<Job> late = weak.lock();
-      if (!error && late && !late->extraction) { refuse(late, Refusal::Kind::Busy, kTooManyFiles); }
+      if (!error && late && !late->extraction) {
+        refuse(late, Refusal::Kind::Busy, say("file_must_wait"));
+      }
     });
   }
   (*found)->uploads.push_back(upload);
@@ -166,8 +166,7 @@ void DocumentStore::start_jobs() {
                                      on_extracted(weak.lock(), std::move(outcome));
                                    });
   if (!started) {
-    return refuse(job, Refusal::Kind::Busy,
-                  "cannot be read now (" + started.error().message + "); try again in a minute");
+    return refuse(job, Refusal::Kind::Busy, say("file_not_now", started.error().message));
   }
   job->extraction = *std::move(started);
   job->wait.cancel();
@@ -188,7 +187,7 @@ void DocumentStore::on_extracted(const std::shared_ptr<Job>& job, Outcome outcom
 }
 
 void DocumentStore::refuse(const std::shared_ptr<Job>& job, Refusal::Kind kind,
-                           const std::string& reason) {
+                           const Sentence& reason) {
   end(job, Refusal{kind, reason});
 }
 
@@ -208,7 +207,7 @@ void DocumentStore::answer(Upload& upload, Result<Stored, Refusal> result) {
   const Done done = std::move(upload.done);
   release(upload);
   if (!result) {
-    result = Refusal{result.error().kind, upload.name + " " + result.error().message};
+    result = Refusal{result.error().kind, say("file_refused", upload.name, result.error().message)};
   }
   if (done) { done(std::move(result)); }
 }

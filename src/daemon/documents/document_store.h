@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/sentence.h"
 #include "base/time.h"
 #include "daemon/documents/document_cache.h"
 #include "extract/child.h"
@@ -57,7 +58,7 @@ class DocumentStore final : public http::DocumentService {
   void enqueue(const std::shared_ptr<Upload>& upload);
   void start_jobs();
   void on_extracted(const std::shared_ptr<Job>& job, Outcome outcome);
-  void refuse(const std::shared_ptr<Job>& job, Refusal::Kind kind, const std::string& reason);
+  void refuse(const std::shared_ptr<Job>& job, Refusal::Kind kind, const Sentence& reason);
   void end(const std::shared_ptr<Job>& job, const Result<Stored, Refusal>& result);
   void answer(Upload& upload, Result<Stored, Refusal> result);
   void release(Upload& upload);

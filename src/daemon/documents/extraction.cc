@@ -14,6 +14,7 @@
 #include <system_error>
 #include <utility>
 
+#include "base/say.h"
 #include "engine/child_process.h"
 #include "extract/pack.h"
 #include "net/asio.h"
@@ -44,9 +45,7 @@ struct Extraction::State : std::enable_shared_from_this<State> {
       if (error) { return; }
       const auto seconds = std::chrono::ceil<std::chrono::seconds>(time_max).count();
       // With its low priority, the child is also slow while other programs use all cores.
-      const std::string cure = "; split it, or try again when the device is less busy";
-      self->end(extract::Refusal{"takes more than " + std::to_string(seconds) + " s to read" + cure,
-                                 true});
+      self->end(extract::Refusal{say("file_too_slow", seconds), true});
     });
   }
 
@@ -56,11 +55,10 @@ struct Extraction::State : std::enable_shared_from_this<State> {
     auto outcome = has_succeeded ? extract::unpack(output) : std::nullopt;
     if (outcome) { return end(*std::move(outcome)); }
     if (exit->by_signal && exit->number == SIGKILL) {
-      return end(extract::too_large("needs more memory or time to read than this device has"));
+      return end(extract::too_large(say("over_device")));
     }
     const std::string how = has_succeeded ? "an invalid answer" : engine::to_string(*exit);
-    end(extract::Refusal{"could not be read, because its reader ended with " + how +
-                         "; it may be damaged, so export it again or in another format"});
+    end(extract::Refusal{say("file_reader_ended", how)});
   }
 
   void end(extract::Extracted<document::Document> outcome) {

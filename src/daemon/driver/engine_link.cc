@@ -7,7 +7,7 @@
 
 namespace murmur::daemon {
 
-void EngineLink::detach(const std::string& reason) {
+void EngineLink::detach(const Sentence& reason) {
   ready_ = false;
   loop_.tell(node::EngineLost{reason});
 }
@@ -42,8 +42,8 @@ void EngineLink::on_engine_ready(const engine::EngineInfo& info) {
                                info.reads_ahead});
 }
 
-void EngineLink::on_engine_lost(const std::string& reason) {
-  spdlog::error("engine lost: {}", reason);
+void EngineLink::on_engine_lost(const Sentence& reason) {
+  spdlog::error("engine lost: {}", reason.text());
   detach(reason);
 }
 

@@ -6,6 +6,7 @@
 #include <utility>
 #include <variant>
 
+#include "base/sentence.h"
 #include "daemon/driver/core_loop.h"
 #include "daemon/driver/node_metrics.h"
 #include "engine/engine.h"
@@ -25,7 +26,7 @@ class EngineLink final : public engine::EngineSink {
   void attach(engine::Engine& engine) { engine_ = &engine; }
   /// Makes the jobs wait for another engine, or end. Those that already generate something end with
   /// this engine.
-  void detach(const std::string& reason);
+  void detach(const Sentence& reason);
   /// Sets the hash of the model file, by which other nodes recognise equal models.
   void set_model_hash(std::string hash) { model_hash_ = std::move(hash); }
 
@@ -42,7 +43,7 @@ class EngineLink final : public engine::EngineSink {
   [[nodiscard]] const engine::EngineInfo& info() const { return info_; }
 
   void on_engine_ready(const engine::EngineInfo& info) override;
-  void on_engine_lost(const std::string& reason) override;
+  void on_engine_lost(const Sentence& reason) override;
   void on_generated(JobId job, prompt::Delta delta) override;
   void on_job_ended(JobId job, std::variant<prompt::GenerationEnd, Failure> end) override;
 

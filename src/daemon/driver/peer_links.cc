@@ -44,7 +44,7 @@ void PeerLinks::on_proposal_refused(CallId call, Failure failure, ByteCount byte
   loop_.tell(node::ProposalRefused{call, std::move(failure), bytes});
 }
 
-void PeerLinks::on_peer_failed(CallId call, std::string reason, ByteCount bytes) {
+void PeerLinks::on_peer_failed(CallId call, Sentence reason, ByteCount bytes) {
   calls_.erase(call);
   loop_.tell(node::PeerFailed{call, std::move(reason), bytes});
 }

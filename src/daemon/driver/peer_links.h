@@ -4,6 +4,7 @@
 #include <memory>
 #include <string>
 
+#include "base/sentence.h"
 #include "daemon/driver/core_loop.h"
 #include "peer/peer_client.h"
 
@@ -29,7 +30,7 @@ class PeerLinks final : public net::PeerSink {
   void on_proposal_text(CallId call, prompt::Delta delta) override;
   void on_proposal_ended(CallId call, prompt::GenerationEnd end, ByteCount bytes) override;
   void on_proposal_refused(CallId call, Failure failure, ByteCount bytes) override;
-  void on_peer_failed(CallId call, std::string reason, ByteCount bytes) override;
+  void on_peer_failed(CallId call, Sentence reason, ByteCount bytes) override;
 
  private:
   CoreLoop& loop_;

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "base/printable.h"
+#include "base/say.h"
 #include "models/names.h"
 
 namespace murmur::daemon {
@@ -24,7 +25,9 @@ void RerankerLink::refresh() {
 
 void RerankerLink::perform(const node::RankTexts& order) {
   const RankingId ranking = order.ranking;
-  if (model_path_.empty()) { return tell_(node::TextsRanked{ranking, {}, "it was removed"}); }
+  if (model_path_.empty()) {
+    return tell_(node::TextsRanked{ranking, {}, say("reranker_removed")});
+  }
   const auto on_scores = [this, ranking](Result<std::vector<double>> scores) {
     if (scores) { return tell_(node::TextsRanked{ranking, *std::move(scores)}); }
     spdlog::warn("the reranker failed: {}", printable(scores.error().message));

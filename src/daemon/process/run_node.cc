@@ -18,6 +18,7 @@
 #include <utility>
 
 #include "base/printable.h"
+#include "base/say.h"
 #include "daemon/cluster/cluster.h"
 #include "daemon/cluster/cluster_seeker.h"
 #include "daemon/cluster/cluster_start.h"
@@ -160,7 +161,7 @@ class NodeProcess {
               if (!config_.model_path.empty()) {
                 return Result<std::string>(boost::system::in_place_value, model_source(config_));
               }
-              return Error{"this node does not run a model itself, so it cannot load another one"};
+              return Error{say("no_own_model")};
             },
             .is_loading = [this] { return loading_; },
             .use_model =
@@ -184,7 +185,7 @@ class NodeProcess {
   Result<http::Server> listen_to_phones(const std::string& key) {
     http::ServerConfig server = user_server(config_, plan_.access);
     server.address = address_for_phones();
-    if (server.address.empty()) { return Error{"this device is in no network"}; }
+    if (server.address.empty()) { return Error{say("no_network")}; }
     server.keys = http::ApiKeys({key});
     server.port = server_->port();
     std::optional<http::Server> phones;
@@ -199,8 +200,8 @@ class NodeProcess {
 
   /// Loads another model, or the one before if that fails.
   asio::awaitable<void> use_model(std::string path, std::function<void(Result<void>)> done) {
-    if (stopping_) { co_return done(Error{"the node is stopping"}); }
-    if (std::exchange(loading_, true)) { co_return done(Error{"a model is being loaded"}); }
+    if (stopping_) { co_return done(Error{say("node_stopping")}); }
+    if (std::exchange(loading_, true)) { co_return done(Error{say("model_loading")}); }
     const std::string before = config_.model_path;
     Result<void> changed = co_await load_model(std::move(path));
     if (changed) {
@@ -220,12 +221,12 @@ class NodeProcess {
     auto created = EngineHost::create(io_.get_executor(), next, plan_, driver_.engine());
     if (!created) { co_return created.error(); }
     config_.model_path = next.model_path;
-    driver_.engine().detach("another model is being loaded");
+    driver_.engine().detach(say("other_model_loading"));
     // If the node stops meanwhile, it stops the new engine.
     const std::unique_ptr<EngineHost> old = std::exchange(engine_, *std::move(created));
     driver_.engine().attach(engine_->engine());
     co_await old->stop();
-    if (stopping_) { co_return Error{"the node is stopping"}; }
+    if (stopping_) { co_return Error{say("node_stopping")}; }
     driver_.engine().set_model_hash(hash_of_model_source(config_));
     const auto info = co_await engine_->start();
     if (!info) { co_return info.error(); }
@@ -362,7 +363,7 @@ class NodeProcess {
   }
 
   int cannot_start(const Error& error) {
-    std::fprintf(stderr, "murmur: %s\n", error.message.c_str());
+    std::fprintf(stderr, "murmur: %s\n", error.message.text().c_str());
     return kCannotStart;
   }
 
@@ -468,7 +469,7 @@ int run_node(const NodeConfig& config, MakeRoom make_room) {
   asio::io_context io{1};
   std::unique_ptr<Cluster> cluster;
   const auto say = [](const Error& error) {
-    std::fprintf(stderr, "murmur: %s\n", error.message.c_str());
+    std::fprintf(stderr, "murmur: %s\n", error.message.text().c_str());
     return kCannotStart;
   };
   if (config.cluster.enabled) {

@@ -14,7 +14,7 @@ NodeConfig scripted() {
 
 std::string refusal(const NodeConfig& config) {
   const auto plan = plan_start(config);
-  return plan ? std::string() : plan.error().message;
+  return plan ? std::string() : plan.error().message.text();
 }
 
 TEST(PlanStart, NeedsEitherAModelOrAScript) {

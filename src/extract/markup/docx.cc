@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/say.h"
 #include "base/trim.h"
 #include "extract/markup/word_styles.h"
 #include "extract/markup/zip_archive.h"
@@ -170,22 +171,14 @@ class BodyReader final : public RunReader {
 
 Refusal other_archive(const ZipArchive& archive) {
   if (archive.has("xl/workbook.xml") || archive.has("xl/workbook.bin")) {
-    return {"is an Excel workbook, which Murmur does not read; save each sheet as CSV"};
+    return {say("file_excel")};
   }
-  if (archive.has("ppt/presentation.xml")) {
-    return {"is a PowerPoint presentation, which Murmur does not read; export it as a PDF"};
-  }
-  if (archive.has("content.xml")) {
-    return {"is an OpenDocument file, which Murmur does not read; save it as DOCX, PDF or CSV"};
-  }
-  if (archive.has("META-INF/container.xml")) {
-    return {"is an e-book, which Murmur does not read; convert it to text or PDF"};
-  }
-  if (archive.has("Index/Document.iwa")) {
-    return {"is a file of Pages, Numbers or Keynote; export it as DOCX, PDF or CSV"};
-  }
-  if (archive.has("word/styles.xml")) { return damaged("Word document"); }
-  return {"is a ZIP archive; unpack it, and give the files in it"};
+  if (archive.has("ppt/presentation.xml")) { return {say("file_powerpoint")}; }
+  if (archive.has("content.xml")) { return {say("file_open_document")}; }
+  if (archive.has("META-INF/container.xml")) { return {say("file_ebook")}; }
+  if (archive.has("Index/Document.iwa")) { return {say("file_iwork")}; }
+  if (archive.has("word/styles.xml")) { return damaged(say("format_word")); }
+  return {say("file_zip")};
 }
 
 void add_headers_and_footers(ZipArchive& archive, TextBuilder& out) {
@@ -207,7 +200,7 @@ void add_headers_and_footers(ZipArchive& archive, TextBuilder& out) {
 
 Extracted<document::Source> read_docx(std::string_view bytes) {
   std::optional<ZipArchive> archive = ZipArchive::open(bytes);
-  if (!archive) { return damaged("Word document or ZIP archive"); }
+  if (!archive) { return damaged(say("format_word_or_zip")); }
   const std::vector<std::string> paths = archive->paths();
   const auto body = std::ranges::find_if(paths, [](const std::string& path) {
     return path.starts_with("word/document") && path.ends_with(".xml");  // also document2.xml
@@ -226,12 +219,9 @@ Extracted<document::Source> read_docx(std::string_view bytes) {
   if (archive->failure()) { return *archive->failure(); }
   document::Source source = out.finish();
   if (reader.unread == 0) { return source; }
-  if (source.text.empty()) {
-    return Refusal{"has only pictures or embedded files; run text recognition (OCR) on them"};
-  }
-  source.gaps.push_back(reader.unread == 1 ? "a picture or embedded object is not read"
-                                           : std::to_string(reader.unread) +
-                                                 " pictures or embedded objects are not read");
+  if (source.text.empty()) { return Refusal{say("file_only_pictures")}; }
+  source.gaps.push_back(reader.unread == 1 ? say("picture_not_read")
+                                           : say("pictures_not_read", reader.unread));
   return source;
 }
 

@@ -71,7 +71,7 @@ TEST(Docx, KeepsTablesFootnotesAndHeaders) {
       source_of_file(docx_of(body, {{"word/footnotes.xml", word_part("footnotes", notes)},
                                     {"word/header1.xml", word_part("hdr", para("Draft"))}}));
   EXPECT_EQ(source.text, "Fees[1]\n\n[1] With tax.\n\nBoat hire | 40\n| 7\n\nPage header: Draft");
-  EXPECT_EQ(source.gaps, Texts{"a picture or embedded object is not read"});
+  EXPECT_EQ(source.gaps, std::vector<Sentence>{"a picture or embedded object is not read"});
 }
 
 TEST(Docx, RefusesDamagedFilesAndOtherArchives) {

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/say.h"
 #include "base/trim.h"
 #include "extract/markup/parser.h"
 #include "extract/text/ascii.h"
@@ -129,11 +130,7 @@ Extracted<document::Source> read_html(std::string_view page) {
   parse_html(page, reader);
   if (out.is_full()) { return too_much_text(); }
   document::Source source = out.finish();
-  if (trimmed(source.text).empty()) {
-    return Refusal{
-        "is a web page without text, perhaps because scripts fill it; open it in a browser and "
-        "print it as a PDF"};
-  }
+  if (trimmed(source.text).empty()) { return Refusal{say("file_web_page_empty")}; }
   return source;
 }
 

@@ -2,6 +2,8 @@
 
 #include <zip.h>
 
+#include "base/say.h"
+
 namespace murmur::extract {
 
 ZipArchive::ZipArchive(zip* archive) : archive_(archive, zip_discard) {}
@@ -45,12 +47,11 @@ void ZipArchive::parse(const std::string& path, MarkupHandler& handler) {
   };
   const bool is_read = file && !is_too_large && parse_xml(read, handler);
   if (is_too_large) {
-    failure_ =
-        too_large("unpacks to more than " + std::to_string(kUnpackedBytesMax >> 20U) + " MB");
+    failure_ = too_large(say("over_unpacked", kUnpackedBytesMax >> 20U));
   } else if (declared.encryption_method != ZIP_EM_NONE) {
-    failure_ = Refusal{"is locked with a password; save a copy without one"};
+    failure_ = Refusal{say("file_zip_locked")};
   } else if (!is_read || is_broken) {
-    failure_ = damaged("Word document");
+    failure_ = damaged(say("format_word"));
   }
 }
 

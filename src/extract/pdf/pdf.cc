@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/say.h"
 #include "extract/pdf/layout.h"
 #include "extract/pdf/pdftotext.h"
 #include "extract/text/ascii.h"
@@ -38,23 +39,23 @@ bool has_readable_text(const PdfPage& page) {
 }
 
 /// Returns a sentence such as "pages 3 to 5 and 9 have no text". Requires ascending numbers.
-std::string without_text(const std::vector<std::size_t>& pages) {
+Sentence without_text(const std::vector<std::size_t>& pages) {
   constexpr std::size_t kRangesMax = 12;
-  std::vector<std::string> ranges;
+  std::vector<Sentence> ranges;
   std::size_t i = 0;
   while (i < pages.size() && ranges.size() < kRangesMax) {
     std::size_t last = i;
     while (last + 1 < pages.size() && pages[last + 1] == pages[last] + 1) { ++last; }
-    ranges.push_back(std::to_string(pages[i]));
-    if (last > i + 1) { ranges.back() += " to " + std::to_string(pages[last]); }
+    ranges.push_back(last > i + 1 ? say("page_range", pages[i], pages[last])
+                                  : Sentence(std::to_string(pages[i])));
     i = last > i + 1 ? last + 1 : i + 1;
   }
-  if (i < pages.size()) { ranges.push_back(std::to_string(pages.size() - i) + " more"); }
-  std::string list = ranges[0];
-  for (std::size_t k = 1; k < ranges.size(); ++k) {
-    list += (k + 1 == ranges.size() ? " and " : ", ") + ranges[k];
-  }
-  return pages.size() == 1 ? "page " + list + " has no text" : "pages " + list + " have no text";
+  if (i < pages.size()) { ranges.push_back(say("more_pages", pages.size() - i)); }
+  if (pages.size() == 1) { return say("page_without_text", pages[0]); }
+  const Sentence last = ranges.back();
+  ranges.pop_back();
+  return ranges.empty() ? say("page_range_without_text", last)
+                        : say("pages_without_text", ranges, last);
 }
 
 /// Tells headings by their larger letters, or by a number such as 4.2 before a short line.
@@ -151,19 +152,14 @@ Extracted<document::Source> read_pdf(std::string_view bytes) {
   }
   if (blank.size() == pages.size()) {
     if (is_damaged || pages.empty()) { return damaged("PDF"); }
-    if (contains(*complaints, "language pack")) {
-      return Refusal{
-          "needs tables of Asian fonts; on the node's device: sudo apt install poppler-data"};
-    }
-    return Refusal{
-        "has no text, so it is probably a scan; run text recognition (OCR) on it, for example "
-        "with ocrmypdf"};
+    if (contains(*complaints, "language pack")) { return Refusal{say("file_needs_fonts")}; }
+    return Refusal{say("file_scan")};
   }
   document::Source source = source_of(std::move(pages));
   if (!blank.empty()) { source.gaps.push_back(without_text(blank)); }
-  if (is_damaged) { source.gaps.emplace_back("the file is damaged, so text may be missing"); }
+  if (is_damaged) { source.gaps.emplace_back(say("text_may_be_missing")); }
   if (contains(*complaints, "language pack")) {
-    source.gaps.emplace_back("text in Asian fonts is missing; install poppler-data on the node");
+    source.gaps.emplace_back(say("asian_text_missing"));
   }
   return source;
 }

@@ -47,7 +47,7 @@ TEST(Pdf, KeepsPagesAndHeadingsAndNamesPagesWithoutText) {
   EXPECT_EQ(source.text, "Tides\n\nThe sea rises.\n\n2 Winds\n\nThey blow.");
   EXPECT_EQ(source.pages, (std::vector<std::uint32_t>{0, 23, 23, 23, 23, 42}));
   EXPECT_EQ(headings_of(source), (Texts{"Tides", "2 Winds"}));
-  EXPECT_EQ(source.gaps, Texts{"pages 2 to 4 and 6 have no text"});
+  EXPECT_EQ(source.gaps, std::vector<Sentence>{"pages 2 to 4 and 6 have no text"});
 }
 
 TEST(Pdf, JoinsWrappedLinesAndMendsHyphens) {

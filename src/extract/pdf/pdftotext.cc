@@ -12,6 +12,7 @@
 #include <csignal>
 #include <system_error>
 
+#include "base/say.h"
 #include "extract/child_limits.h"
 #include "extract/descriptor.h"
 #include "extract/text/ascii.h"
@@ -49,18 +50,11 @@ bool read_rows(int descriptor, const std::function<bool(std::string_view)>& take
 }
 
 Refusal failure_of(int status, std::string_view complaints) {
-  if (WIFEXITED(status) && WEXITSTATUS(status) == kNotFound) {
-    return {
-        "is a PDF, but the node's device lacks the program pdftotext; install it there: sudo apt "
-        "install poppler-utils"};
-  }
-  if (contains(complaints, "Usage: pdftotext")) {
-    return {
-        "is a PDF, but pdftotext on the node's device is too old; install Poppler 22.05 or later"};
-  }
+  if (WIFEXITED(status) && WEXITSTATUS(status) == kNotFound) { return {say("pdftotext_missing")}; }
+  if (contains(complaints, "Usage: pdftotext")) { return {say("pdftotext_too_old")}; }
   if (contains(complaints, "Incorrect password") || contains(complaints, "security handler") ||
       contains(complaints, "Copying of text")) {
-    return {"is locked with a password; open it, and save or print a copy without one"};
+    return {say("file_pdf_locked")};
   }
   if (contains(complaints, "Out of memory") || contains(complaints, "bad_alloc")) {
     return out_of_memory();
@@ -69,8 +63,7 @@ Refusal failure_of(int status, std::string_view complaints) {
 }
 
 Refusal cannot_start() {
-  return {"could not be passed to pdftotext (" + std::generic_category().message(errno) +
-          "); try again"};
+  return {say("pdftotext_not_started", std::generic_category().message(errno))};
 }
 
 }  // namespace

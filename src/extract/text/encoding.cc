@@ -11,6 +11,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/say.h"
 #include "base/utf8.h"
 #include "extract/text/ascii.h"
 #include "extract/text/characters.h"
@@ -127,7 +128,7 @@ Decoded with_damage_noted(std::string_view text) {
   const std::size_t at = decoded.text.find("\uFFFD");
   if (at == std::string::npos) { return decoded; }
   const auto line = 1 + std::ranges::count(std::string_view(decoded.text).substr(0, at), '\n');
-  decoded.notes.push_back("some characters are damaged, the first in line " + std::to_string(line));
+  decoded.notes.push_back(say("characters_damaged", line));
   return decoded;
 }
 
@@ -142,16 +143,13 @@ Extracted<Decoded> decode_by_guess(std::string_view bytes) {
   if (text) {
     Decoded decoded = with_damage_noted(*text);
     if (std::ranges::count_if(sample, is_beyond_ascii) < 200) {
-      decoded.notes.push_back("its encoding is a guess (" + encoding +
-                              "); if letters are wrong, save it as UTF-8");
+      decoded.notes.push_back(say("encoding_guessed", encoding));
     }
     return decoded;
   }
   // This also reads files in which some lines are UTF-8.
   if (const Result<std::string> mixed = decode_text(bytes)) { return Decoded{cleaned(*mixed)}; }
-  if (looks_like_other_script(sample)) {
-    return Refusal{"is in an encoding that cannot be recognised; save it as UTF-8"};
-  }
+  if (looks_like_other_script(sample)) { return Refusal{say("file_encoding_unknown")}; }
   return with_damage_noted(to_utf8(bytes, kWestern).value_or(""));
 }
 
@@ -168,11 +166,7 @@ Extracted<Decoded> decode(std::string_view bytes, const std::string& charset) {
   if (const auto wide = wide_encoding(bytes)) {
     return with_damage_noted(to_utf8(bytes, *wide).value_or(""));
   }
-  if (has_many_controls(bytes)) {
-    return Refusal{
-        "is binary data or damaged, and not text, HTML, PDF or DOCX; export it in one of these "
-        "formats"};
-  }
+  if (has_many_controls(bytes)) { return Refusal{say("file_binary")}; }
   if (is_valid_utf8(bytes)) {
     // Japanese mail switches to its characters with escape sequences, and needs only seven bits.
     const bool is_jis = contains(bytes, "\x1b$B") && std::ranges::none_of(bytes, is_beyond_ascii);

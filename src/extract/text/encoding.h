@@ -4,13 +4,14 @@
 #include <string_view>
 #include <vector>
 
+#include "base/sentence.h"
 #include "extract/refusal.h"
 
 namespace murmur::extract {
 
 struct Decoded {
-  std::string text;                     ///< as cleaned() returns it
-  std::vector<std::string> notes = {};  ///< sentences about damage or an unsure guess
+  std::string text;                  ///< as cleaned() returns it
+  std::vector<Sentence> notes = {};  ///< about damage or an unsure guess
 };
 
 /// Decodes text in any usual encoding, and refuses binary data. A byte order mark decides first,

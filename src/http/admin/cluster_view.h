@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "base/sentence.h"
 #include "base/time.h"
 #include "wire/load.h"
 
@@ -80,7 +81,7 @@ struct ClusterView {
   std::vector<PeerView> members;  ///< with itself; empty before it has loaded its model
   /// The others have changed the cluster's key while this node was away: its own opens nothing.
   bool missed_key_change = false;
-  std::vector<std::string> troubles;  ///< problems for the owner, each with its remedy, on one line
+  std::vector<Sentence> troubles;  ///< problems for the owner, each with its remedy, on one line
   std::vector<JoinRequestView> join_requests;
   std::vector<PeerView> away;     ///< they failed or left, and are no longer among `members`
   std::vector<std::string> gone;  ///< only in events: members that the node has forgotten

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "base/sentence.h"
 
 namespace murmur::http {
 
@@ -28,7 +29,7 @@ struct PullView {
   bool running = false;
   std::uint64_t done = 0;   ///< bytes
   std::uint64_t whole = 0;  ///< 0: not known yet
-  std::string error;        ///< why it ended without the model; empty: it did not
+  Sentence error;           ///< why it ended without the model; empty: it did not
 
   friend bool operator==(const PullView&, const PullView&) = default;
 };

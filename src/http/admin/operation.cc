@@ -7,6 +7,7 @@
 #include "api/backends/error_reader.h"
 #include "api/chat/chat_request.h"
 #include "base/assert.h"
+#include "base/say.h"
 #include "http/admin/cluster_json.h"
 #include "http/admin/device_operation.h"
 #include "http/chat/engine_routes.h"
@@ -88,7 +89,7 @@ bool is_operation(Endpoint endpoint) {
 std::optional<openai::ApiError> operation_refusal(const Request& request, bool from_this_machine) {
   if (!from_this_machine) {
     return openai::ApiError{.status = 403,
-                            .message = request.path + " works only from the node's own machine",
+                            .message = say("not_this_machine", request.path),
                             .code = "not_this_machine"};
   }
   if (request.method == "POST" && !says_json(request)) {
@@ -160,7 +161,7 @@ void start_query(Request request, NodeService& service, const std::shared_ptr<Ou
 
 Response operation_timeout() {
   return error_response({.status = 504,
-                         .message = "this takes longer than usual, and may still complete",
+                         .message = say("operation_slow"),
                          .type = "server_error",
                          .code = "deadline_exceeded"});
 }

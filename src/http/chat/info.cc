@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "api/ollama/ollama.h"
+#include "base/say.h"
 #include "http/admin/page.h"
 #include "http/chat/model_name.h"
 #include "moa/run/strategy.h"
@@ -79,8 +80,7 @@ openai::ApiError model_not_found(const NodeService::Status& status) {
     names += (names.empty() ? "" : ", ") + name;
   }
   return {.status = 404,
-          .message = "this node has no such model; it has: " + names +
-                     " (with --unknown-model murmur it answers for any name)",
+          .message = say("no_such_model", names),
           .param = "model",
           .code = "model_not_found"};
 }

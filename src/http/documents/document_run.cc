@@ -6,6 +6,7 @@
 #include "api/documents/long_input.h"
 #include "api/documents/reading_form.h"
 #include "api/documents/reading_text.h"
+#include "base/say.h"
 #include "moa/reading/documents.h"
 
 namespace murmur::http {
@@ -141,11 +142,9 @@ bool DocumentRun::retry_after(const Failure& overflow) {
 void DocumentRun::conclude_reading() {
   prompt::Delta last{.text = text_filter_.finish(), .reasoning = reasoning_filter_.finish()};
   if (report_) {
-    std::vector<std::string>& notes = report_->notes;
+    std::vector<Sentence>& notes = report_->notes;
     notes.insert(notes.end(), loader_.notes().begin(), loader_.notes().end());
-    if (withholds_tools_) {
-      notes.emplace_back("the model got no tools, so that no text in a document can call one");
-    }
+    if (withholds_tools_) { notes.emplace_back(say("tools_withheld")); }
     if (report_->found) { reply_.cite(loader_.locate(report_->citations)); }
     if (is_plain_text_ && order_.appends_sources) { last.text += openai::sources_text(*report_); }
   }

@@ -5,6 +5,7 @@
 
 #include "api/documents/file_parts.h"
 #include "base/printable.h"
+#include "base/say.h"
 #include "base/trim.h"
 #include "base/utf8.h"
 
@@ -61,7 +62,7 @@ void FileLoader::on_read(const Result<DocumentService::Stored, DocumentService::
   if (!file.is_old || read.error().kind == DocumentService::Refusal::Kind::Busy) {
     return end(to_api_error(read.error(), file.param));
   }
-  notes_.push_back("left out: " + read.error().message);
+  notes_.push_back(say("file_left_out", read.error().message));
   ++left_out_;
   ++next_;
   go_on();
@@ -79,9 +80,7 @@ bool FileLoader::keep(const DocumentService::Stored& stored) {
   tokens_ += document->tokens;
   if (tokens_ > document::kTokensMax) {
     end(to_api_error({DocumentService::Refusal::Kind::TooLarge,
-                      "with " + given + " the files have about " + std::to_string(tokens_) +
-                          " tokens, but one request can have " +
-                          std::to_string(document::kTokensMax) + "; ask about fewer files"},
+                      say("files_too_long", given, tokens_, document::kTokensMax)},
                      file.param));
     return false;
   }

@@ -11,6 +11,7 @@
 #include "api/chat/api_error.h"
 #include "api/documents/attached_file.h"
 #include "api/documents/native_citation.h"
+#include "base/sentence.h"
 #include "http/server/document_service.h"
 
 namespace murmur::http {
@@ -40,7 +41,7 @@ class FileLoader {
   [[nodiscard]] std::vector<openai::NativeCitation> locate(
       const std::vector<moa::Citation>& citations) const;
   /// Returns sentences for the report.
-  [[nodiscard]] const std::vector<std::string>& notes() const { return notes_; }
+  [[nodiscard]] const std::vector<Sentence>& notes() const { return notes_; }
   /// Returns how many files of earlier turns could not be read.
   [[nodiscard]] std::uint32_t left_out() const { return left_out_; }
 
@@ -66,7 +67,7 @@ class FileLoader {
   };
   std::map<std::string, Origin> origins_;  // by the document's name
   std::uint64_t tokens_ = 0;
-  std::vector<std::string> notes_;
+  std::vector<Sentence> notes_;
   std::uint32_t left_out_ = 0;
 };
 

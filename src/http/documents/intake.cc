@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "api/documents/detach.h"
+#include "base/say.h"
 #include "http/chat/chat.h"
 #include "http/chat/engine_routes.h"
 #include "http/documents/upload.h"
@@ -47,11 +48,9 @@ std::optional<Response> FileMemory::take(const Request& request) {
   release();
   const std::size_t bytes = request.body.size();
   if (context_.file_bytes > 0 && context_.file_bytes + bytes > context_.limits.file_bytes_in_all) {
-    return retry_if_busy(error_response({.status = 503,
-                                         .message = "too many files wait to be read; try again",
-                                         .type = "server_error",
-                                         .code = "busy"},
-                                        error_format(request.path)));
+    return retry_if_busy(error_response(
+        {.status = 503, .message = say("too_many_files"), .type = "server_error", .code = "busy"},
+        error_format(request.path)));
   }
   bytes_ = bytes;
   context_.file_bytes += bytes;

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/result.h"
+#include "base/sentence.h"
 #include "document/document.h"
 
 namespace murmur::http {
@@ -34,7 +35,7 @@ class DocumentService {
       Busy,        ///< too many files wait to be read; the client may try again
     };
     Kind kind = Kind::Unreadable;
-    std::string message;  ///< names the file, the cause and the cure
+    Sentence message;  ///< names the file, the cause and the cure
   };
 
   /// Work that has not ended. Destroying it abandons the work; `done` may destroy it. It must not

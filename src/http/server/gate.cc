@@ -4,6 +4,7 @@
 #include <boost/asio/ip/address.hpp>
 #include <boost/beast/core/string.hpp>
 
+#include "base/say.h"
 #include "http/admin/page.h"
 #include "http/documents/upload.h"
 
@@ -130,12 +131,10 @@ std::optional<openai::ApiError> key_refusal(const Request& request, const ApiKey
                         (request.path != "/" || (request.wants_page && !page_files().empty())));
   if (is_open || shows_key(request, keys)) { return std::nullopt; }
   const bool shows_none = request.authorization.empty() && request.api_key.empty();
-  return openai::ApiError{
-      .status = 401,
-      .message = shows_none ? "this node requires a key: send Authorization: Bearer KEY"
-                            : "this node does not accept this key",
-      .type = "authentication_error",
-      .code = "invalid_api_key"};
+  return openai::ApiError{.status = 401,
+                          .message = shows_none ? say("key_required") : say("key_wrong"),
+                          .type = "authentication_error",
+                          .code = "invalid_api_key"};
 }
 
 bool says_json(const Request& request) { return is_json(request.content_type); }

@@ -12,6 +12,7 @@
 #include <limits>
 #include <utility>
 
+#include "base/say.h"
 #include "http/chat/engine_routes.h"
 #include "http/documents/intake.h"
 #include "http/documents/upload.h"
@@ -35,25 +36,21 @@ constexpr std::size_t kReadBytes = 32U << 10U;
 std::string text_of(beast::string_view text) { return {text.data(), text.size()}; }
 
 /// Writes the error in the form of the route's API, if the head was read far enough to tell.
-ReceiveFailure answer_with(const Head& head, unsigned status, std::string message,
-                           std::string code) {
+ReceiveFailure answer_with(const Head& head, unsigned status, Sentence message, std::string code) {
   return {error_response({.status = status, .message = std::move(message), .code = std::move(code)},
                          error_format(path_of(text_of(head.target()))))};
 }
 
 ReceiveFailure too_large(const Head& head, std::size_t bytes_max) {
-  return answer_with(
-      head, 413, "the request body is over the limit of " + std::to_string(bytes_max) + " bytes",
-      "request_too_large");
+  return answer_with(head, 413, say("body_too_large", bytes_max), "request_too_large");
 }
 
 ReceiveFailure failure_of(const beast::error_code& ec, const Head& head, const Limits& limits) {
   if (ec == asio::error::timed_out) {
-    return answer_with(head, 408, "the request was not complete in time", "too_slow");
+    return answer_with(head, 408, say("request_too_slow"), "too_slow");
   }
   if (ec == asio::error::no_buffer_space) {
-    ReceiveFailure busy =
-        answer_with(head, 503, "too many large requests are being received; try again", "busy");
+    ReceiveFailure busy = answer_with(head, 503, say("too_many_requests"), "busy");
     busy.answer->retry_after = 1s;
     return busy;
   }

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/say.h"
 #include "http/server/asio.h"
 #include "http/server/response.h"
 #include "http/server/room.h"
@@ -79,7 +80,7 @@ std::string https_only() {
 /// Sends a 503, as far as possible without waiting for the client.
 void turn_away(net::StreamSocket socket) {
   Response response = error_response({.status = 503,
-                                      .message = "this node has too many connections; try again",
+                                      .message = say("too_many_connections"),
                                       .type = "server_error",
                                       .code = "too_many_connections"});
   response.retry_after = 1s;

@@ -245,7 +245,8 @@ class Trials {
     };
     const auto response = co_await client.stream(std::move(request), std::move(on_event));
     eval::Trial trial{.key = key};
-    const std::string fault = response ? take(*response, reader, trial) : response.error().message;
+    const std::string fault =
+        response ? take(*response, reader, trial) : response.error().message.text();
     if (fault.empty()) { co_return trial; }
     if (!stopping()) {
       failure_ = eval::node_name(key.node) + ": " + fault +

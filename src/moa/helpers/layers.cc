@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/say.h"
 #include "moa/helpers/proposals.h"
 #include "moa/helpers/synthesis.h"
 
@@ -49,7 +50,7 @@ void Layers::open(const RunView& run, Orders& orders, bool live) {
   std::vector<Member> seats = run.cluster.draw(run.draw_seed(number));
   const bool is_lonely = seats.size() == 1 && run.plan.fan_out > 0;
   if (is_lonely && number == 1 && !run.plan.strategy.as_in_paper) {
-    return orders.hand_over(answer_alone("no other node is known to be up"));
+    return orders.hand_over(answer_alone(say("no_other_node_up")));
   }
   const prompt::Prompt prompt{run.conversation, number > 1 ? texts_of(proposals_) : nullptr};
   std::vector<Task> tasks(seats.size());
@@ -73,7 +74,7 @@ std::optional<Answer> Layers::draft_if_no_choice(const RunView& run) const {
     return as_answer(draft(), AnswerPath::Draft, std::move(obstacle->message));
   }
   if (proposals_.size() > 1) { return std::nullopt; }
-  return as_answer(*proposals_.front(), AnswerPath::Draft, "there was only one proposal");
+  return as_answer(*proposals_.front(), AnswerPath::Draft, say("only_one_proposal"));
 }
 
 }  // namespace murmur::moa

@@ -4,6 +4,9 @@
 #include <memory>
 #include <string_view>
 
+#include "base/say.h"
+#include "moa/run/sentences.h"
+
 namespace murmur::moa {
 namespace {
 
@@ -50,16 +53,12 @@ std::optional<Verdict> verdict_of(std::span<const TaskPtr> proposals, const Aske
   return weighted_vote(ballots, asked);
 }
 
-std::string outcomes_of(std::span<const TaskPtr> proposals, const TaskPtr& except) {
-  std::string text;
+std::vector<Sentence> outcomes_of(std::span<const TaskPtr> proposals, const TaskPtr& except) {
+  std::vector<Sentence> outcomes;
   for (const TaskPtr& proposal : proposals) {
-    if (proposal == except) { continue; }
-    if (!text.empty()) { text += "; "; }
-    if (!proposal->node.empty()) { text += proposal->node + " "; }
-    text += to_string(proposal->outcome);
-    if (!proposal->detail.empty()) { text += " (" + proposal->detail + ")"; }
+    if (proposal != except) { outcomes.push_back(say_outcome(*proposal)); }
   }
-  return text;
+  return outcomes;
 }
 
 Failure no_proposals(std::span<const TaskPtr> all, std::span<const TaskPtr> last,
@@ -67,12 +66,12 @@ Failure no_proposals(std::span<const TaskPtr> all, std::span<const TaskPtr> last
   const FailureKind kind = kind_of_failure(last, is_out_of_time);
   const bool was_writing = last.size() == 1 && !last.front()->text.empty();
   if (kind == FailureKind::DeadlineExceeded && was_writing) {
-    return {kind, "the answer of " + last.front()->node + " was not complete in time"};
+    return {kind, say("answer_of_node_late", last.front()->node)};
   }
   const auto own = std::ranges::find_if(last, is_too_long_here);
-  if (own == last.end()) { return {kind, "there is no usable proposal: " + outcomes_of(all)}; }
-  const std::string others = outcomes_of(all, *own);
-  return {kind, others.empty() ? (*own)->detail : (*own)->detail + "; " + others};
+  if (own == last.end()) { return {kind, say("no_usable_proposal", outcomes_of(all))}; }
+  const std::vector<Sentence> others = outcomes_of(all, *own);
+  return {kind, others.empty() ? (*own)->detail : say("with_outcomes", (*own)->detail, others)};
 }
 
 }  // namespace murmur::moa

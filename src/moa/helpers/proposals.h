@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/failure.h"
+#include "base/sentence.h"
 #include "moa/answers/vote.h"
 #include "moa/run/task.h"
 
@@ -20,9 +21,9 @@ namespace murmur::moa {
 [[nodiscard]] std::optional<Verdict> verdict_of(std::span<const TaskPtr> proposals,
                                                 const Asked& asked);
 
-/// Returns what became of each but `except`, in words.
-[[nodiscard]] std::string outcomes_of(std::span<const TaskPtr> proposals,
-                                      const TaskPtr& except = nullptr);
+/// Returns what became of each but `except`.
+[[nodiscard]] std::vector<Sentence> outcomes_of(std::span<const TaskPtr> proposals,
+                                                const TaskPtr& except = nullptr);
 /// Returns the failure of a run in which none of `all` is usable. Its kind follows from `last`,
 /// those that were tried last.
 [[nodiscard]] Failure no_proposals(std::span<const TaskPtr> all, std::span<const TaskPtr> last,

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "base/say.h"
 #include "moa/answers/repetition.h"
 
 namespace murmur::moa {
@@ -87,14 +88,13 @@ bool is_useless(const TaskState& writer) {
   return !is_usable(writer);
 }
 
-Ending ending_of(const TaskState& writer, AnswerPath path, std::string reason) {
+Ending ending_of(const TaskState& writer, AnswerPath path, Sentence reason) {
   if (writer.outcome == ProposalOutcome::Late) {
-    return Failure{FailureKind::DeadlineExceeded, "the answer was not complete in time"};
+    return Failure{FailureKind::DeadlineExceeded, say("answer_late")};
   }
   if (writer.own && writer.error) { return *writer.error; }
   if (!is_usable(writer)) {
-    return Failure{FailureKind::EngineFailed,
-                   writer.node + " could not finish the answer: " + writer.detail};
+    return Failure{FailureKind::EngineFailed, say("could_not_finish", writer.node, writer.detail)};
   }
   const AnswerGate& gate = *writer.task.gate;
   Answer answer = as_answer(writer, path, std::move(reason));

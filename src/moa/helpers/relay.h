@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <string>
 
+#include "base/sentence.h"
 #include "base/time.h"
 #include "moa/run/machine.h"
 
@@ -37,7 +38,7 @@ class Relay {
 /// Returns whether a shown task has failed, or has ended without any text.
 [[nodiscard]] bool is_useless(const TaskState& writer);
 /// Returns the rest of a shown task's text as the answer, or the failure that ended it.
-[[nodiscard]] Ending ending_of(const TaskState& writer, AnswerPath path, std::string reason);
+[[nodiscard]] Ending ending_of(const TaskState& writer, AnswerPath path, Sentence reason);
 
 /// Waits for a shown task of the node's own model that a draft can replace. While the client has
 /// seen nothing of it, a pause of more than the layer deadline ends it as Late. Call it in every

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/say.h"
 #include "moa/helpers/candidates.h"
 #include "moa/helpers/proposals.h"
 #include "moa/helpers/synthesis.h"
@@ -79,7 +80,7 @@ bool Samples::step(const RunView& run, Orders& orders, std::size_t held_max) {
   if (probes_.waits(run, orders)) { return true; }
   if (numbered_ == 0) {
     if (!choose_model(run)) {
-      orders.hand_over(answer_alone("no member is ready"));
+      orders.hand_over(answer_alone(say("no_member_ready")));
       return false;
     }
     if (run.plan.deadline) { ends_at_ = run.now + (run.deadline - run.now) / 2; }
@@ -87,7 +88,7 @@ bool Samples::step(const RunView& run, Orders& orders, std::size_t held_max) {
   if (drop_failed(run)) {
     cancel_open(run, orders);
     if (!has_any_ && run.failed_engines.is_suspect() && !run.failed_engines.own) {
-      orders.hand_over(answer_alone("the engines of the best model failed on this prompt"));
+      orders.hand_over(answer_alone(say("best_model_failed")));
       return false;
     }
     given_up_.push_back(model_);
@@ -120,21 +121,22 @@ void Samples::join(const RunView& run, Orders& orders, std::vector<TaskPtr> text
   cancel_open(run, orders);
   const TaskPtr first = texts.front();
   const std::string& name = first->model.empty() ? first->node : first->model;
-  std::string reason = std::to_string(count);
-  if (count < run.plan.samples) { reason += " of " + std::to_string(run.plan.samples); }
-  reason += (run.plan.samples == 1 ? " sample of " : " samples of ") + name;
+  const Sentence samples = count < run.plan.samples
+                               ? say("some_samples", count, run.plan.samples, name)
+                           : count == 1 ? say("one_sample", name)
+                                        : say("samples", count, name);
+  const Sentence joined = say("samples_joined", samples);
   if (texts.size() == 1 && !run.plan.formed) {
     const bool is_joined = first->task.purpose == Purpose::Join;
     return orders.end(as_answer(*first, is_joined ? AnswerPath::Synthesis : AnswerPath::Draft,
-                                reason + (is_joined ? ", joined by that model" : "")));
+                                is_joined ? joined : samples));
   }
   std::vector<Member> writers = best_of(candidates_among(members_with_model(run, model_), run), run,
                                         Effort::Fast, kTuning.joining.writers_max);
   if (writers.empty() && !run.plan.formed) {
-    return orders.end(as_answer(*first, AnswerPath::Draft, "no member has " + name + " any more"));
+    return orders.end(as_answer(*first, AnswerPath::Draft, say("model_gone", name)));
   }
-  orders.hand_over(
-      answer_by({std::move(texts), reason + ", joined by that model", std::move(writers), first}));
+  orders.hand_over(answer_by({std::move(texts), joined, std::move(writers), first}));
 }
 
 }  // namespace murmur::moa

@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <utility>
 
+#include "base/say.h"
 #include "moa/helpers/proposals.h"
 #include "moa/helpers/relay.h"
 
@@ -28,7 +29,7 @@ class Synthesising final : public Machine {
     }
     if (!obstacle && (!writer || tried_ < writers.size())) { return start_next(run, orders); }
     if (synthesis_.draft && !run.plan.formed && !(writer && writer->task.gate->anything_sent())) {
-      std::string fault = writer ? "no synthesis: " + outcomes_of({&writer, 1}) : obstacle->message;
+      Sentence fault = writer ? say("no_synthesis", outcomes_of({&writer, 1})) : obstacle->message;
       return orders.end(as_answer(*synthesis_.draft, AnswerPath::Draft, std::move(fault)));
     }
     if (!writer) { return orders.end(*obstacle); }
@@ -39,8 +40,7 @@ class Synthesising final : public Machine {
   void start_next(const RunView& run, Orders& orders) {
     std::vector<Member>& writers = synthesis_.writers;
     if (const TaskPtr& failed = relay_.writer()) {
-      synthesis_.reason =
-          failed->node + " gave no synthesis, so " + writers[tried_].name + " wrote it";
+      synthesis_.reason = say("synthesis_taken_over", failed->node, writers[tried_].name);
     }
     relay_.start(run, orders,
                  {.prompt = {run.conversation, texts_of(synthesis_.proposals)},
@@ -58,7 +58,7 @@ class Synthesising final : public Machine {
 
 class AnsweringAlone final : public Machine {
  public:
-  explicit AnsweringAlone(std::string reason) : reason_(std::move(reason)) {}
+  explicit AnsweringAlone(Sentence reason) : reason_(std::move(reason)) {}
 
   void step(const RunView& run, const Event& /*event*/, Orders& orders) override {
     if (!relay_.writer()) {
@@ -73,7 +73,7 @@ class AnsweringAlone final : public Machine {
   }
 
  private:
-  std::string reason_;
+  Sentence reason_;
   Relay relay_;
 };
 
@@ -84,10 +84,10 @@ std::unique_ptr<Machine> answer_by(Synthesis synthesis) {
 }
 
 std::unique_ptr<Machine> answer_in_form(std::vector<TaskPtr> proposals) {
-  return answer_by({std::move(proposals), "only the node's own model writes answers of this form"});
+  return answer_by({std::move(proposals), say("own_model_writes_form")});
 }
 
-std::unique_ptr<Machine> answer_alone(std::string reason) {
+std::unique_ptr<Machine> answer_alone(Sentence reason) {
   return std::make_unique<AnsweringAlone>(std::move(reason));
 }
 

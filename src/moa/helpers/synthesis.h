@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "base/sentence.h"
 #include "moa/run/machine.h"
 
 // Machines that write the answer. A strategy ends by handing its run over to one of them.
@@ -12,7 +13,7 @@ namespace murmur::moa {
 /// The last step of a run: one model joins the proposals, and the client watches.
 struct Synthesis {
   std::vector<TaskPtr> proposals;  ///< usable ones, in the order in which the model reads them
-  std::string reason;              ///< for the trace
+  Sentence reason;                 ///< for the trace
   /// The members that may write it. If one fails, the next continues. Empty: this node.
   std::vector<Member> writers = {};
   /// The answer if there is no synthesis and the client has seen nothing. Null: the run fails.
@@ -24,6 +25,6 @@ struct Synthesis {
 [[nodiscard]] std::unique_ptr<Machine> answer_in_form(std::vector<TaskPtr> proposals);
 
 /// Returns the machine in which the node's own model answers alone, as with M = 0.
-[[nodiscard]] std::unique_ptr<Machine> answer_alone(std::string reason);
+[[nodiscard]] std::unique_ptr<Machine> answer_alone(Sentence reason);
 
 }  // namespace murmur::moa

@@ -3,6 +3,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/say.h"
 #include "base/utf8.h"
 #include "moa/reading/conclusion.h"
 #include "moa/reading/consultation.h"
@@ -112,7 +113,7 @@ class Choosing final : public Machine {
                     {.conversation = inquiry_->conversation(excerpt_of(inquiry_->collection(), all),
                                                             inquiry_->question(), true),
                      .reads = all,
-                     .reason = "the documents fit into the strongest member's context",
+                     .reason = say("documents_fit"),
                      .citations_max = kTuning.reading.summary_citations,
                      .if_too_long = [inquiry = inquiry_, request] {
                        return request == Request::Fact ? look_up(inquiry, false)

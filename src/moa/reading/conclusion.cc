@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/say.h"
 #include "base/utf8.h"
 #include "moa/helpers/relay.h"
 #include "moa/reading/prompts.h"
@@ -121,11 +122,7 @@ std::string_view lines_within(std::string_view text, std::size_t tokens) {
 /// Returns the machine in which the leader puts a finding into the client's form.
 std::unique_ptr<Machine> put_in_form(const InquiryPtr& inquiry, const Finding& finding) {
   const std::string_view shown = lines_within(finding.text, inquiry->room());
-  if (shown.size() < finding.text.size()) {
-    inquiry->note(
-        "The answer is incomplete: more was found than the model's context holds. Ask without a "
-        "schema to get the whole list.");
-  }
+  if (shown.size() < finding.text.size()) { inquiry->note(say("list_too_long")); }
   return conclude(
       inquiry, {.conversation = inquiry->conversation(shown, final_question(inquiry->question())),
                 .sources = {{0, 0}},
@@ -167,7 +164,7 @@ void end_unanswered(const InquiryPtr& inquiry, std::span<const document::Range> 
       {"Not found in " + std::to_string(parts_in(collection, read)) + " of " +
            std::to_string(collection.parts()) + (collection.parts() == 1 ? " part." : " parts."),
        document::support_for(collection, closest, inquiry->question(), "", 1),
-       "no passage that was read supports an answer"},
+       say("no_passage_supports")},
       run, orders);
 }
 

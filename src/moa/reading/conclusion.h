@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "base/sentence.h"
 #include "document/support.h"
 #include "moa/reading/inquiry.h"
 #include "moa/run/machine.h"
@@ -20,7 +21,7 @@ struct Conclusion {
   std::vector<document::Range> reads;  ///< the passages in it
   /// The passages in which code looks for the answer's sources. Empty: it searches all.
   std::vector<document::Range> sources;
-  std::string reason;  ///< for the trace
+  Sentence reason;  ///< for the trace
   std::size_t citations_max = 3;
   /// Returns the machine that goes on if the context is too small, after Inquiry::tighten().
   std::function<std::unique_ptr<Machine>()> if_too_long = nullptr;
@@ -31,7 +32,7 @@ struct Conclusion {
 struct Finding {
   std::string text;
   std::vector<document::Quote> quotes;
-  std::string reason;
+  Sentence reason;
 };
 /// Ends the run with it. If the client wants a form, the leader writes it in that form.
 void end_with(const InquiryPtr& inquiry, Finding finding, const RunView& run, Orders& orders);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/say.h"
 #include "moa/reading/prompts.h"
 
 namespace murmur::moa {
@@ -38,11 +39,10 @@ bool Consultation::waits(Inquiry& inquiry, const RunView& run, Orders& orders) {
 
 Failure Consultation::failure() const {
   if (attempt_->outcome == ProposalOutcome::Late) {
-    return {FailureKind::DeadlineExceeded, "the documents were not read in time"};
+    return {FailureKind::DeadlineExceeded, say("reading_late")};
   }
   if (attempt_->error && (attempt_->own || was_too_long(*attempt_))) { return *attempt_->error; }
-  return {FailureKind::EngineFailed,
-          attempt_->node + " could not read the documents: " + attempt_->detail};
+  return {FailureKind::EngineFailed, say("could_not_read", attempt_->node, attempt_->detail)};
 }
 
 }  // namespace murmur::moa

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/say.h"
 #include "base/trim.h"
 #include "document/tally.h"
 #include "document/words.h"
@@ -101,7 +102,7 @@ class Counting final : public Machine {
     for (const auto& [word, times] : words_.top(words_wanted(inquiry_->question()))) {
       text.append("\n- ").append(word).append(": ").append(std::to_string(times));
     }
-    return {std::move(text), {}, "code counted the words"};
+    return {std::move(text), {}, say("words_counted")};
   }
 
   [[nodiscard]] Finding mentioned() const {
@@ -111,7 +112,7 @@ class Counting final : public Machine {
     if (mentions_->line_starts() > 1) {
       text += ", " + std::to_string(mentions_->line_starts()) + " of them at the start of a line";
     }
-    return {text + ".", mentions_->first(), "code counted the phrase"};
+    return {text + ".", mentions_->first(), say("phrase_counted")};
   }
 
   InquiryPtr inquiry_;

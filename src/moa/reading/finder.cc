@@ -4,6 +4,7 @@
 #include <cmath>
 #include <utility>
 
+#include "base/say.h"
 #include "moa/helpers/layer.h"
 #include "moa/reading/prompts.h"
 #include "moa/tuning.h"
@@ -33,8 +34,8 @@ bool Finder::waits(Inquiry& inquiry, const RunView& run, Orders& orders) {
   const RankingPtr ranking = std::exchange(ranking_, nullptr);
   const std::vector<double>& scores = ranking->scores;
   if (scores.empty() || !std::ranges::all_of(scores, [](double it) { return std::isfinite(it); })) {
-    inquiry.note("The reranker was not used: " +
-                 (ranking->is_open ? "it took too long" : ranking->failure) + ".");
+    inquiry.note(ranking->is_open ? say("reranker_late")
+                                  : say("reranker_failed", ranking->failure));
     return false;
   }
   inquiry.report.reranker = run.cluster.own_model().reranker;

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <utility>
 
+#include "base/say.h"
 #include "base/utf8.h"
 #include "document/words.h"
 #include "moa/helpers/candidates.h"
@@ -67,10 +68,7 @@ Inquiry::Inquiry(const RunView& run)
     dropped += static_cast<std::size_t>(next - first);
     earlier_.erase(first, next);
   }
-  if (dropped > 0) {
-    note("The model did not get the oldest " + std::to_string(dropped) +
-         " messages, to leave room for the documents.");
-  }
+  if (dropped > 0) { note(say("messages_dropped", dropped)); }
 }
 
 std::string Inquiry::request() const {
@@ -116,7 +114,7 @@ double Inquiry::words_known() const {
 
 bool Inquiry::replace_leader() {
   if (leaders_.size() == 1) { return false; }
-  note(leader().name + " failed, so " + leaders_[1].name + " went on.");
+  note(say("leader_replaced", leader().name, leaders_[1].name));
   leaders_.erase(leaders_.begin());
   return true;
 }
@@ -151,7 +149,7 @@ prompt::Conversation Inquiry::conversation(std::string_view text, std::string_vi
   return messages;
 }
 
-void Inquiry::note(std::string sentence) {
+void Inquiry::note(Sentence sentence) {
   if (std::ranges::count(report.notes, sentence) == 0) {
     report.notes.push_back(std::move(sentence));
   }

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/sentence.h"
 #include "document/collection.h"
 #include "document/search.h"
 #include "moa/reading/documents.h"
@@ -56,7 +57,7 @@ class Inquiry {
                                                   bool is_lasting = false) const;
 
   /// Adds a sentence to the report, unless it is there.
-  void note(std::string sentence);
+  void note(Sentence sentence);
   ReadingReport report;
 
  private:

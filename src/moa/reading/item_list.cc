@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/say.h"
 #include "base/trim.h"
 #include "document/words.h"
 #include "moa/reading/prompts.h"
@@ -46,14 +47,8 @@ void ItemList::add(const Inquiry& inquiry, std::span<const document::Range> pass
 }
 
 Finding ItemList::finding(Inquiry& inquiry) const {
-  if (invented_ > 0) {
-    inquiry.note("Left out, because their words are not in the text: " + std::to_string(invented_) +
-                 " of the readers' items.");
-  }
-  if (repeated_ > 0) {
-    inquiry.note("Equal items are listed once. The readers named " +
-                 std::to_string(known_.size() + repeated_) + " with the repetitions.");
-  }
+  if (invented_ > 0) { inquiry.note(say("items_invented", invented_)); }
+  if (repeated_ > 0) { inquiry.note(say("items_repeated", known_.size() + repeated_)); }
   Finding finding = finding_;
   if (!known_.empty()) { finding.text.insert(0, "Found " + std::to_string(known_.size()) + ":"); }
   return finding;

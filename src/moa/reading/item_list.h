@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/say.h"
 #include "moa/reading/conclusion.h"
 #include "moa/reading/inquiry.h"
 
@@ -20,7 +21,7 @@ class ItemList {
   [[nodiscard]] Finding finding(Inquiry& inquiry) const;
 
  private:
-  Finding finding_{.reason = "the members listed, and code removed duplicates"};
+  Finding finding_{.reason = say("items_listed")};
   std::set<std::string> known_;
   std::size_t invented_ = 0;
   std::size_t repeated_ = 0;

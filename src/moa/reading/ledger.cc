@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/say.h"
 #include "moa/reading/prompts.h"
 
 namespace murmur::moa {
@@ -72,8 +73,8 @@ ReadingReport ReadingLedger::complete(ReadingReport report) const {
     }
   }
   for (const document::Named& file : documents_->files) {
-    for (const std::string& gap : file.document->source.gaps) {
-      report.notes.push_back(file.name + ": " + gap);
+    for (const Sentence& gap : file.document->source.gaps) {
+      report.notes.push_back(say("about", file.name, gap));
     }
   }
   return report;

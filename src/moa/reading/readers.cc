@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/say.h"
 #include "moa/helpers/layer.h"
 #include "moa/reading/prompts.h"
 #include "moa/tuning.h"
@@ -127,9 +128,8 @@ std::vector<Member> Readers::able(Inquiry& inquiry, const RunView& run) const {
     if (member.model == inquiry.leader().model || passed.value_or(false)) {
       readers.push_back(std::move(member));
     } else {
-      inquiry.note(member.name + " did not read: " +
-                   (passed.has_value() ? "its model failed a short test of reading."
-                                       : "it did not finish a short test of reading."));
+      inquiry.note(passed.has_value() ? say("reader_failed_test", member.name)
+                                      : say("reader_test_late", member.name));
     }
   }
   if (readers.empty()) { readers.push_back(inquiry.leader()); }

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/sentence.h"
 #include "document/document_test_support.h"
 #include "moa/reading/documents.h"
 #include "moa/run/run_test_support.h"
@@ -83,7 +84,7 @@ class ReadingRun : public TestRun {
   [[nodiscard]] const ReadingReport& report() const { return *answer().reading; }
   [[nodiscard]] std::string notes() const {
     std::string all;
-    for (const std::string& note : report().notes) { all += note; }
+    for (const Sentence& note : report().notes) { all += note; }
     return all;
   }
   [[nodiscard]] std::size_t count(const std::function<bool(const Seen&)>& is_so) const {

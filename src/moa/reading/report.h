@@ -6,6 +6,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/sentence.h"
 #include "base/time.h"
 #include "prompt/generation.h"
 
@@ -52,7 +53,7 @@ struct ReadingReport {
   Duration reading_time{0};  ///< that the readers took for their prompts, summed
   std::string reranker;      ///< the model that ordered passages; empty: none did
   std::optional<Supervision> supervisor;
-  std::vector<std::string> notes;  ///< sentences for the user: gaps in a file, a member left out
+  std::vector<Sentence> notes;  ///< for the user: gaps in a file, a member left out
 };
 
 /// Comes whenever a node begins or ends some parts, if the client watches (TraceLevel::Stream).

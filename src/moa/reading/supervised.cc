@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/say.h"
 #include "base/trim.h"
 #include "moa/helpers/candidates.h"
 #include "moa/reading/conclusion.h"
@@ -32,7 +33,7 @@ std::string within_room(Inquiry& inquiry, const std::vector<std::string>& extrac
     used += prompt::estimated_tokens(extracts[first - 1]);
     if (used > inquiry.room()) { break; }
   }
-  if (first > 0) { inquiry.note("The oldest extracts did not fit the supervisor's context."); }
+  if (first > 0) { inquiry.note(say("extracts_dropped")); }
   std::string text;
   for (std::size_t i = first; i < extracts.size(); ++i) { text.append(extracts[i]).append("\n"); }
   return text;
@@ -45,7 +46,7 @@ std::unique_ptr<Machine> answer_from(const InquiryPtr& inquiry,
                   {.conversation = inquiry->conversation(within_room(*inquiry, extracts),
                                                          final_question(inquiry->question())),
                    .sources = sources,
-                   .reason = "the supervisor answered from the readers' extracts",
+                   .reason = say("supervisor_answered"),
                    .if_too_long = [=] { return answer_from(inquiry, extracts, sources); }});
 }
 
@@ -85,15 +86,12 @@ bool Supervised::choose_readers(const RunView& run, Orders& orders) {
   readers_ = best_of(std::move(others), run, Effort::Best, 1);
   if (readers_.empty() && !inquiry_->leader().own) {
     orders.end(Failure{FailureKind::EngineUnavailable,
-                       "no member can read for the supervisor " + inquiry_->leader().name +
-                           ", which must not get the documents; wait for this node's engine, or "
-                           "choose another plan"});
+                       say("no_reader_for_supervisor", inquiry_->leader().name)});
     return false;
   }
   if (readers_.empty()) { readers_ = {inquiry_->leader()}; }
-  inquiry_->note(supervises(readers_.front())
-                     ? "There is no other member, so the supervisor read the passages itself."
-                     : readers_.front().name + " read, although no reader passed its test.");
+  inquiry_->note(supervises(readers_.front()) ? say("supervisor_read_itself")
+                                              : say("untested_reader", readers_.front().name));
   return true;
 }
 
@@ -207,7 +205,7 @@ void Supervised::step(const RunView& run, const Event& event, Orders& orders) {
     }
     if (work(is_new, run, event, orders)) { return; }
     if (read_.empty()) {
-      return orders.end(Failure{FailureKind::NoProposals, "no reader could do the jobs"});
+      return orders.end(Failure{FailureKind::NoProposals, say("no_reader_did_jobs")});
     }
     if (inquiry_->report.supervisor->rounds == rules_.rounds_max) { return finish(run, orders); }
     ask_for_jobs(orders);

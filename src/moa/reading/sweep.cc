@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/hash.h"
+#include "base/say.h"
 #include "moa/tuning.h"
 
 namespace murmur::moa {
@@ -106,7 +107,7 @@ void Sweep::take(Inquiry& inquiry, Open ended, const RunView& run) {
     ++misses_in_a_row_;
     failure_ = was_too_long(task) && task.error
                    ? *task.error
-                   : Failure{FailureKind::NoProposals, "no member could read: " + task.detail};
+                   : Failure{FailureKind::NoProposals, say("nobody_could_read", task.detail)};
     missed_.push_back(std::move(ended.piece));
     return;
   }
@@ -137,7 +138,7 @@ bool Sweep::waits(Inquiry& inquiry, const RunView& run, const Event& event, Orde
     }
   }
   if (run.now >= *ends_at_) {
-    give_up({FailureKind::DeadlineExceeded, "the deadline came first"}, orders);
+    give_up({FailureKind::DeadlineExceeded, say("deadline_came_first")}, orders);
   } else if (misses_in_a_row_ >= kTuning.scheduling.window) {
     give_up(failure_, orders);  // the readers are gone
   }

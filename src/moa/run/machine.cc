@@ -6,18 +6,15 @@
 #include "base/assert.h"
 #include "base/hash.h"
 #include "base/rng.h"
+#include "base/say.h"
 #include "moa/tuning.h"
 
 namespace murmur::moa {
 
 std::optional<Failure> RunView::obstacle() const {
-  if (is_out_of_time()) {
-    return Failure{FailureKind::DeadlineExceeded, "the deadline passed before the aggregation"};
-  }
+  if (is_out_of_time()) { return Failure{FailureKind::DeadlineExceeded, say("aggregation_late")}; }
   if (failed_engines.ends_all()) {
-    return Failure{
-        FailureKind::EngineFailed,
-        "the engines of several nodes failed on this prompt, so no engine is asked again"};
+    return Failure{FailureKind::EngineFailed, say("engines_failed")};
   }
   return std::nullopt;
 }
@@ -47,7 +44,7 @@ Duration time_believed(const Plan& plan) {
   return deadlines * std::min(plan.layer_deadline, Duration::max() / deadlines);
 }
 
-Answer as_answer(const TaskState& task, AnswerPath path, std::string reason) {
+Answer as_answer(const TaskState& task, AnswerPath path, Sentence reason) {
   const bool is_complete = task.outcome == ProposalOutcome::Done;
   return {task.is_shown() ? task.task.gate->held() : task.text,
           path,

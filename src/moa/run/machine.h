@@ -11,6 +11,7 @@
 
 #include "base/failure.h"
 #include "base/ids.h"
+#include "base/sentence.h"
 #include "base/time.h"
 #include "moa/answers/asked.h"
 #include "moa/reading/memory.h"
@@ -104,7 +105,7 @@ struct Event {
 struct Answer {
   std::string text;  ///< the part of the answer that the client has not seen yet
   AnswerPath path = AnswerPath::Synthesis;
-  std::string reason;  ///< why this path, in words
+  Sentence reason;  ///< why this path
   prompt::FinishReason finish = prompt::FinishReason::Stop;
   GenerationTrace written;  ///< the generation that the answer came from
   TaskId from = {};         ///< and its task
@@ -114,7 +115,7 @@ struct Answer {
 using Ending = std::variant<Answer, Failure>;
 
 /// Returns the text of a task that has ended, or the rest of it if it was shown, as the answer.
-[[nodiscard]] Answer as_answer(const TaskState& task, AnswerPath path, std::string reason);
+[[nodiscard]] Answer as_answer(const TaskState& task, AnswerPath path, Sentence reason);
 
 /// Texts that the node's reranker scores. It ends without scores if the reranker fails.
 struct Ranking {
@@ -122,7 +123,7 @@ struct Ranking {
   std::vector<std::string> texts;
   bool is_open = true;
   std::vector<double> scores = {};  ///< one for each text; higher is better
-  std::string failure = {};
+  Sentence failure = {};
 };
 using RankingPtr = std::shared_ptr<const Ranking>;
 

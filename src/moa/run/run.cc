@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "base/say.h"
 #include "moa/helpers/synthesis.h"
 #include "moa/reading/ways.h"
 #include "moa/tuning.h"
@@ -13,7 +14,7 @@ namespace {
 
 std::unique_ptr<Machine> first_machine(const Plan& plan) {
   if (plan.documents) { return read_documents(); }
-  if (plan.layers == 0) { return answer_alone("the plan has no layers"); }
+  if (plan.layers == 0) { return answer_alone(say("no_layers")); }
   return (plan.strategy.reads_documents ? Strategy::kAuto : plan.strategy).make();
 }
 
@@ -79,7 +80,7 @@ void Run::ended(AttemptId attempt, GenerationResult&& result, ByteCount traffic,
   finish(found, now, out);
 }
 
-void Run::ranked(std::vector<double> scores, std::string failure) {
+void Run::ranked(std::vector<double> scores, Sentence failure) {
   const std::shared_ptr<Ranking> ranking = std::exchange(ranking_, nullptr);
   MURMUR_ASSERT(ranking != nullptr);
   ranking->is_open = false;
@@ -196,7 +197,7 @@ void Run::step(const Event& event, Instant now, Cluster& cluster, Commands& out)
   machine_->step(view, event, orders);
   const bool is_overdue = event.kind == Event::Kind::Woken && view.is_out_of_time();
   if (is_overdue && !orders.ending_ && !orders.successor_) {
-    orders.end(Failure{FailureKind::DeadlineExceeded, "the answer was not complete in time"});
+    orders.end(Failure{FailureKind::DeadlineExceeded, say("answer_late")});
   }
   carry_out(orders, now, out);
   // Otherwise nothing would ever end the run.
@@ -261,7 +262,7 @@ void Run::stop_cancelled(Instant now, Commands& out) {
     TaskState& state = *attempt->second.state;
     if (state.is_open()) {
       state.cancel(CancelReason::Needless, now);
-      state.detail = "its text was not needed any more";
+      state.detail = say("text_not_needed");
     }
     note_reading(state, now, out);
     attempt = forget(attempt, out);
@@ -287,7 +288,7 @@ void Run::schedule(Instant now, Cluster& cluster, Commands& out) {
   if (silent != attempts_.end()) {
     out.emplace_back(StopAttempt{silent->first, true});
     silent->second.state->cancel(CancelReason::Late, now);
-    silent->second.state->detail = "it sent no text for too long";
+    silent->second.state->detail = say("silent_too_long");
     return finish(silent, now, out);
   }
   if (now < scheduler_.next_decision()) { return; }
@@ -309,7 +310,7 @@ void Run::schedule(Instant now, Cluster& cluster, Commands& out) {
   for (const TaskId id : decision.unplaceable) {
     const StatePtr task = tasks_.at(id);
     task->outcome = task->last_outcome;
-    if (task->node.empty()) { task->detail = "no member could write it"; }
+    if (task->node.empty()) { task->detail = say("nobody_could_write"); }
     task->ended_at = now;
     end_task(id, out);
     events_.push_back({Event::Kind::Ended, task});

@@ -10,6 +10,7 @@
 
 #include "base/byte_count.h"
 #include "base/ids.h"
+#include "base/sentence.h"
 #include "moa/reading/ledger.h"
 #include "moa/run/machine.h"
 #include "moa/run/plan.h"
@@ -71,7 +72,7 @@ class Run {
              Commands& out);
 
   /// Ends the newest ranking. `scores` is empty if it failed.
-  void ranked(std::vector<double> scores, std::string failure);
+  void ranked(std::vector<double> scores, Sentence failure);
 
   /// Returns when advance() is due. That may be in the past.
   [[nodiscard]] Instant due() const;

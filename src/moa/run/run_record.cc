@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/assert.h"
+#include "base/say.h"
 #include "moa/answers/vote.h"
 #include "moa/trust/opinions.h"
 
@@ -80,9 +81,7 @@ RunTrace RunRecord::trace(const Answer& answer, const Asked& asked) const {
                  .omitted = omitted_,
                  .omitted_usage = omitted_usage_,
                  .omitted_traffic = omitted_traffic_};
-  if (!begun_by_.empty()) {
-    trace.reason = answer.written.node + " continued the text of a member that failed";
-  }
+  if (!begun_by_.empty()) { trace.reason = say("continued_text", answer.written.node); }
   const ProposalTrace* chosen = nullptr;
   trace.layers.reserve(layers_.size());
   for (const std::vector<TaskPtr>& layer : layers_) {

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "base/say.h"
 #include "base/trim.h"
 #include "base/utf8.h"
 #include "moa/answers/repetition.h"
@@ -18,10 +19,9 @@ ProposalOutcome outcome_of(const GenerationResult& result) {
   return is_cut ? ProposalOutcome::Cut : ProposalOutcome::Done;
 }
 
-std::string_view why_late(const ProposalTrace& proposal) {
-  if (!proposal.text.empty()) { return "still being written when its layer closed"; }
-  return proposal.busy ? "it was busy with other questions"
-                       : "no text had arrived when its layer closed";
+Sentence why_late(const ProposalTrace& proposal) {
+  if (!proposal.text.empty()) { return say("late_writing"); }
+  return proposal.busy ? say("late_busy") : say("late_no_text");
 }
 
 }  // namespace
@@ -86,7 +86,7 @@ std::string TaskState::append(const prompt::Delta& delta, bool is_formed, Instan
   std::string passed = task.gate->push(taken);
   GenerationResult cut{.outcome = ProposalOutcome::TooLong};
   if (is_bounded && thought_bytes > kThoughtBytesMax) {
-    cut.detail = "its thoughts did not end";
+    cut.detail = say("endless_thoughts");
   } else if (!is_bounded || (taken.size() == delta.text.size() && event_bytes <= kEventBytesMax)) {
     if (!loops()) { return passed; }
     cut.outcome = ProposalOutcome::Cut;

@@ -10,6 +10,7 @@
 
 #include "base/failure.h"
 #include "base/ids.h"
+#include "base/sentence.h"
 #include "base/time.h"
 #include "document/collection.h"
 #include "moa/run/answer_gate.h"
@@ -75,7 +76,7 @@ enum class CancelReason {
 struct GenerationResult {
   /// Done means EngineFailed if there is a failure, and Cut if `end` says so.
   ProposalOutcome outcome = ProposalOutcome::Done;
-  std::string detail;                   ///< the reason, if the outcome is a failure
+  Sentence detail;                      ///< the reason, if the outcome is a failure
   std::optional<Failure> failure = {};  ///< of the engine, this node's or a peer's
   prompt::GenerationEnd end;
 };

@@ -11,6 +11,7 @@
 #include "base/byte_count.h"
 #include "base/failure.h"
 #include "base/ids.h"
+#include "base/sentence.h"
 #include "prompt/generation.h"
 
 namespace murmur::moa {
@@ -63,7 +64,7 @@ struct ProposalTrace : GenerationTrace {
   NodeId proposer;
   bool own = false;
   ProposalOutcome outcome = ProposalOutcome::Pending;
-  std::string detail;                  ///< the reason, if the outcome is a failure
+  Sentence detail;                     ///< the reason, if the outcome is a failure
   std::optional<FailureKind> failure;  ///< of the node's own engine or queue
   std::string text;
   bool agrees = false;           ///< it gives the same final answer as the run, or is its answer
@@ -105,7 +106,7 @@ inline constexpr std::array kAnswerPaths{AnswerPath::Alone,     AnswerPath::Vote
 struct RunTrace {
   RunId run;
   AnswerPath path = AnswerPath::Alone;
-  std::string reason;  ///< why this path, in words
+  Sentence reason;  ///< why this path
   std::vector<LayerTrace> layers;
   std::vector<ProposalTrace> aggregations;  ///< texts that join or judge the proposals
   std::string begun_by = {};         ///< the member that began the answer and failed; else empty

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/rng.h"
+#include "base/say.h"
 #include "moa/answers/final_answer.h"
 #include "moa/helpers/candidates.h"
 #include "moa/helpers/layer.h"
@@ -13,6 +14,7 @@
 #include "moa/helpers/proposals.h"
 #include "moa/helpers/relay.h"
 #include "moa/run/machine.h"
+#include "moa/run/sentences.h"
 #include "moa/strategies/trained_auto.h"
 #include "moa/trust/exploration.h"
 #include "moa/tuning.h"
@@ -23,31 +25,24 @@ namespace {
 /// Chosen members write the answer themselves. A little time stays to deliver it.
 constexpr Layer::Rules kNearlyAllTime{.parts = 19, .of = 20};
 
-std::string why_this_one(const std::string& name, Wanted kind) {
-  return name + " is the best choice for " + std::string(in_words(kind));
-}
-
 /// Says why a member answers alone. If another one knows more, that is what the user wonders about.
 /// `members` are the candidates among those that are `able`.
-std::string why_alone(const RunView& run, const Member& chosen, const std::vector<Member>& able,
-                      const std::vector<Member>& members) {
-  if (run.cluster.own_model().is_needed) {
-    return "only the asked node writes several answers (n)";
-  }
-  if (able.size() == 1) { return "no other node can be asked"; }
+Sentence why_alone(const RunView& run, const Member& chosen, const std::vector<Member>& able,
+                   const std::vector<Member>& members) {
+  if (run.cluster.own_model().is_needed) { return say("several_answers"); }
+  if (able.size() == 1) { return say("no_other_node"); }
   const auto accuracy = [&](const Member& it) { return it.skills[kind_of(run)].proven(); };
   const Member& strongest = *std::ranges::max_element(able, {}, accuracy);
   if (!run.plan.formed && accuracy(strongest) > accuracy(chosen) + kTuning.choice.noticeably_more) {
-    const std::string but = strongest.name + " knows more, but ";
     const bool fits = std::ranges::count(members, strongest.node, &Member::node) > 0;
     const bool is_slower = strongest.seconds > chosen.seconds;
-    if (is_slower && strongest.busy) { return but + "is busy"; }
-    if (is_slower && fits) { return but + "is slower"; }
-    if (is_slower && run.plan.deadline) { return but + "might not finish before the deadline"; }
-    if (!fits) { return but + "its context is too small"; }
+    if (is_slower && strongest.busy) { return say("better_is_busy", strongest.name); }
+    if (is_slower && fits) { return say("better_is_slower", strongest.name); }
+    if (is_slower && run.plan.deadline) { return say("better_too_late", strongest.name); }
+    if (!fits) { return say("better_context_small", strongest.name); }
   }
-  return run.plan.formed ? chosen.name + " is the best choice for tools and formats"
-                         : why_this_one(chosen.name, kind_of(run));
+  return run.plan.formed ? say("best_for_forms", chosen.name)
+                         : say("best_choice", chosen.name, say_kind(kind_of(run)));
 }
 
 /// Returns how long a member that answers alone may show no sign of work. A client in a hurry gets
@@ -113,18 +108,14 @@ std::vector<TaskPtr> proposals_that_count(const std::vector<TaskPtr>& proposals)
 Answer winner(const std::vector<TaskPtr>& voters, const std::optional<Verdict>& verdict,
               std::size_t asked, Wanted kind) {
   if (verdict && verdict->votes > 1) {
-    return as_answer(
-        *voters[verdict->winner], AnswerPath::Vote,
-        std::to_string(verdict->votes) + " of " + std::to_string(voters.size()) + " answers agree");
+    return as_answer(*voters[verdict->winner], AnswerPath::Vote,
+                     say("answers_agree", verdict->votes, voters.size()));
   }
   const auto strongest = std::ranges::max_element(voters, {}, &ProposalTrace::proven);
   const TaskState& chosen = verdict ? *voters[verdict->winner] : **strongest;
-  std::string reason = why_this_one(chosen.node, kind);
-  if (voters.size() > 1) {
-    reason.insert(0, "the answers differ, and ");
-  } else if (asked > 1) {
-    reason += "; the others were asked to learn how reliable they are";
-  }
+  Sentence reason = voters.size() > 1 ? say("answers_differ", chosen.node, say_kind(kind))
+                    : asked > 1       ? say("others_asked_to_learn", chosen.node, say_kind(kind))
+                                      : say("best_choice", chosen.node, say_kind(kind));
   return as_answer(chosen, AnswerPath::Strongest, std::move(reason));
 }
 
@@ -174,9 +165,9 @@ class Auto final : public Machine {
     if ((layers_ == 0 || !run.obstacle()) && ask_members(run, orders, able)) { return; }
     if (own_text_) { return end_with_own_text(orders); }
     if (relay_.is_begun(run)) {
-      return end(orders, Failure{FailureKind::NoProposals, "nobody can continue the answer"});
+      return end(orders, Failure{FailureKind::NoProposals, say("nobody_can_continue")});
     }
-    ask_own_model(run, orders, "no other node can be asked");
+    ask_own_model(run, orders, say("no_other_node"));
   }
 
   [[nodiscard]] bool may_replace_own_text(const RunView& run) const {
@@ -192,7 +183,7 @@ class Auto final : public Machine {
   void end(Orders& orders, Ending ending) const {
     auto* failure = std::get_if<Failure>(&ending);
     if (failure != nullptr && layers_ > 0) {
-      failure->message += "; also asked: " + outcomes_of(asked_);
+      failure->message = say("also_asked", failure->message, outcomes_of(asked_));
     }
     orders.end(std::move(ending));
   }
@@ -220,8 +211,8 @@ class Auto final : public Machine {
     }
     const Member& first = panel.front();
     const TaskPtr before = asked_.empty() ? own_text_ : asked_.front();
-    std::string reason =
-        before ? before->node + " gave no answer" : why_alone(run, first, able, members);
+    Sentence reason =
+        before ? say("gave_no_answer", before->node) : why_alone(run, first, able, members);
     if (first.own && !relay_.is_begun(run)) {
       ask_own_model(run, orders, std::move(reason));
     } else {
@@ -232,7 +223,7 @@ class Auto final : public Machine {
   }
 
   /// This node's model answers as if it was alone.
-  void ask_own_model(const RunView& run, Orders& orders, std::string reason) {
+  void ask_own_model(const RunView& run, Orders& orders, Sentence reason) {
     panel_.reset();
     why_own_ = std::move(reason);
     own_text_ = relay_.start(run, orders,
@@ -293,9 +284,9 @@ class Auto final : public Machine {
   std::optional<Layer> panel_;  // empty while one member writes
   bool asked_again_ = false;
   Relay relay_;
-  std::string why_alone_;
+  Sentence why_alone_;
   TaskPtr own_text_;  // the own model's try to answer alone
-  std::string why_own_;
+  Sentence why_own_;
 };
 
 Needs needs_of_auto(const Plan& plan, std::size_t peers) {

@@ -3,6 +3,7 @@
 #include <set>
 #include <utility>
 
+#include "base/say.h"
 #include "base/trim.h"
 #include "moa/reading/conclusion.h"
 #include "moa/reading/consultation.h"
@@ -127,8 +128,7 @@ class LookingUp final : public Machine {
     const Aptitude aptitude = run.cluster.memory().aptitude_of(inquiry_->leader().model);
     if (aptitude.judging && !aptitude.judging->is_able) {
       // Its doubt means nothing, and it could not tell a better wave either.
-      inquiry_->note(inquiry_->leader().name +
-                     "'s model cannot tell whether a text has an answer.");
+      inquiry_->note(say("leader_cannot_judge", inquiry_->leader().name));
       if (known_ >= kTuning.reading.words_known) { best_->support = kTuning.reading.settled; }
       return finish(run, orders);
     }
@@ -157,7 +157,7 @@ class LookingUp final : public Machine {
       orders.hand_over(std::move(otherwise_));
     } else {
       if (seen_.size() < inquiry_->collection().passages()) {
-        inquiry_->note("The plan best searches longer, and read-all reads every part.");
+        inquiry_->note(say("other_plans_read_more"));
       }
       end_unanswered(inquiry_, read_, best_->ranges, run, orders);
     }
@@ -166,14 +166,12 @@ class LookingUp final : public Machine {
 
   bool answer(const Wave& wave, Orders& orders) {
     const bool is_settled = wave.support >= kTuning.reading.settled;
-    if (!is_settled) {
-      inquiry_->note("The model doubted that these passages hold the answer. Check the sources.");
+    if (!is_settled) { inquiry_->note(say("passages_doubted")); }
+    Sentence reason = is_settled ? say("wave_supports", wave.number, wave_.number)
+                                 : say("wave_closest", wave.number, wave_.number);
+    if (wave_.number == 1) {
+      reason = is_settled ? say("first_wave_supports") : say("first_wave_closest");
     }
-    std::string reason =
-        wave.number == 1 && wave_.number == 1
-            ? "the first wave"
-            : "wave " + std::to_string(wave.number) + " of " + std::to_string(wave_.number);
-    reason += is_settled ? " of passages supports the answer" : " of passages came closest";
     orders.hand_over(conclude(
         inquiry_, {.conversation = conversation_on(wave, final_question(inquiry_->question())),
                    .sources = wave.ranges,

@@ -2,6 +2,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/say.h"
 #include "moa/helpers/candidates.h"
 #include "moa/helpers/layers.h"
 #include "moa/helpers/read_ahead.h"
@@ -29,17 +30,14 @@ std::vector<Member> strongest_after(const std::vector<TaskPtr>& layer, const Run
 }
 
 /// Says who synthesises. If that is not the strongest member, the user wonders why.
-std::string why_aggregator(const std::vector<Member>& writers, const RunView& run) {
-  if (run.cluster.own_model().is_needed) {
-    return "only the asked node writes several answers (n)";
-  }
+Sentence why_aggregator(const std::vector<Member>& writers, const RunView& run) {
+  if (run.cluster.own_model().is_needed) { return say("several_answers"); }
   const std::vector<Member> strongest = best_of(run.cluster.members(), run, Effort::Best, 1);
   if (run.plan.formed || writers.empty() || strongest.empty() ||
       strongest.front().model == writers.front().model) {
-    return "the strongest member synthesises";
+    return say("strongest_synthesises");
   }
-  return strongest.front().name +
-         " knows more, but it failed, is too slow for the deadline, or its context is too small";
+  return say("better_cannot_join", strongest.front().name);
 }
 
 class Moa final : public Machine {
@@ -56,13 +54,13 @@ class Moa final : public Machine {
     std::vector<TaskPtr> proposals = read_ahead_.in_order(layers_.proposals());
     if (run.plan.aggregator == Aggregator::Strongest) {
       std::vector<Member> writers = strongest_after(layers_.newest(), run);
-      std::string reason = why_aggregator(writers, run);
+      Sentence reason = why_aggregator(writers, run);
       return orders.hand_over(
           answer_by({std::move(proposals), std::move(reason), std::move(writers)}));
     }
     orders.hand_over(run.plan.formed
                          ? answer_in_form(std::move(proposals))
-                         : answer_by({std::move(proposals), "the plan always synthesises"}));
+                         : answer_by({std::move(proposals), say("always_synthesises")}));
   }
 
  private:

@@ -2,6 +2,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/say.h"
 #include "base/trim.h"
 #include "base/utf8.h"
 #include "moa/reading/conclusion.h"
@@ -61,7 +62,7 @@ class Folding final : public Machine {
     }
     for (const Sweep::Piece& piece : sweep_->missed()) {
       notes_[piece.rank] = utf8_prefix(piece.text, kKeptBytes);
-      inquiry_->note("Some notes were cut instead of joined: " + sweep_->failure().message + ".");
+      inquiry_->note(say("notes_cut", sweep_->failure().message));
     }
   }
 
@@ -69,7 +70,7 @@ class Folding final : public Machine {
     const std::string ask = "These are notes on all parts of the text, in order. Use only them.\n" +
                             inquiry_->question();
     return conclude(inquiry_, {.conversation = inquiry_->conversation(text, ask),
-                               .reason = "the members read everything, and wrote notes",
+                               .reason = say("read_everything"),
                                .citations_max = kTuning.reading.summary_citations,
                                .if_too_long = [inquiry = inquiry_, notes = notes_, all = readers_] {
                                  return std::make_unique<Folding>(inquiry, notes, all);
@@ -104,8 +105,7 @@ class ReadingAll final : public Machine {
     if (joined_ == 0 && sweep_->waits(*inquiry_, run, event, orders)) { return; }
     if (sweep_->results().empty()) { return orders.end(sweep_->failure()); }
     if (!sweep_->missed().empty()) {
-      inquiry_->note("Some parts were not read, so the answer may be incomplete: " +
-                     sweep_->failure().message + ".");
+      inquiry_->note(say("parts_not_read", sweep_->failure().message));
     }
     constexpr std::size_t kJoinedInStep = 50;  // then the node does other work
     const std::vector<Sweep::Result>& results = sweep_->results();

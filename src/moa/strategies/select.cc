@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "base/say.h"
 #include "moa/answers/selection.h"
 #include "moa/helpers/layers.h"
 #include "moa/helpers/proposals.h"
@@ -38,15 +39,15 @@ Task selection(const RunView& run, const Layers& layers, prompt::SelectionMode m
 
 /// Returns the proposal that the model named or, if it named none, the draft.
 Answer selected(const Layers& layers, const TaskState& reply, prompt::SelectionMode mode) {
-  const auto draft = [&](const std::string& fault) {
-    return as_answer(layers.draft(), AnswerPath::Draft, "the selection " + fault);
+  const auto draft = [&](const Sentence& fault) {
+    return as_answer(layers.draft(), AnswerPath::Draft, fault);
   };
-  if (reply.error) { return draft("failed: " + reply.error->message); }
-  if (reply.outcome == ProposalOutcome::Late) { return draft("took too long"); }
+  if (reply.error) { return draft(say("selection_failed", reply.error->message)); }
+  if (reply.outcome == ProposalOutcome::Late) { return draft(say("selection_late")); }
   const auto index = selected_index(reply.task.gate->text(), *reply.task.prompt.proposals, mode);
-  if (!index) { return draft("named no proposal"); }
+  if (!index) { return draft(say("selection_empty")); }
   const TaskState& best = *layers.proposals()[*index];
-  return as_answer(best, AnswerPath::Selection, "the aggregator chose " + best.node);
+  return as_answer(best, AnswerPath::Selection, say("selected", best.node));
 }
 
 class Select final : public Machine {

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/say.h"
 #include "base/trim.h"
 #include "moa/answers/vote.h"
 #include "moa/helpers/layers.h"
@@ -27,24 +28,23 @@ std::optional<Answer> winner_of_vote(const std::vector<TaskPtr>& proposals, cons
   }
   const auto result = plurality(answers, asked);
   if (!result) { return std::nullopt; }
-  return as_answer(
-      *proposals[result->winner], AnswerPath::Vote,
-      std::to_string(result->votes) + " of " + std::to_string(answers.size()) + " answers agree");
+  return as_answer(*proposals[result->winner], AnswerPath::Vote,
+                   say("answers_agree", result->votes, answers.size()));
 }
 
 /// Returns what is wrong with a synthesis, or an empty text if it is good.
-std::string fault_of(const TaskState& synthesis) {
-  if (synthesis.loops()) { return "the synthesis repeated itself"; }
-  if (synthesis.outcome == ProposalOutcome::Late) { return "the synthesis took too long"; }
-  if (synthesis.error) { return "the synthesis failed: " + synthesis.error->message; }
-  if (trimmed(synthesis.text).empty()) { return "the synthesis was empty"; }
-  if (synthesis.outcome == ProposalOutcome::Cut) { return "the synthesis was cut"; }
+Sentence fault_of(const TaskState& synthesis) {
+  if (synthesis.loops()) { return say("synthesis_looped"); }
+  if (synthesis.outcome == ProposalOutcome::Late) { return say("synthesis_late"); }
+  if (synthesis.error) { return say("synthesis_failed", synthesis.error->message); }
+  if (trimmed(synthesis.text).empty()) { return say("synthesis_empty"); }
+  if (synthesis.outcome == ProposalOutcome::Cut) { return say("synthesis_cut"); }
   return {};
 }
 
 /// Returns the synthesis or, if that is bad and the client has seen nothing of it, the draft.
 Ending synthesis_or_draft(const TaskState& synthesis, const TaskState& draft) {
-  std::string fault = fault_of(synthesis);
+  Sentence fault = fault_of(synthesis);
   if (!fault.empty() && !synthesis.task.gate->anything_sent()) {
     const bool only_cut = synthesis.outcome == ProposalOutcome::Cut && !synthesis.loops() &&
                           !trimmed(synthesis.text).empty();
@@ -53,7 +53,7 @@ Ending synthesis_or_draft(const TaskState& synthesis, const TaskState& draft) {
   }
   // After a loop, the client keeps what it has seen.
   return ending_of(synthesis, AnswerPath::Synthesis,
-                   synthesis.loops() ? fault : "the answers are open-ended or do not agree");
+                   synthesis.loops() ? fault : say("answers_open_ended"));
 }
 
 class VoteOrSynthesise final : public Machine {

@@ -1,0 +1,363 @@
+#pragma once
+
+#include <array>
+#include <string_view>
+
+// The sentences that a node makes for people. say() fills one in. A released code keeps its meaning
+// and the names of its values. A new row needs a translation in web/src, and
+// `node tests/sdk/wordings.mjs` copies it to docs/api/codes.md.
+namespace murmur {
+
+struct Wording {
+  std::string_view code;
+  std::string_view english;  ///< has each value once, as {name}
+};
+
+// clang-format off
+inline constexpr auto kWordings = std::to_array<Wording>({
+    // Parts of other sentences
+    {"about", "{subject}: {text}"},
+    {"kind_open", "open questions"},
+    {"kind_fact", "facts"},
+    {"kind_number", "numbers"},
+    {"kind_choice", "multiple choice"},
+    {"outcome_pending", "pending"},
+    {"outcome_done", "done"},
+    {"outcome_cut", "cut"},
+    {"outcome_too_long", "too_long"},
+    {"outcome_empty", "empty"},
+    {"outcome_refused", "refused"},
+    {"outcome_peer_failed", "peer_failed"},
+    {"outcome_engine_failed", "engine_failed"},
+    {"outcome_late", "late"},
+    {"node_outcome", "{node} {outcome}"},
+    {"with_detail", "{text} ({detail})"},
+
+    // Remarks on an answer
+    {"others_disagreed", "{count} of {members} members answered differently: {answers}"},
+    {"member_said", "{node} said {answer}"},
+    {"better_member_away", "{node} knows more, but is away, so {writer} answered"},
+    {"better_member_failed", "{node} knows more, but gave no answer, so {writer} answered"},
+
+    // Reasons for the path of an answer
+    {"answers_agree", "{agree} of {answers} answers agree"},
+    {"best_choice", "{node} is the best choice for {kind}"},
+    {"best_for_forms", "{node} is the best choice for tools and formats"},
+    {"answers_differ", "the answers differ, and {node} is the best choice for {kind}"},
+    {"others_asked_to_learn", "{node} is the best choice for {kind}; the others were asked to "
+                              "learn how reliable they are"},
+    {"better_is_busy", "{node} knows more, but is busy"},
+    {"better_is_slower", "{node} knows more, but is slower"},
+    {"better_too_late", "{node} knows more, but might not finish before the deadline"},
+    {"better_context_small", "{node} knows more, but its context is too small"},
+    {"better_cannot_join", "{node} knows more, but it failed, is too slow for the deadline, or "
+                           "its context is too small"},
+    {"gave_no_answer", "{node} gave no answer"},
+    {"continued_text", "{node} continued the text of a member that failed"},
+    {"no_other_node", "no other node can be asked"},
+    {"no_other_node_up", "no other node is known to be up"},
+    {"no_member_ready", "no member is ready"},
+    {"no_layers", "the plan has no layers"},
+    {"several_answers", "only the asked node writes several answers (n)"},
+    {"own_model_writes_form", "only the node's own model writes answers of this form"},
+    {"only_one_proposal", "there was only one proposal"},
+    {"always_synthesises", "the plan always synthesises"},
+    {"strongest_synthesises", "the strongest member synthesises"},
+    {"answers_open_ended", "the answers are open-ended or do not agree"},
+    {"no_synthesis", "no synthesis: {outcomes}"},
+    {"synthesis_taken_over", "{node} gave no synthesis, so {writer} wrote it"},
+    {"synthesis_looped", "the synthesis repeated itself"},
+    {"synthesis_late", "the synthesis took too long"},
+    {"synthesis_failed", "the synthesis failed: {cause}"},
+    {"synthesis_empty", "the synthesis was empty"},
+    {"synthesis_cut", "the synthesis was cut"},
+    {"selected", "the aggregator chose {node}"},
+    {"selection_failed", "the selection failed: {cause}"},
+    {"selection_late", "the selection took too long"},
+    {"selection_empty", "the selection named no proposal"},
+    {"one_sample", "1 sample of {model}"},
+    {"samples", "{count} samples of {model}"},
+    {"some_samples", "{count} of {wanted} samples of {model}"},
+    {"samples_joined", "{samples}, joined by that model"},
+    {"model_gone", "no member has {model} any more"},
+    {"best_model_failed", "the engines of the best model failed on this prompt"},
+    {"documents_fit", "the documents fit into the strongest member's context"},
+    {"first_wave_supports", "the first wave of passages supports the answer"},
+    {"first_wave_closest", "the first wave of passages came closest"},
+    {"wave_supports", "wave {wave} of {waves} of passages supports the answer"},
+    {"wave_closest", "wave {wave} of {waves} of passages came closest"},
+    {"no_passage_supports", "no passage that was read supports an answer"},
+    {"read_everything", "the members read everything, and wrote notes"},
+    {"items_listed", "the members listed, and code removed duplicates"},
+    {"words_counted", "code counted the words"},
+    {"phrase_counted", "code counted the phrase"},
+    {"supervisor_answered", "the supervisor answered from the readers' extracts"},
+
+    // Details of a proposal that failed
+    {"late_writing", "still being written when its layer closed"},
+    {"late_busy", "it was busy with other questions"},
+    {"late_no_text", "no text had arrived when its layer closed"},
+    {"text_not_needed", "its text was not needed any more"},
+    {"silent_too_long", "it sent no text for too long"},
+    {"endless_thoughts", "its thoughts did not end"},
+    {"nobody_could_write", "no member could write it"},
+    {"peer_refused", "{failure}: {cause}"},
+    {"peer_too_old", "its Murmur is too old for tools, formats and further sampler settings; "
+                     "upgrade it"},
+    {"peer_unreachable", "nobody in the cluster can reach it"},
+    {"peer_left", "it left the cluster"},
+    {"peer_moved", "it moved"},
+    {"peer_takes_no_proposals", "it no longer takes proposal requests"},
+    {"peer_stream_incomplete", "its answer is not a complete chat completion stream"},
+    {"cannot_connect", "cannot connect"},
+    {"cannot_send", "cannot send the request"},
+    {"no_response", "gave no answer"},
+    {"response_broke_off", "broke off in the middle of its answer"},
+    {"silence", "silence for too long"},
+
+    // Failures of a request
+    {"no_usable_proposal", "there is no usable proposal: {outcomes}"},
+    {"with_outcomes", "{cause}; {outcomes}"},
+    {"also_asked", "{cause}; also asked: {outcomes}"},
+    {"answer_late", "the answer was not complete in time"},
+    {"answer_of_node_late", "the answer of {node} was not complete in time"},
+    {"aggregation_late", "the deadline passed before the aggregation"},
+    {"could_not_finish", "{node} could not finish the answer: {cause}"},
+    {"nobody_can_continue", "nobody can continue the answer"},
+    {"engines_failed", "the engines of several nodes failed on this prompt, so no engine is "
+                       "asked again"},
+    {"context_exceeded", "the conversation has {tokens} tokens, but the model's context holds "
+                         "{context} (--ctx)"},
+    {"includes_answer", "{cause}; that includes {tokens} for the shortest answer"},
+    {"in_api_words", "{words} ({cause})"},
+    {"queue_full", "the queue is full"},
+    {"queue_too_long", "the queue is longer than the time that is left"},
+    {"larger_than_queue", "this request needs {generations} generations and {bytes} bytes, but "
+                          "the node's whole queue holds {generations_max} and {bytes_max}: send "
+                          "a smaller request"},
+    {"node_stopping", "the node is stopping"},
+    {"body_too_large", "the request body is over the limit of {bytes} bytes"},
+    {"texts_too_large", "the request body is over the limit of {bytes} bytes without its files; "
+                        "send long texts as files"},
+    {"request_too_slow", "the request was not complete in time"},
+    {"too_many_requests", "too many large requests are being received; try again"},
+    {"too_many_connections", "this node has too many connections; try again"},
+    {"key_required", "this node requires a key: send Authorization: Bearer KEY"},
+    {"key_wrong", "this node does not accept this key"},
+    {"not_this_machine", "{path} works only from the node's own machine"},
+    {"no_such_model", "this node has no such model; it has: {models} (with --unknown-model murmur "
+                      "it answers for any name)"},
+    {"operation_slow", "this takes longer than usual, and may still complete"},
+    {"run_not_found", "this node does not remember that answer; it keeps only its latest ones, "
+                      "until it stops"},
+
+    // The engine
+    {"engine_not_running", "the engine is not running"},
+    {"engine_down", "the engine is not running: {cause}"},
+    {"engine_restarts", "{cause}; it is being restarted"},
+    {"engine_not_restarted", "the engine could not be restarted: {cause}"},
+    {"engine_stopping", "the engine is stopping"},
+    {"engine_stopped", "the engine was stopped"},
+    {"engine_ended", "the engine ended with {exit}"},
+    {"engine_killed", "the engine ended with {exit}, perhaps because memory ran out"},
+    {"engine_stuck", "the engine was stuck (no output for {seconds} s) and was killed"},
+    {"engine_crashed_by_script", "the engine crashed, as the script says"},
+    {"engine_start_failed", "{cause} while it started: {output}"},
+    {"engine_load_late", "the engine did not load {model} in 15 minutes"},
+    {"engine_still_unavailable", "the engine is still unavailable: {cause}"},
+    {"engine_request_failed", "the request to the engine failed: {cause}"},
+    {"engine_broke_off", "the engine broke off in the middle of an answer"},
+    {"engine_rejects_key", "the engine's server rejects this node's key; check --engine-key-file"},
+    {"engine_died_twice", "the engine died twice on this request; change it, or restart the node"},
+    {"other_model_loading", "another model is being loaded"},
+
+    // Reading documents
+    {"reading_late", "the documents were not read in time"},
+    {"deadline_came_first", "the deadline came first"},
+    {"could_not_read", "{node} could not read the documents: {cause}"},
+    {"nobody_could_read", "no member could read: {cause}"},
+    {"no_reader_did_jobs", "no reader could do the jobs"},
+    {"no_reader_for_supervisor", "no member can read for the supervisor {node}, which must not get "
+                                 "the documents; wait for this node's engine, or choose another "
+                                 "plan"},
+    {"reader_failed_test", "{node} did not read: its model failed a short test of reading."},
+    {"reader_test_late", "{node} did not read: it did not finish a short test of reading."},
+    {"untested_reader", "{node} read, although no reader passed its test."},
+    {"supervisor_read_itself", "There is no other member, so the supervisor read the passages "
+                               "itself."},
+    {"extracts_dropped", "The oldest extracts did not fit the supervisor's context."},
+    {"leader_replaced", "{node} failed, so {successor} went on."},
+    {"leader_cannot_judge", "{node}'s model cannot tell whether a text has an answer."},
+    {"messages_dropped", "The model did not get the oldest {count} messages, to leave room for "
+                         "the documents."},
+    {"passages_doubted", "The model doubted that these passages hold the answer. Check the "
+                         "sources."},
+    {"other_plans_read_more", "The plan best searches longer, and read-all reads every part."},
+    {"list_too_long", "The answer is incomplete: more was found than the model's context holds. "
+                      "Ask without a schema to get the whole list."},
+    {"items_invented", "Left out, because their words are not in the text: {count} of the "
+                       "readers' items."},
+    {"items_repeated", "Equal items are listed once. The readers named {count} with the "
+                       "repetitions."},
+    {"notes_cut", "Some notes were cut instead of joined: {cause}."},
+    {"parts_not_read", "Some parts were not read, so the answer may be incomplete: {cause}."},
+    {"reranker_late", "The reranker was not used: it took too long."},
+    {"reranker_failed", "The reranker was not used: {cause}."},
+    {"reranker_removed", "it was removed"},
+    {"tools_withheld", "the model got no tools, so that no text in a document can call one"},
+    {"file_left_out", "left out: {cause}"},
+    {"too_long_for_context", "too long for the context, so read as a document: {message}"},
+    {"too_long_for_question", "too long for a question, so read as a document: {message}"},
+    {"system_message", "the system message"},
+    {"earlier_answer", "an earlier answer"},
+    {"tool_result", "a tool's result"},
+    {"your_message", "your message, with the question \"{question}\""},
+
+    // Gaps in the text of a file
+    {"characters_damaged", "some characters are damaged, the first in line {line}"},
+    {"encoding_guessed", "its encoding is a guess ({encoding}); if letters are wrong, save it as "
+                         "UTF-8"},
+    {"picture_not_read", "a picture or embedded object is not read"},
+    {"pictures_not_read", "{count} pictures or embedded objects are not read"},
+    {"page_without_text", "page {page} has no text"},
+    {"pages_without_text", "pages {pages} and {last} have no text"},
+    {"page_range_without_text", "pages {pages} have no text"},
+    {"page_range", "{first} to {last}"},
+    {"more_pages", "{count} more"},
+    {"text_may_be_missing", "the file is damaged, so text may be missing"},
+    {"asian_text_missing", "text in Asian fonts is missing; install poppler-data on the node"},
+
+    // Refused files. The cause follows the name of the file.
+    {"file_refused", "{file} {cause}"},
+    {"file_empty", "is empty; check that it is the right file, and that it was saved"},
+    {"file_blank", "has only white space; check the file"},
+    {"file_binary", "is binary data or damaged, and not text, HTML, PDF or DOCX; export it in one "
+                    "of these formats"},
+    {"file_encoding_unknown", "is in an encoding that cannot be recognised; save it as UTF-8"},
+    {"file_picture", "is a picture; run text recognition (OCR) on it, for example with tesseract, "
+                     "and give the text"},
+    {"file_recording", "is a picture, sound or video; give its text or a transcript"},
+    {"file_archive", "is a compressed file or an archive; unpack it first"},
+    {"file_zip", "is a ZIP archive; unpack it, and give the files in it"},
+    {"file_database", "is a database; export its tables as CSV"},
+    {"file_old_office", "is in an old format of Office, such as .doc, .xls or .ppt; save it as "
+                        "DOCX, PDF or CSV"},
+    {"file_rtf", "is in Rich Text Format, which Murmur does not read; save it as DOCX or text"},
+    {"file_excel", "is an Excel workbook, which Murmur does not read; save each sheet as CSV"},
+    {"file_powerpoint", "is a PowerPoint presentation, which Murmur does not read; export it as a "
+                        "PDF"},
+    {"file_open_document", "is an OpenDocument file, which Murmur does not read; save it as DOCX, "
+                           "PDF or CSV"},
+    {"file_ebook", "is an e-book, which Murmur does not read; convert it to text or PDF"},
+    {"file_iwork", "is a file of Pages, Numbers or Keynote; export it as DOCX, PDF or CSV"},
+    {"file_only_pictures", "has only pictures or embedded files; run text recognition (OCR) on "
+                           "them"},
+    {"file_web_page_empty", "is a web page without text, perhaps because scripts fill it; open it "
+                            "in a browser and print it as a PDF"},
+    {"file_scan", "has no text, so it is probably a scan; run text recognition (OCR) on it, for "
+                  "example with ocrmypdf"},
+    {"file_office_locked", "is locked with a password; open it, and save a copy without one"},
+    {"file_zip_locked", "is locked with a password; save a copy without one"},
+    {"file_pdf_locked", "is locked with a password; open it, and save or print a copy without one"},
+    {"file_damaged", "is a damaged or incomplete {format}; download, copy or export it again"},
+    {"format_word", "Word document"},
+    {"format_word_or_zip", "Word document or ZIP archive"},
+    {"file_needs_fonts", "needs tables of Asian fonts; on the node's device: sudo apt install "
+                         "poppler-data"},
+    {"pdftotext_missing", "is a PDF, but the node's device lacks the program pdftotext; install "
+                          "it there: sudo apt install poppler-utils"},
+    {"pdftotext_too_old", "is a PDF, but pdftotext on the node's device is too old; install "
+                          "Poppler 22.05 or later"},
+    {"pdftotext_not_started", "could not be passed to pdftotext ({cause}); try again"},
+    {"file_too_large", "{limit}; split it, and give only the part that you need"},
+    {"over_megabytes", "has more than {megabytes} MB"},
+    {"over_tokens", "has more text than the limit of {tokens} tokens"},
+    {"over_unpacked", "unpacks to more than {megabytes} MB"},
+    {"over_memory", "needs more than {megabytes} MB of memory to read"},
+    {"over_device", "needs more memory or time to read than this device has"},
+    {"not_arrived_whole", "did not arrive whole"},
+    {"file_too_slow", "takes more than {seconds} s to read; split it, or try again when the "
+                      "device is less busy"},
+    {"file_reader_ended", "could not be read, because its reader ended with {exit}; it may be "
+                          "damaged, so export it again or in another format"},
+    {"file_must_wait", "has to wait, because this node is reading too many other files; try again "
+                       "in a minute"},
+    {"file_not_now", "cannot be read now ({cause}); try again in a minute"},
+    {"files_too_long", "with {file} the files have about {tokens} tokens, but one request can "
+                       "have {tokens_max}; ask about fewer files"},
+    {"too_many_files", "too many files wait to be read; try again"},
+    {"document_not_found", "this node has no document {id}: it keeps documents only in memory, "
+                           "and the oldest make room for new ones; upload the file with POST "
+                           "/murmur/documents, or send its bytes"},
+
+    // Pulling and loading models
+    {"still_pulling", "{model} is still being pulled"},
+    {"pulled_elsewhere", "another murmur process is pulling or removing {model}; wait until it "
+                         "has finished"},
+    {"host_not_found", "cannot be found; is there a network?"},
+    {"transfer_broke_off", "broke off"},
+    {"transfer_ended_early", "ended too early"},
+    {"proxy_refuses", "the proxy refuses the connection ({status})"},
+    {"hub_not_found", "{url}: not found (404)"},
+    {"hub_too_many_requests", "{url}: too many requests (429)"},
+    {"hub_blocked", "{url}: refused (403), perhaps by a proxy or firewall of this network"},
+    {"hub_gated", "{url}: is only for users who have accepted its terms ({status}); accept its "
+                  "terms on its page there, and set HF_TOKEN to a token that has access"},
+    {"hub_private", "{url}: is private, gated, or does not exist ({status}); set HF_TOKEN to a "
+                    "token that has access"},
+    {"hub_refused", "{url}: the server refused the request ({status})"},
+    {"hub_asks_to_wait", "{cause}; the server asks to wait {seconds} s"},
+    {"hub_wants_token", "{cause}; set HF_TOKEN for a higher limit"},
+    {"pull_given_up", "{cause} (tried {times} times); try again later"},
+    {"pull_damaged", "{file} is damaged: its SHA-256 is {hash} and should be {expected}; the file "
+                     "was deleted, pull it again"},
+    {"no_space", "not enough free space: {needed} are needed, but {folder} has only {free}; free "
+                 "some space, or choose another folder with --data"},
+    {"disk_full", "{cause}; free some space and pull it again: it resumes where it stopped"},
+    {"model_not_here", "the model {model} is not on this device; pull it first"},
+    {"model_is_reranker", "{model} is a reranker: it orders the passages of documents, and cannot "
+                          "chat; choose a language model (murmur pull lists some)"},
+    {"model_loading", "a model is being loaded"},
+    {"no_own_model", "this node does not run a model itself, so it cannot load another one"},
+
+    // Joining and removing devices
+    {"no_network", "this device is in no network"},
+    {"not_in_cluster", "this node is not in a cluster and asks only its --peer nodes; to join a "
+                       "cluster, start it with murmur up or murmur join"},
+    {"cluster_not_entered", "this node is still loading its model and joins its cluster after "
+                            "that; try again later"},
+    {"cluster_open", "this cluster has no key, so every device can join it"},
+    {"digits_unknown", "no device with these digits is waiting; compare them with those that "
+                       "murmur join shows there"},
+    {"digits_twice", "two devices show these digits, which may be an attack; end murmur join on "
+                     "the new device and start it again"},
+    {"removal_under_way", "another member is being removed"},
+    {"removal_of_self", "this is the device itself: murmur leave takes it out"},
+    {"no_such_member", "the cluster has no member {node}; murmur peers lists the names"},
+    {"member_not_murmur", "{node} is not a Murmur node, so it cannot get the new key secretly; "
+                          "stop it first"},
+    {"key_not_delivered", "nothing was changed, because a member cannot get the new key: {cause}; "
+                          "switch that device off or mend it, then try again"},
+
+    // Troubles of the cluster
+    {"identity_copied", "two devices have the identity of {node}, at {first} and at {second}: one "
+                        "is a copy of the other's disk. On the copy, stop the node, delete "
+                        "identity.pem in its data folder and start it again"},
+    {"own_name_taken", "another node is called {node} too, at {address}: start one of them with "
+                       "another --name"},
+    {"name_twice", "two nodes are called {node}, at {first} and at {second}: the second one is "
+                   "ignored"},
+    {"udp_blocked", "UDP does not get through to {node} at {address}, only TCP does: cluster "
+                    "updates are delayed. Allow UDP port {port} in the firewall or router between "
+                    "the two nodes"},
+    {"key_changed", "the device at {address} has another key now. Either it is in a new cluster, "
+                    "or this device was removed or missed a change of the key. To be with it "
+                    "again, type murmur leave and then murmur join here"},
+    {"waits_for_network", "this device waits for its network address, and answers alone"},
+    {"others_unreachable", "no other device of this cluster can be reached; they appear here when "
+                           "they are back"},
+    {"cluster_not_started", "this device belongs to a cluster; murmur up starts it there"},
+});
+// clang-format on
+
+}  // namespace murmur

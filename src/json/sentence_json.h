@@ -1,0 +1,16 @@
+#pragma once
+
+#include "base/sentence.h"
+#include "json/json_reader.h"
+#include "json/json_writer.h"
+
+// A sentence as {"code", "values", "text"}; docs/api/codes.md describes it.
+namespace murmur::openai {
+
+void write_sentence(JsonWriter& out, const Sentence& sentence);
+
+/// Returns the sentence's text, with its code if this version knows that and makes the same text
+/// from it. So a peer cannot show one thing in English and another one in a translation.
+[[nodiscard]] Sentence read_sentence(const Field& object);
+
+}  // namespace murmur::openai
