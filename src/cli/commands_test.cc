@@ -171,11 +171,11 @@ TEST(AskOptions, AfterTwoDashesAPromptMayLookLikeAFlag) {
   EXPECT_FALSE(ask->reads_stdin);
 }
 
-TEST(AskOptions, AReportIsRequestedOnlyIfItIsShownAndExists) {
+TEST(AskOptions, AReportIsRequestedIfItExists) {
   const auto trace = [](const CommandLine& line, bool is_terminal) {
     return trace_for(*parse_ask(line, true), is_terminal);
   };
-  EXPECT_EQ(trace({"Hi"}, false), Question::Trace::Off);
+  EXPECT_EQ(trace({"Hi"}, false), Question::Trace::Final);
   EXPECT_EQ(trace({"Hi"}, true), Question::Trace::Stream);
   EXPECT_EQ(trace({"Hi", "--trace"}, false), Question::Trace::Final);
   EXPECT_EQ(trace({"Hi", "--json"}, true), Question::Trace::Final);

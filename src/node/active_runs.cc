@@ -167,7 +167,8 @@ std::optional<NodeId> ActiveRuns::peer_of(CallId call) const {
   return found == calls_.end() ? std::nullopt : std::optional(found->second.peer);
 }
 
-void ActiveRuns::cancel_calls(Instant now, NodeId peer, const Sentence& reason, Effects& out) {
+void ActiveRuns::part_with(Instant now, NodeId peer, const Sentence& reason, Effects& out) {
+  absences_.note(now, node_.peers.name(peer), node_.peers.traits(peer));
   std::vector<CallId> open;
   for (const auto& [id, call] : calls_) {
     if (call.peer == peer) { open.push_back(id); }
@@ -368,7 +369,13 @@ void ActiveRuns::stop(Instant now, ActiveRun& active, const moa::StopAttempt& st
 void ActiveRuns::end_run(Instant now, ActiveRun& active, moa::Ending ending, Effects& out) {
   if (auto* answer = std::get_if<moa::Answer>(&ending)) {
     RunEnded ended{.answered = true, .path = answer->path, .writer = answer->written.node};
-    active.client.finish(active.run, std::move(*answer), out);
+    const bool is_traced = active.run.plan().trace != moa::TraceLevel::Off;
+    const bool had_choice = prompt::generations_in(active.form) == 1;  // no peer writes several
+    std::optional<Sentence> absence;
+    if (is_traced && had_choice) {
+      absence = absences_.remark(now, node_, active.run, answer->written.node);
+    }
+    active.client.finish(active.run, std::move(*answer), std::move(absence), out);
     return forget_run(now, active, std::move(ended), out);
   }
   const FailureKind kind = std::get<Failure>(ending).kind;

@@ -14,6 +14,7 @@
 #include "base/sentence.h"
 #include "base/time.h"
 #include "moa/run/run.h"
+#include "node/absences.h"
 #include "node/effects.h"
 #include "node/input.h"
 #include "node/job_dispatcher.h"
@@ -52,8 +53,10 @@ class ActiveRuns {
   void on(Instant now, const PeerFailed& input, Effects& out);
   /// Returns the peer that was asked; nothing if the call has ended.
   [[nodiscard]] std::optional<NodeId> peer_of(CallId call) const;
-  /// Ends all calls to a peer that is gone.
-  void cancel_calls(Instant now, NodeId peer, const Sentence& reason, Effects& out);
+  /// Ends all calls to a peer that is gone. Requires that it is still in the table.
+  void part_with(Instant now, NodeId peer, const Sentence& reason, Effects& out);
+  /// Stops missing a member that the owner has removed.
+  void forget_member(const std::string& name) { absences_.forget(name); }
 
   /// Takes every step that is due, and starts waiting jobs while the engine has free slots.
   void settle(Instant now, Effects& out);
@@ -101,6 +104,7 @@ class ActiveRuns {
 
   NodeParts node_;
   bool reports_tasks_;
+  Absences absences_;
   std::map<RunId, ActiveRun> runs_;
   std::set<std::pair<Instant, RunId>> deadlines_;  // of runs that have one
   std::map<RequestId, RunId> requests_;

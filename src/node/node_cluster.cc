@@ -44,6 +44,9 @@ void NodeCore::on(Instant now, const DeviceRenamed& input, Effects& out) {
 void NodeCore::on(Instant now, const GossipHeard& input, Effects& out) {
   MURMUR_ASSERT(cluster_ != nullptr);
   handle(now, cluster_->hear(now, input.fact, out), out);
+  if (const auto* const removed = std::get_if<membership::MemberRemoved>(&input.fact)) {
+    runs_.forget_member(removed->name);
+  }
 }
 
 const membership::NodeMeta& NodeCore::meta_of(const membership::Record& record) const {
@@ -91,7 +94,7 @@ void NodeCore::handle(Instant now, const PeerWent& change, Effects& out) {
 
 /// Removes a peer. Calls to it end at once, not at the layer's deadline.
 void NodeCore::part_with(Instant now, NodeId peer, const Sentence& reason, Effects& out) {
-  runs_.cancel_calls(now, peer, reason, out);
+  runs_.part_with(now, peer, reason, out);
   examiner_.forget(peer, out);
   out.actions.push_back(DetachPeer{peer});
   found_.erase(peer);

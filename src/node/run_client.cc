@@ -33,7 +33,8 @@ void RunClient::send(prompt::Delta&& piece, Effects& out) {
   out.actions.emplace_back(ReplyPiece{request_, std::move(piece)});
 }
 
-void RunClient::finish(const moa::Run& run, moa::Answer&& answer, Effects& out) {
+void RunClient::finish(const moa::Run& run, moa::Answer&& answer, std::optional<Sentence> absence,
+                       Effects& out) {
   send({std::move(answer.text)}, out);
   for (prompt::Delta& piece : held_) {
     out.actions.emplace_back(ReplyPiece{request_, std::move(piece)});
@@ -42,6 +43,11 @@ void RunClient::finish(const moa::Run& run, moa::Answer&& answer, Effects& out) 
   ReplyEnd reply{request_};
   if (run.plan().trace != moa::TraceLevel::Off) {
     reply.trace = run.record().trace(answer, run.asked());
+    reply.trace->kind = run.kind();
+    std::vector<Sentence>& remarks = reply.trace->remarks;
+    auto dissent = run.plan().formed ? std::nullopt : run.record().dissent(answer, run.asked());
+    if (dissent) { remarks.push_back(*std::move(dissent)); }
+    if (absence) { remarks.push_back(*std::move(absence)); }
   }
   prompt::GenerationEnd& end = answer.written;
   end.finish = answer.finish;

@@ -2,9 +2,11 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "base/ids.h"
+#include "base/sentence.h"
 #include "moa/run/run.h"
 #include "node/effects.h"
 
@@ -25,8 +27,9 @@ class RunClient {
   void begin_answer() { held_.clear(); }
   /// Sends a piece of the answer, unless it is empty or held back (Plan::can_restart).
   void send(prompt::Delta&& piece, Effects& out);
-  /// Sends the rest of the answer, and its end.
-  void finish(const moa::Run& run, moa::Answer&& answer, Effects& out);
+  /// Sends the rest of the answer, and its end. `absence` is a remark for the trace.
+  void finish(const moa::Run& run, moa::Answer&& answer, std::optional<Sentence> absence,
+              Effects& out);
 
  private:
   RequestId request_;

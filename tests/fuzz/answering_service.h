@@ -62,6 +62,10 @@ class AnsweringService final : public http::NodeService {
   [[nodiscard]] std::string metrics() const override { return "# nothing\n"; }
   [[nodiscard]] wire::Load load() const override { return {}; }
   [[nodiscard]] moa::Plan default_plan() const override { return {}; }
+  void judge(RunId, std::optional<bool>,
+             std::function<void(std::optional<Failure>)> done) override {
+    done(std::nullopt);
+  }
   void query(std::string, std::shared_ptr<const std::string>,
              std::function<void(std::variant<openai::EngineReply, Failure>)> done) override {
     done(openai::EngineReply{.status = 200, .body = "{}"});

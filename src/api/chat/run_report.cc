@@ -3,6 +3,7 @@
 #include <cstddef>
 
 #include "json/json_members.h"
+#include "json/sentence_json.h"
 #include "queueing/job_class.h"
 #include "wire/headers.h"
 
@@ -38,6 +39,7 @@ Totals sum(const moa::RunTrace& trace) {
 // Ignore layers and proposals beyond what any node allows.
 constexpr std::size_t kLayersShownMax = 64;
 constexpr std::size_t kProposalsShownMax = 4096;
+constexpr std::size_t kRemarksShownMax = 8;
 
 GenerationReport report_of(const moa::ProposalTrace& generation, queueing::JobClass job_class) {
   const prompt::Timings& timings = generation.timings;
@@ -144,11 +146,19 @@ std::vector<GenerationReport> read_aggregations(const Field& murmur) {
 
 }  // namespace
 
+void write_remarks(JsonWriter& out, const std::vector<Sentence>& remarks) {
+  out.key("remarks").begin_array();
+  for (const Sentence& remark : remarks) { write_sentence(out, remark); }
+  out.end_array();
+}
+
 std::string trace_json(const moa::RunTrace& trace) {
   JsonWriter out;
   out.begin_object().member("run", wire::to_hex(trace.run));
   out.member("path", to_string(trace.path));
   MemberWriter{out}("reason", trace.reason);
+  out.member("kind", to_string(trace.kind));
+  write_remarks(out, trace.remarks);
   if (!trace.begun_by.empty()) { out.member("begun_by", trace.begun_by); }
   write_layers(out, trace.layers);
   write_aggregations(out, trace);
@@ -168,6 +178,10 @@ RunReport read_run_report(const Field& murmur) {
   member("path", report.path);
   member("reason", report.reason);
   member("begun_by", report.begun_by);
+  member("kind", report.kind);
+  for (const Field& remark : first_items(murmur["remarks"], kRemarksShownMax)) {
+    report.remarks.push_back(read_sentence(remark));
+  }
   member("omitted", report.omitted);
   member("completion_tokens", report.completion_tokens);
   member("bytes_sent", report.bytes_sent);

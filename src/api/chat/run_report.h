@@ -6,6 +6,7 @@
 
 #include "base/sentence.h"
 #include "json/json_reader.h"
+#include "json/json_writer.h"
 #include "moa/run/trace.h"
 
 namespace murmur::openai {
@@ -79,14 +80,18 @@ struct RunReport {
   std::uint64_t bytes_sent = 0;         ///< from the asked node to others
   std::uint64_t bytes_received = 0;
   std::string begun_by = {};  ///< as in moa::RunTrace
+  std::string kind = {};      ///< of the question; empty: the node is too old to tell
+  std::vector<Sentence> remarks = {};
 };
 
-/// Returns the `murmur` object for a run: run, path, reason, layers[].proposals[], aggregations[],
-/// aggregation (the last one), omitted, prompt_tokens, completion_tokens, bytes_sent,
-/// bytes_received.
+/// Returns the `murmur` object for a run: run, path, reason, kind, remarks, layers[].proposals[],
+/// aggregations[], aggregation (the last one), omitted, prompt_tokens, completion_tokens,
+/// bytes_sent, bytes_received.
 [[nodiscard]] std::string trace_json(const moa::RunTrace& trace);
-/// Reads such an object. Fields that are missing or have another type stay empty, because the
-/// report is for people, and another version of a node may send other fields.
+/// Writes the member `remarks` of an open object.
+void write_remarks(JsonWriter& out, const std::vector<Sentence>& remarks);
+/// Reads the object of trace_json(). Fields that are missing or have another type stay empty,
+/// because the report is for people, and another version of a node may send other fields.
 [[nodiscard]] RunReport read_run_report(const Field& murmur);
 
 }  // namespace murmur::openai

@@ -3,8 +3,8 @@
 #include <boost/asio/io_context.hpp>
 #include <memory>
 #include <optional>
+#include <vector>
 
-#include "cli/ask/absent_member.h"
 #include "cli/ask/answer_json.h"
 #include "cli/ask/ask_input.h"
 #include "cli/ask/ask_node.h"
@@ -12,6 +12,7 @@
 #include "cli/ask/node_request.h"
 #include "cli/ask/reading_text.h"
 #include "cli/ask/reading_view.h"
+#include "cli/ask/remarks.h"
 #include "cli/ask/report_text.h"
 #include "cli/ask/talk.h"
 #include "cli/ask/unread_input.h"
@@ -21,6 +22,7 @@
 #include "cli/options/exit_code.h"
 #include "cli/options/stop.h"
 #include "cli/terminal/printable_json.h"
+#include "cli/terminal/text_width.h"
 
 namespace murmur::cli {
 namespace {
@@ -107,10 +109,11 @@ int ask_once(AskOptions ask, const FindNode& find_node) {
   show(*answer, ask, output, errors);
   const std::string continued = continued_line(*answer);
   if (!continued.empty()) { errors.write("(" + continued + ")\n"); }
-  if (errors.is_terminal()) {
-    const std::string absence = fetch_absence_note(place, *node, ask.question);
-    if (!absence.empty()) { errors.write("(" + absence + ")\n"); }
+  std::vector<Sentence> remarks = remarks_on(*answer);
+  if (errors.is_terminal() && is_shut_out(place, *node, *answer)) {
+    remarks.emplace_back(kShutOut);
   }
+  for (const Sentence& remark : remarks) { errors.write("(" + one_line(remark) + ")\n"); }
   if (is_cut_off(*answer, ask.question)) { errors.write("(" + std::string(kCutOff) + ")\n"); }
   return output.closed() ? output.exit_code_of_closed() : kDone;
 }

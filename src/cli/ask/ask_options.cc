@@ -42,7 +42,7 @@ Question::Trace trace_for(const AskOptions& ask, bool is_terminal) {
   // With the local model alone there is no run to report.
   if (ask.question.plan == "local") { return Question::Trace::Off; }
   if (is_terminal && !ask.json) { return Question::Trace::Stream; }
-  return ask.trace || ask.json ? Question::Trace::Final : Question::Trace::Off;
+  return Question::Trace::Final;  // it has the remarks
 }
 
 void take_prompt(const Arguments& arguments, AskOptions& ask) {

@@ -18,7 +18,7 @@ struct CommandForm {
   std::string help;
 };
 
-const std::array<CommandForm, 16> kForms{{
+const std::array<CommandForm, 18> kForms{{
     {"/help", ChatVerb::Help, "", "Show this list"},
     {"/trace", ChatVerb::Trace, "[on|off]",
      "Show the proposals behind the last answer; on: after each answer"},
@@ -32,8 +32,10 @@ const std::array<CommandForm, 16> kForms{{
      "For moa: own or strongest; empty: the node's default"},
     {"/system", ChatVerb::System, "[TEXT]",
      "Set the system prompt; none: remove it; empty: show it"},
-    {"/file", ChatVerb::File, "[PATH]",
-     "Add a file or folder; none: remove all; empty: list them"},
+    {"/file", ChatVerb::File, "[PATH]", "Add a file or folder; none: remove all; empty: list them"},
+    {"/right", ChatVerb::Right, "",
+     "Tell the node that the last answer was right; it learns whom to ask"},
+    {"/wrong", ChatVerb::Wrong, "", "Tell the node that the last answer was wrong"},
     {"/retry", ChatVerb::Retry, "", "Ask the last question again, and replace its answer"},
     {"/undo", ChatVerb::Undo, "", "Remove the last question and its answer"},
     {"/clear", ChatVerb::Clear, "", "Begin a new conversation"},

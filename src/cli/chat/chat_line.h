@@ -18,6 +18,8 @@ enum class ChatVerb {
   Aggregator,
   System,
   File,
+  Right,
+  Wrong,
   Retry,
   Undo,
   Clear,

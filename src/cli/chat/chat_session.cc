@@ -8,9 +8,9 @@
 #include <utility>
 
 #include "base/trim.h"
-#include "cli/ask/absent_member.h"
 #include "cli/ask/ask_options.h"
 #include "cli/ask/reading_view.h"
+#include "cli/ask/remarks.h"
 #include "cli/ask/report_text.h"
 #include "cli/ask/unused_flag.h"
 #include "cli/ask/upload.h"
@@ -97,6 +97,8 @@ void ChatSession::run(const ChatCommand& command) {
       break;
     case ChatVerb::System: set_system(argument); break;
     case ChatVerb::File: change_files(argument); break;
+    case ChatVerb::Right: judge(true); break;
+    case ChatVerb::Wrong: judge(false); break;
     case ChatVerb::Retry: retry(); break;
     case ChatVerb::Undo: undo(); break;
     case ChatVerb::Clear: clear(); break;
@@ -173,7 +175,7 @@ void ChatSession::ask_open_question() {
   if (answer->reading && question.sources_apart) { show_reading(answer->reading->report); }
   if (const std::string line = continued_line(*answer); !line.empty()) { note(line); }
   note_unread(*answer, conversation_.before_question().size() - question.before.size());
-  if (screen_.is_live) { note_absence(*node); }
+  note_remarks(*node, *answer);
   if (is_cut_off(*answer, settings_)) { note(std::string(kCutOff)); }
   if (answer->finish_reason == "length" && settings_.max_tokens) { note("cut at the token limit"); }
   conversation_.answer(answer->text);
@@ -192,10 +194,15 @@ void ChatSession::note_unread(const Answer& answer, std::size_t turns_not_sent) 
        (turns == 1 ? "turn" : turns_text(turns)) + "; a node with a larger --ctx remembers more");
 }
 
-/// Says once that the strongest member is away.
-void ChatSession::note_absence(const NodeAddress& node) {
-  const std::string absence = fetch_absence_note(place_, node, settings_);
-  if (std::exchange(absence_, absence) != absence && !absence.empty()) { note(absence); }
+/// Says the remarks on an answer; one on the cluster only when it is new.
+void ChatSession::note_remarks(const NodeAddress& node, const Answer& answer) {
+  std::vector<Sentence> remarks = remarks_on(answer);
+  if (screen_.is_live && is_shut_out(place_, node, answer)) { remarks.emplace_back(kShutOut); }
+  for (const Sentence& remark : remarks) {
+    const bool is_known = is_about_cluster(remark) && std::ranges::count(remarks_, remark) > 0;
+    if (!is_known) { note(one_line(remark)); }
+  }
+  remarks_ = std::move(remarks);
 }
 
 void ChatSession::retry() {

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "base/sentence.h"
 #include "cli/ask/answer.h"
 #include "cli/ask/ask_node.h"
 #include "cli/ask/talk.h"
@@ -55,7 +56,8 @@ class ChatSession {
   void note_setting(const std::string& name, const std::string& value);
   void set_system(const std::string& text);
   void note_unread(const Answer& answer, std::size_t turns_not_sent);
-  void note_absence(const NodeAddress& node);
+  void note_remarks(const NodeAddress& node, const Answer& answer);
+  void judge(bool is_right);
   void change_files(const std::string& argument);
   void note_files();
   void check_loaded_files();
@@ -77,7 +79,7 @@ class ChatSession {
   Conversation conversation_;
   std::optional<Answer> last_answer_;
   std::size_t turns_not_read_ = 0;  // by the model of the last answer
-  std::string absence_;             // absence_note() after the last answer
+  std::vector<Sentence> remarks_;   // on the last answer
   bool has_failed_ = false;
   bool has_hinted_ = false;  // at the reranker
 };

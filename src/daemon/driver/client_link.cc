@@ -66,6 +66,13 @@ void ClientLink::abandon(RequestId request) {
   loop_.tell(node::RequestAbandoned{request});
 }
 
+void ClientLink::judge(RunId run, std::optional<bool> is_right,
+                       std::function<void(std::optional<Failure>)> done) {
+  const RequestId request = request_ids_.next();
+  verdicts_.emplace(request, std::move(done));
+  loop_.tell(node::VerdictGiven{request, run, is_right});
+}
+
 void ClientLink::query(std::string path, std::shared_ptr<const std::string> body,
                        std::function<void(std::variant<openai::EngineReply, Failure>)> done) {
   engine_.query(std::move(path), std::move(body), std::move(done));
@@ -88,9 +95,13 @@ void ClientLink::perform(const node::ReplyReading& reply) {
 }
 
 void ClientLink::perform(const node::ReplyEnd& reply) {
+  const auto* const failure = std::get_if<Failure>(&reply.end);
+  if (const auto verdict = verdicts_.extract(reply.request)) {
+    return verdict.mapped()(failure != nullptr ? std::optional(*failure) : std::nullopt);
+  }
   const std::optional<Asker> asker = forget(reply.request);
   if (!asker) { return; }
-  if (const auto* const failure = std::get_if<Failure>(&reply.end)) {
+  if (failure != nullptr) {
     metrics_.request_failed(asker->kind, failure->kind);
   } else {
     metrics_.request_answered(asker->kind);

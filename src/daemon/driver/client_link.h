@@ -40,6 +40,8 @@ class ClientLink final : public http::NodeService {
   RequestId submit_plain(prompt::PlainGeneration plain, http::ReplySink& sink) override;
   RequestId submit_proposal(wire::Propose propose, http::ReplySink& sink) override;
   void abandon(RequestId request) override;
+  void judge(RunId run, std::optional<bool> is_right,
+             std::function<void(std::optional<Failure>)> done) override;
   void query(std::string path, std::shared_ptr<const std::string> body,
              std::function<void(std::variant<openai::EngineReply, Failure>)> done) override;
   [[nodiscard]] Status status() const override;
@@ -68,6 +70,7 @@ class ClientLink final : public http::NodeService {
   moa::Plan default_plan_;
   IdSequence<RequestId> request_ids_;
   std::map<RequestId, Asker> askers_;
+  std::map<RequestId, std::function<void(std::optional<Failure>)>> verdicts_;  // not yet confirmed
   Instant last_end_{Duration::zero()};
 };
 

@@ -6,6 +6,7 @@
 
 #include "base/say.h"
 #include "http/admin/page.h"
+#include "http/chat/verdict.h"
 #include "http/documents/upload.h"
 
 namespace murmur::http {
@@ -62,7 +63,7 @@ bool same_origin(const Request& request) {
 }
 
 bool is_owners(std::string_view path) {
-  return path.starts_with("/murmur/") && path != kUploadPath;
+  return path.starts_with("/murmur/") && path != kUploadPath && path != kVerdictPath;
 }
 
 /// Returns the key of "Bearer KEY" (RFC 6750 2.1); empty for anything else.

@@ -10,6 +10,7 @@
 #include "http/admin/page.h"
 #include "http/chat/engine_routes.h"
 #include "http/chat/info.h"
+#include "http/chat/verdict.h"
 #include "http/documents/upload.h"
 
 namespace murmur::http {
@@ -37,6 +38,7 @@ constexpr std::array kRoutes{
     Route{"/api/show", Endpoint::Ollama, "POST"},
     Route{"/api/pull", Endpoint::Ollama, "POST"},
     Route{kUploadPath, Endpoint::Upload, "POST"},
+    Route{kVerdictPath, Endpoint::Verdict, "POST"},
     Route{"/murmur/peers", Endpoint::Peers, "GET, HEAD"},
     Route{"/murmur/events", Endpoint::Events, "GET, HEAD"},
     Route{"/murmur/keys", Endpoint::Keys, "GET, HEAD"},

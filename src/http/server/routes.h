@@ -13,9 +13,10 @@ enum class Endpoint {
   Front,  ///< the bare address: the page for a browser, a few lines for others
   Page,   ///< the page's other files
   Chat,
-  Relay,   ///< generating requests for the engine (engine_routes.h)
-  Query,   ///< requests to the engine that generate nothing
-  Upload,  ///< a file for later chats
+  Relay,    ///< generating requests for the engine (engine_routes.h)
+  Query,    ///< requests to the engine that generate nothing
+  Upload,   ///< a file for later chats
+  Verdict,  ///< a user says whether an answer was right
   Models,
   Model,   ///< one of them
   Ollama,  ///< what Ollama's API tells about its models (ollama_info.h)

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -45,6 +46,10 @@ class NodeService {
   virtual RequestId submit_proposal(wire::Propose propose, ReplySink& sink) = 0;
   /// Ends a request whose client hung up or reads too slowly: its sink is not called any more.
   virtual void abandon(RequestId request) = 0;
+  /// Takes a user's verdict on the answer of a run; nothing takes a verdict back. `done` is called
+  /// once, now or later: with a BadRequest if the node does not remember the run.
+  virtual void judge(RunId run, std::optional<bool> is_right,
+                     std::function<void(std::optional<Failure>)> done) = 0;
 
   struct Status {
     std::string node;                  ///< this node's name

@@ -15,6 +15,7 @@
 #include "http/chat/engine_routes.h"
 #include "http/chat/info.h"
 #include "http/chat/ollama_info.h"
+#include "http/chat/verdict.h"
 #include "http/documents/intake.h"
 #include "http/documents/upload.h"
 #include "http/server/gate.h"
@@ -162,7 +163,7 @@ asio::awaitable<bool> Session::answer(Request request) {
     co_return co_await converse(*endpoint, std::move(request), std::move(framing));
   } else if (*endpoint == Endpoint::Upload) {
     co_return co_await upload(std::move(request), std::move(framing));
-  } else if (*endpoint == Endpoint::Query) {
+  } else if (*endpoint == Endpoint::Query || *endpoint == Endpoint::Verdict) {
     co_return co_await operate(*endpoint, std::move(request), std::move(framing));
   } else if (*endpoint == Endpoint::Events && !framing.head_only) {
     co_return co_await tell_events(std::move(framing));
@@ -204,6 +205,7 @@ Response Session::tell(Endpoint endpoint, const Request& request) const {
     case Endpoint::Relay:
     case Endpoint::Query:
     case Endpoint::Upload:
+    case Endpoint::Verdict:
     case Endpoint::Keys:
     case Endpoint::RotateKey:
     case Endpoint::Admit:
@@ -299,6 +301,8 @@ asio::awaitable<bool> Session::operate(Endpoint endpoint, Request request, Frami
   begin_exchange(*outbox);
   if (endpoint == Endpoint::Query) {
     start_query(std::move(request), context_->service, outbox);
+  } else if (endpoint == Endpoint::Verdict) {
+    start_verdict(request, context_->service, outbox);
   } else if (is_device_operation(endpoint)) {
     start_device_operation(endpoint, request, *context_->device, outbox);
   } else {

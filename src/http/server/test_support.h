@@ -28,6 +28,11 @@ class FakeService final : public NodeService {
   RequestId submit_plain(prompt::PlainGeneration plain, ReplySink& sink) override;
   RequestId submit_proposal(wire::Propose propose, ReplySink& sink) override;
   void abandon(RequestId request) override { abandoned.push_back(request); }
+  void judge(RunId run, std::optional<bool> is_right,
+             std::function<void(std::optional<Failure>)> done) override {
+    verdicts.emplace_back(run, is_right);
+    done(std::nullopt);
+  }
   [[nodiscard]] Status status() const override { return current; }
   [[nodiscard]] std::string metrics() const override { return current_metrics; }
   [[nodiscard]] wire::Load load() const override { return current_load; }
@@ -62,6 +67,7 @@ class FakeService final : public NodeService {
   std::size_t plains = 0;
   std::size_t proposals = 0;
   std::vector<RequestId> abandoned;
+  std::vector<std::pair<RunId, std::optional<bool>>> verdicts;
   std::function<void(std::variant<openai::EngineReply, Failure>)> querying;
 
  private:

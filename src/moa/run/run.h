@@ -85,6 +85,8 @@ class Run {
   [[nodiscard]] const Plan& plan() const { return plan_; }
   [[nodiscard]] const prompt::Sampling& sampling() const { return sampling_; }
   [[nodiscard]] const Asked& asked() const { return asked_; }
+  /// Returns the kind of its question; open if the answer has a form, which no vote can compare.
+  [[nodiscard]] Wanted kind() const { return plan_.formed ? Wanted::Anything : asked_.wanted; }
   [[nodiscard]] const RunRecord& record() const { return record_; }
   /// Returns what the node can learn from this run about the reliability of models.
   [[nodiscard]] std::vector<Opinion> opinions() const;

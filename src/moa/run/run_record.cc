@@ -5,6 +5,7 @@
 #include "base/assert.h"
 #include "base/say.h"
 #include "moa/answers/vote.h"
+#include "moa/run/dissent.h"
 #include "moa/trust/opinions.h"
 
 namespace murmur::moa {
@@ -85,12 +86,12 @@ RunTrace RunRecord::trace(const Answer& answer, const Asked& asked) const {
   const ProposalTrace* chosen = nullptr;
   trace.layers.reserve(layers_.size());
   for (const std::vector<TaskPtr>& layer : layers_) {
-    LayerTrace& listed = trace.layers.emplace_back();
-    listed.proposals.reserve(layer.size());  // so that `chosen` stays valid
+    LayerTrace& traced = trace.layers.emplace_back();
+    traced.proposals.reserve(layer.size());  // so that `chosen` stays valid
     for (const TaskPtr& attempt : layer) {
-      listed.depth = attempt->task.depth;
-      listed.proposals.push_back(static_cast<const ProposalTrace&>(*attempt));
-      if (attempt->id == answer.from && is_usable(*attempt)) { chosen = &listed.proposals.back(); }
+      traced.depth = attempt->task.depth;
+      traced.proposals.push_back(static_cast<const ProposalTrace&>(*attempt));
+      if (attempt->id == answer.from && is_usable(*attempt)) { chosen = &traced.proposals.back(); }
     }
   }
   for (const TaskPtr& attempt : aggregations_) {
@@ -98,6 +99,31 @@ RunTrace RunRecord::trace(const Answer& answer, const Asked& asked) const {
   }
   mark_agreement(trace, asked, chosen);
   return trace;
+}
+
+std::vector<TaskPtr> RunRecord::listed() const {
+  std::vector<TaskPtr> all;
+  for (const std::vector<TaskPtr>& layer : layers_) {
+    all.insert(all.end(), layer.begin(), layer.end());
+  }
+  all.insert(all.end(), aggregations_.begin(), aggregations_.end());
+  return all;
+}
+
+std::optional<Sentence> RunRecord::dissent(const Answer& answer, const Asked& asked) const {
+  const std::vector<TaskPtr> all = listed();
+  const auto written = std::ranges::find_if(
+      all, [&](const TaskPtr& it) { return it->id == answer.from && is_usable(*it); });
+  return written == all.end() ? std::nullopt : dissent_from(**written, all, asked);
+}
+
+std::map<std::string, bool> RunRecord::who_answered() const {
+  std::map<std::string, bool> has_answered;
+  for (const TaskPtr& attempt : listed()) {
+    if (attempt->is_open() || attempt->cancelled == CancelReason::Needless) { continue; }
+    has_answered[attempt->node] |= is_usable(*attempt);
+  }
+  return has_answered;
 }
 
 std::vector<Opinion> RunRecord::opinions(const Asked& asked, bool had_room) const {

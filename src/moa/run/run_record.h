@@ -3,12 +3,14 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "base/ids.h"
+#include "base/sentence.h"
 #include "moa/answers/asked.h"
 #include "moa/run/machine.h"
 #include "moa/run/task.h"
@@ -46,10 +48,17 @@ class RunRecord {
   [[nodiscard]] const Tally& tally() const { return tally_; }
   /// Returns the trace, with the path of the answer and the proposals that agree with it.
   [[nodiscard]] RunTrace trace(const Answer& answer, const Asked& asked) const;
+  /// Returns a remark if other members gave another final answer.
+  [[nodiscard]] std::optional<Sentence> dissent(const Answer& answer, const Asked& asked) const;
+  /// Returns for each member whose text was wanted to the end whether it gave a usable one.
+  [[nodiscard]] std::map<std::string, bool> who_answered() const;
   /// Returns the answers of the tasks that teach. `had_room`: they had the usual token limit.
   [[nodiscard]] std::vector<Opinion> opinions(const Asked& asked, bool had_room) const;
 
  private:
+  /// Returns the proposals by layer, and then the aggregations.
+  [[nodiscard]] std::vector<TaskPtr> listed() const;
+
   RunId id_;
   bool is_traced_;
   std::size_t room_;  // for further generations

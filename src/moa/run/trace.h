@@ -12,6 +12,7 @@
 #include "base/failure.h"
 #include "base/ids.h"
 #include "base/sentence.h"
+#include "moa/answers/asked.h"
 #include "prompt/generation.h"
 
 namespace murmur::moa {
@@ -113,6 +114,8 @@ struct RunTrace {
   std::uint64_t omitted = 0;         ///< generations of a long run that are not listed here
   prompt::Usage omitted_usage = {};  ///< their tokens
   ByteCount omitted_traffic = {};
+  Wanted kind = Wanted::Anything;      ///< as which the run treated its question
+  std::vector<Sentence> remarks = {};  ///< reasons for the user to doubt the answer
 };
 
 /// Returns whether the proposal left text that the next step may use.
