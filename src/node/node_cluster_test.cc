@@ -119,6 +119,75 @@ class ClusterNodeTest : public testing::Test {
       std::make_shared<const prompt::Conversation>(1, prompt::Message{prompt::Role::User, "Why?"});
 };
 
+/// The node has a small model, and "desk" a far larger one.
+class ClusterWithBetterMember : public ClusterNodeTest {
+ protected:
+  ClusterWithBetterMember() {
+    tell(EngineReady{.model = "small", .parameters = 100'000'000, .model_hash = "00aa"});
+    meet_with("desk", 2, 30'000'000'000);
+  }
+
+  void meet_with(const std::string& name, unsigned char number, std::uint64_t parameters) {
+    NodeMeta meta = test::meta_of(number, name + "-model");
+    meta.parameters = parameters;
+    alive(name, number, test::signed_meta(name, number, meta));
+  }
+
+  /// Lets the own model write the answer that it was just asked for, and returns the remarks.
+  std::vector<Sentence> remarks_on_own_answer() {
+    const JobId job = orders<StartJob>().at(0).job;
+    tell(Generated{job, {"Because.", {}, 2, nullptr}});
+    referee_.job_ended(job);
+    tell(JobEnded{job, prompt::GenerationEnd{}});
+    return orders<ReplyEnd>().at(0).trace.value().remarks;
+  }
+  std::vector<Sentence> next_remarks(std::uint32_t fan_out = 3) {
+    EXPECT_TRUE(ask(fan_out).empty());
+    return remarks_on_own_answer();
+  }
+
+  const std::vector<Sentence> away_{"desk knows more, but is away, so attic answered"};
+};
+
+TEST_F(ClusterWithBetterMember, AnAnswerSaysThatItFailedAndTheNextThatItIsAway) {
+  ASSERT_EQ(ask(3), std::set<std::string>{"desk"});
+  gossip(gossip::Dead{incarnation_, "desk", "shed"});
+  EXPECT_EQ(remarks_on_own_answer(),
+            std::vector<Sentence>{"desk knows more, but gave no answer, so attic answered"});
+  EXPECT_EQ(next_remarks(), away_);
+}
+
+TEST_F(ClusterWithBetterMember, ItIsMissedWhileSuspect) {
+  gossip(gossip::Suspect{incarnation_, "desk", "shed"});
+  EXPECT_EQ(next_remarks(), away_);
+}
+
+TEST_F(ClusterWithBetterMember, ItIsMissedForADay) {
+  gossip(gossip::Dead{incarnation_, "desk", "desk"});
+  now_ = now_ + Absences::kMissedFor - 1s;
+  EXPECT_EQ(next_remarks(), away_);
+  now_ = now_ + 1s;
+  EXPECT_TRUE(next_remarks().empty());
+}
+
+TEST_F(ClusterWithBetterMember, ItIsNotMissedOnceItIsRemoved) {
+  gossip(gossip::Dead{incarnation_, "desk", "shed"});
+  tell(GossipHeard{membership::MemberRemoved{"desk"}});
+  EXPECT_TRUE(next_remarks().empty());
+}
+
+TEST_F(ClusterWithBetterMember, ItIsNotMissedByAQuestionForTheOwnModel) {
+  gossip(gossip::Dead{incarnation_, "desk", "desk"});
+  EXPECT_TRUE(next_remarks(0).empty());
+}
+
+TEST_F(ClusterWithBetterMember, AMemberThatKnowsNoMoreIsNotMissed) {
+  tell(GossipHeard{membership::MemberRemoved{"desk"}});
+  meet_with("pi", 3, 100'000'000);
+  gossip(gossip::Dead{incarnation_, "pi", "pi"});
+  EXPECT_TRUE(next_remarks().empty());
+}
+
 TEST_F(ClusterNodeTest, AsksPeersThatGossipFound) {
   meet("cellar", 2);
   const auto attached = orders<AttachPeer>();

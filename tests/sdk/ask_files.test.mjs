@@ -30,7 +30,7 @@ test('a pipe gets only the answer, without the escapes of a document', async (t)
   assert.ok(!stderr.includes('\x1b') && !stderr.includes('reranker'));
   assert.equal(node.uploads[0].name, 'Mietvertrag ä&b.txt');
   assert.equal(node.uploads[0].type, 'application/octet-stream');
-  assert.deepEqual(node.asked[0].murmur, { supervisor: 'desk', sources: 'apart' });
+  assert.deepEqual(node.asked[0].murmur, { supervisor: 'desk', sources: 'apart', trace: true });
   const json = await run(['ask', ...flags, '--json', '--plan', 'local', 'When?']);
   assert.deepEqual(JSON.parse(json.stdout).reading, report);
   assert.equal(node.asked[1].model, 'local');
