@@ -151,12 +151,17 @@ struct IdentityChanged {
   std::string name;
 };
 
+/// The exam has begun to ask questions, or has none left.
+struct ExamNews {
+  bool is_over = false;
+};
+
 struct GossipNews {
   membership::Notice news;
 };
 
 using Notice = std::variant<JobQueued, JobStarted, JobFinished, RunEnded, PeerMarkedDown,
-                            IdentityChanged, GossipNews, TaskBegun, TaskEnded>;
+                            IdentityChanged, GossipNews, TaskBegun, TaskEnded, ExamNews>;
 
 /// Everything that one step orders and reports. The driver performs `actions` in order.
 struct Effects {

@@ -84,6 +84,9 @@ void Examiner::look(Instant now, Effects& out) {
       ask(now, member, *topic, out);
     }
   }
+  if (std::exchange(is_under_way_, is_needed) != is_needed) {
+    out.notices.emplace_back(ExamNews{!is_needed});
+  }
   done_with_ = is_needed ? std::nullopt : std::optional(std::move(situation));
 }
 
@@ -180,9 +183,12 @@ void Examiner::grade(Instant now, NodeId member, const OpenQuestion& open) {
   node_.members.learn_exam(source, open.topic, open.question.is_right(open.text));
 }
 
-ExamState Examiner::state_of(Instant now, const moa::Source& member) const {
+std::vector<moa::Source> Examiner::examinees(Instant now) const {
+  return sources_of(node_.members.examinees(now));
+}
+
+ExamState Examiner::state_of(const moa::Source& member, std::vector<moa::Source> members) const {
   if (!questions_) { return ExamState::Off; }
-  std::vector<moa::Source> members = sources_of(node_.members.examinees(now));
   const auto index = static_cast<std::size_t>(std::ranges::find(members, member) - members.begin());
   if (index == members.size()) { members.push_back(member); }
   const bool is_over =

@@ -41,8 +41,10 @@ class Examiner {
   /// Takes back the question of a peer that is gone.
   void forget(NodeId peer, Effects& out);
 
-  /// Returns the state of one member's exam.
-  [[nodiscard]] ExamState state_of(Instant now, const moa::Source& member) const;
+  [[nodiscard]] std::vector<moa::Source> examinees(Instant now) const;
+  /// Returns the state of one member's exam. `members` are the examinees().
+  [[nodiscard]] ExamState state_of(const moa::Source& member,
+                                   std::vector<moa::Source> members) const;
   /// Returns whether its last look found nothing to ask, and it waits for no answer.
   [[nodiscard]] bool is_done() const { return !questions_ || (open_.empty() && done_with_); }
 
@@ -81,6 +83,7 @@ class Examiner {
   std::map<NodeId, OpenQuestion> open_;
   std::map<NodeId, Conduct> conduct_;
   Instant look_at_ = Instant::never();
+  bool is_under_way_ = false;
   std::optional<Situation> done_with_;  // in which nobody needs a question
 };
 

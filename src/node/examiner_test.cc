@@ -103,6 +103,9 @@ class Exam : public ::testing::Test {
   }
 
   [[nodiscard]] moa::Source attic() const { return node_->members().source_of(now_, kExamAttic); }
+  [[nodiscard]] ExamState attics_exam() const {
+    return node_->examiner().state_of(attic(), node_->examiner().examinees(now_));
+  }
 
   std::optional<NodeCore> node_;
   Effects out_;
@@ -114,9 +117,9 @@ class Exam : public ::testing::Test {
 
 TEST_F(Exam, AMemberThatOnlyClaimsALargeModelNeverAnswers) {
   ASSERT_TRUE(calls_.front().propose.is_spare);
-  EXPECT_EQ(node_->examiner().state_of(now_, attic()), ExamState::Open);
+  EXPECT_EQ(attics_exam(), ExamState::Open);
   EXPECT_EQ(sit("yes", "no"), 24) << "one round shows it";
-  EXPECT_EQ(node_->examiner().state_of(now_, attic()), ExamState::Done);
+  EXPECT_EQ(attics_exam(), ExamState::Done);
   ask("Write a poem.");
   EXPECT_EQ(jobs_.size(), 1U);
   EXPECT_TRUE(calls_.empty());
@@ -157,7 +160,7 @@ TEST_F(Exam, AQuestionInAnotherScriptStartsAnExamInIt) {
 TEST_F(Exam, ItIsNoLoadAndGivesWayToAUser) {
   EXPECT_TRUE(node_->idle());
   EXPECT_EQ(node_->load(now_).free_slots, 1U);
-  EXPECT_TRUE(out_.notices.empty());
+  EXPECT_EQ(out_.notices.size(), 1U) << "only that it has begun";
   tell(PlainSubmitted{requests_.next(), {}});
   ASSERT_TRUE(ordered<CancelJob>() && ordered<CancelCall>());
   EXPECT_FALSE(ordered<StartJob>()) << "the engine has one slot";

@@ -36,7 +36,8 @@ void NodeCore::on(Instant now, const ProposalAsked& input, Effects& out) {
                        ? no_spare_time()
                        : dispatcher_.start_spare(
                              now, AnswerOfRequest{input.request},
-                             prompt::ChatGeneration{propose.prompt, propose.sampling}, out);
+                             prompt::ChatGeneration{propose.prompt, propose.sampling, propose.form},
+                             out);
     return await(input.request, std::move(started), out);
   }
   const Duration wait = dispatcher_.queue().wait_estimate();

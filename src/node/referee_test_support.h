@@ -65,6 +65,7 @@ class Referee {
   void note(const RunEnded& /*ended*/) {}
   void note(const PeerMarkedDown& down) { EXPECT_GT(down.backoff, 0s); }
   void note(const IdentityChanged& changed) { EXPECT_FALSE(changed.name.empty()); }
+  void note(const ExamNews& /*news*/) {}
   void note(const GossipNews& /*news*/) {}
   void note(const TaskBegun& /*begun*/) {}
   void note(const TaskEnded& /*ended*/) {}

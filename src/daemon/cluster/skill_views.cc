@@ -17,12 +17,17 @@ const char* exam_in_words(node::ExamState state) {
 
 }  // namespace
 
-SkillViews::SkillViews(const node::NodeCore& core, Instant now) : core_(core), now_(now) {
+SkillViews::SkillViews(const node::NodeCore& core, Instant now)
+    : core_(core),
+      examinees_(core.examiner().examinees(now)) {
   const moa::Plan usual;
   for (const document::Script script : core.members().scripts()) {
     Rng rng(0);
     std::vector<moa::Member> members = core.members().available(now, {}, script, rng);
-    for (moa::Member& member : members) { member.seconds -= member.wait_seconds; }
+    for (moa::Member& member : members) {
+      member.seconds -= member.wait_seconds;
+      member.busy = false;
+    }
     for (const moa::Wanted kind : moa::kKinds) {
       const std::vector<std::size_t> panel =
           choose_panel(members, kind, usual.fan_out, usual.strategy.effort, false);
@@ -62,7 +67,7 @@ void SkillViews::rate(const moa::Source& member, http::PeerView& view) const {
     }
   }
   std::ranges::stable_sort(view.skills, std::greater(), &http::SkillView::accuracy);
-  view.exam = exam_in_words(core_.examiner().state_of(now_, member));
+  view.exam = exam_in_words(core_.examiner().state_of(member, examinees_));
   view.outvoted = reliability.claim_of(member) == moa::Claim::Refuted;
 }
 

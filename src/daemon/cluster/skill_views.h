@@ -4,6 +4,7 @@
 #include <map>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "base/time.h"
 #include "http/admin/cluster_view.h"
@@ -25,7 +26,7 @@ class SkillViews {
                                         const moa::Skill& skill) const;
 
   const node::NodeCore& core_;
-  Instant now_;
+  std::vector<moa::Source> examinees_;
   /// The places in the panel that `auto` chooses among idle members, by Source::node.
   std::map<std::pair<std::string, moa::Topic>, std::size_t> places_;
 };

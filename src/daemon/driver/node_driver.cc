@@ -75,6 +75,11 @@ void NodeDriver::observe(const node::Notice& notice) {
             spdlog::warn("no requests to peer {} for {:.0f} s: {}", printable(down.name),
                          to_seconds(down.backoff), printable(down.reason));
           },
+          [](const node::ExamNews& exam) {
+            spdlog::info(exam.is_over ? "the exam is over"
+                                      : "examining the models in idle time, to learn which is "
+                                        "good at what; --no-exam turns that off");
+          },
           [](const node::IdentityChanged& changed) {
             spdlog::warn("{} has changed its identity: this node neither asks it nor answers it",
                          printable(changed.name));

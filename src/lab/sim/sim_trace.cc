@@ -165,6 +165,7 @@ struct NoticeWriter {
   void operator()(const node::IdentityChanged& news) const {
     out.member("notice", "identity_changed").member("name", news.name);
   }
+  void operator()(const node::ExamNews&) const { out.member("notice", "exam_news"); }
   void operator()(const node::GossipNews&) const { out.member("notice", "gossip_news"); }
   void operator()(const node::TaskBegun& news) const {
     out.member("notice", "task_begun")
