@@ -339,6 +339,20 @@ inline constexpr auto kWordings = std::to_array<Wording>({
     {"key_not_delivered", "nothing was changed, because a member cannot get the new key: {cause}; "
                           "switch that device off or mend it, then try again"},
 
+    // Names of devices, and the link for phones
+    {"name_too_long", "the name is too long: it may have {bytes} bytes of UTF-8, of which a "
+                      "Chinese character takes 3"},
+    {"name_not_printable", "the name has a character that is invisible, is not UTF-8, or controls "
+                           "lines or the direction of text; type the name again without it"},
+    {"name_taken", "the member {node} has this name already; choose another one"},
+    {"member_ambiguous", "several members are called {name}; name one of {members}"},
+    {"rename_member_away", "{node} cannot be reached; rename it when it is back"},
+    {"rename_member_too_old", "{node} runs a version of Murmur that cannot be renamed; upgrade it"},
+    {"rename_member_unsigned", "{node} is not a Murmur node with a signed record"},
+    {"rename_unconfirmed", "{node} did not confirm its new name: {cause}"},
+    {"phone_link_stays", "the link is closed, but would work again after a restart: cannot remove "
+                         "{path}: {cause}"},
+
     // Troubles of the cluster
     {"identity_copied", "two devices have the identity of {node}, at {first} and at {second}: one "
                         "is a copy of the other's disk. On the copy, stop the node, delete "

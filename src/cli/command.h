@@ -33,6 +33,7 @@ struct BuildInfo {
 [[nodiscard]] int join_command(const CommandLine& line);
 [[nodiscard]] int admit_command(const CommandLine& line);
 [[nodiscard]] int remove_command(const CommandLine& line);
+[[nodiscard]] int rename_command(const CommandLine& line);
 [[nodiscard]] int leave_command(const CommandLine& line);
 [[nodiscard]] int peers_command(const CommandLine& line);
 [[nodiscard]] int keys_command(const CommandLine& line);

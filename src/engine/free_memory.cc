@@ -61,4 +61,16 @@ std::optional<std::uint64_t> free_memory_bytes(const std::string& root) {
   return bytes;
 }
 
+std::optional<std::uint64_t> total_memory_bytes(const std::string& root) {
+  const auto kibibytes = number_after(root + "/proc/meminfo", "MemTotal:");
+  if (!kibibytes) { return std::nullopt; }
+  std::uint64_t bytes = *kibibytes * 1024;
+  for (const std::string& folder : control_group_folders("memory", root)) {
+    for (const MemoryFiles& files : kMemoryFiles) {
+      bytes = std::min(bytes, number_after(folder + files.limit).value_or(bytes));
+    }
+  }
+  return bytes;
+}
+
 }  // namespace murmur::engine

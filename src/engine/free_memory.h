@@ -11,4 +11,8 @@ namespace murmur::engine {
 /// Nothing if the kernel does not say. `root` stands before /proc and /sys. Linux.
 [[nodiscard]] std::optional<std::uint64_t> free_memory_bytes(const std::string& root = "");
 
+/// Returns the memory of the device, or the limit of this process's control groups if that is
+/// lower, as in a container. The rest is as above.
+[[nodiscard]] std::optional<std::uint64_t> total_memory_bytes(const std::string& root = "");
+
 }  // namespace murmur::engine

@@ -18,6 +18,7 @@ class FreeMemory : public ::testing::Test {
     std::ofstream(file) << text;
   }
   std::optional<std::uint64_t> bytes() { return free_memory_bytes(root_.path()); }
+  std::optional<std::uint64_t> total() { return total_memory_bytes(root_.path()); }
 
  private:
   ScratchFolder root_ = *ScratchFolder::make();
@@ -47,6 +48,17 @@ TEST_F(FreeMemory, KnowsControlGroupsOfVersionOne) {
   write("/sys/fs/cgroup/memory/box/memory.limit_in_bytes", "9000\n");
   write("/sys/fs/cgroup/memory/box/memory.usage_in_bytes", "9500\n");
   EXPECT_EQ(bytes(), 0U);
+}
+
+TEST_F(FreeMemory, TheTotalIsTheDevicesOrALowerLimit) {
+  EXPECT_EQ(total(), std::nullopt);
+  write("/proc/meminfo", "MemTotal: 900 kB\nMemAvailable: 500 kB\n");
+  write("/proc/self/cgroup", "0::/box\n");
+  write("/sys/fs/cgroup/box/memory.max", "5000000\n");
+  EXPECT_EQ(total(), 921'600U);
+  write("/sys/fs/cgroup/box/memory.max", "9000\n");
+  write("/sys/fs/cgroup/box/memory.current", "8000\n");
+  EXPECT_EQ(total(), 9000U);
 }
 
 }  // namespace

@@ -73,7 +73,8 @@ TEST(NodeMeta, CutsTheDisplayNameAtACharacterIfNothingElseFits) {
   meta.peer_url = "https://[1111:2222:3333:4444:5555:6666:7777:8888]:65535";
   meta.device.display_name.clear();
   for (int i = 0; i < 21; ++i) { meta.device.display_name += "電"; }
-  const auto read = decode_node_meta("attic", encode_node_meta("attic", meta, checksums), checksums);
+  const std::string bytes = encode_node_meta("attic", meta, checksums);
+  const auto read = decode_node_meta("attic", bytes, checksums);
   ASSERT_TRUE(read);
   EXPECT_TRUE(read->genuine);
   const std::string& cut = read->meta.device.display_name;

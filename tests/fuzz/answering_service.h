@@ -131,6 +131,11 @@ class EmptyCluster final : public http::ClusterService {
     done(http::Removal{.removed = std::move(name)});
   }
   [[nodiscard]] Result<void> take_new_key(const http::NewKey&) override { return {}; }
+  void rename(const http::Renaming& wish,
+              std::function<void(Result<http::Renaming, http::RenameRefusal>)> done) override {
+    done(wish);
+  }
+  [[nodiscard]] Result<void> take_new_name(const http::Renaming&) override { return {}; }
 };
 
 /// A device without models.
@@ -141,7 +146,9 @@ class EmptyDevice final : public http::DeviceService {
   void stop_pull() override {}
   void use_model(const std::string&, std::function<void(Result<void>)> done) override { done({}); }
   [[nodiscard]] Result<std::string> open_to_phones() override { return Error{"no network"}; }
-  void close_to_phones() override {}
+  [[nodiscard]] Result<std::string> renew_phone_link() override { return Error{"no network"}; }
+  [[nodiscard]] std::string phone_link() const override { return ""; }
+  [[nodiscard]] Result<void> close_to_phones() override { return {}; }
 };
 
 }  // namespace murmur::fuzz

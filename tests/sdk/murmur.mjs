@@ -147,6 +147,17 @@ export function startNode(t, name, args) {
   return launch(t, name, [binary, 'serve', '--name', name, '--port', '0', ...args]);
 }
 
+/** The same at a given port, with further variables in its environment. */
+export function startNodeAt(t, port, args, env) {
+  return launch(t, `node-${port}`, [binary, 'serve', '--port', String(port), ...args], env);
+}
+
+/** Starts a member on loopback that chooses its own name; stops it when `t` ends. */
+export function unnamedNode(t, verb, args) {
+  const place = ['--gossip', '127.0.0.1:0', '--peer-port', '0', '--port', '0'];
+  return launch(t, 'a node', [binary, ...verb, '--data', scratch(t), ...place, ...args]);
+}
+
 /**
  * Starts `murmur up` or `murmur join TOKEN` on loopback with free ports; stops it when `t` ends.
  * The result has the node's data folder, its script and, after the first `up` in its folder, its
@@ -171,8 +182,9 @@ export async function memberNode(t, name, verb, args, { data = scratch(t), under
   return node;
 }
 
-async function launch(t, name, [file, ...args]) {
-  const child = spawn(file, args, { stdio: ['ignore', 'pipe', 'pipe'] });
+async function launch(t, name, [file, ...args], env = {}) {
+  const stdio = ['ignore', 'pipe', 'pipe'];
+  const child = spawn(file, args, { stdio, env: { ...process.env, ...env } });
   return started(t, name, child, textOf(child));
 }
 

@@ -27,25 +27,33 @@ constexpr Duration kWatchPeriod = std::chrono::seconds(1);
 const char* const kPeersExample =
     "murmur peers\n"
     "murmur peers --watch\n"
+    "murmur peers --skills\n"
     "murmur peers --json --node http://127.0.0.1:8421";
 
 struct PeersOptions {
   NodeFlags node;
   bool watch = false;
   bool json = false;
+  bool skills = false;
 };
 
 Result<PeersOptions, Stop> parse_peers(const CommandLine& line) {
   PeersOptions peers;
   Options options({"peers",
-                   "Shows the members of the cluster as a node sees them: model, speed and load.",
+                   "Shows the members of the cluster as a node sees them: model, speed and load,\n"
+                   "what each model is good at, the device, and its share of this node's answers.",
                    "[FLAGS]", kPeersExample});
   add_node_flags(options, peers.node);
   options.add_switch("--watch", peers.watch,
                      "Refresh every second; outside a terminal, print changes only");
+  options.add_switch("--skills", peers.skills,
+                     "Show all figures for each model and kind of question instead");
   options.add_switch("--json", peers.json, "Print JSON instead, one object for each refresh");
   const Result<Arguments, Stop> arguments = options.parse(line);
   if (!arguments) { return arguments.error(); }
+  if (peers.skills && peers.watch && !peers.json && ::isatty(STDOUT_FILENO) == 0) {
+    return options.wrong_usage("--skills can be watched only in a terminal; use --json --watch");
+  }
   if (!arguments->words.empty()) {
     return options.wrong_usage("unexpected argument \"" + arguments->words.front() + "\"");
   }
@@ -73,6 +81,7 @@ class PeersView {
   PeersView(Output& output, const PeersOptions& options)
       : output_(output),
         json_(options.json),
+        skills_(options.skills),
         moves_(options.watch && !options.json && output.is_terminal()),
         tells_changes_(options.watch && !output.is_terminal()),
         colours_(wants_colours(output)) {}
@@ -103,7 +112,10 @@ class PeersView {
 
  private:
   void draw(const http::ClusterView& view, const std::string& below) {
-    PeersLook look{.columns = output_.table_columns(), .colours = colours_};
+    PeersLook look{.columns = output_.table_columns(),
+                   .colours = colours_,
+                   .for_programs = !output_.is_terminal(),
+                   .skills = skills_};
     if (moves_) {  // a line as wide as the terminal would wrap, and the last row is for the cursor
       const Output::Size size = output_.size();
       look.columns = std::max(size.columns, 2U) - 1;
@@ -120,6 +132,7 @@ class PeersView {
 
   Output& output_;
   bool json_;
+  bool skills_;
   bool moves_;
   bool tells_changes_;
   bool colours_;

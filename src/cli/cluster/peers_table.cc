@@ -6,6 +6,7 @@
 #include <string_view>
 #include <tuple>
 
+#include "cli/cluster/skills_text.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/text_width.h"
 #include "cli/terminal/units.h"
@@ -57,14 +58,25 @@ std::string rho_cell(const PeerView& peer) {
   return std::to_string(hundredths / 100) + "." + (digits.size() < 2 ? "0" : "") + digits;
 }
 
-/// Returns what the member's model is best at: "numbers 82%".
-std::string skill_cell(const PeerView& peer) {
-  if (peer.outvoted) { return "(outvoted)"; }
-  constexpr std::uint32_t kCheckedMin = 5;  // with fewer, the figure is little more than a guess
-  const auto best = std::ranges::find_if(
-      peer.skills, [](const http::SkillView& skill) { return skill.checked >= kCheckedMin; });
-  return best == peer.skills.end() ? "-"
-                                   : best->kind + " " + decimal(100 * best->accuracy, 0) + "%";
+std::string or_dash(const std::string& text) { return text.empty() ? "-" : text; }
+
+/// A node of an earlier version tells no display names.
+std::string display_name_cell(const PeerView& peer) {
+  return peer.display_name.empty() ? peer.name : peer.display_name;
+}
+
+std::string own_name_cell(const PeerView& peer) { return peer.name; }
+
+std::string name_in(const PeersLook& look, const PeerView& peer) {
+  return look.for_programs ? peer.name : display_name_cell(peer);
+}
+
+std::string memory_cell(const PeerView& peer) {
+  return peer.memory_bytes == 0 ? "-" : bytes_text(peer.memory_bytes);
+}
+
+std::string share_cell(const PeerView& peer) {
+  return peer.answers == 0 ? "-" : decimal(100 * peer.answer_share, 0) + "%";
 }
 
 /// A column, and the screen width that it needs.
@@ -73,19 +85,27 @@ struct PeersColumn {
   std::size_t from_columns;
   std::string (*cell)(const PeerView& peer);
 };
+using PeersColumns = std::vector<PeersColumn>;
 
-const std::array<PeersColumn, 11>& peers_columns() {
+/// On a narrower screen, the devices have a table of their own.
+constexpr std::size_t kOneTableFrom = 160;
+
+PeersColumns name_columns(const PeersLook& look) {
   using enum Table::Align;
-  static const std::array<PeersColumn, 11> kColumns{{
-      {{"", Left}, 0, [](const PeerView& it) { return std::string(it.is_self ? "*" : ""); }},
-      {{"name", Left}, 0, [](const PeerView& it) { return it.name; }},
+  return {{{"", Left}, 0, [](const PeerView& it) { return std::string(it.is_self ? "*" : ""); }},
+          {{"name", Left}, 0, look.for_programs ? own_name_cell : display_name_cell}};
+}
+
+PeersColumns work_columns() {
+  using enum Table::Align;
+  return {
       {{"address", Left}, 96, [](const PeerView& it) { return it.address; }},
       {{"state    ", Left}, 0, state_cell},
       {{"model", Left}, 0, model_cell},
       {{"tokens/s", Right},
        0,
        [](const PeerView& it) { return rate_text(it.decode_tokens_per_s); }},
-      {{"best at", Left}, 72, skill_cell},
+      {{"best at", Left}, 72, best_skill_text},
       {{"queue", Right}, 60, queue_cell},
       {{"rho", Right}, 110, rho_cell},
       {{"rtt", Right},
@@ -94,16 +114,29 @@ const std::array<PeersColumn, 11>& peers_columns() {
       {{"last seen", Right},
        60,
        [](const PeerView& it) { return it.last_heard ? seconds_text(*it.last_heard) : "-"; }},
-  }};
-  return kColumns;
+  };
+}
+
+PeersColumns device_columns(const PeersLook& look) {
+  using enum Table::Align;
+  return {{{"type", Left}, 0, [](const PeerView& it) { return or_dash(it.device_type); }},
+          {{"memory", Right}, 0, memory_cell},
+          {{"share", Right}, 0, share_cell},
+          look.for_programs ? PeersColumn{{"shown as", Left}, 0, display_name_cell}
+                            : PeersColumn{{"id", Left}, 60, own_name_cell}};
+}
+
+PeersColumns operator+(PeersColumns left, const PeersColumns& right) {
+  left.insert(left.end(), right.begin(), right.end());
+  return left;
 }
 
 /// Sorts the members: this node, then the living ones, then the others. A suspect keeps its place,
 /// because it will soon be alive or dead.
-std::vector<PeerView> in_order(std::vector<PeerView> members) {
-  const auto rank = [](const PeerView& it) {
+std::vector<PeerView> in_order(std::vector<PeerView> members, const PeersLook& look) {
+  const auto rank = [&](const PeerView& it) {
     const std::size_t place = it.state == "suspect" ? place_of("alive") : place_of(it.state);
-    return std::tuple(!it.is_self, place, std::string_view(it.name));
+    return std::tuple(!it.is_self, place, name_in(look, it));
   };
   std::sort(members.begin(), members.end(),
             [&](const PeerView& left, const PeerView& right) { return rank(left) < rank(right); });
@@ -114,9 +147,11 @@ std::string counted(std::size_t count, const char* one, const char* many) {
   return std::to_string(count) + " " + (count == 1 ? one : many);
 }
 
-std::string headline(const ClusterView& view) {
+std::string headline(const ClusterView& view, const PeersLook& look) {
+  const auto self = std::ranges::find(view.members, true, &PeerView::is_self);
+  const std::string own = self == view.members.end() ? view.self : name_in(look, *self);
   std::string text =
-      "cluster of " + view.self + ": " + counted(view.members.size(), "member", "members");
+      "cluster of " + own + ": " + counted(view.members.size(), "member", "members");
   for (const State& state : kStates) {
     const auto count = std::count_if(view.members.begin(), view.members.end(),
                                      [&](const PeerView& it) { return it.state == state.name; });
@@ -157,27 +192,52 @@ std::vector<std::string> lines_of(const std::string& text, std::size_t columns) 
   return lines;
 }
 
-std::vector<std::string> table_lines(const std::vector<PeerView>& members, const PeersLook& look) {
+/// Returns the table with faint headings.
+std::vector<std::string> lines_of(const Table& table, const PeersLook& look) {
+  std::vector<std::string> lines = lines_of(table.render(look.columns), look.columns);
+  if (look.colours) { lines.front() = coloured(lines.front(), kFaint); }
+  return lines;
+}
+
+std::vector<std::string> table_lines(const std::vector<PeerView>& members, PeersColumns shown,
+                                     const PeersLook& look) {
+  std::erase_if(shown, [&](const PeersColumn& it) { return look.columns < it.from_columns; });
   std::vector<Table::Column> columns;
-  for (const PeersColumn& each : peers_columns()) {
-    if (look.columns >= each.from_columns) { columns.push_back(each.column); }
-  }
+  for (const PeersColumn& each : shown) { columns.push_back(each.column); }
   Table table(columns);
   for (const PeerView& peer : members) {
     std::vector<std::string> cells;
-    for (const PeersColumn& each : peers_columns()) {
-      if (look.columns >= each.from_columns) { cells.push_back(each.cell(peer)); }
-    }
+    for (const PeersColumn& each : shown) { cells.push_back(each.cell(peer)); }
     table.add(cells);
   }
-  std::vector<std::string> lines = lines_of(table.render(look.columns), look.columns);
-  if (look.colours) {
-    lines.front() = coloured(lines.front(), kFaint);
-    for (std::size_t i = 0; i < members.size(); ++i) {
-      lines[i + 1] = row_with_colours(lines[i + 1], members[i]);
-    }
+  std::vector<std::string> lines = lines_of(table, look);
+  for (std::size_t i = 0; look.colours && i < members.size(); ++i) {
+    lines[i + 1] = row_with_colours(lines[i + 1], members[i]);
   }
   return lines;
+}
+
+/// Returns the members' table, and that of their devices if both fit into `rows`.
+std::vector<std::string> overview_lines(const std::vector<PeerView>& members, const PeersLook& look,
+                                        std::size_t rows) {
+  const PeersColumns first = name_columns(look) + work_columns();
+  if (look.columns >= kOneTableFrom) {
+    return table_lines(members, first + device_columns(look), look);
+  }
+  std::vector<std::string> lines = table_lines(members, first, look);
+  const bool knows_devices =
+      std::ranges::any_of(members, [](const PeerView& it) { return it.memory_bytes > 0; });
+  if (!knows_devices || 2 * lines.size() + 1 > rows) { return lines; }
+  const auto devices = table_lines(members, name_columns(look) + device_columns(look), look);
+  lines.emplace_back();
+  lines.insert(lines.end(), devices.begin(), devices.end());
+  return lines;
+}
+
+std::vector<std::string> skill_lines(const std::vector<PeerView>& members, const PeersLook& look) {
+  std::vector<std::string> names;
+  for (const PeerView& peer : members) { names.push_back(name_in(look, peer)); }
+  return lines_of(skills_table(members, names), look);
 }
 
 const PeerView* find(const ClusterView& view, const std::string& name) {
@@ -197,6 +257,7 @@ std::string change(const PeerView* before, const PeerView& now) {
   note(before->state, now.state);
   note(before->address, now.address);
   note(model_cell(*before), model_cell(now));
+  note(display_name_cell(*before), display_name_cell(now));
   return text.empty() ? text : now.name + text;
 }
 
@@ -212,14 +273,14 @@ std::vector<std::string> member_lines(const ClusterView& view, const PeersLook& 
   if (view.members.empty()) {
     return {cut_end(one_line(reason_without_members(view)), look.columns)};
   }
-  std::vector<PeerView> members = in_order(view.members);
-  constexpr std::size_t kOtherLines = 3;  // headline, headings, and the number of hidden members
-  const std::size_t room = std::max<std::size_t>(look.rows, kOtherLines + 1) - kOtherLines;
-  const std::size_t hidden = members.size() - std::min(members.size(), room);
-  members.resize(members.size() - hidden);
-
-  std::vector<std::string> lines{cut_end(headline(view), look.columns)};
-  for (std::string& line : table_lines(members, look)) { lines.push_back(std::move(line)); }
+  const std::vector<PeerView> members = in_order(view.members, look);
+  constexpr std::size_t kOtherLines = 2;  // the headline, and the number of hidden rows
+  const std::size_t room = std::max<std::size_t>(look.rows, kOtherLines + 2) - kOtherLines;
+  std::vector<std::string> lines =
+      look.skills ? skill_lines(members, look) : overview_lines(members, look, room);
+  const std::size_t hidden = lines.size() - std::min(lines.size(), room);
+  lines.resize(lines.size() - hidden);
+  lines.insert(lines.begin(), cut_end(headline(view, look), look.columns));
   if (hidden > 0) {
     lines.push_back(cut_end("and " + std::to_string(hidden) + " more", look.columns));
   }
@@ -229,10 +290,10 @@ std::vector<std::string> member_lines(const ClusterView& view, const PeersLook& 
 /// Returns a line for each version with the living members that run it; none if all run the same.
 std::vector<std::string> version_lines(const ClusterView& view, const PeersLook& look) {
   std::map<std::string, std::string> names_by_version;
-  for (const PeerView& peer : in_order(view.members)) {
+  for (const PeerView& peer : in_order(view.members, look)) {
     if (peer.version.empty() || (peer.state != "alive" && peer.state != "suspect")) { continue; }
     std::string& names = names_by_version[peer.version];
-    names += (names.empty() ? ": " : ", ") + peer.name;
+    names += (names.empty() ? ": " : ", ") + name_in(look, peer);
   }
   std::vector<std::string> lines;
   if (names_by_version.size() < 2) { return lines; }
@@ -251,7 +312,9 @@ std::vector<std::string> peers_lines(const ClusterView& view, const PeersLook& l
   std::vector<std::string> lines = member_lines(view, above);
   lines.insert(lines.end(), versions.begin(), versions.end());
   std::string away;
-  for (const PeerView& peer : view.away) { away += (away.empty() ? "away: " : ", ") + peer.name; }
+  for (const PeerView& peer : view.away) {
+    away += (away.empty() ? "away: " : ", ") + name_in(look, peer);
+  }
   if (!away.empty()) { lines.push_back(cut_end(one_line(away), look.columns)); }
   for (const Sentence& trouble : view.troubles) {
     // Not cut, unless the screen is redrawn in place.
@@ -263,7 +326,7 @@ std::vector<std::string> peers_lines(const ClusterView& view, const PeersLook& l
 
 std::vector<std::string> peers_changes(const ClusterView& before, const ClusterView& now) {
   std::vector<std::string> lines;
-  for (const PeerView& peer : in_order(now.members)) {
+  for (const PeerView& peer : in_order(now.members, {.for_programs = true})) {
     const std::string text = change(find(before, peer.name), peer);
     if (!text.empty()) { lines.push_back(one_line(text)); }
   }

@@ -97,6 +97,51 @@ TEST(PeersTable, FitsIntoTheScreen) {
   EXPECT_EQ(peers_lines(view, {.rows = 10}).back(), "and 17 more");
 }
 
+ClusterView household() {
+  PeerView laptop = member("laptop-0381");
+  laptop.is_self = true;
+  laptop.display_name = "客廳電腦";
+  laptop.device_type = "laptop";
+  laptop.memory_bytes = 16'700'000'000;
+  laptop.answers = 3;
+  laptop.answer_share = 0.75;
+  return {.self = laptop.name, .gossips = true, .members = {member("old"), laptop}};
+}
+
+TEST(PeersTable, ShowsTheDevicesBelowOnANarrowScreenIfThereIsRoom) {
+  const auto lines = peers_lines(household(), {});
+  ASSERT_EQ(lines.size(), 8U);
+  EXPECT_TRUE(lines[0].starts_with("cluster of 客廳電腦: ")) << lines[0];
+  EXPECT_TRUE(lines[2].starts_with("*  客廳電腦  ● alive")) << lines[2];
+  EXPECT_EQ(joined({lines.begin() + 4, lines.end()}),
+            "\n"
+            "   name      type     memory  share  id\n"
+            "*  客廳電腦  laptop  16.7 GB    75%  laptop-0381\n"
+            "   old       -             -      -  old\n");
+  EXPECT_EQ(peers_lines(household(), {.rows = 8}).size(), 4U);
+}
+
+TEST(PeersTable, ForProgramsHasTheNamesThatNeverChangeAndTheDevicesLast) {
+  const auto lines = peers_lines(household(), {.columns = 10'000, .for_programs = true});
+  ASSERT_EQ(lines.size(), 4U);
+  EXPECT_TRUE(lines[1].ends_with("last seen  type     memory  share  shown as")) << lines[1];
+  EXPECT_TRUE(lines[2].starts_with("*  laptop-0381  10.0.0.8:7946")) << lines[2];
+  EXPECT_TRUE(lines[2].ends_with("laptop  16.7 GB    75%  客廳電腦")) << lines[2];
+}
+
+TEST(PeersTable, DevicesAndSkillsFitIntoTheScreen) {
+  for (const bool skills : {false, true}) {
+    for (std::size_t columns = 1; columns < 170; ++columns) {
+      const std::size_t rows = 4 + columns % 7;
+      const auto lines =
+          peers_lines(household(), {.columns = columns, .rows = rows, .skills = skills});
+      EXPECT_LE(lines.size(), rows);
+      for (const std::string& line : lines) { EXPECT_LE(display_width(line), columns) << line; }
+    }
+  }
+  EXPECT_EQ(peers_lines(household(), {.skills = true}).size(), 6U);
+}
+
 TEST(PeersTable, ProblemsAreShownBelowIt) {
   ClusterView view = cluster();
   view.troubles = {"UDP does not get through to cellar"};

@@ -29,7 +29,7 @@ Result<RemoveOptions, Stop> parse_remove(const CommandLine& line) {
        "Takes another device out of the cluster for good, for example one that was sold\n"
        "or stolen. All other members get a new key, which that device never sees. Old\n"
        "join tokens no longer work. Devices that are switched off now need to be\n"
-       "admitted again.",
+       "admitted again. NAME is the device's name for people, or its id.",
        "NAME [FLAGS]", kRemoveExample});
   add_node_flags(options, remove.node);
   const Result<Arguments, Stop> arguments = options.parse(line);

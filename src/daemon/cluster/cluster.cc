@@ -9,7 +9,9 @@
 
 #include "base/assert.h"
 #include "daemon/cluster/cluster_start.h"
+#include "daemon/device/device_type.h"
 #include "daemon/process/start.h"
+#include "engine/free_memory.h"
 #include "net/endpoint.h"
 #include "net/host_port.h"
 #include "version/version.h"
@@ -59,6 +61,10 @@ Result<std::unique_ptr<Cluster>> Cluster::open(boost::asio::any_io_executor exec
                                                *std::move(identity), keys->ring,
                                                std::move(on_escape)));
   cluster->has_new_key_ = keys->is_new;
+  if (keys->is_new) {  // a link from an earlier membership must not lead into this one
+    if (auto forgotten = cluster->folder_.forget_phone(); !forgotten) { return forgotten.error(); }
+  }
+  cluster->answers_ = cluster->answers_kept_ = AnswerCounts::from_text(cluster->folder_.answers());
   auto incarnation = cluster->folder_.next_incarnation(unix_time_s());
   if (!incarnation) { return incarnation.error(); }
   cluster->incarnation_ = *incarnation;
@@ -130,7 +136,10 @@ node::ClusterEntered Cluster::entered(std::string name, std::uint16_t peer_port)
           .keyed = keyed(),
           .peer_url = peer_url(peer_port),
           .public_key = identity().public_key(),
-          .version = std::string(build_version())};
+          .version = std::string(build_version()),
+          .device = {.type = device_type(),
+                     .memory_bytes = engine::total_memory_bytes().value_or(0),
+                     .display_name = folder_.display_name()}};
 }
 
 gossip::JoinToken Cluster::token() const {
@@ -206,6 +215,18 @@ moa::Reliability Cluster::reliability() {
   moa::Reliability reliability = moa::Reliability::from_text(folder_.reliability());
   lessons_kept_ = reliability.recorded();
   return reliability;
+}
+
+void Cluster::remember_answers(Instant now, Duration spacing) {
+  if (forgotten_ || answers_ == answers_kept_) { return; }
+  if (answers_kept_at_ && now - *answers_kept_at_ < spacing) { return; }
+  if (!is_kept(folder_.save_answers(answers_.to_text()))) { return; }
+  answers_kept_ = answers_;
+  answers_kept_at_ = now;
+}
+
+Result<void> Cluster::keep_display_name(const std::string& name) {
+  return folder_.save_display_name(name);
 }
 
 bool Cluster::is_kept(const Result<void>& written) {

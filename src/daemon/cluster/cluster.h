@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -11,6 +12,7 @@
 
 #include "base/result.h"
 #include "crypto/identity.h"
+#include "daemon/cluster/answer_counts.h"
 #include "daemon/cluster/cluster_config.h"
 #include "daemon/device/data_folder.h"
 #include "gossip/join_token.h"
@@ -119,11 +121,19 @@ class Cluster {
   void remember(const moa::Reliability& reliability, std::uint64_t news_min = kLessonsKept);
   /// Returns what earlier runs have learned.
   [[nodiscard]] moa::Reliability reliability();
+  /// Returns how many answers each member wrote, also in earlier runs.
+  [[nodiscard]] AnswerCounts& answers() { return answers_; }
+  /// Saves these counts if they have changed, unless it did so within `spacing` before `now`.
+  void remember_answers(Instant now, Duration spacing = kAnswersSpacing);
+  /// Saves the device's name for people; empty: the default.
+  [[nodiscard]] Result<void> keep_display_name(const std::string& name);
+  [[nodiscard]] std::string phone_file() const { return folder_.phone_file(); }
   /// Deletes the cluster's keys and members, because the node has left for good.
   [[nodiscard]] Result<void> forget();
 
  private:
   static constexpr std::uint64_t kLessonsKept = 10;  // flash memory wears out
+  static constexpr Duration kAnswersSpacing = std::chrono::minutes(1);  // for the same reason
 
   Cluster(boost::asio::any_io_executor executor, ClusterConfig config, DataFolder folder,
           crypto::Identity identity, gossip::Keyring keys,
@@ -149,6 +159,9 @@ class Cluster {
   bool members_kept_ = true;       // whether the disk has the members in `remembered_`
   std::uint32_t incarnation_ = 1;  // the last one written
   std::uint64_t lessons_kept_ = 0;
+  AnswerCounts answers_;
+  AnswerCounts answers_kept_;
+  std::optional<Instant> answers_kept_at_;
   bool forgotten_ = false;
   bool disk_refuses_ = false;
   membership::RecordPool records_;

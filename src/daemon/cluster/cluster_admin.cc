@@ -7,6 +7,7 @@
 #include "base/printable.h"
 #include "base/say.h"
 #include "crypto/random_key.h"
+#include "daemon/cluster/display_names.h"
 #include "daemon/cluster/member_views.h"
 
 namespace murmur::daemon {
@@ -62,6 +63,8 @@ http::ClusterView ClusterAdmin::view() const {
   view.bytes_received = traffic.bytes_received;
   view.datagrams_dropped = traffic.dropped.total();
   list_members(loop_, cluster_.signatures(), removed_, view);
+  settle_display_names(view);
+  cluster_.answers().fill(view);
   view.missed_key_change = gossip_.troubles().missed_key_change(loop_.now());
   view.troubles = troubles(view.members.size());
   if (join_requests_) {
@@ -128,7 +131,9 @@ Result<std::string> ClusterAdmin::admit(std::string_view digits) {
 
 void ClusterAdmin::remove_member(std::string name,
                                  std::function<void(Result<http::Removal>)> done) {
-  if (auto obstacle = obstacle_to_removing(name)) { return done(*std::move(obstacle)); }
+  const Result<std::string> meant = member_to_remove(name);
+  if (!meant) { return done(meant.error()); }
+  name = *meant;
   auto recipients = members_without(name);
   if (!recipients) { return done(recipients.error()); }
   std::vector<std::string> away = state().names_away();
@@ -143,16 +148,18 @@ void ClusterAdmin::remove_member(std::string name,
                    std::move(change_own), std::move(finish));
 }
 
-std::optional<Error> ClusterAdmin::obstacle_to_removing(const std::string& name) const {
+Result<std::string> ClusterAdmin::member_to_remove(const std::string& text) const {
   if (!gossip_.has_entered()) { return still_loading(); }
   if (!cluster_.keyed()) { return open_to_all(); }
   if (is_removing()) { return Error{say("removal_under_way")}; }
-  if (name == loop_.name()) { return Error{say("removal_of_self")}; }
-  // One that has left may still have the key on its disk.
-  if (state().membership().find(name) == nullptr && !state().away().contains(name)) {
-    return Error{say("no_such_member", printable(name))};
+  // One that has left may still have the key on its disk. One that was removed is not in the view.
+  if (state().away().contains(text)) {
+    return Result<std::string>(boost::system::in_place_value, text);
   }
-  return std::nullopt;
+  const Result<http::PeerView> member = find_member(view(), text);
+  if (!member) { return member.error(); }
+  if (member->is_self) { return Error{say("removal_of_self")}; }
+  return Result<std::string>(boost::system::in_place_value, member->name);
 }
 
 Result<std::vector<MemberRemoval::Recipient>> ClusterAdmin::members_without(
@@ -188,8 +195,29 @@ Result<void> ClusterAdmin::change_key(const http::NewKey& order) {
   spdlog::info("{} was removed from the cluster, which has a new key now",
                printable(order.removed));
   removed_.insert(order.removed);
+  cluster_.answers().forget(order.removed);
   loop_.tell(node::GossipHeard{membership::MemberRemoved{order.removed}});
   return {};
+}
+
+// --- Names for people ---------------------------------------------------------------------------
+
+std::optional<Error> ClusterAdmin::obstacle_to_renaming() const {
+  if (!gossip_.has_entered()) { return still_loading(); }
+  if (loop_.draining()) { return Error{say("node_stopping")}; }
+  return std::nullopt;
+}
+
+void ClusterAdmin::rename(const http::Renaming& wish, MemberRenaming::Done done) {
+  if (const auto obstacle = obstacle_to_renaming()) {
+    return done(http::RenameRefusal{.message = obstacle->message});
+  }
+  renaming_.start(view(), wish, std::move(done));
+}
+
+Result<void> ClusterAdmin::take_new_name(const http::Renaming& order) {
+  if (auto obstacle = obstacle_to_renaming()) { return *std::move(obstacle); }
+  return renaming_.obey(order);
 }
 
 }  // namespace murmur::daemon

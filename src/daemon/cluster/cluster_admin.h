@@ -15,15 +15,17 @@
 #include "daemon/cluster/join_requests.h"
 #include "daemon/cluster/key_operations.h"
 #include "daemon/cluster/member_removal.h"
+#include "daemon/cluster/member_renaming.h"
 #include "daemon/driver/core_loop.h"
 #include "http/admin/cluster_service.h"
 #include "net/own_address.h"
 
 namespace murmur::daemon {
 
-/// The cluster as its owner sees and changes it: shows the members, admits and removes devices,
-/// lists and replaces the keys, and makes this node leave. It knows nothing of prompts or engines.
-/// Until the node has entered the cluster, it refuses every operation except leave(). One thread.
+/// The cluster as its owner sees and changes it: shows the members, admits, renames and removes
+/// devices, lists and replaces the keys, and makes this node leave. It knows nothing of prompts or
+/// engines. Until the node has entered the cluster, it refuses every operation except leave(). One
+/// thread.
 class ClusterAdmin final : public http::ClusterService {
  public:
   /// All three must outlive it.
@@ -46,14 +48,17 @@ class ClusterAdmin final : public http::ClusterService {
   [[nodiscard]] Result<std::string> admit(std::string_view digits) override;
   void remove_member(std::string name, std::function<void(Result<http::Removal>)> done) override;
   [[nodiscard]] Result<void> take_new_key(const http::NewKey& order) override;
+  void rename(const http::Renaming& wish, MemberRenaming::Done done) override;
+  [[nodiscard]] Result<void> take_new_name(const http::Renaming& order) override;
 
  private:
   /// Requires that the node has entered.
   [[nodiscard]] const node::ClusterState& state() const { return *loop_.core().cluster(); }
   [[nodiscard]] std::vector<Sentence> troubles(std::size_t members) const;
   [[nodiscard]] bool is_removing() const { return removal_ && removal_->running(); }
-  /// Returns why this member cannot be removed now; nothing if it can.
-  [[nodiscard]] std::optional<Error> obstacle_to_removing(const std::string& name) const;
+  /// Returns the name of the member that the owner means, or why it cannot be removed now.
+  [[nodiscard]] Result<std::string> member_to_remove(const std::string& text) const;
+  [[nodiscard]] std::optional<Error> obstacle_to_renaming() const;
   /// Returns the members that need the new key if this one is removed.
   [[nodiscard]] Result<std::vector<MemberRemoval::Recipient>> members_without(
       const std::string& name) const;
@@ -65,6 +70,7 @@ class ClusterAdmin final : public http::ClusterService {
   Cluster& cluster_;
   GossipLink& gossip_;
   KeyOperations key_operations_;
+  MemberRenaming renaming_{loop_, cluster_};
   std::optional<JoinRequests> join_requests_;  // set in a cluster with a key, until the goodbye
   std::optional<MemberRemoval> removal_;       // the last one
   std::set<std::string> removed_;              // members that have not come back

@@ -13,6 +13,8 @@
 
 #include "base/base64.h"
 #include "daemon/driver/node_driver.h"
+#include "files/private_file.h"
+#include "files/read_file.h"
 #include "gossip/decode_error.h"
 
 namespace murmur::daemon {
@@ -194,6 +196,42 @@ TEST_F(AdministeredNodes, ARemovedMemberDoesNotGetTheNewKey) {
   EXPECT_NE(key("attic"), key("desk"));
   EXPECT_EQ(members(), (std::vector<std::string>{"attic alive", "desk removed"}));
   EXPECT_FALSE(link("attic").trusts(cluster("desk").fingerprint()));
+}
+
+TEST_F(AdministeredNodes, ANewNameReachesTheOthersWhoCanRemoveTheMemberByIt) {
+  enter_two();
+  EXPECT_FALSE(admin("desk").take_new_name({.member = "attic", .display_name = "Dach"}));
+  EXPECT_FALSE(admin("desk").take_new_name({.member = "desk", .display_name = "a\nb"}));
+  EXPECT_TRUE(admin("desk").take_new_name({.member = "desk", .display_name = "客廳電腦"}));
+  run_until([&] { return admin("attic").view().members[1].display_name == "客廳電腦"; });
+  cluster("attic").answers().add("desk");
+  EXPECT_EQ(remove("客廳電腦").value().removed, "desk");
+  EXPECT_EQ(admin("attic").view().answers, 0U);
+}
+
+TEST_F(AdministeredNodes, CountsOfAnswersAreSavedAtMostOnceAMinute) {
+  open("attic");
+  const auto saved_after_an_answer_at = [&](Duration time) {
+    cluster("attic").answers().add("desk");
+    cluster("attic").remember_answers(Instant(time));
+    return read_file(folder("attic") + "/answers", 100).value();
+  };
+  EXPECT_EQ(saved_after_an_answer_at(5s), "1\tdesk\n");
+  EXPECT_EQ(saved_after_an_answer_at(64s), "1\tdesk\n");
+  EXPECT_EQ(saved_after_an_answer_at(65s), "3\tdesk\n");
+}
+
+TEST_F(AdministeredNodes, ANodeWithANewKeyHasNoLinkForPhones) {
+  open("attic");
+  const std::string file = cluster("attic").phone_file();
+  ASSERT_TRUE(write_private_file(file, "a link"));
+  nodes_.erase("attic");
+  open("attic");
+  EXPECT_TRUE(std::filesystem::exists(file));
+  nodes_.erase("attic");
+  std::filesystem::remove(folder("attic") + "/keyring.json");  // as `leave` of a release does
+  open("attic");
+  EXPECT_FALSE(std::filesystem::exists(file));
 }
 
 TEST_F(AdministeredNodes, OnlyAnotherMemberCanBeRemoved) {

@@ -112,6 +112,7 @@ void GossipLink::save_regularly() {
   if (gone_) { return; }
   cluster_.remember(membership());
   cluster_.remember(loop_.core().reliability());
+  cluster_.remember_answers(loop_.now());
   save_timer_.expires_after(kSaveEvery);
   save_timer_.async_wait([this](const boost::system::error_code& ec) {
     if (!ec) { save_regularly(); }
@@ -198,6 +199,7 @@ void GossipLink::note_gone() {
   gone_ = true;
   save_timer_.cancel();
   cluster_.remember(loop_.core().reliability(), 1);
+  cluster_.remember_answers(loop_.now(), Duration::zero());
   for (auto& done : std::exchange(on_gone_, {})) {
     boost::asio::post(loop_.executor(), std::move(done));
   }

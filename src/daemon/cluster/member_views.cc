@@ -32,6 +32,10 @@ void describe(const membership::NodeMeta& meta, http::PeerView& view) {
   view.decode_tokens_per_s = meta.decode_tokens_per_s;
   view.peer_url = meta.peer_url;
   view.version = meta.version;
+  view.display_name = meta.device.display_name;
+  view.named = !view.display_name.empty();
+  view.device_type = meta.device.type;
+  view.memory_bytes = meta.device.memory_bytes;
   if (!meta.public_key.empty()) { view.fingerprint = crypto::fingerprint(meta.public_key); }
 }
 
@@ -81,6 +85,9 @@ void list_members(const CoreLoop& loop, membership::Signatures& signatures,
     listed.address = to_string(record.endpoint);
     const bool is_removed = member.gone() && removed.contains(record.name);
     listed.state = is_removed ? "removed" : in_words(member.state);
+    // Every version that can be renamed tells its memory.
+    const bool takes_names = listed.trusted && listed.memory_bytes > 0;
+    listed.renamable = listed.is_self || (takes_names && listed.state == "alive");
   }
   std::ranges::sort(view.members, {}, &http::PeerView::name);
   for (const auto& [name, record] : cluster.away()) {

@@ -36,6 +36,13 @@ class NoCluster final : public http::ClusterService {
   [[nodiscard]] Result<void> take_new_key(const http::NewKey& /*order*/) override {
     return refusal();
   }
+  void rename(const http::Renaming& /*wish*/,
+              std::function<void(Result<http::Renaming, http::RenameRefusal>)> done) override {
+    done(http::RenameRefusal{.message = refusal().message});
+  }
+  [[nodiscard]] Result<void> take_new_name(const http::Renaming& /*order*/) override {
+    return refusal();
+  }
 
  private:
   static Error refusal() { return Error{say("not_in_cluster")}; }

@@ -12,10 +12,12 @@
 #include <limits>
 #include <optional>
 
+#include "base/trim.h"
 #include "daemon/cluster/keyring_json.h"
 #include "files/private_file.h"
 #include "files/private_folder.h"
 #include "files/read_file.h"
+#include "membership/device_facts.h"
 #include "net/host_port.h"
 
 namespace murmur::daemon {
@@ -32,6 +34,9 @@ constexpr const char* kMembers = "members";
 constexpr const char* kIncarnation = "incarnation";
 constexpr const char* kLastStart = "last_start";
 constexpr const char* kReliability = "reliability";
+constexpr const char* kDisplayNameFile = "display_name";
+constexpr const char* kAnswersFile = "answers";
+constexpr const char* kPhoneFile = "phone";
 constexpr std::size_t kReliabilityBytesMax = 4U << 20U;
 /// The last line of every list: if it is missing, the file is incomplete.
 constexpr std::string_view kEnd = "end";
@@ -263,8 +268,34 @@ Result<void> DataFolder::save_reliability(std::string_view text) {
   return write(kReliability, text);
 }
 
+std::string DataFolder::display_name() const {
+  const Result<std::string> text = read_file(file(kDisplayNameFile), kFileBytesMax);
+  if (!text) { return {}; }
+  const auto name = membership::to_display_name(trimmed(*text));
+  return name ? *name : std::string();
+}
+
+Result<void> DataFolder::save_display_name(const std::string& name) {
+  return name.empty() ? remove({kDisplayNameFile}) : write(kDisplayNameFile, name + "\n");
+}
+
+std::string DataFolder::answers() const {
+  const Result<std::string> text = read_file(file(kAnswersFile), kFileBytesMax);
+  return text ? *text : std::string();
+}
+
+Result<void> DataFolder::save_answers(std::string_view text) { return write(kAnswersFile, text); }
+
+std::string DataFolder::phone_file() const { return file(kPhoneFile); }
+
+Result<void> DataFolder::forget_phone() { return remove({kPhoneFile}); }
+
 Result<void> DataFolder::forget_cluster() {
-  for (const char* name : {kKeyring, kPastKeys, kMembers}) {
+  return remove({kPhoneFile, kKeyring, kPastKeys, kMembers, kAnswersFile});
+}
+
+Result<void> DataFolder::remove(std::initializer_list<const char*> names) {
+  for (const char* name : names) {
     if (::unlink(file(name).c_str()) != 0 && errno != ENOENT) {
       return with_cure("cannot remove " + file(name) + ": " + std::strerror(errno));
     }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <initializer_list>
 #include <optional>
 #include <span>
 #include <string>
@@ -44,6 +45,9 @@ namespace murmur::daemon {
 ///   incarnation   the last one used
 ///   last_start    name, ports, and the model with its settings
 ///   reliability   which models agreed with each other, without their answers
+///   display_name  the name for people, if the owner has chosen one
+///   answers       how many answers to this node's users each member wrote
+///   phone         the key and the port of the link for phones, while there is one (a secret)
 ///   lock          held while a node runs
 ///   models/       pulled models (models/store.h); they are usable without a node
 ///
@@ -86,13 +90,25 @@ class DataFolder {
   [[nodiscard]] std::string reliability() const;
   [[nodiscard]] Result<void> save_reliability(std::string_view text);
 
-  /// Deletes the keys and the members. Keeps the identity and the last start.
+  /// Returns an empty text if there is none, or if it is not valid.
+  [[nodiscard]] std::string display_name() const;
+  [[nodiscard]] Result<void> save_display_name(const std::string& name);
+  /// Returns an empty text if there is none.
+  [[nodiscard]] std::string answers() const;
+  [[nodiscard]] Result<void> save_answers(std::string_view text);
+  /// Returns the path of the file that PhoneLink keeps.
+  [[nodiscard]] std::string phone_file() const;
+  [[nodiscard]] Result<void> forget_phone();
+
+  /// Deletes the keys, the members, their counts of answers, and the link for phones. Keeps the
+  /// identity, the last start and the name for people.
   [[nodiscard]] Result<void> forget_cluster();
 
  private:
   DataFolder(std::string path, FileLock lock) : path_(std::move(path)), lock_(std::move(lock)) {}
   [[nodiscard]] std::string file(const char* name) const { return path_ + "/" + name; }
   [[nodiscard]] Result<void> write(const char* name, std::string_view text);
+  [[nodiscard]] Result<void> remove(std::initializer_list<const char*> names);
   [[nodiscard]] std::vector<std::string> past_keys() const;
   [[nodiscard]] Result<void> note_keys(const gossip::Keyring& keyring);
   [[nodiscard]] std::uint32_t last_incarnation() const;

@@ -1,12 +1,11 @@
 #pragma once
 
 #include <functional>
-#include <optional>
 #include <string>
 
 #include "daemon/device/device_models.h"
+#include "daemon/device/phone_link.h"
 #include "http/admin/device_service.h"
-#include "http/server/server.h"
 
 namespace murmur::daemon {
 
@@ -19,38 +18,31 @@ class DeviceControl final : public http::DeviceService {
     std::function<Result<std::string>()> model;
     std::function<bool()> is_loading;  ///< that model
     std::function<void(std::string path, std::function<void(Result<void>)> done)> use_model;
-    /// Opens one more server for users, which needs the key. The error says why it cannot.
-    std::function<Result<http::Server>(const std::string& key)> listen;
-    /// Returns the address of a server for other devices.
-    std::function<std::string(std::uint16_t port)> url;
-    /// Closes a server and its connections.
-    std::function<void(http::Server server)> retire;
+    PhoneLink::Process phone;
   };
 
   /// `reranker` is as in NodeConfig.
-  DeviceControl(boost::asio::any_io_executor executor, std::string models_folder,
+  DeviceControl(const boost::asio::any_io_executor& executor, std::string models_folder,
                 std::string reranker, Process process);
 
   /// Returns the file of the reranker that the node should use now; empty: none.
   [[nodiscard]] std::string reranker_path() { return models_.reranker_path(); }
-  /// Reports that this device has another address.
-  void moved();
-  /// Returns the server for phones; empty while it is closed.
-  [[nodiscard]] std::optional<http::Server>& phone_server() { return phone_server_; }
+  [[nodiscard]] PhoneLink& phone() { return phone_; }
 
   // http::DeviceService
   [[nodiscard]] http::ModelsView models() override;
   [[nodiscard]] Result<void> pull_model(const std::string& name) override;
   void stop_pull() override { models_.stop_pull(); }
   void use_model(const std::string& name, std::function<void(Result<void>)> done) override;
-  [[nodiscard]] Result<std::string> open_to_phones() override;
-  void close_to_phones() override;
+  [[nodiscard]] Result<std::string> open_to_phones() override { return phone_.open(); }
+  [[nodiscard]] Result<std::string> renew_phone_link() override { return phone_.renew(); }
+  [[nodiscard]] std::string phone_link() const override { return phone_.url(); }
+  [[nodiscard]] Result<void> close_to_phones() override { return phone_.close(); }
 
  private:
   DeviceModels models_;
   Process process_;
-  std::optional<http::Server> phone_server_;
-  std::string phone_key_;
+  PhoneLink phone_;
 };
 
 }  // namespace murmur::daemon

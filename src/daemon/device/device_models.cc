@@ -1,7 +1,5 @@
 #include "daemon/device/device_models.h"
 
-#include <sys/sysinfo.h>
-
 #include <algorithm>
 #include <atomic>
 #include <boost/asio/post.hpp>
@@ -12,6 +10,7 @@
 
 #include "base/say.h"
 #include "daemon/process/node_config.h"
+#include "engine/free_memory.h"
 #include "models/catalogue.h"
 #include "models/hub.h"
 #include "models/pull.h"
@@ -22,12 +21,6 @@ namespace murmur::daemon {
 namespace {
 
 constexpr auto kListEvery = std::chrono::seconds(5);
-
-std::uint64_t memory_of_device() {
-  struct sysinfo info {};
-  if (::sysinfo(&info) != 0) { return 0; }
-  return std::uint64_t{info.totalram} * info.mem_unit;
-}
 
 /// Returns whether both paths lead to one file.
 bool is_same_file(const std::string& a, const std::string& b) {
@@ -40,7 +33,8 @@ http::ModelsView listing(const std::string& folder, const std::string& used,
                          const std::set<std::string>& outside, models::RerankerFinder& rerankers) {
   const models::Store store(folder);
   const Result<std::uint64_t> free = store.free_bytes();
-  http::ModelsView view{.memory_bytes = memory_of_device(), .disk_bytes = free ? *free : 0};
+  http::ModelsView view{.memory_bytes = engine::total_memory_bytes().value_or(0),
+                        .disk_bytes = free ? *free : 0};
   const std::vector<models::StoredModel> stored = store.models();
   for (const models::StoredModel& model : stored) {
     const bool in_use = is_same_file(model.path, used);

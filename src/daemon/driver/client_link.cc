@@ -3,12 +3,22 @@
 #include <algorithm>
 #include <utility>
 
+#include "api/chat/plain_request.h"
 #include "version/version.h"
 
 namespace murmur::daemon {
+namespace {
+
+/// Returns false for embeddings and reranking.
+bool wants_text(const prompt::PlainGeneration& plain) {
+  return plain.request != nullptr && plain.request->api_format != openai::ApiFormat::Whole &&
+         plain.request->api_format != openai::ApiFormat::OllamaEmbeddings;
+}
+
+}  // namespace
 
 ClientLink::ClientLink(CoreLoop& loop, EngineLink& engine, RerankerLink& reranker,
-                       NodeMetrics& metrics, const Cluster* cluster, moa::Plan default_plan)
+                       NodeMetrics& metrics, Cluster* cluster, moa::Plan default_plan)
     : loop_(loop),
       engine_(engine),
       reranker_(reranker),
@@ -49,6 +59,7 @@ RequestId ClientLink::submit_prompt(prompt::ChatGeneration chat, moa::Plan plan,
 
 RequestId ClientLink::submit_plain(prompt::PlainGeneration plain, http::ReplySink& sink) {
   const RequestId request = remember(RequestKind::Plain, sink);
+  askers_.at(request).is_own_answer = wants_text(plain);
   loop_.tell(node::PlainSubmitted{request, std::move(plain)});
   return request;
 }
@@ -105,6 +116,9 @@ void ClientLink::perform(const node::ReplyEnd& reply) {
     metrics_.request_failed(asker->kind, failure->kind);
   } else {
     metrics_.request_answered(asker->kind);
+    if (asker->is_own_answer && cluster_ != nullptr) {
+      cluster_->answers().add(AnswerCounts::kOwn);
+    }
   }
   asker->sink->on_end(reply.end, reply.trace ? &*reply.trace : nullptr);
 }

@@ -22,7 +22,7 @@ class ClientLink final : public http::NodeService {
  public:
   /// All that it refers to must outlive it. `cluster` is null if the node does not gossip.
   ClientLink(CoreLoop& loop, EngineLink& engine, RerankerLink& reranker, NodeMetrics& metrics,
-             const Cluster* cluster, moa::Plan default_plan);
+             Cluster* cluster, moa::Plan default_plan);
 
   // These ignore the replies to a request that was abandoned.
   void perform(const node::ReplyPiece& reply);
@@ -54,6 +54,7 @@ class ClientLink final : public http::NodeService {
   struct Asker {
     RequestKind kind;
     http::ReplySink* sink;
+    bool is_own_answer = false;  ///< a text that this node writes for its user, without a run
   };
 
   [[nodiscard]] RequestId remember(RequestKind kind, http::ReplySink& sink);
@@ -66,7 +67,7 @@ class ClientLink final : public http::NodeService {
   EngineLink& engine_;
   RerankerLink& reranker_;
   NodeMetrics& metrics_;
-  const Cluster* cluster_;
+  Cluster* cluster_;
   moa::Plan default_plan_;
   IdSequence<RequestId> request_ids_;
   std::map<RequestId, Asker> askers_;

@@ -49,6 +49,11 @@ void NodeDriver::attach(const node::AttachPeer& found) {
   peers_.attach(found.peer, cluster_->client_for(loop_.executor(), found, peers_));
 }
 
+void NodeDriver::count_answer(std::string_view writer) {
+  if (cluster_ == nullptr) { return; }
+  cluster_->answers().add(writer == loop_.name() ? AnswerCounts::kOwn : writer);
+}
+
 void NodeDriver::observe(const node::Notice& notice) {
   std::visit(
       Overloaded{
@@ -67,6 +72,7 @@ void NodeDriver::observe(const node::Notice& notice) {
           },
           [&](const node::RunEnded& ended) {
             metrics_.note(ended);
+            if (ended.answered) { count_answer(ended.writer); }
             spdlog::info("run {} {} after {:.3f} s{}", wire::to_hex(ended.run),
                          ended.answered ? "answered" : "ended without an answer",
                          to_seconds(ended.latency), printable(ended.mishaps));

@@ -3,6 +3,7 @@
 #include <boost/asio/any_io_executor.hpp>
 #include <functional>
 #include <optional>
+#include <string_view>
 #include <utility>
 
 #include "daemon/cluster/cluster.h"
@@ -39,6 +40,10 @@ class NodeDriver {
   [[nodiscard]] ClusterAdmin& admin() { return admin_.value(); }
   /// Returns admin(), or without a cluster a service that says so.
   [[nodiscard]] http::ClusterService& cluster_service();
+  /// Returns whether the other members of its cluster seem to have a key that this node lacks.
+  [[nodiscard]] bool missed_key_change() const {
+    return gossip_ && gossip_->troubles().missed_key_change(loop_.now());
+  }
 
   /// Works like CoreLoop::drain().
   void drain(std::function<void()> on_idle) { loop_.drain(std::move(on_idle)); }
@@ -47,6 +52,7 @@ class NodeDriver {
   void carry_out(const node::Effects& effects);
   void perform(const node::Action& action);
   void attach(const node::AttachPeer& found);
+  void count_answer(std::string_view writer);
   void observe(const node::Notice& notice);
 
   Cluster* cluster_;

@@ -12,6 +12,7 @@
 #include <csignal>
 #include <cstdio>
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -82,6 +83,8 @@ class NodeProcess {
     const auto ready = prepare();
     if (!ready) { return cannot_start(ready.error()); }
     for (const auto& warning : warnings(config_, plan_.access)) { spdlog::warn("{}", warning); }
+    const auto file = cluster_ == nullptr ? phone_file_at(config_.port) : cluster_->phone_file();
+    device_.phone().resume(file, server_->port());
     wait_for_signal();
     tasks_.spawn(start());
     io_.run();
@@ -134,7 +137,7 @@ class NodeProcess {
     return listening;
   }
 
-  Result<void> listen(std::optional<http::Server>& into, http::ServerConfig server) {
+  Result<http::Server> open_server(http::ServerConfig server) {
     server.limits.body_bytes = config_.body_bytes_max;
     // An owner who lowers the limit wants it for files, too.
     if (config_.body_bytes_max < http::Limits().body_bytes) { server.limits.file_body_bytes = 0; }
@@ -143,8 +146,12 @@ class NodeProcess {
     server.on_escape = log_escape;
     server.device = &device_;
     if (!server.proposals_only) { server.documents = &documents_; }
-    auto listening = http::Server::listen(io_.get_executor(), std::move(server), driver_.clients(),
-                                          driver_.cluster_service());
+    return http::Server::listen(io_.get_executor(), std::move(server), driver_.clients(),
+                                driver_.cluster_service());
+  }
+
+  Result<void> listen(std::optional<http::Server>& into, http::ServerConfig server) {
+    auto listening = open_server(std::move(server));
     if (!listening) { return listening.error(); }
     into.emplace(*std::move(listening));
     return {};
@@ -168,9 +175,15 @@ class NodeProcess {
                 [this](std::string path, std::function<void(Result<void>)> done) {
                   tasks_.spawn(use_model(std::move(path), std::move(done)));
                 },
-            .listen = [this](const std::string& key) { return listen_to_phones(key); },
-            .url = [this](std::uint16_t port) { return url_at(address_for_phones(), port); },
-            .retire = [this](http::Server server) { tasks_.spawn(retire(std::move(server))); }};
+            .phone = phone_functions()};
+  }
+
+  [[nodiscard]] PhoneLink::Process phone_functions() {
+    return {.address = [this] { return address_for_phones(); },
+            .listen = std::bind_front(&NodeProcess::listen_to_phones, this),
+            .url = std::bind_front(&NodeProcess::url_at, this),
+            .retire = [this](http::Server server) { tasks_.spawn(retire(std::move(server))); },
+            .is_locked_out = [this] { return driver_.missed_key_change(); }};
   }
 
   /// Returns the address at which other devices reach this one; empty: it is in no network.
@@ -182,20 +195,13 @@ class NodeProcess {
     return own.empty() ? "" : own.front().address;
   }
 
-  Result<http::Server> listen_to_phones(const std::string& key) {
+  Result<http::Server> listen_to_phones(const std::string& address, std::uint16_t port,
+                                        const std::string& key) {
     http::ServerConfig server = user_server(config_, plan_.access);
-    server.address = address_for_phones();
-    if (server.address.empty()) { return Error{say("no_network")}; }
+    server.address = address;
+    server.port = port;
     server.keys = http::ApiKeys({key});
-    server.port = server_->port();
-    std::optional<http::Server> phones;
-    auto listening = listen(phones, server);
-    if (!listening) {  // the usual server has that port at all addresses
-      server.port = 0;
-      listening = listen(phones, std::move(server));
-    }
-    if (!listening) { return listening.error(); }
-    return *std::move(phones);
+    return open_server(std::move(server));
   }
 
   /// Loads another model, or the one before if that fails.
@@ -352,7 +358,7 @@ class NodeProcess {
     if (!moved) { return moved; }
     driver_.peers().close_idle();
     driver_.gossip().moved(peer_server_->port());
-    device_.moved();
+    device_.phone().follow();
     return {};
   }
 
@@ -402,6 +408,7 @@ class NodeProcess {
     if (entry_) { entry_->note_stop(); }
     if (seeker_) { seeker_->stop(); }
     if (watch_) { watch_->stop(); }
+    device_.phone().stop();
     tasks_.spawn(bound_stop());
     const Duration delay = jobs() > 0 && cluster_ != nullptr ? 1s : 0s;
     driver_.drain([this, delay] { tasks_.spawn(say_goodbye(delay)); });
@@ -429,7 +436,7 @@ class NodeProcess {
   }
 
   asio::awaitable<void> stop() {
-    for (auto* server : {&server_, &peer_server_, &device_.phone_server()}) {
+    for (auto* server : {&server_, &peer_server_, &device_.phone().server()}) {
       if (!*server) { continue; }
       (*server)->stop();
       co_await (*server)->drained();

@@ -118,6 +118,11 @@ Result<std::string> running_nodes_folder() {
   return data;
 }
 
+std::string phone_file_at(std::uint16_t port) {
+  const auto folder = running_nodes_folder();
+  return port == 0 || !folder ? "" : *folder + "/" + std::to_string(port) + ".phone";
+}
+
 std::string way_around(std::uint16_t port) {
   const std::string hint = "; choose another with --port or --host";
   const auto folder = running_nodes_folder();

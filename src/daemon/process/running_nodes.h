@@ -57,6 +57,10 @@ class RunningNodeEntry {
 /// says that there is no default data folder.
 [[nodiscard]] Result<std::string> running_nodes_folder();
 
+/// Returns the file in that folder for the phones' link of a node without a cluster, which is known
+/// again only by its `--port`. Empty for port 0, or if there is no such folder.
+[[nodiscard]] std::string phone_file_at(std::uint16_t port);
+
 /// Returns how to get around a port that is in use. Often the user's own node has it, perhaps one
 /// that `murmur run` started.
 [[nodiscard]] std::string way_around(std::uint16_t port);

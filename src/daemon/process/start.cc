@@ -30,6 +30,11 @@ Result<std::vector<PeerOption>> read_peers(const NodeConfig& config) {
   return peers;
 }
 
+std::string name_suffix(std::string_view fingerprint) {
+  constexpr std::size_t kDigits = 4;
+  return "-" + std::string(fingerprint.substr(0, kDigits));
+}
+
 }  // namespace
 
 std::uint64_t system_seed() {
@@ -57,8 +62,13 @@ std::string default_name(const NodeConfig& config) {
 
 std::string cluster_name(const std::string& last_name, std::string_view fingerprint) {
   if (check_name(last_name)) { return last_name; }
-  constexpr std::size_t kDigits = 4;
-  return host_name() + "-" + std::string(fingerprint.substr(0, kDigits));
+  return host_name() + name_suffix(fingerprint);
+}
+
+std::string_view without_fingerprint(std::string_view name, std::string_view fingerprint) {
+  const std::string suffix = name_suffix(fingerprint);
+  const bool has_it = !fingerprint.empty() && name.size() > suffix.size() && name.ends_with(suffix);
+  return has_it ? name.substr(0, name.size() - suffix.size()) : name;
 }
 
 Result<StartPlan> plan_start(const NodeConfig& config) {

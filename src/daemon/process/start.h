@@ -38,6 +38,9 @@ inline constexpr NodeId kSelf{1};
 /// Returns the default name in a cluster, where names must be unique: that of the last start if
 /// there was one, else the host name and the beginning of the fingerprint.
 [[nodiscard]] std::string cluster_name(const std::string& last_name, std::string_view fingerprint);
+/// Returns a member's name without the digits that cluster_name() adds, if it ends with them.
+[[nodiscard]] std::string_view without_fingerprint(std::string_view name,
+                                                   std::string_view fingerprint);
 
 /// Checks the configuration. The error is one line for the person who starts the node.
 [[nodiscard]] Result<StartPlan> plan_start(const NodeConfig& config);

@@ -26,7 +26,9 @@ ClusterView steady(const ClusterView& view) {
           .encrypted = view.encrypted,
           .missed_key_change = view.missed_key_change,
           .troubles = view.troubles,
-          .join_requests = view.join_requests};
+          .join_requests = view.join_requests,
+          .away = view.away,
+          .answers = view.answers};
 }
 
 }  // namespace

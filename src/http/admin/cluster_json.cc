@@ -51,6 +51,13 @@ constexpr auto kPeer = [](auto& peer, const auto& member) {
   member("load", peer.load, kLoad);
   member("round_trip_ms", peer.round_trip);
   member("last_heard_ms", peer.last_heard);
+  member("display_name", peer.display_name);
+  member("named", peer.named);
+  member("renamable", peer.renamable);
+  member("device_type", peer.device_type);
+  member("memory_bytes", peer.memory_bytes);
+  member("answers", peer.answers);
+  member("answer_share", peer.answer_share);
 };
 
 constexpr auto kJoinRequest = [](auto& request, const auto& member) {
@@ -73,6 +80,7 @@ constexpr auto kCluster = [](auto& view, const auto& member) {
   member("join_requests", view.join_requests, kJoinRequest);
   member("away", view.away, kPeer);
   member("gone", view.gone);
+  member("answers", view.answers);
 };
 
 constexpr auto kKey = [](auto& key, const auto& member) {
@@ -114,6 +122,11 @@ constexpr auto kNewKey = [](auto& order, const auto& member) {
   member("key", order.key);
 };
 
+constexpr auto kRenaming = [](auto& renaming, const auto& member) {
+  member("member", renaming.member);
+  member("display_name", renaming.display_name);
+};
+
 std::string written(const auto& object, const auto& describe) {
   openai::JsonWriter out;
   openai::MemberWriter{out}.write_object(object, describe);
@@ -137,6 +150,7 @@ std::string to_json(const KeyListing& listing) { return written(listing, kListin
 std::string to_json(const KeyRotation& rotation) { return written(rotation, kRotation); }
 std::string to_json(const Removal& removal) { return written(removal, kRemoval); }
 std::string to_json(const NewKey& order) { return written(order, kNewKey); }
+std::string to_json(const Renaming& renaming) { return written(renaming, kRenaming); }
 
 Result<ClusterView> read_cluster(std::string_view json) {
   return read<ClusterView>(json, "members", kCluster);
@@ -149,6 +163,14 @@ Result<KeyRotation> read_rotation(std::string_view json) {
 }
 Result<Removal> read_removal(std::string_view json) {
   return read<Removal>(json, "failures", kRemoval);
+}
+
+Result<Renaming> read_renaming(std::string_view json) {
+  openai::JsonReader reader(json, kClusterLimits);
+  Renaming renaming;
+  kRenaming(renaming, openai::MemberReader{reader.root()});
+  if (renaming.member.empty()) { return Error{"the answer is not from a Murmur node"}; }
+  return renaming;
 }
 
 Result<NewKey> read_new_key(std::string_view json) {

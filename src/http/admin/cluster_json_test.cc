@@ -33,10 +33,18 @@ ClusterView two_members() {
                        .version = "0.1.0",
                        .load = wire::Load{1, 2, 3, 4s, 0.5},
                        .round_trip = 2ms,
-                       .last_heard = 5s},
+                       .last_heard = 5s,
+                       .display_name = "客廳電腦",
+                       .named = true,
+                       .renamable = true,
+                       .device_type = "desktop",
+                       .memory_bytes = 16ULL << 30U,
+                       .answers = 3,
+                       .answer_share = 0.75},
                       {.name = "agent", .state = "left"}},
           .missed_key_change = true,
-          .troubles = {"UDP does not get through"}};
+          .troubles = {"UDP does not get through"},
+          .answers = 4};
 }
 
 TEST(ClusterJson, ReadsANodesAnswer) {

@@ -34,6 +34,11 @@ class ClusterService {
   virtual void remove_member(std::string name, std::function<void(Result<Removal>)> done) = 0;
   /// Obeys a member that removes another one. The error says why not.
   [[nodiscard]] virtual Result<void> take_new_key(const NewKey& order) = 0;
+  /// Changes a member's name for people. The result has its name, and how it is shown from now on.
+  virtual void rename(const Renaming& wish,
+                      std::function<void(Result<Renaming, RenameRefusal>)> done) = 0;
+  /// Obeys a member that renames this one. The error says why not.
+  [[nodiscard]] virtual Result<void> take_new_name(const Renaming& order) = 0;
 };
 
 }  // namespace murmur::http

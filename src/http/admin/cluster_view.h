@@ -57,6 +57,14 @@ struct PeerView {
   std::optional<Duration> round_trip;
   std::optional<Duration> last_heard;  ///< how long ago
 
+  std::string display_name;  ///< for people; it tells the member from all others
+  bool named = false;        ///< its owner has chosen the display name
+  bool renamable = false;    ///< this node can change its display name now
+  std::string device_type;   ///< "laptop", "board" and so on
+  std::uint64_t memory_bytes = 0;
+  std::uint64_t answers = 0;  ///< to this node's users, that it wrote
+  double answer_share = 0;    ///< of ClusterView::answers, from 0 to 1
+
   friend bool operator==(const PeerView&, const PeerView&) = default;
 };
 
@@ -85,6 +93,7 @@ struct ClusterView {
   std::vector<JoinRequestView> join_requests;
   std::vector<PeerView> away;     ///< they failed or left, and are no longer among `members`
   std::vector<std::string> gone;  ///< only in events: members that the node has forgotten
+  std::uint64_t answers = 0;      ///< to this node's users, by all members
 
   friend bool operator==(const ClusterView&, const ClusterView&) = default;
 };
@@ -132,6 +141,21 @@ struct KeyRotation {
 struct NewKey {
   std::string removed;  ///< that member's name
   std::string key;  ///< the new key, in base64; empty: only asks whether the order would be obeyed
+};
+
+/// A change of a member's name for people: as it is wanted, or as it was made.
+struct Renaming {
+  std::string member;        ///< empty: this node
+  std::string display_name;  ///< empty: the default
+
+  friend bool operator==(const Renaming&, const Renaming&) = default;
+};
+
+/// The reason why a member keeps its name.
+struct RenameRefusal {
+  enum class Why { TooLong, NotPrintable, Taken, Other };
+  Why why = Why::Other;
+  Sentence message;
 };
 
 /// The result of a removal.

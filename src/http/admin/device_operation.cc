@@ -32,6 +32,13 @@ constexpr auto kModels = [](auto& view, const auto& member) {
   member("pull", view.pull, kPull);
 };
 
+Response link_response(const Result<std::string>& url) {
+  if (!url) { return response_to(url.error()); }
+  openai::JsonWriter json;
+  json.begin_object().member("url", *url).end_object();
+  return {.body = json.take()};
+}
+
 }  // namespace
 
 bool is_device_operation(Endpoint endpoint) {
@@ -40,6 +47,7 @@ bool is_device_operation(Endpoint endpoint) {
     case Endpoint::StopPull:
     case Endpoint::UseModel:
     case Endpoint::OpenToPhones:
+    case Endpoint::RenewPhoneLink:
     case Endpoint::CloseToPhones: return true;
     default: return false;
   }
@@ -53,15 +61,15 @@ void start_device_operation(Endpoint endpoint, const Request& request, DeviceSer
     return out->end(response_to(Result<void>()));
   }
   if (endpoint == Endpoint::CloseToPhones) {
-    device.close_to_phones();
-    return out->end(response_to(Result<void>()));
+    return out->end(response_to(device.close_to_phones()));
+  }
+  if (endpoint == Endpoint::RenewPhoneLink) {
+    return out->end(link_response(device.renew_phone_link()));
   }
   if (endpoint == Endpoint::OpenToPhones) {
-    const Result<std::string> url = device.open_to_phones();
-    if (!url) { return out->end(response_to(Result<void>(url.error()))); }
-    openai::JsonWriter json;
-    json.begin_object().member("url", *url).end_object();
-    return out->end({.body = json.take()});
+    if (request.method == "POST") { return out->end(link_response(device.open_to_phones())); }
+    return out->end(
+        link_response(Result<std::string>(boost::system::in_place_value, device.phone_link())));
   }
   const auto name = only_field(request.body, "model");
   if (!name) { return out->end(error_response(name.error())); }

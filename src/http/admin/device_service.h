@@ -60,10 +60,15 @@ class DeviceService {
   virtual void use_model(const std::string& name, std::function<void(Result<void>)> done) = 0;
 
   /// Lets devices on the home network use the page, with a key that is made for it. Returns the
-  /// address to open there, which contains the key; the same one until it is closed.
+  /// address to open there, which contains the key; the same one until it is closed, also
+  /// after a restart.
   [[nodiscard]] virtual Result<std::string> open_to_phones() = 0;
-  /// Does the reverse. Idempotent.
-  virtual void close_to_phones() = 0;
+  /// Does the same with a new key, so that earlier addresses stop working.
+  [[nodiscard]] virtual Result<std::string> renew_phone_link() = 0;
+  /// Returns that address; empty while the page is not open to phones.
+  [[nodiscard]] virtual std::string phone_link() const = 0;
+  /// Does the reverse of open_to_phones(). Idempotent.
+  [[nodiscard]] virtual Result<void> close_to_phones() = 0;
 };
 
 }  // namespace murmur::http

@@ -10,6 +10,7 @@
 #include "base/say.h"
 #include "http/admin/cluster_json.h"
 #include "http/admin/device_operation.h"
+#include "http/admin/rename_operation.h"
 #include "http/chat/engine_routes.h"
 #include "http/server/gate.h"
 #include "json/json_reader.h"
@@ -81,6 +82,7 @@ bool is_operation(Endpoint endpoint) {
     case Endpoint::Keys:
     case Endpoint::RotateKey:
     case Endpoint::Admit:
+    case Endpoint::Rename:
     case Endpoint::Remove: return true;
     default: return is_device_operation(endpoint);
   }
@@ -113,6 +115,7 @@ void start_operation(Endpoint endpoint, Request request, ClusterService& cluster
   }
   if (endpoint == Endpoint::Keys) { return cluster.list_keys(view_into<KeyListing>(out)); }
   if (endpoint == Endpoint::RotateKey) { return cluster.rotate_key(view_into<KeyRotation>(out)); }
+  if (endpoint == Endpoint::Rename) { return start_renaming(request, cluster, out); }
   const bool admits = endpoint == Endpoint::Admit;
   const auto value = only_field(request.body, admits ? "digits" : "member");
   if (!value) { return out->end(error_response(value.error())); }

@@ -18,7 +18,7 @@
 namespace murmur::http {
 
 // Operations for the node's owner, on the node's own machine: leave the cluster, list its keys,
-// change them, admit a device, remove a member.
+// change them, admit a device, remove or rename a member.
 
 /// Returns whether the endpoint is an operation, whose answer may have to wait for other nodes.
 [[nodiscard]] bool is_operation(Endpoint endpoint);

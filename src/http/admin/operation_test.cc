@@ -117,6 +117,51 @@ TEST_F(OperationTest, AMemberIsRemovedByName) {
   EXPECT_EQ(body.at("away").at(0), "cellar");
 }
 
+TEST_F(OperationTest, AMemberIsRenamed) {
+  serve();
+  Client client = connect();
+  cluster_.renamed = Renaming{"pi-0381", "Küche"};
+  client.send(post_to("/murmur/rename", R"({"member":"pi","display_name":"Küche "})"));
+  EXPECT_EQ(client.read_response().body, R"({"member":"pi-0381","display_name":"Küche"})");
+  EXPECT_EQ(cluster_.new_name, (Renaming{"pi", "Küche "}));
+  cluster_.renamed = RenameRefusal{RenameRefusal::Why::Taken, "desk has this name"};
+  client.send(post_to("/murmur/rename", R"({"display_name":"desk"})"));
+  EXPECT_EQ(code_of(client.read_response()), "name_taken");
+  for (const char* body : {"{}", R"({"display_name":7})", R"({"member":7,"display_name":""})"}) {
+    client.send(post_to("/murmur/rename", body));
+    EXPECT_EQ(code_of(client.read_response()), "invalid_value") << body;
+  }
+  client.send(post_nothing("/murmur/rename", ""));
+  EXPECT_EQ(client.read_response().status, 415U);
+  client.send(post_to("/murmur/name", R"({"member":"attic","display_name":"x"})"));
+  EXPECT_EQ(client.read_response().status, 404U) << "only members may order it";
+  EXPECT_EQ(cluster_.new_name, (Renaming{"", "desk"}));
+}
+
+TEST_F(OperationTest, APeersPortTakesANewNameButRenamesNobodyElse) {
+  config_.proposals_only = true;
+  serve();
+  Client peer = connect();
+  peer.send(post_to("/murmur/name", R"({"member":"attic","display_name":"Dach"})"));
+  EXPECT_EQ(peer.read_response().status, 200U);
+  peer.send(post_to("/murmur/rename", R"({"member":"pi","display_name":"x"})"));
+  EXPECT_EQ(peer.read_response().status, 403U);
+  EXPECT_EQ(cluster_.new_name, (Renaming{"attic", "Dach"}));
+}
+
+TEST_F(OperationTest, LookingAtThePhonesLinkOpensNothing) {
+  serve();
+  Client client = connect();
+  const auto url_after = [&](const std::string& request) {
+    client.send(request);
+    return json_of(client.read_response()).at("url");
+  };
+  EXPECT_EQ(url_after(get("/murmur/phone")), "");
+  EXPECT_EQ(url_after(post_to("/murmur/phone", "{}")), "http://10.0.0.7:8411/#key=secret");
+  EXPECT_EQ(url_after(post_to("/murmur/phone/renew", "{}")), "http://10.0.0.7:8411/#key=new");
+  EXPECT_EQ(url_after(get("/murmur/phone")), "http://10.0.0.7:8411/#key=new");
+}
+
 TEST_F(OperationTest, OnlyMembersCanBringANewKey) {
   serve();
   Client user = connect();

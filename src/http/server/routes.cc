@@ -45,12 +45,14 @@ constexpr std::array kRoutes{
     Route{"/murmur/keys/rotate", Endpoint::RotateKey, "POST"},
     Route{"/murmur/admit", Endpoint::Admit, "POST"},
     Route{"/murmur/remove", Endpoint::Remove, "POST"},
+    Route{"/murmur/rename", Endpoint::Rename, "POST"},
     Route{"/murmur/leave", Endpoint::Leave, "POST"},
     Route{"/murmur/models", Endpoint::DeviceModels, "GET, HEAD"},
     Route{"/murmur/models/pull", Endpoint::PullModel, "POST"},
     Route{"/murmur/models/stop", Endpoint::StopPull, "POST"},
     Route{"/murmur/models/use", Endpoint::UseModel, "POST"},
-    Route{"/murmur/phone", Endpoint::OpenToPhones, "POST"},
+    Route{"/murmur/phone", Endpoint::OpenToPhones, "GET, HEAD, POST"},
+    Route{"/murmur/phone/renew", Endpoint::RenewPhoneLink, "POST"},
     Route{"/murmur/phone/close", Endpoint::CloseToPhones, "POST"},
 };
 
@@ -79,8 +81,8 @@ Response wrong_method(const Route& route) {
 }
 
 bool allows(const Route& route, std::string_view method) {
-  if (route.allow == "POST") { return method == "POST"; }
-  return method == "GET" || method == "HEAD";
+  if (method == "POST") { return route.allow.ends_with("POST"); }
+  return (method == "GET" || method == "HEAD") && route.allow.starts_with("GET");
 }
 
 std::optional<Route> find(std::string_view path) {

@@ -28,12 +28,14 @@ enum class Endpoint {
   RotateKey,
   Admit,   ///< a device that wants to join
   Remove,  ///< a member
+  Rename,  ///< a member
   Leave,
   DeviceModels,  ///< the models of this device, and those that it can get
   PullModel,
   StopPull,
   UseModel,
-  OpenToPhones,
+  OpenToPhones,  ///< or, with GET, only tell the link
+  RenewPhoneLink,
   CloseToPhones,
 };
 

@@ -11,6 +11,7 @@
 #include "http/admin/device_operation.h"
 #include "http/admin/operation.h"
 #include "http/admin/page.h"
+#include "http/admin/rename_operation.h"
 #include "http/chat/chat.h"
 #include "http/chat/engine_routes.h"
 #include "http/chat/info.h"
@@ -155,6 +156,8 @@ asio::awaitable<bool> Session::answer(Request request) {
     response = preflight_response(request);
   } else if (context_->proposals_only && is_new_key(request)) {
     response = take_new_key(request, context_->cluster);
+  } else if (context_->proposals_only && is_new_name(request)) {
+    response = take_new_name(request, context_->cluster);
   } else if (context_->proposals_only && !asks_for_proposal(request)) {
     response = error_response(proposals_only());
   } else if (const auto endpoint = route(request); !endpoint) {
@@ -210,10 +213,12 @@ Response Session::tell(Endpoint endpoint, const Request& request) const {
     case Endpoint::RotateKey:
     case Endpoint::Admit:
     case Endpoint::Remove:
+    case Endpoint::Rename:
     case Endpoint::PullModel:
     case Endpoint::StopPull:
     case Endpoint::UseModel:
     case Endpoint::OpenToPhones:
+    case Endpoint::RenewPhoneLink:
     case Endpoint::CloseToPhones:
     case Endpoint::Leave: break;
   }

@@ -98,7 +98,18 @@ class FakeCluster final : public ClusterService {
     new_key = order;
     return {};
   }
+  void rename(const Renaming& wish,
+              std::function<void(Result<Renaming, RenameRefusal>)> done) override {
+    new_name = wish;
+    done(renamed);
+  }
+  [[nodiscard]] Result<void> take_new_name(const Renaming& order) override {
+    new_name = order;
+    return {};
+  }
 
+  Renaming new_name;
+  Result<Renaming, RenameRefusal> renamed{Renaming{}};
   ClusterView current;
   std::function<void(Result<void>)> leaving;
   std::function<void(Result<KeyListing>)> listing;
@@ -124,15 +135,24 @@ class FakeDevice final : public DeviceService {
     using_model = std::move(done);
   }
   [[nodiscard]] Result<std::string> open_to_phones() override {
-    return Result<std::string>(boost::system::in_place_value, "http://10.0.0.7:8411/#key=secret");
+    link = "http://10.0.0.7:8411/#key=secret";
+    return Result<std::string>(boost::system::in_place_value, link);
   }
-  void close_to_phones() override { closed = true; }
+  [[nodiscard]] Result<std::string> renew_phone_link() override {
+    link = "http://10.0.0.7:8411/#key=new";
+    return Result<std::string>(boost::system::in_place_value, link);
+  }
+  [[nodiscard]] std::string phone_link() const override { return link; }
+  [[nodiscard]] Result<void> close_to_phones() override {
+    link.clear();
+    return {};
+  }
 
   ModelsView view;
   std::string pulled;
   std::string used;
   std::function<void(Result<void>)> using_model;
-  bool closed = false;
+  std::string link;
 };
 
 /// A response as it arrived.

@@ -1,0 +1,72 @@
+#include "cli/cluster/skills_text.h"
+
+#include <algorithm>
+#include <cstdint>
+
+#include "cli/terminal/units.h"
+
+namespace murmur::cli {
+namespace {
+
+using http::SkillView;
+
+/// With fewer answers, an estimate is little more than a guess.
+constexpr std::uint64_t kRatedAnswersMin = 6;
+constexpr double kGoodAccuracyMin = 0.6;
+constexpr const char* kInExam = "exam...";
+
+bool is_in_exam(const http::PeerView& member) {
+  return member.exam == "open" && (member.state == "alive" || member.state == "suspect");
+}
+
+bool is_rated(const SkillView& skill) {
+  return skill.examined + skill.checked + skill.judged >= kRatedAnswersMin;
+}
+
+bool is_good(const SkillView& skill) {
+  // An estimate starts from the model's size, and may still be high after a few failures.
+  const bool mostly_failed =
+      skill.examined > skill.checked + skill.judged && 2 * skill.passed < skill.examined;
+  return is_rated(skill) && skill.accuracy >= kGoodAccuracyMin && !mostly_failed;
+}
+
+std::string accuracy_text(const SkillView& skill) { return decimal(100 * skill.accuracy, 0) + "%"; }
+
+}  // namespace
+
+std::string best_skill_text(const http::PeerView& member) {
+  if (member.outvoted) { return "(outvoted)"; }
+  const auto best = std::ranges::find_if(member.skills, is_good);
+  if (best != member.skills.end()) { return best->kind + " " + accuracy_text(*best); }
+  if (is_in_exam(member)) { return kInExam; }
+  return std::ranges::any_of(member.skills, is_rated) ? "(weak)" : "-";
+}
+
+Table skills_table(const std::vector<http::PeerView>& members,
+                   const std::vector<std::string>& names) {
+  using enum Table::Align;
+  Table table({{"name", Left},
+               {"kind", Left},
+               {"script", Left},
+               {"right", Right},
+               {"exam", Right},
+               {"compared", Right},
+               {"judged", Right},
+               {"role", Left}});
+  for (std::size_t i = 0; i < members.size(); ++i) {
+    const http::PeerView& member = members[i];
+    for (const auto* const skills : {&member.skills, &member.other_scripts}) {
+      for (const SkillView& skill : *skills) {
+        table.add({names[i], skill.kind, skill.script, accuracy_text(skill),
+                   std::to_string(skill.passed) + "/" + std::to_string(skill.examined),
+                   std::to_string(skill.checked), std::to_string(skill.judged), skill.role});
+      }
+    }
+    if (is_in_exam(member) || (member.skills.empty() && member.other_scripts.empty())) {
+      table.add({names[i], is_in_exam(member) ? kInExam : "-", "", "", "", "", "", ""});
+    }
+  }
+  return table;
+}
+
+}  // namespace murmur::cli

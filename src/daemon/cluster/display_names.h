@@ -1,0 +1,28 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "base/result.h"
+#include "http/admin/cluster_view.h"
+
+// Members' names for people. Two names are alike if they differ at most in the capitals of ASCII.
+namespace murmur::daemon {
+
+/// Gives every member, also those away, a `display_name` that tells it from the others: the chosen
+/// one, or else its name without the digits of its fingerprint. If that is like another member's,
+/// the whole name is used, or added in brackets. Requires that a `named` member has the chosen one.
+void settle_display_names(http::ClusterView& view);
+
+/// Returns the member that a person means by a name or a display name. A name comes first, because
+/// no other member can take it. The error says that there is none, or which ones it could be.
+[[nodiscard]] Result<http::PeerView> find_member(const http::ClusterView& view,
+                                                 std::string_view text);
+
+/// Returns a member other than `member` that keeps it from being shown as `display_name`, or null.
+/// The display name of a member that is gone is free.
+[[nodiscard]] const http::PeerView* holder_of(const http::ClusterView& view,
+                                              std::string_view display_name,
+                                              std::string_view member);
+
+}  // namespace murmur::daemon

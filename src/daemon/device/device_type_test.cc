@@ -1,0 +1,65 @@
+#include "daemon/device/device_type.h"
+
+#include <gtest/gtest.h>
+
+#include <filesystem>
+#include <fstream>
+#include <map>
+
+#include "files/scratch_folder.h"
+
+namespace murmur::daemon {
+namespace {
+
+constexpr const char* kChassisFile = "/sys/class/dmi/id/chassis_type";
+constexpr const char* kModelFile = "/sys/firmware/devicetree/base/model";
+constexpr const char* kBatteryFile = "/sys/class/power_supply/BAT0/type";
+
+std::string type_with(const std::map<std::string, std::string>& files) {
+  const ScratchFolder root = ScratchFolder::make().value();
+  for (const auto& [path, text] : files) {
+    const std::filesystem::path file = root.path() + path;
+    std::filesystem::create_directories(file.parent_path());
+    std::ofstream(file) << text;
+  }
+  return device_type(root.path());
+}
+
+TEST(DeviceType, IsThatOfTheChassis) {
+  EXPECT_EQ(type_with({{kChassisFile, "3\n"}}), "desktop");
+  EXPECT_EQ(type_with({{kChassisFile, "10\n"}}), "laptop");
+  EXPECT_EQ(type_with({{kChassisFile, "23\n"}}), "server");
+  EXPECT_EQ(type_with({{kChassisFile, "30\n"}}), "tablet");
+}
+
+TEST(DeviceType, OfAnUnknownChassisIsALaptopOnlyWithABatteryOfItsOwn) {
+  EXPECT_EQ(type_with({}), "");
+  EXPECT_EQ(type_with({{kChassisFile, "2\n"}}), "");
+  EXPECT_EQ(type_with({{kChassisFile, "2\n"}, {kBatteryFile, "Battery\n"}}), "laptop");
+  EXPECT_EQ(
+      type_with({{kBatteryFile, "Battery\n"}, {"/sys/class/power_supply/BAT0/scope", "Device\n"}}),
+      "");
+}
+
+TEST(DeviceType, WithADeviceTreeIsABoardUnlessTheTreeSaysMore) {
+  EXPECT_EQ(type_with({{kModelFile, "Raspberry Pi 5 Model B"}, {kChassisFile, "3\n"}}), "board");
+  EXPECT_EQ(
+      type_with({{kModelFile, "Pine64 PinePhone"},
+                 {"/sys/firmware/devicetree/base/chassis-type", std::string("handset") + '\0'},
+                 {kBatteryFile, "Battery\n"}}),
+      "phone");
+}
+
+TEST(DeviceType, OfAGuestIsNotThatOfItsChassis) {
+  EXPECT_EQ(type_with({{kChassisFile, "3\n"}, {"/proc/cpuinfo", "flags\t: avx hypervisor\n"}}),
+            "virtual");
+  EXPECT_EQ(type_with({{kChassisFile, "3\n"}, {"/sys/class/dmi/id/sys_vendor", "QEMU\n"}}),
+            "virtual");
+  EXPECT_EQ(type_with({{kChassisFile, "10\n"}, {"/.dockerenv", ""}}), "container");
+  EXPECT_EQ(type_with({{"/run/systemd/container", "wsl\n"},
+                       {"/proc/sys/kernel/osrelease", "6.6.87.2-microsoft-standard-WSL2\n"}}),
+            "virtual");
+}
+
+}  // namespace
+}  // namespace murmur::daemon
