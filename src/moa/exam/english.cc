@@ -53,174 +53,200 @@ What is the capital of {a}?
 1 | Italy | Rome
 1 | England | London
 1 | Germany | Berlin
-2 | Egypt | Cairo
-2 | Norway | Oslo
-2 | Canada | Ottawa
-2 | Portugal | Lisbon
-3 | Australia | Canberra
-3 | Turkey | Ankara
-3 | Nigeria | Abuja
-3 | Morocco | Rabat
-4 | Slovenia | Ljubljana
-4 | Namibia | Windhoek
-4 | Laos | Vientiane
-4 | Paraguay | Asunción; Asuncion
-5 | Eritrea | Asmara
-5 | Suriname | Paramaribo
-5 | Bhutan | Thimphu
-5 | Belize | Belmopan
-6 | Vanuatu | Vila
-6 | the Comoros | Moroni
-6 | Dominica | Roseau
-6 | Nunavut | Iqaluit
-6 | the Indian state of Mizoram | Aizawl
+1 | Egypt | Cairo
+1 | Norway | Oslo
+1 | Canada | Ottawa
+1 | Portugal | Lisbon
+2 | Australia | Canberra
+2 | Turkey | Ankara
+2 | Nigeria | Abuja
+2 | Morocco | Rabat
+2 | Slovenia | Ljubljana
+2 | Namibia | Windhoek
+2 | Laos | Vientiane
+2 | Paraguay | Asunción; Asuncion
+3 | Eritrea | Asmara
+3 | Suriname | Paramaribo
+3 | Bhutan | Thimphu
+3 | Belize | Belmopan
+4 | Vanuatu | Vila
+4 | the Comoros | Moroni
+4 | Dominica | Roseau
+4 | Nunavut | Iqaluit
+4 | the Indian state of Mizoram | Aizawl
 Which element has the chemical symbol {a}?
 1 | O | oxygen
 1 | H | hydrogen
-2 | Fe | iron
-2 | Na | sodium
-2 | Au | gold
-3 | K | potassium
-3 | Pb | lead
-3 | Hg | mercury
-4 | W | tungsten; wolfram
-4 | Sn | tin
-5 | Sb | antimony
-5 | Ta | tantalum
-6 | Tm | thulium
-6 | Pa | protactinium
+1 | Fe | iron
+1 | Na | sodium
+1 | Au | gold
+2 | K | potassium
+2 | Pb | lead
+2 | Hg | mercury
+2 | W | tungsten; wolfram
+2 | Sn | tin
+3 | Sb | antimony
+3 | Ta | tantalum
+4 | Tm | thulium
+4 | Pa | protactinium
 What is the atomic number of {a}?
-2 | carbon | 6; six
-3 | iron | 26
-4 | zinc | 30
-5 | barium | 56
-6 | osmium | 76
-6 | samarium | 62
+1 | carbon | 6; six
+2 | iron | 26
+3 | zinc | 30
+4 | barium | 56
+5 | osmium | 76
+5 | samarium | 62
 Who wrote {a}?
 1 | "Romeo and Juliet" | Shakespeare
 1 | the Harry Potter books | Rowling
-2 | "Pride and Prejudice" | Austen
-2 | "Oliver Twist" | Dickens
-2 | "War and Peace" | Tolstoy; Tolstoi
-3 | "Don Quixote" | Cervantes
-3 | "Brave New World" | Huxley
-3 | "Moby-Dick" | Melville
-4 | "Madame Bovary" | Flaubert
-4 | "Things Fall Apart" | Achebe
-4 | "The Name of the Rose" | Eco
-4 | "A Doll's House" | Ibsen
-5 | "The Tin Drum" | Grass
-5 | "The Master and Margarita" | Bulgakov
-5 | "The Woman in White" | Collins
-5 | "Snow Country" | Kawabata
-6 | "Oblomov" | Goncharov
-6 | "Effi Briest" | Fontane
-6 | "Pedro Páramo" | Rulfo
-6 | "Independent People" | Laxness
-6 | "Zeno's Conscience" | Svevo
-6 | "The Bridge on the Drina" | Andrić; Andric
+1 | "Pride and Prejudice" | Austen
+1 | "Oliver Twist" | Dickens
+1 | "War and Peace" | Tolstoy; Tolstoi
+2 | "Don Quixote" | Cervantes
+2 | "Brave New World" | Huxley
+2 | "Moby-Dick" | Melville
+3 | "Madame Bovary" | Flaubert
+3 | "Things Fall Apart" | Achebe
+3 | "The Name of the Rose" | Eco
+3 | "A Doll's House" | Ibsen
+4 | "The Tin Drum" | Grass
+4 | "The Master and Margarita" | Bulgakov
+4 | "The Woman in White" | Collins
+4 | "Snow Country" | Kawabata
+5 | "Oblomov" | Goncharov
+5 | "Effi Briest" | Fontane
+5 | "Pedro Páramo" | Rulfo
+5 | "Independent People" | Laxness
+5 | "Zeno's Conscience" | Svevo
+5 | "The Bridge on the Drina" | Andrić; Andric
+6 | the novel "The Radetzky March" | Roth
+6 | the novel "The Tartar Steppe" | Buzzati
+6 | the novel "Hangover Square" | Hamilton
+6 | the novel "The Makioka Sisters" | Tanizaki
+6 | the novel "Season of Migration to the North" | Salih; Saleh
+6 | the novel "A Canticle for Leibowitz" | Miller
+6 | the novel "The Go-Between" | Hartley
+6 | the novel "The Siege of Krishnapur" | Farrell
 Who painted {a}?
 1 | the Mona Lisa | Leonardo; Vinci
-2 | "The Starry Night" | Gogh
-2 | the ceiling of the Sistine Chapel | Michelangelo
-3 | "Guernica" | Picasso
-3 | "The Scream" | Munch
-4 | "Girl with a Pearl Earring" | Vermeer
-4 | "Las Meninas" | Velázquez; Velazquez; Velasquez
-5 | "Nighthawks" | Hopper
-5 | "The Raft of the Medusa" | Géricault; Gericault
-6 | "The Ambassadors" of 1533 | Holbein
-6 | the Isenheim Altarpiece | Grünewald; Grunewald
-6 | "Barge Haulers on the Volga" | Repin
+1 | "The Starry Night" | Gogh
+1 | the ceiling of the Sistine Chapel | Michelangelo
+2 | "Guernica" | Picasso
+2 | "The Scream" | Munch
+3 | "Girl with a Pearl Earring" | Vermeer
+3 | "Las Meninas" | Velázquez; Velazquez; Velasquez
+4 | "Nighthawks" | Hopper
+4 | "The Raft of the Medusa" | Géricault; Gericault
+5 | "The Ambassadors" of 1533 | Holbein
+5 | the Isenheim Altarpiece | Grünewald; Grunewald
+5 | "Barge Haulers on the Volga" | Repin
+6 | "The Roses of Heliogabalus" | Tadema
+6 | "The Ninth Wave" of 1850 | Aivazovsky; Aivazovski
+6 | "Paris Street, Rainy Day" | Caillebotte
+6 | "Isle of the Dead" of 1880 | Böcklin; Bocklin; Boecklin
 Who composed {a}?
-2 | the "Moonlight Sonata" | Beethoven
-2 | "The Magic Flute" | Mozart
-3 | "Swan Lake" | Tchaikovsky
-3 | the violin concertos "The Four Seasons" | Vivaldi
-4 | the opera "Carmen" | Bizet
-4 | "The Rite of Spring" | Stravinsky
-5 | the music for "Peer Gynt" | Grieg
-5 | the suite "The Planets" | Holst
-5 | "The Bartered Bride" | Smetana
-6 | the opera "Jenůfa" | Janáček; Janacek
-6 | the opera "Pagliacci" | Leoncavallo
-6 | the opera "Lakmé" | Delibes
+1 | the "Moonlight Sonata" | Beethoven
+1 | "The Magic Flute" | Mozart
+2 | "Swan Lake" | Tchaikovsky
+2 | the violin concertos "The Four Seasons" | Vivaldi
+3 | the opera "Carmen" | Bizet
+3 | "The Rite of Spring" | Stravinsky
+4 | the music for "Peer Gynt" | Grieg
+4 | the suite "The Planets" | Holst
+4 | "The Bartered Bride" | Smetana
+5 | the opera "Jenůfa" | Janáček; Janacek
+5 | the opera "Pagliacci" | Leoncavallo
+5 | the opera "Lakmé" | Delibes
+6 | the opera "La Gioconda" | Ponchielli
+6 | the opera "Die tote Stadt" | Korngold
+6 | the opera "Adriana Lecouvreur" | Cilea; Cilèa
+6 | the "Concierto de Aranjuez" | Rodrigo
+6 | the opera "King Roger" | Szymanowski
 In which year {a}?
 1 | did the Second World War end | 1945
-2 | did people first land on the Moon | 1969
-2 | did Columbus first reach America | 1492
-2 | did the Titanic sink | 1912
-3 | did the Berlin Wall fall | 1989
-3 | was the Bastille stormed | 1789
-3 | was the Battle of Hastings | 1066
-4 | did the Ottomans take Constantinople | 1453
-4 | was the Battle of Trafalgar | 1805
-4 | was the Peace of Westphalia signed | 1648
-5 | did the Suez Canal open | 1869
-5 | was the Battle of Lepanto | 1571
-5 | did an earthquake and a tsunami destroy Lisbon | 1755
-6 | was the Battle of Poltava | 1709
-6 | was the Treaty of Nerchinsk signed | 1689
-6 | was the Battle of Manzikert | 1071
-6 | was the Battle of Adwa | 1896
+1 | did people first land on the Moon | 1969
+1 | did Columbus first reach America | 1492
+1 | did the Titanic sink | 1912
+2 | did the Berlin Wall fall | 1989
+2 | was the Bastille stormed | 1789
+2 | was the Battle of Hastings | 1066
+2 | did the Ottomans take Constantinople | 1453
+2 | was the Battle of Trafalgar | 1805
+2 | was the Peace of Westphalia signed | 1648
+3 | did the Suez Canal open | 1869
+3 | was the Battle of Lepanto | 1571
+3 | did an earthquake and a tsunami destroy Lisbon | 1755
+4 | was the Battle of Poltava | 1709
+4 | was the Treaty of Nerchinsk signed | 1689
+4 | was the Battle of Manzikert | 1071
+4 | was the Battle of Adwa | 1896
 In which country is {a}?
 1 | the Eiffel Tower | France
 1 | the Great Wall | China
 1 | the Taj Mahal | India
 1 | the Great Pyramid of Giza | Egypt
-2 | Machu Picchu | Peru
-2 | the Acropolis | Greece
-3 | Angkor Wat | Cambodia
-3 | the rock city of Petra | Jordan
-4 | Timbuktu | Mali
-4 | Lake Balaton | Hungary
-5 | the town of Lalibela | Ethiopia
-5 | the lake Issyk-Kul | Kyrgyzstan; Kyrgyz
-6 | the town of Chinguetti | Mauritania
-6 | the ancient city of Merv | Turkmenistan
+1 | Machu Picchu | Peru
+1 | the Acropolis | Greece
+2 | Angkor Wat | Cambodia
+2 | the rock city of Petra | Jordan
+2 | Timbuktu | Mali
+2 | Lake Balaton | Hungary
+3 | the town of Lalibela | Ethiopia
+3 | the lake Issyk-Kul | Kyrgyzstan; Kyrgyz
+4 | the town of Chinguetti | Mauritania
+4 | the ancient city of Merv | Turkmenistan
 Which river flows through {a}?
 1 | Cairo | Nile
-2 | London | Thames
-2 | Paris | Seine
-3 | Budapest | Danube
-3 | Rome | Tiber
-4 | Baghdad | Tigris
-4 | Florence | Arno
-5 | Warsaw | Vistula; Wisła; Wisla
-5 | Dublin | Liffey
-6 | Verona | Adige
-6 | Tbilisi | Kura; Mtkvari
-6 | Zaragoza | Ebro
+1 | London | Thames
+1 | Paris | Seine
+2 | Budapest | Danube
+2 | Rome | Tiber
+3 | Baghdad | Tigris
+3 | Florence | Arno
+4 | Warsaw | Vistula; Wisła; Wisla
+4 | Dublin | Liffey
+5 | Verona | Adige
+5 | Tbilisi | Kura; Mtkvari
+5 | Zaragoza | Ebro
+6 | Sarajevo | Miljacka
+6 | Murcia | Segura
+6 | Tartu | Emajõgi; Emajogi
 What is the currency of {a} called?
 1 | the United States | dollar; USD
-2 | Japan | yen; JPY
-2 | India | rupee; INR
-3 | Thailand | baht; THB
-3 | South Africa | rand; ZAR
-4 | Hungary | forint; HUF
-4 | Malaysia | ringgit; MYR
-5 | Ghana | cedi; GHS
-5 | Guatemala | quetzal; GTQ
-6 | Papua New Guinea | kina; PGK
-6 | Madagascar | ariary; MGA
+1 | Japan | yen; JPY
+1 | India | rupee; INR
+2 | Thailand | baht; THB
+2 | South Africa | rand; ZAR
+2 | Hungary | forint; HUF
+2 | Malaysia | ringgit; MYR
+3 | Ghana | cedi; GHS
+3 | Guatemala | quetzal; GTQ
+4 | Papua New Guinea | kina; PGK
+4 | Madagascar | ariary; MGA
 Who directed the film {a}?
-2 | "Jurassic Park" | Spielberg
-3 | "Pulp Fiction" | Tarantino
-3 | "Psycho" of 1960 | Hitchcock
-4 | "Seven Samurai" | Kurosawa
-4 | "La Dolce Vita" | Fellini
-5 | "Bicycle Thieves" | Sica
-5 | "Tokyo Story" | Ozu
-6 | "The Battle of Algiers" | Pontecorvo
-6 | "The Wages of Fear" of 1953 | Clouzot
+1 | "Jurassic Park" | Spielberg
+2 | "Pulp Fiction" | Tarantino
+2 | "Psycho" of 1960 | Hitchcock
+3 | "Seven Samurai" | Kurosawa
+3 | "La Dolce Vita" | Fellini
+4 | "Bicycle Thieves" | Sica
+4 | "Tokyo Story" | Ozu
+5 | "The Battle of Algiers" | Pontecorvo
+5 | "The Wages of Fear" of 1953 | Clouzot
+6 | "The Spirit of the Beehive" | Erice
+6 | "Closely Watched Trains" | Menzel
+6 | "Kind Hearts and Coronets" | Hamer
+6 | "The Cranes Are Flying" | Kalatozov
+6 | "Babette's Feast" | Axel
+6 | "Woman in the Dunes" | Teshigahara
 What is the SI unit of {a}?
-2 | force | newton
-3 | electrical resistance | ohm; Ω
-3 | pressure | pascal
-4 | capacitance | farad
-5 | inductance | henry; henries
-5 | magnetic flux | weber; Wb
-6 | catalytic activity | katal; kat
+1 | force | newton
+2 | electrical resistance | ohm; Ω
+2 | pressure | pascal
+3 | capacitance | farad
+4 | inductance | henry; henries
+4 | magnetic flux | weber; Wb
+5 | catalytic activity | katal; kat
 {a}
 1 | Which planet is called the Red Planet? | Mars
 1 | Which is the largest planet of the solar system? | Jupiter
@@ -236,54 +262,62 @@ What is the SI unit of {a}?
 1 | Who was the first president of the United States? | Washington
 1 | What is the opposite of "hot"? | cold
 1 | Which language is spoken in most of Mexico? | Spanish
-2 | Which is the highest mountain above sea level? | Everest
-2 | How many legs does a spider have? | 8; eight
-2 | Who developed the theory of relativity? | Einstein
-2 | Which planet is closest to the Sun? | Mercury
-2 | What is the hardest natural mineral? | diamond
-2 | Which language is spoken in most of Brazil? | Portuguese
-2 | Who was the first person to walk on the Moon? | Armstrong
-2 | Which is the fastest land animal? | cheetah
-2 | How many sides does a hexagon have? | 6; six
-3 | Which organ makes insulin? | pancreas
-3 | Who discovered penicillin? | Fleming
-3 | Which gas makes up most of the air? | nitrogen
-3 | Which is the longest bone of the human body? | femur; thigh; thighbone
-3 | Who was the first person in space? | Gagarin
-3 | Which is the largest moon of Saturn? | Titan
-3 | Who is the Greek god of the sea? | Poseidon
-3 | Which is the highest mountain in Africa? | Kilimanjaro
-3 | Who created the programming language Python? | Rossum
-3 | A lack of which vitamin causes scurvy? | C; ascorbic
-4 | Which is the deepest lake in the world? | Baikal
-4 | Which is the smallest bone of the human body? | stapes; stirrup
-4 | Who first reached the South Pole? | Amundsen
-4 | Which metal is made from bauxite? | aluminium; aluminum
-4 | Which country won the first football World Cup? | Uruguay
-4 | Which is the largest moon of Neptune? | Triton
-4 | Which flower gives saffron? | crocus
-4 | Who discovered the neutron? | Chadwick
-4 | Which is the highest mountain in South America? | Aconcagua
-4 | What is the official language of Iran? | Persian; Farsi
-5 | Who founded the Mughal Empire? | Babur
-5 | Who was the mother of Achilles? | Thetis
-5 | Which mineral defines hardness 8 on the Mohs scale? | topaz
-5 | Who discovered Pluto? | Tombaugh
-5 | Which strait separates the two main islands of New Zealand? | Cook
-5 | What is the official language of Andorra? | Catalan
-5 | Who designed the Sydney Opera House? | Utzon
-5 | Which is the largest moon of Uranus? | Titania
-5 | What is the name of Odin's horse? | Sleipnir
-5 | Who was the first secretary-general of the United Nations? | Lie
-6 | Who discovered the dwarf planet Ceres? | Piazzi
-6 | Which Roman emperor came directly before Trajan? | Nerva
-6 | Which strait separates Java from Sumatra? | Sunda
-6 | Who is the muse of astronomy? | Urania
-6 | Which metal is made from the ore cassiterite? | tin
-6 | What is the name of the fourth cranial nerve? | trochlear
-6 | Which is the highest mountain in Iran? | Damavand
-6 | Which is the brightest star of the constellation Aquila? | Altair
-6 | Who founded the Sasanian Empire? | Ardashir
+1 | Which is the highest mountain above sea level? | Everest
+1 | How many legs does a spider have? | 8; eight
+1 | Who developed the theory of relativity? | Einstein
+1 | Which planet is closest to the Sun? | Mercury
+1 | What is the hardest natural mineral? | diamond
+1 | Which language is spoken in most of Brazil? | Portuguese
+1 | Who was the first person to walk on the Moon? | Armstrong
+1 | Which is the fastest land animal? | cheetah
+1 | How many sides does a hexagon have? | 6; six
+2 | Which organ makes insulin? | pancreas
+2 | Who discovered penicillin? | Fleming
+2 | Which gas makes up most of the air? | nitrogen
+2 | Which is the longest bone of the human body? | femur; thigh; thighbone
+2 | Who was the first person in space? | Gagarin
+2 | Which is the largest moon of Saturn? | Titan
+2 | Who is the Greek god of the sea? | Poseidon
+2 | Which is the highest mountain in Africa? | Kilimanjaro
+2 | Who created the programming language Python? | Rossum
+2 | A lack of which vitamin causes scurvy? | C; ascorbic
+3 | Which is the deepest lake in the world? | Baikal
+3 | Which is the smallest bone of the human body? | stapes; stirrup
+3 | Who first reached the South Pole? | Amundsen
+3 | Which metal is made from bauxite? | aluminium; aluminum
+3 | Which country won the first football World Cup? | Uruguay
+3 | Which is the largest moon of Neptune? | Triton
+3 | Which flower gives saffron? | crocus
+3 | Who discovered the neutron? | Chadwick
+3 | Which is the highest mountain in South America? | Aconcagua
+3 | What is the official language of Iran? | Persian; Farsi
+4 | Who founded the Mughal Empire? | Babur
+4 | Who was the mother of Achilles? | Thetis
+4 | Which mineral defines hardness 8 on the Mohs scale? | topaz
+4 | Who discovered Pluto? | Tombaugh
+4 | Which strait separates the two main islands of New Zealand? | Cook
+4 | What is the official language of Andorra? | Catalan
+4 | Who designed the Sydney Opera House? | Utzon
+4 | Which is the largest moon of Uranus? | Titania
+4 | What is the name of Odin's horse? | Sleipnir
+4 | Who was the first secretary-general of the United Nations? | Lie
+5 | Who discovered the dwarf planet Ceres? | Piazzi
+5 | Which Roman emperor came directly before Trajan? | Nerva
+5 | Which strait separates Java from Sumatra? | Sunda
+5 | Who is the muse of astronomy? | Urania
+5 | Which metal is made from the ore cassiterite? | tin
+5 | What is the name of the fourth cranial nerve? | trochlear
+5 | Which is the highest mountain in Iran? | Damavand
+5 | Which is the brightest star of the constellation Aquila? | Altair
+5 | Who founded the Sasanian Empire? | Ardashir
+6 | Who discovered the element gallium? | Boisbaudran; Lecoq
+6 | Who discovered the asteroid Vesta? | Olbers
+6 | Who was the first president of Senegal? | Senghor
+6 | Who designed the Opéra Bastille in Paris? | Ott
+6 | Who created the programming language Forth? | Moore
+6 | Which is the brightest star of the constellation Grus? | Alnair; Al Nair
+6 | Who was the father of the Greek hero Diomedes? | Tydeus
+6 | Which English king was the father of Æthelstan? | Edward
 )",
     .options = R"(
 1 | Which of these is a fruit? | apple; chair; hammer; shoe

@@ -266,7 +266,7 @@ TEST(ExamQuestions, TranslationsHaveTheBlanksOfTheEnglishTexts) {
 TEST(ExamQuestions, EveryRowOfTheTablesMakesAQuestionThatItsKeyPasses) {
   for (const Language* language : {&kEnglish, &kChinese, &kJapanese, &kRussian}) {
     std::map<std::string, ExamQuestion> questions;
-    for (std::uint32_t i = 0; i < 30 * kExamLevels; ++i) {
+    for (std::uint32_t i = 0; i < 60 * kExamLevels; ++i) {
       const DeckSpec spec{*language, i % kExamLevels + 1, i};
       for (const Deck& deck : {fact_deck(spec), option_deck(spec)}) {
         for (const auto& it : deck) { questions[it.prompt.substr(0, it.prompt.find('\n'))] = it; }

@@ -25,7 +25,7 @@ TEST(ExamGrading, ANumberMayFollowItsReasons) {
 
 TEST(ExamGrading, ANumberIsReadAfterEachLanguagesLabelAndInItsDigits) {
   const std::initializer_list<std::pair<const Language*, std::string>> endings{
-      {&kChinese, "答案：17个"},     {&kJapanese, "答え：１７個です。"}, {&kKorean, "답: 17개"},
+      {&kChinese, "答案：十七个"},   {&kJapanese, "答え：１７個です。"}, {&kKorean, "답: 17개"},
       {&kRussian, "Ответ: 17 руб."}, {&kArabic, "الإجابة: ١٧"},          {&kHindi, "उत्तर: १७ सेब"},
       {&kThai, "คำตอบ: ๑๗ ผล"}};
   for (const auto& [language, ending] : endings) {

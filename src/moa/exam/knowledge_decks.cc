@@ -56,7 +56,7 @@ Deck fact_deck(const DeckSpec& spec) {
 }
 
 Deck option_deck(const DeckSpec& spec) {
-  const std::uint32_t tokens = spec.level < 4 ? 64 : 256;  // deep ones invite reasoning
+  const std::uint32_t tokens = spec.level < 3 ? 64 : 384;  // deep ones invite reasoning
   Rng rng = spec.rng();
   Deck deck;
   for (const Row& row : rows_at(spec.level, rows_of(spec.language.options), rng)) {

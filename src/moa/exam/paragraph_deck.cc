@@ -41,7 +41,7 @@ std::vector<Blanks> drawn_people(std::size_t count, const Language& language, Rn
 }
 
 ExamQuestion paragraph_question(const Row& shape, const Language& language, Rng& rng) {
-  constexpr std::uint32_t kTokens = 96;
+  constexpr std::uint32_t kTokens = 192;  // some models follow the chain aloud
   const std::vector<Row> texts = rows_of(language.paragraphs);
   const std::vector<Blanks> people =
       drawn_people(std::stoul(std::string(shape.at(1))), language, rng);
