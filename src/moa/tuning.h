@@ -186,6 +186,9 @@ struct Tuning {
     /// of the lead. More: a worse model answers less often, but so does a better one.
     double caution_deviations = 0.6;
     double caution_max = 0.6;  ///< in log-odds: the lead that 2.5 times the size suggests
+    /// So many further answers of a model make up for one that the user has called wrong. Many
+    /// users judge only the wrong ones.
+    std::uint32_t answers_to_forgive = 4;
     /// Each further answer of the same model counts this much: it tends to repeat its mistakes.
     double same_model_weight = 0.5;
     double share_compared = 0.05;  ///< of the questions, once all models are known
@@ -206,8 +209,8 @@ struct Tuning {
 
   /// The exam (exam/schedule.h).
   struct Exam {
-    std::uint32_t questions_min = 6;   ///< of each topic for every member: one of each depth
-    std::uint32_t questions_max = 80;  ///< of each topic, for models whose order stays unclear
+    std::uint32_t round = 6;           ///< questions of a topic: one of each depth
+    std::uint32_t questions_max = 84;  ///< of each topic, for models whose order stays unclear
     double clear_deviations = 2.5;     ///< a lead of so many standard deviations is clear
     /// A member does not have the model that it names if it is so far behind another that does.
     double impostor_deviations = 2.5;

@@ -1,6 +1,7 @@
 #include "node/examiner.h"
 
 #include <algorithm>
+#include <bit>
 #include <memory>
 #include <utility>
 
@@ -71,6 +72,7 @@ void Examiner::look(Instant now, Effects& out) {
   const moa::Reliability& reliability = node_.members.reliability();
   Situation situation{sources_of(members), reliability.recorded(), node_.members.scripts().size()};
   if (situation == done_with_) { return; }
+  count_questions();
   bool is_needed = false;
   for (std::size_t i = 0; i < members.size(); ++i) {
     const moa::Member& member = members[i];
@@ -90,14 +92,27 @@ void Examiner::look(Instant now, Effects& out) {
   done_with_ = is_needed ? std::nullopt : std::optional(std::move(situation));
 }
 
-/// Returns the topics that have another question for this member.
-std::vector<moa::Topic> Examiner::topics_for(const moa::Source& member) const {
-  std::vector<moa::Topic> topics;
+/// Adds the topics of new scripts.
+void Examiner::count_questions() {
   for (const document::Script script : node_.members.scripts()) {
     for (const moa::Wanted kind : moa::kKinds) {
       const moa::Topic topic{kind, script};
-      const std::uint32_t number = node_.members.reliability().exam_of(member, topic).answers;
-      if (questions_(topic, number)) { topics.push_back(topic); }
+      if (lengths_.contains(topic)) { continue; }
+      std::uint32_t length = 0;
+      for (std::uint32_t step = std::bit_floor(kExam.questions_max); step > 0; step /= 2) {
+        if (questions_(topic, length + step - 1)) { length += step; }
+      }
+      lengths_.emplace(topic, length);
+    }
+  }
+}
+
+/// Returns the topics that have another question for this member.
+std::vector<moa::Topic> Examiner::topics_for(const moa::Source& member) const {
+  std::vector<moa::Topic> topics;
+  for (const auto& [topic, length] : lengths_) {
+    if (node_.members.reliability().exam_of(member, topic).answers < length) {
+      topics.push_back(topic);
     }
   }
   return topics;
@@ -161,13 +176,15 @@ void Examiner::end(Instant now, NodeId member, const prompt::GenerationEnd& end)
 void Examiner::fail(Instant now, NodeId member, FailureKind kind) {
   auto open = open_.extract(member);
   if (!open) { return; }
-  // The model can't take this question. Other failures may be its server's.
-  if (kind == FailureKind::ContextExceeded) {
+  Conduct& conduct = conduct_[member];
+  // Only these failures are the model's. Others may be its server's, and pass.
+  const bool is_too_slow =
+      kind == FailureKind::DeadlineExceeded && std::exchange(conduct.was_late, true);
+  if (is_too_slow || kind == FailureKind::ContextExceeded) {
     open.mapped().text.clear();
     look_at_ = now;
     return grade(now, member, open.mapped());
   }
-  Conduct& conduct = conduct_[member];
   Duration longest = kExam.pause_max;  // the question itself may be the cause
   if (kind == FailureKind::EngineUnavailable) { longest = PeerTable::kBackoffMax; }
   if (kind == FailureKind::QueueFull) { longest = kExam.pause; }
@@ -177,10 +194,13 @@ void Examiner::fail(Instant now, NodeId member, FailureKind kind) {
 
 void Examiner::grade(Instant now, NodeId member, const OpenQuestion& open) {
   conduct_[member].pause = {};
+  conduct_[member].was_late = false;
   // A peer that was named by hand shows its model only by answering. That may be a known one.
   const moa::Source source = node_.members.source_of(now, member);
   if (node_.members.reliability().exam_of(source, open.topic).answers != open.number) { return; }
-  node_.members.learn_exam(source, open.topic, open.question.is_right(open.text));
+  const std::uint32_t next = open.number + 1;
+  node_.members.learn_exam(source, open.topic, open.question.is_right(open.text),
+                           next % kExam.round == 0 || next == lengths_.at(open.topic));
 }
 
 std::vector<moa::Source> Examiner::examinees(Instant now) const {
@@ -193,7 +213,7 @@ ExamState Examiner::state_of(const moa::Source& member, std::vector<moa::Source>
   if (index == members.size()) { members.push_back(member); }
   const bool is_over =
       moa::is_exam_over(node_.members.reliability(), members, index, topics_for(member));
-  return is_over ? ExamState::Done : ExamState::Open;
+  return is_over && !lengths_.empty() ? ExamState::Done : ExamState::Open;
 }
 
 }  // namespace murmur::node

@@ -61,6 +61,7 @@ class Examiner {
   struct Conduct {
     Instant rests_until;
     Duration pause{0};
+    bool was_late = false;
     bool thinks = false;  ///< it has used up its tokens before it began to answer
   };
   /// Everything on which the choice of questions depends.
@@ -73,6 +74,7 @@ class Examiner {
   };
 
   void look(Instant now, Effects& out);
+  void count_questions();
   [[nodiscard]] std::vector<moa::Topic> topics_for(const moa::Source& member) const;
   void ask(Instant now, const moa::Member& member, moa::Topic topic, Effects& out);
   void take_back(const OpenQuestion& open, Effects& out);
@@ -80,6 +82,7 @@ class Examiner {
 
   NodeParts node_;
   moa::ExamQuestions questions_;
+  std::map<moa::Topic, std::uint32_t> lengths_;  // how many questions each topic has
   std::map<NodeId, OpenQuestion> open_;
   std::map<NodeId, Conduct> conduct_;
   Instant look_at_ = Instant::never();

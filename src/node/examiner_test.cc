@@ -126,7 +126,7 @@ TEST_F(Exam, AMemberThatOnlyClaimsALargeModelNeverAnswers) {
 }
 
 TEST_F(Exam, ItEndsAlthoughEqualModelsNeverGetAnOrder) {
-  EXPECT_EQ(sit("yes", "yes"), 4 * 80);
+  EXPECT_EQ(sit("yes", "yes"), 4 * 84);
   wait(1h);
   EXPECT_TRUE(calls_.empty());
   EXPECT_TRUE(node_->examiner().is_done());
@@ -214,6 +214,22 @@ TEST_F(Exam, AFailureIsNoWrongAnswerAndIsRetriedLessAndLessOften) {
 TEST_F(Exam, AQuestionWithoutAnswerIsAskedAgain) {
   wait(16min);
   EXPECT_EQ(calls_.size(), 2U);
+  EXPECT_EQ(node_->reliability().exam_of(attic(), {}).answers, 0U);
+  wait(16min);
+  EXPECT_EQ(node_->reliability().exam_of(attic(), {}), (moa::Score{0, 1})) << "but only once";
+}
+
+TEST_F(Exam, TheEasyQuestionsOfAnOpenRoundDoNotCount) {
+  for (int i = 0; i < 5; ++i) { peer_says("yes"); }
+  EXPECT_EQ(node_->reliability().of(attic(), {})[{}].exam, moa::Score{});
+  peer_says("no");
+  EXPECT_EQ(node_->reliability().of(attic(), {})[{}].exam, (moa::Score{5, 6}));
+}
+
+TEST_F(Exam, ALiarIsNotAskedAlthoughTheOwnModelHasNoResultsYet) {
+  for (int i = 0; i < 24; ++i) { peer_says("no"); }
+  ask("Write a poem.");
+  EXPECT_TRUE(calls_.empty());
 }
 
 TEST_F(Exam, AUsersVerdictCountsOnceForTheWriter) {

@@ -101,7 +101,9 @@ void KnownMembers::learn(Instant now, const moa::Run& run, const std::string& wr
   scripts_.insert(topic.script);
   std::vector<moa::Opinion> opinions = run.opinions();
   if (const auto member = writer == self_.name ? self_.id : peers_.find(writer)) {
-    answers_.add(run.id(), topic, source_of(now, *member), opinions);
+    const moa::Source source = source_of(now, *member);
+    answers_.add(run.id(), topic, source, opinions);
+    reliability_.record_answer(source, topic);
   }
   reliability_.record(topic, repeats_.apply(run.asked(), std::move(opinions)));
 }

@@ -49,8 +49,8 @@ class KnownMembers {
   [[nodiscard]] bool has_far_better_model(Instant now) const;
   /// Learns from what the members have answered. `writer` is empty if the run has no answer.
   void learn(Instant now, const moa::Run& run, const std::string& writer);
-  void learn_exam(const moa::Source& source, moa::Topic topic, bool is_right) {
-    reliability_.record_exam(source, topic, is_right);
+  void learn_exam(const moa::Source& source, moa::Topic topic, bool is_right, bool ends_round) {
+    reliability_.record_exam(source, topic, is_right, ends_round);
   }
   /// See RecentAnswers::judge().
   [[nodiscard]] bool learn_verdict(RunId run, std::optional<bool> is_right) {

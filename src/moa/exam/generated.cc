@@ -4,8 +4,11 @@
 
 #include "base/hash.h"
 #include "moa/exam/decks.h"
+#include "moa/tuning.h"
 
 namespace murmur::moa {
+
+static_assert(kTuning.exam.round == kExamLevels);
 namespace exam {
 namespace {
 

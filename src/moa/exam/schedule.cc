@@ -47,7 +47,7 @@ struct Standing {
 
   [[nodiscard]] bool needs_question(std::size_t index) const {
     const std::uint32_t answers = answers_of(index);
-    return answers < kTuning.exam.questions_min ||
+    return answers == 0 || answers % kTuning.exam.round != 0 ||
            (answers < kTuning.exam.questions_max && stands_for_its_model(index) &&
             has_unclear_rival(index));
   }
@@ -62,9 +62,10 @@ std::optional<Topic> next_exam_topic(const Reliability& reliability,
   std::uint32_t fewest = UINT32_MAX;
   for (const Topic topic : topics) {
     const Standing standing{reliability, members, topic};
-    if (standing.answers_of(index) < fewest && standing.needs_question(index)) {
+    const std::uint32_t rounds = standing.answers_of(index) / kTuning.exam.round;
+    if (rounds < fewest && standing.needs_question(index)) {
       next = topic;
-      fewest = standing.answers_of(index);
+      fewest = rounds;
     }
   }
   return next;

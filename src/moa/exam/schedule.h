@@ -11,7 +11,7 @@ namespace murmur::moa {
 
 /// Returns the topic of the next question for `members[index]`, or nothing if it needs none now.
 ///
-/// Every member answers a first round of each of the `topics`. After that, one member with each
+/// Every member answers one round of each of the `topics`. After that, one member with each
 /// model goes on while its order against another model is unclear. It waits for that model if it is
 /// ahead, so that both have answered the same questions when their order becomes clear.
 [[nodiscard]] std::optional<Topic> next_exam_topic(const Reliability& reliability,

@@ -21,23 +21,35 @@ double seconds(const Member& member) {
   return std::max(member.seconds, kTuning.choice.quick_seconds);
 }
 
-/// Returns whether another model needs proof to answer in place of this node's. It needs none if
-/// the client would rather not wait for this node.
-bool needs_proof(std::span<const Member> members, Effort effort) {
-  const bool own_is_busy =
-      std::ranges::any_of(members, [](const Member& it) { return it.own && it.busy; });
-  return effort == Effort::Best || (effort == Effort::Balanced && !own_is_busy);
-}
+/// Rates members for the first place.
+class Strength {
+ public:
+  Strength(std::span<const Member> members, Wanted kind, Effort effort)
+      : kind_(kind),
+        any_is_believed_(std::ranges::any_of(
+            members, [](const Member& it) { return it.claim != Claim::Refuted; })) {
+    // Another model needs no proof if the client would rather not wait for this node.
+    const bool own_is_busy =
+        std::ranges::any_of(members, [](const Member& it) { return it.own && it.busy; });
+    needs_proof_ = effort == Effort::Best || (effort == Effort::Balanced && !own_is_busy);
+  }
 
-/// Returns the member's odds of being right, as a power of two.
-double strength(const Member& member, Wanted kind, bool only_proven) {
-  const Skill& skill = member.skills[kind];
-  const bool is_unknown =
-      !member.own && member.parameters == 0 && skill.checked == 0 && member.claim == Claim::Open;
-  const double known = only_proven ? skill.proven() : skill.accuracy;
-  const double accuracy = is_unknown ? 0.01 : known;
-  return std::log2(accuracy / (1 - accuracy));
-}
+  /// Returns the member's odds of being right, as a power of two.
+  [[nodiscard]] double of(const Member& member) const {
+    const Skill& skill = member.skills[kind_];
+    const bool is_unknown =
+        member.parameters == 0 && skill.checked == 0 && member.claim == Claim::Open;
+    const bool is_refuted = member.claim == Claim::Refuted && any_is_believed_;
+    const double known = needs_proof_ ? skill.proven() : skill.accuracy;
+    const double accuracy = !member.own && (is_unknown || is_refuted) ? 0.01 : known;
+    return std::log2(accuracy / (1 - accuracy));
+  }
+
+ private:
+  Wanted kind_;
+  bool any_is_believed_;
+  bool needs_proof_ = true;
+};
 
 /// Returns whether the panel has this member's model already, but another model leads it. Such
 /// copies would outvote the leader with the mistakes that they share.
@@ -55,10 +67,10 @@ Duration worth_waiting(const Member& chosen, std::span<const Member> members, Wa
   constexpr double kWaitSecondsMax = 86'400;
   Duration wait = Duration::max();
   if (!chosen.busy) { return wait; }
-  const bool only_proven = needs_proof(members, effort);
+  const Strength strength(members, kind, effort);
   for (const Member& other : members) {
     if (other.busy) { continue; }
-    const double lead = strength(chosen, kind, only_proven) - strength(other, kind, only_proven);
+    const double lead = strength.of(chosen) - strength.of(other);
     const double halvings = lead / trade_of(effort).price_of_time;
     const double spare = seconds(other) * std::exp2(halvings) - seconds(chosen);
     wait = std::min(wait, from_seconds(std::clamp(spare, to_seconds(kTuning.waiting.for_busy_min),
@@ -102,14 +114,14 @@ std::vector<std::size_t> choose_panel(std::span<const Member> members, Wanted ki
                                       std::size_t others_max, Effort effort, bool checks) {
   double fastest = std::numeric_limits<double>::infinity();
   for (const Member& member : members) { fastest = std::min(fastest, seconds(member)); }
-  const bool only_proven = needs_proof(members, effort);
+  const Strength strength(members, kind, effort);
   const auto value = [&](std::size_t i) {
     const Member& member = members[i];
     const double slower =
         std::min(std::log2(seconds(member) / fastest), kTuning.choice.halvings_max);
     const double price = trade_of(effort).price_of_time * slower +
                          (member.own ? 0 : kTuning.choice.price_of_network);
-    return strength(member, kind, only_proven) - price;
+    return strength.of(member) - price;
   };
   std::vector<std::size_t> order(members.size());
   std::iota(order.begin(), order.end(), 0);

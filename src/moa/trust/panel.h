@@ -52,7 +52,7 @@ enum class Effort {
 ///
 /// The first is the one with the highest Skill::proven() for this kind. If it takes twice as
 /// long as another one, its odds of being right must be better by a factor that depends on the
-/// effort. It is never a peer of which nothing is known, if there is another. Others join it only if
+/// effort. It is never a peer that is unknown or refuted, if there is another. Others join it only if
 /// their votes are expected to correct it more often than they mislead; never if answers of this
 /// kind can't be compared. With `checks`, all that are not busy join, up to the limits, to learn
 /// how reliable they are.

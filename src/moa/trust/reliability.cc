@@ -30,7 +30,7 @@ Score total_of(const Scores& scores) {
 
 /// Returns how much of the exam's first round is done, from 0 to 1.
 double first_round_done(const Scores& exam) {
-  constexpr double kFirstRound = kTuning.exam.questions_min * kWantedCount;
+  constexpr double kFirstRound = kTuning.exam.round * kWantedCount;
   return std::min(1.0, total_of(exam).answers / kFirstRound);
 }
 
@@ -94,8 +94,22 @@ Reliability::Results& Reliability::results_of(const Source& source) {
   return results_[source];
 }
 
-void Reliability::record_exam(const Source& source, Topic topic, bool is_right) {
-  results_of(source).exam[topic] += {is_right ? 1U : 0U, 1};
+void Reliability::record_exam(const Source& source, Topic topic, bool is_right, bool ends_round) {
+  Results& results = results_of(source);
+  results.open_round[topic] += {is_right ? 1U : 0U, 1};
+  if (!ends_round) { return; }
+  results.exam[topic] += results.open_round.extract(topic).mapped();
+  learn();
+}
+
+void Reliability::record_answer(const Source& source, Topic topic) {
+  const auto found = results_.find(source);
+  if (found == results_.end()) { return; }
+  const Score verdicts = value_for(found->second.verdicts, topic);
+  const std::uint32_t needed =
+      (verdicts.answers - verdicts.right) * kTuning.learning.answers_to_forgive;
+  if (value_for(found->second.since_wrong, topic).answers >= needed) { return; }
+  results_of(source).since_wrong[topic] += {0, 1};
   learn();
 }
 
@@ -117,14 +131,21 @@ void Reliability::learn() {
   find_impostors();
   numbers_.clear();
   voters_.clear();
-  compared_.clear();
+  counts_.clear();
   for (const auto& [source, results] : results_) {
-    Testimony& voter = voters_[enrol(source)];
-    // All members get the same questions, so a second one with this model adds nothing new.
+    const std::size_t number = enrol(source);
+    Testimony& voter = voters_[number];
+    // Members get mostly the same questions, so a second one with this model adds little.
     for (const auto& [topic, score] : results.exam) {
       if (score.answers > voter.exam[topic].answers) { voter.exam[topic] = score; }
     }
-    for (const auto& [topic, score] : results.verdicts) { voter.verdicts[topic] += score; }
+    for (const auto& [topic, score] : results.verdicts) {
+      const std::uint32_t forgiven =
+          value_for(results.since_wrong, topic).answers / kTuning.learning.answers_to_forgive;
+      voter.verdicts[topic] +=
+          {score.right, score.answers - std::min(forgiven, score.answers - score.right)};
+      counts_[number][topic].verdicts += score;
+    }
   }
   const Estimate::Comparisons comparisons = enrol_compared();
   discount_sizes();
@@ -147,7 +168,7 @@ std::size_t Reliability::enrol(const Source& source) {
   const auto [found, is_new] = numbers_.try_emplace(key_of(source), numbers_.size());
   if (is_new) {
     voters_.push_back({log_odds(expected_accuracy(source.parameters))});
-    compared_.emplace_back();
+    counts_.emplace_back();
   }
   return found->second;
 }
@@ -161,12 +182,12 @@ Estimate::Comparisons Reliability::enrol_compared() {
       asked.clear();
       for (const Opinion& opinion : question) {
         const std::size_t voter = enrol(opinion.source);
-        if (std::ranges::count(asked, voter) == 0) { ++compared_[voter][topic].asked; }
+        if (std::ranges::count(asked, voter) == 0) { ++counts_[voter][topic].asked; }
         asked.push_back(voter);
         add_vote(votes, voter, opinion);
       }
       if (votes.size() < 2) { continue; }  // a single answer says nothing
-      for (const Vote& vote : votes) { ++compared_[vote.voter][topic].checked; }
+      for (const Vote& vote : votes) { ++counts_[vote.voter][topic].checked; }
       comparisons[topic].push_back(std::move(votes));
     }
   }
@@ -204,21 +225,24 @@ Estimate::Voter Reliability::voter_of(const Source& source, std::size_t if_new) 
 
 Skills Reliability::of(const Source& source, const Source& own, document::Script script) const {
   const Estimate::Voter voter = voter_of(source, kNewcomer);
+  // If this node's model may have any size, another one needs more than a somewhat large one.
+  const bool sizes_compare =
+      own.parameters > 0 || source.parameters == 0 || claim_of(own) != Claim::Open;
   Skills skills;
   for (const Wanted kind : kKinds) {
     const Topic topic{kind, script};
     Skill& skill = skills[kind];
     skill.accuracy = estimate_.accuracy(voter, topic);
     if (const std::optional<Lead> over_own = lead(source, own, topic)) {
-      skill.caution = std::min(kTuning.learning.caution_deviations * over_own->doubt,
-                               kTuning.learning.caution_max);
+      skill.caution = kTuning.learning.caution_deviations * over_own->doubt;
+      if (sizes_compare) { skill.caution = std::min(skill.caution, kTuning.learning.caution_max); }
     }
     if (voter.number == kNewcomer) { continue; }
-    const Compared compared = value_for(compared_[voter.number], topic);
-    skill.asked = compared.asked;
-    skill.checked = compared.checked;
+    const Counts counts = value_for(counts_[voter.number], topic);
+    skill.asked = counts.asked;
+    skill.checked = counts.checked;
     skill.exam = value_for(voters_[voter.number].exam, topic);
-    skill.verdicts = value_for(voters_[voter.number].verdicts, topic);
+    skill.verdicts = counts.verdicts;
   }
   return skills;
 }
@@ -247,7 +271,9 @@ Claim Reliability::claim_of(const Source& source) const {
 
 Score Reliability::exam_of(const Source& source, Topic topic) const {
   const auto found = results_.find(source);
-  return found == results_.end() ? Score{} : value_for(found->second.exam, topic);
+  if (found == results_.end()) { return {}; }
+  Score score = value_for(found->second.exam, topic);
+  return score += value_for(found->second.open_round, topic);
 }
 
 std::set<document::Script> Reliability::scripts_examined() const {

@@ -28,7 +28,11 @@ class Reliability {
   /// Records what several members answered to one question. Ignores it if fewer than two different
   /// models were asked.
   void record(Topic topic, std::vector<Opinion> opinions);
-  void record_exam(const Source& source, Topic topic, bool is_right);
+  /// Records an answer in the exam. It counts when its round ends, because the easy questions of a
+  /// round come first.
+  void record_exam(const Source& source, Topic topic, bool is_right, bool ends_round = true);
+  /// Records that a member has written an answer for the user, who may never judge it.
+  void record_answer(const Source& source, Topic topic);
   /// Replaces the user's verdict on one answer. Empty: there was none, or there is none any more.
   void record_verdict(const Source& source, Topic topic, std::optional<bool> before,
                       std::optional<bool> now);
@@ -44,7 +48,8 @@ class Reliability {
   /// Returns nothing for two members that share their estimate.
   [[nodiscard]] std::optional<Lead> lead(const Source& one, const Source& other, Topic topic) const;
   [[nodiscard]] Claim claim_of(const Source& source) const;
-  /// Returns the results of this member itself. Skill::exam has those that count for its model.
+  /// Returns the results of this member itself, with its open round. Skill::exam has those that
+  /// count for its model.
   [[nodiscard]] Score exam_of(const Source& source, Topic topic) const;
   [[nodiscard]] std::set<document::Script> scripts_examined() const;
 
@@ -60,10 +65,13 @@ class Reliability {
   struct Results {
     std::map<Topic, Score> exam;
     std::map<Topic, Score> verdicts;
+    std::map<Topic, Score> since_wrong;  ///< answers that make up for verdicts "wrong"
+    std::map<Topic, Score> open_round;   ///< of the exam; never saved
   };
-  struct Compared {
+  struct Counts {
     std::uint32_t asked = 0;
     std::uint32_t checked = 0;
+    Score verdicts;  ///< including forgiven ones
   };
 
   bool add(Topic topic, Question question);
@@ -87,7 +95,7 @@ class Reliability {
   std::set<Source> impostors_;
   std::map<Source, std::size_t> numbers_;  // of voters, by key_of()
   std::vector<Testimony> voters_;
-  std::vector<std::map<Topic, Compared>> compared_;  // by the voter's number
+  std::vector<std::map<Topic, Counts>> counts_;  // by the voter's number
   Estimate estimate_;
 };
 

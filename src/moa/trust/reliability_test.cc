@@ -254,6 +254,25 @@ TEST(Reliability, SeveralVerdictsOverturnTheExamAndCanBeTakenBack) {
   EXPECT_TRUE(replaces_own(reliability, kOther, {Wanted::Fact}));
 }
 
+TEST(Reliability, AUserWhoJudgesOnlyWrongAnswersDoesNotDemoteAGoodModel) {
+  Reliability reliability;
+  examine(reliability, kOwn, {Wanted::Fact}, 30, 60);
+  examine(reliability, kOther, {Wanted::Fact}, 48, 60);
+  for (int answer = 0; answer < 100; ++answer) {
+    reliability.record_answer(kOther, {Wanted::Fact});
+    if (answer % 5 == 0) { reliability.record_verdict(kOther, {Wanted::Fact}, {}, false); }
+  }
+  const Reliability stored = Reliability::from_text(reliability.to_text());
+  EXPECT_TRUE(replaces_own(stored, kOther, {Wanted::Fact}));
+  EXPECT_EQ(stored.of(kOther, kOwn)[Wanted::Fact].verdicts, (Score{0, 20}));
+}
+
+TEST(Reliability, AnOwnModelOfUnknownSizeIsNotTakenForASmallOne) {
+  const Source own{"", "llama3:latest"};
+  EXPECT_FALSE(replaces_own({}, {"desk", "small", 3'000'000'000}, {}, own));
+  EXPECT_TRUE(replaces_own({}, {"desk", "large", 70'000'000'000}, {}, own));
+}
+
 TEST(Reliability, TheExamAndVerdictsSurviveARestart) {
   const Topic thai{Wanted::Anything, document::Script::Thai};
   Reliability before;

@@ -3,6 +3,7 @@
 //   2        TOPIC  then for each member: NODE  MODEL  PARAMETERS  NUMBER OF ITS ANSWER
 //   exam     TOPIC  NODE  MODEL  PARAMETERS  RIGHT  ANSWERS
 //   verdict  TOPIC  NODE  MODEL  PARAMETERS  RIGHT  ANSWERS
+//   since    TOPIC  NODE  MODEL  PARAMETERS  0      ANSWERS THAT MAKE UP FOR WRONG ONES
 //
 // A TOPIC is "number", or "number/chinese" in another script than Latin.
 #include <algorithm>
@@ -18,6 +19,7 @@ namespace {
 constexpr std::string_view kComparisonLine = "2";
 constexpr std::string_view kExamLine = "exam";
 constexpr std::string_view kVerdictLine = "verdict";
+constexpr std::string_view kSinceLine = "since";
 
 std::string stored_name_of(Topic topic) {
   constexpr std::array<std::string_view, kWantedCount> kNames{"open", "fact", "number", "option"};
@@ -89,6 +91,7 @@ std::string Reliability::to_text() const {
     if (!can_be_stored(source)) { continue; }
     append_scores(kExamLine, source, results.exam, text);
     append_scores(kVerdictLine, source, results.verdicts, text);
+    append_scores(kSinceLine, source, results.since_wrong, text);
   }
   return text;
 }
@@ -103,6 +106,7 @@ Reliability Reliability::from_text(std::string_view text) {
     if (name == kComparisonLine) { reliability.read_comparison(*topic, line); }
     if (name == kExamLine) { reliability.read_score(&Results::exam, *topic, line); }
     if (name == kVerdictLine) { reliability.read_score(&Results::verdicts, *topic, line); }
+    if (name == kSinceLine) { reliability.read_score(&Results::since_wrong, *topic, line); }
   }
   reliability.learn();
   return reliability;
