@@ -164,7 +164,7 @@ TEST_F(ClusterWithBetterMember, ItIsMissedWhileSuspect) {
 
 TEST_F(ClusterWithBetterMember, ItIsMissedForADay) {
   gossip(gossip::Dead{incarnation_, "desk", "desk"});
-  now_ = now_ + Absences::kMissedFor - 1s;
+  now_ = now_ + (Absences::kMissedFor - 1s);
   EXPECT_EQ(next_remarks(), away_);
   now_ = now_ + 1s;
   EXPECT_TRUE(next_remarks().empty());
