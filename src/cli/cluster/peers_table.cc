@@ -72,7 +72,8 @@ std::string name_in(const PeersLook& look, const PeerView& peer) {
 }
 
 std::string memory_cell(const PeerView& peer) {
-  return peer.memory_bytes == 0 ? "-" : bytes_text(peer.memory_bytes);
+  if (peer.memory_bytes == 0) { return "-"; }
+  return decimal(static_cast<double>(peer.memory_bytes) / 1e9, 1) + " GB";
 }
 
 std::string share_cell(const PeerView& peer) {
