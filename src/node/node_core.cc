@@ -58,7 +58,8 @@ void NodeCore::step(Instant now, const Input& input, Effects& out) {
 }
 
 void NodeCore::use_spare_time(Instant now, Effects& out) {
-  const bool had_work = std::exchange(has_work_, runs_.size() > 0 || !dispatcher_.idle() || draining_);
+  const bool had_work = has_work_;
+  has_work_ = runs_.size() > 0 || !dispatcher_.idle() || draining_;
   if (!had_work && !has_work_) { return examiner_.settle(now, out); }
   examiner_.give_way(now, out);
   for (const JobOwner& owner : dispatcher_.stop_spare(out)) {

@@ -59,7 +59,9 @@ void NodeCore::answer_by_job(Instant now, AnswerOfRequest answer, queueing::JobC
 }
 
 void NodeCore::await(RequestId request, std::variant<JobId, Failure> job, Effects& out) {
-  if (auto* failure = std::get_if<Failure>(&job)) { return fail(request, std::move(*failure), out); }
+  if (auto* failure = std::get_if<Failure>(&job)) {
+    return fail(request, std::move(*failure), out);
+  }
   requests_.emplace(request, std::get<JobId>(job));
 }
 

@@ -28,7 +28,13 @@ export class Program {
     const child = spawn(this.file, words, {
       cwd: this.home,
       // The scripted models only claim their sizes, so they take no exam.
-      env: { PATH: process.env.PATH, HOME: this.home, LANG: 'C.UTF-8', MURMUR_NO_EXAM: '1', ...env },
+      env: {
+        PATH: process.env.PATH,
+        HOME: this.home,
+        LANG: 'C.UTF-8',
+        MURMUR_NO_EXAM: '1',
+        ...env,
+      },
     });
     const said = { stdout: '', stderr: '' };
     for (const stream of ['stdout', 'stderr']) {

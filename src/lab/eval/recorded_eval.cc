@@ -41,9 +41,10 @@ Result<std::optional<eval::RecordedExam>> load_exam(const EvalOptions& options,
     if (count == 0) { return; }
     (void)cli::report("eval", "--exam: " + std::to_string(count) + " " + news, cli::kDone);
   };
-  warn(loaded->left_out.size(), "of its questions are left out: a right answer or a model's is missing");
-  auto exam =
-      eval::RecordedExam::of(recording.models, eval::shuffled(*std::move(loaded), options.sampling.seed));
+  warn(loaded->left_out.size(),
+       "of its questions are left out: a right answer or a model's is missing");
+  auto exam = eval::RecordedExam::of(recording.models,
+                                     eval::shuffled(*std::move(loaded), options.sampling.seed));
   if (!exam) { return Error{"--exam: " + exam.error().message}; }
   const auto seen = std::ranges::count_if(
       recording.questions, [&](const auto& it) { return exam->contains(it.question.prompt); });

@@ -37,7 +37,7 @@ struct Member {
   double write_per_s = 0;        ///< tokens of one text; 0: not known
 
   [[nodiscard]] Source source() const { return {own ? "" : name, model, parameters}; }
-  /// Sets its skills in a script, and its claim, to what this node has learned. `self` is this node.
+  /// Sets its skills in a script, and its claim, to what this node (`self`) has learned.
   void rate(const Reliability& reliability, const Source& self, document::Script script);
 };
 
@@ -52,7 +52,7 @@ enum class Effort {
 ///
 /// The first is the one with the highest Skill::proven() for this kind. If it takes twice as
 /// long as another one, its odds of being right must be better by a factor that depends on the
-/// effort. It is never a peer that is unknown or refuted, if there is another. Others join it only if
+/// effort. It is never an unknown or refuted peer, if there is another. Others join it only if
 /// their votes are expected to correct it more often than they mislead; never if answers of this
 /// kind can't be compared. With `checks`, all that are not busy join, up to the limits, to learn
 /// how reliable they are.

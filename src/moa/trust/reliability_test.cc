@@ -86,7 +86,8 @@ TEST(Reliability, KeepsKindsOfQuestionsApart) {
 TEST(Reliability, CopiesOfOneModelCountOnce) {
   Reliability reliability;
   for (int question = 0; question < 50; ++question) {
-    reliability.record({Wanted::Number}, {{peer_with("same", 0), "1"}, {peer_with("same", 0), "1"}});
+    reliability.record({Wanted::Number},
+                       {{peer_with("same", 0), "1"}, {peer_with("same", 0), "1"}});
   }
   EXPECT_EQ(reliability.of(peer_with("same", 0), {})[Wanted::Number].checked, 0U)
       << "a model that agrees with itself shows nothing";
@@ -197,7 +198,9 @@ TEST(Reliability, AClaimedSizeCountsForNothingAfterTheFirstRound) {
     first_round(reliability, liar, 0);
     EXPECT_EQ(reliability.claim_of(liar), Claim::Refuted);
     EXPECT_EQ(reliability.claim_of(small), Claim::Upheld);
-    for (const Wanted kind : kKinds) { EXPECT_FALSE(replaces_own(reliability, liar, {kind}, small)); }
+    for (const Wanted kind : kKinds) {
+      EXPECT_FALSE(replaces_own(reliability, liar, {kind}, small));
+    }
   }
 }
 
@@ -232,7 +235,9 @@ TEST(Reliability, ModelsThatShareMistakesDoNotOutweighTheExam) {
 
 TEST(Reliability, TwoModelsThatDifferTeachNothing) {
   Reliability reliability;
-  for (int i = 0; i < 100; ++i) { reliability.record({Wanted::Fact}, {{kOwn, "a"}, {kOther, "b"}}); }
+  for (int i = 0; i < 100; ++i) {
+    reliability.record({Wanted::Fact}, {{kOwn, "a"}, {kOther, "b"}});
+  }
   EXPECT_EQ(reliability.of(kOther, kOwn)[Wanted::Fact].checked, 100U);
   EXPECT_FALSE(replaces_own(reliability, kOther, {Wanted::Fact}));
 }
