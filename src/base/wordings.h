@@ -213,6 +213,16 @@ inline constexpr auto kWordings = std::to_array<Wording>({
     {"tool_result", "a tool's result"},
     {"your_message", "your message, with the question \"{question}\""},
 
+    // Openings of answers that code writes
+    {"not_found_in_part", "Not found in {read} of 1 part."},
+    {"not_found_in_parts", "Not found in {read} of {parts} parts."},
+    {"items_found", "Found {count}:"},
+    {"frequent_words", "The most frequent words:"},
+    {"occurs_once", "“{phrase}” occurs once."},
+    {"occurs", "“{phrase}” occurs {times} times."},
+    {"occurs_at_line_starts", "“{phrase}” occurs {times} times, {starts} of them at the start of a "
+                              "line."},
+
     // Gaps in the text of a file
     {"characters_damaged", "some characters are damaged, the first in line {line}"},
     {"encoding_guessed", "its encoding is a guess ({encoding}); if letters are wrong, save it as "
@@ -317,6 +327,11 @@ inline constexpr auto kWordings = std::to_array<Wording>({
     {"model_not_here", "the model {model} is not on this device; pull it first"},
     {"model_is_reranker", "{model} is a reranker: it orders the passages of documents, and cannot "
                           "chat; choose a language model (murmur pull lists some)"},
+    {"model_damaged", "is a damaged GGUF file ({detail}); download it again"},
+    {"model_truncated", "is truncated: it has {bytes} bytes and needs {needed}; download it again"},
+    {"model_head_truncated", "is truncated: it has {bytes} bytes and needs more; download it "
+                             "again"},
+    {"model_not_gguf", "is not a GGUF model; choose a .gguf file, or convert the model to GGUF"},
     {"model_loading", "a model is being loaded"},
     {"no_own_model", "this node does not run a model itself, so it cannot load another one"},
 

@@ -11,6 +11,7 @@
 #include <system_error>
 #include <utility>
 
+#include "base/say.h"
 #include "engine/gguf_reader.h"
 
 namespace murmur::engine {
@@ -66,13 +67,11 @@ std::uint64_t saturating_sum(std::uint64_t a, std::uint64_t b) {
   return a > UINT64_MAX - b ? UINT64_MAX : a + b;
 }
 
-Error damaged(const char* what) {
-  return Error{std::string("is a damaged GGUF file (") + what + "); download it again"};
-}
+Error damaged(const char* what) { return Error{say("model_damaged", what)}; }
 
 Error truncated(std::uint64_t size, std::uint64_t needed) {
-  return Error{"is truncated: it has " + std::to_string(size) + " bytes and needs " +
-               (needed == 0 ? "more" : std::to_string(needed)) + "; download it again"};
+  return Error{needed == 0 ? say("model_head_truncated", size)
+                           : say("model_truncated", size, needed)};
 }
 
 Error too_long(const std::string& key) {
@@ -127,9 +126,7 @@ class HeadParser {
  private:
   Result<void> read_counts() {
     const auto magic = reader_.number<std::uint32_t>();
-    if (magic != kMagic) {
-      return Error{"is not a GGUF model; choose a .gguf file, or convert the model to GGUF"};
-    }
+    if (magic != kMagic) { return Error{say("model_not_gguf")}; }
     const auto version = reader_.number<std::uint32_t>();
     tensors_ = reader_.number<std::uint64_t>();
     entries_ = reader_.number<std::uint64_t>();
@@ -319,7 +316,7 @@ Result<GgufSummary> check_gguf(const std::string& path) {
   const std::uint64_t size = std::filesystem::file_size(path, error);
   if (error) { return Error{path + ": cannot be read: " + error.message()}; }
   auto summary = parse_gguf(in, size);
-  if (!summary) { return Error{path + " " + summary.error().message}; }
+  if (!summary) { return Error{say("file_refused", path, summary.error().message)}; }
   return summary;
 }
 

@@ -60,6 +60,7 @@ constexpr auto kReadingMembers = [](auto& report, const auto& member) {
   member("supervisor", report.supervisor, kSupervisorMembers);
   member("citations", report.citations, kCitationMembers);
   member("notes", report.notes);
+  member("opening", report.opening);
 };
 /// All but `state` and `at`.
 constexpr auto kProgressMembers = [](auto& progress, const auto& member) {

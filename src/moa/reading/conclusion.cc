@@ -121,8 +121,9 @@ std::string_view lines_within(std::string_view text, std::size_t tokens) {
 
 /// Returns the machine in which the leader puts a finding into the client's form.
 std::unique_ptr<Machine> put_in_form(const InquiryPtr& inquiry, const Finding& finding) {
-  const std::string_view shown = lines_within(finding.text, inquiry->room());
-  if (shown.size() < finding.text.size()) { inquiry->note(say("list_too_long")); }
+  const std::string text = finding.text();
+  const std::string_view shown = lines_within(text, inquiry->room());
+  if (shown.size() < text.size()) { inquiry->note(say("list_too_long")); }
   return conclude(
       inquiry, {.conversation = inquiry->conversation(shown, final_question(inquiry->question())),
                 .sources = {{0, 0}},
@@ -140,10 +141,11 @@ std::unique_ptr<Machine> conclude(InquiryPtr inquiry, Conclusion conclusion) {
 void end_with(const InquiryPtr& inquiry, Finding finding, const RunView& run, Orders& orders) {
   cite(*inquiry, finding.quotes);
   if (run.plan.formed) { return orders.hand_over(put_in_form(inquiry, finding)); }
-  const std::size_t whole = finding.text.size();
-  finding.text.resize(
-      lines_within(finding.text, run.sampling.max_tokens.value_or(UINT32_MAX)).size());
-  Answer answer{.text = std::move(finding.text),
+  std::string text = finding.text();
+  const std::size_t whole = text.size();
+  text.resize(lines_within(text, run.sampling.max_tokens.value_or(UINT32_MAX)).size());
+  if (text.size() >= finding.opening.size()) { inquiry->report.opening = finding.opening; }
+  Answer answer{.text = std::move(text),
                 .path = AnswerPath::Strongest,
                 .reason = std::move(finding.reason),
                 .reading = std::make_shared<const ReadingReport>(inquiry->report)};
@@ -159,13 +161,14 @@ void end_unanswered(const InquiryPtr& inquiry, std::span<const document::Range> 
                     std::span<const document::Range> closest, const RunView& run, Orders& orders) {
   const document::Collection& collection = inquiry->collection();
   inquiry->report.found = false;
-  end_with(
-      inquiry,
-      {"Not found in " + std::to_string(parts_in(collection, read)) + " of " +
-           std::to_string(collection.parts()) + (collection.parts() == 1 ? " part." : " parts."),
-       document::support_for(collection, closest, inquiry->question(), "", 1),
-       say("no_passage_supports")},
-      run, orders);
+  const auto parts_read = parts_in(collection, read);
+  end_with(inquiry,
+           {collection.parts() == 1 ? say("not_found_in_part", parts_read)
+                                    : say("not_found_in_parts", parts_read, collection.parts()),
+            {},
+            document::support_for(collection, closest, inquiry->question(), "", 1),
+            say("no_passage_supports")},
+           run, orders);
 }
 
 }  // namespace murmur::moa

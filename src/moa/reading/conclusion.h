@@ -30,9 +30,12 @@ struct Conclusion {
 
 /// An answer that code has written.
 struct Finding {
-  std::string text;
+  Sentence opening;
+  std::string items;  ///< each after a line break
   std::vector<document::Quote> quotes;
   Sentence reason;
+
+  [[nodiscard]] std::string text() const { return opening + items; }
 };
 /// Ends the run with it. If the client wants a form, the leader writes it in that form.
 void end_with(const InquiryPtr& inquiry, Finding finding, const RunView& run, Orders& orders);

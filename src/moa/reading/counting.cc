@@ -98,21 +98,19 @@ class Counting final : public Machine {
   }
 
   [[nodiscard]] Finding top_words() const {
-    std::string text = "The most frequent words:";
+    std::string text;
     for (const auto& [word, times] : words_.top(words_wanted(inquiry_->question()))) {
       text.append("\n- ").append(word).append(": ").append(std::to_string(times));
     }
-    return {std::move(text), {}, say("words_counted")};
+    return {say("frequent_words"), std::move(text), {}, say("words_counted")};
   }
 
   [[nodiscard]] Finding mentioned() const {
     const std::uint64_t times = mentions_->count();
-    std::string text =
-        "“" + phrase_ + "” occurs " + (times == 1 ? "once" : std::to_string(times) + " times");
-    if (mentions_->line_starts() > 1) {
-      text += ", " + std::to_string(mentions_->line_starts()) + " of them at the start of a line";
-    }
-    return {text + ".", mentions_->first(), say("phrase_counted")};
+    const std::uint64_t starts = mentions_->line_starts();
+    Sentence opening = times == 1 ? say("occurs_once", phrase_) : say("occurs", phrase_, times);
+    if (starts > 1) { opening = say("occurs_at_line_starts", phrase_, times, starts); }
+    return {std::move(opening), {}, mentions_->first(), say("phrase_counted")};
   }
 
   InquiryPtr inquiry_;

@@ -38,7 +38,7 @@ void ItemList::add(const Inquiry& inquiry, std::span<const document::Range> pass
       continue;
     }
     known_.insert(std::move(identity));
-    finding_.text.append("\n").append(std::to_string(known_.size())).append(". ").append(item);
+    finding_.items.append("\n").append(std::to_string(known_.size())).append(". ").append(item);
     if (known_.size() > kTuning.reading.list_citations) { continue; }
     for (const auto quote : support_for(collection, passages, "", item, 1)) {
       if (std::ranges::count(finding_.quotes, quote) == 0) { finding_.quotes.push_back(quote); }
@@ -50,7 +50,7 @@ Finding ItemList::finding(Inquiry& inquiry) const {
   if (invented_ > 0) { inquiry.note(say("items_invented", invented_)); }
   if (repeated_ > 0) { inquiry.note(say("items_repeated", known_.size() + repeated_)); }
   Finding finding = finding_;
-  if (!known_.empty()) { finding.text.insert(0, "Found " + std::to_string(known_.size()) + ":"); }
+  if (!known_.empty()) { finding.opening = say("items_found", known_.size()); }
   return finding;
 }
 

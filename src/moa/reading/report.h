@@ -54,6 +54,7 @@ struct ReadingReport {
   std::string reranker;      ///< the model that ordered passages; empty: none did
   std::optional<Supervision> supervisor;
   std::vector<Sentence> notes;  ///< for the user: gaps in a file, a member left out
+  Sentence opening = {};        ///< the first line of the answer if code wrote that; else empty
 };
 
 /// Comes whenever a node begins or ends some parts, if the client watches (TraceLevel::Stream).

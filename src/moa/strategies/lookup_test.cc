@@ -46,6 +46,8 @@ TEST(Lookup, SaysHowMuchItReadInVain) {
   const ReadingReport& report = run.report();
   EXPECT_EQ(answer, "Not found in " + std::to_string(report.parts_read) + " of " +
                         std::to_string(report.parts) + " parts.");
+  EXPECT_EQ(report.opening, answer);
+  EXPECT_NE(report.opening.coded(), nullptr);
   EXPECT_GT(report.parts_read, 3U);
   EXPECT_LT(report.parts_read, report.parts);
   EXPECT_FALSE(report.found);

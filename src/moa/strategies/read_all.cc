@@ -117,7 +117,7 @@ class ReadingAll final : public Machine {
       return orders.hand_over(std::make_unique<Folding>(inquiry_, std::move(notes_), readers_));
     }
     Finding finding = list_.finding(*inquiry_);
-    if (finding.text.empty()) { return end_unanswered(inquiry_, read_, {}, run, orders); }
+    if (finding.items.empty()) { return end_unanswered(inquiry_, read_, {}, run, orders); }
     end_with(inquiry_, std::move(finding), run, orders);
   }
 
