@@ -5,7 +5,10 @@ import { ask, eventually, gossipNode, run, script } from './murmur.mjs';
 
 /** Starts four equal nodes, of which three answer 408. Resolves with the fourth, which says 398. */
 async function household(t) {
-  const says = (name, answer) => ['--script', script(t, `model-${name}`, [{ answer }])];
+  const says = (name, answer) => [
+    '--script',
+    script(t, `model-${name}`, [{ answer }], { aggregates: false }),
+  ];
   const desk = await gossipNode(t, 'desk', ['up'], says('desk', '398'));
   for (const name of ['attic', 'cellar', 'pi']) {
     await gossipNode(t, name, ['join', desk.token], says(name, '408'));
@@ -26,7 +29,7 @@ function post(node, path, body) {
   });
 }
 
-/** Resolves with the answer's text, the kind that was used, and how many members were asked. */
+/** Resolves with the answer's text, the kind that was used, and whether several members were asked. */
 async function answerTo(node, question, options = {}) {
   const request = ask(question, { murmur: { trace: true, ...options } });
   const { choices, murmur } = await (await post(node, '/v1/chat/completions', request)).json();
