@@ -29,7 +29,7 @@ function post(node, path, body) {
   });
 }
 
-/** Resolves with the answer's text, the kind that was used, and whether several members were asked. */
+/** Resolves with the answer's text, the kind that was used, and whether there was a vote. */
 async function answerTo(node, question, options = {}) {
   const request = ask(question, { murmur: { trace: true, ...options } });
   const { choices, murmur } = await (await post(node, '/v1/chat/completions', request)).json();
