@@ -102,7 +102,9 @@ void KnownMembers::learn(Instant now, const moa::Run& run, const std::string& wr
   std::vector<moa::Opinion> opinions = run.opinions();
   if (const auto member = writer == self_.name ? self_.id : peers_.find(writer)) {
     const moa::Source source = source_of(now, *member);
-    answers_.add(run.id(), topic, source, opinions);
+    // Opinions are first answers. The answer of a later layer may be another one than its writer's.
+    const bool is_first_answer = run.record().layers() == 1;
+    answers_.add(run.id(), topic, source, is_first_answer ? opinions : std::vector<moa::Opinion>());
     reliability_.record_answer(source, topic);
   }
   reliability_.record(topic, repeats_.apply(run.asked(), std::move(opinions)));

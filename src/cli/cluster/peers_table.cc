@@ -258,7 +258,6 @@ std::string change(const PeerView* before, const PeerView& now) {
   note(before->state, now.state);
   note(before->address, now.address);
   note(model_cell(*before), model_cell(now));
-  note(display_name_cell(*before), display_name_cell(now));
   return text.empty() ? text : now.name + text;
 }
 

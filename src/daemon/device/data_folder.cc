@@ -291,6 +291,14 @@ std::string DataFolder::phone_file() const { return file(kPhoneFile); }
 Result<void> DataFolder::forget_phone() { return remove({kPhoneFile}); }
 
 Result<void> DataFolder::forget_cluster() {
+  // The device may be given away, so the links of its nodes without a cluster end too.
+  std::error_code ec;
+  for (std::filesystem::directory_iterator it(file("nodes"), ec), end; !ec && it != end;
+       it.increment(ec)) {
+    if (it->path().extension() != ".phone") { continue; }
+    const std::string name = "nodes/" + it->path().filename().string();
+    if (auto removed = remove({name.c_str()}); !removed) { return removed; }
+  }
   return remove({kPhoneFile, kKeyring, kPastKeys, kMembers, kAnswersFile});
 }
 

@@ -69,9 +69,16 @@ void PhoneLink::follow() {
     }
     return;
   }
+  if (link_->made_locked_out && process_.has_company()) {
+    link_->made_locked_out = false;  // so the next lock-out closes it
+    save(*link_);
+  }
   Link link = *link_;
-  const bool has_new_port = serve(link) && link.port != link_->port;
-  if (has_new_port) {
+  const Result<void> served = serve(link);
+  if (!std::exchange(is_waiting_, !served) && !served) {
+    spdlog::warn("the link for phones is not open yet: {}", served.error().message.text());
+  }
+  if (served && link.port != link_->port) {
     spdlog::warn("port {} is in use, so phones have to scan their link again", link_->port);
     save(link);
     link_ = std::move(link);

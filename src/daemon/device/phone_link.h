@@ -29,6 +29,8 @@ class PhoneLink {
     std::function<void(http::Server server)> retire;
     /// Returns whether this device seems to have been removed from its cluster.
     std::function<bool()> is_locked_out;
+    /// Returns whether another member of its cluster is there.
+    std::function<bool()> has_company;
   };
 
   PhoneLink(const boost::asio::any_io_executor& executor, Process process);
@@ -76,6 +78,7 @@ class PhoneLink {
   std::optional<http::Server> server_;
   std::string address_;  // of server_
   bool stopped_ = false;
+  bool is_waiting_ = false;  // it has logged why it cannot serve the link
 };
 
 }  // namespace murmur::daemon

@@ -44,6 +44,7 @@ class NodeDriver {
   [[nodiscard]] bool missed_key_change() const {
     return gossip_ && gossip_->troubles().missed_key_change(loop_.now());
   }
+  [[nodiscard]] bool has_company() const { return gossip_ && !gossip_->is_alone(); }
 
   /// Works like CoreLoop::drain().
   void drain(std::function<void()> on_idle) { loop_.drain(std::move(on_idle)); }

@@ -183,7 +183,8 @@ class NodeProcess {
             .listen = std::bind_front(&NodeProcess::listen_to_phones, this),
             .url = std::bind_front(&NodeProcess::url_at, this),
             .retire = [this](http::Server server) { tasks_.spawn(retire(std::move(server))); },
-            .is_locked_out = [this] { return driver_.missed_key_change(); }};
+            .is_locked_out = [this] { return driver_.missed_key_change(); },
+            .has_company = [this] { return driver_.has_company(); }};
   }
 
   /// Returns the address at which other devices reach this one; empty: it is in no network.

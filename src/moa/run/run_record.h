@@ -44,6 +44,7 @@ class RunRecord {
   void ended(const TaskState& attempt);
 
   [[nodiscard]] bool has_layers() const { return !layers_.empty(); }
+  [[nodiscard]] std::size_t layers() const { return layers_.size(); }
   [[nodiscard]] FailedEngines failed_engines() const { return {own_failed_, failed_.size()}; }
   [[nodiscard]] const Tally& tally() const { return tally_; }
   /// Returns the trace, with the path of the answer and the proposals that agree with it.
