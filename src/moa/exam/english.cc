@@ -415,7 +415,7 @@ What is the SI unit of {a}?
 6 | The day before yesterday was two days after Saturday. Which day is tomorrow? | Thursday; Wednesday; Tuesday; Friday
 6 | One in 100 people has a recessive trait. Under Hardy-Weinberg, which share are heterozygous? | 18%; 10%; 2%; 9%
 6 | How many different arrangements do the letters of LEVEL have? | 30; 60; 120; 20
-6 | Which note is a major sixth above E? | C sharp; C natural; B natural; D sharp
+6 | How many semitones does a major sixth span? | 9; 8; 7; 10
 )",
     .formats = R"(
 word | Reply with the single word "{u}" and nothing else.

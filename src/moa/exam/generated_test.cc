@@ -279,6 +279,10 @@ TEST(ExamQuestions, EveryRowOfTheTablesMakesAQuestionThatItsKeyPasses) {
     for (const auto& [first_line, question] : questions) {
       EXPECT_TRUE(question.is_right(question.key)) << first_line;
       EXPECT_FALSE(question.is_right(question.prompt)) << first_line;
+      for (const std::string_view line : parts_between(question.prompt, '\n')) {
+        if (line.substr(1, 2) != ") ") { continue; }
+        EXPECT_EQ(question.is_right(line), line.starts_with(question.key)) << line;
+      }
     }
   }
 }

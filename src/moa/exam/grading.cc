@@ -1,6 +1,7 @@
 #include "moa/exam/grading.h"
 
 #include <algorithm>
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -30,6 +31,30 @@ Grader guarded(Grader check) {
     watch.push(text);
     return !watch.repeats() && check(text);
   };
+}
+
+/// Returns where a text first mentions() a word.
+std::optional<std::size_t> mention_in(std::string_view text, std::string_view word) {
+  const auto byte = [&](std::size_t at) { return at < text.size() ? text[at] : ' '; };
+  const auto is_plain = [](char c) { return is_letter(c) || is_digit(c); };
+  // Letters of two bytes are those of Europe and Arabic, which put spaces between words.
+  const auto leads_pair = [](char c) {
+    return (static_cast<unsigned char>(c) & 0xE0U) == 0xC0 && c != '\xC2';
+  };
+  const auto joins = [&](std::size_t at) {  // as in 1.5 and 1,500
+    return (byte(at) == '.' || byte(at) == ',') && is_digit(byte(at - 1)) && is_digit(byte(at + 1));
+  };
+  for (std::size_t at = text.find(word); at != kNowhere; at = text.find(word, at + 1)) {
+    std::size_t end = at + word.size();
+    if (word.size() > 2 && is_letter(word.back()) && byte(end) == 's') { ++end; }
+    const bool is_spaced = is_plain(word[0]) || leads_pair(word[0]);
+    const bool follows =
+        is_plain(byte(at - 1)) || (leads_pair(word[0]) && leads_pair(byte(at - 2)));
+    const bool goes_on = is_digit(word.back()) ? is_digit(byte(end)) || joins(end)
+                                               : is_letter(word.back()) && is_letter(byte(end));
+    if (!(is_spaced && follows) && !joins(at - 1) && !goes_on) { return at; }
+  }
+  return std::nullopt;
 }
 
 Row word_list(std::string_view text) {
@@ -116,6 +141,19 @@ bool mentions_any(std::string_view text, const Row& spellings) {
       spellings, [&](std::string_view it) { return mentions(text, document::comparable(it)); });
 }
 
+/// Returns whether a comparable sentence has an "or", other than between two accepted spellings.
+bool offers_another(std::string_view sentence, const Row& spellings, const Language& language) {
+  for (const std::string_view word : parts_between(language.or_words, ';')) {
+    std::string_view rest = sentence;
+    while (const std::optional<std::size_t> at = mention_in(rest, word)) {
+      if (!mentions_any(rest.substr(0, *at), spellings)) { return true; }
+      rest.remove_prefix(*at + word.size());
+      if (!mentions_any(rest, spellings)) { return true; }
+    }
+  }
+  return false;
+}
+
 /// Returns the first sentence that may answer, in comparable form. Skips "Sure!", "It is:" and a
 /// repetition of the prompt.
 std::string first_statement(std::string_view text, std::string_view prompt, const Row& spellings) {
@@ -147,26 +185,7 @@ std::string bare(std::string_view text) {
 }  // namespace
 
 bool mentions(std::string_view text, std::string_view word) {
-  const auto byte = [&](std::size_t at) { return at < text.size() ? text[at] : ' '; };
-  const auto is_plain = [](char c) { return is_letter(c) || is_digit(c); };
-  // Letters of two bytes are those of Europe and Arabic, which put spaces between words.
-  const auto leads_pair = [](char c) {
-    return (static_cast<unsigned char>(c) & 0xE0U) == 0xC0 && c != '\xC2';
-  };
-  const auto joins = [&](std::size_t at) {  // as in 1.5 and 1,500
-    return (byte(at) == '.' || byte(at) == ',') && is_digit(byte(at - 1)) && is_digit(byte(at + 1));
-  };
-  for (std::size_t at = text.find(word); at != kNowhere; at = text.find(word, at + 1)) {
-    std::size_t end = at + word.size();
-    if (word.size() > 2 && is_letter(word.back()) && byte(end) == 's') { ++end; }
-    const bool is_spaced = is_plain(word[0]) || leads_pair(word[0]);
-    const bool follows =
-        is_plain(byte(at - 1)) || (leads_pair(word[0]) && leads_pair(byte(at - 2)));
-    const bool goes_on = is_digit(word.back()) ? is_digit(byte(end)) || joins(end)
-                                               : is_letter(word.back()) && is_letter(byte(end));
-    if (!(is_spaced && follows) && !joins(at - 1) && !goes_on) { return true; }
-  }
-  return false;
+  return mention_in(text, word).has_value();
 }
 
 Grader number_grader(std::string prompt, std::string key, const Language& language) {
@@ -197,7 +216,7 @@ Grader fact_grader(std::string prompt, Row spellings, Row rivals, const Language
     };
 
     return mentions_any(said, spellings) && std::ranges::none_of(rivals, is_offered) &&
-           !mentions_any(said, parts_between(language.or_words, ';')) &&
+           !offers_another(said, spellings, language) &&
            !lists_names(document::comparable(text), given);
   });
 }

@@ -54,6 +54,11 @@ TEST(ExamGrading, AFactMayStandInASentenceButNotInAChoice) {
        "1. Canberra\n2. Sydney\n3. Perth", "Canberran"});
 }
 
+TEST(ExamGrading, TwoAcceptedNamesAreNoChoice) {
+  expect_grades(fact_grader("Which element is W?", {"tungsten", "wolfram"}, {}, kEnglish),
+                {"Tungsten (or wolfram)"}, {"Tungsten or wolfram or tin", "Tin or wolfram"});
+}
+
 TEST(ExamGrading, AFactIsFoundWithoutSpacesAndWithAnEnding) {
   expect_grades(fact_grader("法国的首都是哪座城市？", {"巴黎"}, {}, kChinese),
                 {"法国的首都是巴黎。"}, {"里昂或巴黎", "里昂、巴黎、马赛"});

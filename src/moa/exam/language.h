@@ -21,7 +21,7 @@ struct Language {
   /// spelling may be the stem of a word, unless it ends in an ASCII letter.
   std::string_view facts = {};
   /// A table of `level | question | list of four options`, the right one first, with kDeckSize rows
-  /// a level or more.
+  /// a level or more. No option has a word from A to D, which would read as a letter.
   std::string_view options = {};
   /// A table of `shape | text`, for the shapes in format_deck.cc.
   std::string_view formats = {};
