@@ -94,12 +94,17 @@ std::string letters_in(std::string_view line) {
   return letters;
 }
 
-/// Returns whether a text names several options at once, or copies their list and picks none.
+/// Returns whether a text names several options at once, says one twice in a row, or copies
+/// their list and picks none.
 bool lists_letters(std::string_view text, std::string_view prompt) {
   const std::vector<document::Span> sentences = document::sentences_in(text);
   if (sentences.empty()) { return false; }
   if (letters_in(sentences[0].in(text)).size() > 1) { return true; }
   const Row lines = parts_between(text, '\n');
+  const auto stutters = [](auto line, auto next) {
+    return line == next && !letters_in(line).empty();
+  };
+  if (std::ranges::adjacent_find(lines, stutters) != lines.end()) { return true; }
   const auto is_copied = [&](std::string_view line) {
     return letters_in(line).starts_with(line[0]) && prompt.find(line) != kNowhere;
   };

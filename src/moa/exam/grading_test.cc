@@ -42,7 +42,8 @@ TEST(ExamGrading, AnOptionIsOneLetterOrItsText) {
       {"A", "a", "(A)", "A) a dog", "The answer is **A**.", "a dog",
        "A) a dog\n\nB) is wrong: cats meow.", "A) dog\nB) cat\nC) cow\nD) owl\nAnswer: A"},
       {"B", "A or B", "A, B, C, D", "A) a dog\nB) a cat", "A\nB\nC\nD"});
-  expect_grades(option_grader(prompt, 'B'), {"B) A cat"}, {"A"});
+  expect_grades(option_grader(prompt, 'B'), {"B) A cat"},
+                {"A", "Option: A)\nOption: A)\nOption: B)"});
 }
 
 TEST(ExamGrading, AFactMayStandInASentenceButNotInAChoice) {
