@@ -25,14 +25,14 @@ export async function open(t, node, options = {}) {
     if (message.type() === 'error' && !isExpected) page.complaints.push(message.text());
   });
   await page.goto(node.url);
-  await page.getByRole('heading', { name: /Ask your devices|needs a key/ }).waitFor();
+  await page.locator('.welcome h2, .key h2').waitFor();
   return page;
 }
 
 /** Asks a question. On a touch screen, Enter only begins a new line. */
 export async function put(page, question) {
-  await page.getByRole('textbox', { name: 'Ask something' }).fill(question);
+  await page.locator('.line textarea').fill(question);
   const isTouched = await page.evaluate(() => matchMedia('(pointer: coarse)').matches);
-  if (isTouched) await page.locator('.composer').getByRole('button', { name: 'Send' }).click();
+  if (isTouched) await page.locator('.line button.main').click();
   else await page.keyboard.press('Enter');
 }

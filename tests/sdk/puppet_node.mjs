@@ -1,5 +1,5 @@
-// A node whose uploads and answers a test plays piece by piece. A real node serves all else.
-import { createHash } from 'node:crypto';
+// A node whose uploads, answers and cluster a test plays. A real node serves all else.
+import { createHash, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, request as forward } from 'node:http';
 import { buffer } from 'node:stream/consumers';
@@ -31,6 +31,16 @@ class Call {
     this.send({ choices: [{ delta: { content } }] });
   }
 
+  /** Ends the answer with this trace. `proposals` have the fields that differ from the usual. */
+  finish(content, { proposals = [], ...trace }) {
+    const usual = { outcome: 'done', agrees: false, tokens: 9, queue_wait_ms: 0, service_ms: 800 };
+    const layers = [{ proposals: proposals.map((it) => ({ ...usual, ...it })) }];
+    this.write(content);
+    const murmur = { run: randomBytes(8).toString('hex'), path: 'strongest', layers, ...trace };
+    this.send({ choices: [{ delta: {}, finish_reason: 'stop' }], murmur });
+    this.response.end('data: [DONE]\n\n');
+  }
+
   /** Ends the answer. `report` has the fields that differ from those of a small look-up. */
   end(content, report) {
     const usual = { way: 'lookup', found: true, parts: 60, parts_read: 3, reranker: null };
@@ -50,7 +60,12 @@ export class PuppetNode {
   documents = new Set();
   /** Gets the name of an upload. May wait, and may return `{ status, message }` to refuse it. */
   onUpload = () => undefined;
+  /** Played routes by "METHOD /path". Each gets the body, and returns `[status, body]`. */
+  routes = {};
   #calls = [];
+  /** The newest data of the played events, by name. Without any, the real node sends its own. */
+  #events = new Map();
+  #listeners = [];
 
   static async start(t) {
     const puppet = new PuppetNode();
@@ -70,9 +85,26 @@ export class PuppetNode {
     return this.#calls.shift();
   }
 
+  /** Plays an event of /murmur/events, also for pages that listen later. */
+  announce(name, data) {
+    const text = `event: ${name}\ndata: ${JSON.stringify(data)}\n\n`;
+    this.#events.set(name, text);
+    for (const listener of this.#listeners) listener.write(text);
+  }
+
+  #listen(response) {
+    response.writeHead(200, { 'Content-Type': 'text/event-stream' });
+    response.write([...this.#events.values()].join(''));
+    this.#listeners.push(response);
+  }
+
   async #serve(real, request, response) {
     const { pathname, searchParams } = new URL(request.url, this.url);
     const body = await buffer(request);
+    const route = this.routes[`${request.method} ${pathname}`];
+    const isJson = request.headers['content-type'] === 'application/json';
+    if (route) return sendJson(response, ...route(isJson ? JSON.parse(body) : body));
+    if (pathname === '/murmur/events' && this.#events.size) return this.#listen(response);
     if (pathname === '/murmur/documents')
       return this.#take(searchParams.get('name'), body, response);
     if (pathname === '/v1/chat/completions') return this.#answer(JSON.parse(body), response);

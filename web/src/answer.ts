@@ -1,4 +1,5 @@
 // One answer: how it grows from the pieces that a node streams. Pure: no page, no network.
+import { type Coded, type ErrorBody, NodeError } from './coded.ts';
 import { advanced, type News, type Progress as Reading, type Report } from './documents/reading.ts';
 
 /** A text that one device wrote for an answer. */
@@ -11,6 +12,8 @@ export interface Proposal {
   state: string;
   /** Whether it comes to the same answer; known once that is complete. */
   agrees?: boolean;
+  /** Why it failed. */
+  detail?: Coded;
   tokens?: number;
   seconds?: number;
 }
@@ -26,6 +29,11 @@ export interface Answer {
   /** How it was made: "strongest", "vote" ... as in docs/api.md; undefined until it has ended. */
   path?: string;
   reason?: string;
+  reasonCoded?: Coded;
+  /** Warnings that the user should see at once. */
+  remarks?: Coded[];
+  /** The id under which the node takes a verdict. */
+  run?: string;
   /** How many texts of a long run the node has left out of its trace. */
   omitted?: number;
   /** How many of the oldest messages the model has not read, because its context is full. */
@@ -45,6 +53,7 @@ interface TracedProposal {
   text: string;
   outcome: string;
   agrees: boolean;
+  detail_coded?: Coded;
   tokens: number;
   queue_wait_ms: number;
   service_ms: number;
@@ -64,13 +73,16 @@ interface Piece {
     delta?: { content?: string | null; reasoning_content?: string | null };
     finish_reason?: string | null;
   }[];
-  error?: { message?: string };
+  error?: ErrorBody;
   murmur_truncated?: { messages?: number };
   murmur?: {
     progress?: Progress;
     proposal?: { layer: number; seat: number; node: string; text: string };
     path?: string;
+    run?: string;
     reason?: string;
+    reason_coded?: Coded;
+    remarks?: Coded[];
     layers?: { proposals: TracedProposal[] }[];
     omitted?: number;
     reading_progress?: News;
@@ -104,16 +116,17 @@ function traced(layers: { proposals: TracedProposal[] }[]): Proposal[] {
       text: it.text,
       state: it.outcome,
       agrees: it.agrees,
+      detail: it.detail_coded,
       tokens: it.tokens,
       seconds: (it.queue_wait_ms + it.service_ms) / 1000,
     })),
   );
 }
 
-/** Returns the answer after a further piece. Throws the node's message if the piece is an error. */
+/** Returns the answer after a further piece. Throws a NodeError if the piece is an error. */
 export function grown(answer: Answer, json: string): Answer {
   const piece = JSON.parse(json) as Piece;
-  if (piece.error) throw new Error(piece.error.message ?? '');
+  if (piece.error) throw new NodeError(piece.error, 200);
   const delta = piece.choices?.[0]?.delta;
   let next = answer;
   if (delta?.content) next = { ...next, text: next.text + delta.content };
@@ -123,7 +136,7 @@ export function grown(answer: Answer, json: string): Answer {
   if (piece.choices?.[0]?.finish_reason === 'length') next = { ...next, isCutOff: true };
   const messagesNotRead = piece.murmur_truncated?.messages;
   if (messagesNotRead) next = { ...next, messagesNotRead };
-  const { progress, proposal, path, reason, layers, omitted } = piece.murmur ?? {};
+  const { progress, proposal, layers } = piece.murmur ?? {};
   if (progress?.layer === 0) {
     next = { ...next, joins: progress.node, delay: delayOf(progress) };
   } else if (progress) {
@@ -137,11 +150,14 @@ export function grown(answer: Answer, json: string): Answer {
   const { reading_progress: news, reading: report } = piece.murmur ?? {};
   if (news) next = { ...next, reading: advanced(next.reading, news) };
   if (report) next = { ...next, reading: undefined, report };
-  if (layers) next = { ...next, path, reason, omitted, proposals: traced(layers) };
-  return next;
+  if (!layers) return next;
+  const { run, path, reason, reason_coded: reasonCoded, remarks, omitted } = piece.murmur ?? {};
+  return { ...next, run, path, reason, reasonCoded, remarks, omitted, proposals: traced(layers) };
 }
 
-/** Returns the number of a proposal among those of its device in its layer, if there are several. */
+/**
+ * Returns the number of a proposal among those of its device in its layer, if there are several.
+ */
 export function draftNumber({ proposals }: Answer, proposal: Proposal): number | undefined {
   const { layer, node, seat } = proposal;
   const drafts = proposals.filter((it) => it.layer === layer && it.node === node);
@@ -154,7 +170,10 @@ export function draftNumber({ proposals }: Answer, proposal: Proposal): number |
  */
 export function writers({ text, proposals }: Answer): { wrote: string[]; agree: string[] } {
   let rest = text.trim();
-  let wrote = proposals.filter((it) => it.text.trim() === rest).map((it) => it.node).slice(0, 1);
+  let wrote = proposals
+    .filter((it) => it.text.trim() === rest)
+    .map((it) => it.node)
+    .slice(0, 1);
   if (!wrote.length) {
     for (const { node, text: part } of proposals) {
       if (!part.trim() || !rest.startsWith(part.trim())) continue;
@@ -163,6 +182,8 @@ export function writers({ text, proposals }: Answer): { wrote: string[]; agree: 
     }
     if (rest) wrote = [];
   }
-  const agree = proposals.filter((it) => it.agrees && !wrote.includes(it.node)).map((it) => it.node);
+  const agree = proposals
+    .filter((it) => it.agrees && !wrote.includes(it.node))
+    .map((it) => it.node);
   return { wrote, agree: [...new Set(agree)] };
 }

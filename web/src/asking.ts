@@ -1,12 +1,29 @@
 // Asks the node for an answer and shows it in its chat while it comes.
 import { computed, effect, signal } from '@preact/signals';
 import { grown, nothingYet } from './answer.ts';
-import { type Asked, begin, change, current, remove, sweepFiles, type Turn } from './chats.ts';
+import {
+  type Asked,
+  branch,
+  change,
+  changeLast,
+  current,
+  remove,
+  sweepFiles,
+  type Turn,
+} from './chats.ts';
+import { failureOf } from './coded.ts';
 import { attachments } from './documents/attachments.ts';
 import { type ChatFile, filesOf, substitute } from './documents/files.ts';
 import { keep } from './documents/kept.ts';
 import { type Accepted, idAtNode, isForgotten, restore } from './documents/uploads.ts';
-import { ask, type ChatMessage, type ContentPart, NodeError, type PlanOptions, type Question } from './node.ts';
+import {
+  ask,
+  type ChatMessage,
+  type ContentPart,
+  type Kind,
+  type PlanOptions,
+  type Question,
+} from './node.ts';
 import { seen, wasHiddenSince } from './visible.ts';
 
 /** Whether the chat that is shown has a document, or its next question has. */
@@ -27,12 +44,17 @@ export const plan = computed(() =>
 /** The user's choice of "this device only" since the last question. */
 export const choseToStay = signal<boolean | undefined>(undefined);
 /** A chat that stayed on this device goes on so, also after the page is loaded again. */
-export const staysHere = computed(() => choseToStay.value ?? current.value.turns.at(-1)?.staysHere ?? false);
+export const staysHere = computed(
+  () => choseToStay.value ?? current.value.turns.at(-1)?.staysHere ?? false,
+);
 const shownChat = computed(() => current.value.id);
 // The permission to leave this device holds only for the chat in which it was given.
 effect(() => {
   if (shownChat.value && choseToStay.peek() === false) choseToStay.value = undefined;
 });
+
+/** The kind of question that the user has stated. Empty: the node finds it out. */
+export const statedKind = signal<Kind | ''>('');
 
 export const layers = signal(1);
 export const fanOut = signal(3);
@@ -67,7 +89,10 @@ function messages(turns: Turn[]): ChatMessage[] {
   return turns.flatMap(({ question, pictures, files = [], answer }) => {
     const documents = files
       .filter((it) => distinct.includes(it))
-      .map((it): ContentPart => ({ type: 'file', file: { file_id: idAtNode(it), filename: it.name } }));
+      .map((it): ContentPart => ({
+        type: 'file',
+        file: { file_id: idAtNode(it), filename: it.name },
+      }));
     const images = pictures.map((url): ContentPart => ({ type: 'image_url', image_url: { url } }));
     const parts: ContentPart[] = [...documents, { type: 'text', text: question }, ...images];
     const asked: ChatMessage = { role: 'user', content: parts.length > 1 ? parts : question };
@@ -82,7 +107,10 @@ function addressOf(turns: Turn[]): Omit<Question, 'messages'> {
   if (turns.at(-1)?.staysHere || turns.some((it) => it.pictures.length > 0)) {
     return filesOf(turns).length ? { model: 'local', murmur } : { model: 'local' };
   }
-  return { model: plan.value ? `murmur:${plan.value}` : 'murmur', murmur: { ...murmur, ...planOptions() } };
+  return {
+    model: plan.value ? `murmur:${plan.value}` : 'murmur',
+    murmur: { ...murmur, ...planOptions(), kind: statedKind.value || undefined },
+  };
 }
 
 /** The node has forgotten files of which the browser has no copy. */
@@ -92,10 +120,23 @@ class FilesGone extends Error {
   }
 }
 
-/** Yields the pieces of the answer to the last turn. Uploads the files again if the node lacks one. */
-async function* piecesFor(turns: Turn[], signal: AbortSignal, kept?: Promise<unknown>): AsyncGenerator<string> {
+interface Given {
+  system?: string;
+  /** Resolves when the browser has the bytes of the question's files. */
+  kept?: Promise<unknown>;
+}
+
+/**
+ * Yields the pieces of the answer to the last turn. Uploads the files again if the node lacks one.
+ */
+async function* piecesFor(
+  turns: Turn[],
+  signal: AbortSignal,
+  { system, kept }: Given,
+): AsyncGenerator<string> {
   const to = addressOf(turns);
-  const attempt = () => ask({ ...to, messages: messages(turns) }, signal);
+  const first: ChatMessage[] = system ? [{ role: 'system', content: system }] : [];
+  const attempt = () => ask({ ...to, messages: [...first, ...messages(turns)] }, signal);
   try {
     return yield* attempt();
   } catch (cause) {
@@ -117,19 +158,31 @@ export function drop(id: string) {
 }
 
 /**
- * Asks a question after `before` in the chat that is shown, and keeps the bytes of its new files. If
- * that would replace more than the last turn, it begins a new chat, so that nothing is lost.
+ * Asks a question after `before` in the chat that is shown, and keeps the bytes of its new files.
+ * If that would replace more than the last turn, it begins a new chat, so that nothing is lost.
  */
-async function putAfter(before: Turn[], { question, pictures, files, refused }: Asked, added: Accepted[]) {
-  const turn = { question, pictures, files, refused, staysHere: staysHere.value, answer: nothingYet };
-  if (before.length + 1 < current.value.turns.length) begin();
+async function putAfter(
+  before: Turn[],
+  { question, pictures, files, refused }: Asked,
+  added: Accepted[],
+) {
+  const turn = {
+    question,
+    pictures,
+    files,
+    refused,
+    staysHere: staysHere.value,
+    answer: nothingYet,
+  };
+  if (before.length + 1 < current.value.turns.length) branch();
   else stop();
   choseToStay.value = undefined;
   const chat = current.value.id;
-  const stored = change(chat, [...before, turn], true); // the question is not lost if the page is closed now
+  // The question is not lost if the page is closed now.
+  const stored = change(chat, [...before, turn], true);
   const kept = stored.then(() => Promise.all(added.map(({ file, bytes }) => keep(file.id, bytes))));
   void kept.then(sweepFiles);
-  return answerIn(chat, before, turn, kept);
+  return answerIn(chat, before, turn, { system: current.value.system?.trim(), kept });
 }
 
 /** Asks a new question. `added` are the files that come with it. */
@@ -137,22 +190,26 @@ export const put = (asked: Asked, added: Accepted[] = []) =>
   putAfter(current.value.turns, { ...asked, files: added.map((it) => it.file) }, added);
 
 /** Asks a question in place of the turn at `index`. */
-export const putAgain = (asked: Asked, index: number) => putAfter(current.value.turns.slice(0, index), asked, []);
+export const putAgain = (asked: Asked, index: number) =>
+  putAfter(current.value.turns.slice(0, index), asked, []);
 
 /** Asks the turn at `index` again, with files in place of those that it was missing. */
 export function putWith(added: Accepted[], index: number) {
   const { turns } = current.value;
   const missing = turns[index]?.missing ?? [];
   const given = added.map((it) => it.file);
-  const mended = turns.map((turn) => ({ ...turn, files: turn.files?.map((it) => substitute(it, missing, given)) }));
+  const mended = turns.map((turn) => ({
+    ...turn,
+    files: turn.files?.map((it) => substitute(it, missing, given)),
+  }));
   return mended[index] && putAfter(mended.slice(0, index), mended[index], added);
 }
 
 /** Milliseconds between two pictures of a growing answer: reading all of it takes a while. */
 const showEvery = 100;
 
-/** Gets the answer to `asked`. `kept` resolves when the browser has the bytes of its files. */
-async function answerIn(chat: string, before: Turn[], asked: Turn, kept?: Promise<unknown>): Promise<void> {
+/** Gets the answer to `asked`. */
+async function answerIn(chat: string, before: Turn[], asked: Turn, given: Given): Promise<void> {
   let turn = asked;
   const abort = new AbortController();
   note(chat, abort);
@@ -163,15 +220,16 @@ async function answerIn(chat: string, before: Turn[], asked: Turn, kept?: Promis
   let timer: number | undefined;
   const show = () => {
     timer = undefined;
-    if (isWanted()) void change(chat, [...before, turn], false);
+    if (isWanted()) void changeLast(chat, before.length, turn, false);
   };
   try {
-    for await (const piece of piecesFor([...before, turn], abort.signal, kept)) {
+    for await (const piece of piecesFor([...before, turn], abort.signal, given)) {
       turn = { ...turn, answer: grown(turn.answer, piece) };
       timer ??= setTimeout(show, showEvery);
     }
   } catch (cause) {
-    const brokeOff = cause instanceof NodeError && cause.message === '';
+    const failure = failureOf(cause);
+    const brokeOff = !failure.message && (failure.status ?? 0) < 400;
     if (abort.signal.aborted) {
       turn = { ...turn, stopped: true };
     } else if (cause instanceof FilesGone) {
@@ -179,16 +237,14 @@ async function answerIn(chat: string, before: Turn[], asked: Turn, kept?: Promis
     } else if (brokeOff && wasHiddenSince(begun)) {
       await seen();
       clearTimeout(timer);
-      void change(chat, [...before, asked], false);
-      return answerIn(chat, before, asked);
-    } else {
-      const isKeyWanted = cause instanceof NodeError && cause.status === 401;
-      const failure = cause instanceof Error ? cause.message : '';
-      turn = { ...turn, failure: isKeyWanted ? undefined : failure };
+      void changeLast(chat, before.length, asked, false);
+      return answerIn(chat, before, asked, given);
+    } else if (failure.status !== 401) {
+      turn = { ...turn, failure: failure.message, cause: failure };
     }
   }
   turn = { ...turn, seconds: (performance.now() - begun) / 1000 };
   if (!isWanted()) return;
   note(chat);
-  await change(chat, [...before, turn], true);
+  await changeLast(chat, before.length, turn, true);
 }

@@ -2,6 +2,7 @@
 import { computed, effect, signal } from '@preact/signals';
 import { createStore, del, entries, get, set } from 'idb-keyval';
 import type { Answer } from './answer.ts';
+import type { Failure } from './coded.ts';
 import { type ChatFile, filesOf } from './documents/files.ts';
 import { sweep } from './documents/kept.ts';
 
@@ -21,6 +22,10 @@ export interface Turn extends Asked {
   seconds?: number; // undefined while the answer is written
   /** "" is a connection that broke off; anything else the node's own words. */
   failure?: string;
+  /** The codes of that failure. */
+  cause?: Failure;
+  /** The user's verdict on the answer, which the node has taken. */
+  isRight?: boolean;
   stopped?: boolean;
   /** The files for lack of which it has no answer: the node and the browser have lost them. */
   missing?: ChatFile[];
@@ -30,12 +35,21 @@ export interface Chat {
   id: string;
   changed: number; // ms since 1970
   turns: Turn[];
+  /** The system prompt, which is sent with each question. */
+  system?: string;
 }
 
 const store = createStore('murmur', 'chats');
 /** Also for pages that are not secure, where crypto.randomUUID does not exist. */
 const newId = () => crypto.getRandomValues(new Uint32Array(4)).join('-');
-const newChat = (): Chat => ({ id: newId(), changed: Date.now(), turns: [] });
+/** The system prompt that was written last. New chats begin with it. */
+const keptSystem = 'murmur.system';
+const newChat = (): Chat => ({
+  id: newId(),
+  changed: Date.now(),
+  turns: [],
+  system: localStorage.getItem(keptSystem) || undefined,
+});
 const removed = new Set<string>();
 
 export const chats = signal<Chat[]>([]);
@@ -43,7 +57,10 @@ export const current = signal<Chat>(newChat());
 /** Whether the browser refused to keep the last change. */
 export const isFull = signal(false);
 export const titles = computed(() =>
-  chats.value.map(({ id, turns }) => ({ id, title: turns[0]?.question ?? '' })),
+  chats.value.map(({ id, turns }) => ({
+    id,
+    title: /^.{0,120}/su.exec(turns[0]?.question ?? '')![0],
+  })),
 );
 
 /** The chat that this tab shows, also after it is loaded again. */
@@ -57,7 +74,9 @@ const ended = (turn: Turn): Turn =>
 export async function sweepFiles() {
   const named = async () => {
     const stored = (await entries<string, Chat>(store)).map(([, chat]) => chat);
-    return new Set([...stored, ...chats.value].flatMap((chat) => filesOf(chat.turns)).map((it) => it.id));
+    return new Set(
+      [...stored, ...chats.value].flatMap((chat) => filesOf(chat.turns)).map((it) => it.id),
+    );
   };
   await sweep(named).catch(() => undefined);
 }
@@ -74,6 +93,11 @@ export async function load() {
 
 export function begin() {
   current.value = newChat();
+}
+
+/** Begins a chat with the system prompt of the one that is shown. */
+export function branch() {
+  current.value = { ...newChat(), system: current.value.system };
 }
 
 export function open(id: string) {
@@ -99,10 +123,12 @@ news.onmessage = async ({ data: id }: MessageEvent<string>) => {
   if (current.value.id === id) current.value = chat ?? newChat();
 };
 
+const find = (id: string) => [current.value, ...chats.value].find((it) => it.id === id);
+
 /** Shows a chat's new turns, and keeps them if `isKept`. */
 export async function change(id: string, turns: Turn[], isKept: boolean) {
   if (removed.has(id)) return;
-  const chat = { id, changed: Date.now(), turns };
+  const chat = { ...find(id), id, changed: Date.now(), turns };
   if (current.value.id === id) current.value = chat;
   if (!isKept) return;
   chats.value = [chat, ...chats.value.filter((it) => it.id !== id)];
@@ -114,3 +140,29 @@ export async function change(id: string, turns: Turn[], isKept: boolean) {
     isFull.value = true;
   }
 }
+
+/**
+ * Sets the system prompt of the chat that is shown, and of new chats. keepShown() stores the chat.
+ */
+export function setSystem(system: string) {
+  current.value = { ...current.value, system: system || undefined };
+  try {
+    localStorage.setItem(keptSystem, system);
+  } catch {
+    isFull.value = true;
+  }
+}
+
+export async function keepShown() {
+  const { id, turns } = current.value;
+  if (turns.length) await change(id, turns, true);
+}
+
+export async function keepVerdict(id: string, run: string, isRight?: boolean) {
+  const turns = find(id)?.turns.map((it) => (it.answer.run === run ? { ...it, isRight } : it));
+  if (turns) await change(id, turns, true);
+}
+
+/** Replaces the last turn of a chat. The earlier ones stay as they are now, with their verdicts. */
+export const changeLast = (id: string, index: number, turn: Turn, isKept: boolean) =>
+  change(id, [...(find(id)?.turns.slice(0, index) ?? []), turn], isKept);

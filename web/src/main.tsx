@@ -6,6 +6,9 @@ import { follow } from './devices/cluster.ts';
 import { language } from './language.ts';
 import { takeKeyFromAddress } from './node.ts';
 import './style.css';
+import './ask/style.css';
+import './ask/composer.css';
+import './devices/style.css';
 import './documents/style.css';
 
 effect(() => {

@@ -1,17 +1,7 @@
 // The node's API, as docs/api.md describes it.
 import { signal } from '@preact/signals';
 import { createParser } from 'eventsource-parser';
-
-/** A request that the node refused or that never reached it. */
-export class NodeError extends Error {
-  constructor(
-    message: string,
-    readonly status = 0,
-    readonly code = '',
-  ) {
-    super(message);
-  }
-}
+import { type Coded, type ErrorBody, NodeError } from './coded.ts';
 
 const keptKey = 'murmur.key';
 /** Why the page asks for a key; undefined: it needs none. */
@@ -31,10 +21,9 @@ export function takeKeyFromAddress() {
 }
 
 /** Returns the error that a response's body describes. Asks for a key if the node wants one. */
-function refusal(status: number, statusText: string, body: unknown): NodeError {
+function refusal(status: number, body: unknown): NodeError {
   if (status === 401) keyWanted.value = localStorage.getItem(keptKey) ? 'wrong' : 'none';
-  const error = (body as { error?: { message?: string; code?: string } } | null | undefined)?.error;
-  return new NodeError(error?.message ?? statusText, status, error?.code);
+  return new NodeError((body as { error?: ErrorBody } | null | undefined)?.error ?? {}, status);
 }
 
 async function request(path: string, options: RequestInit = {}): Promise<Response> {
@@ -43,10 +32,10 @@ async function request(path: string, options: RequestInit = {}): Promise<Respons
   if (key) headers.set('Authorization', `Bearer ${key}`);
   const response = await fetch(path, { ...options, headers }).catch((cause: unknown) => {
     if (options.signal?.aborted) throw cause;
-    throw new NodeError('');
+    throw new NodeError();
   });
   if (response.ok) return response;
-  throw refusal(response.status, response.statusText, await response.json().catch(() => undefined));
+  throw refusal(response.status, await response.json().catch(() => undefined));
 }
 
 export interface ServerEvent {
@@ -75,7 +64,7 @@ export type ContentPart =
   | { type: 'file'; file: { file_id: string; filename: string } };
 
 export interface ChatMessage {
-  role: 'user' | 'assistant';
+  role: 'system' | 'user' | 'assistant';
   content: string | ContentPart[];
 }
 
@@ -86,10 +75,12 @@ export interface PlanOptions {
   aggregator?: 'own' | 'strongest';
 }
 
+export type Kind = 'number' | 'fact' | 'choice' | 'open';
+
 export interface Question {
   model: string;
   messages: ChatMessage[];
-  murmur?: PlanOptions & { trace: 'stream'; sources: 'apart' };
+  murmur?: PlanOptions & { trace: 'stream'; sources: 'apart'; kind?: Kind };
 }
 
 /** Asks the node and yields the JSON of each piece of the answer. */
@@ -104,13 +95,14 @@ export async function* ask(question: Question, signal: AbortSignal): AsyncGenera
     if (data === '[DONE]') return;
     yield data;
   }
-  throw new NodeError('', 200); // it broke off
+  throw new NodeError({}, 200); // it broke off
 }
 
 export interface Uploaded {
   id: string;
   pages: number | null;
   notes: string[];
+  notes_coded?: Coded[];
 }
 
 export interface UploadOptions {
@@ -119,7 +111,10 @@ export interface UploadOptions {
   onProgress?: (sent: number) => void;
 }
 
-/** Gives the node a file to read. Uses XMLHttpRequest, because fetch tells no progress of an upload. */
+/**
+ * Gives the node a file to read. Uses XMLHttpRequest, because fetch tells no progress of an
+ * upload.
+ */
 export function upload(name: string, bytes: Blob, { signal, onProgress }: UploadOptions = {}) {
   return new Promise<Uploaded>((resolve, reject) => {
     if (signal?.aborted) return reject(signal.reason);
@@ -133,9 +128,9 @@ export function upload(name: string, bytes: Blob, { signal, onProgress }: Upload
     call.upload.onprogress = ({ loaded, total }) => onProgress?.(total ? loaded / total : 1);
     call.onload = () => {
       if (call.status === 200 && call.response) resolve(call.response as Uploaded);
-      else reject(refusal(call.status, call.statusText, call.response));
+      else reject(refusal(call.status, call.response));
     };
-    call.onerror = call.onabort = () => reject(new NodeError(''));
+    call.onerror = call.onabort = () => reject(new NodeError());
     signal?.addEventListener('abort', () => call.abort());
     call.send(bytes);
   });
@@ -149,14 +144,26 @@ export async function* watch(signal: AbortSignal): AsyncGenerator<ServerEvent> {
 /** Whether the page is on the node's own machine; only there it can change the node. */
 export const isLocal = /^(localhost|127\.|\[::1\])/.test(location.hostname);
 
-/** Changes the node or its cluster. Requires isLocal. */
-export async function change(path: `/murmur/${string}`, what: object): Promise<unknown> {
+async function post(path: string, what: object): Promise<unknown> {
   const response = await request(path, {
     method: 'POST',
     headers: { 'Content-Type': 'application/json' },
     body: JSON.stringify(what),
   });
   return response.json();
+}
+
+/** Changes the node or its cluster. Requires isLocal. */
+export const change = (path: `/murmur/${string}`, what: object) => post(path, what);
+
+/** Tells the node whether the answer of a run was right. Undefined takes the verdict back. */
+export const judge = (run: string, isRight?: boolean) =>
+  post('/murmur/verdicts', { run, right: isRight ?? null });
+
+/** Returns the link for phones, or "" if there is none. Requires isLocal. */
+export async function phoneLink(): Promise<string> {
+  const response = await request('/murmur/phone');
+  return ((await response.json()) as { url: string }).url;
 }
 
 /** Returns whether this node's own model can read pictures. */

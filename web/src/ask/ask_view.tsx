@@ -1,10 +1,10 @@
 import { useEffect, useRef } from 'preact/hooks';
-import { drop, put } from '../asking.ts';
+import { drop } from '../asking.ts';
 import { begin, current, isFull, open, titles } from '../chats.ts';
-import { devices, isDemo, isHere, ownName } from '../devices/cluster.ts';
 import { words } from '../language.ts';
 import { Composer } from './composer.tsx';
 import { TurnView } from './turn_view.tsx';
+import { Welcome } from './welcome.tsx';
 
 function Chats() {
   const w = words.value;
@@ -32,33 +32,18 @@ function Chats() {
   );
 }
 
-function Welcome() {
-  const w = words.value;
-  const here = devices.value.filter((it) => isHere(it) && (it.model || !it.isOwn)).length;
-  return (
-    <section class="welcome">
-      <h2>{w.welcome}</h2>
-      <p>{here > 1 ? w.together(here) : w.aloneHere(ownName.value)}</p>
-      <p>{isDemo.value ? w.demo : w.documentsHint}</p>
-      <ul>
-        {(isDemo.value ? w.demoExamples : w.examples).map((example) => (
-          <li key={example}>
-            <button onClick={() => void put({ question: example, pictures: [] })}>{example}</button>
-          </li>
-        ))}
-      </ul>
-    </section>
-  );
-}
-
 export function AskView() {
   const { id, turns } = current.value;
   const end = useRef<HTMLDivElement>(null);
   // A new question is shown at once; an answer that grows does not move what somebody reads.
   const notRead = turns.at(-1)?.answer.messagesNotRead; // its note comes before the answer
   const last = turns.at(-1)?.answer;
-  const readers = last?.text ? undefined : last?.reading?.readers.length; // the map's legend grows with them
-  useEffect(() => end.current?.scrollIntoView({ block: 'end' }), [id, turns.length, notRead, readers]);
+  // The map's legend grows with the readers.
+  const readers = last?.text ? undefined : last?.reading?.readers.length;
+  useEffect(
+    () => end.current?.scrollIntoView({ block: 'end' }),
+    [id, turns.length, notRead, readers],
+  );
   return (
     <div class="ask">
       <Chats />
@@ -66,7 +51,12 @@ export function AskView() {
         <div class="turns" tabIndex={0}>
           {turns.length === 0 && <Welcome />}
           {turns.map((turn, index) => (
-            <TurnView key={`${id} ${index}`} turn={turn} index={index} earlier={turns.slice(0, index)} />
+            <TurnView
+              key={`${id} ${index}`}
+              turn={turn}
+              index={index}
+              earlier={turns.slice(0, index)}
+            />
           ))}
           <div ref={end} />
         </div>

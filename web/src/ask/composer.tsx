@@ -13,6 +13,7 @@ import { Dial } from './dial.tsx';
 import { addFiles, addPasted, addPictures, canSee, draft, pictures, trouble } from './draft.ts';
 import { pastesFiles } from './drop_zone.tsx';
 import { isSend } from './keys.ts';
+import { SystemChip } from './system_prompt.tsx';
 
 function sendDraft() {
   const question = draft.value.trim();
@@ -78,6 +79,7 @@ export function Composer() {
   return (
     <form class="composer" onSubmit={send}>
       {trouble.value && <p role="alert">{trouble.value}</p>}
+      <SystemChip />
       <Attachments onText={(pasted) => (draft.value = text ? `${text}\n\n${pasted}` : pasted)} />
       {isWaiting && <p role="status">{w.sendsLater}</p>}
       {pictures.value.map((url) => (

@@ -9,13 +9,15 @@ import {
   plan,
   readingPlans,
   samples,
+  statedKind,
   staysHere,
   strongestJoins,
   takesSamples,
 } from '../asking.ts';
 import { ownName } from '../devices/cluster.ts';
 import { words } from '../language.ts';
-import { planNames } from '../node.ts';
+import { type Kind, planNames } from '../node.ts';
+import { SystemField } from './system_prompt.tsx';
 
 /** The plans that are always in view; the empty name is the node's default. */
 const usualPlans = ['fast', '', 'best'];
@@ -35,9 +37,10 @@ function StayHere() {
   );
 }
 
-export function Dial() {
+/** Returns the page's words for its plans, by name. */
+function knownPlans(): Record<string, string> {
   const w = words.value;
-  const names: Record<string, string> = {
+  return {
     fast: w.fast,
     '': w.balanced,
     best: w.best,
@@ -49,40 +52,100 @@ export function Dial() {
     minions: w.minions,
     minion: w.minion,
   };
-  // A plan for which the page has no words is offered under its own name.
+}
+
+/** A plan for which the page has no words is offered under its own name. */
+const titleOf = (name: string) => knownPlans()[name] ?? words.value.planNames[name] ?? name;
+
+const choice = (name: string) => (
+  <label key={name}>
+    <input
+      type="radio"
+      name="effort"
+      checked={plan.value === name && !staysHere.value}
+      disabled={staysHere.value}
+      onChange={() => (chosenPlan.value = name)}
+    />
+    <span>{titleOf(name)}</span>
+  </label>
+);
+
+const number = (label: string, value: typeof layers, max: number, applies: boolean) => (
+  <label>
+    {label}{' '}
+    <input
+      type="number"
+      min={1}
+      max={max}
+      value={value.value}
+      disabled={!applies}
+      onChange={({ currentTarget: it }) => {
+        if (it.checkValidity()) value.value = it.valueAsNumber;
+        else it.value = String(value.value);
+      }}
+    />
+  </label>
+);
+
+function OtherPlans() {
+  const w = words.value;
   const [offered, setOffered] = useState<string[]>([]);
   useEffect(() => void planNames().then(setOffered), []);
-  const others = offered.filter((name) => !(name in names) && name !== 'auto');
-  const nameOf = (name: string) => names[name] ?? name;
+  const others = offered.filter((name) => !(name in knownPlans()) && name !== 'auto');
   const isPaper = plan.value === 'moa';
-  const choice = (name: string) => (
-    <label key={name}>
-      <input
-        type="radio"
-        name="effort"
-        checked={plan.value === name && !staysHere.value}
-        disabled={staysHere.value}
-        onChange={() => (chosenPlan.value = name)}
-      />
-      <span>{nameOf(name)}</span>
-    </label>
+  return (
+    <div class="plans" role="group" aria-label={w.otherPlans}>
+      <b>{w.otherPlans}</b>
+      {hasDocuments.value && <div>{readingPlans.map(choice)}</div>}
+      <div>
+        {choice('moa')}
+        {number(w.layers, layers, 8, isPaper)}
+        {number(w.fanOut, fanOut, 64, isPaper)}
+        <label>
+          <input
+            type="checkbox"
+            checked={strongestJoins.value}
+            disabled={!isPaper}
+            onChange={({ currentTarget: it }) => (strongestJoins.value = it.checked)}
+          />
+          <span>{w.strongestJoins}</span>
+        </label>
+      </div>
+      <div>
+        {choice('self-moa')}
+        {choice('self-moa-seq')}
+        {number(w.samples, samples, 64, takesSamples())}
+      </div>
+      <div>{others.map(choice)}</div>
+    </div>
   );
-  const number = (label: string, value: typeof layers, max: number, applies: boolean) => (
+}
+
+function KindChoice() {
+  const w = words.value;
+  return (
     <label>
-      {label}{' '}
-      <input
-        type="number"
-        min={1}
-        max={max}
-        value={value.value}
-        disabled={!applies}
-        onChange={({ currentTarget: it }) => {
-          if (it.checkValidity()) value.value = it.valueAsNumber;
-          else it.value = String(value.value);
-        }}
-      />
+      <b>{w.kindOfQuestion}</b>{' '}
+      <select
+        value={statedKind.value}
+        disabled={staysHere.value}
+        onChange={(event) => (statedKind.value = event.currentTarget.value as Kind | '')}
+      >
+        {Object.entries(w.statedKinds).map(([kind, title]) => (
+          <option key={kind} value={kind}>
+            {title}
+          </option>
+        ))}
+      </select>
     </label>
   );
+}
+
+export function Dial() {
+  const w = words.value;
+  // The folded settings name those that change the next answer.
+  const title = usualPlans.includes(plan.value) || staysHere.value ? w.more : titleOf(plan.value);
+  const kind = staysHere.value ? '' : statedKind.value;
   return (
     <div class="dial">
       <fieldset>
@@ -92,29 +155,13 @@ export function Dial() {
       <StayHere />
       <details>
         <summary>
-          {usualPlans.includes(plan.value) || staysHere.value ? w.more : nameOf(plan.value)}
+          {title} {kind && <b class="stated">{w.statedKinds[kind]}</b>}
         </summary>
-        {hasDocuments.value && <div>{readingPlans.map(choice)}</div>}
-        <div>
-          {choice('moa')}
-          {number(w.layers, layers, 8, isPaper)}
-          {number(w.fanOut, fanOut, 64, isPaper)}
-          <label>
-            <input
-              type="checkbox"
-              checked={strongestJoins.value}
-              disabled={!isPaper}
-              onChange={({ currentTarget: it }) => (strongestJoins.value = it.checked)}
-            />
-            <span>{w.strongestJoins}</span>
-          </label>
+        <div class="settings">
+          <SystemField />
+          <KindChoice />
+          <OtherPlans />
         </div>
-        <div>
-          {choice('self-moa')}
-          {choice('self-moa-seq')}
-          {number(w.samples, samples, 64, takesSamples())}
-        </div>
-        <div>{others.map(choice)}</div>
       </details>
     </div>
   );

@@ -3,66 +3,75 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import { type Answer, draftNumber, type Proposal, writers } from '../answer.ts';
 import { putAgain, stop } from '../asking.ts';
 import { current, type Turn } from '../chats.ts';
-import { ownName } from '../devices/cluster.ts';
-import { Files } from '../documents/chips.tsx';
+import { nameOf, ownName } from '../devices/cluster.ts';
 import { filesOf, isLong } from '../documents/files.ts';
 import { Missing } from '../documents/missing.tsx';
 import { ProgressView } from '../documents/progress_view.tsx';
 import { RerankerHint } from '../documents/reranker_hint.tsx';
 import { Sources } from '../documents/sources.tsx';
-import { withSources } from '../documents/texts.ts';
+import { textOf, withSources } from '../documents/texts.ts';
 import { listed, words } from '../language.ts';
-import { isSend } from './keys.ts';
 import { rendered, renderedInert } from '../markdown.ts';
+import { say, Why } from '../saying.tsx';
+import { Question } from './question.tsx';
+import { Verdict } from './verdict.tsx';
 
 /** Returns whether the answer of the last turn may repeat the text of a document. */
 function isAboutDocuments(turns: Turn[]): boolean {
-  if (turns.some(({ files, answer }) => files?.length || answer.report || answer.reading)) return true;
-  // Only the end of an answer tells for sure whether the node has read a long message as a document.
+  if (turns.some(({ files, answer }) => files?.length || answer.report || answer.reading))
+    return true;
+  // Only the end of an answer tells whether the node has read a long message as a document.
   return turns.at(-1)?.answer.path === undefined && turns.some((it) => isLong(it.question));
 }
 
 function Document({ text, isInert }: { text: string; isInert: boolean }) {
   const place = useRef<HTMLDivElement>(null);
-  useEffect(() => place.current?.replaceChildren((isInert ? renderedInert : rendered)(text)), [text, isInert]);
+  useEffect(
+    () => place.current?.replaceChildren((isInert ? renderedInert : rendered)(text)),
+    [text, isInert],
+  );
   return <div class="document" ref={place} />;
 }
 
 const secondsOf = (seconds: number) =>
   words.value.seconds(seconds < 10 ? seconds.toFixed(1) : seconds.toFixed(0));
 
-/** Returns each device once: one device can write several proposals. */
-const nodesOf = (proposals: Proposal[]) => [...new Set(proposals.map((it) => it.node))];
+/** Returns the name of each device once: one device can write several proposals. */
+const namesOf = (proposals: Proposal[]) => [...new Set(proposals.map((it) => it.node))].map(nameOf);
 
 /** Says in one line what happens now. */
 function doing(answer: Answer): string {
   const w = words.value;
   const pending = answer.proposals.filter((it) => it.state === 'pending');
-  if (answer.text) return w.writes(answer.joins ?? pending[0]?.node ?? ownName.value);
-  const readers = answer.reading?.readers.filter((it) => it.now.length).map((it) => it.node) ?? [];
+  const joins = answer.joins && nameOf(answer.joins);
+  if (answer.text) return w.writes(joins ?? namesOf(pending)[0] ?? ownName.value);
+  const readers =
+    answer.reading?.readers.filter((it) => it.now.length).map((it) => nameOf(it.node)) ?? [];
   if (readers.length) return w.areReading(listed(readers), readers.length === 1);
-  if (answer.joins && answer.proposals.length) return w.joins(answer.joins);
-  if (answer.joins && answer.delay === 'busy') return w.hasOtherWork(answer.joins);
-  if (answer.joins && typeof answer.delay === 'number') {
-    return w.reads(answer.joins, Math.floor(100 * answer.delay));
-  }
-  if (answer.joins) return w.thinks(answer.joins, true);
-  const writing = nodesOf(pending.filter((it) => it.text));
+  if (joins && answer.proposals.length) return w.joins(joins);
+  if (joins && answer.delay === 'busy') return w.hasOtherWork(joins);
+  if (joins && typeof answer.delay === 'number')
+    return w.reads(joins, Math.floor(100 * answer.delay));
+  if (joins) return w.thinks(joins, true);
+  const writing = namesOf(pending.filter((it) => it.text));
   if (writing.length) return w.thinks(listed(writing), writing.length === 1);
-  return w.waits(listed(nodesOf(pending)) || ownName.value);
+  return w.waits(listed(namesOf(pending)) || ownName.value);
 }
 
-/** Says in one line where the answer came from. */
+/** Says in one line where the answer came from: one device, a vote, a choice or a synthesis. */
 function credit(answer: Answer): string {
   const w = words.value;
-  const { wrote: names, agree } = writers(answer);
-  if (answer.report) return answer.report.found && answer.joins ? w.wrote(answer.joins) : w.finished;
-  if (answer.path === 'synthesis') {
-    const read = answer.proposals.filter(({ state }) => state === 'done' || state === 'cut');
-    return w.joined(answer.joins ?? ownName.value, read.length);
-  }
-  const wrote = w.wrote(names.length ? listed(names) : ownName.value);
-  return agree.length ? `${wrote}, ${w.agreed(listed(agree), agree.length === 1)}` : wrote;
+  const joins = answer.joins && nameOf(answer.joins);
+  if (answer.report) return answer.report.found && joins ? w.wrote(joins) : w.finished;
+  const read = answer.proposals.filter(({ state }) => state === 'done' || state === 'cut').length;
+  if (answer.path === 'synthesis') return w.joined(joins ?? ownName.value, read);
+  const { wrote, agree } = writers(answer);
+  const by = w.wrote(listed(wrote.map(nameOf)) || (joins ?? ownName.value));
+  const line = agree.length
+    ? w.clauses([by, w.agreed(listed(agree.map(nameOf)), agree.length === 1)])
+    : by;
+  if (answer.path === 'vote') return w.voted(line);
+  return answer.path === 'selection' && read > 1 ? w.selected(line, read) : line;
 }
 
 function Clock() {
@@ -74,20 +83,22 @@ function Clock() {
   return <span class="clock">{words.value.seconds(String(seconds))}</span>;
 }
 
-function ProposalCard({ proposal, draft }: { proposal: Proposal; draft?: number }) {
+function ProposalCard({ proposal, answer }: { proposal: Proposal; answer: Answer }) {
+  const draft = draftNumber(answer, proposal);
+  const agrees = proposal.agrees && answer.proposals.filter((it) => it.agrees).length > 1;
   const w = words.value;
-  const { node, text, state, tokens, seconds } = proposal;
-  const name = draft === undefined ? node : w.draft(node, draft);
+  const { node, text, state, detail, tokens, seconds } = proposal;
+  const name = draft === undefined ? nameOf(node) : w.draft(nameOf(node), draft);
   return (
     <section class={`proposal ${state}`} aria-label={w.proposal(name)}>
       <h4>
-        {name} <small>{w.outcomes[state] ?? state}</small>
+        {name} <small>{agrees ? w.agrees : (w.outcomes[state] ?? state)}</small>
       </h4>
       <p tabIndex={0}>{text || '…'}</p>
+      {detail && <p class="failure">{say(detail)}</p>}
       {tokens !== undefined && (
         <footer>
-          {w.tokens(tokens)}
-          {seconds !== undefined && `, ${secondsOf(seconds)}`}
+          {w.clauses([w.tokens(tokens), ...(seconds === undefined ? [] : [secondsOf(seconds)])])}
         </footer>
       )}
     </section>
@@ -105,65 +116,12 @@ function Proposals({ answer }: { answer: Answer }) {
             {answer.proposals
               .filter((it) => it.layer === layer)
               .map((it) => (
-                <ProposalCard key={it.seat} proposal={it} draft={draftNumber(answer, it)} />
+                <ProposalCard key={it.seat} proposal={it} answer={answer} />
               ))}
           </div>
         </div>
       ))}
       {answer.omitted ? <p>{words.value.omitted(answer.omitted)}</p> : null}
-    </div>
-  );
-}
-
-function Question({ turn, index }: { turn: Turn; index: number }) {
-  const w = words.value;
-  const [draft, setDraft] = useState<string>();
-  const [files, setFiles] = useState(turn.files ?? []);
-  const edit = () => {
-    setDraft(turn.question);
-    setFiles(turn.files ?? []);
-  };
-  const save = (event: Event) => {
-    event.preventDefault();
-    if (!draft?.trim()) return;
-    setDraft(undefined);
-    void putAgain({ ...turn, question: draft.trim(), files }, index);
-  };
-  if (draft !== undefined) {
-    return (
-      <form class="question editing" onSubmit={save}>
-        <Files files={files} onRemove={(file) => setFiles(files.filter((it) => it !== file))} />
-        <textarea
-          aria-label={w.edit}
-          value={draft}
-          rows={3}
-          ref={(area) => area?.focus()}
-          onInput={(event) => setDraft(event.currentTarget.value)}
-          onKeyDown={(event) => isSend(event) && save(event)}
-        />
-        <button type="button" onClick={() => setDraft(undefined)}>
-          {w.cancel}
-        </button>
-        <button class="main">{w.send}</button>
-      </form>
-    );
-  }
-  return (
-    <div class="question">
-      <Files files={turn.files ?? []} />
-      {turn.pictures.map((url) => (
-        <img key={url} src={url} alt={w.picture} />
-      ))}
-      {isLong(turn.question) ? (
-        <p class="long" tabIndex={0}>
-          {turn.question}
-        </p>
-      ) : (
-        <p>{turn.question}</p>
-      )}
-      <button class="quiet" onClick={edit}>
-        {w.edit}
-      </button>
     </div>
   );
 }
@@ -203,33 +161,38 @@ function End({ turn, index }: { turn: Turn; index: number }) {
   );
   if (turn.missing) return <Missing files={turn.missing} index={index} />;
   if (turn.failure !== undefined) {
-    const why = turn.failure || (answer.text ? w.brokeOff : w.unreachable);
+    const failure = turn.cause ?? { message: turn.failure };
     return (
       <div class="end" role="alert">
-        <span class="failure">{why}</span> {again}
+        <div class="failure">
+          {!turn.failure && answer.text ? w.brokeOff : <Why failure={failure} />}
+        </div>
+        {again}
       </div>
     );
   }
   const { reading, report } = answer;
   const stopped = reading ? w.stoppedReading(reading.partsRead, reading.parts) : w.stopped;
-  const summary = turn.stopped ? stopped : credit(answer);
+  const summary = w.clauses([turn.stopped ? stopped : credit(answer), secondsOf(seconds)]);
+  const reason = answer.reasonCoded ? say(answer.reasonCoded) : answer.reason;
   return (
     <footer class="end">
-      {answer.proposals.length > 0 ? (
+      {answer.proposals.length > 0 || reason ? (
         <details>
-          <summary title={w.details}>
-            {summary}, {secondsOf(seconds)}
-          </summary>
-          {answer.reason && <p>{answer.reason}</p>}
+          <summary title={w.details}>{summary}</summary>
+          {reason && <p class="reason">{reason}</p>}
           <Proposals answer={answer} />
         </details>
       ) : (
-        <span>
-          {summary}, {secondsOf(seconds)}
-        </span>
+        <span>{summary}</span>
       )}
-      {answer.text && <Copy text={report ? withSources(answer.text, report) : answer.text} />}
-      {again}
+      <div class="actions">
+        {answer.text && <Copy text={report ? withSources(textOf(answer), report) : answer.text} />}
+        {again}
+        {answer.run && answer.text && (
+          <Verdict key={answer.run} run={answer.run} isRight={turn.isRight} />
+        )}
+      </div>
     </footer>
   );
 }
@@ -258,12 +221,21 @@ export function TurnView({ turn, index, earlier }: { turn: Turn; index: number; 
           <p>{answer.thoughts}</p>
         </details>
       )}
-      {answer.text && <Document text={answer.text} isInert={isAboutDocuments([...earlier, turn])} />}
+      {answer.text && (
+        <Document text={textOf(answer)} isInert={isAboutDocuments([...earlier, turn])} />
+      )}
       {answer.isCutOff && (
         <p class="left-out" role="note">
           {w.cutOff}
         </p>
       )}
+      {answer.remarks?.length ? (
+        <div class="remarks" role="note">
+          {answer.remarks.map((it) => (
+            <p key={it.text}>{say(it)}</p>
+          ))}
+        </div>
+      ) : null}
       {answer.report && <Sources report={answer.report} files={filesOf([...earlier, turn])} />}
       {isOver ? (
         <End turn={turn} index={index} />

@@ -1,25 +1,30 @@
 // The devices of the cluster, as the node reports them while they change.
 import { computed, signal } from '@preact/signals';
+import { type Coded, paired } from '../coded.ts';
 import { type Models, models } from '../models/models.ts';
-import { watch } from '../node.ts';
+import { change, watch } from '../node.ts';
 import { seen } from '../visible.ts';
-
-export interface Skill {
-  kind: string;
-  accuracy: number;
-  checked: number; // how many answers the accuracy rests on
-}
+import { type Device, deviceTypes, isHere, type Skill } from './device.ts';
 
 /** A member as GET /murmur/peers lists it; only what the page shows. */
 interface Member {
   name: string;
+  display_name?: string;
+  named?: boolean;
+  renamable?: boolean;
+  device_type?: string;
+  memory_bytes?: number;
   state: string;
   self: boolean;
   model: string;
   parameters: number;
   gpu: boolean;
   decode_tokens_per_s: number;
-  skills: Skill[];
+  skills: Omit<Skill, 'script'>[];
+  other_scripts?: Skill[];
+  exam?: string;
+  outvoted?: boolean;
+  answers?: number;
   load: { waiting: number; running: number } | null;
 }
 
@@ -33,8 +38,11 @@ interface Cluster {
   gossips: boolean;
   join_requests: JoinRequest[];
   members: Member[];
+  away?: Member[];
   gone: string[];
+  answers?: number;
   troubles: string[];
+  troubles_coded?: Coded[];
 }
 
 interface Health {
@@ -44,64 +52,104 @@ interface Health {
   peers: { up: string[]; down: string[] };
 }
 
-export interface Device {
-  name: string;
-  state: string;
-  isOwn: boolean;
-  model: string;
-  onGpu: boolean;
-  speed: number; // tokens per second; 0: unknown
-  skills: Skill[];
-  running: number;
-  waiting: number;
-}
-
 const health = signal<Health | undefined>(undefined);
 const members = signal(new Map<string, Member>());
+/** Former members, which failed or left. */
+const away = signal<Member[]>([]);
+/** Names that were just given. Another member takes some seconds to report its new one. */
+const newNames = signal(new Map<string, { display_name: string; named: boolean }>());
 export const gossips = signal(true);
 export const joinRequests = signal<JoinRequest[]>([]);
-export const troubles = signal<string[]>([]);
+export const troubles = signal<Coded[]>([]);
+/** How many answers the devices have written for this node's users. */
+export const allAnswers = signal(0);
 export const isLost = signal(false);
-export const ownName = computed(() => health.value?.node ?? '');
 
-function fromMember(member: Member): Device {
+function fromMember(reported: Member): Device {
+  const member = { ...reported, ...newNames.value.get(reported.name) };
   const own = member.self ? health.value : undefined;
   return {
-    name: member.name,
+    id: member.name,
+    name: member.display_name || member.name,
+    isNamedByOwner: member.named ?? false,
+    canBeRenamed: member.renamable ?? false,
+    type: deviceTypes.find((it) => it === member.device_type) ?? 'unknown',
+    memoryBytes: member.memory_bytes ?? 0,
     state: member.state,
     isOwn: member.self,
     model: own?.model || member.model,
+    parameters: member.parameters,
     onGpu: member.gpu,
     speed: member.decode_tokens_per_s,
-    skills: member.skills,
+    skills: [
+      ...member.skills.map((it) => ({ ...it, script: 'latin' })),
+      ...(member.other_scripts ?? []),
+    ],
+    exam: member.exam ?? '',
+    isOutvoted: member.outvoted ?? false,
+    answers: member.answers ?? 0,
     running: own?.queue.running ?? member.load?.running ?? 0,
     waiting: own?.queue.waiting ?? member.load?.waiting ?? 0,
   };
 }
 
-/** The devices of a node that does not gossip: itself and those that its owner named. */
-function fromHealth({ node, model, queue, peers }: Health): Device[] {
-  const unknown = { model: '', onGpu: false, speed: 0, skills: [], running: 0, waiting: 0 };
+/** Returns the devices of a node that does not gossip: itself and those that its owner named. */
+function fromHealth({ node, peers }: Health): Device[] {
+  const unknown = {
+    model: '',
+    parameters: 0,
+    gpu: false,
+    decode_tokens_per_s: 0,
+    skills: [],
+    load: null,
+  };
+  const memory_bytes = models.value.memory_bytes;
   const others = (names: string[], state: string) =>
-    names.map((name) => ({ ...unknown, name, state, isOwn: false }));
+    names.map((name) => ({
+      ...fromMember({ ...unknown, name, state, self: false }),
+      model: undefined,
+    }));
   return [
-    { ...unknown, name: node, state: 'up', isOwn: true, model, ...queue },
+    fromMember({ ...unknown, name: node, state: 'up', self: true, memory_bytes }),
     ...others(peers.up, 'up'),
     ...others(peers.down, 'down'),
   ];
 }
 
+/** This device, then the others that are here, then the rest; each by name. */
 export const devices = computed<Device[]>(() => {
-  const known = [...members.value.values()].map(fromMember);
-  if (known.length === 0 && health.value) return fromHealth(health.value);
-  return known.sort((a, b) => Number(b.isOwn) - Number(a.isOwn) || a.name.localeCompare(b.name));
+  if (members.value.size === 0 && health.value) return fromHealth(health.value);
+  const former = away.value.filter((it) => !members.value.has(it.name));
+  const rank = (it: Device) => (it.isOwn ? 0 : isHere(it) ? 1 : 2);
+  return [...members.value.values(), ...former]
+    .map(fromMember)
+    .sort(
+      (a, b) => rank(a) - rank(b) || a.name.localeCompare(b.name, undefined, { numeric: true }),
+    );
 });
-/** Whether these are the models of `murmur demo`, which know only a few kinds of questions. */
-export const isDemo = computed(() => {
-  const sizes = [...members.value.values()].map((it) => it.parameters).filter((it) => it > 0);
-  return sizes.length > 0 && Math.max(...sizes) < 10e6;
-});
-export const isHere = ({ state }: Device) => state === 'alive' || state === 'up';
+
+/** As JSON, so that views that show only names are not drawn again at each change of a load. */
+const namesJson = computed(() => JSON.stringify(devices.value.map((it) => [it.id, it.name])));
+const names = computed(() => new Map(JSON.parse(namesJson.value) as [string, string][]));
+
+/** Returns the name for people of a member. One that is not known keeps its name in the API. */
+export const nameOf = (id: string) => names.value.get(id) ?? id;
+export const ownName = computed(() => nameOf(health.value?.node ?? ''));
+
+const newNameMs = 15_000;
+
+/** Gives a member a name for people; "" gives it its own back. Requires isLocal. */
+export async function rename(member: string, wanted: string) {
+  const reply = await change('/murmur/rename', { member, display_name: wanted });
+  const given = {
+    display_name: (reply as { display_name: string }).display_name,
+    named: wanted !== '',
+  };
+  newNames.value = new Map(newNames.value).set(member, given);
+  const forget = () =>
+    (newNames.value = new Map([...newNames.value].filter(([, it]) => it !== given)));
+  setTimeout(forget, newNameMs);
+}
 
 function take(name: string, data: string) {
   if (name === 'health') {
@@ -115,7 +163,9 @@ function take(name: string, data: string) {
     for (const gone of news.gone) next.delete(gone);
     members.value = next;
     gossips.value = news.gossips;
-    troubles.value = news.troubles;
+    away.value = news.away ?? [];
+    allAnswers.value = news.answers ?? 0;
+    troubles.value = paired(news.troubles, news.troubles_coded);
     joinRequests.value = news.join_requests;
   }
 }

@@ -1,8 +1,9 @@
 // Devices that want to join the cluster. They show in every view, because somebody waits.
 import { signal } from '@preact/signals';
-import { useState } from 'preact/hooks';
+import { useAttempt } from '../attempt.ts';
 import { words } from '../language.ts';
 import { change } from '../node.ts';
+import { Alert } from '../saying.tsx';
 import { type JoinRequest, joinRequests } from './cluster.ts';
 
 /** Digits of requests that the user has declined. */
@@ -12,22 +13,18 @@ const admitted = signal('');
 
 function Request({ request: { name, digits } }: { request: JoinRequest }) {
   const w = words.value;
-  const [problem, setProblem] = useState('');
+  const { attempt, failure } = useAttempt();
   const admit = async () => {
-    try {
-      await change('/murmur/admit', { digits });
-      admitted.value = name;
-      setTimeout(() => (admitted.value = ''), 10_000);
-    } catch (error) {
-      setProblem((error as Error).message);
-    }
+    await change('/murmur/admit', { digits });
+    admitted.value = name;
+    setTimeout(() => (admitted.value = ''), 10_000);
   };
   return (
     <section class="joining" aria-label={w.wantsToJoin(name)}>
       <h2>{w.wantsToJoin(name)}</h2>
-      <p>{problem || w.sameDigits}</p>
+      {failure ? <Alert failure={failure} /> : <p>{w.sameDigits}</p>}
       <output>{`${digits.slice(0, 3)} ${digits.slice(3)}`}</output>
-      <button class="main" onClick={admit}>
+      <button class="main" onClick={() => void attempt(admit)}>
         {w.admit}
       </button>
       <button onClick={() => (declined.value = [...declined.value, digits])}>{w.notMine}</button>

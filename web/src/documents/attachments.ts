@@ -1,9 +1,9 @@
 // The files of the question that is being written. Each is uploaded as soon as it is attached.
 import { computed, signal } from '@preact/signals';
 import { current } from '../chats.ts';
-import { NodeError } from '../node.ts';
+import { NodeError } from '../coded.ts';
 import { filesOf, freeName } from './files.ts';
-import { type Accepted, causeOf, offer } from './uploads.ts';
+import { type Accepted, type Cause, causeOf, offer } from './uploads.ts';
 
 export interface Attachment {
   /** Unique among the attachments. */
@@ -15,7 +15,7 @@ export interface Attachment {
   /** The share that is uploaded, from 0 to 1; undefined while it waits for its turn. */
   sent?: number;
   accepted?: Accepted;
-  refusal?: { cause: string; mayPass: boolean };
+  refusal?: { cause: Cause; mayPass: boolean };
 }
 
 export const attachments = signal<Attachment[]>([]);
@@ -33,7 +33,9 @@ export function detach({ abort }: Attachment) {
   attachments.value = attachments.value.filter((it) => it.abort !== abort);
 }
 
-/** Returns whether the same upload may succeed later: the node was busy, or could not be reached. */
+/**
+ * Returns whether the same upload may succeed later: the node was busy, or could not be reached.
+ */
 const mayPass = (error: unknown) =>
   error instanceof NodeError && (error.status === 0 || error.status === 429 || error.status >= 500);
 

@@ -1,6 +1,7 @@
 // Files as chips: those of the question that is being written, and those of a turn.
 import type { ComponentChildren } from 'preact';
 import { words } from '../language.ts';
+import { Alert, say } from '../saying.tsx';
 import { type Attachment, attachments, detach, enqueue } from './attachments.ts';
 import type { ChatFile } from './files.ts';
 import { extentOf, sizeOf } from './texts.ts';
@@ -38,11 +39,12 @@ function Chip({ name, extent, isRefused, onRemove, children }: ChipProps) {
 function State({ attachment }: { attachment: Attachment }) {
   const w = words.value;
   const { name, sent, accepted, refusal } = attachment;
-  if (accepted) return accepted.notes.length ? <p role="note">{accepted.notes.join(' ')}</p> : null;
+  if (accepted)
+    return accepted.notes.length ? <p role="note">{w.sentences(accepted.notes.map(say))}</p> : null;
   if (refusal) {
     return (
       <>
-        <p role="alert">{refusal.cause}</p>
+        <Alert failure={refusal.cause} />
         {refusal.mayPass && (
           <button type="button" class="link" onClick={() => enqueue(attachment)}>
             {w.retry}

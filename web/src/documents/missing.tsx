@@ -3,18 +3,19 @@ import { useState } from 'preact/hooks';
 import { putWith } from '../asking.ts';
 import { current } from '../chats.ts';
 import { listed, words } from '../language.ts';
+import { Alert } from '../saying.tsx';
 import { FileButton } from './file_button.tsx';
 import type { ChatFile } from './files.ts';
-import { type Accepted, causeOf, offer } from './uploads.ts';
+import { type Accepted, type Cause, causeOf, offer } from './uploads.ts';
 
 export function Missing({ files, index }: { files: ChatFile[]; index: number }) {
   const w = words.value;
   const [isBusy, setBusy] = useState(false);
-  const [cause, setCause] = useState('');
+  const [cause, setCause] = useState<Cause>();
   const take = async (chosen: File[]) => {
     const chat = current.value.id;
     setBusy(true);
-    setCause('');
+    setCause(undefined);
     try {
       const accepted: Accepted[] = [];
       for (const file of chosen) accepted.push(await offer(file.name, file));
@@ -32,7 +33,7 @@ export function Missing({ files, index }: { files: ChatFile[]; index: number }) 
         disabled={isBusy}
         onFiles={(it) => void take(it)}
       />
-      {cause && <span class="failure">{cause}</span>}
+      <Alert failure={cause} />
     </div>
   );
 }

@@ -1,5 +1,6 @@
 // Shows which device reads which part, how much is read, and the time left.
 import { useEffect, useState } from 'preact/hooks';
+import { nameOf } from '../devices/cluster.ts';
 import { words } from '../language.ts';
 import { cellsOf, type Progress, ranges, type Reader } from './reading.ts';
 import { timeLeft } from './texts.ts';
@@ -52,7 +53,7 @@ export function ProgressView({ progress }: { progress: Progress }) {
         {readers.map((reader, index) => (
           <li key={reader.node}>
             <span class={`cell read ${colourOf(index)}`} aria-hidden="true" />
-            <b>{reader.node}</b> {workOf(reader)}
+            <b>{nameOf(reader.node)}</b> {workOf(reader)}
           </li>
         ))}
       </ul>

@@ -1,4 +1,5 @@
 // The reading of documents for one answer: its progress and its report. Pure: no page, no network.
+import type { Coded } from '../coded.ts';
 
 /** A place that supports an answer. The node copied its texts from the document. */
 export interface Citation {
@@ -22,6 +23,9 @@ export interface Report {
   supervisor: { node: string; model: string } | null;
   citations: Citation[];
   notes: string[];
+  notes_coded?: Coded[];
+  /** The first line of the answer, if the node wrote that and not a model. */
+  opening_coded?: Coded;
 }
 
 /** `murmur.reading_progress` of a piece. Parts are counted from 1. */

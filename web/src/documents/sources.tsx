@@ -1,12 +1,15 @@
-// The sources of an answer, and how much was read for it. All texts of a document are shown as text.
+// The sources of an answer, and how much was read for it. All texts of a document are shown as
+// text.
 import { useEffect, useState } from 'preact/hooks';
 import { words } from '../language.ts';
 import type { ChatFile } from './files.ts';
 import { bytesOf } from './kept.ts';
 import type { Citation, Report } from './reading.ts';
-import { account, placeOf, sourcesTitle } from './texts.ts';
+import { account, notesOf, placeOf, sourcesTitle } from './texts.ts';
 
-/** The addresses of PDFs, by id. They stay valid, because a tab that shows one may load it again. */
+/**
+ * The addresses of PDFs, by id. They stay valid, because a tab that shows one may load it again.
+ */
 const addresses = new Map<string, string>();
 
 /** Returns an address of the file's bytes, or undefined if they are gone or are not a PDF. */
@@ -56,7 +59,7 @@ const shownAtFirst = 5;
 export function Sources({ report, files }: { report: Report; files: ChatFile[] }) {
   const w = words.value;
   const [showsAll, setShowsAll] = useState(false);
-  const { citations, notes } = report;
+  const { citations } = report;
   return (
     <div class="sources">
       {citations.length > 0 && (
@@ -77,7 +80,7 @@ export function Sources({ report, files }: { report: Report; files: ChatFile[] }
         </button>
       )}
       <p>{account(report)}</p>
-      {notes.map((note) => (
+      {notesOf(report).map((note) => (
         <p key={note} class="left-out" role="note">
           {note}
         </p>

@@ -1,5 +1,9 @@
 // Says in the user's language how large a file is, where a passage stands, and who read how much.
+import type { Answer } from '../answer.ts';
+import { paired } from '../coded.ts';
+import { nameOf } from '../devices/cluster.ts';
 import { listed, words } from '../language.ts';
+import { say } from '../saying.tsx';
 import type { ChatFile } from './files.ts';
 import type { Citation, Report } from './reading.ts';
 
@@ -26,9 +30,19 @@ export const timeLeft = (seconds: number) =>
 /** Returns the sentences that say how much was read, and by which devices. */
 export function account({ parts, parts_read, readers, supervisor }: Report): string {
   const w = words.value;
-  const shares = listed(readers.map(({ node, parts }) => w.share(node, parts)));
-  const led = supervisor ? [w.supervised(supervisor.node, supervisor.model)] : [];
-  return [w.wasRead(parts_read, parts, shares), ...led].join(' ');
+  const shares = listed(readers.map(({ node, parts }) => w.share(nameOf(node), parts)));
+  const led = supervisor ? [w.supervised(nameOf(supervisor.node), supervisor.model)] : [];
+  return w.sentences([w.wasRead(parts_read, parts, shares), ...led]);
+}
+
+export const notesOf = ({ notes, notes_coded }: Report) => paired(notes, notes_coded).map(say);
+
+/** Returns the text of an answer, with the node's own first line in the user's language. */
+export function textOf({ text, report }: Answer): string {
+  const opening = report?.opening_coded;
+  return opening && text.startsWith(opening.text)
+    ? say(opening) + text.slice(opening.text.length)
+    : text;
 }
 
 export const sourcesTitle = ({ found }: Report) =>
@@ -40,5 +54,5 @@ export function withSources(text: string, report: Report): string {
     (it, index) => `${index + 1}. ${placeOf(it)}: “${it.quote.replace(/\s+/g, ' ')}”`,
   );
   const list = sources.length ? [[sourcesTitle(report), ...sources].join('\n')] : [];
-  return [text.trimEnd(), ...list, [account(report), ...report.notes].join('\n')].join('\n\n');
+  return [text.trimEnd(), ...list, [account(report), ...notesOf(report)].join('\n')].join('\n\n');
 }

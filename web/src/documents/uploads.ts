@@ -1,6 +1,7 @@
 // Gives files to the node: for the first time, and again when it has forgotten them.
+import { type Coded, type Failure, failureOf, NodeError, paired } from '../coded.ts';
 import { words } from '../language.ts';
-import { NodeError, upload, type UploadOptions } from '../node.ts';
+import { upload, type UploadOptions } from '../node.ts';
 import { bytesMax, type ChatFile } from './files.ts';
 import { bytesOf } from './kept.ts';
 import { sizeOf } from './texts.ts';
@@ -10,11 +11,16 @@ export interface Accepted {
   file: ChatFile;
   bytes: Blob;
   /** The node's sentences about things in the file that are not in its text. */
-  notes: string[];
+  notes: Coded[];
 }
 
-/** Returns why a file was not accepted, for the user. */
-export const causeOf = (error: unknown) => (error as Error).message || words.value.unreachable;
+/** The page itself refuses a file. */
+class Unusable extends Error {}
+
+/** Why a file was not accepted: in the page's own words, or as the node's error. */
+export type Cause = string | Failure;
+export const causeOf = (error: unknown): Cause =>
+  error instanceof Unusable ? error.message : failureOf(error);
 
 /** Uploads a file. Throws an error for `causeOf` if it is too large, unreadable or refused. */
 export async function offer(
@@ -23,13 +29,13 @@ export async function offer(
   options?: UploadOptions,
 ): Promise<Accepted> {
   const w = words.value;
-  if (source.size > bytesMax) throw new Error(w.tooLarge(sizeOf(source.size), sizeOf(bytesMax)));
+  if (source.size > bytesMax) throw new Unusable(w.tooLarge(sizeOf(source.size), sizeOf(bytesMax)));
   // A copy, because a File cannot be read any more once it has changed on the disk.
   const content = await source.arrayBuffer().catch(() => undefined);
-  if (!content) throw new Error(w.notOpened);
+  if (!content) throw new Unusable(w.notOpened);
   const bytes = new Blob([content]);
-  const { id, pages, notes } = await upload(name, bytes, options);
-  return { file: { id, name, bytes: bytes.size, pages }, bytes, notes };
+  const { id, pages, notes, notes_coded } = await upload(name, bytes, options);
+  return { file: { id, name, bytes: bytes.size, pages }, bytes, notes: paired(notes, notes_coded) };
 }
 
 /** The ids of files that were uploaded again. A node of another version may choose other ids. */

@@ -1,5 +1,6 @@
 // The models of this device, as the node reports them.
 import { signal } from '@preact/signals';
+import type { Coded } from '../coded.ts';
 
 export interface Model {
   name: string;
@@ -15,7 +16,14 @@ export interface Models {
   models: Model[];
   /** The node uses one by itself as soon as it is here. */
   rerankers?: Model[];
-  pull: { model: string; running: boolean; done: number; whole: number; error: string } | null;
+  pull: {
+    model: string;
+    running: boolean;
+    done: number;
+    whole: number;
+    error: string;
+    error_coded?: Coded;
+  } | null;
 }
 
 export const models = signal<Models>({ memory_bytes: 0, models: [], pull: null });
@@ -26,10 +34,17 @@ export const fits = ({ memory_bytes }: Model, all: Models) =>
   all.memory_bytes === 0 || memory_bytes <= memoryShare * all.memory_bytes;
 
 /**
+ * The speed of a smaller model is set by the overhead of each token, and says nothing of others.
+ */
+const tellingBytes = 50e6;
+
+/**
  * Estimates a model's speed on this device from that of the model in use: writing a token reads the
  * whole model from memory once. 0: unknown.
  */
 export function speedOf(model: Model, all: Models, speedNow: number): number {
   const used = all.models.find((it) => it.in_use);
-  return used && model.bytes > 0 ? (speedNow * used.bytes) / model.bytes : 0;
+  return used && used.bytes >= tellingBytes && model.bytes > 0
+    ? (speedNow * used.bytes) / model.bytes
+    : 0;
 }

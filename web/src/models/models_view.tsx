@@ -1,26 +1,28 @@
-import { useState } from 'preact/hooks';
+import { useAttempt } from '../attempt.ts';
 import { devices } from '../devices/cluster.ts';
 import { words } from '../language.ts';
 import { change, isLocal } from '../node.ts';
+import { Alert } from '../saying.tsx';
 import { type Model, fits, models, speedOf } from './models.ts';
 
 const gigabytes = (bytes: number) => (bytes / 1e9).toFixed(bytes < 1e9 ? 2 : 1);
 
 /** A button whose failure is shown beside it. */
-function Action({ text, run, main }: { text: string; run: () => Promise<unknown>; main?: boolean }) {
-  const [busy, setBusy] = useState(false);
-  const [problem, setProblem] = useState('');
-  const click = async () => {
-    setBusy(true);
-    setProblem('');
-    await run().catch((error: Error) => setProblem(error.message));
-    setBusy(false);
-  };
+function Action({
+  text,
+  run,
+  main,
+}: {
+  text: string;
+  run: () => Promise<unknown>;
+  main?: boolean;
+}) {
+  const { attempt, isBusy, failure } = useAttempt();
   return (
     <>
-      {problem && <p role="alert">{problem}</p>}
-      <button class={main ? 'main' : ''} disabled={busy} onClick={click}>
-        {busy ? words.value.oneMoment : text}
+      <Alert failure={failure} />
+      <button class={main ? 'main' : ''} disabled={isBusy} onClick={() => void attempt(run)}>
+        {isBusy ? words.value.oneMoment : text}
       </button>
     </>
   );
@@ -45,14 +47,15 @@ function Row({ model, isReranker }: { model: Model; isReranker?: boolean }) {
   return (
     <li class="card model" aria-label={model.name}>
       <h2>
-        {model.name} {(model.in_use || model.loading) && <small>{model.in_use ? w.inUse : w.loading}</small>}
+        {model.name}{' '}
+        {(model.in_use || model.loading) && <small>{model.in_use ? w.inUse : w.loading}</small>}
       </h2>
       <p>{about.join(' · ')}</p>
-      {pull?.error && <p role="alert">{pull.error}</p>}
+      {pull?.error && <Alert failure={{ message: pull.error, coded: pull.error_coded }} />}
       {!isLocal ? null : pull?.running ? (
         <>
           <progress aria-label={w.getting(model.name)} max={pull.whole || 1} value={pull.done} />
-          <button onClick={() => change('/murmur/models/stop', {})}>{w.stop}</button>
+          <Action text={w.stop} run={() => change('/murmur/models/stop', {})} />
         </>
       ) : model.here ? (
         !isReranker && !model.in_use && !model.loading && <Action main text={w.useIt} run={use} />

@@ -1,0 +1,50 @@
+// Lets the user tell the node whether an answer was right.
+import { useState } from 'preact/hooks';
+import { useAttempt } from '../attempt.ts';
+import { current, keepVerdict } from '../chats.ts';
+import { Icon } from '../icons.tsx';
+import { words } from '../language.ts';
+import { judge } from '../node.ts';
+import { Alert } from '../saying.tsx';
+
+export function Verdict({ run, isRight }: { run: string; isRight?: boolean }) {
+  const w = words.value;
+  const { attempt, isBusy, failure } = useAttempt();
+  const [wasSent, setSent] = useState(false);
+  const send = async (verdict?: boolean) => {
+    const chat = current.value.id;
+    setSent(false);
+    await judge(run, verdict);
+    await keepVerdict(chat, run, verdict);
+    setSent(true);
+  };
+  const button = (name: 'right' | 'wrong', value: boolean) => (
+    <button
+      class="quiet"
+      title={w.verdictHint}
+      aria-pressed={isRight === value}
+      onClick={() => isBusy || void attempt(() => send(isRight === value ? undefined : value))}
+    >
+      <Icon name={name} />
+      {w[name]}
+    </button>
+  );
+  return (
+    <>
+      <div class="verdict" role="group" aria-label={w.verdict}>
+        {button('right', true)}
+        {button('wrong', false)}
+      </div>
+      {wasSent && (
+        <p role="status">{isRight === undefined ? w.verdictWithdrawn : w.verdictNoted}</p>
+      )}
+      {failure?.code === 'run_not_found' ? (
+        <p class="failure" role="alert">
+          {w.verdictTooLate}
+        </p>
+      ) : (
+        <Alert failure={failure} />
+      )}
+    </>
+  );
+}

@@ -1,0 +1,50 @@
+// The greeting of an empty chat. It promises only what the devices that are here do.
+import { put } from '../asking.ts';
+import { devices } from '../devices/cluster.ts';
+import { listed, script, words } from '../language.ts';
+import { areToys, type Outlook, outlookOf } from './outlook.ts';
+
+function promise(outlook: Outlook): string {
+  const w = words.value;
+  switch (outlook.way) {
+    case 'nobody':
+      return w.noModelYet;
+    case 'alone':
+      return w.aloneHere(outlook.name);
+    case 'exam':
+      return w.examining(outlook.count);
+    case 'vote':
+      return w.voteOn(listed(outlook.kinds.map((kind) => w.kinds[kind] ?? kind)));
+    case 'leader':
+      return w.leads(outlook.name, outlook.count - 1);
+    case 'best':
+      return outlook.count === 2 ? w.betterOfTwo : w.bestOf(outlook.count);
+  }
+}
+
+function suggestions(outlook: Outlook): string[] {
+  const w = words.value;
+  const voted =
+    outlook.way === 'vote' ? outlook.kinds.flatMap((it) => w.voteExamples[it] ?? []) : [];
+  return outlook.way === 'nobody' ? [] : [...voted.slice(0, 2), ...w.examples].slice(0, 3);
+}
+
+export function Welcome() {
+  const w = words.value;
+  const outlook = outlookOf(devices.value, script.value);
+  const isDemo = areToys(devices.value);
+  return (
+    <section class="welcome">
+      <h2>{w.welcome}</h2>
+      {devices.value.length > 0 && <p class="promise">{promise(outlook)}</p>}
+      {outlook.way !== 'nobody' && <p>{isDemo ? w.demo : w.documentsHint}</p>}
+      <ul lang={isDemo ? 'en' : undefined}>
+        {(isDemo ? w.demoExamples : suggestions(outlook)).map((example) => (
+          <li key={example}>
+            <button onClick={() => void put({ question: example, pictures: [] })}>{example}</button>
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}

@@ -1,0 +1,120 @@
+// Sentences of the node, which come as a code with values. Pure: no page, no network.
+
+export type Value = number | string | Coded | Value[];
+
+export interface Coded {
+  /** null: the sentence has no code. */
+  code: string | null;
+  values?: Record<string, Value>;
+  /** The node's English. */
+  text: string;
+}
+
+/** An error of the node, as a chat keeps it. */
+export interface Failure {
+  /** Empty: the connection failed, or the response had no message. */
+  message: string;
+  status?: number;
+  /** The general code, as in docs/api/errors.md. */
+  code?: string;
+  coded?: Coded;
+}
+
+/** The `error` of a response or of a stream's piece. */
+export interface ErrorBody {
+  message?: string;
+  code?: string | null;
+  message_coded?: Coded;
+}
+
+/** A request that the node refused or that never reached it. */
+export class NodeError extends Error {
+  readonly code: string;
+  readonly coded?: Coded;
+
+  constructor(
+    body: ErrorBody = {},
+    readonly status = 0,
+  ) {
+    super(body.message ?? '');
+    this.code = body.code ?? '';
+    this.coded = body.message_coded;
+  }
+}
+
+/** Returns what was thrown as plain data. The browser's own errors are a failed connection. */
+export function failureOf(error: unknown): Failure {
+  if (!(error instanceof NodeError)) return { message: '' };
+  const { message, status, code, coded } = error;
+  return { message, status, code, coded };
+}
+
+/** Returns the sentences of a list that the node sends twice: in English, and with codes. */
+export const paired = (texts: string[], coded: Coded[] = []): Coded[] =>
+  texts.map((text, index) => coded[index] ?? { code: null, text });
+
+export interface Wording {
+  /** By code; `{name}` stands for a value. */
+  templates: Record<string, string>;
+  /** These stand between the items of a list, and between its whole sentences. */
+  comma: string;
+  semicolon: string;
+  /** Returns the name for people of a member. */
+  nameOf: (node: string) => string;
+}
+
+const places = /\{(\w+)\}/g;
+/** These codes are about a member's name in the API itself. */
+const aboutNames = ['own_name_taken', 'name_twice'];
+const isMember = (name: string) => ['node', 'writer', 'successor'].includes(name);
+
+/** Returns the node's English, with the names for people of its members. */
+function renamed({ code, values = {}, text }: Coded, nameOf: Wording['nameOf']): string {
+  let result = text;
+  for (const [name, value] of Object.entries(values)) {
+    for (const it of [value].flat() as (string | number | Coded)[]) {
+      if (typeof it === 'object' && it) {
+        result = result.replace(it.text, () => renamed(it, nameOf));
+      } else if (isMember(name) && !aboutNames.includes(code ?? '')) {
+        const word = `(^|\\s)${String(it).replace(/\W/g, '\\$&')}(?![\\w-])`;
+        result = result.replace(
+          new RegExp(word),
+          (_, before: string) => before + nameOf(String(it)),
+        );
+      }
+    }
+  }
+  return result;
+}
+
+/** Returns whether there is a template for the sentence, with a value for each of its places. */
+export function hasWords(
+  { code, values = {} }: Coded,
+  { templates }: Pick<Wording, 'templates'>,
+): boolean {
+  const template = templates[code ?? ''];
+  return (
+    typeof template === 'string' &&
+    [...template.matchAll(places)].every((it) => values[it[1]!] != null)
+  );
+}
+
+/** Returns the sentence by its template, or else the node's own English. */
+export function worded(coded: Coded, wording: Wording): string {
+  if (!hasWords(coded, wording)) return renamed(coded, wording.nameOf);
+  const written = (name: string, value: Value): string => {
+    if (Array.isArray(value)) {
+      const areSentences = name === 'outcomes' || name === 'answers';
+      return value
+        .map((it) => written(name, it))
+        .join(areSentences ? wording.semicolon : wording.comma);
+    }
+    if (typeof value === 'object') return worded(value, wording);
+    return isMember(name) && !aboutNames.includes(coded.code!)
+      ? wording.nameOf(String(value))
+      : String(value);
+  };
+  return wording.templates[coded.code!]!.replace(places, (_, name: string) =>
+    written(name, coded.values![name]!),
+  );
+}

@@ -1,0 +1,112 @@
+// One device: what it is, what it does now, and what it has done.
+import { signal } from '@preact/signals';
+import { useState } from 'preact/hooks';
+import { useAttempt } from '../attempt.ts';
+import { Icon } from '../icons.tsx';
+import { percent, words } from '../language.ts';
+import { change, isLocal } from '../node.ts';
+import { Alert } from '../saying.tsx';
+import { allAnswers, gossips } from './cluster.ts';
+import { type Device, isHere } from './device.ts';
+import { Name } from './name.tsx';
+import { Bar, Skills } from './skills.tsx';
+
+/** A device's work for the question that is being answered. */
+export type Activity = 'reads' | 'writes';
+
+/** Members that missed the last removal, because they were off or did not answer. */
+export const leftBehind = signal<string[]>([]);
+
+/** Removes a device from the cluster, once that was confirmed. */
+function Remove({ device: { id, name } }: { device: Device }) {
+  const w = words.value;
+  const [asks, setAsks] = useState(false);
+  const { attempt, failure } = useAttempt();
+  if (!asks) {
+    return (
+      <button class="quiet" aria-label={w.removeDevice(name)} onClick={() => setAsks(true)}>
+        {w.removeIt}
+      </button>
+    );
+  }
+  const remove = async () => {
+    const result = await change('/murmur/remove', { member: id });
+    const { away, failures } = result as { away: string[]; failures: string[] };
+    leftBehind.value = [...away, ...failures.map((it) => it.split(':')[0]!)];
+  };
+  return (
+    <div class="sure">
+      {failure ? <Alert failure={failure} /> : <p>{w.removesForGood}</p>}
+      <button class="main" onClick={() => void attempt(remove)}>
+        {w.removeDevice(name)}
+      </button>
+      <button onClick={() => setAsks(false)}>{w.cancel}</button>
+    </div>
+  );
+}
+
+function stateOf(device: Device, activity?: Activity): string {
+  const w = words.value;
+  const { state, running, waiting } = device;
+  if (!isHere(device)) return w.states[state] ?? w.unknownState;
+  if (activity) return w.activities[activity];
+  return running + waiting ? w.busy(running, waiting) : w.idle;
+}
+
+/** Returns GiB, as memory is sold. */
+function gigabytesOf(bytes: number): string {
+  const size = bytes / 2 ** 30;
+  return size < 1.5 ? String(Number(size.toFixed(1))) : size.toFixed(0);
+}
+
+function Facts({ facts }: { facts: (string | false)[] }) {
+  return <p class="facts">{facts.map((it) => it && <span key={it}>{it}</span>)}</p>;
+}
+
+function Share({ count }: { count: number }) {
+  const share = Math.min(1, count / allAnswers.value);
+  return (
+    <div class="share">
+      <span>{words.value.wroteShare(count, allAnswers.value)}</span>
+      <b>{percent(share)}</b>
+      <Bar share={share} />
+    </div>
+  );
+}
+
+export function Card({ device, activity }: { device: Device; activity?: Activity }) {
+  const w = words.value;
+  const { type, memoryBytes, model, speed, isOwn } = device;
+  const look = !isHere(device) ? 'away' : activity || device.running ? 'busy' : '';
+  return (
+    <li class={`card device ${look}`} aria-label={device.name}>
+      <header>
+        <span class="emblem">
+          <Icon name={type} />
+        </span>
+        <div>
+          <Name device={device} />
+          <Facts facts={[w.types[type], memoryBytes > 0 && w.memory(gigabytesOf(memoryBytes))]} />
+        </div>
+      </header>
+      <div>
+        <p class="runs">{model || (model === '' ? w.noModel : w.modelUnknown)}</p>
+        <Facts
+          facts={[
+            speed > 0 && w.perSecond(speed.toFixed(speed < 10 ? 1 : 0)),
+            device.onGpu && w.onGpu,
+          ]}
+        />
+      </div>
+      {model && <Skills device={device} />}
+      <footer>
+        {allAnswers.value > 0 && <Share count={device.answers} />}
+        <p class="state">{stateOf(device, activity)}</p>
+        {isOwn && <small>{w.thisDevice}</small>}
+        {isLocal && gossips.value && !isOwn && device.state !== 'removed' && (
+          <Remove device={device} />
+        )}
+      </footer>
+    </li>
+  );
+}

@@ -1,0 +1,148 @@
+// The texts about an answer: who works on it, who wrote it, and whether it was right.
+
+export const en = {
+  waits: (names: string) => `Waiting for ${names}`,
+  thinks: (names: string, one: boolean) => (one ? `${names} is thinking` : `${names} are thinking`),
+  writes: (name: string) => `${name} is writing`,
+  hasOtherWork: (name: string) => `${name} has other questions to answer first`,
+  reads: (name: string, percent: number) => `${name} is reading (${percent}%)`,
+  joins: (name: string) => `${name} reads the proposals`,
+  wrote: (name: string) => `${name} wrote this`,
+  agreed: (names: string, one: boolean) => (one ? `${names} agrees` : `${names} agree`),
+  stopped: 'Stopped',
+  cutOff: 'This answer was cut off: it filled the model’s context, or repeated itself.',
+  notRead: (turns: number) =>
+    `This chat is too long for the model. It has not read the first ` +
+    `${turns === 1 ? 'question and its answer' : `${turns} questions and their answers`}. ` +
+    `Paste again what it needs, or begin a new chat.`,
+  details: 'How this answer was made',
+  layer: (number: number) => `Layer ${number}`,
+  proposal: (name: string) => `What ${name} proposed`,
+  draft: (name: string, number: number) => `${name}, draft ${number}`,
+  omitted: (count: number) => `${count} more ${count === 1 ? 'text is' : 'texts are'} not shown.`,
+  thinking: 'Thoughts',
+  tokens: (count: number) => `${count} tokens`,
+  seconds: (text: string) => `${text} s`,
+  outcomes: {
+    pending: 'is writing',
+    done: 'done',
+    cut: 'cut off: too long',
+    too_long: 'cut off: too long',
+    empty: 'said nothing',
+    refused: 'refused',
+    peer_failed: 'failed',
+    engine_failed: 'failed',
+    late: 'too late',
+  } as Record<string, string>,
+
+  joined: (name: string, count: number) =>
+    `${name} made this from ${count} ${count === 1 ? 'proposal' : 'proposals'}`,
+  voted: (credit: string) => `By vote: ${credit}`,
+  selected: (credit: string, count: number) => `Chosen from ${count} proposals: ${credit}`,
+  agrees: 'same answer',
+
+  verdict: 'Was this answer right?',
+  right: 'Right',
+  wrong: 'Wrong',
+  verdictHint: 'Your verdict helps to decide which device answers such questions.',
+  verdictNoted:
+    'Noted. This helps to decide which device answers such questions. Press again to take it back.',
+  verdictWithdrawn: 'Your verdict was taken back.',
+  verdictTooLate:
+    'The node has forgotten this answer, so it cannot learn from it. It remembers only its ' +
+    'latest answers, until it stops.',
+};
+
+export const hant: typeof en = {
+  waits: (names) => `等待 ${names}`,
+  thinks: (names) => `${names} 正在思考`,
+  writes: (name) => `${name} 正在書寫`,
+  hasOtherWork: (name) => `${name} 要先回答其他問題`,
+  reads: (name, percent) => `${name} 正在閱讀（${percent}%）`,
+  joins: (name) => `${name} 正在閱讀各個提案`,
+  wrote: (name) => `由 ${name} 撰寫`,
+  agreed: (names) => `${names} 意見相同`,
+  draft: (name, number) => `${name}，草稿 ${number}`,
+  omitted: (count) => `另有 ${count} 份文字未顯示。`,
+  stopped: '已停止',
+  cutOff: '這個回答被截斷了：它填滿了模型的上下文，或是不斷重複。',
+  notRead: (turns) =>
+    `這段對話對模型來說太長了，它沒有讀到最前面的 ${turns} 個問題和回答。請重新貼上需要的內容，或開始新的對話。`,
+  details: '這個答案是怎麼來的',
+  layer: (number) => `第 ${number} 層`,
+  proposal: (name) => `${name} 的提案`,
+  thinking: '思考過程',
+  tokens: (count) => `${count} 個詞元`,
+  seconds: (text) => `${text} 秒`,
+  outcomes: {
+    pending: '書寫中',
+    done: '完成',
+    cut: '太長，已截斷',
+    too_long: '太長，已截斷',
+    empty: '沒有內容',
+    refused: '拒絕',
+    peer_failed: '失敗',
+    engine_failed: '失敗',
+    late: '太晚',
+  },
+
+  joined: (name, count) => `${name} 綜合了 ${count} 個提案`,
+  voted: (credit) => `投票決定：${credit}`,
+  selected: (credit, count) => `從 ${count} 個提案中選出：${credit}`,
+  agrees: '答案相同',
+
+  verdict: '這個答案正確嗎？',
+  right: '正確',
+  wrong: '錯誤',
+  verdictHint: '你的評判有助於決定這類問題由哪台裝置回答。',
+  verdictNoted: '已記下。這有助於決定這類問題由哪台裝置回答。再按一次即可收回。',
+  verdictWithdrawn: '已收回你的評判。',
+  verdictTooLate: '節點已經忘記這個答案，無法從中學習。它只記得最近的答案，停止後就會忘記。',
+};
+
+export const hans: typeof en = {
+  waits: (names) => `等待 ${names}`,
+  thinks: (names) => `${names} 正在思考`,
+  writes: (name) => `${name} 正在撰写`,
+  hasOtherWork: (name) => `${name} 要先回答其他问题`,
+  reads: (name, percent) => `${name} 正在阅读（${percent}%）`,
+  joins: (name) => `${name} 正在阅读各个提案`,
+  wrote: (name) => `由 ${name} 撰写`,
+  agreed: (names) => `${names} 意见相同`,
+  draft: (name, number) => `${name}，草稿 ${number}`,
+  omitted: (count) => `另有 ${count} 份文字未显示。`,
+  stopped: '已停止',
+  cutOff: '这个回答被截断了：它填满了模型的上下文，或是不断重复。',
+  notRead: (turns) =>
+    `这段对话对模型来说太长了，它没有读到最前面的 ${turns} 个问题和回答。请重新粘贴需要的内容，或开始新的对话。`,
+  details: '这个答案是怎么来的',
+  layer: (number) => `第 ${number} 层`,
+  proposal: (name) => `${name} 的提案`,
+  thinking: '思考过程',
+  tokens: (count) => `${count} 个词元`,
+  seconds: (text) => `${text} 秒`,
+  outcomes: {
+    pending: '撰写中',
+    done: '完成',
+    cut: '太长，已截断',
+    too_long: '太长，已截断',
+    empty: '没有内容',
+    refused: '拒绝',
+    peer_failed: '失败',
+    engine_failed: '失败',
+    late: '太晚',
+  },
+
+  joined: (name, count) => `${name} 综合了 ${count} 个提案`,
+  voted: (credit) => `投票决定：${credit}`,
+  selected: (credit, count) => `从 ${count} 个提案中选出：${credit}`,
+  agrees: '答案相同',
+
+  verdict: '这个答案正确吗？',
+  right: '正确',
+  wrong: '错误',
+  verdictHint: '你的评判有助于决定这类问题由哪台设备回答。',
+  verdictNoted: '已记下。这有助于决定这类问题由哪台设备回答。再按一次即可收回。',
+  verdictWithdrawn: '已收回你的评判。',
+  verdictTooLate: '节点已经忘记这个答案，无法从中学习。它只记得最近的答案，停止后就会忘记。',
+};

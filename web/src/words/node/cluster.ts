@@ -1,0 +1,141 @@
+// The node's sentences about its models and its cluster.
+
+export const hant = {
+  still_pulling: '{model} 還在下載中',
+  pulled_elsewhere: '另一個 murmur 程式正在下載或移除 {model}；請等它完成',
+  host_not_found: '找不到這個主機；有連上網路嗎？',
+  transfer_broke_off: '傳輸中斷了',
+  transfer_ended_early: '傳輸提早結束了',
+  proxy_refuses: '代理伺服器拒絕連線（{status}）',
+  hub_not_found: '{url}：找不到（404）',
+  hub_too_many_requests: '{url}：請求次數太多（429）',
+  hub_blocked: '{url}：遭到拒絕（403），可能是被這個網路的代理伺服器或防火牆擋下',
+  hub_gated:
+    '{url}：只提供給已接受條款的使用者（{status}）；請到它的網頁接受條款，並把 HF_TOKEN 設為有權限的權杖',
+  hub_private: '{url}：不公開、需要申請，或不存在（{status}）；請把 HF_TOKEN 設為有權限的權杖',
+  hub_refused: '{url}：伺服器拒絕了請求（{status}）',
+  hub_asks_to_wait: '{cause}；伺服器要求等待 {seconds} 秒',
+  hub_wants_token: '{cause}；設定 HF_TOKEN 可以提高上限',
+  pull_given_up: '{cause}（已嘗試 {times} 次）；請稍後重試',
+  pull_damaged:
+    '{file} 已損壞：它的 SHA-256 是 {hash}，但應該是 {expected}；檔案已刪除，請重新下載',
+  no_space:
+    '可用空間不足：需要 {needed}，但 {folder} 只剩 {free}；請清出一些空間，或用 --data 選擇其他資料夾',
+  disk_full: '{cause}；請清出一些空間再重新下載，它會從中斷的地方繼續',
+  model_not_here: '這台裝置上沒有模型 {model}；請先下載',
+  model_is_reranker: '{model} 是重排序模型：它只排列文件的段落，無法對話；請選擇語言模型',
+  model_damaged: '是損壞的 GGUF 檔案（{detail}）；請重新下載',
+  model_truncated: '不完整：只有 {bytes} 個位元組，但需要 {needed} 個；請重新下載',
+  model_head_truncated: '不完整：只有 {bytes} 個位元組；請重新下載',
+  model_not_gguf: '不是 GGUF 模型；請選擇 .gguf 檔案，或把模型轉換成 GGUF',
+  model_loading: '正在載入模型',
+  no_own_model: '這個節點本身不執行模型，所以無法載入其他模型',
+
+  no_network: '這台裝置沒有連上任何網路',
+  not_in_cluster:
+    '這個節點不在叢集中，只會詢問 --peer 指定的節點；要加入叢集，請用 murmur up 或 murmur join 啟動它',
+  cluster_not_entered: '這個節點還在載入模型，之後才會加入叢集；請稍後重試',
+  cluster_open: '這個叢集沒有金鑰，任何裝置都能加入',
+  digits_unknown: '沒有顯示這組數字的裝置在等待；請和那台裝置上 murmur join 顯示的數字比對',
+  digits_twice: '有兩台裝置顯示這組數字，這可能是攻擊；請在新裝置上結束 murmur join，再重新執行',
+  removal_under_way: '正在移除另一台裝置',
+  removal_of_self: '這就是這台裝置本身：請用 murmur leave 讓它離開',
+  no_such_member: '叢集中沒有 {node}；murmur peers 會列出所有名稱',
+  member_not_murmur: '{node} 不是 Murmur 節點，無法祕密地取得新金鑰；請先停止它',
+  key_not_delivered:
+    '沒有做任何變更，因為有一台裝置無法取得新金鑰：{cause}；請關閉或修好那台裝置，然後重試',
+
+  name_too_long: '名稱太長了：最多 {bytes} 個位元組，一個中文字占 3 個',
+  name_not_printable: '名稱含有看不見、編碼錯誤，或控制換行與文字方向的字元；請去掉它再輸入一次',
+  name_taken: '{node} 已經使用這個名稱；請換一個',
+  member_ambiguous: '有好幾台裝置都叫 {name}；請指定其中一台：{members}',
+  rename_member_away: '連不到 {node}；請等它回來再重新命名',
+  rename_member_too_old: '{node} 的 Murmur 版本太舊，無法重新命名；請升級',
+  rename_member_unsigned: '{node} 不是具有簽章的 Murmur 節點',
+  rename_unconfirmed: '{node} 沒有確認它的新名稱：{cause}',
+  phone_link_stays: '連結已停用，但重新啟動後會再次生效：無法刪除 {path}：{cause}',
+
+  identity_copied:
+    '有兩台裝置使用 {node} 的身分，分別位於 {first} 和 {second}：其中一台的磁碟是另一台的複本。請在複本上停止節點，刪除資料夾中的 ' +
+    'identity.pem，再重新啟動',
+  own_name_taken: '位於 {address} 的另一個節點也叫 {node}：請用不同的 --name 啟動其中一個',
+  name_twice: '有兩個節點都叫 {node}，分別位於 {first} 和 {second}：第二個會被忽略',
+  udp_blocked:
+    'UDP 無法連到位於 {address} 的 {node}，只有 TCP 可以，叢集的更新會因此延遲。請在兩個節點之間的防火牆或路由器開放 UDP 連接埠 {port}',
+  key_changed:
+    '位於 {address} 的裝置換了金鑰。可能是它加入了新的叢集，也可能是這台裝置已被移除或錯過了金鑰更換。要重新和它連上，請在這裡先執行 murmur leave，再執行 ' +
+    'murmur join',
+  waits_for_network: '這台裝置正在等待網路位址，暫時獨自回答',
+  others_unreachable: '連不到這個叢集的其他裝置；它們回來後會出現在這裡',
+  cluster_not_started: '這台裝置屬於一個叢集；請用 murmur up 在叢集中啟動它',
+};
+
+export const hans: typeof hant = {
+  still_pulling: '{model} 还在下载中',
+  pulled_elsewhere: '另一个 murmur 程序正在下载或移除 {model}；请等它完成',
+  host_not_found: '找不到这个主机；有连上网络吗？',
+  transfer_broke_off: '传输中断了',
+  transfer_ended_early: '传输提早结束了',
+  proxy_refuses: '代理服务器拒绝连接（{status}）',
+  hub_not_found: '{url}：找不到（404）',
+  hub_too_many_requests: '{url}：请求次数太多（429）',
+  hub_blocked: '{url}：遭到拒绝（403），可能是被这个网络的代理服务器或防火墙挡下',
+  hub_gated:
+    '{url}：只提供给已接受条款的用户（{status}）；请到它的网页接受条款，并把 HF_TOKEN 设为有权限的令牌',
+  hub_private: '{url}：不公开、需要申请，或不存在（{status}）；请把 HF_TOKEN 设为有权限的令牌',
+  hub_refused: '{url}：服务器拒绝了请求（{status}）',
+  hub_asks_to_wait: '{cause}；服务器要求等待 {seconds} 秒',
+  hub_wants_token: '{cause}；设置 HF_TOKEN 可以提高上限',
+  pull_given_up: '{cause}（已尝试 {times} 次）；请稍后重试',
+  pull_damaged:
+    '{file} 已损坏：它的 SHA-256 是 {hash}，但应该是 {expected}；文件已删除，请重新下载',
+  no_space:
+    '可用空间不足：需要 {needed}，但 {folder} 只剩 {free}；请清出一些空间，或用 --data 选择其他文件夹',
+  disk_full: '{cause}；请清出一些空间再重新下载，它会从中断的地方继续',
+  model_not_here: '这台设备上没有模型 {model}；请先下载',
+  model_is_reranker: '{model} 是重排序模型：它只排列文档的段落，无法对话；请选择语言模型',
+  model_damaged: '是损坏的 GGUF 文件（{detail}）；请重新下载',
+  model_truncated: '不完整：只有 {bytes} 个字节，但需要 {needed} 个；请重新下载',
+  model_head_truncated: '不完整：只有 {bytes} 个字节；请重新下载',
+  model_not_gguf: '不是 GGUF 模型；请选择 .gguf 文件，或把模型转换成 GGUF',
+  model_loading: '正在加载模型',
+  no_own_model: '这个节点本身不运行模型，所以无法加载其他模型',
+
+  no_network: '这台设备没有连上任何网络',
+  not_in_cluster:
+    '这个节点不在集群中，只会询问 --peer 指定的节点；要加入集群，请用 murmur up 或 murmur join 启动它',
+  cluster_not_entered: '这个节点还在加载模型，之后才会加入集群；请稍后重试',
+  cluster_open: '这个集群没有密钥，任何设备都能加入',
+  digits_unknown: '没有显示这组数字的设备在等待；请和那台设备上 murmur join 显示的数字比对',
+  digits_twice: '有两台设备显示这组数字，这可能是攻击；请在新设备上结束 murmur join，再重新运行',
+  removal_under_way: '正在移除另一台设备',
+  removal_of_self: '这就是这台设备本身：请用 murmur leave 让它离开',
+  no_such_member: '集群中没有 {node}；murmur peers 会列出所有名称',
+  member_not_murmur: '{node} 不是 Murmur 节点，无法秘密地取得新密钥；请先停止它',
+  key_not_delivered:
+    '没有做任何变更，因为有一台设备无法取得新密钥：{cause}；请关闭或修好那台设备，然后重试',
+
+  name_too_long: '名称太长了：最多 {bytes} 个字节，一个中文字占 3 个',
+  name_not_printable: '名称含有看不见、编码错误，或控制换行与文字方向的字符；请去掉它再输入一次',
+  name_taken: '{node} 已经使用这个名称；请换一个',
+  member_ambiguous: '有好几台设备都叫 {name}；请指定其中一台：{members}',
+  rename_member_away: '连不到 {node}；请等它回来再重命名',
+  rename_member_too_old: '{node} 的 Murmur 版本太旧，无法重命名；请升级',
+  rename_member_unsigned: '{node} 不是具有签名的 Murmur 节点',
+  rename_unconfirmed: '{node} 没有确认它的新名称：{cause}',
+  phone_link_stays: '链接已停用，但重新启动后会再次生效：无法删除 {path}：{cause}',
+
+  identity_copied:
+    '有两台设备使用 {node} 的身份，分别位于 {first} 和 {second}：其中一台的磁盘是另一台的副本。请在副本上停止节点，删除文件夹中的 ' +
+    'identity.pem，再重新启动',
+  own_name_taken: '位于 {address} 的另一个节点也叫 {node}：请用不同的 --name 启动其中一个',
+  name_twice: '有两个节点都叫 {node}，分别位于 {first} 和 {second}：第二个会被忽略',
+  udp_blocked:
+    'UDP 无法连到位于 {address} 的 {node}，只有 TCP 可以，集群的更新会因此延迟。请在两个节点之间的防火墙或路由器开放 UDP 端口 {port}',
+  key_changed:
+    '位于 {address} 的设备换了密钥。可能是它加入了新的集群，也可能是这台设备已被移除或错过了密钥更换。要重新和它连上，请在这里先运行 murmur leave，再运行 ' +
+    'murmur join',
+  waits_for_network: '这台设备正在等待网络地址，暂时独自回答',
+  others_unreachable: '连不到这个集群的其他设备；它们回来后会出现在这里',
+  cluster_not_started: '这台设备属于一个集群；请用 murmur up 在集群中启动它',
+};

@@ -1,0 +1,24 @@
+// Templates for the codes of the node's sentences (src/base/wordings.h), in every language.
+import * as answers from './node/answers.ts';
+import * as cluster from './node/cluster.ts';
+import * as documents from './node/documents.ts';
+
+/** The node's own English serves for all other codes. These stay under an answer for good. */
+const english = {
+  others_disagreed: '{count} of {members} devices disagreed: {answers}.',
+  member_said: '{node} said “{answer}”',
+  better_member_away: '{node} knows more, but was away, so {writer} answered.',
+  better_member_failed: '{node} knows more, but gave no answer, so {writer} answered.',
+};
+
+const chinese = (name: 'hant' | 'hans') => ({
+  templates: { ...answers[name], ...documents[name], ...cluster[name] },
+  comma: '、',
+  semicolon: '；',
+});
+
+export const wordings = {
+  en: { templates: english, comma: ', ', semicolon: '; ' },
+  'zh-Hant': chinese('hant'),
+  'zh-Hans': chinese('hans'),
+};
