@@ -32,7 +32,8 @@ class SavedPhoneLink : public testing::Test {
             .url = [](const std::string& address,
                       std::uint16_t port) { return address + ":" + std::to_string(port); },
             .retire = [this](http::Server server) { servers_.push_back(std::move(server)); },
-            .is_locked_out = [this] { return is_locked_out_; }});
+            .is_locked_out = [this] { return is_locked_out_; },
+            .has_company = [this] { return !is_locked_out_; }});
     link_->resume(file_, 0);
   }
   Result<http::Server> listen(const std::string& address, std::uint16_t port) {
@@ -108,6 +109,11 @@ TEST_F(SavedPhoneLink, EndsWhenTheDeviceIsLockedOutUnlessItWasMadeSince) {
   const std::string url = link_->open().value();
   restart();
   EXPECT_EQ(link_->url(), url);
+  for (const bool is_locked_out : {false, true}) {
+    is_locked_out_ = is_locked_out;
+    link_->follow();
+  }
+  EXPECT_EQ(link_->url(), "") << "the next lock-out ends it";
 }
 
 TEST_F(SavedPhoneLink, StaysClosedIfItsFileIsDamagedOrOthersCanReadIt) {
