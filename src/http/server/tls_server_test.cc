@@ -39,7 +39,7 @@ class RecordingSink final : public net::PeerSink {
   void on_proposal_refused(CallId, Failure failure, ByteCount) override {
     refused = std::move(failure);
   }
-  void on_peer_failed(CallId, std::string reason, ByteCount) override {
+  void on_peer_failed(CallId, Sentence reason, ByteCount) override {
     failed = std::move(reason);
   }
 
