@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/hash.h"
 #include "moa/tuning.h"
 #include "node/peer_choice.h"
 
@@ -100,11 +101,16 @@ void KnownMembers::learn(Instant now, const moa::Run& run, const std::string& wr
                          run.asked().script};
   scripts_.insert(topic.script);
   std::vector<moa::Opinion> opinions = run.opinions();
-  if (const auto member = writer == self_.name ? self_.id : peers_.find(writer)) {
+  const auto member = writer == self_.name ? self_.id : peers_.find(writer);
+  // An answer about documents depends on the search as much as on its writer.
+  if (member && !run.plan().documents) {
     const moa::Source source = source_of(now, *member);
     // Opinions are first answers. The answer of a later layer may be another one than its writer's.
     const bool is_first_answer = run.record().layers() == 1;
-    answers_.add(run.id(), topic, source, is_first_answer ? opinions : std::vector<moa::Opinion>());
+    TraceHash question;
+    question.add(run.asked().words);
+    answers_.add(run.id(), question.value(), topic, source,
+                 is_first_answer ? opinions : std::vector<moa::Opinion>());
     reliability_.record_answer(source, topic);
   }
   reliability_.record(topic, repeats_.apply(run.asked(), std::move(opinions)));

@@ -12,7 +12,7 @@ TEST(RecentAnswers, AVerdictSaysWhatItCanAboutTheOtherAnswers) {
   moa::Reliability reliability;
   const auto verdicts = [&](const moa::Source& it) { return reliability.of(it, {})[{}].verdicts; };
   RecentAnswers answers;
-  answers.add(RunId{1}, {}, writer,
+  answers.add(RunId{1}, 1, {}, writer,
               {{agrees, "68"}, {writer, "68"}, {differs, "60"}, {{"attic", "b"}, "68"}});
   ASSERT_TRUE(answers.judge(RunId{1}, true, reliability));
   EXPECT_EQ(verdicts(writer), (moa::Score{1, 1}));
@@ -23,11 +23,22 @@ TEST(RecentAnswers, AVerdictSaysWhatItCanAboutTheOtherAnswers) {
   EXPECT_EQ(verdicts(differs), moa::Score{}) << "it may be right or wrong";
 }
 
+TEST(RecentAnswers, SeveralTriesAtOneQuestionCountOnce) {
+  const moa::Source writer{"", "a"};
+  moa::Reliability reliability;
+  RecentAnswers answers;
+  for (std::uint64_t run = 1; run <= 5; ++run) {
+    answers.add(RunId{run}, run < 5 ? 7 : 8, {}, writer, {});
+    ASSERT_TRUE(answers.judge(RunId{run}, false, reliability));
+  }
+  EXPECT_EQ(reliability.of(writer, {})[{}].verdicts, (moa::Score{0, 2}));
+}
+
 TEST(RecentAnswers, OldAnswersAreForgotten) {
   moa::Reliability reliability;
   RecentAnswers answers;
   for (std::uint64_t run = 1; run <= RecentAnswers::kAnswersMax + 1; ++run) {
-    answers.add(RunId{run}, {}, {}, {});
+    answers.add(RunId{run}, run, {}, {}, {});
   }
   EXPECT_FALSE(answers.judge(RunId{1}, true, reliability));
   EXPECT_TRUE(answers.judge(RunId{2}, true, reliability));
