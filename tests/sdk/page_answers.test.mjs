@@ -35,7 +35,7 @@ test('the greeting promises what these devices do', { skip }, async (t) => {
     [[desk(), other('pi', '', { exam: 'open' })], 'A short exam is still finding out', 'rivers'],
     [
       [desk(), other('pi', '')],
-      'desk is the best choice here, and answers. The other device steps in',
+      'desk is the best choice here, and answers. The other device steps in when it is away.',
       'rivers',
     ],
     [[desk(), other('pi', 'answers')], 'Two cannot outvote each other.', 'rivers'],
@@ -66,6 +66,24 @@ test('the greeting promises what these devices do', { skip }, async (t) => {
   assert.deepEqual(page.complaints, []);
 });
 
+test('the greeting promises nothing that the dial overrules', { skip }, async (t) => {
+  const { page } = await household(t, [desk(), member('pi')]);
+  await page.getByRole('radio', { name: 'Best' }).check();
+  await page.getByText('with the settings that you chose').waitFor();
+  await page.getByRole('radio', { name: 'Balanced' }).check();
+  await page.getByText('desk is the best choice here').waitFor();
+});
+
+test('an answer about documents takes no verdict', { skip }, async (t) => {
+  const home = await household(t, [desk()]);
+  const opening_coded = coded('not_found_in_part', { read: 1 });
+  const lists = { readers: [{ node: 'desk-0381', parts: 1 }], citations: [], notes: [] };
+  const reading = { way: 'lookup', found: false, parts: 1, parts_read: 1, opening_coded, ...lists };
+  await exchange(home, 'Who signed it?', opening_coded.text, { reading });
+  await home.page.getByText('Not found in the text that was read.').waitFor();
+  assert.equal(await home.page.locator('.verdict').count(), 0);
+});
+
 test('disagreement and an absent device are seen without unfolding', { skip }, async (t) => {
   const home = await household(t, four);
   const { page } = home;
@@ -77,6 +95,9 @@ test('disagreement and an absent device are seen without unfolding', { skip }, a
     assert.doesNotMatch(await page.locator('#app').textContent(), /0381/);
     await page.reload();
   }
+  await page.locator('.end').waitFor();
+  const labels = await page.locator('.proposal h4 small').allTextContents();
+  assert.deepEqual(labels, ['same answer', 'same answer', 'different answer']);
   const unknown = { code: 'of_a_later_release', values: {}, text: 'The moon was <full>.' };
   const proposals = [{ node: 'laptop-0381', text: 'Sand.' }];
   const reason_coded = coded('best_choice', { node: 'laptop-0381', kind: coded('kind_open') });
@@ -150,6 +171,37 @@ test('a system prompt goes with each question, and stays with its chat', { skip 
   await chat('Rhymed');
   assert.equal(await systemOf('Once more'), 'Rhyme.');
   assert.deepEqual(page.complaints, []);
+});
+
+test('a system prompt is stored while typed, and removed for one chat', { skip }, async (t) => {
+  const home = await household(t, [desk()]);
+  const { page } = home;
+  const press = (name) => page.getByRole('button', { name, exact: true }).click();
+  const write = async (text) => {
+    const field = page.getByRole('textbox', { name: 'System prompt' });
+    if (!(await field.isVisible())) await page.getByText('More settings').click();
+    await field.fill(text);
+  };
+  await exchange(home, 'Old', 'Yes.');
+  // Other tabs are told when a chat has been stored. The field keeps the focus meanwhile.
+  await page.reload();
+  await page.evaluate(() => {
+    globalThis.news = new BroadcastChannel('murmur.chats');
+    globalThis.news.onmessage = () => (globalThis.isStored = true);
+  });
+  await write('Rhyme.');
+  await eventually(() => page.evaluate(() => globalThis.isStored), 'the chat is stored');
+  await page.reload();
+  await press('New chat');
+  await write('Be brief.');
+  await press('Old');
+  await page.getByRole('button', { name: 'System prompt Rhyme.' }).waitFor();
+  await press('Remove the system prompt');
+  await press('New chat');
+  await page.getByRole('button', { name: 'System prompt Be brief.' }).waitFor();
+  await press('Remove the system prompt');
+  await press('New chat');
+  assert.equal(await page.locator('.system-chip').count(), 0);
 });
 
 test('a stated kind is sent, and stays in view', { skip }, async (t) => {

@@ -59,6 +59,31 @@ test('a card says what its device is, knows and does', { skip }, async (t) => {
   assert.deepEqual(page.complaints, []);
 });
 
+test('a device that left while the tab was hidden is not shown', { skip }, async (t) => {
+  const { node, page } = await household(t, four);
+  const hide = (value) =>
+    page.evaluate((value) => {
+      Object.defineProperty(document, 'hidden', { value, configurable: true });
+      document.dispatchEvent(new Event('visibilitychange'));
+    }, value);
+  await show(page, 'devices');
+  await cardOf(page, 'pi').waitFor();
+  await hide(true);
+  report(node, [desk(), member('laptop', { load: { running: 0, waiting: 2 } })]);
+  await hide(false);
+  await cardOf(page, 'laptop').getByText('2 texts waiting', { exact: true }).waitFor();
+  assert.equal(await page.locator('.device').count(), 2);
+});
+
+test('a node that does not gossip promises no members and no rating', { skip }, async (t) => {
+  const { node, page } = await household(t, [desk({ skills: [] })]);
+  report(node, [desk()], { gossips: false, members: [], gone: ['desk-0381'] });
+  await page.getByText('desk-0381 answers.', { exact: true }).waitFor();
+  await show(page, 'devices');
+  await page.getByText('qwen3-8b').waitFor();
+  assert.equal(await page.locator('.skills').count(), 0);
+});
+
 test('1 to 12 devices can be read at 360 pixels', { skip }, async (t) => {
   const { node, page } = await household(t, [desk()], phone);
   await show(page, 'devices');

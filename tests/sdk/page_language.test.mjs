@@ -25,7 +25,7 @@ const placesOf = (template) => [...template.matchAll(/\{(\w+)\}/g)].map((it) => 
 
 test('every code of the node has every language, with its values', { skip }, async () => {
   const { en, ...others } = (await pageModule('words/wordings.ts')).wordings;
-  const jargon = { in_api_words: 'words', peer_refused: 'failure' };
+  const leftOut = { in_api_words: 'words', peer_refused: 'failure', not_found_in_part: 'read' };
   for (const [language, { templates }] of Object.entries(others)) {
     assert.deepEqual(
       [...wordings.keys()].filter((code) => !templates[code]),
@@ -40,7 +40,7 @@ test('every code of the node has every language, with its values', { skip }, asy
       assert.ok(wordings.has(code), `the node has no code ${code}`);
       assert.deepEqual(
         placesOf(template),
-        placesOf(wordings.get(code)).filter((it) => it !== jargon[code]),
+        placesOf(wordings.get(code)).filter((it) => it !== leftOut[code]),
         code,
       );
     }
@@ -97,15 +97,15 @@ test('the Chinese page goes by the skills in Chinese', { skip }, async (t) => {
   ]);
   await page.getByText('desk is the best choice here').waitFor();
   await page.getByRole('combobox').selectOption('zh-Hant');
-  await page.getByText('pi 是這裡的最佳選擇').waitFor();
+  await page.getByText('pi 是這裡的最佳選擇，由它回答。它離線時，由另一台接手。').waitFor();
   await show(page, 'devices');
   const [first, second] = await page
     .locator('.device')
     .last()
     .locator('.ratings')
     .allTextContents();
-  assert.match(first, /^用中文提問時擅長數字/);
-  assert.match(second, /拉丁字母提問時目前還沒有發現強項/);
+  assert.match(first, /^用中文提問時.*%擅長數字/);
+  assert.match(second, /拉丁字母提問時.*%目前還沒有發現強項/);
 });
 
 /**

@@ -1,12 +1,29 @@
 // A node whose uploads, answers and cluster a test plays. A real node serves all else.
 import { createHash, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { createServer, request as forward } from 'node:http';
+import { basename, extname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { eventually, script, startNode } from './murmur.mjs';
 
 function sendJson(response, status, body) {
   response.writeHead(status, { 'Content-Type': 'application/json' }).end(JSON.stringify(body));
+}
+
+/** A build of web/ that is served in place of the binary's page. */
+const pageDir = process.env.MURMUR_PAGE_DIR;
+const types = {
+  '.html': 'text/html',
+  '.js': 'text/javascript',
+  '.css': 'text/css',
+  '.svg': 'image/svg+xml',
+};
+
+function sendPageFile(response, name) {
+  const bytes = readFileSync(join(pageDir, name));
+  const type = types[extname(name)] ?? 'application/octet-stream';
+  response.writeHead(200, { 'Content-Type': type }).end(bytes);
 }
 
 /** A question that the page has asked, and the stream of its answer. */
@@ -104,6 +121,8 @@ export class PuppetNode {
     const route = this.routes[`${request.method} ${pathname}`];
     const isJson = request.headers['content-type'] === 'application/json';
     if (route) return sendJson(response, ...route(isJson ? JSON.parse(body) : body));
+    if (pageDir && /^\/($|page\/)/.test(pathname))
+      return sendPageFile(response, basename(pathname) || 'index.html');
     if (pathname === '/murmur/events' && this.#events.size) return this.#listen(response);
     if (pathname === '/murmur/documents')
       return this.#take(searchParams.get('name'), body, response);

@@ -164,6 +164,16 @@ export function draftNumber({ proposals }: Answer, proposal: Proposal): number |
   return drafts.length > 1 ? drafts.filter((it) => it.seat <= seat).length : undefined;
 }
 
+/** Returns whether the node's remark names the proposal's device as one that disagreed. */
+export function differs({ remarks, proposals }: Answer, proposal: Proposal): boolean {
+  const { node, layer, state, agrees } = proposal;
+  // The remark is about the last layer in which a device finished a text.
+  const isLater = (it: Proposal) => it.node === node && it.state === 'done' && it.layer > layer;
+  if (state !== 'done' || agrees || proposals.some(isLater)) return false;
+  const said = remarks?.find((it) => it.code === 'others_disagreed')?.values?.answers;
+  return Array.isArray(said) && said.some((it) => (it as Coded).values?.node === node);
+}
+
 /**
  * Returns who wrote the answer, and who else came to the same. There are several writers if one
  * failed and another continued its text, and none if the answer was made of several proposals.

@@ -141,21 +141,36 @@ export async function change(id: string, turns: Turn[], isKept: boolean) {
   }
 }
 
+async function keepChat(id: string) {
+  const turns = find(id)?.turns;
+  if (turns?.length) await change(id, turns, true);
+}
+
+export const keepShown = () => keepChat(current.value.id);
+
+const typingPauseMs = 400;
+/** The timers that store a chat whose system prompt has changed, by chat. */
+const typing = new Map<string, number>();
+
 /**
- * Sets the system prompt of the chat that is shown, and of new chats. keepShown() stores the chat.
+ * Sets the system prompt of the chat that is shown, and of new chats. Removing it leaves new chats
+ * theirs if that is another text. The chat is stored at the next pause in typing.
  */
-export function setSystem(system: string) {
-  current.value = { ...current.value, system: system || undefined };
+export function setSystem(text: string) {
+  const { id, system: before } = current.value;
+  const system = text || undefined;
+  current.value = { ...current.value, system };
+  chats.value = chats.value.map((it) => (it.id === id ? { ...it, system } : it));
+  clearTimeout(typing.get(id));
+  typing.set(
+    id,
+    setTimeout(() => void keepChat(id), typingPauseMs),
+  );
   try {
-    localStorage.setItem(keptSystem, system);
+    if (text || localStorage.getItem(keptSystem) === before) localStorage.setItem(keptSystem, text);
   } catch {
     isFull.value = true;
   }
-}
-
-export async function keepShown() {
-  const { id, turns } = current.value;
-  if (turns.length) await change(id, turns, true);
 }
 
 export async function keepVerdict(id: string, run: string, isRight?: boolean) {

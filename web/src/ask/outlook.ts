@@ -3,6 +3,8 @@ import { type Device, isHere, scriptsOf } from '../devices/device.ts';
 
 export type Outlook =
   | { way: 'nobody' }
+  /** The user has chosen a plan, or to stay on this device. */
+  | { way: 'chosen' }
   | { way: 'alone'; name: string }
   | { way: 'exam'; count: number }
   | { way: 'vote'; kinds: string[] }
@@ -15,11 +17,13 @@ const able = (devices: Device[]) => devices.filter((it) => isHere(it) && it.mode
 
 /**
  * Goes by the skills in the `wanted` script, or by the Latin ones while the node has none in it.
+ * `isChosen` says that the user's settings decide who answers, and not the skills.
  */
-export function outlookOf(devices: Device[], wanted: string): Outlook {
+export function outlookOf(devices: Device[], wanted: string, isChosen: boolean): Outlook {
   const here = able(devices);
   const count = here.length;
   if (!here[0]) return { way: 'nobody' };
+  if (isChosen) return { way: 'chosen' };
   if (count === 1) return { way: 'alone', name: here[0].name };
   if (here.some((it) => it.exam === 'open')) return { way: 'exam', count };
   const all = here.flatMap((it) => it.skills);

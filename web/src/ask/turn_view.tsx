@@ -1,6 +1,6 @@
 // One question and its answer: who works on it now, what they propose, and who wrote it.
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { type Answer, draftNumber, type Proposal, writers } from '../answer.ts';
+import { type Answer, differs, draftNumber, type Proposal, writers } from '../answer.ts';
 import { putAgain, stop } from '../asking.ts';
 import { current, type Turn } from '../chats.ts';
 import { nameOf, ownName } from '../devices/cluster.ts';
@@ -92,7 +92,12 @@ function ProposalCard({ proposal, answer }: { proposal: Proposal; answer: Answer
   return (
     <section class={`proposal ${state}`} aria-label={w.proposal(name)}>
       <h4>
-        {name} <small>{agrees ? w.agrees : (w.outcomes[state] ?? state)}</small>
+        {name}{' '}
+        {differs(answer, proposal) ? (
+          <small class="differs">{w.differs}</small>
+        ) : (
+          <small>{agrees ? w.agrees : (w.outcomes[state] ?? state)}</small>
+        )}
       </h4>
       <p tabIndex={0}>{text || '…'}</p>
       {detail && <p class="failure">{say(detail)}</p>}
@@ -189,7 +194,7 @@ function End({ turn, index }: { turn: Turn; index: number }) {
       <div class="actions">
         {answer.text && <Copy text={report ? withSources(textOf(answer), report) : answer.text} />}
         {again}
-        {answer.run && answer.text && (
+        {answer.run && answer.text && !report && (
           <Verdict key={answer.run} run={answer.run} isRight={turn.isRight} />
         )}
       </div>

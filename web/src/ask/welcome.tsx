@@ -1,6 +1,6 @@
 // The greeting of an empty chat. It promises only what the devices that are here do.
-import { put } from '../asking.ts';
-import { devices } from '../devices/cluster.ts';
+import { plan, put, staysHere } from '../asking.ts';
+import { devices, gossips } from '../devices/cluster.ts';
 import { listed, script, words } from '../language.ts';
 import { areToys, type Outlook, outlookOf } from './outlook.ts';
 
@@ -9,8 +9,10 @@ function promise(outlook: Outlook): string {
   switch (outlook.way) {
     case 'nobody':
       return w.noModelYet;
+    case 'chosen':
+      return w.asChosen;
     case 'alone':
-      return w.aloneHere(outlook.name);
+      return (gossips.value ? w.aloneHere : w.aloneForGood)(outlook.name);
     case 'exam':
       return w.examining(outlook.count);
     case 'vote':
@@ -31,7 +33,8 @@ function suggestions(outlook: Outlook): string[] {
 
 export function Welcome() {
   const w = words.value;
-  const outlook = outlookOf(devices.value, script.value);
+  const isChosen = staysHere.value || !['', 'auto'].includes(plan.value);
+  const outlook = outlookOf(devices.value, script.value, isChosen);
   const isDemo = areToys(devices.value);
   return (
     <section class="welcome">

@@ -50,7 +50,8 @@ function stateOf(device: Device, activity?: Activity): string {
   const { state, running, waiting } = device;
   if (!isHere(device)) return w.states[state] ?? w.unknownState;
   if (activity) return w.activities[activity];
-  return running + waiting ? w.busy(running, waiting) : w.idle;
+  if (running) return w.busy(running, waiting);
+  return waiting ? w.onlyWaiting(waiting) : w.idle;
 }
 
 /** Returns GiB, as memory is sold. */
@@ -98,7 +99,7 @@ export function Card({ device, activity }: { device: Device; activity?: Activity
           ]}
         />
       </div>
-      {model && <Skills device={device} />}
+      {model && gossips.value && <Skills device={device} />}
       <footer>
         {allAnswers.value > 0 && <Share count={device.answers} />}
         <p class="state">{stateOf(device, activity)}</p>

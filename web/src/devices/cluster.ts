@@ -151,14 +151,15 @@ export async function rename(member: string, wanted: string) {
   setTimeout(forget, newNameMs);
 }
 
-function take(name: string, data: string) {
+/** Takes an event. The first `cluster` event of a connection has all members; others, changes. */
+function take(name: string, data: string, isFirst: boolean) {
   if (name === 'health') {
     health.value = JSON.parse(data) as Health;
   } else if (name === 'models') {
     models.value = JSON.parse(data) as Models;
   } else if (name === 'cluster') {
     const news = JSON.parse(data) as Cluster;
-    const next = new Map(members.value);
+    const next = new Map(isFirst ? [] : members.value);
     for (const member of news.members) next.set(member.name, member);
     for (const gone of news.gone) next.delete(gone);
     members.value = next;
@@ -180,12 +181,13 @@ export async function follow() {
     const abort = new AbortController();
     const stop = () => document.hidden && abort.abort();
     document.addEventListener('visibilitychange', stop, { signal: abort.signal });
+    let isFirst = true;
     try {
       for await (const { name, data } of watch(abort.signal)) {
-        if (isLost.value) members.value = new Map();
         isLost.value = false;
         pause = 500;
-        take(name, data);
+        take(name, data, isFirst);
+        if (name === 'cluster') isFirst = false;
       }
     } catch {
       // The node was stopped, or this device slept.

@@ -41,8 +41,6 @@ function Ratings({ skills, title }: { skills: Skill[]; title?: string }) {
   return (
     <div class="ratings">
       {title && <h4>{title}</h4>}
-      {strengths.length > 0 && <p class="strengths">{w.goodAt(listed(strengths.map(kindOf)))}</p>}
-      {!strengths.length && measured.length > 0 && <p>{w.goodAtNothing}</p>}
       {measured.length > 0 && (
         <ul class="bars">
           {measured.map(({ kind, accuracy }) => (
@@ -54,6 +52,8 @@ function Ratings({ skills, title }: { skills: Skill[]; title?: string }) {
           ))}
         </ul>
       )}
+      {strengths.length > 0 && <p class="strengths">{w.goodAt(listed(strengths.map(kindOf)))}</p>}
+      {!strengths.length && measured.length > 0 && <p>{w.goodAtNothing}</p>}
       <details>
         <summary>{w.evidence}</summary>
         {sorted.map((it) => (
@@ -77,7 +77,6 @@ export function Skills({ device }: { device: Device }) {
       {isInExam && <p class="exam">{w.inExam(examined)}</p>}
       {!isRated && !isInExam && <p>{w.notRated}</p>}
       {!isRated && device.exam === 'off' && <p>{w.examOff}</p>}
-      {device.isOutvoted && <p class="failure">{w.outvoted}</p>}
       {scripts.map((name) => (
         <Ratings
           key={name}
@@ -85,6 +84,7 @@ export function Skills({ device }: { device: Device }) {
           title={needsTitles ? (w.scripts[name] ?? name) : undefined}
         />
       ))}
+      {device.isOutvoted && <p class="failure">{w.outvoted}</p>}
     </div>
   );
 }

@@ -40,6 +40,7 @@ export const en = {
   voted: (credit: string) => `By vote: ${credit}`,
   selected: (credit: string, count: number) => `Chosen from ${count} proposals: ${credit}`,
   agrees: 'same answer',
+  differs: 'different answer',
 
   verdict: 'Was this answer right?',
   right: 'Right',
@@ -90,6 +91,7 @@ export const hant: typeof en = {
   voted: (credit) => `投票決定：${credit}`,
   selected: (credit, count) => `從 ${count} 個提案中選出：${credit}`,
   agrees: '答案相同',
+  differs: '答案不同',
 
   verdict: '這個答案正確嗎？',
   right: '正確',
@@ -137,6 +139,7 @@ export const hans: typeof en = {
   voted: (credit) => `投票决定：${credit}`,
   selected: (credit, count) => `从 ${count} 个提案中选出：${credit}`,
   agrees: '答案相同',
+  differs: '答案不同',
 
   verdict: '这个答案正确吗？',
   right: '正确',

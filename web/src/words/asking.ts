@@ -41,6 +41,8 @@ export const en = {
 
   noModelYet: 'No device has a model ready yet.',
   aloneHere: (name: string) => `${name} answers. Other devices can join it.`,
+  aloneForGood: (name: string) => `${name} answers.`,
+  asChosen: 'Your question is answered with the settings that you chose below.',
   examining: (count: number) =>
     `${count} devices are here. A short exam is still finding out what each is good at.`,
   bestOf: (count: number) =>
@@ -50,8 +52,7 @@ export const en = {
     'outvote each other.',
   leads: (name: string, others: number) =>
     `${name} is the best choice here, and answers. ` +
-    `${others === 1 ? 'The other device steps' : `The other ${others} step`} in when it is ` +
-    `busy or away.`,
+    `${others === 1 ? 'The other device steps' : `The other ${others} step`} in when it is away.`,
   voteOn: (kinds: string) =>
     `Your devices vote on short answers (${kinds}). Longer texts come from the best one alone.`,
   voteExamples: {
@@ -119,11 +120,14 @@ export const hant: typeof en = {
 
   noModelYet: '還沒有任何裝置準備好模型。',
   aloneHere: (name) => `由 ${name} 回答。其他裝置可以加入。`,
+  aloneForGood: (name) => `由 ${name} 回答。`,
+  asChosen: '問題會依照你在下方選擇的設定來回答。',
   examining: (count) => `目前有 ${count} 台裝置。正在用簡短的測驗了解它們各自擅長什麼。`,
   bestOf: (count) => `目前有 ${count} 台裝置。問題會交給已知最適合的那一台。`,
   betterOfTwo: '兩台裝置中，由比較適合這個問題的那一台回答。只有兩台時無法多數表決。',
   leads: (name, others) =>
-    `${name} 是這裡的最佳選擇，由它回答。它忙碌或離線時，由其他 ${others} 台接手。`,
+    `${name} 是這裡的最佳選擇，由它回答。` +
+    `它離線時，由${others === 1 ? '另一台' : `其他 ${others} 台`}接手。`,
   voteOn: (kinds) => `簡短的答案（${kinds}）由各裝置投票決定。較長的文字由最好的一台獨自撰寫。`,
   voteExamples: {
     numbers: '17 × 24 等於多少？',
@@ -190,11 +194,14 @@ export const hans: typeof en = {
 
   noModelYet: '还没有任何设备准备好模型。',
   aloneHere: (name) => `由 ${name} 回答。其他设备可以加入。`,
+  aloneForGood: (name) => `由 ${name} 回答。`,
+  asChosen: '问题会按照你在下方选择的设置来回答。',
   examining: (count) => `目前有 ${count} 台设备。正在用简短的测验了解它们各自擅长什么。`,
   bestOf: (count) => `目前有 ${count} 台设备。问题会交给已知最适合的那一台。`,
   betterOfTwo: '两台设备中，由比较适合这个问题的那一台回答。只有两台时无法多数表决。',
   leads: (name, others) =>
-    `${name} 是这里的最佳选择，由它回答。它忙碌或离线时，由其他 ${others} 台接手。`,
+    `${name} 是这里的最佳选择，由它回答。` +
+    `它离线时，由${others === 1 ? '另一台' : `其他 ${others} 台`}接手。`,
   voteOn: (kinds) => `简短的答案（${kinds}）由各设备投票决定。较长的文字由最好的一台独自撰写。`,
   voteExamples: {
     numbers: '17 × 24 等于多少？',

@@ -46,6 +46,7 @@ export const en = {
   memory: (gigabytes: string) => `${gigabytes} GB of memory`,
   busy: (running: number, waiting: number) =>
     `writes ${running} ${running === 1 ? 'text' : 'texts'}${waiting ? `, ${waiting} waiting` : ''}`,
+  onlyWaiting: (count: number) => `${count} ${count === 1 ? 'text' : 'texts'} waiting`,
   activities: { reads: 'reads your question', writes: 'answers your question' },
   unknownState: 'away',
   modelUnknown: 'model not known',
@@ -147,6 +148,7 @@ export const hant: typeof en = {
   memory: (gigabytes) => `${gigabytes} GB 記憶體`,
   busy: (running, waiting) =>
     `正在寫 ${running} 份回答${waiting ? `，另有 ${waiting} 份在等待` : ''}`,
+  onlyWaiting: (count) => `有 ${count} 份回答在等待`,
   activities: { reads: '正在閱讀你的問題', writes: '正在回答你的問題' },
   unknownState: '離線',
   modelUnknown: '模型不明',
@@ -242,6 +244,7 @@ export const hans: typeof en = {
   memory: (gigabytes) => `${gigabytes} GB 内存`,
   busy: (running, waiting) =>
     `正在写 ${running} 份回答${waiting ? `，另有 ${waiting} 份在等待` : ''}`,
+  onlyWaiting: (count) => `有 ${count} 份回答在等待`,
   activities: { reads: '正在阅读你的问题', writes: '正在回答你的问题' },
   unknownState: '离线',
   modelUnknown: '模型不明',

@@ -35,7 +35,7 @@ export const hant = {
   tool_result: '工具的結果',
   your_message: '你的訊息，其中的問題是「{question}」',
 
-  not_found_in_part: '讀了 1 個部分中的 {read} 個，沒有找到。',
+  not_found_in_part: '在讀過的內容中沒有找到。',
   not_found_in_parts: '讀了 {parts} 個部分中的 {read} 個，沒有找到。',
   items_found: '找到 {count} 項：',
   frequent_words: '最常出現的詞：',
@@ -139,7 +139,7 @@ export const hans: typeof hant = {
   tool_result: '工具的结果',
   your_message: '你的消息，其中的问题是“{question}”',
 
-  not_found_in_part: '读了 1 个部分中的 {read} 个，没有找到。',
+  not_found_in_part: '在读过的内容中没有找到。',
   not_found_in_parts: '读了 {parts} 个部分中的 {read} 个，没有找到。',
   items_found: '找到 {count} 项：',
   frequent_words: '最常出现的词：',
