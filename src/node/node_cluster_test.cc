@@ -162,6 +162,25 @@ TEST_F(ClusterWithBetterMember, ItIsMissedWhileSuspect) {
   EXPECT_EQ(next_remarks(), away_);
 }
 
+TEST_F(ClusterWithBetterMember, ItIsNotCalledAwayWhileOnlyItsEngineFails) {
+  ASSERT_EQ(ask(3), std::set<std::string>{"desk"});
+  const CallId call = referee_.open_calls().begin()->first;
+  referee_.call_ended(call);
+  tell(ProposalRefused{call, {FailureKind::EngineUnavailable, "loading"}, {}});
+  const std::vector<Sentence> failed{"desk knows more, but gave no answer, so attic answered"};
+  EXPECT_EQ(remarks_on_own_answer(), failed);
+  EXPECT_EQ(next_remarks(), failed);
+}
+
+TEST_F(ClusterWithBetterMember, ItIsNotMissedIfItsContextIsTooSmall) {
+  NodeMeta meta = test::meta_of(2, "desk-model");
+  meta.parameters = 30'000'000'000;
+  meta.context_tokens = 16;
+  alive("desk", 2, test::signed_meta("desk", 2, meta));
+  gossip(gossip::Dead{incarnation_, "desk", "desk"});
+  EXPECT_TRUE(next_remarks().empty());
+}
+
 TEST_F(ClusterWithBetterMember, ItIsMissedForADay) {
   gossip(gossip::Dead{incarnation_, "desk", "desk"});
   now_ = now_ + (Absences::kMissedFor - 1s);

@@ -11,11 +11,15 @@ namespace murmur::moa {
 
 Wanted kind_of(const RunView& run) { return run.plan.formed ? Wanted::Anything : run.asked.wanted; }
 
+std::size_t context_needed(const prompt::Conversation& conversation,
+                           const prompt::Sampling& sampling) {
+  return prompt::estimated_tokens(conversation) +
+         std::min<std::size_t>(sampling.max_tokens.value_or(kTuning.texts.usual_tokens),
+                               kTuning.texts.room_tokens_max);
+}
+
 std::vector<Member> candidates_among(std::vector<Member> members, const RunView& run) {
-  const std::size_t tokens =
-      prompt::estimated_tokens(*run.conversation) +
-      std::min<std::size_t>(run.sampling.max_tokens.value_or(kTuning.texts.usual_tokens),
-                            kTuning.texts.room_tokens_max);
+  const std::size_t tokens = context_needed(*run.conversation, run.sampling);
   const auto is_too_small = [&](const Member& member) {
     return member.context_tokens != 0 && member.context_tokens < tokens;
   };

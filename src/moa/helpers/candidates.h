@@ -8,6 +8,10 @@
 // Which members suit a run.
 namespace murmur::moa {
 
+/// Returns the tokens that a member's context must hold for a conversation and its answer.
+[[nodiscard]] std::size_t context_needed(const prompt::Conversation& conversation,
+                                         const prompt::Sampling& sampling);
+
 /// Returns the kind of question for the choice of members. Answers with tool calls or in a grammar
 /// can't be compared.
 [[nodiscard]] Wanted kind_of(const RunView& run);

@@ -6,8 +6,11 @@
 #include <vector>
 
 #include "base/say.h"
+#include "base/trim.h"
 #include "base/utf8.h"
+#include "moa/answers/plain_text.h"
 #include "moa/answers/vote.h"
+#include "moa/trust/opinions.h"
 
 namespace murmur::moa {
 namespace {
@@ -21,14 +24,27 @@ struct Stance {
   std::string_view answer;
 };
 
-Sentence member_said(const Stance& stance, const Asked& asked) {
-  std::string shown(utf8_prefix(stance.answer, kDissentBytesMax));
-  if (shown.size() < stance.answer.size()) { shown += "…"; }
-  const bool is_letter = shown.size() == 1 && shown[0] >= 'a' && shown[0] <= 'z';
-  if (asked.wanted == Wanted::Option && is_letter) {
-    shown[0] = static_cast<char>(shown[0] - 'a' + 'A');
+/// Returns a final answer as its member wrote it. The normal form has no capitals, and its yes and
+/// no are English. A number stays in that form.
+std::string in_own_words(const Stance& stance, const Asked& asked) {
+  const std::string_view form = stance.answer;
+  if (form.find_first_not_of("0123456789.-/") == form.npos) { return std::string(form); }
+  if (asked.wanted == Wanted::Option && form.size() == 1 && form[0] >= 'a' && form[0] <= 'z') {
+    return {static_cast<char>(form[0] - 'a' + 'A')};
   }
-  return say("member_said", stance.proposal->node, shown);
+  const std::string written = plain_with_case(stance.proposal->text);
+  const std::string lower = without_case(written);
+  const std::size_t at = lower.size() == written.size() ? lower.rfind(form) : lower.npos;
+  if (at != lower.npos) { return written.substr(at, form.size()); }
+  const std::string_view text = trimmed(stance.proposal->text);
+  return std::string(text.substr(0, text.find('\n')));
+}
+
+Sentence member_said(const Stance& stance, const Asked& asked) {
+  const std::string words = in_own_words(stance, asked);
+  const std::string shown(utf8_prefix(words, kDissentBytesMax));
+  return say("member_said", stance.proposal->node,
+             shown.size() < words.size() ? shown + "…" : shown);
 }
 
 }  // namespace
@@ -55,7 +71,10 @@ std::optional<Sentence> dissent_from(const TaskState& answer, std::span<const Ta
 
   std::vector<Stance> stances;
   for (std::size_t i = 0; i < others.size(); ++i) {
-    if (finals[i].empty()) { continue; }
+    // A fact is easily misread: a text that has the given answer anywhere may mean it.
+    const bool may_be_misread = asked.wanted == Wanted::Fact && finals[i] != given &&
+                                mentions_answer(others[i]->text, given, asked);
+    if (finals[i].empty() || may_be_misread) { continue; }
     const Stance stance{others[i], finals[i]};
     const auto known = std::ranges::find_if(
         stances, [&](const Stance& it) { return it.proposal->node == stance.proposal->node; });

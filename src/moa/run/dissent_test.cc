@@ -36,6 +36,19 @@ TEST(Dissent, NamesTheMembersWithAnotherFinalAnswer) {
             "1 of 2 members answered differently: b said C");
 }
 
+TEST(Dissent, QuotesAFactAsItWasWritten) {
+  EXPECT_EQ(dissent_among({{"a", "Canberra"}, {"b", "The answer is Sydney."}}, Wanted::Fact),
+            "1 of 2 members answered differently: b said Sydney");
+}
+
+TEST(Dissent, ATextThatMentionsTheGivenFactMayMeanIt) {
+  EXPECT_EQ(
+      dissent_among({{"a", "Canberra"},
+                     {"b", "Canberra has been that since 1927.\nAnswer: the capital territory"}},
+                    Wanted::Fact),
+      "");
+}
+
 TEST(Dissent, OtherWordsForTheSameAnswerAreNone) {
   EXPECT_EQ(dissent_among({{"a", "The answer is 1,200."}, {"b", "\\boxed{1200}"}}), "");
 }

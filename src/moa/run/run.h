@@ -83,6 +83,7 @@ class Run {
 
   [[nodiscard]] RunId id() const { return id_; }
   [[nodiscard]] const Plan& plan() const { return plan_; }
+  [[nodiscard]] const prompt::Conversation& conversation() const { return *conversation_; }
   [[nodiscard]] const prompt::Sampling& sampling() const { return sampling_; }
   [[nodiscard]] const Asked& asked() const { return asked_; }
   /// Returns the kind of its question; open if the answer has a form, which no vote can compare.

@@ -40,6 +40,11 @@ std::string answer_of(const ProposalTrace& proposal, const std::string& read,
 
 }  // namespace
 
+bool mentions_answer(const std::string& text, const std::string& answer, const Asked& asked) {
+  const Setting setting = setting_for(text, asked);
+  return mentions(without_case(as_read(text, setting)), answer, setting.notation);
+}
+
 std::vector<Opinion> opinions_of(std::span<const ProposalTrace* const> proposals,
                                  const Asked& asked, bool had_room) {
   std::vector<std::string_view> texts;

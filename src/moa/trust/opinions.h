@@ -1,6 +1,7 @@
 #pragma once
 
 #include <span>
+#include <string>
 #include <vector>
 
 #include "moa/answers/asked.h"
@@ -8,6 +9,10 @@
 #include "moa/trust/reliability.h"
 
 namespace murmur::moa {
+
+/// Returns whether a text contains a final answer, anywhere and in any spelling.
+[[nodiscard]] bool mentions_answer(const std::string& text, const std::string& answer,
+                                   const Asked& asked);
 
 /// Returns what a node can learn from each of these proposals, which have all ended.
 ///
