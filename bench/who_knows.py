@@ -35,13 +35,15 @@ def load(files):
     return models or {name: {"hash": name} for name in questions[0]["answers"]}, questions
 
 
-def split(files):
+def split(files, exam_half):
     """Returns the description of the models, the questions that count, and each file's exam."""
     models, questions = load(files)
     count = len(files.split("+"))
     parts = [questions[index::count] for index in range(count)]
-    counted = [question for part in parts for question in part[1::2]]
-    return models, counted, [part[::2] for part in parts]
+    counted = [question for part in parts for question in part[1 - exam_half :: 2]]
+    texts = {question["question"] for question in counted}
+    exams = [[it for it in part[exam_half::2] if it["question"] not in texts] for part in parts]
+    return models, counted, exams
 
 
 def write(path, models, questions):
@@ -196,10 +198,11 @@ def main():
     parser.add_argument("--fan-out", type=int, default=3)
     parser.add_argument("--exam-questions", type=int, default=60)
     parser.add_argument("--no-exam", action="store_true")
+    parser.add_argument("--swap", action="store_true", help="the other half is the exam")
     options = parser.parse_args()
     for index, files in enumerate(options.sets):
         name = " + ".join(pathlib.Path(file).stem for file in files.split("+"))
-        row = {"questions": name} | tables[options.table](*split(files), options)
+        row = {"questions": name} | tables[options.table](*split(files, int(options.swap)), options)
         if index == 0:
             print("| " + " | ".join(row) + " |\n" + "|---" * len(row) + "|")
         print("| " + " | ".join(row.values()) + " |", flush=True)

@@ -164,10 +164,6 @@ struct Tuning {
     double price_of_network = 0.03;
     double quick_seconds = 2;  ///< nobody waits for an answer that comes within this time
     double halvings_max = 6;   ///< a member that claims to be very fast is not preferred to all
-    /// The weight of the strongest vote. Two others outvote it only if their log-odds are less than
-    /// half of this below its own. More: independent models gain more, but related ones win with
-    /// the mistakes that they share.
-    double weight_max = 1.4;
     std::size_t asked_again_max = 2;  ///< members that answer once more if no two agree
     /// The trace says why a member was not asked if its accuracy is this much higher.
     double noticeably_more = 0.02;

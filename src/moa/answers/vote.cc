@@ -101,7 +101,7 @@ std::optional<Verdict> weighted_vote(std::span<const Ballot> ballots, const Aske
     }
     Group& group = groups.try_emplace(std::move(said), Group{rank}).first->second;
     const bool is_new = group.models.insert(ballot.model).second;
-    group.weight += vote_weight(ballot.accuracy, ballots[order.front()].accuracy, asked.wanted) *
+    group.weight += vote_weight(ballot.accuracy, asked.wanted) *
                     (is_new ? 1 : kTuning.learning.same_model_weight);
     ++group.votes;
   }

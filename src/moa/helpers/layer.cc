@@ -1,7 +1,6 @@
 #include "moa/helpers/layer.h"
 
 #include <algorithm>
-#include <iterator>
 
 #include "base/assert.h"
 #include "moa/helpers/layer_wait.h"
@@ -68,16 +67,11 @@ Instant Layer::closes_at(const RunView& run) const {
 }
 
 bool Layer::is_decided(const Asked& asked) const {
-  // Open tasks have no text in the vote, but the weights depend on the strongest of all.
-  std::vector<TaskPtr> voters = usable_of(tasks_);
-  std::ranges::copy_if(tasks_, std::back_inserter(voters), &TaskState::is_open);
-  double best = 0;
-  for (const TaskPtr& task : voters) { best = std::max(best, task->proven); }
   double missing = 0;
-  for (const TaskPtr& task : voters) {
-    if (task->is_open()) { missing += vote_weight(task->proven, best, asked.wanted); }
+  for (const TaskPtr& task : tasks_) {
+    if (task->is_open()) { missing += vote_weight(task->proven, asked.wanted); }
   }
-  const auto verdict = verdict_of(voters, asked);
+  const auto verdict = verdict_of(usable_of(tasks_), asked);
   return verdict && verdict->lead > missing;
 }
 

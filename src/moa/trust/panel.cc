@@ -86,7 +86,6 @@ void Member::rate(const Reliability& reliability, const Source& self, document::
 
 double accuracy_of_vote(std::span<const double> accuracies, Wanted kind) {
   const double coincide = 1 / wrong_answers(kind);
-  const double best = std::ranges::max(accuracies);
   double expected = 0;
   for (std::uint32_t right = 0; right < (1U << accuracies.size()); ++right) {
     double probability = 1;
@@ -95,7 +94,7 @@ double accuracy_of_vote(std::span<const double> accuracies, Wanted kind) {
     double most_against = 0;  // if no two are
     for (std::size_t i = 0; i < accuracies.size(); ++i) {
       const bool is_right = ((right >> i) & 1U) != 0;
-      const double weight = vote_weight(accuracies[i], best, kind);
+      const double weight = vote_weight(accuracies[i], kind);
       probability *= is_right ? accuracies[i] : 1 - accuracies[i];
       (is_right ? for_it : against) += weight;
       if (!is_right) { most_against = std::max(most_against, weight); }

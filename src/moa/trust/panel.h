@@ -67,7 +67,7 @@ enum class Effort {
 
 /// Returns the expected share of right answers if these members vote, each with its vote_weight().
 /// It weighs two extremes: all wrong answers are equal, with a chance of one in wrong_answers(), or
-/// no two of them are. Requires 1 to kPanelMax members.
+/// no two of them are. Requires at most kPanelMax members.
 [[nodiscard]] double accuracy_of_vote(std::span<const double> accuracies, Wanted kind);
 inline constexpr std::size_t kPanelMax = 8;
 

@@ -302,17 +302,18 @@ TEST(Reliability, AMemberThatKeepsChangingItsModelDisplacesNoResults) {
 }
 
 TEST(VoteWeight, IsZeroForAGuess) {
-  EXPECT_NEAR(vote_weight(0.25, 0.4, Wanted::Option), 0, 1e-9);
-  EXPECT_GT(vote_weight(0.25, 0.25, Wanted::Number), 1);
+  EXPECT_NEAR(vote_weight(0.25, Wanted::Option), 0, 1e-9);
+  EXPECT_GT(vote_weight(0.25, Wanted::Number), 0.3);
 }
 
 TEST(VoteWeight, TwoOutvoteOnlyAMemberThatIsNotMuchBetterHoweverEasyTheQuestionsAre) {
   for (const double best : {0.5, 0.75, 0.95}) {
     const auto weight = [&](double behind) {
-      return vote_weight(accuracy_at(log_odds(best) - behind), best, Wanted::Fact);
+      return vote_weight(accuracy_at(log_odds(best) - behind), Wanted::Fact);
     };
     EXPECT_GT(2 * weight(0.3), weight(0));
     EXPECT_LT(2 * weight(0.8), weight(0));
+    EXPECT_GT(weight(0.2) + weight(1.5), weight(0)) << "a weak one decides between two strong ones";
   }
 }
 

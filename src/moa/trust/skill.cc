@@ -21,10 +21,8 @@ double accuracy_at(double log_odds) {
 
 double wrong_answers(Wanted kind) { return kind == Wanted::Option ? 3 : 10; }
 
-double vote_weight(double accuracy, double best, Wanted kind) {
-  const double of_best =
-      std::min(std::log(wrong_answers(kind)) + log_odds(best), kTuning.choice.weight_max);
-  return std::max(0.0, of_best + log_odds(accuracy) - log_odds(best));
+double vote_weight(double accuracy, Wanted kind) {
+  return accuracy * (wrong_answers(kind) + 1) > 1 ? accuracy / (1 - accuracy) : 0;
 }
 
 double expected_accuracy(std::uint64_t parameters) {

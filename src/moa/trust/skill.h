@@ -79,11 +79,10 @@ struct Opinion {
 /// Returns about how many wrong answers a question invites.
 [[nodiscard]] double wrong_answers(Wanted kind);
 
-/// Returns how much a model's answer counts in a vote whose strongest member has the accuracy
-/// `best`: its log-odds against an equally likely wrong answer. That is 0 for a model that is no
-/// better than a guess. All weights are lowered alike until the strongest has
-/// Tuning::Choice::weight_max.
-[[nodiscard]] double vote_weight(double accuracy, double best, Wanted kind);
+/// Returns how much a model's answer counts in a vote: its odds of being right, or 0 if it is no
+/// better than a guess. Log-odds would be best for independent models, but related ones would then
+/// outvote a better one with the mistakes that they share.
+[[nodiscard]] double vote_weight(double accuracy, Wanted kind);
 
 /// Returns the accuracy to expect of a model of which only its size is known; 0 parameters: not
 /// even that.
