@@ -1,11 +1,10 @@
 // Idle nodes examine each other's models, and the better one answers.
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
 import { join } from 'node:path';
-import { json } from 'node:stream/consumers';
 import test from 'node:test';
 import { binary, eventually, gossipNode, runProgram, scratch, startNode } from './murmur.mjs';
+import { serveModels } from './two_models.mjs';
 
 delete process.env.MURMUR_NO_EXAM;
 
@@ -17,25 +16,11 @@ const sizes = { 'modest-1b': 1e9, 'boastful-70b': 70e9 };
  */
 async function startPupils(t) {
   const asked = [];
-  const server = createServer(async (request, response) => {
-    if (request.url === '/v1/models') {
-      const data = Object.entries(sizes).map(([id, size]) => ({ id, meta: { n_params: size } }));
-      response.setHeader('Content-Type', 'application/json').end(JSON.stringify({ data }));
-    } else if (request.url === '/v1/chat/completions') {
-      const { model, messages } = await json(request);
-      asked.push(messages.at(-1).content);
-      const delta = { content: model === 'modest-1b' ? 'A' : 'Purple tides rehearse.' };
-      const chunk = { choices: [{ index: 0, delta, finish_reason: 'stop' }] };
-      response.setHeader('Content-Type', 'text/event-stream');
-      response.end(`data: ${JSON.stringify(chunk)}\n\ndata: [DONE]\n\n`);
-    } else {
-      response.writeHead(404).end();
-    }
+  const flagsFor = await serveModels(t, sizes, ({ model, messages }) => {
+    asked.push(messages.at(-1).content);
+    return model === 'modest-1b' ? 'A' : 'Purple tides rehearse.';
   });
-  t.after(() => server.close().closeAllConnections());
-  await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const url = `http://127.0.0.1:${server.address().port}`;
-  return { asked, flagsFor: (model) => ['--engine', url, '--engine-model', model] };
+  return { asked, flagsFor };
 }
 
 const membersOf = async (node) => (await (await fetch(`${node.url}/murmur/peers`)).json()).members;

@@ -17,9 +17,17 @@ export async function startTwoModels(t) {
     joined.push(proposals.map((text) => text.trim()));
     return `${model} joined ${proposals.length}.`;
   };
+  return { joined, flagsFor: await serveModels(t, sizes, answerTo) };
+}
+
+/**
+ * Starts a server for the models in `parameters`, which has their sizes by name. `answerTo` gets
+ * the body of a request. Returns a function that gives a node's flags for one of the models.
+ */
+export async function serveModels(t, parameters, answerTo) {
   const server = createServer(async (request, response) => {
     if (request.url === '/v1/models') {
-      const data = Object.entries(sizes).map(([id, size]) => ({ id, meta: { n_params: size } }));
+      const data = Object.entries(parameters).map(([id, n_params]) => ({ id, meta: { n_params } }));
       response.setHeader('Content-Type', 'application/json').end(JSON.stringify({ data }));
     } else if (request.url === '/v1/chat/completions') {
       const delta = { content: answerTo(await json(request)) };
@@ -33,5 +41,5 @@ export async function startTwoModels(t) {
   t.after(() => server.close().closeAllConnections());
   await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
   const url = `http://127.0.0.1:${server.address().port}`;
-  return { joined, flagsFor: (model) => ['--engine', url, '--engine-model', model] };
+  return (model) => ['--engine', url, '--engine-model', model];
 }
