@@ -23,8 +23,6 @@ inline constexpr std::size_t kWantedCount = 4;
 /// The kinds of questions whose answers can be compared.
 inline constexpr std::array kClosedKinds{Wanted::Fact, Wanted::Number, Wanted::Option};
 inline constexpr std::array kKinds{Wanted::Anything, Wanted::Fact, Wanted::Number, Wanted::Option};
-/// The closed kinds on which models rarely agree by chance.
-inline constexpr std::array kUnguessableKinds{Wanted::Fact, Wanted::Number};
 /// Returns "open questions", "facts", "numbers" or "multiple choice".
 [[nodiscard]] std::string_view in_words(Wanted kind);
 /// Returns the name that clients use: "open", "fact", "number" or "choice".

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "moa/answers/characters.h"
 #include "moa/answers/fact_form.h"
 #include "moa/answers/number_form.h"
 #include "moa/answers/number_words.h"
@@ -13,6 +14,28 @@
 
 namespace murmur::moa {
 namespace {
+
+/// Reads a result that is a whole equation, such as "3x + 4y + 14 = 0". In "x = 5", and in "a + b =
+/// 7" if the question's words (`given`) ask for a + b, the result is only the right side.
+std::optional<std::string> as_equation(std::string_view text, std::string_view given) {
+  const std::size_t equals = text.find('=');
+  if (equals == std::string_view::npos || equals != text.rfind('=')) { return std::nullopt; }
+  const std::string_view left = text.substr(0, equals);
+  const auto is_word_part = [](char one, char next) { return is_letter(one) && is_letter(next); };
+  const bool multiplies = left.find(" x ") != std::string_view::npos &&
+                          std::ranges::count_if(left, is_letter) == 1;  // "3 x 4 + 2 = 14"
+  const bool is_sum_of_unknowns = !multiplies &&
+                                  left.find_first_of("+-", 1) != std::string_view::npos &&
+                                  std::ranges::any_of(left, is_letter);
+  const bool has_words = std::ranges::adjacent_find(text, is_word_part) != text.end() ||
+                         std::ranges::any_of(text, [](char it) { return (it & 0x80) != 0; });
+  if (!is_sum_of_unknowns || has_words || given.find(words_of(left)) != std::string_view::npos) {
+    return std::nullopt;
+  }
+  std::string equation(text);
+  std::erase_if(equation, is_space);
+  return equation;
+}
 
 /// Returns a sentence without the numbers that its question has: "spiders have 6 legs" of "3
 /// spiders have 6 legs".
@@ -87,6 +110,7 @@ std::optional<std::string> number_in(std::string_view sentence, const Setting& s
   const Tongue tongue = notation.tongue;
   const std::string& given = setting.asked.words;
   if (auto number = as_number(without_punctuation(sentence))) { return number; }
+  if (auto equation = as_equation(without_punctuation(sentence), given)) { return equation; }
   if (auto tuple = as_tuple(without_punctuation(behind_last(behind_last(sentence, "="), " in ")))) {
     return tuple;
   }

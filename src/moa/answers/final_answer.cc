@@ -242,6 +242,12 @@ std::optional<std::string> unmarked(std::string_view cased, const Setting& setti
   const std::string lower = without_case(cased);
   const std::string_view whole = without_punctuation(lower);
   const std::string_view first = first_sentence(whole);
+  if (first.size() == whole.size() && has_letters && !as_option(first) &&
+      !as_options(first, asked.options)) {
+    if (auto option = concluded_option(without_punctuation(cased), asked.options)) {
+      return option;
+    }
+  }
   if (first.size() == whole.size() && has_letters && !as_option(first) && !last_option(first) &&
       !as_options(first, asked.options) && !setting.is_english()) {
     if (auto option = lone_option(without_punctuation(cased), asked.options)) { return option; }

@@ -153,6 +153,18 @@ TEST(AnyScript, AReasonedTextEndsWithItsNumber) {
   expect_number("第2次大戦は何年に終わった？", "1945", {"1945年9月2日です。"});
 }
 
+TEST(AnyScript, AnEquationIsMoreThanItsRightSide) {
+  expect_number("Find the line through (-2, -2) with slope -3/4.", "3x+4y+14=0",
+                {"\\boxed{3x+4y+14=0}", "The answer is 3x + 4y + 14 = 0."});
+  expect_number("Find a + b.", "7", {"\\boxed{a+b=7}", "x = 7", "2 x 3 + 1 = 7", "3 + 4 = 7"});
+}
+
+TEST(AnyScript, ASentenceThatDiscussesOptionsEndsWithItsChoice) {
+  expect_option("哪个是水果？\nA. 土豆\nB. 白菜\nC. 苹果", "c", {"选项A错误，选项B错误，故选C。"});
+  expect_option("Which is a fruit? A) potato B) cabbage C) apple", "c",
+                {"Option A is wrong, option B is wrong, so choose C.", "It is (C), not A, not B."});
+}
+
 TEST(AnyScript, AnOptionIsReadByItsShape) {
   expect_option("哪颗行星最大？\nA、火星\nB、木星\nC、金星", "b",
                 {"Ｂ", "（B）", "选B", "答案：B", "B、木星", "最大的行星是木星。", "不是A，是B。",

@@ -236,6 +236,23 @@ std::optional<std::string> lone_option(std::string_view sentence,
   return letters.size() == 1 ? std::optional(std::string(1, *letters.begin())) : std::nullopt;
 }
 
+std::optional<std::string> concluded_option(std::string_view sentence,
+                                            std::span<const std::string> options) {
+  const std::size_t comma = sentence.rfind(',');
+  if (comma == std::string_view::npos || sentence.size() > kLineBytesMax) { return std::nullopt; }
+  auto last = lone_option(sentence.substr(comma + 1), options);
+  const std::string_view before = sentence.substr(0, comma);
+  std::set<std::string_view> others;
+  for (const std::string_view word : split_words(before)) {
+    const bool is_label = word.size() == 1 && word[0] >= 'A' &&
+                          static_cast<std::size_t>(word[0] - 'A') < options.size();
+    if (is_label && without_case(word) != last) { others.insert(word); }
+  }
+  const bool ends_with_it = last && without_case(sentence).ends_with(*last);
+  const bool has_reasons = before.find(',') != std::string_view::npos && others.size() > 1;
+  return ends_with_it && has_reasons ? last : std::nullopt;
+}
+
 std::optional<std::string> quoted_option(std::string_view sentence,
                                          std::span<const std::string> options) {
   const std::vector<std::string> keys = word_keys(sentence);

@@ -33,6 +33,10 @@ namespace murmur::moa {
 /// ist B", "选 B". Requires the sentence with its case.
 [[nodiscard]] std::optional<std::string> lone_option(std::string_view sentence,
                                                      std::span<const std::string> options);
+/// Returns the option with whose letter a sentence ends, after clauses about at least two others:
+/// "A is wrong, B is wrong, so choose C". Requires the sentence with its case.
+[[nodiscard]] std::optional<std::string> concluded_option(std::string_view sentence,
+                                                          std::span<const std::string> options);
 /// Returns the option whose text a sentence contains. If it contains several, one of them must
 /// include the others, as "red and blue" includes "red".
 [[nodiscard]] std::optional<std::string> quoted_option(std::string_view sentence,
