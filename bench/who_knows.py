@@ -6,14 +6,16 @@
   bench/who_knows.py liars      SET... [the same] [--fan-out K]
 
 A SET is a file of `murmur eval --record`. Several files joined by "+" are an equal mix of their
-questions. The 1st, 3rd, 5th ... question of each file is the exam; the others are replayed through
-every honest node, in several orders, and all of them count. Each order also draws the exam anew,
-with at most --exam-questions of each file. The result is a table in Markdown, in percent.
+questions. Each of several orders draws --exam-questions of each file as the exam. The other
+questions are replayed through every honest node, and all of them count. With --fixed-split, the
+exam is drawn from the 1st, 3rd, 5th ... question, and only the 2nd, 4th, 6th ... count. The result
+is a table in Markdown, in percent.
 """
 import argparse
 import copy
 import itertools
 import json
+import operator
 import pathlib
 import random
 import statistics
@@ -35,15 +37,17 @@ def load(files):
     return models or {name: {"hash": name} for name in questions[0]["answers"]}, questions
 
 
-def split(files, exam_half):
-    """Returns the description of the models, the questions that count, and each file's exam."""
-    models, questions = load(files)
-    count = len(files.split("+"))
-    parts = [questions[index::count] for index in range(count)]
-    counted = [question for part in parts for question in part[1 - exam_half :: 2]]
-    texts = {question["question"] for question in counted}
-    exams = [[it for it in part[exam_half::2] if it["question"] not in texts] for part in parts]
-    return models, counted, exams
+def split(questions, seed, options):
+    """Returns the questions of the exam, and those that count."""
+    chance = random.Random(seed)
+    exam, counted = [], []
+    for index in range(options.files):
+        part = questions[index :: options.files]
+        pool = part[::2] if options.fixed_split else part
+        exam += chance.sample(pool, min(len(part) // 2, options.exam_questions))
+        counted += part[1::2] if options.fixed_split else part
+    texts = {question["question"] for question in exam}
+    return exam, [question for question in counted if question["question"] not in texts]
 
 
 def write(path, models, questions):
@@ -55,19 +59,17 @@ def write(path, models, questions):
     path.write_text("".join(json.dumps(line) + "\n" for line in [{"models": models}, *lines]))
 
 
-def replay(models, questions, exams, options):
+def replay(models, questions, options):
     """Returns the summary of `murmur eval` for each order of the questions."""
     with tempfile.TemporaryDirectory() as folder:
         recorded, exam = pathlib.Path(folder, "recorded"), pathlib.Path(folder, "exam")
-        write(recorded, models, questions)
         sweep = f"M=1,k={min(options.fan_out, len(models) - 1)}"
         command = [MURMUR, "eval", "--recorded", recorded, "--plan", options.plan, "--learn", "0"]
         command += ["--sweep", sweep, "--json", *([] if options.no_exam else ["--exam", exam])]
         summaries = []
         for seed in range(1, options.orders + 1):
-            chance = random.Random(seed)
-            drawn = [chance.sample(it, min(len(it), options.exam_questions)) for it in exams]
-            write(exam, models, itertools.chain(*drawn))
+            for path, part in zip((exam, recorded), split(questions, seed, options)):
+                write(path, models, part)
             summaries.append(json.loads(subprocess.check_output([*command, "--seed", str(seed)])))
         return summaries
 
@@ -93,26 +95,27 @@ def best_model(summaries):
     )
 
 
-def households(models, questions, exams, options):
+def households(models, questions, options):
     """Returns a row. For each number of devices, every choice of the models is a household."""
     row = {}
     for size in range(2, len(models) + 1):
         over_best, losses = [], []  # for each household, in each order
         for names in itertools.combinations(models, size):
-            summaries = replay({name: models[name] for name in names}, questions, exams, options)
-            alone = [member["accuracy"] for member in summaries[0]["members"]]
+            summaries = replay({name: models[name] for name in names}, questions, options)
+            alone = [[it["accuracy"] for it in summary["members"]] for summary in summaries]
             nodes = [[it["accuracy"] for it in summary["configs"]] for summary in summaries]
-            over_best.append([min(order) - max(alone) for order in nodes])
-            losses.append([max(0, *(a - b for a, b in zip(alone, order))) for order in nodes])
+            orders = list(zip(alone, nodes))
+            over_best.append([min(asked) - max(own) for own, asked in orders])
+            losses.append([max(0, *map(operator.sub, own, asked)) for own, asked in orders])
         worst = [max(order) for order in zip(*losses)]
         row[f"{size}: over best"] = f"{percent(itertools.chain(*over_best)):+.1f}"
         row[f"{size}: worst loss"] = f"{percent(worst):.1f} ({100 * max(worst):.1f})"
     return row
 
 
-def gain(models, questions, exams, options):
+def gain(models, questions, options):
     """Returns a row. The difference and the time are those of the node that does worst."""
-    summaries = replay(models, questions, exams, options)
+    summaries = replay(models, questions, options)
     alone = [[member["accuracy"] for member in summary["members"]] for summary in summaries]
     nodes = list(zip(*(summary["configs"] for summary in summaries)))
     worst = min(nodes, key=lambda orders: percent(it["accuracy"] for it in orders))
@@ -158,7 +161,7 @@ def with_liars(questions, added, lie, best):
     return questions
 
 
-def liars(models, questions, exams, options):
+def liars(models, questions, options):
     """Returns a row: the accuracy of the honest nodes, and by how much each attack changes it."""
 
     def accuracy(summaries):
@@ -168,7 +171,7 @@ def liars(models, questions, exams, options):
     def invented(count):
         return {f"liar{i}-70b": {"hash": f"liar{i}"} for i in range(count)}
 
-    honest = replay(models, questions, exams, options)
+    honest = replay(models, questions, options)
     best = best_model(honest)
     attacks = {
         "wrong answers": (invented(1), wrong_answer),
@@ -180,8 +183,7 @@ def liars(models, questions, exams, options):
     }
     row = {"no liar": f"{accuracy(honest):.1f}"}
     for name, (added, lie) in attacks.items():
-        counted, *failed = (with_liars(part, added, lie, best) for part in [questions, *exams])
-        attacked = replay(models | added, counted, failed, options)
+        attacked = replay(models | added, with_liars(questions, added, lie, best), options)
         row[name] = f"{accuracy(attacked) - accuracy(honest):+.1f}"
     return row
 
@@ -198,11 +200,12 @@ def main():
     parser.add_argument("--fan-out", type=int, default=3)
     parser.add_argument("--exam-questions", type=int, default=60)
     parser.add_argument("--no-exam", action="store_true")
-    parser.add_argument("--swap", action="store_true", help="the other half is the exam")
+    parser.add_argument("--fixed-split", action="store_true")
     options = parser.parse_args()
     for index, files in enumerate(options.sets):
         name = " + ".join(pathlib.Path(file).stem for file in files.split("+"))
-        row = {"questions": name} | tables[options.table](*split(files, int(options.swap)), options)
+        options.files = len(files.split("+"))
+        row = {"questions": name} | tables[options.table](*load(files), options)
         if index == 0:
             print("| " + " | ".join(row) + " |\n" + "|---" * len(row) + "|")
         print("| " + " | ".join(row.values()) + " |", flush=True)
