@@ -217,7 +217,9 @@ struct Tuning {
     Duration quiet = 3s;  ///< after other work, because a user's next question may follow
     Duration pause = 1s;  ///< before a busy member is asked again; doubles after each failure
     Duration pause_max = 3600s;
-    Duration answer_time = 900s;  ///< the longest wait for one answer
+    Duration pause_if_busy_max = 16s;
+    std::uint32_t failures_to_report = 5;  ///< in a row; then the log gives the reason
+    Duration answer_time = 900s;           ///< the longest wait for one answer
   } exam;
 };
 

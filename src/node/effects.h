@@ -156,12 +156,18 @@ struct ExamNews {
   bool is_over = false;
 };
 
+/// A member has failed several questions of the exam in a row, without answering them.
+struct ExamStuck {
+  std::string name;
+  std::string reason;
+};
+
 struct GossipNews {
   membership::Notice news;
 };
 
 using Notice = std::variant<JobQueued, JobStarted, JobFinished, RunEnded, PeerMarkedDown,
-                            IdentityChanged, GossipNews, TaskBegun, TaskEnded, ExamNews>;
+                            IdentityChanged, GossipNews, TaskBegun, TaskEnded, ExamNews, ExamStuck>;
 
 /// Everything that one step orders and reports. The driver performs `actions` in order.
 struct Effects {

@@ -62,7 +62,9 @@ void Examiner::settle(Instant now, Effects& out) {
     take_back(open, out);
     late.push_back(member);
   }
-  for (const NodeId member : late) { fail(now, member, FailureKind::DeadlineExceeded); }
+  for (const NodeId member : late) {
+    fail(now, member, {FailureKind::DeadlineExceeded, "its answer took too long"}, out);
+  }
   look(now, out);
   look_at_ = now + kExam.pause;
 }
@@ -173,7 +175,8 @@ void Examiner::end(Instant now, NodeId member, const prompt::GenerationEnd& end)
   if (!needs_more_tokens) { grade(now, member, open.mapped()); }
 }
 
-void Examiner::fail(Instant now, NodeId member, FailureKind kind) {
+void Examiner::fail(Instant now, NodeId member, const Failure& failure, Effects& out) {
+  const FailureKind kind = failure.kind;
   auto open = open_.extract(member);
   if (!open) { return; }
   Conduct& conduct = conduct_[member];
@@ -186,15 +189,23 @@ void Examiner::fail(Instant now, NodeId member, FailureKind kind) {
     return grade(now, member, open.mapped());
   }
   Duration longest = kExam.pause_max;  // the question itself may be the cause
+  // Some servers refuse a limit that leaves their model no room to think, others a high one.
+  if (kind == FailureKind::BadRequest) { conduct.thinks = !conduct.thinks; }
+  const bool is_own = member == node_.self.id;
+  const bool is_busy = kind == FailureKind::QueueFull && !is_own;
+  if (is_busy) { longest = kExam.pause_if_busy_max; }
   if (kind == FailureKind::EngineUnavailable) { longest = PeerTable::kBackoffMax; }
-  if (kind == FailureKind::QueueFull) { longest = kExam.pause; }
+  if (!is_busy && ++conduct.failures == kExam.failures_to_report) {
+    out.notices.emplace_back(
+        ExamStuck{is_own ? node_.self.name : node_.peers.name(member), failure.message});
+  }
   conduct.pause = std::clamp(2 * conduct.pause, kExam.pause, longest);
   conduct.rests_until = now + conduct.pause;
 }
 
 void Examiner::grade(Instant now, NodeId member, const OpenQuestion& open) {
-  conduct_[member].pause = {};
-  conduct_[member].was_late = false;
+  Conduct& conduct = conduct_[member];
+  conduct = {.thinks = conduct.thinks};
   // A peer that was named by hand shows its model only by answering. That may be a known one.
   const moa::Source source = node_.members.source_of(now, member);
   if (node_.members.reliability().exam_of(source, open.topic).answers != open.number) { return; }

@@ -37,7 +37,7 @@ class Examiner {
   // These do nothing if the member has no open question.
   void add_text(NodeId member, const prompt::Delta& delta);
   void end(Instant now, NodeId member, const prompt::GenerationEnd& end);
-  void fail(Instant now, NodeId member, FailureKind kind);
+  void fail(Instant now, NodeId member, const Failure& failure, Effects& out);
   /// Takes back the question of a peer that is gone.
   void forget(NodeId peer, Effects& out);
 
@@ -61,6 +61,7 @@ class Examiner {
   struct Conduct {
     Instant rests_until;
     Duration pause{0};
+    std::uint32_t failures = 0;  ///< since its last answer, unless it was only busy
     bool was_late = false;
     bool thinks = false;  ///< it has used up its tokens before it began to answer
   };

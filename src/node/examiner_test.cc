@@ -197,15 +197,24 @@ TEST_F(Exam, AModelThatThinksGetsTheTokensForIt) {
   EXPECT_EQ(node_->reliability().exam_of(attic(), {}), (moa::Score{0, 1}));
 }
 
+TEST_F(Exam, AServerThatRefusesTheLimitGetsAHigherOne) {
+  tell(ProposalRefused{calls_.front().call, {FailureKind::BadRequest, "max_tokens is too low"}});
+  wait(2s);
+  EXPECT_GT(calls_.back().propose.sampling.max_tokens, 2000U);
+}
+
 TEST_F(Exam, AFailureIsNoWrongAnswerAndIsRetriedLessAndLessOften) {
   int tries = 0;
+  int reports = 0;
   for (int second = 0; second < 600; ++second) {
     for (const AskPeer& call : std::exchange(calls_, {})) {
       ++tries;
       tell(ProposalRefused{call.call, {FailureKind::EngineFailed, "it died"}});
+      reports += static_cast<int>(out_.notices.size());
     }
     wait(1s);
   }
+  EXPECT_EQ(reports, 1);
   EXPECT_GE(tries, 5);
   EXPECT_LE(tries, 11);
   EXPECT_EQ(node_->reliability().recorded(), 0U);

@@ -35,7 +35,8 @@ NodeCore::NodeCore(Setup setup)
       signatures_(setup.signatures),
       members_(self_, engine_, peers_, dispatcher_, cluster_, std::move(setup.reliability)),
       runs_(parts(), setup.reports_tasks),
-      examiner_(parts(), std::move(setup.exam)) {
+      examiner_(parts(), std::move(setup.exam)),
+      takes_exams_(setup.takes_exams) {
   MURMUR_ASSERT((records_ == nullptr) == (signatures_ == nullptr));
 }
 
@@ -102,13 +103,13 @@ void NodeCore::on(Instant now, const ProposalEnded& input, Effects& out) {
 void NodeCore::on(Instant now, const ProposalRefused& input, Effects& out) {
   const std::optional<NodeId> examinee = examiner_.peer_of(input.call);
   if (!examinee) { return runs_.on(now, input, out); }
-  examiner_.fail(now, *examinee, input.failure.kind);
+  examiner_.fail(now, *examinee, input.failure, out);
 }
 
 void NodeCore::on(Instant now, const PeerFailed& input, Effects& out) {
   const std::optional<NodeId> examinee = examiner_.peer_of(input.call);
   if (!examinee) { return runs_.on(now, input, out); }
-  examiner_.fail(now, *examinee, FailureKind::EngineUnavailable);
+  examiner_.fail(now, *examinee, {FailureKind::EngineUnavailable, input.reason}, out);
 }
 
 void NodeCore::on(Instant now, const Generated& input, Effects& out) {
@@ -163,7 +164,7 @@ void NodeCore::deliver_end(Instant now, JobDispatcher::Ended&& job,
                    out.actions.emplace_back(ReplyEnd{answer.request, std::move(job.end)});
                  },
                  [&](AnswerInExam) {
-                   if (failure) { return examiner_.fail(now, self_.id, failure->kind); }
+                   if (failure) { return examiner_.fail(now, self_.id, *failure, out); }
                    examiner_.end(now, self_.id, job.end);
                  },
                  [&](const AttemptOfRun& of_run) {

@@ -38,6 +38,7 @@ struct Setup {
   moa::Reliability reliability = {};  ///< what it has learned before
   bool reports_tasks = false;         ///< by the notices TaskBegun and TaskEnded
   moa::ExamQuestions exam = nullptr;  ///< null: it examines nobody
+  bool takes_exams = true;            ///< of other nodes
 };
 
 /// One node as a deterministic state machine: queue, runs, peers, cluster. Its input is facts and
@@ -147,6 +148,7 @@ class NodeCore {
   KnownMembers members_;
   ActiveRuns runs_;
   Examiner examiner_;
+  bool takes_exams_;
   bool has_work_ = false;  // as of the last step; spare jobs do not count
   std::map<RequestId, JobId> requests_;  // that a single job answers
   Instant last_step_;

@@ -31,6 +31,9 @@ void NodeCore::on(Instant now, const PlainSubmitted& input, Effects& out) {
 void NodeCore::on(Instant now, const ProposalAsked& input, Effects& out) {
   if (draining_) { return fail(input.request, kDraining, out); }
   const wire::Propose& propose = input.propose;
+  if (propose.is_spare && !takes_exams_) {
+    return fail(input.request, {FailureKind::EngineUnavailable, "it runs with --no-exam"}, out);
+  }
   if (propose.is_spare) {
     auto started = runs_.size() > 0
                        ? no_spare_time()

@@ -36,12 +36,12 @@ async function poemOf(node) {
 test('a member that only claims 70 B fails the exam, which a restart does not undo', async (t) => {
   const { asked, flagsFor } = await startPupils(t);
   const desk = await gossipNode(t, 'desk', ['up'], flagsFor('modest-1b'));
-  await gossipNode(t, 'attic', ['join', desk.token], [...flagsFor('boastful-70b'), '--no-exam']);
+  const other = await gossipNode(t, 'attic', ['join', desk.token], flagsFor('boastful-70b'));
   const isOver = async () => {
-    const members = await membersOf(desk);
-    return members.length === 2 && members.every(({ exam }) => exam === 'done');
+    const members = [...(await membersOf(desk)), ...(await membersOf(other))];
+    return members.length === 4 && members.every(({ exam }) => exam === 'done');
   };
-  await eventually(isOver, 'the exam ends', 60_000);
+  await eventually(isOver, 'the exam ends', 120_000);
 
   const attic = await memberOf(desk, 'attic');
   assert.equal(attic.outvoted, true);
@@ -69,6 +69,16 @@ test('with --no-exam, and on a node without peers, no question is made up', asyn
   await eventually(async () => (await memberOf(desk, 'desk'))?.exam === 'off', 'it says so');
   await pause(1500);
   assert.deepEqual(asked, []);
+});
+
+test('a node with --no-exam is not examined by others either', async (t) => {
+  const paid = await startPupils(t);
+  const { asked, flagsFor } = await startPupils(t);
+  const attic = await startNode(t, 'attic', [...paid.flagsFor('boastful-70b'), '--no-exam']);
+  const desk = await startNode(t, 'desk', [...flagsFor('modest-1b'), '--peer', attic.url]);
+  const saysWhy = () => /cannot examine .* --no-exam/.test(desk.log.join(''));
+  await eventually(saysWhy, 'the log says why', 60_000);
+  assert.deepEqual([asked.length, paid.asked.length], [24, 0]);
 });
 
 test('a peer that was named by hand is examined too', async (t) => {

@@ -287,7 +287,7 @@ void add_limit_flags(Options& options, daemon::NodeConfig& config) {
   options.add({"--stop-when-idle", "SECONDS", "Stop after this time without a request"},
               seconds_into(config.idle_max));
   options.add_switch("--no-exam", config.no_exam,
-                     "Do not test the members' models in idle time to learn which knows best");
+                     "Do not test models in idle time, and let no other node test this one's");
   options.add({"--seed", "N", "Seed for all random choices; default: from the system"},
               integer_into(config.seed, 0, std::numeric_limits<std::uint64_t>::max()));
   options.add({"--log-level", "LEVEL", "trace, debug, info, warn, error or off"},

@@ -86,6 +86,10 @@ void NodeDriver::observe(const node::Notice& notice) {
                                       : "examining the models in idle time, to learn which is "
                                         "good at what; --no-exam turns that off");
           },
+          [](const node::ExamStuck& stuck) {
+            spdlog::warn("cannot examine {} for now: {}", printable(stuck.name),
+                         printable(stuck.reason));
+          },
           [](const node::IdentityChanged& changed) {
             spdlog::warn("{} has changed its identity: this node neither asks it nor answers it",
                          printable(changed.name));

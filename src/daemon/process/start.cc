@@ -110,6 +110,7 @@ node::Setup core_setup(const NodeConfig& config, const StartPlan& plan, std::str
   setup.queue_limits = {.jobs = config.queue_jobs, .bytes = config.queue_bytes};
   setup.slots = config.slots;
   setup.seed = plan.seed;
+  setup.takes_exams = !config.no_exam;
   // A node without peers has nothing to choose, and no list of members that shows the results.
   const bool can_have_peers = config.cluster.enabled || !plan.peers.empty();
   if (can_have_peers && !config.no_exam) { setup.exam = moa::generated_questions(plan.seed); }
