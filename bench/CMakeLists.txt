@@ -4,9 +4,6 @@ target_link_libraries(sim_benchmark PRIVATE murmur_flags murmur_sim benchmark::b
 add_executable(gossip_experiments gossip_experiments.cc)
 target_link_libraries(gossip_experiments PRIVATE murmur_flags murmur_sim)
 
-add_executable(exam_question exam_question.cc)
-target_link_libraries(exam_question PRIVATE murmur_flags murmur_moa)
-
 if(MURMUR_TESTS)  # the packets are the tests'
   add_executable(gossip_benchmark gossip_benchmark.cc)
   target_link_libraries(gossip_benchmark PRIVATE murmur_flags gossip_packets
