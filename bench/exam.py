@@ -4,7 +4,7 @@
   bench/exam.py ANSWERS.jsonl MODEL.gguf... [--script NAME] [--count N] [--seed N]
 
 ANSWERS keeps each answer, and no question in it is asked again. So a run can be stopped and
-continued, and a changed grader needs no model. Needs a release build: scripts/setup --for bench.
+continued, and a changed grader needs no model. Needs the build of scripts/setup.
 """
 import argparse
 import json

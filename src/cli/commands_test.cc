@@ -258,6 +258,7 @@ TEST(LocalNodes, EveryNodeGetsAllOthersAndModelsAreDistributedInTurn) {
                                       "12",
                                       "--gpu",
                                       "off",
+                                      "--no-exam",
                                       "--peer",
                                       "node-1=http://127.0.0.1:7001",
                                       "--peer",

@@ -167,8 +167,6 @@ struct Tuning {
     std::size_t asked_again_max = 2;  ///< members that answer once more if no two agree
     /// The trace says why a member was not asked if its accuracy is this much higher.
     double noticeably_more = 0.02;
-    /// An answer has a remark if a member that is missing has an accuracy this much higher.
-    double clearly_more = 0.05;
   } choice;
 
   /// How a node learns the reliability of models (trust/reliability.h, trust/exploration.h).

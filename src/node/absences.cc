@@ -42,7 +42,9 @@ class BestMembers {
   }
 
   [[nodiscard]] std::optional<Sentence> remark(const std::string& writer) const {
-    if (absent_name_ == writer || absent_ <= present_ + moa::kTuning.choice.clearly_more) {
+    if (absent_name_.empty() || absent_name_ == writer) { return std::nullopt; }
+    const double margin = moa::kTuning.waiting.clearly_better;
+    if (present_ > 0 && moa::log_odds(absent_) <= moa::log_odds(present_) + margin) {
       return std::nullopt;
     }
     return has_failed_ ? say("better_member_failed", absent_name_, writer)

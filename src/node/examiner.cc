@@ -21,6 +21,15 @@ std::vector<moa::Source> sources_of(const std::vector<moa::Member>& members) {
   return sources;
 }
 
+std::uint32_t rounds_of(const moa::Reliability& reliability, const moa::Source& member,
+                        const std::vector<moa::Topic>& topics) {
+  std::uint32_t rounds = 0;
+  for (const moa::Topic topic : topics) {
+    rounds += reliability.exam_of(member, topic).answers / kExam.round;
+  }
+  return rounds;
+}
+
 /// Returns whether a text was cut in its thoughts. Most servers keep those out of the text.
 bool is_cut_in_thoughts(std::string_view text, const prompt::GenerationEnd& end) {
   text = trimmed(text);
@@ -76,17 +85,25 @@ void Examiner::look(Instant now, Effects& out) {
   if (situation == done_with_) { return; }
   count_questions();
   bool is_needed = false;
-  for (std::size_t i = 0; i < members.size(); ++i) {
+  std::optional<std::uint32_t> rounds_of_peers;     // the most of any that is taking the exam
+  for (std::size_t i = members.size(); i-- > 0;) {  // this node is the first
     const moa::Member& member = members[i];
+    const std::vector<moa::Topic> topics = topics_for(situation.members[i]);
     const bool is_asked = open_.contains(member.node);
-    const auto topic = is_asked ? std::nullopt
-                                : moa::next_exam_topic(reliability, situation.members, i,
-                                                       topics_for(situation.members[i]));
-    is_needed = is_needed || is_asked || topic;
+    const auto topic =
+        is_asked ? std::nullopt : moa::next_exam_topic(reliability, situation.members, i, topics);
+    if (!is_asked && !topic) { continue; }
+    is_needed = true;
     // A node of an older release would not refuse the question when it is busy.
-    if (topic && !member.busy && conduct_[member.node].rests_until <= now) {
-      ask(now, member, *topic, out);
+    if (member.busy) { continue; }
+    const Conduct& conduct = conduct_[member.node];
+    const std::uint32_t rounds = rounds_of(reliability, situation.members[i], topics);
+    if (!member.own && conduct.failures == 0) {
+      rounds_of_peers = std::max(rounds_of_peers.value_or(0), rounds);
     }
+    // If all nodes kept their engines to themselves, none could compare models until the end.
+    const bool is_ahead = member.own && rounds > rounds_of_peers.value_or(rounds);
+    if (topic && !is_ahead && conduct.rests_until <= now) { ask(now, member, *topic, out); }
   }
   if (std::exchange(is_under_way_, is_needed) != is_needed) {
     out.notices.emplace_back(ExamNews{!is_needed});

@@ -134,7 +134,11 @@ TEST_F(Exam, ItEndsAlthoughEqualModelsNeverGetAnOrder) {
 
 TEST_F(Exam, AQuickModelWaitsForItsSlowRival) {
   for (int i = 0; i < 100 && !jobs_.empty(); ++i) { own_says("yes"); }
-  EXPECT_EQ(node_->reliability().recorded(), 24U);
+  EXPECT_EQ(node_->reliability().recorded(), 6U) << "its engine is free for the peer's exam";
+  tell(PeerFailed{calls_.front().call, "connection refused"});
+  wait(1s);
+  for (int i = 0; i < 100 && !jobs_.empty(); ++i) { own_says("yes"); }
+  EXPECT_EQ(node_->reliability().recorded(), 24U) << "one round of each topic";
 }
 
 TEST_F(Exam, ItIsNotRepeatedAfterARestart) {

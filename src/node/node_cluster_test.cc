@@ -157,6 +157,12 @@ TEST_F(ClusterWithBetterMember, AnAnswerSaysThatItFailedAndTheNextThatItIsAway) 
   EXPECT_EQ(next_remarks(), away_);
 }
 
+TEST_F(ClusterWithBetterMember, ASmallModelIsMissedBesideATinyOne) {
+  meet_with("desk", 2, 500'000'000);
+  gossip(gossip::Dead{incarnation_, "desk", "desk"});
+  EXPECT_EQ(next_remarks(), away_);
+}
+
 TEST_F(ClusterWithBetterMember, ItIsMissedWhileSuspect) {
   gossip(gossip::Suspect{incarnation_, "desk", "shed"});
   EXPECT_EQ(next_remarks(), away_);

@@ -50,11 +50,11 @@ OneRun one_run(WorldOptions options, moa::Plan plan, queueing::JobClass counted)
 }
 
 TEST(SimulatedPlans, SamplesAreWrittenOnAllDevicesWithTheBestModel) {
-  const WorldOptions two_models{.aggregates = false, .models = 2};
+  const WorldOptions three_models{.nodes = 6, .aggregates = false, .models = 3};
   for (const moa::Strategy& strategy : {moa::Strategy::kSelfMoa, moa::Strategy::kSelfMoaSeq}) {
     const OneRun run =
-        one_run(two_models, {.strategy = strategy, .samples = 4}, queueing::JobClass::Propose);
-    EXPECT_EQ(run.served, (std::vector{0, 2, 0, 2})) << strategy.name;
+        one_run(three_models, {.strategy = strategy, .samples = 4}, queueing::JobClass::Propose);
+    EXPECT_EQ(run.served, (std::vector{0, 0, 2, 0, 0, 2})) << strategy.name;
   }
 }
 
