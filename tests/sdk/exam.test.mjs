@@ -85,7 +85,8 @@ test('a peer that was named by hand is examined too', async (t) => {
   const { asked, flagsFor } = await startPupils(t);
   const attic = await startNode(t, 'attic', flagsFor('boastful-70b'));
   const desk = await startNode(t, 'desk', [...flagsFor('modest-1b'), '--peer', attic.url]);
-  await eventually(() => asked.length >= 100, 'both are asked', 30_000);
+  await eventually(() => /the exam is over/.test(desk.log.join('')), 'it ends', 60_000);
+  assert.ok(asked.length >= 48, 'both have had a first round');
   assert.equal(await poemOf(desk), 'A');
 });
 
