@@ -54,7 +54,7 @@ test('three devices read a dropped PDF, and a click opens the passage', { skip }
   const pi = await gossipNode(t, 'pi', ['up'], model('pi'));
   for (const name of ['desk', 'attic']) await gossipNode(t, name, ['join', pi.token], model(name));
   const page = await open(t, pi);
-  await page.getByText('3 devices answer together.').waitFor();
+  await page.getByText(/^3 devices are here\./).waitFor();
   await drop(page, [await printLease(t, page)]);
   await chip(page, 'lease.pdf').getByText('40 pages').waitFor();
   await put(page, question);
