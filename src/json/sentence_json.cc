@@ -53,7 +53,7 @@ SentenceValue read_sentence_value(const Field& value, int depth) {
 Sentence read_sentence_part(const Field& part, int depth) {
   if (!part.is_object()) { return string_or_empty(part); }
   Sentence plain = string_or_empty(part.child("text"));
-  const Wording* const wording = find_wording(string_or_empty(part.child("code")));
+  const Wording* const wording = find_wording(string_or_empty(part.child("id")));
   if (wording == nullptr || depth >= kSentenceDepthMax) { return plain; }
   CodedSentence coded{wording, {}};
   for (const std::string_view name : value_names(*wording)) {
@@ -67,7 +67,7 @@ Sentence read_sentence_part(const Field& part, int depth) {
 
 void write_sentence(JsonWriter& out, const Sentence& sentence) {
   const CodedSentence* const coded = sentence.coded();
-  out.begin_object().key("code");
+  out.begin_object().key("id");
   coded != nullptr ? out.value(coded->wording->code) : out.null();
   out.key("values").begin_object();
   if (coded != nullptr) {

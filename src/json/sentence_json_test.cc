@@ -18,9 +18,9 @@ Sentence sentence_in(std::string_view json) { return read_sentence(JsonReader(js
 
 TEST(SentenceJson, HasCodeValuesAndText) {
   EXPECT_EQ(json_of_sentence(say("best_choice", "desk", say("kind_fact"))),
-            R"({"code":"best_choice","values":{"node":"desk","kind":{"code":"kind_fact",)"
+            R"({"id":"best_choice","values":{"node":"desk","kind":{"id":"kind_fact",)"
             R"("values":{},"text":"facts"}},"text":"desk is the best choice for facts"})");
-  EXPECT_EQ(json_of_sentence("any"), R"({"code":null,"values":{},"text":"any"})");
+  EXPECT_EQ(json_of_sentence("any"), R"({"id":null,"values":{},"text":"any"})");
 }
 
 TEST(SentenceJson, ComesBackWhole) {
@@ -31,11 +31,11 @@ TEST(SentenceJson, ComesBackWhole) {
 
 TEST(SentenceJson, KeepsOnlyTheTextIfTheCodeDoesNotGiveIt) {
   for (const char* json : {
-           R"({"code":"of_a_later_version","values":{},"text":"so"})",
-           R"({"code":"queue_full","values":{},"text":"so"})",
-           R"({"code":"answers_agree","values":{"agree":-1e300,"answers":[[{}]]},"text":"so"})",
-           R"({"code":"answers_agree","values":7,"text":"so"})",
-           R"({"code":7,"text":"so"})",
+           R"({"id":"of_a_later_version","values":{},"text":"so"})",
+           R"({"id":"queue_full","values":{},"text":"so"})",
+           R"({"id":"answers_agree","values":{"agree":-1e300,"answers":[[{}]]},"text":"so"})",
+           R"({"id":"answers_agree","values":7,"text":"so"})",
+           R"({"id":7,"text":"so"})",
        }) {
     EXPECT_EQ(sentence_in(json), "so") << json;
     EXPECT_EQ(sentence_in(json).coded(), nullptr) << json;

@@ -11,14 +11,14 @@ function english(value, name) {
     return value.map((it) => english(it)).join(/^(outcomes|answers)$/.test(name) ? '; ' : ', ');
   }
   if (typeof value !== 'object') return String(value);
-  return wordings.get(value.code).replace(/\{(\w+)\}/g, (_, it) => english(value.values[it], it));
+  return wordings.get(value.id).replace(/\{(\w+)\}/g, (_, it) => english(value.values[it], it));
 }
 
 /** Checks the twin of a text, and returns all codes in it. */
 function codesOf(owner, name) {
   const coded = owner[`${name}_coded`];
   assert.deepEqual([coded].flat().map(english), [owner[name]].flat());
-  return [...JSON.stringify(coded).matchAll(/"code":"(\w+)"/g)].map(([, code]) => code);
+  return [...JSON.stringify(coded).matchAll(/"id":"(\w+)"/g)].map(([, code]) => code);
 }
 
 async function post(node, path, body) {

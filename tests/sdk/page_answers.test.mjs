@@ -98,7 +98,7 @@ test('disagreement and an absent device are seen without unfolding', { skip }, a
   await page.locator('.end').waitFor();
   const labels = await page.locator('.proposal h4 small').allTextContents();
   assert.deepEqual(labels, ['same answer', 'same answer', 'different answer']);
-  const unknown = { code: 'of_a_later_release', values: {}, text: 'The moon was <full>.' };
+  const unknown = { id: 'of_a_later_release', values: {}, text: 'The moon was <full>.' };
   const proposals = [{ node: 'laptop-0381', text: 'Sand.' }];
   const reason_coded = coded('best_choice', { node: 'laptop-0381', kind: coded('kind_open') });
   await exchange(home, 'Why?', 'Sand.', { proposals, reason_coded, remarks: [unknown] });

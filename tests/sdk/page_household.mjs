@@ -13,7 +13,7 @@ export function coded(code, values = {}) {
       .map((it) => it.text ?? it)
       .join(', ');
   const text = wordings.get(code).replace(/\{(\w+)\}/g, (_, name) => written(values[name]));
-  return { code, values, text };
+  return { id: code, values, text };
 }
 
 /**

@@ -74,7 +74,7 @@ test('a sentence is translated through its values, or else left as it is', { ski
   assert.equal(say(busy, 'en'), '$& {node} is the best choice for facts');
   assert.equal(say(failed, 'en'), 'there is no usable proposal: pi.10 late, $& {node} late');
   for (const code of [null, 'of_a_later_release', 'constructor', 'answers_agree'])
-    assert.equal(say({ code, values: { agree: 2 }, text: 'Its own words.' }), 'Its own words.');
+    assert.equal(say({ id: code, values: { agree: 2 }, text: 'Its own words.' }), 'Its own words.');
 });
 
 test('a browser gets the script of its region', { skip }, async (t) => {

@@ -24,7 +24,7 @@ test('an answer names the member that disagreed, and ask keeps that out of a pip
   const { a } = await cluster(t, { a: right, b: right, c: says('The answer is 41.') });
   const { kind, remarks } = await traced(a, sum);
   assert.equal(kind, 'number');
-  assert.deepEqual(remarks.map(({ code }) => code), ['others_disagreed']);
+  assert.deepEqual(remarks.map(({ id }) => id), ['others_disagreed']);
   const { count, members, answers } = remarks[0].values;
   assert.deepEqual([count, members, answers[0].values], [1, 3, { node: 'c', answer: '41' }]);
   assert.deepEqual((await traced(a, 'Write a poem about rivers.')).remarks, []);
@@ -50,8 +50,8 @@ test('the best member is missed from when it stops until it is removed', async (
 
   await desk.stop();
   await eventually(async () => !(await isUp()), 'desk has left');
-  const [{ code, values }] = (await traced(pi, question)).remarks;
-  assert.deepEqual([code, values], ['better_member_away', { node: 'desk', writer: 'pi' }]);
+  const [{ id, values }] = (await traced(pi, question)).remarks;
+  assert.deepEqual([id, values], ['better_member_away', { node: 'desk', writer: 'pi' }]);
   assert.equal(await traced(pi, question, { model: 'local' }), undefined);
   const chat = await run(['chat', '--node', pi.url], { input: `${question}\n${question}\n` });
   assert.equal(chat.stderr, '(desk knows more, but is away, so pi answered)\n', 'only once');

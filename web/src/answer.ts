@@ -170,7 +170,7 @@ export function differs({ remarks, proposals }: Answer, proposal: Proposal): boo
   // The remark is about the last layer in which a device finished a text.
   const isLater = (it: Proposal) => it.node === node && it.state === 'done' && it.layer > layer;
   if (state !== 'done' || agrees || proposals.some(isLater)) return false;
-  const said = remarks?.find((it) => it.code === 'others_disagreed')?.values?.answers;
+  const said = remarks?.find((it) => it.id === 'others_disagreed')?.values?.answers;
   return Array.isArray(said) && said.some((it) => (it as Coded).values?.node === node);
 }
 

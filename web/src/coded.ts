@@ -3,8 +3,8 @@
 export type Value = number | string | Coded | Value[];
 
 export interface Coded {
-  /** null: the sentence has no code. */
-  code: string | null;
+  /** Its code; null: it has none. */
+  id: string | null;
   values?: Record<string, Value>;
   /** The node's English. */
   text: string;
@@ -51,7 +51,7 @@ export function failureOf(error: unknown): Failure {
 
 /** Returns the sentences of a list that the node sends twice: in English, and with codes. */
 export const paired = (texts: string[], coded: Coded[] = []): Coded[] =>
-  texts.map((text, index) => coded[index] ?? { code: null, text });
+  texts.map((text, index) => coded[index] ?? { id: null, text });
 
 export interface Wording {
   /** By code; `{name}` stands for a value. */
@@ -69,7 +69,7 @@ const aboutNames = ['own_name_taken', 'name_twice'];
 const isMember = (name: string) => ['node', 'writer', 'successor'].includes(name);
 
 /** Returns the node's English, with the names for people of its members. */
-function renamed({ code, values = {}, text }: Coded, nameOf: Wording['nameOf']): string {
+function renamed({ id: code, values = {}, text }: Coded, nameOf: Wording['nameOf']): string {
   let result = text;
   for (const [name, value] of Object.entries(values)) {
     for (const it of [value].flat() as (string | number | Coded)[]) {
@@ -89,7 +89,7 @@ function renamed({ code, values = {}, text }: Coded, nameOf: Wording['nameOf']):
 
 /** Returns whether there is a template for the sentence, with a value for each of its places. */
 export function hasWords(
-  { code, values = {} }: Coded,
+  { id: code, values = {} }: Coded,
   { templates }: Pick<Wording, 'templates'>,
 ): boolean {
   const template = templates[code ?? ''];
@@ -110,11 +110,11 @@ export function worded(coded: Coded, wording: Wording): string {
         .join(areSentences ? wording.semicolon : wording.comma);
     }
     if (typeof value === 'object') return worded(value, wording);
-    return isMember(name) && !aboutNames.includes(coded.code!)
+    return isMember(name) && !aboutNames.includes(coded.id!)
       ? wording.nameOf(String(value))
       : String(value);
   };
-  return wording.templates[coded.code!]!.replace(places, (_, name: string) =>
+  return wording.templates[coded.id!]!.replace(places, (_, name: string) =>
     written(name, coded.values![name]!),
   );
 }

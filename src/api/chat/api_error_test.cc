@@ -31,7 +31,7 @@ TEST(ApiError, TheCodeOfAMessageArrivesFromAPeer) {
 
 TEST(ApiError, ACodeThatSaysSomethingElseThanTheMessageIsDropped) {
   const Failure there = to_failure(429, R"({"error":{"message":"busy","message_coded":
-      {"code":"queue_full","text":"the queue is full"}}})",
+      {"id":"queue_full","text":"the queue is full"}}})",
                                    "");
   EXPECT_EQ(there.message, "busy");
   EXPECT_EQ(there.message.coded(), nullptr);

@@ -18,7 +18,7 @@ TEST(Remarks, AnOlderNodeGivesNone) {
 }
 
 TEST(Remarks, OneOfANewerNodeIsItsText) {
-  EXPECT_EQ(remarks_in(R"(,"remarks":[{"code":"later","text":"mind this"},{},7])"),
+  EXPECT_EQ(remarks_in(R"(,"remarks":[{"id":"later","text":"mind this"},{},7])"),
             std::vector<Sentence>{"mind this"});
 }
 
