@@ -190,6 +190,11 @@ void Examiner::end(Instant now, NodeId member, const prompt::GenerationEnd& end)
   const bool needs_more_tokens =
       is_cut_in_thoughts(open.mapped().text, end) && !std::exchange(conduct_[member].thinks, true);
   if (!needs_more_tokens) { grade(now, member, open.mapped()); }
+  // A slow engine is left free half of the time, or no peer could ever examine it.
+  const Duration took = kExam.answer_time - (open.mapped().due - now);
+  if (member == node_.self.id && node_.peers.size() > 0 && took >= kExam.pause) {
+    conduct_[member].rests_until = now + std::min(took, kExam.pause_if_busy_max);
+  }
 }
 
 void Examiner::fail(Instant now, NodeId member, const Failure& failure, Effects& out) {

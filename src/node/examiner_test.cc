@@ -141,6 +141,15 @@ TEST_F(Exam, AQuickModelWaitsForItsSlowRival) {
   EXPECT_EQ(node_->reliability().recorded(), 24U) << "one round of each topic";
 }
 
+TEST_F(Exam, ASlowEngineIsLeftFreeForTheExamsOfPeers) {
+  wait(10s);
+  own_says("yes");
+  wait(9s);
+  EXPECT_TRUE(jobs_.empty());
+  wait(2s);
+  EXPECT_EQ(jobs_.size(), 1U);
+}
+
 TEST_F(Exam, ItIsNotRepeatedAfterARestart) {
   sit("no", "yes");
   start(moa::Reliability::from_text(node_->reliability().to_text()));
@@ -152,7 +161,7 @@ TEST_F(Exam, AQuestionInAnotherScriptStartsAnExamInIt) {
   sit("no", "yes");
   ask("請寫一首詩。");
   peer_says("床前明月光");
-  wait(5s);
+  wait(3s);
   EXPECT_GE(sit("yes", "no"), 24);
   ask("請再寫一首詩。");
   ASSERT_EQ(jobs_.size(), 1U);
