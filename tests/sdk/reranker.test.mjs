@@ -156,7 +156,9 @@ test("the hub's ms-marco-MiniLM-L6-v2 gives the scores on its page", async (t) =
   const data = scratch(t);
   const name = 'ms-marco-MiniLM-L6-v2';
   const pulled = await run(['pull', `cross-encoder/${name}`, '--data', data, '--retries', '1']);
-  if (pulled.code === 1 && !/converted|converting/.test(pulled.stderr)) {
+  // Only a hub that is away or refuses excuses it. A damaged download is a failure.
+  const isHubsFault = /cannot connect|resolve|\((40[134]|429|5\d\d)\)|try again later/;
+  if (pulled.code === 1 && isHubsFault.test(pulled.stderr)) {
     return t.skip(`the hub does not deliver it: ${pulled.stderr.trim()}`);
   }
   assert.equal(pulled.code, 0, pulled.stderr);
