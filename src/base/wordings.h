@@ -36,11 +36,16 @@ inline constexpr auto kWordings = std::to_array<Wording>({
     // Remarks on an answer
     {"others_disagreed", "{count} of {members} members answered differently: {answers}"},
     {"member_said", "{node} said {answer}"},
+    {"plan_unstable",
+     "with {layers} layers and {peers} peers, this node gets {percent}% of the work that it can "
+     "do, so its queue grows; ask for fewer, or use auto"},
     {"better_member_away", "{node} knows more, but is away, so {writer} answered"},
     {"better_member_failed", "{node} knows more, but gave no answer, so {writer} answered"},
 
     // Reasons for the path of an answer
     {"answers_agree", "{agree} of {answers} answers agree"},
+    {"alone_under_load", "{node} answered alone, because the others have work"},
+    {"spread_under_load", "{node} is about as good as {better}, and has less work"},
     {"best_choice", "{node} is the best choice for {kind}"},
     {"best_for_forms", "{node} is the best choice for tools and formats"},
     {"answers_differ", "the answers differ, and {node} is the best choice for {kind}"},

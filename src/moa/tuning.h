@@ -167,6 +167,8 @@ struct Tuning {
     std::size_t asked_again_max = 2;  ///< members that answer once more if no two agree
     /// The trace says why a member was not asked if its accuracy is this much higher.
     double noticeably_more = 0.02;
+    /// Under load, a member takes a better one's work if its accuracy is at most this much lower.
+    double nearly_as_good = 0.03;
   } choice;
 
   /// How a node learns the reliability of models (trust/reliability.h, trust/exploration.h).

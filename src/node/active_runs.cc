@@ -7,6 +7,7 @@
 #include "base/overloaded.h"
 #include "base/say.h"
 #include "moa/tuning.h"
+#include "node/background.h"
 
 namespace murmur::node {
 namespace {
@@ -50,17 +51,20 @@ void ActiveRuns::start(Instant now, const PromptSubmitted& input, Effects& out) 
                             (chat.form ? chat.form->fields.size() : 0) +
                             needs.texts * moa::kProposalBytesMax;
   const std::size_t places = std::max(needs.own_jobs, prompt::generations_in(chat.form));
-  if (auto failure = node_.dispatcher.reserve(bytes, places)) {
+  if (auto failure = plan.background ? prepare_background(now, node_, plan)
+                                     : node_.dispatcher.reserve(bytes, places)) {
     out.actions.push_back(ReplyEnd{input.request, *std::move(failure)});
     return;
   }
   RunId id{node_.rng.next()};
   while (runs_.contains(id)) { id = RunId{node_.rng.next()}; }
-  const bool aggregates = node_.engine.aggregates && !node_.members.has_far_better_model(now);
+  const bool aggregates = node_.engine.aggregates && !plan.background &&
+                          !node_.members.has_far_better_model(now);
   runs_.emplace(id,
                 ActiveRun{id, RunClient(input.request, plan), now, bytes, places,
                           moa::Run(id, plan, chat.prompt.conversation, chat.sampling, needs, now),
                           chat.form, aggregates});
+  runs_.at(id).overload = plan_load_.begin(now, plan, node_, out);
   requests_.emplace(input.request, id);
   touched_.push_back(id);
 }
@@ -75,6 +79,19 @@ bool ActiveRuns::abandon(Instant now, RequestId request, Effects& out) {
   return true;
 }
 
+void ActiveRuns::stop_background(Instant now, const Failure& failure, Effects& out) {
+  for (auto next = runs_.begin(); next != runs_.end();) {
+    ActiveRun& active = (next++)->second;
+    if (active.run.plan().background) { break_off(now, active, failure, out); }
+  }
+}
+
+void ActiveRuns::break_off(Instant now, ActiveRun& active, Failure failure, Effects& out) {
+  active.run.abandon(commands_);
+  carry_out(now, active, out);
+  end_run(now, active, std::move(failure), out);
+}
+
 // --- Facts for the runs
 
 void ActiveRuns::add_text(Instant now, const AttemptOfRun& to, const prompt::Delta& delta,
@@ -87,20 +104,28 @@ void ActiveRuns::add_text(Instant now, const AttemptOfRun& to, const prompt::Del
 
 void ActiveRuns::end_job(Instant now, const AttemptOfRun& of, moa::GenerationResult&& result,
                          Effects& out) {
-  ActiveRun& active = runs_.at(of.run);
-  active.attempts.erase(of.attempt);
-  active.run.ended(of.attempt, std::move(result), {}, now, commands_);
-  carry_out(now, active, out);
-  touched_.push_back(of.run);
+  end_attempt(now, of, std::move(result), {}, out);
 }
 
 void ActiveRuns::end_call(Instant now, CallId call, moa::GenerationResult&& result,
                           ByteCount traffic, Effects& out) {
-  const AttemptOfRun of = calls_.extract(call).mapped().of;
+  end_attempt(now, forget_call(call).of, std::move(result), traffic, out);
+}
+
+ActiveRuns::Call ActiveRuns::forget_call(CallId call) {
+  const Call ended = calls_.extract(call).mapped();
+  if (!ended.is_background) { node_.members.forget_call(ended.peer, ended.begun_at); }
+  return ended;
+}
+
+void ActiveRuns::end_attempt(Instant now, const AttemptOfRun& of, moa::GenerationResult&& result,
+                             ByteCount traffic, Effects& out) {
   ActiveRun& active = runs_.at(of.run);
+  std::optional<Failure> failure = background_failure(active.run.plan(), result);
   active.attempts.erase(of.attempt);
   active.run.ended(of.attempt, std::move(result), traffic, now, commands_);
   carry_out(now, active, out);
+  if (failure) { return break_off(now, active, *std::move(failure), out); }
   touched_.push_back(of.run);
 }
 
@@ -255,10 +280,12 @@ JobCounts ActiveRuns::jobs_beside(const ActiveRun& active) const {
   const queueing::JobQueue& queue = node_.dispatcher.queue();
   JobCounts jobs{{node_.self.id, queue.running() + queue.waiting()}};
   for (const auto& [id, work] : active.attempts) {
-    if (std::holds_alternative<JobId>(work)) { --jobs[node_.self.id]; }
+    if (std::holds_alternative<JobId>(work) && !active.run.plan().background) {
+      --jobs[node_.self.id];
+    }
   }
   for (const auto& [id, call] : calls_) {
-    if (call.of.run != active.id) { ++jobs[call.peer]; }
+    if (call.of.run != active.id && !call.is_background) { ++jobs[call.peer]; }
   }
   return jobs;
 }
@@ -268,11 +295,12 @@ void ActiveRuns::advance(Instant now, RunId id, Effects& out) {
   if (found == runs_.end()) { return; }
   ActiveRun& active = found->second;
   RunCluster cluster(
-      node_, {active.run, active.form, active.aggregates}, [&] { return jobs_beside(active); },
-      now);
+      node_, {active.run, active.form, active.aggregates, plan_load_.runs_at_once(now)},
+      [&] { return jobs_beside(active); }, now);
   while (active.run.due() <= now) {
     active.run.advance(now, cluster, commands_);
     if (!carry_out(now, active, out)) { return; }
+    if (active.refusal) { return break_off(now, active, *active.refusal, out); }
   }
   note_deadline(active);
 }
@@ -289,7 +317,7 @@ bool ActiveRuns::carry_out(Instant now, ActiveRun& active, Effects& out) {
         Overloaded{
             [&](const moa::StartAttempt& start) {
               if (start.state->own) { return ask_own_model(now, active, start, out); }
-              ask_peer(active, start, out);
+              ask_peer(now, active, start, out);
             },
             [&](const moa::StopAttempt& attempt) { stop(now, active, attempt, out); },
             [&](moa::WriterChosen) { active.client.begin_answer(); },
@@ -326,23 +354,31 @@ bool ActiveRuns::carry_out(Instant now, ActiveRun& active, Effects& out) {
 void ActiveRuns::ask_own_model(Instant now, ActiveRun& active, const moa::StartAttempt& start,
                                Effects& out) {
   const moa::Task& task = start.state->task;
-  auto offered = node_.dispatcher.offer_reserved(
-      now, AttemptOfRun{active.id, start.attempt}, class_of(task),
-      prompt::ChatGeneration{task.prompt, task.sampling, task.gate ? active.form : task.form},
-      line_of(active.run), out);
+  const AttemptOfRun owner{active.id, start.attempt};
+  prompt::ChatGeneration chat{task.prompt, task.sampling, task.gate ? active.form : task.form};
+  auto offered =
+      active.run.plan().background
+          ? node_.dispatcher.offer_background(now, owner, class_of(task), std::move(chat))
+          : node_.dispatcher.offer_reserved(now, owner, class_of(task), std::move(chat),
+                                            line_of(active.run), out);
   if (const auto* job = std::get_if<JobId>(&offered)) {
     active.attempts.emplace(start.attempt, *job);
     return;
   }
-  active.run.ended(start.attempt, {.failure = std::get<Failure>(std::move(offered))}, {}, now,
-                   commands_);
+  moa::GenerationResult refused{.failure = std::get<Failure>(std::move(offered))};
+  if (auto failure = background_failure(active.run.plan(), refused)) {
+    active.refusal = std::move(failure);
+  }
+  active.run.ended(start.attempt, std::move(refused), {}, now, commands_);
 }
 
-void ActiveRuns::ask_peer(ActiveRun& active, const moa::StartAttempt& start, Effects& out) {
+void ActiveRuns::ask_peer(Instant now, ActiveRun& active, const moa::StartAttempt& start,
+                          Effects& out) {
   const moa::Task& task = start.state->task;
   const bool is_shown = start.state->is_shown();
   const CallId call = node_.call_ids.next();
-  calls_.emplace(call, Call{{active.id, start.attempt}, start.state->proposer});
+  const bool is_background = active.run.plan().background.has_value();
+  calls_.emplace(call, Call{{active.id, start.attempt}, start.state->proposer, now, is_background});
   active.attempts.emplace(start.attempt, call);
   out.actions.emplace_back(
       AskPeer{call,
@@ -354,14 +390,15 @@ void ActiveRuns::ask_peer(ActiveRun& active, const moa::StartAttempt& start, Eff
                .time_left = start.time_left,
                .live = is_shown || task.live || active.run.plan().trace == moa::TraceLevel::Stream,
                .is_answer = is_shown,
-               .form = is_shown ? active.form : task.form}});
+               .form = is_shown ? active.form : task.form,
+               .is_background = is_background}});
 }
 
 void ActiveRuns::stop(Instant now, ActiveRun& active, const moa::StopAttempt& stop, Effects& out) {
   const auto work = active.attempts.extract(stop.attempt).mapped();
   if (const auto* job = std::get_if<JobId>(&work)) { return node_.dispatcher.cancel(*job, out); }
   const CallId call = std::get<CallId>(work);
-  const NodeId peer = calls_.extract(call).mapped().peer;
+  const NodeId peer = forget_call(call).peer;
   if (stop.is_silent) { node_.peers.failed(peer, now); }
   out.actions.push_back(CancelCall{call});
 }
@@ -371,11 +408,14 @@ void ActiveRuns::end_run(Instant now, ActiveRun& active, moa::Ending ending, Eff
     RunEnded ended{.answered = true, .path = answer->path, .writer = answer->written.node};
     const bool is_traced = active.run.plan().trace != moa::TraceLevel::Off;
     const bool had_choice = prompt::generations_in(active.form) == 1;  // no peer writes several
-    std::optional<Sentence> absence;
-    if (is_traced && had_choice) {
-      absence = absences_.remark(now, node_, active.run, answer->written.node);
+    std::vector<Sentence> remarks;
+    if (is_traced && had_choice && !active.run.plan().background) {
+      if (auto absence = absences_.remark(now, node_, active.run, answer->written.node)) {
+        remarks.push_back(*std::move(absence));
+      }
     }
-    active.client.finish(active.run, std::move(*answer), std::move(absence), out);
+    if (active.overload) { remarks.push_back(*active.overload); }
+    active.client.finish(active.run, std::move(*answer), remarks, out);
     return forget_run(now, active, std::move(ended), out);
   }
   const FailureKind kind = std::get<Failure>(ending).kind;
@@ -386,7 +426,13 @@ void ActiveRuns::end_run(Instant now, ActiveRun& active, moa::Ending ending, Eff
 /// Completes the news of a run's end, and removes the run. `active` is invalid afterwards.
 void ActiveRuns::forget_run(Instant now, ActiveRun& active, RunEnded ended, Effects& out) {
   MURMUR_ASSERT(active.attempts.empty());
-  node_.members.learn(now, active.run, ended.writer);
+  plan_load_.end(now, active.run.plan());
+  ended.is_background = active.run.plan().background.has_value();
+  // One batch would replace all that the node remembers of its users' questions.
+  if (!ended.is_background) {
+    node_.members.learn(now, active.run, ended.writer);
+    node_.dispatcher.release(active.reserved_bytes, active.reserved_places);
+  }
   const moa::Tally& tally = active.run.record().tally();
   const RunId id = active.id;
   ended.run = id;
@@ -396,7 +442,6 @@ void ActiveRuns::forget_run(Instant now, ActiveRun& active, RunEnded ended, Effe
   ended.bytes_received = tally.bytes_received;
   ended.mishaps = tally.mishaps;
   out.notices.emplace_back(std::move(ended));
-  node_.dispatcher.release(active.reserved_bytes, active.reserved_places);
   deadlines_.erase({active.due, id});
   requests_.erase(active.client.request());
   runs_.erase(id);

@@ -18,6 +18,7 @@
 #include "node/effects.h"
 #include "node/input.h"
 #include "node/job_dispatcher.h"
+#include "node/plan_load.h"
 #include "node/run_client.h"
 #include "node/run_cluster.h"
 
@@ -39,6 +40,8 @@ class ActiveRuns {
   void start(Instant now, const PromptSubmitted& input, Effects& out);
   /// Cancels the run of this request. Returns false if there is none.
   bool abandon(Instant now, RequestId request, Effects& out);
+  /// Ends the runs that are part of a batch.
+  void stop_background(Instant now, const Failure& failure, Effects& out);
 
   // From the node's own engine.
   void add_text(Instant now, const AttemptOfRun& to, const prompt::Delta& delta, Effects& out);
@@ -80,10 +83,14 @@ class ActiveRuns {
     std::map<moa::AttemptId, std::variant<JobId, CallId>> attempts = {};
     Instant due = Instant::never();  // as in deadlines_
     RankingId ranking = {};          // the open one
+    std::optional<Sentence> overload = {};  // see PlanLoad
+    std::optional<Failure> refusal = {};    // by the own engine, which ends a background run
   };
   struct Call {
     AttemptOfRun of;
     NodeId peer;
+    Instant begun_at;
+    bool is_background;
   };
 
   void note_start(Instant now, const JobOwner& owner, Effects& out);
@@ -94,17 +101,24 @@ class ActiveRuns {
   /// Carries out commands_. Returns false if they have ended the run; `active` is invalid then.
   bool carry_out(Instant now, ActiveRun& active, Effects& out);
   void ask_own_model(Instant now, ActiveRun& active, const moa::StartAttempt& start, Effects& out);
-  void ask_peer(ActiveRun& active, const moa::StartAttempt& start, Effects& out);
+  void ask_peer(Instant now, ActiveRun& active, const moa::StartAttempt& start, Effects& out);
   void stop(Instant now, ActiveRun& active, const moa::StopAttempt& stop, Effects& out);
   /// Ends an open call, and tells its run.
   void end_call(Instant now, CallId call, moa::GenerationResult&& result, ByteCount traffic,
                 Effects& out);
+  /// Tells a run how an attempt has ended.
+  void end_attempt(Instant now, const AttemptOfRun& of, moa::GenerationResult&& result,
+                   ByteCount traffic, Effects& out);
+  [[nodiscard]] Call forget_call(CallId call);
+  /// Ends a run that its strategy would go on with. `active` is invalid afterwards.
+  void break_off(Instant now, ActiveRun& active, Failure failure, Effects& out);
   void end_run(Instant now, ActiveRun& active, moa::Ending ending, Effects& out);
   void forget_run(Instant now, ActiveRun& active, RunEnded ended, Effects& out);
 
   NodeParts node_;
   bool reports_tasks_;
   Absences absences_;
+  PlanLoad plan_load_;
   std::map<RunId, ActiveRun> runs_;
   std::set<std::pair<Instant, RunId>> deadlines_;  // of runs that have one
   std::map<RequestId, RunId> requests_;

@@ -159,7 +159,14 @@ void ClusterState::hear_load(Instant now, std::string_view name, const wire::Loa
   const auto found = peer_infos_.find(name);
   if (found == peer_infos_.end()) { return; }
   found->second.load = load;
+  found->second.load_at = now;
   found->second.heard_at = now;
+}
+
+void ClusterState::forget_call(std::string_view name, Instant begun_at) {
+  const auto found = peer_infos_.find(name);
+  if (found == peer_infos_.end() || found->second.load_at < begun_at) { return; }
+  if (auto& load = found->second.load) { load = wire::after_a_job(*load); }
 }
 
 void ClusterState::note(Instant /*now*/, const MemberChanged& changed,
@@ -188,7 +195,10 @@ void ClusterState::note(Instant now, const membership::ProbeAnswered& answered,
   if (found == peer_infos_.end()) { return; }
   found->second.heard_at = now;
   if (answered.round_trip) { found->second.round_trip = answered.round_trip; }
-  if (const auto load = wire::decode_load(answered.payload)) { found->second.load = load; }
+  if (const auto load = wire::decode_load(answered.payload)) {
+    found->second.load = load;
+    found->second.load_at = now;
+  }
 }
 
 void ClusterState::note(Instant /*now*/, const membership::ProbeLate& late,

@@ -30,6 +30,7 @@ struct PeerInfo {
   membership::RecordPtr first_genuine;
   membership::RecordPtr asked_by;      ///< the record by which it may be asked; null: it may not be
   std::optional<wire::Load> load;      ///< the newest, from an ack or a proposal
+  Instant load_at = {};                ///< when that was heard
   std::optional<Duration> round_trip;  ///< of the last probe that was answered directly
   std::optional<Instant> heard_at;     ///< when it last answered anything
 };
@@ -89,6 +90,8 @@ class ClusterState {
   void rename(Instant now, std::string display_name, Effects& out);
   /// Records the load that a peer reported with a proposal.
   void hear_load(Instant now, std::string_view name, const wire::Load& load);
+  /// Takes a call that has ended out of a peer's load, if the peer has reported since it began.
+  void forget_call(std::string_view name, Instant begun_at);
 
   [[nodiscard]] Instant next_deadline() const;
   [[nodiscard]] const membership::Membership& membership() const { return membership_; }

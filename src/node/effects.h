@@ -128,6 +128,7 @@ struct RunEnded {
   std::uint64_t bytes_received = 0;
   std::string mishaps = {};  ///< for the log: "; desk late; pi refused"
   std::string writer = {};   ///< the name of the node whose text is the answer
+  bool is_background = false;
 };
 /// These two come only with Setup::reports_tasks.
 struct TaskBegun {
@@ -162,12 +163,18 @@ struct ExamStuck {
   std::string reason;
 };
 
+/// Runs with a plan that does not follow the load come faster than the members can answer them.
+struct PlanUnstable {
+  Sentence advice;
+};
+
 struct GossipNews {
   membership::Notice news;
 };
 
 using Notice = std::variant<JobQueued, JobStarted, JobFinished, RunEnded, PeerMarkedDown,
-                            IdentityChanged, GossipNews, TaskBegun, TaskEnded, ExamNews, ExamStuck>;
+                            IdentityChanged, GossipNews, TaskBegun, TaskEnded, ExamNews, ExamStuck,
+                            PlanUnstable>;
 
 /// Everything that one step orders and reports. The driver performs `actions` in order.
 struct Effects {

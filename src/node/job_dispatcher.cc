@@ -40,7 +40,8 @@ std::variant<JobId, Failure> JobDispatcher::start_spare(Instant now, JobOwner ow
                                                         prompt::Generation&& generation,
                                                         Effects& out) {
   const std::size_t generations = prompt::generations_in(generation);
-  if (!engine_is_ready() || !idle() || spare_.size() >= queue_.slots() || generations > 1) {
+  const bool has_slot = idle() && !has_background() && spare_.size() < queue_.slots();
+  if (!engine_is_ready() || !has_slot || generations > 1) {
     return no_spare_time();
   }
   const JobId id = ids_.next();
@@ -51,13 +52,38 @@ std::variant<JobId, Failure> JobDispatcher::start_spare(Instant now, JobOwner ow
   return id;
 }
 
-std::vector<JobOwner> JobDispatcher::stop_spare(Effects& out) {
-  std::vector<JobOwner> owners;
-  for (const JobId job : spare_) {
-    if (jobs_.at(job).wanted) { owners.push_back(jobs_.at(job).owner); }
-    cancel(job, out);
-  }
-  return owners;
+std::variant<JobId, Failure> JobDispatcher::offer_background(Instant now, JobOwner owner,
+                                                             queueing::JobClass job_class,
+                                                             prompt::Generation&& generation) {
+  if (engine_ == EngineState::Gone) { return engine_gone(); }
+  std::size_t bytes = prompt::text_bytes(generation);
+  const std::size_t generations = prompt::generations_in(generation);
+  if (!queue_.could_hold(bytes, generations)) { return too_large(bytes, generations); }
+  for (const JobId job : background_) { bytes += prompt::text_bytes(*jobs_.at(job).generation); }
+  const bool has_room = queue_.could_hold(bytes, background_.size() + 1);
+  if (!engine_is_ready() || !idle() || !has_room) { return no_spare_time(); }
+  const JobId id = ids_.next();
+  jobs_.emplace(id, Job{.owner = owner,
+                        .job_class = job_class,
+                        .generation =
+                            std::make_shared<const prompt::Generation>(std::move(generation)),
+                        .queued_at = now,
+                        .is_background = true});
+  background_.push_back(id);
+  ++background_count_;
+  return id;
+}
+
+std::optional<JobOwner> JobDispatcher::stop_spare(bool with_background, Effects& out) {
+  const auto running = std::ranges::find_if(spare_, [&](JobId id) {
+    const Job& job = jobs_.at(id);
+    return job.wanted && (with_background || !job.is_background);
+  });
+  if (running == spare_.end() && (!with_background || background_.empty())) { return std::nullopt; }
+  const JobId job = running != spare_.end() ? *running : background_.front();
+  const JobOwner owner = jobs_.at(job).owner;
+  cancel(job, out);
+  return owner;
 }
 
 Failure no_spare_time() { return {FailureKind::QueueFull, "the node has other work", 1s}; }
@@ -93,6 +119,11 @@ Failure JobDispatcher::engine_gone() const {
 void JobDispatcher::cancel(JobId job, Effects& out) {
   const auto found = jobs_.find(job);
   if (found == jobs_.end() || !found->second.wanted) { return; }
+  if (std::erase(background_, job) > 0) {
+    --background_count_;
+    jobs_.erase(found);
+    return;
+  }
   if (queue_.withdraw(job)) {
     out.notices.emplace_back(JobFinished{job, found->second.job_class, false});
     jobs_.erase(found);
@@ -157,6 +188,7 @@ std::optional<JobDispatcher::Ended> JobDispatcher::ended(Instant now, JobId job,
   if (found == jobs_.end()) { return std::nullopt; }
   const auto taken = jobs_.extract(found);
   const Job& ended = taken.mapped();
+  if (ended.is_background) { --background_count_; }
   if (spare_.erase(job) == 0) {
     queue_.end(job, now, completed && ended.wanted);
     out.notices.emplace_back(JobFinished{job, ended.job_class, completed && ended.wanted});
@@ -186,15 +218,24 @@ std::vector<JobOwner> JobDispatcher::start_waiting(Instant now, Effects& out) {
   std::vector<JobOwner> owners;
   if (engine_ != EngineState::Ready) { return owners; }
   while (queue_.running() + spare_.size() < queue_.slots()) {
-    const auto started = queue_.start_next(now);
-    if (!started) { break; }
-    Job& job = jobs_.at(started->job);
-    job.started_at = now;
-    out.actions.emplace_back(StartJob{started->job, std::exchange(job.generation, nullptr)});
-    out.notices.emplace_back(JobStarted{started->job, started->job_class, started->queue_wait});
-    owners.push_back(job.owner);
+    if (const auto started = queue_.start_next(now)) {
+      start(now, started->job, owners, out);
+      out.notices.emplace_back(JobStarted{started->job, started->job_class, started->queue_wait});
+      continue;
+    }
+    if (background_.empty() || !idle()) { break; }
+    spare_.insert(background_.front());
+    start(now, background_.front(), owners, out);
+    background_.pop_front();
   }
   return owners;
+}
+
+void JobDispatcher::start(Instant now, JobId id, std::vector<JobOwner>& owners, Effects& out) {
+  Job& job = jobs_.at(id);
+  job.started_at = now;
+  out.actions.emplace_back(StartJob{id, std::exchange(job.generation, nullptr)});
+  owners.push_back(job.owner);
 }
 
 }  // namespace murmur::node

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
@@ -57,8 +58,14 @@ class JobDispatcher {
   [[nodiscard]] std::variant<JobId, Failure> start_spare(Instant now, JobOwner owner,
                                                          prompt::Generation&& generation,
                                                          Effects& out);
-  /// Cancels all spare jobs. Returns their owners.
-  [[nodiscard]] std::vector<JobOwner> stop_spare(Effects& out);
+  /// Takes a job of a batch, or returns why it cannot now. It is like a spare one, but waits for a
+  /// slot behind others of its kind.
+  [[nodiscard]] std::variant<JobId, Failure> offer_background(Instant now, JobOwner owner,
+                                                              queueing::JobClass job_class,
+                                                              prompt::Generation&& generation);
+  /// Cancels one spare job or, `with_background`, one of a batch. Returns its owner, or nothing if
+  /// there is none.
+  [[nodiscard]] std::optional<JobOwner> stop_spare(bool with_background, Effects& out);
   /// Reserves places for a run, or returns why it cannot.
   [[nodiscard]] std::optional<Failure> reserve(std::size_t bytes, std::size_t generations);
   void release(std::size_t bytes, std::size_t generations) { queue_.release(bytes, generations); }
@@ -100,8 +107,9 @@ class JobDispatcher {
   void forget_speeds() { speeds_ = {}; }
   /// Records the speeds of a finished job, from the engine's figures where it has them.
   void record_speeds(const Ended& job);
-  /// Returns whether it has no jobs but spare ones.
-  [[nodiscard]] bool idle() const { return jobs_.size() == spare_.size(); }
+  /// Returns whether it has no jobs but spare ones and those of batches.
+  [[nodiscard]] bool idle() const { return jobs_.size() == spare_.size() + background_.size(); }
+  [[nodiscard]] bool has_background() const { return background_count_ > 0; }
 
  private:
   enum class EngineState { Starting, Ready, Lost, Gone };  // Gone: a restart failed too
@@ -117,11 +125,13 @@ class JobDispatcher {
     std::uint32_t tokens = 0;
     bool wanted = true;
     moa::LoopWatch watch = {};
+    bool is_background = false;
   };
 
   [[nodiscard]] static Ended account(Instant now, const Job& job);
   JobId remember(Instant now, JobOwner owner, queueing::JobClass job_class,
                  prompt::Generation&& generation, JobId id, queueing::Line line, Effects& out);
+  void start(Instant now, JobId id, std::vector<JobOwner>& owners, Effects& out);
   [[nodiscard]] Failure engine_gone() const;
   [[nodiscard]] Failure too_large(std::size_t bytes, std::size_t generations) const;
 
@@ -132,6 +142,8 @@ class JobDispatcher {
   Sentence engine_reason_;
   std::map<JobId, Job> jobs_;
   std::set<JobId> spare_;  // among jobs_; each holds a slot
+  std::deque<JobId> background_;  // among jobs_; each waits to become spare
+  std::size_t background_count_ = 0;  // those, and the ones that have started
   IdSequence<JobId> ids_;
 };
 

@@ -74,6 +74,36 @@ std::vector<moa::Member> KnownMembers::examinees(Instant now) const {
   return members;
 }
 
+std::optional<moa::Member> KnownMembers::for_background(Instant now, const std::string& name,
+                                                        document::Script script) const {
+  std::optional<moa::Member> member;
+  if (name == self_.name) {
+    if (dispatcher_.engine_is_ready()) { member = describe(now, {self_.id, own_traits(now)}, 0); }
+  } else if (const std::optional<NodeId> peer = peers_.find(name);
+             peer && peers_.is_up(*peer, now) &&
+             peers_.may_get(*peer, {wire::Abilities::kBackground})) {
+    member = describe(now, {*peer, peers_.traits(*peer)}, 0);
+  }
+  if (member) { member->rate(reliability_, own_source(), script); }
+  return member;
+}
+
+std::vector<moa::Member> KnownMembers::for_background(Instant now, moa::Topic topic) const {
+  std::vector<moa::Member> members;
+  const auto add = [&](const std::string& name) {
+    if (auto member = for_background(now, name, topic.script)) {
+      members.push_back(*std::move(member));
+    }
+  };
+  add(self_.name);
+  for (const NodeId peer : peers_.all()) { add(peers_.name(peer)); }
+  return moa::by_strength(std::move(members), topic.kind);
+}
+
+void KnownMembers::forget_call(NodeId peer, Instant begun_at) {
+  if (cluster_) { cluster_->forget_call(peers_.name(peer), begun_at); }
+}
+
 moa::Source KnownMembers::own_source() const {
   return {"", model_key(engine_.model, engine_.model_hash), engine_.parameters};
 }
@@ -134,6 +164,7 @@ moa::Member KnownMembers::describe(Instant now, const Candidate& node, std::size
     const std::optional<wire::Load> load = info != nullptr ? info->load : std::nullopt;
     wait = load ? load->wait_estimate : Duration{0};
     member.busy = load && load->free_slots == 0;
+    member.jobs = load ? load->waiting + load->running : 0;
   }
   const PeerTraits& traits = node.traits;
   // A peer of which nothing is known yet is told from others by its name.
@@ -150,6 +181,7 @@ moa::Member KnownMembers::describe(Instant now, const Candidate& node, std::size
   member.seconds = member.wait_seconds + answer_seconds;
   member.slots = static_cast<std::uint32_t>(std::max<std::size_t>(slots, 1));
   member.other_jobs = static_cast<std::uint32_t>(jobs);
+  member.jobs = std::max(member.jobs, member.other_jobs);
   member.read_per_s = traits.prefill_tokens_per_s;
   member.write_per_s = traits.tokens_per_s;
   return member;

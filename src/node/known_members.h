@@ -38,6 +38,13 @@ class KnownMembers {
   /// Returns those that take the exam, without their skills. In a large cluster these are some of
   /// them, with as many different models as possible.
   [[nodiscard]] std::vector<moa::Member> examinees(Instant now) const;
+  /// See NodeCore::background_members().
+  [[nodiscard]] std::vector<moa::Member> for_background(Instant now, moa::Topic topic) const;
+  /// Returns the member with this name, if it can take a line of a batch now.
+  [[nodiscard]] std::optional<moa::Member> for_background(Instant now, const std::string& name,
+                                                          document::Script script) const;
+  /// See ClusterState::forget_call(). Requires that the peer is in the table.
+  void forget_call(NodeId peer, Instant begun_at);
   /// Requires that `member` is this node or in the table of peers.
   [[nodiscard]] moa::Source source_of(Instant now, NodeId member) const;
   [[nodiscard]] moa::Source own_source() const;

@@ -60,12 +60,16 @@ void NodeCore::step(Instant now, const Input& input, Effects& out) {
 
 void NodeCore::use_spare_time(Instant now, Effects& out) {
   const bool had_work = has_work_;
-  has_work_ = runs_.size() > 0 || !dispatcher_.idle() || draining_;
+  has_work_ = runs_.size() > 0 || !dispatcher_.idle() || dispatcher_.has_background() || draining_;
   if (!had_work && !has_work_) { return examiner_.settle(now, out); }
   examiner_.give_way(now, out);
-  for (const JobOwner& owner : dispatcher_.stop_spare(out)) {
-    deliver_end(now, {owner}, no_spare_time(), out);
+  const bool needs_engine = !dispatcher_.idle() || !dispatcher_.engine_is_ready() || draining_;
+  bool has_stopped = false;
+  while (const std::optional<JobOwner> owner = dispatcher_.stop_spare(needs_engine, out)) {
+    deliver_end(now, {*owner}, no_spare_time(), out);
+    has_stopped = true;
   }
+  if (has_stopped) { runs_.settle(now, out); }
 }
 
 Deadline NodeCore::next_deadline() const {
@@ -189,8 +193,9 @@ void NodeCore::on(Instant now, const EngineLost& input, Effects& out) {
   }
 }
 
-void NodeCore::on(Instant /*now*/, const DrainStarted& /*input*/, Effects& /*out*/) {
+void NodeCore::on(Instant now, const DrainStarted& /*input*/, Effects& out) {
   draining_ = true;
+  runs_.stop_background(now, {FailureKind::Draining, say("node_stopping")}, out);
 }
 
 void NodeCore::on(Instant /*now*/, const DeadlineReached& /*input*/, Effects& /*out*/) {}

@@ -68,6 +68,11 @@ class NodeCore {
   /// Returns what the node has learned of the models that it asked.
   [[nodiscard]] const moa::Reliability& reliability() const { return members_.reliability(); }
   [[nodiscard]] const KnownMembers& members() const { return members_; }
+  /// Returns those that can take a line of a batch (moa::Background), the most reliable one for
+  /// such a question first. Members that are down, and older ones, are left out.
+  [[nodiscard]] std::vector<moa::Member> background_members(Instant now, moa::Topic topic) const {
+    return members_.for_background(now, topic);
+  }
   [[nodiscard]] const Examiner& examiner() const { return examiner_; }
   /// Returns the load that this node reports to others.
   [[nodiscard]] wire::Load load(Instant now) const;
@@ -113,7 +118,8 @@ class NodeCore {
                    Effects& out);
 
   [[nodiscard]] NodeParts parts();
-  /// Lets the exam go on if the node has nothing else to do, and else ends all spare work.
+  /// Lets the exam go on if the node has nothing else to do, and else ends all spare work. Jobs of
+  /// batches end only if the engine is needed.
   void use_spare_time(Instant now, Effects& out);
 
   void fail(RequestId request, Failure failure, Effects& out);

@@ -25,7 +25,13 @@ void NodeCore::on(Instant now, const PromptSubmitted& input, Effects& out) {
 }
 
 void NodeCore::on(Instant now, const PlainSubmitted& input, Effects& out) {
-  answer_by_job(now, {input.request}, queueing::JobClass::Local, input.generation, out);
+  constexpr auto kClass = queueing::JobClass::Local;
+  if (input.generation.is_background && !draining_) {
+    const AnswerOfRequest answer{input.request};
+    return await(input.request, dispatcher_.offer_background(now, answer, kClass, input.generation),
+                 out);
+  }
+  answer_by_job(now, {input.request}, kClass, input.generation, out);
 }
 
 void NodeCore::on(Instant now, const ProposalAsked& input, Effects& out) {
@@ -43,14 +49,20 @@ void NodeCore::on(Instant now, const ProposalAsked& input, Effects& out) {
                              out);
     return await(input.request, std::move(started), out);
   }
+  const auto job_class = propose.is_answer   ? queueing::JobClass::Aggregate
+                         : propose.layer > 1 ? queueing::JobClass::Refine
+                                             : queueing::JobClass::Propose;
+  if (propose.is_background) {
+    auto taken = dispatcher_.offer_background(
+        now, AnswerOfRequest{input.request, propose.is_answer || propose.live}, job_class,
+        prompt::ChatGeneration{propose.prompt, propose.sampling, propose.form});
+    return await(input.request, std::move(taken), out);
+  }
   const Duration wait = dispatcher_.queue().wait_estimate();
   if (wait >= propose.time_left) {
     // Work that would end after its asker gave up would only delay others.
     return fail(input.request, {FailureKind::QueueFull, say("queue_too_long"), wait}, out);
   }
-  const auto job_class = propose.is_answer   ? queueing::JobClass::Aggregate
-                         : propose.layer > 1 ? queueing::JobClass::Refine
-                                             : queueing::JobClass::Propose;
   answer_by_job(now, {input.request, propose.is_answer || propose.live}, job_class,
                 prompt::ChatGeneration{propose.prompt, propose.sampling, propose.form}, out);
 }

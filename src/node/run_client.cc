@@ -33,8 +33,8 @@ void RunClient::send(prompt::Delta&& piece, Effects& out) {
   out.actions.emplace_back(ReplyPiece{request_, std::move(piece)});
 }
 
-void RunClient::finish(const moa::Run& run, moa::Answer&& answer, std::optional<Sentence> absence,
-                       Effects& out) {
+void RunClient::finish(const moa::Run& run, moa::Answer&& answer,
+                       const std::vector<Sentence>& more_remarks, Effects& out) {
   send({std::move(answer.text)}, out);
   for (prompt::Delta& piece : held_) {
     out.actions.emplace_back(ReplyPiece{request_, std::move(piece)});
@@ -47,7 +47,7 @@ void RunClient::finish(const moa::Run& run, moa::Answer&& answer, std::optional<
     std::vector<Sentence>& remarks = reply.trace->remarks;
     auto dissent = run.plan().formed ? std::nullopt : run.record().dissent(answer, run.asked());
     if (dissent) { remarks.push_back(*std::move(dissent)); }
-    if (absence) { remarks.push_back(*std::move(absence)); }
+    remarks.insert(remarks.end(), more_remarks.begin(), more_remarks.end());
   }
   prompt::GenerationEnd& end = answer.written;
   end.finish = answer.finish;

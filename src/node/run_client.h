@@ -27,8 +27,8 @@ class RunClient {
   void begin_answer() { held_.clear(); }
   /// Sends a piece of the answer, unless it is empty or held back (Plan::can_restart).
   void send(prompt::Delta&& piece, Effects& out);
-  /// Sends the rest of the answer, and its end. `absence` is a remark for the trace.
-  void finish(const moa::Run& run, moa::Answer&& answer, std::optional<Sentence> absence,
+  /// Sends the rest of the answer, and its end. `more_remarks` are for the trace.
+  void finish(const moa::Run& run, moa::Answer&& answer, const std::vector<Sentence>& more_remarks,
               Effects& out);
 
  private:

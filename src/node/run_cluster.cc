@@ -1,5 +1,7 @@
 #include "node/run_cluster.h"
 
+#include <algorithm>
+
 #include "moa/reading/documents.h"
 #include "node/peer_choice.h"
 
@@ -28,7 +30,9 @@ std::vector<moa::Member> RunCluster::members() {
   Rng steady(asker_.run.id().value);
   Rng& rng = asker_.run.plan().strategy.chooses_members ? node_.rng : steady;
   std::vector<moa::Member> members =
-      node_.members.available(now_, other_jobs_(), asker_.run.asked().script, rng);
+      asker_.run.plan().background
+          ? background_members()
+          : node_.members.available(now_, other_jobs_(), asker_.run.asked().script, rng);
   const auto& documents = asker_.run.plan().documents;
   const bool needs_own_model =
       own_model().is_needed ||
@@ -50,15 +54,30 @@ std::vector<moa::Member> RunCluster::members() {
   return members;
 }
 
+std::vector<moa::Member> RunCluster::background_members() const {
+  std::vector<moa::Member> members;
+  for (const std::string& name : asker_.run.plan().background->members) {
+    if (auto member = node_.members.for_background(now_, name, asker_.run.asked().script)) {
+      members.push_back(*std::move(member));
+    }
+  }
+  return members;
+}
+
 std::vector<NodeId> RunCluster::draw_peers(Rng& rng) const {
   const PeerTable& peers = node_.peers;
   const moa::Plan& plan = asker_.run.plan();
   const wire::Abilities needed = wire::needed_for(asker_.run.sampling(), nullptr);
-  if (plan.choice == moa::PeerChoice::Uniform && !needed.any()) {
+  if (plan.choice == moa::PeerChoice::Uniform && !needed.any() && !plan.background) {
     return peers.sample_up(now_, plan.fan_out, rng);
   }
   std::vector<Candidate> able = peers.up(now_);
   std::erase_if(able, [&](const Candidate& peer) { return !peers.may_get(peer.id, needed); });
+  if (plan.background) {
+    std::erase_if(able, [&](const Candidate& peer) {
+      return std::ranges::count(plan.background->members, peers.name(peer.id)) == 0;
+    });
+  }
   return choose_peers(plan.choice, able, node_.members.own_traits(now_), plan.fan_out, rng);
 }
 

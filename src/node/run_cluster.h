@@ -41,6 +41,7 @@ class RunCluster final : public moa::Cluster {
     const moa::Run& run;
     const prompt::AnswerFormPtr& form;
     bool aggregates;  ///< see moa::OwnModel
+    std::size_t runs_at_once = 1;
   };
   /// `other_jobs` counts the jobs and calls of the node that are not this run's.
   RunCluster(const NodeParts& node, Asker asker, std::function<JobCounts()> other_jobs, Instant now)
@@ -54,8 +55,10 @@ class RunCluster final : public moa::Cluster {
   std::vector<moa::Member> members() override;
   std::vector<moa::Member> draw(std::optional<std::uint64_t> seed) override;
   moa::ReadingMemory& memory() override { return node_.memory; }
+  std::size_t runs_at_once() override { return asker_.runs_at_once; }
 
  private:
+  [[nodiscard]] std::vector<moa::Member> background_members() const;
   [[nodiscard]] std::vector<NodeId> draw_peers(Rng& rng) const;
 
   const NodeParts& node_;

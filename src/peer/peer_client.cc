@@ -28,7 +28,8 @@ HttpRequest proposal_request(const wire::Propose& propose, std::string body) {
   for (const auto& [name, value] :
        {std::pair{wire::kLiveHeader, &values.live}, std::pair{wire::kAnswerHeader, &values.answer},
         std::pair{wire::kSiblingsHeader, &values.siblings},
-        std::pair{wire::kSpareHeader, &values.spare}}) {
+        std::pair{wire::kSpareHeader, &values.spare},
+        std::pair{wire::kBackgroundHeader, &values.background}}) {
     if (!value->empty()) { request.headers.emplace_back(std::string(name), std::move(*value)); }
   }
   return request;

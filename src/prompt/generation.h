@@ -9,6 +9,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/ids.h"
 #include "base/time.h"
 #include "prompt/chat.h"
 
@@ -89,6 +90,8 @@ struct PlainGeneration {
   std::shared_ptr<const openai::PlainRequest> request;
   std::size_t bytes = 0;
   std::size_t generations = 1;  ///< how many it asks for at once: see generations_in()
+  ClientId client = {};
+  bool is_background = false;  ///< see moa::Background
 };
 
 using Generation = std::variant<ChatGeneration, PlainGeneration>;

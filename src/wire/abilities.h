@@ -12,8 +12,9 @@ namespace murmur::wire {
 /// A set of things that a node can do for its peers beyond writing plain text. Nodes announce
 /// theirs, and get only requests that need no others. A bit never changes its meaning.
 struct Abilities {
-  static constexpr std::uint32_t kForm = 1;    ///< tools, schemas, grammars, log-probabilities
-  static constexpr std::uint32_t kFields = 2;  ///< further fields for samplers and templates
+  static constexpr std::uint32_t kForm = 1;        ///< tools, schemas, grammars, log-probabilities
+  static constexpr std::uint32_t kFields = 2;      ///< further fields for samplers and templates
+  static constexpr std::uint32_t kBackground = 4;  ///< Propose::is_background
 
   std::uint32_t bits = 0;
 
@@ -24,7 +25,8 @@ struct Abilities {
 };
 
 /// The abilities of this build.
-inline constexpr Abilities kOwnAbilities{Abilities::kForm | Abilities::kFields};
+inline constexpr Abilities kOwnAbilities{Abilities::kForm | Abilities::kFields |
+                                         Abilities::kBackground};
 
 /// Returns what a node must be able to do to write with these settings. `form` may be null.
 [[nodiscard]] Abilities needed_for(const prompt::Sampling& sampling,

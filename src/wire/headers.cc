@@ -44,7 +44,8 @@ ProposeHeaders encode_headers(const Propose& propose) {
           .live = propose.live ? "1" : "",
           .answer = propose.is_answer ? "1" : "",
           .siblings = siblings > 1 ? std::to_string(siblings) : "",
-          .spare = propose.is_spare ? "1" : ""};
+          .spare = propose.is_spare ? "1" : "",
+          .background = propose.is_background ? "1" : ""};
 }
 
 Result<void> decode_headers(const ProposeHeaders& headers, Propose& into) {
@@ -58,7 +59,8 @@ Result<void> decode_headers(const ProposeHeaders& headers, Propose& into) {
   if (!time_left) { return about(kTimeLeftHeader, time_left.error()); }
   for (const auto& [name, value] :
        {std::pair{kLiveHeader, &headers.live}, std::pair{kAnswerHeader, &headers.answer},
-        std::pair{kSpareHeader, &headers.spare}}) {
+        std::pair{kSpareHeader, &headers.spare},
+        std::pair{kBackgroundHeader, &headers.background}}) {
     if (!value->empty() && *value != "1") {
       return about(name, Error{"must be 1 or absent"});
     }
@@ -72,6 +74,7 @@ Result<void> decode_headers(const ProposeHeaders& headers, Propose& into) {
   into.live = headers.live == "1";
   into.is_answer = headers.answer == "1";
   into.is_spare = headers.spare == "1";
+  into.is_background = headers.background == "1";
   into.sampling.siblings = static_cast<std::uint32_t>(*siblings);
   return {};
 }

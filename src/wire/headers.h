@@ -20,6 +20,7 @@ inline constexpr std::string_view kLiveHeader = "Murmur-Live";              ///<
 inline constexpr std::string_view kAnswerHeader = "Murmur-Answer";          ///< 1, or absent
 inline constexpr std::string_view kSiblingsHeader = "Murmur-Siblings";      ///< from 1, or absent
 inline constexpr std::string_view kSpareHeader = "Murmur-Spare";            ///< 1, or absent
+inline constexpr std::string_view kBackgroundHeader = "Murmur-Background";  ///< 1, or absent
 
 /// More layers than this are refused everywhere: each multiplies the load on the cluster.
 inline constexpr std::uint32_t kLayersMax = 8;
@@ -34,11 +35,12 @@ struct ProposeHeaders {
   std::string answer;
   std::string siblings;
   std::string spare = {};
+  std::string background = {};
 };
 
 [[nodiscard]] ProposeHeaders encode_headers(const Propose& propose);
 /// Fills the scalar fields of `into` (run, layer, time_left, live, is_answer, is_spare,
-/// sampling.siblings). The error names the header.
+/// is_background, sampling.siblings). The error names the header.
 [[nodiscard]] Result<void> decode_headers(const ProposeHeaders& headers, Propose& into);
 
 /// Returns 16 lower-case hex digits.

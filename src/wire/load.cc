@@ -82,6 +82,18 @@ std::uint64_t get(std::string_view& in, std::size_t bytes) {
 
 }  // namespace
 
+Load after_a_job(Load load) {
+  if (load.waiting > 0) {
+    load.wait_estimate = load.wait_estimate * load.waiting / (load.waiting + 1);
+    --load.waiting;
+  } else if (load.running > 0) {
+    --load.running;
+    ++load.free_slots;
+    load.wait_estimate = Duration::zero();
+  }
+  return load;
+}
+
 std::string to_header(const Load& load) {
   const Figures figures = figures_of(load);
   std::array<char, 96> text{};

@@ -26,6 +26,9 @@ inline constexpr std::uint32_t kLoadJobsMax = 65'535;
 inline constexpr Duration kWaitEstimateMax = std::chrono::hours(24);
 inline constexpr double kOfferedLoadMax = 655.35;
 
+/// Returns the load after one of its jobs has ended.
+[[nodiscard]] Load after_a_job(Load load);
+
 /// "waiting=2, running=1, free=0, wait-ms=1200, rho=0.43"
 inline constexpr std::string_view kLoadHeader = "Murmur-Load";
 [[nodiscard]] std::string to_header(const Load& load);

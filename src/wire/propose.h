@@ -25,6 +25,9 @@ struct Propose {
   prompt::AnswerFormPtr form = nullptr;
   /// Nobody waits for it. A busy node refuses it, and gives it up as soon as other work comes.
   bool is_spare = false;
+  /// It is part of a batch: like a spare one, but it may wait behind others of its kind.
+  bool is_background = false;
+  ClientId client = {};  ///< the member that asks, as its proposer knows it; not sent
 };
 
 }  // namespace murmur::wire

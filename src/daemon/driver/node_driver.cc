@@ -71,8 +71,9 @@ void NodeDriver::observe(const node::Notice& notice) {
                           finished.completed ? "completed" : "ended early");
           },
           [&](const node::RunEnded& ended) {
-            metrics_.note(ended);
             if (ended.answered) { count_answer(ended.writer); }
+            if (ended.is_background) { return; }  // its batch reports it
+            metrics_.note(ended);
             spdlog::info("run {} {} after {:.3f} s{}", wire::to_hex(ended.run),
                          ended.answered ? "answered" : "ended without an answer",
                          to_seconds(ended.latency), printable(ended.mishaps));
@@ -90,6 +91,7 @@ void NodeDriver::observe(const node::Notice& notice) {
             spdlog::warn("cannot examine {} for now: {}", printable(stuck.name),
                          printable(stuck.reason));
           },
+          [](const node::PlanUnstable& plan) { spdlog::warn("{}", plan.advice.text()); },
           [](const node::IdentityChanged& changed) {
             spdlog::warn("{} has changed its identity: this node neither asks it nor answers it",
                          printable(changed.name));

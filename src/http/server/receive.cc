@@ -118,7 +118,8 @@ Request to_request(const Head& head) {
                      .live = header(head, wire::kLiveHeader),
                      .answer = header(head, wire::kAnswerHeader),
                      .siblings = header(head, wire::kSiblingsHeader),
-                     .spare = header(head, wire::kSpareHeader)};
+                     .spare = header(head, wire::kSpareHeader),
+                     .background = header(head, wire::kBackgroundHeader)};
   request.is_proposal =
       head.count(beast::string_view(wire::kRunHeader.data(), wire::kRunHeader.size())) > 0;
   request.http_1_0 = head.version() < 11;

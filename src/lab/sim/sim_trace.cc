@@ -166,6 +166,7 @@ struct NoticeWriter {
     out.member("notice", "identity_changed").member("name", news.name);
   }
   void operator()(const node::ExamNews&) const { out.member("notice", "exam_news"); }
+  void operator()(const node::PlanUnstable&) const { out.member("notice", "plan_unstable"); }
   void operator()(const node::ExamStuck&) const { out.member("notice", "exam_stuck"); }
   void operator()(const node::GossipNews&) const { out.member("notice", "gossip_news"); }
   void operator()(const node::TaskBegun& news) const {

@@ -46,6 +46,8 @@ class Cluster {
   /// same seed draws the same peers.
   [[nodiscard]] virtual std::vector<Member> draw(std::optional<std::uint64_t> seed) = 0;
   [[nodiscard]] virtual ReadingMemory& memory() = 0;
+  /// Returns how many runs this node has had open at once just now, this one included.
+  [[nodiscard]] virtual std::size_t runs_at_once() { return 1; }
 };
 
 /// The engines that failed on a run's prompt.

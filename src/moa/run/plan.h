@@ -3,8 +3,11 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <string>
 #include <string_view>
+#include <vector>
 
+#include "base/ids.h"
 #include "base/time.h"
 #include "moa/run/strategy.h"
 #include "moa/trust/panel.h"
@@ -31,6 +34,15 @@ enum class TraceLevel {
   Off,
   Final,   ///< the trace comes with the answer
   Stream,  ///< and the proposals' text as it is written
+};
+
+/// Work that nobody waits for: a line of a batch. It takes no place in any queue, and runs only on
+/// members that have nothing else to do. It fails with FailureKind::QueueFull if a member that it
+/// needs is away, has other work or gets some. Its client may then submit it again.
+struct Background {
+  /// The names of those that may take part, from NodeCore::background_members(). If there is one,
+  /// its failure is the run's.
+  std::vector<std::string> members;
 };
 
 /// The shape of a run.
@@ -68,6 +80,8 @@ struct Plan {
   /// The documents that the question is about (reading/documents.h); null: there are none.
   std::shared_ptr<const Documents> documents = nullptr;
   std::optional<Wanted> kind = {};  ///< of the question, if the client states it
+  std::optional<Background> background = {};
+  ClientId client = {};
 
   /// Returns whether such an answer is held back until it is complete, so that another member can
   /// begin again if its writer fails.

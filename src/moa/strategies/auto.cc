@@ -2,6 +2,8 @@
 #include <cstdint>
 #include <functional>
 #include <iterator>
+#include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -17,6 +19,7 @@
 #include "moa/run/sentences.h"
 #include "moa/strategies/trained_auto.h"
 #include "moa/trust/exploration.h"
+#include "moa/trust/under_load.h"
 #include "moa/tuning.h"
 
 namespace murmur::moa {
@@ -43,6 +46,15 @@ Sentence why_alone(const RunView& run, const Member& chosen, const std::vector<M
   }
   return run.plan.formed ? say("best_for_forms", chosen.name)
                          : say("best_choice", chosen.name, say_kind(kind_of(run)));
+}
+
+/// Says how the load has changed who answers; nothing if it has not. Requires a panel of one.
+std::optional<Sentence> why_under_load(const LoadedPanel& panel,
+                                       const std::vector<Member>& members) {
+  const std::string& name = members[panel.members.front()].name;
+  if (panel.is_smaller) { return say("alone_under_load", name); }
+  if (panel.members.front() == panel.first_choice) { return std::nullopt; }
+  return say("spread_under_load", name, members[panel.first_choice].name);
 }
 
 /// Returns how long a member that answers alone may show no sign of work. A client in a hurry gets
@@ -195,10 +207,10 @@ class Auto final : public Machine {
     const std::vector<Member> members = candidates_among(able, run);
     const double chance = Rng(run.draw_seed(layers_ + 1).value_or(run.id.value)).uniform01();
     const bool checks = should_compare(members, kind, chance);
+    const LoadedPanel chosen = choose_under_load(members, {kind, run.plan.fan_out, effort, checks},
+                                                 run.cluster.runs_at_once());
     std::vector<Member> panel;
-    for (const std::size_t i : choose_panel(members, kind, run.plan.fan_out, effort, checks)) {
-      panel.push_back(members[i]);
-    }
+    for (const std::size_t i : chosen.members) { panel.push_back(members[i]); }
     if (panel.empty()) { return false; }
     if (panel.size() > 1 && !relay_.is_begun(run)) {
       // To learn, it waits for all; but not if the client is in a hurry.
@@ -211,8 +223,9 @@ class Auto final : public Machine {
     }
     const Member& first = panel.front();
     const TaskPtr before = asked_.empty() ? own_text_ : asked_.front();
-    Sentence reason =
-        before ? say("gave_no_answer", before->node) : why_alone(run, first, able, members);
+    Sentence reason = before ? say("gave_no_answer", before->node)
+                             : why_under_load(chosen, members)
+                                   .value_or(why_alone(run, first, able, members));
     if (first.own && !relay_.is_begun(run)) {
       ask_own_model(run, orders, std::move(reason));
     } else {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <functional>
 #include <limits>
 #include <numeric>
 
@@ -77,6 +78,13 @@ Duration worth_waiting(const Member& chosen, std::span<const Member> members, Wa
                                                   kWaitSecondsMax)));
   }
   return wait;
+}
+
+std::vector<Member> by_strength(std::vector<Member> members, Wanted kind) {
+  const Strength strength(members, kind, Effort::Best);
+  std::ranges::stable_sort(members, std::greater(),
+                           [&](const Member& member) { return strength.of(member); });
+  return members;
 }
 
 void Member::rate(const Reliability& reliability, const Source& self, document::Script script) {

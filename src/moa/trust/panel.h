@@ -35,6 +35,7 @@ struct Member {
   double wait_seconds = 0;       ///< the part of `seconds` that is spent in its queue
   double read_per_s = 0;         ///< tokens of a prompt; 0: not known
   double write_per_s = 0;        ///< tokens of one text; 0: not known
+  std::uint32_t jobs = 0;        ///< like other_jobs, with those of other nodes that it reports
 
   [[nodiscard]] Source source() const { return {own ? "" : name, model, parameters}; }
   /// Sets its skills in a script, and its claim, to what this node (`self`) has learned.
@@ -59,6 +60,9 @@ enum class Effort {
 [[nodiscard]] std::vector<std::size_t> choose_panel(std::span<const Member> members, Wanted kind,
                                                     std::size_t others_max, Effort effort,
                                                     bool checks);
+
+/// Returns the members in the order of their reliability for this kind, whatever their speeds.
+[[nodiscard]] std::vector<Member> by_strength(std::vector<Member> members, Wanted kind);
 
 /// Returns how long to wait for a busy member to begin, before an idle one is the better choice by
 /// the rule of choose_panel(). Returns Duration::max() if `chosen` is idle or all are busy.

@@ -28,6 +28,11 @@ export const hant = {
   best_for_forms: '{node} 最適合處理工具和格式',
   answers_differ: '各裝置的答案不同，而 {node} 最適合回答{kind}',
   others_asked_to_learn: '{node} 最適合回答{kind}；詢問其他裝置是為了了解它們有多可靠',
+  plan_unstable:
+    '用 {layers} 層、{peers} 台裝置時，這個節點收到的工作是它能力的 {percent}%，' +
+    '佇列會越來越長；請少用一些，或改用 auto',
+  alone_under_load: '其他裝置都有工作，所以由 {node} 單獨回答',
+  spread_under_load: '{node} 和 {better} 差不多好，而且工作比較少',
   better_is_busy: '{node} 懂得比較多，但正在忙',
   better_is_slower: '{node} 懂得比較多，但比較慢',
   better_too_late: '{node} 懂得比較多，但可能無法在時限內完成',
@@ -173,6 +178,11 @@ export const hans: typeof hant = {
   best_for_forms: '{node} 最适合处理工具和格式',
   answers_differ: '各设备的答案不同，而 {node} 最适合回答{kind}',
   others_asked_to_learn: '{node} 最适合回答{kind}；询问其他设备是为了了解它们有多可靠',
+  plan_unstable:
+    '用 {layers} 层、{peers} 台设备时，这个节点收到的工作是它能力的 {percent}%，' +
+    '队列会越来越长；请少用一些，或改用 auto',
+  alone_under_load: '其他设备都有工作，所以由 {node} 单独回答',
+  spread_under_load: '{node} 和 {better} 差不多好，而且工作比较少',
   better_is_busy: '{node} 懂得比较多，但正在忙',
   better_is_slower: '{node} 懂得比较多，但比较慢',
   better_too_late: '{node} 懂得比较多，但可能无法在时限内完成',

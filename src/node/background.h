@@ -1,0 +1,24 @@
+#pragma once
+
+#include <optional>
+
+#include "base/failure.h"
+#include "base/time.h"
+#include "moa/run/plan.h"
+#include "moa/run/task.h"
+#include "node/run_cluster.h"
+
+// The rules for runs that are part of a batch (moa::Background).
+namespace murmur::node {
+
+/// Gives the plan the patience that such a run needs. Returns why it cannot start now, if none of
+/// its members is there. Requires that the plan has a background.
+[[nodiscard]] std::optional<Failure> prepare_background(Instant now, const NodeParts& node,
+                                                        moa::Plan& plan);
+
+/// Returns the failure with which an attempt's result ends its run. Returns nothing if the strategy
+/// decides, as it does in every other run.
+[[nodiscard]] std::optional<Failure> background_failure(const moa::Plan& plan,
+                                                        const moa::GenerationResult& result);
+
+}  // namespace murmur::node
