@@ -1,0 +1,1 @@
+#include "sheet/task.h"
