@@ -9,6 +9,7 @@ find_package(CURL 7.88 REQUIRED)
 find_package(tomlplusplus 3.3 REQUIRED)
 find_package(ICU REQUIRED COMPONENTS i18n uc)
 find_package(LibXml2 2.9 REQUIRED)
+find_package(SQLite3 3.37 REQUIRED)
 
 # libedit has no CMake package, and pkg-config is one more thing to have.
 find_path(LIBEDIT_INCLUDE_DIR histedit.h REQUIRED)

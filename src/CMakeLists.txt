@@ -13,6 +13,7 @@ add_subdirectory(node)
 add_subdirectory(sim)
 # I/O.
 add_subdirectory(files)
+add_subdirectory(jobs)
 add_subdirectory(extract)
 add_subdirectory(json)
 add_subdirectory(sheet)
