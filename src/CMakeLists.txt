@@ -9,6 +9,7 @@ add_subdirectory(gossip)
 add_subdirectory(membership)
 add_subdirectory(queueing)
 add_subdirectory(moa)
+add_subdirectory(batch)
 add_subdirectory(node)
 add_subdirectory(sim)
 # I/O.
