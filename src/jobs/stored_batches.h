@@ -65,7 +65,6 @@ struct BatchRecord {
 
   // Set by the store.
   BatchStatus status = BatchStatus::Validating;
-  std::string layout;  ///< what the reader of a task's file learnt, such as a table's header
   std::int64_t in_progress_at = 0;
   std::int64_t finalizing_at = 0;
   std::int64_t cancelling_at = 0;
@@ -94,7 +93,7 @@ struct LineRecord {
   std::int64_t position = 0;  ///< among the batch's lines, from 0, without gaps
   std::int64_t number = 0;    ///< of its line in the file, from 1
   std::string custom_id;      ///< may be empty for a bad line
-  std::string input;          ///< the request line, or the record of a task's file
+  std::string input;          ///< the body of its request; empty for a bad line
   std::optional<LineResult> result;
 };
 

@@ -56,10 +56,11 @@ void add_file(Database& database, const FileRecord& file);
                                             const std::string& purpose, const Page& page,
                                             std::int64_t now);
 /// Returns up to `bytes_max` bytes from `offset`; empty at the end, and if the file was deleted
-/// meanwhile. Requires an id that find_file() has found.
+/// meanwhile. Requires an id that find_file() has found, or the input of a batch with a task.
 [[nodiscard]] std::string read_content(Database& database, const std::string& id,
                                        std::int64_t offset, std::size_t bytes_max);
-/// Returns false if find_file() would not find it. A batch that was made from the file goes on.
+/// Returns false if find_file() would not find it. The content stays for as long as a batch needs
+/// it: until the batch is validated, or, if it has a task, until the batch is deleted.
 bool delete_file(Database& database, const std::string& owner, const std::string& id,
                  std::int64_t now);
 
