@@ -1,5 +1,5 @@
 murmur_module(http MOSTLY_WAITS
-  DEPENDS base json version prompt wire document moa api crypto net
+  DEPENDS base json version prompt wire document moa api crypto net jobs sheet
   LIBRARIES Boost::headers Boost::json Threads::Threads
   TEST_DEPENDS peer
   TEST_LABELS unit net)

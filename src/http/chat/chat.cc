@@ -343,10 +343,16 @@ std::function<bool(const std::string&)> plan_test(openai::ApiFormat api_format,
                                                   std::string unknown_model) {
   return [api_format, status = std::move(status),
           unknown_model = std::move(unknown_model)](const std::string& model) {
-    if (model.empty() && api_format != openai::ApiFormat::Chat) { return false; }
-    const std::string named = listed_name(model, api_format, status);
-    return plan_named(meant_model(named, status, unknown_model), {}).has_value();
+    return plan_for(model, api_format, status, unknown_model, {}).has_value();
   };
+}
+
+std::optional<moa::Plan> plan_for(const std::string& model, openai::ApiFormat api_format,
+                                  const NodeService::Status& status,
+                                  const std::string& unknown_model, const moa::Plan& default_plan) {
+  if (model.empty() && api_format != openai::ApiFormat::Chat) { return std::nullopt; }
+  const std::string named = listed_name(model, api_format, status);
+  return plan_named(meant_model(named, status, unknown_model), default_plan);
 }
 
 Result<ActiveChat, Response> start_chat(Request request, ChatPlace place) {

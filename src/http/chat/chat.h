@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -43,6 +44,14 @@ struct ActiveChat {
 [[nodiscard]] std::function<bool(const std::string&)> plan_test(openai::ApiFormat api_format,
                                                                 NodeService::Status status,
                                                                 std::string unknown_model);
+
+/// Returns the plan that answers a request for a model, before the body's options change it.
+/// Returns nothing if the local model answers, or nobody.
+[[nodiscard]] std::optional<moa::Plan> plan_for(const std::string& model,
+                                                openai::ApiFormat api_format,
+                                                const NodeService::Status& status,
+                                                const std::string& unknown_model,
+                                                const moa::Plan& default_plan);
 
 /// Parses a request for POST /v1/chat/completions and submits it to the node:
 /// - with `Murmur-Run`: as a proposal for a peer, never as a run;

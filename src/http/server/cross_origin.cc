@@ -54,7 +54,7 @@ bool is_preflight(const Request& request) {
 
 Response preflight_response(const Request& request) {
   Response response{.content_type = {}};
-  response.more_headers = "Access-Control-Allow-Methods: GET, HEAD, POST\r\n";
+  response.more_headers = "Access-Control-Allow-Methods: GET, HEAD, POST, DELETE\r\n";
   // Allow whatever clients send: OpenAI's and Anthropic's have a dozen headers of their own.
   if (!request.preflight_headers.empty()) {
     response.more_headers += "Access-Control-Allow-Headers: " + request.preflight_headers + "\r\n";

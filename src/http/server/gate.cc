@@ -4,7 +4,9 @@
 #include <boost/asio/ip/address.hpp>
 #include <boost/beast/core/string.hpp>
 
+#include "base/hex.h"
 #include "base/say.h"
+#include "crypto/sha256.h"
 #include "http/admin/page.h"
 #include "http/chat/verdict.h"
 #include "http/documents/upload.h"
@@ -110,7 +112,7 @@ std::optional<openai::ApiError> refusal(const Request& request, bool on_loopback
     if (auto refused = host_refusal(request.host, own_names)) { return refused; }
   }
   // A file has its own type. Only a page that names its origin, checked above, may send one.
-  const bool is_upload = request.path == kUploadPath && !request.origin.empty();
+  const bool is_upload = (request.path == kUploadPath || request.path == kFilesPath) && !request.origin.empty();
   if (request.method == "POST" && request.is_from_browser && !request.content_type.empty() &&
       !is_json(request.content_type) && !is_upload) {
     return openai::ApiError{.status = 415,
@@ -123,6 +125,14 @@ std::optional<openai::ApiError> refusal(const Request& request, bool on_loopback
 bool shows_key(const Request& request, const ApiKeys& keys) {
   if (!keys.needed()) { return true; }
   return keys.hold(bearer_of(request.authorization)) || keys.hold(request.api_key);
+}
+
+std::string owner_of(const Request& request, const ApiKeys& keys) {
+  if (!keys.needed()) { return {}; }
+  const std::string_view bearer = bearer_of(request.authorization);
+  crypto::Sha256 hash;
+  hash.add(keys.hold(bearer) ? bearer : std::string_view(request.api_key));
+  return to_hex(hash.finish());
 }
 
 std::optional<openai::ApiError> key_refusal(const Request& request, const ApiKeys& keys) {

@@ -34,6 +34,8 @@ namespace murmur::http {
 /// Returns whether the request has a valid key, as `Authorization: Bearer KEY` or `X-Api-Key: KEY`,
 /// or needs none.
 [[nodiscard]] bool shows_key(const Request& request, const ApiKeys& keys);
+/// Returns a request's Request::owner.
+[[nodiscard]] std::string owner_of(const Request& request, const ApiKeys& keys);
 /// Returns a 401 if the request lacks a key that it needs. These need none: for the node's health,
 /// for the page, which asks its user for the key, and a browser's preflight, which cannot carry
 /// one.

@@ -47,6 +47,7 @@ void Outbox::break_off() {
 
 void Outbox::wake() {
   woken_ = true;
+  if (on_wake_) { on_wake_(); }
   if (suspended_) {
     suspended_ = false;
     timer_.cancel();

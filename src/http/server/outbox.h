@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "http/server/asio.h"
 #include "http/server/response.h"
@@ -38,6 +39,8 @@ class Outbox {
 
   // For the writer.
 
+  /// Calls `on_wake` whenever wait() would return, from inside the producer's call.
+  void listen(std::function<void()> on_wake) { on_wake_ = std::move(on_wake); }
   /// Returns when there is something to do, at once if there already is, or at `until`. May return
   /// early.
   [[nodiscard]] asio::awaitable<void> wait(Clock::time_point until);
@@ -53,6 +56,7 @@ class Outbox {
  private:
   std::size_t bytes_max_;
   std::function<void()> on_overflow_;
+  std::function<void()> on_wake_;
   asio::steady_timer timer_;  // a condition variable: cancelling it wakes the writer
   std::string waiting_;
   std::optional<Response> whole_;

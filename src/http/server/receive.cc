@@ -10,12 +10,15 @@
 #include <boost/beast/http/string_body.hpp>
 #include <functional>
 #include <limits>
+#include <memory>
 #include <utility>
 
+#include "api/batches/batch_line.h"
 #include "base/say.h"
 #include "http/chat/engine_routes.h"
 #include "http/documents/intake.h"
 #include "http/documents/upload.h"
+#include "http/server/body_stream.h"
 #include "http/server/gate.h"
 #include "http/server/room.h"
 #include "http/server/routes.h"
@@ -32,6 +35,10 @@ using Parser = bhttp::request_parser<bhttp::string_body>;
 using Head = Parser::value_type;
 
 constexpr std::size_t kReadBytes = 32U << 10U;
+/// The size of a BodyStream's pieces.
+constexpr std::size_t kStreamPieceBytes = 256U << 10U;
+/// The limit on a form with a file: the largest file, and room for the other fields.
+constexpr std::size_t kFormBytesMax = openai::kBatchFileBytesMax + (64U << 10U);
 
 std::string text_of(beast::string_view text) { return {text.data(), text.size()}; }
 
@@ -43,6 +50,11 @@ ReceiveFailure answer_with(const Head& head, unsigned status, Sentence message, 
 
 ReceiveFailure too_large(const Head& head, std::size_t bytes_max) {
   return answer_with(head, 413, say("body_too_large", bytes_max), "request_too_large");
+}
+
+ReceiveFailure form_too_large(const Head& head) {
+  return answer_with(head, 413, say("upload_too_large", openai::kBatchFileBytesMax >> 20U),
+                     "file_too_large");
 }
 
 ReceiveFailure failure_of(const beast::error_code& ec, const Head& head, const Limits& limits) {
@@ -110,6 +122,7 @@ Request to_request(const Head& head) {
   request.wants_page = header(head, "Accept").find("text/html") != std::string::npos;
   request.authorization = text_of(head[bhttp::field::authorization]);
   request.api_key = header(head, "X-Api-Key");
+  request.idempotency_key = header(head, "Idempotency-Key");
   request.preflight_method = text_of(head[bhttp::field::access_control_request_method]);
   request.preflight_headers = text_of(head[bhttp::field::access_control_request_headers]);
   request.propose = {.run = header(head, wire::kRunHeader),
@@ -155,11 +168,29 @@ struct Source {
   }
 };
 
+/// Returns a timer that ends the source's reads. The stream's own deadline would close it, and the
+/// client could not be told why.
+net::Watchdog deadline_for(Source& source) {
+  source.stream.expires_never();
+  return {source.stream.get_executor(), [&source] {
+            source.too_slow = true;
+            source.stream.cancel();
+          }};
+}
+
+/// Says when enough of a request is read.
+using IsEnough = bool (*)(const Parser&);
+bool has_head(const Parser& parser) { return parser.is_header_done(); }
+bool has_body(const Parser& parser) { return parser.is_done(); }
+bool has_piece(const Parser& parser) {
+  return parser.is_done() || parser.get().body().size() >= kStreamPieceBytes;
+}
+
 /// Parses what has arrived. The body uses memory only as it arrives, whatever length was announced:
 /// the string reserves all of it, but the system provides pages only when they are written.
-beast::error_code parse(Parser& parser, bool (Parser::*done)() const, Source& source) {
+beast::error_code parse(Parser& parser, IsEnough done, Source& source) {
   beast::error_code ec;
-  while (!ec && source.buffer.size() > 0 && !(parser.*done)()) {
+  while (!ec && source.buffer.size() > 0 && !done(parser)) {
     source.buffer.consume(parser.put(source.buffer.data(), ec));
   }
   source.usage.hold(parser.get().body().size());
@@ -169,11 +200,11 @@ beast::error_code parse(Parser& parser, bool (Parser::*done)() const, Source& so
 
 /// Reads until the parser is `done`. If a client always has one more byte, no read ever waits, so a
 /// timer could not end it: check the time between two reads.
-asio::awaitable<beast::error_code> read_until(bool (Parser::*done)() const, Parser& parser,
+asio::awaitable<beast::error_code> read_until(IsEnough done, Parser& parser,
                                               Source& source) {
   for (;;) {
     const beast::error_code ec = parse(parser, done, source);
-    if (ec || (parser.*done)()) { co_return ec; }
+    if (ec || done(parser)) { co_return ec; }
     if (const auto why = source.broken_off()) { co_return why; }
     const std::size_t room = source.buffer.max_size() - source.buffer.size();
     if (room == 0) { co_return bhttp::error::buffer_overflow; }
@@ -191,32 +222,80 @@ asio::awaitable<beast::error_code> read_until(bool (Parser::*done)() const, Pars
   }
 }
 
+/// Tells a client that waits for it to send its body. Returns false if the connection is lost.
+asio::awaitable<bool> invite_body(const Parser& parser, Stream& stream) {
+  if (parser.is_done() || !beast::iequals(parser.get()[bhttp::field::expect], "100-continue")) {
+    co_return true;
+  }
+  constexpr std::string_view kContinue = "HTTP/1.1 100 Continue\r\n\r\n";
+  const auto [ec, n] = co_await asio::async_write(stream, asio::buffer(kContinue), kNoThrow);
+  co_return !ec;
+}
+
+/// Reads the body of a request whose head is parsed. Each piece has Limits::receive to arrive.
+class ParsedStream final : public BodyStream {
+ public:
+  ParsedStream(std::unique_ptr<Parser> parser, const Source& source)
+      : parser_(std::move(parser)),
+        source_{source.stream, source.buffer, source.context, source.usage} {
+    source_.extend_time = [] {};
+  }
+
+  asio::awaitable<Result<std::string, Response>> read() override {
+    source_.usage.enter(Phase::Sends);
+    net::Watchdog deadline = deadline_for(source_);
+    deadline.start(source_.context.limits.receive);
+    if (!std::exchange(is_invited_, true)) {
+      co_await invite_body(*parser_, source_.stream);  // if this fails, so does the read
+    }
+    const auto ec = co_await read_until(has_piece, *parser_, source_);
+    source_.usage.enter(Phase::Reads);
+    if (!ec) { co_return std::exchange(parser_->get().body(), {}); }
+    const Head& head = parser_->get();
+    const ReceiveFailure failure = ec == bhttp::error::body_limit
+                                       ? form_too_large(head)
+                                       : failure_of(ec, head, source_.context.limits);
+    co_return failure.answer.value_or(error_response({.message = say("upload_broken_off")}));
+  }
+
+  [[nodiscard]] bool ended() const override { return parser_->is_done(); }
+
+ private:
+  std::unique_ptr<Parser> parser_;
+  Source source_;
+  bool is_invited_ = false;
+};
+
 asio::awaitable<Result<Request, ReceiveFailure>> receive_from(Source& source) {
   const Limits& limits = source.context.limits;
-  Parser parser;
+  auto owned_parser = std::make_unique<Parser>();
+  Parser& parser = *owned_parser;
   parser.header_limit(static_cast<std::uint32_t>(limits.header_bytes));
   parser.body_limit(std::numeric_limits<std::uint64_t>::max());  // the route decides
-  const auto head_ec = co_await read_until(&Parser::is_header_done, parser, source);
+  const auto head_ec = co_await read_until(has_head, parser, source);
   if (head_ec) { co_return failure_of(head_ec, parser.get(), limits); }
   if (auto ambiguity = ambiguity_of(parser.get())) { co_return std::move(*ambiguity); }
   if (auto compressed = compression_of(parser.get())) { co_return std::move(*compressed); }
 
   Request request = to_request(parser.get());
-  const std::size_t bytes_max = body_bytes_max(request, source.context);
+  const bool is_stream =
+      request.method == "POST" && request.path == kFilesPath && source.context.jobs != nullptr;
+  const std::size_t bytes_max = is_stream ? kFormBytesMax : body_bytes_max(request, source.context);
   if (parser.content_length().value_or(0) > bytes_max) {
-    co_return too_large(parser.get(), bytes_max);
+    co_return is_stream ? form_too_large(parser.get()) : too_large(parser.get(), bytes_max);
   }
   parser.body_limit(bytes_max);
   if (auto stranger = stranger_told_off(request, source.context)) {
     co_return std::move(*stranger);
   }
-  if (!parser.is_done() && beast::iequals(parser.get()[bhttp::field::expect], "100-continue")) {
-    constexpr std::string_view kContinue = "HTTP/1.1 100 Continue\r\n\r\n";
-    const auto [ec, n] =
-        co_await asio::async_write(source.stream, asio::buffer(kContinue), kNoThrow);
-    if (ec) { co_return ReceiveFailure{}; }
+  request.owner = owner_of(request, source.context.keys);
+  if (is_stream) {
+    request.stream = std::make_shared<ParsedStream>(std::move(owned_parser), source);
+    co_return request;
   }
-  const auto body_ec = co_await read_until(&Parser::is_done, parser, source);
+  const bool is_invited = co_await invite_body(parser, source.stream);
+  if (!is_invited) { co_return ReceiveFailure{}; }
+  const auto body_ec = co_await read_until(has_body, parser, source);
   if (body_ec == bhttp::error::body_limit) { co_return too_large(parser.get(), bytes_max); }
   if (body_ec) { co_return failure_of(body_ec, parser.get(), limits); }
   request.body = std::move(parser.get().body());
@@ -234,12 +313,7 @@ asio::awaitable<Result<Request, ReceiveFailure>> receive(Stream& stream, beast::
                                                          ServerContext& context,
                                                          ConnectionUsage& usage) {
   Source source{stream, buffer, context, usage};
-  // The stream's own deadline would close it, and the client could not be told why.
-  stream.expires_never();
-  net::Watchdog deadline(stream.get_executor(), [&source] {
-    source.too_slow = true;
-    source.stream.cancel();
-  });
+  net::Watchdog deadline = deadline_for(source);
   source.extend_time = [&deadline] { deadline.sign_of_life(); };
   deadline.start(context.limits.receive);
   co_return co_await receive_from(source);

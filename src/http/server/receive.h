@@ -21,7 +21,8 @@ struct ReceiveFailure {
 };
 
 /// Reads one request. `buffer` may hold its beginning, and afterwards holds what follows it. Gives
-/// up as soon as `usage` leaves Phase::Sends. All arguments must outlive the coroutine.
+/// up as soon as `usage` leaves Phase::Sends. All arguments must outlive the coroutine, and the
+/// request's stream, if it has one.
 [[nodiscard]] asio::awaitable<Result<Request, ReceiveFailure>> receive(
     Stream& stream, boost::beast::flat_buffer& buffer, ServerContext& context,
     ConnectionUsage& usage);

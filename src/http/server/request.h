@@ -1,10 +1,17 @@
 #pragma once
 
+#include <memory>
 #include <string>
+#include <string_view>
 
 #include "wire/headers.h"
 
 namespace murmur::http {
+
+class BodyStream;
+
+/// The route whose POST brings its body as a Request::stream.
+inline constexpr std::string_view kFilesPath = "/v1/files";
 
 /// One request, as far as this server reads it; absent headers are empty.
 struct Request {
@@ -25,6 +32,14 @@ struct Request {
   bool keep_alive = true;
   bool http_1_0 = false;  ///< the client does not support chunks
   std::string body;
+  /// Set instead of `body` for an upload to kFilesPath. Valid until the request is answered.
+  std::shared_ptr<BodyStream> stream = nullptr;
+  /// Stands for the API key that let it in, without revealing it. Empty on a node without keys.
+  std::string owner = {};
+  std::string idempotency_key = {};
+  /// Hex digits that name what the request makes, and are the same when it is repeated with its
+  /// Idempotency-Key. Empty without that header.
+  std::string work_id = {};
 };
 
 /// Returns the path of a request target in origin form ("/a?b") or absolute form ("http://host/a"),

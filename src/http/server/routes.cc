@@ -98,7 +98,18 @@ std::optional<Route> find(std::string_view path) {
   return std::nullopt;
 }
 
-bool is_known(std::string_view path) { return find(path) || refused_route("", path); }
+/// Returns whether a RouteFamily has this path, on a node that has them all.
+bool is_of_family(std::string_view path) {
+  return std::ranges::any_of(
+      std::array{kFilesPath, std::string_view("/v1/batches"), std::string_view("/v1/responses")},
+      [&](std::string_view root) {
+        return path.starts_with(root) && (path.size() == root.size() || path[root.size()] == '/');
+      });
+}
+
+bool is_known(std::string_view path) {
+  return find(path) || refused_route("", path) || is_of_family(path);
+}
 
 }  // namespace
 

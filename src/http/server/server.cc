@@ -118,7 +118,9 @@ class Server::Impl {
                           .host_names = config.host_names,
                           .unknown_model = config.unknown_model,
                           .started_s = unix_time_s(),
-                          .ids = Rng(random_seed())})) {
+                          .ids = Rng(random_seed()),
+                          .jobs = config.jobs,
+                          .families = config.families})) {
     if (config.documents != nullptr) { context_->worker = worker_.emplace(1).get_executor(); }
     if (config.tls) { tls_acceptor_.emplace(config.tls, config.trusts, config.handshakes); }
     if (config.certificate) {

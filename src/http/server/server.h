@@ -23,6 +23,9 @@
 
 namespace murmur::http {
 
+class JobService;
+class RouteFamily;
+
 struct ServerConfig {
   std::string address = "127.0.0.1";  ///< an IP address, or "localhost"
   std::uint16_t port = 0;             ///< 0: any free port
@@ -33,6 +36,10 @@ struct ServerConfig {
   DeviceService* device = nullptr;
   /// For users: must outlive the server. Null: it accepts no files.
   DocumentService* documents = nullptr;
+  /// For users: must outlive the server. Null: it has no routes for files and batches.
+  JobService* jobs = nullptr;
+  /// For users: further routes. The first that takes a request gets it. Must outlive the server.
+  std::vector<RouteFamily*> families;
   ApiKeys keys;            ///< for users
   AllowedOrigins origins;  ///< web pages that may use the node
   /// Names by which users address this node besides localhost (gate.h); in lower case.

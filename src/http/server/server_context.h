@@ -20,6 +20,8 @@
 
 namespace murmur::http {
 
+class JobService;
+class RouteFamily;
 class Session;
 
 [[nodiscard]] inline std::int64_t unix_time_s() {
@@ -46,6 +48,8 @@ struct ServerContext {
   std::string unknown_model;
   std::int64_t started_s = 0;  ///< Unix time: the date that clients are told of models
   Rng ids;
+  JobService* jobs = nullptr;  ///< null: it stores nothing
+  std::vector<RouteFamily*> families = {};
 
   bool stopping = false;
   std::size_t held_bytes = 0;  ///< by all sessions; limited by Limits::held_bytes_in_all

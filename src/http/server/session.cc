@@ -19,6 +19,8 @@
 #include "http/chat/verdict.h"
 #include "http/documents/intake.h"
 #include "http/documents/upload.h"
+#include "http/server/body_stream.h"
+#include "http/server/family_connection.h"
 #include "http/server/gate.h"
 #include "http/server/receive.h"
 #include "http/server/send.h"
@@ -117,8 +119,14 @@ asio::awaitable<void> Session::run(std::shared_ptr<Session> self) {
       break;
     }
     if (!self->visitor_.still_welcome()) { break; }
+    self->body_ = request->stream;
     const bool go_on = co_await self->answer(std::move(*request));
+    if (self->has_unread_body()) {
+      co_await self->linger();
+      break;
+    }
     if (!go_on) { break; }
+    self->body_.reset();
     self->usage_.enter(Phase::Idle);
   }
   self->stream_.close();
@@ -160,7 +168,20 @@ asio::awaitable<bool> Session::answer(Request request) {
     response = take_new_name(request, context_->cluster);
   } else if (context_->proposals_only && !asks_for_proposal(request)) {
     response = error_response(proposals_only());
-  } else if (const auto endpoint = route(request); !endpoint) {
+  } else {
+    co_return co_await dispatch(std::move(request), std::move(framing), 0);
+  }
+  co_return co_await respond(std::move(response), std::move(framing));
+}
+
+asio::awaitable<bool> Session::dispatch(Request request, Framing framing, std::size_t family) {
+  for (; family < context_->families.size() && !context_->proposals_only; ++family) {
+    if (!context_->families[family]->takes(request)) { continue; }
+    FamilyConnection connection(*this, std::move(framing), family + 1);
+    co_return co_await context_->families[family]->answer(std::move(request), connection);
+  }
+  Response response;
+  if (const auto endpoint = route(request); !endpoint) {
     response = endpoint.error();
   } else if (*endpoint == Endpoint::Chat || *endpoint == Endpoint::Relay) {
     co_return co_await converse(*endpoint, std::move(request), std::move(framing));
@@ -228,6 +249,7 @@ Response Session::tell(Endpoint endpoint, const Request& request) const {
 
 asio::awaitable<bool> Session::respond(Response response, Framing framing) {
   stamp(framing);
+  if (has_unread_body()) { framing.keep_alive = false; }
   // Keep one copy, not two: a client may take long to read it.
   const std::string bytes = to_bytes(std::exchange(response, {}), framing);
   const bool written = co_await send(stream_, bytes, *context_, usage_);
@@ -399,6 +421,12 @@ asio::awaitable<void> Session::turn_away(ReceiveFailure failure) {
                   .keep_alive = false,
                   .cross_origin = std::move(failure.cross_origin)};
   co_await respond(std::move(*failure.answer), std::move(framing));
+  co_await linger();
+}
+
+bool Session::has_unread_body() const { return body_ && !body_->ended(); }
+
+asio::awaitable<void> Session::linger() {
   // Closing now, with unread bytes from the client, would reset the connection, and the client
   // might lose the answer before it has read it (RFC 9112 9.6).
   beast::error_code ignored;

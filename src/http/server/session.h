@@ -58,9 +58,14 @@ class Session : public std::enable_shared_from_this<Session> {
   void give_up_memory();
 
  private:
+  friend class FamilyConnection;
+
   [[nodiscard]] asio::awaitable<bool> await_first_byte();
   /// These return whether the connection can continue.
   [[nodiscard]] asio::awaitable<bool> answer(Request request);
+  /// Answers by the first family from `family` on that takes the request, or by an own route.
+  [[nodiscard]] asio::awaitable<bool> dispatch(Request request, Framing framing,
+                                               std::size_t family);
   [[nodiscard]] asio::awaitable<bool> respond(Response response, Framing framing);
   [[nodiscard]] asio::awaitable<bool> converse(Endpoint endpoint, Request request, Framing framing);
   [[nodiscard]] asio::awaitable<bool> upload(Request request, Framing framing);
@@ -74,6 +79,9 @@ class Session : public std::enable_shared_from_this<Session> {
                                                     Framing framing);
   /// Answers and closes the connection, although the client may still be sending.
   [[nodiscard]] asio::awaitable<void> turn_away(ReceiveFailure failure);
+  /// Reads and drops what such a client still sends, for a short time.
+  [[nodiscard]] asio::awaitable<void> linger();
+  [[nodiscard]] bool has_unread_body() const;
 
   /// Closes like close(), but also drops unread data that the kernel holds.
   void reset();
@@ -97,6 +105,7 @@ class Session : public std::enable_shared_from_this<Session> {
   ConnectionUsage usage_;
   Stream stream_;
   boost::beast::flat_buffer buffer_;
+  std::shared_ptr<BodyStream> body_;  // of the current request, if it is a stream
   Outbox* outbox_ = nullptr;    // for the current answer
   std::uint64_t exchange_ = 0;  // counts answers, so that a watch notices that its own is over
 };
