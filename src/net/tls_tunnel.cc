@@ -62,6 +62,15 @@ class TlsTunnel::Impl {
     return !trusts_ || is_still_trusted(*stream_.native_handle(), trusts_);
   }
 
+  [[nodiscard]] std::string peer_fingerprint() {
+    std::string shown;
+    const auto note = [&shown](std::string_view fingerprint) {
+      shown = fingerprint;
+      return true;
+    };
+    return trusts_ && is_still_trusted(*stream_.native_handle(), note) ? shown : std::string();
+  }
+
   static asio::awaitable<void> dismiss(std::shared_ptr<Impl> self, std::string in_clear) {
     if (self->met_plain_http_) {
       co_await asio::async_write(self->socket(), asio::buffer(in_clear), kNoThrow);
@@ -221,6 +230,7 @@ std::function<bool()> TlsTunnel::still_trusted() const {
     return tunnel != nullptr && tunnel->still_trusted();
   };
 }
+std::string TlsTunnel::peer_fingerprint() const { return impl_->peer_fingerprint(); }
 std::function<void(Duration)> TlsTunnel::ender() const {
   return [watched = std::weak_ptr<Impl>(impl_)](Duration grace) {
     if (const auto tunnel = watched.lock()) { tunnel->end_after(grace); }

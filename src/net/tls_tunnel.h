@@ -56,6 +56,9 @@ class TlsTunnel {
   /// Returns a function that tells whether the other side would still be accepted; false once the
   /// connection is gone. It may outlive the tunnel. Not for public servers; always true for users.
   [[nodiscard]] std::function<bool()> still_trusted() const;
+  /// Returns the fingerprint of the other side's identity; empty for users and public servers.
+  /// Requires a successful handshake.
+  [[nodiscard]] std::string peer_fingerprint() const;
   /// Returns a function that closes the connection after `grace` at the latest, even with unsent
   /// data. It may outlive the tunnel.
   [[nodiscard]] std::function<void(Duration grace)> ender() const;

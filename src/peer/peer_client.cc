@@ -29,7 +29,8 @@ HttpRequest proposal_request(const wire::Propose& propose, std::string body) {
        {std::pair{wire::kLiveHeader, &values.live}, std::pair{wire::kAnswerHeader, &values.answer},
         std::pair{wire::kSiblingsHeader, &values.siblings},
         std::pair{wire::kSpareHeader, &values.spare},
-        std::pair{wire::kBackgroundHeader, &values.background}}) {
+        std::pair{wire::kBackgroundHeader, &values.background},
+        std::pair{wire::kClientHeader, &values.client}}) {
     if (!value->empty()) { request.headers.emplace_back(std::string(name), std::move(*value)); }
   }
   return request;

@@ -5,6 +5,8 @@
 #include <cstdio>
 #include <utility>
 
+#include "base/client_id.h"
+
 namespace murmur::wire {
 namespace {
 
@@ -45,7 +47,8 @@ ProposeHeaders encode_headers(const Propose& propose) {
           .answer = propose.is_answer ? "1" : "",
           .siblings = siblings > 1 ? std::to_string(siblings) : "",
           .spare = propose.is_spare ? "1" : "",
-          .background = propose.is_background ? "1" : ""};
+          .background = propose.is_background ? "1" : "",
+          .client = program_of(propose.client) == 0 ? "" : to_hex(RunId{propose.client.value})};
 }
 
 Result<void> decode_headers(const ProposeHeaders& headers, Propose& into) {

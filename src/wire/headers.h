@@ -21,6 +21,8 @@ inline constexpr std::string_view kAnswerHeader = "Murmur-Answer";          ///<
 inline constexpr std::string_view kSiblingsHeader = "Murmur-Siblings";      ///< from 1, or absent
 inline constexpr std::string_view kSpareHeader = "Murmur-Spare";            ///< 1, or absent
 inline constexpr std::string_view kBackgroundHeader = "Murmur-Background";  ///< 1, or absent
+/// Tells the users of one node apart. Any text, or absent.
+inline constexpr std::string_view kClientHeader = "Murmur-Client";
 
 /// More layers than this are refused everywhere: each multiplies the load on the cluster.
 inline constexpr std::uint32_t kLayersMax = 8;
@@ -36,6 +38,7 @@ struct ProposeHeaders {
   std::string siblings;
   std::string spare = {};
   std::string background = {};
+  std::string client = {};
 };
 
 [[nodiscard]] ProposeHeaders encode_headers(const Propose& propose);

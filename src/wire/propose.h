@@ -27,7 +27,7 @@ struct Propose {
   bool is_spare = false;
   /// It is part of a batch: like a spare one, but it may wait behind others of its kind.
   bool is_background = false;
-  ClientId client = {};  ///< the member that asks, as its proposer knows it; not sent
+  ClientId client = {};  ///< at the asker: its user; at the proposer: the asker and that user
 };
 
 }  // namespace murmur::wire

@@ -54,6 +54,7 @@ Result<ActiveChat, Response> start_proposal(const Request& request, const ChatPl
   asked->chat.sampling.siblings = propose.sampling.siblings;  // from its header
   propose.sampling = std::move(asked->chat.sampling);
   propose.form = std::move(asked->chat.form);
+  propose.client = place.client;
 
   openai::CompletionHead head = head_of(place, std::move(asked->head.model));
   ActiveChat active;
@@ -150,6 +151,7 @@ Result<ActiveChat, Response> start_run(openai::RequestBody& body, const ClientAp
   plan = openai::with_options(plan, asked->murmur);
   if (!named) { plan.layers = 0; }
   plan.streams = asked->head.stream;
+  plan.client = place.client;
 
   ActiveChat active;
   active.reply = reply_to(api, asked->head, std::move(model), place);
@@ -160,6 +162,11 @@ Result<ActiveChat, Response> start_run(openai::RequestBody& body, const ClientAp
   tell_of_attachments(*active.reply, words, api);
   submit_run(*std::move(asked), plan, named && api.reads_long_input, active, place);
   return active;
+}
+
+RequestId submit_for_client(prompt::PlainGeneration plain, Reply& reply, const ChatPlace& place) {
+  plain.client = place.client;
+  return place.service.submit_plain(std::move(plain), reply);
 }
 
 /// `stream_options` is set if the client wants a stream.
@@ -173,7 +180,7 @@ ActiveChat submit_plain(openai::PlainRequest request, std::size_t generations,
     tell_of_attachments(*active.reply, openai::count_attachment_words(request.body), api);
   }
   active.request =
-      place.service.submit_plain(wrapped(std::move(request), generations), *active.reply);
+      submit_for_client(wrapped(std::move(request), generations), *active.reply, place);
   return active;
 }
 
@@ -306,7 +313,7 @@ std::optional<Result<ActiveChat, Response>> start_translated(const Request& requ
   tell_of_attachments(*active.reply, openai::count_attachment_words(*chat), api);
   openai::PlainRequest plain{std::move(*chat), format};
   if (!is_chat) { plain.path = format == openai::ApiFormat::Text ? "/v1/completions" : "/infill"; }
-  active.request = place.service.submit_plain(wrapped(std::move(plain)), *active.reply);
+  active.request = submit_for_client(wrapped(std::move(plain)), *active.reply, place);
   return active;
 }
 
@@ -326,7 +333,7 @@ Result<ActiveChat, Response> start_ollama_embeddings(const Request& request,
   active.reply = make_plain_whole(place.out, kFormat, request.body);
   openai::PlainRequest plain{*std::move(body), openai::ApiFormat::Whole, "/v1/embeddings"};
   active.request =
-      place.service.submit_plain(wrapped(std::move(plain), asked->generations), *active.reply);
+      submit_for_client(wrapped(std::move(plain), asked->generations), *active.reply, place);
   return active;
 }
 
@@ -356,6 +363,7 @@ std::optional<moa::Plan> plan_for(const std::string& model, openai::ApiFormat ap
 }
 
 Result<ActiveChat, Response> start_chat(Request request, ChatPlace place) {
+  place.client = request.client;
   if (request.is_proposal) { return start_proposal(request, place); }
   openai::RequestBody body(request.body);
   const auto asked = body.head();
@@ -379,6 +387,7 @@ Result<ActiveChat, Response> start_chat(Request request, ChatPlace place) {
 }
 
 Result<ActiveChat, Response> start_relay(Request request, ChatPlace place) {
+  place.client = request.client;
   const openai::ApiFormat api_format = *relay_format(request.path);
   openai::RequestBody body(request.body);
   const auto asked = body.head(api_format);

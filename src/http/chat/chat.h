@@ -27,6 +27,7 @@ struct ChatPlace {
   /// The files that were taken out of the body. They require `documents`.
   std::vector<openai::AttachedFile> files = {};
   std::function<void()> on_files_read = [] {};
+  ClientId client = {};  ///< start_chat() and start_relay() take it from the request
 };
 
 /// A chat completion that the node has accepted. `reply` must live until the outbox has ended or

@@ -132,7 +132,9 @@ Request to_request(const Head& head) {
                      .answer = header(head, wire::kAnswerHeader),
                      .siblings = header(head, wire::kSiblingsHeader),
                      .spare = header(head, wire::kSpareHeader),
-                     .background = header(head, wire::kBackgroundHeader)};
+                     .background = header(head, wire::kBackgroundHeader),
+                     .client = header(head, wire::kClientHeader)};
+  request.user_agent = text_of(head[bhttp::field::user_agent]);
   request.is_proposal =
       head.count(beast::string_view(wire::kRunHeader.data(), wire::kRunHeader.size())) > 0;
   request.http_1_0 = head.version() < 11;

@@ -4,6 +4,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/ids.h"
 #include "wire/headers.h"
 
 namespace murmur::http {
@@ -32,6 +33,8 @@ struct Request {
   bool keep_alive = true;
   bool http_1_0 = false;  ///< the client does not support chunks
   std::string body;
+  std::string user_agent = {};
+  ClientId client = {};  ///< see client_of()
   /// Set instead of `body` for an upload to kFilesPath. Valid until the request is answered.
   std::shared_ptr<BodyStream> stream = nullptr;
   /// Stands for the API key that let it in, without revealing it. Empty on a node without keys.

@@ -150,6 +150,12 @@ class Server::Impl {
     }
   }
 
+  void give_up(const Failure& failure) {
+    stop();
+    context_->given_up = failure;
+    for (Session* session : sessions()) { session->give_up_answer(failure); }
+  }
+
   void abort() {
     stop_accepting();
     for (Session* session : sessions()) { session->close(); }
@@ -204,6 +210,7 @@ class Server::Impl {
     const auto ec = tunnel->open(plain);
     if (ec) { co_return; }  // no file descriptors left: treat it as not accepted
     visitor.still_welcome = tunnel->still_trusted();
+    visitor.fingerprint = tunnel->peer_fingerprint();
     visitor.end_tunnel = tunnel->ender();
     self.admit(std::move(plain), std::move(visitor));
     co_await tunnel->drained();
@@ -257,6 +264,7 @@ std::uint16_t Server::port() const { return impl_->port(); }
 std::size_t Server::connections() const { return impl_->connections(); }
 std::uint64_t Server::refused_handshakes() const { return impl_->refused_handshakes(); }
 void Server::stop() { impl_->stop(); }
+void Server::give_up(const Failure& failure) { impl_->give_up(failure); }
 void Server::abort() { impl_->abort(); }
 asio::awaitable<void> Server::drained() { return impl_->drained(); }
 

@@ -83,6 +83,9 @@ class Server {
   /// Accepts no more connections. Closes those that wait for no answer, and the others after their
   /// answer. Idempotent.
   void stop();
+  /// Stops, and ends every pending answer with this error. Requires that the NodeService has ended
+  /// its requests.
+  void give_up(const Failure& failure);
   /// Closes everything now and abandons all requests. Idempotent.
   void abort();
   /// Ends when the last connection has ended, after stop() or abort().

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -52,6 +53,8 @@ struct ServerContext {
   std::vector<RouteFamily*> families = {};
 
   bool stopping = false;
+  /// Set by Server::give_up(), which wakes the families: they end their answers with it.
+  std::optional<Failure> given_up = {};
   std::size_t held_bytes = 0;  ///< by all sessions; limited by Limits::held_bytes_in_all
   std::size_t file_bytes = 0;  ///< likewise; limited by Limits::file_bytes_in_all
   std::set<Session*> sessions;

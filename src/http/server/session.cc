@@ -21,6 +21,7 @@
 #include "http/documents/upload.h"
 #include "http/server/body_stream.h"
 #include "http/server/family_connection.h"
+#include "http/server/client_identity.h"
 #include "http/server/gate.h"
 #include "http/server/receive.h"
 #include "http/server/send.h"
@@ -85,6 +86,12 @@ void Session::close() {
   stream_.close();
 }
 
+void Session::give_up_answer(const Failure& failure) {
+  if (outbox_ == nullptr || outbox_->ended()) { return; }
+  if (reply_ != nullptr) { return reply_->on_end(failure); }
+  if (!outbox_->started()) { outbox_->end(failure_response(failure, error_format_)); }
+}
+
 void Session::reset() {
   beast::error_code ignored;  // errors while closing do not matter
   stream_.socket().set_option(asio::socket_base::linger(true, 0), ignored);
@@ -119,6 +126,9 @@ asio::awaitable<void> Session::run(std::shared_ptr<Session> self) {
       break;
     }
     if (!self->visitor_.still_welcome()) { break; }
+    request->client = client_of(*request, self->visitor_.network,
+                                self->visitor_.fingerprint);
+    self->error_format_ = error_format(request->path);
     self->body_ = request->stream;
     const bool go_on = co_await self->answer(std::move(*request));
     if (self->has_unread_body()) {
@@ -280,6 +290,7 @@ asio::awaitable<bool> Session::converse(Endpoint endpoint, Request request, Fram
                                            : start_relay(std::move(request), std::move(place));
   if (!active) { co_return co_await respond(active.error(), std::move(framing)); }
   begin_exchange(outbox);
+  reply_ = active->reply.get();
   bool go_on = false;
   if (active->reply->streams()) {
     go_on = co_await deliver(outbox, *active->reply, std::move(framing), first_silence);
@@ -353,6 +364,7 @@ void Session::begin_exchange(Outbox& outbox) {
 void Session::end_exchange() {
   ++exchange_;
   outbox_ = nullptr;
+  reply_ = nullptr;
   beast::error_code ignored;  // a closed socket has nothing to cancel
   stream_.socket().cancel(ignored);
 }

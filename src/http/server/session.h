@@ -25,6 +25,7 @@ namespace murmur::http {
 struct Visitor {
   net::ClientNetwork network{};
   bool from_this_machine = false;
+  std::string fingerprint = {};  ///< of a peer's TLS identity
   /// Called before each answer. If it returns false, the connection is closed.
   std::function<bool()> still_welcome = [] { return true; };
   /// If the session's socket is a TLS tunnel's: closes that tunnel after `grace`, even with unsent
@@ -48,6 +49,9 @@ class Session : public std::enable_shared_from_this<Session> {
   [[nodiscard]] bool owes_nothing() const;
   /// Closes the connection at once and abandons a request that is under way.
   void close();
+  /// Ends the pending answer, if there is one, with an error. Requires that the NodeService has
+  /// ended its requests.
+  void give_up_answer(const Failure& failure);
 
   // These free resources for other clients (room.h):
 
@@ -107,6 +111,8 @@ class Session : public std::enable_shared_from_this<Session> {
   boost::beast::flat_buffer buffer_;
   std::shared_ptr<BodyStream> body_;  // of the current request, if it is a stream
   Outbox* outbox_ = nullptr;    // for the current answer
+  Reply* reply_ = nullptr;      // which writes into it; null if it is no chat
+  openai::ApiFormat error_format_ = openai::ApiFormat::Chat;  // of the current request
   std::uint64_t exchange_ = 0;  // counts answers, so that a watch notices that its own is over
 };
 
