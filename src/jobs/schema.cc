@@ -51,6 +51,26 @@ CREATE TABLE shares (
   PRIMARY KEY (batch, member, model)) WITHOUT ROWID;
 -- The batches whose lines and results are still to be erased.
 CREATE TABLE erasures (batch INTEGER PRIMARY KEY);
+
+-- A response has no expires_at until it ends.
+CREATE TABLE responses (
+  key INTEGER PRIMARY KEY AUTOINCREMENT, id TEXT NOT NULL UNIQUE, owner TEXT NOT NULL,
+  keep_seconds INTEGER NOT NULL, expires_at INTEGER, starts INTEGER NOT NULL DEFAULT 0,
+  request_bytes INTEGER NOT NULL, object TEXT NOT NULL);
+CREATE INDEX responses_by_expiry ON responses (expires_at);
+CREATE TABLE response_requests (response INTEGER PRIMARY KEY, body TEXT NOT NULL);
+CREATE TABLE response_events (
+  response INTEGER NOT NULL, number INTEGER NOT NULL, name TEXT NOT NULL, json TEXT NOT NULL,
+  PRIMARY KEY (response, number));
+
+CREATE TABLE idempotency_keys (
+  key INTEGER PRIMARY KEY, owner TEXT NOT NULL, name TEXT NOT NULL, digest TEXT NOT NULL,
+  expires_at INTEGER NOT NULL, work_id TEXT NOT NULL, is_stream INTEGER NOT NULL,
+  content_type TEXT NOT NULL, header_lines TEXT NOT NULL, bytes INTEGER NOT NULL,
+  answer TEXT NOT NULL, UNIQUE (owner, name));
+CREATE INDEX idempotency_keys_by_age ON idempotency_keys (owner, key, bytes);
+CREATE INDEX idempotency_keys_by_expiry ON idempotency_keys (expires_at);
+CREATE INDEX idempotency_keys_by_work ON idempotency_keys (work_id);
 )sql";
 
 /// Entry N turns format N into format N + 1. A released entry never changes: append a new one.

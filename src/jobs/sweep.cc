@@ -2,6 +2,8 @@
 
 #include "jobs/batch_work.h"
 #include "jobs/stored_files.h"
+#include "jobs/stored_keys.h"
+#include "jobs/stored_responses.h"
 
 namespace murmur::jobs {
 namespace {
@@ -19,6 +21,7 @@ bool release_pages(Database& database) {
 
 bool sweep(Database& database, std::int64_t now) {
   return expire_files(database, now) || expire_batches(database, now) ||
+         expire_responses(database, now) || expire_keys(database, now) ||
          erase_deleted_lines(database) || release_pages(database);
 }
 
