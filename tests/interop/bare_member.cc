@@ -4,7 +4,8 @@
 //
 // Without an IPv4 address it uses loopback. KEY is at least 32 hex digits, or "-"; JOIN is a port,
 // or "-". Prints a line for each event. Reads commands from stdin: "tags TAG=VALUE ...", "leave",
-// "members", "move PORT", "keys", "rotate KEY".
+// "members", "move PORT", "keys", "rotate KEY". RETRANSMIT_MULT in the environment replaces that
+// number of membership::Config.
 #include <unistd.h>
 
 #include <boost/asio/io_context.hpp>
@@ -179,6 +180,9 @@ class Program {
     // Members that start together should have different timings.
     setup.seed = std::random_device{}();
     setup.keyed = arguments[2] != "-";
+    if (const char* const times = std::getenv("RETRANSMIT_MULT")) {
+      setup.config.retransmit_mult = static_cast<std::uint32_t>(std::stoi(times));
+    }
     return setup;
   }
 

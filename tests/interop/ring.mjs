@@ -19,8 +19,12 @@ export async function freePort() {
   return port;
 }
 
+// With the usual four repetitions, about one rumour in 200 misses a member of a ring of six. Only a
+// later exchange of states with a random member mends that, which can take minutes.
+const env = { ...process.env, RETRANSMIT_MULT: '20' };
+
 function startProcess(t, file, args) {
-  const child = spawn(file, args, { stdio: ['pipe', 'pipe', 'pipe'] });
+  const child = spawn(file, args, { stdio: ['pipe', 'pipe', 'pipe'], env });
   const log = [];
   for (const stream of [child.stdout, child.stderr]) {
     stream.setEncoding('utf8').on('data', (text) => log.push(text));
