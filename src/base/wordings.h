@@ -37,7 +37,7 @@ inline constexpr auto kWordings = std::to_array<Wording>({
     {"others_disagreed", "{count} of {members} members answered differently: {answers}"},
     {"member_said", "{node} said {answer}"},
     {"plan_unstable",
-     "with {layers} layers and {peers} peers, this node gets {percent}% of the work that it can "
+     "with M = {layers} and k = {peers}, this node gets {percent}% of the work that it can "
      "do, so its queue grows; ask for fewer, or use auto"},
     {"better_member_away", "{node} knows more, but is away, so {writer} answered"},
     {"better_member_failed", "{node} knows more, but gave no answer, so {writer} answered"},

@@ -48,6 +48,15 @@ Sentence why_alone(const RunView& run, const Member& chosen, const std::vector<M
                          : say("best_choice", chosen.name, say_kind(kind_of(run)));
 }
 
+/// Returns whether runs wait even if each asks one member. Models that were trained to join answers
+/// know little alone, so they keep their plan until then.
+bool is_crowded(const RunView& run) {
+  const std::size_t runs = run.cluster.runs_at_once();
+  if (runs < 2 || run.plan.strategy.effort == Effort::Best || run.plan.wait_for_all) { return false; }
+  const std::size_t members = run.cluster.members().size();
+  return members > 1 && runs > members;
+}
+
 /// Says how the load has changed who answers; nothing if it has not. Requires a panel of one.
 std::optional<Sentence> why_under_load(const LoadedPanel& panel,
                                        const std::vector<Member>& members) {
@@ -137,7 +146,8 @@ class Auto final : public Machine {
  public:
   void step(const RunView& run, const Event& event, Orders& orders) override {
     if (event.kind == Event::Kind::Begun && run.cluster.own_model().aggregates) {
-      return orders.hand_over(vote_or_synthesise());
+      is_crowded_ = is_crowded(run);
+      if (!is_crowded_) { return orders.hand_over(vote_or_synthesise()); }
     }
     if (auto refusal = layers_ == 1 ? own_refusal(last_) : std::nullopt) {
       for (const TaskPtr& task : last_) { orders.cancel(task); }
@@ -207,8 +217,9 @@ class Auto final : public Machine {
     const std::vector<Member> members = candidates_among(able, run);
     const double chance = Rng(run.draw_seed(layers_ + 1).value_or(run.id.value)).uniform01();
     const bool checks = should_compare(members, kind, chance);
-    const LoadedPanel chosen = choose_under_load(members, {kind, run.plan.fan_out, effort, checks},
+    LoadedPanel chosen = choose_under_load(members, {kind, run.plan.fan_out, effort, checks},
                                                  run.cluster.runs_at_once());
+    chosen.is_smaller = chosen.is_smaller || is_crowded_;
     std::vector<Member> panel;
     for (const std::size_t i : chosen.members) { panel.push_back(members[i]); }
     if (panel.empty()) { return false; }
@@ -296,6 +307,7 @@ class Auto final : public Machine {
   std::vector<TaskPtr> last_;   // those of the newest
   std::optional<Layer> panel_;  // empty while one member writes
   bool asked_again_ = false;
+  bool is_crowded_ = false;  // the own model would have joined proposals, but for the load
   Relay relay_;
   Sentence why_alone_;
   TaskPtr own_text_;  // the own model's try to answer alone
