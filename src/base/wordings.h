@@ -305,6 +305,32 @@ inline constexpr auto kWordings = std::to_array<Wording>({
                            "and the oldest make room for new ones; upload the file with POST "
                            "/murmur/documents, or send its bytes"},
 
+    // Records of a user's file for a batch
+    {"sheet_workbook", "the file is a workbook or an archive, and not text; save the sheet as CSV"
+                       " UTF-8"},
+    {"sheet_document", "the file is a document without records; save it as plain text, or give "
+                       "its folder to murmur batch"},
+    {"sheet_compressed", "the file is compressed; unpack it first"},
+    {"sheet_rich_text", "the file is in Rich Text Format; save it as plain text"},
+    {"sheet_not_text", "this is not text in UTF-8, UTF-16 or Windows-1252; save the file as UTF-8"},
+    {"sheet_no_records", "the file has no records; check that it is the right one, and that a "
+                         "table has a row of names above its rows"},
+    {"sheet_one_json", "the file is one JSON value, but each line must be an object; convert a "
+                       "list with jq -c '.[]'"},
+    {"sheet_no_header", "the table does not begin with a row that names its columns; add one"},
+    {"sheet_no_column", "the table has no column \"{column}\"; its first row must name the "
+                        "columns, and has: {columns}"},
+    {"sheet_column_twice", "two columns are called \"{column}\"; rename one"},
+    {"sheet_many_cells", "the row has {cells} cells, but there are {columns} columns; put a text "
+                         "that contains the separator in quotes"},
+    {"sheet_open_quote", "a cell begins with a quote that is never closed; close it, and double "
+                         "the quotes within a cell"},
+    {"sheet_not_object", "the line is not a valid JSON object; write one whole object on each "
+                         "line"},
+    {"sheet_no_field", "the field \"{field}\" is missing; add it, or name another one"},
+    {"sheet_empty_field", "\"{field}\" is empty, so there is nothing to ask about"},
+    {"sheet_too_long", "the record has more than {megabytes} MB; split it"},
+
     // Pulling and loading models
     {"still_pulling", "{model} is still being pulled"},
     {"pulled_elsewhere", "another murmur process is pulling or removing {model}; wait until it "

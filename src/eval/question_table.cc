@@ -9,8 +9,8 @@
 #include <utility>
 
 #include "base/trim.h"
-#include "eval/csv.h"
 #include "eval/question_json.h"
+#include "files/csv.h"
 #include "files/key_spelling.h"
 
 namespace murmur::eval {
@@ -39,25 +39,18 @@ std::size_t columns_among_first(const CsvRow& row, std::size_t names) {
       row.cells, [names](const std::string& cell) { return column_named(cell) < names; }));
 }
 
-/// Returns the number of cells up to the last one that has text.
-std::size_t used_cells(const CsvRow& row) {
-  std::size_t used = row.cells.size();
-  while (used > 0 && trimmed(row.cells[used - 1]).empty()) { --used; }
-  return used;
-}
-
 std::optional<TableHead> head_with(std::string_view text, char separator) {
   CsvReader reader(text, separator);
   std::size_t widest_above = 0;
   for (std::size_t titles = 0; titles <= kTitleRowsMax && !reader.at_end();) {
-    Result<CsvRow> row = reader.next_row();
-    if (!row) { break; }
-    const std::size_t known = columns_among_first(*row, kColumnNames.size());
-    const std::size_t used = used_cells(*row);
+    CsvRow row = reader.next_row();
+    if (row.unclosed_line != 0) { break; }
+    const std::size_t known = columns_among_first(row, kColumnNames.size());
+    const std::size_t used = used_cells(row);
     // One known word below rows that are as wide is rather a value in a table without names.
     const bool is_head = known > 1 || used > widest_above;
-    if (is_head && columns_among_first(*row, kPromptColumns) > 0) {
-      return TableHead{separator, *std::move(row), known};
+    if (is_head && columns_among_first(row, kPromptColumns) > 0) {
+      return TableHead{separator, std::move(row), known};
     }
     widest_above = std::max(widest_above, used);
     titles += used > 0 ? 1 : 0;
@@ -69,9 +62,8 @@ std::optional<TableHead> head_with(std::string_view text, char separator) {
 std::optional<TableHead> find_head(std::string_view text) {
   std::string separators = "\n,;\t";
   const std::string_view first = text.substr(0, text.find('\n'));
-  const std::size_t begin = first.starts_with('"') ? 1 : 0;
-  if (first.size() > begin + 4 && is_same_key(first.substr(begin, 4), "sep=")) {
-    separators = first.substr(begin + 4, 1);
+  if (const char named = named_separator(first); named != '\0') {
+    separators = named;
     text.remove_prefix(first.size());  // its line feed stays, so the lines keep their numbers
   }
   std::optional<TableHead> best;
@@ -137,12 +129,15 @@ Result<std::vector<Question>> parse_question_table(std::string_view text) {
   }
   std::vector<Question> questions;
   for (CsvReader reader(text, head->separator); !reader.at_end();) {
-    const Result<CsvRow> row = reader.next_row();
-    if (!row) { return row.error(); }
-    if (row->line <= head->row.line || used_cells(*row) == 0) { continue; }
-    Result<Question> question = question_in(*row, *head, questions.size() + 1);
+    const CsvRow row = reader.next_row();
+    if (row.unclosed_line != 0) {
+      return Error{"line " + std::to_string(row.unclosed_line) +
+                   " has a quote that is never closed"};
+    }
+    if (row.line <= head->row.line || used_cells(row) == 0) { continue; }
+    Result<Question> question = question_in(row, *head, questions.size() + 1);
     if (!question) {
-      return Error{"line " + std::to_string(row->line) + " " + question.error().message};
+      return Error{"line " + std::to_string(row.line) + " " + question.error().message};
     }
     questions.push_back(*std::move(question));
   }

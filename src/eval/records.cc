@@ -2,8 +2,8 @@
 
 #include <boost/json/value.hpp>
 
-#include "eval/csv.h"
 #include "eval/json_words.h"
+#include "files/csv.h"
 
 namespace murmur::eval {
 namespace {

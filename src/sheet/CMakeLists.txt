@@ -1,1 +1,1 @@
-murmur_module(sheet DEPENDS base files json LIBRARIES Boost::json)
+murmur_module(sheet DEPENDS base files json)

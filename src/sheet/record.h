@@ -31,8 +31,10 @@ struct Record {
   Problem problem = {};
 
   // For result_text():
-  std::string text = {};  ///< as in the file, in UTF-8, without the last line end
-  std::size_t cells = 0;  ///< of a row; 1 for a valid JSON object; 0 if `text` is malformed
+  /// The record without its last line end, in UTF-8, and mended so that results can follow it: a
+  /// row has one cell for each column, and a line of JSON is an object.
+  std::string text = {};
+  std::string surplus = {};  ///< a row's cells beyond the columns, each after a separator
 };
 
 /// The way in which a file is written. Results are written in the same way.
@@ -42,6 +44,8 @@ struct Layout {
   bool has_mark = false;    ///< results begin with a byte order mark
   std::string line_end = "\n";
   std::vector<std::string> columns = {};
+  /// The properties of the task's schema. A table gets a column for each, instead of "result".
+  std::vector<std::string> properties = {};
 };
 
 }  // namespace murmur::sheet

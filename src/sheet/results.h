@@ -23,6 +23,10 @@ struct Answer {
 /// Reads a line of a batch's output file or error file.
 [[nodiscard]] Answer answer_of_result_line(std::string_view line);
 
+/// Returns an answer in the form that results have: a label bare, JSON compact, a text trimmed. A
+/// Done answer that is empty, is none of the task's labels or is not JSON becomes Failed.
+[[nodiscard]] Answer checked_answer(const Task& task, Answer answer);
+
 /// Returns a record that `reader` gave, with its answer and its line end, in the input's format.
 /// Only a Request uses `answer`; pass {} if there is none yet.
 [[nodiscard]] std::string result_text(const Reader& reader, const Record& record,

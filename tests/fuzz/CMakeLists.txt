@@ -27,6 +27,9 @@ murmur_fuzzer(pairing_fuzzer DEPENDS pairing crypto gossip base)
 
 murmur_fuzzer(document_fuzzer DEPENDS extract document base)
 
+murmur_fuzzer(sheet_fuzzer DEPENDS sheet files base)
+target_link_libraries(sheet_fuzzer PRIVATE Boost::json)
+
 # The first byte has another meaning there, but the packets are still useful seeds.
 murmur_fuzzer(membership_fuzzer DEPENDS membership gossip base SEEDS ${gossip_seeds})
 add_dependencies(membership_fuzzer gossip_fuzzer)

@@ -1,12 +1,13 @@
-#include "eval/csv.h"
+#include "files/csv.h"
 
 #include <algorithm>
 #include <utility>
 
 #include "base/printable.h"
 #include "base/trim.h"
+#include "files/key_spelling.h"
 
-namespace murmur::eval {
+namespace murmur {
 namespace {
 
 /// Returns the place of the quote that closes the one at `opening`.
@@ -49,35 +50,38 @@ std::string printable_lines(std::string_view text) {
 }  // namespace
 
 std::size_t CsvReader::end_of_cell(std::size_t from) const {
-  return std::min(rest_.find_first_of(std::string{separator_, '\n'}, from), rest_.size());
+  std::size_t end = std::min(from, rest_.size());
+  while (end < rest_.size() && rest_[end] != separator_ && rest_[end] != '\n') { ++end; }
+  return end;
 }
 
-Result<std::string> CsvReader::next_cell() {
+void CsvReader::add_cell(CsvRow& row) {
   std::size_t end = end_of_cell(0);
   std::string cell(trimmed(rest_.substr(0, end)));
   if (cell.starts_with('"')) {
     const std::size_t opening = rest_.find('"');
     const std::size_t closing = closing_quote(rest_, opening);
-    if (closing == std::string_view::npos) {
-      return Error{"line " + std::to_string(line_) + " has a quote that is never closed"};
-    }
     const std::size_t after = end_of_cell(closing);
-    if (trimmed(rest_.substr(closing + 1, after - closing - 1)).empty()) {
+    if (closing == std::string_view::npos) {
+      if (row.unclosed_line == 0) { row.unclosed_line = line_; }
+      row.has_stray_quote = true;
+    } else if (trimmed(rest_.substr(closing + 1, after - closing - 1)).empty()) {
       cell = with_single_quotes(rest_.substr(opening + 1, closing - opening - 1));
       line_ += static_cast<std::size_t>(std::ranges::count(cell, '\n'));
       end = after;
+    } else if (rest_.substr(0, closing).find('\n') != std::string_view::npos) {
+      row.has_stray_quote = true;
     }
   }
+  row.cells.push_back(std::move(cell));
+  row.sources.push_back(rest_.substr(0, end));
   rest_.remove_prefix(end);
-  return {boost::system::in_place_value, std::move(cell)};
 }
 
-Result<CsvRow> CsvReader::next_row() {
+CsvRow CsvReader::next_row() {
   CsvRow row{.line = line_};
   for (bool goes_on = true; goes_on;) {
-    Result<std::string> cell = next_cell();
-    if (!cell) { return cell.error(); }
-    row.cells.push_back(*std::move(cell));
+    add_cell(row);
     goes_on = !at_end() && rest_.front() != '\n';
     if (!at_end()) { rest_.remove_prefix(1); }
   }
@@ -85,13 +89,28 @@ Result<CsvRow> CsvReader::next_row() {
   return row;
 }
 
-std::string csv_text_cell(std::string_view text) {
-  std::string safe = (would_be_formula(text) ? "'" : "") + printable_lines(text);
-  // A spreadsheet may also split at semicolons and tabs.
-  if (safe.find_first_of(",;\t\"\r\n") == std::string::npos) { return safe; }
+std::size_t used_cells(const CsvRow& row) {
+  std::size_t used = row.cells.size();
+  while (used > 0 && trimmed(row.cells[used - 1]).empty()) { --used; }
+  return used;
+}
+
+char named_separator(std::string_view line) {
+  if (line.starts_with('"')) { line.remove_prefix(1); }
+  return line.size() > 4 && is_same_key(line.substr(0, 4), "sep=") ? line[4] : '\0';
+}
+
+std::string csv_quoted(std::string_view text) {
   std::string quoted = "\"";
-  for (const char letter : safe) { quoted.append(letter == '"' ? 2 : 1, letter); }
+  for (const char letter : text) { quoted.append(letter == '"' ? 2 : 1, letter); }
   return quoted + "\"";
 }
 
-}  // namespace murmur::eval
+std::string csv_text_cell(std::string_view text, bool in_quotes) {
+  std::string safe = (would_be_formula(text) ? "'" : "") + printable_lines(text);
+  // A spreadsheet may also split at semicolons and tabs.
+  if (!in_quotes && safe.find_first_of(",;\t\"\r\n") == std::string::npos) { return safe; }
+  return csv_quoted(safe);
+}
+
+}  // namespace murmur
