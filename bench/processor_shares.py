@@ -21,8 +21,7 @@ class SharedServer(Server):
     def __init__(self, share: Share, arguments: list[object]) -> None:
         self.port = free_port()
         self.log = tempfile.TemporaryFile()  # noqa: SIM115 (it lives as long as the server)
-        command, *flags = map(str, arguments)
-        words = [str(MURMUR), command, "--port", str(self.port), *flags]
+        words = [str(MURMUR), *map(str, arguments), "--port", str(self.port)]
         self.process = subprocess.Popen(
             share.command(words), stdout=self.log, stderr=self.log, stdin=subprocess.DEVNULL
         )

@@ -119,7 +119,7 @@ TEST_F(Lines, AreNeverAnsweredByAMemberThatTheyDoNotName) {
   tell(ProposalRefused{calls_[1].call, {FailureKind::ContextExceeded, "too long"}, {}});
   tell(PeerFailed{calls_[2].call, "gone", {}});
   EXPECT_EQ(ends_[refused], "queue_full");
-  EXPECT_EQ(ends_[too_long], "context_exceeded");
+  EXPECT_EQ(ends_[too_long], "context_length_exceeded");
   EXPECT_EQ(ends_[lost], "queue_full");
   EXPECT_EQ(ends_[line_for("attic")], "queue_full");  // it is down now
   EXPECT_EQ(calls_.size(), 3U);

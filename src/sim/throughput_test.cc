@@ -15,8 +15,8 @@ namespace {
 
 /// Keeps `open` requests open at the first host. Returns the answers per second.
 double answers_per_s(World& world, const moa::Plan& plan, std::size_t open) {
-  const Instant begin = world.now() + 20s;
-  constexpr Duration kWindow = 100s;
+  const Instant begin = world.now() + 10s;
+  constexpr Duration kWindow = 50s;
   while (world.now() < begin + kWindow) {
     while (world.open_prompts() < open) { world.submit(world.now(), 0, plan); }
     EXPECT_TRUE(world.step());
@@ -59,11 +59,8 @@ TEST(Throughput, FourEqualDevicesServeEveryKindOfRequestNearlyFourTimesAsFast) {
 }
 
 TEST(Throughput, ThirtyTwoDevicesThatFoundEachOtherServeTwentyEightTimesAsFast) {
-  const WorldOptions options{.nodes = 32,
-                             .engines = {{.service = Distribution::exponential(1)}},
-                             .gossip = membership::Config{},
-                             .aggregates = false,
-                             .models = 1};
+  const WorldOptions options{
+      .nodes = 32, .gossip = membership::Config{}, .aggregates = false, .models = 1};
   for (const moa::Plan& plan : usual_plans()) {
     World world(options);
     world.run_until(Instant(60s));

@@ -1,0 +1,181 @@
+#!/usr/bin/env python3
+"""A batch with real models on unequal devices, beside what those devices can do.
+
+  bench/batch_speed.py MODEL.gguf [MODEL.gguf ...] [--cores 0.6 0.4 0.25 0.15] [--lines 120]
+
+Each device is a node with one slot within a quota of the processor, which needs root. The devices
+take the models in turn. Each round measures, with the same kind of lines:
+
+  sum        a llama-server on each device, all at the same time, each with lines of its own
+  batch      one batch at the first node, from its creation to its end, on any model
+  one        one llama-server on the first device, with as many slots as there are devices
+
+Last, the owner of each device asks a question, while it is idle and while a batch runs.
+The quotas together must stay below the machine's cores.
+"""
+
+import argparse
+import concurrent.futures
+import contextlib
+import functools
+import itertools
+import json
+import random
+import time
+from collections.abc import Sequence
+from typing import Any
+
+from documents_systems import post
+from local_cluster import household
+from processor_shares import PERIOD_US, SharedServer, share_of_processor
+from serving import Server, figure
+
+CONTEXT = 1024
+THINGS = ["Der Wasserkocher", "Das Fahrrad", "Die Lampe", "Der Rucksack", "Das Radio", "Die Uhr"]
+VERDICTS = [
+    "funktioniert einwandfrei, und ich würde wieder hier kaufen",
+    "war schon kaputt, und niemand geht ans Telefon",
+    "ist besser als erwartet, die ganze Familie freut sich",
+    "riecht verbrannt und geht morgen zurück",
+]
+LINE_NUMBERS = itertools.count()
+
+
+def request() -> dict[str, object]:
+    """Returns a classification in German that no engine has seen."""
+    number = next(LINE_NUMBERS)
+    chance = random.Random(number)
+    review = f"Nr. {1000 + number}: {chance.choice(THINGS)} {chance.choice(VERDICTS)}."
+    labels = {"type": "string", "enum": ["positiv", "negativ"]}
+    return {
+        "model": "murmur",
+        "messages": [{"role": "user", "content": f"Positiv oder negativ?\n\n{review}"}],
+        "response_format": {"type": "json_schema", "json_schema": {"name": "a", "schema": labels}},
+        "temperature": 0,
+        "max_tokens": 16,
+    }
+
+
+def lines_per_s(server: Server, slots: int, seconds: float) -> float:
+    """Keeps a request waiting beside those in the server's slots."""
+    begin = time.monotonic()
+
+    def keep_asking(_: int) -> int:
+        count = 0
+        while time.monotonic() < begin + seconds:
+            post(server, "/v1/chat/completions", json.dumps(request()).encode())
+            count += 1
+        return count
+
+    with concurrent.futures.ThreadPoolExecutor(slots + 1) as pool:
+        return sum(pool.map(keep_asking, range(slots + 1))) / (time.monotonic() - begin)
+
+
+def start_batch(node: Server, lines: int) -> str:
+    url = "/v1/chat/completions"
+    rows = [
+        json.dumps({"custom_id": str(number), "method": "POST", "url": url, "body": request()})
+        for number in range(lines)
+    ]
+    part = "--cut\r\nContent-Disposition: form-data; name="
+    form = f'{part}"purpose"\r\n\r\nbatch\r\n{part}"file"; filename="reviews.jsonl"\r\n\r\n'
+    form += "\n".join(rows) + "\r\n--cut--\r\n"
+    file = post(node, "/v1/files", form.encode(), "multipart/form-data; boundary=cut")
+    order = {"input_file_id": file["id"], "endpoint": url, "completion_window": "24h"}
+    body = json.dumps({**order, "murmur": {"models": "any"}})
+    return str(post(node, "/v1/batches", body.encode())["id"])
+
+
+def batch_lines_per_s(node: Server, lines: int) -> float:
+    begin = time.monotonic()
+    path = f"/v1/batches/{start_batch(node, lines)}"
+    batch: dict[str, Any] = {"status": "validating"}
+    while batch["status"] in ("validating", "in_progress", "finalizing"):
+        time.sleep(0.2)
+        batch = json.loads(node.get(path)[1])
+    if batch["request_counts"]["completed"] != lines:
+        raise SystemExit(f"error: the batch did not complete: {batch}")
+    return lines / (time.monotonic() - begin)
+
+
+def first_word_s(node: Server) -> float:
+    question = [{"role": "user", "content": f"{next(LINE_NUMBERS)}: Guten Tag!"}]
+    begin = time.monotonic()
+    connection, response = node.stream(
+        {"model": "local", "messages": question, "stream": True, "max_tokens": 1}
+    )
+    with contextlib.closing(connection):
+        response.read()
+    return time.monotonic() - begin
+
+
+def report_owners_wait(nodes: Sequence[Server]) -> None:
+    def waits(node: Server) -> list[float]:
+        seconds = []
+        for _ in range(5):
+            time.sleep(3)  # for the batch to come back
+            seconds.append(first_word_s(node))
+        return seconds
+
+    with concurrent.futures.ThreadPoolExecutor(len(nodes)) as pool:
+        idle = list(pool.map(waits, nodes))
+        batch = start_batch(nodes[0], 5000)
+        busy = list(pool.map(waits, nodes))
+    post(nodes[0], f"/v1/batches/{batch}/cancel", b"{}")
+    for number, (without, beside) in enumerate(zip(idle, busy, strict=True)):
+        print(
+            f"first word on device {number + 1}: {figure(without, ' s', 2)} idle,",
+            f"{figure(beside, ' s', 2)} during a batch",
+        )
+
+
+def engine_flags(model: str, slots: int) -> list[object]:
+    sizes = ["--parallel", slots, "--ctx-size", slots * CONTEXT, "--threads", 1]
+    return ["engine", "--model", model, "--host", "127.0.0.1", *sizes]
+
+
+def measure(options: argparse.Namespace, stack: contextlib.ExitStack) -> None:
+    shares = [stack.enter_context(share_of_processor()) for _ in options.cores]
+    models = list(itertools.islice(itertools.cycle(options.models), len(shares)))
+    servers = [
+        stack.enter_context(SharedServer(share, engine_flags(model, 1)))
+        for share, model in zip(shares, models, strict=True)
+    ]
+    one = stack.enter_context(SharedServer(shares[0], engine_flags(models[0], len(shares))))
+    flags = [["--model", it, "--ctx", CONTEXT, "--threads", 1, "--gpu", "off"] for it in models]
+    starts = [functools.partial(SharedServer, share) for share in shares]
+    nodes = stack.enter_context(household(flags, starts))
+    for server in [*servers, one]:
+        lines_per_s(server, 0, 0.1)  # reads the weights
+    for node in nodes:
+        first_word_s(node)
+    for share, cores in zip(shares, options.cores, strict=True):
+        share.set(cores, PERIOD_US)
+    of_sum, of_one = [], []
+    for _ in range(options.rounds):
+        batch = batch_lines_per_s(nodes[0], options.lines)
+        seconds = options.lines / batch / 2
+        with concurrent.futures.ThreadPoolExecutor(len(servers)) as pool:
+            summed = sum(pool.map(functools.partial(lines_per_s, slots=1, seconds=seconds), servers))
+        alone = lines_per_s(one, len(shares), seconds)
+        print(f"lines per second: sum {summed:.2f}, batch {batch:.2f}, one {alone:.2f}", flush=True)
+        of_sum.append(batch / summed)
+        of_one.append(batch / alone)
+    print(f"batch / sum: {figure(of_sum, '', 2)}\nbatch / one: {figure(of_one, '', 2)}")
+    report_owners_wait(nodes)
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
+    parser.add_argument("models", nargs="+", metavar="MODEL.gguf")
+    parser.add_argument("--cores", type=float, nargs="+", default=[0.6, 0.4, 0.25, 0.15])
+    parser.add_argument("--lines", type=int, default=120)
+    parser.add_argument("--rounds", type=int, default=3)
+    with contextlib.ExitStack() as stack:
+        measure(parser.parse_args(), stack)
+
+
+if __name__ == "__main__":
+    main()
