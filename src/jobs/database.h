@@ -9,6 +9,7 @@
 #include <string_view>
 #include <utility>
 #include <variant>
+#include <vector>
 
 #include "jobs/fault.h"
 
@@ -87,7 +88,14 @@ class Database {
 
   [[nodiscard]] const std::string& folder() const { return folder_; }
   [[nodiscard]] Mode mode() const { return mode_; }
-  [[nodiscard]] bool in_transaction() const;
+  /// Returns whether SQLite has found the database damaged.
+  [[nodiscard]] bool is_damaged() const { return is_damaged_; }
+  /// Undoes the open transaction, if there is one. Keeps the fault.
+  void roll_back();
+
+  /// Has Store remove a file's content once the work is committed.
+  void remove_after_commit(std::string id) { removals_.push_back(std::move(id)); }
+  [[nodiscard]] std::vector<std::string> take_removals() { return std::exchange(removals_, {}); }
 
   /// Notes that the work deleted users' text. Store then also clears it from the write-ahead log.
   void note_erasure() { has_erased_ = true; }
@@ -119,7 +127,9 @@ class Database {
   Mode mode_;
   sqlite3* connection_ = nullptr;
   std::optional<Fault> fault_;
+  bool is_damaged_ = false;
   bool has_erased_ = false;
+  std::vector<std::string> removals_;
   std::int64_t content_bytes_ = 0;
 };
 

@@ -28,7 +28,8 @@ struct Fault {
 
 /// Describes a failed system call on a file in `folder`.
 [[nodiscard]] Fault fault_of_errno(int number, const std::string& folder);
-/// Describes a fault of that kind. `detail` is shown for Damaged and Failed.
+/// Describes a fault of that kind. `detail` is the cause for Damaged and Failed, and the limit in
+/// MiB for OverLimit.
 [[nodiscard]] Fault fault_of(Fault::Kind kind, const std::string& folder,
                              const std::string& detail = "");
 

@@ -15,17 +15,22 @@
 
 namespace murmur::jobs {
 
-/// What a piece of work does to the store.
+/// Says what a piece of work does to the store.
 enum class Access {
   Read,    ///< changes nothing; also works on a full or read-only disk
-  Change,  ///< carries on, ends or deletes what was accepted earlier; is always tried
-  Add,     ///< accepts something new; refused while there is trouble or the store is at its limit
+  Change,  ///< ends or deletes what was accepted earlier; is tried even on a full disk
+  /// Stores more for work that was accepted earlier. Refused while there is trouble, and above
+  /// twice the store's limit.
+  Continue,
+  Add,  ///< accepts something new; refused while there is trouble, and above the store's limit
 };
 
 struct StoreConfig {
-  /// Made by the first Add. Until then, other work sees empty tables.
+  /// Made by the first Add. Until then, other work sees empty tables. If it is empty, Add is
+  /// refused.
   std::string folder;
-  std::int64_t bytes_max = std::int64_t{4} << 30U;  ///< Add is refused above it
+  bool is_temporary = false;                        ///< a ScratchFolder takes the place of `folder`
+  std::int64_t bytes_max = std::int64_t{4} << 30U;  ///< see Access
   /// Runs a function on the node's thread. Called from the store's thread.
   std::function<void(std::function<void()>)> post;
   /// Called on the node's thread when trouble() has changed. May be empty.

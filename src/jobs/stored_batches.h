@@ -37,8 +37,8 @@ enum class BatchStatus {
 struct Problem {
   std::int64_t line = 0;  ///< from 1; 0: the whole file
   std::string code;
-  std::string param;  ///< may be empty
-  std::string message;
+  std::string param;    ///< may be empty
+  std::string message;  ///< the JSON of a sentence
 };
 inline constexpr std::size_t kProblemsMax = 100;
 
@@ -76,6 +76,7 @@ struct BatchRecord {
   std::int64_t output_tokens = 0;
   std::string output_file_id;       ///< empty before the end, and if no line succeeded
   std::string error_file_id;        ///< empty before the end, and if no line failed
+  std::string last_progress;        ///< JSON; empty until no more lines run
   std::vector<Problem> problems;    ///< the first kProblemsMax, in the file's order
   std::vector<MemberShare> shares;  ///< by name
 };

@@ -64,4 +64,7 @@ void add_file(Database& database, const FileRecord& file);
 bool delete_file(Database& database, const std::string& owner, const std::string& id,
                  std::int64_t now);
 
+/// For sweep(). Returns whether it has deleted a file.
+bool expire_files(Database& database, std::int64_t now);
+
 }  // namespace murmur::jobs
