@@ -399,6 +399,28 @@ inline constexpr auto kWordings = std::to_array<Wording>({
     {"phone_link_stays", "the link is closed, but would work again after a restart: cannot remove "
                          "{path}: {cause}"},
 
+    // The store of files and batches
+    {"store_disk_full", "the disk of {folder} is full; free some space, or delete stored files and "
+                        "batches"},
+    {"store_full", "the stored files and batches take more than {mebibytes} MiB; delete some, or "
+                   "start the node with a higher --jobs-mb"},
+    {"store_read_only", "cannot write in {folder}; make it writable, or choose another folder with "
+                        "--data"},
+    {"store_damaged", "the database in {folder} is damaged ({detail}); stop the node, restore the "
+                      "folder from a backup or move it away, and start the node again"},
+    {"store_too_new", "a newer version of Murmur has written {folder}; upgrade, or choose another "
+                      "folder with --data"},
+    {"store_disk_failed", "cannot use {folder}: {cause}; check the disk, or choose another folder "
+                          "with --data"},
+    {"store_in_use", "another node uses {folder}; stop it, or choose another folder with --data"},
+    {"store_no_folder", "there is no folder for files and batches, because HOME is not set; name "
+                        "one with --data"},
+    {"stored_file_damaged", "the content of the file {id} is missing or was changed on the disk; "
+                            "delete it and upload it again"},
+    {"task_too_many_records", "the file has more than {count} records; divide it into several"},
+    {"task_too_large", "with the prompt, the file's requests take more than {mebibytes} MiB; "
+                       "shorten the prompt, or divide the file into several"},
+
     // Troubles of the cluster
     {"identity_copied", "two devices have the identity of {node}, at {first} and at {second}: one "
                         "is a copy of the other's disk. On the copy, stop the node, delete "

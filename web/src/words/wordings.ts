@@ -3,6 +3,7 @@ import * as answers from './node/answers.ts';
 import * as cluster from './node/cluster.ts';
 import * as documents from './node/documents.ts';
 import * as records from './node/records.ts';
+import * as storage from './node/storage.ts';
 
 /** The node's own English serves for all other codes. These stay under an answer for good. */
 const english = {
@@ -14,7 +15,13 @@ const english = {
 };
 
 const chinese = (name: 'hant' | 'hans') => ({
-  templates: { ...answers[name], ...documents[name], ...cluster[name], ...records[name] },
+  templates: {
+    ...answers[name],
+    ...documents[name],
+    ...cluster[name],
+    ...records[name],
+    ...storage[name],
+  },
   comma: '、',
   semicolon: '；',
 });
