@@ -23,7 +23,7 @@ struct ReadLines {
   std::size_t count_max = 1;
   std::size_t bytes_max = 1;
 };
-/// The driver may drop the line's request and result. No attempt or write for it is open.
+/// The driver may drop the line's request and result. No further order needs them.
 struct ForgetLine {
   BatchId batch;
   LineNumber line = 0;
