@@ -331,6 +331,28 @@ inline constexpr auto kWordings = std::to_array<Wording>({
     {"sheet_empty_field", "\"{field}\" is empty, so there is nothing to ask about"},
     {"sheet_too_long", "the record has more than {megabytes} MB; split it"},
 
+    // Batches that run
+    {"batch_compares", "its answers are being compared with those of {model}"},
+    {"batch_needs_rare", "it agrees with {model} so far; lines with a less common answer have to "
+                         "show that too"},
+    {"batch_differs", "it agreed with {model} on only {agreed} of {compared} lines"},
+    {"batch_differs_on_rare", "it differs too often from {model} on lines with a less common "
+                              "answer"},
+    {"batch_free_text", "the answers are free text, which cannot be compared with that of "
+                        "{model}; allow any model to use it"},
+    {"batch_only_best", "only the best model, {model}, may answer these lines"},
+    {"batch_own_model", "these lines ask for the model of the device that has the batch"},
+    {"batch_member_fails", "it fails one line after another, and is tried again now and then: "
+                           "{cause}"},
+    {"batch_cannot_store", "the batch is paused until its results can be stored: {cause}"},
+    {"batch_cannot_read", "the batch waits until its lines can be read: {cause}"},
+    {"batch_gives_way", "the batch waits while its devices have other work"},
+    {"batch_all_fail", "the batch waits because {node} fails one line after another: {cause}"},
+    {"batch_own_away", "the batch waits for this device's engine, which is not running"},
+    {"batch_best_away", "the batch waits for its best model, {model}, because {node} is away. To "
+                        "use other models, cancel it and start another one"},
+    {"batch_no_member", "the batch waits because no device has a model running"},
+
     // Pulling and loading models
     {"still_pulling", "{model} is still being pulled"},
     {"pulled_elsewhere", "another murmur process is pulling or removing {model}; wait until it "

@@ -148,6 +148,23 @@ export const hant = {
   engine_rejects_key: '引擎的伺服器不接受這個節點的金鑰；請檢查 --engine-key-file',
   engine_died_twice: '引擎處理這個請求時當機了兩次；請修改請求，或重新啟動節點',
   other_model_loading: '正在載入另一個模型',
+
+  batch_compares: '正在把它的回答和 {model} 的回答做比較',
+  batch_needs_rare: '它到目前為止和 {model} 一致；還要看答案較少見的那些行',
+  batch_differs: '在 {compared} 行中，它只有 {agreed} 行和 {model} 一致',
+  batch_differs_on_rare: '在答案較少見的那些行，它太常和 {model} 不一致',
+  batch_free_text: '回答是自由文字，無法和 {model} 的回答比較；允許任何模型就能用到它',
+  batch_only_best: '這些行只能由最好的模型 {model} 回答',
+  batch_own_model: '這些行指定要用批次所在裝置的模型',
+  batch_member_fails: '它接連處理失敗，之後會不時再試：{cause}',
+  batch_cannot_store: '批次已暫停，直到能儲存結果為止：{cause}',
+  batch_cannot_read: '批次正在等待，直到能讀取它的各行為止：{cause}',
+  batch_gives_way: '裝置還有其他工作，批次正在等待',
+  batch_all_fail: '{node} 接連處理失敗，批次正在等待：{cause}',
+  batch_own_away: '這台裝置的引擎沒有在執行，批次正在等它',
+  batch_best_away:
+    '批次正在等待最好的模型 {model}，因為 {node} 不在線上。若要改用其他模型，請取消後重新開始一個批次',
+  batch_no_member: '沒有任何裝置在執行模型，批次正在等待',
 };
 
 export const hans: typeof hant = {
@@ -298,4 +315,21 @@ export const hans: typeof hant = {
   engine_rejects_key: '引擎的服务器不接受这个节点的密钥；请检查 --engine-key-file',
   engine_died_twice: '引擎处理这个请求时崩溃了两次；请修改请求，或重新启动节点',
   other_model_loading: '正在加载另一个模型',
+
+  batch_compares: '正在把它的回答和 {model} 的回答做比较',
+  batch_needs_rare: '它到目前为止和 {model} 一致；还要看答案较少见的那些行',
+  batch_differs: '在 {compared} 行中，它只有 {agreed} 行和 {model} 一致',
+  batch_differs_on_rare: '在答案较少见的那些行，它太常和 {model} 不一致',
+  batch_free_text: '回答是自由文本，无法和 {model} 的回答比较；允许任何模型就能用到它',
+  batch_only_best: '这些行只能由最好的模型 {model} 回答',
+  batch_own_model: '这些行指定要用批次所在设备的模型',
+  batch_member_fails: '它接连处理失败，之后会不时再试：{cause}',
+  batch_cannot_store: '批次已暂停，直到能保存结果为止：{cause}',
+  batch_cannot_read: '批次正在等待，直到能读取它的各行为止：{cause}',
+  batch_gives_way: '设备还有其他工作，批次正在等待',
+  batch_all_fail: '{node} 接连处理失败，批次正在等待：{cause}',
+  batch_own_away: '这台设备的引擎没有在运行，批次正在等它',
+  batch_best_away:
+    '批次正在等待最好的模型 {model}，因为 {node} 不在线。若要改用其他模型，请取消后重新开始一个批次',
+  batch_no_member: '没有任何设备在运行模型，批次正在等待',
 };
