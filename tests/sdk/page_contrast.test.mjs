@@ -3,7 +3,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { put, skip } from './browser.mjs';
+import { choose } from './page_files.mjs';
 import { exchange, household, refusal, show, twelve, vote } from './page_household.mjs';
+import { everyState, showBatches, unfoldAll } from './page_played_batches.mjs';
 
 /**
  * Runs in the page. Returns the texts and parts whose contrast is too low. A part is a selector and
@@ -60,6 +62,13 @@ const everywhere = [
   border('button:not(.quiet, .link, .title, :disabled)'),
 ];
 
+async function openBatchForm(home) {
+  await showBatches(home, everyState);
+  await choose(home.page, { 'a.csv': 'id,text\n1,Fine' }, 'Choose a file');
+  await home.page.getByRole('button', { name: 'Start' }).click();
+  await unfoldAll(home.page);
+}
+
 for (const colorScheme of ['light', 'dark']) {
   test(`the ${colorScheme} theme has contrast`, { skip }, async (t) => {
     const home = await household(t, twelve, { colorScheme });
@@ -108,5 +117,8 @@ for (const colorScheme of ['light', 'dark']) {
     await show(page, 'models');
     await page.getByRole('button', { name: 'Use it' }).waitFor();
     await expect();
+
+    await openBatchForm(home);
+    await expect(fill('.bar > span'), border('.new-batch :is(textarea, select)'));
   });
 }

@@ -18,6 +18,19 @@ import {
 
 const cardOf = (page, name) => page.getByRole('listitem', { name, exact: true });
 
+test('a device that is kept from questions says so, and is not promised', { skip }, async (t) => {
+  const { page } = await household(t, [
+    desk({ own_work_only: true }),
+    member('laptop', { own_work_only: true }),
+    member('pi', { prompts_withheld: true }),
+  ]);
+  await page.getByText('desk answers. Other devices can join it.').waitFor();
+  await show(page, 'devices');
+  const ownWork = 'Takes no work from other devices.';
+  const limits = await page.locator('.limit').allTextContents();
+  assert.deepEqual(limits, [ownWork, ownWork, 'Is not allowed to see what is asked on desk.']);
+});
+
 test('a card says what its device is, knows and does', { skip }, async (t) => {
   const { node, page } = await household(t, twelve);
   report(node, twelve, { away: [member('shed', { state: '' })] });

@@ -18,6 +18,7 @@ import {
   twelve,
   vote,
 } from './page_household.mjs';
+import { everyState, showBatches } from './page_played_batches.mjs';
 import { pageModule, web } from './page_source.mjs';
 import { wordings } from './wordings.mjs';
 
@@ -127,6 +128,7 @@ function texts() {
 /** Names of programs, units, commands, flags, and the names in the API of the played members. */
 const neutral =
   /Murmur|Minions?|reranker|GPU|[GMk]B|QR|UDP|TCP|OCR|ocrmypdf|murmur \w+|--\w+|\w+-\d+/g;
+const formats = /CSV|JSONL?|OpenAI|Excel/g;
 const members = twelve.map((it, index) => ({
   ...it,
   display_name: `第${index}台`,
@@ -135,7 +137,7 @@ const members = twelve.map((it, index) => ({
 
 async function assertChinese(page) {
   const english = (await page.evaluate(texts)).filter((it) =>
-    /[a-z]{2}/i.test(it.replace(neutral, '')),
+    /[a-z]{2}/i.test(it.replace(neutral, '').replace(formats, '')),
   );
   assert.deepEqual(english, []);
 }
@@ -246,12 +248,34 @@ async function walkThroughModels({ node, page }) {
   await fails(page, () => page.locator('.model .main').click());
 }
 
+async function walkThroughBatches(home) {
+  const { node, page } = home;
+  // The user's own words and the models' names are Chinese, too.
+  const own = /\b(?<=")(\w+\.(csv|txt|jsonl)|Is this[^"]+|review|(qwen|smol)[^"]+)(?=")/g;
+  await showBatches(home, JSON.parse(JSON.stringify(everyState).replace(own, '文字')));
+  await page.locator('.batch footer .quiet').first().click();
+  await page.locator('.batch footer .quiet').last().click();
+  const give = (text) =>
+    page
+      .locator('input[type=file]')
+      .setInputFiles({ name: '表', mimeType: '', buffer: Buffer.from(text) });
+  await fails(page, () => give(' '));
+  await give('編號\t評論\n1\t很好');
+  await page.locator('[name=form]').nth(1).check();
+  await fails(page, () => page.locator('.new-batch .main').click());
+  await page.locator('#batch-prompt').fill('分類');
+  await page.locator('#batch-labels').fill('好、壞');
+  node.routes['POST /v1/files'] = refusal(503, 'busy', 'not just now');
+  await fails(page, () => page.locator('.new-batch .main').click());
+}
+
 for (const locale of ['zh-TW', 'zh-CN']) {
   test(`no view and no error has English words for ${locale}`, { skip }, async (t) => {
     const home = await household(t, members, { locale });
     await walkThroughAsk(home);
     await walkThroughDevices(home);
     await walkThroughModels(home);
+    await walkThroughBatches(home);
     home.node.routes['GET /murmur/events'] = refusal(401, 'invalid_api_key', coded('key_required'));
     await home.page.reload();
     await home.page.locator('.key').waitFor();

@@ -77,7 +77,7 @@ export class PuppetNode {
   documents = new Set();
   /** Gets the name of an upload. May wait, and may return `{ status, message }` to refuse it. */
   onUpload = () => undefined;
-  /** Played routes by "METHOD /path". Each gets the body, and returns `[status, body]`. */
+  /** Played routes by "METHOD /path". Each gets body and query, and returns `[status, body]`. */
   routes = {};
   #calls = [];
   /** The newest data of the played events, by name. Without any, the real node sends its own. */
@@ -120,7 +120,7 @@ export class PuppetNode {
     const body = await buffer(request);
     const route = this.routes[`${request.method} ${pathname}`];
     const isJson = request.headers['content-type'] === 'application/json';
-    if (route) return sendJson(response, ...route(isJson ? JSON.parse(body) : body));
+    if (route) return sendJson(response, ...route(isJson ? JSON.parse(body) : body, searchParams));
     if (pageDir && /^\/($|page\/)/.test(pathname))
       return sendPageFile(response, basename(pathname) || 'index.html');
     if (pathname === '/murmur/events' && this.#events.size) return this.#listen(response);

@@ -2,6 +2,7 @@ import { signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { AskView } from './ask/ask_view.tsx';
 import { DropZone } from './ask/drop_zone.tsx';
+import { BatchesView } from './batches/batches_view.tsx';
 import { isLost, ownName } from './devices/cluster.ts';
 import { JoinRequests } from './devices/join_requests.tsx';
 import { DevicesView } from './devices/devices_view.tsx';
@@ -40,6 +41,7 @@ function Header() {
       <h1>{ownName.value || 'Murmur'}</h1>
       <nav aria-label="Murmur">
         {tab('#ask', w.ask)}
+        {tab('#batches', w.batches)}
         {tab('#devices', w.devices)}
         {tab('#models', w.models)}
       </nav>
@@ -83,7 +85,11 @@ function KeyForm() {
 }
 
 export function App() {
-  const views: Record<string, () => JSX.Element> = { '#devices': DevicesView, '#models': ModelsView };
+  const views: Record<string, () => JSX.Element> = {
+    '#batches': BatchesView,
+    '#devices': DevicesView,
+    '#models': ModelsView,
+  };
   const View = views[place.value] ?? AskView;
   return (
     <>

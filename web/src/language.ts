@@ -2,6 +2,8 @@
 import { computed, signal } from '@preact/signals';
 import * as answers from './words/answers.ts';
 import * as asking from './words/asking.ts';
+import * as batchForm from './words/batch_form.ts';
+import * as batches from './words/batches.ts';
 import * as devices from './words/devices.ts';
 import * as documents from './words/documents.ts';
 import * as errors from './words/errors.ts';
@@ -13,6 +15,8 @@ const wordsIn = (name: 'en' | 'hant' | 'hans') => ({
   ...asking[name],
   ...answers[name],
   ...documents[name],
+  ...batchForm[name],
+  ...batches[name],
   ...devices[name],
   ...models[name],
   ...errors[name],
@@ -46,6 +50,9 @@ export const listed = (names: string[]) => new Intl.ListFormat(language.value).f
 /** Returns a share from 0 to 1 as "62%". */
 export const percent = (share: number) =>
   new Intl.NumberFormat(language.value, { style: 'percent' }).format(share);
+
+/** Returns a number as "12,500". */
+export const counted = (count: number) => count.toLocaleString(language.value);
 
 export function setLanguage(next: Language) {
   localStorage.setItem(kept, next);

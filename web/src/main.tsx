@@ -10,6 +10,7 @@ import './ask/style.css';
 import './ask/composer.css';
 import './devices/style.css';
 import './documents/style.css';
+import './batches/style.css';
 
 effect(() => {
   document.documentElement.lang = language.value;

@@ -1,7 +1,8 @@
 // The node's API, as docs/api.md describes it.
 import { signal } from '@preact/signals';
 import { createParser } from 'eventsource-parser';
-import { type Coded, type ErrorBody, NodeError } from './coded.ts';
+import type { Batch, Order } from './batches/batch.ts';
+import { type Coded, type ErrorBody, type Failure, NodeError } from './coded.ts';
 
 const keptKey = 'murmur.key';
 /** Why the page asks for a key; undefined: it needs none. */
@@ -26,14 +27,19 @@ function refusal(status: number, body: unknown): NodeError {
   return new NodeError((body as { error?: ErrorBody } | null | undefined)?.error ?? {}, status);
 }
 
-async function request(path: string, options: RequestInit = {}): Promise<Response> {
+/** Returns the response, whatever its status. */
+function respond(path: string, options: RequestInit = {}): Promise<Response> {
   const key = localStorage.getItem(keptKey);
   const headers = new Headers(options.headers);
   if (key) headers.set('Authorization', `Bearer ${key}`);
-  const response = await fetch(path, { ...options, headers }).catch((cause: unknown) => {
+  return fetch(path, { ...options, headers }).catch((cause: unknown) => {
     if (options.signal?.aborted) throw cause;
     throw new NodeError();
   });
+}
+
+async function request(path: string, options: RequestInit = {}): Promise<Response> {
+  const response = await respond(path, options);
   if (response.ok) return response;
   throw refusal(response.status, await response.json().catch(() => undefined));
 }
@@ -111,30 +117,31 @@ export interface UploadOptions {
   onProgress?: (sent: number) => void;
 }
 
-/**
- * Gives the node a file to read. Uses XMLHttpRequest, because fetch tells no progress of an
- * upload.
- */
-export function upload(name: string, bytes: Blob, { signal, onProgress }: UploadOptions = {}) {
-  return new Promise<Uploaded>((resolve, reject) => {
+/** Posts a file. Uses XMLHttpRequest, because fetch tells no progress of an upload. */
+function send<Reply>(path: string, body: Blob | FormData, { signal, onProgress }: UploadOptions) {
+  return new Promise<Reply>((resolve, reject) => {
     if (signal?.aborted) return reject(signal.reason);
     const call = new XMLHttpRequest();
-    call.open('POST', `/murmur/documents?name=${encodeURIComponent(name)}`);
+    call.open('POST', path);
     call.responseType = 'json';
     // Browsers guess types badly: TypeScript is a video to them. The node goes by name and content.
-    call.setRequestHeader('Content-Type', 'application/octet-stream');
+    if (body instanceof Blob) call.setRequestHeader('Content-Type', 'application/octet-stream');
     const key = localStorage.getItem(keptKey);
     if (key) call.setRequestHeader('Authorization', `Bearer ${key}`);
     call.upload.onprogress = ({ loaded, total }) => onProgress?.(total ? loaded / total : 1);
     call.onload = () => {
-      if (call.status === 200 && call.response) resolve(call.response as Uploaded);
+      if (call.status === 200 && call.response) resolve(call.response as Reply);
       else reject(refusal(call.status, call.response));
     };
     call.onerror = call.onabort = () => reject(new NodeError());
     signal?.addEventListener('abort', () => call.abort());
-    call.send(bytes);
+    call.send(body);
   });
 }
+
+/** Gives the node a document to read. */
+export const upload = (name: string, bytes: Blob, options: UploadOptions = {}) =>
+  send<Uploaded>(`/murmur/documents?name=${encodeURIComponent(name)}`, bytes, options);
 
 /** Yields what happens in the cluster, from its state now on. */
 export async function* watch(signal: AbortSignal): AsyncGenerator<ServerEvent> {
@@ -179,3 +186,46 @@ export async function planNames(): Promise<string[]> {
   const list = (await response?.json()) as { data?: { id: string }[] } | undefined;
   return (list?.data ?? []).flatMap(({ id }) => /^murmur:(.+)$/.exec(id)?.[1] ?? []);
 }
+
+const batchPath = (id: string) => `/v1/batches/${encodeURIComponent(id)}`;
+const filePath = (id: string) => `/v1/files/${encodeURIComponent(id)}`;
+
+/** Gives the node a file and starts a batch on it. If the batch is refused, deletes the file. */
+export async function startBatch(file: File, order: Order, options: UploadOptions) {
+  const form = new FormData();
+  form.set('purpose', order.murmur.task ? 'user_data' : 'batch');
+  form.set('file', file);
+  const { id } = await send<{ id: string }>('/v1/files', form, options);
+  try {
+    const batch = { ...order, input_file_id: id, completion_window: '24h' };
+    return (await post('/v1/batches', batch)) as Batch;
+  } catch (error) {
+    // Without a reply, the batch may exist and need its file.
+    if (error instanceof NodeError && error.status)
+      await request(filePath(id), { method: 'DELETE' }).catch(() => undefined); // it expires anyway
+    throw error;
+  }
+}
+
+/** Returns up to `limit` batches, the newest first, that are older than the batch `after`. */
+export async function listBatches(limit: number, after?: string) {
+  const query = new URLSearchParams({ limit: String(limit), ...(after && { after }) });
+  const response = await request(`/v1/batches?${query}`);
+  return (await response.json()) as { data: Batch[]; has_more: boolean };
+}
+
+/** Returns why the node cannot store batches now, if so. */
+export async function storageTrouble(): Promise<Failure | undefined> {
+  const response = await respond('/health'); // 503 while the node has no model
+  const { storage_trouble: message, storage_trouble_coded: coded } = (await response.json()) as {
+    storage_trouble?: string | null;
+    storage_trouble_coded?: Coded;
+  };
+  return message ? { message, coded } : undefined;
+}
+
+export const cancelBatch = (id: string) => post(`${batchPath(id)}/cancel`, {}) as Promise<Batch>;
+export const deleteBatch = (id: string) => request(batchPath(id), { method: 'DELETE' });
+
+/** Requests a batch's results so far, in the order and format of its input. */
+export const batchResults = (id: string) => request(`${batchPath(id)}/results`);

@@ -1,5 +1,7 @@
-// Takes the files that are dropped or pasted anywhere on the page, in every view.
+// Takes the files that are dropped or pasted anywhere on the page, in every view. The view
+// Batches makes a batch of them; the others attach them to the next question.
 import { useEffect, useState } from 'preact/hooks';
+import { chooseTransferred } from '../batches/draft.ts';
 import { words } from '../language.ts';
 import { addTransferred } from './draft.ts';
 
@@ -10,8 +12,11 @@ const hasFiles = (data: DataTransfer | null): data is DataTransfer =>
 export const pastesFiles = (data: DataTransfer | null): data is DataTransfer =>
   hasFiles(data) && !(data.types.includes('text/html') && data.getData('text/plain').trim());
 
+const isForBatch = () => location.hash === '#batches';
+
 function take(event: Event, data: DataTransfer) {
   event.preventDefault();
+  if (isForBatch()) return chooseTransferred(data);
   void addTransferred(data);
   if (location.hash) location.hash = '#ask';
 }
@@ -45,7 +50,7 @@ export function DropZone() {
   const hide = () => setOver(false);
   return (
     <div class="drop-zone" onDragLeave={hide} onPointerMove={hide}>
-      <p>{words.value.dropHere}</p>
+      <p>{isForBatch() ? words.value.dropForBatch : words.value.dropHere}</p>
     </div>
   );
 }

@@ -13,7 +13,9 @@ export type Outlook =
   /** The device depends on the question, or the node does not say. */
   | { way: 'best'; count: number };
 
-const able = (devices: Device[]) => devices.filter((it) => isHere(it) && it.model !== '');
+const mayBeAsked = (it: Device) => it.isOwn || !(it.doesOwnWorkOnly || it.getsNoPrompts);
+const able = (devices: Device[]) =>
+  devices.filter((it) => isHere(it) && it.model !== '' && mayBeAsked(it));
 
 /**
  * Goes by the skills in the `wanted` script, or by the Latin ones while the node has none in it.

@@ -6,7 +6,7 @@ import { Icon } from '../icons.tsx';
 import { percent, words } from '../language.ts';
 import { change, isLocal } from '../node.ts';
 import { Alert } from '../saying.tsx';
-import { allAnswers, gossips } from './cluster.ts';
+import { allAnswers, gossips, ownName } from './cluster.ts';
 import { type Device, isHere } from './device.ts';
 import { Name } from './name.tsx';
 import { Bar, Skills } from './skills.tsx';
@@ -99,6 +99,8 @@ export function Card({ device, activity }: { device: Device; activity?: Activity
           ]}
         />
       </div>
+      {device.doesOwnWorkOnly && <p class="limit">{w.ownWorkOnly}</p>}
+      {device.getsNoPrompts && <p class="limit">{w.getsNoPrompts(ownName.value)}</p>}
       {model && gossips.value && <Skills device={device} />}
       <footer>
         {allAnswers.value > 0 && <Share count={device.answers} />}

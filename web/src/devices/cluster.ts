@@ -24,6 +24,8 @@ interface Member {
   other_scripts?: Skill[];
   exam?: string;
   outvoted?: boolean;
+  own_work_only?: boolean;
+  prompts_withheld?: boolean;
   answers?: number;
   load: { waiting: number; running: number } | null;
 }
@@ -87,6 +89,8 @@ function fromMember(reported: Member): Device {
     ],
     exam: member.exam ?? '',
     isOutvoted: member.outvoted ?? false,
+    doesOwnWorkOnly: member.own_work_only ?? false,
+    getsNoPrompts: member.prompts_withheld ?? false,
     answers: member.answers ?? 0,
     running: own?.queue.running ?? member.load?.running ?? 0,
     waiting: own?.queue.waiting ?? member.load?.waiting ?? 0,

@@ -48,6 +48,10 @@ export interface Device {
   skills: Skill[];
   exam: string; // "open", "done", "off"; empty: unknown
   isOutvoted: boolean;
+  /** Its owner keeps it from taking the work of others. */
+  doesOwnWorkOnly: boolean;
+  /** This node's owner has not named it among the devices that may see the prompts. */
+  getsNoPrompts: boolean;
   /** How many answers to this node's users it has written. */
   answers: number;
   running: number;

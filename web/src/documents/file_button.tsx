@@ -5,13 +5,15 @@ interface Props {
   label: string;
   class?: string;
   disabled?: boolean;
+  /** Whether several files may be chosen, as is the default. */
+  multiple?: boolean;
   onFiles: (files: File[]) => void;
   /** Is shown in place of the label. */
   children?: ComponentChildren;
 }
 
 /** A button that lets the user choose files. */
-export function FileButton({ label, onFiles, children, ...rest }: Props) {
+export function FileButton({ label, onFiles, children, multiple = true, ...rest }: Props) {
   const input = useRef<HTMLInputElement>(null);
   const take = ({ currentTarget: it }: { currentTarget: HTMLInputElement }) => {
     const files = [...(it.files ?? [])];
@@ -29,7 +31,7 @@ export function FileButton({ label, onFiles, children, ...rest }: Props) {
       >
         {children ?? label}
       </button>
-      <input ref={input} type="file" multiple hidden onChange={take} />
+      <input ref={input} type="file" multiple={multiple} hidden onChange={take} />
     </>
   );
 }

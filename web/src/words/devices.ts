@@ -50,6 +50,8 @@ export const en = {
   activities: { reads: 'reads your question', writes: 'answers your question' },
   unknownState: 'away',
   modelUnknown: 'model not known',
+  ownWorkOnly: 'Takes no work from other devices.',
+  getsNoPrompts: (own: string) => `Is not allowed to see what is asked on ${own}.`,
 
   rename: (name: string) => `Rename ${name}`,
   deviceName: 'Name of the device',
@@ -152,6 +154,8 @@ export const hant: typeof en = {
   activities: { reads: '正在閱讀你的問題', writes: '正在回答你的問題' },
   unknownState: '離線',
   modelUnknown: '模型不明',
+  ownWorkOnly: '不接受其他裝置的工作。',
+  getsNoPrompts: (own) => `不能看到在 ${own} 上提出的問題。`,
 
   rename: (name) => `重新命名 ${name}`,
   deviceName: '裝置名稱',
@@ -248,6 +252,8 @@ export const hans: typeof en = {
   activities: { reads: '正在阅读你的问题', writes: '正在回答你的问题' },
   unknownState: '离线',
   modelUnknown: '模型不明',
+  ownWorkOnly: '不接受其他设备的工作。',
+  getsNoPrompts: (own) => `不能看到在 ${own} 上提出的问题。`,
 
   rename: (name) => `重命名 ${name}`,
   deviceName: '设备名称',

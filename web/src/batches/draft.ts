@@ -1,0 +1,140 @@
+// The batch that is not started yet. Its settings outlast a reload of the tab; its file does not.
+import { computed, effect, signal } from '@preact/signals';
+import { sizeOf } from '../documents/texts.ts';
+import { words } from '../language.ts';
+import type { ModelChoice, Task } from './batch.ts';
+import { type Settings, settingsOf, usualSettings } from './order.ts';
+import {
+  decoded,
+  encodingOf,
+  headBytes,
+  isBinary,
+  type Kind,
+  kindOf,
+  previewOf,
+} from './preview.ts';
+
+/** The largest file that a node takes for a batch. */
+const bytesMax = 200 * 2 ** 20;
+const kept = 'murmur.batch';
+
+interface Draft extends Settings {
+  /** Undefined: the user has not chosen to paste. */
+  pasted?: string;
+}
+
+function keptDraft(): Draft {
+  try {
+    return { ...usualSettings, ...(JSON.parse(sessionStorage.getItem(kept) ?? '{}') as object) };
+  } catch {
+    return usualSettings;
+  }
+}
+
+export const draft = signal(keptDraft());
+effect(() => {
+  const json = JSON.stringify(draft.value);
+  try {
+    sessionStorage.setItem(kept, json);
+  } catch {
+    sessionStorage.removeItem(kept); // too much was pasted; an older draft would mislead
+  }
+});
+
+export const edit = (changes: Partial<Draft>) => (draft.value = { ...draft.value, ...changes });
+
+interface Chosen {
+  file: File;
+  head: string;
+  /** Whether its encoding is not Unicode, and so only a guess. */
+  isLegacy: boolean;
+}
+
+export const chosen = signal<Chosen | undefined>(undefined);
+/** Says why the file that was given last was not taken. */
+export const trouble = signal<(() => string) | undefined>(undefined);
+/** Whether the form shows its settings although it has no texts yet. */
+export const isOpen = signal(false);
+/** Rises whenever the form is to come into view and take the focus. */
+export const calls = signal(0);
+
+/** The user's own choices about the present texts. Undefined: the page guesses. */
+export const chosenKind = signal<Kind | undefined>(undefined);
+export const chosenColumn = signal<string | undefined>(undefined);
+
+const head = computed(() => chosen.value?.head ?? draft.value.pasted?.slice(0, headBytes) ?? '');
+const isWhole = computed(
+  () => (chosen.value?.file.size ?? draft.value.pasted?.length ?? 0) <= headBytes,
+);
+export const kind = computed(
+  () => chosenKind.value ?? kindOf(chosen.value?.file.name ?? '', head.value),
+);
+export const preview = computed(() => previewOf(head.value, kind.value, isWhole.value));
+
+/** The column with the text; "" stands for all. */
+export const column = computed(() => {
+  const { columns, wordiest } = preview.value;
+  const wanted = chosenColumn.value;
+  return wanted !== undefined && (wanted === '' || columns.includes(wanted)) ? wanted : wordiest;
+});
+
+/** Returns the texts as a file. Requires a chosen file or pasted text. */
+export const fileToSend = () =>
+  chosen.value?.file ?? new File([draft.value.pasted ?? ''], words.value.pastedName);
+
+/** Forgets the texts, and keeps the settings for the next batch. */
+export function clearTexts() {
+  chosen.value = chosenKind.value = trouble.value = undefined;
+  isOpen.value = false;
+  edit({ pasted: undefined });
+}
+
+export function beginPasting() {
+  clearTexts();
+  edit({ pasted: '' });
+  ++calls.value;
+}
+
+/** Returns the first bytes of a file, or a function that says why it is of no use. */
+async function examined(file: File): Promise<Uint8Array | (() => string)> {
+  if (file.size > bytesMax) return () => words.value.tooMuch(sizeOf(file.size), sizeOf(bytesMax));
+  const buffer = await file
+    .slice(0, headBytes)
+    .arrayBuffer()
+    .catch(() => undefined);
+  if (!buffer) return () => words.value.notAFile(file.name);
+  const bytes = new Uint8Array(buffer);
+  if (isBinary(bytes)) return () => words.value.notPlainText(file.name);
+  const isEmpty = file.size <= headBytes && !decoded(bytes).trim();
+  return isEmpty ? () => words.value.emptyFile(file.name) : bytes;
+}
+
+/** Takes a file in place of the present texts, which stay if it is of no use. */
+export async function choose(files: File[]) {
+  const [file] = files;
+  const found = file && files.length === 1 ? await examined(file) : () => words.value.oneFile;
+  if (typeof found === 'function') {
+    trouble.value = found;
+  } else {
+    clearTexts();
+    const isLegacy = !encodingOf(found).startsWith('utf');
+    chosen.value = { file: file!, head: decoded(found), isLegacy };
+  }
+  ++calls.value;
+}
+
+/** Takes the file of a drop or a paste. Call it within the event. */
+export function chooseTransferred(data: DataTransfer) {
+  const entry = [...data.items].find((it) => it.kind === 'file')?.webkitGetAsEntry();
+  if (!entry?.isDirectory) return void choose([...data.files]);
+  trouble.value = () => words.value.notAFile(entry.name);
+  ++calls.value;
+}
+
+/** Puts the settings of an earlier batch into the form. */
+export function reuse(task: Task, models: ModelChoice) {
+  edit(settingsOf(task, models));
+  chosenColumn.value = task.format === 'lines' ? undefined : (task.column ?? '');
+  isOpen.value = true;
+  ++calls.value;
+}

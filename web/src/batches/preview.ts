@@ -1,0 +1,104 @@
+// A look at the start of a file. It only helps the user choose: the node reads the file itself.
+// Pure: no page, no network.
+import type { Format, Task } from './batch.ts';
+import { tableOf } from './csv.ts';
+import { objectIn } from './order.ts';
+
+/** "requests" are OpenAI's request lines, which need no task. */
+export type Kind = Format | 'requests';
+
+export interface Preview {
+  /** Empty: the rows are plain lines. */
+  columns: string[];
+  rows: string[][];
+  /** The column with the most text, or "". */
+  wordiest: string;
+  /** The endpoint that the first of OpenAI's request lines names. */
+  endpoint?: string;
+}
+
+/** So much of a file is looked at. */
+export const headBytes = 128 * 2 ** 10;
+const rowsShown = 5;
+const columnsShown = 200;
+
+export function encodingOf(bytes: Uint8Array): string {
+  const [a, b, c, d] = bytes;
+  if ((a === 0xff && b === 0xfe) || (a && b === 0 && c && d === 0)) return 'utf-16le';
+  if ((a === 0xfe && b === 0xff) || (a === 0 && b && c === 0 && d)) return 'utf-16be';
+  const text = new TextDecoder().decode(bytes, { stream: true });
+  const [beyondAscii, broken] = [/[^\0-\x7f]/g, /\ufffd/g].map((it) => text.match(it)?.length ?? 0);
+  return 2 * broken! > beyondAscii! ? 'windows-1252' : 'utf-8';
+}
+
+/** Returns the text of a file's first bytes, which may end within a character. */
+export const decoded = (bytes: Uint8Array) =>
+  new TextDecoder(encodingOf(bytes)).decode(bytes, { stream: true });
+
+/** Returns whether a file begins as a workbook, a document or a picture does. */
+export const isBinary = (bytes: Uint8Array) =>
+  /^(%PDF-|\{\\rtf|PK\x03\x04|[^\n]*\0)/.test(decoded(bytes));
+
+const linesOf = (text: string) => text.split(/\r\n?|\n/).filter((it) => it.trim());
+
+/** Guesses the kind of a file. Commas prove nothing, because sentences have them, too. */
+export function kindOf(name: string, head: string): Kind {
+  const [first = '', second = ''] = linesOf(head);
+  if (/\.[ct]sv$/i.test(name)) return 'csv';
+  const object = objectIn(first);
+  if (object) return 'custom_id' in object && 'body' in object ? 'requests' : 'jsonl';
+  if (/\.(jsonl?|ndjson)$/i.test(name)) return 'jsonl';
+  const cells = (line: string) => line.split('\t').length;
+  return first.trim().includes('\t') && cells(first) === cells(second) ? 'csv' : 'lines';
+}
+
+const cellOf = (value: unknown) =>
+  typeof value === 'string' ? value : value == null ? '' : JSON.stringify(value);
+
+function tableOfObjects(objects: Record<string, unknown>[]): string[][] {
+  const names = [...new Set(objects.flatMap(Object.keys))].slice(0, columnsShown);
+  const cells = (object: Record<string, unknown>) =>
+    names.map((name) => (Object.hasOwn(object, name) ? cellOf(object[name]) : ''));
+  return [names, ...objects.map(cells)];
+}
+
+/** Counts letters, so that times and numbers do not win, and spaces, which ids and links lack. */
+const wordsIn = (cell = '') => (cell.match(/[\p{L} ]/gu) ?? []).length + 4 * cell.split(' ').length;
+
+function previewOfTable([header = [], ...rows]: string[][]): Preview {
+  const columns = header.slice(0, columnsShown);
+  const [wordiest] = columns
+    .map((name, at) => ({ name, size: rows.reduce((sum, row) => sum + wordsIn(row[at]), 0) }))
+    .filter(({ name }) => name)
+    .sort((a, b) => b.size - a.size);
+  const shown = rows.slice(0, rowsShown).map((row) => columns.map((_, at) => row[at] ?? ''));
+  return { columns, rows: shown, wordiest: wordiest?.name ?? '' };
+}
+
+/** Returns the first rows. Unless `isWhole`, the head may end anywhere. */
+export function previewOf(head: string, kind: Kind, isWhole: boolean): Preview {
+  const all = head.replace(/\r\n?/g, '\n');
+  const text = isWhole ? all : all.slice(0, all.lastIndexOf('\n') + 1) || all;
+  if (kind === 'csv') return previewOfTable(tableOf(text));
+  const lines = linesOf(text).slice(0, 10 * rowsShown);
+  const objects = kind === 'lines' ? [] : lines.map(objectIn).filter((it) => it !== undefined);
+  if (objects.length === 0)
+    return { columns: [], rows: lines.slice(0, rowsShown).map((it) => [it]), wordiest: '' };
+  const { url } = objects[0]!;
+  const endpoint = kind === 'requests' && typeof url === 'string' ? url : undefined;
+  return { ...previewOfTable(tableOfObjects(objects)), endpoint };
+}
+
+/** Returns results with only the task's column and the filled ones that the node has added. */
+export function narrowed(preview: Preview, { column, schema }: Task): Preview {
+  const properties = (schema as { properties?: object } | null | undefined)?.properties ?? {};
+  const added = ['result', 'model', 'error', ...Object.keys(properties)];
+  const stays = (name: string, at: number) =>
+    added.includes(name) || added.includes(name.replace(/_\d+$/, ''))
+      ? preview.rows.some((row) => row[at])
+      : !column || name.toLowerCase() === column.toLowerCase();
+  if (preview.columns.length === 0) return preview;
+  const mask = preview.columns.map(stays);
+  const kept = (cells: string[]) => cells.filter((_, at) => mask[at]);
+  return { ...preview, columns: kept(preview.columns), rows: preview.rows.map(kept) };
+}
