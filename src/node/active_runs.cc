@@ -8,6 +8,7 @@
 #include "base/say.h"
 #include "moa/tuning.h"
 #include "node/background.h"
+#include "node/claims.h"
 
 namespace murmur::node {
 namespace {
@@ -47,12 +48,9 @@ void ActiveRuns::start(Instant now, const PromptSubmitted& input, Effects& out) 
   plan.formed = chat.form != nullptr;
   if (plan.strategy.reads_documents && !plan.documents) { plan.strategy = moa::Strategy::kAuto; }
   const moa::Needs needs = needs_of(plan, node_.peers.size(), node_.dispatcher.queue());
-  const std::size_t bytes = prompt::text_bytes(chat.prompt) +
-                            (chat.form ? chat.form->fields.size() : 0) +
-                            needs.texts * moa::kProposalBytesMax;
-  const std::size_t places = std::max(needs.own_jobs, prompt::generations_in(chat.form));
+  const queueing::Claim claim = claim_of(chat, plan, needs);
   if (auto failure = plan.background ? prepare_background(now, node_, plan)
-                                     : node_.dispatcher.reserve(bytes, places)) {
+                                     : node_.dispatcher.reserve(now, claim)) {
     out.actions.push_back(ReplyEnd{input.request, *std::move(failure)});
     return;
   }
@@ -61,7 +59,7 @@ void ActiveRuns::start(Instant now, const PromptSubmitted& input, Effects& out) 
   const bool aggregates = node_.engine.aggregates && !plan.background &&
                           !node_.members.has_far_better_model(now);
   runs_.emplace(id,
-                ActiveRun{id, RunClient(input.request, plan), now, bytes, places,
+                ActiveRun{id, RunClient(input.request, plan), now, claim,
                           moa::Run(id, plan, chat.prompt.conversation, chat.sampling, needs, now),
                           chat.form, aggregates});
   runs_.at(id).overload = plan_load_.begin(now, plan, node_, out);
@@ -356,11 +354,13 @@ void ActiveRuns::ask_own_model(Instant now, ActiveRun& active, const moa::StartA
   const moa::Task& task = start.state->task;
   const AttemptOfRun owner{active.id, start.attempt};
   prompt::ChatGeneration chat{task.prompt, task.sampling, task.gate ? active.form : task.form};
+  queueing::Claim claim = active.reserved;
+  claim.client = client_for_turns(active.run.plan());
   auto offered =
       active.run.plan().background
           ? node_.dispatcher.offer_background(now, owner, class_of(task), std::move(chat))
           : node_.dispatcher.offer_reserved(now, owner, class_of(task), std::move(chat),
-                                            line_of(active.run), out);
+                                            claim, line_of(active.run), out);
   if (const auto* job = std::get_if<JobId>(&offered)) {
     active.attempts.emplace(start.attempt, *job);
     return;
@@ -391,7 +391,8 @@ void ActiveRuns::ask_peer(Instant now, ActiveRun& active, const moa::StartAttemp
                .live = is_shown || task.live || active.run.plan().trace == moa::TraceLevel::Stream,
                .is_answer = is_shown,
                .form = is_shown ? active.form : task.form,
-               .is_background = is_background}});
+               .is_background = is_background,
+               .client = client_for_turns(active.run.plan())}});
 }
 
 void ActiveRuns::stop(Instant now, ActiveRun& active, const moa::StopAttempt& stop, Effects& out) {
@@ -431,7 +432,7 @@ void ActiveRuns::forget_run(Instant now, ActiveRun& active, RunEnded ended, Effe
   // One batch would replace all that the node remembers of its users' questions.
   if (!ended.is_background) {
     node_.members.learn(now, active.run, ended.writer);
-    node_.dispatcher.release(active.reserved_bytes, active.reserved_places);
+    node_.dispatcher.release(active.reserved);
   }
   const moa::Tally& tally = active.run.record().tally();
   const RunId id = active.id;

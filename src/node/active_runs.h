@@ -73,8 +73,7 @@ class ActiveRuns {
     RunId id;
     RunClient client;
     Instant submitted_at;
-    std::size_t reserved_bytes;
-    std::size_t reserved_places;
+    queueing::Claim reserved;
     moa::Run run;
     prompt::AnswerFormPtr form;
     /// Whether the node's own model joins the proposals. It may become ready during the run, which

@@ -105,6 +105,7 @@ struct JobQueued {
   JobId job;
   queueing::JobClass job_class;
   queueing::Line line = queueing::Line::Common;
+  ClientId client = {};  ///< whose turns it takes
 };
 struct JobStarted {
   JobId job;

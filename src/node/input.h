@@ -35,6 +35,8 @@ struct PromptSubmitted {
 struct PlainSubmitted {
   RequestId request;
   prompt::PlainGeneration generation;
+  std::optional<std::uint32_t> tokens_max = {};  ///< that each generation writes; empty: no limit
+  std::uint64_t digest = 0;                      ///< the same if the request is sent again
 };
 /// A peer asks for a proposal.
 struct ProposalAsked {

@@ -11,29 +11,28 @@ namespace murmur::node {
 
 std::variant<JobId, Failure> JobDispatcher::offer(Instant now, JobOwner owner,
                                                   queueing::JobClass job_class,
-                                                  prompt::Generation&& generation, Effects& out) {
+                                                  prompt::Generation&& generation, const queueing::Claim& claim, Effects& out) {
   if (engine_ == EngineState::Gone) { return engine_gone(); }
   const JobId id = ids_.next();
-  const std::size_t bytes = prompt::text_bytes(generation);
-  const std::size_t generations = prompt::generations_in(generation);
-  if (!queue_.could_hold(bytes, generations)) { return too_large(bytes, generations); }
+  if (!queue_.could_hold(claim.bytes, claim.generations)) { return too_large(claim.bytes, claim.generations); }
   const auto line =
       job_class == queueing::JobClass::Local ? queueing::Line::Owner : queueing::Line::Common;
-  const queueing::Admission admission = queue_.offer(id, job_class, bytes, now, generations, line);
+  const queueing::Admission admission = queue_.offer(id, job_class, claim, now, line);
   if (const auto* rejected = std::get_if<queueing::Rejected>(&admission)) {
     return Failure{FailureKind::QueueFull, say("queue_full"), rejected->retry_after};
   }
-  return remember(now, owner, job_class, std::move(generation), id, line, out);
+  return remember(now, owner, std::move(generation), {id, job_class, line, queueing::turn_of(claim.client)}, out);
 }
 
 std::variant<JobId, Failure> JobDispatcher::offer_reserved(Instant now, JobOwner owner,
                                                            queueing::JobClass job_class,
                                                            prompt::Generation&& generation,
-                                                           queueing::Line line, Effects& out) {
+                                                           queueing::Claim reserved, queueing::Line line, Effects& out) {
   if (engine_ == EngineState::Gone) { return engine_gone(); }
   const JobId id = ids_.next();
-  queue_.push_reserved(id, job_class, now, prompt::generations_in(generation), line);
-  return remember(now, owner, job_class, std::move(generation), id, line, out);
+  reserved.generations = prompt::generations_in(generation);
+  queue_.push_reserved(id, job_class, reserved, now, line);
+  return remember(now, owner, std::move(generation), {id, job_class, line, queueing::turn_of(reserved.client)}, out);
 }
 
 std::variant<JobId, Failure> JobDispatcher::start_spare(Instant now, JobOwner owner,
@@ -88,11 +87,11 @@ std::optional<JobOwner> JobDispatcher::stop_spare(bool with_background, Effects&
 
 Failure no_spare_time() { return {FailureKind::QueueFull, "the node has other work", 1s}; }
 
-std::optional<Failure> JobDispatcher::reserve(std::size_t bytes, std::size_t generations) {
-  if (!queue_.could_hold(bytes, generations)) { return too_large(bytes, generations); }
-  if (queue_.reserve(bytes, generations)) { return std::nullopt; }
-  return Failure{FailureKind::QueueFull, say("queue_full"),
-                 std::max<Duration>(queue_.wait_estimate(), 1s)};
+std::optional<Failure> JobDispatcher::reserve(Instant now, const queueing::Claim& claim) {
+  if (!queue_.could_hold(claim.bytes, claim.generations)) { return too_large(claim.bytes, claim.generations); }
+  const std::optional<queueing::Rejected> rejected = queue_.reserve(claim, now);
+  if (!rejected) { return std::nullopt; }
+  return Failure{FailureKind::QueueFull, say("queue_full"), rejected->retry_after};
 }
 
 Failure JobDispatcher::too_large(std::size_t bytes, std::size_t generations) const {
@@ -101,15 +100,14 @@ Failure JobDispatcher::too_large(std::size_t bytes, std::size_t generations) con
           say("larger_than_queue", generations, bytes, limits.jobs, limits.bytes)};
 }
 
-JobId JobDispatcher::remember(Instant now, JobOwner owner, queueing::JobClass job_class,
-                              prompt::Generation&& generation, JobId id, queueing::Line line,
-                              Effects& out) {
-  Job job{owner, job_class, std::make_shared<const prompt::Generation>(std::move(generation)),
+JobId JobDispatcher::remember(Instant now, JobOwner owner, prompt::Generation&& generation,
+                              const JobQueued& queued, Effects& out) {
+  Job job{owner, queued.job_class, std::make_shared<const prompt::Generation>(std::move(generation)),
           now,   now,       std::nullopt,
           now};
-  jobs_.emplace(id, std::move(job));
-  out.notices.emplace_back(JobQueued{id, job_class, line});
-  return id;
+  jobs_.emplace(queued.job, std::move(job));
+  out.notices.emplace_back(queued);
+  return queued.job;
 }
 
 Failure JobDispatcher::engine_gone() const {

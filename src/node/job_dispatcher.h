@@ -47,11 +47,13 @@ class JobDispatcher {
   /// line.
   [[nodiscard]] std::variant<JobId, Failure> offer(Instant now, JobOwner owner,
                                                    queueing::JobClass job_class,
-                                                   prompt::Generation&& generation, Effects& out);
-  /// Queues a job of a run in the places that the run reserved; fails only without an engine.
+                                                   prompt::Generation&& generation,
+                                                   const queueing::Claim& claim, Effects& out);
+  /// Queues a job of a run in the places that the run `reserved`; fails only without an engine.
   [[nodiscard]] std::variant<JobId, Failure> offer_reserved(Instant now, JobOwner owner,
                                                             queueing::JobClass job_class,
                                                             prompt::Generation&& generation,
+                                                            queueing::Claim reserved,
                                                             queueing::Line line, Effects& out);
   /// Starts a job that only uses spare time, or returns why it cannot now. The queue does not know
   /// such a job, so it is no load, and makes nobody avoid this node. There is no notice about it.
@@ -67,8 +69,8 @@ class JobDispatcher {
   /// there is none.
   [[nodiscard]] std::optional<JobOwner> stop_spare(bool with_background, Effects& out);
   /// Reserves places for a run, or returns why it cannot.
-  [[nodiscard]] std::optional<Failure> reserve(std::size_t bytes, std::size_t generations);
-  void release(std::size_t bytes, std::size_t generations) { queue_.release(bytes, generations); }
+  [[nodiscard]] std::optional<Failure> reserve(Instant now, const queueing::Claim& claim);
+  void release(const queueing::Claim& claim) { queue_.release(claim); }
 
   /// Cancels a job. Its owner gets nothing more from it. A running job keeps its slot until the
   /// engine has ended it. Unknown ids are ignored.
@@ -129,8 +131,8 @@ class JobDispatcher {
   };
 
   [[nodiscard]] static Ended account(Instant now, const Job& job);
-  JobId remember(Instant now, JobOwner owner, queueing::JobClass job_class,
-                 prompt::Generation&& generation, JobId id, queueing::Line line, Effects& out);
+  JobId remember(Instant now, JobOwner owner, prompt::Generation&& generation,
+                 const JobQueued& queued, Effects& out);
   void start(Instant now, JobId id, std::vector<JobOwner>& owners, Effects& out);
   [[nodiscard]] Failure engine_gone() const;
   [[nodiscard]] Failure too_large(std::size_t bytes, std::size_t generations) const;

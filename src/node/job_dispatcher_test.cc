@@ -27,7 +27,7 @@ class JobDispatcherTest : public testing::Test {
   /// Queues request `number` and returns its job.
   JobId offer(std::uint64_t number, Instant now) {
     const auto offered = dispatcher_.offer(now, AnswerOfRequest{RequestId{number}}, JobClass::Local,
-                                           body(), effects_);
+                                           body(), {10}, effects_);
     return std::get<JobId>(offered);
   }
   std::vector<JobId> start(Instant now) {
@@ -121,7 +121,7 @@ TEST_F(JobDispatcherTest, LateNewsOfAJobIsIgnored) {
 TEST_F(JobDispatcherTest, AFullQueueSaysWhenToRetry) {
   for (std::uint64_t number = 1; number <= 3; ++number) { (void)offer(number, Instant(0s)); }
   const auto refused = dispatcher_.offer(Instant(0s), AnswerOfRequest{RequestId{4}},
-                                         JobClass::Local, body(), effects_);
+                                         JobClass::Local, body(), {10}, effects_);
   EXPECT_EQ(std::get<Failure>(refused).kind, FailureKind::QueueFull);
   EXPECT_GE(std::get<Failure>(refused).retry_after, 1s);
 }
@@ -129,12 +129,12 @@ TEST_F(JobDispatcherTest, AFullQueueSaysWhenToRetry) {
 TEST_F(JobDispatcherTest, RefusesWhatTheQueueCouldNeverHold) {
   const prompt::PlainGeneration list{.generations = 4};  // the queue has three places
   const auto refused = dispatcher_.offer(Instant(0s), AnswerOfRequest{RequestId{1}},
-                                         JobClass::Local, list, effects_);
+                                         JobClass::Local, list, {0, 4}, effects_);
   EXPECT_EQ(std::get<Failure>(refused).kind, FailureKind::BadRequest);
   EXPECT_NE(std::get<Failure>(refused).message.find("needs 4 generations"), std::string::npos);
-  EXPECT_EQ(dispatcher_.reserve(1, 4)->kind, FailureKind::BadRequest);
-  EXPECT_EQ(dispatcher_.reserve(1, 3), std::nullopt);
-  EXPECT_EQ(dispatcher_.reserve(1, 1)->kind, FailureKind::QueueFull);
+  EXPECT_EQ(dispatcher_.reserve(Instant(0s), {1, 4})->kind, FailureKind::BadRequest);
+  EXPECT_EQ(dispatcher_.reserve(Instant(0s), {1, 3}), std::nullopt);
+  EXPECT_EQ(dispatcher_.reserve(Instant(0s), {1, 1})->kind, FailureKind::QueueFull);
 }
 
 TEST_F(JobDispatcherTest, WaitingJobsSurviveOneLossOfTheEngine) {
@@ -165,7 +165,7 @@ TEST_F(JobDispatcherTest, ASecondLossInARowFailsWaitingAndNewJobs) {
   EXPECT_EQ(request_of(owners[1]), RequestId{3});
   EXPECT_TRUE(dispatcher_.ended(Instant(1s), running, false, effects_));
   const auto refused = dispatcher_.offer(Instant(1s), AnswerOfRequest{RequestId{4}},
-                                         JobClass::Local, body(), effects_);
+                                         JobClass::Local, body(), {10}, effects_);
   EXPECT_EQ(std::get<Failure>(refused).kind, FailureKind::EngineUnavailable);
   EXPECT_NE(std::get<Failure>(refused).message.find("no such file"), std::string::npos);
   dispatcher_.engine_ready();  // it came back after all

@@ -3,6 +3,7 @@
 
 #include "base/assert.h"
 #include "base/say.h"
+#include "node/claims.h"
 #include "node/node_core.h"
 
 namespace murmur::node {
@@ -31,7 +32,7 @@ void NodeCore::on(Instant now, const PlainSubmitted& input, Effects& out) {
     return await(input.request, dispatcher_.offer_background(now, answer, kClass, input.generation),
                  out);
   }
-  answer_by_job(now, {input.request}, kClass, input.generation, out);
+  answer_by_job(now, {input.request}, kClass, input.generation, claim_of(input), out);
 }
 
 void NodeCore::on(Instant now, const ProposalAsked& input, Effects& out) {
@@ -58,19 +59,19 @@ void NodeCore::on(Instant now, const ProposalAsked& input, Effects& out) {
         prompt::ChatGeneration{propose.prompt, propose.sampling, propose.form});
     return await(input.request, std::move(taken), out);
   }
-  const Duration wait = dispatcher_.queue().wait_estimate();
+  const Duration wait = dispatcher_.queue().wait_estimate(propose.client);
   if (wait >= propose.time_left) {
     // Work that would end after its asker gave up would only delay others.
     return fail(input.request, {FailureKind::QueueFull, say("queue_too_long"), wait}, out);
   }
   answer_by_job(now, {input.request, propose.is_answer || propose.live}, job_class,
-                prompt::ChatGeneration{propose.prompt, propose.sampling, propose.form}, out);
+                prompt::ChatGeneration{propose.prompt, propose.sampling, propose.form}, claim_of(propose), out);
 }
 
 void NodeCore::answer_by_job(Instant now, AnswerOfRequest answer, queueing::JobClass job_class,
-                             prompt::Generation&& generation, Effects& out) {
+                             prompt::Generation&& generation, const queueing::Claim& claim, Effects& out) {
   if (draining_) { return fail(answer.request, kDraining, out); }
-  await(answer.request, dispatcher_.offer(now, answer, job_class, std::move(generation), out), out);
+  await(answer.request, dispatcher_.offer(now, answer, job_class, std::move(generation), claim, out), out);
 }
 
 void NodeCore::await(RequestId request, std::variant<JobId, Failure> job, Effects& out) {

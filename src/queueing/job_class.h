@@ -26,7 +26,7 @@ inline constexpr std::array kJobClasses{JobClass::Propose, JobClass::Refine, Job
 
 /// Where a job waits.
 enum class Line {
-  Common,  ///< first come, first served: the paper's single line
+  Common,  ///< for other nodes; with the paper's plan, for everybody
   Owner,   ///< the node owner's line: served first, but the common line still gets its turns
 };
 

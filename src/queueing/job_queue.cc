@@ -3,11 +3,11 @@
 #include <algorithm>
 
 #include "base/assert.h"
+#include "base/client_id.h"
 
 namespace murmur::queueing {
 namespace {
 
-constexpr Duration kRetryAfterMin = std::chrono::seconds(1);
 /// For the work of the node's own user. A person asks only now and then, and others are told the
 /// long-term average.
 constexpr Duration kOwnMemory = std::chrono::minutes(10);
@@ -22,51 +22,50 @@ auto find(Entries& entries, JobId job) {
 
 }  // namespace
 
+ClientId turn_of(ClientId client) { return program_of(client) == 0 ? ClientId{} : client; }
+
 JobQueue::JobQueue(QueueLimits limits, std::size_t slots)
     : limits_(limits),
       slots_(slots),
+      shares_(limits, slots),
       own_work_(kOwnMemory) {
   MURMUR_ASSERT(slots >= 1);
 }
 
-bool JobQueue::has_place(std::size_t bytes, std::size_t generations) const {
-  return could_hold(bytes, generations) && places_ <= limits_.jobs - generations &&
-         bytes_ <= limits_.bytes - bytes;
+std::optional<Rejected> JobQueue::take_room(const Claim& claim, Instant now) {
+  MURMUR_ASSERT(claim.generations >= 1);
+  if (!could_hold(claim.bytes, claim.generations)) { return Rejected{1s}; }
+  const auto wait = shares_.take(claim, now, service_times_.mean().value_or(Duration::zero()));
+  return wait ? std::optional(Rejected{*wait}) : std::nullopt;
 }
 
-Admission JobQueue::offer(JobId job, JobClass job_class, std::size_t bytes, Instant now,
-                          std::size_t generations, Line line) {
-  MURMUR_ASSERT(generations >= 1);
+Admission JobQueue::offer(JobId job, JobClass job_class, const Claim& claim, Instant now,
+                          Line line) {
+  if (const auto rejected = take_room(claim, now)) { return *rejected; }
   const Duration wait = wait_estimate();
-  if (!has_place(bytes, generations)) { return Rejected{std::max(wait, kRetryAfterMin)}; }
-  places_ += generations;
-  bytes_ += bytes;
-  if (job_class == JobClass::Local) { note_own_work(job_class, now, generations); }
-  enqueue({job, job_class, generations, bytes, Entry::Place::Own, now, line});
+  if (job_class == JobClass::Local) { note_own_work(job_class, now, claim.generations); }
+  enqueue({job, job_class, claim, Entry::Place::Own, now, line});
   return Admitted{wait};
 }
 
-bool JobQueue::reserve(std::size_t bytes, std::size_t generations) {
-  MURMUR_ASSERT(generations >= 1);
-  if (!has_place(bytes, generations)) { return false; }
-  places_ += generations;
-  reserved_places_ += generations;
-  bytes_ += bytes;
-  return true;
+std::optional<Rejected> JobQueue::reserve(const Claim& claim, Instant now) {
+  if (const auto rejected = take_room(claim, now)) { return rejected; }
+  reserved_places_ += claim.generations;
+  reserved_parts_ += shares_.parts_of(claim);
+  return std::nullopt;
 }
 
-void JobQueue::release(std::size_t bytes, std::size_t generations) {
-  MURMUR_ASSERT(reserved_places_ >= generations);
-  MURMUR_ASSERT(bytes_ >= bytes);
-  reserved_places_ -= generations;
-  places_ -= generations;
-  bytes_ -= bytes;
+void JobQueue::release(const Claim& claim) {
+  MURMUR_ASSERT(reserved_places_ >= claim.generations);
+  reserved_places_ -= claim.generations;
+  reserved_parts_ -= shares_.parts_of(claim);
+  shares_.give_back(claim);
 }
 
-void JobQueue::push_reserved(JobId job, JobClass job_class, Instant now, std::size_t generations,
+void JobQueue::push_reserved(JobId job, JobClass job_class, const Claim& claim, Instant now,
                              Line line) {
-  if (job_class != JobClass::Read) { note_own_work(job_class, now, generations); }
-  enqueue({job, job_class, generations, 0, Entry::Place::Reserved, now, line});
+  if (job_class != JobClass::Read) { note_own_work(job_class, now, claim.generations); }
+  enqueue({job, job_class, claim, Entry::Place::Reserved, now, line});
 }
 
 void JobQueue::note_own_work(JobClass job_class, Instant now, std::size_t generations) {
@@ -76,36 +75,35 @@ void JobQueue::note_own_work(JobClass job_class, Instant now, std::size_t genera
 void JobQueue::enqueue(const Entry& entry) {
   // Reading ahead only uses idle time, so it is no load.
   if (entry.job_class != JobClass::Read) {
-    arrivals_.record(entry.since, static_cast<double>(entry.generations));
+    arrivals_.record(entry.since, static_cast<double>(entry.claim.generations));
   }
   waiting_.push_back(entry);
-  if (entry.line == Line::Owner) { ++owners_waiting_; }
+  const Claim& claim = entry.claim;
+  line_of(entry).push(entry.job, turn_of(claim.client), claim.generations * claim.parts);
   ++waiting_by_class_[index_of(entry.job_class)];
-  generations_by_class_[index_of(entry.job_class)] += entry.generations;
+  generations_by_class_[index_of(entry.job_class)] += entry.claim.generations;
 }
 
 /// Updates the counts for a job that does not wait any more.
 void JobQueue::leave_line(const Entry& entry) {
-  if (entry.line == Line::Owner) { --owners_waiting_; }
   --waiting_by_class_[index_of(entry.job_class)];
-  generations_by_class_[index_of(entry.job_class)] -= entry.generations;
+  generations_by_class_[index_of(entry.job_class)] -= entry.claim.generations;
 }
 
-/// Returns the waiting job whose turn it is. Requires that one waits.
-std::deque<JobQueue::Entry>::iterator JobQueue::whose_turn() {
-  const bool both_wait = owners_waiting_ > 0 && owners_waiting_ < waiting_.size();
-  if (!both_wait) {
+/// Takes the job whose turn it is out of its line. Requires that one waits.
+JobId JobQueue::whose_turn() {
+  if (owners_.empty() || common_.empty()) {
     owners_in_a_row_ = 0;
-    return waiting_.begin();
+    return (owners_.empty() ? common_ : owners_).pop();
   }
   const bool owners = owners_in_a_row_ < kOwnersInARow;
   owners_in_a_row_ = owners ? owners_in_a_row_ + 1 : 0;
-  return std::ranges::find(waiting_, owners ? Line::Owner : Line::Common, &Entry::line);
+  return (owners ? owners_ : common_).pop();
 }
 
 std::optional<JobQueue::Started> JobQueue::start_next(Instant now) {
   if (waiting_.empty() || running_.size() >= slots_) { return std::nullopt; }
-  const auto next = whose_turn();
+  const auto next = find(waiting_, whose_turn());
   Entry entry = *next;
   waiting_.erase(next);
   leave_line(entry);
@@ -117,15 +115,14 @@ std::optional<JobQueue::Started> JobQueue::start_next(Instant now) {
 
 void JobQueue::forget(const Entry& entry) {
   if (entry.place != Entry::Place::Own) { return; }  // a reservation holds its place until released
-  places_ -= entry.generations;
-  bytes_ -= entry.bytes;
+  shares_.give_back(entry.claim);
 }
 
 void JobQueue::end(JobId job, Instant now, bool completed) {
   const auto entry = find(running_, job);
   MURMUR_ASSERT(entry != running_.end());
   if (completed && entry->job_class != JobClass::Read) {
-    const auto generations = static_cast<std::int64_t>(entry->generations);
+    const auto generations = static_cast<std::int64_t>(entry->claim.generations);
     service_times_.record(entry->job_class, (now - entry->since) / generations);
   }
   forget(*entry);
@@ -143,6 +140,7 @@ bool JobQueue::withdraw(JobId job) {
   const auto entry = find(waiting_, job);
   if (entry == waiting_.end()) { return false; }
   forget(*entry);
+  line_of(*entry).remove(job);
   leave_line(*entry);
   waiting_.erase(entry);
   return true;
@@ -159,15 +157,25 @@ std::vector<JobId> JobQueue::waiting_jobs() const {
   return jobs;
 }
 
-Duration JobQueue::wait_estimate() const {
+Duration JobQueue::wait_estimate() const { return wait_behind(1); }
+
+Duration JobQueue::wait_estimate(ClientId client) const {
+  if (turn_of(client) == ClientId{} || waiting_.empty()) { return wait_behind(1); }
+  const std::size_t common = common_.ahead_of(client);
+  const std::size_t ahead = common + std::min(owners_.size(), kOwnersInARow * (common + 1));
+  return wait_behind(static_cast<double>(ahead) / static_cast<double>(waiting_.size()));
+}
+
+Duration JobQueue::wait_behind(double share) const {
   if (running_.size() < slots_ && waiting_.empty()) { return Duration::zero(); }
   Duration work{0};
   for (const JobClass job_class : kJobClasses) {
     const auto count = static_cast<std::int64_t>(generations_by_class_[index_of(job_class)]);
     work += count * estimate(job_class);
   }
+  if (share < 1) { work = from_seconds(share * to_seconds(work)); }
   for (const Entry& entry : running_) {  // on average half of each is done
-    work += static_cast<std::int64_t>(entry.generations) * estimate(entry.job_class) / 2;
+    work += static_cast<std::int64_t>(entry.claim.generations) * estimate(entry.job_class) / 2;
   }
   return work / static_cast<std::int64_t>(slots_);
 }
@@ -176,7 +184,7 @@ Duration JobQueue::overrun(Instant now) const {
   if (running_.size() < slots_) { return Duration::zero(); }
   Duration least = Duration::max();
   for (const Entry& entry : running_) {
-    const Duration usual = static_cast<std::int64_t>(entry.generations) * estimate(entry.job_class);
+    const Duration usual = static_cast<std::int64_t>(entry.claim.generations) * estimate(entry.job_class);
     least = std::min(least, now - entry.since - usual);
   }
   return std::max(least, Duration::zero());
@@ -197,24 +205,24 @@ double JobQueue::own_load(Instant now) const {
 
 void JobQueue::check_invariants() const {
   MURMUR_ASSERT(running_.size() <= slots_);
-  MURMUR_ASSERT(places_ <= limits_.jobs);
-  MURMUR_ASSERT(bytes_ <= limits_.bytes);
+  shares_.check_invariants();
   for (const JobClass job_class : kJobClasses) {
     const auto of_class =
         std::ranges::count(waiting_, job_class, [](const Entry& entry) { return entry.job_class; });
     MURMUR_ASSERT(waiting_by_class_[index_of(job_class)] == static_cast<std::size_t>(of_class));
   }
   const auto owners = std::ranges::count(waiting_, Line::Owner, &Entry::line);
-  MURMUR_ASSERT(owners_waiting_ == static_cast<std::size_t>(owners));
+  MURMUR_ASSERT(owners_.size() == static_cast<std::size_t>(owners));
+  MURMUR_ASSERT(owners_.size() + common_.size() == waiting_.size());
   std::size_t own = 0;
   std::size_t reserved = 0;
   const auto count = [&](const Entry& entry) {
-    own += entry.place == Entry::Place::Own ? entry.generations : 0U;
-    reserved += entry.place == Entry::Place::Reserved ? entry.generations : 0U;
+    own += entry.place == Entry::Place::Own ? shares_.parts_of(entry.claim) : 0U;
+    reserved += entry.place == Entry::Place::Reserved ? entry.claim.generations : 0U;
   };
   std::for_each(waiting_.begin(), waiting_.end(), count);
   std::for_each(running_.begin(), running_.end(), count);
-  MURMUR_ASSERT(places_ == own + reserved_places_);
+  MURMUR_ASSERT(shares_.parts_taken() == own + reserved_parts_);
   MURMUR_ASSERT(reserved <= reserved_places_);
 }
 

@@ -3,7 +3,6 @@
 #include <array>
 #include <cstddef>
 #include <deque>
-#include <map>
 #include <optional>
 #include <variant>
 #include <vector>
@@ -11,28 +10,29 @@
 #include "base/ids.h"
 #include "base/time.h"
 #include "queueing/arrival_rate.h"
+#include "queueing/claim.h"
+#include "queueing/fair_line.h"
 #include "queueing/job_class.h"
 #include "queueing/service_times.h"
+#include "queueing/shares.h"
 
 namespace murmur::queueing {
-
-/// The most that the queue may hold, including running jobs and reserved places.
-struct QueueLimits {
-  std::size_t jobs = 64;           ///< generations; more: longer waits before a refusal
-  std::size_t bytes = 64U << 20U;  ///< prompt text held; more: more memory
-};
 
 struct Admitted {
   Duration wait_estimate;  ///< zero while nothing was measured
 };
 struct Rejected {
-  Duration retry_after;  ///< estimated time until a place may be free; at least a second
+  Duration retry_after;  ///< estimated time until there is room for it; whole seconds
 };
 using Admission = std::variant<Admitted, Rejected>;
 
+/// Returns the client whose turns a job of this client takes: all with program 0 share those of
+/// ClientId{}.
+[[nodiscard]] ClientId turn_of(ClientId client);
+
 /// The one queue of a node, bounded in jobs and in bytes, in front of `slots` service positions
-/// (the paper's server is slots = 1). Each of its lines is first come, first served. It knows only
-/// the id and the class of a job, not its text and not who waits for it.
+/// (the paper's server is slots = 1). Clients share its room (shares.h) and take turns in each of
+/// its lines (fair_line.h). It knows the id, the class and the client of a job, but not its text.
 ///
 /// Most jobs are one generation. A list of prompts, or several answers to one prompt, is one job of
 /// many generations: it takes that many places, and its wait and its service time depend on them.
@@ -48,23 +48,23 @@ class JobQueue {
   /// Requires slots >= 1.
   JobQueue(QueueLimits limits, std::size_t slots);
 
-  /// Returns whether an empty queue could hold this much.
+  /// Returns whether an empty queue could hold this much of one client.
   [[nodiscard]] bool could_hold(std::size_t bytes, std::size_t generations) const {
     return generations <= limits_.jobs && bytes <= limits_.bytes;
   }
   [[nodiscard]] const QueueLimits& limits() const { return limits_; }
 
-  /// Puts a job at the end of its line, unless there is no place for it. Requires generations >= 1.
-  [[nodiscard]] Admission offer(JobId job, JobClass job_class, std::size_t bytes, Instant now,
-                                std::size_t generations = 1, Line line = Line::Common);
+  /// Puts a job into its line, unless there is no room for its client.
+  [[nodiscard]] Admission offer(JobId job, JobClass job_class, const Claim& claim, Instant now,
+                                Line line = Line::Common);
 
-  /// Reserves places for later, without queueing a job. Returns false if there are too few.
-  [[nodiscard]] bool reserve(std::size_t bytes, std::size_t generations = 1);
+  /// Reserves places for later, without queueing a job, unless there is no room for its client.
+  [[nodiscard]] std::optional<Rejected> reserve(const Claim& claim, Instant now);
   /// Releases the places that one reserve() took. Requires that no job uses them.
-  void release(std::size_t bytes, std::size_t generations = 1);
-  /// Puts a job at the end of its line, in places that were reserved for at least as many
-  /// generations.
-  void push_reserved(JobId job, JobClass job_class, Instant now, std::size_t generations = 1,
+  void release(const Claim& claim);
+  /// Puts a job into its line, in places that were reserved for at least as many generations. The
+  /// claim's bytes do not count again.
+  void push_reserved(JobId job, JobClass job_class, const Claim& claim, Instant now,
                      Line line = Line::Common);
 
   struct Started {
@@ -96,6 +96,8 @@ class JobQueue {
   [[nodiscard]] std::vector<JobId> waiting_jobs() const;
   /// Returns how long a job that arrives now would wait; zero while nothing was measured.
   [[nodiscard]] Duration wait_estimate() const;
+  /// Returns the same for this client's job in the common line, which may pass those of others.
+  [[nodiscard]] Duration wait_estimate(ClientId client) const;
   /// Returns by how much every slot's job has exceeded its usual time; zero if a slot is free. Such
   /// a job, for example with a long prompt, will probably go on for as long again. The usual
   /// time is zero until it was measured. This guess helps to choose a node, but refuses no job.
@@ -117,31 +119,36 @@ class JobQueue {
   struct Entry {
     JobId job;
     JobClass job_class;
-    std::size_t generations;
-    std::size_t bytes;  // 0 in a reserved place, whose bytes are counted already
+    Claim claim;
     enum class Place { Own, Reserved, None } place;  // None: abandoned
     Instant since;  // the arrival of a waiting job, the start of a running one
     Line line;
   };
 
-  [[nodiscard]] bool has_place(std::size_t bytes, std::size_t generations) const;
+  [[nodiscard]] std::optional<Rejected> take_room(const Claim& claim, Instant now);
+  [[nodiscard]] FairLine& line_of(const Entry& entry) {
+    return entry.line == Line::Owner ? owners_ : common_;
+  }
+  /// Returns the wait if this share of the waiting jobs goes first.
+  [[nodiscard]] Duration wait_behind(double share) const;
   void note_own_work(JobClass job_class, Instant now, std::size_t generations);
   void enqueue(const Entry& entry);
   void leave_line(const Entry& entry);
-  [[nodiscard]] std::deque<Entry>::iterator whose_turn();
+  [[nodiscard]] JobId whose_turn();
   void forget(const Entry& entry);
   [[nodiscard]] Duration estimate(JobClass job_class) const;
 
   QueueLimits limits_;
   std::size_t slots_;
-  std::deque<Entry> waiting_;
+  Shares shares_;
+  std::deque<Entry> waiting_;  // in order of arrival
+  FairLine owners_;
+  FairLine common_;
   std::array<std::size_t, kJobClasses.size()> waiting_by_class_{};
   std::array<std::size_t, kJobClasses.size()> generations_by_class_{};  // of waiting jobs
-  std::size_t owners_waiting_ = 0;
   std::size_t owners_in_a_row_ = 0;  // started while the common line waited
   std::vector<Entry> running_;
-  std::size_t places_ = 0;  // taken by unreserved jobs and by reservations
-  std::size_t bytes_ = 0;
+  std::size_t reserved_parts_ = 0;
   std::size_t reserved_places_ = 0;
   ServiceTimes service_times_;
   ArrivalRate arrivals_;

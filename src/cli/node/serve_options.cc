@@ -22,6 +22,7 @@
 #include "models/store.h"
 #include "net/host_port.h"
 #include "net/server_url.h"
+#include "queueing/claim.h"
 #include "wire/headers.h"
 
 namespace murmur::cli {
@@ -274,11 +275,25 @@ void add_plan_flags(Options& options, daemon::NodeConfig& config, PlanWords& wor
 }
 
 void add_limit_flags(Options& options, daemon::NodeConfig& config) {
-  options.add(
-      {"--queue-jobs", "N", "Maximum number of generations in the queue, waiting and running"},
-      integer_into(config.queue_jobs, 1, 1'000'000));
-  options.add({"--queue-mb", "MIB", "Maximum total size of the prompts in the queue"},
-              mebibytes_into(config.queue_bytes, 1, 1U << 20U));
+  constexpr std::size_t kMebibyte = 1U << 20U;
+  const queueing::QueueLimits usual;
+  const auto queue_limit = [](std::optional<std::size_t>& into, std::size_t unit,
+                              std::uint64_t largest, std::size_t of_each_client) {
+    const auto set = [&into, unit, largest](const std::string& text) -> Result<void> {
+      const Result<std::uint64_t> number = parse_integer(text, 1, largest);
+      if (!number) { return number.error(); }
+      into = *number * unit;
+      return {};
+    };
+    return FlagValue{set, std::to_string(of_each_client / unit)};
+  };
+  options.add({"--queue-jobs", "N",
+               "Maximum number of generations in the queue, waiting and running; if not set, "
+               "the default is for each client"},
+              queue_limit(config.queue_jobs, 1, 1'000'000, usual.jobs));
+  options.add({"--queue-mb", "MIB",
+               "Maximum total size of the prompts in the queue; if not set, likewise"},
+              queue_limit(config.queue_bytes, kMebibyte, kMebibyte, usual.bytes));
   options.add({"--max-body-mb", "MIB", "Maximum size of a request body"},
               mebibytes_into(config.body_bytes_max, 1, 1024));
   options.add(

@@ -1,9 +1,13 @@
 #include "daemon/driver/client_link.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <utility>
+#include <vector>
 
+#include "api/chat/chat_request.h"
 #include "api/chat/plain_request.h"
+#include "base/hash.h"
 #include "version/version.h"
 
 namespace murmur::daemon {
@@ -13,6 +17,23 @@ namespace {
 bool wants_text(const prompt::PlainGeneration& plain) {
   return plain.request != nullptr && plain.request->api_format != openai::ApiFormat::Whole &&
          plain.request->api_format != openai::ApiFormat::OllamaEmbeddings;
+}
+
+/// Returns the most tokens that each generation of a small request may write; nothing if it sets no
+/// limit. A large request takes whole places anyway, so it is not parsed again.
+std::optional<std::uint32_t> tokens_max_of(const prompt::PlainGeneration& plain) {
+  constexpr std::size_t kSmallBytes = 64U << 10U;
+  if (plain.request == nullptr || plain.bytes >= kSmallBytes) { return std::nullopt; }
+  if (!wants_text(plain)) { return 0; }
+  openai::RequestBody body(plain.request->body);
+  std::optional<std::uint32_t> most;
+  for (const std::string_view name : {"max_tokens", "max_completion_tokens", "n_predict"}) {
+    const std::optional<double> limit = body.root().child(name).if_number();
+    if (!limit) { continue; }
+    if (*limit < 0 || *limit > UINT32_MAX) { return std::nullopt; }
+    most = std::max(most.value_or(0), static_cast<std::uint32_t>(*limit));
+  }
+  return most;
 }
 
 }  // namespace
@@ -60,7 +81,10 @@ RequestId ClientLink::submit_prompt(prompt::ChatGeneration chat, moa::Plan plan,
 RequestId ClientLink::submit_plain(prompt::PlainGeneration plain, http::ReplySink& sink) {
   const RequestId request = remember(RequestKind::Plain, sink);
   askers_.at(request).is_own_answer = wants_text(plain);
-  loop_.tell(node::PlainSubmitted{request, std::move(plain)});
+  const std::optional<std::uint32_t> tokens_max = tokens_max_of(plain);
+  TraceHash digest;
+  if (plain.request != nullptr) { digest.add(plain.request->body); }
+  loop_.tell(node::PlainSubmitted{request, std::move(plain), tokens_max, digest.value()});
   return request;
 }
 
@@ -75,6 +99,18 @@ void ClientLink::abandon(RequestId request) {
   if (!asker) { return; }
   metrics_.request_failed(asker->kind, FailureKind::Cancelled);
   loop_.tell(node::RequestAbandoned{request});
+}
+
+void ClientLink::end_all(const Failure& failure) {
+  std::vector<RequestId>
+      open;  // the newest first, so that none starts in the place of an older one
+  for (auto asker = askers_.rbegin(); asker != askers_.rend(); ++asker) {
+    open.push_back(asker->first);
+  }
+  for (const RequestId request : open) {
+    perform(node::ReplyEnd{request, failure});
+    loop_.tell(node::RequestAbandoned{request});
+  }
 }
 
 void ClientLink::judge(RunId run, std::optional<bool> is_right,

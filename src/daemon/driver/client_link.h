@@ -31,6 +31,9 @@ class ClientLink final : public http::NodeService {
   void perform(const node::ReplyReading& reply);
   void perform(const node::ReplyEnd& reply);
 
+  /// Ends every open request with this failure, and cancels its work.
+  void end_all(const Failure& failure);
+
   /// Returns for how long there has been no request. The time before the engine was ready does not
   /// count.
   [[nodiscard]] Duration idle_for() const;

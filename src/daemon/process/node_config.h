@@ -57,8 +57,8 @@ struct NodeConfig {
   bool no_exam = false;            ///< it examines neither its own model nor those of its peers
   moa::Plan plan;                  ///< for requests that set nothing else
 
-  std::size_t queue_jobs = 64;  ///< waiting and running; more means longer waits before a refusal
-  std::size_t queue_bytes = 64U << 20U;  ///< of stored prompts
+  std::optional<std::size_t> queue_jobs;   ///< waiting and running: see queueing::limits_for()
+  std::optional<std::size_t> queue_bytes;  ///< of stored prompts
   std::optional<std::uint64_t> seed;     ///< for all random choices; empty: from the system
   std::string log_level = "info";        ///< trace, debug, info, warn, error, off
   /// The longest time from the signal to the end; later answers are lost. Must be below the time

@@ -29,6 +29,7 @@
 #include "daemon/device/model_source.h"
 #include "daemon/documents/document_store.h"
 #include "daemon/driver/node_driver.h"
+#include "daemon/process/give_up.h"
 #include "daemon/process/process_setup.h"
 #include "daemon/process/running_nodes.h"
 #include "daemon/process/start.h"
@@ -387,11 +388,8 @@ class NodeProcess {
   }
 
   void on_signal() {
-    if (stopping_) {
-      // The second signal: running requests are lost, and the engine dies with this process.
-      io_.stop();
-      return;
-    }
+    // The second signal: running requests fail, and the engine dies with this process.
+    if (stopping_) { return bound_stop(0s); }
     if (jobs() > 0) {
       spdlog::info(
           "stopping when all jobs have ended ({} now), or after {} s; Ctrl-C now stops at once",
@@ -410,7 +408,7 @@ class NodeProcess {
     if (seeker_) { seeker_->stop(); }
     if (watch_) { watch_->stop(); }
     device_.phone().stop();
-    tasks_.spawn(bound_stop());
+    bound_stop(config_.drain_max);
     const Duration delay = jobs() > 0 && cluster_ != nullptr ? 1s : 0s;
     driver_.drain([this, delay] { tasks_.spawn(say_goodbye(delay)); });
   }
@@ -428,16 +426,14 @@ class NodeProcess {
     return status.queue_running + status.queue_waiting;
   }
 
+  [[nodiscard]] Servers servers() { return {&server_, &peer_server_, &device_.phone().server()}; }
   /// Limits the time to stop, even if a client does not read its last bytes.
-  asio::awaitable<void> bound_stop() {
-    asio::steady_timer timer(io_, config_.drain_max);
-    co_await timer.async_wait(net::kNoThrow);
-    spdlog::warn("stopping with {} unfinished jobs", jobs());
-    io_.stop();
+  void bound_stop(Duration after) {
+    tasks_.spawn(give_up_requests(after, driver_.clients(), servers(), [this] { io_.stop(); }));
   }
 
   asio::awaitable<void> stop() {
-    for (auto* server : {&server_, &peer_server_, &device_.phone().server()}) {
+    for (auto* server : servers()) {
       if (!*server) { continue; }
       (*server)->stop();
       co_await (*server)->drained();

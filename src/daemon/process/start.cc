@@ -107,7 +107,7 @@ node::Setup core_setup(const NodeConfig& config, const StartPlan& plan, std::str
     named.push_back({{peer_id(i), peer.name}, std::move(traits)});
   }
   setup.peers = std::make_shared<const node::PeerDirectory>(std::move(named));
-  setup.queue_limits = {.jobs = config.queue_jobs, .bytes = config.queue_bytes};
+  setup.queue_limits = queueing::limits_for(config.queue_jobs, config.queue_bytes);
   setup.slots = config.slots;
   setup.seed = plan.seed;
   setup.takes_exams = !config.no_exam;

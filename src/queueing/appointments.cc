@@ -1,0 +1,41 @@
+#include "queueing/appointments.h"
+
+namespace murmur::queueing {
+
+void Appointments::add(ClientId book, ClientId client, std::uint64_t digest, Instant due) {
+  const auto known = books_.find(book);
+  const std::size_t held = known == books_.end() ? 0 : known->second.entries;
+  if (held + entries_.size() >= kEntriesMax) { return; }
+  ++books_[book].entries;
+  entries_.emplace(due, Entry{book, client, digest});
+}
+
+bool Appointments::redeem(ClientId client, std::uint64_t digest, Instant now) {
+  constexpr Duration kEarly = std::chrono::milliseconds(250);  // timers are not exact
+  while (!entries_.empty() && entries_.begin()->first + kGrace < now) {
+    close(entries_.begin(), false);
+  }
+  for (auto next = entries_.begin(); next != entries_.end() && next->first <= now + kEarly;
+       ++next) {
+    if (next->second.client != client || next->second.digest != digest) { continue; }
+    close(next, true);
+    return true;
+  }
+  return false;
+}
+
+double Appointments::expected(ClientId book) const {
+  const auto known = books_.find(book);
+  if (known == books_.end()) { return 0; }
+  return known->second.turnout * static_cast<double>(known->second.entries);
+}
+
+void Appointments::close(Entries::iterator entry, bool has_come) {
+  constexpr double kWeight = 1.0 / 32;  // of the newest entry
+  const auto book = books_.find(entry->second.book);
+  book->second.turnout += kWeight * ((has_come ? 1 : 0) - book->second.turnout);
+  if (--book->second.entries == 0) { books_.erase(book); }
+  entries_.erase(entry);
+}
+
+}  // namespace murmur::queueing
