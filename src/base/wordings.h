@@ -353,6 +353,48 @@ inline constexpr auto kWordings = std::to_array<Wording>({
                         "use other models, cancel it and start another one"},
     {"batch_no_member", "the batch waits because no device has a model running"},
 
+    // Uploads to /v1/files, and the requests of a batch
+    {"upload_needs_form",
+     "the body must be a form (multipart/form-data): curl -F purpose=batch -F file=@FILE"},
+    {"upload_malformed",
+     "the form is incomplete, or does not fit the boundary in its Content-Type; let your HTTP "
+     "library set that header"},
+    {"upload_needs_file", "the form must have exactly one part with the name file"},
+    {"upload_empty", "the file is empty; choose one with at least one line"},
+    {"upload_too_large", "the file is over the limit of {mib} MiB; split it"},
+    {"upload_broken_off", "the upload was broken off; send the file again"},
+    {"upload_purpose_wrong",
+     "purpose must be batch for a file of requests, or user_data for any other file"},
+    {"upload_expiry_wrong",
+     "expires_after[anchor] must be created_at, and expires_after[seconds] a whole number from "
+     "{least} to {most}"},
+    {"stored_file_unknown",
+     "this node has no such file: it has expired, was deleted, or belongs to another key; upload"
+     " it again"},
+    {"batch_unknown",
+     "this node has no such batch: it has expired, was deleted, or belongs to another key or "
+     "node"},
+    {"batch_purpose_wrong",
+     "this file has the purpose {purpose}; upload requests with the purpose batch, or say in "
+     "murmur.task what to do with the file"},
+    {"batch_no_results",
+     "this batch has no results, because its file could not be used; its errors say why"},
+    {"batch_file_empty", "the file has no requests; write one on each line"},
+    {"batch_file_utf16", "the file is in UTF-16; save it as UTF-8"},
+    {"batch_file_too_long",
+     "the file has more than {count} requests; split it into several batches"},
+    {"batch_line_too_long", "the line is over the limit of {mib} MiB; shorten it"},
+    {"batch_line_not_utf8", "the line is not valid UTF-8; save the file as UTF-8"},
+    {"batch_line_not_json", "the line {cause}; write each request as one JSON object on one line"},
+    {"batch_id_needed", "custom_id: must be text of 1 to {bytes} bytes"},
+    {"batch_id_repeated", "custom_id: line {line} has the same one; give each request its own"},
+    {"batch_method_wrong", "method: must be POST"},
+    {"batch_url_wrong", "url: must be {endpoint}, the endpoint of this batch"},
+    {"batch_body_needed", "body: must be the request, as a JSON object"},
+    {"batch_request_expired",
+     "the batch's completion window ended before this request did; send it in a new batch"},
+    {"batch_request_cancelled", "the batch was cancelled before this request ended"},
+
     // Pulling and loading models
     {"still_pulling", "{model} is still being pulled"},
     {"pulled_elsewhere", "another murmur process is pulling or removing {model}; wait until it "

@@ -46,13 +46,17 @@ std::size_t body_bytes_max(const Request& request, const ServerContext& context)
 
 std::optional<Response> FileMemory::take(const Request& request) {
   release();
-  const std::size_t bytes = request.body.size();
-  if (context_.file_bytes > 0 && context_.file_bytes + bytes > context_.limits.file_bytes_in_all) {
+  return add(request.body.size(), request.path);
+}
+
+std::optional<Response> FileMemory::add(std::size_t bytes, std::string_view path) {
+  if (context_.file_bytes > bytes_ &&
+      context_.file_bytes + bytes > context_.limits.file_bytes_in_all) {
     return retry_if_busy(error_response(
         {.status = 503, .message = say("too_many_files"), .type = "server_error", .code = "busy"},
-        error_format(request.path)));
+        error_format(path)));
   }
-  bytes_ = bytes;
+  bytes_ += bytes;
   context_.file_bytes += bytes;
   return std::nullopt;
 }

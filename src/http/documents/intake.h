@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <optional>
+#include <string_view>
 #include <vector>
 
 #include "api/documents/attached_file.h"
@@ -28,6 +29,8 @@ class FileMemory {
 
   /// Takes a share for the request's body. Returns the refusal if there is no room.
   [[nodiscard]] std::optional<Response> take(const Request& request);
+  /// Does the same for further bytes of a request to `path`.
+  [[nodiscard]] std::optional<Response> add(std::size_t bytes, std::string_view path);
   void release();
 
  private:

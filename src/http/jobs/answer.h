@@ -20,6 +20,8 @@
 // Answers a request that has no connection, in the same way as one that has.
 namespace murmur::http {
 
+class Reply;
+
 /// The node that answers. Its services must outlive every PendingAnswer.
 struct AnswerPlace {
   boost::asio::any_io_executor executor;  ///< of the node's thread
@@ -30,7 +32,7 @@ struct AnswerPlace {
 };
 
 struct AnswerOrder {
-  std::string path;  ///< must have an openai::batch_format()
+  std::string path;  ///< of chat completions, or one that has a relay_format()
   std::string body;
   std::string id;  ///< follows "chatcmpl-" or "resp_" in the answer's id
   /// Empty: it is interactive work. A request for the local model ignores the members.
@@ -39,7 +41,7 @@ struct AnswerOrder {
   /// The files that take_files() has taken out of the body. Without any, the body may hold some.
   std::vector<openai::AttachedFile> files = {};
   /// If set, the body is answered as it is, and this gets the bytes of its event stream, as they
-  /// come. Otherwise the body's `stream` and `background` are ignored.
+  /// come, if it asks for one. Otherwise the body's `stream` and `background` are ignored.
   std::function<void(std::string_view events)> on_events = {};
 };
 
@@ -49,7 +51,8 @@ struct Answered {
   /// Set unless it succeeded. FailureKind::BadRequest also stands for any fault of the body.
   std::optional<FailureKind> failure = {};
   // After a success:
-  std::string member = {};  ///< the name of the node that wrote the answer
+  std::string member =
+      {};  ///< the name of the node that wrote it; may be empty for interactive work
   std::string model = {};
   prompt::Usage usage = {};
   std::string text = {};  ///< openai::answer_text(); empty for a stream and for other routes
@@ -61,6 +64,10 @@ class PendingAnswer {
   virtual ~PendingAnswer() = default;
   /// Returns the error if the request has already failed, before any event; otherwise null.
   [[nodiscard]] virtual const Response* refusal() const = 0;
+  /// Returns the answer's writer, which knows its form. Null if the route has made none.
+  [[nodiscard]] virtual const Reply* reply() const = 0;
+  /// Adds a comment to a stream that has not ended, so that a later failure is an event.
+  virtual void sign_of_life() = 0;
 };
 
 /// Submits a request. `done` is called once, after this function has returned. No callback is

@@ -112,7 +112,8 @@ std::optional<openai::ApiError> refusal(const Request& request, bool on_loopback
     if (auto refused = host_refusal(request.host, own_names)) { return refused; }
   }
   // A file has its own type. Only a page that names its origin, checked above, may send one.
-  const bool is_upload = (request.path == kUploadPath || request.path == kFilesPath) && !request.origin.empty();
+  const bool is_upload =
+      (request.path == kUploadPath || request.path == kFilesPath) && !request.origin.empty();
   if (request.method == "POST" && request.is_from_browser && !request.content_type.empty() &&
       !is_json(request.content_type) && !is_upload) {
     return openai::ApiError{.status = 415,

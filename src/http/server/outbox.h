@@ -47,6 +47,7 @@ class Outbox {
   /// Moves the waiting bytes into `into`, and reuses its former capacity.
   void take(std::string& into);
   [[nodiscard]] std::optional<Response>& whole() { return whole_; }
+  [[nodiscard]] const std::optional<Response>& whole() const { return whole_; }
 
   [[nodiscard]] bool empty() const { return waiting_.empty(); }
   [[nodiscard]] bool started() const { return started_; }  ///< whether there was ever a byte

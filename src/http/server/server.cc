@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/say.h"
+#include "http/jobs/job_routes.h"
 #include "http/server/asio.h"
 #include "http/server/response.h"
 #include "http/server/room.h"
@@ -122,6 +123,7 @@ class Server::Impl {
                           .jobs = config.jobs,
                           .families = config.families})) {
     if (config.documents != nullptr) { context_->worker = worker_.emplace(1).get_executor(); }
+    if (config.jobs != nullptr) { context_->families.push_back(&job_routes_); }
     if (config.tls) { tls_acceptor_.emplace(config.tls, config.trusts, config.handshakes); }
     if (config.certificate) {
       tls_acceptor_.emplace(config.certificate, https_only(), config.handshakes);
@@ -239,6 +241,7 @@ class Server::Impl {
 
   tcp::acceptor acceptor_;
   std::uint16_t port_ = 0;
+  JobRoutes job_routes_;
   net::TaskGroup tasks_;
   std::shared_ptr<ServerContext> context_;
   std::optional<net::TlsAcceptor> tls_acceptor_;

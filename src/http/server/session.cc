@@ -19,6 +19,8 @@
 #include "http/chat/verdict.h"
 #include "http/documents/intake.h"
 #include "http/documents/upload.h"
+#include "http/jobs/job_routes.h"
+#include "http/jobs/stored_attachments.h"
 #include "http/server/body_stream.h"
 #include "http/server/family_connection.h"
 #include "http/server/client_identity.h"
@@ -233,8 +235,9 @@ Response Session::tell(Endpoint endpoint, const Request& request) const {
       return {.body = service.metrics(),
               .content_type = "text/plain; version=0.0.4; charset=utf-8"};
     case Endpoint::Health:
-      return shows_key(request, context_->keys) ? health_response(service.status())
-                                                : short_health_response(service.status());
+      return shows_key(request, context_->keys)
+                 ? with_storage_trouble(health_response(service.status()), context_->jobs)
+                 : short_health_response(service.status());
     case Endpoint::Chat:
     case Endpoint::Relay:
     case Endpoint::Query:
@@ -272,6 +275,11 @@ asio::awaitable<bool> Session::converse(Endpoint endpoint, Request request, Fram
   FileMemory memory(*context_);
   usage_.enter(Phase::Waits);
   auto files = co_await take_files(request, *context_, memory);
+  if (files && !files->empty()) {
+    FamilyConnection connection(*this, framing, 0);
+    auto refused = co_await load_stored_files(*files, request, connection, memory);
+    if (refused) { files = *std::move(refused); }
+  }
   if (usage_.phase() == Phase::Gone) { co_return false; }
   usage_.enter(Phase::Reads);
   if (!files || files->empty()) { memory.release(); }

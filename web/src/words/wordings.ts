@@ -1,5 +1,6 @@
 // Templates for the codes of the node's sentences (src/base/wordings.h), in every language.
 import * as answers from './node/answers.ts';
+import * as batchApi from './node/batch_api.ts';
 import * as cluster from './node/cluster.ts';
 import * as documents from './node/documents.ts';
 import * as records from './node/records.ts';
@@ -21,6 +22,7 @@ const chinese = (name: 'hant' | 'hans') => ({
     ...cluster[name],
     ...records[name],
     ...storage[name],
+    ...batchApi[name],
   },
   comma: '、',
   semicolon: '；',

@@ -1,0 +1,31 @@
+#pragma once
+
+#include <cstddef>
+#include <string>
+
+#include "base/result.h"
+#include "http/jobs/job_service.h"
+#include "http/server/route_family.h"
+#include "jobs/stored_files.h"
+
+namespace murmur::http {
+
+/// A request to one of the routes for files and batches. It outlives its route's coroutine.
+struct JobCall {
+  Request request;
+  std::string id;  ///< the one in its path; may be empty
+  Connection& connection;
+  JobService& service;
+};
+
+/// Reads `after`, `limit` and `order` of a list's query.
+[[nodiscard]] Result<jobs::Page, Response> page_in_query(const Request& request,
+                                                         std::size_t limit_default,
+                                                         std::size_t limit_max);
+/// Returns the 503 of a node that takes no new work.
+[[nodiscard]] Response stopping_response();
+/// These return a 404. `param` is the field that has the id.
+[[nodiscard]] Response no_such_file(const std::string& param = "id");
+[[nodiscard]] Response no_such_batch();
+
+}  // namespace murmur::http
