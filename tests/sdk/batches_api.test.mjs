@@ -166,6 +166,7 @@ test('a wrong order names its field, and a useless file fails its batch', async 
   const listed = [];
   for await (const { id } of client.batches.list({ limit: 2 })) listed.push(id);
   assert.deepEqual(listed, ids);
+  await assert.rejects(client.batches.list({ after: 'batch_0' }), { status: 400, param: 'after' });
 });
 
 test("OpenAI's Python client finds every field that its types require", async (t) => {

@@ -71,6 +71,7 @@ test('a file is uploaded, listed in pages, read and deleted', async (t) => {
   for (const gone of ['retrieve', 'content', 'del']) {
     await assert.rejects(client.files[gone](file.id), { status: 404, code: 'file_not_found' });
   }
+  await assert.rejects(client.files.list({ after: file.id }), { status: 400, param: 'after' });
   assert.equal(contents(node).length, 4);
 });
 

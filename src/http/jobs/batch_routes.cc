@@ -135,15 +135,19 @@ asio::awaitable<Response> post_batch(JobCall& call) {
 }
 
 asio::awaitable<Response> get_batches(JobCall& call) {
-  using Batches = jobs::Listed<jobs::BatchRecord>;
+  using Batches = std::optional<jobs::Listed<jobs::BatchRecord>>;
   const auto page = page_in_query(call.request, kBatchesListed, kBatchesListedMax);
   if (!page) { co_return page.error(); }
-  auto list = [owner = call.request.owner, page = *page](jobs::Database& database) {
-    return jobs::list_batches(database, owner, page, unix_time_s());
+  auto list = [owner = call.request.owner, page = *page](jobs::Database& database) -> Batches {
+    const std::int64_t now = unix_time_s();
+    if (!page.after.empty() && !jobs::find_batch(database, owner, page.after, now)) { return {}; }
+    return jobs::list_batches(database, owner, page, now);
   };
-  const auto listed =
+  const auto found =
       co_await ask_store<Batches>(call.connection, jobs::Access::Read, std::move(list));
-  if (!listed) { co_return listed.error(); }
+  if (!found) { co_return found.error(); }
+  const Batches& listed = *found;
+  if (!listed) { co_return no_such_cursor(); }
   std::vector<openai::BatchObject> batches;
   batches.reserve(listed->records.size());
   for (const jobs::BatchRecord& record : listed->records) {

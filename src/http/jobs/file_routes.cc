@@ -98,7 +98,11 @@ asio::awaitable<Response> get_files(JobCall& call) {
   if (!page) { co_return page.error(); }
   auto list = [owner = call.request.owner, purpose = query_value(call.request.query, "purpose"),
                page = *page](jobs::Database& database) {
-    const auto listed = jobs::list_files(database, owner, purpose, page, unix_time_s());
+    const std::int64_t now = unix_time_s();
+    if (!page.after.empty() && !jobs::find_file(database, owner, page.after, now)) {
+      return no_such_cursor();
+    }
+    const auto listed = jobs::list_files(database, owner, purpose, page, now);
     std::vector<openai::FileObject> files;
     files.reserve(listed.records.size());
     for (const jobs::FileRecord& file : listed.records) { files.push_back(object_of_file(file)); }

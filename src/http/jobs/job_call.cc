@@ -31,6 +31,10 @@ Result<jobs::Page, Response> page_in_query(const Request& request, std::size_t l
   return page;
 }
 
+Response no_such_cursor() {
+  return bad_query("after", "names no entry of this list; if it was deleted, list from the start");
+}
+
 Response stopping_response() {
   return retry_if_busy(
       failure_response({.kind = FailureKind::Draining, .message = say("node_stopping")}));

@@ -22,6 +22,8 @@ struct JobCall {
 [[nodiscard]] Result<jobs::Page, Response> page_in_query(const Request& request,
                                                          std::size_t limit_default,
                                                          std::size_t limit_max);
+/// Returns the 400 for an `after` that names nothing. An empty page would look like the list's end.
+[[nodiscard]] Response no_such_cursor();
 /// Returns the 503 of a node that takes no new work.
 [[nodiscard]] Response stopping_response();
 /// These return a 404. `param` is the field that has the id.

@@ -48,7 +48,7 @@ class Batches(unittest.TestCase):
         self.assertEqual(result["response"]["body"]["choices"][0]["message"]["content"], "你好")
 
         self.assertEqual(len(list(client.files.list(limit=1))), 3)
-        for it in client.files.list(limit=1):
+        for it in client.files.list():
             self.assertTrue(client.files.delete(it.id).deleted)
         self.assertEqual(list(client.files.list()), [])
 
