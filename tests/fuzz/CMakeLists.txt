@@ -44,3 +44,13 @@ target_link_libraries(answer_fuzzer PRIVATE Boost::json)
 add_custom_command(TARGET http_fuzzer POST_BUILD VERBATIM
   COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/http_seeds.py
     ${PROJECT_SOURCE_DIR}/src/api/streams/recorded_streams.h ${http_seeds})
+
+# Uploads, and the request lines in them.
+set(batch_seeds ${CMAKE_CURRENT_BINARY_DIR}/batch_seeds)
+foreach(target multipart batch_line)
+  murmur_fuzzer(${target}_fuzzer DEPENDS api base SEEDS ${batch_seeds}/${target})
+  target_link_libraries(${target}_fuzzer PRIVATE Boost::json)
+endforeach()
+add_dependencies(batch_line_fuzzer multipart_fuzzer)
+add_custom_command(TARGET multipart_fuzzer POST_BUILD VERBATIM
+  COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/batch_seeds.py ${batch_seeds})
