@@ -111,7 +111,7 @@ test('a running batch shows its results so far, and keeps them when it is cancel
   await eventually(async () => (await node.health()).queue.running === 0, 'the engine is free');
 });
 
-test("a task's results keep the rows of its table, and deleting it removes the table", async (t) => {
+test("a task's results keep its table's rows, and deleting it removes the table", async (t) => {
   const node = await storingNode(t);
   const { client } = node;
   // The table, its lines and its results each take several pieces.
@@ -129,7 +129,8 @@ test("a task's results keep the rows of its table, and deleting it removes the t
   );
 
   const { input_file_id } = batch;
-  const twin = await client.batches.create({ input_file_id, endpoint: chatRoute, murmur: { task } });
+  const order = { input_file_id, endpoint: chatRoute, murmur: { task } };
+  const twin = await client.batches.create(order);
   assert.equal((await client.delete(`/batches/${batch.id}`)).deleted, true);
   await assert.rejects(client.batches.retrieve(batch.id), { code: 'batch_not_found' });
   assert.equal((await client.files.retrieve(input_file_id)).purpose, 'user_data');

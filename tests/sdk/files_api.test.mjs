@@ -18,7 +18,8 @@ const formEnd = '\r\n--edge--\r\n';
 /** Begins an upload. Without a Content-Length it is chunked. `answer` has the status and error. */
 function beginUpload(node, headers = {}) {
   const type = { 'Content-Type': 'multipart/form-data; boundary=edge' };
-  const sent = request(`${node.url}/v1/files`, { method: 'POST', headers: { ...type, ...headers } });
+  const options = { method: 'POST', headers: { ...type, ...headers } };
+  const sent = request(`${node.url}/v1/files`, options);
   sent.on('error', () => {}); // the node may close the connection after a refusal
   const answer = new Promise((resolve) =>
     sent.on('response', async (it) => resolve({ ...(await json(it)), http: it.statusCode })),
