@@ -35,6 +35,7 @@ constexpr auto kCommands = std::to_array<Command>(
      {"keys", "Show or change the keys of the cluster", keys_command},
      {"ask", "Ask a node one question", ask_command},
      {"chat", "Chat with a node", chat_command},
+     {"batch", "Apply a prompt to each line, row or file, on all devices", batch_command},
      {"demo", "Start a few nodes on this machine and let them answer a prompt together",
       demo_command}});
 

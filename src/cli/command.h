@@ -42,6 +42,7 @@ struct BuildInfo {
 [[nodiscard]] int rm_command(const CommandLine& line);
 [[nodiscard]] int ask_command(const CommandLine& line);
 [[nodiscard]] int chat_command(const CommandLine& line);
+[[nodiscard]] int batch_command(const CommandLine& line);
 [[nodiscard]] int demo_command(const CommandLine& line);
 
 /// Returns the commands of this module, in the order of the help.

@@ -66,17 +66,19 @@ class HttpClient::Impl {
   static asio::awaitable<Result<HttpResponse>> exchange(std::shared_ptr<Impl> self,
                                                         HttpRequest request,
                                                         std::size_t body_bytes_max,
-                                                        OnNamedEvent on_event, OnHead on_head) {
+                                                        OnNamedEvent on_event, OnHead on_head,
+                                                        HttpTransfer transfer) {
     if (self->aborted_) { co_return self->about("aborted"); }
     const Turn turn(*self);
     if (!self->authorization_.empty()) {
       request.headers.emplace_back("Authorization", self->authorization_);
     }
-    const std::string bytes = request_text(request, self->endpoint_);
+    const std::string bytes = request_text(request, self->endpoint_, transfer.more_bytes);
     ResponseBody body(body_bytes_max, self->until_aborted(std::move(on_event)), std::move(on_head));
+    body.pass_to(transfer.on_bytes);
     const bool warm = self->connection_.is_warm();
     const auto begun = Clock::now();
-    auto response = co_await self->attempt(bytes, body);
+    auto response = co_await self->attempt(bytes, transfer, body);
     // The server may close a kept connection just while we write to it. Nothing came back, so try
     // once more on a fresh one. That is safe for a POST too: if the server did read it, it has seen
     // the connection close and cancelled the generation, as it does for all our requests. A server
@@ -84,7 +86,7 @@ class HttpClient::Impl {
     const bool soon = Clock::now() - begun < self->timeouts_.connect;
     if (warm && soon && !response && self->connection_.bytes().received == 0 &&
         !self->connection_.broken()) {
-      response = co_await self->attempt(bytes, body);
+      response = co_await self->attempt(bytes, transfer, body);
     }
     co_return response;
   }
@@ -126,14 +128,25 @@ class HttpClient::Impl {
     };
   }
 
-  asio::awaitable<Result<HttpResponse>> attempt(const std::string& request, ResponseBody& body) {
+  asio::awaitable<Result<HttpResponse>> attempt(const std::string& request,
+                                                const HttpTransfer& transfer, ResponseBody& body) {
     if (!connection_.is_warm()) {
       const error_code ec = co_await connection_.open();
       if (ec) { co_return failed(say("cannot_connect"), ec); }
     }
     // A server that refuses a request answers and closes before it has read all of it. So look for
     // an answer even if the write failed.
-    const error_code written = co_await connection_.write(request);
+    error_code written = co_await connection_.write(request);
+    for (std::size_t sent = 0; sent < transfer.more_bytes && !written;) {
+      const std::string piece = transfer.read_more(sent);
+      if (piece.empty()) {
+        connection_.close();
+        co_return about("the request's body could not be read");
+      }
+      MURMUR_ASSERT(piece.size() <= transfer.more_bytes - sent);
+      sent += piece.size();
+      written = co_await connection_.write(piece);
+    }
     if (connection_.broken()) { co_return failed(say("cannot_send"), written); }
     buffer_.clear();
     std::optional<ResponseParser> parser;
@@ -232,7 +245,14 @@ HttpClient& HttpClient::operator=(HttpClient&& other) noexcept {
 
 asio::awaitable<Result<HttpResponse>> HttpClient::fetch(HttpRequest request,
                                                         std::size_t body_bytes_max) {
-  return Impl::exchange(impl_, std::move(request), body_bytes_max, nullptr, nullptr);
+  return Impl::exchange(impl_, std::move(request), body_bytes_max, nullptr, nullptr, {});
+}
+
+asio::awaitable<Result<HttpResponse>> HttpClient::transfer(HttpRequest request,
+                                                           HttpTransfer transfer) {
+  constexpr std::size_t kStoredBytesMax = 64U << 20U;
+  return Impl::exchange(impl_, std::move(request), kStoredBytesMax, nullptr, nullptr,
+                        std::move(transfer));
 }
 
 asio::awaitable<Result<HttpResponse>> HttpClient::stream(HttpRequest request, OnEvent on_event,
@@ -241,14 +261,14 @@ asio::awaitable<Result<HttpResponse>> HttpClient::stream(HttpRequest request, On
   OnNamedEvent any_name = [on_event = std::move(on_event)](
                               std::string_view, std::string_view data) { return on_event(data); };
   return Impl::exchange(impl_, std::move(request), kOtherBodyMax, std::move(any_name),
-                        std::move(on_head));
+                        std::move(on_head), {});
 }
 
 asio::awaitable<Result<HttpResponse>> HttpClient::stream_named(HttpRequest request,
                                                                OnNamedEvent on_event,
                                                                std::size_t other_body_bytes_max) {
   return Impl::exchange(impl_, std::move(request), other_body_bytes_max, std::move(on_event),
-                        nullptr);
+                        nullptr, {});
 }
 
 void HttpClient::authorize(std::string authorization) {

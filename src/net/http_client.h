@@ -26,6 +26,15 @@ struct HttpRequest {
   std::string body;  ///< JSON unless empty
 };
 
+/// The parts of an exchange that are too large for memory. Both functions may be empty.
+struct HttpTransfer {
+  std::size_t more_bytes = 0;  ///< that follow the request's `body`
+  /// Returns some of those bytes, from an offset on. Returning none ends the exchange.
+  std::function<std::string(std::size_t offset)> read_more = {};
+  /// Takes the body of a response with status 200, piece by piece.
+  std::function<void(std::string_view bytes)> on_bytes = {};
+};
+
 /// How long an exchange may take in its parts.
 struct HttpTimeouts {
   Duration connect = std::chrono::seconds(5);
@@ -68,6 +77,10 @@ class HttpClient {
   /// users.
   [[nodiscard]] boost::asio::awaitable<Result<HttpResponse>> fetch(
       HttpRequest request, std::size_t body_bytes_max = 16U << 20U);
+
+  /// Does the same with flat memory for large bodies.
+  [[nodiscard]] boost::asio::awaitable<Result<HttpResponse>> transfer(HttpRequest request,
+                                                                      HttpTransfer transfer);
 
   /// Called for each event of a text/event-stream. Returning false ends the exchange without an
   /// error and closes the connection. The last event of a completion, "[DONE]", is passed on too;

@@ -16,7 +16,8 @@ void add_header(std::string& text, std::string_view name, std::string_view value
 
 }  // namespace
 
-std::string request_text(const HttpRequest& request, const Endpoint& endpoint) {
+std::string request_text(const HttpRequest& request, const Endpoint& endpoint,
+                         std::size_t more_bytes) {
   MURMUR_ASSERT(request.target.starts_with('/'));
   MURMUR_ASSERT(request.target.find_first_of("\r\n ") == std::string::npos);
   std::string text;
@@ -30,7 +31,7 @@ std::string request_text(const HttpRequest& request, const Endpoint& endpoint) {
       request.headers, [](const auto& header) { return header.first == "Content-Type"; });
   if (!request.body.empty() && !has_type) { add_header(text, "Content-Type", "application/json"); }
   if (request.method != "GET") {
-    add_header(text, "Content-Length", std::to_string(request.body.size()));
+    add_header(text, "Content-Length", std::to_string(request.body.size() + more_bytes));
   }
   text.append("\r\n").append(request.body);
   return text;

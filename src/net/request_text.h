@@ -8,6 +8,8 @@
 namespace murmur::net {
 
 /// Returns the bytes of a request. Requires headers without line breaks: they are our own.
-[[nodiscard]] std::string request_text(const HttpRequest& request, const Endpoint& endpoint);
+/// The caller sends `more_bytes` of the body after them.
+[[nodiscard]] std::string request_text(const HttpRequest& request, const Endpoint& endpoint,
+                                       std::size_t more_bytes = 0);
 
 }  // namespace murmur::net

@@ -25,13 +25,16 @@ ResponseBody::ResponseBody(std::size_t bytes_max, HttpClient::OnNamedEvent on_ev
       take_event_([this](std::string_view data) { take_event(data); }) {}
 
 void ResponseBody::begin(const ResponseHead& head) {
+  is_passed_on_ = on_bytes_ && head.status == 200;
   is_event_stream_ = on_event_ && is_stream_of("text/event-stream", head);
   is_line_stream_ = on_event_ && is_stream_of("application/x-ndjson", head);
   if (on_head_) { on_head_(head); }
 }
 
 bool ResponseBody::take(std::string_view bytes) {
-  if (is_event_stream_) {
+  if (is_passed_on_) {
+    on_bytes_(bytes);
+  } else if (is_event_stream_) {
     const auto fed = events_.feed(bytes, take_event_);
     if (!fed) { error_ = fed.error().message; }
   } else if (bytes.size() > bytes_max_ - text_.size()) {

@@ -4,6 +4,7 @@
 #include <functional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "api/streams/sse.h"
 #include "net/http_client.h"
@@ -20,6 +21,9 @@ class ResponseBody {
                HttpClient::OnHead on_head);
   ResponseBody(const ResponseBody&) = delete;
   ResponseBody& operator=(const ResponseBody&) = delete;
+
+  /// Passes the body of a response with status 200 to `on_bytes` instead, unless that is empty.
+  void pass_to(std::function<void(std::string_view)> on_bytes) { on_bytes_ = std::move(on_bytes); }
 
   /// Must be called before the first take().
   void begin(const ResponseHead& head);
@@ -43,7 +47,9 @@ class ResponseBody {
   HttpClient::OnNamedEvent on_event_;
   HttpClient::OnHead on_head_;
   std::function<void(std::string_view)> take_event_;  // created once, not for each read
+  std::function<void(std::string_view)> on_bytes_;
   openai::SseParser events_;
+  bool is_passed_on_ = false;
   bool is_event_stream_ = false;
   bool is_line_stream_ = false;
   bool refused_ = false;

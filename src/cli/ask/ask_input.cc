@@ -18,14 +18,6 @@ constexpr std::size_t kSchemaBytesMax = 1U << 20U;
 // With JSON's escapes, more may be over a node's usual limit for a request.
 constexpr std::size_t kPipedPromptBytesMax = 3U << 19U;
 
-Result<std::string> read_schema(const std::string& path) {
-  const Result<std::string> text = read_text_file(path, kSchemaBytesMax);
-  if (!text) { return Error{"--schema " + text.error().message}; }
-  openai::JsonReader json(*text, {.depth = 64, .values = 100'000});
-  if (json.problem()) { return Error{"--schema " + path + ": is not a JSON object"}; }
-  return {boost::system::in_place_value, json.root().json()};
-}
-
 Result<AskInput> with_piped_prompt(Question question) {
   Result<std::string> text = read_text(STDIN_FILENO, "standard input", kStdinBytesMax);
   if (!text) { return text.error(); }
@@ -61,6 +53,14 @@ Result<AskInput> with_piped_text(Question question) {
 }
 
 }  // namespace
+
+Result<std::string> read_schema(const std::string& path) {
+  const Result<std::string> text = read_text_file(path, kSchemaBytesMax);
+  if (!text) { return Error{"--schema " + text.error().message}; }
+  openai::JsonReader json(*text, {.depth = 64, .values = 100'000});
+  if (json.problem()) { return Error{"--schema " + path + ": is not a JSON object"}; }
+  return {boost::system::in_place_value, json.root().json()};
+}
 
 Result<AskInput> read_ask_input(const AskOptions& ask, Output& notes) {
   Question question = ask.question;

@@ -22,6 +22,9 @@ struct AskInput {
 /// the plan reads documents. Says on `notes` what it skips in folders.
 [[nodiscard]] Result<AskInput> read_ask_input(const AskOptions& ask, Output& notes);
 
+/// Returns the JSON object in the file of --schema.
+[[nodiscard]] Result<std::string> read_schema(const std::string& path);
+
 /// Returns whether the node refused a question for its length.
 [[nodiscard]] bool is_too_long(const AskFailure& failure);
 

@@ -41,6 +41,11 @@ AttachedFile file_in_memory(const std::string& name, std::string bytes) {
 
 class FileSearch {
  public:
+  /// `link_cure` follows the sentence about a link that is not followed.
+  FileSearch(std::size_t files_max, const char* link_cure)
+      : files_max_(files_max),
+        link_cure_(link_cure) {}
+
   Result<void> add_named(const std::string& path) {
     if (path == "-") { return add_once(standard_input_file()); }
     std::error_code error;
@@ -56,8 +61,18 @@ class FileSearch {
     return add_once(file_in_memory(cited_name(path).string(), *std::move(bytes)));
   }
 
-  [[nodiscard]] bool is_full() const { return found_.files.size() > kAttachedFilesMax; }
-  FoundFiles take() { return std::move(found_); }
+  [[nodiscard]] bool is_full() const { return found_.files.size() > files_max_; }
+
+  Result<FoundFiles> find(const std::vector<std::string>& paths) {
+    for (const std::string& path : paths) {
+      if (const Result<void> added = add_named(path); !added) { return added.error(); }
+      if (is_full()) {
+        return Error{path + ": more than " + std::to_string(files_max_) +
+                     " files in all; name a smaller folder"};
+      }
+    }
+    return std::move(found_);
+  }
 
  private:
   struct Entry {
@@ -99,7 +114,7 @@ class FileSearch {
     std::error_code error;
     const fs::file_status status = fs::status(entry.path, error);
     if (!error && leads_outside(entry.path)) {
-      skip(entry.path, "a link that leads out of the folder; name it with --file to read it");
+      skip(entry.path, "a link that leads out of the folder; " + link_cure_);
     } else if (fs::is_directory(status)) {
       enter(entry, open);
     } else if (fs::is_regular_file(status)) {
@@ -144,6 +159,8 @@ class FileSearch {
     found_.skipped.push_back(path.string() + ": " + why);
   }
 
+  std::size_t files_max_;
+  std::string link_cure_;
   FoundFiles found_;
   std::set<std::string> seen_;
   std::set<fs::path> names_;
@@ -155,15 +172,11 @@ class FileSearch {
 }  // namespace
 
 Result<FoundFiles> find_files(const std::vector<std::string>& paths) {
-  FileSearch search;
-  for (const std::string& path : paths) {
-    if (const Result<void> added = search.add_named(path); !added) { return added.error(); }
-    if (search.is_full()) {
-      return Error{path + ": more than " + std::to_string(kAttachedFilesMax) +
-                   " files in all; name a smaller folder"};
-    }
-  }
-  return search.take();
+  return FileSearch(kAttachedFilesMax, "name it with --file to read it").find(paths);
+}
+
+Result<FoundFiles> find_files_below(const std::string& folder, std::size_t files_max) {
+  return FileSearch(files_max, "copy its file into the folder").find({folder});
 }
 
 Result<std::string> read_attached(const std::string& path) {

@@ -31,6 +31,9 @@ struct FoundFiles {
 /// kAttachedFilesMax files.
 [[nodiscard]] Result<FoundFiles> find_files(const std::vector<std::string>& paths);
 
+/// Does the same for one folder, with another limit.
+[[nodiscard]] Result<FoundFiles> find_files_below(const std::string& folder, std::size_t files_max);
+
 /// Returns a file's bytes. Fails if it cannot be read, or has more than a node accepts.
 [[nodiscard]] Result<std::string> read_attached(const std::string& path);
 

@@ -26,9 +26,14 @@ Result<std::string, AskFailure> conclude(const Response& response) {
 }  // namespace
 
 Result<net::HttpResponse> fetch(AskPlace place, net::HttpClient& client, net::HttpRequest request) {
+  return run_exchange(place, client, client.fetch(std::move(request)));
+}
+
+Result<net::HttpResponse> run_exchange(AskPlace place, net::HttpClient& client,
+                                       boost::asio::awaitable<Response> exchange) {
   std::optional<Response> response;
   std::exception_ptr escaped;
-  boost::asio::co_spawn(place.context, client.fetch(std::move(request)),
+  boost::asio::co_spawn(place.context, std::move(exchange),
                         [&](std::exception_ptr exception, Response ended) {
                           escaped = std::move(exception);
                           response = std::move(ended);

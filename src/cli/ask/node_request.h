@@ -19,6 +19,10 @@ inline constexpr Duration kOperationPatience = std::chrono::seconds(150);
 /// output's reader, breaks it off.
 [[nodiscard]] Result<net::HttpResponse> fetch(AskPlace place, net::HttpClient& client,
                                               net::HttpRequest request);
+/// The same for an exchange of `client` that has not begun yet.
+[[nodiscard]] Result<net::HttpResponse> run_exchange(
+    AskPlace place, net::HttpClient& client,
+    boost::asio::awaitable<Result<net::HttpResponse>> exchange);
 /// The same for an answer in JSON.
 [[nodiscard]] Result<std::string, AskFailure> fetch_json(AskPlace place, net::HttpClient& client,
                                                          net::HttpRequest request);

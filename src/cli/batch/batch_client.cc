@@ -1,0 +1,208 @@
+#include "cli/batch/batch_client.h"
+
+#include <algorithm>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/url/encode.hpp>
+#include <boost/url/rfc/unreserved_chars.hpp>
+#include <chrono>
+#include <filesystem>
+#include <utility>
+
+#include "base/utf8.h"
+#include "cli/ask/node_request.h"
+#include "cli/terminal/text_width.h"
+#include "json/json_writer.h"
+
+namespace murmur::cli {
+namespace {
+
+template <class T>
+using BatchReply = BatchClient::Reply<T>;
+
+/// Enough for a device to boot and load its model.
+constexpr std::chrono::minutes kRestartPatience{10};
+constexpr openai::JsonReader::Limits kBatchReplyLimits{.depth = 80, .values = 1U << 22U};
+
+std::string in_target(const std::string& id) {
+  return boost::urls::encode(id, boost::urls::unreserved_chars);
+}
+
+std::string batch_target(const std::string& id) { return "/v1/batches/" + in_target(id); }
+
+BatchReply<BatchStatus> status_in(const BatchReply<std::string>& body) {
+  if (!body) { return body.error(); }
+  openai::JsonReader json(*body, kBatchReplyLimits);
+  BatchStatus batch = read_batch_status(json.root());
+  if (batch.id.empty()) { return AskFailure{"the node's reply is no batch"}; }
+  return batch;
+}
+
+/// Returns whether a node that stops or starts, or a proxy before it, fails in this way.
+bool may_pass(const AskFailure& failure) {
+  return failure.unreachable || failure.status == 429 ||
+         (failure.status >= 502 && failure.status <= 504);
+}
+
+std::string uploaded_name(const std::string& path) {
+  constexpr std::size_t kBytesMax = 200;
+  const std::filesystem::path normal = std::filesystem::path(path).lexically_normal();
+  std::string name =
+      one_line((normal.has_filename() ? normal : normal.parent_path()).filename().string());
+  std::ranges::replace_if(
+      name, [](char letter) { return letter == '"' || letter == '\\'; }, '_');
+  return name.empty() ? "input" : std::string(utf8_prefix(name, kBytesMax));
+}
+
+}  // namespace
+
+BatchClient::BatchClient(AskPlace place, NodeAddress node,
+                         std::function<void(const std::string&)> note)
+    : place_(place),
+      node_(std::move(node)),
+      client_(client_of(place.context, node_, {.silence = kOperationPatience})),
+      note_(std::move(note)) {}
+
+void BatchClient::pause(Duration time) {
+  boost::asio::steady_timer timer(place_.context, time);
+  bool is_over = false;
+  timer.async_wait([&is_over](boost::system::error_code) { is_over = true; });
+  while (!is_over) {
+    if (place_.interrupt.raised()) { timer.cancel(); }
+    place_.context.run_one();
+  }
+}
+
+BatchReply<std::string> BatchClient::call_once(const net::HttpRequest& request,
+                                               const net::HttpTransfer& transfer) {
+  if (place_.interrupt.raised()) { return AskFailure{"interrupted"}; }
+  Result<net::HttpResponse> response =
+      run_exchange(place_, client_, client_.transfer(with_key(request, node_), transfer));
+  if (!response) { return AskFailure{response.error().message, !place_.interrupt.raised()}; }
+  if (response->status != 200) {
+    return AskFailure{refusal_text(*response), false, response->status};
+  }
+  has_answered_ = true;
+  return {boost::system::in_place_value, std::move(response->body)};
+}
+
+BatchReply<std::string> BatchClient::patiently(const std::function<Reply<std::string>()>& call) {
+  Reply<std::string> reply = call();
+  if (reply || !has_answered_ || !may_pass(reply.error())) { return reply; }
+  note_("waiting up to " + std::to_string(kRestartPatience.count()) +
+        " minutes for the node: " + reply.error().message);
+  const auto end = std::chrono::steady_clock::now() + kRestartPatience;
+  while (!reply && may_pass(reply.error()) && std::chrono::steady_clock::now() < end) {
+    pause(std::chrono::milliseconds(500));
+    reply = call();
+  }
+  if (reply) { note_("the node is back"); }
+  return reply;
+}
+
+BatchReply<std::vector<BatchStatus>> BatchClient::list(
+    const std::function<bool(const BatchStatus&)>& is_last) {
+  constexpr std::size_t kPagesMax = 1000;
+  std::vector<BatchStatus> batches;
+  for (std::size_t pages = 0; pages < kPagesMax; ++pages) {
+    const std::string after = batches.empty() ? "" : "&after=" + in_target(batches.back().id);
+    const Reply<std::string> page =
+        patiently([&] { return call_once({.target = "/v1/batches?limit=100" + after}); });
+    if (!page && page.error().status == 404) {
+      return AskFailure{"this node has no batches; upgrade it, and start it again"};
+    }
+    if (!page) { return page.error(); }
+    openai::JsonReader json(*page, kBatchReplyLimits);
+    const openai::Field data = json.root()["data"];
+    for (const openai::Field& item : data.items(data.size())) {
+      batches.push_back(read_batch_status(item));
+      if (is_last(batches.back())) { return batches; }
+    }
+    if (data.size() == 0 || json.root()["has_more"].boolean() != true) { break; }
+  }
+  return batches;
+}
+
+BatchReply<BatchStatus> BatchClient::get(const std::string& id) {
+  return status_in(patiently([&] { return call_once({.target = batch_target(id)}); }));
+}
+
+BatchReply<std::string> BatchClient::upload(const BatchInput& input) {
+  // A file cannot contain its own hash.
+  const std::string boundary = "murmur" + input.fingerprint;
+  const std::string part = "--" + boundary + "\r\nContent-Disposition: form-data; name=";
+  const std::string ending = "\r\n--" + boundary + "--\r\n";
+  const net::HttpRequest request{
+      .method = "POST",
+      .target = "/v1/files",
+      .headers = {{"Content-Type", "multipart/form-data; boundary=" + boundary}},
+      .body = part + "\"purpose\"\r\n\r\n" + (input.task ? "user_data" : "batch") + "\r\n" + part +
+              "\"file\"; filename=\"" + uploaded_name(input.name) + "\"\r\n\r\n"};
+  std::optional<Error> unread;
+  const auto read_more = [&](std::size_t offset) -> std::string {
+    if (offset >= input.file.size()) { return ending.substr(offset - input.file.size()); }
+    Result<std::string> piece = input.file.piece_at(offset);
+    if (!piece) { unread = piece.error(); }
+    return piece ? *std::move(piece) : std::string();
+  };
+  Reply<std::string> reply = call_once(request, {input.file.size() + ending.size(), read_more});
+  if (unread) { return AskFailure{unread->message}; }
+  if (!reply) { return reply; }
+  openai::JsonReader json(*reply, kBatchReplyLimits);
+  return {boost::system::in_place_value, json.root()["id"].text().value_or("")};
+}
+
+BatchReply<BatchStatus> BatchClient::create(const BatchInput& input, const std::string& models) {
+  const Reply<std::string> file_id = upload(input);
+  if (!file_id) { return file_id.error(); }
+  openai::JsonWriter out;
+  out.begin_object().member("input_file_id", *file_id).member("endpoint", input.endpoint);
+  out.member("completion_window", "720h");  // a household may need more than a day
+  out.key("metadata").begin_object().member(kFingerprintKey, input.fingerprint).end_object();
+  out.key("murmur").begin_object().member("models", models);
+  if (input.task) { out.key("task").raw(task_json(*input.task)); }
+  // The client repeats a request on a connection that the node has just closed, but never on a new
+  // one. A second batch would do each line twice.
+  client_ = client_of(place_.context, node_, {.silence = kOperationPatience});
+  Reply<BatchStatus> batch = status_in(call_once(
+      {.method = "POST", .target = "/v1/batches", .body = out.end_object().end_object().take()}));
+  if (!batch && batch.error().status != 0) {
+    (void)call_once({.method = "DELETE", .target = "/v1/files/" + in_target(*file_id)});
+  }
+  return batch;
+}
+
+BatchReply<BatchStatus> BatchClient::cancel(const std::string& id) {
+  return status_in(call_once(owner_post(batch_target(id) + "/cancel")));
+}
+
+BatchReply<void> BatchClient::remove(const std::string& id) {
+  const Reply<std::string> reply = call_once({.method = "DELETE", .target = batch_target(id)});
+  if (!reply) { return reply.error(); }
+  return {};
+}
+
+BatchReply<LargeFile> BatchClient::download(const std::string& target) {
+  Result<LargeFile> file = LargeFile::temporary();
+  if (!file) { return AskFailure{file.error().message}; }
+  Result<void> written;
+  const auto keep = [&](std::string_view bytes) {
+    if (written) { written = file->append(bytes); }
+  };
+  const Reply<std::string> reply = patiently([&] {
+    file->clear();
+    return call_once({.target = target}, {.on_bytes = keep});
+  });
+  if (!written) { return AskFailure{written.error().message}; }
+  if (!reply) { return reply.error(); }
+  return *std::move(file);
+}
+
+BatchReply<LargeFile> BatchClient::results(const std::string& id) {
+  return download(batch_target(id) + "/results");
+}
+
+BatchReply<LargeFile> BatchClient::file_content(const std::string& file_id) {
+  return download("/v1/files/" + in_target(file_id) + "/content");
+}
+
+}  // namespace murmur::cli

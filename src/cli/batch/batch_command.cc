@@ -1,0 +1,221 @@
+#include <unistd.h>
+
+#include <algorithm>
+#include <ctime>
+#include <filesystem>
+#include <optional>
+#include <system_error>
+#include <utility>
+
+#include "cli/ask/node_request.h"
+#include "cli/batch/batch_client.h"
+#include "cli/batch/batch_results.h"
+#include "cli/batch/batch_view.h"
+#include "cli/command.h"
+#include "cli/options/exit_code.h"
+#include "cli/options/stop.h"
+#include "cli/terminal/command_context.h"
+
+namespace murmur::cli {
+namespace {
+
+/// The results are written, but some records have none.
+constexpr int kSomeRecordsFailed = 3;
+
+std::string counted_records(std::uint64_t count) {
+  return std::to_string(count) + (count == 1 ? " record" : " records");
+}
+
+std::string input_summary(const BatchInput& input) {
+  std::string text = input.name + ": " + counted_records(input.requests + input.bad.count);
+  if (input.bad.count > 0) { text += ", " + std::to_string(input.bad.count) + " bad"; }
+  // Shows a table without a header, whose first row is no request.
+  for (std::size_t i = 0; i < input.columns.size(); ++i) {
+    text += (i == 0 ? "; columns: " : ", ") + input.columns[i];
+  }
+  return text;
+}
+
+/// One run of the command, once its input is read. Its public methods return the exit code.
+class BatchRun {
+ public:
+  BatchRun(const BatchOptions& options, NodeAddress node)
+      : options_(options),
+        client_({command_.context, command_.interrupt, command_.output}, std::move(node),
+                [this](const std::string& line) { view_.say(line); }) {}
+
+  int start(BatchInput input) {
+    folder_ = std::move(input.folder);
+    view_.say(input_summary(input));
+    show_faults(input.bad);
+    const BatchClient::Reply<BatchStatus> batch = find_or_create(input);
+    return batch ? wait_and_write(*batch) : failed(batch.error());
+  }
+
+  int pick_up() {
+    const BatchClient::Reply<BatchStatus> batch = client_.get(options_.id);
+    if (!batch) { return failed(batch.error()); }
+    std::error_code error;
+    const std::filesystem::path out(options_.out);
+    if (out.filename() == batch->filename && std::filesystem::is_regular_file(out, error)) {
+      return report("batch", "--out " + options_.out + " may be the input; choose another file",
+                    kUsage);
+    }
+    return options_.action == BatchOptions::Action::Resume ? wait_and_write(*batch) : write(*batch);
+  }
+
+  int list() {
+    const auto batches = client_.list([](const BatchStatus&) { return false; });
+    if (!batches) { return failed(batches.error()); }
+    if (batches->empty()) {
+      view_.say("this node has no batch");
+    } else {
+      Output& output = command_.output;
+      output.write(batch_table(*batches, std::time(nullptr), output.table_columns()));
+    }
+    return command_.output.closed() ? command_.output.exit_code_of_closed() : kDone;
+  }
+
+  int cancel() {
+    const BatchClient::Reply<BatchStatus> batch = client_.cancel(options_.id);
+    if (!batch) { return failed(batch.error()); }
+    view_.say(batch->id + " is " + batch->status +
+              "; for its results so far: " + command_for("--results", batch->id));
+    return kDone;
+  }
+
+  int remove() {
+    const BatchClient::Reply<void> removed = client_.remove(options_.id);
+    if (!removed) { return failed(removed.error()); }
+    view_.say(options_.id + " is deleted");
+    return kDone;
+  }
+
+ private:
+  [[nodiscard]] std::string command_for(const std::string& flag, const std::string& id) const {
+    const std::string& node = options_.node.url;
+    return "murmur batch " + flag + " " + id + (node.empty() ? "" : " --node " + node);
+  }
+
+  BatchClient::Reply<BatchStatus> find_or_create(const BatchInput& input) {
+    const auto is_same = [&](const BatchStatus& batch) {
+      if (batch.fingerprint != input.fingerprint || batch.status == "cancelling") { return false; }
+      return !batch.has_ended() || (batch.status == "completed" && !options_.again);
+    };
+    // A node that stops may have made the batch without saying so. So each try looks first.
+    constexpr int kTriesMax = 3;
+    for (int tries = 1;; ++tries) {
+      const auto batches = client_.list(is_same);
+      if (!batches) { return batches.error(); }
+      if (!batches->empty() && is_same(batches->back())) {
+        const BatchStatus& batch = batches->back();
+        view_.say(batch.has_ended() ? batch.id + " has done this before; --again runs it anew"
+                                    : "continuing " + batch.id);
+        return batch;
+      }
+      BatchClient::Reply<BatchStatus> batch = client_.create(input, options_.models);
+      if (batch) { view_.say("started " + batch->id); }
+      if (batch || !batch.error().unreachable || tries == kTriesMax) { return batch; }
+    }
+  }
+
+  int wait_and_write(BatchStatus batch) {
+    constexpr Duration kBetweenLooksMax = std::chrono::milliseconds(500);
+    running_id_ = batch.id;
+    for (Duration time = kBetweenLooksMax / 16; !batch.has_ended();
+         time = std::min(2 * time, kBetweenLooksMax)) {
+      view_.show(batch);
+      client_.pause(time);
+      BatchClient::Reply<BatchStatus> newer = client_.get(batch.id);
+      if (!newer) { return failed(newer.error()); }
+      batch = *std::move(newer);
+    }
+    return write(batch);
+  }
+
+  int write(const BatchStatus& batch) {
+    view_.erase();
+    if (batch.status == "failed") {
+      const std::string cause = batch.errors.empty() ? "" : ": " + batch.errors.back().message;
+      return report("batch", batch.id + " failed" + cause, kFailed);
+    }
+    const auto faults = write_batch_results(client_, batch, folder_, options_.out, command_.output);
+    if (!faults) { return failed(faults.error()); }
+    if (command_.output.closed()) { return command_.output.exit_code_of_closed(); }
+    const bool is_complete = batch.status == "completed";
+    if (is_complete) { show_faults(*faults); }
+    const auto unread = static_cast<std::uint64_t>(
+        std::ranges::count(folder_, std::uint64_t{0}, &FolderEntry::line));
+    // The node counts an answer that is cut off, or is none of the labels, as done.
+    BatchStatus shown = batch;
+    if (is_complete) {
+      shown.failed = std::min(faults->count, batch.total) + unread;
+      shown.total += unread;
+      shown.completed = shown.total - shown.failed;
+    }
+    view_.say(batch_progress_text(shown) +
+              (options_.out.empty() ? "" : "; results in " + options_.out));
+    view_.show_shares(batch);
+    if (is_complete) { return shown.failed == 0 ? kDone : kSomeRecordsFailed; }
+    if (options_.action == BatchOptions::Action::Results) { return kSomeRecordsFailed; }
+    return report("batch", batch.id + " is " + batch.status + ", so some results are missing",
+                  kFailed);
+  }
+
+  void show_faults(const BatchFaults& faults) {
+    for (const auto& [line, cause] : faults.first) {
+      view_.say_once(record_name(folder_, line) + ": " + cause);
+    }
+    if (faults.count > faults.first.size()) {
+      view_.say("and " + std::to_string(faults.count - faults.first.size()) +
+                " more; the results have each error");
+    }
+  }
+
+  int failed(const AskFailure& failure) {
+    view_.erase();
+    const int code = command_.interrupt.raised() ? killed_by(command_.interrupt.signal())
+                                                 : report("batch", failure);
+    if (running_id_.empty() || failure.status == 404) { return code; }
+    const bool has_input = options_.action == BatchOptions::Action::Run && options_.input != "-";
+    view_.say("The node keeps this batch, and goes on with it.");
+    view_.say("To get its results: " +
+              (has_input ? "the same command again" : command_for("--resume", running_id_)));
+    view_.say("To stop it: " + command_for("--cancel", running_id_));
+    return code;
+  }
+
+  const BatchOptions& options_;
+  CommandContext command_;
+  BatchView view_{command_.errors};
+  BatchClient client_;
+  std::vector<FolderEntry> folder_;
+  std::string running_id_;  // empty until the command waits for a batch
+};
+
+}  // namespace
+
+int batch_command(const CommandLine& line) {
+  const Result<BatchOptions, Stop> options = parse_batch(line);
+  if (!options) { return report(options.error()); }
+  if (const Result<void> good = check_destination(options->out); !good) {
+    return report("batch", good.error().message, kUsage);
+  }
+  const Result<NodeAddress> node = node_address(options->node);
+  if (!node) { return report("batch", node.error().message, kUsage); }
+  switch (options->action) {
+    case BatchOptions::Action::List: return BatchRun(*options, *node).list();
+    case BatchOptions::Action::Resume:
+    case BatchOptions::Action::Results: return BatchRun(*options, *node).pick_up();
+    case BatchOptions::Action::Cancel: return BatchRun(*options, *node).cancel();
+    case BatchOptions::Action::Delete: return BatchRun(*options, *node).remove();
+    case BatchOptions::Action::Run: break;
+  }
+  // Signals are not caught yet, so Ctrl-C ends a read that waits.
+  Output notes(STDERR_FILENO);
+  Result<BatchInput> input = read_batch_input(*options, notes);
+  if (!input) { return report("batch", input.error().message, kUsage); }
+  return BatchRun(*options, *node).start(*std::move(input));
+}
+
+}  // namespace murmur::cli
