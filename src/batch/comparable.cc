@@ -48,7 +48,7 @@ std::optional<std::string> label_named(std::string_view text, std::span<const st
 
 }  // namespace
 
-std::optional<std::string> comparable(std::string_view question, std::string_view answer,
+std::optional<std::string> comparable(const moa::Asked& asked, std::string_view answer,
                                       std::span<const std::string> labels) {
   const std::string_view bare = bare_answer(answer);
   if (auto label = label_named(bare, labels)) { return label; }
@@ -58,9 +58,14 @@ std::optional<std::string> comparable(std::string_view question, std::string_vie
       return json->form;
     }
   }
-  std::optional<std::string> form = moa::final_answer(answer, moa::asked_by(question));
+  std::optional<std::string> form = moa::final_answer(answer, asked);
   if (!form) { return std::nullopt; }
   return label_named(*form, labels).value_or(*form);
+}
+
+std::optional<std::string> comparable(std::string_view question, std::string_view answer,
+                                      std::span<const std::string> labels) {
+  return comparable(moa::asked_by(question), answer, labels);
 }
 
 }  // namespace murmur::batch

@@ -5,6 +5,8 @@
 #include <string>
 #include <string_view>
 
+#include "moa/answers/asked.h"
+
 namespace murmur::batch {
 
 /// Returns an answer in a form in which answers that agree are equal: one of the `labels`, if the
@@ -14,6 +16,11 @@ namespace murmur::batch {
 /// `question` is the text of the last user message. For an answer with tool calls, pass a JSON
 /// array of their names and arguments.
 [[nodiscard]] std::optional<std::string> comparable(std::string_view question,
+                                                    std::string_view answer,
+                                                    std::span<const std::string> labels = {});
+
+/// Does the same for a question that was read already.
+[[nodiscard]] std::optional<std::string> comparable(const moa::Asked& asked,
                                                     std::string_view answer,
                                                     std::span<const std::string> labels = {});
 

@@ -67,8 +67,7 @@ TEST(ClusterOptions, FlagsThatNeedGossipSaySo) {
   for (const CommandLine& idle : std::vector<CommandLine>{{"--join-at", "attic"},
                                                           {"--no-key"},
                                                           {"--peer-port", "8412"},
-                                                          {"--profile", "lan"},
-                                                          {"--data", "/tmp/x"}}) {
+                                                          {"--profile", "lan"}}) {
     CommandLine line{"--model", "m.gguf"};
     line.insert(line.end(), idle.begin(), idle.end());
     EXPECT_TRUE(

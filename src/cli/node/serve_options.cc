@@ -82,14 +82,11 @@ std::optional<daemon::LastStart> recall_last_start(const daemon::ClusterConfig& 
   return last;
 }
 
-/// Finds a model by its name, and keeps the name of one that must be pulled. The data folder then
-/// has an effect even without gossip.
-Result<void> locate_model(daemon::NodeConfig& config, ClusterFlags& flags) {
-  if (!config.reranker.empty()) { std::erase(flags.idle, "--data"); }
+/// Finds a model by its name, and keeps the name of one that must be pulled.
+Result<void> locate_model(daemon::NodeConfig& config) {
   if (config.model_path.empty()) { return {}; }
   Result<std::string> file = find_model(config.model_path, config.cluster.data_folder);
   if (!file) { return Error{"--model: " + file.error().message}; }
-  if (*file != config.model_path) { std::erase(flags.idle, "--data"); }
   if (!file->empty()) { config.model_path = *std::move(file); }
   return {};
 }
@@ -296,6 +293,10 @@ void add_limit_flags(Options& options, daemon::NodeConfig& config) {
               queue_limit(config.queue_bytes, kMebibyte, kMebibyte, usual.bytes));
   options.add({"--max-body-mb", "MIB", "Maximum size of a request body"},
               mebibytes_into(config.body_bytes_max, 1, 1024));
+  options.add({"--store-mb", "MIB", "Take no new files and batches while the stored ones are larger"},
+              mebibytes_into(config.store_bytes, 1, 1U << 30U));
+  options.add_switch("--temporary-store", config.temporary_store,
+                     "Keep files, batches and background responses only until the node ends");
   options.add(
       {"--drain-time", "SECONDS", "Time that accepted requests get to finish after SIGTERM"},
       seconds_into(config.drain_max));
@@ -375,7 +376,7 @@ Result<daemon::NodeConfig, Stop> parse_node(
   Result<void> good = take_words(*arguments, typed, config);
   if (good) { good = check_source(config); }
   if (good) { good = check_peers(config); }
-  if (good) { good = locate_model(config, typed.cluster); }
+  if (good) { good = locate_model(config); }
   if (good) { good = apply_cluster_flags(typed.cluster, own_addresses, config.cluster); }
   if (!good) { return options.wrong_usage(good.error().message); }
   return config;

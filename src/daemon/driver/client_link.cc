@@ -192,7 +192,8 @@ std::string ClientLink::metrics() const {
                         .peers_up = state.peers_up.size(),
                         .peers_down = state.peers_down.size(),
                         .gossip_bytes_sent = traffic.bytes_sent,
-                        .gossip_bytes_received = traffic.bytes_received});
+                        .gossip_bytes_received = traffic.bytes_received}) +
+         more_metrics_();
 }
 
 }  // namespace murmur::daemon

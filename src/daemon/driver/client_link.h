@@ -5,7 +5,9 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <variant>
+#include <vector>
 
 #include "daemon/cluster/cluster.h"
 #include "daemon/driver/core_loop.h"
@@ -37,6 +39,13 @@ class ClientLink final : public http::NodeService {
   /// Returns for how long there has been no request. The time before the engine was ready does not
   /// count.
   [[nodiscard]] Duration idle_for() const;
+
+  /// Works like NodeCore::background_members().
+  [[nodiscard]] std::vector<moa::Member> background_members(moa::Topic topic) const {
+    return loop_.core().background_members(loop_.now(), topic);
+  }
+  /// Appends the text of `more` to metrics().
+  void add_metrics(std::function<std::string()> more) { more_metrics_ = std::move(more); }
 
   RequestId submit_prompt(prompt::ChatGeneration chat, moa::Plan plan,
                           http::ReplySink& sink) override;
@@ -70,6 +79,7 @@ class ClientLink final : public http::NodeService {
   EngineLink& engine_;
   RerankerLink& reranker_;
   NodeMetrics& metrics_;
+  std::function<std::string()> more_metrics_ = [] { return std::string(); };
   Cluster* cluster_;
   moa::Plan default_plan_;
   IdSequence<RequestId> request_ids_;

@@ -59,6 +59,8 @@ struct NodeConfig {
 
   std::optional<std::size_t> queue_jobs;   ///< waiting and running: see queueing::limits_for()
   std::optional<std::size_t> queue_bytes;  ///< of stored prompts
+  std::size_t store_bytes = std::size_t{4} << 30U;  ///< of stored files, batches and responses
+  bool temporary_store = false;  ///< these are deleted when the node ends
   std::optional<std::uint64_t> seed;     ///< for all random choices; empty: from the system
   std::string log_level = "info";        ///< trace, debug, info, warn, error, off
   /// The longest time from the signal to the end; later answers are lost. Must be below the time

@@ -4,7 +4,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/signal_set.hpp>
 #include <boost/asio/steady_timer.hpp>
@@ -29,6 +28,7 @@
 #include "daemon/device/model_source.h"
 #include "daemon/documents/document_store.h"
 #include "daemon/driver/node_driver.h"
+#include "daemon/jobs/node_jobs.h"
 #include "daemon/process/give_up.h"
 #include "daemon/process/process_setup.h"
 #include "daemon/process/running_nodes.h"
@@ -147,6 +147,7 @@ class NodeProcess {
     server.on_escape = log_escape;
     server.device = &device_;
     if (!server.proposals_only) { server.documents = &documents_; }
+    if (!server.proposals_only) { jobs_.serve_at(server); }
     return http::Server::listen(io_.get_executor(), std::move(server), driver_.clients(),
                                 driver_.cluster_service());
   }
@@ -284,8 +285,9 @@ class NodeProcess {
 
   asio::awaitable<void> stop_when_idle(Duration idle_max) {
     asio::steady_timer timer(io_);
-    while (!stopping_ && driver_.clients().idle_for() < idle_max) {
-      timer.expires_after(idle_max - driver_.clients().idle_for());
+    const auto idle_for = [&] { return std::min(driver_.clients().idle_for(), jobs_.idle_for()); };
+    while (!stopping_ && idle_for() < idle_max) {
+      timer.expires_after(idle_max - idle_for());
       co_await timer.async_wait(net::kNoThrow);
     }
     if (stopping_) { co_return; }
@@ -312,10 +314,11 @@ class NodeProcess {
       if (!kept) { co_return give_up(kept.error()); }
       enter_cluster();
     }
+    jobs_.start();
     std::printf("listening on %s\n", url().c_str());
     if (::isatty(STDOUT_FILENO) != 0) { std::puts("open this address in a browser to ask"); }
     if (cluster_ != nullptr && !stopping_ && config_.cluster.start == ClusterConfig::Start::Up) {
-      std::fputs(banner().c_str(), stdout);
+      std::fputs(start_banner(*cluster_).c_str(), stdout);
     }
     if (cluster_ == nullptr) {
       const std::string hint = hint_at_cluster();
@@ -323,17 +326,6 @@ class NodeProcess {
     }
     std::fflush(stdout);
     if (config_.idle_max) { tasks_.spawn(stop_when_idle(*config_.idle_max)); }
-  }
-
-  /// Service managers store the output, so it contains a token at most once. A node that remembers
-  /// others has not reached them yet, so its key may be out of date: it prints no token either.
-  [[nodiscard]] std::string banner() const {
-    const std::array here{cluster_->endpoint()};
-    const bool is_seen = ::isatty(STDOUT_FILENO) != 0 && !cluster_->remembers_others();
-    const bool tells_all = is_seen || cluster_->has_new_key() || !cluster_->keyed();
-    const std::string news = cluster_->has_new_key() ? "made a new cluster\n" : "";
-    if (cluster_->config().is_offline()) { return news + offline_line(); }
-    return news + (tells_all ? up_banner(cluster_->keys(), here) : up_line(here.front()));
   }
 
   void enter_cluster() {
@@ -390,6 +382,7 @@ class NodeProcess {
   void on_signal() {
     // The second signal: running requests fail, and the engine dies with this process.
     if (stopping_) { return bound_stop(0s); }
+    jobs_.stop();
     if (jobs() > 0) {
       spdlog::info(
           "stopping when all jobs have ended ({} now), or after {} s; Ctrl-C now stops at once",
@@ -408,6 +401,7 @@ class NodeProcess {
     if (seeker_) { seeker_->stop(); }
     if (watch_) { watch_->stop(); }
     device_.phone().stop();
+    jobs_.stop();
     bound_stop(config_.drain_max);
     const Duration delay = jobs() > 0 && cluster_ != nullptr ? 1s : 0s;
     driver_.drain([this, delay] { tasks_.spawn(say_goodbye(delay)); });
@@ -454,6 +448,7 @@ class NodeProcess {
   DocumentStore documents_{io_.get_executor()};
   engine::LlamaReranker reranker_;
   std::unique_ptr<EngineHost> engine_;
+  NodeJobs jobs_{io_.get_executor(), config_, driver_, documents_};
   std::optional<http::Server> server_;
   std::optional<http::Server> peer_server_;  // set in a cluster
   std::optional<ClusterSeeker> seeker_;

@@ -1,8 +1,12 @@
 #include "daemon/process/up_banner.h"
 
+#include <unistd.h>
+
 #include <algorithm>
+#include <array>
 
 #include "base/assert.h"
+#include "daemon/cluster/cluster.h"
 #include "gossip/join_token.h"
 
 namespace murmur::daemon {
@@ -65,6 +69,15 @@ std::string up_line(const gossip::Endpoint& here) {
 std::string offline_line() {
   return "once this device has its address, others on its network join with murmur join (for nodes "
          "on this machine only, use --gossip 127.0.0.1)\n";
+}
+
+std::string start_banner(const Cluster& cluster) {
+  const std::array here{cluster.endpoint()};
+  const bool is_seen = ::isatty(STDOUT_FILENO) != 0 && !cluster.remembers_others();
+  const bool tells_all = is_seen || cluster.has_new_key() || !cluster.keyed();
+  const std::string news = cluster.has_new_key() ? "made a new cluster\n" : "";
+  if (cluster.config().is_offline()) { return news + offline_line(); }
+  return news + (tells_all ? up_banner(cluster.keys(), here) : up_line(here.front()));
 }
 
 }  // namespace murmur::daemon

@@ -1,0 +1,85 @@
+#pragma once
+
+#include <boost/asio/steady_timer.hpp>
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "daemon/driver/node_driver.h"
+#include "daemon/jobs/pump_loop.h"
+#include "daemon/jobs/stage_runner.h"
+#include "daemon/process/node_config.h"
+#include "http/admin/cluster_service.h"
+#include "http/jobs/job_service.h"
+#include "http/server/server.h"
+#include "jobs/batch_work.h"
+#include "jobs/store.h"
+
+namespace murmur::daemon {
+
+/// A node's durable work: owns the store, carries each batch in it through validation, its lines
+/// and finalization, and deletes what expires.
+///
+/// The store alone says where a batch is. After every change, the batch is read again and gets the
+/// work that its record calls for; so a restart needs no path of its own.
+class NodeJobs final : public http::JobService {
+ public:
+  /// Adds its metrics to the driver's. The driver and `documents` must outlive it.
+  NodeJobs(const boost::asio::any_io_executor& executor, const NodeConfig& config,
+           NodeDriver& driver, http::DocumentService& documents);
+
+  /// Gives a server for users the routes for durable work.
+  void serve_at(http::ServerConfig& server);
+
+  /// Begins to work on batches. Call it once the node's model is known; they wait until then.
+  void start();
+  /// Abandons all work at once; the next start goes on with it. The store stays usable.
+  void stop();
+
+  /// Returns for how long there has been no unfinished batch.
+  [[nodiscard]] Duration idle_for() const;
+
+  [[nodiscard]] jobs::Store& store() override { return store_; }
+  void batch_changed(const std::string& id) override;
+  [[nodiscard]] openai::BatchProgress progress(const jobs::BatchRecord& record) override;
+  [[nodiscard]] bool is_stopping() override { return is_stopped_; }
+
+ private:
+  using Clock = std::chrono::steady_clock;
+  enum class Phase { Validating, Running, Finalizing };
+  /// A batch as the store has it. A deleted one has neither `open` nor `ended`.
+  struct Found {
+    std::optional<jobs::OpenBatch> open;
+    std::optional<jobs::BatchRecord> ended;
+    moa::Topic topic;  ///< of its first request
+  };
+
+  [[nodiscard]] jobs::StoreConfig with_callbacks(jobs::StoreConfig store);
+  [[nodiscard]] std::string metrics() const;
+  void on_trouble();
+  void wait_for_upkeep();
+  void sweep();
+  void refresh_all();
+  void refresh(const std::string& id);
+  void follow(const std::string& id, const Found& found);
+  void enter(Phase phase, const Found& found);
+
+  http::AnswerPlace place_;
+  http::ClusterService& cluster_;
+  boost::asio::steady_timer timer_;
+  jobs::Store store_;
+  StageRunner stages_;
+  PumpLoop pump_;
+  std::map<std::string, Phase> phases_;  // of the batches that have not ended
+  std::map<jobs::BatchStatus, std::uint64_t> ended_;
+  Clock::time_point swept_at_ = Clock::now();
+  Clock::time_point busy_at_ = Clock::now();
+  bool is_started_ = false;
+  bool is_stopped_ = false;
+  bool is_sweeping_ = false;
+  bool is_in_doubt_ = false;  // a read has failed, so phases_ may be out of date
+};
+
+}  // namespace murmur::daemon
