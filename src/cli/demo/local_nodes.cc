@@ -102,7 +102,7 @@ std::vector<std::string> node_arguments(const LocalNodesPlan& plan, std::size_t 
                                      std::to_string(plan.threads),
                                      "--log-level",
                                      "warn",
-"--temporary-store",
+                                     "--temporary-store",
                                      plan.scripted ? "--script" : "--model",
                                      plan.sources[index % plan.sources.size()]};
   if (plan.seed) {

@@ -103,8 +103,9 @@ void add_cluster_flags(Options& options, ClusterFlags& flags, ClusterConfig& clu
       {"--profile", "NAME", "Network: lan, wan, local or edge (Wi-Fi); the same on all nodes"},
       noted("--profile", flags.idle,
             choice_into(cluster.profile, {"lan", "wan", "local", "edge"})));
-  options.add({"--data", "FOLDER", "Folder for keys, models and batches; default: ~/.local/share/murmur"},
-              text_into(cluster.data_folder));
+  options.add(
+      {"--data", "FOLDER", "Folder for keys, models and batches; default: ~/.local/share/murmur"},
+      text_into(cluster.data_folder));
 }
 
 Result<void> apply_cluster_flags(const ClusterFlags& flags,

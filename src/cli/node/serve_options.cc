@@ -293,7 +293,7 @@ void add_limit_flags(Options& options, daemon::NodeConfig& config) {
               queue_limit(config.queue_bytes, kMebibyte, kMebibyte, usual.bytes));
   options.add({"--max-body-mb", "MIB", "Maximum size of a request body"},
               mebibytes_into(config.body_bytes_max, 1, 1024));
-  options.add({"--store-mb", "MIB", "Take no new files and batches while the stored ones are larger"},
+  options.add({"--store-mb", "MIB", "Take no new files and batches above this total size"},
               mebibytes_into(config.store_bytes, 1, 1U << 30U));
   options.add_switch("--temporary-store", config.temporary_store,
                      "Keep files, batches and background responses only until the node ends");
