@@ -11,28 +11,34 @@ namespace murmur::node {
 
 std::variant<JobId, Failure> JobDispatcher::offer(Instant now, JobOwner owner,
                                                   queueing::JobClass job_class,
-                                                  prompt::Generation&& generation, const queueing::Claim& claim, Effects& out) {
+                                                  prompt::Generation&& generation,
+                                                  const queueing::Claim& claim, Effects& out) {
   if (engine_ == EngineState::Gone) { return engine_gone(); }
   const JobId id = ids_.next();
-  if (!queue_.could_hold(claim.bytes, claim.generations)) { return too_large(claim.bytes, claim.generations); }
+  if (!queue_.could_hold(claim.bytes, claim.generations)) {
+    return too_large(claim.bytes, claim.generations);
+  }
   const auto line =
       job_class == queueing::JobClass::Local ? queueing::Line::Owner : queueing::Line::Common;
   const queueing::Admission admission = queue_.offer(id, job_class, claim, now, line);
   if (const auto* rejected = std::get_if<queueing::Rejected>(&admission)) {
     return Failure{FailureKind::QueueFull, say("queue_full"), rejected->retry_after};
   }
-  return remember(now, owner, std::move(generation), {id, job_class, line, queueing::turn_of(claim.client)}, out);
+  return remember(now, owner, std::move(generation),
+                  {id, job_class, line, queueing::turn_of(claim.client)}, out);
 }
 
 std::variant<JobId, Failure> JobDispatcher::offer_reserved(Instant now, JobOwner owner,
                                                            queueing::JobClass job_class,
                                                            prompt::Generation&& generation,
-                                                           queueing::Claim reserved, queueing::Line line, Effects& out) {
+                                                           queueing::Claim reserved,
+                                                           queueing::Line line, Effects& out) {
   if (engine_ == EngineState::Gone) { return engine_gone(); }
   const JobId id = ids_.next();
   reserved.generations = prompt::generations_in(generation);
   queue_.push_reserved(id, job_class, reserved, now, line);
-  return remember(now, owner, std::move(generation), {id, job_class, line, queueing::turn_of(reserved.client)}, out);
+  return remember(now, owner, std::move(generation),
+                  {id, job_class, line, queueing::turn_of(reserved.client)}, out);
 }
 
 std::variant<JobId, Failure> JobDispatcher::start_spare(Instant now, JobOwner owner,
@@ -88,7 +94,9 @@ std::optional<JobOwner> JobDispatcher::stop_spare(bool with_background, Effects&
 Failure no_spare_time() { return {FailureKind::QueueFull, "the node has other work", 1s}; }
 
 std::optional<Failure> JobDispatcher::reserve(Instant now, const queueing::Claim& claim) {
-  if (!queue_.could_hold(claim.bytes, claim.generations)) { return too_large(claim.bytes, claim.generations); }
+  if (!queue_.could_hold(claim.bytes, claim.generations)) {
+    return too_large(claim.bytes, claim.generations);
+  }
   const std::optional<queueing::Rejected> rejected = queue_.reserve(claim, now);
   if (!rejected) { return std::nullopt; }
   return Failure{FailureKind::QueueFull, say("queue_full"), rejected->retry_after};
@@ -102,8 +110,12 @@ Failure JobDispatcher::too_large(std::size_t bytes, std::size_t generations) con
 
 JobId JobDispatcher::remember(Instant now, JobOwner owner, prompt::Generation&& generation,
                               const JobQueued& queued, Effects& out) {
-  Job job{owner, queued.job_class, std::make_shared<const prompt::Generation>(std::move(generation)),
-          now,   now,       std::nullopt,
+  Job job{owner,
+          queued.job_class,
+          std::make_shared<const prompt::Generation>(std::move(generation)),
+          now,
+          now,
+          std::nullopt,
           now};
   jobs_.emplace(queued.job, std::move(job));
   out.notices.emplace_back(queued);

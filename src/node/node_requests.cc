@@ -65,13 +65,16 @@ void NodeCore::on(Instant now, const ProposalAsked& input, Effects& out) {
     return fail(input.request, {FailureKind::QueueFull, say("queue_too_long"), wait}, out);
   }
   answer_by_job(now, {input.request, propose.is_answer || propose.live}, job_class,
-                prompt::ChatGeneration{propose.prompt, propose.sampling, propose.form}, claim_of(propose), out);
+                prompt::ChatGeneration{propose.prompt, propose.sampling, propose.form},
+                claim_of(propose), out);
 }
 
 void NodeCore::answer_by_job(Instant now, AnswerOfRequest answer, queueing::JobClass job_class,
-                             prompt::Generation&& generation, const queueing::Claim& claim, Effects& out) {
+                             prompt::Generation&& generation, const queueing::Claim& claim,
+                             Effects& out) {
   if (draining_) { return fail(answer.request, kDraining, out); }
-  await(answer.request, dispatcher_.offer(now, answer, job_class, std::move(generation), claim, out), out);
+  await(answer.request,
+        dispatcher_.offer(now, answer, job_class, std::move(generation), claim, out), out);
 }
 
 void NodeCore::await(RequestId request, std::variant<JobId, Failure> job, Effects& out) {

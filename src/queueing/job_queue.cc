@@ -184,7 +184,8 @@ Duration JobQueue::overrun(Instant now) const {
   if (running_.size() < slots_) { return Duration::zero(); }
   Duration least = Duration::max();
   for (const Entry& entry : running_) {
-    const Duration usual = static_cast<std::int64_t>(entry.claim.generations) * estimate(entry.job_class);
+    const Duration usual =
+        static_cast<std::int64_t>(entry.claim.generations) * estimate(entry.job_class);
     least = std::min(least, now - entry.since - usual);
   }
   return std::max(least, Duration::zero());
