@@ -154,4 +154,10 @@ void PeerTable::heard(NodeId peer, const prompt::GenerationEnd& end) {
   if (speed > 0) { learned.tokens_per_s = speed; }
 }
 
+void PeerTable::heard(NodeId peer, const wire::Load& load) {
+  const PeerDirectory::Entry* named = named_->find(peer);
+  if (named == nullptr || named->traits.slots != 0) { return; }
+  learned_.try_emplace(peer, named->traits).first->second.slots = load.running + load.free_slots;
+}
+
 }  // namespace murmur::node

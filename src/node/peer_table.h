@@ -13,6 +13,7 @@
 #include "base/time.h"
 #include "node/peer_directory.h"
 #include "prompt/generation.h"
+#include "wire/load.h"
 
 namespace murmur::node {
 
@@ -70,6 +71,8 @@ class PeerTable {
   void heard(NodeId peer);
   /// Records which model wrote a peer's answer, and how fast, if that was not known.
   void heard(NodeId peer, const prompt::GenerationEnd& end);
+  /// Records how many slots a named peer has, from the load that it reports with an answer.
+  void heard(NodeId peer, const wire::Load& load);
 
  private:
   struct Backoff {

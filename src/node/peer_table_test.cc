@@ -136,6 +136,15 @@ TEST(PeerTable, DrawsTheFewThatAreUpAmongMany) {
   EXPECT_EQ(peers.sample_up(Instant(0s), 9, rng).size(), 4U);
 }
 
+TEST(PeerTable, LearnsTheSlotsOfANamedPeerFromItsLoad) {
+  PeerTable peers = table();
+  const NodeId peer = peers.all().front();
+  peers.heard(peer, wire::Load{.waiting = 7, .running = 1, .free_slots = 3});
+  peers.heard(peer, prompt::GenerationEnd{.model = "tiny-1b"});
+  EXPECT_EQ(peers.traits(peer).slots, 4U);
+  EXPECT_EQ(peers.traits(peer).parameters, 1'000'000'000U);
+}
+
 TEST(PeerTable, APeerThatComesBackGetsANewId) {
   PeerTable peers = table();
   const NodeId before = peers.add("anna", {});
