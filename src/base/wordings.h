@@ -467,7 +467,7 @@ inline constexpr auto kWordings = std::to_array<Wording>({
     {"store_disk_full", "the disk of {folder} is full; free some space, or delete stored files and "
                         "batches"},
     {"store_full", "the stored files and batches take more than {mebibytes} MiB; delete some, or "
-                   "start the node with a higher --jobs-mb"},
+                   "start the node with a higher --store-mb"},
     {"store_read_only", "cannot write in {folder}; make it writable, or choose another folder with "
                         "--data"},
     {"store_damaged", "the database in {folder} is damaged ({detail}); stop the node, restore the "

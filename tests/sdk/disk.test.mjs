@@ -6,20 +6,12 @@ import test from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { Hub } from './hub.mjs';
 import { ask, buildDir, eventually, gossipNode, run, scratch, script } from './murmur.mjs';
-import { enterNamespaces, execute, fault } from './namespaces.mjs';
+import { disksMissing, enterNamespaces, execute } from './namespaces.mjs';
 
 const skip = (await enterNamespaces(fileURLToPath(import.meta.url))) || disksMissing();
 const slow = 60_000;
 const answer = [{ answer: 'which is an answer that is open and long' }];
 const place = ['--gossip', '127.0.0.1:0', '--peer-port', '0', '--port', '0'];
-
-/** Returns why this machine cannot provide a test disk; false if it can. */
-function disksMissing() {
-  const why = fault('mount', '-t', 'tmpfs', 'none', '/mnt');
-  if (why) return `this needs a small disk and may not mount one (${why})`;
-  execute('umount', '/mnt');
-  return false;
-}
 
 /** Mounts a disk of 64 KiB, or of another size. */
 function smallDisk(t, size = '64k') {

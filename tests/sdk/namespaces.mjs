@@ -15,6 +15,14 @@ export function fault(file, ...args) {
   return error || status !== 0 ? lastLine(stderr ?? '') || 'no reason given' : null;
 }
 
+/** Returns why this machine cannot provide a test disk; false if it can. */
+export function disksMissing() {
+  const why = fault('mount', '-t', 'tmpfs', 'none', '/mnt');
+  if (why) return `this needs a small disk and may not mount one (${why})`;
+  execute('umount', '/mnt');
+  return false;
+}
+
 /**
  * Call it first in a test file, with the file's path. If this machine allows it, runs the file
  * again inside new namespaces, and returns (false) only there. Otherwise returns why the tests must

@@ -2,7 +2,7 @@
 
 export const hant = {
   store_disk_full: '{folder} 所在的磁碟已滿；請釋出一些空間，或刪除已儲存的檔案和批次',
-  store_full: '已儲存的檔案和批次超過 {mebibytes} MiB；請刪除一些，或用更大的 --jobs-mb 啟動節點',
+  store_full: '已儲存的檔案和批次超過 {mebibytes} MiB；請刪除一些，或用更大的 --store-mb 啟動節點',
   store_read_only: '無法寫入 {folder}；請讓它可以寫入，或用 --data 選擇其他資料夾',
   store_damaged:
     '{folder} 裡的資料庫已損毀（{detail}）；請停止節點，從備份還原這個資料夾或把它移走，再啟動節點',
@@ -17,7 +17,7 @@ export const hant = {
 
 export const hans = {
   store_disk_full: '{folder} 所在的磁盘已满；请释放一些空间，或删除已存储的文件和批次',
-  store_full: '已存储的文件和批次超过 {mebibytes} MiB；请删除一些，或用更大的 --jobs-mb 启动节点',
+  store_full: '已存储的文件和批次超过 {mebibytes} MiB；请删除一些，或用更大的 --store-mb 启动节点',
   store_read_only: '无法写入 {folder}；请让它可以写入，或用 --data 选择其他文件夹',
   store_damaged:
     '{folder} 里的数据库已损坏（{detail}）；请停止节点，从备份恢复这个文件夹或把它移走，再启动节点',
