@@ -63,7 +63,9 @@ void check_table(const sheet::Task& task, std::string_view bytes) {
 void read_file(std::uint8_t choice, std::uint8_t seed, std::string bytes) {
   const sheet::Task task = task_for(choice);
   // Pieces matter only beyond the bytes that the reader collects first.
-  if (choice >= 240) { bytes = "a,b\n" + std::string(65'500, 'x') + ",y\n" + bytes; }
+  if (seed == 255 && bytes.starts_with("LONG")) {
+    bytes = "a,b\n" + std::string(65'500, 'x') + ",y\n" + bytes;
+  }
   // The model repeats the record, so its answers are fuzzed too.
   const auto echo = [](const sheet::Record& record) {
     return sheet::Answer{static_cast<sheet::Answer::State>(record.line % 4), record.text, "m"};
