@@ -65,6 +65,20 @@ TEST_F(HttpClientTest, SendsHeadersBodyAndBasePath) {
   EXPECT_TRUE(seen.ends_with("\r\nContent-Length: 9\r\n\r\n{\"x\":\"y\"}")) << seen;
 }
 
+TEST_F(HttpClientTest, TransfersBodiesInPieces) {
+  const auto& server = serve({{ReadRequest{}, Send{ok("result")}, AwaitHangUp{}}});
+  std::string received;
+  const HttpTransfer transfer{
+      .more_bytes = 5,
+      .read_more = [](std::size_t offset) { return std::string("cdefg").substr(offset, 2); },
+      .on_bytes = [&](std::string_view bytes) { received += bytes; }};
+  const auto response = loop_.run(client_->transfer(post("ab"), transfer));
+  ASSERT_TRUE(response) << response.error().message;
+  EXPECT_TRUE(server.requests().at(0).ends_with("Content-Length: 7\r\n\r\nabcdefg"));
+  EXPECT_EQ(received, "result");
+  EXPECT_EQ(response->body, "");
+}
+
 TEST_F(HttpClientTest, ShowsItsKeyWithEachRequest) {
   const auto& server =
       serve({{ReadRequest{}, Send{ok("")}, ReadRequest{}, Send{ok("")}, AwaitHangUp{}}});

@@ -30,7 +30,7 @@ export async function serveModels(t, parameters, answerTo) {
       const data = Object.entries(parameters).map(([id, n_params]) => ({ id, meta: { n_params } }));
       response.setHeader('Content-Type', 'application/json').end(JSON.stringify({ data }));
     } else if (request.url === '/v1/chat/completions') {
-      const delta = { content: answerTo(await json(request)) };
+      const delta = { content: await answerTo(await json(request)) };
       const chunk = { choices: [{ index: 0, delta, finish_reason: 'stop' }] };
       response.setHeader('Content-Type', 'text/event-stream');
       response.end(`data: ${JSON.stringify(chunk)}\n\ndata: [DONE]\n\n`);

@@ -114,8 +114,20 @@ class BatchRun {
         return batch;
       }
       BatchClient::Reply<BatchStatus> batch = client_.create(input, options_.models);
-      if (batch) { view_.say("started " + batch->id); }
+      if (batch) { announce(*batch, *batches); }
       if (batch || !batch.error().unreachable || tries == kTriesMax) { return batch; }
+    }
+  }
+
+  /// A user who changes the prompt after Ctrl-C may not know that the first batch goes on.
+  void announce(const BatchStatus& batch, const std::vector<BatchStatus>& older) {
+    view_.say("started " + batch.id);
+    for (const BatchStatus& other : older) {
+      if (other.has_ended() || other.status == "cancelling" || other.filename != batch.filename) {
+        continue;
+      }
+      view_.say("another batch for " + other.filename +
+                " still runs; to stop it: " + command_for("--cancel", other.id));
     }
   }
 
