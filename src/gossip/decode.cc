@@ -1,6 +1,7 @@
 #include "gossip/decode.h"
 
 #include <algorithm>
+#include <type_traits>
 
 #include "gossip/message_type.h"
 #include "gossip/msgpack.h"
@@ -134,13 +135,18 @@ Decoded<Nack> decode_nack(std::string_view body) {
 template <class Accusation>
 Decoded<Accusation> decode_accusation(std::string_view body) {
   Accusation said;
+  std::string_view signature;
   MsgpackReader in(body);
   read_fields(in, [&](std::string_view key) {
     return (key == "Incarnation" && in.read(said.incarnation)) ||
-           (key == "Node" && in.read(said.node)) || (key == "From" && in.read(said.from));
+           (key == "Node" && in.read(said.node)) || (key == "From" && in.read(said.from)) ||
+           (key == "Sig" && in.read(signature));
   });
   if (!in.ok()) { return in.error(); }
   if (!is_node_name(said.node) || !is_node_name(said.from)) { return DecodeError::BadName; }
+  if constexpr (std::is_same_v<Accusation, Dead>) {
+    if (signature.size() == kSignatureBytes) { said.signature = signature; }
+  }
   return said;
 }
 

@@ -80,21 +80,22 @@ void append(const Nack& nack, std::string& to) {
 }
 
 void append_accusation(MessageType type, std::string_view from, std::uint32_t incarnation,
-                       std::string_view node, std::string& to) {
+                       std::string_view node, std::string_view signature, std::string& to) {
   append_type(type, to);
   MsgpackWriter out(to);
-  out.map(3);
+  out.map(signature.empty() ? 3 : 4);
   name_field(out, "From", from);
   out.field("Incarnation", incarnation);
   name_field(out, "Node", node);
+  if (!signature.empty()) { out.field("Sig", signature); }
 }
 
 void append(const Suspect& suspect, std::string& to) {
-  append_accusation(MessageType::Suspect, suspect.from, suspect.incarnation, suspect.node, to);
+  append_accusation(MessageType::Suspect, suspect.from, suspect.incarnation, suspect.node, {}, to);
 }
 
 void append(const Dead& dead, std::string& to) {
-  append_accusation(MessageType::Dead, dead.from, dead.incarnation, dead.node, to);
+  append_accusation(MessageType::Dead, dead.from, dead.incarnation, dead.node, dead.signature, to);
 }
 
 void append(const Alive& alive, std::string& to) {

@@ -80,11 +80,17 @@ struct Alive {
   Versions versions;
 };
 
+/// The length of an Ed25519 signature.
+inline constexpr std::size_t kSignatureBytes = 64;
+
 /// If `from` is the node itself, it left.
 struct Dead {
   std::uint32_t incarnation = 0;
   std::string_view node;
   std::string_view from;
+  /// The node's signature of its goodbye: kSignatureBytes, or empty. This field is Murmur's own.
+  /// Serf's agents and earlier releases skip it, and pass the message on without it.
+  std::string_view signature = {};
 };
 
 /// The content that memberlist carries for its delegate: a Serf message (serf_messages.h) or one of

@@ -268,22 +268,23 @@ void append_key_response(const KeyResponse& response, std::string& out) {
   to.boolean_field("Result", response.done);
 }
 
-void append_user_state(const SerfClocks& clocks, std::string& out) {
+void append_user_state(const SerfClocks& clocks, std::string& out, std::string_view extension) {
   append_type(SerfType::PushPull, out);
   MsgpackWriter to(out);
-  to.map(6);
+  to.map(extension.empty() ? 6 : 7);
   to.field("EventLTime", clocks.events);
   to.raw("Events");
   to.array(0);
   to.field("LTime", clocks.members);
   to.raw("LeftMembers");
   to.array(0);
+  if (!extension.empty()) { to.field("Murmur", extension); }
   to.field("QueryLTime", clocks.queries);
   to.raw("StatusLTimes");
   to.map(0);
 }
 
-Decoded<SerfClocks> decode_user_state(std::string_view state) {
+Decoded<SerfClocks> decode_user_state(std::string_view state, std::string_view* extension) {
   // Serf remembers 512 events, each with a list of its own.
   constexpr std::uint32_t kSkippedMax = 1U << 16U;
   if (state.empty()) { return DecodeError::Empty; }
@@ -293,7 +294,8 @@ Decoded<SerfClocks> decode_user_state(std::string_view state) {
   read_fields(in, [&](std::string_view key) {
     return (key == "LTime" && in.read(clocks.members)) ||
            (key == "EventLTime" && in.read(clocks.events)) ||
-           (key == "QueryLTime" && in.read(clocks.queries));
+           (key == "QueryLTime" && in.read(clocks.queries)) ||
+           (key == "Murmur" && extension != nullptr && in.read(*extension));
   });
   if (!in.ok()) { return in.error(); }
   return clocks;

@@ -140,8 +140,11 @@ struct SerfClocks {
   friend bool operator==(const SerfClocks&, const SerfClocks&) = default;
 };
 
-/// Appends a user state with these clocks and nothing else, which Serf accepts.
-void append_user_state(const SerfClocks& clocks, std::string& out);
-[[nodiscard]] Decoded<SerfClocks> decode_user_state(std::string_view state);
+/// Appends a user state with these clocks, which Serf accepts. `extension` goes into a field of
+/// Murmur's own, which Serf's agents and earlier releases skip.
+void append_user_state(const SerfClocks& clocks, std::string& out, std::string_view extension = {});
+/// Sets `extension`, unless that is null, to a view of Murmur's field if there is one.
+[[nodiscard]] Decoded<SerfClocks> decode_user_state(std::string_view state,
+                                                    std::string_view* extension = nullptr);
 
 }  // namespace murmur::gossip

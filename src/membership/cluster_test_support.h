@@ -41,10 +41,12 @@ class Cluster {
   explicit Cluster(Config config, std::uint64_t seed = 1) : config_(config), rng_(seed) {}
 
   std::size_t add() { return add(endpoint(static_cast<std::uint16_t>(nodes_.size() + 1))); }
-  std::size_t add(const gossip::Endpoint& where, std::string name = {}) {
+  /// With `signatures`, which must outlive the cluster, the node signs what it says of itself.
+  std::size_t add(const gossip::Endpoint& where, std::string name = {},
+                  Signatures* signatures = nullptr, NameBook names = {}) {
     const std::size_t i = nodes_.size();
     if (name.empty()) { name = "node-" + std::to_string(i + 1); }
-    Setup setup{config_, name, where, meta, 1, rng_.next(), keyed};
+    Setup setup{config_, name, where, meta, incarnation, rng_.next(), keyed, signatures, std::move(names)};
     nodes_.push_back({name, std::make_unique<Membership>(setup, pool_), where, now_, {}});
     if (keyed) { nodes_[i].ring.add(*gossip::Key::from_bytes(kFirstKey)).value(); }
     by_endpoint_[where] = i;
@@ -95,8 +97,11 @@ class Cluster {
   /// Whether a packet or a connection between two nodes gets through.
   std::function<bool(std::size_t from, std::size_t to)> link = [](auto, auto) { return true; };
   double loss = 0;
+  /// Sees each datagram that a node sends, as a member on the same network could.
+  std::function<void(std::size_t from, const std::string& bytes)> listener;
   // For nodes that are added from now on.
   std::string meta = "meta";
+  std::uint32_t incarnation = 1;
   bool keyed = false;  ///< each has a ring of one key, kFirstKey
 
   static constexpr std::string_view kFirstKey = "the first key...";
@@ -215,6 +220,7 @@ class Cluster {
     trace.add(static_cast<std::uint64_t>(now_.since_start().count()));
     trace.add(order.to.address());
     trace.add(order.bytes);
+    if (listener) { listener(node, order.bytes); }
     const bool lost = rng_.uniform01() < loss;
     if (lost || !reaches(node, order.to)) { return; }
     const std::size_t to = by_endpoint_[order.to];

@@ -60,6 +60,19 @@ struct NameConflict {
   gossip::Endpoint claimed;
   bool is_copy = false;  ///< both also claim the same identity, as a copied disk does
 };
+/// A node claims the name of a member that is gone, but does not have its key. The claim is ignored.
+struct NameRefused {
+  RecordPtr claimed;
+};
+/// A member refuses this node, because its name belongs to another key there.
+struct OwnNameRefused {
+  std::string by;
+};
+/// A name no longer belongs to the key that had it.
+struct NameHandedOver {
+  std::string name;
+  std::string by;  ///< `name` if its holder gave it up; else the member that admitted a new one
+};
 /// Others took this node for suspect or dead, and it has refuted that.
 struct SelfRefuted {
   std::uint32_t incarnation;
@@ -99,7 +112,7 @@ struct KeyChangeEnded {
 struct Gone {};
 
 using Notice = std::variant<MemberChanged, NameConflict, SelfRefuted, ProbeAnswered, ProbeLate,
-                            Joined, JoinFailed, KeyChangeEnded, Gone>;
+                            Joined, JoinFailed, KeyChangeEnded, Gone, NameRefused, OwnNameRefused, NameHandedOver>;
 
 /// Everything that one step orders and reports.
 struct Effects {

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <span>
 #include <string>
+#include <string_view>
 #include <variant>
 #include <vector>
 
@@ -81,16 +82,30 @@ struct KeysChanged {
   std::string primary;            ///< of a List
 };
 /// The node has to stop, and the others have to know that it leaves on purpose. Gone follows.
-struct LeaveWanted {};
-/// The owner has removed a member for good. It counts as one that has left.
+struct LeaveWanted {
+  bool gives_up_name = false;  ///< it leaves the cluster, and does not just stop
+};
+/// The owner has removed a member for good. It counts as one that has left, and its name is free.
 struct MemberRemoved {
   std::string name;
+};
+/// A beacon says that a member has left the address of its entry. Beacons are not signed.
+struct AddressLeft {
+  std::string name;
+};
+/// The user has admitted a device on this node. It gets its name even if that belongs to a member
+/// that is gone.
+struct DeviceAdmitted {
+  std::string name;  ///< as the user saw it
+  std::uint32_t unix_time_s = 0;
+  /// Returns a name as the user would have seen it. Null: unchanged.
+  std::string (*shorten)(std::string_view name) = nullptr;
 };
 /// next_deadline() has come.
 struct DeadlineReached {};
 
 using Input = std::variant<DatagramHeard, VisitHeard, CallAnswered, CallFailed, JoinWanted,
                            MetaChanged, LoadChanged, AddressChanged, KeyChangeWanted, KeysChanged,
-                           LeaveWanted, MemberRemoved, DeadlineReached>;
+                           LeaveWanted, MemberRemoved, AddressLeft, DeviceAdmitted, DeadlineReached>;
 
 }  // namespace murmur::membership

@@ -10,8 +10,6 @@
 
 namespace murmur::membership {
 
-using gossip::NodeEntry;
-
 namespace {
 
 using What = MemberChanged::What;
@@ -20,8 +18,9 @@ Claim claim_of(const gossip::Alive& alive) {
   return {alive.node, alive.endpoint, alive.meta, alive.versions};
 }
 
-/// Returns whether a node speaks our protocol. Other nodes are ignored: they do not become members.
-bool speaks_our_protocol(const gossip::Versions& theirs) {
+}  // namespace
+
+bool Membership::speaks_our_protocol(const gossip::Versions& theirs) {
   const gossip::Versions ours;
   const auto within = [](std::uint8_t spoken, std::uint8_t min, std::uint8_t max) {
     return min <= spoken && spoken <= max;
@@ -32,13 +31,12 @@ bool speaks_our_protocol(const gossip::Versions& theirs) {
          within(ours.delegate, theirs.delegate_min, theirs.delegate_max);
 }
 
-}  // namespace
-
 Membership::Membership(Setup setup, RecordPool& pool, std::span<const gossip::Alive> known)
-    : view_(setup.config, std::move(setup.name), pool, setup.seed),
+    : view_(setup.config, std::move(setup.name), pool, setup.seed, setup.signatures),
       serf_relay_(Dissemination::message_bytes_max(view_.config)),
       dissemination_(view_, serf_relay_),
       presence_(view_, dissemination_, serf_relay_),
+      guard_(view_, dissemination_, std::move(setup.names)),
       queries_(view_, dissemination_, serf_relay_, setup.keyed),
       detector_(view_, dissemination_, suspicions_, streams_) {
   MURMUR_ASSERT(setup.incarnation > 0);
@@ -48,11 +46,13 @@ Membership::Membership(Setup setup, RecordPool& pool, std::span<const gossip::Al
   Member& own = table.add(record, Instant(), view_.rng);
   own.incarnation = setup.incarnation;
   table.set_state(own, NodeState::Alive, Instant());
+  presence_.start();
   for (const gossip::Alive& other : known) {
     if (view_.is_self(other.node)) { continue; }
     Member& member = table.add(pool.get(claim_of(other)), Instant(), view_.rng);
     member.incarnation = other.incarnation;
     table.set_state(member, NodeState::Alive, Instant());
+    guard_.accept(*member.record, true);
   }
   // These start at random times: otherwise all nodes of a cluster that starts at once would do
   // everything at the same time.
@@ -87,9 +87,9 @@ void Membership::on(Instant now, const DatagramHeard& input, Effects& out) {
                    [&](const gossip::Alive& it) { handle_alive(now, it, out); },
                    [&](const gossip::Suspect& it) {
                      if (pinged && view_.is_self(it.node)) { presence_.reassure(it, out); }
-                     handle_suspect(now, it, out);
+                     hear_suspect(now, it, out);
                    },
-                   [&](const gossip::Dead& it) { handle_dead(now, it, out); },
+                   [&](const gossip::Dead& it) { hear_dead(now, it, out); },
                    [&](const gossip::User& it) { handle_user(now, it.bytes, out); },
                },
                message);
@@ -159,13 +159,26 @@ void Membership::on(Instant now, const KeysChanged& input, Effects& out) {
   queries_.handle(now, input, out);
 }
 
-void Membership::on(Instant now, const LeaveWanted&, Effects&) { presence_.leave(now); }
+void Membership::on(Instant now, const LeaveWanted& input, Effects&) {
+  presence_.leave(now, input.gives_up_name ? guard_.resignation() : "");
+}
 
 void Membership::on(Instant now, const MemberRemoved& input, Effects& out) {
+  guard_.free(input.name);
   const Member* member = view_.table.find(input.name);
   if (member == nullptr || view_.is_self(input.name)) { return; }
   // Only a member itself can say that it leaves, so this speaks for it.
   handle_dead(now, {member->incarnation, input.name, input.name}, out);
+}
+
+void Membership::on(Instant now, const AddressLeft& input, Effects& out) {
+  const Member* member = view_.table.find(input.name);
+  if (member == nullptr || view_.is_self(input.name)) { return; }
+  hear_has_left(now, member->incarnation, input.name, out);
+}
+
+void Membership::on(Instant now, const DeviceAdmitted& input, Effects&) {
+  guard_.expect(now, input);
 }
 
 void Membership::on(Instant now, const DeadlineReached&, Effects& out) {
@@ -193,46 +206,96 @@ Instant Membership::next_deadline() const {
   return view_.leaving ? next : std::min({next, sync_at_, reconnect_at_});
 }
 
+const Member* Membership::find_stamped(std::string_view name) const {
+  if (view_.signatures == nullptr || view_.is_self(name)) { return nullptr; }
+  const Member* member = view_.table.find(name);
+  return member != nullptr && view_.is_stamped(*member->record) ? member : nullptr;
+}
+
+void Membership::hear_suspect(Instant now, gossip::Suspect claim, Effects& out) {
+  const Member* member = find_stamped(claim.node);
+  // Only its own signature raises its incarnation, so it can always outbid its entry.
+  if (member != nullptr && claim.incarnation > member->incarnation) {
+    if (member->state != NodeState::Alive) { return; }
+    claim.incarnation = member->incarnation;
+  }
+  handle_suspect(now, claim, out);
+}
+
+void Membership::hear_dead(Instant now, const gossip::Dead& claim, Effects& out) {
+  const Member* member = find_stamped(claim.node);
+  if (member == nullptr) { return handle_dead(now, claim, out); }
+  if (claim.from != claim.node) {
+    return hear_suspect(now, {claim.incarnation, claim.node, claim.from}, out);
+  }
+  const bool is_news = claim.incarnation >= member->incarnation && member->state != NodeState::Left;
+  if (is_news && guard_.is_signed(*member, claim)) { handle_dead(now, claim, out); }
+}
+
+void Membership::hear_has_left(Instant now, std::uint32_t incarnation, std::string_view name,
+                               Effects& out) {
+  if (find_stamped(name) == nullptr) { return handle_dead(now, {incarnation, name, name}, out); }
+  hear_suspect(now, {incarnation, name, view_.name}, out);
+}
+
 void Membership::handle_alive(Instant now, const gossip::Alive& claim, Effects& out) {
   if (view_.is_self(claim.node)) { return handle_alive_of_self(now, claim, out); }
   if (!speaks_our_protocol(claim.versions) || claim.endpoint.port() == 0) { return; }
-  if (claim.incarnation > kIncarnationMax) { return; }
+  // Real incarnations begin at 1, so that a new entry can begin with 0.
+  if (claim.incarnation == 0 || claim.incarnation > kIncarnationMax) { return; }
   MemberTable& table = view_.table;
   Member* member = table.find(claim.node);
+  if (member != nullptr && guard_.is_old_news(*member, claim)) { return; }
+  const RecordPtr record = view_.pool.get(claim_of(claim));
+  using Verdict = NameGuard::Verdict;
+  const Verdict verdict = guard_.judge(now, claim, record, out);
+  if (verdict == Verdict::Refuse) { return; }
   if (member == nullptr) {
-    // Real incarnations begin at 1, so that a new entry can begin with 0.
-    if (claim.incarnation == 0) { return; }
     if (table.size() >= view_.config.members_max) { view_.forget_gone(now, Duration(0), out); }
     if (table.size() >= view_.config.members_max) { return; }
-    member = &table.add(view_.pool.get(claim_of(claim)), now, view_.rng);
-  } else if (member->record->endpoint != claim.endpoint && member->state != NodeState::Left) {
-    if (!has_moved(now, *member, claim, out)) { return; }
+    return accept_alive(now, table.add(record, now, view_.rng), claim, record, out);
   }
-  if (claim.incarnation <= member->incarnation) { return; }
-  const NodeState before = member->state;
-  const RecordPtr record_before = member->record;
+  if (verdict == Verdict::Doubt) {
+    return handle_suspect(now, {member->incarnation, claim.node, view_.name}, out);
+  }
+  const bool is_elsewhere = member->record->endpoint != claim.endpoint;
+  if (verdict == Verdict::Ordinary) {
+    if (claim.incarnation <= member->incarnation) { return; }
+    const bool has_left = member->state == NodeState::Left;
+    if (is_elsewhere && !has_left && !has_moved(now, *member, claim, out)) { return; }
+  } else if (is_elsewhere && !member->gone()) {
+    // If the node is still there, its disk was copied, and it has to learn that.
+    Dissemination::send_bare(member->record->endpoint, claim, out);
+  }
+  accept_alive(now, *member, claim, record, out);
+}
+
+void Membership::accept_alive(Instant now, Member& member, const gossip::Alive& claim,
+                              const RecordPtr& record, Effects& out) {
+  const NodeState before = member.state;
+  const bool was_present = !member.gone();
+  const RecordPtr record_before = member.record;
   suspicions_.drop(claim.node);
-  table.set_record(*member, view_.pool.get(claim_of(claim)));
-  member->incarnation = claim.incarnation;
-  if (member->record->endpoint != record_before->endpoint) { member->doubted = false; }
-  table.set_state(*member, NodeState::Alive, now);
+  view_.table.set_record(member, record);
+  member.incarnation = claim.incarnation;
+  if (record->endpoint != record_before->endpoint) { member.doubted = false; }
+  view_.table.set_state(member, NodeState::Alive, now);
+  guard_.accept(*record, !was_present);
   lost_.forget(claim.node);
   dissemination_.rumours().add(claim.node, encoded(gossip::Message(claim)));
-  if (before == NodeState::Dead || before == NodeState::Left) {
-    out.notices.push_back(MemberChanged{What::Joined, member->record});
+  if (!was_present) {
+    out.notices.push_back(MemberChanged{What::Joined, record});
   } else if (before == NodeState::Suspect) {
-    out.notices.push_back(MemberChanged{What::Recovered, member->record});
+    out.notices.push_back(MemberChanged{What::Recovered, record});
   }
-  const bool was_present = before == NodeState::Alive || before == NodeState::Suspect;
-  if (was_present && member->record != record_before) {
-    out.notices.push_back(MemberChanged{What::Updated, member->record});
+  if (was_present && record != record_before) {
+    out.notices.push_back(MemberChanged{What::Updated, record});
   }
 }
 
-/// Returns whether a member has another address now, as after a power cut. Two devices with one
-/// identity look the same, so a living member is asked to prove that it is still where it was.
+/// Returns whether a member without stamps has another address now, as after a power cut. Anybody
+/// can repeat its record, so a living member is asked to prove that it is still where it was.
 bool Membership::has_moved(Instant now, Member& member, const gossip::Alive& claim, Effects& out) {
-  if (claim.incarnation <= member.incarnation) { return false; }
   const auto owner = claimed_owner(claim.meta);
   const bool is_same = !owner.empty() && owner == claimed_owner(member.record->meta);
   if (is_same && member.state == NodeState::Dead) { return true; }
@@ -248,6 +311,7 @@ bool Membership::has_moved(Instant now, Member& member, const gossip::Alive& cla
 
 void Membership::handle_alive_of_self(Instant now, const gossip::Alive& claim, Effects& out) {
   if (view_.leaving || claim.incarnation > kIncarnationMax) { return; }
+  presence_.recall(claim);
   const Member& self = view_.self();
   const Record& own = *self.record;
   if (claim.endpoint != own.endpoint) { return presence_.handle_namesake(now, claim, out); }
@@ -316,6 +380,13 @@ void Membership::handle_dead(Instant now, const gossip::Dead& claim, Effects& ou
 }
 
 void Membership::handle_user(Instant now, std::string_view bytes, Effects& out) {
+  if (const std::optional<Note> note = decode_note(bytes)) {
+    return std::visit(Overloaded{
+                          [&](const Handover& it) { guard_.hear(it, out); },
+                          [&](const Refusal& it) { presence_.handle_refusal(now, it, out); },
+                      },
+                      *note);
+  }
   const auto message = gossip::decode_serf_message(bytes);
   if (!message) { return; }
   const bool goes_on =
@@ -346,99 +417,6 @@ bool Membership::handle_leave_intent(const gossip::LeaveIntent& intent) {
   return true;
 }
 
-void Membership::exchange(const gossip::Endpoint& with, bool joins, Effects& out) {
-  const StreamId stream = streams_.next();
-  exchanges_.emplace(stream, Exchange{with, joins});
-  out.actions.push_back(Call{stream, with, own_view(joins), view_.config.stream_timeout});
-}
-
-void Membership::drop_exchanges(std::string_view why, Effects& out) {
-  for (const auto& [stream, exchange] : std::exchange(exchanges_, {})) {
-    out.actions.push_back(DropCall{stream});
-    if (exchange.joins) { out.notices.push_back(JoinFailed{exchange.with, std::string(why)}); }
-  }
-}
-
-std::string Membership::own_view(bool joins) const {
-  gossip::PushPull view{.join = joins};
-  for (const Member& member : view_.table.members()) {
-    const Record& record = *member.record;
-    // During a departure, this node is neither alive nor gone, so the view leaves it out.
-    if (presence_.departs() && view_.is_self(record.name)) { continue; }
-    view.nodes.push_back(NodeEntry{record.name, record.endpoint, record.meta, member.incarnation,
-                                   member.state, record.versions});
-  }
-  // Without these clocks, an agent that joins through this node would start at zero, and others
-  // would ignore its messages as old.
-  std::string clocks;
-  gossip::append_user_state(serf_relay_.clocks(), clocks);
-  view.user_state = clocks;
-  return encoded_for_stream(std::move(view));
-}
-
-void Membership::take_view(Instant now, const gossip::PushPull& theirs, const Exchange* exchange,
-                           Effects& out) {
-  if (const auto clocks = gossip::decode_user_state(theirs.user_state)) {
-    serf_relay_.witness(*clocks);
-  }
-  merge(now, theirs, out);
-  if (exchange == nullptr || !exchange->joins) { return; }
-  const bool understood =
-      std::any_of(theirs.nodes.begin(), theirs.nodes.end(), [this](const NodeEntry& entry) {
-        return !view_.is_self(entry.name) && speaks_our_protocol(entry.versions);
-      });
-  if (understood) {
-    out.notices.push_back(Joined{exchange->with});
-    presence_.say_joined();
-  } else {
-    out.notices.push_back(JoinFailed{exchange->with, "it speaks another protocol"});
-  }
-}
-
-void Membership::merge(Instant now, const gossip::PushPull& theirs, Effects& out) {
-  for (const NodeEntry& entry : theirs.nodes) {
-    const gossip::Alive claim{entry.incarnation, entry.name, entry.endpoint, entry.meta,
-                              entry.versions};
-    if (view_.is_self(entry.name) && entry.endpoint != view_.self().record->endpoint) {
-      // No answer is needed if the other view has this node as dead or left: it is forgotten there
-      // soon, and then accepted again.
-      const bool is_present = entry.state == NodeState::Alive || entry.state == NodeState::Suspect;
-      if (is_present && !view_.leaving && entry.incarnation <= kIncarnationMax) {
-        presence_.handle_namesake(now, claim, out);
-      }
-      continue;
-    }
-    switch (entry.state) {
-      case NodeState::Alive: handle_alive(now, claim, out); break;
-      case NodeState::Left:
-        handle_dead(now, {entry.incarnation, entry.name, entry.name}, out);
-        break;
-      // A death in another's view counts only as a suspicion, so that a living member has time to
-      // refute.
-      case NodeState::Dead:
-      case NodeState::Suspect:
-        handle_suspect(now, {entry.incarnation, entry.name, view_.name}, out);
-        break;
-    }
-  }
-}
-
-void Membership::sync(Instant now, Effects& out) {
-  sync_at_ = now + push_pull_interval(view_.config, view_.table.size());
-  const auto is_other = [this](const Member& member) {
-    return member.state == NodeState::Alive && !view_.is_self(member.record->name);
-  };
-  for (const Member* partner : view_.table.draw(1, view_.rng, is_other)) {
-    exchange(partner->record->endpoint, false, out);
-  }
-}
-
-void Membership::reconnect(Instant now, Effects& out) {
-  reconnect_at_ = now + view_.config.reconnect_interval;
-  const auto lost = lost_.draw(now, view_.config.reconnect_for, view_.table.present(), view_.rng);
-  if (lost) { exchange(*lost, false, out); }
-}
-
 void Membership::check_invariants() const {
   MURMUR_ASSERT(suspicions_.size() == suspicions_.deadlines().size());
   std::size_t suspects = 0;
@@ -447,6 +425,8 @@ void Membership::check_invariants() const {
     const std::string& name = member.record->name;
     MURMUR_ASSERT(view_.table.find(name) == &member);
     MURMUR_ASSERT(suspicions_.contains(name) == (member.state == NodeState::Suspect));
+    const NameBook::Holder* holder = member.gone() ? nullptr : names().find(name);
+    MURMUR_ASSERT(holder == nullptr || holder->key == claimed_owner(member.record->meta));
     suspects += member.state == NodeState::Suspect ? 1 : 0;
     present += member.gone() ? 0 : 1;
   }

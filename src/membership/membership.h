@@ -18,6 +18,7 @@
 #include "membership/failure_detector.h"
 #include "membership/input.h"
 #include "membership/lost_members.h"
+#include "membership/name_guard.h"
 #include "membership/presence.h"
 #include "membership/queries.h"
 #include "membership/serf_relay.h"
@@ -36,6 +37,11 @@ struct Setup {
   std::uint32_t incarnation = 1;
   std::uint64_t seed = 0;  ///< everything random in it comes from here
   bool keyed = false;      ///< the cluster has a key, so that its keys can be changed
+  /// Must outlive the Membership. With them, a node whose `meta` is from encode_node_meta() signs
+  /// what it says of itself, and keeps names with their keys. Null: it believes what memberlist
+  /// believes.
+  Signatures* signatures = nullptr;
+  NameBook names = {};  ///< from its last run
 };
 
 /// One node's part in the cluster's gossip, as a deterministic state machine. It knows which
@@ -63,6 +69,8 @@ class Membership {
   [[nodiscard]] const Member* find(std::string_view name) const { return view_.table.find(name); }
   /// Returns this node's own incarnation. Save it on disk, so that a restart begins higher.
   [[nodiscard]] std::uint32_t incarnation() const { return view_.self().incarnation; }
+  /// Returns the keys that the names of others belong to. Save it on disk, too.
+  [[nodiscard]] const NameBook& names() const { return guard_.book(); }
   [[nodiscard]] std::uint32_t awareness() const { return detector_.awareness().score(); }
   [[nodiscard]] std::size_t rumours() const { return dissemination_.rumours().size(); }
   /// Returns the size of its view in bytes, without records.
@@ -80,6 +88,9 @@ class Membership {
 
   static constexpr std::size_t kReasonBytesMax = 200;
 
+  /// Returns whether a node speaks our protocol. Other nodes do not become members.
+  [[nodiscard]] static bool speaks_our_protocol(const gossip::Versions& theirs);
+
   void on(Instant now, const DatagramHeard& input, Effects& out);
   void on(Instant now, const VisitHeard& input, Effects& out);
   void on(Instant now, const CallAnswered& input, Effects& out);
@@ -92,30 +103,43 @@ class Membership {
   void on(Instant now, const KeysChanged& input, Effects& out);
   void on(Instant now, const LeaveWanted& input, Effects& out);
   void on(Instant now, const MemberRemoved& input, Effects& out);
+  void on(Instant now, const AddressLeft& input, Effects& out);
+  void on(Instant now, const DeviceAdmitted& input, Effects& out);
   void on(Instant now, const DeadlineReached& input, Effects& out);
 
-  // Claims of others: one rule for each kind. They are compared by incarnation, which only the node
-  // itself raises, so old news changes nothing.
+  // Accusations by others. They can make a member that stamps its records suspect, but no more.
+  void hear_suspect(Instant now, gossip::Suspect claim, Effects& out);
+  void hear_dead(Instant now, const gossip::Dead& claim, Effects& out);
+  /// Handles the report that a member has left, from a source that has no signatures.
+  void hear_has_left(Instant now, std::uint32_t incarnation, std::string_view name, Effects& out);
+  /// Returns the entry of another member if it has a stamp; else null.
+  [[nodiscard]] const Member* find_stamped(std::string_view name) const;
+
+  // Claims that are believed: one rule for each kind. They are compared by incarnation, which only
+  // the node itself raises, so old news changes nothing.
   void handle_alive(Instant now, const gossip::Alive& claim, Effects& out);
+  void accept_alive(Instant now, Member& member, const gossip::Alive& claim,
+                    const RecordPtr& record, Effects& out);
   [[nodiscard]] bool has_moved(Instant now, Member& member, const gossip::Alive& claim,
                                Effects& out);
   void handle_alive_of_self(Instant now, const gossip::Alive& claim, Effects& out);
   void handle_suspect(Instant now, const gossip::Suspect& claim, Effects& out);
   void handle_dead(Instant now, const gossip::Dead& claim, Effects& out);
   void refute(Instant now, std::uint32_t accused, Effects& out);
-  /// Handles a message of Serf's agents.
+  /// Handles a note of a Murmur node, or a message of Serf's agents.
   void handle_user(Instant now, std::string_view bytes, Effects& out);
   /// Returns whether the message is to be relayed.
   [[nodiscard]] bool handle_leave_intent(const gossip::LeaveIntent& intent);
 
-  // Whole views over streams: joining, repairing what rumours missed, finding lost members again.
+  // Whole views over streams: joining, repairing what rumours missed, finding lost members again
+  // (membership_views.cc).
   void exchange(const gossip::Endpoint& with, bool joins, Effects& out);
   void drop_exchanges(std::string_view why, Effects& out);
   [[nodiscard]] std::string own_view(bool joins) const;
   /// `exchange` is null if another node began it.
   void take_view(Instant now, const gossip::PushPull& theirs, const Exchange* exchange,
                  Effects& out);
-  void merge(Instant now, const gossip::PushPull& theirs, Effects& out);
+  void merge(Instant now, const gossip::NodeEntry& entry, Effects& out);
   void sync(Instant now, Effects& out);
   void reconnect(Instant now, Effects& out);
 
@@ -124,6 +148,7 @@ class Membership {
   SerfRelay serf_relay_;
   Dissemination dissemination_;
   Presence presence_;
+  NameGuard guard_;
   Queries queries_;
   Suspicions suspicions_;
   IdSequence<StreamId> streams_;

@@ -6,15 +6,18 @@
 #include <vector>
 
 #include "base/assert.h"
+#include "base/base64.h"
 #include "base/hex.h"
 #include "base/printable.h"
 #include "base/utf8.h"
 #include "gossip/messages.h"
 #include "gossip/serf_messages.h"
+#include "membership/statements.h"
 
 namespace murmur::membership {
 namespace {
 
+using gossip::kSignatureBytes;
 using gossip::Tag;
 
 // The tags' names are short, since all of them share 512 bytes.
@@ -34,12 +37,12 @@ constexpr std::string_view kOwn = "o";     // per cent
 constexpr std::string_view kLoad = "l";
 constexpr std::string_view kDevice = "d";  // type/MiB
 constexpr std::string_view kDisplayName = "n";
+constexpr std::string_view kStamp = "i";
 constexpr std::string_view kSignature = "g";
 
 constexpr std::size_t kUrlBytesMax = 64;
 constexpr std::size_t kWordBytesMax = 24;
-constexpr std::size_t kKeyBytes = 32;
-constexpr std::size_t kSignatureBytes = 64;
+constexpr std::size_t kStampNumberBytes = 6;
 constexpr std::uint64_t kMillion = 1'000'000;
 constexpr std::uint64_t kMebibyte = 1U << 20U;
 
@@ -150,7 +153,7 @@ bool read_tag(const Tag& tag, NodeMeta& into) {
   if (tag.key == kOwn) { return read_percent(tag.value, into.own_percent); }
   if (tag.key == kLoad) { return read_load(tag.value, into); }
   if (tag.key == kKey) {
-    into.public_key = from_hex(tag.value, kKeyBytes);
+    into.public_key = from_hex(tag.value, kPublicKeyBytes);
     return !into.public_key.empty();
   }
   read_device_tag(tag, into.device);
@@ -184,6 +187,36 @@ bool add_if_room(std::vector<Tag>& tags, const Tag& tag) {
   return true;
 }
 
+/// Adds as many characters of a text as there is room for.
+void add_front(std::vector<Tag>& tags, std::string_view key, std::string_view text) {
+  while (!text.empty() && !add_if_room(tags, {key, text})) {
+    text = utf8_prefix(text, text.size() - 1);
+  }
+}
+
+/// Returns incarnation (4 bytes), port (2) and address (4 or 16) in base64, which is short.
+std::string stamp_text(const Stamp& stamp) {
+  const std::uint64_t numbers = (std::uint64_t{stamp.incarnation} << 16U) | stamp.endpoint.port();
+  std::string bytes;
+  for (std::size_t i = kStampNumberBytes; i > 0; --i) {
+    bytes += static_cast<char>((numbers >> (8 * (i - 1))) & 0xffU);
+  }
+  return to_base64(bytes.append(stamp.endpoint.address()));
+}
+
+std::optional<Stamp> read_stamp(std::string_view text) {
+  const std::optional<std::string> bytes = from_base64(text);
+  if (!bytes || bytes->size() < kStampNumberBytes) { return std::nullopt; }
+  std::uint64_t numbers = 0;
+  for (std::size_t i = 0; i < kStampNumberBytes; ++i) {
+    numbers = (numbers << 8U) | static_cast<unsigned char>((*bytes)[i]);
+  }
+  const auto endpoint = gossip::Endpoint::from_bytes(bytes->substr(kStampNumberBytes),
+                                                     static_cast<std::uint16_t>(numbers & 0xffffU));
+  if (!endpoint) { return std::nullopt; }
+  return Stamp{static_cast<std::uint32_t>(numbers >> 16U), *endpoint};
+}
+
 /// Returns the value of kDevice; empty if nothing is known.
 std::string device_text(const DeviceFacts& device) {
   if (device.type.empty() && device.memory_bytes == 0) { return {}; }
@@ -196,7 +229,8 @@ bool NodeMeta::has_feature(std::string_view word) const {
   return ("," + features + ",").find("," + std::string(word) + ",") != std::string::npos;
 }
 
-std::string encode_node_meta(std::string_view name, const NodeMeta& meta, Signatures& signatures) {
+std::string encode_node_meta(std::string_view name, const NodeMeta& meta, Signatures& signatures,
+ const std::optional<Stamp>& stamp) {
   const std::string key = to_hex(meta.public_key);
   const std::string parameters = std::to_string((meta.parameters + kMillion / 2) / kMillion);
   const std::string context = std::to_string(meta.context_tokens);
@@ -212,7 +246,6 @@ std::string encode_node_meta(std::string_view name, const NodeMeta& meta, Signat
   add(kVersion, utf8_prefix(meta.version, kWordBytesMax));
   add(kUrl, meta.peer_url.size() <= kUrlBytesMax ? std::string_view(meta.peer_url) : "");
   add(kKey, key);
-  add(kModel, utf8_prefix(meta.model, NodeMeta::kModelBytesMax));
   add(kHash, utf8_prefix(meta.model_hash, kWordBytesMax));
   add(kFeatures, utf8_prefix(meta.features, kWordBytesMax));
   add(kParameters, parameters);
@@ -221,12 +254,14 @@ std::string encode_node_meta(std::string_view name, const NodeMeta& meta, Signat
   add(kSpeeds, speeds);
   add(kOwn, own);
   add(kLoad, load);
+  const std::string stamped = stamp ? stamp_text(*stamp) : "";
+  add(kStamp, stamped);
+  // Members would refuse the whole record for a character that is not printable.
+  const std::string model = printable(meta.model);
+  add_front(tags, kModel, utf8_prefix(model, NodeMeta::kModelBytesMax));
   const std::string device = device_text(meta.device);
   add_if_room(tags, {kDevice, device});
-  std::string_view shown = utf8_prefix(meta.device.display_name, DeviceFacts::kNameBytesMax);
-  while (!shown.empty() && !add_if_room(tags, {kDisplayName, shown})) {
-    shown = utf8_prefix(shown, shown.size() - 1);
-  }
+  add_front(tags, kDisplayName, utf8_prefix(meta.device.display_name, DeviceFacts::kNameBytesMax));
   const std::string signature = to_hex(signatures.sign(signed_text(name, encoded(tags))));
   add(kSignature, signature);
   return encoded(tags);
@@ -237,7 +272,7 @@ std::string claimed_owner(std::string_view meta) {
   if (!tags) { return {}; }
   const auto key =
       std::find_if(tags->begin(), tags->end(), [](const Tag& tag) { return tag.key == kKey; });
-  return key == tags->end() ? std::string() : from_hex(key->value, kKeyBytes);
+  return key == tags->end() ? std::string() : from_hex(key->value, kPublicKeyBytes);
 }
 
 std::optional<SignedMeta> decode_node_meta(std::string_view name, std::string_view meta,
@@ -254,6 +289,7 @@ std::optional<SignedMeta> decode_node_meta(std::string_view name, std::string_vi
       signature = from_hex(tag.value, kSignatureBytes);
       continue;
     }
+    if (tag.key == kStamp) { read.stamp = read_stamp(tag.value); }
     if (!read_tag(tag, read.meta)) { return std::nullopt; }
     others.push_back(tag);
   }

@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "gossip/endpoint.h"
 #include "membership/device_facts.h"
 #include "membership/signatures.h"
 
@@ -17,6 +18,8 @@ enum class LoadBucket : std::uint8_t { Free = 0, Busy = 1, Queued = 2, Full = 3 
 
 /// The feature that says that a node's model runs on a GPU.
 inline constexpr std::string_view kOnGpu = "gpu";
+/// The feature that says that a node takes no work of others.
+inline constexpr std::string_view kOwnWorkOnly = "own";
 
 /// The metadata of a node: facts that change slowly, as Serf tags, so that `serf members` shows
 /// them too. With its signature, it has at most gossip::kMetaBytesMax bytes: long texts are cut.
@@ -45,10 +48,20 @@ struct NodeMeta {
   friend bool operator==(const NodeMeta&, const NodeMeta&) = default;
 };
 
+/// The incarnation and the gossip address for which a node has signed its record. Without a stamp,
+/// anybody could repeat an old record as news.
+struct Stamp {
+  std::uint32_t incarnation = 0;
+  gossip::Endpoint endpoint;
+
+  friend bool operator==(const Stamp&, const Stamp&) = default;
+};
+
 /// Returns the metadata of the node `name`, signed by its owner. The signature covers the name and
-/// every tag. It does not cover the gossip address, which may change and which peers do not trust.
+/// every tag.
 [[nodiscard]] std::string encode_node_meta(std::string_view name, const NodeMeta& meta,
-                                           Signatures& signatures);
+                                           Signatures& signatures,
+                                           const std::optional<Stamp>& stamp = std::nullopt);
 
 /// Returns the public key in the metadata, or an empty text if there is none. This is only the
 /// owner that the record claims: the key may not have signed it.
@@ -58,6 +71,7 @@ struct NodeMeta {
 struct SignedMeta {
   NodeMeta meta;
   bool genuine = false;
+  std::optional<Stamp> stamp = {};  ///< empty: from an earlier release
 };
 /// Returns nothing if the metadata is invalid, or not from a murmur node but from a Serf agent.
 /// Skips tags of later versions, which the signature covers too.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 #include "base/assert.h"
 #include "membership/encoded.h"
@@ -15,9 +16,57 @@ namespace {
 constexpr std::string_view kIntent = "intent";
 constexpr Duration kIntentMax = std::chrono::seconds(2);
 constexpr Duration kDeathMax = std::chrono::seconds(5);
-constexpr std::size_t kToldInPersonMax = 64;
+// A node follows unsigned claims this far beyond its proven incarnation, and one further in each
+// interval. At that pace the incarnations last for years.
+constexpr std::uint64_t kLeapMax = 1U << 16U;
+constexpr Duration kLeapGrowsEvery = std::chrono::milliseconds(100);
+constexpr Duration kAskAgainAfter = std::chrono::seconds(1);
+constexpr Duration kRefusalsCountFor = std::chrono::minutes(1);
 
 }  // namespace
+
+void Presence::start() {
+  proven_ = view_.self().incarnation;
+  read_facts(view_.self().record->meta);
+  renew(proven_);
+}
+
+void Presence::read_facts(const std::string& meta) {
+  meta_ = meta;
+  if (view_.signatures == nullptr) { return; }
+  const auto read = decode_node_meta(view_.name, meta, *view_.signatures);
+  facts_ = read && read->genuine ? std::optional(read->meta) : std::nullopt;
+}
+
+void Presence::renew(std::uint32_t incarnation, gossip::Endpoint endpoint) {
+  Member& own = view_.self();
+  const Stamp stamp{incarnation, endpoint};
+  const std::string meta =
+      facts_ ? encode_node_meta(view_.name, *facts_, *view_.signatures, stamp) : meta_;
+  view_.table.set_record(own, view_.pool.get({view_.name, endpoint, meta, own.record->versions}));
+  own.incarnation = incarnation;
+}
+
+std::optional<SignedMeta> Presence::signed_by_self(const gossip::Alive& claim) const {
+  if (!facts_) { return std::nullopt; }
+  auto read = decode_node_meta(view_.name, claim.meta, *view_.signatures);
+  const bool is_own = read && read->genuine && read->meta.public_key == facts_->public_key;
+  return is_own ? read : std::nullopt;
+}
+
+void Presence::recall(const gossip::Alive& claim) {
+  const std::uint32_t current = view_.self().incarnation;
+  if (claim.incarnation <= current) { return; }
+  const auto own = signed_by_self(claim);
+  if (own && own->stamp && own->stamp->incarnation > current) {
+    proven_ = std::max(proven_, own->stamp->incarnation);
+  }
+}
+
+bool Presence::is_plausible(Instant now, std::uint32_t incarnation) const {
+  const auto grown = static_cast<std::uint64_t>(now.since_start() / kLeapGrowsEvery);
+  return !facts_ || incarnation < proven_ + kLeapMax + grown;
+}
 
 gossip::Message Presence::own_claim() const {
   const Member& own = view_.self();
@@ -36,18 +85,17 @@ void Presence::announce() {
 
 void Presence::describe(const std::string& meta) {
   MURMUR_ASSERT(meta.size() <= gossip::kMetaBytesMax);
-  Member& own = view_.self();
-  const Record& before = *own.record;
-  if (view_.leaving || before.meta == meta) { return; }
-  view_.table.set_record(own, view_.pool.get({view_.name, before.endpoint, meta, before.versions}));
-  own.incarnation = next_incarnation(own.incarnation);
+  if (view_.leaving || meta == meta_) { return; }
+  read_facts(meta);
+  renew(next_incarnation(0));
   announce();
 }
 
 void Presence::refute(Instant now, std::uint32_t accused, Effects& out) {
+  if (!is_plausible(now, accused)) { return; }
   Member& own = view_.self();
   // Outbid the rumour: peers keep the higher incarnation (SWIM, section 4.2).
-  own.incarnation = next_incarnation(accused);
+  renew(next_incarnation(accused));
   view_.table.set_state(own, NodeState::Alive, now);
   announce();
   out.notices.push_back(SelfRefuted{own.incarnation});
@@ -68,11 +116,45 @@ void Presence::handle_namesake(Instant now, const gossip::Alive& claim, Effects&
     out.notices.push_back(NameConflict{own.record, claim.endpoint});
     return;
   }
+  std::optional<Stamp> stamp;
+  if (facts_) {
+    const auto read = signed_by_self(claim);
+    if (!read || !is_plausible(now, claim.incarnation)) { return; }
+    stamp = read->stamp;
+    if (stamp && stamp->endpoint != claim.endpoint) { return; }
+  }
   // An old address of this node was outbid when it was first heard of, and its incarnation does not
   // rise again.
   const bool rises = claim.incarnation >= own.incarnation;
-  if (rises && reintroductions_ > 0 && !departure_) { return handle_copy(now, claim, out); }
-  reintroduce(now, claim.incarnation, claim.endpoint, out);
+  const bool is_proven = !facts_ || stamp == Stamp{claim.incarnation, claim.endpoint};
+  if (rises && is_proven && reintroductions_ > 0 && !departure_) {
+    return handle_copy(now, claim, out);
+  }
+  if (needs_goodbye_to_move()) { return reintroduce(now, claim.incarnation, claim.endpoint, out); }
+  if (rises && is_proven) {
+    reintroductions_ = 1;
+    renew(next_incarnation(claim.incarnation));
+  }
+  announce();
+}
+
+void Presence::handle_refusal(Instant now, const Refusal& refusal, Effects& out) {
+  if (!facts_ || refusal.key != facts_->public_key) { return; }
+  if (now < refusals_count_until_) {
+    out.notices.push_back(OwnNameRefused{refusal.by});
+  } else if (ask_again_at_ == Instant::never()) {
+    refused_by_ = refusal.by;
+    ask_again_at_ = now + kAskAgainAfter;
+  }
+}
+
+void Presence::ask_again(Instant now, Effects& out) {
+  ask_again_at_ = Instant::never();
+  refusals_count_until_ = now + kRefusalsCountFor;
+  const Member* member = view_.table.find(refused_by_);
+  if (member != nullptr && !departure_ && !view_.leaving) {
+    dissemination_.send_together(*member, {own_claim()}, out);
+  }
 }
 
 /// Handles another device with this node's name and identity. It is told directly: other members
@@ -84,7 +166,7 @@ void Presence::handle_copy(Instant now, const gossip::Alive& claim, Effects& out
   out.notices.push_back(NameConflict{view_.self().record, claim.endpoint, has_identity});
   if (now < copy_told_until_) { return; }
   copy_told_until_ = now + kTellAgainAfter;
-  view_.self().incarnation = next_incarnation(claim.incarnation);
+  renew(next_incarnation(claim.incarnation));
   Dissemination::send_bare(claim.endpoint, own_claim(), out);
 }
 
@@ -106,37 +188,43 @@ void Presence::reintroduce(Instant now, std::uint32_t old_incarnation, const gos
     return;
   }
   ++reintroductions_;
-  own.incarnation = std::max(own.incarnation, old_incarnation);
+  renew(std::max(own.incarnation, old_incarnation));
+  // The old record may be a liar's recording, so members that check signatures keep this node.
+  signs_goodbye_ = false;
   departure_ = Departure{Departure::Step::Due, now, now};
 }
 
-void Presence::leave(Instant now) {
+void Presence::leave(Instant now, std::string note) {
   if (view_.leaving) { return; }
+  signs_goodbye_ = true;
+  parting_note_ = std::move(note);
   view_.leaving = true;
   view_.table.set_state(view_.self(), NodeState::Left, now);
   departure_ = Departure{Departure::Step::Due, now, now};
 }
 
 bool Presence::move(Instant now, const gossip::Endpoint& endpoint) {
-  Member& own = view_.self();
-  const Record& before = *own.record;
-  if (view_.leaving || endpoint == before.endpoint) { return false; }
-  view_.table.set_record(own, view_.pool.get({view_.name, endpoint, before.meta, before.versions}));
+  const Member& own = view_.self();
+  if (view_.leaving || endpoint == own.record->endpoint) { return false; }
+  // A node never signs two addresses for one incarnation.
+  renew(facts_ ? next_incarnation(0) : own.incarnation, endpoint);
+  signs_goodbye_ = true;
   if (!departure_) { departure_ = Departure{Departure::Step::Due, now, now}; }
   return true;
 }
 
 void Presence::advance(Instant now, Effects& out) {
   using Step = Departure::Step;
+  if (ask_again_at_ <= now) { ask_again(now, out); }
   if (!departure_) { return; }
   const Departure at = *departure_;
   const std::size_t own = view_.leaving ? 0 : 1;
   if (view_.table.present() == own) { return end_departure(out); }  // there is nobody to tell
   const bool late = at.ends_at <= now;
   switch (at.step) {
-    case Step::Due: return agents_present() ? say_intent(now, out) : say_death(now);
+    case Step::Due: return agents_present() ? say_intent(now, out) : say_death(now, out);
     case Step::Intent:
-      if (late || !dissemination_.own_words().has(kIntent)) { say_death(now); }
+      if (late || !dissemination_.own_words().has(kIntent)) { say_death(now, out); }
       return;
     case Step::Death:
       if (!late && dissemination_.rumours().has(view_.name)) { return; }
@@ -164,11 +252,23 @@ void Presence::say_intent(Instant now, Effects& out) {
   departure_ = Departure{Departure::Step::Intent, now, now + kIntentMax};
 }
 
-void Presence::say_death(Instant now) {
-  Member& own = view_.self();
-  dissemination_.rumours().add(view_.name,
-                               encoded(gossip::Dead{own.incarnation, view_.name, view_.name}));
-  if (!view_.leaving) { own.incarnation = next_incarnation(own.incarnation); }
+void Presence::say_death(Instant now, Effects& out) {
+  const std::uint32_t incarnation = view_.self().incarnation;
+  const std::string signature =
+      facts_ && signs_goodbye_ ? view_.signatures->sign(goodbye_text(view_.name, incarnation)) : "";
+  const gossip::Dead goodbye{incarnation, view_.name, view_.name, signature};
+  dissemination_.rumours().add(view_.name, encoded(goodbye));
+  if (facts_) {
+    // Older members pass a goodbye on without its signature, and newer ones do not pass that on.
+    for (const Member* member : view_.told_in_person()) {
+      std::vector<gossip::Message> words{goodbye};
+      if (!parting_note_.empty() && view_.is_stamped(*member->record)) {
+        words.emplace_back(gossip::User{parting_note_});
+      }
+      dissemination_.send_together(*member, words, out);
+    }
+  }
+  if (!view_.leaving) { renew(next_incarnation(0)); }
   departure_ = Departure{Departure::Step::Death, now, now + kDeathMax};
 }
 
@@ -204,6 +304,13 @@ bool Presence::is_present_agent(const Member& member) const {
 bool Presence::agents_present() const {
   const auto is_agent = [this](const Member& member) { return is_present_agent(member); };
   return std::any_of(view_.table.members().begin(), view_.table.members().end(), is_agent);
+}
+
+bool Presence::needs_goodbye_to_move() const {
+  const auto lacks_stamps = [this](const Member& member) {
+    return !member.gone() && !view_.is_stamped(*member.record);
+  };
+  return !facts_ || std::ranges::any_of(view_.table.members(), lacks_stamps);
 }
 
 }  // namespace murmur::membership

@@ -103,6 +103,10 @@ std::string line_of(const membership::Notice& notice) {
           },
           [](const membership::KeyChangeEnded& it) { return described(it); },
           [](const membership::Gone&) { return std::string("gone"); },
+          // A bare member checks no signatures, so it has no opinion on names.
+          [](const membership::NameRefused&) { return std::string(); },
+          [](const membership::OwnNameRefused&) { return std::string(); },
+          [](const membership::NameHandedOver&) { return std::string(); },
       },
       notice);
 }

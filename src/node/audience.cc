@@ -1,0 +1,42 @@
+#include "node/audience.h"
+
+#include <memory>
+#include <utility>
+#include <vector>
+
+namespace murmur::node {
+
+Audience::Audience(Names names, const membership::NameBook& keys) : names_(std::move(names)) {
+  for (const std::string& name : *names_) {
+    if (const auto* holder = keys.find(name)) { keys_.bind(name, holder->key); }
+  }
+}
+
+PeerDirectoryPtr Audience::among(PeerDirectoryPtr named) const {
+  if (!names_) { return named; }
+  std::vector<PeerDirectory::Entry> entries;
+  for (const PeerDirectory::Entry& entry : *named) {
+    if (names_->contains(entry.identity.name)) { entries.push_back(entry); }
+  }
+  return std::make_shared<const PeerDirectory>(std::move(entries));
+}
+
+void Audience::learn(const membership::NameBook& cluster, std::string_view self) {
+  if (!names_) { return; }
+  for (const std::string& name : *names_) {
+    const auto* const holder = cluster.find(name);
+    if (holder == nullptr) { continue; }
+    const membership::Handover* const handover = cluster.handover_of(name);
+    const bool was_admitted_here =
+        handover != nullptr && handover->signer == self && handover->key == holder->key;
+    if (keys_.find(name) == nullptr || was_admitted_here) { keys_.bind(name, holder->key); }
+  }
+}
+
+bool Audience::includes(std::string_view name, std::string_view key) const {
+  if (!names_) { return true; }
+  const auto* const holder = keys_.find(name);
+  return holder != nullptr && holder->key == key;
+}
+
+}  // namespace murmur::node
