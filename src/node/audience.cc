@@ -6,7 +6,8 @@
 
 namespace murmur::node {
 
-Audience::Audience(Names names, const membership::NameBook& keys) : names_(std::move(names)) {
+void Audience::recall(const membership::NameBook& keys) {
+  if (!names_) { return; }
   for (const std::string& name : *names_) {
     if (const auto* holder = keys.find(name)) { keys_.bind(name, holder->key); }
   }

@@ -5,6 +5,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "membership/name_book.h"
 #include "node/peer_directory.h"
@@ -22,8 +23,8 @@ class Audience {
 
   /// Everybody.
   Audience() = default;
-  /// Only these. `keys` are the keys() of the last run.
-  Audience(Names names, const membership::NameBook& keys);
+  /// Only these.
+  explicit Audience(Names names) : names_(std::move(names)) {}
 
   /// Returns nothing if everybody may see the prompts.
   [[nodiscard]] const std::optional<Names>& names() const { return names_; }
@@ -32,6 +33,8 @@ class Audience {
 
   /// Returns the peers of a directory that may see the prompts. They have no keys.
   [[nodiscard]] PeerDirectoryPtr among(PeerDirectoryPtr named) const;
+  /// Takes the keys() of the last run, except those of names that it no longer has.
+  void recall(const membership::NameBook& keys);
   /// Takes the keys that it lacks from the cluster's names. `self` is this node's name.
   void learn(const membership::NameBook& cluster, std::string_view self);
   /// Returns whether a member may see the prompts. Call learn() first.

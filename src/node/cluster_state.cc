@@ -22,27 +22,32 @@ std::uint32_t percent(double share) {
   return static_cast<std::uint32_t>(std::lround(100 * std::clamp(share, 0.0, 1.0)));
 }
 
-std::string own_features() { return "load," + wire::to_feature(wire::kOwnAbilities); }
+std::string own_features(bool own_work_only) {
+  return "load," + wire::to_feature(wire::kOwnAbilities) +
+         (own_work_only ? "," + std::string(membership::kOwnWorkOnly) : "");
+}
 
-NodeMeta first_meta(const ClusterEntered& entered, std::uint32_t slots) {
+NodeMeta first_meta(const ClusterEntered& entered, std::uint32_t slots, const std::string& features) {
   NodeMeta meta;
   meta.version = entered.version;
   meta.peer_url = entered.peer_url;
   meta.public_key = entered.public_key;
-  meta.features = own_features();
+  meta.features = features;
   meta.slots = slots;
   meta.device = entered.device;
   return meta;
 }
 
-membership::Setup with_meta(const ClusterEntered& entered, std::uint64_t seed, std::string meta) {
+membership::Setup with_meta(const ClusterEntered& entered, std::uint64_t seed, std::string meta, membership::Signatures& signatures) {
   return {.config = entered.config,
           .name = entered.name,
           .endpoint = entered.endpoint,
           .meta = std::move(meta),
           .incarnation = entered.incarnation,
           .seed = seed,
-          .keyed = entered.keyed};
+          .keyed = entered.keyed,
+ .signatures = &signatures,
+ .names = entered.names};
 }
 
 /// Returns whether this member can be asked for proposals.
@@ -54,16 +59,17 @@ bool takes_proposals(const PeerInfo& member) {
 }  // namespace
 
 ClusterState::ClusterState(Instant now, const ClusterEntered& entered, std::uint64_t seed,
-                           std::uint32_t slots, membership::RecordPool& records,
+                           std::uint32_t slots, bool own_work_only, membership::RecordPool& records,
                            membership::Signatures& signatures)
     : entered_at_(now),
       name_(entered.name),
+      features_(own_features(own_work_only)),
       signatures_(signatures),
-      own_(first_meta(entered, slots)),
+      own_(first_meta(entered, slots, features_)),
       wanted_(own_),
       announcer_(own_),
       own_bytes_(membership::encode_node_meta(name_, own_, signatures_)),
-      membership_(with_meta(entered, seed, own_bytes_), records),
+      membership_(with_meta(entered, seed, own_bytes_, signatures), records),
       config_(entered.config) {}
 
 std::vector<PeerChange> ClusterState::wake(Instant now, Effects& out) {
@@ -110,7 +116,7 @@ void ClusterState::report(Instant now, const SelfReport& report, Effects& out) {
   wanted_.model_hash = report.model_hash;
   wanted_.parameters = report.parameters;
   wanted_.context_tokens = report.context_tokens;
-  wanted_.features = own_features() + (report.on_gpu ? "," + std::string(membership::kOnGpu) : "");
+  wanted_.features = features_ + (report.on_gpu ? "," + std::string(membership::kOnGpu) : "");
   wanted_.prefill_tokens_per_s = rounded(report.prefill_tokens_per_s);
   wanted_.decode_tokens_per_s = rounded(report.decode_tokens_per_s);
   wanted_.own_percent = percent(report.own_share);
@@ -169,7 +175,7 @@ void ClusterState::forget_call(std::string_view name, Instant begun_at) {
   if (auto& load = found->second.load) { load = wire::after_a_job(*load); }
 }
 
-void ClusterState::note(Instant /*now*/, const MemberChanged& changed,
+void ClusterState::note(Instant now, const MemberChanged& changed,
                         std::vector<PeerChange>& out) {
   const std::string& name = changed.record->name;
   if (name == name_) { return; }
@@ -179,14 +185,22 @@ void ClusterState::note(Instant /*now*/, const MemberChanged& changed,
     case What::Joined: away_.erase(name); return read_record(changed.record, out);
     case What::Updated: return read_record(changed.record, out);
     case What::Suspected:
-    case What::Recovered:
-      if (const PeerInfo* known = peer_info(name); !known || !known->asked_by) { return; }
-      out.push_back(PeerDoubted{name, changed.what == What::Suspected});
-      return;
+    case What::Recovered: return doubt(now, name, changed.what == What::Suspected, out);
     case What::Failed: return lose(name, say("peer_unreachable"), out);
     case What::Left: return lose(name, say("peer_left"), out);
     case What::Forgotten: peer_infos_.erase(name); return;
   }
+}
+
+void ClusterState::doubt(Instant now, const std::string& name, bool is_suspect,
+                         std::vector<PeerChange>& out) {
+  const auto found = peer_infos_.find(name);
+  if (found == peer_infos_.end() || !found->second.asked_by) { return; }
+  PeerInfo& member = found->second;
+  // A liar can accuse a member again as soon as it has refuted, which would keep it idle for ever.
+  if (is_suspect && now < member.vouched_until) { return; }
+  if (!is_suspect) { member.vouched_until = now + kVouchedFor; }
+  out.emplace_back(PeerDoubted{name, is_suspect});
 }
 
 void ClusterState::note(Instant now, const membership::ProbeAnswered& answered,
@@ -216,11 +230,6 @@ void ClusterState::read_record(const membership::RecordPtr& record, std::vector<
   member.record = record;
   member.meta = read ? &read->meta : nullptr;
   member.genuine = read && read->genuine;
-  if (member.genuine) {
-    if (!member.first_genuine) { member.first_genuine = record; }
-    member.genuine = member.meta->public_key == meta_of(*member.first_genuine).public_key;
-    if (!member.genuine) { out.push_back(OtherIdentity{record->name}); }
-  }
   if (!takes_proposals(member)) { return lose(record->name, say("peer_takes_no_proposals"), out); }
   const membership::RecordPtr before = std::exchange(member.asked_by, record);
   if (before && meta_of(*before) == *member.meta) { return; }

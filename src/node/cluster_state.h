@@ -1,5 +1,6 @@
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -24,15 +25,13 @@ namespace murmur::node {
 struct PeerInfo {
   membership::RecordPtr record;                ///< the current one
   const membership::NodeMeta* meta = nullptr;  ///< null: a Serf agent, or invalid metadata
-  bool genuine = false;  ///< signed by the key in the record, which is that of first_genuine
-  /// The first genuine record under this name. A record with another key is somebody else's. Null:
-  /// there was none yet.
-  membership::RecordPtr first_genuine;
+  bool genuine = false;  ///< signed by the key in the record, to which its name belongs
   membership::RecordPtr asked_by;      ///< the record by which it may be asked; null: it may not be
   std::optional<wire::Load> load;      ///< the newest, from an ack or a proposal
   Instant load_at = {};                ///< when that was heard
   std::optional<Duration> round_trip;  ///< of the last probe that was answered directly
   std::optional<Instant> heard_at;     ///< when it last answered anything
+  Instant vouched_until = {};  ///< it has refuted a suspicion, so a new one does not stop its work
 };
 
 // These say how a change in the cluster affects the peers that this node may ask.
@@ -51,11 +50,7 @@ struct PeerWent {
   std::string name;
   Sentence reason;
 };
-/// A member's record is signed by a key that is not its owner's.
-struct OtherIdentity {
-  std::string name;
-};
-using PeerChange = std::variant<PeerCame, PeerDoubted, PeerWent, OtherIdentity>;
+using PeerChange = std::variant<PeerCame, PeerDoubted, PeerWent>;
 
 /// The report of this node about itself to the cluster.
 struct SelfReport {
@@ -76,6 +71,7 @@ class ClusterState {
  public:
   /// `records` and `signatures` must outlive it.
   ClusterState(Instant now, const ClusterEntered& entered, std::uint64_t seed, std::uint32_t slots,
+ bool own_work_only,
                membership::RecordPool& records, membership::Signatures& signatures);
 
   /// Passes a fact on to Membership.
@@ -110,6 +106,7 @@ class ClusterState {
 
  private:
   static constexpr std::size_t kAwayMax = 256;  // further ones are not noted
+  static constexpr Duration kVouchedFor = std::chrono::seconds(10);
 
   void announce_due(Instant now, Effects& out);
   /// Announces a change of own_ without waiting for the announcer.
@@ -122,6 +119,7 @@ class ClusterState {
   template <class News>
   void note(Instant /*now*/, const News& /*news*/, std::vector<PeerChange>& /*out*/) {}
 
+  void doubt(Instant now, const std::string& name, bool is_suspect, std::vector<PeerChange>& out);
   void read_record(const membership::RecordPtr& record, std::vector<PeerChange>& out);
   [[nodiscard]] const membership::NodeMeta& meta_of(const membership::Record& record) const;
   void lose(std::string_view name, Sentence reason, std::vector<PeerChange>& out);
@@ -132,6 +130,7 @@ class ClusterState {
 
   Instant entered_at_;
   std::string name_;
+  std::string features_;  // those that never change
   membership::Signatures& signatures_;
   membership::NodeMeta own_;     // as last announced
   membership::NodeMeta wanted_;  // as it would be announced now

@@ -147,12 +147,6 @@ struct PeerMarkedDown {
   std::string reason;
 };
 
-/// A member's record is signed by a different key than before. The member is not asked, and may not
-/// ask, until it has been gone and forgotten.
-struct IdentityChanged {
-  std::string name;
-};
-
 /// The exam has begun to ask questions, or has none left.
 struct ExamNews {
   bool is_over = false;
@@ -174,7 +168,7 @@ struct GossipNews {
 };
 
 using Notice = std::variant<JobQueued, JobStarted, JobFinished, RunEnded, PeerMarkedDown,
-                            IdentityChanged, GossipNews, TaskBegun, TaskEnded, ExamNews, ExamStuck,
+                            GossipNews, TaskBegun, TaskEnded, ExamNews, ExamStuck,
                             PlanUnstable>;
 
 /// Everything that one step orders and reports. The driver performs `actions` in order.

@@ -13,6 +13,7 @@
 #include "membership/config.h"
 #include "membership/device_facts.h"
 #include "membership/input.h"
+#include "membership/name_book.h"
 #include "moa/run/plan.h"
 #include "prompt/generation.h"
 #include "wire/load.h"
@@ -144,6 +145,8 @@ struct ClusterEntered {
   std::string public_key;  ///< the key by which peers recognise it
   std::string version;     ///< of murmur
   membership::DeviceFacts device = {};
+  membership::NameBook names = {};          ///< Membership::names() of the last run
+  membership::NameBook audience_keys = {};  ///< Audience::keys() of the last run
 };
 /// The owner has given this node's device another name for people. Requires ClusterEntered.
 struct DeviceRenamed {

@@ -27,8 +27,10 @@ void NodeCore::on(Instant now, const ClusterEntered& input, Effects& /*out*/) {
   MURMUR_ASSERT(!cluster_);
   MURMUR_ASSERT(records_ != nullptr);
   const auto slots = static_cast<std::uint32_t>(dispatcher_.queue().slots());
-  cluster_ =
-      std::make_unique<ClusterState>(now, input, rng_.next(), slots, *records_, *signatures_);
+  cluster_ = std::make_unique<ClusterState>(now, input, rng_.next(), slots, own_work_only_,
+                                            *records_, *signatures_);
+  audience_.recall(input.audience_keys);
+  audience_.learn(input.names, self_.name);
 }
 
 void NodeCore::on(Instant now, const ClusterMoved& input, Effects& out) {
@@ -43,7 +45,11 @@ void NodeCore::on(Instant now, const DeviceRenamed& input, Effects& out) {
 
 void NodeCore::on(Instant now, const GossipHeard& input, Effects& out) {
   MURMUR_ASSERT(cluster_ != nullptr);
-  handle(now, cluster_->hear(now, input.fact, out), out);
+  const membership::NameBook& names = cluster_->membership().names();
+  const std::uint64_t changes_before = names.changes();
+  const std::vector<PeerChange> changes = cluster_->hear(now, input.fact, out);
+  if (names.changes() != changes_before) { audience_.learn(names, self_.name); }
+  handle(now, changes, out);
   if (const auto* const removed = std::get_if<membership::MemberRemoved>(&input.fact)) {
     runs_.forget_member(removed->name);
   }
@@ -62,6 +68,11 @@ void NodeCore::handle(Instant now, const std::vector<PeerChange>& changes, Effec
 void NodeCore::handle(Instant now, const PeerCame& change, Effects& out) {
   const membership::Record& record = *change.record;
   const membership::NodeMeta& meta = meta_of(record);
+  if (meta.has_feature(membership::kOwnWorkOnly) ||
+      !audience_.includes(record.name, meta.public_key)) {
+    handle(now, PeerWent{record.name, say("peer_takes_no_proposals")}, out);
+    return runs_.forget_member(record.name);  // it is not away, so no answer should miss it
+  }
   const auto known = peers_.find(record.name);
   if (known) {
     const auto found = found_.find(*known);
@@ -81,10 +92,6 @@ void NodeCore::handle(Instant now, const PeerCame& change, Effects& out) {
 void NodeCore::handle(Instant /*now*/, const PeerDoubted& change, Effects& /*out*/) {
   const auto peer = peers_.find(change.name);
   if (peer && found_.contains(*peer)) { peers_.set_doubtful(*peer, change.doubtful); }
-}
-
-void NodeCore::handle(Instant /*now*/, const OtherIdentity& change, Effects& out) {
-  out.notices.push_back(IdentityChanged{change.name});
 }
 
 void NodeCore::handle(Instant now, const PeerWent& change, Effects& out) {

@@ -242,10 +242,8 @@ TEST_F(ClusterNodeTest, AnotherKeyCannotTakeOverAName) {
   NodeMeta impostor = test::meta_of(7);
   alive("cellar", 2, test::signed_meta("cellar", 7, impostor));  // signed, but not by its owner
   EXPECT_TRUE(orders<AttachPeer>().empty());
-  EXPECT_EQ(orders<DetachPeer>().size(), 1U);
-  EXPECT_EQ(notices<IdentityChanged>().size(), 1U);
-  EXPECT_FALSE(core_->cluster()->peer_info("cellar")->genuine);
-  EXPECT_TRUE(ask(3).empty());
+  EXPECT_EQ(core_->cluster()->peer_info("cellar")->meta->public_key, std::string(32, '\2'));
+  EXPECT_TRUE(ask(3).empty()) << "it has to show that it is still at that address";
   meet("cellar", 2);
   EXPECT_EQ(ask(3), std::set<std::string>{"cellar"});
 }

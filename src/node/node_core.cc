@@ -28,7 +28,8 @@ prompt::GenerationEnd completed(prompt::GenerationEnd end, const prompt::Timings
 
 NodeCore::NodeCore(Setup setup)
     : self_(setup.self),
-      peers_(setup.self.id, std::move(setup.peers)),
+      audience_(std::move(setup.audience)),
+      peers_(setup.self.id, audience_.among(std::move(setup.peers))),
       dispatcher_(setup.queue_limits, setup.slots),
       rng_(setup.seed),
       records_(setup.records),
@@ -36,7 +37,8 @@ NodeCore::NodeCore(Setup setup)
       members_(self_, engine_, peers_, dispatcher_, cluster_, std::move(setup.reliability)),
       runs_(parts(), setup.reports_tasks),
       examiner_(parts(), std::move(setup.exam)),
-      takes_exams_(setup.takes_exams) {
+      takes_exams_(setup.takes_exams),
+      own_work_only_(setup.own_work_only) {
   MURMUR_ASSERT((records_ == nullptr) == (signatures_ == nullptr));
 }
 

@@ -15,6 +15,7 @@
 #include "base/sentence.h"
 #include "base/time.h"
 #include "node/active_runs.h"
+#include "node/audience.h"
 #include "node/cluster_state.h"
 #include "node/effects.h"
 #include "node/examiner.h"
@@ -39,6 +40,8 @@ struct Setup {
   bool reports_tasks = false;         ///< by the notices TaskBegun and TaskEnded
   moa::ExamQuestions exam = nullptr;  ///< null: it examines nobody
   bool takes_exams = true;            ///< of other nodes
+  bool own_work_only = false;         ///< it refuses every request of a peer, and announces that
+  Audience audience = {};
 };
 
 /// One node as a deterministic state machine: queue, runs, peers, cluster. Its input is facts and
@@ -62,6 +65,8 @@ class NodeCore {
   [[nodiscard]] bool idle() const;
   [[nodiscard]] const queueing::JobQueue& queue() const { return dispatcher_.queue(); }
   [[nodiscard]] const PeerTable& peers() const { return peers_; }
+  [[nodiscard]] const Audience& audience() const { return audience_; }
+  [[nodiscard]] bool own_work_only() const { return own_work_only_; }
   [[nodiscard]] std::size_t runs_active() const { return runs_.size(); }
   /// Returns null before ClusterEntered.
   [[nodiscard]] const ClusterState* cluster() const { return cluster_.get(); }
@@ -133,12 +138,12 @@ class NodeCore {
   void handle(Instant now, const PeerCame& change, Effects& out);
   void handle(Instant now, const PeerDoubted& change, Effects& out);
   void handle(Instant now, const PeerWent& change, Effects& out);
-  void handle(Instant now, const OtherIdentity& change, Effects& out);
   [[nodiscard]] const membership::NodeMeta& meta_of(const membership::Record& record) const;
   void part_with(Instant now, NodeId peer, const Sentence& reason, Effects& out);
   [[nodiscard]] SelfReport self_report(Instant now) const;
 
   Identity self_;
+  Audience audience_;
   PeerTable peers_;
   JobDispatcher dispatcher_;
   Rng rng_;
@@ -155,6 +160,7 @@ class NodeCore {
   ActiveRuns runs_;
   Examiner examiner_;
   bool takes_exams_;
+  bool own_work_only_;
   bool has_work_ = false;  // as of the last step; spare jobs do not count
   std::map<RequestId, JobId> requests_;  // that a single job answers
   Instant last_step_;

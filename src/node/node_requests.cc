@@ -36,6 +36,9 @@ void NodeCore::on(Instant now, const PlainSubmitted& input, Effects& out) {
 }
 
 void NodeCore::on(Instant now, const ProposalAsked& input, Effects& out) {
+  if (own_work_only_) {
+    return fail(input.request, {FailureKind::EngineUnavailable, say("own_work_only")}, out);
+  }
   if (draining_) { return fail(input.request, kDraining, out); }
   const wire::Propose& propose = input.propose;
   if (propose.is_spare && !takes_exams_) {

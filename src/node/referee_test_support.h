@@ -64,7 +64,6 @@ class Referee {
   }
   void note(const RunEnded& /*ended*/) {}
   void note(const PeerMarkedDown& down) { EXPECT_GT(down.backoff, 0s); }
-  void note(const IdentityChanged& changed) { EXPECT_FALSE(changed.name.empty()); }
   void note(const ExamNews& /*news*/) {}
   void note(const PlanUnstable& plan) { EXPECT_FALSE(plan.advice.text().empty()); }
   void note(const ExamStuck& stuck) { EXPECT_FALSE(stuck.name.empty()); }

@@ -303,14 +303,36 @@ std::vector<std::string> version_lines(const ClusterView& view, const PeersLook&
   return lines;
 }
 
+/// Returns a line for each limit that owners have set.
+std::vector<std::string> limit_lines(const ClusterView& view, const PeersLook& look) {
+  const auto add = [](std::string& list, const std::string& name) {
+    list += (list.empty() ? "" : ", ") + name;
+  };
+  std::string idle = view.members.empty() && view.own_work_only ? view.self : "";
+  for (const PeerView& peer : in_order(view.members, look)) {
+    if (peer.own_work_only) { add(idle, name_in(look, peer)); }
+  }
+  std::string readers;
+  for (const std::string& name : view.share_with) { add(readers, name); }
+  std::vector<std::string> lines;
+  if (!idle.empty()) { lines.push_back("takes no work of others: " + idle); }
+  if (view.restricts_prompts) {
+    lines.push_back(readers.empty() ? "no other device may see this one's prompts"
+                                    : "only these may see this device's prompts: " + readers);
+  }
+  for (std::string& line : lines) { line = cut_end(one_line(line), look.columns); }
+  return lines;
+}
+
 }  // namespace
 
 std::vector<std::string> peers_lines(const ClusterView& view, const PeersLook& look) {
-  const std::vector<std::string> versions = version_lines(view, look);
+  std::vector<std::string> notes = version_lines(view, look);
+  for (std::string& line : limit_lines(view, look)) { notes.push_back(std::move(line)); }
   PeersLook above = look;
-  above.rows -= std::min(above.rows, versions.size());
+  above.rows -= std::min(above.rows, notes.size());
   std::vector<std::string> lines = member_lines(view, above);
-  lines.insert(lines.end(), versions.begin(), versions.end());
+  lines.insert(lines.end(), notes.begin(), notes.end());
   std::string away;
   for (const PeerView& peer : view.away) {
     away += (away.empty() ? "away: " : ", ") + name_in(look, peer);

@@ -20,7 +20,7 @@ struct PeersLook {
 
 /// Returns the cluster as a headline and a table: this node first, then living members. A narrow
 /// screen has fewer columns, and the devices in a second table; a low one has fewer members. Below
-/// follow the members' versions, if they differ, and the view's problems.
+/// follow the members' versions, if they differ, the owners' limits, and the view's problems.
 [[nodiscard]] std::vector<std::string> peers_lines(const http::ClusterView& view,
                                                    const PeersLook& look);
 

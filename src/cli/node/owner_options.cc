@@ -29,6 +29,7 @@ Result<void> check_reader(const daemon::NodeConfig& config, const std::string& n
   if (const Result<void> good = daemon::check_name(name); !good) {
     return Error{flag + ": a name " + good.error().message.text()};
   }
+  if (name.find(',') != std::string::npos) { return Error{flag + ": give each name by itself"}; }
   if (config.cluster.enabled || name == config.name || is_named_peer(config, name)) { return {}; }
   return Error{flag + ": no peer has this name; give it one with --peer NAME=URL"};
 }

@@ -10,6 +10,7 @@
 #include "cli/models/find_model.h"
 #include "cli/models/models_folder.h"
 #include "cli/node/cluster_options.h"
+#include "cli/node/owner_options.h"
 #include "cli/node/token_source.h"
 #include "cli/options/plan_names.h"
 #include "daemon/cluster/peer_option.h"
@@ -353,6 +354,7 @@ Result<daemon::NodeConfig, Stop> parse_node(
     options.add({"--token-file", "FILE", "Read the join token from this file"},
                 text_into(typed.token.file));
   }
+  add_owner_flags(options, config);
   add_engine_flags(options, config);
   add_plan_flags(options, config, typed.plan);
   add_user_flags(options, config);
@@ -378,6 +380,7 @@ Result<daemon::NodeConfig, Stop> parse_node(
   if (good) { good = check_peers(config); }
   if (good) { good = locate_model(config); }
   if (good) { good = apply_cluster_flags(typed.cluster, own_addresses, config.cluster); }
+  if (good) { good = apply_owner_flags(config); }
   if (!good) { return options.wrong_usage(good.error().message); }
   return config;
 }

@@ -21,11 +21,6 @@ namespace {
 
 constexpr std::string_view kScheme = "https://";
 
-std::uint32_t unix_time_s() {
-  const auto now = std::chrono::system_clock::now().time_since_epoch();
-  return static_cast<std::uint32_t>(std::chrono::duration_cast<std::chrono::seconds>(now).count());
-}
-
 /// Keeps an invalid URL as the host's name: the first request then reports it.
 net::Endpoint peer_endpoint(std::string_view url) {
   const auto endpoint =
@@ -34,6 +29,11 @@ net::Endpoint peer_endpoint(std::string_view url) {
 }
 
 }  // namespace
+
+std::uint32_t unix_time_s() {
+  const auto now = std::chrono::system_clock::now().time_since_epoch();
+  return static_cast<std::uint32_t>(std::chrono::duration_cast<std::chrono::seconds>(now).count());
+}
 
 Cluster::Cluster(boost::asio::any_io_executor executor, ClusterConfig config, DataFolder folder,
                  crypto::Identity identity, gossip::Keyring keys,
@@ -61,6 +61,8 @@ Result<std::unique_ptr<Cluster>> Cluster::open(boost::asio::any_io_executor exec
                                                *std::move(identity), keys->ring,
                                                std::move(on_escape)));
   cluster->has_new_key_ = keys->is_new;
+  const auto kept_keys = cluster->folder_.keyring();
+  cluster->is_new_cluster_ = keys->is_new && kept_keys && kept_keys->empty();
   if (keys->is_new) {  // a link from an earlier membership must not lead into this one
     if (auto forgotten = cluster->folder_.forget_phone(); !forgotten) { return forgotten.error(); }
   }
@@ -129,6 +131,9 @@ gossip::Endpoint Cluster::endpoint() const {
 }
 
 node::ClusterEntered Cluster::entered(std::string name, std::uint16_t peer_port) const {
+  const auto book = [this](DataFolder::Book which) {
+    return is_new_cluster_ ? membership::NameBook() : folder_.book(which);
+  };
   return {.config = profile_,
           .name = std::move(name),
           .endpoint = endpoint(),
@@ -139,7 +144,9 @@ node::ClusterEntered Cluster::entered(std::string name, std::uint16_t peer_port)
           .version = std::string(build_version()),
           .device = {.type = device_type(),
                      .memory_bytes = engine::total_memory_bytes().value_or(0),
-                     .display_name = folder_.display_name()}};
+                     .display_name = folder_.display_name()},
+          .names = book(DataFolder::Book::Names),
+          .audience_keys = book(DataFolder::Book::SharedWith)};
 }
 
 gossip::JoinToken Cluster::token() const {
@@ -202,6 +209,15 @@ void Cluster::remember(const membership::Membership& membership) {
     incarnation_ = membership.incarnation();
   }
   if (!members_kept_) { members_kept_ = is_kept(folder_.save_known_members(remembered_)); }
+}
+
+void Cluster::remember_names(const membership::NameBook& names,
+                             const membership::NameBook& audience) {
+  const std::uint64_t changes = names.changes() + audience.changes();
+  if (forgotten_ || changes == name_changes_kept_) { return; }
+  Result<void> written = folder_.save_book(DataFolder::Book::SharedWith, audience);
+  if (written) { written = folder_.save_book(DataFolder::Book::Names, names); }
+  if (is_kept(written)) { name_changes_kept_ = changes; }
 }
 
 void Cluster::remember(const moa::Reliability& reliability, std::uint64_t news_min) {

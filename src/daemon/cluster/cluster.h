@@ -30,6 +30,9 @@
 
 namespace murmur::daemon {
 
+/// Returns the time on the scale of incarnations.
+[[nodiscard]] std::uint32_t unix_time_s();
+
 /// Signs with this node's identity.
 class IdentitySignatures final : public membership::Signatures {
  public:
@@ -116,6 +119,8 @@ class Cluster {
   /// Saves the current members and the incarnation for the next start. If the disk is full, the
   /// next call tries again.
   void remember(const membership::Membership& membership);
+  /// Does the same for the keys that names belong to: Membership::names() and Audience::keys().
+  void remember_names(const membership::NameBook& names, const membership::NameBook& audience);
   /// Does the same for what the node has learned of models, if it has learned from that many more
   /// questions.
   void remember(const moa::Reliability& reliability, std::uint64_t news_min = kLessonsKept);
@@ -154,6 +159,8 @@ class Cluster {
   net::TlsIdentityPtr tls_;
   gossip::Keyring keys_;
   bool has_new_key_ = false;
+  bool is_new_cluster_ = false;  // the folder had no key, so any names in it are another cluster's
+  std::optional<std::uint64_t> name_changes_kept_;
   LastStart last_start_;
   std::vector<gossip::Endpoint> remembered_;
   bool members_kept_ = true;       // whether the disk has the members in `remembered_`

@@ -9,6 +9,8 @@
 #include "crypto/random_key.h"
 #include "daemon/cluster/display_names.h"
 #include "daemon/cluster/member_views.h"
+#include "daemon/cluster/owner_limits.h"
+#include "pairing/messages.h"
 
 namespace murmur::daemon {
 namespace {
@@ -54,7 +56,10 @@ void ClusterAdmin::observe(const membership::Notice& news) {
 
 http::ClusterView ClusterAdmin::view() const {
   http::ClusterView view{.self = loop_.name(), .gossips = true};
-  if (!gossip_.has_entered()) { return view; }
+  if (!gossip_.has_entered()) {
+    show_limits(loop_, view);
+    return view;
+  }
   const net::GossipTraffic& traffic = cluster_.transport().traffic();
   view.encrypted = cluster_.keyed();
   view.awareness = state().membership().awareness();
@@ -64,6 +69,7 @@ http::ClusterView ClusterAdmin::view() const {
   view.datagrams_dropped = traffic.dropped.total();
   list_members(loop_, cluster_.signatures(), removed_, view);
   settle_display_names(view);
+  show_limits(loop_, view);
   cluster_.answers().fill(view);
   view.missed_key_change = gossip_.troubles().missed_key_change(loop_.now());
   view.troubles = troubles(view.members.size());
@@ -81,6 +87,7 @@ std::vector<Sentence> ClusterAdmin::troubles(std::size_t members) const {
   if (members == 1 && texts.empty() && cluster_.remembers_others()) {
     texts.emplace_back(say("others_unreachable"));
   }
+  for (Sentence& text : audience_troubles(loop_)) { texts.push_back(std::move(text)); }
   return texts;
 }
 
@@ -92,7 +99,8 @@ void ClusterAdmin::leave(std::function<void(Result<void>)> done) {
   spdlog::info("asked to leave the cluster (murmur leave): deleting its key and stopping");
   // Say goodbye after the work: members that hear it drop the proposals that this node still
   // writes.
-  loop_.drain([this] { gossip_.say_goodbye([this] { finish_leaving(); }); });
+  loop_.drain(
+      [this] { gossip_.say_goodbye([this] { finish_leaving(); }, /*gives_up_name=*/true); });
 }
 
 void ClusterAdmin::finish_leaving() {
@@ -126,6 +134,8 @@ Result<std::string> ClusterAdmin::admit(std::string_view digits) {
   if (!join_requests_) { return open_to_all(); }
   const Result<pairing::JoinRequest> admitted = join_requests_->admit(digits);
   if (!admitted) { return admitted.error(); }
+  loop_.tell(node::GossipHeard{
+      membership::DeviceAdmitted{admitted->name, unix_time_s(), pairing::clear_name}});
   return Result<std::string>(boost::system::in_place_value, admitted->name);
 }
 
@@ -153,7 +163,8 @@ Result<std::string> ClusterAdmin::member_to_remove(const std::string& text) cons
   if (!cluster_.keyed()) { return open_to_all(); }
   if (is_removing()) { return Error{say("removal_under_way")}; }
   // One that has left may still have the key on its disk. One that was removed is not in the view.
-  if (state().away().contains(text)) {
+  // One that was gone before this node started has only its name here.
+  if (state().away().contains(text) || state().membership().names().find(text) != nullptr) {
     return Result<std::string>(boost::system::in_place_value, text);
   }
   const Result<http::PeerView> member = find_member(view(), text);

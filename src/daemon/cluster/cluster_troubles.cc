@@ -11,6 +11,7 @@ namespace {
 
 // The subjects that the owner sees begin with one of these. Any other one is a seed's address.
 constexpr const char* kAboutName = "name ";
+constexpr const char* kAboutRefusal = "name refused ";
 constexpr const char* kAboutDatagrams = "datagrams ";
 constexpr const char* kAboutKey = "key";
 
@@ -27,6 +28,25 @@ Sentence advice_on(const membership::NameConflict& conflict, const std::string& 
 
 void ClusterTroubles::note(const membership::NameConflict& conflict, Instant now) {
   warn_once(kAboutName + printable(conflict.known->name), advice_on(conflict, node_), now);
+}
+
+void ClusterTroubles::note(const membership::NameRefused& refused, Instant now) {
+  const std::string name = printable(refused.claimed->name);
+  warn_once(kAboutRefusal + name, say("name_refused", to_string(refused.claimed->endpoint), name),
+            now);
+}
+
+void ClusterTroubles::note(const membership::OwnNameRefused& refused, Instant now) {
+  // Most members refuse it alike, and one message is enough.
+  const auto told = troubles_.find(kAboutRefusal);
+  const bool is_shown = told != troubles_.end() && now - told->second.at < kShownFor;
+  warn_once(kAboutRefusal,
+            is_shown ? told->second.text : say("own_name_refused", printable(refused.by), node_),
+            now);
+}
+
+void ClusterTroubles::note_member(const std::string& name) {
+  troubles_.erase(kAboutRefusal + printable(name));
 }
 
 void ClusterTroubles::note(const membership::ProbeAnswered& answered, Instant now) {

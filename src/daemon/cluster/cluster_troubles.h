@@ -24,12 +24,16 @@ class ClusterTroubles {
   explicit ClusterTroubles(std::string node) : node_(std::move(node)) {}
 
   void note(const membership::NameConflict& conflict, Instant now);
+  void note(const membership::NameRefused& refused, Instant now);
+  void note(const membership::OwnNameRefused& refused, Instant now);
   void note(const membership::ProbeAnswered& answered, Instant now);
   /// `was_member`: this node is alone, and has been in a cluster with the seed.
   void note(const membership::JoinFailed& failed, bool was_member, Instant now);
   void note(const membership::Joined& joined);
   /// Reports that the node knows other members, so that its key is the right one.
   void note_company();
+  /// Reports that a member has joined, so that no device waits for its name any more.
+  void note_member(const std::string& name);
 
   /// Returns the problems for the owner's view of the cluster, each with its remedy. An attempt to
   /// join that failed for an ordinary reason is only logged.

@@ -10,6 +10,7 @@
 #include "base/assert.h"
 #include "base/overloaded.h"
 #include "base/printable.h"
+#include "daemon/cluster/owner_limits.h"
 
 namespace murmur::daemon {
 namespace {
@@ -31,6 +32,14 @@ const char* in_words(membership::MemberChanged::What what) {
   return "";
 }
 
+void log_handover(const membership::NameHandedOver& handed) {
+  if (handed.by == handed.name) {
+    return spdlog::info("{} has given up its name", printable(handed.name));
+  }
+  spdlog::warn("the name {} now belongs to a new device, which was admitted on {}",
+               printable(handed.name), printable(handed.by));
+}
+
 }  // namespace
 
 GossipLink::GossipLink(CoreLoop& loop, Cluster& cluster)
@@ -45,10 +54,10 @@ void GossipLink::enter(std::uint16_t peer_port) {
   save_regularly();
 }
 
-void GossipLink::say_goodbye(std::function<void()> done) {
+void GossipLink::say_goodbye(std::function<void()> done, bool gives_up_name) {
   if (!has_entered() || gone_) { return boost::asio::post(loop_.executor(), std::move(done)); }
   on_gone_.push_back(std::move(done));
-  loop_.tell(node::GossipHeard{membership::LeaveWanted{}});
+  loop_.tell(node::GossipHeard{membership::LeaveWanted{gives_up_name}});
 }
 
 bool GossipLink::trusts(std::string_view fingerprint) const {
@@ -82,7 +91,7 @@ void GossipLink::member_has_left(const std::string& name,
   };
   const auto& members = membership().members();
   if (std::any_of(members.begin(), members.end(), is_outdated)) {
-    loop_.tell(node::GossipHeard{membership::MemberRemoved{name}});
+    loop_.tell(node::GossipHeard{membership::AddressLeft{name}});
   }
 }
 
@@ -111,12 +120,30 @@ const membership::Membership& GossipLink::membership() const {
 void GossipLink::save_regularly() {
   if (gone_) { return; }
   cluster_.remember(membership());
+  save_names();
   cluster_.remember(loop_.core().reliability());
   cluster_.remember_answers(loop_.now());
   save_timer_.expires_after(kSaveEvery);
   save_timer_.async_wait([this](const boost::system::error_code& ec) {
-    if (!ec) { save_regularly(); }
+    if (ec) { return; }
+    log_audience_troubles();  // not at the start, when it has met nobody yet
+    save_regularly();
   });
+}
+
+void GossipLink::save_names() {
+  name_changes_ = membership().names().changes();
+  cluster_.remember_names(membership().names(), loop_.core().audience().keys());
+}
+
+void GossipLink::log_audience_troubles() {
+  std::vector<Sentence> troubles = audience_troubles(loop_);
+  for (const Sentence& trouble : troubles) {
+    if (std::ranges::count(audience_troubles_, trouble) == 0) {
+      spdlog::warn("{}", trouble.text());
+    }
+  }
+  audience_troubles_ = std::move(troubles);
 }
 
 // --- Facts from the network ---------------------------------------------------------------------
@@ -160,6 +187,9 @@ void GossipLink::observe(const membership::Notice& news) {
       Overloaded{
           [&](const membership::MemberChanged& changed) { note(changed); },
           [&](const membership::NameConflict& conflict) { troubles_.note(conflict, loop_.now()); },
+          [&](const membership::NameRefused& refused) { troubles_.note(refused, loop_.now()); },
+          [&](const membership::OwnNameRefused& refused) { troubles_.note(refused, loop_.now()); },
+          [](const membership::NameHandedOver& handed) { log_handover(handed); },
           [](const membership::SelfRefuted& /*refuted*/) {
             spdlog::debug("this node refuted a report that it is suspect or dead");
           },
@@ -181,13 +211,17 @@ void GossipLink::observe(const membership::Notice& news) {
 void GossipLink::step_ended() {
   // The power may fail before the next regular time.
   if (std::exchange(members_came_, false)) { cluster_.remember(membership()); }
+  if (has_entered() && membership().names().changes() != name_changes_) { save_names(); }
 }
 
 void GossipLink::note(const membership::MemberChanged& changed) {
   using What = membership::MemberChanged::What;
   spdlog::log(changed.what == What::Updated ? spdlog::level::debug : spdlog::level::info, "{} {}",
               printable(changed.record->name), in_words(changed.what));
-  if (changed.what == What::Joined) { members_came_ = true; }
+  if (changed.what == What::Joined) {
+    members_came_ = true;
+    troubles_.note_member(changed.record->name);
+  }
   if (!is_alone()) { troubles_.note_company(); }
 }
 

@@ -27,8 +27,8 @@ class GossipLink final : public net::GossipSink {
   void enter(std::uint16_t peer_port);
   [[nodiscard]] bool has_entered() const { return loop_.core().cluster() != nullptr; }
   /// Tells the cluster that this node leaves. Posts `done` once, when enough members have
-  /// acknowledged it, or at once if there are none.
-  void say_goodbye(std::function<void()> done);
+  /// acknowledged it, or at once if there are none. See LeaveWanted for `gives_up_name`.
+  void say_goodbye(std::function<void()> done, bool gives_up_name = false);
   /// Returns whether the cluster knows that this node has left.
   [[nodiscard]] bool is_gone() const { return gone_; }
   /// Returns whether the fingerprint belongs to a member with a signed record, which may request
@@ -69,12 +69,16 @@ class GossipLink final : public net::GossipSink {
   void note(const membership::JoinFailed& failed);
   void note_gone();
   void save_regularly();
+  void save_names();
+  void log_audience_troubles();
 
   CoreLoop& loop_;
   Cluster& cluster_;
   ClusterTroubles troubles_;
   boost::asio::steady_timer save_timer_;
-  bool members_came_ = false;  // in this step
+  bool members_came_ = false;                // in this step
+  std::uint64_t name_changes_ = 0;           // as of the last attempt to save them
+  std::vector<Sentence> audience_troubles_;  // as they were logged
   bool gone_ = false;
   std::vector<std::function<void()>> on_gone_;
 };

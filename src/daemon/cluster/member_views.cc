@@ -28,6 +28,7 @@ void describe(const membership::NodeMeta& meta, http::PeerView& view) {
   view.context_tokens = meta.context_tokens;
   view.slots = meta.slots;
   view.on_gpu = meta.has_feature(membership::kOnGpu);
+  view.own_work_only = meta.has_feature(membership::kOwnWorkOnly);
   view.prefill_tokens_per_s = meta.prefill_tokens_per_s;
   view.decode_tokens_per_s = meta.decode_tokens_per_s;
   view.peer_url = meta.peer_url;
@@ -63,6 +64,9 @@ http::PeerView view_of_peer(const CoreLoop& loop, const SkillViews& skills,
   if (known->meta != nullptr) {
     describe(*known->meta, view);
     skills.rate(source_of(name, *known->meta), view);
+    const bool is_never_asked =
+        view.own_work_only || !loop.core().audience().includes(name, known->meta->public_key);
+    if (is_never_asked && view.exam == "open") { view.exam = "off"; }
   }
   view.trusted = known->genuine;
   view.load = known->load;

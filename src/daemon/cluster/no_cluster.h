@@ -7,6 +7,7 @@
 
 #include "base/say.h"
 #include "daemon/cluster/cluster_start.h"
+#include "daemon/cluster/owner_limits.h"
 #include "http/admin/cluster_service.h"
 
 namespace murmur::daemon {
@@ -15,10 +16,12 @@ namespace murmur::daemon {
 /// operation with the way into a cluster.
 class NoCluster final : public http::ClusterService {
  public:
-  explicit NoCluster(std::string node) : node_(std::move(node)) {}
+  /// `loop` must outlive it.
+  explicit NoCluster(const CoreLoop& loop) : loop_(loop) {}
 
   [[nodiscard]] http::ClusterView view() const override {
-    http::ClusterView view{.self = node_};
+    http::ClusterView view{.self = loop_.name()};
+    show_limits(loop_, view);
     Sentence hint = hint_at_cluster();
     if (!hint.empty()) { view.troubles.push_back(std::move(hint)); }
     return view;
@@ -47,7 +50,7 @@ class NoCluster final : public http::ClusterService {
  private:
   static Error refusal() { return Error{say("not_in_cluster")}; }
 
-  std::string node_;
+  const CoreLoop& loop_;
 };
 
 }  // namespace murmur::daemon

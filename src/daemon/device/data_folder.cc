@@ -31,6 +31,8 @@ constexpr const char* kIdentity = "identity.pem";
 constexpr const char* kKeyring = "keyring.json";
 constexpr const char* kPastKeys = "past_keys";
 constexpr const char* kMembers = "members";
+constexpr const char* kNamesFile = "names";
+constexpr const char* kSharedWithFile = "shared_with";
 constexpr const char* kIncarnation = "incarnation";
 constexpr const char* kLastStart = "last_start";
 constexpr const char* kReliability = "reliability";
@@ -42,6 +44,10 @@ constexpr std::size_t kReliabilityBytesMax = 4U << 20U;
 constexpr std::string_view kEnd = "end";
 /// Leaves a node room to raise its incarnation; no clock reaches this value before 2097.
 constexpr std::uint32_t kIncarnationMax = 0xEFFFFFFFU;
+
+const char* file_of(DataFolder::Book book) {
+  return book == DataFolder::Book::Names ? kNamesFile : kSharedWithFile;
+}
 
 Error with_cure(const std::string& what) {
   return Error{what + "; fix that, or choose another folder with --data"};
@@ -223,6 +229,18 @@ Result<void> DataFolder::save_known_members(std::span<const gossip::Endpoint> me
   return write(kMembers, to_lines(lines));
 }
 
+membership::NameBook DataFolder::book(Book which) const {
+  const auto text = read_file(file(file_of(which)), membership::NameBook::kTextBytesMax);
+  return text ? membership::NameBook::from_text(*text) : membership::NameBook();
+}
+
+Result<void> DataFolder::save_book(Book which, const membership::NameBook& book) {
+  const std::string text = book.to_text();
+  const auto before = read_file(file(file_of(which)), membership::NameBook::kTextBytesMax);
+  const bool is_there_already = before ? *before == text : text.empty();
+  return is_there_already ? Result<void>() : write(file_of(which), text);
+}
+
 std::uint32_t DataFolder::last_incarnation() const {
   const Result<std::string> text = read_file(file(kIncarnation), kFileBytesMax);
   if (!text) { return 0; }
@@ -299,7 +317,7 @@ Result<void> DataFolder::forget_cluster() {
     const std::string name = "nodes/" + it->path().filename().string();
     if (auto removed = remove({name.c_str()}); !removed) { return removed; }
   }
-  return remove({kPhoneFile, kKeyring, kPastKeys, kMembers, kAnswersFile});
+  return remove({kPhoneFile, kKeyring, kPastKeys, kMembers, kAnswersFile, kNamesFile, kSharedWithFile});
 }
 
 Result<void> DataFolder::remove(std::initializer_list<const char*> names) {

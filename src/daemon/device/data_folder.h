@@ -14,6 +14,7 @@
 #include "files/file_lock.h"
 #include "gossip/endpoint.h"
 #include "gossip/keyring.h"
+#include "membership/name_book.h"
 
 namespace murmur::daemon {
 
@@ -42,6 +43,8 @@ namespace murmur::daemon {
 ///                 (a secret)
 ///   past_keys     fingerprints of all the cluster's keys that this node has known
 ///   members       HOST:PORT of members, through which the node rejoins
+///   names         the key that each member's name belongs to (membership::NameBook)
+///   shared_with   the same for the members that may see its prompts, if the owner names them
 ///   incarnation   the last one used
 ///   last_start    name, ports, and the model with its settings
 ///   reliability   which models agreed with each other, without their answers
@@ -79,6 +82,12 @@ class DataFolder {
   /// Saves the first kMembersMax members.
   [[nodiscard]] Result<void> save_known_members(std::span<const gossip::Endpoint> members);
 
+  enum class Book : std::uint8_t { Names, SharedWith };
+  /// Returns an empty one if there is none.
+  [[nodiscard]] membership::NameBook book(Book which) const;
+  /// Writes nothing if the folder has it already.
+  [[nodiscard]] Result<void> save_book(Book which, const membership::NameBook& book);
+
   /// Returns an incarnation higher than any before, and saves it as the last one used. It is the
   /// current time, unless the clock was set back. `unix_time_s` is the time now.
   [[nodiscard]] Result<std::uint32_t> next_incarnation(std::uint32_t unix_time_s);
@@ -100,7 +109,7 @@ class DataFolder {
   [[nodiscard]] std::string phone_file() const;
   [[nodiscard]] Result<void> forget_phone();
 
-  /// Deletes the keys, the members, their counts of answers, and the link for phones. Keeps the
+  /// Deletes the keys, the members, their names and counts of answers, and the link for phones. Keeps the
   /// identity, the last start and the name for people.
   [[nodiscard]] Result<void> forget_cluster();
 

@@ -4,6 +4,7 @@
 
 #include "base/overloaded.h"
 #include "base/printable.h"
+#include "daemon/cluster/owner_limits.h"
 #include "wire/headers.h"
 
 namespace murmur::daemon {
@@ -13,6 +14,7 @@ NodeDriver::NodeDriver(const boost::asio::any_io_executor& executor, node::Setup
     : cluster_(cluster),
       loop_(executor, std::move(setup), [this](const node::Effects& out) { carry_out(out); }),
       clients_(loop_, engine_, reranker_, metrics_, cluster, default_plan) {
+  log_limits(loop_.core());
   if (cluster == nullptr) { return; }
   gossip_.emplace(loop_, *cluster);
   admin_.emplace(loop_, *cluster, *gossip_);
@@ -92,10 +94,6 @@ void NodeDriver::observe(const node::Notice& notice) {
                          printable(stuck.reason));
           },
           [](const node::PlanUnstable& plan) { spdlog::warn("{}", plan.advice.text()); },
-          [](const node::IdentityChanged& changed) {
-            spdlog::warn("{} has changed its identity: this node neither asks it nor answers it",
-                         printable(changed.name));
-          },
           [&](const node::GossipNews& gossip) {
             gossip_->observe(gossip.news);
             admin_->observe(gossip.news);

@@ -65,7 +65,7 @@ class NodeDriver {
   ClientLink clients_;
   std::optional<GossipLink> gossip_;   // set in a cluster
   std::optional<ClusterAdmin> admin_;  // set in a cluster
-  NoCluster no_cluster_{loop_.name()};
+  NoCluster no_cluster_{loop_};
 };
 
 }  // namespace murmur::daemon

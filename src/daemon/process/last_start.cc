@@ -1,5 +1,6 @@
 #include "daemon/process/last_start.h"
 
+#include <algorithm>
 #include <charconv>
 #include <concepts>
 #include <filesystem>
@@ -25,6 +26,8 @@ void each_setting(auto& start, const auto& visit) {
   visit("ctx", start.context_tokens);
   visit("threads", start.threads);
   visit("gpu", start.gpu);
+  visit("work_for", start.work_for);
+  visit("share_with", start.share_with);
 }
 
 std::string setting_text(const std::string& text) { return text; }
@@ -32,8 +35,20 @@ std::string setting_text(std::integral auto number) { return std::to_string(numb
 std::string setting_text(std::optional<std::uint16_t> port) {
   return port ? std::to_string(*port) : "";
 }
+/// Requires that no item has a comma.
+std::string setting_text(const std::vector<std::string>& items) {
+  std::string text;
+  for (const std::string& item : items) { text += (text.empty() ? "" : ",") + item; }
+  return text;
+}
 
 void read_setting(std::string_view text, std::string& into) { into = text; }
+void read_setting(std::string_view text, std::vector<std::string>& into) {
+  while (!text.empty()) {
+    into.emplace_back(text.substr(0, text.find(',')));
+    text.remove_prefix(std::min(into.back().size() + 1, text.size()));
+  }
+}
 bool read_setting(std::string_view text, std::integral auto& into) {
   return std::from_chars(text.data(), text.data() + text.size(), into).ec == std::errc();
 }
@@ -58,7 +73,9 @@ LastStart LastStart::of(const NodeConfig& config) {
           .context_tokens = config.context_tokens,
           .threads = config.threads,
           .gpu = config.gpu,
-          .api_address = net::is_loopback(config.listen_address) ? "" : config.listen_address};
+          .api_address = net::is_loopback(config.listen_address) ? "" : config.listen_address,
+ .work_for = config.work_for,
+ .share_with = config.share_with};
 }
 
 NodeConfig LastStart::engine_config() const {

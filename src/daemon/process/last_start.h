@@ -29,6 +29,10 @@ struct LastStart {
 
   std::string api_address;  ///< only to know that the machine has had it; empty: loopback
 
+  // As in NodeConfig; they apply whatever the model is.
+  std::string work_for = {};
+  std::vector<std::string> share_with = {};
+
   /// Takes everything but the address and port of gossip from a configuration.
   [[nodiscard]] static LastStart of(const NodeConfig& config);
   /// Returns the default configuration with this model or engine, and their settings.

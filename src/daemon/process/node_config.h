@@ -17,6 +17,12 @@ namespace murmur::daemon {
 /// The value of NodeConfig::reranker for a node that uses none.
 inline constexpr std::string_view kNoReranker = "none";
 
+/// The value of NodeConfig::work_for for a node that takes no work of others.
+inline constexpr std::string_view kWorkForSelf = "self";
+// Values of NodeConfig::share_with that are not names.
+inline constexpr std::string_view kShareWithAll = "all";
+inline constexpr std::string_view kShareWithNone = "none";
+
 /// All settings of `murmur serve`. The command line, the environment and the TOML file set the same
 /// fields.
 struct NodeConfig {
@@ -54,6 +60,9 @@ struct NodeConfig {
 
   std::vector<std::string> peers;  ///< [NAME=]URL[#model], see peer_option.h
   ClusterConfig cluster;           ///< for peers that are found by gossip
+  std::string work_for;            ///< kWorkForSelf; anything else: it also works for its peers
+  /// The names of the devices that may see its prompts, or one of the two words; empty: all.
+  std::vector<std::string> share_with;
   bool no_exam = false;            ///< it examines neither its own model nor those of its peers
   moa::Plan plan;                  ///< for requests that set nothing else
 

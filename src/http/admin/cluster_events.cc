@@ -28,7 +28,10 @@ ClusterView steady(const ClusterView& view) {
           .troubles = view.troubles,
           .join_requests = view.join_requests,
           .away = view.away,
-          .answers = view.answers};
+          .answers = view.answers,
+ .own_work_only = view.own_work_only,
+ .restricts_prompts = view.restricts_prompts,
+ .share_with = view.share_with};
 }
 
 }  // namespace

@@ -58,6 +58,8 @@ constexpr auto kPeer = [](auto& peer, const auto& member) {
   member("memory_bytes", peer.memory_bytes);
   member("answers", peer.answers);
   member("answer_share", peer.answer_share);
+  member("own_work_only", peer.own_work_only);
+  member("prompts_withheld", peer.prompts_withheld);
 };
 
 constexpr auto kJoinRequest = [](auto& request, const auto& member) {
@@ -81,6 +83,9 @@ constexpr auto kCluster = [](auto& view, const auto& member) {
   member("away", view.away, kPeer);
   member("gone", view.gone);
   member("answers", view.answers);
+  member("own_work_only", view.own_work_only);
+  member("restricts_prompts", view.restricts_prompts);
+  member("share_with", view.share_with);
 };
 
 constexpr auto kKey = [](auto& key, const auto& member) {

@@ -65,6 +65,9 @@ struct PeerView {
   std::uint64_t answers = 0;  ///< to this node's users, that it wrote
   double answer_share = 0;    ///< of ClusterView::answers, from 0 to 1
 
+  bool own_work_only = false;     ///< its owner keeps it from taking the work of others
+  bool prompts_withheld = false;  ///< this node's owner does not let it see this node's prompts
+
   friend bool operator==(const PeerView&, const PeerView&) = default;
 };
 
@@ -94,6 +97,9 @@ struct ClusterView {
   std::vector<PeerView> away;     ///< they failed or left, and are no longer among `members`
   std::vector<std::string> gone;  ///< only in events: members that the node has forgotten
   std::uint64_t answers = 0;      ///< to this node's users, by all members
+  bool own_work_only = false;     ///< this node takes no work of others
+  bool restricts_prompts = false;  ///< only the devices in `share_with` may see this node's prompts
+  std::vector<std::string> share_with = {};
 
   friend bool operator==(const ClusterView&, const ClusterView&) = default;
 };

@@ -162,9 +162,6 @@ struct NoticeWriter {
     out.member("notice", "peer_marked_down").member("name", news.name);
     out.member("backoff_s", to_seconds(news.backoff)).member("why", news.reason);
   }
-  void operator()(const node::IdentityChanged& news) const {
-    out.member("notice", "identity_changed").member("name", news.name);
-  }
   void operator()(const node::ExamNews&) const { out.member("notice", "exam_news"); }
   void operator()(const node::PlanUnstable&) const { out.member("notice", "plan_unstable"); }
   void operator()(const node::ExamStuck&) const { out.member("notice", "exam_stuck"); }
