@@ -493,6 +493,18 @@ inline constexpr auto kWordings = std::to_array<Wording>({
                        "another --name"},
     {"name_twice", "two nodes are called {node}, at {first} and at {second}: the second one is "
                    "ignored"},
+    {"name_refused", "a device at {address} is refused, because its name {node} belongs to another "
+                     "key. If it was set up anew, run murmur leave and then murmur join without a "
+                     "token on it, and admit it; or free the name with murmur remove"},
+    {"own_name_refused", "{refuser} refuses this device, because the name {node} belongs to another "
+                         "key there. To take the name over, run murmur leave and then murmur join "
+                         "without a token here, and admit this device; or choose another --name"},
+    {"audience_unknown", "--share-with names {node}, but no member with that id is known, so it "
+                         "gets no prompts; murmur peers lists the ids"},
+    {"audience_key_changed", "{node} of --share-with is now another device than before, so it gets "
+                             "no prompts; to allow it, start this node once without that name in "
+                             "--share-with"},
+    {"own_work_only", "its owner keeps it from taking the work of others"},
     {"udp_blocked", "UDP does not get through to {node} at {address}, only TCP does: cluster "
                     "updates are delayed. Allow UDP port {port} in the firewall or router between "
                     "the two nodes"},

@@ -250,6 +250,7 @@ class Cluster {
   }
   void perform(std::size_t node, DropCall& order) { answered_.insert({node, order.call}); }
   void perform(std::size_t, ReplyToVisit& order) {
+    if (!callers_.contains(order.visit)) { return; }  // the test itself was the visitor
     const auto [caller, call] = callers_[order.visit];
     later(delay(), [this, caller = caller, call = call, bytes = std::move(order.bytes)] {
       if (!answered_.insert({caller, call}).second) { return; }

@@ -53,13 +53,8 @@ NameGuard::Verdict NameGuard::compare(const Member& entry, const SignedMeta& cla
     const bool is_living_agent = !entry.gone() && !entry.record->ours;
     return is_living_agent ? Verdict::Ordinary : Verdict::Replace;
   }
-  if (!known->stamp) {
-    if (!claimed.stamp) { return Verdict::Ordinary; }
-    // Anybody may have raised the incarnation of a record without a stamp.
-    const NameBook::Holder* const holder = book_.find(entry.record->name);
-    const bool is_stale = holder != nullptr && incarnation < holder->incarnation;
-    return is_stale ? Verdict::Refuse : Verdict::Replace;
-  }
+  // Anybody may have raised the incarnation of a record without a stamp.
+  if (!known->stamp) { return claimed.stamp ? Verdict::Replace : Verdict::Ordinary; }
   if (incarnation <= entry.incarnation) { return Verdict::Refuse; }
   // A record without a stamp is a recording, unless the node runs an earlier release again. In that
   // case it cannot refute a suspicion.

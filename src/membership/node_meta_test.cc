@@ -46,23 +46,25 @@ TEST(NodeMeta, FitsWhateverItsFieldsHold) {
   meta.context_tokens = meta.slots = UINT32_MAX;
   meta.prefill_tokens_per_s = meta.decode_tokens_per_s = UINT32_MAX;
   meta.own_percent = 100;
-  const std::string bytes = encode_node_meta("attic", meta, checksums);
+  const Stamp stamp{UINT32_MAX, *gossip::Endpoint::from_bytes(std::string(16, '\x88'), 65535)};
+  const std::string bytes = encode_node_meta("attic", meta, checksums, stamp);
   EXPECT_LE(bytes.size(), gossip::kMetaBytesMax);
   const auto read = decode_node_meta("attic", bytes, checksums);
   ASSERT_TRUE(read);
   EXPECT_TRUE(read->genuine);
   EXPECT_EQ(read->meta.peer_url, meta.peer_url);
-  EXPECT_EQ(read->meta.model, std::string(64, 'x'));
+  EXPECT_EQ(read->stamp, stamp);
+  EXPECT_TRUE(read->meta.model.starts_with(std::string(32, 'x')));
 }
 
-TEST(NodeMeta, HasRoomForTheLongestDisplayNameBesideTheLongestModel) {
+TEST(NodeMeta, HasRoomForTheLongestDisplayNameBesideALongModel) {
   NodeMeta meta = attic();
   meta.version = "0.2.0+g1a2b3c4";
   meta.peer_url = "https://192.168.178.123:54321";
-  meta.features = "load,tools,forms,gpu";
-  meta.model = std::string(NodeMeta::kModelBytesMax, 'm');
+  meta.features = "load,can=7,own,gpu";
+  meta.model = std::string(48, 'm');
   meta.device = {"container", 128ULL << 30U, std::string(DeviceFacts::kNameBytesMax, 'n')};
-  const std::string bytes = encode_node_meta("attic", meta, checksums);
+  const std::string bytes = encode_node_meta("attic", meta, checksums, Stamp{});
   EXPECT_EQ(decode_node_meta("attic", bytes, checksums)->meta, meta);
 }
 

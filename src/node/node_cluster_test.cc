@@ -26,16 +26,19 @@ class ClusterNodeTest : public testing::Test {
  protected:
   ClusterNodeTest() { start({}); }
 
-  void start(std::vector<Identity> named) {
+  void start(std::vector<Identity> named, Audience audience = {}, bool own_work_only = false,
+             const ClusterEntered& entered = test::entered("attic", 1)) {
     core_ = std::make_unique<NodeCore>(node::Setup{.self = {NodeId{1}, "attic"},
                                                    .peers = directory_of(std::move(named)),
                                                    .queue_limits = {},
                                                    .slots = 1,
                                                    .seed = 1,
                                                    .records = &records_,
-                                                   .signatures = &signatures_});
+                                                   .signatures = &signatures_,
+ .own_work_only = own_work_only,
+ .audience = std::move(audience)});
     referee_.engine_is(true);
-    tell(test::entered("attic", 1));
+    tell(entered);
     tell(kSmall);
   }
 
@@ -317,6 +320,67 @@ TEST_F(ClusterNodeTest, ASuspectIsNotAskedUntilItRecovers) {
   gossip(gossip::Suspect{incarnation_, "cellar", "shed"});
   EXPECT_TRUE(ask(3).empty());
   meet("cellar", 2);
+  EXPECT_EQ(ask(3), std::set<std::string>{"cellar"});
+}
+
+TEST_F(ClusterNodeTest, AMemberThatIsAccusedAgainAndAgainIsStillAsked) {
+  meet("cellar", 2);
+  gossip(gossip::Suspect{incarnation_, "cellar", "shed"});
+  meet("cellar", 2);
+  gossip(gossip::Suspect{incarnation_, "cellar", "shed"});
+  EXPECT_EQ(ask(3), std::set<std::string>{"cellar"});
+}
+
+TEST_F(ClusterNodeTest, AMemberThatWorksOnlyForItselfIsNoPeer) {
+  meet("cellar", 2);
+  ASSERT_EQ(ask(3).size(), 1U);
+  NodeMeta meta = test::meta_of(2);
+  meta.features = "load,can=7,own";
+  alive("cellar", 2, test::signed_meta("cellar", 2, meta));
+  EXPECT_EQ(orders<CancelCall>().size(), 1U);
+  EXPECT_EQ(core_->peers().size(), 0U);
+  EXPECT_EQ(core_->background_members(now_, {}).size(), 1U);
+}
+
+TEST_F(ClusterNodeTest, ANodeThatWorksOnlyForItselfSaysSoAndRefusesEveryKindOfWork) {
+  start({}, {}, true);
+  EXPECT_TRUE(announced().has_feature(membership::kOwnWorkOnly));
+  for (int kind = 0; kind < 3; ++kind) {
+    wire::Propose propose{.prompt = {conversation_}, .time_left = 60s};
+    propose.is_spare = kind == 1;
+    propose.is_background = kind == 2;
+    const RequestId request = requests_.next();
+    referee_.request_opened(request);
+    tell(ProposalAsked{request, propose});
+    EXPECT_TRUE(std::holds_alternative<Failure>(orders<ReplyEnd>().at(0).end));
+    EXPECT_TRUE(orders<StartJob>().empty());
+  }
+  meet("cellar", 2);
+  EXPECT_EQ(ask(3), std::set<std::string>{"cellar"}) << "it may still ask others";
+}
+
+TEST_F(ClusterNodeTest, OnlyItsAudienceBecomesItsPeers) {
+  start({{NodeId{2}, "garage"}, {NodeId{3}, "cloud"}}, Audience({"cellar", "garage", "nobody"}));
+  meet("cellar", 2);
+  meet("shed", 3);
+  meet("cloud", 4);
+  EXPECT_EQ(core_->peers().size(), 2U);
+  EXPECT_EQ(ask(8), (std::set<std::string>{"cellar", "garage"}));
+}
+
+TEST_F(ClusterNodeTest, ANameInItsAudienceDoesNotPassToAnotherKeyUnlessItsUserAdmitsThat) {
+  start({}, Audience({"cellar"}));
+  meet("cellar", 2);
+  tell(GossipHeard{membership::MemberRemoved{"cellar"}});  // any member can order this
+  ClusterEntered again = test::entered("attic", 1);
+  again.audience_keys = core_->audience().keys();
+  start({}, Audience({"cellar"}), false, again);
+  meet("cellar", 7);
+  EXPECT_TRUE(core_->cluster()->peer_info("cellar")->genuine);
+  EXPECT_EQ(core_->peers().size(), 0U);
+  gossip(gossip::Dead{incarnation_, "cellar", "cellar"});
+  tell(GossipHeard{membership::DeviceAdmitted{"cellar"}});
+  meet("cellar", 8);
   EXPECT_EQ(ask(3), std::set<std::string>{"cellar"});
 }
 

@@ -22,14 +22,27 @@ gossip::Endpoint endpoint(char last) {
   return *gossip::Endpoint::from_bytes({address.data(), address.size()}, 7946);
 }
 
-/// A member that knows two others. It asks all for their keys, and runs for a few seconds after the
+/// Accepts every signature, so that the fuzzer reaches what lies behind the checks.
+class Credulous final : public Signatures {
+ public:
+  std::string sign(std::string_view /*message*/) override {
+    return std::string(gossip::kSignatureBytes, 's');
+  }
+  bool verify(std::string_view /*key*/, std::string_view /*message*/,
+              std::string_view /*signature*/) override {
+    return true;
+  }
+};
+
+/// A member that knows two agents and a node that signs. It asks all for their keys, and runs for a few seconds after the
 /// input.
 class Subject {
  public:
   Subject()
-      : core_({lan(), "me", endpoint(1), meta(), 5, 7, true}, pool_,
+      : core_({lan(), "me", endpoint(1), meta("me", 1), 5, 7, true, &signatures_}, pool_,
               std::vector<gossip::Alive>{{3, "edge-a", endpoint(2), {}, {}},
-                                         {3, "edge-b", endpoint(3), {}, {}}}) {
+                                         {3, "edge-b", endpoint(3), {}, {}},
+ {3, "pi", endpoint(4), meta("pi", 4), {}}}) {
     tell(KeyChangeWanted{});
   }
 
@@ -54,11 +67,14 @@ class Subject {
   }
 
  private:
-  static std::string meta() {
-    constexpr std::array<gossip::Tag, 1> kTags{{{"app", "murmur"}}};
-    return *gossip::encode_tags(kTags);
+  static std::string meta(std::string_view name, char number) {
+    Credulous signatures;
+    NodeMeta facts;
+    facts.public_key = std::string(kPublicKeyBytes, number);
+    return encode_node_meta(name, facts, signatures, Stamp{3, endpoint(number)});
   }
 
+  Credulous signatures_;
   RecordPool pool_;
   Membership core_;
   gossip::Keyring ring_;

@@ -65,7 +65,14 @@ export interface Wording {
 
 const places = /\{(\w+)\}/g;
 /** These codes are about a member's name in the API itself. */
-const aboutNames = ['own_name_taken', 'name_twice'];
+const aboutNames = [
+  'own_name_taken',
+  'name_twice',
+  'name_refused',
+  'own_name_refused',
+  'audience_unknown',
+  'audience_key_changed',
+];
 const isMember = (name: string) => ['node', 'writer', 'successor'].includes(name);
 
 /** Returns the node's English, with the names for people of its members. */

@@ -60,6 +60,21 @@ export const hant = {
     'identity.pem，再重新啟動',
   own_name_taken: '位於 {address} 的另一個節點也叫 {node}：請用不同的 --name 啟動其中一個',
   name_twice: '有兩個節點都叫 {node}，分別位於 {first} 和 {second}：第二個會被忽略',
+  name_refused:
+    '位於 {address} 的裝置被拒絕，因為它的名稱 {node} 屬於另一把金鑰。如果它是重新設定的，' +
+    '請在它上面執行 murmur leave，再執行不帶權杖的 murmur join，然後允許它加入；' +
+    '或用 murmur remove 釋出這個名稱',
+  own_name_refused:
+    '{refuser} 拒絕了這台裝置，因為名稱 {node} 在那裡屬於另一把金鑰。要接手這個名稱，' +
+    '請在這裡執行 murmur leave，再執行不帶權杖的 murmur join，然後允許這台裝置加入；' +
+    '或改用其他 --name',
+  audience_unknown:
+    '--share-with 指定了 {node}，但沒有已知的成員使用這個 id，所以它不會收到提示；' +
+    'murmur peers 會列出所有 id',
+  audience_key_changed:
+    '--share-with 中的 {node} 已不是原來的裝置，所以它不會收到提示；' +
+    '要允許它，請先在 --share-with 不含這個名稱的情況下啟動這個節點一次',
+  own_work_only: '它的擁有者不讓它替其他裝置工作',
   udp_blocked:
     'UDP 無法連到位於 {address} 的 {node}，只有 TCP 可以，叢集的更新會因此延遲。請在兩個節點之間的防火牆或路由器開放 UDP 連接埠 {port}',
   key_changed:
@@ -130,6 +145,21 @@ export const hans: typeof hant = {
     'identity.pem，再重新启动',
   own_name_taken: '位于 {address} 的另一个节点也叫 {node}：请用不同的 --name 启动其中一个',
   name_twice: '有两个节点都叫 {node}，分别位于 {first} 和 {second}：第二个会被忽略',
+  name_refused:
+    '位于 {address} 的设备被拒绝，因为它的名称 {node} 属于另一个密钥。如果它是重新设置的，' +
+    '请在它上面运行 murmur leave，再运行不带令牌的 murmur join，然后允许它加入；' +
+    '或用 murmur remove 释放这个名称',
+  own_name_refused:
+    '{refuser} 拒绝了这台设备，因为名称 {node} 在那里属于另一个密钥。要接手这个名称，' +
+    '请在这里运行 murmur leave，再运行不带令牌的 murmur join，然后允许这台设备加入；' +
+    '或改用其他 --name',
+  audience_unknown:
+    '--share-with 指定了 {node}，但没有已知的成员使用这个 id，所以它不会收到提示；' +
+    'murmur peers 会列出所有 id',
+  audience_key_changed:
+    '--share-with 中的 {node} 已不是原来的设备，所以它不会收到提示；' +
+    '要允许它，请先在 --share-with 不含这个名称的情况下启动这个节点一次',
+  own_work_only: '它的所有者不让它替其他设备工作',
   udp_blocked:
     'UDP 无法连到位于 {address} 的 {node}，只有 TCP 可以，集群的更新会因此延迟。请在两个节点之间的防火墙或路由器开放 UDP 端口 {port}',
   key_changed:
