@@ -110,6 +110,7 @@ void NodeCore::part_with(Instant now, NodeId peer, const Sentence& reason, Effec
 
 void NodeCore::on(Instant now, const PeerLoad& input, Effects& /*out*/) {
   const auto peer = runs_.peer_of(input.call);
+  if (peer) { peers_.heard(*peer, input.load); }
   if (peer && cluster_) { cluster_->hear_load(now, peers_.name(*peer), input.load); }
 }
 
