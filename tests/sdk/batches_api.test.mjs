@@ -5,6 +5,7 @@ import test from 'node:test';
 import {
   batchWhen,
   chatRoute,
+  clientOf,
   ended,
   linesAt,
   requestLine,
@@ -12,7 +13,7 @@ import {
   storingNode,
   upload,
 } from './batch_api.mjs';
-import { ask, eventually, required, runProgram } from './murmur.mjs';
+import { ask, eventually, required, runProgram, scratch, startNode, tinyModel } from './murmur.mjs';
 
 const textOf = (line) => line.response.body.choices[0].message.content;
 
@@ -76,6 +77,25 @@ test('a batch of responses ignores stream and background', async (t) => {
     ['n0', 'n1', 'n2'].map((text) => ['completed', text]),
   );
   assert.equal(new Set(output.map((it) => it.response.body.id)).size, 3);
+});
+
+test('embeddings and completions are the same in a batch as alone', async (t) => {
+  const model = ['--model', tinyModel(1), '--threads', '1'];
+  const node = await startNode(t, 'a', [...model, '--data', scratch(t)]);
+  const client = clientOf(node);
+  const textOrSize = (body) => body.choices?.[0].text ?? body.data.map((it) => it.embedding.length);
+  for (const [endpoint, body] of [
+    ['/v1/embeddings', { input: ['one', 'two'] }],
+    ['/v1/completions', { prompt: 'Once', max_tokens: 4, temperature: 0 }],
+  ]) {
+    const alone = await fetch(node.url + endpoint, { method: 'POST', body: JSON.stringify(body) });
+    const line = requestLine('x', { ...body, stream: true }, endpoint);
+    const batch = await ended(client, await startBatch(client, line, { endpoint }));
+    const [{ response, murmur }] = await linesAt(node, `batches/${batch.id}/results`);
+    assert.deepEqual(textOrSize(response.body), textOrSize(await alone.json()));
+    assert.equal(murmur.model, (await node.health()).model);
+    assert.equal(batch.usage.input_tokens, response.body.usage.prompt_tokens);
+  }
 });
 
 test('each result names the member that wrote it, whatever the plan', async (t) => {

@@ -207,4 +207,6 @@ test('a chat reads a stored file as a document', async (t) => {
   ];
   const { choices } = await client.chat.completions.create(ask(parts));
   assert.match(choices[0].message.content, /leaves at noon/);
+  await client.files.del(id);
+  await assert.rejects(client.chat.completions.create(ask(parts)), { code: 'document_not_found' });
 });

@@ -87,10 +87,19 @@ FileOrError with_data(AttachedFile file, std::string_view data, const std::strin
   return file;
 }
 
+/// Returns whether a node's /v1/files may have given the id. OpenAI's ids have the same prefix, and
+/// stay unreadable parts, which an earlier turn may have.
+bool may_be_stored(std::string_view id) {
+  constexpr std::string_view kPrefix = "file-";
+  constexpr std::size_t kDigits = 24;
+  return id.starts_with(kPrefix) && id.size() == kPrefix.size() + kDigits &&
+         id.find_first_not_of("0123456789abcdef", kPrefix.size()) == std::string_view::npos;
+}
+
 FileOrError with_id(AttachedFile file, std::string_view id) {
   constexpr std::size_t kIdBytesMax = 100;
   file.id = utf8_prefix(id, kIdBytesMax);
-  if (!id.starts_with("doc-")) { return document_not_found(file); }
+  if (!id.starts_with("doc-") && !may_be_stored(id)) { return document_not_found(file); }
   return file;
 }
 

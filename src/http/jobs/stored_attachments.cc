@@ -24,7 +24,13 @@ asio::awaitable<std::optional<Response>> load_stored_files(std::vector<openai::A
     const auto found = co_await ask_store<Found>(connection, jobs::Access::Read, std::move(find));
     if (!found) { co_return found.error(); }
     const Found& record = *found;
-    if (!record) { continue; }
+    if (!record) {
+      co_return error_response({.status = 404,
+                                .message = say("stored_file_unknown"),
+                                .param = file.param,
+                                .code = "document_not_found"},
+                               error_format(request.path));
+    }
     const auto bytes = static_cast<std::size_t>(record->bytes);
     bytes_in_all += bytes;
     if (bytes_in_all > DocumentService::kFileBytesMax) {

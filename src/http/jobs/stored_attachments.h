@@ -10,7 +10,7 @@
 namespace murmur::http {
 
 /// Gives the bytes to those of a request's files that it names by an id from /v1/files, and adds
-/// them to `memory`. Leaves unknown ids as they are. Returns the error for the client, if any. All
+/// them to `memory`. Returns the error for the client, if any. All
 /// arguments must outlive the coroutine.
 [[nodiscard]] asio::awaitable<std::optional<Response>> load_stored_files(
     std::vector<openai::AttachedFile>& files, const Request& request, Connection& connection,
