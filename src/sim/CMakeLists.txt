@@ -1,2 +1,2 @@
-murmur_module(sim DEPENDS base prompt wire gossip membership queueing moa node
+murmur_module(sim DEPENDS base prompt wire gossip membership queueing moa batch node
   TEST_LABELS sim)

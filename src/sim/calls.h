@@ -25,6 +25,8 @@ class Calls {
 
   /// Adds a prompt of the node's own user.
   [[nodiscard]] RequestId add_prompt(std::size_t host, Instant submitted_at);
+  /// Returns an id for a request whose replies its maker reads from the node's steps.
+  [[nodiscard]] RequestId next_request(std::size_t host) { return ends_[host].request_ids.next(); }
   /// Removes a prompt whose user hangs up. Returns when it was submitted; nothing if it has ended.
   [[nodiscard]] std::optional<Instant> hang_up(std::size_t host, RequestId request);
 

@@ -17,6 +17,7 @@ void CheckBounds::on_step(const Step& step) {
   Host& here = hosts_.at(step.host);
   if (std::holds_alternative<node::EngineReady>(step.input)) { here.engine_ready = true; }
   if (std::holds_alternative<node::EngineLost>(step.input)) { here.engine_ready = false; }
+  here.background.on_step(step);
   count(step);
   judge_orders(step);
   judge(step);
@@ -60,7 +61,7 @@ void CheckBounds::finish(const Step& step, JobId job) {
 /// Checks that the jobs that are reported as started are those that the engine got.
 void CheckBounds::judge_orders(const Step& step) {
   std::size_t given = 0;
-  std::size_t said = 0;
+  std::size_t said = hosts_[step.host].background.started();
   for (const node::Action& action : step.effects.actions) {
     given += std::holds_alternative<node::StartJob>(action) ? 1U : 0U;
   }
@@ -83,16 +84,18 @@ void CheckBounds::judge(const Step& step) {
           " run, where " + std::to_string(here.waiting) + " and " +
           std::to_string(here.running.size()) + " should");
   }
-  if (here.running.size() > slots_) {
-    wrong(std::to_string(here.running.size()) + " jobs run in " + std::to_string(slots_) +
+  const std::size_t in_slots = here.running.size() + here.background.jobs().size();
+  const std::size_t runs = step.core.runs_active() - here.background.runs();
+  if (in_slots > slots_) {
+    wrong(std::to_string(in_slots) + " jobs run in " + std::to_string(slots_) +
           " slots");
   }
-  if (std::max(here.waiting, step.core.runs_active()) > limits_.jobs) {
+  if (std::max(here.waiting, runs) > limits_.jobs) {
     wrong(std::to_string(here.waiting) + " jobs wait and " +
-          std::to_string(step.core.runs_active()) + " runs are active in " +
+          std::to_string(runs) + " runs are active in " +
           std::to_string(limits_.jobs) + " places");
   }
-  if (here.engine_ready && here.running.size() < slots_ && here.waiting > 0) {
+  if (here.engine_ready && in_slots < slots_ && here.waiting > 0) {
     wrong("a slot is free while " + std::to_string(here.waiting) + " jobs wait");
   }
 }

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "queueing/job_queue.h"
+#include "sim/background_work.h"
 #include "sim/checker.h"
 
 namespace murmur::sim {
@@ -28,6 +29,7 @@ class CheckBounds final : public Checker {
   struct Host {
     std::size_t waiting = 0;
     std::vector<JobId> running;
+    BackgroundWork background;
     bool engine_ready = false;
     std::uint64_t steps = 0;
   };

@@ -32,6 +32,7 @@ bool reaches_somebody(const node::Action& action) {
 
 void CheckCancelled::on_step(const Step& step) {
   Host& here = hosts_.at(step.host);
+  here.background.on_step(step);
   if (!here.cancelled.empty()) { judge_ends(step); }
   for (const node::Notice& notice : step.effects.notices) { note(step, notice); }
   for (const node::Action& action : step.effects.actions) {
@@ -91,6 +92,9 @@ void CheckCancelled::note(const Step& step, const node::Notice& notice) {
 
 void CheckCancelled::cancel(const Step& step, JobId job) {
   Host& here = hosts_[step.host];
+  if (here.background.jobs().contains(job) && here.cancelled.emplace(job, step.at).second) {
+    return;
+  }
   const auto found = here.jobs.find(job);
   if (found == here.jobs.end() || found->second != State::Running) {
     return object(step.at, step.host, numbered("cancelled, but does not run: job", job));

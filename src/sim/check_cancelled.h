@@ -4,6 +4,7 @@
 #include <map>
 #include <vector>
 
+#include "sim/background_work.h"
 #include "sim/checker.h"
 
 namespace murmur::sim {
@@ -25,6 +26,7 @@ class CheckCancelled final : public Checker {
     std::map<JobId, Instant> cancelled;   // not ended yet, and since when
     std::map<RequestId, JobId> asked_by;  // the jobs of asking peers
     Instant due = Instant::never();       // the node's next deadline
+    BackgroundWork background;
   };
 
   void expect_silence(const Step& step, JobId job);

@@ -20,8 +20,10 @@ bool left_text(moa::ProposalOutcome outcome) {
 }
 
 bool lets_peers_join(const moa::Plan& plan) {
+  // A batch may not permit the own model.
   return plan.strategy.takes_samples ||
-         (plan.strategy.takes_aggregator && plan.aggregator == moa::Aggregator::Strongest);
+         (plan.strategy.takes_aggregator &&
+          (plan.aggregator == moa::Aggregator::Strongest || plan.background));
 }
 
 /// Returns whether a call asks for a synthesis that the plan allows, and not for a proposal.

@@ -3,6 +3,7 @@
 #include <string>
 #include <utility>
 
+#include "sim/check_batches.h"
 #include "sim/check_bounds.h"
 #include "sim/check_cancelled.h"
 #include "sim/check_order.h"
@@ -24,6 +25,9 @@ Checkers::Checkers(World& world, const WorldOptions& options)
   auto tasks = std::make_unique<CheckTasks>(options.nodes);
   tasks_ = tasks.get();
   add(std::move(tasks));
+  if (const Batches* const batches = world.batches()) {
+    add(std::make_unique<CheckBatches>(options.nodes, batches->load()));
+  }
   // This one comes last, because it may stop the process.
   add(std::make_unique<CheckBounds>(options.nodes, options.slots, options.queue_limits));
   world.observe(*this);
@@ -66,7 +70,17 @@ void Checkers::on_crash(Instant at, std::size_t host) {
   look();
 }
 
+void Checkers::on_batch(const BatchNews& news) {
+  for (const auto& checker : checkers_) { checker->on_batch(news); }
+  look();
+}
+
+std::size_t Checkers::open_batches() const {
+  return world_.batches() == nullptr ? 0 : world_.batches()->open();
+}
+
 bool Checkers::drained() const {
+  if (open_batches() > 0) { return false; }
   if (world_.open_prompts() > 0 || world_.jobs() > 0 || !calls_->settled()) { return false; }
   for (std::size_t host = 0; host < world_.nodes(); ++host) {
     if (world_.is_down(host) || !world_.core(host).idle()) { return false; }
@@ -87,7 +101,8 @@ void Checkers::drain(Duration patience, Instant until) {
   look();
   if (violation_ || drained()) { return; }
   violation_ = {world_.now(), "drain",
-                std::to_string(world_.open_prompts()) + " prompts and " +
+                std::to_string(world_.open_prompts()) + " prompts, " +
+ std::to_string(open_batches()) + " batches and " +
                     std::to_string(world_.jobs()) + " jobs have not come to their end"};
 }
 

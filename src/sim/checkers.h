@@ -31,10 +31,12 @@ class Checkers final : public Observer {
   void on_called(std::size_t host, CallId call, std::size_t peer, RequestId request) override;
   void on_completed(const Completion& completion) override;
   void on_crash(Instant at, std::size_t host) override;
+  void on_batch(const BatchNews& news) override;
 
  private:
   void add(std::unique_ptr<Checker> checker);
   void look();
+  [[nodiscard]] std::size_t open_batches() const;
   [[nodiscard]] bool drained() const;
 
   World& world_;

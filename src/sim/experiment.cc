@@ -69,6 +69,7 @@ Experiment::Experiment(const ExperimentOptions& options)
   Rng rng = Rng(options.world.seed ^ 0xfa017).split();
   world_.start_faults(
       draw_faults(options.faults, options.world.nodes, Instant(options.horizon), rng));
+  if (!options.batches.batches.empty()) { world_.start_batches(options.batches); }
 }
 
 ExperimentReport Experiment::run(const OnProgress& on_progress) {

@@ -34,6 +34,7 @@ struct ExperimentOptions {
   std::optional<Distribution> patience;    ///< seconds until a user hangs up; without: they wait
   std::uint64_t prompts_max = UINT64_MAX;  ///< of all users together
   FaultModel faults;                       ///< until the horizon
+  BatchLoad batches;
   Duration horizon = std::chrono::hours(1);
   Duration warm_up{0};  ///< does not count; below the horizon
   /// If this is before the horizon, the run and the measurement end here. Users and faults are

@@ -51,6 +51,9 @@ struct FaultEnds {
   Fault fault;
   std::uint32_t life;  ///< of its host, when it began
 };
+struct BatchDue {
+  std::uint64_t key;  ///< of what Batches has scheduled
+};
 // Gossip messages.
 struct Datagram {
   std::size_t from;
@@ -72,7 +75,7 @@ struct Unanswered {
 
 /// Inputs are passed on to the host's node unchanged.
 using Any = std::variant<node::Input, JobDue, Reply, CallBroken, Arrival, HangUp, Wake, FaultBegins,
-                         FaultEnds, Datagram, Visit, Answer, Unanswered>;
+                         FaultEnds, Datagram, Visit, Answer, Unanswered, BatchDue>;
 
 }  // namespace event
 

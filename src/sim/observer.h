@@ -12,6 +12,8 @@
 
 namespace murmur::sim {
 
+struct BatchNews;  // batch_load.h
+
 /// One step of one node, just taken.
 struct Step {
   Instant at;  ///< of the world
@@ -46,6 +48,7 @@ class Observer {
   virtual void on_completed(const Completion& /*completion*/) {}
   /// The node's process ended, and its state is lost.
   virtual void on_crash(Instant /*at*/, std::size_t /*host*/) {}
+  virtual void on_batch(const BatchNews& /*news*/) {}
 };
 
 }  // namespace murmur::sim

@@ -173,6 +173,50 @@ double rough_load(const ExperimentOptions& options) {
                                                static_cast<double>(world.slots));
 }
 
+BatchPlan draw_batch(const ExperimentOptions& options, Rng& rng) {
+  const auto some_time = [&] { return from_seconds(to_seconds(options.horizon) * rng.uniform01()); };
+  BatchPlan batch{.at = Instant(some_time() / 2)};
+  // Often at one host, so that batches share a pump too.
+  batch.host = happens(0.5, rng) ? 0 : rng.below(options.world.nodes);
+  batch.models =
+      one_of(std::array{batch::Models::Agreeing, batch::Models::Any, batch::Models::Best}, rng);
+  if (happens(0.2, rng)) { batch.own_share = between(0.05, 1, rng); }
+  if (happens(0.3, rng)) {
+    batch.all_share = between(0.02, 0.5, rng);
+    batch.plan = draw_plan(options.world.nodes, rng);
+    batch.plan.layers = std::max(batch.plan.layers, 1U);  // else it is a line for the own model
+    batch.plan.samples = std::min(batch.plan.samples, 6U);
+  }
+  // The slowest member may have to do it all, and the world must still drain in time.
+  const double line_s = slowest_service_s(options) * (1 + 10 * batch.all_share);
+  const double lines_max = std::clamp(300 / line_s, 2.0, 400.0);
+  const double lines_min = batch.models == batch::Models::Agreeing ? lines_max / 2 : 1;
+  batch.lines = static_cast<std::uint32_t>(between(lines_min, lines_max, rng));
+  if (happens(0.15, rng)) { batch.cancelled_at = batch.at + some_time(); }
+  if (happens(0.15, rng)) { batch.expires_at = batch.at + some_time(); }
+  return batch;
+}
+
+BatchLoad draw_batches(const ExperimentOptions& options, Rng& rng) {
+  BatchLoad load;
+  if (happens(0.6, rng)) { return load; }
+  load.batches.resize(1 + rng.below(3));
+  const double horizon_s = to_seconds(options.horizon);
+  for (BatchPlan& batch : load.batches) {
+    batch = draw_batch(options, rng);
+    for (std::uint64_t spells = rng.below(3); spells > 0; --spells) {
+      const Instant from = batch.at + seconds_between(0.001, horizon_s, rng);
+      load.full_disks.push_back({batch.host, from, from + seconds_between(0.1, horizon_s, rng)});
+    }
+  }
+  load.store_s = draw_distribution(between(0.0005, 0.2, rng), rng);
+  load.habits.resize(1 + rng.below(3));
+  for (Habit& habit : load.habits) {
+    habit = one_of(std::array{Habit::Right, Habit::Right, Habit::Usual, Habit::Random}, rng);
+  }
+  return load;
+}
+
 }  // namespace
 
 ExperimentOptions draw_swarm(std::uint64_t seed) {
@@ -192,6 +236,8 @@ ExperimentOptions draw_swarm(std::uint64_t seed) {
   options.prompts_max = options.plan.samples > 12 ? 50 : 500;
   options.faults = draw_faults_model(options.horizon, rng);
   if (happens(0.3, rng)) { options.patience = draw_distribution(between(0.5, 60, rng), rng); }
+  Rng for_batches(seed ^ 0xba7cU);
+  options.batches = draw_batches(options, for_batches);
   return options;
 }
 

@@ -93,7 +93,7 @@ queueing::JobClass class_of(JobId job, const node::Effects& effects) {
     const auto* started = std::get_if<node::JobStarted>(&notice);
     if (started != nullptr && started->job == job) { return started->job_class; }
   }
-  MURMUR_ASSERT(false);  // every job that starts is reported
+  return queueing::JobClass::Propose;  // a line of a batch, which is in no queue
 }
 
 }  // namespace
@@ -140,6 +140,7 @@ void World::start_node(std::size_t host) {
   hosts_.start(host);
   hosts_.add(now(), host, engine_of(options_, host));
   if (options_.gossip) { gossip_.enter(host, *options_.gossip); }
+  if (batches_) { batches_->on_restart(host); }
 }
 
 bool World::step() {
@@ -305,6 +306,13 @@ void World::complete(std::size_t host, RequestId request, Instant submitted_at, 
   const Completion completion{request, submitted_at, now(), answered, host};
   if (options_.keeps_completions) { completions_.push_back(completion); }
   for (Observer* observer : observers_) { observer->on_completed(completion); }
+}
+
+void World::start_batches(BatchLoad load) {
+  MURMUR_ASSERT(!batches_);
+  batches_ = std::make_unique<Batches>(*this, hosts_, calls_, observers_, std::move(load),
+                                       options_.seed ^ 0xba7c4U);
+  observe(*batches_);
 }
 
 // Engines.

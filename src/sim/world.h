@@ -17,6 +17,7 @@
 #include "membership/config.h"
 #include "node/node_core.h"
 #include "sim/arrivals.h"
+#include "sim/batches.h"
 #include "sim/calls.h"
 #include "sim/distribution.h"
 #include "sim/engine_model.h"
@@ -118,6 +119,8 @@ class World {
   void start_users(Users users);
   /// Schedules these faults. May be called once.
   void start_faults(std::vector<Fault> faults);
+  /// Schedules these batches. May be called once.
+  void start_batches(BatchLoad load);
 
   /// Handles the next event. Returns false if there is none, which never happens with gossip.
   bool step();
@@ -142,6 +145,9 @@ class World {
   [[nodiscard]] bool is_down(std::size_t host) const { return !hosts_.runs(host); }
   /// Requires that it is not down.
   [[nodiscard]] const node::NodeCore& core(std::size_t host) const { return *nodes_.at(host).core; }
+  [[nodiscard]] const HostClock& clock(std::size_t host) const { return nodes_.at(host).clock; }
+  /// Returns null before start_batches().
+  [[nodiscard]] const Batches* batches() const { return batches_.get(); }
   [[nodiscard]] const EngineModel& engine_model(std::size_t host) const {
     return options_.engines[host % options_.engines.size()];
   }
@@ -200,6 +206,7 @@ class World {
   void on(std::size_t host, const event::Visit& visit);
   void on(std::size_t host, const event::Answer& answer);
   void on(std::size_t host, const event::Unanswered& unanswered);
+  void on(std::size_t /*host*/, const event::BatchDue& due) { batches_->on(due); }
 
   /// Accepts every signature: simulated nodes are honest.
   class Honest final : public membership::Signatures {
@@ -221,6 +228,7 @@ class World {
   gossip::DatagramDecoder decoder_;
   std::vector<Node> nodes_;  // by host
   std::optional<Users> users_;
+  std::unique_ptr<Batches> batches_;
   Rng patience_rng_;            // its own, so that nothing else changes by it
   std::size_t partitions_ = 0;  // under way
   bool stopped_ = false;
