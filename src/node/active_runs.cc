@@ -351,6 +351,11 @@ bool ActiveRuns::carry_out(Instant now, ActiveRun& active, Effects& out) {
 
 void ActiveRuns::ask_own_model(Instant now, ActiveRun& active, const moa::StartAttempt& start,
                                Effects& out) {
+  if (auto barred = own_model_barred(node_, active.run.plan())) {
+    moa::GenerationResult refused{.outcome = moa::ProposalOutcome::Refused,
+                                  .failure = std::move(barred)};
+    return active.run.ended(start.attempt, std::move(refused), {}, now, commands_);
+  }
   const moa::Task& task = start.state->task;
   const AttemptOfRun owner{active.id, start.attempt};
   prompt::ChatGeneration chat{task.prompt, task.sampling, task.gate ? active.form : task.form};

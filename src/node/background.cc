@@ -4,6 +4,7 @@
 #include <string>
 
 #include "base/assert.h"
+#include "base/say.h"
 
 namespace murmur::node {
 namespace {
@@ -21,10 +22,21 @@ std::optional<Failure> prepare_background(Instant now, const NodeParts& node, mo
   };
   if (std::ranges::none_of(plan.background->members, is_there)) { return no_spare_time(); }
   plan.layer_deadline = std::max(plan.layer_deadline, kBackgroundPatience);
-  if (plan.background->members.size() == 1 && plan.strategy.chooses_members) {
+  const bool needs_peers = own_model_barred(node, plan).has_value();
+  if (needs_peers && plan.strategy.takes_aggregator) {
+    plan.aggregator = moa::Aggregator::Strongest;
+  }
+  if (needs_peers || (plan.background->members.size() == 1 && plan.strategy.chooses_members)) {
     plan.fan_out = std::max(plan.fan_out, 1U);  // whatever the node's default is
   }
   return std::nullopt;
+}
+
+std::optional<Failure> own_model_barred(const NodeParts& node, const moa::Plan& plan) {
+  if (!plan.background || std::ranges::count(plan.background->members, node.self.name) > 0) {
+    return std::nullopt;
+  }
+  return Failure{FailureKind::NoProposals, say("batch_model_barred", node.self.name)};
 }
 
 std::optional<Failure> background_failure(const moa::Plan& plan,

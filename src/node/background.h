@@ -16,6 +16,10 @@ namespace murmur::node {
 [[nodiscard]] std::optional<Failure> prepare_background(Instant now, const NodeParts& node,
                                                         moa::Plan& plan);
 
+/// Returns why the node's own model may not work for this run, if its batch does not permit it.
+/// Every strategy has that model as its last resort.
+[[nodiscard]] std::optional<Failure> own_model_barred(const NodeParts& node, const moa::Plan& plan);
+
 /// Returns the failure with which an attempt's result ends its run. Returns nothing if the strategy
 /// decides, as it does in every other run.
 [[nodiscard]] std::optional<Failure> background_failure(const moa::Plan& plan,

@@ -97,6 +97,12 @@ std::vector<moa::Member> KnownMembers::for_background(Instant now, moa::Topic to
   };
   add(self_.name);
   for (const NodeId peer : peers_.all()) { add(peers_.name(peer)); }
+  // A peer that was named by hand tells only its model's name, which is then its key.
+  for (moa::Member& member : members) {
+    if (member.own || !member.is_model_known || !member.model_name.empty()) { continue; }
+    member.model_name = member.model;
+    if (member.model == model_key(engine_.model, "")) { member.model = own_source().model; }
+  }
   return moa::by_strength(std::move(members), topic.kind);
 }
 
