@@ -352,6 +352,7 @@ inline constexpr auto kWordings = std::to_array<Wording>({
     {"batch_best_away", "the batch waits for its best model, {model}, because {node} is away. To "
                         "use other models, cancel it and start another one"},
     {"batch_no_member", "the batch waits because no device has a model running"},
+    {"batch_model_barred", "this line of the batch may not be answered by the model of {node}"},
 
     // Uploads to /v1/files, and the requests of a batch
     {"upload_needs_form",

@@ -165,6 +165,7 @@ export const hant = {
   batch_best_away:
     '批次正在等待最好的模型 {model}，因為 {node} 不在線上。若要改用其他模型，請取消後重新開始一個批次',
   batch_no_member: '沒有任何裝置在執行模型，批次正在等待',
+  batch_model_barred: '批次的這一行不能由 {node} 的模型回答',
 };
 
 export const hans: typeof hant = {
@@ -332,4 +333,5 @@ export const hans: typeof hant = {
   batch_best_away:
     '批次正在等待最好的模型 {model}，因为 {node} 不在线。若要改用其他模型，请取消后重新开始一个批次',
   batch_no_member: '没有任何设备在运行模型，批次正在等待',
+  batch_model_barred: '批次的这一行不能由 {node} 的模型回答',
 };
