@@ -53,7 +53,7 @@ test('a file is uploaded, listed in pages, read and deleted', async (t) => {
   const file = await upload(client, bytes, 'user_data', '評論.bin');
   assert.deepEqual([file.object, file.bytes, file.filename], ['file', 256, '評論.bin']);
   assert.deepEqual(await client.files.retrieve(file.id), file);
-  const content = await fetch(`${node.url}/v1/files/${file.id}/content`);
+  const content = await client.files.content(file.id);
   assert.equal(content.headers.get('x-content-type-options'), 'nosniff');
   assert.deepEqual(Buffer.from(await content.arrayBuffer()), bytes);
 
@@ -191,7 +191,7 @@ test('the routes forgive a wrong base URL, and name their methods', async (t) =>
     assert.equal((await fetch(node.url + path)).status, 200, path);
   }
   const head = await fetch(`${node.url}/v1/files/${id}/content`, { method: 'HEAD' });
-  assert.equal(head.status, 200);
+  assert.equal(head.headers.get('content-length'), '3');
   const put = await fetch(`${node.url}/v1/files/${id}`, { method: 'PUT' });
   assert.deepEqual([put.status, put.headers.get('allow')], [405, 'GET, HEAD, DELETE']);
   assert.equal((await fetch(`${node.url}/v1/files/${id}/other`)).status, 404);

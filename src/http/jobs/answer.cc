@@ -1,6 +1,7 @@
 #include "http/jobs/answer.h"
 
 #include <boost/asio/post.hpp>
+#include <charconv>
 #include <limits>
 #include <utility>
 #include <variant>
@@ -30,6 +31,17 @@ std::string for_whole_answer(std::string body) {
 
 bool is_conversation(openai::ApiFormat api_format) {
   return api_format == openai::ApiFormat::Chat || has_chat(api_format);
+}
+
+/// Returns the usage in a body of embeddings, which the engine's end does not repeat. It only
+/// searches, because such a body may have millions of numbers.
+prompt::Usage usage_of_embeddings(std::string_view body) {
+  prompt::Usage usage;
+  const std::size_t digits = body.find_first_of("0123456789", body.rfind("\"prompt_tokens\""));
+  if (digits != std::string_view::npos) {
+    std::from_chars(body.data() + digits, body.data() + body.size(), usage.prompt_tokens);
+  }
+  return usage;
 }
 
 class OpenAnswer final : public PendingAnswer {
@@ -135,7 +147,8 @@ class OpenAnswer final : public PendingAnswer {
     }
     answered.member = tap_.writer();
     answered.model = tap_.end()->model;
-    answered.usage = tap_.end()->usage;
+    answered.usage = api_format_ == openai::ApiFormat::Whole ? usage_of_embeddings(response.body)
+                                                             : tap_.end()->usage;
     if (api_format_ == openai::ApiFormat::Chat || api_format_ == openai::ApiFormat::Responses) {
       answered.text = openai::answer_text(response.body);
     }

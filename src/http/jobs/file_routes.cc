@@ -133,7 +133,8 @@ asio::awaitable<bool> get_file_content(JobCall& call) {
     const auto file = jobs::find_file(database, owner, id, unix_time_s());
     if (!file) { return BodyPiece{.refusal = no_such_file()}; }
     BodyPiece piece{.bytes = jobs::read_content(database, id, *offset, kBodyPieceBytes),
-                    .content_type = "application/octet-stream"};
+                    .content_type = "application/octet-stream",
+                    .body_bytes = static_cast<std::uint64_t>(file->bytes)};
     *offset += static_cast<std::int64_t>(piece.bytes.size());
     piece.is_last = *offset >= file->bytes;
     if (piece.bytes.empty() && !piece.is_last) { piece.refusal = no_such_file(); }

@@ -52,6 +52,7 @@ asio::awaitable<bool> send_download(Connection& connection, bool head_only,
     }
     if (refusal && !is_first) { co_return false; }
     if (refusal) { co_return co_await connection.respond(*std::move(refusal)); }
+    if (const auto bytes = piece->body_bytes; bytes && is_first) { connection.announce(*bytes); }
     bool is_open = true;
     if (is_first) { is_open = co_await connection.begin(piece->content_type, kDownloadHeaders); }
     if (is_open) { is_open = co_await connection.send(piece->bytes); }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -53,7 +54,8 @@ template <class Value>
 /// A part of a body that is too large for memory.
 struct BodyPiece {
   std::string bytes = {};
-  std::string_view content_type = {};  ///< a literal; counts in the first piece
+  std::string_view content_type = {};            ///< a literal; counts in the first piece
+  std::optional<std::uint64_t> body_bytes = {};  ///< of all pieces, if known; likewise
   bool is_last = false;
   /// Replaces the body. After the first piece it can only break the body off.
   std::optional<Response> refusal = {};

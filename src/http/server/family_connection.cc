@@ -25,7 +25,12 @@ asio::awaitable<bool> FamilyConnection::pass_on(Request request) {
 
 asio::awaitable<bool> FamilyConnection::begin(std::string_view content_type,
                                               std::string_view more_headers) {
-  return write(stream_head(framing_, content_type, more_headers));
+  return write(stream_head(framing_, content_type, length_header_ + std::string(more_headers)));
+}
+
+void FamilyConnection::announce(std::uint64_t bytes) {
+  length_header_ = "Content-Length: " + std::to_string(bytes) + "\r\n";
+  framing_.http_1_0 = true;  // no chunks
 }
 
 asio::awaitable<bool> FamilyConnection::send(std::string_view bytes) {

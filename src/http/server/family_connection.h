@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <memory>
+#include <string>
 
 #include "http/server/outbox.h"
 #include "http/server/route_family.h"
@@ -21,6 +22,7 @@ class FamilyConnection final : public Connection {
   [[nodiscard]] asio::awaitable<bool> pass_on(Request request) override;
   [[nodiscard]] asio::awaitable<bool> begin(std::string_view content_type,
                                             std::string_view more_headers) override;
+  void announce(std::uint64_t bytes) override;
   [[nodiscard]] asio::awaitable<bool> send(std::string_view bytes) override;
   [[nodiscard]] asio::awaitable<bool> end() override;
   [[nodiscard]] std::function<void()> waker() override;
@@ -32,6 +34,7 @@ class FamilyConnection final : public Connection {
   Session& session_;
   Framing framing_;
   std::size_t next_family_;
+  std::string length_header_;
   std::shared_ptr<Outbox> signal_;  // holds no bytes: it only wakes and breaks
 };
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <string>
 #include <string_view>
@@ -29,6 +30,8 @@ class Connection {
   /// that is left without end() is broken off, so that no client takes it for complete.
   [[nodiscard]] virtual asio::awaitable<bool> begin(std::string_view content_type,
                                                     std::string_view more_headers) = 0;
+  /// Says, before begin(), that the body has exactly so many bytes. The client may be told.
+  virtual void announce(std::uint64_t /*bytes*/) {}
   [[nodiscard]] virtual asio::awaitable<bool> send(std::string_view bytes) = 0;
   [[nodiscard]] virtual asio::awaitable<bool> end() = 0;
 
