@@ -486,6 +486,23 @@ inline constexpr auto kWordings = std::to_array<Wording>({
     {"task_too_large", "with the prompt, the file's requests take more than {mebibytes} MiB; "
                        "shorten the prompt, or divide the file into several"},
 
+    // Background responses, and repeated requests
+    {"response_unknown", "no such response: a node keeps only those with background: true, until "
+                         "they expire or are deleted, and only for the API key that made them"},
+    {"response_routes", "a response takes GET, DELETE, and POST to its /cancel"},
+    {"response_deleted", "the response was deleted"},
+    {"response_paused", "the node is stopping, and finishes this response after its next start; "
+                        "resume the stream then"},
+    {"response_restarted", "the answer was interrupted, and written again in other words; discard "
+                           "what you have read, and retrieve the whole response, or stream the "
+                           "new text with starting_after={number}"},
+    {"response_interrupted", "the node stopped {count} times during this response; see its log"},
+    {"response_waited", "the response could not start for an hour: {cause}"},
+    {"response_too_long", "the response's events exceed {mebibytes} MiB; set max_output_tokens"},
+    {"responses_too_many", "{count} background responses are unfinished; wait, or cancel some"},
+    {"idempotency_key_reused", "this Idempotency-Key came with another request; use a new key for "
+                               "each request"},
+
     // Troubles of the cluster
     {"identity_copied", "two devices have the identity of {node}, at {first} and at {second}: one "
                         "is a copy of the other's disk. On the copy, stop the node, delete "

@@ -58,7 +58,12 @@ CREATE TABLE responses (
   keep_seconds INTEGER NOT NULL, expires_at INTEGER, starts INTEGER NOT NULL DEFAULT 0,
   request_bytes INTEGER NOT NULL, object TEXT NOT NULL);
 CREATE INDEX responses_by_expiry ON responses (expires_at);
-CREATE TABLE response_requests (response INTEGER PRIMARY KEY, body TEXT NOT NULL);
+CREATE TABLE response_requests (
+  response INTEGER PRIMARY KEY, seed INTEGER NOT NULL, body TEXT NOT NULL);
+CREATE TABLE response_files (
+  response INTEGER NOT NULL, name TEXT NOT NULL, media_type TEXT NOT NULL, id TEXT NOT NULL,
+  param TEXT NOT NULL, note TEXT NOT NULL, is_old INTEGER NOT NULL, bytes TEXT NOT NULL);
+CREATE INDEX response_files_by_response ON response_files (response);
 CREATE TABLE response_events (
   response INTEGER NOT NULL, number INTEGER NOT NULL, name TEXT NOT NULL, json TEXT NOT NULL,
   PRIMARY KEY (response, number));

@@ -26,20 +26,31 @@ bool is_unfinished_response(Database& database, std::int64_t key) {
   return database.number("SELECT expires_at IS NULL FROM responses WHERE key = ?", key) != 0;
 }
 
+void erase_response_request(Database& database, std::int64_t key) {
+  database.run("DELETE FROM response_requests WHERE response = ?", key);
+  database.run("DELETE FROM response_files WHERE response = ?", key);
+  database.note_erasure();
+}
+
 }  // namespace
 
-ResponseRecord add_response(Database& database, ResponseRecord response, const std::string& request,
-                            const EventRange& events) {
+ResponseRecord add_response(Database& database, ResponseRecord response,
+                            const ResponseRequest& request, const EventRange& events) {
   // An expired one may still have this id.
   const std::int64_t old = database.number("SELECT key FROM responses WHERE id = ?", response.id);
   if (old != 0) { delete_response(database, old); }
-  response.request_bytes = std::ssize(request);
   database.run(
       "INSERT INTO responses (id, owner, keep_seconds, request_bytes, object) "
       "VALUES (?, ?, ?, ?, ?)",
       response.id, response.owner, response.keep_seconds, response.request_bytes, response.object);
   response.key = database.number("SELECT last_insert_rowid()");
-  database.run("INSERT INTO response_requests VALUES (?, ?)", response.key, request);
+  database.run("INSERT INTO response_requests VALUES (?, ?, ?)", response.key, request.seed,
+               request.body);
+  for (const RequestFile& file : request.files) {
+    database.run("INSERT INTO response_files VALUES (?, ?, ?, ?, ?, ?, ?, ?)", response.key,
+                 file.name, file.media_type, file.id, file.param, file.note, file.is_old,
+                 file.bytes);
+  }
   append_events(database, response.key, events);
   return response;
 }
@@ -60,9 +71,24 @@ std::vector<ResponseRecord> unfinished_responses(Database& database) {
   return responses;
 }
 
-std::string response_request(Database& database, std::int64_t key) {
-  Rows row = database.query("SELECT body FROM response_requests WHERE response = ?", key);
-  return row.next() ? row.text(0) : "";
+ResponseRequest response_request(Database& database, std::int64_t key) {
+  Rows row = database.query("SELECT body, seed FROM response_requests WHERE response = ?", key);
+  if (!row.next()) { return {}; }
+  ResponseRequest request{.body = row.text(0), .seed = row.number(1)};
+  Rows files = database.query(
+      "SELECT name, media_type, id, param, note, is_old, bytes FROM response_files "
+      "WHERE response = ? ORDER BY rowid",
+      key);
+  while (files.next()) {
+    request.files.push_back({.name = files.text(0),
+                             .media_type = files.text(1),
+                             .id = files.text(2),
+                             .param = files.text(3),
+                             .note = files.text(4),
+                             .is_old = files.number(5) != 0,
+                             .bytes = files.text(6)});
+  }
+  return request;
 }
 
 std::int64_t count_response_start(Database& database, std::int64_t key) {
@@ -85,8 +111,7 @@ void end_response(Database& database, std::int64_t key, const std::string& objec
       "UPDATE responses SET object = ?, expires_at = ? + keep_seconds "
       "WHERE key = ? AND expires_at IS NULL",
       object, now, key);
-  database.run("DELETE FROM response_requests WHERE response = ?", key);
-  database.note_erasure();
+  erase_response_request(database, key);
 }
 
 EventPage read_events(Database& database, std::int64_t key, std::int64_t first,
@@ -112,9 +137,8 @@ void delete_response(Database& database, std::int64_t key) {
   database.run(
       "DELETE FROM idempotency_keys WHERE work_id = (SELECT id FROM responses WHERE key = ?)", key);
   database.run("DELETE FROM response_events WHERE response = ?", key);
-  database.run("DELETE FROM response_requests WHERE response = ?", key);
   database.run("DELETE FROM responses WHERE key = ?", key);
-  database.note_erasure();
+  erase_response_request(database, key);
 }
 
 bool expire_responses(Database& database, std::int64_t now) {

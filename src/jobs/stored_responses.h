@@ -16,10 +16,27 @@ struct ResponseRecord {
   std::int64_t key = 0;  ///< grows with each accepted response, and is never used again
   std::string id;        ///< without "resp_"
   std::string owner;
-  std::string object;             ///< JSON: as it was accepted, or as it ended
-  std::int64_t keep_seconds = 0;  ///< from its end
-  std::int64_t request_bytes = 0;
+  std::string object;              ///< JSON: as it was accepted, or as it ended
+  std::int64_t keep_seconds = 0;   ///< from its end
+  std::int64_t request_bytes = 0;  ///< with its files
   bool has_ended = false;
+};
+
+/// A file that a request brought or named.
+struct RequestFile {
+  std::string name;
+  std::string media_type;
+  std::string id;
+  std::string param;
+  std::string note;
+  bool is_old = false;
+  std::string bytes;
+};
+
+struct ResponseRequest {
+  std::string body;  ///< without the files
+  std::vector<RequestFile> files = {};
+  std::int64_t seed = 0;  ///< the node's choice, which lets it repeat a text; 0: none
 };
 
 struct ResponseEvent {
@@ -35,14 +52,14 @@ struct EventRange {
 
 /// Stores a response with its request and its first events, and returns it with its key.
 [[nodiscard]] ResponseRecord add_response(Database& database, ResponseRecord response,
-                                          const std::string& request, const EventRange& events);
+                                          const ResponseRequest& request, const EventRange& events);
 /// Returns nothing if the response is unknown, expired or another owner's.
 [[nodiscard]] std::optional<ResponseRecord> find_response(Database& database,
                                                           const std::string& owner,
                                                           const std::string& id, std::int64_t now);
 [[nodiscard]] std::vector<ResponseRecord> unfinished_responses(Database& database);
-/// Returns the body of its request; empty once it has ended.
-[[nodiscard]] std::string response_request(Database& database, std::int64_t key);
+/// Returns its request; empty once it has ended.
+[[nodiscard]] ResponseRequest response_request(Database& database, std::int64_t key);
 /// Counts one more process that works on it, and returns that count.
 std::int64_t count_response_start(Database& database, std::int64_t key);
 

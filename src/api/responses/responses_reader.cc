@@ -58,13 +58,13 @@ void add_item(const Field& item, Attachments in_texts, Attachments in_results,
     }
   } else if (type == "item_reference") {
     item["type"].complain(
-        "must not be item_reference, because a node stores nothing: set store to false, so that "
+        "must not be item_reference, because a node looks up no items: set store to false, so that "
         "the client sends whole items");
   } else if (!says_nothing(type)) {
     item["type"].complain(
         "must be message, function_call, function_call_output, custom_tool_call, "
         "custom_tool_call_output, agent_message or reasoning: a node has no tools of its own and "
-        "stores nothing");
+        "looks up no items");
   }
 }
 
@@ -125,11 +125,11 @@ void refuse_stored(const Field& body) {
   for (const std::string_view name : {"previous_response_id", "conversation", "prompt"}) {
     if (body[name].exists()) {
       body[name].complain(
-          "refers to data that OpenAI stores, but a node stores nothing; send the data itself");
+          "refers to data that OpenAI stores, but a node looks up none; send the data itself");
     }
   }
   if (body["background"].boolean().value_or(false)) {
-    body["background"].complain("must be false: a node answers only on the connection that asked");
+    body["background"].complain("must be false here: this request is answered on its connection");
   }
 }
 

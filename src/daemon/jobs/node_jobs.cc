@@ -72,7 +72,10 @@ NodeJobs::NodeJobs(const boost::asio::any_io_executor& executor, const NodeConfi
   driver.clients().add_metrics([this] { return metrics(); });
 }
 
-void NodeJobs::serve_at(http::ServerConfig& server) { server.jobs = this; }
+void NodeJobs::serve_at(http::ServerConfig& server) {
+  server.jobs = this;
+  server.families = kept_.families();
+}
 
 jobs::StoreConfig NodeJobs::with_callbacks(jobs::StoreConfig store) {
   store.post = [executor = place_.executor](std::function<void()> call) {

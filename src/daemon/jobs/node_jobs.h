@@ -13,6 +13,7 @@
 #include "daemon/process/node_config.h"
 #include "http/admin/cluster_service.h"
 #include "http/jobs/job_service.h"
+#include "http/kept/kept_routes.h"
 #include "http/server/server.h"
 #include "jobs/batch_work.h"
 #include "jobs/store.h"
@@ -72,6 +73,7 @@ class NodeJobs final : public http::JobService {
   jobs::Store store_;
   StageRunner stages_;
   PumpLoop pump_;
+  http::KeptRoutes kept_{place_, *this};
   std::map<std::string, Phase> phases_;  // of the batches that have not ended
   std::map<jobs::BatchStatus, std::uint64_t> ended_;
   Clock::time_point swept_at_ = Clock::now();

@@ -44,7 +44,8 @@ std::string cross_origin_lines(const Request& request, const AllowedOrigins& all
   std::string lines = "Vary: Origin\r\n";
   if (!allowed.hold(request.origin)) { return lines; }
   lines += "Access-Control-Allow-Origin: " + request.origin + "\r\n";
-  return lines + "Access-Control-Expose-Headers: Retry-After, X-Request-Id, Murmur-Truncated\r\n";
+  return lines + "Access-Control-Expose-Headers: Retry-After, X-Request-Id, Murmur-Truncated, "
+ "Idempotent-Replayed\r\n";
 }
 
 bool is_preflight(const Request& request) {

@@ -47,4 +47,11 @@ asio::awaitable<bool> send(Stream& stream, std::string_view bytes, ServerContext
   co_return !ec;
 }
 
+Duration first_silence_for(const Request& request, const ServerContext& context) {
+  const std::size_t context_tokens = context.service.status().context_tokens;
+  const bool may_overflow =
+      !request.is_proposal && context_tokens > 0 && request.body.size() > context_tokens / 2;
+  return may_overflow ? context.limits.whole_silence : context.limits.sign_of_life;
+}
+
 }  // namespace murmur::http

@@ -4,6 +4,7 @@
 
 #include "http/server/asio.h"
 #include "http/server/connection_usage.h"
+#include "http/server/request.h"
 #include "http/server/server_context.h"
 #include "http/server/stream.h"
 
@@ -13,5 +14,9 @@ namespace murmur::http {
 /// them. Returns false if the connection is lost. All arguments must outlive the coroutine.
 [[nodiscard]] asio::awaitable<bool> send(Stream& stream, std::string_view bytes,
                                          ServerContext& context, ConnectionUsage& usage);
+
+/// Returns how long a stream may be silent before its head. The head says whether the prompt was
+/// truncated, so it waits for the model if the prompt can be too long: a token has at least a byte.
+[[nodiscard]] Duration first_silence_for(const Request& request, const ServerContext& context);
 
 }  // namespace murmur::http

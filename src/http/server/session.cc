@@ -51,15 +51,6 @@ void keep_pace(Outbox& outbox, Reply& reply, Clock::time_point silence_ends) {
   }
 }
 
-/// Returns how long a stream may be silent before its head. The head says whether the prompt was
-/// truncated, so it waits for the model if the prompt can be too long: a token has at least a byte.
-Duration first_silence_for(const Request& request, const ServerContext& context) {
-  const std::size_t context_tokens = context.service.status().context_tokens;
-  const bool may_overflow =
-      !request.is_proposal && context_tokens > 0 && request.body.size() > context_tokens / 2;
-  return may_overflow ? context.limits.whole_silence : context.limits.sign_of_life;
-}
-
 }  // namespace
 
 Session::Session(net::StreamSocket socket, std::shared_ptr<ServerContext> context, Visitor visitor)

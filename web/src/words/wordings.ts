@@ -4,6 +4,7 @@ import * as batchApi from './node/batch_api.ts';
 import * as cluster from './node/cluster.ts';
 import * as documents from './node/documents.ts';
 import * as records from './node/records.ts';
+import * as responses from './node/responses.ts';
 import * as storage from './node/storage.ts';
 
 /** The node's own English serves for all other codes. These stay under an answer for good. */
@@ -23,6 +24,7 @@ const chinese = (name: 'hant' | 'hans') => ({
     ...records[name],
     ...storage[name],
     ...batchApi[name],
+    ...responses[name],
   },
   comma: '、',
   semicolon: '；',

@@ -1,0 +1,160 @@
+#include "http/kept/background_request.h"
+
+#include <utility>
+
+#include "api/chat/chat_request.h"
+#include "base/assert.h"
+#include "http/chat/chat.h"
+#include "http/chat/engine_routes.h"
+#include "http/documents/intake.h"
+#include "http/kept/response_log.h"
+#include "jobs/stored_files.h"
+#include "json/member_edit.h"
+
+namespace murmur::http {
+namespace {
+
+/// How long a response with `store: false` is kept for its client to fetch it, as at OpenAI.
+constexpr std::int64_t kUnstoredSeconds = 600;
+
+/// Describes the node as it is, but answers every request at once with nothing.
+class Rehearsal final : public NodeService {
+ public:
+  explicit Rehearsal(const NodeService& node) : node_(node) {}
+
+  RequestId submit_prompt(prompt::ChatGeneration /*chat*/, moa::Plan /*plan*/,
+                          ReplySink& sink) override {
+    return answer(sink);
+  }
+  RequestId submit_plain(prompt::PlainGeneration /*plain*/, ReplySink& sink) override {
+    return answer(sink);
+  }
+  RequestId submit_proposal(wire::Propose /*propose*/, ReplySink& sink) override {
+    return answer(sink);
+  }
+  void abandon(RequestId /*request*/) override {}
+  void judge(RunId /*run*/, std::optional<bool> /*is_right*/,
+             std::function<void(std::optional<Failure>)> done) override {
+    done(Failure{});
+  }
+  void query(std::string /*path*/, std::shared_ptr<const std::string> /*body*/,
+             std::function<void(std::variant<openai::EngineReply, Failure>)> done) override {
+    done(Failure{});
+  }
+  [[nodiscard]] Status status() const override { return node_.status(); }
+  [[nodiscard]] std::string metrics() const override { return node_.metrics(); }
+  [[nodiscard]] wire::Load load() const override { return node_.load(); }
+  [[nodiscard]] moa::Plan default_plan() const override { return node_.default_plan(); }
+
+ private:
+  static RequestId answer(ReplySink& sink) {
+    sink.on_end(prompt::GenerationEnd{});
+    return {};
+  }
+
+  const NodeService& node_;
+};
+
+/// Returns the error that the request would get at once, or else a response without output.
+Response rehearse(Request request, bool has_files, const std::string& id,
+                  const ServerContext& context, const asio::any_io_executor& executor) {
+  Rehearsal node(context.service);
+  Outbox out(executor, 0, [] {});
+  const auto started = start_relay(std::move(request),
+                                   {.service = node,
+                                    .out = out,
+                                    .limits = context.limits,
+                                    .unknown_model = context.unknown_model,
+                                    .id = id,
+                                    .now_s = unix_time_s(),
+                                    .files = std::vector<openai::AttachedFile>(has_files ? 1 : 0)});
+  if (!started) { return started.error(); }
+  std::optional<Response>& whole = out.whole();
+  MURMUR_ASSERT(whole.has_value());
+  return *std::move(whole);
+}
+
+Manner manner_in(std::string_view body) {
+  const auto says_so = openai::RequestBody(body).root()["background"].boolean();
+  return says_so.value_or(false) ? Manner::Background : Manner::Ordinary;
+}
+
+}  // namespace
+
+bool may_be_background(const Request& request) {
+  return request.method == "POST" && relay_format(request.path) == openai::ApiFormat::Responses &&
+         request.body.find(R"("background")") != std::string::npos;
+}
+
+asio::awaitable<Result<Manner, Response>> manner_of(const Request& request,
+                                                    ServerContext& context) {
+  if (!may_be_background(request)) { co_return Manner::Ordinary; }
+  if (request.body.size() <= context.limits.body_bytes) { co_return manner_in(request.body); }
+  FileMemory memory(context);
+  Request without_files = request;
+  const auto files = co_await take_files(without_files, context, memory);
+  if (!files) { co_return files.error(); }
+  co_return manner_in(without_files.body);
+}
+
+bool wants_stream(std::string_view body) {
+  return openai::RequestBody(body).root()["stream"].boolean().value_or(false);
+}
+
+Result<BackgroundRequest, Response> read_background(const Request& request,
+                                                    std::vector<openai::AttachedFile> files,
+                                                    std::string id, ServerContext& context,
+                                                    const asio::any_io_executor& executor) {
+  openai::RequestBody body(request.body);
+  const auto asked = body.head(openai::ApiFormat::Responses);
+  if (!asked) { return error_response(asked.error()); }
+  const auto with_stream = [&](std::string_view truth) {
+    return openai::MemberEdit().remove("background").set("stream", truth).apply(request.body);
+  };
+  Request whole;
+  whole.path = request.path;
+  whole.body = with_stream("false");
+  Response empty = rehearse(std::move(whole), !files.empty(), id, context, executor);
+  if (empty.status != 200) { return empty; }
+
+  const bool is_stored = body.root()["store"].boolean().value_or(true);
+  BackgroundRequest read{
+      .record = {.id = std::move(id),
+                 .owner = request.owner,
+                 .object = queued_object(empty.body),
+                 .keep_seconds = is_stored ? jobs::kKeepSeconds : kUnstoredSeconds,
+                 .request_bytes = std::ssize(request.body)},
+      .request = {.body = with_stream("true")}};
+  // With a seed, an attempt after a crash can repeat the text that a stream has shown.
+  if (asked->stream && !body.root()["seed"].exists()) {
+    read.request.seed = 1 + static_cast<std::int64_t>(context.ids.next() >> 34U);
+  }
+  for (openai::AttachedFile& file : files) {
+    read.record.request_bytes += std::ssize(file.bytes);
+    read.request.files.push_back({.name = std::move(file.name),
+                                  .media_type = std::move(file.media_type),
+                                  .id = std::move(file.id),
+                                  .param = std::move(file.param),
+                                  .note = file.note.text(),
+                                  .is_old = file.is_old,
+                                  .bytes = std::move(file.bytes)});
+  }
+  return read;
+}
+
+std::vector<openai::AttachedFile> attached_files(std::vector<jobs::RequestFile> stored) {
+  std::vector<openai::AttachedFile> files;
+  files.reserve(stored.size());
+  for (jobs::RequestFile& file : stored) {
+    files.push_back({.name = std::move(file.name),
+                     .media_type = std::move(file.media_type),
+                     .bytes = std::move(file.bytes),
+                     .id = std::move(file.id),
+                     .param = std::move(file.param),
+                     .is_old = file.is_old,
+                     .note = std::move(file.note)});
+  }
+  return files;
+}
+
+}  // namespace murmur::http

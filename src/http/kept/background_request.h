@@ -1,0 +1,43 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "api/documents/attached_file.h"
+#include "base/result.h"
+#include "http/server/asio.h"
+#include "http/server/request.h"
+#include "http/server/response.h"
+#include "http/server/server_context.h"
+#include "jobs/stored_responses.h"
+
+// Reads and checks a request for a background response.
+namespace murmur::http {
+
+/// Returns false if the request is none. It only searches for a word.
+[[nodiscard]] bool may_be_background(const Request& request);
+enum class Manner { Ordinary, Background };
+/// Returns whether it is a response with `background: true`. The error is the answer for the
+/// client. Both arguments must outlive the coroutine.
+[[nodiscard]] asio::awaitable<Result<Manner, Response>> manner_of(const Request& request,
+                                                                  ServerContext& context);
+
+/// Requires a body without files.
+[[nodiscard]] bool wants_stream(std::string_view body);
+
+struct BackgroundRequest {
+  jobs::ResponseRecord record;
+  jobs::ResponseRequest request;  ///< as each attempt sends it
+};
+
+/// Checks a background request in the same way as an ordinary one, without submitting
+/// it. `files` were taken out of its body.
+[[nodiscard]] Result<BackgroundRequest, Response> read_background(
+    const Request& request, std::vector<openai::AttachedFile> files, std::string id,
+    ServerContext& context, const asio::any_io_executor& executor);
+
+[[nodiscard]] std::vector<openai::AttachedFile> attached_files(
+    std::vector<jobs::RequestFile> stored);
+
+}  // namespace murmur::http
