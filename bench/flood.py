@@ -2,7 +2,7 @@
 """Measures what a flood costs other users, with scripted engines on loopback.
 
   bench/flood.py node        one client sends ten times what a node can answer
-  bench/flood.py neighbour   100 clients keep one node busy, whose runs ask its neighbour
+  bench/flood.py neighbour   100 clients keep one node busy, whose runs ask a slower neighbour
 
 The flood never waits. Of its refused requests, a share (--returning) is sent once more after its
 Retry-After; the run lasts until the last of these. Polite users ask one question at a time, from
@@ -129,15 +129,16 @@ def summary(replies: list[Reply]) -> str:
 
 
 @contextlib.contextmanager
-def nodes(count: int, options: argparse.Namespace) -> Iterator[list[int]]:
+def nodes(slownesses: list[int], options: argparse.Namespace) -> Iterator[list[int]]:
     """Starts nodes that name each other as peers, and yields their ports."""
     with contextlib.ExitStack() as stack:
-        script = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory())) / "engine.json"
-        rule = {"answer": "It is a number.", "ttft_ms": 1000 * options.service}
-        script.write_text(json.dumps({"model": "bench", "rules": [rule]}))
-        ports = [free_port() for _ in range(count)]
+        folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()))
+        ports = [free_port() for _ in slownesses]
         limit = ["--queue-jobs", options.queue_jobs] if options.queue_jobs else []
-        for port in ports:
+        for port, slowness in zip(ports, slownesses, strict=True):
+            script = folder / f"{port}.json"
+            rule = {"answer": "It is a number.", "ttft_ms": 1000 * options.service * slowness}
+            script.write_text(json.dumps({"model": "bench", "rules": [rule]}))
             peers = [f"--peer=n{at}=http://127.0.0.1:{at}" for at in ports if at != port]
             place = ["--name", f"n{port}", "--port", port, "--script", script, "--slots", 1]
             stack.enter_context(
@@ -194,15 +195,15 @@ def main() -> None:
     parser.add_argument("--service", type=float, default=0.1, help="seconds for one answer")
     parser.add_argument("--returning", type=float, default=0.1, help="share from 0 to 1")
     parser.add_argument("--model", default="murmur", help="that the clients of `node` ask")
-    parser.add_argument("--plan", default="murmur:select", help="that those of `neighbour` ask")
+    parser.add_argument("--plan", default="murmur:moa", help="that those of `neighbour` ask")
     parser.add_argument("--queue-jobs", type=int, help="of each node; default: not set")
     options = parser.parse_args()
     serving.MURMUR = options.murmur
     if options.what in ("node", "all"):
-        with nodes(1, options) as ports:
+        with nodes([1], options) as ports:
             asyncio.run(flood_node(ports[0], options))
     if options.what in ("neighbour", "all"):
-        with nodes(2, options) as ports:
+        with nodes([1, 4], options) as ports:
             asyncio.run(flood_neighbour(ports, options))
 
 

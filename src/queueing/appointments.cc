@@ -12,13 +12,18 @@ void Appointments::add(ClientId book, ClientId client, std::uint64_t digest, Ins
 
 bool Appointments::redeem(ClientId client, std::uint64_t digest, Instant now) {
   constexpr Duration kEarly = std::chrono::milliseconds(250);  // timers are not exact
-  while (!entries_.empty() && entries_.begin()->first + kGrace < now) {
-    close(entries_.begin(), false);
+  constexpr Duration kLate = std::chrono::seconds(2);          // nearly all that come are sooner
+  for (auto next = entries_.upper_bound(missed_until_);
+       next != entries_.end() && next->first + kLate < now; ++next) {
+    learn(next->second, false);
+    missed_until_ = next->first;
   }
+  while (!entries_.empty() && entries_.begin()->first + kGrace < now) { close(entries_.begin()); }
   for (auto next = entries_.begin(); next != entries_.end() && next->first <= now + kEarly;
        ++next) {
     if (next->second.client != client || next->second.digest != digest) { continue; }
-    close(next, true);
+    learn(next->second, true);
+    close(next);
     return true;
   }
   return false;
@@ -30,10 +35,14 @@ double Appointments::expected(ClientId book) const {
   return known->second.turnout * static_cast<double>(known->second.entries);
 }
 
-void Appointments::close(Entries::iterator entry, bool has_come) {
-  constexpr double kWeight = 1.0 / 32;  // of the newest entry
+void Appointments::learn(const Entry& entry, bool has_come) {
+  constexpr double kWeight = 1.0 / 24;  // of the newest entry
+  double& turnout = books_.at(entry.book).turnout;
+  turnout += kWeight * ((has_come ? 1 : 0) - turnout);
+}
+
+void Appointments::close(Entries::iterator entry) {
   const auto book = books_.find(entry->second.book);
-  book->second.turnout += kWeight * ((has_come ? 1 : 0) - book->second.turnout);
   if (--book->second.entries == 0) { books_.erase(book); }
   entries_.erase(entry);
 }

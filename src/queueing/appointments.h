@@ -37,10 +37,12 @@ class Appointments {
   };
   using Entries = std::multimap<Instant, Entry>;
 
-  void close(Entries::iterator entry, bool has_come);
+  void learn(const Entry& entry, bool has_come);
+  void close(Entries::iterator entry);
 
   Entries entries_;  // by their time
   std::map<ClientId, Book> books_;
+  Instant missed_until_;  // entries up to this time count as missed already
 };
 
 }  // namespace murmur::queueing

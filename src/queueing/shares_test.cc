@@ -206,6 +206,17 @@ TEST(Appointments, ARequestIsRecognisedOnceAndOnlyAtItsTime) {
   EXPECT_EQ(appointments.size(), 0U);
 }
 
+TEST(Appointments, FewAreExpectedOfAClientThatDoesNotReturn) {
+  Appointments appointments;
+  const ClientId flood = client_id(1, 1);
+  for (std::uint64_t i = 0; i < 200; ++i) {
+    appointments.add(flood, flood, i, Instant(i < 100 ? 1s : 60s));
+  }
+  EXPECT_EQ(appointments.expected(flood), 200);
+  EXPECT_FALSE(appointments.redeem(flood, 999, Instant(4s)));
+  EXPECT_LT(appointments.expected(flood), 10);
+}
+
 TEST(Appointments, AFloodFillsOnlyHalfOfThem) {
   Appointments appointments;
   const ClientId flood = client_id(1, 1);

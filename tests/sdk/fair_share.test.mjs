@@ -2,6 +2,7 @@
 // so each test decides when the next job starts.
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
+import { request } from 'node:http';
 import { join } from 'node:path';
 import test from 'node:test';
 import { ask, eventually, gossipNode, scratch, script, startNode } from './murmur.mjs';
@@ -16,22 +17,23 @@ const jobs = async (node, headers) => {
 const hasJobs = (node, count, headers) =>
   eventually(async () => (await jobs(node, headers)) === count, `${node.name} has ${count} jobs`);
 
-function post(node, body, { path = '/v1/chat/completions', headers, signal } = {}) {
+function post(node, body, { path = '/v1/chat/completions', headers } = {}) {
   return fetch(`${node.url}${path}`, {
     method: 'POST',
     headers: { 'content-type': 'application/json', ...headers },
     body: JSON.stringify(body),
-    signal,
   });
 }
 
 /** Sends requests that stay open. Returns a function that hangs up on them. */
 function leaveOpen(node, count, body, headers) {
-  const controller = new AbortController();
-  for (let i = 0; i < count; i++) {
-    post(node, body, { headers, signal: controller.signal }).catch(() => {});
-  }
-  return () => controller.abort();
+  const options = { method: 'POST', headers, agent: false };
+  const open = Array.from({ length: count }, () =>
+    request(`${node.url}/v1/chat/completions`, options)
+      .on('error', () => {})
+      .end(JSON.stringify(body)),
+  );
+  return () => open.forEach((each) => each.destroy());
 }
 
 test('beside a flood, a user with another key gets in and is next', async (t) => {
