@@ -1,5 +1,7 @@
 #include "queueing/appointments.h"
 
+#include <algorithm>
+
 namespace murmur::queueing {
 
 void Appointments::add(ClientId book, ClientId client, std::uint64_t digest, Instant due) {
@@ -32,7 +34,9 @@ bool Appointments::redeem(ClientId client, std::uint64_t digest, Instant now) {
 double Appointments::expected(ClientId book) const {
   const auto known = books_.find(book);
   if (known == books_.end()) { return 0; }
-  return known->second.turnout * static_cast<double>(known->second.entries);
+  constexpr double kMargin = 1.5;  // a low turnout is known from only a few that came
+  return std::min(1.0, kMargin * known->second.turnout) *
+         static_cast<double>(known->second.entries);
 }
 
 void Appointments::learn(const Entry& entry, bool has_come) {

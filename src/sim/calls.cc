@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/client_id.h"
 #include "sim/text.h"
 
 namespace murmur::sim {
@@ -11,6 +12,15 @@ namespace {
 constexpr Duration kSilenceMax = std::chrono::seconds(10);
 constexpr std::size_t kHeaderBytes = 600;
 constexpr std::size_t kTokenBytes = 4;
+
+/// Returns a user of `host` as a program of that member, as http::client_of() does. The users of the
+/// theory stay nobody in particular.
+ClientId as_peer_sees(ClientId user, std::size_t host) {
+  if (user == ClientId{}) { return user; }
+  const auto party = static_cast<std::uint32_t>(user.value >> 32U);
+  const std::uint32_t program = program_of(user) == 0 ? 0 : (party << 16U) + program_of(user);
+  return client_id(static_cast<std::uint32_t>(host + 1), program);
+}
 
 }  // namespace
 
@@ -58,7 +68,9 @@ void Calls::send(std::size_t host, std::size_t peer, RequestId request, const no
     return hosts_.add(at, host, event::CallBroken{ask.call, "connection reset"});
   }
   ends_[peer].clients.add(request, Asker{host, hosts_.life(host), ask.call, {}, 0, now});
-  hosts_.add(at, peer, node::ProposalAsked{request, ask.propose});
+  node::ProposalAsked asked{request, ask.propose};
+  asked.propose.client = as_peer_sees(ask.propose.client, host);
+  hosts_.add(at, peer, std::move(asked));
 }
 
 void Calls::cancel(std::size_t host, const node::CancelCall& cancel) {

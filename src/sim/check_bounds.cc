@@ -93,7 +93,7 @@ void CheckBounds::judge(const Step& step) {
   if (std::max(here.waiting, runs) > limits_.jobs) {
     wrong(std::to_string(here.waiting) + " jobs wait and " +
           std::to_string(runs) + " runs are active in " +
-          std::to_string(limits_.jobs) + " places");
+          std::to_string(places) + " places");
   }
   if (here.engine_ready && in_slots < slots_ && here.waiting > 0) {
     wrong("a slot is free while " + std::to_string(here.waiting) + " jobs wait");

@@ -8,29 +8,29 @@
 namespace murmur::sim {
 
 void CheckOrder::start(const Step& step, JobId job) {
-  const JobId* first = nullptr;
-  for (std::deque<JobId>& line : waiting_[step.host]) {
-    if (line.empty()) { continue; }
-    if (line.front() == job) { return line.pop_front(); }
-    first = &line.front();
+  auto& waiting = waiting_[step.host];
+  const auto started = std::ranges::find(waiting, job, &node::JobQueued::job);
+  if (started == waiting.end()) {
+    return object(step.at, step.host, numbered("never waited, and yet started job", job));
   }
-  if (first == nullptr) {
-    return object(step.at, step.host, numbered("nothing waited, and yet started job", job));
+  const auto first = std::ranges::find_if(waiting, [&](const node::JobQueued& other) {
+    return other.line == started->line && other.client == started->client;
+  });
+  if (first != started) {
+    object(step.at, step.host, numbered("before job", first->job) + numbered(" started job", job));
   }
-  object(step.at, step.host, numbered("before job", *first) + numbered(" started job", job));
+  waiting.erase(started);
 }
 
 void CheckOrder::on_step(const Step& step) {
-  Lines& waiting = waiting_[step.host];
+  auto& waiting = waiting_[step.host];
   for (const node::Notice& notice : step.effects.notices) {
     std::visit(Overloaded{
-                   [&](const node::JobQueued& queued) {
-                     waiting[static_cast<std::size_t>(queued.line)].push_back(queued.job);
-                   },
+                   [&](const node::JobQueued& queued) { waiting.push_back(queued); },
                    [&](const node::JobStarted& started) { start(step, started.job); },
                    [&](const node::JobFinished& finished) {
                      // Most have started; one that has not was withdrawn.
-                     for (std::deque<JobId>& line : waiting) { std::erase(line, finished.job); }
+                     std::erase_if(waiting, [&](const auto& it) { return it.job == finished.job; });
                    },
                    [](const auto&) {},
                },

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <array>
 #include <cstddef>
 #include <deque>
 #include <vector>
@@ -9,7 +8,7 @@
 
 namespace murmur::sim {
 
-/// Checks that the jobs of a node start in the order in which they came, in each line of its queue.
+/// Checks that each client's jobs start in the order in which they came, in each line of a queue.
 class CheckOrder final : public Checker {
  public:
   explicit CheckOrder(std::size_t hosts) : Checker("order"), waiting_(hosts) {}
@@ -20,8 +19,7 @@ class CheckOrder final : public Checker {
  private:
   void start(const Step& step, JobId job);
 
-  using Lines = std::array<std::deque<JobId>, 2>;  // in order of arrival
-  std::vector<Lines> waiting_;                     // of each host
+  std::vector<std::deque<node::JobQueued>> waiting_;  // of each host, in order of arrival
 };
 
 }  // namespace murmur::sim

@@ -9,6 +9,7 @@
 #include "sim/check_order.h"
 #include "sim/check_proposals.h"
 #include "sim/check_requests.h"
+#include "sim/check_shares.h"
 
 namespace murmur::sim {
 
@@ -17,6 +18,7 @@ Checkers::Checkers(World& world, const WorldOptions& options)
       gossips_(options.gossip.has_value()) {
   add(std::make_unique<CheckRequests>(options.nodes));
   add(std::make_unique<CheckOrder>(options.nodes));
+  add(std::make_unique<CheckShares>(options.nodes, options.slots, options.queue_limits));
   add(std::make_unique<CheckProposals>(options.nodes));
   add(std::make_unique<CheckCancelled>(options.nodes));
   auto calls = std::make_unique<CheckCalls>(options.nodes);

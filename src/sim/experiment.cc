@@ -72,13 +72,26 @@ Experiment::Experiment(const ExperimentOptions& options)
   if (!options.batches.batches.empty()) { world_.start_batches(options.batches); }
 }
 
+void Experiment::run_until(Instant end) {
+  for (; flooded_ < options_.floods.size() && options_.floods[flooded_].at <= end; ++flooded_) {
+    const FloodPrompt& prompt = options_.floods[flooded_];
+    world_.run_until(prompt.at);
+    if (world_.stopped()) { return; }
+    if (world_.is_down(prompt.host)) { continue; }
+    moa::Plan plan = options_.plan;
+    plan.client = prompt.client;
+    world_.submit(prompt.at, prompt.host, plan);
+  }
+  world_.run_until(end);
+}
+
 ExperimentReport Experiment::run(const OnProgress& on_progress) {
   constexpr int kSlices = 200;
   for (int slice = 1; slice <= kSlices; ++slice) {
-    world_.run_until(Instant(end_ / kSlices * slice));
+    run_until(Instant(end_ / kSlices * slice));
     if (on_progress) { on_progress(static_cast<double>(slice) / kSlices); }
   }
-  world_.run_until(Instant(end_));
+  run_until(Instant(end_));
   return report();
 }
 

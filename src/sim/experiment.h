@@ -12,6 +12,7 @@
 #include "base/time.h"
 #include "moa/run/plan.h"
 #include "sim/faults.h"
+#include "sim/floods.h"
 #include "sim/interval.h"
 #include "sim/littles_law.h"
 #include "sim/meter.h"
@@ -35,6 +36,7 @@ struct ExperimentOptions {
   std::uint64_t prompts_max = UINT64_MAX;  ///< of all users together
   FaultModel faults;                       ///< until the horizon
   BatchLoad batches;
+  std::vector<FloodPrompt> floods;  ///< in order of time, besides the users and with their plan
   Duration horizon = std::chrono::hours(1);
   Duration warm_up{0};  ///< does not count; below the horizon
   /// If this is before the horizon, the run and the measurement end here. Users and faults are
@@ -102,6 +104,8 @@ class Experiment {
   ExperimentReport run(const OnProgress& on_progress = {});
 
  private:
+  /// Runs the world, and submits the prompts of floods when they are due.
+  void run_until(Instant end);
   [[nodiscard]] ExperimentReport report() const;
   [[nodiscard]] std::vector<ClassReport> class_reports() const;
   void judge(ExperimentReport& report) const;
@@ -114,6 +118,7 @@ class Experiment {
   World world_;
   Meter meter_;
   SojournMeter sojourns_;
+  std::size_t flooded_ = 0;  // prompts of floods that have come
 };
 
 [[nodiscard]] ExperimentReport run_experiment(const ExperimentOptions& options);

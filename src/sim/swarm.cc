@@ -217,6 +217,19 @@ BatchLoad draw_batches(const ExperimentOptions& options, Rng& rng) {
   return load;
 }
 
+/// Gives a quarter of the worlds floods, and their queues a limit: the usual one, or one that the
+/// owner has set.
+void add_floods(std::uint64_t seed, ExperimentOptions& options) {
+  Rng rng(seed ^ 0xf100d);
+  if (!happens(0.25, rng) || options.plan.samples > 12) { return; }
+  queueing::QueueLimits& limits = options.world.queue_limits;
+  limits = queueing::limits_for(
+      happens(0.6, rng) ? std::nullopt : std::optional<std::size_t>(1 + rng.below(20)), {});
+  options.plan.client = polite_client();
+  options.floods = draw_floods(options.world.nodes, limits.jobs, options.horizon, rng);
+  options.prompts_max += options.floods.size();
+}
+
 }  // namespace
 
 ExperimentOptions draw_swarm(std::uint64_t seed) {
@@ -238,6 +251,7 @@ ExperimentOptions draw_swarm(std::uint64_t seed) {
   if (happens(0.3, rng)) { options.patience = draw_distribution(between(0.5, 60, rng), rng); }
   Rng for_batches(seed ^ 0xba7cU);
   options.batches = draw_batches(options, for_batches);
+  add_floods(seed, options);
   return options;
 }
 

@@ -34,6 +34,7 @@ TEST(Swarm, DrawsEveryOption) {
   std::size_t topologies = 0;
   std::size_t breaks = 0;
   std::size_t faults = 0;
+  std::size_t floods = 0;
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
     const ExperimentOptions options = draw_swarm(seed);
     ASSERT_LT(options.plan.fan_out, options.world.nodes);
@@ -43,11 +44,12 @@ TEST(Swarm, DrawsEveryOption) {
     bounded += options.world.queue_limits.jobs <= 8 ? 1U : 0U;
     topologies += options.world.topology.empty() ? 0U : 1U;
     breaks += options.world.network.breaks > 0 ? 1U : 0U;
+    floods += options.floods.empty() ? 0U : 1U;
     faults += options.faults.crashes_per_s > 0 ? 1U : 0U;
   }
   EXPECT_EQ(nodes.size(), 12U);
   EXPECT_EQ(layers.size(), 4U);
-  for (const std::size_t count : {gossip, bounded, topologies, breaks, faults}) {
+  for (const std::size_t count : {gossip, bounded, topologies, breaks, faults, floods}) {
     EXPECT_GT(count, 20U);
     EXPECT_LT(count, 180U);
   }
