@@ -36,23 +36,35 @@ function leaveOpen(node, count, body, headers) {
   return () => open.forEach((each) => each.destroy());
 }
 
+/** Sends requests to `node` until `worker` has 64 jobs of them, and they have just had a turn. */
+async function floodOf(node, worker, body, headers) {
+  const ends = [];
+  for (const [count, total] of [[1, 1], [1, 2], [62, 64]]) {
+    ends.push(leaveOpen(node, count, body, headers));
+    await hasJobs(worker, total, headers);
+  }
+  const [endFirst, endRunning, endMost] = ends;
+  endFirst();
+  await hasJobs(worker, 63, headers);
+  const endLast = leaveOpen(node, 1, body, headers);
+  await hasJobs(worker, 64, headers);
+  return { endRunning, endFlood: () => [endMost, endLast].forEach((end) => end()) };
+}
+
 test('beside a flood, a user with another key gets in and is next', async (t) => {
   const keys = ['the-key-of-the-flood', 'the-key-of-the-other'];
   const file = join(scratch(t), 'keys');
   writeFileSync(file, keys.join('\n'), { mode: 0o600 });
-  const [flood, polite] = keys.map((key) => ({ authorization: `Bearer ${key}` }));
+  const [flood, polite] = keys.map((key) => ({ 'x-api-key': key, 'user-agent': 'test' }));
   const node = await startNode(t, 'shared', [...holding(t), '--api-key-file', file]);
-  const endFirst = leaveOpen(node, 1, local('hold'), flood);
-  await hasJobs(node, 1, flood);
-  const endFlood = leaveOpen(node, 63, local('hold'), flood);
-  await hasJobs(node, 64, flood);
+  const { endRunning, endFlood } = await floodOf(node, node, local('hold'), flood);
   const refused = await post(node, local('more'), { headers: flood });
   assert.equal(refused.status, 429);
   assert.ok(Number(refused.headers.get('retry-after')) >= 1);
 
   const pending = post(node, local('hello'), { headers: polite });
   await hasJobs(node, 65, flood);
-  endFirst();
+  endRunning();
   assert.equal((await (await pending).json()).choices[0].message.content, 'done');
   endFlood();
 });
@@ -65,14 +77,11 @@ test("at a flooded neighbour, its own user and another user's run go first", asy
   const murmur = { trace: true, wait_for_all: true };
   const run = (content) => ask(content, { model: 'murmur:select', murmur });
   const flood = { 'user-agent': 'flood' };
-  const endFirst = leaveOpen(a, 1, run('hold'), flood);
-  await hasJobs(b, 1);
-  const endFlood = leaveOpen(a, 63, run('hold'), flood);
-  await hasJobs(b, 64);
+  const { endRunning, endFlood } = await floodOf(a, b, run('hold'), flood);
 
   const pending = [post(a, run('hello')), post(b, local('hello'))];
   await hasJobs(b, 66);
-  endFirst();
+  endRunning();
   const [polite, own] = await Promise.all(pending.map(async (it) => (await it).json()));
   assert.equal(own.choices[0].message.content, 'done');
   assert.equal(polite.murmur.layers[0].proposals.find((it) => it.node === 'b').outcome, 'done');
