@@ -90,7 +90,8 @@ void CheckBounds::judge(const Step& step) {
     wrong(std::to_string(in_slots) + " jobs run in " + std::to_string(slots_) +
           " slots");
   }
-  if (std::max(here.waiting, runs) > limits_.jobs) {
+  const std::size_t places = limits_.jobs + limits_.more_jobs;
+  if (std::max(here.waiting, runs) > places) {
     wrong(std::to_string(here.waiting) + " jobs wait and " +
           std::to_string(runs) + " runs are active in " +
           std::to_string(places) + " places");
