@@ -18,6 +18,7 @@ import json
 import pathlib
 import random
 import statistics
+import sys
 import tempfile
 import time
 from collections.abc import Iterator
@@ -128,6 +129,13 @@ def summary(replies: list[Reply]) -> str:
     return f"{text}, median {statistics.median(seconds):.2f} s" if seconds else text
 
 
+def report_death(node: Server) -> None:
+    if node.process.poll() is not None:
+        node.log.seek(0)
+        log = node.log.read().decode(errors="replace")[-2000:]
+        sys.exit(f"error: a node ended with status {node.process.returncode}:\n{log}")
+
+
 @contextlib.contextmanager
 def nodes(slownesses: list[int], options: argparse.Namespace) -> Iterator[list[int]]:
     """Starts nodes that name each other as peers, and yields their ports."""
@@ -141,9 +149,8 @@ def nodes(slownesses: list[int], options: argparse.Namespace) -> Iterator[list[i
             script.write_text(json.dumps({"model": "bench", "rules": [rule]}))
             peers = [f"--peer=n{at}=http://127.0.0.1:{at}" for at in ports if at != port]
             place = ["--name", f"n{port}", "--port", port, "--script", script, "--slots", 1]
-            stack.enter_context(
-                Server(["serve", *place, *peers, *limit, "--log-level", "error"], port)
-            )
+            node = Server(["serve", *place, *peers, *limit, "--log-level", "error"], port)
+            stack.callback(report_death, stack.enter_context(node))
         yield ports
 
 
