@@ -8,7 +8,7 @@
 #include "base/say.h"
 #include "moa/tuning.h"
 #include "node/background.h"
-#include "node/claims.h"
+#include "node/demands.h"
 
 namespace murmur::node {
 namespace {
@@ -48,9 +48,9 @@ void ActiveRuns::start(Instant now, const PromptSubmitted& input, Effects& out) 
   plan.formed = chat.form != nullptr;
   if (plan.strategy.reads_documents && !plan.documents) { plan.strategy = moa::Strategy::kAuto; }
   const moa::Needs needs = needs_of(plan, node_.peers.size(), node_.dispatcher.queue());
-  const queueing::Claim claim = claim_of(chat, plan, needs);
+  const queueing::Demand demand = demand_of(chat, plan, needs);
   if (auto failure = plan.background ? prepare_background(now, node_, plan)
-                                     : node_.dispatcher.reserve(now, claim)) {
+                                     : node_.dispatcher.reserve(now, demand)) {
     out.actions.push_back(ReplyEnd{input.request, *std::move(failure)});
     return;
   }
@@ -59,7 +59,7 @@ void ActiveRuns::start(Instant now, const PromptSubmitted& input, Effects& out) 
   const bool aggregates = node_.engine.aggregates && !plan.background &&
                           !node_.members.has_far_better_model(now);
   runs_.emplace(id,
-                ActiveRun{id, RunClient(input.request, plan), now, claim,
+                ActiveRun{id, RunClient(input.request, plan), now, demand,
                           moa::Run(id, plan, chat.prompt.conversation, chat.sampling, needs, now),
                           chat.form, aggregates});
   runs_.at(id).overload = plan_load_.begin(now, plan, node_, out);
@@ -359,13 +359,13 @@ void ActiveRuns::ask_own_model(Instant now, ActiveRun& active, const moa::StartA
   const moa::Task& task = start.state->task;
   const AttemptOfRun owner{active.id, start.attempt};
   prompt::ChatGeneration chat{task.prompt, task.sampling, task.gate ? active.form : task.form};
-  queueing::Claim claim = active.reserved;
-  claim.client = client_for_turns(active.run.plan());
+  queueing::Demand demand = active.reserved;
+  demand.client = client_for_turns(active.run.plan());
   auto offered =
       active.run.plan().background
           ? node_.dispatcher.offer_background(now, owner, class_of(task), std::move(chat))
           : node_.dispatcher.offer_reserved(now, owner, class_of(task), std::move(chat),
-                                            claim, line_of(active.run), out);
+                                            demand, line_of(active.run), out);
   if (const auto* job = std::get_if<JobId>(&offered)) {
     active.attempts.emplace(start.attempt, *job);
     return;

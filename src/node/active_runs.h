@@ -73,7 +73,7 @@ class ActiveRuns {
     RunId id;
     RunClient client;
     Instant submitted_at;
-    queueing::Claim reserved;
+    queueing::Demand reserved;
     moa::Run run;
     prompt::AnswerFormPtr form;
     /// Whether the node's own model joins the proposals. It may become ready during the run, which

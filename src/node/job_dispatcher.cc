@@ -12,26 +12,26 @@ namespace murmur::node {
 std::variant<JobId, Failure> JobDispatcher::offer(Instant now, JobOwner owner,
                                                   queueing::JobClass job_class,
                                                   prompt::Generation&& generation,
-                                                  const queueing::Claim& claim, Effects& out) {
+                                                  const queueing::Demand& demand, Effects& out) {
   if (engine_ == EngineState::Gone) { return engine_gone(); }
   const JobId id = ids_.next();
-  if (!queue_.could_hold(claim.bytes, claim.generations)) {
-    return too_large(claim.bytes, claim.generations);
+  if (!queue_.could_hold(demand.bytes, demand.generations)) {
+    return too_large(demand.bytes, demand.generations);
   }
   const auto line =
       job_class == queueing::JobClass::Local ? queueing::Line::Owner : queueing::Line::Common;
-  const queueing::Admission admission = queue_.offer(id, job_class, claim, now, line);
+  const queueing::Admission admission = queue_.offer(id, job_class, demand, now, line);
   if (const auto* rejected = std::get_if<queueing::Rejected>(&admission)) {
     return Failure{FailureKind::QueueFull, say("queue_full"), rejected->retry_after};
   }
   return remember(now, owner, std::move(generation),
-                  {id, job_class, line, queueing::turn_of(claim.client)}, out);
+                  {id, job_class, line, queueing::turn_of(demand.client)}, out);
 }
 
 std::variant<JobId, Failure> JobDispatcher::offer_reserved(Instant now, JobOwner owner,
                                                            queueing::JobClass job_class,
                                                            prompt::Generation&& generation,
-                                                           queueing::Claim reserved,
+                                                           queueing::Demand reserved,
                                                            queueing::Line line, Effects& out) {
   if (engine_ == EngineState::Gone) { return engine_gone(); }
   const JobId id = ids_.next();
@@ -93,11 +93,11 @@ std::optional<JobOwner> JobDispatcher::stop_spare(bool with_background, Effects&
 
 Failure no_spare_time() { return {FailureKind::QueueFull, "the node has other work", 1s}; }
 
-std::optional<Failure> JobDispatcher::reserve(Instant now, const queueing::Claim& claim) {
-  if (!queue_.could_hold(claim.bytes, claim.generations)) {
-    return too_large(claim.bytes, claim.generations);
+std::optional<Failure> JobDispatcher::reserve(Instant now, const queueing::Demand& demand) {
+  if (!queue_.could_hold(demand.bytes, demand.generations)) {
+    return too_large(demand.bytes, demand.generations);
   }
-  const std::optional<queueing::Rejected> rejected = queue_.reserve(claim, now);
+  const std::optional<queueing::Rejected> rejected = queue_.reserve(demand, now);
   if (!rejected) { return std::nullopt; }
   return Failure{FailureKind::QueueFull, say("queue_full"), rejected->retry_after};
 }

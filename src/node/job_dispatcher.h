@@ -48,12 +48,12 @@ class JobDispatcher {
   [[nodiscard]] std::variant<JobId, Failure> offer(Instant now, JobOwner owner,
                                                    queueing::JobClass job_class,
                                                    prompt::Generation&& generation,
-                                                   const queueing::Claim& claim, Effects& out);
+                                                   const queueing::Demand& demand, Effects& out);
   /// Queues a job of a run in the places that the run `reserved`; fails only without an engine.
   [[nodiscard]] std::variant<JobId, Failure> offer_reserved(Instant now, JobOwner owner,
                                                             queueing::JobClass job_class,
                                                             prompt::Generation&& generation,
-                                                            queueing::Claim reserved,
+                                                            queueing::Demand reserved,
                                                             queueing::Line line, Effects& out);
   /// Starts a job that only uses spare time, or returns why it cannot now. The queue does not know
   /// such a job, so it is no load, and makes nobody avoid this node. There is no notice about it.
@@ -69,8 +69,8 @@ class JobDispatcher {
   /// there is none.
   [[nodiscard]] std::optional<JobOwner> stop_spare(bool with_background, Effects& out);
   /// Reserves places for a run, or returns why it cannot.
-  [[nodiscard]] std::optional<Failure> reserve(Instant now, const queueing::Claim& claim);
-  void release(const queueing::Claim& claim) { queue_.release(claim); }
+  [[nodiscard]] std::optional<Failure> reserve(Instant now, const queueing::Demand& demand);
+  void release(const queueing::Demand& demand) { queue_.release(demand); }
 
   /// Cancels a job. Its owner gets nothing more from it. A running job keeps its slot until the
   /// engine has ended it. Unknown ids are ignored.

@@ -131,7 +131,7 @@ class NodeCore {
   /// Notes which job answers a request, or tells it why there is none.
   void await(RequestId request, std::variant<JobId, Failure> job, Effects& out);
   void answer_by_job(Instant now, AnswerOfRequest answer, queueing::JobClass job_class,
-                     prompt::Generation&& generation, const queueing::Claim& claim, Effects& out);
+                     prompt::Generation&& generation, const queueing::Demand& demand, Effects& out);
 
   // The peers that this node may ask (node_cluster.cc).
   void handle(Instant now, const std::vector<PeerChange>& changes, Effects& out);

@@ -3,7 +3,7 @@
 
 #include "base/assert.h"
 #include "base/say.h"
-#include "node/claims.h"
+#include "node/demands.h"
 #include "node/node_core.h"
 
 namespace murmur::node {
@@ -32,7 +32,7 @@ void NodeCore::on(Instant now, const PlainSubmitted& input, Effects& out) {
     return await(input.request, dispatcher_.offer_background(now, answer, kClass, input.generation),
                  out);
   }
-  answer_by_job(now, {input.request}, kClass, input.generation, claim_of(input), out);
+  answer_by_job(now, {input.request}, kClass, input.generation, demand_of(input), out);
 }
 
 void NodeCore::on(Instant now, const ProposalAsked& input, Effects& out) {
@@ -69,15 +69,15 @@ void NodeCore::on(Instant now, const ProposalAsked& input, Effects& out) {
   }
   answer_by_job(now, {input.request, propose.is_answer || propose.live}, job_class,
                 prompt::ChatGeneration{propose.prompt, propose.sampling, propose.form},
-                claim_of(propose), out);
+                demand_of(propose), out);
 }
 
 void NodeCore::answer_by_job(Instant now, AnswerOfRequest answer, queueing::JobClass job_class,
-                             prompt::Generation&& generation, const queueing::Claim& claim,
+                             prompt::Generation&& generation, const queueing::Demand& demand,
                              Effects& out) {
   if (draining_) { return fail(answer.request, kDraining, out); }
   await(answer.request,
-        dispatcher_.offer(now, answer, job_class, std::move(generation), claim, out), out);
+        dispatcher_.offer(now, answer, job_class, std::move(generation), demand, out), out);
 }
 
 void NodeCore::await(RequestId request, std::variant<JobId, Failure> job, Effects& out) {

@@ -32,40 +32,40 @@ JobQueue::JobQueue(QueueLimits limits, std::size_t slots)
   MURMUR_ASSERT(slots >= 1);
 }
 
-std::optional<Rejected> JobQueue::take_room(const Claim& claim, Instant now) {
-  MURMUR_ASSERT(claim.generations >= 1);
-  if (!could_hold(claim.bytes, claim.generations)) { return Rejected{1s}; }
-  const auto wait = shares_.take(claim, now, service_times_.mean().value_or(Duration::zero()));
+std::optional<Rejected> JobQueue::take_room(const Demand& demand, Instant now) {
+  MURMUR_ASSERT(demand.generations >= 1);
+  if (!could_hold(demand.bytes, demand.generations)) { return Rejected{1s}; }
+  const auto wait = shares_.take(demand, now, service_times_.mean().value_or(Duration::zero()));
   return wait ? std::optional(Rejected{*wait}) : std::nullopt;
 }
 
-Admission JobQueue::offer(JobId job, JobClass job_class, const Claim& claim, Instant now,
+Admission JobQueue::offer(JobId job, JobClass job_class, const Demand& demand, Instant now,
                           Line line) {
-  if (const auto rejected = take_room(claim, now)) { return *rejected; }
+  if (const auto rejected = take_room(demand, now)) { return *rejected; }
   const Duration wait = wait_estimate();
-  if (job_class == JobClass::Local) { note_own_work(job_class, now, claim.generations); }
-  enqueue({job, job_class, claim, Entry::Place::Own, now, line});
+  if (job_class == JobClass::Local) { note_own_work(job_class, now, demand.generations); }
+  enqueue({job, job_class, demand, Entry::Place::Own, now, line});
   return Admitted{wait};
 }
 
-std::optional<Rejected> JobQueue::reserve(const Claim& claim, Instant now) {
-  if (const auto rejected = take_room(claim, now)) { return rejected; }
-  reserved_places_ += claim.generations;
-  reserved_parts_ += shares_.parts_of(claim);
+std::optional<Rejected> JobQueue::reserve(const Demand& demand, Instant now) {
+  if (const auto rejected = take_room(demand, now)) { return rejected; }
+  reserved_places_ += demand.generations;
+  reserved_parts_ += shares_.parts_of(demand);
   return std::nullopt;
 }
 
-void JobQueue::release(const Claim& claim) {
-  MURMUR_ASSERT(reserved_places_ >= claim.generations);
-  reserved_places_ -= claim.generations;
-  reserved_parts_ -= shares_.parts_of(claim);
-  shares_.give_back(claim);
+void JobQueue::release(const Demand& demand) {
+  MURMUR_ASSERT(reserved_places_ >= demand.generations);
+  reserved_places_ -= demand.generations;
+  reserved_parts_ -= shares_.parts_of(demand);
+  shares_.give_back(demand);
 }
 
-void JobQueue::push_reserved(JobId job, JobClass job_class, const Claim& claim, Instant now,
+void JobQueue::push_reserved(JobId job, JobClass job_class, const Demand& demand, Instant now,
                              Line line) {
-  if (job_class != JobClass::Read) { note_own_work(job_class, now, claim.generations); }
-  enqueue({job, job_class, claim, Entry::Place::Reserved, now, line});
+  if (job_class != JobClass::Read) { note_own_work(job_class, now, demand.generations); }
+  enqueue({job, job_class, demand, Entry::Place::Reserved, now, line});
 }
 
 void JobQueue::note_own_work(JobClass job_class, Instant now, std::size_t generations) {
@@ -75,19 +75,19 @@ void JobQueue::note_own_work(JobClass job_class, Instant now, std::size_t genera
 void JobQueue::enqueue(const Entry& entry) {
   // Reading ahead only uses idle time, so it is no load.
   if (entry.job_class != JobClass::Read) {
-    arrivals_.record(entry.since, static_cast<double>(entry.claim.generations));
+    arrivals_.record(entry.since, static_cast<double>(entry.demand.generations));
   }
   waiting_.push_back(entry);
-  const Claim& claim = entry.claim;
-  line_of(entry).push(entry.job, turn_of(claim.client), claim.generations * claim.parts);
+  const Demand& demand = entry.demand;
+  line_of(entry).push(entry.job, turn_of(demand.client), demand.generations * demand.parts);
   ++waiting_by_class_[index_of(entry.job_class)];
-  generations_by_class_[index_of(entry.job_class)] += entry.claim.generations;
+  generations_by_class_[index_of(entry.job_class)] += entry.demand.generations;
 }
 
 /// Updates the counts for a job that does not wait any more.
 void JobQueue::leave_line(const Entry& entry) {
   --waiting_by_class_[index_of(entry.job_class)];
-  generations_by_class_[index_of(entry.job_class)] -= entry.claim.generations;
+  generations_by_class_[index_of(entry.job_class)] -= entry.demand.generations;
 }
 
 /// Takes the job whose turn it is out of its line. Requires that one waits.
@@ -115,14 +115,14 @@ std::optional<JobQueue::Started> JobQueue::start_next(Instant now) {
 
 void JobQueue::forget(const Entry& entry) {
   if (entry.place != Entry::Place::Own) { return; }  // a reservation holds its place until released
-  shares_.give_back(entry.claim);
+  shares_.give_back(entry.demand);
 }
 
 void JobQueue::end(JobId job, Instant now, bool completed) {
   const auto entry = find(running_, job);
   MURMUR_ASSERT(entry != running_.end());
   if (completed && entry->job_class != JobClass::Read) {
-    const auto generations = static_cast<std::int64_t>(entry->claim.generations);
+    const auto generations = static_cast<std::int64_t>(entry->demand.generations);
     service_times_.record(entry->job_class, (now - entry->since) / generations);
   }
   forget(*entry);
@@ -175,7 +175,7 @@ Duration JobQueue::wait_behind(double share) const {
   }
   if (share < 1) { work = from_seconds(share * to_seconds(work)); }
   for (const Entry& entry : running_) {  // on average half of each is done
-    work += static_cast<std::int64_t>(entry.claim.generations) * estimate(entry.job_class) / 2;
+    work += static_cast<std::int64_t>(entry.demand.generations) * estimate(entry.job_class) / 2;
   }
   return work / static_cast<std::int64_t>(slots_);
 }
@@ -185,7 +185,7 @@ Duration JobQueue::overrun(Instant now) const {
   Duration least = Duration::max();
   for (const Entry& entry : running_) {
     const Duration usual =
-        static_cast<std::int64_t>(entry.claim.generations) * estimate(entry.job_class);
+        static_cast<std::int64_t>(entry.demand.generations) * estimate(entry.job_class);
     least = std::min(least, now - entry.since - usual);
   }
   return std::max(least, Duration::zero());
@@ -218,8 +218,8 @@ void JobQueue::check_invariants() const {
   std::size_t own = 0;
   std::size_t reserved = 0;
   const auto count = [&](const Entry& entry) {
-    own += entry.place == Entry::Place::Own ? shares_.parts_of(entry.claim) : 0U;
-    reserved += entry.place == Entry::Place::Reserved ? entry.claim.generations : 0U;
+    own += entry.place == Entry::Place::Own ? shares_.parts_of(entry.demand) : 0U;
+    reserved += entry.place == Entry::Place::Reserved ? entry.demand.generations : 0U;
   };
   std::for_each(waiting_.begin(), waiting_.end(), count);
   std::for_each(running_.begin(), running_.end(), count);

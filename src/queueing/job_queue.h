@@ -10,7 +10,7 @@
 #include "base/ids.h"
 #include "base/time.h"
 #include "queueing/arrival_rate.h"
-#include "queueing/claim.h"
+#include "queueing/demand.h"
 #include "queueing/fair_line.h"
 #include "queueing/job_class.h"
 #include "queueing/service_times.h"
@@ -55,16 +55,16 @@ class JobQueue {
   [[nodiscard]] const QueueLimits& limits() const { return limits_; }
 
   /// Puts a job into its line, unless there is no room for its client.
-  [[nodiscard]] Admission offer(JobId job, JobClass job_class, const Claim& claim, Instant now,
+  [[nodiscard]] Admission offer(JobId job, JobClass job_class, const Demand& demand, Instant now,
                                 Line line = Line::Common);
 
   /// Reserves places for later, without queueing a job, unless there is no room for its client.
-  [[nodiscard]] std::optional<Rejected> reserve(const Claim& claim, Instant now);
+  [[nodiscard]] std::optional<Rejected> reserve(const Demand& demand, Instant now);
   /// Releases the places that one reserve() took. Requires that no job uses them.
-  void release(const Claim& claim);
+  void release(const Demand& demand);
   /// Puts a job into its line, in places that were reserved for at least as many generations. The
-  /// claim's bytes do not count again.
-  void push_reserved(JobId job, JobClass job_class, const Claim& claim, Instant now,
+  /// demand's bytes do not count again.
+  void push_reserved(JobId job, JobClass job_class, const Demand& demand, Instant now,
                      Line line = Line::Common);
 
   struct Started {
@@ -119,13 +119,13 @@ class JobQueue {
   struct Entry {
     JobId job;
     JobClass job_class;
-    Claim claim;
+    Demand demand;
     enum class Place { Own, Reserved, None } place;  // None: abandoned
     Instant since;  // the arrival of a waiting job, the start of a running one
     Line line;
   };
 
-  [[nodiscard]] std::optional<Rejected> take_room(const Claim& claim, Instant now);
+  [[nodiscard]] std::optional<Rejected> take_room(const Demand& demand, Instant now);
   [[nodiscard]] FairLine& line_of(const Entry& entry) {
     return entry.line == Line::Owner ? owners_ : common_;
   }

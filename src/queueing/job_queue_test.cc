@@ -9,7 +9,7 @@ namespace {
 
 bool admitted(const Admission& admission) { return std::holds_alternative<Admitted>(admission); }
 
-bool reserves(JobQueue& queue, const Claim& claim) { return !queue.reserve(claim, Instant(0s)); }
+bool reserves(JobQueue& queue, const Demand& demand) { return !queue.reserve(demand, Instant(0s)); }
 
 TEST(JobQueue, ServesInOrderOfArrivalWhateverTheClass) {
   JobQueue queue({}, 1);
@@ -61,15 +61,15 @@ TEST(JobQueue, JobsOfThePaperKeepTheirOrderWhoeverSendsThem) {
   JobQueue queue({}, 1);
   std::uint64_t id = 0;
   for (const std::uint32_t member : {7U, 7U, 7U, 8U, 7U, 8U}) {
-    const Claim claim{.client = client_id(member), .is_member = true};
-    ASSERT_TRUE(admitted(queue.offer(JobId{++id}, JobClass::Propose, claim, Instant(0s))));
+    const Demand demand{.client = client_id(member), .is_member = true};
+    ASSERT_TRUE(admitted(queue.offer(JobId{++id}, JobClass::Propose, demand, Instant(0s))));
   }
   EXPECT_EQ(serve_all(queue), (std::vector<std::uint64_t>{1, 2, 3, 4, 5, 6}));
 }
 
 TEST(JobQueue, AClientThatPassesAFloodExpectsAShortWait) {
   JobQueue queue({}, 1);
-  const Claim flood{.client = client_id(7, 1), .is_member = true};
+  const Demand flood{.client = client_id(7, 1), .is_member = true};
   for (std::uint64_t id = 1; id <= 22; ++id) {
     ASSERT_TRUE(admitted(queue.offer(JobId{id}, JobClass::Propose, flood, Instant(0s))));
   }

@@ -8,7 +8,7 @@
 
 #include "base/time.h"
 #include "queueing/appointments.h"
-#include "queueing/claim.h"
+#include "queueing/demand.h"
 
 namespace murmur::queueing {
 
@@ -32,16 +32,16 @@ class Shares {
 
   Shares(QueueLimits limits, std::size_t slots) : limits_(limits), slots_(slots) {}
 
-  /// Takes room for a claim and returns nothing, or returns after how many whole seconds there will
-  /// be room for it. `service_time` is that of a usual job; zero: unknown. Requires a claim within
-  /// one client's limits.
-  [[nodiscard]] std::optional<Duration> take(const Claim& claim, Instant now,
+  /// Takes room for a demand and returns nothing, or returns after how many whole seconds there
+  /// will be room for it. `service_time` is that of a usual job; zero: unknown. Requires a demand
+  /// within one client's limits.
+  [[nodiscard]] std::optional<Duration> take(const Demand& demand, Instant now,
                                              Duration service_time);
-  /// Frees the room that take() gave to this claim.
-  void give_back(const Claim& claim);
+  /// Frees the room that take() gave to this demand.
+  void give_back(const Demand& demand);
 
-  /// Returns the parts of places that a claim takes.
-  [[nodiscard]] std::size_t parts_of(const Claim& claim) const;
+  /// Returns the parts of places that a demand takes.
+  [[nodiscard]] std::size_t parts_of(const Demand& demand) const;
   [[nodiscard]] std::size_t parts_taken() const { return all_.held[kParts]; }
   /// Stops the process if a limit is exceeded or the accounts disagree.
   void check_invariants() const;
@@ -62,7 +62,7 @@ class Shares {
 
     void observe(Instant now);
   };
-  /// The accounts of one claim below all_; null where one holds nothing.
+  /// The accounts of one demand below all_; null where one holds nothing.
   struct Path {
     Account* party = nullptr;
     Account* program = nullptr;
@@ -75,17 +75,17 @@ class Shares {
   };
   using Accounts = std::map<std::pair<bool, ClientId>, Account>;  // true: a member's
 
-  [[nodiscard]] bool has_accounts(const Claim& claim) const;
-  [[nodiscard]] Amount amount_of(const Claim& claim) const;
+  [[nodiscard]] bool has_accounts(const Demand& demand) const;
+  [[nodiscard]] Amount amount_of(const Demand& demand) const;
   [[nodiscard]] double own_limit(std::size_t kind) const;
   [[nodiscard]] double further_room(std::size_t kind) const;
   [[nodiscard]] double free_room(std::size_t kind) const;
-  [[nodiscard]] double room_for(const Claim& claim, const Path& path, std::size_t kind,
+  [[nodiscard]] double room_for(const Demand& demand, const Path& path, std::size_t kind,
                                 bool is_expected, Instant now) const;
   void note_refusal(const Path& path, Instant now);
-  [[nodiscard]] Duration refuse(const Claim& claim, const Path& path, Instant now,
+  [[nodiscard]] Duration refuse(const Demand& demand, const Path& path, Instant now,
                                 Duration service_time);
-  void book(const Claim& claim, Instant now);
+  void book(const Demand& demand, Instant now);
 
   QueueLimits limits_;
   std::size_t slots_;

@@ -12,31 +12,31 @@
 namespace murmur::queueing {
 namespace {
 
-Claim of_user(std::uint32_t party, std::uint32_t program = 1) {
+Demand of_user(std::uint32_t party, std::uint32_t program = 1) {
   return {.bytes = 100, .client = client_id(party, program)};
 }
 
-Claim of_member(std::uint32_t party, std::uint32_t program = 1) {
+Demand of_member(std::uint32_t party, std::uint32_t program = 1) {
   return {.bytes = 100, .client = client_id(party, program), .is_member = true};
 }
 
-bool gets_in(Shares& shares, const Claim& claim, Duration at = 0s) {
-  const bool is_in = !shares.take(claim, Instant(at), 1s);
+bool gets_in(Shares& shares, const Demand& demand, Duration at = 0s) {
+  const bool is_in = !shares.take(demand, Instant(at), 1s);
   shares.check_invariants();
   return is_in;
 }
 
 /// Returns how many such requests get in before one is refused.
-std::size_t fill(Shares& shares, const Claim& claim, Duration at = 0s) {
+std::size_t fill(Shares& shares, const Demand& demand, Duration at = 0s) {
   std::size_t count = 0;
-  while (count < 10'000 && gets_in(shares, claim, at)) { ++count; }
+  while (count < 10'000 && gets_in(shares, demand, at)) { ++count; }
   return count;
 }
 
 TEST(Shares, ALoneUserOrMemberGetsSixtyFourPlaces) {
-  for (const Claim& claim : {of_user(1), of_member(1), Claim{}}) {
+  for (const Demand& demand : {of_user(1), of_member(1), Demand{}}) {
     Shares shares(limits_for({}, {}), 1);
-    EXPECT_EQ(fill(shares, claim), 64U);
+    EXPECT_EQ(fill(shares, demand), 64U);
   }
 }
 
@@ -64,7 +64,7 @@ TEST(Shares, AFloodLeavesRoomForAnotherProgramOfItsParty) {
 
 TEST(Shares, LargePromptsLeaveBytesForOthers) {
   Shares shares(limits_for({}, {}), 1);
-  Claim large = of_user(1);
+  Demand large = of_user(1);
   large.bytes = 4U << 20U;
   EXPECT_EQ(fill(shares, large), 16U);
   large.client = client_id(2, 1);
@@ -83,7 +83,7 @@ TEST(Shares, MembersNeverTakeTheLastPlace) {
 }
 
 TEST(Shares, SmallRequestsTakeLessUnlessTheOwnerHasSetALimit) {
-  Claim small = of_user(1);
+  Demand small = of_user(1);
   small.parts = parts_for(2'000, 0);
   Shares usual(limits_for({}, {}), 1);
   EXPECT_EQ(fill(usual, small), 512U);
@@ -122,12 +122,12 @@ TEST(Shares, SuchALimitIsSharedWhileTheQueueIsCrowded) {
 
 TEST(Shares, RoomIsClearedForALargeRequest) {
   Shares shares(limits_for({}, {}), 1);
-  std::deque<Claim> open;
+  std::deque<Demand> open;
   const auto flood = [&](Duration at) {
     for (std::uint32_t i = 0; i < 200; ++i) {
-      Claim claim = of_user(1 + (i % 3));
-      claim.digest = static_cast<std::uint64_t>(at.count()) + i;
-      if (gets_in(shares, claim, at)) { open.push_back(claim); }
+      Demand demand = of_user(1 + (i % 3));
+      demand.digest = static_cast<std::uint64_t>(at.count()) + i;
+      if (gets_in(shares, demand, at)) { open.push_back(demand); }
     }
   };
   Duration now = 0s;
@@ -139,7 +139,7 @@ TEST(Shares, RoomIsClearedForALargeRequest) {
     }
   };
   live(30s);
-  Claim large = of_user(9);
+  Demand large = of_user(9);
   large.generations = 64;
   const std::optional<Duration> wait = shares.take(large, Instant(now), 1s);
   ASSERT_TRUE(wait);
@@ -159,8 +159,8 @@ double admitted_on_return(const Overload& load) {
   constexpr Duration kService = 100ms;
   Shares shares(limits_for(load.jobs, {}), 1);
   Rng rng(1);
-  std::deque<Claim> open;
-  std::multimap<Duration, Claim> coming;
+  std::deque<Demand> open;
+  std::multimap<Duration, Demand> coming;
   double returned = 0;
   double admitted = 0;
   for (Duration now = 0s; now < 20s || !coming.empty(); now += kService / 10) {
@@ -168,7 +168,7 @@ double admitted_on_return(const Overload& load) {
       shares.give_back(open.front());
       open.pop_front();
     }
-    Claim fresh = of_user(1 + static_cast<std::uint32_t>(rng.below(load.parties)));
+    Demand fresh = of_user(1 + static_cast<std::uint32_t>(rng.below(load.parties)));
     fresh.digest = rng.next();
     if (const auto wait = shares.take(fresh, Instant(now), kService); !wait) {
       open.push_back(fresh);

@@ -5,7 +5,7 @@
 #include <tuple>
 #include <vector>
 
-#include "queueing/claim.h"
+#include "queueing/demand.h"
 #include "sim/checker.h"
 
 namespace murmur::sim {

@@ -23,7 +23,7 @@
 #include "models/store.h"
 #include "net/host_port.h"
 #include "net/server_url.h"
-#include "queueing/claim.h"
+#include "queueing/demand.h"
 #include "wire/headers.h"
 
 namespace murmur::cli {

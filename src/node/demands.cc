@@ -1,4 +1,4 @@
-#include "node/claims.h"
+#include "node/demands.h"
 
 #include <algorithm>
 
@@ -8,7 +8,7 @@
 
 namespace murmur::node {
 
-queueing::Claim claim_of(const PlainSubmitted& plain) {
+queueing::Demand demand_of(const PlainSubmitted& plain) {
   const std::size_t bytes = plain.generation.bytes;
   const std::size_t generations = prompt::generations_in(plain.generation);
   return {.bytes = bytes,
@@ -18,7 +18,7 @@ queueing::Claim claim_of(const PlainSubmitted& plain) {
           .digest = plain.digest};
 }
 
-queueing::Claim claim_of(const wire::Propose& propose) {
+queueing::Demand demand_of(const wire::Propose& propose) {
   const std::size_t bytes =
       prompt::text_bytes(prompt::ChatGeneration{propose.prompt, propose.sampling, propose.form});
   return {.bytes = bytes,
@@ -28,8 +28,8 @@ queueing::Claim claim_of(const wire::Propose& propose) {
           .is_member = true};
 }
 
-queueing::Claim claim_of(const prompt::ChatGeneration& chat, const moa::Plan& plan,
-                         const moa::Needs& needs) {
+queueing::Demand demand_of(const prompt::ChatGeneration& chat, const moa::Plan& plan,
+                           const moa::Needs& needs) {
   const std::size_t bytes =
       prompt::text_bytes(chat.prompt) + (chat.form ? chat.form->fields.size() : 0);
   TraceHash digest;

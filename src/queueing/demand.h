@@ -24,7 +24,7 @@ struct QueueLimits {
 inline constexpr std::size_t kPlaceParts = 8;
 
 /// The room that one request needs, and whose request it is.
-struct Claim {
+struct Demand {
   std::size_t bytes = 0;
   std::size_t generations = 1;      ///< >= 1
   std::size_t parts = kPlaceParts;  ///< for each generation: see parts_for()

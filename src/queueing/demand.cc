@@ -1,4 +1,4 @@
-#include "queueing/claim.h"
+#include "queueing/demand.h"
 
 #include <algorithm>
 
