@@ -62,7 +62,7 @@ TEST_F(CrossOrigin, ItsPreflightNeedsNoKey) {
   EXPECT_EQ(seen.status, 200U);
   EXPECT_EQ(seen.body, "");
   EXPECT_EQ(seen.headers.at("access-control-allow-origin"), "https://app.example");
-  EXPECT_EQ(seen.headers.at("access-control-allow-methods"), "GET, HEAD, POST");
+  EXPECT_EQ(seen.headers.at("access-control-allow-methods"), "GET, HEAD, POST, DELETE");
   EXPECT_EQ(seen.headers.at("access-control-allow-headers"),
             "authorization,content-type,x-stainless-os");
   const Seen without_key = answer_to(post(chat("murmur"), kPage));
