@@ -46,7 +46,8 @@ class Cluster {
                   Signatures* signatures = nullptr, NameBook names = {}) {
     const std::size_t i = nodes_.size();
     if (name.empty()) { name = "node-" + std::to_string(i + 1); }
-    Setup setup{config_, name, where, meta, incarnation, rng_.next(), keyed, signatures, std::move(names)};
+    Setup setup{config_, name,       where,           meta, incarnation, rng_.next(),
+                keyed,   signatures, std::move(names)};
     nodes_.push_back({name, std::make_unique<Membership>(setup, pool_), where, now_, {}});
     if (keyed) { nodes_[i].ring.add(*gossip::Key::from_bytes(kFirstKey)).value(); }
     by_endpoint_[where] = i;

@@ -60,7 +60,8 @@ struct NameConflict {
   gossip::Endpoint claimed;
   bool is_copy = false;  ///< both also claim the same identity, as a copied disk does
 };
-/// A node claims the name of a member that is gone, but does not have its key. The claim is ignored.
+/// A node claims the name of a member that is gone, but does not have its key. The claim is
+/// ignored.
 struct NameRefused {
   RecordPtr claimed;
 };
@@ -111,8 +112,9 @@ struct KeyChangeEnded {
 /// The others have been told; the node may stop.
 struct Gone {};
 
-using Notice = std::variant<MemberChanged, NameConflict, SelfRefuted, ProbeAnswered, ProbeLate,
-                            Joined, JoinFailed, KeyChangeEnded, Gone, NameRefused, OwnNameRefused, NameHandedOver>;
+using Notice =
+    std::variant<MemberChanged, NameConflict, SelfRefuted, ProbeAnswered, ProbeLate, Joined,
+                 JoinFailed, KeyChangeEnded, Gone, NameRefused, OwnNameRefused, NameHandedOver>;
 
 /// Everything that one step orders and reports.
 struct Effects {

@@ -104,8 +104,9 @@ struct DeviceAdmitted {
 /// next_deadline() has come.
 struct DeadlineReached {};
 
-using Input = std::variant<DatagramHeard, VisitHeard, CallAnswered, CallFailed, JoinWanted,
-                           MetaChanged, LoadChanged, AddressChanged, KeyChangeWanted, KeysChanged,
-                           LeaveWanted, MemberRemoved, AddressLeft, DeviceAdmitted, DeadlineReached>;
+using Input =
+    std::variant<DatagramHeard, VisitHeard, CallAnswered, CallFailed, JoinWanted, MetaChanged,
+                 LoadChanged, AddressChanged, KeyChangeWanted, KeysChanged, LeaveWanted,
+                 MemberRemoved, AddressLeft, DeviceAdmitted, DeadlineReached>;
 
 }  // namespace murmur::membership

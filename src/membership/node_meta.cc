@@ -230,7 +230,7 @@ bool NodeMeta::has_feature(std::string_view word) const {
 }
 
 std::string encode_node_meta(std::string_view name, const NodeMeta& meta, Signatures& signatures,
- const std::optional<Stamp>& stamp) {
+                             const std::optional<Stamp>& stamp) {
   const std::string key = to_hex(meta.public_key);
   const std::string parameters = std::to_string((meta.parameters + kMillion / 2) / kMillion);
   const std::string context = std::to_string(meta.context_tokens);

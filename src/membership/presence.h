@@ -106,9 +106,9 @@ class Presence {
   View& view_;
   Dissemination& dissemination_;
   SerfRelay& serf_relay_;
-  std::string meta_;                   // as it was described, without a stamp
-  std::optional<NodeMeta> facts_;      // its content; empty: this node signs nothing
-  std::uint32_t proven_ = 0;           // the first incarnation, or a higher one of an earlier run
+  std::string meta_;               // as it was described, without a stamp
+  std::optional<NodeMeta> facts_;  // its content; empty: this node signs nothing
+  std::uint32_t proven_ = 0;       // the first incarnation, or a higher one of an earlier run
   std::optional<Departure> departure_;
   bool signs_goodbye_ = false;  // of this departure
   std::string parting_note_;

@@ -7,7 +7,7 @@
 namespace murmur::membership {
 
 View::View(const Config& its_config, std::string its_name, RecordPool& records, std::uint64_t seed,
- Signatures* its_signatures)
+           Signatures* its_signatures)
     : config(its_config),
       name(std::move(its_name)),
       pool(records),

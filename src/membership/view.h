@@ -24,7 +24,7 @@ inline constexpr std::size_t kToldInPersonMax = 64;
 /// This node's view of the cluster. All parts of a Membership share it.
 struct View {
   View(const Config& its_config, std::string its_name, RecordPool& records, std::uint64_t seed,
- Signatures* its_signatures);
+       Signatures* its_signatures);
 
   /// Returns this node's own entry.
   [[nodiscard]] Member& self();

@@ -27,7 +27,8 @@ std::string own_features(bool own_work_only) {
          (own_work_only ? "," + std::string(membership::kOwnWorkOnly) : "");
 }
 
-NodeMeta first_meta(const ClusterEntered& entered, std::uint32_t slots, const std::string& features) {
+NodeMeta first_meta(const ClusterEntered& entered, std::uint32_t slots,
+                    const std::string& features) {
   NodeMeta meta;
   meta.version = entered.version;
   meta.peer_url = entered.peer_url;
@@ -38,7 +39,8 @@ NodeMeta first_meta(const ClusterEntered& entered, std::uint32_t slots, const st
   return meta;
 }
 
-membership::Setup with_meta(const ClusterEntered& entered, std::uint64_t seed, std::string meta, membership::Signatures& signatures) {
+membership::Setup with_meta(const ClusterEntered& entered, std::uint64_t seed, std::string meta,
+                            membership::Signatures& signatures) {
   return {.config = entered.config,
           .name = entered.name,
           .endpoint = entered.endpoint,
@@ -46,8 +48,8 @@ membership::Setup with_meta(const ClusterEntered& entered, std::uint64_t seed, s
           .incarnation = entered.incarnation,
           .seed = seed,
           .keyed = entered.keyed,
- .signatures = &signatures,
- .names = entered.names};
+          .signatures = &signatures,
+          .names = entered.names};
 }
 
 /// Returns whether this member can be asked for proposals.
@@ -175,8 +177,7 @@ void ClusterState::forget_call(std::string_view name, Instant begun_at) {
   if (auto& load = found->second.load) { load = wire::after_a_job(*load); }
 }
 
-void ClusterState::note(Instant now, const MemberChanged& changed,
-                        std::vector<PeerChange>& out) {
+void ClusterState::note(Instant now, const MemberChanged& changed, std::vector<PeerChange>& out) {
   const std::string& name = changed.record->name;
   if (name == name_) { return; }
   const bool went = changed.what == What::Failed || changed.what == What::Left;

@@ -71,8 +71,8 @@ class ClusterState {
  public:
   /// `records` and `signatures` must outlive it.
   ClusterState(Instant now, const ClusterEntered& entered, std::uint64_t seed, std::uint32_t slots,
- bool own_work_only,
-               membership::RecordPool& records, membership::Signatures& signatures);
+               bool own_work_only, membership::RecordPool& records,
+               membership::Signatures& signatures);
 
   /// Passes a fact on to Membership.
   [[nodiscard]] std::vector<PeerChange> hear(Instant now, const membership::Input& fact,

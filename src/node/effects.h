@@ -168,8 +168,7 @@ struct GossipNews {
 };
 
 using Notice = std::variant<JobQueued, JobStarted, JobFinished, RunEnded, PeerMarkedDown,
-                            GossipNews, TaskBegun, TaskEnded, ExamNews, ExamStuck,
-                            PlanUnstable>;
+                            GossipNews, TaskBegun, TaskEnded, ExamNews, ExamStuck, PlanUnstable>;
 
 /// Everything that one step orders and reports. The driver performs `actions` in order.
 struct Effects {

@@ -35,8 +35,8 @@ class ClusterNodeTest : public testing::Test {
                                                    .seed = 1,
                                                    .records = &records_,
                                                    .signatures = &signatures_,
- .own_work_only = own_work_only,
- .audience = std::move(audience)});
+                                                   .own_work_only = own_work_only,
+                                                   .audience = std::move(audience)});
     referee_.engine_is(true);
     tell(entered);
     tell(kSmall);

@@ -34,15 +34,15 @@ class Credulous final : public Signatures {
   }
 };
 
-/// A member that knows two agents and a node that signs. It asks all for their keys, and runs for a few seconds after the
-/// input.
+/// A member that knows two agents and a node that signs. It asks all for their keys, and runs for a
+/// few seconds after the input.
 class Subject {
  public:
   Subject()
       : core_({lan(), "me", endpoint(1), meta("me", 1), 5, 7, true, &signatures_}, pool_,
               std::vector<gossip::Alive>{{3, "edge-a", endpoint(2), {}, {}},
                                          {3, "edge-b", endpoint(3), {}, {}},
- {3, "pi", endpoint(4), meta("pi", 4), {}}}) {
+                                         {3, "pi", endpoint(4), meta("pi", 4), {}}}) {
     tell(KeyChangeWanted{});
   }
 

@@ -6,7 +6,6 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import test from 'node:test';
-import { toFile } from 'openai';
 import { ask, eventually, gossipNode, joiningNode, run, script, startNode } from './murmur.mjs';
 
 const slow = 40_000;
@@ -127,7 +126,7 @@ async function startWitness(t) {
 }
 
 /** Asks with every plan, about a document, and in a batch. Each text has this word. */
-async function askInEveryWay({ client }, word) {
+async function askInEveryWay({ client, url }, word) {
   for (const plan of ['auto', 'fast', 'best', 'moa', 'select', 'self-moa', 'self-moa-seq']) {
     await client.chat.completions.create(ask(`Explain ${word}.`, { model: `murmur:${plan}` }));
   }
@@ -140,8 +139,10 @@ async function askInEveryWay({ client }, word) {
   const lines = Array.from({ length: 12 }, (_, i) =>
     JSON.stringify({ custom_id: `${i}`, method: 'POST', url: endpoint, body: ask(`${word} ${i}`) }),
   );
-  const upload = await toFile(Buffer.from(lines.join('\n')), 'lines.jsonl');
-  const input = await client.files.create({ file: upload, purpose: 'batch' });
+  const body = new FormData();
+  body.set('purpose', 'batch');
+  body.set('file', new Blob([lines.join('\n')]), 'lines.jsonl');
+  const input = await (await fetch(`${url}/v1/files`, { method: 'POST', body })).json();
   const order = { input_file_id: input.id, endpoint, completion_window: '24h' };
   const { id } = await client.batches.create({ ...order, murmur: { models: 'any' } });
   const isDone = async () => (await client.batches.retrieve(id)).request_counts.completed === 12;

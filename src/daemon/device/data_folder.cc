@@ -317,7 +317,8 @@ Result<void> DataFolder::forget_cluster() {
     const std::string name = "nodes/" + it->path().filename().string();
     if (auto removed = remove({name.c_str()}); !removed) { return removed; }
   }
-  return remove({kPhoneFile, kKeyring, kPastKeys, kMembers, kAnswersFile, kNamesFile, kSharedWithFile});
+  return remove(
+      {kPhoneFile, kKeyring, kPastKeys, kMembers, kAnswersFile, kNamesFile, kSharedWithFile});
 }
 
 Result<void> DataFolder::remove(std::initializer_list<const char*> names) {

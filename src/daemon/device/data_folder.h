@@ -109,8 +109,8 @@ class DataFolder {
   [[nodiscard]] std::string phone_file() const;
   [[nodiscard]] Result<void> forget_phone();
 
-  /// Deletes the keys, the members, their names and counts of answers, and the link for phones. Keeps the
-  /// identity, the last start and the name for people.
+  /// Deletes the keys, the members, their names and counts of answers, and the link for phones.
+  /// Keeps the identity, the last start and the name for people.
   [[nodiscard]] Result<void> forget_cluster();
 
  private:

@@ -74,8 +74,8 @@ LastStart LastStart::of(const NodeConfig& config) {
           .threads = config.threads,
           .gpu = config.gpu,
           .api_address = net::is_loopback(config.listen_address) ? "" : config.listen_address,
- .work_for = config.work_for,
- .share_with = config.share_with};
+          .work_for = config.work_for,
+          .share_with = config.share_with};
 }
 
 NodeConfig LastStart::engine_config() const {

@@ -29,9 +29,9 @@ ClusterView steady(const ClusterView& view) {
           .join_requests = view.join_requests,
           .away = view.away,
           .answers = view.answers,
- .own_work_only = view.own_work_only,
- .restricts_prompts = view.restricts_prompts,
- .share_with = view.share_with};
+          .own_work_only = view.own_work_only,
+          .restricts_prompts = view.restricts_prompts,
+          .share_with = view.share_with};
 }
 
 }  // namespace
