@@ -151,6 +151,11 @@ TEST(SheetTable, TitlesAreToldFromAHeaderWithoutANamedColumn) {
   EXPECT_EQ(asked(table_task(""), ",text\n0,x\n"), Texts{"0\ntext: x"});
 }
 
+TEST(SheetTable, ACellThatEqualsAMissingColumnIsNoHeader) {
+  EXPECT_TRUE(has(failure_of(table_task(), "kind,body\nimage,a\ntext,b\ntext,c\n"), "no column"));
+  EXPECT_EQ(asked(table_task(), "Made,May\n\nid,text\n1,a\n"), Texts{"a"});
+}
+
 TEST(SheetTable, ABadRowIsReportedAndTheOthersGoOn) {
   const std::string file =
       "id,text\n1,\"two\nlines\"\n2,\n3,a,b\n4,\"open\n5,\"closed\"\n6,x\0y\n7,\"last\n8,ok\n"s;

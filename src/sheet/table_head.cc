@@ -23,10 +23,14 @@ Sample sample_of(std::string_view text, char separator, bool skips_first) {
   Sample sample;
   CsvReader reader(text, separator);
   if (skips_first) { (void)reader.next_row(); }
-  while (!reader.at_end() && sample.size() < kSampleRows) {
+  for (bool follows_blank = false; !reader.at_end() && sample.size() < kSampleRows;) {
     CsvRow row = reader.next_row();
-    if (used_cells(row) == 0) { continue; }
-    sample.push_back({separator, text.size() - reader.rest().size(), std::move(row)});
+    const bool is_blank = used_cells(row) == 0;
+    if (!is_blank) {
+      sample.push_back(
+          {separator, text.size() - reader.rest().size(), std::move(row), follows_blank});
+    }
+    follows_blank = is_blank;
   }
   return sample;
 }
@@ -54,9 +58,22 @@ std::size_t first_below_titles(const Sample& sample) {
       has_bare_title = true;
       continue;
     }
-    return !has_bare_title || row.line > sample[i - 1].row.line + 1 ? i : 0;
+    return !has_bare_title || sample[i].follows_blank ? i : 0;
   }
   return 0;
+}
+
+/// Returns whether the rows above one can be titles: they are narrower, or a few that a blank line
+/// sets apart. Otherwise a cell that equals a missing column's name would hide the rows above it.
+bool has_only_titles_above(const Sample& sample, std::size_t index) {
+  constexpr std::size_t kWideTitlesMax = 5;
+  const CsvRow& row = sample[index].row;
+  const auto is_narrower = [&](const TableHead& above) {
+    return used_cells(above.row) < used_cells(row);
+  };
+  const auto end = sample.begin() + static_cast<std::ptrdiff_t>(index);
+  return std::all_of(sample.begin(), end, is_narrower) ||
+         (index <= kWideTitlesMax && sample[index].follows_blank);
 }
 
 /// Returns the first row with all names. A title may be a column's name, so rows of several cells
@@ -66,7 +83,7 @@ std::optional<std::size_t> first_with(const Sample& sample, const std::vector<st
   for (std::size_t i = 0; i < sample.size(); ++i) {
     const CsvRow& row = sample[i].row;
     const auto is_missing = [&](const auto& name) { return columns_named(row, name).empty(); };
-    if (std::ranges::any_of(names, is_missing)) { continue; }
+    if (std::ranges::any_of(names, is_missing) || !has_only_titles_above(sample, i)) { continue; }
     if (used_cells(row) > 1) { return i; }
     if (!found) { found = i; }
   }

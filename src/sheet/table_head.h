@@ -16,6 +16,7 @@ struct TableHead {
   char separator = ',';
   std::size_t end = 0;  ///< the offset of the row after it
   CsvRow row = {};
+  bool follows_blank = false;            ///< the row above it has no text
   std::vector<std::size_t> wanted = {};  ///< the index of each wanted column
 };
 
