@@ -6,7 +6,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { ask, eventually, gossipNode, scratch, script } from '../sdk/murmur.mjs';
+import { ask, eventually, gossipNode, run, scratch, script } from '../sdk/murmur.mjs';
 import { complaints, sees, skip, startAgent } from './ring.mjs';
 
 const open = (text) => [{ answer: `${text}, which is an answer that is open and long` }];
@@ -47,12 +47,23 @@ async function startNodes(t, key) {
   return nodes;
 }
 
+/** Lets a node join and leave. From then on, views have a field that agents do not know. */
+async function giveUpAName(t, key, seed) {
+  const flags = ['--join-at', `127.0.0.1:${await gossipPort(seed)}`, ...(key ? [] : ['--no-key'])];
+  const source = ['--script', script(t, 'model-guest', open('guest'))];
+  const guest = await gossipNode(t, 'guest', ['serve'], [...source, ...flags], folderWith(t, key));
+  await eventually(async () => (await alive(guest)).includes(seed.name), 'a guest joins', slow);
+  await run(['leave', '--node', guest.url]);
+  await eventually(() => /guest has given up its name/.test(seed.log.join('')), 'it leaves', slow);
+}
+
 for (const key of [randomBytes(32), undefined]) {
   const how = key ? 'with a key' : 'without a key';
 
   test(`four nodes and two Serf agents see each other, ${how}`, { skip }, async (t) => {
     const nodes = await startNodes(t, key);
     const port = await gossipPort(nodes[0]);
+    await giveUpAName(t, key, nodes[0]);
     const agents = [
       await startAgent(t, 'agent-1', { key, joins: port }),
       await startAgent(t, 'agent-2', { key, joins: port }),

@@ -5,7 +5,7 @@ import { json } from 'node:stream/consumers';
 import test from 'node:test';
 import { ask, binary, eventually } from '../sdk/murmur.mjs';
 import { valuesIn } from './facts.mjs';
-import { Program, startPair } from './program.mjs';
+import { Program, meet, startPair, tokenOf } from './program.mjs';
 import { programOf, releases } from './releases.mjs';
 
 const sizes = { 'small-1b': 1e9, 'large-70b': 70e9 };
@@ -116,7 +116,33 @@ async function mixedCluster(t, founderFile, joinerFile) {
   await eventually(isAlone, 'desk sees that attic has left');
 }
 
+/** The release shares a home with this build, and takes over the folder of its member. */
+async function limitsAndWayBack(t, file) {
+  const [current, old] = [binary, file].map((it) => new Program(t, it));
+  old.home = current.home;
+  const model = current.script('small-1b');
+  const desk = await current.member('desk', model);
+  const token = await tokenOf(desk);
+  const attic = await current.member('attic', [...model, '--work-for', 'self'], { token });
+  const pi = await old.member('pi', model, { token });
+  const hasBoth = async () => (await pi.get('/health')).peers.up.length === 2;
+  await eventually(hasBoth, 'the release takes both for peers', 40_000);
+  const { trace } = await answerOf(pi, { model: 'murmur:moa', murmur: { trace: true } });
+  const outcomes = trace.layers[0].proposals.map(({ node, outcome }) => `${node} ${outcome}`);
+  assert.deepEqual(outcomes.sort(), ['attic refused', 'desk done', 'pi done']);
+
+  const stateAt = async (node) =>
+    (await node.get('/murmur/peers')).members.find(({ name }) => name === 'attic');
+  const { fingerprint } = await stateAt(desk);
+  await attic.stop();
+  await eventually(async () => (await stateAt(pi)).state === 'left', 'it hears a signed goodbye');
+  await meet(desk, pi, await old.member('attic', model));
+  assert.equal((await stateAt(desk)).fingerprint, fingerprint);
+}
+
 for (const release of releases) {
+  test(`${release} is refused by a device that takes no work, and opens its folder`, (t) =>
+    limitsAndWayBack(t, programOf(release)));
   test(`this build, with the larger model, joins a cluster of ${release}`, (t) =>
     mixedCluster(t, programOf(release), binary));
   test(`${release}, with the larger model, joins a cluster of this build`, (t) =>
