@@ -4,9 +4,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import axe from 'axe-core';
-import { toFile } from 'openai';
+import { clientOf, requestLine, startBatch } from './batch_api.mjs';
 import { open, skip } from './browser.mjs';
-import { eventually, freePort, scratch, script, startNodeAt } from './murmur.mjs';
+import { ask, freePort, scratch, script, startNodeAt } from './murmur.mjs';
 import { choose, drop } from './page_files.mjs';
 import { four, household, phone, refusal, show } from './page_household.mjs';
 import {
@@ -151,7 +151,9 @@ test('the form says what is missing, and keeps what was typed', { skip }, async 
   await refuses('Your texts', 'at least one line');
   await page.keyboard.insertText('one\ntwo');
   await refuses('What is to be done', 'Say what');
-  await page.keyboard.insertText('Sort it.');
+  await page.keyboard.insertText('Sort {line} by {{a}}, {"b": 1} and {c}.');
+  await page.getByText('no column {c}. Write {line} for the text').waitFor();
+  await promptOf(page).fill('Sort it.');
   await page.getByRole('radio', { name: 'One of my labels' }).check();
   await page.getByRole('textbox', { name: 'Labels' }).fill('yes, yes');
   await refuses('Labels', 'two different labels');
@@ -218,6 +220,9 @@ test('a real batch outlasts its node, and comes back in its format', { skip }, a
   const card = cardOf(page, '評論.csv');
   await hasFocus(card.getByRole('heading'));
   await card.getByText('3 of 4 lines').waitFor();
+  await card.getByText('The first results').click();
+  await card.getByRole('row', { name: 'The lid broke sad small' }).waitFor();
+  assert.equal(await card.getByText('Hm').count(), 0, 'an open line is no result');
   await card.getByText('Lines with errors (1)').click();
   await card.getByText('Line 3, review').waitFor();
   const [partName, partial] = await download(card, 'Download what is done');
@@ -247,18 +252,8 @@ test('a real batch outlasts its node, and comes back in its format', { skip }, a
 
 test('the page cancels and deletes a batch that a program began', { skip }, async (t) => {
   const node = await (await restartable(t))({ hang: true });
-  const { client } = node;
-  client.apiKey = key;
-  const line = (content) => {
-    const body = { model: 'murmur', messages: [{ role: 'user', content }] };
-    return JSON.stringify({
-      custom_id: content,
-      method: 'POST',
-      url: '/v1/chat/completions',
-      body,
-    });
-  };
-  const lines = ['early', 'endless'].map(line).join('\n');
+  const client = clientOf(node, key);
+  const line = (content) => requestLine(content, ask(content));
   const page = await open(t, { url: `${node.url}/#key=${key}` });
   await show(page, 'batches');
   await choose(page, { 'own.jsonl': line('broke') }, 'Choose a file');
@@ -266,16 +261,8 @@ test('the page cancels and deletes a batch that a program began', { skip }, asyn
   const [, own] = await download(cardOf(page, 'own.jsonl'), 'Download the results');
   assert.equal(JSON.parse(own).response.body.choices[0].message.content, '"sad"');
 
-  const file = await client.files.create({
-    file: await toFile(Buffer.from(lines), 'sdk.jsonl'),
-    purpose: 'batch',
-  });
-  const { id } = await client.batches.create({
-    input_file_id: file.id,
-    endpoint: '/v1/chat/completions',
-    completion_window: '24h',
-  });
-  const card = cardOf(page, 'sdk.jsonl');
+  const { id } = await startBatch(client, ['early', 'endless'].map(line).join('\n'));
+  const card = cardOf(page, 'input.jsonl');
   await card.getByText('1 of 2 lines').waitFor();
   await button(card, 'Cancel').press('Enter');
   await hasFocus(button(card, 'Keep it'));
@@ -283,10 +270,7 @@ test('the page cancels and deletes a batch that a program began', { skip }, asyn
   await hasFocus(button(card, 'Cancel'));
   await page.keyboard.press('Enter');
   await button(card, 'Cancel the batch').press('Enter');
-  await eventually(
-    async () => (await client.batches.retrieve(id)).status === 'cancelled',
-    'it ends',
-  );
+  await card.getByText('cancelled', { exact: true }).waitFor();
   await button(card, 'Delete').press('Enter');
   const [, partial] = await download(card, 'Download what is done');
   assert.equal(JSON.parse(partial.split('\n')[0]).custom_id, 'early');

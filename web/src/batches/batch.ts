@@ -71,7 +71,7 @@ export const canBeCancelled = ({ status }: Batch) =>
 /** Returns how many lines have an answer or an error. */
 export const linesEnded = ({ request_counts: { completed, failed } }: Batch) => completed + failed;
 
-export const formatOf = ({ murmur }: Batch): Format => murmur.task?.format ?? 'jsonl';
+const formatOf = ({ murmur }: Batch): Format => murmur.task?.format ?? 'jsonl';
 
 /** Returns the name for a batch's results: "reviews.csv" gives "reviews-`word`.csv". */
 export function resultsName(batch: Batch, word: string): string {

@@ -231,7 +231,7 @@ export function BatchCard({ batch }: { batch: Batch }) {
       <Members batch={batch} />
       <div class="folds">
         <BadLines batch={batch} />
-        {task && batch.request_counts.completed > 0 && <FirstResults batch={batch} />}
+        {task && batch.request_counts.completed > 0 && <FirstResults batch={batch} task={task} />}
         <Settings batch={batch} />
       </div>
       <Actions batch={batch} />

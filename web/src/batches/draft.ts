@@ -62,6 +62,7 @@ export const calls = signal(0);
 export const chosenKind = signal<Kind | undefined>(undefined);
 export const chosenColumn = signal<string | undefined>(undefined);
 
+export const hasTexts = computed(() => !!chosen.value || draft.value.pasted !== undefined);
 const head = computed(() => chosen.value?.head ?? draft.value.pasted?.slice(0, headBytes) ?? '');
 const isWhole = computed(
   () => (chosen.value?.file.size ?? draft.value.pasted?.length ?? 0) <= headBytes,

@@ -13,13 +13,14 @@ import {
   column,
   draft,
   fileToSend,
+  hasTexts,
   isOpen,
   kind,
   preview,
   trouble,
 } from './draft.ts';
 import { Choice, idOf, TextField } from './field.tsx';
-import { faultOf, type Field, labelsIn, taskOf } from './order.ts';
+import { faultOf, type Field, labelsIn, strayName, taskOf } from './order.ts';
 import { Source } from './source.tsx';
 
 /** The upload that is under way. It goes on while another view is shown. */
@@ -71,11 +72,22 @@ async function start() {
   }
 }
 
+/** Says where the texts go. It only warns of a wrong name, because the node reads the file. */
+function PromptHint() {
+  const w = words.value;
+  const { columns, wordiest } = preview.value;
+  const place = `{${column.value || wordiest || 'line'}}`;
+  const isLines = kind.value === 'lines';
+  // A field of JSON lines may first appear far down, or be nested.
+  const knowsNames = isLines ? hasTexts.value : kind.value === 'csv';
+  const stray = knowsNames && strayName(draft.value.prompt, isLines ? ['line', 'text'] : columns);
+  if (stray) return <span class="failure">{w.strayName(`{${stray}}`, place)}</span>;
+  return <>{wordiest && !column.value ? w.rowHint(place) : w.promptHint(place)}</>;
+}
+
 function TaskFields({ fault }: { fault?: Field }) {
   const w = words.value;
   const { form, labels, system } = draft.value;
-  const { wordiest } = preview.value;
-  const takesRow = wordiest && !column.value;
   const found = labelsIn(labels).map(w.quoted);
   const [showsMore, setShowsMore] = useState(system !== '');
   useEffect(() => setShowsMore((before) => before || system !== ''), [system]);
@@ -85,7 +97,7 @@ function TaskFields({ fault }: { fault?: Field }) {
         name="prompt"
         label={w.whatToDo}
         example={w.promptExample}
-        hint={takesRow ? w.rowHint(`{${wordiest}}`) : w.promptHint(`{${column.value || 'line'}}`)}
+        hint={<PromptHint />}
         fault={fault}
       />
       <Choice name="form" legend={w.answerForm} titles={w.answerForms} hints={w.answerFormHints} />
@@ -137,11 +149,10 @@ function Buttons() {
 export function BatchForm() {
   const w = words.value;
   const [refused, setRefused] = useState<Field>();
-  const hasTexts = chosen.value !== undefined || draft.value.pasted !== undefined;
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
     if (sending.value) return;
-    if (!hasTexts) {
+    if (!hasTexts.value) {
       trouble.value = () => words.value.noTextsYet;
       return (event.currentTarget as HTMLElement).querySelector('button')?.focus();
     }
@@ -155,7 +166,7 @@ export function BatchForm() {
   return (
     <form class="card new-batch" aria-label={w.newBatch} onSubmit={submit}>
       <Source fault={fault} />
-      {(hasTexts || isOpen.value) && (
+      {(hasTexts.value || isOpen.value) && (
         <>
           {kind.value !== 'requests' && <TaskFields fault={fault} />}
           <Choice

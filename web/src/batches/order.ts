@@ -37,6 +37,13 @@ export function objectIn(text: string): Record<string, unknown> | undefined {
   }
 }
 
+/** Returns the first name in braces that is none of `known`. Double braces are plain text. */
+export function strayName(prompt: string, known: string[]): string | undefined {
+  const plain = (name: string) => name.trim().toLowerCase().replaceAll('_', '-');
+  const names = [...prompt.matchAll(/\{\{[^{}":\n]+\}\}|\{(?! )([^{}":\n]+)\}/g)];
+  return names.map((it) => it[1]).find((it) => it && !known.map(plain).includes(plain(it)));
+}
+
 export type Field = 'pasted' | 'prompt' | 'labels' | 'schema';
 
 /** Returns the first field that keeps the settings from being a task. */

@@ -71,34 +71,46 @@ function previewOfTable([header = [], ...rows]: string[][]): Preview {
     .map((name, at) => ({ name, size: rows.reduce((sum, row) => sum + wordsIn(row[at]), 0) }))
     .filter(({ name }) => name)
     .sort((a, b) => b.size - a.size);
-  const shown = rows.slice(0, rowsShown).map((row) => columns.map((_, at) => row[at] ?? ''));
-  return { columns, rows: shown, wordiest: wordiest?.name ?? '' };
+  const filled = rows.map((row) => columns.map((_, at) => row[at] ?? ''));
+  return { columns, rows: filled, wordiest: wordiest?.name ?? '' };
 }
 
-/** Returns the first rows. Unless `isWhole`, the head may end anywhere. */
-export function previewOf(head: string, kind: Kind, isWhole: boolean): Preview {
+function sampleOf(head: string, kind: Kind, isWhole: boolean): Preview {
   const all = head.replace(/\r\n?/g, '\n');
   const text = isWhole ? all : all.slice(0, all.lastIndexOf('\n') + 1) || all;
   if (kind === 'csv') return previewOfTable(tableOf(text));
   const lines = linesOf(text).slice(0, 10 * rowsShown);
   const objects = kind === 'lines' ? [] : lines.map(objectIn).filter((it) => it !== undefined);
-  if (objects.length === 0)
-    return { columns: [], rows: lines.slice(0, rowsShown).map((it) => [it]), wordiest: '' };
+  if (objects.length === 0) return { columns: [], rows: lines.map((it) => [it]), wordiest: '' };
   const { url } = objects[0]!;
   const endpoint = kind === 'requests' && typeof url === 'string' ? url : undefined;
   return { ...previewOfTable(tableOfObjects(objects)), endpoint };
 }
 
-/** Returns results with only the task's column and the filled ones that the node has added. */
-export function narrowed(preview: Preview, { column, schema }: Task): Preview {
-  const properties = (schema as { properties?: object } | null | undefined)?.properties ?? {};
+/** Returns the first rows. Unless `isWhole`, the head may end anywhere. */
+export function previewOf(head: string, kind: Kind, isWhole: boolean): Preview {
+  const sample = sampleOf(head, kind, isWhole);
+  return { ...sample, rows: sample.rows.slice(0, rowsShown) };
+}
+
+/**
+ * Returns the first results that are finished. It keeps the task's column, and those of the node's
+ * that are filled.
+ */
+export function resultsOf(head: string, task: Task, isWhole: boolean): Preview {
+  const sample = sampleOf(head, task.format, isWhole);
+  const baseOf = (name: string) => name.replace(/_\d+$/, ''); // the node numbers a taken name
+  const errorAt = sample.columns.map(baseOf).lastIndexOf('error');
+  const isOpen = (row: string[]) =>
+    errorAt < 0 ? row[0]?.trim() === '[error: unfinished]' : row[errorAt] === 'unfinished';
+  const rows = sample.rows.filter((it) => !isOpen(it)).slice(0, rowsShown);
+  const properties = (task.schema as { properties?: object } | null)?.properties ?? {};
   const added = ['result', 'model', 'error', ...Object.keys(properties)];
-  const stays = (name: string, at: number) =>
-    added.includes(name) || added.includes(name.replace(/_\d+$/, ''))
-      ? preview.rows.some((row) => row[at])
-      : !column || name.toLowerCase() === column.toLowerCase();
-  if (preview.columns.length === 0) return preview;
-  const mask = preview.columns.map(stays);
-  const kept = (cells: string[]) => cells.filter((_, at) => mask[at]);
-  return { ...preview, columns: kept(preview.columns), rows: preview.rows.map(kept) };
+  const mask = sample.columns.map((name, at) =>
+    added.includes(name) || added.includes(baseOf(name))
+      ? rows.some((row) => row[at])
+      : !task.column || name.toLowerCase() === task.column.toLowerCase(),
+  );
+  const kept = (cells: string[]) => cells.filter((_, at) => mask[at] ?? true);
+  return { ...sample, columns: kept(sample.columns), rows: rows.map(kept) };
 }

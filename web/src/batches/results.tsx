@@ -4,8 +4,8 @@ import { useAttempt } from '../attempt.ts';
 import { words } from '../language.ts';
 import { batchResults } from '../node.ts';
 import { Alert } from '../saying.tsx';
-import { type Batch, formatOf, hasEnded, linesEnded, resultsName } from './batch.ts';
-import { decoded, headBytes, narrowed, type Preview, previewOf } from './preview.ts';
+import { type Batch, hasEnded, linesEnded, resultsName, type Task } from './batch.ts';
+import { decoded, headBytes, type Preview, resultsOf } from './preview.ts';
 import { Table } from './table.tsx';
 
 const isWhole = ({ status }: Batch) => status === 'completed';
@@ -42,8 +42,8 @@ export function Download({ batch }: { batch: Batch }) {
 }
 
 /** Reads no more of the results than their first rows need. */
-async function firstResults(batch: Batch): Promise<Preview> {
-  const reader = (await batchResults(batch.id)).body!.getReader();
+async function firstResults(id: string, task: Task): Promise<Preview> {
+  const reader = (await batchResults(id)).body!.getReader();
   const pieces: BlobPart[] = [];
   let size = 0;
   while (size <= headBytes) {
@@ -54,11 +54,10 @@ async function firstResults(batch: Batch): Promise<Preview> {
   }
   void reader.cancel();
   const text = decoded(new Uint8Array(await new Blob(pieces).arrayBuffer()));
-  const preview = previewOf(text, formatOf(batch), size <= headBytes);
-  return batch.murmur.task ? narrowed(preview, batch.murmur.task) : preview;
+  return resultsOf(text, task, size <= headBytes);
 }
 
-export function FirstResults({ batch }: { batch: Batch }) {
+export function FirstResults({ batch, task }: { batch: Batch; task: Task }) {
   const w = words.value;
   const [isOpen, setOpen] = useState(false);
   const [preview, setPreview] = useState<Preview>();
@@ -68,14 +67,15 @@ export function FirstResults({ batch }: { batch: Batch }) {
   useEffect(() => {
     let isCurrent = true;
     const show = (found: Preview) => isCurrent && setPreview(found);
-    if (isOpen) void attempt(() => firstResults(batch).then(show));
+    if (isOpen) void attempt(() => firstResults(batch.id, task).then(show));
     return () => void (isCurrent = false);
   }, [isOpen, stage]);
   return (
     <details onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary>{w.firstResults}</summary>
       <Alert failure={failure} />
-      {preview && <Table label={w.firstResults} preview={preview} marked="result" />}
+      {preview?.rows.length === 0 && <p>{w.noFirstResults}</p>}
+      {!!preview?.rows.length && <Table label={w.firstResults} preview={preview} marked="result" />}
     </details>
   );
 }

@@ -46,6 +46,9 @@ export const en = {
     `Each text follows your words. To put it somewhere within them, write ${place} there.`,
   rowHint: (place: string) =>
     `Each row follows your words. To use only some columns, name them there, such as ${place}.`,
+  strayName: (stray: string, place: string) =>
+    `Your texts have no column ${stray}. Write ${place} for the text, or {${stray}} to keep ` +
+    'the braces.',
   answerForm: 'What kind of answer?',
   answerForms: { text: 'Free text', labels: 'One of my labels', schema: 'JSON' },
   answerFormHints: {
@@ -116,6 +119,8 @@ export const hant: typeof en = {
   promptExample: '例如：這位顧客滿意嗎？',
   promptHint: (place) => `每段文字會接在你的指示後面。若要放在指示中間，請在該處寫上 ${place}。`,
   rowHint: (place) => `整筆資料會接在你的指示後面。若只用部分欄位，請在指示中寫出，例如 ${place}。`,
+  strayName: (stray, place) =>
+    `你的資料沒有 ${stray} 欄位。請用 ${place} 代表文字；若要保留大括號，請寫 {${stray}}。`,
   answerForm: '要哪一種答案？',
   answerForms: { text: '自由文字', labels: '我的標籤之一', schema: 'JSON' },
   answerFormHints: {
@@ -181,6 +186,8 @@ export const hans: typeof en = {
   promptExample: '例如：这位顾客满意吗？',
   promptHint: (place) => `每段文字会接在你的指示后面。若要放在指示中间，请在该处写上 ${place}。`,
   rowHint: (place) => `整行数据会接在你的指示后面。若只用部分列，请在指示中写出，例如 ${place}。`,
+  strayName: (stray, place) =>
+    `你的数据没有 ${stray} 列。请用 ${place} 代表文字；若要保留大括号，请写 {${stray}}。`,
   answerForm: '要哪一种答案？',
   answerForms: { text: '自由文本', labels: '我的标签之一', schema: 'JSON' },
   answerFormHints: {
