@@ -50,7 +50,7 @@ test('every code of the node has every language, with its values', { skip }, asy
 
 test('every general code of an error has Chinese words', { skip }, async () => {
   const table = readFileSync(join(web, '../docs/api/errors.md'), 'utf8');
-  const cells = [...table.matchAll(/^\| [\d-]+ \|([^|]+)\|/gm)].map((it) => it[1]);
+  const cells = [...table.matchAll(/^\| [\d, -]+ \|([^|]+)\|/gm)].map((it) => it[1]);
   const codes = cells.join('').match(/\w+/g);
   assert.ok(codes.includes('queue_full'));
   const { hant, hans } = await pageModule('words/errors.ts');
