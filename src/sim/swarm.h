@@ -9,7 +9,7 @@
 namespace murmur::sim {
 
 /// Draws a random world from the seed: nodes, plan, services, load, network, topology or gossip,
-/// bounds, clocks and faults. It lasts a few minutes, with a few hundred prompts.
+/// bounds, clocks, faults and batches. It lasts a few minutes, with a few hundred prompts.
 [[nodiscard]] ExperimentOptions draw_swarm(std::uint64_t seed);
 
 /// The result of a random world, including its drain.

@@ -34,6 +34,7 @@ TEST(Swarm, DrawsEveryOption) {
   std::size_t topologies = 0;
   std::size_t breaks = 0;
   std::size_t faults = 0;
+  std::size_t full_disks = 0;
   std::size_t floods = 0;
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
     const ExperimentOptions options = draw_swarm(seed);
@@ -45,11 +46,12 @@ TEST(Swarm, DrawsEveryOption) {
     topologies += options.world.topology.empty() ? 0U : 1U;
     breaks += options.world.network.breaks > 0 ? 1U : 0U;
     floods += options.floods.empty() ? 0U : 1U;
+    full_disks += options.batches.full_disks.empty() ? 0U : 1U;
     faults += options.faults.crashes_per_s > 0 ? 1U : 0U;
   }
   EXPECT_EQ(nodes.size(), 12U);
   EXPECT_EQ(layers.size(), 4U);
-  for (const std::size_t count : {gossip, bounded, topologies, breaks, faults, floods}) {
+  for (const std::size_t count : {gossip, bounded, topologies, breaks, faults, full_disks, floods}) {
     EXPECT_GT(count, 20U);
     EXPECT_LT(count, 180U);
   }
