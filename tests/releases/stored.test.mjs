@@ -4,8 +4,10 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
+import { ended, upload } from '../sdk/batch_api.mjs';
+import { assertAllAnswered, nodeOn, sql, storeIn } from '../sdk/batch_store.mjs';
 import { open, put, skip } from '../sdk/browser.mjs';
-import { binary } from '../sdk/murmur.mjs';
+import { binary, eventually, scratch } from '../sdk/murmur.mjs';
 import { valuesIn } from './facts.mjs';
 import {
   evaluation,
@@ -148,4 +150,32 @@ for (const release of releases) {
   it('an evaluation gives its figures without asking again', evaluationFolder);
   if (has('recording.jsonl')) it('a recording replays', recording);
   if (has('page.json')) it("the page's chats open and continue", pageChats, { skip });
+}
+
+for (const format of readdirSync(recorded('jobs'))) {
+  test(`a store of ${format} opens whole, and its unfinished work goes on`, async (t) => {
+    const [data, fresh] = [scratch(t), scratch(t)];
+    cpSync(recorded('jobs', format, 'store'), storeIn(data), { recursive: true });
+    const never = 2 ** 40; // it has expired since it was recorded
+    sql(storeIn(data), `UPDATE files SET expires_at = ${never}`);
+    sql(storeIn(data), `UPDATE batches SET expires_at = ${never}, kept_until = ${never}`);
+    const said = readJson(recorded('jobs', format, 'said.json'));
+    const node = await nodeOn(t, data);
+    const get = (path) => fetch(`${node.url}/v1/${path}`);
+    for (const [path, object] of Object.entries(said.objects)) {
+      assertContains(await (await get(path)).json(), { ...object, expires_at: never }, path);
+    }
+    for (const [path, text] of Object.entries(said.texts)) {
+      assert.equal(await (await get(path)).text(), text);
+    }
+    await assertAllAnswered(node, await ended(node.client, { id: said.open_batch }), 4);
+    const response = () => node.client.responses.retrieve(said.open_response);
+    await eventually(async () => (await response()).status === 'completed', 'the response ends');
+
+    const other = await nodeOn(t, fresh);
+    await upload(other.client, 'text');
+    await Promise.all([node.stop(), other.stop()]);
+    const tables = (it) => sql(storeIn(it), 'SELECT name, sql FROM sqlite_schema ORDER BY name');
+    assert.deepEqual(tables(data), tables(fresh), 'a change of the tables needs a migration');
+  });
 }
