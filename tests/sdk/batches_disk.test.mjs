@@ -23,7 +23,8 @@ function smallDisk(t) {
 }
 
 function fill(disk) {
-  const write = () => writeFileSync(join(disk, 'filling'), Buffer.alloc(diskBytes), { flag: 'a' });
+  const tooMuch = Buffer.alloc(diskBytes + 1);
+  const write = () => writeFileSync(join(disk, 'filling'), tooMuch, { flag: 'a' });
   assert.throws(write, { code: 'ENOSPC' });
 }
 
