@@ -32,7 +32,7 @@ void add_lines(Database& database, const std::string& id, const std::vector<Line
 /// Makes the stored lines the batch's, and the batch InProgress unless it is being cancelled.
 void finish_validation(Database& database, const std::string& id,
                        const std::vector<Problem>& problems, std::int64_t now);
-/// Ends a batch before its validation has finished, as Failed, Cancelled or Expired.
+/// Ends a batch before its validation has finished, as Failed or Cancelled.
 void end_unvalidated(Database& database, const std::string& id, BatchStatus status,
                      const std::vector<Problem>& problems, std::int64_t now);
 

@@ -15,18 +15,20 @@ test('records a store', async (t) => {
   const { client } = node;
   const lines = await ended(client, await startBatch(client, `${requests(2)}\n{"custom_id": 3}`));
   const task = { murmur: { task: { prompt: 'Stadt: {Ort}', format: 'csv' } } };
-  const table = await ended(client, await startBatch(client, 'Nr;Ort\n1;Köln\n', task, 'user_data'));
+  const rows = 'Nr;Ort\n1;Köln\n';
+  const table = await ended(client, await startBatch(client, rows, task, 'user_data'));
   const waitsAtThird = (i) => (i === 2 ? 'wait' : '');
   const open = await startBatch(client, requests(4, waitsAtThird));
   await batchWhen(client, open, (it) => it.request_counts.completed === 2);
-  const response = await client.responses.create({ model: 'murmur', input: 'wait', background: true });
+  const question = { model: 'murmur', input: 'wait', background: true };
+  const response = await client.responses.create(question);
 
   const files = (await client.files.list()).data.map(({ id }) => `files/${id}`);
   const batches = [lines, table].map(({ id }) => `batches/${id}`);
   const get = (path) => fetch(`${node.url}/v1/${path}`);
   const read = async (paths, how) =>
     Object.fromEntries(await Promise.all(paths.map(async (it) => [it, await how(await get(it))])));
-  const downloads = [...files.map((it) => `${it}/content`), ...batches.map((it) => `${it}/results`)];
+  const downloads = files.map((it) => `${it}/content`).concat(batches.map((it) => `${it}/results`));
   const said = {
     objects: await read([...files, ...batches], (reply) => reply.json()),
     texts: await read(downloads, (reply) => reply.text()),

@@ -14,7 +14,8 @@ export const requests = (count, more = () => '') =>
 /** Starts a node that echoes, on the store in `data`. With `hangs`, it never ends "wait". */
 export async function nodeOn(t, data, { hangs = false, ttft = 0, args = [] } = {}) {
   const rules = [...(hangs ? [{ when: 'wait', hang: true }] : []), { echo: true, ttft_ms: ttft }];
-  const node = await startNode(t, 'a', ['--script', script(t, 'm', rules), '--data', data, ...args]);
+  const model = ['--script', script(t, 'm', rules)];
+  const node = await startNode(t, 'a', [...model, '--data', data, ...args]);
   return Object.assign(node, { client: clientOf(node) });
 }
 

@@ -5,7 +5,15 @@ import { existsSync, readdirSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { batchWhen, clientOf, ended, linesAt, startBatch, upload } from './batch_api.mjs';
-import { assertAllAnswered, bytesIn, kill, nodeOn, requests, sql, storeIn } from './batch_store.mjs';
+import {
+  assertAllAnswered,
+  bytesIn,
+  kill,
+  nodeOn,
+  requests,
+  sql,
+  storeIn,
+} from './batch_store.mjs';
 import { ask, eventually, freePort, scratch, script, startNodeAt } from './murmur.mjs';
 
 const slow = 60_000;

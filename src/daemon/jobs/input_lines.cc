@@ -67,7 +67,7 @@ class TaskLines final : public InputLines {
   void count(const sheet::Record& record) {
     bytes_ += record.body.size();
     if (++records_ > openai::kBatchRequestsMax) {
-      failure_ = {"too_many_tasks", say("task_too_many_records", openai::kBatchRequestsMax), "",
+      failure_ = {"too_many_requests", say("task_too_many_records", openai::kBatchRequestsMax), "",
                   record.line};
     } else if (bytes_ > kTaskMebibytesMax << 20U) {
       failure_ = {"task_too_large", say("task_too_large", kTaskMebibytesMax), "murmur.task"};

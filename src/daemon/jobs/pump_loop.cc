@@ -272,8 +272,8 @@ void PumpLoop::perform(const batch::EndBatch& order) {
         jobs::begin_finalizing(database, id, ending, progress, http::unix_time_s());
       },
       [this, id, write = order.write](const Sentence& failure) {
-        // After a success, the pump is told by remove(), so that progress() lasts until then.
-        failure.empty() ? on_end_(id) : tell(batch::WriteEnded{write, failure});
+        if (!failure.empty()) { return tell(batch::WriteEnded{write, failure}); }
+        on_end_(id);  // the pump hears of it by remove(), so that progress() lasts until then
       });
 }
 

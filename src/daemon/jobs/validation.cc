@@ -72,7 +72,11 @@ class Validation final : public Stage {
       offset_ += std::ssize(piece);
       bytes += piece.size();
       is_at_end_ = piece.empty();
-      is_at_end_ ? input_->finish() : input_->add(piece);
+      if (is_at_end_) {
+        input_->finish();
+      } else {
+        input_->add(piece);
+      }
     }
   }
 
