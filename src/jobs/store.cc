@@ -120,11 +120,6 @@ const std::optional<Fault>& Store::trouble() const { return thread_->trouble(); 
 
 std::int64_t Store::bytes() const { return thread_->bytes(); }
 
-void Store::check() {
-  submit(
-      Access::Change, [](Database&) {}, [](const std::optional<Fault>&) {});
-}
-
 std::string new_id(std::string_view prefix) {
   std::array<char, 12> bytes{};
   const auto count = ::getrandom(bytes.data(), bytes.size(), 0);

@@ -77,11 +77,9 @@ class Store {
         });
   }
 
-  /// Returns why nothing can be stored now; nothing if all is well. It ends when check() or other
-  /// work finds that the disk takes writes again.
+  /// Returns why nothing can be stored now; nothing if all is well. It ends when work other than
+  /// a Read finds that the disk takes writes again.
   [[nodiscard]] const std::optional<Fault>& trouble() const;
-  /// Tries whether the trouble has passed.
-  void check();
   /// Returns the bytes on the disk after the last piece of work.
   [[nodiscard]] std::int64_t bytes() const;
 

@@ -14,8 +14,6 @@
 // opaque text here. Times are Unix seconds; 0 means "not yet".
 namespace murmur::jobs {
 
-inline constexpr std::int64_t kBatchWindowSeconds = std::int64_t{24} * 3600;
-
 enum class BatchStatus {
   Validating,
   InProgress,

@@ -68,7 +68,8 @@ NodeJobs::NodeJobs(const boost::asio::any_io_executor& executor, const NodeConfi
       store_(with_callbacks(store_place(config))),
       stages_(store_, std::bind_front(&NodeJobs::refresh, this)),
       pump_(place_, store_, std::bind_front(&ClientLink::background_members, &driver.clients()),
-            std::bind_front(&NodeJobs::refresh, this)) {
+            std::bind_front(&NodeJobs::refresh, this)),
+      is_temporary_(store_place(config).is_temporary) {
   driver.clients().add_metrics([this] { return metrics(); });
 }
 
@@ -98,7 +99,7 @@ void NodeJobs::stop() {
   timer_.cancel();
   stages_.stop();
   pump_.stop();
-  if (!phases_.empty()) {
+  if (!phases_.empty() && !is_temporary_) {
     spdlog::info("unfinished batches go on at the next start: {}", phases_.size());
   }
 }
@@ -143,8 +144,10 @@ void NodeJobs::batch_changed(const std::string& id) {
 void NodeJobs::refresh_all() {
   is_in_doubt_ = false;
   for (const auto& [id, phase] : phases_) { refresh(id); }
+  ++reads_;
   store_.run(jobs::Access::Read, &jobs::open_batch_ids,
              [this](const Result<std::vector<std::string>, jobs::Fault>& ids) {
+               --reads_;
                is_in_doubt_ = is_in_doubt_ || !ids;
                if (!ids) { return; }
                for (const std::string& id : *ids) {
@@ -155,6 +158,7 @@ void NodeJobs::refresh_all() {
 
 void NodeJobs::refresh(const std::string& id) {
   if (!is_started_ || is_stopped_) { return; }
+  ++reads_;
   store_.run(
       jobs::Access::Read,
       [id, read_needs = pump_.needs_reader()](jobs::Database& database) {
@@ -167,6 +171,7 @@ void NodeJobs::refresh(const std::string& id) {
         return found;
       },
       [this, id](const Result<Found, jobs::Fault>& found) {
+        --reads_;
         is_in_doubt_ = is_in_doubt_ || !found;
         if (found && !is_stopped_) { follow(id, *found); }
       });
@@ -206,6 +211,12 @@ void NodeJobs::enter(Phase phase, const Found& found) {
   }
   spdlog::info("{} runs: {} of {} lines are left", record.id,
                record.total - record.completed - record.failed, record.total);
+  if (is_temporary_) {
+    spdlog::warn(
+        "{} ends with this node: its store is temporary, because it was started with "
+        "--temporary-store, or with --port 0 and no --data",
+        record.id);
+  }
   pump_.open(open, found.topic);
 }
 
@@ -228,7 +239,7 @@ openai::BatchProgress NodeJobs::progress(const jobs::BatchRecord& record) {
 }
 
 Duration NodeJobs::idle_for() const {
-  return phases_.empty() ? Clock::now() - busy_at_ : Duration::zero();
+  return phases_.empty() && reads_ == 0 ? Clock::now() - busy_at_ : Duration::zero();
 }
 
 std::string NodeJobs::metrics() const {

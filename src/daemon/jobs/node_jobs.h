@@ -2,6 +2,7 @@
 
 #include <boost/asio/steady_timer.hpp>
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -78,6 +79,8 @@ class NodeJobs final : public http::JobService {
   std::map<jobs::BatchStatus, std::uint64_t> ended_;
   Clock::time_point swept_at_ = Clock::now();
   Clock::time_point busy_at_ = Clock::now();
+  std::size_t reads_ = 0;  // under way; each may bring a batch
+  bool is_temporary_;
   bool is_started_ = false;
   bool is_stopped_ = false;
   bool is_sweeping_ = false;
