@@ -158,12 +158,14 @@ for (const format of readdirSync(recorded('jobs'))) {
     cpSync(recorded('jobs', format, 'store'), storeIn(data), { recursive: true });
     const never = 2 ** 40; // it has expired since it was recorded
     sql(storeIn(data), `UPDATE files SET expires_at = ${never}`);
-    sql(storeIn(data), `UPDATE batches SET expires_at = ${never}, kept_until = ${never}`);
+    sql(storeIn(data), `UPDATE batches SET kept_until = ${never}`);
+    sql(storeIn(data), `UPDATE batches SET expires_at = ${never} WHERE ended_at = 0`);
     const said = readJson(recorded('jobs', format, 'said.json'));
     const node = await nodeOn(t, data);
     const get = (path) => fetch(`${node.url}/v1/${path}`);
     for (const [path, object] of Object.entries(said.objects)) {
-      assertContains(await (await get(path)).json(), { ...object, expires_at: never }, path);
+      const expected = path.startsWith('files') ? { ...object, expires_at: never } : object;
+      assertContains(await (await get(path)).json(), expected, path);
     }
     for (const [path, text] of Object.entries(said.texts)) {
       assert.equal(await (await get(path)).text(), text);
