@@ -228,7 +228,8 @@ class Checker:
         for number, line in enumerate(lines, 1):
             if UNFINISHED.search(line):
                 self.report(path, number, "leaves a note to do it later; do it or open an issue")
-        if path.suffix in CODE | SCRIPTS:
+        is_data = not path.suffix and not text.startswith("#!")
+        if path.suffix in CODE | SCRIPTS and not is_data:
             self.check_size(path, lines)
         if path.suffix in CODE:
             self.check_cpp(path, text)
