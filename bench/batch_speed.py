@@ -156,7 +156,8 @@ def measure(options: argparse.Namespace, stack: contextlib.ExitStack) -> None:
         batch = batch_lines_per_s(nodes[0], options.lines)
         seconds = options.lines / batch / 2
         with concurrent.futures.ThreadPoolExecutor(len(servers)) as pool:
-            summed = sum(pool.map(functools.partial(lines_per_s, slots=1, seconds=seconds), servers))
+            each = pool.map(functools.partial(lines_per_s, slots=1, seconds=seconds), servers)
+        summed = sum(each)
         alone = lines_per_s(one, len(shares), seconds)
         print(f"lines per second: sum {summed:.2f}, batch {batch:.2f}, one {alone:.2f}", flush=True)
         of_sum.append(batch / summed)

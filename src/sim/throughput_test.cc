@@ -2,7 +2,6 @@
 #include <gtest/gtest.h>
 
 #include <cstddef>
-#include <iostream>
 #include <string>
 #include <variant>
 #include <vector>
@@ -65,7 +64,7 @@ TEST(Throughput, ThirtyTwoDevicesThatFoundEachOtherServeTwentyEightTimesAsFast) 
     World world(options);
     world.run_until(Instant(60s));
     const double times = answers_per_s(world, plan, 64);  // one device answers one per second
-    std::cout << plan.strategy.name << ": " << times << " times as fast\n";
+    GTEST_LOG_(INFO) << plan.strategy.name << ": " << times << " times as fast";
     EXPECT_GE(times, 28);
   }
 }

@@ -36,7 +36,10 @@ std::vector<Member> candidates_among(std::vector<Member> members, const RunView&
     std::erase_if(members, [&](const Member& member) { return seconds(member) > most; });
   }
   if (run.plan.wait_for_all) {
-    for (Member& member : members) { member.seconds = 1; }
+    for (Member& member : members) {
+      member.seconds = 1;
+      member.jobs = 0;
+    }
   }
   return members;
 }

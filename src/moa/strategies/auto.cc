@@ -52,7 +52,8 @@ Sentence why_alone(const RunView& run, const Member& chosen, const std::vector<M
 /// know little alone, so they keep their plan until then.
 bool is_crowded(const RunView& run) {
   const std::size_t runs = run.cluster.runs_at_once();
-  if (runs < 2 || run.plan.strategy.effort == Effort::Best || run.plan.wait_for_all) { return false; }
+  const bool keeps_plan = run.plan.strategy.effort == Effort::Best || run.plan.wait_for_all;
+  if (runs < 2 || keeps_plan) { return false; }
   const std::size_t members = run.cluster.members().size();
   return members > 1 && runs > members;
 }
@@ -218,7 +219,7 @@ class Auto final : public Machine {
     const double chance = Rng(run.draw_seed(layers_ + 1).value_or(run.id.value)).uniform01();
     const bool checks = should_compare(members, kind, chance);
     LoadedPanel chosen = choose_under_load(members, {kind, run.plan.fan_out, effort, checks},
-                                                 run.cluster.runs_at_once());
+                                           run.plan.wait_for_all ? 1 : run.cluster.runs_at_once());
     chosen.is_smaller = chosen.is_smaller || is_crowded_;
     std::vector<Member> panel;
     for (const std::size_t i : chosen.members) { panel.push_back(members[i]); }
