@@ -276,7 +276,7 @@ test('a response belongs to its key, and expires', async (t) => {
 
 test('the files of a response outlast their upload and the node', async (t) => {
   const { engine, node, client, responses } = await start(t);
-  const file = await upload(client, 'The gate is painted green.', 'user_data', 'gate.txt');
+  const file = await upload(clientOf(node), 'The gate is painted green.', 'user_data', 'gate.txt');
   const notes = `data:text/plain;base64,${btoa('The door is painted blue.')}`;
   const content = [
     { type: 'input_file', file_id: file.id },
@@ -287,6 +287,7 @@ test('the files of a response outlast their upload and the node', async (t) => {
   await engine.next();
   await client.files.del(file.id);
   const next = await node.again();
+  (await engine.next()).end('answer'); // the model first says what to do with the documents
   const generation = await engine.next();
   assert.match(JSON.stringify(generation.body), /painted green.*painted blue/);
   generation.end('Green and blue.');

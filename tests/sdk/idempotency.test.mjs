@@ -184,7 +184,7 @@ test('a key makes one background response', async (t) => {
 
 test('a key makes one batch', async (t) => {
   const { node } = await start(t);
-  const { id } = await upload(node.client, requestLine('only', local('a')));
+  const { id } = await upload(clientOf(node), requestLine('only', local('a')));
   const order = { input_file_id: id, endpoint: chatRoute, completion_window: '24h' };
   const create = ({ client }, more) => client.batches.create({ ...order, ...more }, keyed('k'));
   await assert.rejects(create(node, { input_file_id: 'file-none' }));
