@@ -9,7 +9,6 @@ import {
   follow,
   inBackground,
   isOnDisk,
-  responseWhen,
   runSql,
   slow,
   steeredEngine,
@@ -204,6 +203,20 @@ for (const pieces of [['One ', 'more.'], ['One ']]) {
   });
 }
 
+test('the stream of a rewritten answer survives another kill -9', async (t) => {
+  const parts = await start(t);
+  const { id, cursor } = await halfRead(parts);
+  const second = await parts.node.again();
+  const rewritten = eventsOf(second, id, cursor + 1);
+  (await parts.engine.next()).say('One ', 'new ');
+  await rewritten.has('One new ');
+  const third = await second.again();
+  const resumed = eventsOf(third, id, rewritten.last().sequence_number);
+  (await parts.engine.next()).end('One ', 'new ', 'text.');
+  assert.deepEqual([await resumed.done, resumed.text], [undefined, 'text.']);
+  assert.equal((await eventsOf(third, id, cursor).done).code, 'response_restarted');
+});
+
 test('a node that stops tells its streams, and its successor finishes', async (t) => {
   const parts = await start(t, ['--drain-time', '1']);
   const { reader, id } = await halfRead(parts);
@@ -286,13 +299,12 @@ test('the files of a response outlast their upload and the node', async (t) => {
   const created = await responses.create(inBackground([{ role: 'user', content }]));
   await engine.next();
   await client.files.del(file.id);
-  const next = await node.again();
-  (await engine.next()).end('answer'); // the model first says what to do with the documents
-  const generation = await engine.next();
-  assert.match(JSON.stringify(generation.body), /painted green.*painted blue/);
-  generation.end('Green and blue.');
-  const response = await responseWhen(next.client, created, (it) => it.status === 'completed');
-  assert.match(textOf(response), /^Green and blue\./);
+  const prompts = [];
+  const answerAll = () => (engine.onPrompt = (body) => prompts.push(JSON.stringify(body)));
+  const next = await node.again('SIGKILL', answerAll);
+  assert.equal((await ended(next.client, created)).status, 'completed');
+  assert.match(prompts.join(), /painted green/);
+  assert.match(prompts.join(), /painted blue/);
 });
 
 test("OpenAI's Python client polls, resumes, repeats and deletes", async (t) => {

@@ -47,6 +47,7 @@ class Generation {
 /**
  * Starts the engine. It answers a prompt with the word "wait" as the test says, through `next()`.
  * It answers others at once, each with another text. `count` is the number of all generations.
+ * Once a test sets `onPrompt`, that gets each body, and nothing waits.
  */
 export async function steeredEngine(t) {
   const waiting = [];
@@ -64,7 +65,9 @@ export async function steeredEngine(t) {
       return whole({ object: 'list', data: [{ index: 0, embedding: [number, 1] }] });
     }
     const generation = new Generation(body, response, 'messages' in body);
-    if (/\bwait\b/.test(JSON.stringify(body.messages ?? ''))) return waiting.push(generation);
+    const waits = !engine.onPrompt && /\bwait\b/.test(JSON.stringify(body.messages ?? ''));
+    if (waits) return waiting.push(generation);
+    engine.onPrompt?.(body);
     return generation.end('Answer ', `${number}.`);
   });
   t.after(() => server.close().closeAllConnections());

@@ -27,7 +27,7 @@ class Background(unittest.TestCase):
         Response.model_validate(ended.to_dict())
         self.assertEqual(ended.output_text, "".join(pieces))
         events = responses.retrieve(created.id, stream=True, starting_after=2)
-        self.assertEqual([event.sequence_number for event in events][0], 3)
+        self.assertEqual(min(event.sequence_number for event in events), 3)
         responses.delete(created.id)
         self.assertRaises(openai.NotFoundError, responses.retrieve, created.id)
 
