@@ -51,7 +51,8 @@ TEST(Swarm, DrawsEveryOption) {
   }
   EXPECT_EQ(nodes.size(), 12U);
   EXPECT_EQ(layers.size(), 4U);
-  for (const std::size_t count : {gossip, bounded, topologies, breaks, faults, full_disks, floods}) {
+  for (const std::size_t count :
+       {gossip, bounded, topologies, breaks, faults, full_disks, floods}) {
     EXPECT_GT(count, 20U);
     EXPECT_LT(count, 180U);
   }
