@@ -90,6 +90,20 @@ test('bad requests are refused at once, and others are answered as ever', async 
   await assert.rejects(responses.inputItems.list(id), { status: 404 });
 });
 
+test('only the member background of the body itself counts', async (t) => {
+  const { node } = await start(t);
+  const statusOf = async (members) => {
+    const body = `{"input": "a", ${members}}`;
+    const response = await fetch(`${node.url}/v1/responses`, { method: 'POST', body });
+    return response.ok ? (await response.json()).status : response.status;
+  };
+  assert.equal(await statusOf('"metadata": {"background": true}'), 'completed');
+  assert.equal(await statusOf('"background": true, "background": false'), 'completed');
+  assert.equal(await statusOf('"instructions": "background"'), 'completed');
+  assert.equal(await statusOf('"instructions": "{ \\" \\\\", "background" :\n true'), 'queued');
+  assert.equal(await statusOf('"background": true, "cut'), 400);
+});
+
 test('a stream goes on without its client, who resumes it', async (t) => {
   const { engine, node, responses } = await start(t);
   const stream = await responses.create(inBackground('wait', { stream: true }));

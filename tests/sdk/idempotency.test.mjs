@@ -132,6 +132,18 @@ test('failures are not kept', async (t) => {
   assert.equal(await chat(node.client, 'a', keyed('typo')), 'Answer 5.');
 });
 
+test('a stream that the node itself fails at its end is not kept', async (t) => {
+  const { engine, node } = await start(t);
+  const open = () =>
+    follow(node.client.responses.create({ input: 'wait', stream: true }, keyed('k')));
+  const first = open();
+  (await engine.next()).end(...Array(33).fill('x'.repeat(512 << 10)));
+  assert.match((await first.done).message, /the answer is longer/);
+  const second = open();
+  (await engine.next()).end('Short.');
+  assert.deepEqual([await second.done, second.text], [undefined, 'Short.']);
+});
+
 test('keys belong to an API key, store no prompt, and expire', async (t) => {
   const { keys, flags } = twoKeys(t);
   const { node } = await start(t, flags);

@@ -6,10 +6,9 @@
 
 #include "api/batches/result_line.h"
 #include "api/chat/api_error.h"
-#include "base/client_id.h"
-#include "base/hash.h"
 #include "batch/comparable.h"
 #include "daemon/jobs/progress_json.h"
+#include "http/server/client_identity.h"
 #include "http/server/server_context.h"
 #include "sheet/task.h"
 
@@ -76,10 +75,7 @@ PumpLoop::PumpLoop(http::AnswerPlace place, jobs::Store& store, ListMembers list
 
 void PumpLoop::open(const jobs::OpenBatch& stored, moa::Topic topic) {
   const jobs::BatchRecord& record = stored.record;
-  TraceHash owner;
-  owner.add(salt_);
-  owner.add(record.owner);
-  const ClientId client = client_id(static_cast<std::uint32_t>(owner.value()) | 1U, 1);
+  const ClientId client = http::client_of_owner(record.owner);
   const batch::BatchId id = batch_ids_.next();
   batches_.emplace(id, RunningBatch{record.id, record.endpoint, labels_of(record), topic, client});
   // A clock that was set wrongly must not overflow the duration.

@@ -92,7 +92,6 @@ class PumpLoop {
   ListMembers list_members_;
   std::function<void(const std::string&)> on_end_;
   WriteGroup writes_{store_};
-  std::string salt_ = jobs::new_id("");  // peers cannot trace a ClientId back to a key
 
   batch::Pump pump_;
   std::chrono::steady_clock::time_point started_at_ = std::chrono::steady_clock::now();

@@ -16,7 +16,7 @@ void Reply::on_end(const std::variant<prompt::GenerationEnd, Failure>& end,
                    const moa::RunTrace* trace) {
   ended_ = true;
   if (const auto* failure = std::get_if<Failure>(&end)) {
-    fail(client_format_ ? openai::in_words_of(*client_format_, *failure) : *failure);
+    end_with(client_format_ ? openai::in_words_of(*client_format_, *failure) : *failure);
     return;
   }
   const auto& done = std::get<prompt::GenerationEnd>(end);
@@ -39,7 +39,7 @@ void Reply::on_reading(const moa::ReadingNews& news) {
 
 void Reply::refuse(const openai::ApiError& error) {
   ended_ = true;
-  if (out_.started()) { return fail(openai::to_failure(error)); }
+  if (out_.started()) { return end_with(openai::to_failure(error)); }
   out_.end(retry_if_busy(error_response(error, client_format_.value_or(openai::ApiFormat::Chat))));
 }
 
@@ -57,6 +57,11 @@ void Reply::event(std::string_view before, std::string_view json, std::string_vi
   if (told_ == truncated_) { return out_.append(before, json, after); }
   told_ = truncated_;
   out_.append(before, openai::with_truncated(json, truncated_), after);
+}
+
+void Reply::end_with(const Failure& failure) {
+  failure_ = failure.kind;
+  fail(failure);
 }
 
 void Reply::fail(const Failure& failure) {

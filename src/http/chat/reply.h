@@ -41,6 +41,8 @@ class Reply : public ReplySink {
 
   /// Returns whether the node has ended the request, so that there is nothing to abandon.
   [[nodiscard]] bool ended() const { return ended_; }
+  /// Returns why the answer has ended with an error, which may be after the node's success.
+  [[nodiscard]] std::optional<FailureKind> failure() const { return failure_; }
   /// Returns the header lines that tell what is known so far about the answer.
   [[nodiscard]] std::string header_lines() const;
   /// Returns whether the answer is an event stream; if not, it comes in one piece.
@@ -59,6 +61,8 @@ class Reply : public ReplySink {
   virtual void add(const prompt::Delta& delta) = 0;
   virtual void finish(const prompt::GenerationEnd& end, const moa::RunTrace* trace) = 0;
   virtual void fail(const Failure& failure);
+  /// Notes the failure, and calls fail().
+  void end_with(const Failure& failure);
   virtual void show_reading(const moa::ReadingProgress& /*progress*/) {}
   /// Returns the report for finish(); null if the answer is not about documents.
   [[nodiscard]] const moa::ReadingReport* reading() const {
@@ -77,6 +81,7 @@ class Reply : public ReplySink {
   prompt::Truncated truncated_;
   prompt::Truncated told_;  // in an event
   std::optional<moa::ReadingReport> reading_;
+  std::optional<FailureKind> failure_;
   bool ended_ = false;
 };
 

@@ -50,7 +50,7 @@ class TranslatedReply final : public Reply {
 
   void finish(const prompt::GenerationEnd& end, const moa::RunTrace* trace) override {
     if (writer_->bytes() > bytes_max_) {
-      fail({.kind = FailureKind::EngineFailed,
+      end_with({.kind = FailureKind::EngineFailed,
             .message = "the answer is longer than " + std::to_string(bytes_max_) + " bytes"});
       return;
     }
@@ -63,7 +63,7 @@ class TranslatedReply final : public Reply {
     if (streams()) {
       out_.end();
     } else if (bad_event_) {
-      fail({.kind = FailureKind::EngineFailed, .message = bad_event_->message});
+      end_with({.kind = FailureKind::EngineFailed, .message = bad_event_->message});
     } else {
       out_.end({.body = assembler_->finish()});
     }

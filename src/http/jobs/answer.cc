@@ -145,6 +145,8 @@ class OpenAnswer final : public PendingAnswer {
           tap_.failure().value_or(openai::to_failure(status, response.body, "").kind);
       return answered;
     }
+    answered.failure = active_.reply->failure();  // in a stream, after the node's success
+    if (answered.failure) { return answered; }
     answered.member = tap_.writer();
     answered.model = tap_.end()->model;
     answered.usage = api_format_ == openai::ApiFormat::Whole ? usage_of_embeddings(response.body)

@@ -1,12 +1,12 @@
 #include "http/kept/background_request.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "api/chat/chat_request.h"
 #include "base/assert.h"
 #include "http/chat/chat.h"
 #include "http/chat/engine_routes.h"
-#include "http/documents/intake.h"
 #include "http/kept/response_log.h"
 #include "jobs/stored_files.h"
 #include "json/member_edit.h"
@@ -74,27 +74,42 @@ Response rehearse(Request request, bool has_files, const std::string& id,
   return *std::move(whole);
 }
 
-Manner manner_in(std::string_view body) {
-  const auto says_so = openai::RequestBody(body).root()["background"].boolean();
-  return says_so.value_or(false) ? Manner::Background : Manner::Ordinary;
+/// Returns the position after the string that starts at `at`, or the size if it has no end.
+std::size_t after_json_string(std::string_view json, std::size_t at) {
+  for (at = json.find('"', at + 1); at != json.npos; at = json.find('"', at + 1)) {
+    const std::size_t backslashes = at - 1 - json.find_last_not_of('\\', at - 1);
+    if (backslashes % 2 == 0) { return at + 1; }
+  }
+  return json.size();
 }
 
 }  // namespace
 
-bool may_be_background(const Request& request) {
-  return request.method == "POST" && relay_format(request.path) == openai::ApiFormat::Responses &&
-         request.body.find(R"("background")") != std::string::npos;
-}
-
-asio::awaitable<Result<Manner, Response>> manner_of(const Request& request,
-                                                    ServerContext& context) {
-  if (!may_be_background(request)) { co_return Manner::Ordinary; }
-  if (request.body.size() <= context.limits.body_bytes) { co_return manner_in(request.body); }
-  FileMemory memory(context);
-  Request without_files = request;
-  const auto files = co_await take_files(without_files, context, memory);
-  if (!files) { co_return files.error(); }
-  co_return manner_in(without_files.body);
+bool is_background(const Request& request) {
+  constexpr std::string_view kName = R"("background")";
+  const std::string_view json = request.body;
+  if (request.method != "POST" || relay_format(request.path) != openai::ApiFormat::Responses ||
+      json.find(kName) == json.npos) {
+    return false;
+  }
+  const auto after_space = [&](std::size_t at) {
+    return json.substr(std::min(json.find_first_not_of(" \t\r\n", at), json.size()));
+  };
+  bool is_true = false;  // of two members with that name, the last one counts
+  std::ptrdiff_t depth = 0;
+  for (std::size_t at = 0; at < json.size();) {
+    if (json[at] != '"') {
+      depth += (json[at] == '{' ? 1 : 0) - (json[at] == '}' ? 1 : 0);
+      ++at;
+      continue;
+    }
+    const bool is_name = depth == 1 && json.substr(at).starts_with(kName);
+    at = after_json_string(json, at);
+    if (const std::string_view rest = after_space(at); is_name && rest.starts_with(':')) {
+      is_true = after_space(json.size() - rest.size() + 1).starts_with("true");
+    }
+  }
+  return is_true;
 }
 
 bool wants_stream(std::string_view body) {

@@ -15,13 +15,9 @@
 // Reads and checks a request for a background response.
 namespace murmur::http {
 
-/// Returns false if the request is none. It only searches for a word.
-[[nodiscard]] bool may_be_background(const Request& request);
-enum class Manner { Ordinary, Background };
-/// Returns whether it is a response with `background: true`. The error is the answer for the
-/// client. Both arguments must outlive the coroutine.
-[[nodiscard]] asio::awaitable<Result<Manner, Response>> manner_of(const Request& request,
-                                                                  ServerContext& context);
+/// Returns whether it asks for a response with `background: true`. Only skims the body, so that one
+/// with large files costs little; the body may still be invalid.
+[[nodiscard]] bool is_background(const Request& request);
 
 /// Requires a body without files.
 [[nodiscard]] bool wants_stream(std::string_view body);

@@ -1,7 +1,6 @@
 #include "http/kept/background_work.h"
 
 #include <algorithm>
-#include <charconv>
 #include <limits>
 #include <set>
 #include <utility>
@@ -10,6 +9,7 @@
 #include "base/client_id.h"
 #include "base/say.h"
 #include "http/jobs/job_call.h"
+#include "http/server/client_identity.h"
 #include "json/json_reader.h"
 #include "json/member_edit.h"
 
@@ -30,14 +30,6 @@ constexpr Duration kResponsePauseMax = std::chrono::seconds(10);
 constexpr Duration kDiskPause = std::chrono::seconds(1);
 /// Each write waits for the disk, so the events of this time are stored together.
 constexpr Duration kEventWritePause = std::chrono::milliseconds(100);
-
-/// A ClientId does not outlast its process, so responses from before count by their owner.
-ClientId client_of_owner(std::string_view owner) {
-  std::uint32_t party = 0;
-  const std::string_view digits = owner.substr(0, 2 * sizeof party);
-  std::from_chars(digits.data(), digits.data() + digits.size(), party, 16);
-  return client_id(party, 1);
-}
 
 openai::ApiError response_failure(Sentence message, std::string code) {
   return {.status = 500,
@@ -276,6 +268,19 @@ void BackgroundWork::submit(Job& job, jobs::ResponseRequest request) {
   }
   job.lacked_room = false;
   job.log->begin_attempt();
+  renew_waits(job.client);
+}
+
+void BackgroundWork::renew_waits(ClientId client) {
+  const auto is_running = [&](const auto& entry) {
+    return entry.second.attempt && party_of(entry.second.client) == party_of(client);
+  };
+  if (std::ranges::none_of(open_, is_running)) { return; }
+  for (auto& [key, job] : open_) {
+    if (party_of(job.client) == party_of(client)) {
+      job.waits_until = Clock::now() + kResponseWaitMax;
+    }
+  }
 }
 
 void BackgroundWork::on_events(Job& job, std::string_view bytes) {
@@ -300,6 +305,7 @@ void BackgroundWork::on_answered(Job& job, const Answered& answered) {
   const Clock::time_point now = Clock::now();
   const FailureKind kind = answered.failure.value_or(EngineFailed);
   job.lacked_room = kind == QueueFull || kind == EngineUnavailable;
+  if (job.lacked_room) { renew_waits(job.client); }
   const bool may_pass = kind == EngineFailed || kind == NoProposals;
   const bool may_be_seed = kind == BadRequest && job.has_seed;  // some engines take none
   job.refuses_seed = job.refuses_seed || may_be_seed;

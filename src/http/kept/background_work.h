@@ -94,6 +94,8 @@ class BackgroundWork {
   void load(Job& job);
   void on_loaded(Job& job, Result<Loaded, jobs::Fault> loaded);
   void submit(Job& job, jobs::ResponseRequest request);
+  /// Lets a client's responses wait anew if one of them is in the queue, which is moving then.
+  void renew_waits(ClientId client);
   void on_events(Job& job, std::string_view bytes);
   void on_answered(Job& job, const Answered& answered);
   void write(Job& job);

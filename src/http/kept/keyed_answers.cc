@@ -17,6 +17,12 @@ constexpr Duration kKeyStoreWait = std::chrono::seconds(10);
 
 std::string index_of_key(const jobs::KeyRecord& key) { return key.owner + ' ' + key.name; }
 
+Response too_much_keyed(std::string_view path) {
+  return retry_if_busy(error_response(
+      {.status = 503, .message = say("too_many_requests"), .type = "server_error", .code = "busy"},
+      error_format(path)));
+}
+
 }  // namespace
 
 KeyedAnswers::~KeyedAnswers() {
@@ -26,7 +32,31 @@ KeyedAnswers::~KeyedAnswers() {
 KeyedAnswers::Answer KeyedAnswers::find(const jobs::KeyRecord& key) {
   forget_oldest();
   const auto found = answers_.find(index_of_key(key));
-  return found == answers_.end() ? nullptr : found->second;
+  if (found != answers_.end()) { return found->second; }
+  std::erase_if(being_read_, [](const auto& entry) { return entry.second.expired(); });
+  const auto read = being_read_.find(index_of_key(key));
+  const Answer answer = read == being_read_.end() ? nullptr : read->second.lock();
+  return answer && unix_time_s() < answer->record.expires_at ? answer : nullptr;
+}
+
+std::optional<Response> KeyedAnswers::replay(const Answer& answer, jobs::KeyRecord stored,
+                                             std::string_view path) {
+  std::size_t bytes = stored.answer.size();
+  for (const auto& [index, weak] : being_read_) {
+    if (const Answer other = weak.lock()) { bytes += other->record.answer.size(); }
+  }
+  if (bytes > std::max(place_.limits.held_bytes_in_all, stored.answer.size())) {
+    return too_much_keyed(path);
+  }
+  answer->record = std::move(stored);
+  answer->phase = KeyedAnswer::Phase::Ended;
+  leave_to_readers(answer);
+  return std::nullopt;
+}
+
+void KeyedAnswers::leave_to_readers(const Answer& answer) {
+  being_read_[index_of_key(answer->record)] = answer;
+  remove(answer);
 }
 
 KeyedAnswers::Answer KeyedAnswers::open(jobs::KeyRecord key) {
@@ -87,13 +117,8 @@ void KeyedAnswers::start(const Answer& answer, Request request,
     bytes += other->pending ? other->request_bytes : 0;
   }
   if (bytes > std::max(place_.limits.file_bytes_in_all, answer->request_bytes)) {
-    const Response busy = error_response({.status = 503,
-                                          .message = say("too_many_requests"),
-                                          .type = "server_error",
-                                          .code = "busy"},
-                                         error_format(request.path));
-    return on_answered(answer,
-                       {.response = retry_if_busy(busy), .failure = FailureKind::QueueFull});
+    return on_answered(
+        answer, {.response = too_much_keyed(request.path), .failure = FailureKind::QueueFull});
   }
   // The answer owns these callbacks, so they must not own it.
   const std::weak_ptr<KeyedAnswer> weak = answer;
@@ -156,7 +181,7 @@ void KeyedAnswers::keep(const Answer& answer) {
         answer->watchers.wake();
         if (!stored) { return; }
         std::erase(unstored_, answer);
-        remove(answer);
+        leave_to_readers(answer);
       });
 }
 

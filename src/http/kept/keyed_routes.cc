@@ -96,8 +96,6 @@ bool KeyedRoutes::takes(const Request& request) const {
 
 asio::awaitable<bool> KeyedRoutes::answer(Request request, Connection& connection) {
   ServerContext& context = connection.context();
-  const auto manner = co_await manner_of(request, context);
-  if (!manner) { co_return co_await connection.respond(manner.error()); }
   jobs::KeyRecord key;
   if (request.body.size() > context.limits.body_bytes && context.worker) {
     key = co_await asio::co_spawn(context.worker, key_record_of(request), asio::use_awaitable);
@@ -122,7 +120,7 @@ asio::awaitable<bool> KeyedRoutes::answer(Request request, Connection& connectio
   }
 
   const Answer opened = answers_.open(std::move(key));
-  if (*manner == Manner::Background || request.path == kKeyedBatchesPath) {
+  if (is_background(request) || request.path == kKeyedBatchesPath) {
     const bool goes_on = co_await make_durable(std::move(request), opened, connection);
     answers_.drop(opened);
     co_return goes_on;
@@ -135,15 +133,17 @@ asio::awaitable<bool> KeyedRoutes::generate(Request request, Answer opened,
   const Duration first_silence = first_silence_for(request, connection.context());
   std::optional<jobs::KeyRecord> stored = co_await answers_.look_up(connection, opened->record);
   if (stored) {
-    answers_.drop(opened);
     std::string().swap(request.body);
+    std::optional<Response> refusal;
     if (stored->digest != opened->record.digest) {
-      co_return co_await connection.respond(key_reused(request.path));
+      refusal = key_reused(request.path);
+    } else {
+      refusal = answers_.replay(opened, *std::move(stored), request.path);
     }
-    const auto again = std::make_shared<KeyedAnswer>();
-    again->record = *std::move(stored);
-    again->phase = KeyedAnswer::Phase::Ended;
-    co_return co_await send_keyed(connection, again, true, first_silence);
+    stored.reset();
+    answers_.drop(opened);
+    if (refusal) { co_return co_await connection.respond(*std::move(refusal)); }
+    co_return co_await send_keyed(connection, opened, true, first_silence);
   }
   // The look-up of a client that is gone may have been cut short.
   const bool is_open = co_await connection.wait(Clock::now());

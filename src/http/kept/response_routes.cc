@@ -58,14 +58,11 @@ Result<std::optional<std::int64_t>, Response> first_event_of(std::string_view qu
 bool ResponseRoutes::takes(const Request& request) const {
   const std::string_view path = request.path;
   return (path.starts_with(kResponsesRoot) && path != "/v1/responses/input_tokens") ||
-         may_be_background(request);
+         is_background(request);
 }
 
 asio::awaitable<bool> ResponseRoutes::answer(Request request, Connection& connection) {
   if (!request.path.starts_with(kResponsesRoot)) {
-    const auto manner = co_await manner_of(request, connection.context());
-    if (!manner) { co_return co_await connection.respond(manner.error()); }
-    if (*manner == Manner::Ordinary) { co_return co_await connection.pass_on(std::move(request)); }
     co_return co_await create(std::move(request), connection);
   }
   const std::string_view below = std::string_view(request.path).substr(kResponsesRoot.size());

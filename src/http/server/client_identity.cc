@@ -45,4 +45,6 @@ ClientId client_of(const Request& request, net::ClientNetwork network,
   return client_id(party, program);
 }
 
+ClientId client_of_owner(std::string_view owner) { return client_id(pseudonym({"key", owner}), 1); }
+
 }  // namespace murmur::http

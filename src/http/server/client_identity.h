@@ -15,4 +15,8 @@ namespace murmur::http {
 [[nodiscard]] ClientId client_of(const Request& request, net::ClientNetwork network,
                                  std::string_view fingerprint);
 
+/// Returns the client for stored work, of which only its Request::owner is known. With a key, it
+/// has the same party as that key's requests.
+[[nodiscard]] ClientId client_of_owner(std::string_view owner);
+
 }  // namespace murmur::http
