@@ -124,12 +124,16 @@ void Batch::settle(Instant now, std::size_t batches, Orders& out) {
     if (!std::exchange(is_listing_, true)) { out.emplace_back(ListMembers{id_}); }
   }
   std::size_t places = 0;
+  bool is_any_failing = false;
   for (const Seat& seat : roster_.seats()) {
+    is_any_failing = is_any_failing || seat.is_failing();
     places += seat.is_present ? Workers::places_for(seat.slots) : 0;
   }
+  const auto is_probe = [](const auto& it) { return it.second.purpose == Purpose::Probe; };
   window_.fill(now,
                {std::max(kWindowLinesMin, 4 * places), kWindowsBytes / batches + 1,
-                roster_.samples().needs_drawn_lines()},
+                roster_.samples().needs_drawn_lines(),
+                is_any_failing && std::ranges::none_of(attempts_, is_probe)},
                out);
 }
 

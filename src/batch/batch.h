@@ -88,13 +88,14 @@ class Batch {
   [[nodiscard]] Entry* line_to_repeat(Instant now, const Seat& seat);
   [[nodiscard]] double seconds_to_go(Instant now, AttemptId attempt) const;
   [[nodiscard]] std::optional<Attempt> next_attempt(Instant now, const Seat& seat);
-  [[nodiscard]] std::vector<std::string> permitted_members() const;
+  [[nodiscard]] std::vector<std::string> members_for_plan(const Seat& first) const;
 
   // batch_outcome.cc
   void on_answer(Instant now, AttemptId id, const Attempt& attempt, const Answer& answer,
                  Orders& out);
   void on_gave_way(Instant now, const Attempt& attempt);
-  /// Returns whether the failure is the line's result.
+  /// These return whether the failure is the line's result.
+  [[nodiscard]] bool on_loss(Instant now, const Attempt& attempt);
   [[nodiscard]] bool on_failure(Instant now, const Attempt& attempt, const Failure& failure);
   void store(Instant now, Entry& entry, AttemptId attempt, const std::string& member, Orders& out);
 

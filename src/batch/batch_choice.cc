@@ -51,7 +51,7 @@ bool Batch::has_alternative(Instant now, const Entry& entry) const {
 Entry* Batch::next_line(Instant now, const Seat& seat) {
   // A line that crashes an engine takes the others there along. They are not tried beside it again.
   const bool has_retry = std::ranges::any_of(attempts_, [&](const auto& it) {
-    return it.second.member == seat.name && window_.entries().at(it.second.line).tries > 0;
+    return it.second.member == seat.name && window_.entries().at(it.second.line).is_suspect();
   });
   const bool samples = roster_.samples().needs_drawn_lines();
   const bool is_best = roster_.is_best(seat);
@@ -69,7 +69,7 @@ Entry* Batch::next_line(Instant now, const Seat& seat) {
   Entry* next = nullptr;
   for (auto& [number, entry] : window_.entries()) {
     const bool is_ready = entry.waits() && may.at(static_cast<std::size_t>(entry.line.reach)) &&
-                          now >= entry.not_before && (entry.tries == 0 || !has_retry);
+                          now >= entry.not_before && !(entry.is_suspect() && has_retry);
     if (!is_ready || (next != nullptr && rank_of(entry) >= rank_of(*next))) { continue; }
     if (!is_hopeless(seat, entry) || !has_alternative(now, entry)) { next = &entry; }
   }
@@ -139,10 +139,12 @@ std::optional<Batch::Attempt> Batch::next_attempt(Instant now, const Seat& seat)
                                 roster_.samples().needs_answers()};
 }
 
-std::vector<std::string> Batch::permitted_members() const {
+/// A member with other work would make the whole line give way. Only the first one is waited for.
+std::vector<std::string> Batch::members_for_plan(const Seat& first) const {
   std::vector<std::string> names;
   for (const Seat& seat : roster_.seats()) {
-    if (seat.is_present && roster_.permits(seat)) { names.push_back(seat.name); }
+    const bool is_free = seat.name == first.name || !seat.has_work;
+    if (seat.is_present && is_free && roster_.permits(seat)) { names.push_back(seat.name); }
   }
   return names;
 }
@@ -165,9 +167,10 @@ bool Batch::start_line(Instant now, const std::string& member, std::uint64_t tur
   const bool is_result = attempt->purpose == Purpose::Result;
   if (is_result) { entry.attempts.push_back(id); }
   const Reach reach = is_result ? entry.line.reach : Reach::OneMember;
-  out.emplace_back(StartLine{id, id_, attempt->line, reach,
-                             reach == Reach::AllMembers ? permitted_members() : std::vector{member},
-                             attempt->is_compared});
+  out.emplace_back(
+      StartLine{id, id_, attempt->line, reach,
+                reach == Reach::AllMembers ? members_for_plan(*seat) : std::vector{member},
+                attempt->is_compared});
   attempts_.emplace(id, *std::move(attempt));
   return true;
 }

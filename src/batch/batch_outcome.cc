@@ -8,6 +8,8 @@ namespace murmur::batch {
 namespace {
 
 constexpr std::uint32_t kTriesMax = 3;
+/// Higher, because a device that is switched off is lost with its lines too.
+constexpr std::uint32_t kLossesMax = 8;
 constexpr Duration kPauseBetweenTries = std::chrono::milliseconds(500);
 
 /// Returns whether a failure says nothing about the line or the member's model.
@@ -27,6 +29,9 @@ void Batch::on(Instant now, const AttemptEnded& ended, Orders& out) {
     return on_answer(now, ended.attempt, attempt, *answer, out);
   }
   const auto& failure = std::get<Failure>(ended.end);
+  if (failure.kind == FailureKind::EngineUnavailable && on_loss(now, attempt)) {
+    return store(now, window_.entries().at(attempt.line), ended.attempt, attempt.member, out);
+  }
   if (is_giving_way(failure.kind)) { return on_gave_way(now, attempt); }
   if (attempt.purpose != Purpose::Result) {
     const bool is_too_long =
@@ -86,6 +91,16 @@ void Batch::on_gave_way(Instant now, const Attempt& attempt) {
   }
 }
 
+bool Batch::on_loss(Instant now, const Attempt& attempt) {
+  if (attempt.purpose != Purpose::Result || roster_.add(attempt.member).is_own) { return false; }
+  Entry& entry = window_.entries().at(attempt.line);
+  // If no other line gets through either, the fault is not this one's.
+  const bool have_others_ended = std::exchange(entry.lost_after, pace_.lines()) != pace_.lines();
+  if (have_others_ended || window_.has_seen_all()) { ++entry.losses; }
+  entry.not_before = now + kPauseBetweenTries * (1U << std::min(entry.losses, 6U));
+  return entry.losses >= kLossesMax && entry.attempts.empty();
+}
+
 bool Batch::on_failure(Instant now, const Attempt& attempt, const Failure& failure) {
   Entry& entry = window_.entries().at(attempt.line);
   Seat& seat = roster_.add(attempt.member);
@@ -106,7 +121,7 @@ bool Batch::on_failure(Instant now, const Attempt& attempt, const Failure& failu
   }
   // A failing member's failures count only if nothing else can end the batch.
   const bool is_last_resort = !has_alternative(now, entry);
-  const bool counts = !seat.is_failing() || (is_last_resort && window_.has_all());
+  const bool counts = !seat.is_failing() || (is_last_resort && window_.has_seen_all());
   seat.note_failure(now, attempt.line, failure.message);
   entry.tries += counts ? 1U : 0U;
   if (is_last_resort) { entry.not_before = now + kPauseBetweenTries; }

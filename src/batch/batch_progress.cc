@@ -95,6 +95,10 @@ Sentence Batch::trouble(Instant now) const {
   if (is_any_busy) { return say("batch_gives_way"); }
   if (failing != nullptr) { return say("batch_all_fail", failing->name, failing->last_failure); }
   if (!needs_permitted) { return say("batch_own_away"); }
+  const Seat* const holder = roster_.find(roster_.best_member());
+  if (holder != nullptr && holder->is_present && !holder->model.empty()) {
+    return say("batch_best_replaced", roster_.best_name(), holder->name, holder->model_name);
+  }
   if (!roster_.best().empty()) {
     return say("batch_best_away", roster_.best_name(), roster_.best_member());
   }

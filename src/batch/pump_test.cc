@@ -142,6 +142,40 @@ TEST(Pump, ARunOfFailingLinesEndsAndTheOthersAreAnswered) {
   }
 }
 
+TEST(Pump, FailingLinesThatFillTheWindowLetTheOthersPass) {
+  for (const auto& [last, bytes] : {std::pair(400U, 100U), std::pair(6U, 3U << 20U)}) {
+    Rig rig({{.name = "desk", .reply = failing_lines(1, last, FailureKind::EngineFailed)}});
+    const File& file = rig.open({.lines = last + 100, .line_bytes = bytes});
+    rig.run();
+    EXPECT_EQ(file.answers_of("desk"), 100U);
+    EXPECT_EQ(file.errors(), last);
+    EXPECT_LT(rig.kept_max, 90U);
+  }
+}
+
+TEST(Pump, ALineThatAlwaysLosesItsPeerEnds) {
+  Rig rig({{.name = "attic", .reply = failing_lines(3, 3, FailureKind::EngineUnavailable)}});
+  const File& file = rig.open({20});
+  rig.run(10min);
+  EXPECT_EQ(file.answers_of("attic"), 19U);
+  EXPECT_EQ(file.errors(), 1U);
+  EXPECT_EQ(starts_of(rig, 3), 8U);
+}
+
+TEST(Pump, APeerThatIsLostWithEveryLineBurnsNone) {
+  Rig rig({{.name = "attic", .reply = always(FailureKind::EngineUnavailable)}});
+  const File& file = rig.open({200});
+  rig.run(10min);
+  EXPECT_TRUE(file.results.empty());
+}
+
+TEST(Pump, APlanOfSeveralMembersDoesWithoutBusyOnesButWaitsForTheBest) {
+  Rig rig({{.name = "a", .jobs = 1}, {.name = "b", .jobs = 1}, {"c"}});
+  rig.open({.lines = 1, .reach = [](LineNumber) { return Reach::AllMembers; }});
+  rig.run();
+  EXPECT_EQ(rig.started.at(0).members, (std::vector<std::string>{"a", "c"}));
+}
+
 TEST(Pump, ABadRequestEndsAtOnce) {
   const auto reply = failing_lines(10, 60, FailureKind::BadRequest);
   Rig rig({{.name = "a", .reply = reply}, {.name = "b", .reply = reply}});

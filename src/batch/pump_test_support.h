@@ -35,6 +35,7 @@ struct Device {
   std::function<Outcome(LineNumber)> reply = [](LineNumber) { return says("yes"); };
   bool is_own = false;
   bool is_present = true;
+  std::uint32_t jobs = 0;
   bool is_model_known = true;  ///< it is after its first answer
 
   std::size_t asked = 0;
@@ -164,7 +165,8 @@ class Rig {
                                 .context_tokens = device.context_tokens,
                                 .model_name = device.is_model_known ? device.model : "",
                                 .is_model_known = device.is_model_known,
-                                .slots = device.slots});
+                                .slots = device.slots,
+                                .jobs = device.jobs});
     }
     std::ranges::stable_partition(listed.members, &moa::Member::is_model_known);
     after({}, [this, listed] { tell(listed); });

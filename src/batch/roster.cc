@@ -90,6 +90,7 @@ void Roster::list(Instant now, const std::vector<moa::Member>& members) {
     seat.slots = member.slots;
     seat.is_own = member.own;
     seat.is_present = true;
+    seat.has_work = member.jobs > 0;
     seat.seen_at = now;
     seat.is_probed = seat.is_probed && seat.model.empty();
     const auto place = seats_.begin() + (&seat - seats_.data());

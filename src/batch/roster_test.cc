@@ -40,6 +40,17 @@ TEST(OnlyTheBest, WaitsForItAndSaysSoAlsoAfterARestart) {
   EXPECT_EQ(file.answers_of("attic"), 20U);
 }
 
+TEST(OnlyTheBest, SaysThatItsDeviceRunsAnotherModelNow) {
+  Rig rig({{"attic"}});
+  const File& file = rig.open({20, Models::Best});
+  rig.run(5s);
+  rig.devices[0].model = "other";
+  rig.run(1min);
+  EXPECT_TRUE(rig.progress(file).trouble.starts_with(
+      "the batch waits for its best model, large, because attic now runs other"));
+  EXPECT_LE(file.results.size(), 5U);
+}
+
 TEST(OnlyTheBest, ChangesToABetterModelThatComes) {
   Rig rig({{.name = "attic", .is_present = false}, {"desk", "small"}});
   const File& file = rig.open({30, Models::Best});

@@ -8,33 +8,51 @@ namespace {
 
 /// Drawn lines that wait for the best model.
 constexpr std::size_t kDrawnAhead = 8;
-/// Further draws are from the window, so that the set of lines that were read ahead stays small.
+/// Further draws are from the window, so that a sample's cost for the store is bounded.
 constexpr std::size_t kReadsAheadMax = 2048;
-constexpr std::size_t kFailedPerLine = 4;
 
 }  // namespace
 
+void Window::order(Reading reading, const ReadLines& read, Orders& out) {
+  reading_ = reading;
+  here_at_read_.clear();
+  for (auto it = entries_.upper_bound(read.after); it != entries_.end(); ++it) {
+    here_at_read_.insert(it->first);
+  }
+  out.emplace_back(read);
+}
+
+/// Only other lines can show whether a member is broken, or the lines that it has failed.
+void Window::skip_failed(const Wish& wish, Orders& out) {
+  std::vector<LineNumber> failed;
+  std::size_t bytes = 0;
+  for (const auto& [number, entry] : entries_) {
+    if (!entry.waits() || entry.failed_at.empty()) { continue; }
+    failed.push_back(number);
+    bytes += entry.line.bytes;
+  }
+  if (2 * failed.size() <= wish.lines && 2 * bytes <= wish.bytes) { return; }
+  for (const LineNumber line : failed) {
+    first_skipped_ = std::min(line, first_skipped_.value_or(line));
+    forget(line, out);
+  }
+}
+
 void Window::fill(Instant now, const Wish& wish, Orders& out) {
   if (reading_ != Reading::Nothing || rest_.holds(now)) { return; }
+  if (wish.skips_failed && !has_seen_all_) { skip_failed(wish, out); }
   std::size_t lines = 0;
   std::size_t bytes = 0;
-  std::size_t failed = 0;
   std::size_t drawn = 0;
   std::size_t drawn_bytes = 0;
   for (const auto& [number, entry] : entries_) {
     if (!entry.waits()) { continue; }
-    // Some lines that have failed are extra, or a run of them would keep all others out.
-    if (!entry.failed_at.empty() && ++failed <= kFailedPerLine * wish.lines) {
-      bytes += entry.line.bytes;
-      continue;
-    }
     ++(entry.is_drawn ? drawn : lines);
     (entry.is_drawn ? drawn_bytes : bytes) += entry.line.bytes;
   }
   if (!has_all_ && 2 * lines <= wish.lines && 2 * bytes <= wish.bytes) {
-    reading_ = Reading::InOrder;
-    out.emplace_back(ReadLines{batch_, read_until_, wish.lines - lines, wish.bytes - bytes});
-    return;
+    return order(Reading::InOrder, {batch_, read_until_, wish.lines - lines, wish.bytes - bytes},
+                 out);
   }
   if (!wish.draws || 2 * drawn_bytes > wish.bytes) { return; }
   while (drawn < kDrawnAhead && draw(out)) { ++drawn; }
@@ -54,8 +72,7 @@ bool Window::draw(Orders& out) {
     return true;
   }
   ++draws_;
-  reading_ = Reading::Drawn;
-  out.emplace_back(ReadLines{batch_, read_until_ + static_cast<LineNumber>(pick - here.size())});
+  order(Reading::Drawn, {batch_, read_until_ + static_cast<LineNumber>(pick - here.size())}, out);
   return false;
 }
 
@@ -66,20 +83,24 @@ void Window::on(Instant now, const LinesRead& read, Orders& out) {
   rest_.succeed();
   const bool is_drawn = reading == Reading::Drawn;
   for (const Line& line : read.lines) {
-    // The read may be older than the line's result.
-    const bool is_new = line.number > read_until_ && !read_ahead_.contains(line.number);
+    const bool is_new = !here_at_read_.contains(line.number);
     const bool is_wanted = !is_drawn || line.reach == Reach::OneMember;
     if (is_new && is_wanted) {
       entries_.emplace(line.number, Entry{.line = line, .is_drawn = is_drawn});
       reaches_.insert(line.reach);
-      if (is_drawn) { read_ahead_.insert(line.number); }
     } else if (!entries_.contains(line.number)) {
       out.emplace_back(ForgetLine{batch_, line.number});
     }
   }
   if (reading != Reading::InOrder) { return; }
-  has_all_ = read.lines.empty();
-  if (!has_all_) { read_until_ = std::max(read_until_, read.lines.back().number); }
+  if (!read.lines.empty()) {
+    read_until_ = std::max(read_until_, read.lines.back().number);
+    return;
+  }
+  has_seen_all_ = true;
+  has_all_ = !first_skipped_;
+  if (first_skipped_) { read_until_ = std::min(read_until_, *first_skipped_ - 1); }
+  first_skipped_.reset();
 }
 
 void Window::forget(LineNumber line, Orders& out) {

@@ -26,6 +26,8 @@ struct Entry {
     Stored,   ///< a sample still needs its text
   };
 
+  /// Returns whether it may end an engine or a peer, and the other lines there with it.
+  [[nodiscard]] bool is_suspect() const { return tries > 0 || losses > 1; }
   [[nodiscard]] bool waits() const { return state == State::Open && attempts.empty(); }
 
   Line line;
@@ -35,7 +37,9 @@ struct Entry {
   bool is_answered = false;              ///< its result is no error
 
   // Its failures.
-  std::uint32_t tries = 0;  ///< those that count against it
+  std::uint32_t tries = 0;       ///< those that count against it
+  std::uint32_t losses = 0;      ///< how often a peer was lost with it, as far as that counts
+  std::uint32_t lost_after = 0;  ///< so many lines of the batch had ended at the last loss
   Instant not_before = {};
   std::vector<std::string> failed_at = {};  ///< members, each once
   std::uint32_t context_exceeded = 0;       ///< the largest context that was too small
@@ -55,6 +59,8 @@ class Window {
     std::size_t lines = 0;  ///< that wait, at most
     std::size_t bytes = 0;
     bool draws = false;  ///< a few of those are drawn from all lines that are left
+    /// Lines that have failed make room for others, and are read again after the last one.
+    bool skips_failed = false;
   };
   /// Orders a read if less than half of the wish is there.
   void fill(Instant now, const Wish& wish, Orders& out);
@@ -66,6 +72,8 @@ class Window {
   [[nodiscard]] const std::map<LineNumber, Entry>& entries() const { return entries_; }
   /// Returns whether every line without a result is in the window.
   [[nodiscard]] bool has_all() const { return has_all_; }
+  /// Returns whether every line has been in the window.
+  [[nodiscard]] bool has_seen_all() const { return has_seen_all_; }
   /// Returns whether any line so far had this reach.
   [[nodiscard]] bool has_seen(Reach reach) const { return reaches_.contains(reach); }
   /// Returns why the last read failed; empty if it did not.
@@ -74,6 +82,8 @@ class Window {
  private:
   enum class Reading { Nothing, InOrder, Drawn };
 
+  void skip_failed(const Wish& wish, Orders& out);
+  void order(Reading reading, const ReadLines& read, Orders& out);
   /// Marks a waiting line, or orders a read of one that is not here yet. Returns whether another
   /// one can be drawn at once.
   bool draw(Orders& out);
@@ -83,9 +93,11 @@ class Window {
   Rng rng_;
   std::map<LineNumber, Entry> entries_;
   LineNumber read_until_ = 0;
-  std::set<LineNumber> read_ahead_;  // drawn lines beyond that
   std::size_t draws_ = 0;
+  std::set<LineNumber> here_at_read_;  // the open read may be older than their results
+  std::optional<LineNumber> first_skipped_;
   bool has_all_ = false;
+  bool has_seen_all_ = false;
   std::set<Reach> reaches_;
   Reading reading_ = Reading::Nothing;
   Sentence failure_;

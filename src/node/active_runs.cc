@@ -119,7 +119,7 @@ ActiveRuns::Call ActiveRuns::forget_call(CallId call) {
 void ActiveRuns::end_attempt(Instant now, const AttemptOfRun& of, moa::GenerationResult&& result,
                              ByteCount traffic, Effects& out) {
   ActiveRun& active = runs_.at(of.run);
-  std::optional<Failure> failure = background_failure(active.run.plan(), result);
+  std::optional<Failure> failure = background_failure(active.run.plan(), result, traffic);
   active.attempts.erase(of.attempt);
   active.run.ended(of.attempt, std::move(result), traffic, now, commands_);
   carry_out(now, active, out);

@@ -40,13 +40,16 @@ std::optional<Failure> own_model_barred(const NodeParts& node, const moa::Plan& 
 }
 
 std::optional<Failure> background_failure(const moa::Plan& plan,
-                                          const moa::GenerationResult& result) {
+                                          const moa::GenerationResult& result, ByteCount traffic) {
   if (!plan.background) { return std::nullopt; }
   const bool is_alone = plan.background->members.size() == 1;
   if (!result.failure) {
     const bool is_lost = result.outcome == moa::ProposalOutcome::PeerFailed ||
                          result.outcome == moa::ProposalOutcome::Refused;
     if (!is_alone || !is_lost) { return std::nullopt; }
+    if (result.outcome == moa::ProposalOutcome::PeerFailed && traffic.sent > 0) {
+      return Failure{FailureKind::EngineUnavailable, result.detail};
+    }
     return Failure{FailureKind::QueueFull, result.detail, no_spare_time().retry_after};
   }
   const FailureKind kind = result.failure->kind;

@@ -2,6 +2,7 @@
 
 #include <optional>
 
+#include "base/byte_count.h"
 #include "base/failure.h"
 #include "base/time.h"
 #include "moa/run/plan.h"
@@ -21,8 +22,10 @@ namespace murmur::node {
 [[nodiscard]] std::optional<Failure> own_model_barred(const NodeParts& node, const moa::Plan& plan);
 
 /// Returns the failure with which an attempt's result ends its run. Returns nothing if the strategy
-/// decides, as it does in every other run.
+/// decides, as it does in every other run. The kind is EngineUnavailable if the run's only member
+/// was lost after the line had been sent to it, because the line may be the cause.
 [[nodiscard]] std::optional<Failure> background_failure(const moa::Plan& plan,
-                                                        const moa::GenerationResult& result);
+                                                        const moa::GenerationResult& result,
+                                                        ByteCount traffic = {});
 
 }  // namespace murmur::node

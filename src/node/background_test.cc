@@ -109,6 +109,12 @@ TEST_F(Lines, GoOnWhileAnotherMemberAnswersTheOwner) {
   EXPECT_TRUE(cancelled_.empty());
 }
 
+TEST_F(Lines, TellAPeerThatWasLostWithThemFromOneThatIsAway) {
+  const RequestId lost = line_for("attic");
+  tell(PeerFailed{calls_.at(0).call, "gone", {.sent = 500}});
+  EXPECT_EQ(ends_[lost], to_string(FailureKind::EngineUnavailable));
+}
+
 TEST_F(Lines, AreNeverAnsweredByAMemberThatTheyDoNotName) {
   const RequestId refused = line_for("attic");
   const RequestId too_long = line_for("attic");

@@ -96,6 +96,10 @@ std::vector<moa::Member> KnownMembers::for_background(Instant now, moa::Topic to
     }
   };
   add(self_.name);
+  if (!members.empty()) {
+    const queueing::JobQueue& queue = dispatcher_.queue();
+    members.front().jobs = static_cast<std::uint32_t>(queue.waiting() + queue.running());
+  }
   for (const NodeId peer : peers_.all()) { add(peers_.name(peer)); }
   // A peer that was named by hand tells only its model's name, which is then its key.
   for (moa::Member& member : members) {

@@ -3,7 +3,6 @@
 
 #include <gtest/gtest.h>
 
-#include <iostream>
 #include <map>
 #include <string>
 
@@ -62,7 +61,8 @@ double share_of_summed_throughput(std::size_t slots, double cv, std::string_view
   CheckedBatches run(options, {{{.lines = kLines}}});
   run.finish();
   const double share = kLines / to_seconds(run.ended_at.since_start()) / summed;
-  std::cout << slots << " slots, CV " << cv << ", " << network << ": " << share << "\n";
+  ::testing::Test::RecordProperty("slots_" + std::to_string(slots) + (cv > 0 ? "_varying" : ""),
+                                  std::to_string(share));
   return share;
 }
 

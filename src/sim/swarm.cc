@@ -174,7 +174,9 @@ double rough_load(const ExperimentOptions& options) {
 }
 
 BatchPlan draw_batch(const ExperimentOptions& options, Rng& rng) {
-  const auto some_time = [&] { return from_seconds(to_seconds(options.horizon) * rng.uniform01()); };
+  const auto some_time = [&] {
+    return from_seconds(to_seconds(options.horizon) * rng.uniform01());
+  };
   BatchPlan batch{.at = Instant(some_time() / 2)};
   // Often at one host, so that batches share a pump too.
   batch.host = happens(0.5, rng) ? 0 : rng.below(options.world.nodes);
