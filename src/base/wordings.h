@@ -351,6 +351,9 @@ inline constexpr auto kWordings = std::to_array<Wording>({
     {"batch_own_away", "the batch waits for this device's engine, which is not running"},
     {"batch_best_away", "the batch waits for its best model, {model}, because {node} is away. To "
                         "use other models, cancel it and start another one"},
+    {"batch_best_replaced", "the batch waits for its best model, {model}, because {node} now runs "
+                            "{other}. Go back to the first, or cancel the batch and start another "
+                            "one"},
     {"batch_no_member", "the batch waits because no device has a model running"},
     {"batch_model_barred", "this line of the batch may not be answered by the model of {node}"},
 

@@ -164,6 +164,8 @@ export const hant = {
   batch_own_away: '這台裝置的引擎沒有在執行，批次正在等它',
   batch_best_away:
     '批次正在等待最好的模型 {model}，因為 {node} 不在線上。若要改用其他模型，請取消後重新開始一個批次',
+  batch_best_replaced:
+    '批次正在等待最好的模型 {model}，因為 {node} 現在執行的是 {other}。請重新載入原來的模型，或取消後重新開始一個批次',
   batch_no_member: '沒有任何裝置在執行模型，批次正在等待',
   batch_model_barred: '批次的這一行不能由 {node} 的模型回答',
 };
@@ -332,6 +334,8 @@ export const hans: typeof hant = {
   batch_own_away: '这台设备的引擎没有在运行，批次正在等它',
   batch_best_away:
     '批次正在等待最好的模型 {model}，因为 {node} 不在线。若要改用其他模型，请取消后重新开始一个批次',
+  batch_best_replaced:
+    '批次正在等待最好的模型 {model}，因为 {node} 现在运行的是 {other}。请重新加载原来的模型，或取消后重新开始一个批次',
   batch_no_member: '没有任何设备在运行模型，批次正在等待',
   batch_model_barred: '批次的这一行不能由 {node} 的模型回答',
 };
