@@ -168,7 +168,7 @@ class Rig {
                                 .slots = device.slots,
                                 .jobs = device.jobs});
     }
-    std::ranges::stable_partition(listed.members, &moa::Member::is_model_known);
+    std::ranges::stable_sort(listed.members, std::greater(), &moa::Member::is_model_known);
     after({}, [this, listed] { tell(listed); });
   }
   void perform(const ReadLines& order) {
