@@ -85,10 +85,12 @@ class ClangTidy:
         return Unit(command, source, frozenset({*includes, *files}))
 
     def make_units(self, files: list[Path]) -> list[Unit]:
-        groups: dict[Command, list[Path]] = {}
+        """A source file that the build leaves out may be a program of its own, so it is alone."""
+        groups: dict[tuple[Command, Path | None], list[Path]] = {}
         for file in files:
-            groups.setdefault(self.command_for(file), []).append(file)
-        return [self.make_unit(command, members) for command, members in groups.items()]
+            alone = file if file.suffix == ".cc" and file not in self.commands else None
+            groups.setdefault((self.command_for(file), alone), []).append(file)
+        return [self.make_unit(command, members) for (command, _), members in groups.items()]
 
     def clean_mark(self, unit: Unit, checked: set[Path]) -> Path:
         """Returns the file whose presence says that this very input had no findings."""
