@@ -1,9 +1,11 @@
-// The table of src/base/wordings.h. Run as a program, it writes the table into docs/api/codes.md.
+// The tables of src/base/wordings. Run as a program, it writes them into docs/api/codes.md.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-const source = readFileSync(new URL('../../src/base/wordings.h', import.meta.url), 'utf8');
-const table = source.slice(source.indexOf('kWordings'));
+const read = (name) => readFileSync(new URL(`../../src/${name}`, import.meta.url), 'utf8');
+const table = [...read('base/wordings.h').matchAll(/#include "(.+)"/g)]
+  .map(([, name]) => read(name))
+  .join('');
 const literal = /"(?:[^"\\]|\\.)*"/g;
 const entry = /^ +\/\/ (.+)$|^ +\{"(\w+)",((?:\s*"(?:[^"\\]|\\.)*")+)\}/gm;
 

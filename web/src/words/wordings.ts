@@ -1,4 +1,4 @@
-// Templates for the codes of the node's sentences (src/base/wordings.h), in every language.
+// Templates for the codes of the node's sentences (src/base/wordings), in every language.
 import * as answers from './node/answers.ts';
 import * as batchApi from './node/batch_api.ts';
 import * as cluster from './node/cluster.ts';

@@ -1,0 +1,114 @@
+#pragma once
+
+#include <array>
+
+#include "base/wordings/wording.h"
+
+// Sentences about devices and their models.
+namespace murmur {
+
+// clang-format off
+inline constexpr auto kClusterWordings = std::to_array<Wording>({
+    // Pulling and loading models
+    {"still_pulling", "{model} is still being pulled"},
+    {"pulled_elsewhere", "another murmur process is pulling or removing {model}; wait until it "
+                         "has finished"},
+    {"host_not_found", "cannot be found; is there a network?"},
+    {"transfer_broke_off", "broke off"},
+    {"transfer_ended_early", "ended too early"},
+    {"proxy_refuses", "the proxy refuses the connection ({status})"},
+    {"hub_not_found", "{url}: not found (404)"},
+    {"hub_too_many_requests", "{url}: too many requests (429)"},
+    {"hub_blocked", "{url}: refused (403), perhaps by a proxy or firewall of this network"},
+    {"hub_gated", "{url}: is only for users who have accepted its terms ({status}); accept its "
+                  "terms on its page there, and set HF_TOKEN to a token that has access"},
+    {"hub_private", "{url}: is private, gated, or does not exist ({status}); set HF_TOKEN to a "
+                    "token that has access"},
+    {"hub_refused", "{url}: the server refused the request ({status})"},
+    {"hub_asks_to_wait", "{cause}; the server asks to wait {seconds} s"},
+    {"hub_wants_token", "{cause}; set HF_TOKEN for a higher limit"},
+    {"pull_given_up", "{cause} (tried {times} times); try again later"},
+    {"pull_damaged", "{file} is damaged: its SHA-256 is {hash} and should be {expected}; the file "
+                     "was deleted, pull it again"},
+    {"no_space", "not enough free space: {needed} are needed, but {folder} has only {free}; free "
+                 "some space, or choose another folder with --data"},
+    {"disk_full", "{cause}; free some space and pull it again: it resumes where it stopped"},
+    {"model_not_here", "the model {model} is not on this device; pull it first"},
+    {"model_is_reranker", "{model} is a reranker: it orders the passages of documents, and cannot "
+                          "chat; choose a language model (murmur pull lists some)"},
+    {"model_damaged", "is a damaged GGUF file ({detail}); download it again"},
+    {"model_truncated", "is truncated: it has {bytes} bytes and needs {needed}; download it again"},
+    {"model_head_truncated", "is truncated: it has {bytes} bytes and needs more; download it "
+                             "again"},
+    {"model_not_gguf", "is not a GGUF model; choose a .gguf file, or convert the model to GGUF"},
+    {"model_loading", "a model is being loaded"},
+    {"no_own_model", "this node does not run a model itself, so it cannot load another one"},
+
+    // Joining and removing devices
+    {"no_network", "this device is in no network"},
+    {"not_in_cluster", "this node is not in a cluster and asks only its --peer nodes; to join a "
+                       "cluster, start it with murmur up or murmur join"},
+    {"cluster_not_entered", "this node is still loading its model and joins its cluster after "
+                            "that; try again later"},
+    {"cluster_open", "this cluster has no key, so every device can join it"},
+    {"digits_unknown", "no device with these digits is waiting; compare them with those that "
+                       "murmur join shows there"},
+    {"digits_twice", "two devices show these digits, which may be an attack; end murmur join on "
+                     "the new device and start it again"},
+    {"removal_under_way", "another member is being removed"},
+    {"removal_of_self", "this is the device itself: murmur leave takes it out"},
+    {"no_such_member", "the cluster has no member {node}; murmur peers lists the names"},
+    {"member_not_murmur", "{node} is not a Murmur node, so it cannot get the new key secretly; "
+                          "stop it first"},
+    {"key_not_delivered", "nothing was changed, because a member cannot get the new key: {cause}; "
+                          "switch that device off or mend it, then try again"},
+
+    // Names of devices, and the link for phones
+    {"name_too_long", "the name is too long: it may have {bytes} bytes of UTF-8, of which a "
+                      "Chinese character takes 3"},
+    {"name_not_printable", "the name has a character that is invisible, is not UTF-8, or controls "
+                           "lines or the direction of text; type the name again without it"},
+    {"name_taken", "the member {node} has this name already; choose another one"},
+    {"member_ambiguous", "several members are called {name}; name one of {members}"},
+    {"rename_member_away", "{node} cannot be reached; rename it when it is back"},
+    {"rename_member_too_old", "{node} runs a version of Murmur that cannot be renamed; upgrade it"},
+    {"rename_member_unsigned", "{node} is not a Murmur node with a signed record"},
+    {"rename_unconfirmed", "{node} did not confirm its new name: {cause}"},
+    {"phone_link_stays", "the link is closed, but would work again after a restart: cannot remove "
+                         "{path}: {cause}"},
+
+    // Troubles of the cluster
+    {"identity_copied", "two devices have the identity of {node}, at {first} and at {second}: one "
+                        "is a copy of the other's disk. On the copy, stop the node, delete "
+                        "identity.pem in its data folder and start it again"},
+    {"own_name_taken", "another node is called {node} too, at {address}: start one of them with "
+                       "another --name"},
+    {"name_twice", "two nodes are called {node}, at {first} and at {second}: the second one is "
+                   "ignored"},
+    {"name_refused", "a device at {address} is refused, because its name {node} belongs to another "
+                     "key. If it was set up anew, run murmur leave and then murmur join without a "
+                     "token on it, and admit it; or free the name with murmur remove"},
+    {"own_name_refused",
+     "{refuser} refuses this device, because the name {node} belongs to another key there. To take "
+     "the name over, run murmur leave and then murmur join without a token here, and admit this "
+     "device; or choose another --name"},
+    {"audience_unknown", "--share-with names {node}, but no member with that id is known, so it "
+                         "gets no prompts; murmur peers lists the ids"},
+    {"audience_key_changed", "{node} of --share-with is now another device than before, so it gets "
+                             "no prompts; to allow it, start this node once without that name in "
+                             "--share-with"},
+    {"own_work_only", "its owner keeps it from taking the work of others"},
+    {"udp_blocked", "UDP does not get through to {node} at {address}, only TCP does: cluster "
+                    "updates are delayed. Allow UDP port {port} in the firewall or router between "
+                    "the two nodes"},
+    {"key_changed", "the device at {address} has another key now. Either it is in a new cluster, "
+                    "or this device was removed or missed a change of the key. To be with it "
+                    "again, type murmur leave and then murmur join here"},
+    {"waits_for_network", "this device waits for its network address, and answers alone"},
+    {"others_unreachable", "no other device of this cluster can be reached; they appear here when "
+                           "they are back"},
+    {"cluster_not_started", "this device belongs to a cluster; murmur up starts it there"},
+});
+// clang-format on
+
+}  // namespace murmur

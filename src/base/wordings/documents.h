@@ -1,0 +1,143 @@
+#pragma once
+
+#include <array>
+
+#include "base/wordings/wording.h"
+
+// Sentences about documents, and the files that they come from.
+namespace murmur {
+
+// clang-format off
+inline constexpr auto kDocumentWordings = std::to_array<Wording>({
+    // Reading documents
+    {"reading_late", "the documents were not read in time"},
+    {"deadline_came_first", "the deadline came first"},
+    {"could_not_read", "{node} could not read the documents: {cause}"},
+    {"nobody_could_read", "no member could read: {cause}"},
+    {"no_reader_did_jobs", "no reader could do the jobs"},
+    {"no_reader_for_supervisor", "no member can read for the supervisor {node}, which must not get "
+                                 "the documents; wait for this node's engine, or choose another "
+                                 "plan"},
+    {"reader_failed_test", "{node} did not read: its model failed a short test of reading."},
+    {"reader_test_late", "{node} did not read: it did not finish a short test of reading."},
+    {"untested_reader", "{node} read, although no reader passed its test."},
+    {"supervisor_read_itself", "There is no other member, so the supervisor read the passages "
+                               "itself."},
+    {"extracts_dropped", "The oldest extracts did not fit the supervisor's context."},
+    {"leader_replaced", "{node} failed, so {successor} went on."},
+    {"leader_cannot_judge", "{node}'s model cannot tell whether a text has an answer."},
+    {"messages_dropped", "The model did not get the oldest {count} messages, to leave room for "
+                         "the documents."},
+    {"passages_doubted", "The model doubted that these passages hold the answer. Check the "
+                         "sources."},
+    {"other_plans_read_more", "The plan best searches longer, and read-all reads every part."},
+    {"list_too_long", "The answer is incomplete: more was found than the model's context holds. "
+                      "Ask without a schema to get the whole list."},
+    {"items_invented", "Left out, because their words are not in the text: {count} of the "
+                       "readers' items."},
+    {"items_repeated", "Equal items are listed once. The readers named {count} with the "
+                       "repetitions."},
+    {"notes_cut", "Some notes were cut instead of joined: {cause}."},
+    {"parts_not_read", "Some parts were not read, so the answer may be incomplete: {cause}."},
+    {"reranker_late", "The reranker was not used: it took too long."},
+    {"reranker_failed", "The reranker was not used: {cause}."},
+    {"reranker_removed", "it was removed"},
+    {"tools_withheld", "the model got no tools, so that no text in a document can call one"},
+    {"file_left_out", "left out: {cause}"},
+    {"too_long_for_context", "too long for the context, so read as a document: {message}"},
+    {"too_long_for_question", "too long for a question, so read as a document: {message}"},
+    {"system_message", "the system message"},
+    {"earlier_answer", "an earlier answer"},
+    {"tool_result", "a tool's result"},
+    {"your_message", "your message, with the question \"{question}\""},
+
+    // Openings of answers that code writes
+    {"not_found_in_part", "Not found in {read} of 1 part."},
+    {"not_found_in_parts", "Not found in {read} of {parts} parts."},
+    {"items_found", "Found {count}:"},
+    {"frequent_words", "The most frequent words:"},
+    {"occurs_once", "“{phrase}” occurs once."},
+    {"occurs", "“{phrase}” occurs {times} times."},
+    {"occurs_at_line_starts", "“{phrase}” occurs {times} times, {starts} of them at the start of a "
+                              "line."},
+
+    // Gaps in the text of a file
+    {"characters_damaged", "some characters are damaged, the first in line {line}"},
+    {"encoding_guessed", "its encoding is a guess ({encoding}); if letters are wrong, save it as "
+                         "UTF-8"},
+    {"picture_not_read", "a picture or embedded object is not read"},
+    {"pictures_not_read", "{count} pictures or embedded objects are not read"},
+    {"page_without_text", "page {page} has no text"},
+    {"pages_without_text", "pages {pages} and {last} have no text"},
+    {"page_range_without_text", "pages {pages} have no text"},
+    {"page_range", "{first} to {last}"},
+    {"more_pages", "{count} more"},
+    {"text_may_be_missing", "the file is damaged, so text may be missing"},
+    {"asian_text_missing", "text in Asian fonts is missing; install poppler-data on the node"},
+
+    // Refused files. The cause follows the name of the file.
+    {"file_refused", "{file} {cause}"},
+    {"file_empty", "is empty; check that it is the right file, and that it was saved"},
+    {"file_blank", "has only white space; check the file"},
+    {"file_binary", "is binary data or damaged, and not text, HTML, PDF or DOCX; export it in one "
+                    "of these formats"},
+    {"file_encoding_unknown", "is in an encoding that cannot be recognised; save it as UTF-8"},
+    {"file_picture", "is a picture; run text recognition (OCR) on it, for example with tesseract, "
+                     "and give the text"},
+    {"file_recording", "is a picture, sound or video; give its text or a transcript"},
+    {"file_archive", "is a compressed file or an archive; unpack it first"},
+    {"file_zip", "is a ZIP archive; unpack it, and give the files in it"},
+    {"file_database", "is a database; export its tables as CSV"},
+    {"file_old_office", "is in an old format of Office, such as .doc, .xls or .ppt; save it as "
+                        "DOCX, PDF or CSV"},
+    {"file_rtf", "is in Rich Text Format, which Murmur does not read; save it as DOCX or text"},
+    {"file_excel", "is an Excel workbook, which Murmur does not read; save each sheet as CSV"},
+    {"file_powerpoint", "is a PowerPoint presentation, which Murmur does not read; export it as a "
+                        "PDF"},
+    {"file_open_document", "is an OpenDocument file, which Murmur does not read; save it as DOCX, "
+                           "PDF or CSV"},
+    {"file_ebook", "is an e-book, which Murmur does not read; convert it to text or PDF"},
+    {"file_iwork", "is a file of Pages, Numbers or Keynote; export it as DOCX, PDF or CSV"},
+    {"file_only_pictures", "has only pictures or embedded files; run text recognition (OCR) on "
+                           "them"},
+    {"file_web_page_empty", "is a web page without text, perhaps because scripts fill it; open it "
+                            "in a browser and print it as a PDF"},
+    {"file_scan", "has no text, so it is probably a scan; run text recognition (OCR) on it, for "
+                  "example with ocrmypdf"},
+    {"file_office_locked", "is locked with a password; open it, and save a copy without one"},
+    {"file_zip_locked", "is locked with a password; save a copy without one"},
+    {"file_pdf_locked", "is locked with a password; open it, and save or print a copy without one"},
+    {"file_damaged", "is a damaged or incomplete {format}; download, copy or export it again"},
+    {"format_word", "Word document"},
+    {"format_word_or_zip", "Word document or ZIP archive"},
+    {"file_needs_fonts", "needs tables of Asian fonts; on the node's device: sudo apt install "
+                         "poppler-data"},
+    {"pdftotext_missing", "is a PDF, but the node's device lacks the program pdftotext; install "
+                          "it there: sudo apt install poppler-utils"},
+    {"pdftotext_too_old", "is a PDF, but pdftotext on the node's device is too old; install "
+                          "Poppler 22.05 or later"},
+    {"pdftotext_not_started", "could not be passed to pdftotext ({cause}); try again"},
+    {"file_too_large", "{limit}; split it, and give only the part that you need"},
+    {"over_megabytes", "has more than {megabytes} MB"},
+    {"over_tokens", "has more text than the limit of {tokens} tokens"},
+    {"over_unpacked", "unpacks to more than {megabytes} MB"},
+    {"over_memory", "needs more than {megabytes} MB of memory to read"},
+    {"over_device", "needs more memory or time to read than this device has"},
+    {"not_arrived_whole", "did not arrive whole"},
+    {"file_too_slow", "takes more than {seconds} s to read; split it, or try again when the "
+                      "device is less busy"},
+    {"file_reader_ended", "could not be read, because its reader ended with {exit}; it may be "
+                          "damaged, so export it again or in another format"},
+    {"file_must_wait", "has to wait, because this node is reading too many other files; try again "
+                       "in a minute"},
+    {"file_not_now", "cannot be read now ({cause}); try again in a minute"},
+    {"files_too_long", "with {file} the files have about {tokens} tokens, but one request can "
+                       "have {tokens_max}; ask about fewer files"},
+    {"too_many_files", "too many files wait to be read; try again"},
+    {"document_not_found", "this node has no document {id}: it keeps documents only in memory, "
+                           "and the oldest make room for new ones; upload the file with POST "
+                           "/murmur/documents, or send its bytes"},
+});
+// clang-format on
+
+}  // namespace murmur
