@@ -10,7 +10,7 @@ take the models in turn. Each round measures, with the same kind of lines:
   batch      one batch at the first node, from its creation to its end, on any model
   one        one llama-server on the first device, with as many slots as there are devices
 
-Last, the owner of each device asks a question, while it is idle and while a batch runs.
+Last, the owner of each device asks a question, while it is idle and during a batch of long lines.
 The quotas together must stay below the machine's cores.
 """
 
@@ -41,11 +41,12 @@ VERDICTS = [
 LINE_NUMBERS = itertools.count()
 
 
-def request() -> dict[str, object]:
+def request(sentences: int = 1) -> dict[str, object]:
     """Returns a classification in German that no engine has seen."""
     number = next(LINE_NUMBERS)
     chance = random.Random(number)
-    review = f"Nr. {1000 + number}: {chance.choice(THINGS)} {chance.choice(VERDICTS)}."
+    said = (f"{chance.choice(THINGS)} {chance.choice(VERDICTS)}." for _ in range(sentences))
+    review = f"Nr. {1000 + number}: {' '.join(said)}"
     labels = {"type": "string", "enum": ["positiv", "negativ"]}
     return {
         "model": "murmur",
@@ -71,10 +72,11 @@ def lines_per_s(server: Server, slots: int, seconds: float) -> float:
         return sum(pool.map(keep_asking, range(slots + 1))) / (time.monotonic() - begin)
 
 
-def start_batch(node: Server, lines: int) -> str:
+def start_batch(node: Server, lines: int, sentences: int = 1) -> str:
     url = "/v1/chat/completions"
+    head = {"method": "POST", "url": url}
     rows = [
-        json.dumps({"custom_id": str(number), "method": "POST", "url": url, "body": request()})
+        json.dumps({"custom_id": str(number), **head, "body": request(sentences)})
         for number in range(lines)
     ]
     part = "--cut\r\nContent-Disposition: form-data; name="
@@ -119,7 +121,7 @@ def report_owners_wait(nodes: Sequence[Server]) -> None:
 
     with concurrent.futures.ThreadPoolExecutor(len(nodes)) as pool:
         idle = list(pool.map(waits, nodes))
-        batch = start_batch(nodes[0], 5000)
+        batch = start_batch(nodes[0], 500, sentences=20)
         busy = list(pool.map(waits, nodes))
     post(nodes[0], f"/v1/batches/{batch}/cancel", b"{}")
     for number, (without, beside) in enumerate(zip(idle, busy, strict=True)):

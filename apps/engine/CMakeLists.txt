@@ -52,15 +52,15 @@ if(MURMUR_BUNDLED_ENGINE)
   target_link_options(murmur_engine_threads INTERFACE LINKER:--wrap=ggml_graph_compute)
 
   # Adapts conversations to the model's template before llama.cpp's server renders them, and the
-  # server's errors; limits grammars; makes the tokens for a reranker.
+  # server's errors; limits grammars; makes the tokens for a reranker; stops unwanted steps.
   add_library(murmur_engine_chat OBJECT engine_chat.cc client_errors.cc control_tokens.cc
-    conversation_fit.cc grammar_guard.cc schema_patterns.cc text_pairs.cc untagged_calls.cc)
+    conversation_fit.cc giving_way.cc grammar_guard.cc schema_patterns.cc text_pairs.cc untagged_calls.cc)
   target_link_libraries(murmur_engine_chat PRIVATE murmur_flags PUBLIC murmur_base murmur_api)
   target_include_directories(murmur_engine_chat SYSTEM PUBLIC
     $<TARGET_PROPERTY:server-context,INCLUDE_DIRECTORIES> ${MURMUR_LLAMA_CPP_DIR}/tools/server)
   target_compile_definitions(murmur_engine_chat PRIVATE
     $<TARGET_PROPERTY:server-context,COMPILE_DEFINITIONS>)
-  foreach(function IN ITEMS llama_tokenize
+  foreach(function IN ITEMS llama_tokenize llama_decode
       _Z27oaicompat_chat_params_parseR11common_jsonRK18server_chat_paramsRSt6vectorIS4_IhSaIhEESaIS6_EE
       _Z17common_chat_parseRKNSt7__cxx1112basic_stringIcSt11char_traitsIcESaIcEEEbRK25common_chat_parser_params
       _Z26common_chat_templates_initPK11llama_modelRKNSt7__cxx1112basic_stringIcSt11char_traitsIcESaIcEEES9_S9_
@@ -97,7 +97,7 @@ if(MURMUR_TESTS AND MURMUR_BUNDLED_ENGINE)
   set_tests_properties(gpu_choice PROPERTIES LABELS unit)
   murmur_test_timeout(60 gpu_choice)
 
-  add_executable(engine_chat_test engine_chat_test.cc)
+  add_executable(engine_chat_test engine_chat_test.cc giving_way_test.cc)
   target_link_libraries(engine_chat_test PRIVATE murmur_flags murmur_engine_chat server-context
     GTest::gtest_main)
   add_test(NAME engine_chat COMMAND engine_chat_test)

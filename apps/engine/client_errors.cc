@@ -10,6 +10,8 @@
 #include <string>
 #include <utility>
 
+#include "giving_way.h"
+
 // The linker's names: llama.cpp's own functions (real), and those that its callers reach (wrap).
 #define MURMUR_ROUTES "_ZN13server_routesC1ERK13common_paramsR14server_context"
 #define MURMUR_ERROR                                                              \
@@ -67,6 +69,7 @@ void wrap_routes(server_routes* routes, const common_params& params, server_cont
   for (const auto member : murmur::kReadingBodies) {
     routes->*member = murmur::blaming_the_client(std::move(routes->*member));
   }
+  murmur::count_open_requests(*routes);
 }
 
 common_json wrap_error(const std::string& message, error_type type) {

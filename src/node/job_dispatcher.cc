@@ -67,6 +67,7 @@ std::variant<JobId, Failure> JobDispatcher::offer_background(Instant now, JobOwn
   for (const JobId job : background_) { bytes += prompt::text_bytes(*jobs_.at(job).generation); }
   const bool has_room = queue_.could_hold(bytes, background_.size() + 1);
   if (!engine_is_ready() || !idle() || !has_room) { return no_spare_time(); }
+  std::visit([](auto& some) { some.is_background = true; }, generation);
   const JobId id = ids_.next();
   jobs_.emplace(id, Job{.owner = owner,
                         .job_class = job_class,
