@@ -88,6 +88,7 @@ void erase_batch(Database& database, std::int64_t key) {
   const std::optional<BatchRecord> batch = batch_with_key(database, key);
   if (!batch) { return; }
   database.run("DELETE FROM batches WHERE key = ?", key);
+  database.run("DELETE FROM idempotency_keys WHERE 'batch_' || work_id = ?", batch->id);
   database.run("DELETE FROM problems WHERE batch = ?", key);
   database.run("DELETE FROM shares WHERE batch = ?", key);
   database.run("INSERT OR IGNORE INTO erasures VALUES (?)", key);
@@ -110,6 +111,12 @@ void add_batch(Database& database, const BatchRecord& batch) {
       batch.id, batch.owner, batch.endpoint, batch.input_file_id, batch.filename, batch.models,
       batch.task, batch.metadata, batch.keep_seconds, kept_until, batch.created_at,
       batch.expires_at);
+}
+
+OpenBatches count_open_batches(Database& database, const std::string& owner) {
+  return {.own = database.number("SELECT count(*) FROM batches WHERE ended_at = 0 AND owner = ?",
+                                 owner),
+          .all = database.number("SELECT count(*) FROM batches WHERE ended_at = 0")};
 }
 
 std::optional<BatchRecord> find_batch(Database& database, const std::string& owner,

@@ -98,6 +98,12 @@ struct LineRecord {
 /// Adds a batch that is still to be validated (Access::Add). Requires that find_file() has found
 /// its input file in the same piece of work.
 void add_batch(Database& database, const BatchRecord& batch);
+/// The numbers of batches that have not ended.
+struct OpenBatches {
+  std::int64_t own = 0;
+  std::int64_t all = 0;
+};
+[[nodiscard]] OpenBatches count_open_batches(Database& database, const std::string& owner);
 /// Returns nothing if the batch is unknown, no longer kept or another owner's.
 [[nodiscard]] std::optional<BatchRecord> find_batch(Database& database, const std::string& owner,
                                                     const std::string& id, std::int64_t now);

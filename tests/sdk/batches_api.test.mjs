@@ -197,3 +197,16 @@ test("OpenAI's Python client finds every field that its types require", async (t
   const { stderr } = await runProgram(['python3', '-B', file], { env });
   assert.match(stderr, /\nOK\n$/);
 });
+
+test('too many open batches are refused until one has ended', async (t) => {
+  const node = await storingNode(t, [{ hang: true }]);
+  const first = await startBatch(node.client, requestLine('only', ask('one')));
+  const { input_file_id, endpoint, completion_window } = first;
+  const another = () =>
+    node.client.batches.create({ input_file_id, endpoint, completion_window }, { maxRetries: 0 });
+  await Promise.all(Array.from({ length: 99 }, another));
+  await assert.rejects(another, { status: 429, code: 'queue_full' });
+  await node.client.batches.cancel(first.id);
+  await ended(node.client, first);
+  assert.equal((await another()).status, 'validating');
+});

@@ -204,6 +204,7 @@ class NodeProcess {
     server.address = address;
     server.port = port;
     server.keys = http::ApiKeys({key});
+    server.keys.shared_owner = "phones";  // their batches outlive a link
     return open_server(std::move(server));
   }
 

@@ -90,6 +90,16 @@ FoundBatch add_ordered_batch(jobs::Database& database, jobs::BatchRecord batch) 
                            .param = "input_file_id",
                            .code = "invalid_value"});
   }
+  // The node's thread looks at each open batch many times a second.
+  constexpr jobs::OpenBatches kOpenMax{.own = 100, .all = 200};
+  const jobs::OpenBatches open = jobs::count_open_batches(database, batch.owner);
+  if (open.own >= kOpenMax.own || open.all >= kOpenMax.all) {
+    return error_response({.status = 429,
+                           .message = "too many batches have not ended yet; wait for one or "
+                                      "cancel it, and put more lines into each",
+                           .type = "rate_limit_error",
+                           .code = "queue_full"});
+  }
   batch.filename = file->filename;
   jobs::add_batch(database, batch);
   return batch;
@@ -128,6 +138,11 @@ asio::awaitable<Response> post_batch(JobCall& call) {
   const std::string& work_id = call.request.work_id;
   batch->id = work_id.empty() ? jobs::new_id("batch_") : "batch_" + work_id;
   batch->owner = call.request.owner;
+  if (!work_id.empty()) {  // a repeat finds its batch even if the store takes no new one
+    call.id = batch->id;
+    Response earlier = co_await get_batch(call);
+    if (earlier.status == 200) { co_return earlier; }
+  }
   auto add = [record = *batch](jobs::Database& database) {
     return add_ordered_batch(database, record);
   };

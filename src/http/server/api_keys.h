@@ -30,6 +30,9 @@ class ApiKeys {
   [[nodiscard]] bool needed() const { return !digests_.empty(); }
   [[nodiscard]] bool hold(std::string_view key) const;
 
+  /// If set, what clients store belongs to this owner, whichever key they have.
+  std::string shared_owner;
+
  private:
   std::vector<std::string> digests_;
 };

@@ -129,7 +129,7 @@ bool shows_key(const Request& request, const ApiKeys& keys) {
 }
 
 std::string owner_of(const Request& request, const ApiKeys& keys) {
-  if (!keys.needed()) { return {}; }
+  if (!keys.needed() || !keys.shared_owner.empty()) { return keys.shared_owner; }
   const std::string_view bearer = bearer_of(request.authorization);
   crypto::Sha256 hash;
   hash.add(keys.hold(bearer) ? bearer : std::string_view(request.api_key));
