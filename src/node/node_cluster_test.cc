@@ -37,6 +37,7 @@ class ClusterNodeTest : public testing::Test {
                                                    .signatures = &signatures_,
                                                    .own_work_only = own_work_only,
                                                    .audience = std::move(audience)});
+    referee_ = test::Referee(1);  // a new core uses the same ids again
     referee_.engine_is(true);
     tell(entered);
     tell(kSmall);
