@@ -85,7 +85,8 @@ void count_open_requests(server_routes& routes) {
 
 std::int32_t wrap_decode(llama_context* context, llama_batch batch) {
   using Clock = std::chrono::steady_clock;
-  constexpr auto kLookEvery = std::chrono::milliseconds(20);  // ggml asks after each operation
+  static constexpr auto kLookEvery =
+      std::chrono::milliseconds(20);  // ggml asks after each operation
   constexpr std::int32_t kAborted = 2;
   constexpr std::int32_t kFailed = -3;
   static std::atomic<Clock::time_point> next_look;

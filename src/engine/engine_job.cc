@@ -118,12 +118,12 @@ Result<net::HttpRequest, Failure> generation_request(EngineJob& job, std::string
   const openai::ServerAdapter::Stamp stamp{std::to_string(now.count()), now / 1s};
   auto adapted = job.adapter.adapt(std::move(request), dialect, stamp);
   if (!adapted) { return adapted.error(); }
-  net::HttpRequest request{
+  net::HttpRequest sent{
       .method = "POST", .target = std::move(adapted->path), .body = std::move(adapted->body)};
   if (std::visit([](const auto& some) { return some.is_background; }, *job.generation)) {
-    request.headers.emplace_back("Murmur-Background", "1");  // see apps/engine/giving_way.h
+    sent.headers.emplace_back("Murmur-Background", "1");  // see apps/engine/giving_way.h
   }
-  return request;
+  return sent;
 }
 
 std::optional<std::string> whole_answer(const EngineJob& job, const net::HttpResponse& response) {
