@@ -2,6 +2,7 @@
 
 #include <concepts>
 #include <cstdint>
+#include <deque>
 #include <initializer_list>
 #include <memory>
 #include <optional>
@@ -105,7 +106,16 @@ class Database {
   void count_content(std::int64_t bytes) { content_bytes_ += bytes; }
   [[nodiscard]] std::int64_t content_bytes() const { return content_bytes_; }
 
+  struct DeletedRow {
+    std::string id;
+    std::string owner;
+    std::int64_t key;
+  };
+  /// Returns the rows that paging.h remembers while this connection lasts, the oldest first.
+  [[nodiscard]] std::deque<DeletedRow>& deleted_rows() { return deleted_rows_; }
+
  private:
+  std::deque<DeletedRow> deleted_rows_;
   friend class Rows;
 
   template <class Value>

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <string>
 
 #include "jobs/database.h"
@@ -7,13 +8,16 @@
 
 namespace murmur::jobs {
 
-/// Returns the end of a query for a page of `table`, from "AND" on. It takes Page::after as ?1 and
-/// the owner as ?2, and gives one row more than the page holds.
-[[nodiscard]] inline std::string page_clause(const std::string& table, const Page& page) {
-  return std::string(" AND (?1 = '' OR key ") + (page.is_oldest_first ? ">" : "<") +
-         " (SELECT key FROM " + table + " WHERE id = ?1 AND owner = ?2)) ORDER BY key " +
-         (page.is_oldest_first ? "ASC" : "DESC") + " LIMIT " + std::to_string(page.limit + 1);
-}
+/// Remembers the place of a row that is about to be deleted. A client that deletes what it lists
+/// asks for the page after such a row.
+void keep_place(Database& database, const std::string& table, const std::string& id);
+/// Returns the key of the row after which a page begins; 0 if the owner has and had no such row.
+[[nodiscard]] std::int64_t place_of(Database& database, const std::string& table,
+                                    const std::string& owner, const std::string& id);
+
+/// Returns the end of a query for a page, from "AND" on. It takes the place_of() Page::after as ?1,
+/// and gives one row more than the page holds.
+[[nodiscard]] std::string page_clause(const Page& page);
 
 /// Collects the rows of such a query; `read` makes a record of the current one.
 template <class Record, class Read>

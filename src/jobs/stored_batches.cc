@@ -87,6 +87,9 @@ std::optional<BatchRecord> batch_with_key(Database& database, std::int64_t key) 
 void erase_batch(Database& database, std::int64_t key) {
   const std::optional<BatchRecord> batch = batch_with_key(database, key);
   if (!batch) { return; }
+  keep_place(database, "batches", batch->id);
+  keep_place(database, "files", batch->output_file_id);
+  keep_place(database, "files", batch->error_file_id);
   database.run("DELETE FROM batches WHERE key = ?", key);
   database.run("DELETE FROM idempotency_keys WHERE 'batch_' || work_id = ?", batch->id);
   database.run("DELETE FROM problems WHERE batch = ?", key);
@@ -126,9 +129,10 @@ std::optional<BatchRecord> find_batch(Database& database, const std::string& own
 
 Listed<BatchRecord> list_batches(Database& database, const std::string& owner, const Page& page,
                                  std::int64_t now) {
-  const std::string sql = kVisibleBatches + page_clause("batches", page);
+  const std::string sql = kVisibleBatches + page_clause(page);
+  const std::int64_t after = place_of(database, "batches", owner, page.after);
   return read_page<BatchRecord>(
-      database.query(sql, page.after, owner, now), page, [&database](const Rows& row) {
+      database.query(sql, after, owner, now), page, [&database](const Rows& row) {
         return batch_with_key(database, row.number(0)).value_or(BatchRecord());
       });
 }

@@ -17,6 +17,7 @@ FileRecord file_of(const Rows& row) {
 }
 
 void erase_file(Database& database, const std::string& id) {
+  keep_place(database, "files", id);
   database.run("DELETE FROM files WHERE id = ?", id);
   database.note_erasure();
   release_content(database, id);
@@ -42,8 +43,9 @@ std::optional<FileRecord> find_file(Database& database, const std::string& owner
 Listed<FileRecord> list_files(Database& database, const std::string& owner,
                               const std::string& purpose, const Page& page, std::int64_t now) {
   const std::string sql =
-      std::string(kVisibleFiles) + " AND ?4 IN ('', purpose)" + page_clause("files", page);
-  return read_page<FileRecord>(database.query(sql, page.after, owner, now, purpose), page, file_of);
+      std::string(kVisibleFiles) + " AND ?4 IN ('', purpose)" + page_clause(page);
+  const std::int64_t after = place_of(database, "files", owner, page.after);
+  return read_page<FileRecord>(database.query(sql, after, owner, now, purpose), page, file_of);
 }
 
 bool delete_file(Database& database, const std::string& owner, const std::string& id,

@@ -72,8 +72,10 @@ test('a file is uploaded, listed in pages, read and deleted', async (t) => {
   for (const gone of ['retrieve', 'content', 'del']) {
     await assert.rejects(client.files[gone](file.id), { status: 404, code: 'file_not_found' });
   }
-  await assert.rejects(client.files.list({ after: file.id }), { status: 400, param: 'after' });
+  await assert.rejects(client.files.list({ after: 'file-0' }), { status: 400, param: 'after' });
   assert.equal(contents(node).length, 4);
+  for await (const { id } of client.files.list({ limit: 1 })) await client.files.del(id);
+  assert.deepEqual(await listed({}), []);
 });
 
 test('200 MiB go up and down with flat memory, and one more byte is refused', async (t) => {

@@ -8,6 +8,7 @@
 #include "base/say.h"
 #include "http/jobs/batch_order.h"
 #include "http/jobs/store_call.h"
+#include "jobs/paging.h"
 #include "json/sentence_json.h"
 
 namespace murmur::http {
@@ -155,7 +156,9 @@ asio::awaitable<Response> get_batches(JobCall& call) {
   if (!page) { co_return page.error(); }
   auto list = [owner = call.request.owner, page = *page](jobs::Database& database) -> Batches {
     const std::int64_t now = unix_time_s();
-    if (!page.after.empty() && !jobs::find_batch(database, owner, page.after, now)) { return {}; }
+    if (!page.after.empty() && jobs::place_of(database, "batches", owner, page.after) == 0) {
+      return {};
+    }
     return jobs::list_batches(database, owner, page, now);
   };
   const auto found =

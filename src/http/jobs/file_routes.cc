@@ -9,6 +9,7 @@
 #include "base/say.h"
 #include "http/jobs/store_call.h"
 #include "http/server/body_stream.h"
+#include "jobs/paging.h"
 
 namespace murmur::http {
 namespace {
@@ -99,7 +100,7 @@ asio::awaitable<Response> get_files(JobCall& call) {
   auto list = [owner = call.request.owner, purpose = query_value(call.request.query, "purpose"),
                page = *page](jobs::Database& database) {
     const std::int64_t now = unix_time_s();
-    if (!page.after.empty() && !jobs::find_file(database, owner, page.after, now)) {
+    if (!page.after.empty() && jobs::place_of(database, "files", owner, page.after) == 0) {
       return no_such_cursor();
     }
     const auto listed = jobs::list_files(database, owner, purpose, page, now);
