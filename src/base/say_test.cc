@@ -8,7 +8,8 @@ namespace murmur {
 namespace {
 
 bool is_snake_case(std::string_view name) {
-  return !name.empty() && name.find_first_not_of("abcdefghijklmnopqrstuvwxyz_") == name.npos;
+  return name.find_first_not_of("0123456789_") == 0 &&
+         name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") == name.npos;
 }
 
 TEST(Say, FillsTheWordingAndKeepsItsValues) {

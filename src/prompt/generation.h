@@ -83,7 +83,7 @@ struct ChatGeneration {
   /// Null if any text will do. Otherwise every piece carries the engine's event, as in a plain
   /// generation, and the `choices` answers are written one after the other.
   AnswerFormPtr form = nullptr;
-  bool is_background = false;  ///< if it is cancelled, the engine may drop its prompt to stop sooner
+  bool is_background = false;  ///< if cancelled, the engine may drop its prompt to stop sooner
 };
 
 /// A client's own request for the local model. Only the API and the engine read it.

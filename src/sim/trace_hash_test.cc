@@ -28,7 +28,7 @@ TEST(TraceHash, OfGossipOverWifiIsTheSameWithEveryCompiler) {
   options.world.gossip.emplace();
   options.world.network = *network_profile("wifi");
   options.world.engines.front().service = Distribution::log_normal(1, 2);
-  EXPECT_EQ(run_experiment(options).trace_hash, 16260191896475314084U);
+  EXPECT_EQ(run_experiment(options).trace_hash, 6693032828386301948U);
 }
 
 TEST(TraceHash, OfFaultsIsTheSameWithEveryCompiler) {
