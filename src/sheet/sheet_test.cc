@@ -81,6 +81,7 @@ TEST(SheetTask, AWrongFieldIsNamed) {
   EXPECT_TRUE(has(refusal_of(R"({"prompt":"P","labels":["a"," a"]})"), "twice"));
   EXPECT_TRUE(has(refusal_of(R"({"prompt":"P","labels":["a","b\nc"]})"), "labels[1]"));
   EXPECT_TRUE(has(refusal_of(R"({"prompt":"P","labels":["a","b"],"schema":{}})"), "combined"));
+  EXPECT_TRUE(has(refusal_of(R"({"prompt":"P","schema":{"age":"integer"}})"), "any answer"));
   EXPECT_TRUE(has(refusal_of(R"({"prompt":"P","schema":"{}"})"), "schema: must be"));
   EXPECT_TRUE(has(refusal_of(R"({"prompt":"P","column":"a"})"), "has no columns"));
   EXPECT_TRUE(has(refusal_of(R"({"prompt":"P {review}"})"), "{{review}}"));

@@ -50,13 +50,20 @@ std::vector<std::string> read_labels(const Field& field) {
     }
     labels.push_back(label);
   }
-  if (labels.size() == 1) { field.complain("must name at least two labels"); }
+  if (labels.size() == 1) { field.complain("must name at least two labels, such as yes,no"); }
   return labels;
 }
 
 std::string read_schema(const Field& field) {
   if (!field.exists()) { return {}; }
   if (!field.is_object()) { field.complain("must be a JSON Schema, which is an object"); }
+  constexpr std::array kShapes{"type",  "properties", "items", "enum", "const",
+                               "anyOf", "oneOf",      "allOf", "$ref"};
+  const auto is_given = [&](const char* word) { return field[word].exists(); };
+  if (field.size() > 0 && std::ranges::none_of(kShapes, is_given)) {
+    field.complain(R"(would allow any answer; write it like {"type": "object", "properties": )"
+                   R"({"age": {"type": "integer"}}, "required": ["age"]})");
+  }
   std::string schema = field.json();
   if (schema.size() > kTaskTextBytesMax) {
     field.complain("must have at most " + std::to_string(kTaskTextBytesMax) + " bytes");

@@ -127,6 +127,19 @@ test('each kind of input gets its results in its own form', async (t) => {
   });
 });
 
+test('one label for all of many records gets a warning', async (t) => {
+  const colour = (body) => (JSON.stringify(body).includes('Himmel') ? '"blau"' : '"rot"');
+  const model = await shouter(t, colour);
+  const node = await startNode(t, 'desk', model.flags);
+  const warns = async (input) => {
+    const { stderr } = await batchAt(node, ['Farbe?', '-', '--labels', 'rot,blau'], { input });
+    assert.match(stderr, /2\d of 2\d done/);
+    return /Every record got the label rot/.test(stderr);
+  };
+  assert.equal(await warns('Auto\n'.repeat(20)), true);
+  assert.equal(await warns('Auto\n'.repeat(20) + 'Himmel\n'), false);
+});
+
 test('after Ctrl-C the same command continues, and does no line twice', async (t) => {
   const model = await shouter(t);
   const node = await startNode(t, 'desk', model.flags);

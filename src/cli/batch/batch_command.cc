@@ -182,6 +182,10 @@ class BatchRun {
       view_.say("and " + std::to_string(faults.count - faults.first.size()) +
                 " more; the results have each error");
     }
+    if (!faults.only_label.empty()) {
+      view_.say("Every record got the label " + faults.only_label +
+                ". If that is wrong, put the question before the record, or use a larger model.");
+    }
   }
 
   int failed(const AskFailure& failure) {

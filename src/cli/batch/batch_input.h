@@ -20,6 +20,7 @@ struct BatchFaults {
   static constexpr std::size_t kKeptMax = 10;
   std::uint64_t count = 0;
   std::map<std::uint64_t, std::string> first;  ///< the cause, by the line's number
+  std::string only_label = {};                 ///< set if many records have all got this label
 
   void add(std::uint64_t line, std::string cause);
 };

@@ -76,7 +76,9 @@ void add_task_flags(Options& options, BatchOptions& batch) {
 Result<void> take_prompt_and_input(const std::vector<std::string>& words, BatchOptions& batch) {
   if (words.empty()) { return Error{"a prompt and a file are missing"}; }
   if (words.size() > 2) {
-    return Error{"takes one prompt, in quotes, and one file; for several files name their folder"};
+    return Error{
+        "takes one prompt, in quotes, and one file; for several files name their folder, and put "
+        "commas between labels"};
   }
   batch.input = words.back();
   std::error_code error;

@@ -3,6 +3,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <filesystem>
 #include <map>
@@ -107,9 +108,11 @@ Result<BatchFaults, AskFailure> write_batch_results(BatchClient& client, const B
   const Result<sheet::Task> task = sheet::parse_task(batch.task);
   BatchFaults faults;
   RecordAnswers answers;
+  std::map<std::string, std::uint64_t> labels;
   const TakeAnswer take = [&](std::uint64_t line, sheet::Answer answer) {
     if (!folder.empty()) { answers[line] = answer; }
     if (task) { answer = checked_answer(*task, std::move(answer)); }
+    if (task && std::ranges::count(task->labels, answer.text) > 0) { ++labels[answer.text]; }
     if (answer.state == sheet::Answer::State::Failed) { faults.add(line, answer.text); }
     if (answer.state == sheet::Answer::State::CutOff) {
       faults.add(line, "the answer is cut off; raise --max-tokens, or the node's --ctx");
@@ -118,6 +121,10 @@ Result<BatchFaults, AskFailure> write_batch_results(BatchClient& client, const B
   // Responses to request lines have the form of their endpoint, and are the user's to judge.
   for (const std::string& id : {task ? batch.output_file_id : "", batch.error_file_id}) {
     if (const auto read = each_answer(client, id, take); !read) { return read.error(); }
+  }
+  constexpr std::uint64_t kMany = 20;
+  if (labels.size() == 1 && labels.begin()->second >= kMany) {
+    faults.only_label = labels.begin()->first;
   }
   Result<void> written;
   if (task && !folder.empty()) {

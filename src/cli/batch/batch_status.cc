@@ -37,12 +37,17 @@ std::string percent_of_batch(const BatchStatus& batch, const openai::BatchMember
 }
 
 std::string batch_member_state(const BatchStatus& batch, const openai::BatchMember& member) {
-  if (member.state == "working" || (batch.has_ended() && member.state != "left_out")) { return {}; }
+  const bool is_tested = member.state == "left_out" || member.state == "sampling";
+  if (member.state == "working" || (batch.has_ended() && !is_tested)) { return {}; }
   std::string text = member.state == "left_out" ? "left out" : member.state;
-  if (!member.reason.empty()) { return text + ": " + member.reason; }
-  if (member.state == "sampling" && member.compared > 0) {
-    text += ": " + std::to_string(member.agreed) + " of " + std::to_string(member.compared) +
-            " answers agree";
+  if (batch.has_ended() && member.state == "sampling") {
+    text = "its sample was not complete";
+  } else if (!member.reason.empty()) {
+    text += ": " + member.reason;
+  }
+  if (is_tested && member.compared > 0) {
+    text += " (" + std::to_string(member.agreed) + " of " + std::to_string(member.compared) +
+            " answers agree)";
   }
   return text;
 }
@@ -135,9 +140,14 @@ std::vector<std::string> batch_notices(const BatchStatus& batch) {
   std::vector<std::string> notices;
   if (!batch.progress.trouble.empty()) { notices.push_back(one_line(batch.progress.trouble)); }
   for (const openai::BatchMember& member : batch.progress.members) {
-    if (member.state != "left_out") { continue; }
-    notices.push_back(batch_member_name(member) + " is " +
-                      one_line(batch_member_state(batch, member)));
+    const std::string name = batch_member_name(member);
+    if (member.state == "left_out") {
+      notices.push_back(name + " is " + one_line(batch_member_state(batch, member)));
+    } else if (member.state == "sampling") {
+      notices.push_back(name +
+                        " takes part if a sample shows that it agrees with the best model; with "
+                        "--models any it does at once");
+    }
   }
   return notices;
 }

@@ -28,7 +28,7 @@ struct BatchStatus : openai::BatchObject {
 [[nodiscard]] std::string batch_shares_text(const BatchStatus& batch);
 /// Returns a line for each member, with its model, its share, and why it does not work.
 [[nodiscard]] std::vector<std::string> batch_member_lines(const BatchStatus& batch);
-/// Returns a sentence for the node's trouble, and for each member that is left out.
+/// Returns a sentence for the node's trouble, and for each member that is left out or on trial.
 [[nodiscard]] std::vector<std::string> batch_notices(const BatchStatus& batch);
 
 /// Returns the table of --list. `now` is in Unix seconds.
