@@ -86,6 +86,13 @@ TEST_F(Lines, WaitInTheirOrderAndAreNoLoad) {
   EXPECT_TRUE(node_.idle());
 }
 
+TEST_F(Lines, OfPeersAreRefusedWhenTooManyWaitButThoseOfOwnRunsAreNot) {
+  for (int i = 0; i < 3; ++i) { line_of_peer(); }
+  EXPECT_TRUE(ends_.empty());
+  EXPECT_EQ(ends_[line_of_peer()], "queue_full");
+  EXPECT_EQ(ends_[line_for("desk")], "");
+}
+
 TEST_F(Lines, GiveWayToTheOwnerAtOnce) {
   const RequestId running = line_of_peer();
   const RequestId waiting = line_for("desk");

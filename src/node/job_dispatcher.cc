@@ -65,7 +65,9 @@ std::variant<JobId, Failure> JobDispatcher::offer_background(Instant now, JobOwn
   const std::size_t generations = prompt::generations_in(generation);
   if (!queue_.could_hold(bytes, generations)) { return too_large(bytes, generations); }
   for (const JobId job : background_) { bytes += prompt::text_bytes(*jobs_.at(job).generation); }
-  const bool has_room = queue_.could_hold(bytes, background_.size() + 1);
+  // The jobs of this node's own runs are few, and refusing one would void its run's other work.
+  const bool has_room = std::holds_alternative<AttemptOfRun>(owner) ||
+                        queue_.could_hold(bytes, background_.size() + 1);
   if (!engine_is_ready() || !idle() || !has_room) { return no_spare_time(); }
   std::visit([](auto& some) { some.is_background = true; }, generation);
   const JobId id = ids_.next();
