@@ -33,7 +33,7 @@ constexpr std::array kComputingRoutes{
 };
 
 GivingWay& giving_way() {
-  static auto* const one = new GivingWay();  // a thread may still compute while the process ends
+  static auto* one = new GivingWay();  // a thread may still compute while the process ends
   return *one;
 }
 

@@ -14,7 +14,8 @@
 
 namespace {
 
-using namespace murmur;
+namespace fuzz = murmur::fuzz;
+namespace openai = murmur::openai;
 
 constexpr std::array kEndpoints{"/v1/chat/completions", "/v1/responses", "/v1/completions",
                                 "/v1/embeddings"};
@@ -52,6 +53,7 @@ std::vector<std::string> results_of(const char* endpoint, std::string_view file,
 
 }  // namespace
 
+// NOLINTNEXTLINE(readability-identifier-naming): libFuzzer calls it
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   if (size == 0) { return 0; }
   const char* const endpoint = kEndpoints.at(data[0] % kEndpoints.size());

@@ -13,7 +13,8 @@
 
 namespace {
 
-using namespace murmur;
+namespace fuzz = murmur::fuzz;
+namespace openai = murmur::openai;
 
 constexpr std::uint64_t kFileBytesMax = 2000;
 
@@ -41,6 +42,7 @@ std::string outcome_of(const std::string& boundary, const std::vector<std::strin
 
 }  // namespace
 
+// NOLINTNEXTLINE(readability-identifier-naming): libFuzzer calls it
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string input(data, data + size);
   const std::size_t line_end = input.find('\n');

@@ -138,7 +138,7 @@ asio::awaitable<bool> KeyedRoutes::generate(Request request, Answer opened,
     if (stored->digest != opened->record.digest) {
       refusal = key_reused(request.path);
     } else {
-      refusal = answers_.replay(opened, *std::move(stored), request.path);
+      refusal = answers_.replay(opened, std::exchange(*stored, {}), request.path);
     }
     stored.reset();
     answers_.drop(opened);
