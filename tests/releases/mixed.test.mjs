@@ -125,8 +125,11 @@ async function limitsAndWayBack(t, file) {
   const token = await tokenOf(desk);
   const attic = await current.member('attic', [...model, '--work-for', 'self'], { token });
   const pi = await old.member('pi', model, { token });
-  const hasBoth = async () => (await pi.get('/health')).peers.up.length === 2;
-  await eventually(hasBoth, 'the release takes both for peers', 40_000);
+  // A node accepts connections only from members that it knows.
+  for (const node of [pi, attic]) {
+    const hasBoth = async () => (await node.get('/health')).peers.up.length === 2;
+    await eventually(hasBoth, 'each takes both others for peers', 40_000);
+  }
   const { trace } = await answerOf(pi, { model: 'murmur:moa', murmur: { trace: true } });
   const outcomes = trace.layers[0].proposals.map(({ node, outcome }) => `${node} ${outcome}`);
   assert.deepEqual(outcomes.sort(), ['attic refused', 'desk done', 'pi done']);
