@@ -1,9 +1,9 @@
 #include "api/batches/multipart.h"
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 
+#include "base/percent.h"
 #include "base/trim.h"
 
 namespace murmur::openai {
@@ -56,17 +56,7 @@ std::map<std::string, std::string> header_parameters(std::string_view rest) {
 
 /// Decodes UTF-8'language'percent-encoded (RFC 8187), which .NET sends.
 std::string extended_value(std::string_view text) {
-  text.remove_prefix(text.rfind('\'') + 1);
-  std::string value;
-  while (!text.empty()) {
-    unsigned char byte = 0;
-    const bool is_escape =
-        text.size() >= 3 && text.front() == '%' &&
-        std::from_chars(text.data() + 1, text.data() + 3, byte, 16).ptr == text.data() + 3;
-    value += is_escape ? static_cast<char>(byte) : text.front();
-    text.remove_prefix(is_escape ? 3 : 1);
-  }
-  return value;
+  return percent_decoded(text.substr(text.rfind('\'') + 1));
 }
 
 /// Returns the parameters of the Content-Disposition among the lines of a part's head.

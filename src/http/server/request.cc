@@ -1,6 +1,8 @@
 #include "http/server/request.h"
 
-#include <charconv>
+#include <algorithm>
+
+#include "base/percent.h"
 
 namespace murmur::http {
 
@@ -17,18 +19,10 @@ std::string query_value(std::string_view query, std::string_view name) {
   const std::string key = '&' + std::string(name) + '=';
   const std::size_t at = ('&' + std::string(query)).find(key);
   if (at == std::string::npos) { return {}; }
-  std::string_view text = query.substr(at + key.size() - 1);
-  text = text.substr(0, text.find('&'));
-  std::string value;
-  while (!text.empty()) {
-    unsigned char byte = 0;
-    const bool is_escape =
-        text.size() >= 3 && text.front() == '%' &&
-        std::from_chars(text.data() + 1, text.data() + 3, byte, 16).ptr == text.data() + 3;
-    value += is_escape ? static_cast<char>(byte) : (text.front() == '+' ? ' ' : text.front());
-    text.remove_prefix(is_escape ? 3 : 1);
-  }
-  return value;
+  const std::string_view rest = query.substr(at + key.size() - 1);
+  std::string text(rest.substr(0, rest.find('&')));
+  std::ranges::replace(text, '+', ' ');
+  return percent_decoded(text);
 }
 
 }  // namespace murmur::http
