@@ -28,7 +28,7 @@ using RequestId =
     StrongId<struct RequestTag>;          ///< what one client (or asking peer) sent to this node
 using JobId = StrongId<struct JobTag>;    ///< a generation in this node's queue
 using CallId = StrongId<struct CallTag>;  ///< a proposal this node asked of a peer
-/// Whom a request counts for when a queue is shared: a key, an address or a member, as a hash.
+/// Names the sender of a request in a shared queue. It is a hash of a key, an address or a member.
 using ClientId = StrongId<struct ClientTag>;
 using RankingId = StrongId<struct RankingTag>;  ///< texts that this node gave to its reranker
 

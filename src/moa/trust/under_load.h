@@ -8,7 +8,7 @@
 
 namespace murmur::moa {
 
-/// What choose_panel() is asked.
+/// Holds the arguments of choose_panel().
 struct PanelWish {
   Wanted kind = Wanted::Anything;
   std::size_t others_max = 0;
