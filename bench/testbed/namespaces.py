@@ -12,11 +12,16 @@ import sys
 from collections.abc import Mapping, Sequence
 
 INSIDE = "MURMUR_INSIDE_NAMESPACES"  # set for the process that lives in them
-TOOLS = {"unshare": "util-linux", "nsenter": "util-linux", "ip": "iproute2"}
+TOOLS = dict.fromkeys(("unshare", "nsenter", "setpriv"), "util-linux") | {"ip": "iproute2"}
 
 
 class NotAllowed(Exception):
     """This machine allows no namespaces; the message says why."""
+
+
+def ending_with_us(command: Sequence[str], signal_name: str = "KILL") -> list[str]:
+    """Returns a command that gets this signal when the thread that starts it is gone."""
+    return ["setpriv", "--pdeathsig", signal_name, *command]
 
 
 def enter(command: Sequence[str], tools: Mapping[str, str] | None = None) -> None:
@@ -39,7 +44,7 @@ def enter(command: Sequence[str], tools: Mapping[str, str] | None = None) -> Non
     if may.returncode != 0:
         raise NotAllowed(f"network namespaces are not allowed here ({may.stderr.strip()})")
     os.environ[INSIDE] = "yes"
-    inside = subprocess.Popen([*unshare, *command])
+    inside = subprocess.Popen(ending_with_us([*unshare, *command]))
     try:
         sys.exit(inside.wait())
     except KeyboardInterrupt:
