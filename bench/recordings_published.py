@@ -3,6 +3,7 @@
 
 import dataclasses
 import hashlib
+import http.client
 import json
 import pathlib
 import re
@@ -71,7 +72,7 @@ def download(address: str) -> bytes:
     try:
         with urllib.request.urlopen(address, timeout=60) as response:
             return bytes(response.read())
-    except OSError as error:
+    except (OSError, http.client.HTTPException) as error:
         raise OSError(f"{address}: {error}; --from takes a copy that you have") from None
 
 

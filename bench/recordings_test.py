@@ -2,15 +2,23 @@
 
 import dataclasses
 import hashlib
+import http.server
 import pathlib
 import tempfile
+import threading
 import unittest
+import unittest.mock
 
 import recordings_arc
 from recordings import ECHO, ESCAPE, by_id, joined, questions_in, without_times, write_lines
-from recordings_published import MODELS, Source, bytes_of, checked, paths_of
+from recordings_published import MODELS, Source, bytes_of, checked, download, paths_of
 
 QUESTION = {"id": "q1", "question": "How many oars has the ferry?", "answer": "4"}
+
+
+class BreakingOff(http.server.BaseHTTPRequestHandler):
+    def do_GET(self) -> None:
+        self.wfile.write(b"HTTP/1.0 200 OK\r\nContent-Length: 99\r\n\r\n[")
 
 
 class RecordingsTest(unittest.TestCase):
@@ -36,6 +44,13 @@ class RecordingsTest(unittest.TestCase):
         self.assertRaisesRegex(ValueError, "SHA-256", checked, source, self.folder)
         other = dataclasses.replace(source, name="other")
         self.assertRaises(FileNotFoundError, checked, other, self.folder)
+
+    def test_a_download_that_breaks_off_names_its_address_and_the_way_out(self) -> None:
+        self.enterContext(unittest.mock.patch.dict("os.environ", no_proxy="*"))
+        server = self.enterContext(http.server.HTTPServer(("127.0.0.1", 0), BreakingOff))
+        threading.Thread(target=server.handle_request, daemon=True).start()
+        address = f"http://127.0.0.1:{server.server_port}/set"
+        self.assertRaisesRegex(OSError, f"{address}.*--from", download, address)
 
     def test_a_question_of_arc_gets_letters_and_another_file_is_refused(self):
         text = "Please choose the correct answer to the question: What floats?\n\n"
