@@ -7,6 +7,7 @@ from collections.abc import Iterable
 
 import pandas
 
+from murmur_study.files import write_whole
 from testbed.api import Json
 
 
@@ -29,9 +30,7 @@ class Records:
     def add(self, rows: Iterable[Json]) -> None:
         """Adds these rows together: a cell of an experiment is there as a whole or not at all."""
         self.rows += [row | {"build": self.build} for row in rows]
-        part = self.path.with_suffix(".part")
-        part.write_text("".join(json.dumps(row) + "\n" for row in self.rows))
-        part.replace(self.path)
+        write_whole(self.path, "".join(json.dumps(row) + "\n" for row in self.rows))
 
     def frame(self) -> pandas.DataFrame:
         return pandas.DataFrame(self.rows)
@@ -59,4 +58,4 @@ def keep_settings(folder: pathlib.Path, settings: Json) -> None:
             f"error: {folder} has results with other {', '.join(changed)}; "
             "choose another folder with --out, or remove it"
         )
-    file.write_text(json.dumps(before | settings, indent=2) + "\n")
+    write_whole(file, json.dumps(before | settings, indent=2) + "\n")

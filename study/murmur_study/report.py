@@ -8,6 +8,7 @@ import re
 import shutil
 from collections.abc import Mapping, Sequence
 
+from murmur_study.files import write_whole
 from murmur_study.section import Section
 from testbed.api import Json
 
@@ -86,9 +87,10 @@ def html_report(sections: Sections, about: Json, files: Sequence[pathlib.Path], 
 def remove_page(folder: pathlib.Path) -> None:
     """Removes the figures, tables and records of a page that this program wrote there."""
     page = folder / "README.md"
-    if not page.exists() or not page.read_text().startswith(f"# {TITLE}\n"):
+    text = page.read_text(encoding="utf-8", errors="replace") if page.exists() else ""
+    if not text.startswith(f"# {TITLE}\n"):
         return
-    linked = re.findall(r"\]\((\w+\.svg|tables/\w+\.csv)\)", page.read_text())
+    linked = re.findall(r"\]\((\w+\.svg|tables/\w+\.csv)\)", text)
     for file in [*(folder / name for name in linked), *folder.glob("records/*.jsonl")]:
         file.unlink(missing_ok=True)
 
@@ -98,7 +100,7 @@ def write_section(folder: pathlib.Path, title: str, section: Section) -> list[st
     parts = [f"## {title}", section.question]
     for number, (caption, svg) in enumerate(section.figures.items()):
         name = f"{slug(title)}{number or ''}.svg"
-        (folder / name).write_text("\n".join(line.rstrip() for line in svg.splitlines()) + "\n")
+        write_whole(folder / name, "\n".join(line.rstrip() for line in svg.splitlines()) + "\n")
         parts.append(f"![{caption}]({name})")
     links = []
     for caption, frame in section.tables.items():
@@ -121,7 +123,7 @@ def write_markdown(
         (folder / name).mkdir(parents=True, exist_ok=True)
     for file in files:
         shutil.copy(file, folder / "records")
-    (folder / ABOUT_FILE).write_text(json.dumps(about, indent=2) + "\n")
+    write_whole(folder / ABOUT_FILE, json.dumps(about, indent=2) + "\n")
     summary = "\n".join(
         f"- [{title}](#{slug(title, '-')}): {section.headline}"
         for title, section in sections.items()
@@ -135,4 +137,4 @@ def write_markdown(
         "`study/run` wrote this page. [How to repeat it](../../study/README.md) · "
         f"[Versions and hashes]({ABOUT_FILE}) · [Raw records](records)"
     )
-    (folder / "README.md").write_text("\n\n".join(filter(None, parts)) + "\n")
+    write_whole(folder / "README.md", "\n\n".join(filter(None, parts)) + "\n")

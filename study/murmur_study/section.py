@@ -7,6 +7,7 @@ import json
 import matplotlib
 import pandas
 
+from murmur_study.files import write_whole
 from testbed.statistics import Estimate
 
 matplotlib.use("svg")
@@ -49,7 +50,7 @@ class Section:
     def save(self, file):
         file.parent.mkdir(exist_ok=True)
         tables = {caption: frame.to_dict("list") for caption, frame in self.tables.items()}
-        file.write_text(json.dumps(vars(self) | {"tables": tables}))
+        write_whole(file, json.dumps(vars(self) | {"tables": tables}))
 
     @classmethod
     def load(cls, file):
