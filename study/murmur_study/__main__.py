@@ -11,10 +11,11 @@ import time
 
 from documents_systems import RefusedError
 from murmur_study import machine, report
+from murmur_study.files import write_whole
+from murmur_study.model_files import bytes_of, fault_of, models_in
 from murmur_study.records import Records, keep_build, keep_settings
 from murmur_study.section import Section
 from murmur_study.study import BUNDLED, BUNDLED_QUESTIONS, PROMPTS, ROOT, Study
-from murmur_study.weights import models_in
 from testbed import program
 from testbed.lab import enter_namespaces
 from testbed.say import say
@@ -99,6 +100,13 @@ def parse():
     ):
         if path and not path.exists():
             parser.error(f"{path} does not exist")
+    for model in filter(None, (options.split, options.leader)):
+        if fault := fault_of(model):
+            parser.error(f"{model}: {fault}")
+    for files in (options.dataset or [], options.recorded):
+        if len({file.stem for file in files}) < len(files):
+            names = ", ".join(map(str, files))
+            parser.error(f"two files have the same name, and would share their results: {names}")
     if options.models is None:
         options.remark = f"{BUNDLED_REMARK} {options.remark}".strip()
     options.chosen = [name for name in EXPERIMENTS if name in options.only.split(",")]
@@ -112,10 +120,10 @@ def parse():
 def study_of(options):
     models = models_in(options.models or BUNDLED)
     if not models:
-        sys.exit(f"error: {options.models} has no GGUF file")
+        sys.exit(f"error: {options.models} has no GGUF file of a model that writes text")
     if options.quick and options.models:
         models = models[:1]
-    small = [model for model in models if model.stat().st_size <= LEADER_BYTES] or models[:1]
+    small = [model for model in models if bytes_of(model) <= LEADER_BYTES] or models[:1]
     has_no_questions = not (options.models or options.recorded)
     options.out.mkdir(parents=True, exist_ok=True)
     return Study(
@@ -197,9 +205,8 @@ def write(options, about):
         if (file := options.out / "sections" / f"{name}.json").exists()
     }
     files = sorted(options.out.glob("*.jsonl"))
-    (options.out / "report.html").write_text(
-        report.html_report(sections, about, files, options.remark)
-    )
+    page = report.html_report(sections, about, files, options.remark)
+    write_whole(options.out / "report.html", page)
     if options.markdown:
         report.write_markdown(options.markdown, sections, about, files, options.remark)
 

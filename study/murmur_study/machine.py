@@ -8,9 +8,13 @@ import platform
 import re
 import subprocess
 
+from murmur_study.model_files import parts_of
+
 
 def describe(study):
     version = subprocess.run([study.murmur, "version"], capture_output=True, text=True, check=True)
+    peers = peer_versions(study.peers)
+    files = (*parts_of(study.split), *parts_of(study.leader), *study.datasets, *study.recorded)
     return {
         "processor": processor(),
         "cores": os.cpu_count(),
@@ -18,7 +22,7 @@ def describe(study):
         "kernel": platform.release(),
         "devices": f"{study.devices} namespaces, each with {study.cores_each:.2f} cores",
         "murmur": version.stdout.strip().splitlines(),
-        "peers": peer_versions(study.peers),
+        "peers": peers,
         "settings": {  # which all results in one folder share
             "build": build_of(study.murmur, version.stdout),
             "seed": study.seed,
@@ -26,15 +30,14 @@ def describe(study):
             "network": study.network,
             "prompts": len(study.prompts),
             "tokens": study.tokens,
-            "models": {file.name: sha256(file) for file in study.models},
+            "models": {part.name: sha256(part) for it in study.models for part in parts_of(it)},
             "split": study.split.name,
             "leader": study.leader.name,
             "16 bits for each weight": study.peers is not None,
             "cores of a device": study.cores_each,
-            **{
-                f"contents of {file.name}": sha256(file)
-                for file in (study.split, study.leader, *study.datasets, *study.recorded)
-            },
+            **{f"contents of {file.name}": sha256(file) for file in files},
+            **({"versions of the peers": peers} if peers else {}),
+            **({"reference answers": sha256(study.reference)} if study.reference else {}),
         },
     }
 

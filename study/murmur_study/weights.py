@@ -8,12 +8,12 @@ import dataclasses
 import functools
 import os
 import pathlib
-import re
 import subprocess
 import sys
 
 import gguf
 
+from murmur_study.model_files import bytes_of, parts_of
 from testbed.say import say
 
 CONVERTER = "convert_hf_to_gguf.py"
@@ -27,16 +27,6 @@ class Weights:
     layers: int
 
 
-def models_in(folder):
-    """The GGUF files of language models, the smallest first; of a model in parts the first file."""
-    files = [
-        file
-        for file in folder.glob("*.gguf")
-        if not file.name.startswith("mmproj") and not re.search(r"-(?!00001)\d{5}-of-", file.name)
-    ]
-    return sorted(files, key=lambda file: file.stat().st_size)
-
-
 def weights_of(file, models, out, peers):
     """`models`: in which a smaller one that guesses tokens may be. `peers`: the Python environment
     that has transformers; None leaves the model as it is."""
@@ -48,7 +38,7 @@ def weights_of(file, models, out, peers):
     if not whole.exists():
         say(f"Converting {file.name} to 16 bits for each weight")
         convert(file, folder, whole, peers)
-    is_smaller = file.stat().st_size < 0.8 * whole.stat().st_size
+    is_smaller = bytes_of(file) < 0.8 * bytes_of(whole)
     return Weights(whole, folder, draft or (file if is_smaller else None), layers)
 
 
@@ -60,7 +50,7 @@ def heads_of(file):
 @functools.cache
 def layer_bytes_of(file):
     """The size of all layers' weights together."""
-    tensors = gguf.GGUFReader(file).tensors
+    tensors = (tensor for part in parts_of(file) for tensor in gguf.GGUFReader(part).tensors)
     return sum(int(tensor.n_bytes) for tensor in tensors if tensor.name.startswith("blk."))
 
 
@@ -82,7 +72,7 @@ def draft_for(file, models):
     """The smallest model with the same vocabulary, if it has at most half the size."""
     words = "tokenizer.ggml.tokens"
     for model in models:
-        if model.stat().st_size > file.stat().st_size / 2:
+        if bytes_of(model) > bytes_of(file) / 2:
             return None
         if field(model, words) == field(file, words):
             return model

@@ -249,6 +249,12 @@ class MethodTest(unittest.TestCase):
             rows[0]["lengths"][index] |= {"score": 0, "refused": 8}
             self.assertIn(expected, context.show(None, self.records(str(index), rows)).headline)
 
+    def test_the_page_says_if_failed_answers_lower_a_score(self) -> None:
+        rows = context_rows()
+        rows[1]["lengths"][0]["failed"] = 3
+        notes = context.show(None, self.records("context", rows)).notes
+        self.assertEqual(notes[1:], ["Failed answers of the cluster, which score 0: 3."])
+
     def test_a_folder_refuses_another_build(self):
         self.records("batch", [{"round": 0}])
         keep_build(self.folder, "murmur 1")

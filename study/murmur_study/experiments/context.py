@@ -7,6 +7,7 @@ import subprocess
 import matplotlib.pyplot as plt
 import pandas
 
+from murmur_study.model_files import listed
 from murmur_study.records import Records
 from murmur_study.section import Section, points, svg
 from murmur_study.study import Study
@@ -42,11 +43,13 @@ def measure(study: Study, records: Records) -> None:
 def scores_of(study: Study, reader: Reader) -> Json:
     """Runs `murmur eval --ruler`, which resumes. The seed gives all readers the same texts."""
     lengths, samples = (reader.quick_lengths, 1) if study.is_quick else (reader.lengths, 2)
-    command = [study.murmur, "eval", "--ruler", "--models", study.leader, "--nodes", reader.nodes]
+    command = [study.murmur, "eval", "--ruler", "--nodes", reader.nodes]
     command += ["--ctx", reader.context_tokens, "--plan", reader.plan, "--tasks", ",".join(TASKS)]
     command += ["--lengths", lengths, "--samples", samples, "--seed", study.seed]
     command += ["--out", study.out / "eval" / f"ruler-{reader.plan}", "--json"]
-    done = subprocess.run(list(map(str, command)), stdout=subprocess.PIPE, check=False)
+    with listed([study.leader]) as model:
+        words = [*map(str, command), "--models", model]
+        done = subprocess.run(words, stdout=subprocess.PIPE, check=False)
     if not done.stdout:
         raise LabError("murmur eval --ruler failed")
     result: Json = json.loads(done.stdout)
@@ -95,6 +98,9 @@ def show(_study: Study, records: Records) -> Section:
         "NVIDIA's RULER. `murmur eval --ruler` generates them, so the scores cannot be compared "
         "with published ones."
     )
+    for who, row in rows.items():
+        if failed := sum(each["failed"] for each in row["lengths"]):
+            section.notes.append(f"Failed answers of {who}, which score 0: {failed}.")
     return section
 
 

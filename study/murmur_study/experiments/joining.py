@@ -6,6 +6,7 @@ import statistics
 import pandas
 
 import plans
+from murmur_study.model_files import bytes_of
 from murmur_study.records import Records
 from murmur_study.section import Section, intervals
 from murmur_study.study import Study
@@ -22,8 +23,8 @@ VOTE = f"its vote of {TEXTS}"
 
 def members(study: Study) -> list[pathlib.Path]:
     """Returns the models of four nodes: the leader twice, the next smaller and the smallest."""
-    size = study.leader.stat().st_size
-    smaller = [model for model in study.models if model.stat().st_size < size] or [study.leader]
+    size = bytes_of(study.leader)
+    smaller = [model for model in study.models if bytes_of(model) < size] or [study.leader]
     return [study.leader, smaller[-1], study.leader, smaller[0]]
 
 

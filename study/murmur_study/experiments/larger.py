@@ -7,6 +7,7 @@ import matplotlib.pyplot as plt
 
 from murmur_study.experiments import peers
 from murmur_study.experiments.peers import ALONE, CAUTIOUS, LENT, LENT_WIDER, SPLIT_WIDER, TENSORS
+from murmur_study.model_files import bytes_of
 from murmur_study.records import Records
 from murmur_study.section import Section, svg
 from murmur_study.turns import ratio
@@ -22,7 +23,7 @@ TENSOR_TOKENS, TENSOR_ROUND_TRIPS_MS = 4, [0, 25.5]
 def measure(study, records):
     fewer = dataclasses.replace(study, prompts=study.prompts[:PROMPTS])
     largest, networks = study.models[-1], {peers.USUAL: study.network}
-    if largest.stat().st_size >= 2 * study.split.stat().st_size:
+    if bytes_of(largest) >= 2 * bytes_of(study.split):
         extent = {"tokens": TOKENS, "round_trips_ms": ROUND_TRIPS_MS}
         as_given = dataclasses.replace(fewer, split=largest, peers=None, **extent)
         peers.measure_in_turns(as_given, records, LLAMA_CPP, networks)

@@ -9,9 +9,11 @@ import sys
 import pandas
 
 import who_knows
+from murmur_study.model_files import listed
 from murmur_study.report import slug
 from murmur_study.section import Section, intervals, points
 from murmur_study.study import BUNDLED_QUESTIONS
+from testbed.namespaces import ending_with_us
 from testbed.say import say
 from testbed.statistics import Estimate, estimate
 
@@ -60,11 +62,12 @@ def name_of(dataset):
 
 def run_eval(study, dataset, plans, questions, out, *flags):
     """`murmur eval`, which starts a node for each model. Resumes in `out`."""
-    models = ",".join(map(str, study.models))
-    what = ["--dataset", dataset, "--models", models, "--plan", plans, "--limit", questions]
+    what = ["--dataset", dataset, "--plan", plans, "--limit", questions]
     where = ["--out", out, "--seed", study.seed, "--json"]
-    command = [str(word) for word in (study.murmur, "eval", *what, *where, *flags)]
-    return json.loads(subprocess.run(command, stdout=subprocess.PIPE, check=True).stdout)
+    with listed(study.models) as models:
+        words = (study.murmur, "eval", "--models", models, *what, *where, *flags)
+        command = ending_with_us([str(word) for word in words], "TERM")
+        return json.loads(subprocess.run(command, stdout=subprocess.PIPE, check=True).stdout)
 
 
 def evaluated(study, dataset):
@@ -98,14 +101,13 @@ def judged(study):
 
     folder = study.out / "eval" / "alpaca"
     folder.parent.mkdir(exist_ok=True)
-    questions = min(study.questions, len(json.loads(study.reference.read_text())))
+    asked = json.loads(study.reference.read_bytes())[: study.questions]
     sweep = f"M=0,k=0;M=1,k={max(1, min(3, len(study.models) - 1))}"
     dataset = folder.with_suffix(".jsonl")
-    asked = json.loads(study.reference.read_text())[:questions]
     dataset.write_text(
         "".join(json.dumps({"instruction": it["instruction"]}) + "\n" for it in asked)
     )
-    run_eval(study, dataset, "auto,moa", questions, folder, "--sweep", sweep)
+    run_eval(study, dataset, "auto,moa", len(asked), folder, "--sweep", sweep)
     url, _, model = study.judge.partition("#")
     os.environ |= {"OPENAI_API_BASE": url}
     os.environ.setdefault("OPENAI_API_KEY", "none")
@@ -137,7 +139,7 @@ def judge_config(folder, model):
 
     name = "weighted_alpaca_eval_gpt4_turbo"
     theirs = alpaca_eval.constants.EVALUATORS_CONFIG_DIR
-    config = (theirs / name / "configs.yaml").read_text()
+    config = (theirs / name / "configs.yaml").read_text(encoding="utf-8")
     prompt = theirs / "alpaca_eval_clf_gpt4_turbo/alpaca_eval_clf.txt"
     config = config.replace(
         '"alpaca_eval_clf_gpt4_turbo/alpaca_eval_clf.txt"', json.dumps(str(prompt))
@@ -145,7 +147,7 @@ def judge_config(folder, model):
     config = config.replace('"gpt-4-1106-preview"', json.dumps(model))
     own = folder / f"judge-{slug(model)}"  # the package caches its verdicts there
     own.mkdir(parents=True, exist_ok=True)
-    (own / "configs.yaml").write_text(config)
+    (own / "configs.yaml").write_text(config, encoding="utf-8")
     return own
 
 
@@ -156,6 +158,8 @@ def show(study, records):
         if row["best_member"] is None or len({it["model"] for it in row["members"]}) == 1:
             continue  # nothing to compare
         section.tables[f"Accuracy on {row['dataset']}"] = table(row)
+        if failed := sum(config["failed"] for config in row["configs"]):
+            section.notes.append(f"Failed answers on {row['dataset']}: {failed}.")
         for config in row["configs"]:
             if config["layers"]:
                 gains[f"{row['dataset']}, {config['plan']}"] = points(config["over_best_member"])
