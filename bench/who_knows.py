@@ -100,26 +100,25 @@ def households(models, questions, options):
     """Returns a row. For each number of devices, every choice of the models is a household."""
     row = {}
     for size in range(2, len(models) + 1):
-        over_best, losses = [], []  # for each household, in each order
+        gains, losses = [], []  # for each household; the losses in each order
         for names in itertools.combinations(models, size):
             summaries = replay({name: models[name] for name in names}, questions, options)
             alone = [[it["accuracy"] for it in summary["members"]] for summary in summaries]
             nodes = [[it["accuracy"] for it in summary["configs"]] for summary in summaries]
             orders = list(zip(alone, nodes))
-            over_best.append([min(asked) - max(own) for own, asked in orders])
+            gains.append(over_best(summaries)[0])
             losses.append([max(0, *map(operator.sub, own, asked)) for own, asked in orders])
         worst = [max(order) for order in zip(*losses)]
-        row[f"{size}: over best"] = f"{percent(itertools.chain(*over_best)):+.1f}"
+        row[f"{size}: over best"] = f"{statistics.mean(gains):+.1f}"
         row[f"{size}: worst loss"] = f"{percent(worst):.1f} ({100 * max(worst):.1f})"
     return row
 
 
 def over_best(summaries):
-    """Returns the worst node's gain in points, and its bounds. Each is a mean over the orders."""
-    nodes = zip(*(summary["configs"] for summary in summaries))
-    worst = min(nodes, key=lambda orders: percent(it["accuracy"] for it in orders))
-    keys = ("mean", "ci_low", "ci_high")
-    return [percent(it["over_best_member"][key] for it in worst) for key in keys]
+    """Returns the gain in points of each order's worst node, and its bounds, as means."""
+    gains = ([it["over_best_member"] for it in summary["configs"]] for summary in summaries)
+    worst = [min(nodes, key=operator.itemgetter("mean")) for nodes in gains]
+    return [percent(it[key] for it in worst) for key in ("mean", "ci_low", "ci_high")]
 
 
 def gain(models, questions, options):

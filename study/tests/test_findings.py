@@ -245,7 +245,7 @@ class MethodTest(unittest.TestCase):
 
     def test_a_refused_text_is_not_the_score_of_one_model(self):
         rows = context_rows()
-        for index, expected in ((1, "At 1,024 tokens, one model scores 80.0"), (0, "refuses all")):
+        for index, expected in ((1, "one model scores 80.0"), (0, "refuses all")):
             rows[0]["lengths"][index] |= {"score": 0, "refused": 8}
             self.assertIn(expected, context.show(None, self.records(str(index), rows)).headline)
 

@@ -64,8 +64,9 @@ def show(_study: Study, records: Records) -> Section:
         return section
     # A model that was trained on less than the context that it gets refuses the longer texts.
     read = [each for each in rows[ALONE]["lengths"] if not each["refused"]]
+    told = (f"{points(it, 'score')}% at {it['length']:,} tokens" for it in read[:1] + read[1:][-1:])
     alone = (
-        f"At {read[-1]['length']:,} tokens, one model scores {points(read[-1], 'score')}% in RULER."
+        f"In RULER, one model scores {' and '.join(told)}."
         if read
         else "One model refuses all of RULER's texts."
     )
@@ -93,7 +94,9 @@ def show(_study: Study, records: Records) -> Section:
     )
     section.notes.append(
         f"{rows[ALONE]['model']} alone reads the whole text. In the cluster, two nodes run it with "
-        f"a context of {READERS[CLUSTER].context_tokens:,} tokens, as with `murmur ask --file`. A "
+        f"a context of {READERS[CLUSTER].context_tokens:,} tokens, as with `murmur ask --file`. "
+        "For such questions Murmur searches or counts, and its model reads only a few passages. A "
+        "single node does that too, so this gain does not need the second one. A "
         f"point has {len(TASKS) * rows[ALONE]['samples']} samples from the four families of "
         "NVIDIA's RULER. `murmur eval --ruler` generates them, so the scores cannot be compared "
         "with published ones."

@@ -176,7 +176,8 @@ def show(study, records):
     if recorded:
         section.notes.append(
             f"The plan `auto` chooses among recorded answers, in {ORDERS} orders with an exam of "
-            f"{EXAM_QUESTIONS} questions each. The gain is that of the device that does worst."
+            f"{EXAM_QUESTIONS} questions each. In each order, the device that does worst is "
+            "compared with the model that does best. Gains and bounds are means over the orders."
         )
     names = {row["dataset"] for row in recorded}
     section.notes += [credit for sets, credit in CREDITS.items() if names.intersection(sets)]
