@@ -20,7 +20,7 @@ import tempfile
 import time
 
 from testbed.program import BUILD, ROOT
-from testbed.statistics import NORMAL
+from testbed.statistics import estimate
 from testbed.tables import print_table
 
 TEST_SET = ROOT / "data" / "skills" / "test.jsonl"
@@ -118,10 +118,8 @@ def vote_share(said, right):
 
 
 def mean_of(values):
-    """With its 95% interval, by the central limit theorem."""
-    mean = statistics.mean(values)
-    margin = NORMAL * statistics.stdev(values) / len(values) ** 0.5
-    return {"mean": mean, "ci_low": mean - margin, "ci_high": mean + margin}
+    """With its 95% interval."""
+    return dict(zip(("mean", "ci_low", "ci_high"), estimate(values)))
 
 
 def print_vote(trials, configs):

@@ -8,7 +8,6 @@ import argparse
 import collections
 import itertools
 import json
-import math
 import pathlib
 import statistics
 from collections.abc import Iterable
@@ -16,7 +15,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from plans import PLANS, SAMPLES_ALONE
-from testbed.statistics import NORMAL
+from testbed.statistics import estimate
 from testbed.tables import print_table
 
 VOTES = (3, 5, SAMPLES_ALONE)
@@ -61,9 +60,8 @@ def row_of(name: str, records: list[Record], votes: int = 1) -> Row:
 def difference(scores: Scores, baseline: Scores) -> str:
     """Returns the mean paired difference in points, with its 95% interval."""
     points = [100 * (score - baseline[question]) for question, score in scores.items()]
-    mean = statistics.fmean(points)
-    margin = NORMAL * statistics.stdev(points) / math.sqrt(len(points))
-    return f"{mean:+.0f} [{mean - margin:+.0f} .. {mean + margin:+.0f}]"
+    mean, low, high = estimate(points)
+    return f"{mean:+.0f} [{low:+.0f} .. {high:+.0f}]"
 
 
 def percent(scores: Iterable[float]) -> str:

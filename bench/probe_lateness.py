@@ -14,98 +14,27 @@ import http.client
 import itertools
 import json
 import os
-import pathlib
-import re
-import subprocess
 import sys
-import tempfile
 import threading
 import time
 
+from testbed.clusters import household, members_ready
 from testbed.program import MURMUR, ROOT
+from testbed.waiting import LabError, wait_until
 
 MODELS = [ROOT / "models" / f"specialist-{number}.gguf" for number in range(1, 5)]
 QUESTIONS = ROOT / "data" / "skills" / "test.jsonl"
-START_TIMEOUT_S = 60
-STOP_TIMEOUT_S = 15
-PLACE = ["--gossip", "127.0.0.1:0", "--peer-port", "0", "--port", "0"]
 LOAD_EVERY_S = 2
 TOLD_FROM_MS = 50  # nodes take no note of less (failure_detector.cc)
 
 
-class Node:
-    """`murmur up`, or `murmur join` where there is a token; ends with stop()."""
-
-    def __init__(self, number, token, folder, options):
-        self.name = f"node-{number + 1}"
-        self.log_path = folder / f"{self.name}.log"
-        verb = ["join", token] if token else ["up"]
-        command = [MURMUR, *verb, "--name", self.name, *PLACE, "--data", folder / self.name]
-        command += ["--model", MODELS[number]]
-        command += ["--profile", options.profile, "--threads", str(options.threads)]
-        with open(self.log_path, "wb") as log:
-            self.process = subprocess.Popen(
-                command, stdin=subprocess.DEVNULL, stdout=log, stderr=log
-            )
-
-    def log(self):
-        return self.log_path.read_text(errors="replace")
-
-    def wait_for(self, pattern):
-        end = time.monotonic() + START_TIMEOUT_S
-        while time.monotonic() < end and self.process.poll() is None:
-            found = re.search(pattern, self.log())
-            if found:
-                return found[0]
-            time.sleep(0.05)
-        sys.exit(f"error: {self.name} did not start:\n{self.log()[-2000:]}")
-
-    def wait_until_it_listens(self):
-        self.url = self.wait_for(r"http://127\.0\.0\.1:\d+")
-        self.port = int(self.url.rsplit(":", 1)[1])
-
-    def peers(self):
-        command = [MURMUR, "peers", "--json", "--node", self.url]
-        done = subprocess.run(command, capture_output=True, text=True, timeout=60)
-        if done.returncode != 0:
-            sys.exit(f"error: {self.name}: {done.stderr.strip()}")
-        return json.loads(done.stdout)
-
-    def ask(self, body):
-        """Returns why it was not answered; empty if it was."""
-        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=120)
-        try:
-            head = {"content-type": "application/json"}
-            connection.request("POST", "/v1/chat/completions", json.dumps(body), head)
-            response = connection.getresponse()
-            text = response.read()
-            return "" if response.status == 200 else text[:300].decode(errors="replace")
-        except (OSError, http.client.HTTPException) as error:
-            return str(error) or type(error).__name__
-        finally:
-            connection.close()
-
-    def stop(self):
-        self.process.terminate()
-        try:
-            self.process.wait(STOP_TIMEOUT_S)
-        except subprocess.TimeoutExpired:
-            self.process.kill()
-            self.process.wait()
-
-
-def start_nodes(nodes, folder, options):
-    """Returns once these, which are appended, see each other."""
-    token = None
-    for number in range(len(MODELS)):
-        nodes.append(Node(number, token, folder, options))
-        nodes[-1].wait_until_it_listens()
-        token = token or nodes[0].wait_for(r"murmur-[0-9a-z]{40,}")
-    end = time.monotonic() + START_TIMEOUT_S
-    while not all(len(node.peers()["members"]) == len(nodes) for node in nodes):
-        if time.monotonic() > end:
-            sys.exit("error: the nodes do not find each other")
-        time.sleep(0.2)
+def ask(node, body):
+    """Returns why it was not answered; empty if it was."""
+    try:
+        node.json("/v1/chat/completions", body)
+        return ""
+    except (LabError, OSError, http.client.HTTPException) as error:
+        return str(error) or type(error).__name__
 
 
 class Clients:
@@ -134,7 +63,7 @@ class Clients:
                 "max_tokens": 48,
                 "murmur": {"layers": 2, "fan_out": 3},
             }
-            fault = node.ask(body)
+            fault = ask(node, body)
             with self.lock:
                 self.answered += not fault
                 self.failed += bool(fault)
@@ -157,21 +86,22 @@ def machine_load_during(seconds):
 
 
 def measure(nodes, options):
-    before = {node.name: len(node.log()) for node in nodes}
+    wait_until(lambda: all(members_ready(node) == len(nodes) for node in nodes), "all members")
+    before = {node: len(node.printed()) for node in nodes}
     clients = Clients(nodes, options.clients)
     load = machine_load_during(options.seconds)
     clients.stop()
     if clients.failed:
         print(f"not answered: {clients.fault}", file=sys.stderr)
-    heard = "".join(node.log()[before[node.name] :] for node in nodes)
+    heard = "".join(node.printed()[before[node] :] for node in nodes)
     members = [
         {
-            "name": node.name,
-            "probe_late_max_ms": node.peers()["probe_late_max_ms"],
-            "suspected": heard.count(f" {node.name} does not answer"),
-            "false_deaths": heard.count(f" {node.name} is dead"),
+            "name": f"n{number}",
+            "probe_late_max_ms": node.json("/murmur/peers")["probe_late_max_ms"],
+            "suspected": heard.count(f" n{number} does not answer"),
+            "false_deaths": heard.count(f" n{number} is dead"),
         }
-        for node in nodes
+        for number, node in enumerate(nodes)
     ]
     return {
         "seconds": options.seconds,
@@ -211,14 +141,9 @@ def main():
     options = parser.parse_args()
     if not MURMUR.exists():
         sys.exit(f"error: {MURMUR} is missing; scripts/setup --for bench builds it")
-    nodes = []
-    with tempfile.TemporaryDirectory() as folder:
-        try:
-            start_nodes(nodes, pathlib.Path(folder), options)
-            result = measure(nodes, options)
-        finally:
-            for node in nodes:
-                node.stop()
+    flags = ["--profile", options.profile, "--threads", options.threads]
+    with household([["--model", model, *flags] for model in MODELS]) as nodes:
+        result = measure(nodes, options)
     if options.json:
         print(json.dumps(result, indent=2))
     else:
