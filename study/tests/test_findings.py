@@ -210,7 +210,7 @@ class PageTest(unittest.TestCase):
 
     def test_each_reader_is_shown_with_its_longest_text_and_its_effective_length(self):
         section = self.sections["context"]
-        self.assertRegex(section.headline, r"4,096 .* 50.0 .* 88.0 .* 16,384")
+        self.assertRegex(section.headline, r"80.0 .* 1,024 .* 50.0 .* 4,096 .* 88.0 .* 16,384")
         self.assertIn("none for one model, 16,384 tokens for the cluster", section.findings[1])
 
     def test_plans_are_compared_with_the_best_model(self):
