@@ -14,6 +14,7 @@ option(MURMUR_BUNDLED_ENGINE "Build llama.cpp into the binary as `murmur engine`
 option(MURMUR_PORTABLE "Build an engine for each kind of processor, not just for this machine's" OFF)
 option(MURMUR_TESTS "Build the tests" ON)
 option(MURMUR_UNITY_BUILD "Compile several files of a module at once: much faster from nothing" OFF)
+option(MURMUR_QUICK_BUILD "Do not optimise the modules that mostly wait: for builds that only run tests" OFF)
 option(MURMUR_STUDY "Build the commands that measure and simulate nodes: eval, bench and sim" ON)
 option(MURMUR_BENCHMARKS "Build the micro-benchmarks" OFF)
 option(MURMUR_FUZZ "Build the fuzzers (clang only)" OFF)

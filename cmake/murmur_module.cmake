@@ -8,6 +8,7 @@
 # libraries; TEST_DEPENDS are modules that only the tests see. TEST_LABELS say what runs under which
 # sanitizer: `unit` (the default) and `sim` under ASan and UBSan, `net` under TSan. With MOSTLY_WAITS, for
 # modules whose time goes to sockets and models, a release build uses -O1, which compiles a third faster.
+# With MURMUR_QUICK_BUILD they are not optimised at all. Neither are tests, except simulations.
 
 add_library(murmur_flags INTERFACE)
 target_compile_options(murmur_flags INTERFACE
@@ -57,13 +58,16 @@ function(murmur_large_units target files most)
   endif()
 endfunction()
 
-# murmur_test_timeout(SECONDS TEST...): on the processor itself. An emulator takes many times as long.
+# murmur_test_timeout(SECONDS TEST...): on the processor itself. An emulator or a sanitizer takes many
+# times as long.
 function(murmur_test_timeout seconds)
-  if(CMAKE_CROSSCOMPILING_EMULATOR)
+  if(CMAKE_CROSSCOMPILING_EMULATOR OR MURMUR_SANITIZE)
     math(EXPR seconds "${seconds} * 15")
   endif()
   set_tests_properties(${ARGN} PROPERTIES TIMEOUT ${seconds})
 endfunction()
+
+add_custom_target(net_tests)  # the test programs with the label `net`
 
 function(murmur_module name)
   cmake_parse_arguments(ARG "MOSTLY_WAITS" "" "DEPENDS;LIBRARIES;TEST_DEPENDS;TEST_LABELS" ${ARGN})
@@ -79,7 +83,11 @@ function(murmur_module name)
     target_link_libraries(murmur_${name} PRIVATE murmur_flags)
     list(LENGTH sources files)
     if(ARG_MOSTLY_WAITS)
-      target_compile_options(murmur_${name} PRIVATE $<$<CONFIG:Release>:-O1>)
+      if(MURMUR_QUICK_BUILD)
+        target_compile_options(murmur_${name} PRIVATE -O0)
+      else()
+        target_compile_options(murmur_${name} PRIVATE $<$<CONFIG:Release>:-O1>)
+      endif()
       murmur_large_units(murmur_${name} ${files} 75)
     else()
       murmur_large_units(murmur_${name} ${files} 36)
@@ -101,6 +109,13 @@ function(murmur_module name)
     add_test(NAME ${name} COMMAND ${name}_test)
     if(NOT ARG_TEST_LABELS)
       set(ARG_TEST_LABELS unit)
+    endif()
+    if("net" IN_LIST ARG_TEST_LABELS)
+      add_dependencies(net_tests ${name}_test)
+    endif()
+    # The linker takes a template's copy from the tests first, so -O0 would slow a simulation too.
+    if(NOT "sim" IN_LIST ARG_TEST_LABELS)
+      target_compile_options(${name}_test PRIVATE -O0)
     endif()
     set_tests_properties(${name} PROPERTIES LABELS "${ARG_TEST_LABELS}")
     murmur_test_timeout(120 ${name})

@@ -10,21 +10,21 @@ set_tests_properties(links PROPERTIES LABELS style TIMEOUT 120)
 
 add_test(NAME patched_copy
   COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/patched_copy_test.py)
-set_tests_properties(patched_copy PROPERTIES LABELS unit TIMEOUT 120)
+set_tests_properties(patched_copy PROPERTIES LABELS python TIMEOUT 120)
 
 # The training's questions and panels, which need no PyTorch.
 add_test(NAME skills
   COMMAND ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/tools/train/skills_test.py)
-set_tests_properties(skills PROPERTIES LABELS unit TIMEOUT 120)
+set_tests_properties(skills PROPERTIES LABELS python TIMEOUT 120)
 
 # Tests how the results of llama.cpp's server tests are compared; `scripts/test --all` runs those.
 add_test(NAME llama_suite_outcomes
   COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/llama_suite/outcomes_test.py)
-set_tests_properties(llama_suite_outcomes PROPERTIES LABELS unit TIMEOUT 120)
+set_tests_properties(llama_suite_outcomes PROPERTIES LABELS python TIMEOUT 120)
 
 add_test(NAME benchmarks
   COMMAND ${Python3_EXECUTABLE} -B -m unittest discover -s ${PROJECT_SOURCE_DIR}/bench -p *_test.py)
-set_tests_properties(benchmarks PROPERTIES LABELS unit TIMEOUT 120)
+set_tests_properties(benchmarks PROPERTIES LABELS python TIMEOUT 120)
 
 add_subdirectory(gossip)
 add_subdirectory(transcripts)
