@@ -28,13 +28,29 @@ using Files = std::vector<raw_buffer>;
 /// From the model whose template renders the conversations; null before one is loaded.
 std::atomic<const llama_vocab*> chat_vocab = nullptr;
 
-const ControlTokens& control_tokens_of(const llama_vocab* vocab) {
-  static std::mutex mutex;
-  static std::map<const llama_vocab*, std::unique_ptr<const ControlTokens>> known;
-  const std::lock_guard lock(mutex);
-  std::unique_ptr<const ControlTokens>& tokens = known[vocab];
-  if (!tokens) { tokens = std::make_unique<const ControlTokens>(vocab); }
-  return *tokens;
+/// The control tokens of each vocabulary that was used since the model was last loaded.
+class KnownTokens {
+ public:
+  std::shared_ptr<const ControlTokens> of(const llama_vocab* vocab) {
+    const std::lock_guard lock(mutex_);
+    std::shared_ptr<const ControlTokens>& tokens = known_[vocab];
+    if (!tokens) { tokens = std::make_shared<const ControlTokens>(vocab); }
+    return tokens;
+  }
+
+  void forget() {
+    const std::lock_guard lock(mutex_);
+    known_.clear();
+  }
+
+ private:
+  std::mutex mutex_;
+  std::map<const llama_vocab*, std::shared_ptr<const ControlTokens>> known_;
+};
+
+KnownTokens& known_tokens() {
+  static KnownTokens known;
+  return known;
 }
 
 void mark_texts(common_json& value, const ControlTokens& tokens) {
@@ -103,7 +119,7 @@ common_json render_chat(common_json& body, const server_chat_params& options, Fi
   common_json& messages = body.at("messages");
   replace_old_media(messages, {options.allow_image, options.allow_audio, options.allow_video});
   if (const llama_vocab* const vocab = chat_vocab) {
-    mark_texts(messages, control_tokens_of(vocab));
+    mark_texts(messages, *known_tokens().of(vocab));
   }
   return Rendering(body, options, files).render();
 }
@@ -157,8 +173,11 @@ common_chat_msg parse_answer(const std::string& text, bool is_partial,
   }
 }
 
+/// A server that sleeps frees its model, and loads it again at another address.
 void note_chat_model(const llama_model* model) {
-  if (model != nullptr) { chat_vocab = llama_model_get_vocab(model); }
+  if (model == nullptr) { return; }
+  known_tokens().forget();
+  chat_vocab = llama_model_get_vocab(model);
 }
 
 int32_t tokenize_marked(const llama_vocab* vocab, const char* text, int32_t size,
@@ -168,7 +187,7 @@ int32_t tokenize_marked(const llama_vocab* vocab, const char* text, int32_t size
   if (!parse_special || !ControlTokens::has_marks(whole)) {
     return llama_tokenize(vocab, text, size, tokens, tokens_max, add_special, parse_special);
   }
-  const auto found = control_tokens_of(vocab).tokenize(whole, add_special);
+  const auto found = known_tokens().of(vocab)->tokenize(whole, add_special);
   const auto count = static_cast<int32_t>(found.size());
   if (count > tokens_max) { return -count; }
   std::memcpy(tokens, found.data(), found.size() * sizeof(llama_token));
