@@ -38,6 +38,8 @@ endif()
 if(MURMUR_UNITY_BUILD)
   # Files that others include are not "the main file" any more, which this warning goes by.
   target_compile_options(murmur_flags INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
+  # clang would count the private names of a unit's other files; the preset `clang` has this warning.
+  target_compile_options(murmur_flags INTERFACE $<$<CXX_COMPILER_ID:Clang>:-Wno-shadow>)
 endif()
 function(murmur_unity_build target)
   set_target_properties(${target} PROPERTIES

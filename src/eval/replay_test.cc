@@ -42,7 +42,7 @@ TEST(Replay, ANodeLearnsThatTheOthersKnowBetter) {
 Recording honest_models(std::size_t count) {
   Rng rng(1);
   std::vector<RecordedQuestion> questions;
-  for (int i = 0; i < 1200; ++i) {
+  for (std::uint64_t i = 0; i < 1200; ++i) {
     const std::string right = std::to_string(i + 100);
     std::vector<std::string> answers;
     for (std::size_t model = 0; model < count; ++model) {
