@@ -19,8 +19,8 @@ class Judge(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
         asked = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
         text = asked["messages"][-1]["content"]
-        shown = text.split('"output": """')[1:]  # in a drawn order
-        best = next((name for name, it in zip("mM", shown, strict=False) if it[0] == "b"), None)
+        shown = [it.partition('"""')[0] for it in text.split('"output": """')[1:]]  # in any order
+        best = next((name for name, it in zip("mM", shown, strict=False) if it == "b"), None)
         tokens = [
             {"token": name, "logprob": SURE if name == best else UNLIKELY, "bytes": None}
             for name in "mM"
