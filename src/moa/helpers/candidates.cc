@@ -44,11 +44,17 @@ std::vector<Member> candidates_among(std::vector<Member> members, const RunView&
   return members;
 }
 
+std::vector<Member> for_choice(std::vector<Member> members, const RunView& run) {
+  for (Member& member : members) { member.busy = member.busy && !run.plan.wait_for_all; }
+  return members;
+}
+
 std::vector<Member> best_of(std::vector<Member> members, const RunView& run, Effort effort,
                             std::size_t count) {
   std::vector<Member> best;
   while (best.size() < count && !members.empty()) {
-    const std::size_t first = choose_panel(members, kind_of(run), 1, effort, false).front();
+    const std::size_t first =
+        choose_panel(for_choice(members, run), kind_of(run), 1, effort, false).front();
     best.push_back(std::move(members[first]));
     members.erase(members.begin() + static_cast<std::ptrdiff_t>(first));
   }

@@ -21,6 +21,10 @@ namespace murmur::moa {
 /// best that there are.
 [[nodiscard]] std::vector<Member> candidates_among(std::vector<Member> members, const RunView& run);
 
+/// Returns the members as a choice among them has to see them: with `wait_for_all`, none is busy.
+/// A task gets the member as it is, so that its client hears why it waits.
+[[nodiscard]] std::vector<Member> for_choice(std::vector<Member> members, const RunView& run);
+
 /// Returns up to `count` members in the order in which they should write an answer alone.
 [[nodiscard]] std::vector<Member> best_of(std::vector<Member> members, const RunView& run,
                                           Effort effort, std::size_t count);

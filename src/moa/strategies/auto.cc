@@ -108,8 +108,8 @@ std::optional<std::size_t> slow_leader(const RunView& run, const std::vector<Mem
 std::vector<NodeId> learners_among(const RunView& run, const std::vector<Member>& asked) {
   std::vector<NodeId> learners;
   if (std::ranges::count(asked, 0U, &Member::parameters) > 0) { return learners; }
-  const std::vector<std::size_t> voters =
-      choose_panel(asked, kind_of(run), asked.size(), run.plan.strategy.effort, false);
+  const std::vector<std::size_t> voters = choose_panel(
+      for_choice(asked, run), kind_of(run), asked.size(), run.plan.strategy.effort, false);
   for (std::size_t i = 0; i < asked.size(); ++i) {
     if (std::ranges::count(voters, i) == 0) { learners.push_back(asked[i].node); }
   }
@@ -237,8 +237,9 @@ class Auto final : public Machine {
     const Effort effort = run.plan.strategy.effort;
     const std::vector<Member> members = candidates_among(able, run);
     const double chance = Rng(run.draw_seed(layers_ + 1).value_or(run.id.value)).uniform01();
-    const bool checks = should_compare(members, kind, chance);
-    LoadedPanel chosen = choose_under_load(members, {kind, run.plan.fan_out, effort, checks},
+    const std::vector<Member> rated = for_choice(members, run);
+    const bool checks = should_compare(rated, kind, chance);
+    LoadedPanel chosen = choose_under_load(rated, {kind, run.plan.fan_out, effort, checks},
                                            run.plan.wait_for_all ? 1 : run.cluster.runs_at_once());
     chosen.is_smaller = chosen.is_smaller || is_crowded_;
     // The usual share of comparisons stays, so that the node goes on learning about a slow member.

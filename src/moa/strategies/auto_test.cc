@@ -401,6 +401,15 @@ TEST_F(AutoAmongMembers, SaysWhyTheStrongestWasNotAsked) {
   EXPECT_EQ(why_alone(), "node-2 knows more, but is busy");
 }
 
+TEST_F(AutoAmongMembers, AClientThatWaitsForAllGetsTheSamePanelHoweverBusyItIs) {
+  for (const bool waits_for_all : {false, true}) {
+    ask(kSum, {0.7, 0.3}, {.wait_for_all = waits_for_all});
+    members_[1].skills[Wanted::Number].asked = 0;
+    members_[1].busy = true;
+    EXPECT_EQ(open(), waits_for_all ? "node-1 node-2" : "generate alone");
+  }
+}
+
 TEST_F(AutoAmongMembers, TheWeakerOfTwoNewMembersDoesNotHoldUpTheAnswer) {
   ask(kSum, {0.3, 0.7});
   members_[1].skills[Wanted::Number].asked = 0;
