@@ -271,7 +271,12 @@ test('the page cancels and deletes a batch that a program began', { skip }, asyn
   await page.keyboard.press('Enter');
   await button(card, 'Cancel the batch').press('Enter');
   await card.getByText('cancelled', { exact: true }).waitFor();
-  await button(card, 'Delete').press('Enter');
+  const focusedAtOnce = await button(card, 'Delete').evaluate(async (it) => {
+    it.click();
+    await Promise.resolve(); // Preact renders in a microtask, before any further key
+    return it.ownerDocument.activeElement.textContent;
+  });
+  assert.equal(focusedAtOnce, 'Keep it');
   const [, partial] = await download(card, 'Download what is done');
   assert.equal(JSON.parse(partial.split('\n')[0]).custom_id, 'early');
   await button(card, 'Delete the batch').press('Enter');

@@ -1,5 +1,5 @@
 // Where a question is written, with the settings for its answer.
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { isBusy, put, stop } from '../asking.ts';
 import { current } from '../chats.ts';
 import { devices } from '../devices/cluster.ts';
@@ -69,7 +69,7 @@ export function Composer() {
   const area = useRef<HTMLTextAreaElement>(null);
   const model = devices.value.find((it) => it.isOwn)?.model;
   useEffect(() => void seesPictures().then((sees) => (canSee.value = sees)), [model]);
-  useEffect(() => area.current?.focus(), [current.value.id, attachments.value.length]);
+  useLayoutEffect(() => area.current?.focus(), [current.value.id, attachments.value.length]);
 
   const add = ({ currentTarget: input }: { currentTarget: HTMLInputElement }) => {
     trouble.value = '';

@@ -1,4 +1,4 @@
-import { useEffect, useRef } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
 import { isLost } from '../devices/cluster.ts';
 import { words } from '../language.ts';
 import { Alert, Why } from '../saying.tsx';
@@ -21,7 +21,7 @@ function BatchList() {
   const isSaid = listFailure.value?.message === diskTrouble.value?.message;
   const title = useRef<HTMLHeadingElement>(null);
   const hadSome = useRef(false);
-  useEffect(() => {
+  useLayoutEffect(() => {
     // The button that deleted the last batch is gone, and the focus with it.
     if (hadSome.current && document.activeElement === document.body) title.current?.focus();
     hadSome.current = Boolean(all?.length);

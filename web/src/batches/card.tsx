@@ -1,5 +1,5 @@
 // One batch: how far it is, which devices work on it, and what can be done with it.
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { useAttempt } from '../attempt.ts';
 import { nameOf } from '../devices/cluster.ts';
 import { Bar } from '../devices/skills.tsx';
@@ -142,7 +142,7 @@ function Confirmed({ label, warning, yes, run }: ConfirmedProps) {
   const [stage, setStage] = useState<'shown' | 'asks' | 'declined'>('shown');
   const { attempt, isBusy, failure } = useAttempt();
   const focused = useRef<HTMLButtonElement>(null);
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (stage !== 'shown') focused.current?.focus();
   }, [stage]);
   if (stage !== 'asks') {
@@ -200,7 +200,7 @@ export function BatchCard({ batch }: { batch: Batch }) {
   const { trouble, trouble_coded, task } = batch.murmur;
   const title = useRef<HTMLHeadingElement>(null);
   const takesFocus = wantsFocus.value === batch.id;
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (!takesFocus) return;
     title.current?.focus();
     wantsFocus.value = '';

@@ -1,5 +1,5 @@
 // The texts of a new batch: a file or pasted lines, with a look at the first rows.
-import { useEffect, useRef } from 'preact/hooks';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import { FileButton } from '../documents/file_button.tsx';
 import { sizeOf } from '../documents/texts.ts';
 import { words } from '../language.ts';
@@ -80,7 +80,7 @@ export function Source({ fault }: { fault?: Field }) {
   const pastes = draft.value.pasted !== undefined;
   const area = useRef<HTMLDivElement>(null);
   const firstCall = useRef(calls.value);
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (calls.value === firstCall.current) return;
     (area.current?.querySelector('textarea') ?? area.current?.querySelector('button'))?.focus();
   }, [calls.value]);

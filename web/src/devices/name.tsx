@@ -1,5 +1,5 @@
 // The name of a device, which its owner can change in place.
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { useAttempt } from '../attempt.ts';
 import { Icon } from '../icons.tsx';
 import { words } from '../language.ts';
@@ -13,7 +13,7 @@ function NameForm({ device, onEnd }: { device: Device; onEnd: () => void }) {
   const { attempt, isBusy, failure } = useAttempt();
   const [name, setName] = useState(device.name);
   const input = useRef<HTMLInputElement>(null);
-  useEffect(() => {
+  useLayoutEffect(() => {
     input.current?.focus();
     input.current?.select();
   }, []);
@@ -52,7 +52,7 @@ function NameForm({ device, onEnd }: { device: Device; onEnd: () => void }) {
 export function Name({ device }: { device: Device }) {
   const [stage, setStage] = useState<'shown' | 'edited' | 'ended'>('shown');
   const button = useRef<HTMLButtonElement>(null);
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (stage === 'ended') button.current?.focus();
   }, [stage]);
   if (stage === 'edited') return <NameForm device={device} onEnd={() => setStage('ended')} />;
