@@ -197,7 +197,19 @@ TEST_F(ChildProcessTest, LowersThePriorityOfItsSession) {
   EXPECT_TRUE(is_polite || lines_.at(0) == "none") << lines_.at(0);
 }
 
+// qemu-user accepts a new limit for the stack, and ignores it.
+bool can_change_the_stack_limit() {
+  rlimit before{};
+  ::getrlimit(RLIMIT_STACK, &before);
+  rlimit limit{.rlim_cur = before.rlim_cur / 2, .rlim_max = before.rlim_max};
+  ::setrlimit(RLIMIT_STACK, &limit);
+  ::getrlimit(RLIMIT_STACK, &limit);
+  ::setrlimit(RLIMIT_STACK, &before);
+  return limit.rlim_cur != before.rlim_cur;
+}
+
 TEST_F(ChildProcessTest, HasDeepStacksIfTheSystemAllowsThem) {
+  if (!can_change_the_stack_limit()) { GTEST_SKIP() << "the emulator ignores limits of the stack"; }
   start("ulimit -S -s; ulimit -H -s");  // in KiB
   run_until_exit();
   EXPECT_TRUE(lines_.at(0) == "65536" || lines_.at(0) == lines_.at(1)) << lines_.at(0);
