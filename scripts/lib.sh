@@ -355,7 +355,13 @@ install_node_modules() {  # install_node_modules FOLDER
 }
 
 # Makes build/NAME/python, an environment with the packages that the file pins by their hashes.
+# A second command waits for the first: it would delete the unfinished environment.
 install_python_environment() {  # install_python_environment NAME REQUIREMENTS
+  mkdir -p "$ROOT/build/$1"
+  { flock 9 && make_python_environment "$@"; } 9>"$ROOT/build/$1/python.lock"
+}
+
+make_python_environment() {
   local wanted="$ROOT/$2" dir="$ROOT/build/$1/python" sum
   sum="$(python3 --version) $(sha256sum <"$wanted")" # some are compiled for one version
   if [[ $(cat "$dir/.installed" 2>/dev/null) == "$sum" ]]; then return; fi
