@@ -286,6 +286,15 @@ class MethodTest(unittest.TestCase):
         predicted = larger.predictions(self.records("large", large), self.records("small", small))
         self.assertAlmostEqual(predicted[peers.LENT, 100], 1 / (1.2 * 0.25 + 0.1))
 
+    def test_a_machine_that_is_slower_at_one_round_trip_time_adds_no_waits(self):
+        rows = speeds(peers.ALONE, 0.05, 0) + speeds(peers.LENT, 0.05, 1)
+        for row in rows:
+            if row["rtt_ms"] == 100:
+                row["tokens_per_s"] = 1 / (1 / row["tokens_per_s"] + 0.019)
+        records = self.records("drifting", rows)
+        self.assertAlmostEqual(peers.cost_of(records, peers.ALONE)[1].mean, 0.2)
+        self.assertAlmostEqual(peers.cost_of(records, peers.LENT)[1].mean, 1)
+
     def test_no_device_is_fast_enough_if_the_network_takes_all_the_time(self):
         work, waits = Estimate(1, 1, 1), Estimate(3, 3, 3)
         self.assertAlmostEqual(border(4, work, waits, 50).mean, 80)

@@ -159,13 +159,26 @@ def token_times(records, system):
     return points
 
 
+def steady_token_times(records, system):
+    """As token_times(), less the machine's drift from one round-trip time to the next. One device
+    shows that drift to the systems that take turns with it, because it uses no network."""
+    points = token_times(records, system)
+    if system == ALONE or system not in HEATS[0]:
+        return points
+    for prompt, alone in token_times(records, ALONE).items():
+        if points.get(prompt, {}).keys() == alone.keys():
+            usual = statistics.fmean(alone.values())
+            points[prompt] = {at: each - (alone[at] - usual) for at, each in points[prompt].items()}
+    return points
+
+
 def cost_of(records, system, units=None):
     """Seconds for a token without a delay, and how many round trips it waits for. Each prompt gets
     its own line, because its answers were measured in one round and are not independent.
     `units`: by prompt, the seconds that count as 1."""
     lines = {
         prompt: statistics.linear_regression(list(seconds), list(seconds.values()))
-        for prompt, seconds in token_times(records, system).items()
+        for prompt, seconds in steady_token_times(records, system).items()
         if len(seconds) > 1 and (units is None or prompt in units)
     }
     if len(lines) < 2:
