@@ -61,7 +61,7 @@ def parse():
         help="the model that devices share; default: the smallest")  # fmt: skip
     add("--leader", type=pathlib.Path, metavar="FILE",
         help="the model for context and joining; default: the largest up to 600 MB")  # fmt: skip
-    add("--quick", action="store_true", help="one model, two round-trip times, about 25 minutes")
+    add("--quick", action="store_true", help="one model, two round-trip times, about 45 minutes")
     add("--out", type=pathlib.Path, default=ROOT / "build/study/results", metavar="FOLDER",
         help="for records and report; an interrupted study continues there")  # fmt: skip
     add("--only", default=",".join(EXPERIMENTS), metavar="NAMES", help="of: %(default)s")
