@@ -140,6 +140,7 @@ test('kill -9 of the engine fails its jobs; the node lives, the engine comes bac
   const request = ask('hello', { model: 'local', max_tokens: 8 });
   const waiting = node.client.chat.completions.create(request);
   await queueIs(node, { running: 1, waiting: 1 });
+  await eventually(() => other.pieces > 1, 'it writes: a job without output would start again');
   const child = execFileSync('pgrep', ['-P', String(node.child.pid)], { encoding: 'utf8' }).trim();
   assert.match(child, /^\d+$/, 'one child: the engine');
   process.kill(Number(child), 'SIGKILL');

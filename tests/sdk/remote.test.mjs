@@ -22,7 +22,8 @@ import {
 const small = ['--parallel', '1', '--no-warmup'];
 const local = (more = {}) => ask('hello', { model: 'local', max_tokens: 16, seed: 5, ...more });
 const busySlots = async (url) =>
-  (await (await fetch(`${url}/slots`)).json()).filter((slot) => slot.is_processing).length;
+  (await (await fetch(`${url}/slots`)).json()).filter((slot) => slot.is_processing);
+const tokensWritten = async (url) => (await busySlots(url))[0]?.next_token[0].n_decoded ?? 0;
 
 function keyFile(t, key, mode = 0o600) {
   const path = join(scratch(t), 'key');
@@ -67,7 +68,7 @@ test('a cancelled stream frees the slot over there', async (t) => {
   );
   for await (const chunk of stream) if (chunk.choices[0]?.delta?.content) break;
   stream.controller.abort();
-  await eventually(async () => (await busySlots(server.url)) === 0, 'its slot is free');
+  await eventually(async () => (await busySlots(server.url)).length === 0, 'its slot is free');
   await eventually(async () => (await node.health()).queue.running === 0, 'and the node knows');
 });
 
@@ -76,7 +77,8 @@ test('it dies in the middle: the job fails, the node says so, and it comes back'
   const node = await startNode(t, 'n', ['--engine', server.url]);
   const pending = node.client.chat.completions.create(local({ max_tokens: 100_000 }));
   const failed = assert.rejects(pending, (error) => error.status === 502);
-  await eventually(async () => (await busySlots(server.url)) === 1, 'it writes');
+  // A slot is busy before its first token, and a job without one would wait for the server.
+  await eventually(async () => (await tokensWritten(server.url)) > 50, 'it writes');
   server.child.kill('SIGKILL');
   await failed;
   const refused = async () =>
