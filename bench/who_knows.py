@@ -20,9 +20,19 @@ import pathlib
 import random
 import statistics
 import subprocess
+import sys
 import tempfile
 
 from testbed.program import MURMUR, environment
+
+LEGENDS = {
+    "households": "2, 3 ...: the number of devices. Over best: a household's worst node against "
+    "its best model. Worst loss: the most that a node loses against its own model, as the mean of "
+    "the orders (and in the worst order).",
+    "gain": "The plan's column is the mean of all nodes. The gain and the time are those of the "
+    "node that does worst.",
+    "liars": "The accuracy of the honest nodes, and by how many points each attack changes it.",
+}
 
 
 def load(files):
@@ -213,6 +223,7 @@ def main():
         if index == 0:
             print("| " + " | ".join(row) + " |\n" + "|---" * len(row) + "|")
         print("| " + " | ".join(row.values()) + " |", flush=True)
+    print(LEGENDS[options.table], file=sys.stderr)
 
 
 if __name__ == "__main__":

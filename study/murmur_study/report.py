@@ -40,6 +40,8 @@ def method(about: Json, remark: str) -> list[str]:
         f"answers of {settings['tokens']} tokens. Systems that are compared answer in turns, and "
         "ratios are taken within a round. Absolute speeds depend on the machine."
     )
+    if settings.get("quick"):
+        text += " This is a run with `--quick`: its samples are small, and its intervals wide."
     if settings.get("16 bits for each weight"):
         text += " Where systems are compared, that model has 16 bits for each weight, as in vLLM."
     return [text, remark] if remark else [text]

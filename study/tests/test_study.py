@@ -41,6 +41,7 @@ class StudyTest(unittest.TestCase):
             self.assertEqual(len({row["build"] for row in rows}), 1)
             self.assertTrue("peers.jsonl" in page)
             self.assertTrue("own models, of 1 MB" in page)
+            self.assertTrue("This is a run with <code>--quick</code>" in page)
             self.assertTrue("![Seconds for an answer" in (out / "page/README.md").read_text())
 
             self.run_study(*flags)

@@ -51,7 +51,10 @@ def scores_of(study: Study, reader: Reader) -> Json:
         words = [*map(str, command), "--models", model]
         done = subprocess.run(words, stdout=subprocess.PIPE, check=False)
     if not done.stdout:
-        raise LabError("murmur eval --ruler failed")
+        raise LabError(
+            f"murmur eval --ruler ended with status {done.returncode} and no result; "
+            "its own messages are above"
+        )
     result: Json = json.loads(done.stdout)
     [system] = result.pop("systems")
     return result | dict(system)
