@@ -157,7 +157,7 @@ test('SIGTERM does not wait for ever: what does not end in time is broken off', 
 });
 
 test('while it drains, a node takes no new prompts and says so', async (t) => {
-  const rules = [{ answer: 'word '.repeat(20), tokens_per_s: 20 }];
+  const rules = [{ answer: 'word '.repeat(20), tokens_per_s: 5 }];
   const node = await startNode(t, 'a', plays(t, rules));
   const accepted = node.client.chat.completions.create(ask('go on', { model: 'local' }));
   await eventually(async () => (await node.health()).queue.running === 1, 'busy');

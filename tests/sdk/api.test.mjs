@@ -19,6 +19,8 @@ import {
 } from './murmur.mjs';
 
 const engineArgs = ['--ctx', '1024', '--threads', '1'];
+// An endless answer ends with the context. This one outlasts a test.
+const endlessArgs = ['--model', endlessModel, '--ctx', '65536', '--threads', '1'];
 const startSolo = (t, ...more) =>
   startNode(t, 'solo', ['--model', tinyModel(1), ...engineArgs, ...more]);
 const anthropic = (node) =>
@@ -124,7 +126,7 @@ test('errors of the engine come back with its status and body', async (t) => {
 });
 
 test('what generates nothing is answered beside the queue', async (t) => {
-  const node = await startNode(t, 'busy', ['--model', endlessModel, ...engineArgs]);
+  const node = await startNode(t, 'busy', endlessArgs);
   const controller = new AbortController();
   const stream = await node.client.chat.completions.create(
     { model: 'local', messages: chat, stream: true },
@@ -261,8 +263,7 @@ const endless = {
 };
 
 test('a client that hangs up frees its slot on every generating route', async (t) => {
-  const args = ['--model', endlessModel, '--slots', '2', ...engineArgs];
-  const node = await startNode(t, 'endless', args);
+  const node = await startNode(t, 'endless', [...endlessArgs, '--slots', '2']);
   const other = new AbortController(); // streams during the whole test
   const stream = await node.client.chat.completions.create(
     { model: 'local', messages: chat, stream: true },

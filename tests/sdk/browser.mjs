@@ -29,6 +29,23 @@ export async function open(t, node, options = {}) {
   return page;
 }
 
+/** Loads the page again, and waits while it stores and reads its chats in the background. */
+export async function reload(page) {
+  const storeIsIdle = () =>
+    page.evaluate(async () => {
+      const opening = indexedDB.open('murmur');
+      await new Promise((resolve) => (opening.onsuccess = resolve));
+      // It comes after all transactions that have begun.
+      const last = opening.result.transaction('chats', 'readwrite');
+      last.objectStore('chats').count();
+      await new Promise((resolve) => (last.oncomplete = resolve));
+      opening.result.close();
+    });
+  await storeIsIdle();
+  await page.reload();
+  await storeIsIdle();
+}
+
 /** Asks a question. On a touch screen, Enter only begins a new line. */
 export async function put(page, question) {
   await page.locator('.line textarea').fill(question);

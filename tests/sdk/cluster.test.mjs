@@ -86,7 +86,7 @@ test('an identity and a key are files that only their owner may read', async (t)
 
 test('who dies in the middle of a proposal costs that one, and is not asked again', async (t) => {
   const nodes = await house(t, { a: open('a'), b: open('b'), c: slowly('c') });
-  const pending = nodes.a.client.chat.completions.create(traced('Why?'));
+  const pending = nodes.a.client.chat.completions.create(traced('Why?', { wait_for_all: true }));
   await eventually(async () => (await nodes.c.health()).queue.running === 1, 'c is writing');
   nodes.c.signal('SIGKILL');
   assert.deepEqual(outcomes(await pending), { a: 'done', b: 'done', c: 'peer_failed' });
@@ -122,6 +122,7 @@ test('who is killed and starts at another port is the same node to the others', 
   const nodes = await house(t, { a: open('a'), b: open('b') });
   const before = await member(nodes.a, 'b');
   nodes.b.signal('SIGKILL');
+  await nodes.b.stop(); // its data folder is locked until it has ended
   const again = await gossipNode(t, 'b', ['up'], ['--script', nodes.b.script], nodes.b.data);
   await seesUp(again, ['a']);
   const moved = async () => {

@@ -198,7 +198,7 @@ test('a node that cannot start says why in one line, and exits with 2', async (t
 });
 
 test('SIGTERM lets what is under way end, and a second one does not wait', async (t) => {
-  const { a } = await cluster(t, { a: [{ answer: 'word '.repeat(20), tokens_per_s: 20 }] });
+  const { a } = await cluster(t, { a: [{ answer: 'word '.repeat(20), tokens_per_s: 5 }] });
   const pending = a.client.chat.completions.create(ask('go on', { model: 'local' }));
   await eventually(async () => (await a.health()).queue.running === 1, 'busy');
   a.signal('SIGTERM');

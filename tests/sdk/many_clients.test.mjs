@@ -3,22 +3,20 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { Agent, request } from 'node:http';
 import test from 'node:test';
-import { ask, eventually, script, startNode } from './murmur.mjs';
+import { ask, script, startNode } from './murmur.mjs';
+import { steeredEngine } from './steered_node.mjs';
 
 const clients = 1000;
 const memoryMaxMiB = 95; // 100 MB
 const agent = new Agent({ keepAlive: false, maxSockets: Infinity });
 
-/** Posts a question and streams the answer; calls `onText` for each piece. */
-function streamed(url, question, onText = () => {}) {
+/** Posts a question and streams the answer. */
+function streamed(url, question) {
   let sent;
   const answer = new Promise((resolve, reject) => {
     sent = request(`${url}/v1/chat/completions`, { agent, method: 'POST' }, (response) => {
       let body = '';
-      response.setEncoding('utf8').on('data', (text) => {
-        body += text;
-        if (text.includes('"content"')) onText();
-      });
+      response.setEncoding('utf8').on('data', (text) => (body += text));
       response.on('end', () => resolve({ status: response.statusCode, body }));
       response.on('error', reject);
     });
@@ -45,8 +43,9 @@ async function soon(condition, what) {
   while (!(await condition())) assert.ok(Date.now() < end, `never happened: ${what}`);
 }
 
+const queue = ['--queue-jobs', `${clients + 10}`, '--log-level', 'warn'];
+
 function play(t, rules, args = []) {
-  const queue = ['--queue-jobs', `${clients + 10}`, '--log-level', 'warn'];
   return startNode(t, 'a', ['--script', script(t, 'm', rules), ...queue, ...args]);
 }
 
@@ -57,28 +56,27 @@ const tellMemory = (t, node) => {
 };
 
 test('a thousand streams that wait are answered in the order in which they came', async (t) => {
-  const node = await play(t, [{ when: 'the first', hang: true }, { echo: true, ttft_ms: 2 }]);
-  const first = streamed(node.url, 'the first');
+  const engine = await steeredEngine(t);
+  const node = await startNode(t, 'a', [...engine.flags, '--slots', '1', ...queue]);
+  const first = streamed(node.url, 'wait');
   first.answer.catch(() => {});
-  const busy = async () => (await node.health()).queue.running === 1;
-  await eventually(busy, 'the first is being answered');
+  await engine.next();
 
   const waiting = [];
-  const began = [];
   for (let i = 0; i < clients; ++i) {
-    waiting.push(streamed(node.url, `question ${i}`, () => began.push(i)).answer);
+    waiting.push(streamed(node.url, `question ${i}`).answer);
     const came = async () => (await node.health()).queue.waiting === i + 1;
     await soon(came, `question ${i} has come`);
   }
+  // The engine numbers its answers. The order in which clients read them would prove nothing.
+  const second = engine.count + 1;
   first.hangUp();
   const answers = await Promise.all(waiting);
   answers.forEach(({ status, body }, i) => {
     assert.equal(status, 200);
-    assert.equal(textOf(body), `question ${i}`);
+    assert.equal(textOf(body), `Answer ${second + i}.`, 'first come, first served');
     assert.ok(body.endsWith('data: [DONE]\n\n'));
   });
-  const order = [...new Set(began)];
-  assert.deepEqual(order, [...order.keys()], 'first come, first served');
   tellMemory(t, node);
 });
 

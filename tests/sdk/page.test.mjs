@@ -4,7 +4,7 @@ import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from
 import { join } from 'node:path';
 import test from 'node:test';
 import axe from 'axe-core';
-import { open, put, skip } from './browser.mjs';
+import { open, put, reload, skip } from './browser.mjs';
 import { Hub } from './hub.mjs';
 import {
   cluster,
@@ -52,20 +52,21 @@ test('who wrote an answer is said truly', { skip }, async () => {
 });
 
 test('a question is answered while one reads, and stays in the browser', { skip }, async (t) => {
-  const node = await startNode(t, 'desk', [
-    '--script',
-    script(t, 'small', [{ answer: rivers, tokens_per_s: 20 }], plain),
-  ]);
+  const rules = [
+    { when: 'more', answer: rivers.repeat(50), tokens_per_s: 20 },
+    { answer: rivers, tokens_per_s: 4 },
+  ];
+  const node = await startNode(t, 'desk', ['--script', script(t, 'small', rules, plain)]);
   const page = await open(t, node);
   await put(page, 'Explain why rivers bend.');
   await page.getByText('desk is writing').waitFor();
   await page.getByText('desk wrote this').waitFor();
   assert.equal(await page.locator('.document strong').textContent(), 'erodes');
-  await page.reload();
+  await reload(page);
   await page.getByText('Water is faster').waitFor();
   await put(page, 'Explain more.');
   await page.getByText('desk is writing').waitFor();
-  await page.reload();
+  await reload(page);
   await page.getByText('Explain more.', { exact: true }).waitFor();
   await page.getByText('Stopped').waitFor();
   assert.deepEqual(page.complaints, []);
@@ -279,7 +280,7 @@ test('a key is asked for once', { skip }, async (t) => {
     await page.getByRole('button', { name: 'Use this key' }).click();
     await page.getByText(next).waitFor();
   }
-  await page.reload();
+  await reload(page);
   await put(page, 'Explain it.');
   await page.getByText('Yes.').waitFor();
 });

@@ -2,7 +2,7 @@
 // cluster.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { put, skip } from './browser.mjs';
+import { put, reload, skip } from './browser.mjs';
 import { eventually } from './murmur.mjs';
 import {
   coded,
@@ -93,7 +93,7 @@ test('disagreement and an absent device are seen without unfolding', { skip }, a
     await page.getByText('attic knows more, but was away, so desk answered.').waitFor();
     await page.getByText('By vote: desk wrote this, laptop agrees').waitFor();
     assert.doesNotMatch(await page.locator('#app').textContent(), /0381/);
-    await page.reload();
+    await reload(page);
   }
   await page.locator('.end').waitFor();
   const labels = await page.locator('.proposal h4 small').allTextContents();
@@ -132,7 +132,7 @@ test('a verdict is sent, changed, taken back and kept', { skip }, async (t) => {
     sent,
     [true, null, false].map((right) => ({ run: 'a1', right })),
   );
-  await page.reload();
+  await reload(page);
   await button('Wrong', true).waitFor();
   assert.equal(await page.locator('.verdict').count(), 1, 'an answer without a run takes none');
 
@@ -156,7 +156,7 @@ test('a system prompt goes with each question, and stays with its chat', { skip 
   await page.getByText('More settings').click();
   await page.getByRole('textbox', { name: 'System prompt' }).fill('Rhyme.');
   assert.equal(await systemOf('Rhymed'), 'Rhyme.');
-  await page.reload();
+  await reload(page);
   await page.getByRole('button', { name: 'System prompt Rhyme.' }).waitFor();
   assert.equal(await systemOf('Again'), 'Rhyme.');
   await chat('Plain');
@@ -184,14 +184,14 @@ test('a system prompt is stored while typed, and removed for one chat', { skip }
   };
   await exchange(home, 'Old', 'Yes.');
   // Other tabs are told when a chat has been stored. The field keeps the focus meanwhile.
-  await page.reload();
+  await reload(page);
   await page.evaluate(() => {
     globalThis.news = new BroadcastChannel('murmur.chats');
     globalThis.news.onmessage = () => (globalThis.isStored = true);
   });
   await write('Rhyme.');
   await eventually(() => page.evaluate(() => globalThis.isStored), 'the chat is stored');
-  await page.reload();
+  await reload(page);
   await press('New chat');
   await write('Be brief.');
   await press('Old');

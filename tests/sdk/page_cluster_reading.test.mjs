@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
-import { open, put, skip } from './browser.mjs';
+import { open, put, reload, skip } from './browser.mjs';
 import { CrossEncoder } from './cross_encoder.mjs';
 import { Hub } from './hub.mjs';
 import {
@@ -98,7 +98,7 @@ test('a follow-up is answered after the node has restarted', { skip }, async (t)
   await page.getByText('notes.txt, line 13').waitFor();
   await first.stop();
   await startNode(t, 'desk', flags);
-  await page.reload();
+  await reload(page);
   await page.getByText('notes.txt, line 13').waitFor();
   await put(page, question);
   await page.getByText('notes.txt, line 13').nth(1).waitFor();

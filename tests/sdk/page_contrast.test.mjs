@@ -88,6 +88,7 @@ for (const colorScheme of ['light', 'dark']) {
     for (const name of ['Right', 'Wrong']) {
       await page.getByRole('button', { name }).click();
       await page.getByRole('button', { name, pressed: true }).waitFor();
+      await page.getByText('Noted.').waitFor(); // until then, the buttons take no click
       await page.mouse.move(0, 0);
       await expect(border('[aria-pressed=true]'));
     }

@@ -4,7 +4,7 @@ import { mkdirSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import axe from 'axe-core';
-import { open, put, skip } from './browser.mjs';
+import { open, put, reload, skip } from './browser.mjs';
 import { eventually, scratch } from './murmur.mjs';
 import { attach, chip, choose, drop, keptFiles, paste } from './page_files.mjs';
 import { filesIn, PuppetNode } from './puppet_node.mjs';
@@ -56,7 +56,7 @@ test('a source opens its passage, also in a saved chat, and is copied', { skip }
     permissions: ['clipboard-read', 'clipboard-write'],
   });
   node.documents.clear();
-  await page.reload();
+  await reload(page);
   await page.locator('.question').getByText('40 pages').waitFor();
   await page.getByText('3 of 60 parts read by desk (3).').waitFor();
   assert.equal(await page.getByText('4. Rent').isVisible(), false);
@@ -229,7 +229,7 @@ test('a follow-up uploads again what the node has forgotten', { skip }, async (t
   assert.deepEqual(namesIn(await exchange({ node, page }, 'And the deposit?')), ['lease.pdf']);
   assert.deepEqual(node.uploads, ['lease.pdf']);
   node.documents.clear();
-  await page.reload();
+  await reload(page);
   await page.getByText('And the deposit?').waitFor();
   assert.deepEqual(namesIn(await exchange({ node, page }, 'And pets?')), ['lease.pdf']);
   assert.deepEqual(node.uploads, ['lease.pdf', 'lease.pdf']);
@@ -298,7 +298,7 @@ test('a chat for this device only stays so until the user says otherwise', { ski
   await attach(page, lease);
   await only.check();
   assert.equal(await modelOf('How much is the rent?'), 'local');
-  await page.reload();
+  await reload(page);
   await page.getByText('lease.pdf, page 7').waitFor();
   assert.equal(await modelOf('And the deposit?'), 'local');
   await only.uncheck();
