@@ -95,7 +95,10 @@ async function mixedCluster(t, founderFile, joinerFile) {
   const [founder, joiner] = [founderFile, joinerFile].map((file) => new Program(t, file));
   const nodes = await startPair([founder, engine('small-1b')], [joiner, engine('large-70b')]);
   const { members } = await nodes[0].get('/murmur/peers');
-  assert.notEqual(members[0].version, members[1].version);
+  // This build may be the newest release itself.
+  const [one, other] = await Promise.all([founder, joiner].map((it) => it.output(['version'])));
+  const isOneVersion = one.split('\n')[0] === other.split('\n')[0];
+  assert.equal(members[0].version === members[1].version, isOneVersion);
 
   for (const node of nodes) {
     for (const stream of [false, true]) {
@@ -125,26 +128,37 @@ async function limitsAndWayBack(t, file) {
   const token = await tokenOf(desk);
   const attic = await current.member('attic', [...model, '--work-for', 'self'], { token });
   const pi = await old.member('pi', model, { token });
+  // A release that knows the limit does not ask attic. An earlier one does, and is refused.
+  const knowsLimit = 'own_work_only' in (await pi.get('/murmur/peers'));
+  const stateAt = async (node) =>
+    (await node.get('/murmur/peers')).members.find(({ name }) => name === 'attic');
+  const seesLimit = async (node) => {
+    const member = await stateAt(node);
+    return member?.state === 'alive' && member.own_work_only;
+  };
+  if (knowsLimit) await eventually(() => seesLimit(pi), 'it hears of the limit', 40_000);
   // A node accepts connections only from members that it knows.
   for (const node of [pi, attic]) {
-    const hasBoth = async () => (await node.get('/health')).peers.up.length === 2;
-    await eventually(hasBoth, 'each takes both others for peers', 40_000);
+    const count = node === pi && knowsLimit ? 1 : 2;
+    const hasPeers = async () => (await node.get('/health')).peers.up.length === count;
+    await eventually(hasPeers, `${node.name} has ${count} peers`, 40_000);
   }
   const { trace } = await answerOf(pi, { model: 'murmur:moa', murmur: { trace: true } });
   const outcomes = trace.layers[0].proposals.map(({ node, outcome }) => `${node} ${outcome}`);
-  assert.deepEqual(outcomes.sort(), ['attic refused', 'desk done', 'pi done']);
+  const refusals = knowsLimit ? [] : ['attic refused'];
+  assert.deepEqual(outcomes.sort(), [...refusals, 'desk done', 'pi done']);
 
-  const stateAt = async (node) =>
-    (await node.get('/murmur/peers')).members.find(({ name }) => name === 'attic');
   const { fingerprint } = await stateAt(desk);
   await attic.stop();
   await eventually(async () => (await stateAt(pi)).state === 'left', 'it hears a signed goodbye');
-  await meet(desk, pi, await old.member('attic', model));
+  const returned = await old.member('attic', model);
+  if (knowsLimit) await eventually(() => seesLimit(desk), 'it returns with its limit', 40_000);
+  else await meet(desk, pi, returned);
   assert.equal((await stateAt(desk)).fingerprint, fingerprint);
 }
 
 for (const release of releases) {
-  test(`${release} is refused by a device that takes no work, and opens its folder`, (t) =>
+  test(`${release} gives no work to a device that takes none, and opens its folder`, (t) =>
     limitsAndWayBack(t, programOf(release)));
   test(`this build, with the larger model, joins a cluster of ${release}`, (t) =>
     mixedCluster(t, programOf(release), binary));
