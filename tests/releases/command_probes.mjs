@@ -1,8 +1,9 @@
 // Finds out what a program offers on the command line: commands, flags, exit codes, JSON fields and
 // the keys of its configuration. Each function calls note(probe, facts) for every probe.
-import { readFileSync, readdirSync } from 'node:fs';
+import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fieldsIn, flagsIn } from './facts.mjs';
+import { ruler, shed } from './inputs.mjs';
 import { startPair } from './program.mjs';
 
 const namesIn = (text, pattern) => new Set([...text.matchAll(pattern)].map(([, name]) => name));
@@ -32,6 +33,20 @@ const toNode = [
   'chat',
   'peers',
   'peers --json',
+  'peers --skills',
+  ...['self-moa', 'self-moa-seq'].map((it) => `ask --plan ${it} --samples 2 Sum?`),
+  'ask --plan moa --aggregator strongest Sum?',
+  'ask --kind number --long-input refuse Sum?',
+  'ask --schema schema.json Sum?',
+  `ask --file ${shed.name} Code?`,
+  `ask --json --plan lookup --file ${shed.name} Code?`,
+  'batch Say lines.txt',
+  'batch Say rows.csv --column text --labels 41,42 --models best',
+  'batch Say rows.jsonl --column text --models best',
+  'batch --list',
+  'rename Küche',
+  'rename --member attic Loft',
+  'rename --reset',
   'keys list',
   'keys rotate',
 ];
@@ -48,6 +63,7 @@ const alone = [
   'bench calibrate --help',
   'eval --dataset sums.jsonl --script a.json --script b.json --sweep M=1,k=3 --out wide --json',
   'eval --dataset sums.jsonl --script a.json --out usual --json',
+  'eval --dataset sums.jsonl --script a.json --plan self-moa --samples 2 --out sampled',
 ];
 /** Their exit codes are promises, too. */
 const failing = [
@@ -58,21 +74,32 @@ const failing = [
   'serve --model absent.gguf',
   'join nonsense --script a.json',
   'rm absent',
+  'batch Say absent.txt',
   'eval --dataset absent.jsonl --script a.json',
 ];
 
+const files = {
+  [shed.name]: shed.text,
+  'schema.json': '{"type": "integer"}',
+  'lines.txt': 'Sum?\n',
+  'failing.csv': 'n,text\n1,Sum?\n2,\n',
+  'rows.csv': 'n,text\n1,Sum?\n',
+  'rows.jsonl': '{"text": "Sum?"}\n',
+};
+
 export async function commands(program, note) {
-  const rules = [{ when: 'Fail', fail: 'out of memory' }, { answer: '42' }];
+  const rules = [{ when: 'Fail', fail: 'out of memory' }, ...shed.rules, { answer: '42' }];
   const scripted = (name) => [program, program.script(name, rules)];
   const [desk] = await startPair(scripted('a'), scripted('b'));
   const sums = [1, 2, 3].map((it) => JSON.stringify({ prompt: `${it}+${42 - it}?`, answer: '42' }));
   program.write('sums.jsonl', sums.join('\n'));
+  for (const [name, content] of Object.entries(files)) program.write(name, content);
 
   const probe = async (line, { node = [], mayFail = false } = {}) => {
     const words = [...line.split(' ').filter(Boolean), ...node];
     const input = /^chat| -$/.test(line) ? 'Sum?\n' : '';
     const { code, stdout } = await program.run(words, { input });
-    const isAnswer = /^(ask|chat)/.test(line) && !/--json|--trace/.test(line);
+    const isAnswer = /^(ask|chat|batch)/.test(line) && !/--json|--trace|--list|failing/.test(line);
     const output = isAnswer ? [`prints=${JSON.stringify(stdout)}`] : [];
     const fields = line.includes('--json') ? fieldsIn(stdout) : [];
     note(`murmur ${line}`, [`exit=${code}`, ...output, ...fields], code === 0 || mayFail);
@@ -82,6 +109,7 @@ export async function commands(program, note) {
   for (const line of alone) await probe(line);
   for (const line of failing) await probe(line, { mayFail: true });
   await probe('ask Fail', { node, mayFail: true });
+  await probe('batch Say failing.csv --column text', { node, mayFail: true });
   await probe('leave', { node });
   await desk.stop();
   await probe('ask Gone?', { node, mayFail: true });
@@ -89,6 +117,18 @@ export async function commands(program, note) {
   const written = join(program.home, 'usual');
   note('files of murmur eval', readdirSync(written));
   note('trials.jsonl', fieldsIn(readFileSync(join(written, 'trials.jsonl'), 'utf8')));
+  const textOf = (name) => (existsSync(name) ? readFileSync(name, 'utf8') : '');
+  const subject = fieldsIn(textOf(join(written, 'evaluation.json')));
+  note('evaluation.json', subject, subject.length > 0);
+  const columns = textOf(join(written, 'answers.csv')).match(/^.*/)[0];
+  note('answers.csv', columns.split(','), columns !== '');
+
+  const { words } = await ruler(program.t, 'ruler');
+  const { code, stdout } = await program.run(words);
+  note('murmur eval --ruler --json', [`exit=${code}`, ...fieldsIn(stdout)], code === 0);
+  if (code !== 0) return;
+  note('files of murmur eval --ruler', readdirSync(join(program.home, 'ruler')));
+  note('ruler.jsonl', fieldsIn(textOf(join(program.home, 'ruler', 'ruler.jsonl'))));
 }
 
 /** Keys with a value that a scripted node can start with. Each is tried alone. */
@@ -99,6 +139,9 @@ const values = {
   ...{ 'queue-jobs': 9, 'queue-mb': 8, 'max-body-mb': 2, 'unknown-model': 'local' },
   ...{ 'allow-origin': 'https://app.test', 'api-key-file': 'keys.txt', profile: 'local' },
   ...{ template: 'template.txt', 'no-key': true, 'peer-port': 0, 'stop-when-idle': 600 },
+  ...{ samples: 4, aggregator: 'strongest', 'no-exam': true, 'store-mb': 64 },
+  ...{ 'temporary-store': true, 'work-for': 'self', 'share-with': 'none', lend: '0' },
+  ...{ memory: 'auto', 'prompt-cache-mb': 64, reranker: 'none' },
 };
 /** Other ways to write a value. */
 const spellings = [
@@ -108,6 +151,10 @@ const spellings = [
   'no-key = false',
   'template = ""',
   'queue_jobs = 9',
+  'Queue-Jobs = 1_024',
+  'host = 127.0.0.1',
+  'no-key = "off"',
+  'share-with = ["desk", "pi"]',
   "name = 'cellar' # a comment",
 ];
 

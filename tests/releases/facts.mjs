@@ -49,12 +49,15 @@ export function metricsIn(text) {
   });
 }
 
-/** Returns the facts of an HTTP response: status, media type, events, fields and error code. */
-export async function responseFacts(response) {
+/**
+ * Returns the facts of an HTTP response: status, media type, events, fields and error code. With
+ * `hasJson`, it has fields whatever its media type.
+ */
+export async function responseFacts(response, { hasJson = false } = {}) {
   const text = await response.text();
   const type = response.headers.get('content-type')?.split(';')[0] ?? 'none';
   const facts = [`status=${response.status}`, `type=${type}`];
-  if (!/json|event-stream/.test(type)) return facts;
+  if (!hasJson && !/json|event-stream/.test(type)) return facts;
   const events = [...text.matchAll(/^event: (\S+)/gm)].map(([, name]) => `event=${name}`);
   const codes = valuesIn(text).flatMap(({ error }) => (error?.code ? [`code=${error.code}`] : []));
   return [...facts, ...events, ...codes, ...fieldsIn(text)];

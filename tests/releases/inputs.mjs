@@ -1,5 +1,6 @@
 // What a release is given when its files are recorded, and this build when it opens them.
 import { Hub } from '../sdk/hub.mjs';
+import { readingMock } from '../sdk/reading_mock.mjs';
 
 const number = (value, bytes) => Buffer.from([value, ...Array(bytes - 1).fill(0)]);
 const text = (words) => [number(words.length, 8), Buffer.from(words)];
@@ -32,6 +33,22 @@ export const startHub = (t) =>
 export const system = 'Be brief.';
 export const questions = ['Grüße, 世界: is "\\" a 😀?', 'What is 6 * 7?'];
 
+const fact = 'The code of the bicycle shed is 7391.';
+/** A document, a question about it, and the rules of a model that finds the answer. */
+export const shed = {
+  name: 'notes.txt',
+  text: `Grüße from the tenants.\n\n${fact}\n`,
+  question: 'What is the code of the bicycle shed?',
+  fact,
+  rules: [
+    { when: 'Reply Yes or No.', answer: 'Yes', odds: { Yes: 0.99, No: 0.01 } },
+    { when: 'bicycle shed', answer: fact },
+  ],
+};
+
+export const serveReader = (program) =>
+  program.start(['serve', '--name=desk', '--port=0', ...program.script('a', shed.rules)]);
+
 /** Returns the flags for a model that answers every sum with `answer`, and does not join texts. */
 export const voter = (program, model, answer = 'It is 42.') =>
   program.script(model, [{ answer }], { aggregates: false });
@@ -49,3 +66,44 @@ export function evaluation(program, folder) {
   const sweep = ['--nodes', '2', '--sweep', 'M=0,k=0;M=1,k=1'];
   return ['eval', '--dataset', dataset, ...models, ...sweep, '--out', folder, '--json'];
 }
+
+/** The same for plans with settings, and for keys with capitals, which count since format 3. */
+export function evaluationOfPlans(program, folder) {
+  const lines = [42, 41].map((sum) =>
+    JSON.stringify({ ID: `q${sum}`, Skill: 'sums', Prompt: `${sum - 1} + 1?`, Answer: `${sum}` }),
+  );
+  const dataset = program.write('capitals.jsonl', lines.join('\n'));
+  const models = [...program.script('a'), ...program.script('b', [{ answer: '41' }])];
+  return [
+    ...['eval', '--dataset', dataset, ...models, '--sweep', 'M=1,k=1'],
+    ...['--plan', 'moa,self-moa', '--aggregator', 'strongest', '--samples', '2'],
+    ...['--out', folder, '--json'],
+  ];
+}
+
+/** Starts a mock node that finds needles. Resolves with it, and with the command that tests it. */
+export async function ruler(t, folder) {
+  const node = await readingMock(t);
+  node.answer = ({ messages }) => String(messages[0].content.match(/\d{7}/g));
+  const design = ['--tasks=niah_single_1', '--lengths=1k,4k', '--samples=1'];
+  return { node, words: ['eval', '--ruler', ...node.at, ...design, '--out', folder, '--json'] };
+}
+
+/** The models of two members that take the exam. Option A is right in a quarter of its choices. */
+export const pupils = (program) => [
+  voter(program, 'a', 'A'),
+  voter(program, 'b', 'Purple tides rehearse.'),
+];
+
+/** A request whose repeat gets the stored answer. */
+export const keyed = {
+  method: 'POST',
+  headers: { 'Content-Type': 'application/json', 'Idempotency-Key': 'once' },
+  body: JSON.stringify({ model: 'murmur', messages: [{ role: 'user', content: questions[0] }] }),
+};
+
+/** Writes a table. Returns the command that runs it as a batch at this node. */
+export const batch = (program, node) => [
+  ...['batch', 'Stadt: {Ort}', program.write('towns.csv', 'Nr;Ort\n1;Köln\n')],
+  ...['--node', node.url],
+];

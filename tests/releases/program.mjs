@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually, scratch } from '../sdk/murmur.mjs';
 
-const patienceMs = 60_000;
+export const patienceMs = 60_000;
 
 export class Program {
   /** Commands run in the folder `home`. All that still run end with the test `t`. */
@@ -27,7 +27,7 @@ export class Program {
   #spawn(words, env) {
     const child = spawn(this.file, words, {
       cwd: this.home,
-      // The scripted models only claim their sizes, so they take no exam.
+      // The scripted models only claim their sizes, so they take no exam unless `env` says so.
       env: {
         PATH: process.env.PATH,
         HOME: this.home,
@@ -91,10 +91,10 @@ export class Program {
   }
 
   /** Starts a member whose data folder has its name. Without a token, it runs `murmur up`. */
-  async member(name, flags, { token, gossipPort = 0 } = {}) {
+  async member(name, flags, { token, gossipPort = 0, env } = {}) {
     const command = token ? ['join', token] : ['up'];
     const words = [...command, '--name', name, ...place(name, gossipPort), ...flags];
-    return { ...(await this.start(words)), name };
+    return { ...(await this.start(words, env)), name };
   }
 }
 

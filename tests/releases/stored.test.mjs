@@ -1,26 +1,36 @@
 // What a release stored opens whole: this build opens copies of the files that each one wrote.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, readFileSync, readdirSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, readdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { ended, upload } from '../sdk/batch_api.mjs';
 import { assertAllAnswered, nodeOn, sql, storeIn } from '../sdk/batch_store.mjs';
-import { open, put, skip } from '../sdk/browser.mjs';
+import { put, skip } from '../sdk/browser.mjs';
 import { binary, eventually, scratch } from '../sdk/murmur.mjs';
+import { openWith } from './browser_state.mjs';
 import { valuesIn } from './facts.mjs';
 import {
+  batch,
   evaluation,
+  evaluationOfPlans,
   halfBytes,
   household,
+  keyed,
   modelBytes,
+  pupils,
   questions,
+  ruler,
+  serveReader,
+  shed,
   startHub,
+  system,
   voter,
 } from './inputs.mjs';
-import { Program, meet, place } from './program.mjs';
+import { Program, meet, patienceMs, place, tokenOf } from './program.mjs';
 import { readJson, recorded, releases } from './releases.mjs';
 
+const never = 2 ** 40; // what is in a recorded store has expired since
 const textOf = (...names) => readFileSync(join(...names), 'utf8');
 
 /** Returns this build, with copies of these files of a release in its home folder. */
@@ -73,6 +83,66 @@ async function dataFolders(t, release) {
   await meet(...Object.values(nodes), newcomer);
 }
 
+/** The members take no exam now, so all that they know of it is from their folders. */
+async function ownersFolders(t, release) {
+  const program = withCopies(t, release, 'owners');
+  const said = readJson(recorded(release, 'owners', 'said.json'));
+  const models = pupils(program);
+  const start = (at) => {
+    const { name, gossipPort } = household[at];
+    return program.start(['up', ...place(`owners/${name}`, gossipPort), ...models[at]]);
+  };
+  const desk = await start(0);
+  const token = await tokenOf({ ...desk, name: 'owners/desk' });
+  const namesake = await program.member('attic', models[1], { token });
+  const isRefused = async () =>
+    (await desk.get('/murmur/peers')).troubles.some((it) => it.includes('another key'));
+  await eventually(isRefused, "desk knows whose name 'attic' is", patienceMs);
+  await namesake.stop('SIGKILL');
+
+  const attic = await start(1);
+  let peers;
+  const knowsBoth = async () => {
+    peers = await desk.get('/murmur/peers');
+    return peers.members.filter(({ state, model }) => state === 'alive' && model).length === 2;
+  };
+  await eventually(knowsBoth, 'desk knows both models', patienceMs);
+
+  const byKind = (skills) => Object.fromEntries(skills.map((it) => [it.kind, it]));
+  const comparable = (member) => ({ ...member, skills: byKind(member.skills) });
+  for (const member of said.members) {
+    const now = peers.members.find(({ name }) => name === member.name);
+    assertContains(comparable(now), comparable(member), member.name);
+  }
+  assertContains(peers, said.desk, 'desk');
+  assertContains(await attic.get('/murmur/peers'), said.attic, 'attic');
+  assertContains((await desk.get('/murmur/models')).lending, said.lending, 'lending');
+}
+
+/** The model answers otherwise now, so equal answers are the stored ones. */
+async function storedWork(t, release) {
+  const program = new Program(t, binary);
+  const { format, rows, answer, results } = readJson(recorded(release, 'work', 'said.json'));
+  const store = storeIn(program.home);
+  const tablesOfFormat = recorded('jobs', `format-${format}`, 'store', 'jobs.db');
+  cpSync(tablesOfFormat, join(store, 'jobs.db'));
+  cpSync(recorded(release, 'work', 'contents'), join(store, 'contents'), { recursive: true });
+  const tables = sql(store, "SELECT name FROM sqlite_schema WHERE type = 'table'");
+  const statements = [
+    ...tables.map(([table]) => `DELETE FROM ${table}`),
+    ...rows,
+    ...['files', 'idempotency_keys'].map((table) => `UPDATE ${table} SET expires_at = ${never}`),
+    `UPDATE batches SET kept_until = ${never}`,
+  ];
+  const run = 'import sqlite3, sys; sqlite3.connect(sys.argv[1]).executescript(sys.argv[2])';
+  execFileSync('python3', ['-c', run, join(store, 'jobs.db'), statements.join(';')]);
+
+  const model = program.script('a', [{ answer: 'A new answer.' }]);
+  const node = await program.start(['serve', '--name=desk', '--port=0', '--data=.', ...model]);
+  assert.equal(await (await fetch(`${node.url}/v1/chat/completions`, keyed)).text(), answer);
+  assert.equal(await program.output(batch(program, node)), results);
+}
+
 async function modelStore(t, release) {
   const program = withCopies(t, release, 'store');
   const hub = await startHub(t);
@@ -103,6 +173,44 @@ async function savedChat(t, release) {
   assertContains(after.slice(0, -2), before);
 }
 
+async function savedChatWithFile(t, release) {
+  const program = new Program(t, binary);
+  const saved = textOf(recorded(release, 'chat_with_file.jsonl'));
+  program.write('chat.jsonl', saved.replaceAll('$HOME', realpathSync(program.home)));
+  program.write(shed.name, shed.text);
+  const node = await serveReader(program);
+  const input = `/load chat.jsonl\n${shed.question}\n/save again.jsonl\n`;
+  const { stderr } = await program.run(['chat', '--node', node.url], { input });
+  assert.ok(stderr.includes(`${shed.name}, line 3`), `the answer cites no file: ${stderr}`);
+  const after = valuesIn(textOf(program.home, 'again.jsonl'));
+  assertContains(after.slice(0, -2), valuesIn(textOf(program.home, 'chat.jsonl')));
+}
+
+async function plansFolder(t, release) {
+  const program = withCopies(t, release, 'plans');
+  const summary = JSON.parse(await program.output(evaluationOfPlans(program, 'plans')));
+  const figures = ({ configs }) =>
+    configs.map((it) => [it.plan, it.samples, it.aggregator, it.accuracy, it.by_skill]);
+  assert.deepEqual(figures(summary), figures(readJson(recorded(release, 'plans', 'summary.json'))));
+  const trials = (folder) => valuesIn(textOf(folder, 'plans', 'trials.jsonl'));
+  assertContains(trials(program.home), trials(recorded(release)), 'trials');
+}
+
+async function rulerFolder(t, release) {
+  const program = withCopies(t, release, 'ruler');
+  const { node, words } = await ruler(t, 'ruler');
+  const scores = ({ systems }) =>
+    systems.map((it) => [it.plan, it.effective_length, it.lengths.map(({ score }) => score)]);
+  const before = readJson(recorded(release, 'ruler', 'ruler.json'));
+  assert.deepEqual(scores(JSON.parse(await program.output(words))), scores(before));
+  assert.equal(node.asked.length, 0, 'no question is asked again');
+}
+
+async function speeds(t, release) {
+  const program = withCopies(t, release, 'speeds.toml');
+  await program.output(['sim', '--service', 'tokens:speeds.toml', '--horizon', '20', '--json']);
+}
+
 async function evaluationFolder(t, release) {
   const program = withCopies(t, release, 'evaluation');
   const summary = JSON.parse(await program.output(evaluation(program, 'evaluation')));
@@ -126,9 +234,7 @@ async function pageChats(t, release) {
   const program = new Program(t, binary);
   const flags = ['--name', 'desk', '--port', '0', ...voter(program, 'a', 'A new answer.')];
   const node = await program.start(['serve', ...flags]);
-  const indexedDB = readJson(recorded(release, 'page.json'));
-  const origins = [{ origin: node.url, localStorage: [], indexedDB }];
-  const page = await open(t, node, { storageState: { cookies: [], origins } });
+  const page = await openWith(t, node, { indexedDB: readJson(recorded(release, 'page.json')) });
   await page.getByRole('button', { name: questions[0] }).first().click();
   for (const [at, question] of questions.entries()) {
     await page.getByText(question, { exact: true }).last().waitFor();
@@ -138,6 +244,30 @@ async function pageChats(t, release) {
   await put(page, 'And now?');
   await page.getByText('A new answer.').waitFor();
   assert.deepEqual(page.complaints, []);
+}
+
+/** The node has never had the file, so it can only get it from the browser. */
+async function pageAttachments(t, release) {
+  const node = await serveReader(new Program(t, binary));
+  const page = await openWith(t, node, readJson(recorded(release, 'attachments.json')));
+  assert.equal(await page.locator('html').getAttribute('data-theme'), 'dark');
+  const systemPrompt = page.getByRole('button', { name: `System prompt ${system}` });
+  await systemPrompt.waitFor(); // of a new chat
+  await page.getByRole('button', { name: shed.question }).first().click();
+  await page.locator('.question').getByText(shed.name).waitFor();
+  await systemPrompt.waitFor();
+  await put(page, shed.question);
+  for (const at of [0, 1]) {
+    const turn = page.locator('.turn').nth(at);
+    await turn.locator('.end').waitFor();
+    await turn.getByText(`${shed.name}, line 3`).click();
+    assert.equal(await turn.locator('.passage mark').innerText(), shed.fact);
+  }
+  const isOfForgottenFile = (complaint) => complaint.includes('404');
+  assert.deepEqual(
+    page.complaints.filter((it) => !isOfForgottenFile(it)),
+    [],
+  );
 }
 
 for (const release of releases) {
@@ -150,13 +280,21 @@ for (const release of releases) {
   it('an evaluation gives its figures without asking again', evaluationFolder);
   if (has('recording.jsonl')) it('a recording replays', recording);
   if (has('page.json')) it("the page's chats open and continue", pageChats, { skip });
+  if (has('owners')) it("the exam's results, names and the owner's settings hold", ownersFolders);
+  if (has('work')) it("a repeated request and a command's batch get what is stored", storedWork);
+  if (has('chat_with_file.jsonl')) it('a saved chat keeps its file', savedChatWithFile);
+  if (has('plans')) it('an evaluation of plans with settings is not asked again', plansFolder);
+  if (has('ruler')) it('a folder of RULER gives its scores without asking again', rulerFolder);
+  if (has('speeds.toml')) it('the simulator takes its profile of speeds', speeds);
+  if (has('attachments.json')) {
+    it("the page's settings hold, and its files reach a new node", pageAttachments, { skip });
+  }
 }
 
 for (const format of readdirSync(recorded('jobs'))) {
   test(`a store of ${format} opens whole, and its unfinished work goes on`, async (t) => {
     const [data, fresh] = [scratch(t), scratch(t)];
     cpSync(recorded('jobs', format, 'store'), storeIn(data), { recursive: true });
-    const never = 2 ** 40; // it has expired since it was recorded
     sql(storeIn(data), `UPDATE files SET expires_at = ${never}`);
     sql(storeIn(data), `UPDATE batches SET kept_until = ${never}`);
     sql(storeIn(data), `UPDATE batches SET expires_at = ${never} WHERE ended_at = 0`);
