@@ -15,7 +15,7 @@ option(MURMUR_PORTABLE "Build an engine for each kind of processor, not just for
 option(MURMUR_TESTS "Build the tests" ON)
 option(MURMUR_UNITY_BUILD "Compile several files of a module at once: much faster from nothing" OFF)
 option(MURMUR_QUICK_BUILD "Do not optimise the modules that mostly wait: for builds that only run tests" OFF)
-option(MURMUR_STUDY "Build the commands that measure and simulate nodes: eval, bench and sim" ON)
+option(MURMUR_STUDY "Build murmur-lab, which measures and simulates nodes: eval, bench and sim" ON)
 option(MURMUR_BENCHMARKS "Build the micro-benchmarks" OFF)
 option(MURMUR_FUZZ "Build the fuzzers (clang only)" OFF)
 set(MURMUR_LLAMA_CPP_DIR "" CACHE PATH "llama.cpp's source tree; scripts/setup fetches the pinned one")
@@ -24,8 +24,11 @@ set(MURMUR_SANITIZE "" CACHE STRING "Sanitizers for -fsanitize=, for example add
 
 find_program(CCACHE_PROGRAM ccache)
 if(CCACHE_PROGRAM AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
-  set(CMAKE_C_COMPILER_LAUNCHER ${CCACHE_PROGRAM})
-  set(CMAKE_CXX_COMPILER_LAUNCHER ${CCACHE_PROGRAM})
+  # BASEDIR makes paths relative, so that other clones and presets find the same objects.
+  # DEPEND saves preprocessing each file a second time.
+  set(launcher env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_DEPEND=1 ${CCACHE_PROGRAM})
+  set(CMAKE_C_COMPILER_LAUNCHER ${launcher})
+  set(CMAKE_CXX_COMPILER_LAUNCHER ${launcher})
 endif()
 
 include(cmake/murmur_module.cmake)
@@ -37,6 +40,9 @@ add_subdirectory(tools)
 add_subdirectory(models)
 add_subdirectory(apps/engine)
 add_subdirectory(apps/murmur)
+if(MURMUR_STUDY)
+  add_subdirectory(apps/lab)
+endif()
 add_subdirectory(packaging)
 if(MURMUR_TESTS)
   add_subdirectory(tests)

@@ -2,10 +2,15 @@
 
 include(GNUInstallDirs)
 
+set(programs murmur)
+if(MURMUR_STUDY)
+  list(APPEND programs murmur-lab)
+endif()
+
 set(man_page ${CMAKE_CURRENT_BINARY_DIR}/murmur.1)
 add_custom_command(OUTPUT ${man_page}
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/make_man_page $<TARGET_FILE:murmur> > ${man_page}
-  DEPENDS murmur ${CMAKE_CURRENT_SOURCE_DIR}/make_man_page
+  DEPENDS ${programs} ${CMAKE_CURRENT_SOURCE_DIR}/make_man_page
   VERBATIM)
 
 # After the program, whose build installs the packages of the page.
@@ -20,7 +25,7 @@ add_custom_command(OUTPUT ${copyright}
 # The two documents that an installation needs.
 add_custom_target(man_page DEPENDS ${man_page} ${copyright})
 
-install(TARGETS murmur RUNTIME)
+install(TARGETS ${programs} RUNTIME)
 file(GLOB bundled_models CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/models/*.gguf)
 # Not in share/murmur: below ~/.local, that is the user's private data folder.
 install(FILES ${bundled_models} DESTINATION ${CMAKE_INSTALL_DATADIR}/murmur-models)

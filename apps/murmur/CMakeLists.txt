@@ -1,9 +1,5 @@
 add_executable(murmur main.cc)
 target_link_libraries(murmur PRIVATE murmur_flags murmur_cli murmur_extract murmur_version)
-if(MURMUR_STUDY)
-  target_link_libraries(murmur PRIVATE murmur_lab)
-  target_compile_definitions(murmur PRIVATE MURMUR_HAS_STUDY)
-endif()
 
 if(MURMUR_BUNDLED_ENGINE)
   murmur_engine_sources(murmur ${murmur_own_level})

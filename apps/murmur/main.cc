@@ -1,18 +1,16 @@
-// The program `murmur`: all commands and the bundled engine in one binary.
+// The program `murmur`: the commands for users and the bundled engine in one binary.
 
 #include <unistd.h>
 
-#include <array>
 #include <csignal>
 #include <cstdio>
-#include <cstdlib>
 #include <exception>
-#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "cli/command.h"
+#include "cli/hand_over.h"
 #include "cli/options/exit_code.h"
 #include "extract/child.h"
 #include "version/version.h"
@@ -20,9 +18,6 @@
 #ifdef MURMUR_HAS_ENGINE
 #include "engine.h"
 #include "engine_level.h"
-#endif
-#ifdef MURMUR_HAS_STUDY
-#include "lab/commands.h"
 #endif
 
 namespace {
@@ -50,42 +45,23 @@ int run_engine(int /*argc*/, char** /*argv*/) {
 std::string engine_version() { return ""; }
 #endif
 
-#ifdef MURMUR_HAS_STUDY
-std::span<const murmur::cli::Command> study_commands() { return murmur::study::commands(); }
-#else
-int explain_missing_study(const murmur::cli::CommandLine& /*line*/) {
-  std::fputs(
-      "murmur: this binary was built without the commands eval, bench and sim "
-      "(-DMURMUR_STUDY=OFF); scripts/install builds them\n",
-      stderr);
-  return murmur::cli::kUsage;
+/// Becomes murmur-lab, which has the commands that measure and simulate nodes.
+int run_in_lab(const std::string& command, murmur::cli::CommandLine line) {
+  line.insert(line.begin(), command);
+  return murmur::cli::hand_over("murmur-lab", line);
 }
-
-std::span<const murmur::cli::Command> study_commands() {
-  static constexpr std::array<murmur::cli::Command, 3> kMissing{
-      {{"eval", "", explain_missing_study},
-       {"bench", "", explain_missing_study},
-       {"sim", "", explain_missing_study}}};
-  return kMissing;
-}
-#endif
 
 std::vector<murmur::cli::Command> all_commands() {
-  std::vector<murmur::cli::Command> all;
-  for (const auto commands : {murmur::cli::commands(), study_commands()}) {
-    all.insert(all.end(), commands.begin(), commands.end());
-  }
+  using murmur::cli::CommandLine;
+  const auto own = murmur::cli::commands();
+  std::vector<murmur::cli::Command> all(own.begin(), own.end());
+  all.push_back({"eval", "Compare plans and models on a dataset, with nodes on this machine",
+                 [](const CommandLine& line) { return run_in_lab("eval", line); }});
+  all.push_back({"bench", "Measure nodes on this machine, for example under load",
+                 [](const CommandLine& line) { return run_in_lab("bench", line); }});
+  all.push_back({"sim", "Simulate nodes under load, on virtual time",
+                 [](const CommandLine& line) { return run_in_lab("sim", line); }});
   return all;
-}
-
-/// Restarts the program with huge pages. The simulator accesses gigabytes at random, which is
-/// faster with them (docs/simulation.md, "How fast it is"), and glibc only enables them at the
-/// start. The same holds for a larger cache of freed blocks: each run frees dozens of one size.
-void begin_again_with_huge_pages(char** argv) {
-  constexpr const char* kTunables = "GLIBC_TUNABLES";
-  if (std::getenv(kTunables) != nullptr) { return; }
-  setenv(kTunables, "glibc.malloc.hugetlb=1:glibc.malloc.tcache_count=200", 1);
-  execv("/proc/self/exe", argv);  // returns only if it fails; then the program goes on without them
 }
 
 }  // namespace
@@ -95,7 +71,6 @@ int main(int argc, char** argv) {
   if (argc == 3 && argv[1] == murmur::extract::kChildCommand) {
     return murmur::extract::run_child(argv[2]);
   }
-  if (argc > 1 && std::string_view(argv[1]) == "sim") { begin_again_with_huge_pages(argv); }
   // A closed pipe must only fail the write, not end a node.
   std::signal(SIGPIPE, SIG_IGN);
   const murmur::cli::BuildInfo build{std::string(murmur::build_version()), engine_version(),

@@ -7,7 +7,7 @@
 // The commands that measure and simulate nodes.
 namespace murmur::study {
 
-/// Returns the commands of the study, in the order of the help.
+/// Returns the commands of the study. Their summaries are in `murmur`, which prints the help.
 [[nodiscard]] std::span<const cli::Command> commands();
 
 [[nodiscard]] int eval_command(const cli::CommandLine& line);

@@ -23,6 +23,7 @@ inside() { chroot "$root" /usr/bin/env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOM
 installs() { inside dpkg -i /tmp/murmur.deb; }
 says_its_version() { inside murmur version | grep -q '^murmur [0-9]'; }
 answers() { [[ $(inside murmur demo "What is 3 times 14?") == *42* ]]; }
+simulates() { inside murmur sim --horizon 100 --json | grep '^{'; }
 has_a_manual() { gzip -dcf "$root"/usr/share/man/man1/murmur.1* | grep -q '^.SS murmur serve$'; }
 # The completions of `murmur serve --m`.
 completes() {
@@ -67,6 +68,7 @@ check 'the service has a user of its own, and a folder that only that one reads'
 check "the service's user may open the GPU" may_open_the_gpu
 check 'it carries the licences of what is compiled into it' carries_the_licences
 check 'nodes answer a question together, with the models that came with it' answers
+check 'it has the research tools' simulates
 check 'it has a manual page' has_a_manual
 check 'bash completes its flags' completes
 check 'with a missing model the service ends with the exit code that systemd does not restart' \

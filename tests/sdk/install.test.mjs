@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { buildDir, eventually, runProgram, scratch, script } from './murmur.mjs';
@@ -42,6 +42,17 @@ test('an installation runs its models, and leaves the data folder to its user', 
   const demo = await murmur('demo', '--nodes', '2', 'What is 4 plus 5?');
   assert.equal(demo.code, 0, demo.stderr);
   await up('desk');
+});
+
+test('an installation has murmur-lab, and murmur says how to get a missing one', async (t) => {
+  const { home, murmur } = await installed(t);
+  const simulated = await murmur('sim', '--horizon', '100', '--json');
+  assert.equal(simulated.code, 0, simulated.stderr);
+  assert.match((await murmur('help', 'eval')).stdout, /Usage: murmur eval/);
+  rmSync(join(home, '.local/bin/murmur-lab'));
+  const missing = await murmur('sim');
+  assert.equal(missing.code, 2);
+  assert.match(missing.stderr, /needs the program \S+\/bin\/murmur-lab .* scripts\/install/);
 });
 
 test('an installation carries the licences of what is compiled into it', async (t) => {
