@@ -23,6 +23,8 @@ function(murmur_unit target name level)
   set(includes "")
   foreach(member IN LISTS members)
     cmake_path(ABSOLUTE_PATH member BASE_DIRECTORY ${folder})
+    # Without the clone's path in it, ccache knows the unit in another clone.
+    cmake_path(RELATIVE_PATH member BASE_DIRECTORY ${CMAKE_BINARY_DIR}/llama.cpp/units)
     string(APPEND includes "#include \"${member}\"\n")
   endforeach()
   set(unit ${CMAKE_BINARY_DIR}/llama.cpp/units/${name}.cxx)
@@ -32,6 +34,22 @@ function(murmur_unit target name level)
     PROPERTIES COMPILE_OPTIONS "$<$<CONFIG:Release>:${level}>;-w")
   set_target_properties(${target} PROPERTIES SOURCES "${sources};${unit}" UNITY_BUILD OFF)
 endfunction()
+
+# murmur_leave_out(TARGET FILE...): does not compile these sources of TARGET. The linker would name
+# whatever the engine needs of them.
+function(murmur_leave_out target)
+  get_target_property(sources ${target} SOURCES)
+  list(REMOVE_ITEM sources ${ARGN})
+  set_target_properties(${target} PROPERTIES SOURCES "${sources}")
+endfunction()
+
+# Only llama.cpp's other programs call these. The tests' llama-quantize gets the two that it needs.
+murmur_leave_out(llama llama-quant.cpp)
+murmur_leave_out(llama-common console.cpp debug.cpp imatrix-loader.cpp)
+murmur_leave_out(mtmd mtmd-helper-gen.cpp)
+target_sources(llama-quantize-impl PRIVATE
+  ${murmur_llama_cpp}/src/llama-quant.cpp ${murmur_llama_cpp}/common/imatrix-loader.cpp)
+murmur_unit(llama-quantize-impl quantizer -O1 llama-quant imatrix-loader)
 
 # Code whose loops run over the vocabulary, the context, a text or a picture.
 murmur_unit(llama cache -O2 "llama-(batch|hparams|kv-cache[a-z0-9-]*|memory[a-z-]*)")
@@ -44,15 +62,14 @@ murmur_unit(mtmd pixels -O2 "mtmd-(audio|image)")
 
 # Code that loads, describes graphs, parses or waits.
 murmur_unit(ggml-base gguf -O1 gguf ggml-backend-meta ggml-opt)
-murmur_unit(llama loading -O1 llama "llama-(adapter|arch|chat|cparams|impl|io|mmap|model[a-z-]*|quant)")
+murmur_unit(llama loading -O1 llama "llama-(adapter|arch|chat|cparams|impl|io|mmap|model[a-z-]*)")
 murmur_unit(llama models-a-k -O1 "models/[a-k][^/]*")
 murmur_unit(llama models-l-z -O1 "models/[^/]*")
-murmur_unit(llama-common options -O1
-  arg common console debug download fit hf-cache imatrix-loader llguidance log preset subproc)
+murmur_unit(llama-common options -O1 arg common download fit hf-cache llguidance log preset subproc)
 murmur_unit(llama-common jinja -O1 "jinja/[^/]*")
 murmur_unit(llama-common chat -O1 "chat[a-z-]*" "json-schema[a-z-]*" "parsers/[^/]*" peg-parser unicode)
 murmur_unit(mtmd encoders -O1 clip mtmd "models/[^/]*")
-murmur_unit(mtmd decoders -O1 "mtmd-helper[a-z-]*")  # they refuse the headers of the others
+murmur_unit(mtmd decoders -O1 mtmd-helper)  # it refuses the headers of the others
 murmur_unit(server-context slots -O1 "server-(chat|context|mcp|queue|schema|stream|task|tools)")
 murmur_unit(llama-server-impl routes -O1 server "server-(http|models)")
 murmur_unit(cpp-httplib httplib -O1 httplib)

@@ -41,23 +41,58 @@ if(MURMUR_UNITY_BUILD)
   # clang would count the private names of a unit's other files; the preset `clang` has this warning.
   target_compile_options(murmur_flags INTERFACE $<$<CXX_COMPILER_ID:Clang>:-Wno-shadow>)
 endif()
+
+# Large units take a compiler of up to 1.5 GiB. Other builds than a release, and machines with little memory for
+# each core, keep the small ones.
+cmake_host_system_information(RESULT cores QUERY NUMBER_OF_LOGICAL_CORES)
+cmake_host_system_information(RESULT memory_mib QUERY TOTAL_PHYSICAL_MEMORY)
+math(EXPR needed_mib "1024 + 1280 * ${cores}")
+if(CMAKE_BUILD_TYPE STREQUAL "Release" AND memory_mib GREATER_EQUAL needed_mib)
+  set(murmur_has_large_units ON)
+  # g++ collects its garbage later, which gives the same code sooner.
+  add_compile_options($<$<COMPILE_LANG_AND_ID:CXX,GNU>:--param=ggc-min-heapsize=524288>)
+endif()
+
+# murmur_unity_build(TARGET [MOST]): compiles the sources that TARGET has at the end of its folder as the fewest
+# even units of at most 30 files, or of MOST where units may be large. Generated sources stay alone.
+#
+# CMake's own unity files name their members by absolute paths, so ccache would not know them in another clone.
 function(murmur_unity_build target)
-  set_target_properties(${target} PROPERTIES
-    UNITY_BUILD ${MURMUR_UNITY_BUILD} UNITY_BUILD_BATCH_SIZE 30)
+  set(most 30)
+  if(ARGC GREATER 1 AND murmur_has_large_units)
+    set(most ${ARGV1})
+  endif()
+  if(MURMUR_UNITY_BUILD)
+    cmake_language(EVAL CODE "cmake_language(DEFER CALL murmur_write_units ${target} ${most})")
+  endif()
 endfunction()
 
-# murmur_large_units(TARGET FILES MOST): in a release build, divides its FILES sources evenly into the fewest
-# units of at most MOST files. The largest takes a compiler of 1.9 GiB, so other builds, and machines with
-# little memory for each core, keep the small units.
-function(murmur_large_units target files most)
-  cmake_host_system_information(RESULT cores QUERY NUMBER_OF_LOGICAL_CORES)
-  cmake_host_system_information(RESULT memory_mib QUERY TOTAL_PHYSICAL_MEMORY)
-  math(EXPR needed_mib "1024 + 1280 * ${cores}")
-  if(CMAKE_BUILD_TYPE STREQUAL "Release" AND memory_mib GREATER_EQUAL needed_mib)
-    math(EXPR units "(${files} + ${most} - 1) / ${most}")
-    math(EXPR size "(${files} + ${units} - 1) / ${units}")
-    set_target_properties(${target} PROPERTIES UNITY_BUILD_BATCH_SIZE ${size})
-  endif()
+function(murmur_write_units target most)
+  get_target_property(sources ${target} SOURCES)
+  set(lines "")
+  foreach(source IN LISTS sources)
+    get_source_file_property(is_generated ${source} GENERATED)
+    if(NOT is_generated)
+      list(REMOVE_ITEM sources ${source})
+      cmake_path(ABSOLUTE_PATH source NORMALIZE)
+      cmake_path(RELATIVE_PATH source BASE_DIRECTORY ${PROJECT_SOURCE_DIR})
+      list(APPEND lines "#include \"${source}\"\n")
+    endif()
+  endforeach()
+
+  list(LENGTH lines files)
+  math(EXPR units "(${files} + ${most} - 1) / ${most}")
+  foreach(number RANGE 1 ${units})
+    math(EXPR first "(${number} - 1) * ${files} / ${units}")
+    math(EXPR size "${number} * ${files} / ${units} - ${first}")
+    list(SUBLIST lines ${first} ${size} members)
+    string(JOIN "" text ${members})
+    set(unit ${CMAKE_CURRENT_BINARY_DIR}/units/${target}-${number}.cxx)
+    file(CONFIGURE OUTPUT ${unit} CONTENT "@text@" @ONLY)
+    set_source_files_properties(${unit} PROPERTIES INCLUDE_DIRECTORIES ${PROJECT_SOURCE_DIR})
+    list(APPEND sources ${unit})
+  endforeach()
+  set_target_properties(${target} PROPERTIES SOURCES "${sources}")
 endfunction()
 
 # murmur_test_timeout(SECONDS TEST...): on the processor itself. An emulator or a sanitizer takes many
@@ -80,19 +115,17 @@ function(murmur_module name)
 
   if(sources)
     add_library(murmur_${name} STATIC ${sources})
-    murmur_unity_build(murmur_${name})
     set(visibility PUBLIC)
     target_link_libraries(murmur_${name} PRIVATE murmur_flags)
-    list(LENGTH sources files)
     if(ARG_MOSTLY_WAITS)
       if(MURMUR_QUICK_BUILD)
         target_compile_options(murmur_${name} PRIVATE -O0)
       else()
         target_compile_options(murmur_${name} PRIVATE $<$<CONFIG:Release>:-O1>)
       endif()
-      murmur_large_units(murmur_${name} ${files} 75)
+      murmur_unity_build(murmur_${name} 64)
     else()
-      murmur_large_units(murmur_${name} ${files} 36)
+      murmur_unity_build(murmur_${name} 36)
     endif()
   else()
     add_library(murmur_${name} INTERFACE)

@@ -7,7 +7,6 @@ murmur_module(http MOSTLY_WAITS
 include(${PROJECT_SOURCE_DIR}/cmake/page.cmake)
 set(page_files ${CMAKE_CURRENT_BINARY_DIR}/page_files.cc)
 murmur_page(${page_files})
-set_source_files_properties(${page_files} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_sources(murmur_http PRIVATE ${page_files})
 
 target_compile_definitions(murmur_http PRIVATE MURMUR_VERSION="${PROJECT_VERSION}")

@@ -7,7 +7,6 @@ add_custom_command(OUTPUT ${strategy_list} DEPENDS ${strategies} ${list_strategi
   COMMAND ${CMAKE_COMMAND} -DFOLDER=${CMAKE_CURRENT_SOURCE_DIR}/strategies -DOUT=${strategy_list}
     -P ${list_strategies}
   COMMENT "Listing the strategies" VERBATIM)
-set_source_files_properties(${strategy_list} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_sources(murmur_moa PRIVATE ${strategy_list})
 
 set(weights ${CMAKE_CURRENT_SOURCE_DIR}/kind/weights.bin)
@@ -16,5 +15,4 @@ set(weights_source ${CMAKE_CURRENT_BINARY_DIR}/sentence_weights.cc)
 add_custom_command(OUTPUT ${weights_source} DEPENDS ${weights} ${embed_weights}
   COMMAND ${CMAKE_COMMAND} -DWEIGHTS=${weights} -DOUT=${weights_source} -P ${embed_weights}
   COMMENT "Embedding the sentence model" VERBATIM)
-set_source_files_properties(${weights_source} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_sources(murmur_moa PRIVATE ${weights_source})
