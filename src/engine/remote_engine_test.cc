@@ -372,7 +372,7 @@ TEST_F(RemoteEngineTest, AnErrorThatIsNotJsonIsNotPassedOnAsJson) {
 
 TEST_F(RemoteEngineTest, CancelsByClosingTheConnection) {
   serve([](const FakeRequest& request) {
-    if (!request.is("POST ")) { return ollama(request); }
+    if (!request.is("POST /v1/chat/")) { return ollama(request); }
     FakeReply begun = events({kHello});
     begun.bytes.resize(begun.bytes.size() - 5);  // without its end
     begun.hangs = true;
@@ -457,7 +457,7 @@ TEST_F(RemoteEngineTest, AJobWithoutOutputStartsOverWhenTheServerIsBack) {
   bool hangs = true;
   serve([&hangs](const FakeRequest& request) {
     FakeReply said = ollama(request);
-    if (request.is("POST ") && hangs) { said = {"HTTP/1.1 200 OK\r\n", true}; }
+    if (request.is("POST /v1/chat/") && hangs) { said = {"HTTP/1.1 200 OK\r\n", true}; }
     return said;
   });
   ASSERT_EQ(launch(), "");
@@ -474,7 +474,7 @@ TEST_F(RemoteEngineTest, AJobWithoutOutputStartsOverWhenTheServerIsBack) {
 TEST_F(RemoteEngineTest, AJobThatWaitsForItsServerCanBeCancelled) {
   serve([](const FakeRequest& request) {
     FakeReply said = ollama(request);
-    if (request.is("POST ")) { said = {"HTTP/1.1 200 OK\r\n", true}; }
+    if (request.is("POST /v1/chat/")) { said = {"HTTP/1.1 200 OK\r\n", true}; }
     return said;
   });
   ASSERT_EQ(launch(), "");
