@@ -5,7 +5,7 @@
 #include <memory>
 #include <mutex>
 
-struct server_routes;
+struct server_routes;  // NOLINT(readability-identifier-naming): llama.cpp's
 
 namespace murmur {
 

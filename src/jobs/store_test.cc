@@ -20,6 +20,8 @@
 namespace murmur::jobs {
 namespace {
 
+using namespace std::string_literals;
+
 namespace fs = std::filesystem;
 
 constexpr std::int64_t kNow = 1'800'000'000;
@@ -163,14 +165,14 @@ TEST_F(DiskTest, ALineGetsOneResult) {
   const auto add = [&](const std::string& text) {
     return get([&](Database& it) { return add_result(it, "b", 1, {true, text, "n", "m", 3, 4}); });
   };
-  EXPECT_TRUE(add(std::string("fir\0st", 6)));
+  EXPECT_TRUE(add("fir\0st"s));
   crash();
   EXPECT_FALSE(add("second"));
   EXPECT_EQ(batch().completed, 1);
   EXPECT_EQ(batch().output_tokens, 4);
   EXPECT_EQ(batch().shares.at(0).lines, 1);
   const auto lines = get([](Database& it) { return read_lines(it, "b", 0, 1000); });
-  EXPECT_EQ(lines.at(1).result.value().text, std::string("fir\0st", 6));
+  EXPECT_EQ(lines.at(1).result.value().text, "fir\0st"s);
   EXPECT_EQ(get([](Database& it) { return read_open_lines(it, "b", 0, 9, 1000); }).size(), 1);
 }
 

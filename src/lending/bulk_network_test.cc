@@ -18,6 +18,8 @@
 namespace murmur::lending {
 namespace {
 
+using namespace std::string_literals;
+
 using namespace testing;  // NOLINT(google-build-using-namespace): the helpers of these tests
 
 /// Silence is a loss after 1.5 s, which a busy machine does not cause.
@@ -292,7 +294,7 @@ TEST(BulkNetwork, AStalledHandshakeAndAWrongMagicAreClosed) {
 TEST(Frames, AFrameIsTakenOnlyWhenItIsWhole) {
   std::string bytes;
   append_frame(bytes, FrameType::Credit, credit_payload(0x01020304));
-  EXPECT_EQ(bytes, std::string("\3\0\4\1\2\3\4", 7));
+  EXPECT_EQ(bytes, "\3\0\4\1\2\3\4"s);
   for (std::size_t size = 0; size < bytes.size(); ++size) {
     std::string_view start(bytes.data(), size);
     EXPECT_FALSE(take_frame(start));

@@ -41,6 +41,7 @@ def named_files(root: Path, names: list[Path]) -> list[Path]:
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="scripts/lint", add_help=False)
     parser.add_argument("--root", type=Path, required=True, help=argparse.SUPPRESS)
+    parser.add_argument("--cache", type=Path, required=True, help=argparse.SUPPRESS)
     parser.add_argument("--jobs", type=int, default=1)
     parser.add_argument("--only", action="append", choices=[linter.name for linter in LINTERS])
     parser.add_argument("--skip", action="append", choices=[linter.name for linter in LINTERS])
@@ -56,7 +57,7 @@ def main() -> int:
         print("\n".join(tree.follow_moves(root)) or "Every exempt file is where the list says.")
         return 0
 
-    project = Project(root, root / "build/release", arguments.jobs)
+    project = Project(root, root / "build/release", arguments.cache, arguments.jobs)
     files = sorted(set(named_files(root, arguments.names or [root])) - tree.exempt_files(root))
     clean = bool(arguments.names) or check_exempt_list(root)
     for linter in LINTERS:

@@ -1,6 +1,7 @@
 """Shows that each linter can fail, and that exempt files stay out. Run: scripts/lint --self-test"""
 
 import json
+import re
 import shutil
 import subprocess
 import sys
@@ -18,6 +19,10 @@ WRONG_TYPE = "export const count: number = 'one';\n"
 class Lint(unittest.TestCase):
     def setUp(self):
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
+        self.cache = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.make_project()
+
+    def make_project(self):
         for config in (".clang-format", ".clang-tidy", ".gitignore"):
             shutil.copy(HERE.parent.parent / config, self.root)
         self.exempt()
@@ -32,8 +37,8 @@ class Lint(unittest.TestCase):
         self.write("tools/lint/exempt.txt", "\n".join(["# Heading", *names]) + "\n")
 
     def unity_build(self, *names):
-        unit = self.root / "build/release/Unity/unity_0_cxx.cxx"
-        self.write(unit, "".join(f'#include "{self.root / name}"\n' for name in names))
+        unit = self.root / "build/release/units/a-1.cxx"
+        self.write(unit, "".join(f'#include "{name}"\n' for name in names))
         command = f"c++ -I{self.root}/src -Werror -Wno-restrict -std=c++20 -o unit.o -c {unit}"
         entry = {"directory": str(unit.parent), "command": command, "file": str(unit)}
         self.write("build/release/compile_commands.json", json.dumps([entry]))
@@ -44,7 +49,8 @@ class Lint(unittest.TestCase):
                        cwd=self.root, check=True, capture_output=True)
 
     def lint(self, status, *arguments):
-        done = subprocess.run([sys.executable, "-B", HERE / "lint.py", "--root", ".", *arguments],
+        places = ["--root", ".", "--cache", self.cache]
+        done = subprocess.run([sys.executable, "-B", HERE / "lint.py", *places, *arguments],
                               cwd=self.root, capture_output=True, text=True, check=False)
         self.assertEqual(done.returncode, status, done.stdout + done.stderr)
         return done.stdout + done.stderr
@@ -64,6 +70,18 @@ class Lint(unittest.TestCase):
     def test_clang_tidy_fails_for_a_file_in_a_unity_build(self):
         self.write("src/a/new.cc", BAD_NAME)
         self.assert_finds("clang-tidy", "readability-identifier-naming")
+
+    def test_clang_tidy_finds_the_planted_fault_of_each_check(self):
+        faults = (HERE / "planted_faults.txt").read_text()
+        planted = {(str(number), check) for number, line in enumerate(faults.splitlines(), 1)
+                   for check in re.findall(r"// finds: (\S+)$", line)}
+        enabled = re.findall(r"^  ([a-z-]+),?$", (self.root / ".clang-tidy").read_text(), re.M)
+        self.assertGreater(len(enabled), 50)
+        self.assertEqual(set(enabled) - {check for _, check in planted}, set())
+        self.write("src/a/new.cc", faults)
+        output = self.lint(1, "--only", "clang-tidy")
+        found = set(re.findall(r"new\.cc:(\d+):\d+: warning: .* \[(\S+)\]$", output, re.M))
+        self.assertEqual(planted - found, set())
 
     def test_clang_tidy_fails_for_a_header_that_only_exempt_files_include(self):
         self.write("src/a/new.h", BAD_NAME)
@@ -91,6 +109,20 @@ class Lint(unittest.TestCase):
         self.write("src/a/new.h", BAD_NAME)
         self.assert_finds("clang-tidy", "new.h:1:12")
         self.assert_finds("clang-tidy", "new.h:1:12")  # a failure is never kept as clean
+
+    def test_clang_tidy_keeps_a_clean_result_for_another_clone_with_the_same_files(self):
+        self.write("src/a/new.cc", GOOD_NAME)
+        self.assert_passes("clang-tidy")
+        marks = list(self.cache.glob("clang-tidy/*"))
+        self.assertEqual(len(marks), 1)
+
+        self.root = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
+        self.make_project()
+        self.write("src/a/new.cc", GOOD_NAME)
+        self.assert_passes("clang-tidy")
+        self.assertEqual(list(self.cache.glob("clang-tidy/*")), marks)
+        self.write("src/a/new.cc", BAD_NAME)
+        self.assert_finds("clang-tidy", "new.cc:1:12")
 
     def test_ruff_fails_for_a_test_with_an_unused_import(self):
         self.write("tests/new.py", UNUSED_IMPORT)

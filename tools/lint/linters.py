@@ -18,6 +18,7 @@ TSC = HERE.parent.parent / "web/node_modules/.bin/tsc"
 class Project:
     root: Path
     build: Path  # has compile_commands.json
+    cache: Path  # shared by all clones
     jobs: int
 
 
@@ -33,7 +34,8 @@ def clang_format(project: Project, files: list[Path]) -> list[str]:
 
 
 def clang_tidy(project: Project, files: list[Path]) -> list[str]:
-    return ClangTidy(project.root, project.build).check(files, project.jobs)
+    marks = project.cache / "clang-tidy"
+    return ClangTidy(project.root, project.build, marks, project.jobs).check(files)
 
 
 def ruff(project: Project, files: list[Path]) -> list[str]:

@@ -7,10 +7,12 @@
 namespace murmur::daemon {
 namespace {
 
+using namespace std::string_literals;
+
 class Troubles : public testing::Test {
  protected:
   static gossip::Endpoint host(char last) {
-    return *gossip::Endpoint::from_bytes(std::string("\x0a\0\0", 3) + last, 7946);
+    return *gossip::Endpoint::from_bytes("\x0a\0\0"s + last, 7946);
   }
   static membership::JoinFailed other_key() {
     return {host(7), std::string(to_string(gossip::DecodeError::CannotDecrypt))};

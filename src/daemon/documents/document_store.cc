@@ -157,6 +157,7 @@ void DocumentStore::start_jobs() {
       std::ranges::find_if(jobs_, [](const auto& job) { return !job->extraction; });
   const auto running = static_cast<std::size_t>(std::distance(jobs_.begin(), waiting));
   if (waiting == jobs_.end() || running >= config_.children_max) { return; }
+  // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): refuse() erases it from jobs_
   const std::shared_ptr<Job> job = *waiting;
   engine::ChildCommand command{
       .program = config_.program, .arguments = config_.arguments, .starts_at_once = true};

@@ -15,6 +15,8 @@
 namespace murmur::http::testing {
 namespace {
 
+using namespace std::string_literals;
+
 /// Takes a file's bytes as its text, with a token for each. Refuses the bytes "damaged".
 class FakeDocuments final : public DocumentService {
  public:
@@ -130,7 +132,7 @@ class DocumentTest : public ServerTest {
 
 TEST_F(DocumentTest, AnUploadedFileIsAskedAboutByItsId) {
   serve();
-  const std::string bytes("\xff\0\\ud800", 8);
+  const std::string bytes = "\xff\0\\ud800"s;
   const auto stored = json_of(
       send(
           "POST /murmur/documents?x=1&name=d%2F%C3%A4+b.pdf HTTP/1.1\r\nHost: localhost\r\n"
