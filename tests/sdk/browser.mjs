@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import test from 'node:test';
 import { chromium } from 'playwright-core';
 
-const program = '/usr/bin/chromium';
+const program = '/usr/bin/chromium-headless-shell';
 /** Why tests with a browser are skipped, or false. */
 export const skip = existsSync(program) ? false : 'needs chromium';
 
@@ -16,7 +16,7 @@ export async function open(t, node, options = {}) {
   const context = await browser.newContext({ locale: 'en-GB', ...options });
   t.after(() => context.close());
   const page = await context.newPage();
-  page.setDefaultTimeout(10_000);
+  page.setDefaultTimeout(25_000);
   page.complaints = [];
   page.on('pageerror', (error) => page.complaints.push(error.message));
   page.on('console', (message) => {

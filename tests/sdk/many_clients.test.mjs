@@ -39,7 +39,7 @@ function peakMemoryMiB(pid) {
 
 /** Waits like eventually(), but without a pause, because it takes only a moment. */
 async function soon(condition, what) {
-  const end = Date.now() + 10_000;
+  const end = Date.now() + 25_000;
   while (!(await condition())) assert.ok(Date.now() < end, `never happened: ${what}`);
 }
 

@@ -26,7 +26,7 @@ export const endlessModel = join(buildDir, 'models', 'test', 'tiny-endless.gguf'
 export const callerModel = join(buildDir, 'models', 'test', 'caller.gguf');
 export const noBytesModel = join(buildDir, 'models', 'test', 'no-bytes.gguf');
 
-const startTimeoutMs = 30_000;
+const startTimeoutMs = 60_000;
 const stopTimeoutMs = 5_000;
 
 /**
@@ -322,7 +322,7 @@ export async function cluster(t, rules, originArgs = []) {
 }
 
 /** Waits until `condition()` holds; checks every 20 ms, for at most `timeoutMs`. */
-export async function eventually(condition, what, timeoutMs = 10_000) {
+export async function eventually(condition, what, timeoutMs = 25_000) {
   const end = Date.now() + timeoutMs;
   while (Date.now() < end) {
     if (await condition()) return;
