@@ -30,13 +30,13 @@ readonly BUILD_PACKAGES=(g++ cmake ninja-build ccache git ca-certificates
   libicu-dev libxml2-dev libzip-dev libuchardet-dev libseccomp-dev libzstd-dev
   poppler-utils poppler-data)
 readonly TEST_PACKAGES=(libgtest-dev librapidcheck-dev curl openssl python3 python3-pip
-  mesa-vulkan-drivers chromium)
+  mesa-vulkan-drivers chromium-headless-shell)
 readonly ALL_PACKAGES=(clang-14 libclang-rt-14-dev mmdebstrap
   python3-pytest python3-pytest-timeout python3-requests python3-filelock python3-wget)
 readonly CROSS_PACKAGES=(g++-12-aarch64-linux-gnu qemu-user) # not on 64-bit ARM itself
 readonly BENCH_PACKAGES=(libbenchmark-dev iproute2 nftables gnuplot-nox)
 readonly CPACK_PACKAGES=(dpkg-dev file libvulkan1) # to find what the package depends on
-readonly LINT_PACKAGES=(clang-format-14 clang-tidy-14 shellcheck)
+readonly LINT_PACKAGES=(clang-format-14 clang-tidy-22 shellcheck)
 readonly STUDY_PACKAGES=(python3 python3-venv iproute2)
 
 # --- Saying what happens ------------------------------------------------------------------------
@@ -64,8 +64,9 @@ print_usage() { sed -n '2,/^[^#]/s/^# \{0,1\}//p' "$1"; }
 
 # --- Running one step, watched -------------------------------------------------------------------
 
-job=''       # process group of the command that runs now
-temp_dirs=() # removed however we end
+job=''         # process group of the command that runs now
+jobs_beside=() # process groups of commands that run meanwhile
+temp_dirs=()   # removed however we end
 
 # Each command gets its own process group, so that Ctrl-C or a kill ends all of it.
 start_job() {
@@ -82,25 +83,37 @@ end_job() {
   return "$status"
 }
 
+# Gives every job five seconds to end, and then kills what is left of it.
+stop_jobs() {
+  local groups=() group tries
+  for group in $job "${jobs_beside[@]}"; do groups+=("-$group"); done
+  job='' jobs_beside=()
+  ((${#groups[@]})) || return 0
+  kill -TERM -- "${groups[@]}" 2>/dev/null || true
+  for ((tries = 0; tries < 50; tries++)); do
+    kill -0 -- "${groups[@]}" 2>/dev/null || return 0
+    sleep 0.1
+  done
+  kill -KILL -- "${groups[@]}" 2>/dev/null || true
+}
+
 interrupted() {
   trap '' INT TERM HUP
-  if [[ -n $job ]]; then
-    kill -TERM -- "-$job" 2>/dev/null || true
-    wait "$job" 2>/dev/null || true
-  fi
+  stop_jobs
   printf '\nstopped\n' >&2
   exit "$1"
 }
 
-remove_temp_dirs() {
+clean_up() {
   local dir
+  stop_jobs
   for dir in "${temp_dirs[@]}"; do rm -rf "$dir"; done
 }
 
 trap 'interrupted 130' INT
 trap 'interrupted 143' TERM
 trap 'interrupted 129' HUP
-trap remove_temp_dirs EXIT
+trap clean_up EXIT
 
 # "[120/480] 60 s, about 3 min 0 s left" from ninja's own counter, else the time alone.
 progress_of() {  # progress_of LOG SECONDS
@@ -120,7 +133,7 @@ progress_of() {  # progress_of LOG SECONDS
 # Until the job ends: one line that changes on a terminal, else a line every 20 s.
 watch_job() {  # watch_job TITLE LOG
   local start=$SECONDS said=0 shown=0 seconds
-  while [[ -n $(jobs -rp) ]]; do
+  while kill -0 "$job" 2>/dev/null; do
     seconds=$((SECONDS - start))
     if ((seconds < 2)); then sleep 0.1; else sleep 0.5; fi
     ((seconds >= 1)) || continue
@@ -376,6 +389,17 @@ make_python_environment() {
 study_python() { printf '%s/build/study/python/bin/python' "$ROOT"; }
 install_study_python() { install_python_environment study study/requirements.txt; }
 
+install_linters() {
+  install_python_environment lint tools/lint/requirements.txt &&
+    install_node_modules tools/lint && install_node_modules web
+}
+
+# The words that start the linters, one per line. build/release must be configured with the tests.
+lint_command() {
+  printf '%s\n' "$ROOT/build/lint/python/bin/python" -B "$ROOT/tools/lint/lint.py" \
+    --root "$ROOT" --cache "$CACHE_DIR" --jobs "$(build_jobs)"
+}
+
 install_alpaca_eval() {
   run_step alpaca-eval "Installing AlpacaEval" \
     "$(study_python)" -m pip install --only-binary :all: alpaca_eval==0.6.6
@@ -386,6 +410,10 @@ install_alpaca_eval() {
 # One compiler of llama.cpp takes up to 1 GiB: a small board with many cores must not swap.
 build_jobs() {
   local cores memory_gib
+  if [[ -n ${CMAKE_BUILD_PARALLEL_LEVEL:-} ]]; then
+    printf '%d' "$CMAKE_BUILD_PARALLEL_LEVEL"
+    return
+  fi
   cores=$(nproc)
   memory_gib=$(awk '/^MemAvailable:/ { print int($2 / 1048576) }' /proc/meminfo)
   if ((memory_gib < 1)); then memory_gib=1; fi
@@ -405,7 +433,8 @@ configure() {
 }
 
 build() {  # build PRESET TARGET...
-  local preset=$1 jobs=${CMAKE_BUILD_PARALLEL_LEVEL:-$(build_jobs)}
+  local preset=$1 jobs
+  jobs=$(build_jobs)
   shift
   run_step "build-$preset" "Building build/$preset with $jobs jobs (only what changed)" \
     cmake --build "$ROOT/build/$preset" --parallel "$jobs" --target "$@"

@@ -37,3 +37,10 @@ if(MURMUR_BUNDLED_ENGINE)
   add_subdirectory(kernels)
 endif()
 add_subdirectory(interop)
+
+# What the JavaScript tests start or install. scripts/test builds the rest while they run.
+add_custom_target(story_programs)
+add_dependencies(story_programs murmur man_page tiny_models bare_member)
+if(MURMUR_BUNDLED_ENGINE)
+  add_dependencies(story_programs kernels_model)
+endif()
