@@ -5,7 +5,7 @@ import { chromium } from 'playwright-core';
 
 const program = '/usr/bin/chromium-headless-shell';
 /** Why tests with a browser are skipped, or false. */
-export const skip = existsSync(program) ? false : 'needs chromium';
+export const skip = existsSync(program) ? false : 'needs chromium-headless-shell';
 
 let browser;
 test.after(() => browser?.close());

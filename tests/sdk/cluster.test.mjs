@@ -38,6 +38,10 @@ const seesUp = (node, names) =>
     detection,
   );
 
+/** The limit is short, so that a later exchange of states seldom stands in for the rumour. */
+const seesLeave = (node, name) =>
+  eventually(async () => (await member(node, name))?.state === 'left', `${name} left`, 10_000);
+
 /**
  * Starts `murmur up` for the first name and `murmur join` for the others. Resolves when all see
  * all.
@@ -108,7 +112,7 @@ test('a stopped process is suspected, declared dead, and back when it runs again
 test('who stops says goodbye, and comes back by what it remembers', async (t) => {
   const nodes = await house(t, { a: open('a'), b: open('b') });
   assert.equal(await nodes.b.stop(), 0);
-  await eventually(async () => (await member(nodes.a, 'b'))?.state === 'left', 'b left');
+  await seesLeave(nodes.a, 'b');
   const again = await gossipNode(t, 'b', ['up'], ['--script', nodes.b.script], nodes.b.data);
   await seesUp(again, ['a']);
   await seesUp(nodes.a, ['b']);
@@ -210,7 +214,7 @@ test('a change of keys that was stopped is finished by the next, and leaves one 
 test('who was off while the key was changed comes back with a new token', async (t) => {
   const nodes = await house(t, { a: open('a'), b: open('b') });
   assert.equal(await nodes.b.stop(), 0);
-  await eventually(async () => (await member(nodes.a, 'b')).state === 'left', 'b is off');
+  await seesLeave(nodes.a, 'b');
   const rotated = await run(['keys', 'rotate', '--url', nodes.a.url]);
   assert.equal(rotated.code, 0, rotated.stderr);
   assert.match(rotated.stdout, /need a new join token to come back: b\n/);
@@ -252,7 +256,7 @@ test('who leaves forgets the key and stops', async (t) => {
   const { code, stderr } = await run(['leave', '--url', nodes.b.url]);
   assert.equal(code, 0, stderr);
   assert.equal(await ended, 0);
-  await eventually(async () => (await member(nodes.a, 'b'))?.state === 'left', 'b left');
+  await seesLeave(nodes.a, 'b');
   assert.throws(() => statSync(join(nodes.b.data, 'keyring.json')));
 });
 
@@ -269,7 +273,7 @@ test('who leaves writes to its end what is under way, and leaves once', async (t
   assert.equal((await member(nodes.a, 'b')).state, 'alive', 'it says goodbye after its work');
   assert.equal((await answer).choices[0].message.content, 'word '.repeat(30));
   assert.equal((await first).code, 0);
-  await eventually(async () => (await member(nodes.a, 'b'))?.state === 'left', 'b left');
+  await seesLeave(nodes.a, 'b');
 });
 
 test('murmur peers shows them', async (t) => {

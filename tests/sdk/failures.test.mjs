@@ -60,7 +60,7 @@ test('a stalled layer closes at its deadline with what is there', async (t) => {
     traced('Why?', { deadline_ms: 2000 }),
   );
   assert.deepEqual(outcomes(answer), { a: 'done', b: 'done', c: 'late' });
-  await eventually(async () => (await nodes.c.health()).queue.running === 0, 'c is told');
+  await eventually(async () => (await nodes.c.health()).queue.running === 0, 'c is told', 10_000);
 });
 
 test('nobody up: the own model answers alone, and the trace says why', async (t) => {
@@ -204,7 +204,7 @@ test('SIGTERM lets what is under way end, and a second one does not wait', async
   a.signal('SIGTERM');
   const answer = await pending;
   assert.equal(answer.choices[0].message.content.trim().split(' ').length, 20);
-  await eventually(() => a.child.exitCode === 0, 'ended');
+  await eventually(() => a.child.exitCode === 0, 'ended', 10_000);
 
   const { b } = await cluster(t, { b: [{ hang: true }] });
   const hanging = b.client.chat.completions.create(ask('go on', { model: 'local' }));

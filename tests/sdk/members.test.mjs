@@ -68,7 +68,8 @@ test('if the strongest member dies while it writes, the next one continues its t
   }
   const [, begun] = /^(.+)and so on\.$/s.exec(text);
   assert.ok(numbers.startsWith(begun), `${text}: nothing is lost or doubled`);
-  await eventually(async () => (await weak.health()).queue.running === 0, 'nothing is left');
+  const isIdle = async () => (await weak.health()).queue.running === 0;
+  await eventually(isIdle, 'nothing is left', 10_000);
 });
 
 test('a model that joins answers leaves a text to a far larger one', async (t) => {
