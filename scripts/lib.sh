@@ -133,7 +133,7 @@ progress_of() {  # progress_of LOG SECONDS
 # Until the job ends: one line that changes on a terminal, else a line every 20 s.
 watch_job() {  # watch_job TITLE LOG
   local start=$SECONDS said=0 shown=0 seconds
-  while kill -0 "$job" 2>/dev/null; do
+  while [[ -e /proc/$job ]]; do # kill -0 would fail for sudo
     seconds=$((SECONDS - start))
     if ((seconds < 2)); then sleep 0.1; else sleep 0.5; fi
     ((seconds >= 1)) || continue
@@ -427,6 +427,8 @@ configure() {
   shift
   stamp="$(sha256sum <"$ROOT/CMakePresets.json") $*"
   if [[ -e $dir/build.ninja && $(cat "$dir/configured" 2>/dev/null) == "$stamp" ]]; then return; fi
+  # What a preset sets no more must go. build/release keeps the options that its user gave it.
+  if [[ $preset != release ]]; then set -- --fresh "$@"; fi
   run_step "configure-$preset" "Configuring build/$preset" \
     cmake -S "$ROOT" --preset "$preset" "$@" || return
   printf '%s\n' "$stamp" >"$dir/configured"

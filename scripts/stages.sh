@@ -112,7 +112,7 @@ end_beside() {  # end_beside NAME TITLE: waits for it, and returns its status
 
 print_stages() {  # print_stages PURPOSE
   local line
-  say "The stages (scripts/test --only PART runs a part again)"
+  say "The stages (--only runs one of the parts that scripts/test --help lists)"
   for line in "${stage_lines[@]}"; do note "${line%"${line##*[! ]}"}"; done
   note "$(printf '%-24s %s' 'the whole' "$(in_words $SECONDS)")"
   if [[ $1 == test ]] && ((SECONDS > QUICK_MINUTES_MAX * 60)); then

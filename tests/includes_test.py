@@ -30,12 +30,17 @@ CHECK = ("-fsyntax-only", "-Wundefined-func-template")
 
 
 @cache
-def large_headers(file):
+def large_headers(file, is_source=True):
+    """Returns those that the file reaches. One that only a .cc file's own lines name comes too late
+    for its header, which must compile without it."""
     text = file.read_text()
+    names = re.findall(r'^#include "(.*)"', text, re.MULTILINE)
     found = LARGE & set(re.findall(r"^#include <(.*)>", text, re.MULTILINE))
-    for name in re.findall(r'^#include "(.*)"', text, re.MULTILINE):
+    if is_source and file.with_suffix(".h").is_file():
+        return large_headers(file.with_suffix(".h"), False)
+    for name in names:
         if (SOURCES / name).is_file():
-            found |= large_headers(SOURCES / name)
+            found |= large_headers(SOURCES / name, False)
     return frozenset(found)
 
 

@@ -49,9 +49,11 @@ def resolved(path: Path) -> Path:
     return path.resolve()
 
 
-@cache
-def digest_of(file: Path) -> str:
+def read_digest(file: Path) -> str:
     return hashlib.sha256(file.read_bytes()).hexdigest() if file.is_file() else ""
+
+
+digest_of = cache(read_digest)
 
 
 def read_commands(root: Path, build: Path) -> dict[Path, Command]:
@@ -143,7 +145,9 @@ class ClangTidy:
         if done.returncode:  # it does not compile, wherever the cause is
             return [text for text in diagnostics if ": error: " in text] or [done.stderr]
         findings = [text for text in diagnostics if Path(text.split(":")[0]).resolve() in checked]
-        if not findings:
+        # A file that was edited meanwhile may not be the one that the mark stands for.
+        if not findings and all(digest_of(file) == read_digest(file) for file in unit.includes
+                                if file.is_relative_to(self.root)):
             mark.touch()
         return findings
 
