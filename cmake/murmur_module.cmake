@@ -5,8 +5,8 @@
 # takes every .cc of the folder and its subfolders except *_test.cc as the library `murmur_queueing`,
 # and every *_test.cc as one test program `queueing_test`. DEPENDS names the only modules whose
 # headers it may include; tests/layering_test.py holds the #includes to the same table. LIBRARIES are outside
-# libraries; TEST_DEPENDS are modules that only the tests see. TEST_LABELS say what else runs
-# them: `unit` (the default) and `sim` the emulator of ARM, `net` TSan. With MOSTLY_WAITS, for
+# libraries; TEST_DEPENDS are modules that only the tests see. TEST_LABELS say what runs under which
+# sanitizer: `unit` (the default) and `sim` under ASan and UBSan, `net` under TSan. With MOSTLY_WAITS, for
 # modules whose time goes to sockets and models, a release build uses -O1, which compiles a third faster.
 # With MURMUR_QUICK_BUILD they are not optimised at all. Neither are tests, except simulations.
 
@@ -38,7 +38,7 @@ endif()
 if(MURMUR_UNITY_BUILD)
   # Files that others include are not "the main file" any more, which this warning goes by.
   target_compile_options(murmur_flags INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
-  # clang would count the private names of a unit's other files; the preset `clang` has this warning.
+  # clang would count the private names of a unit's other files; the preset `includes` has this warning.
   target_compile_options(murmur_flags INTERFACE $<$<CXX_COMPILER_ID:Clang>:-Wno-shadow>)
 endif()
 
