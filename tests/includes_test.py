@@ -3,9 +3,9 @@
 
     tests/includes_test.py BUILD_FOLDER JOBS
 
-BUILD_FOLDER is configured with the preset `includes`, and need not be built. The compiler only reads
-each file. Large library headers are precompiled, but a file gets only those that it includes itself
-or through Murmur's headers. Prints the errors, then a total.
+BUILD_FOLDER is configured with the preset `includes`, and need not be built. The compiler only
+reads each file. Large library headers are precompiled, but a file gets only those that it includes
+itself or through Murmur's headers. Prints the errors, then a total.
 """
 
 import json
