@@ -55,7 +55,10 @@ test('a member without a model rates all models, alone and with a lender', async
   const { split, tokens_per_s: speed, lacks } = named(together, large.name);
   assert.deepEqual([split.map((it) => it.device), lacks], [['desk', 'pi'], '']);
   assert.equal(split[0].layers + split[1].layers, 28);
-  assert.ok(speed > 0 && speed < named(together, small.name).tokens_per_s);
+  // Each device has measured itself under another load, so either may be the faster one.
+  const atPi = await listWhen(pi, (it) => !it.measuring, 'pi knows its speed');
+  const smallSpeeds = [together, atPi].map((list) => named(list, small.name).tokens_per_s);
+  assert.ok(speed > 0 && speed < Math.max(...smallSpeeds), `${speed} beside ${smallSpeeds}`);
 
   const { stdout } = await run(['pull', '--data', data], { env: { LC_ALL: 'zh_TW.UTF-8' } });
   assert.match(stdout, /^qwen2\.5-1\.5b-instruct .* split on 2 +[\d.]+ +zh \+28 /m);

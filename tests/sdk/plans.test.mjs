@@ -3,13 +3,14 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
+import { setTimeout } from 'node:timers/promises';
 import { open, put, skip } from './browser.mjs';
 import { ask, eventually, gossipNode, run, scratch, script, startNode } from './murmur.mjs';
 import { startTwoModels } from './two_models.mjs';
 
 /** Starts a node for each name and model. Resolves with the first one, and with their engine. */
-async function household(t, models, flags = []) {
-  const engine = await startTwoModels(t);
+async function household(t, models, flags = [], beforeDraft) {
+  const engine = await startTwoModels(t, beforeDraft);
   const [[first, firstModel], ...others] = Object.entries(models);
   const desk = await gossipNode(t, first, ['up'], [...engine.flagsFor(firstModel), ...flags]);
   for (const [name, model] of others) {
@@ -48,7 +49,13 @@ const written = (trace) => proposalsOf(trace).filter(({ outcome }) => outcome ==
 const distinct = (items, key) => [...new Set(items.map((it) => it[key]))].sort();
 
 test('self-moa spreads its samples over the members with the best model', async (t) => {
-  const { desk } = await household(t, four);
+  // If drafts took no time, the member that connects first would repeat the other's and win. Each
+  // has two slots, so three drafts at once are on both. Later ones, which may be repeats, are slow.
+  let asked = 0;
+  const { desk } = await household(t, four, [], (number) => {
+    asked = number;
+    return number > 3 ? setTimeout(500) : eventually(() => asked >= 3, 'three drafts at once');
+  });
   const { text, trace } = await answerOf(desk, 'murmur:self-moa', { samples: 5 });
   assert.equal(text, 'large-70b joined 5.');
   assert.deepEqual(distinct(written(trace), 'node'), ['attic', 'cellar']);

@@ -6,14 +6,19 @@ const sizes = { 'small-1b': 1e9, 'large-70b': 70e9 };
 
 /**
  * Starts the server. A model answers a question with a numbered draft, and a prompt with proposals
- * with "MODEL joined COUNT.". `joined` lists the proposals of each such prompt.
+ * with "MODEL joined COUNT.". `joined` lists the proposals of each such prompt. A draft waits for
+ * `beforeDraft(number)`.
  */
-export async function startTwoModels(t) {
+export async function startTwoModels(t, beforeDraft = () => {}) {
   const joined = [];
   let drafts = 0;
-  const answerTo = ({ model, messages }) => {
+  const answerTo = async ({ model, messages }) => {
     const proposals = messages.at(-1).content.split('\n---\n').slice(1, -1);
-    if (proposals.length === 0) return `Draft ${++drafts} of ${model}.`;
+    if (proposals.length === 0) {
+      const number = ++drafts;
+      await beforeDraft(number);
+      return `Draft ${number} of ${model}.`;
+    }
     joined.push(proposals.map((text) => text.trim()));
     return `${model} joined ${proposals.length}.`;
   };
