@@ -4,8 +4,8 @@
   bench/calibrate.py --model tiny.gguf --out laptop.toml
   murmur sim --service tokens:laptop.toml --slots 4 --rate 0.05 --horizon 600
 
-Runs `murmur bench calibrate` of this build. docs/simulation.md ("Calibrated engines") describes the
-figures. Needs a release build: scripts/setup --for bench.
+Runs `murmur bench calibrate` of this build. docs/research/simulation.md
+("Calibrated engines") describes the figures. Needs a release build: scripts/setup --for bench.
 """
 import argparse
 import os

@@ -5,7 +5,7 @@
   bench/load.py -M 2 -k 2 --rho 0.8 --models bundled --json
 
 Runs `murmur bench load` of this build, and prints its figures as a Markdown table.
-docs/stability_load.md describes the figures and has results. Needs a release build:
+docs/research/stability_load.md describes the figures and has results. Needs a release build:
 scripts/setup --for bench.
 """
 import argparse

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Prints the tables of docs/plans.md from the answers that bench/plans.py has recorded.
 
-  bench/plans_table.py docs/plans/answers.jsonl
+  bench/plans_table.py docs/research/plans/answers.jsonl
 """
 
 import argparse

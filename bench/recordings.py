@@ -148,7 +148,8 @@ def parse_options() -> argparse.Namespace:
     )
     commands = parser.add_subparsers(required=True, dest="command")
     path = pathlib.Path
-    add = commands.add_parser("published", help="the recordings of docs/gains.md").add_argument
+    add = commands.add_parser("published",
+                              help="the recordings of docs/research/gains.md").add_argument
     add("--from", dest="clone", type=path, help="a clone of LLM-PeerReview [download the files]")
     add("--out", type=path, required=True, help="a folder")
     add = commands.add_parser("arc", help="the questions of our own recording").add_argument

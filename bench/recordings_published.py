@@ -109,6 +109,6 @@ def checked(source: Source, clone: pathlib.Path | None) -> bytes:
     if (found := hashlib.sha256(content).hexdigest()) != source.sha256:
         raise ValueError(
             f"{source.name} has the SHA-256 {found}, not {source.sha256}, so it is not the "
-            "recording behind docs/gains.md; the published files may have changed"
+            "recording behind docs/research/gains.md; the published files may have changed"
         )
     return content

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The experiments of docs/stability/: measures, and writes the pages' tables and plots.
+"""The experiments of docs/research/stability/: measures, and writes the pages' tables and plots.
 
   bench/stability.py all        everything below
   bench/stability.py like       identical nodes: growth and queue against rho
@@ -26,7 +26,7 @@ import stability_plots as plots
 from testbed.program import ROOT
 from testbed.statistics import estimate
 
-PAGES = PICTURES = ROOT / "docs/stability"
+PAGES = PICTURES = ROOT / "docs/research/stability"
 
 SHAPES = ((0, 0), (1, 1), (1, 2), (2, 1), (2, 2), (1, 3), (2, 3))  # (M, k) of the paper
 LOADS = (0.80, 0.90, 0.95, 1.00, 1.05, 1.10)

@@ -1,4 +1,4 @@
-"""The plots of docs/stability.md, drawn by gnuplot as SVG on white: readable on any page."""
+"""The plots of docs/research/stability.md, drawn by gnuplot as SVG on white: for any page."""
 import pathlib
 import subprocess
 

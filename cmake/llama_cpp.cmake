@@ -10,7 +10,7 @@ if(NOT EXISTS "${MURMUR_LLAMA_CPP_DIR}/CMakeLists.txt")
     "its folder, then pass -DMURMUR_LLAMA_CPP_DIR=FOLDER (or build without: -DMURMUR_BUNDLED_ENGINE=OFF)")
 endif()
 
-# Everything is compiled from a patched copy (docs/llama_cpp.md), which leaves out what no build reads.
+# Everything is compiled from a patched copy (docs/dev/llama_cpp.md), which leaves out what no build reads.
 include(cmake/patched_copy.cmake)
 set(murmur_llama_cpp ${CMAKE_BINARY_DIR}/llama.cpp-source)
 set(murmur_patches ${PROJECT_SOURCE_DIR}/apps/engine/patches)

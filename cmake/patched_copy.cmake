@@ -24,7 +24,7 @@ function(murmur_apply_patches source stage patches)
       WORKING_DIRECTORY ${stage} RESULT_VARIABLE status OUTPUT_VARIABLE output ERROR_VARIABLE output)
     if(NOT status EQUAL 0)
       message(FATAL_ERROR "The patch ${patch} does not apply to ${source}:\n${output}"
-        "Use the pinned source, which scripts/setup fetches, or adapt the patch (docs/llama_cpp.md).")
+        "Use the pinned source, which scripts/setup fetches, or adapt the patch (docs/dev/llama_cpp.md).")
     endif()
   endforeach()
 endfunction()

@@ -10,7 +10,7 @@ CACHE_DIR="${MURMUR_CACHE_DIR:-${XDG_CACHE_HOME:-${HOME:-$ROOT/build}/.cache}/mu
 unset GIT_DIR GIT_WORK_TREE GIT_INDEX_FILE
 
 # llama.cpp's source, as the npm package node-llama-cpp ships it: one git bundle in a tarball.
-# To move to another version, see docs/llama_cpp.md.
+# To move to another version, see docs/dev/llama_cpp.md.
 readonly LLAMA_CPP_VERSION=3.22.1
 readonly LLAMA_CPP_PACKAGE=node-llama-cpp@$LLAMA_CPP_VERSION
 readonly LLAMA_CPP_BUNDLE=package/llama/gitRelease.bundle

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Holds the source to the shape that docs/ARCHITECTURE.md draws. Python's standard library only.
+"""Holds the source to the shape that docs/dev/ARCHITECTURE.md draws. Standard library only.
 
     tests/layering_test.py [PROJECT_FOLDER]
 

@@ -12,7 +12,7 @@
 
 // The sentences that a node makes for people. say() fills one in. A released code keeps its meaning
 // and the names of its values. A new row needs a translation in web/src, and
-// `node tests/sdk/wordings.mjs` copies it to docs/api/codes.md.
+// `node tests/sdk/wordings.mjs` copies it to docs/dev/codes.md.
 namespace murmur {
 
 template <std::size_t... kSizes>

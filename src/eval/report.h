@@ -10,8 +10,8 @@
 
 namespace murmur::eval {
 
-/// Returns one JSON object, which docs/evaluation.md describes. Values that are not known or cannot
-/// be judged are null.
+/// Returns one JSON object, which docs/research/evaluation.md describes. Values that are not
+/// known or cannot be judged are null.
 [[nodiscard]] std::string to_json(const Summary& summary);
 
 /// Returns the answers of one setting in AlpacaEval's format: an array of instruction, output,

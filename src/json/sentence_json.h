@@ -4,7 +4,7 @@
 #include "json/json_reader.h"
 #include "json/json_writer.h"
 
-// A sentence as {"id", "values", "text"}; docs/api/codes.md describes it.
+// A sentence as {"id", "values", "text"}; docs/dev/codes.md describes it.
 namespace murmur::openai {
 
 void write_sentence(JsonWriter& out, const Sentence& sentence);

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-// The frames of a bulk connection; docs/peer_protocol.md describes them.
+// The frames of a bulk connection; docs/dev/peer_protocol.md describes them.
 namespace murmur::lending {
 
 enum class FrameType : std::uint8_t {

@@ -5,7 +5,7 @@
 
 #include "lending/terms.h"
 
-// The requests and answers of the services that lend; docs/peer_protocol.md describes them.
+// The requests and answers of the services that lend; docs/dev/peer_protocol.md describes them.
 namespace murmur::lending {
 
 inline constexpr const char* kOfferService = "offer";

@@ -7,7 +7,7 @@
 
 namespace murmur::lending {
 
-/// The name of the service on bulk connections (docs/peer_protocol.md).
+/// The name of the service on bulk connections (docs/dev/peer_protocol.md).
 inline constexpr const char* kModelService = "model";
 
 /// Sends members the models in this node's store. It reads and hashes on a thread of its own, so a

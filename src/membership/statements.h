@@ -10,7 +10,7 @@
 #include <vector>
 
 // The statements that Murmur nodes add to memberlist's protocol. Serf's agents and earlier releases
-// ignore them. Their format is in docs/gossip.md.
+// ignore them. Their format is in docs/dev/gossip.md.
 namespace murmur::membership {
 
 inline constexpr std::size_t kPublicKeyBytes = 32;

@@ -9,7 +9,7 @@
 #include "crypto/key_agreement.h"
 #include "crypto/sha256.h"
 
-// The datagrams of the pairing protocol, in the order in which they are sent (docs/pairing.md).
+// The datagrams of the pairing protocol, in the order in which they are sent (docs/dev/pairing.md).
 namespace murmur::pairing {
 
 inline constexpr std::size_t kCommitmentBytes = crypto::Sha256::kBytes;

@@ -205,7 +205,7 @@ TEST(Pairing, DatagramsAreReadOnlyIfWholeAndPrintable) {
   EXPECT_FALSE(parse_datagram(std::string("murmur\x02\x01", 8) + offer.commitment));
 }
 
-// The worked example of docs/pairing.md.
+// The worked example of docs/dev/pairing.md.
 TEST(Pairing, TheDigitsFollowFromBothPublicKeysAndNonces) {
   const Offer offer{std::string(32, 'c'), std::string(32, '\x01'), std::string(16, '\x02'), "desk"};
   const Reveal reveal{std::string(32, '\x03'), std::string(16, '\x04'), "pi"};

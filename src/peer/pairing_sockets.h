@@ -13,7 +13,7 @@
 
 namespace murmur::net {
 
-// The sockets of the pairing protocol (docs/pairing.md): a device that wants to join calls all
+// The sockets of the pairing protocol (docs/dev/pairing.md): a device that wants to join calls all
 // members on its networks by multicast, and they answer. No datagram leaves the local network.
 
 /// A member's side: hears calls on the network of one of this machine's addresses. Several nodes on

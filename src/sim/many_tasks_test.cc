@@ -1,5 +1,5 @@
 // The scheduler of a run among real nodes, in virtual time. With --gtest_output=json, these tests
-// give the figures of docs/simulation.md.
+// give the figures of docs/research/simulation.md.
 #include <gtest/gtest.h>
 
 #include <algorithm>

@@ -9,7 +9,7 @@
 namespace murmur::wire {
 
 /// A node's request for a proposal from another node. On the network it is an OpenAI chat
-/// completion with a few `Murmur-*` headers (docs/peer_protocol.md).
+/// completion with a few `Murmur-*` headers (docs/dev/peer_protocol.md).
 struct Propose {
   RunId run;
   std::uint32_t layer = 1;  ///< 1-based; from 2 on the prompt carries proposals to refine

@@ -136,7 +136,7 @@ def write_markdown(
         parts += write_section(folder, title, section)
     parts += ["## Method", *method(about, remark)]
     parts.append(
-        "`study/run` wrote this page. [How to repeat it](../../study/README.md) · "
+        "`study/run` wrote this page. [How to repeat it](../../../study/README.md) · "
         f"[Versions and hashes]({ABOUT_FILE}) · [Raw records](records)"
     )
     write_whole(folder / "README.md", "\n\n".join(filter(None, parts)) + "\n")

@@ -1,4 +1,4 @@
-// The tables of src/base/wordings. Run as a program, it writes them into docs/api/codes.md.
+// The tables of src/base/wordings. Run as a program, it writes them into docs/dev/codes.md.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
@@ -21,9 +21,9 @@ for (const [, heading, code, literals] of table.matchAll(entry)) {
   }
 }
 
-export const docsPath = fileURLToPath(new URL('../../docs/api/codes.md', import.meta.url));
+export const docsPath = fileURLToPath(new URL('../../docs/dev/codes.md', import.meta.url));
 
-/** Returns the text of docs/api/codes.md with today's table. */
+/** Returns the text of docs/dev/codes.md with today's table. */
 export function currentDocs() {
   const title = '## All codes\n';
   return readFileSync(docsPath, 'utf8').split(title)[0] + title + lists;

@@ -45,7 +45,7 @@ TEST(CriticalRate, ForEqualNodesMatchesTheoremOne) {
   const auto found = searched(like_nodes({1, 3}));
   ASSERT_TRUE(found);
   const double theorem = stable_rate({1, 3}, 1);
-  // In a run of this length a load of 0.99 can look like one beyond 1 (docs/stability.md).
+  // In a run of this length a load of 0.99 can look like one beyond 1 (docs/research/stability.md).
   EXPECT_NEAR(found->bounded / theorem, 1, 0.05);
   EXPECT_NEAR(found->growing / theorem, 1, 0.02);
 }

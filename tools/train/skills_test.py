@@ -36,7 +36,7 @@ def drawn(skill: str, split: Split, count: int = SAMPLES) -> list:
 
 
 def rendered(template: str, question: str, proposals: list[str]) -> str:
-    """As docs/prompt_templates.md says."""
+    """As docs/dev/prompt_templates.md says."""
     before, rest = template.split("{{#proposals}}")
     each, after = rest.split("{{/proposals}}")
     middle = "".join(each.replace("{{text}}", text) for text in proposals)

@@ -44,7 +44,7 @@ void start_operation(Endpoint endpoint, Request request, ClusterService& cluster
                      const std::shared_ptr<Outbox>& out);
 
 /// Returns whether a member orders this one to take a new key, which only the server for peers
-/// accepts (docs/peer_protocol.md).
+/// accepts (docs/dev/peer_protocol.md).
 [[nodiscard]] bool is_new_key(const Request& request);
 [[nodiscard]] Response take_new_key(const Request& request, ClusterService& cluster);
 

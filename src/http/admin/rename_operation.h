@@ -15,7 +15,7 @@ void start_renaming(const Request& request, ClusterService& cluster,
                     const std::shared_ptr<Outbox>& out);
 
 /// Returns whether a member orders this one to take another name for people, which only the server
-/// for peers accepts (docs/peer_protocol.md).
+/// for peers accepts (docs/dev/peer_protocol.md).
 [[nodiscard]] bool is_new_name(const Request& request);
 [[nodiscard]] Response take_new_name(const Request& request, ClusterService& cluster);
 

@@ -17,7 +17,7 @@ struct RulerReport {
 
 /// Returns the scores by length and by task, and the effective lengths.
 [[nodiscard]] std::string ruler_tables(const RulerReport& report, std::size_t columns);
-/// Returns the same as one object; docs/evaluation.md lists its members.
+/// Returns the same as one object; docs/research/evaluation.md lists its members.
 [[nodiscard]] std::string ruler_json(const RulerReport& report);
 
 }  // namespace murmur::study

@@ -140,7 +140,8 @@ std::string paper_text(const SimPaperOptions& asked, const std::vector<PaperResu
   return "Ten prompts at four nodes, whose users each ask every 4 s on average; repeated\n" +
          std::to_string(asked.repetitions) + " times, seed " + std::to_string(asked.seed) +
          ". The brackets hold 95% of the repetitions. \"Its code\" counts\n"
-         "like dmoa.py, the script published with the paper (docs/stability/paper.md).\n\n" +
+         "like dmoa.py, the script published with the paper "
+         "(docs/research/stability/paper.md).\n\n" +
          latency_table(results, columns) + "\n" + queue_table(results, columns) + "\n" +
          steps_table(results, columns) + "\n" + unlike_table(results, columns);
 }

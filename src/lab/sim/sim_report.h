@@ -23,7 +23,7 @@ struct SimResult {
 [[nodiscard]] std::string sim_text(const SimOptions& sim, const SimResult& result);
 /// Aligns names of at most 12 letters and their figures.
 [[nodiscard]] std::string rows_text(const std::vector<std::pair<std::string, std::string>>& rows);
-/// Returns one JSON object. Scripts rely on its names (docs/simulation.md).
+/// Returns one JSON object. Scripts rely on its names (docs/research/simulation.md).
 [[nodiscard]] std::string sim_json(const SimOptions& sim, const SimResult& result);
 
 /// Writes the same object as a part of another one.

@@ -8,7 +8,8 @@
 
 namespace murmur::study {
 
-/// Writes all events of a world into a file, one JSON object per line (docs/simulation.md).
+/// Writes all events of a world into a file, one JSON object per line
+/// (docs/research/simulation.md).
 class SimTrace final : public sim::Observer {
  public:
   /// Replaces the file at `path`.
