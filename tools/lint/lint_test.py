@@ -194,6 +194,19 @@ class Lint(unittest.TestCase):
         shutil.rmtree(self.root / ".git")
         self.lint(0)
 
+    def test_a_link_at_the_old_place_does_not_hide_a_move(self):
+        self.write("bench/old.py", UNUSED_IMPORT)
+        self.exempt("bench/old.py")
+        self.git("init")
+        self.git("add", ".")
+        self.git("commit", "-m", "first")
+        self.git("mv", "bench", "research")
+        (self.root / "bench").symlink_to("research")
+        self.assertIn("FAILED exempt list", self.lint(1))
+
+        self.lint(0, "--follow-moves")
+        self.lint(0)
+
 
 if __name__ == "__main__":
     unittest.main()

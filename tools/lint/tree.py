@@ -58,7 +58,8 @@ def exempt_files(root: Path) -> set[Path]:
 
 
 def missing_exempt_files(root: Path) -> list[Path]:
-    return sorted(path for path in exempt_files(root) if not (root / path).is_file())
+    """A name that leads through a symbolic link is missing too: the linters know the real one."""
+    return sorted(exempt_files(root) - set(all_files(root)))
 
 
 def moves(root: Path) -> list[tuple[Path, Path]]:
