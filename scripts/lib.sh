@@ -387,7 +387,7 @@ make_python_environment() {
 }
 
 study_python() { printf '%s/build/study/python/bin/python' "$ROOT"; }
-install_study_python() { install_python_environment study study/requirements.txt; }
+install_study_python() { install_python_environment study research/requirements.txt; }
 
 install_linters() {
   install_python_environment lint tools/lint/requirements.txt &&

@@ -23,7 +23,8 @@ add_test(NAME llama_suite_outcomes
 set_tests_properties(llama_suite_outcomes PROPERTIES LABELS python TIMEOUT 120)
 
 add_test(NAME benchmarks
-  COMMAND ${Python3_EXECUTABLE} -B -m unittest discover -s ${PROJECT_SOURCE_DIR}/bench -p *_test.py)
+  COMMAND ${Python3_EXECUTABLE} -B -m unittest discover -s ${PROJECT_SOURCE_DIR}/research
+          -p *_test.py)
 set_tests_properties(benchmarks PROPERTIES LABELS python TIMEOUT 120)
 
 add_subdirectory(gossip)

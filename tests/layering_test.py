@@ -47,7 +47,7 @@ FAMILIES = [
      "number"),
 ]
 
-FOLDERS = ("src", "apps", "tools", "tests", "bench", "examples", "fuzz", "scripts", "cmake")
+FOLDERS = ("src", "apps", "tools", "tests", "research", "examples", "fuzz", "scripts", "cmake")
 CODE = {".h", ".cc"}
 SCRIPTS = {".py", ".sh", ".js", ".mjs", ".ts", ""}
 COLUMNS, FILE_LINES, TEST_LINES = 100, 500, 800

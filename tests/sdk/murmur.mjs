@@ -280,11 +280,11 @@ function listeningUrl(name, child, log) {
 /** Runs `murmur` with these arguments until it exits. */
 export const run = (args, how) => runProgram([binary, ...args], how);
 
-/** The words that start a script of bench/, which finds this build by itself. */
+/** The words that start a script of research/, which finds this build by itself. */
 export const benchScript = (name) => [
   'python3',
   '-B',
-  fileURLToPath(new URL(`../../bench/${name}.py`, import.meta.url)),
+  fileURLToPath(new URL(`../../research/${name}.py`, import.meta.url)),
 ];
 
 /** Runs a program until it exits. */

@@ -390,7 +390,7 @@ def gossiped(runs, alphas=None):
     because each case takes minutes of both cores."""
 
     def flags(shape, means):
-        engines = ",".join(f"tokens:bench/engines/alpha_{mean}.toml" for mean in means)
+        engines = ",".join(f"tokens:research/engines/alpha_{mean}.toml" for mean in means)
         return (
             f"{shape} --service {engines} --answer-tokens exp:100 --choice capacity --gossip "
             f"--horizon {HORIZON_S}"
