@@ -8,6 +8,7 @@ import re
 import shutil
 from collections.abc import Mapping, Sequence
 
+from murmur_study.abstract import abstract
 from murmur_study.files import write_whole
 from murmur_study.section import Section
 from testbed.api import Json
@@ -20,10 +21,6 @@ figure { margin: 1.5rem 0 }
 """
 
 TITLE = "Many small models together, or one big model split up"
-INTRODUCTION = (
-    "With a few devices you can run a small model on each, or split a big one over all. "
-    "This page measures both. Brackets hold 95% intervals."
-)
 ABOUT_FILE = "measured_with.json"
 
 Sections = Mapping[str, Section]  # by title
@@ -51,6 +48,10 @@ def slug(text: str, between: str = "_") -> str:
     return re.sub(r"[^a-z0-9]+", between, text.lower()).strip(between)
 
 
+def findings_of(section: Section) -> str:
+    return " ".join(filter(None, [section.headline, *section.findings]))
+
+
 def download(name: str, text: str, label: str = "") -> str:
     data = base64.b64encode(text.encode()).decode()
     link = f'<a download="{name}" href="data:text/plain;base64,{data}">'
@@ -65,18 +66,13 @@ def html_report(sections: Sections, about: Json, files: Sequence[pathlib.Path], 
         coded = (re.sub(r"`([^`]+)`", r"<code>\1</code>", html.escape(text)) for text in texts)
         return [f"<p>{text}</p>" for text in coded if text]
 
-    parts = [f"<h1>{TITLE}</h1>", *paragraphs([INTRODUCTION]), "<h2>Summary</h2><ul>"]
-    parts += [
-        f'<li><a href="#{slug(title, "-")}">{title}</a>: {html.escape(section.headline)}</li>'
-        for title, section in sections.items()
-        if section.headline
-    ]
-    parts.append("</ul>")
+    parts = [f"<h1>{TITLE}</h1><h2>Summary</h2>", *paragraphs(abstract(sections.values(), about))]
+    parts.append(" · ".join(f'<a href="#{slug(title, "-")}">{title}</a>' for title in sections))
     for title, section in sections.items():
         parts += [f'<h2 id="{slug(title, "-")}">{title}</h2>', *paragraphs([section.question])]
         for caption, svg in section.figures.items():
             parts.append(f"<figure>{svg}<figcaption>{html.escape(caption)}</figcaption></figure>")
-        parts += paragraphs([" ".join(section.findings), " ".join(section.notes)])
+        parts += paragraphs([findings_of(section), " ".join(section.notes)])
         for caption, frame in section.tables.items():
             parts.append(download(f"{slug(caption)}.csv", frame.to_csv(index=False), caption))
     parts += ["<h2>Method</h2>", *paragraphs(method(about, remark))]
@@ -109,7 +105,7 @@ def write_section(folder: pathlib.Path, title: str, section: Section) -> list[st
         name = f"tables/{slug(caption)}.csv"
         frame.to_csv(folder / name, index=False)
         links.append(f"[{caption}]({name})")
-    return [*parts, " ".join(section.findings), " ".join(section.notes), " · ".join(links)]
+    return [*parts, findings_of(section), " ".join(section.notes), " · ".join(links)]
 
 
 def write_markdown(
@@ -126,17 +122,13 @@ def write_markdown(
     for file in files:
         shutil.copy(file, folder / "records")
     write_whole(folder / ABOUT_FILE, json.dumps(about, indent=2) + "\n")
-    summary = "\n".join(
-        f"- [{title}](#{slug(title, '-')}): {section.headline}"
-        for title, section in sections.items()
-        if section.headline
-    )
-    parts = [f"# {TITLE}", INTRODUCTION, "## Summary", summary]
+    contents = " · ".join(f"[{title}](#{slug(title, '-')})" for title in sections)
+    parts = [f"# {TITLE}", "## Summary", *abstract(sections.values(), about), contents]
     for title, section in sections.items():
         parts += write_section(folder, title, section)
     parts += ["## Method", *method(about, remark)]
     parts.append(
-        "`study/run` wrote this page. [How to repeat it](../../../study/README.md) · "
+        "`research/run` wrote this page. [How to repeat it](../../../research/README.md) · "
         f"[Versions and hashes]({ABOUT_FILE}) · [Raw records](records)"
     )
     write_whole(folder / "README.md", "\n\n".join(filter(None, parts)) + "\n")

@@ -33,7 +33,8 @@ plt.rcParams.update(
 @dataclasses.dataclass
 class Section:
     question: str
-    headline: str = ""  # one sentence, which stands in the summary and nowhere else
+    headline: str = ""  # the main finding, which comes first
+    estimates: dict = dataclasses.field(default_factory=dict)  # mean, low, high, for abstract.py
     findings: list = dataclasses.field(default_factory=list)  # sentences, each with an interval
     figures: dict = dataclasses.field(default_factory=dict)  # SVG by caption
     tables: dict = dataclasses.field(default_factory=dict)  # data frames by caption, for CSV files

@@ -10,7 +10,10 @@ DEVICES = (1, 2, 4)
 
 
 def speedup_section(question: str, records: Records, work: str, unit: str) -> Section:
-    """Requires rows with `devices`, `round` and `speed`, which is in `unit`."""
+    """Requires rows with `devices`, `round` and `speed`, which is in `unit`.
+
+    `work` also begins the keys of the estimates, as abstract.BATCH and abstract.SUMMARY expect.
+    """
     section = Section(question)
     alone = records.having(devices=1)
     gains = {
@@ -22,6 +25,7 @@ def speedup_section(question: str, records: Records, work: str, unit: str) -> Se
         return section
     told = ", and ".join(f"{gain} times as fast on {count}" for count, gain in gains.items())
     section.headline = f"Against 1 device, {work} is {told}."
+    section.estimates = {f"{work} on {count}": tuple(gain) for count, gain in gains.items()}
     single = mean_of_positive(row["speed"] for row in alone)
     section.findings.append(f"One device does {single} {unit}.")
     named = {f"{count} devices": gain for count, gain in gains.items()}

@@ -189,12 +189,25 @@ class PageTest(unittest.TestCase):
         for link in re.findall(r"\]\(([^#.][^)]*)\)", self.page):
             self.assertTrue((self.folder / "page" / link).exists(), link)
 
-    def test_the_summary_fits_a_screen_has_intervals_and_precedes_the_map(self):
+    def test_the_summary_is_short_has_rounded_findings_and_precedes_the_map(self):
         _, summary, first, *_ = self.page.split("\n## ")
         self.assertLess(len(summary.split()), 320)
         self.assertTrue(first.startswith("The map"))
-        for line in summary.strip().splitlines()[2:]:
-            self.assertRegex(line, INTERVAL)
+        self.assertNotRegex(summary, INTERVAL)
+        for finding in (
+            "4 devices finish a batch of prompts 3.2 times as fast, and summarise",
+            "sends 20 times the bytes",
+            "about 10 tokens a second",
+            "by about 5 points on a mix of arithmetic and facts",
+            "merge the answers raised accuracy by about 25 points",
+        ):
+            self.assertIn(finding, summary)
+
+    def test_each_main_finding_stands_once_and_with_its_interval(self):
+        for section in self.sections.values():
+            if section.headline:
+                self.assertRegex(section.headline, INTERVAL)
+                self.assertEqual(self.page.count(section.headline), 1)
 
     def test_the_map_uses_murmurs_split_and_names_its_commands(self):
         [figure] = self.sections["map"].figures.values()
@@ -216,7 +229,7 @@ class PageTest(unittest.TestCase):
     def test_plans_are_compared_with_the_best_model(self):
         self.assertRegex(self.sections["joining"].headline, r"by 25.0 .* moa, and by -25.0 ")
 
-    def test_a_lost_answer_has_no_delay_and_only_deaths_count_in_the_summary(self):
+    def test_a_lost_answer_has_no_delay_and_only_deaths_count_in_the_headline(self):
         section = self.sections["failures"]
         self.assertRegex(section.headline, r"100 \[72.2 .. 100\]%.* 0 \[0 .. 27.8\]%")
         [table] = section.tables.values()

@@ -53,8 +53,7 @@ class StudyTest(unittest.TestCase):
             self.assertEqual([json.loads(line)["tokens"] for line in rounds], 4 * 2 * [3 * 4])
             page = (out / "page/README.md").read_text()
             self.assertIn("## Speed and network", page, "the report keeps earlier experiments")
-            for finding in (line for line in page.splitlines() if line.startswith("- ")):
-                self.assertRegex(finding, r"\[\S+ \.\. \S+\]")
+            self.assertRegex(page.split("## Several users")[1], r"\[\S+ \.\. \S+\]")
 
 
 if __name__ == "__main__":

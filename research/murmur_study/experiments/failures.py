@@ -163,7 +163,7 @@ def show(study, records):
         f"Each system meets {min(len(deaths[name]) for name in survive)} deaths, early in an "
         f"answer. The user waits {LASTS_S:g} s plus three times the usual time. The user's own "
         "device never fails, and nobody restarts its programs. The central script gives up on a "
-        "device after half of that time. `bench/split.py` measures the faults of Murmur's split."
+        "device after half of that time. `research/split.py` measures the faults of Murmur's split."
     )
     return section
 

@@ -6,6 +6,7 @@ import statistics
 import pandas
 
 import plans
+from murmur_study import abstract
 from murmur_study.model_files import bytes_of
 from murmur_study.records import Records
 from murmur_study.section import Section, intervals
@@ -61,6 +62,7 @@ def show(_study: Study, records: Records) -> Section:
     rows = [row_of(name, records.having(row=name)) for name in ROWS]
     rows.append(row_of(VOTE, by_model[best.name], TEXTS))
     gains = {row.name: gain(row, best) for row in rows}
+    section.estimates[abstract.JOINING] = tuple(gains[MOA])
     section.headline = (
         f"Against the best small model alone, accuracy changes by {gains[MOA]} points with moa, "
         f"and by {gains[SELF_MOA]} with Self-MoA."

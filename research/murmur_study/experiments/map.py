@@ -3,6 +3,7 @@
 import matplotlib.pyplot as plt
 import numpy
 
+from murmur_study import abstract
 from murmur_study.experiments import peers
 from murmur_study.section import Section, svg
 from testbed.statistics import Estimate
@@ -34,6 +35,7 @@ def show(study, records):
     caption = f"The best way to an answer, with links of {study.link(0).mbit_per_s:g} Mbit/s"
     section.figures[caption] = plot(costs, joined.mean)
     needs = {devices: border(devices, *costs[devices], peers.HOME_MS) for devices in (2, 4)}
+    section.estimates[abstract.READING_SPEED] = tuple(needs[2])
     section.headline = (
         f"At home ({peers.HOME_MS:g} ms), a split reaches reading speed if each of 2 devices "
         f"writes {needs[2]} tokens/s alone. With 4 devices, each needs {needs[4]}."

@@ -9,6 +9,7 @@ import sys
 import pandas
 
 import who_knows
+from murmur_study import abstract
 from murmur_study.model_files import listed
 from murmur_study.report import slug
 from murmur_study.section import Section, intervals, points
@@ -170,7 +171,8 @@ def show(study, records):
     if gains:
         section.figures["Gain over the best model"] = intervals(gains, "points of accuracy")
         told = "; ".join(f"{gain} on {name}" for name, gain in gains.items())
-        section.headline = f"Points over the best model alone: {told}."
+        section.headline = f"The gain over the best model alone, in points, is {told}."
+        section.estimates = {abstract.CHOOSING + name: tuple(it) for name, it in gains.items()}
     else:
         section.notes.append("This needs `--recorded`, or `--dataset` with several models.")
     if recorded:

@@ -2,6 +2,7 @@
 
 import pandas
 
+from murmur_study import abstract
 from murmur_study.experiments import peers
 from murmur_study.records import Records
 from murmur_study.section import Section, intervals
@@ -38,7 +39,10 @@ def show(study: Study, records: Records) -> Section:
     section.figures[f"Speed of a split at {rtt_ms:g} ms"] = intervals(kept, unit, reference=1)
     own, plain = at_home[peers.LENT], at_home[peers.SPLIT]
     speed, sent = ratio(own, plain, "tokens_per_s", "prompt"), ratio(plain, own, "bytes", "prompt")
+    if peers.LENT in kept:
+        section.estimates[f"{abstract.SPLIT_SPEED}{rtt_ms:g}"] = tuple(kept[peers.LENT])
     if speed and sent:
+        section.estimates[abstract.RPC_BYTES] = tuple(sent)
         section.headline = (
             f"On 2 devices Murmur writes {speed} times as fast as plain RPC, which sends {sent} "
             "times the bytes."
