@@ -107,11 +107,6 @@ def table(headings, rows, left=1):
     return "\n".join("| " + " | ".join(line) + " |" for line in lines)
 
 
-def short(value, digits):
-    """With so many significant digits, and no exponent."""
-    return f"{float(f'{value:.{digits}g}'):g}"
-
-
 def name_of(shape):
     return "M=0" if shape[0] == 0 else f"M={shape[0]}, k={shape[1]}"
 
@@ -159,17 +154,6 @@ def growth_table(grid, service):
     return table([f"growth, %, {service}", *headings], rows)
 
 
-def queue_table(grid, service):
-    rows = []
-    for shape in SHAPES:
-        cells = [grid[service, shape, load]["mean_queue"] for load in LOADS]
-        rows.append([name_of(shape), *(f"{short(m, 3)} ± {short(h, 2)}" for m, h in cells)])
-    squared = SERVICES[service][1]
-    of_formula = [short(queue_of_mg1(load, squared), 3) if load < 1 else "" for load in LOADS]
-    rows.append(["M/G/1", *of_formula])
-    return table([f"queue, {service}", *(f"{load:.2f}" for load in LOADS)], rows)
-
-
 def points(grid, service, shape, figure):
     rows = []
     for load in LOADS:
@@ -215,9 +199,7 @@ def like(runs):
         "set logscale y; set yrange [1:3000]",
         aside=0.003,
     )
-    tables = [growth_table(grid, service) for service in SERVICES]
-    tables += [queue_table(grid, service) for service in SERVICES]
-    return "\n\n".join(tables)
+    return "\n\n".join(growth_table(grid, service) for service in SERVICES)
 
 
 # Searches.
