@@ -1,4 +1,4 @@
-# Makes a C++ source of the sentence model's weights (src/moa/kind/sentence_model.h).
+# Makes a C++ source of the sentence model's weights (src/answers/kind/sentence_model.h).
 #
 #   cmake -DWEIGHTS=FILE -DOUT=SOURCE -P embed_weights.cmake
 

@@ -1,6 +1,6 @@
 # Writes the source OUT, which defines moa::kStrategies: every `constinit const Strategy` that a file in
 # FOLDER defines. A static library cannot register them by itself, because the linker leaves out
-# files that nothing refers to. Called by src/moa/CMakeLists.txt.
+# files that nothing refers to. Called by src/answers/CMakeLists.txt.
 file(GLOB sources ${FOLDER}/*.cc)
 list(FILTER sources EXCLUDE REGEX "_test\\.cc$")
 set(declarations "")
@@ -16,7 +16,7 @@ foreach(source IN LISTS sources)
     string(APPEND addresses "&${name}, ")
   endforeach()
 endforeach()
-file(WRITE ${OUT} "#include \"moa/run/strategy.h\"
+file(WRITE ${OUT} "#include \"answers/run/strategy.h\"
 namespace murmur::moa {
 ${declarations}constexpr const Strategy* kListedStrategies[] = {${addresses}};
 constinit const std::span<const Strategy* const> kStrategies{kListedStrategies};

@@ -1,4 +1,4 @@
-# Builds the page and writes its files into a C++ source (src/http/admin/page.h). Called by cmake/page.cmake.
+# Builds the page and writes its files into a C++ source (src/server/admin/page.h). Called by cmake/page.cmake.
 
 function(run)
   execute_process(COMMAND ${ARGV} WORKING_DIRECTORY ${WEB} RESULT_VARIABLE status
@@ -37,7 +37,7 @@ file(WRITE ${SOURCE} "// Made by cmake/make_page.cmake.
 #include <string_view>
 #include <vector>
 
-#include \"http/admin/page.h\"
+#include \"server/admin/page.h\"
 
 namespace murmur::http {
 

@@ -1,9 +1,10 @@
-# One module of src/ as one static library.
+# One folder of src/ as one static library.
 #
 #   murmur_module(queueing DEPENDS base)
 #
 # takes every .cc of the folder and its subfolders except *_test.cc as the library `murmur_queueing`,
-# and every *_test.cc as one test program `queueing_test`. DEPENDS names the only modules whose
+# and every *_test.cc as one test program `queueing_test`. A subfolder with a CMakeLists.txt is a library of
+# its own. DEPENDS names the only libraries whose
 # headers it may include; tests/layering_test.py holds the #includes to the same table. LIBRARIES are outside
 # libraries; TEST_DEPENDS are modules that only the tests see. TEST_LABELS say what runs under which
 # sanitizer: `unit` (the default) and `sim` under ASan and UBSan, `net` under TSan. With MOSTLY_WAITS, for
@@ -109,6 +110,12 @@ add_custom_target(net_tests)  # the test programs with the label `net`
 function(murmur_module name)
   cmake_parse_arguments(ARG "MOSTLY_WAITS" "" "DEPENDS;LIBRARIES;TEST_DEPENDS;TEST_LABELS" ${ARGN})
   file(GLOB sources CONFIGURE_DEPENDS *.cc */*.cc)
+  file(GLOB inner_libraries */CMakeLists.txt)
+  foreach(inner IN LISTS inner_libraries)
+    cmake_path(GET inner PARENT_PATH folder)
+    file(GLOB its_sources ${folder}/*.cc)
+    list(REMOVE_ITEM sources ${its_sources})
+  endforeach()
   set(tests ${sources})
   list(FILTER sources EXCLUDE REGEX "_test\\.cc$")
   list(FILTER tests INCLUDE REGEX "_test\\.cc$")

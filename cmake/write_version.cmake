@@ -1,4 +1,4 @@
-# Finds the version of the sources in ROOT (src/version/README.md has the forms).
+# Finds the version of the sources in ROOT (src/base/version/README.md has the forms).
 #
 #   cmake -DRELEASE=0.2.0 -DROOT=FOLDER -DOUT=FOLDER -P write_version.cmake
 #
@@ -9,7 +9,7 @@ cmake_minimum_required(VERSION 3.25)
 set(source_folders apps cmake models packaging src web/public web/src)
 set(source_files CMakeLists.txt CMakePresets.json scripts/lib.sh
   web/index.html web/package-lock.json web/vite.config.ts)
-set(version_bytes_max 24)  # src/membership/node_meta.cc cuts a longer one
+set(version_bytes_max 24)  # src/cluster/membership/node_meta.cc cuts a longer one
 
 # Sets `result` to git's output, or to nothing if git is missing or fails.
 function(ask_git result)

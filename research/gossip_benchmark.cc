@@ -4,12 +4,12 @@
 #include <string>
 #include <vector>
 
-#include "gossip/crc32.h"
-#include "gossip/datagram.h"
-#include "gossip/encode.h"
+#include "cluster/gossip/crc32.h"
+#include "cluster/gossip/datagram.h"
+#include "cluster/gossip/encode.h"
+#include "cluster/gossip/stream_reader.h"
+#include "cluster/gossip/test_support.h"
 #include "gossip/golden_packets.h"
-#include "gossip/stream_reader.h"
-#include "gossip/test_support.h"
 
 namespace murmur::gossip {
 namespace {

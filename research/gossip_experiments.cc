@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <vector>
 
-#include "sim/gossip_experiment.h"
+#include "lab/sim/gossip_experiment.h"
 
 namespace murmur::sim {
 namespace {

@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "base/assert.h"
-#include "sim/many_tasks_test_support.h"
-#include "sim/world.h"
+#include "lab/sim/many_tasks_test_support.h"
+#include "lab/sim/world.h"
 
 namespace murmur::sim {
 namespace {

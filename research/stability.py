@@ -84,7 +84,7 @@ def jobs_per_prompt(shape):
 
 
 def answered_share(shape, load):
-    """The page's formula for loads beyond 1 (src/sim/stability.h has it too)."""
+    """The page's formula for loads beyond 1 (src/lab/sim/stability.h has it too)."""
     layers, fan_out = shape
     if load <= 1:
         return 1.0

@@ -13,12 +13,12 @@ CHECKER = Path(__file__).with_name("layering_test.py")
 CLEAN = {
     "src/base/CMakeLists.txt": "murmur_module(base LIBRARIES Boost::headers)\n",
     "src/base/time.h": "#pragma once\n#include <chrono>\n// Clock::now() stays outside.\n",
-    "src/moa/CMakeLists.txt": "# edges\nmurmur_module(moa\n  DEPENDS base\n  TEST_DEPENDS wire)\n",
-    "src/moa/run.h": '#include "base/time.h"\nconstexpr int kMany = 1\'000; // std::shuffle no\n',
-    "src/moa/run.cc": '#include "moa/run.h"\nconst char* kText = "// not a comment";\n',
-    "src/moa/run_test.cc": '#include "moa/run.h"\n#include "wire/propose.h"\n',
-    "src/node/CMakeLists.txt": "murmur_module(node DEPENDS moa)\n",
-    "src/node/core.cc": '#include "moa/run.h"\n#include <map>\n',
+    "src/answers/CMakeLists.txt": "#\nmurmur_module(answers\n DEPENDS base\n TEST_DEPENDS wire)\n",
+    "src/answers/run.h": '#include "base/time.h"\nint many = 1\'000; // std::shuffle no\n',
+    "src/answers/run.cc": '#include "answers/run.h"\nconst char* kText = "// not a comment";\n',
+    "src/answers/run_test.cc": '#include "answers/run.h"\n#include "wire/propose.h"\n',
+    "src/node/CMakeLists.txt": "murmur_module(node DEPENDS answers)\n",
+    "src/node/core.cc": '#include "answers/run.h"\n#include <map>\n',
     "src/wire/CMakeLists.txt": "murmur_module(wire)\n",
     "src/wire/propose.h": "#include <string>\n",
     "src/net/CMakeLists.txt": "murmur_module(net DEPENDS base LIBRARIES Boost::headers)\n",
@@ -56,7 +56,7 @@ class Layering(unittest.TestCase):
     def test_a_clean_project_passes(self):
         status, output = self.check({})
         self.assertEqual(status, 0, output)
-        self.assertIn("5 modules, 0 violations", output)
+        self.assertIn("5 libraries, 0 violations", output)
 
     def test_a_folder_without_modules_is_not_taken_for_a_clean_project(self):
         with tempfile.TemporaryDirectory() as folder:
@@ -66,16 +66,16 @@ class Layering(unittest.TestCase):
             self.assertEqual(done.returncode, 1)
 
     def test_an_include_needs_its_edge(self):
-        self.expect_violation("src/base/ids.h", '#include "moa/run.h"\n', "moa is not in")
+        self.expect_violation("src/base/ids.h", '#include "answers/run.h"\n', "answers is not in")
 
     def test_a_dependency_of_a_dependency_is_no_licence(self):
         self.expect_violation("src/node/a.h", '#include "base/time.h"\n', "base is not in")
 
     def test_only_tests_see_the_test_dependencies(self):
-        self.expect_violation("src/moa/vote.cc", '\n#include "wire/propose.h"\n', "wire", line=2)
+        self.expect_violation("src/answers/a.cc", '\n#include "wire/propose.h"\n', "wire", line=2)
 
     def test_an_include_names_its_module(self):
-        self.expect_violation("src/moa/vote.cc", '#include "run.h"\n', "module/file.h")
+        self.expect_violation("src/answers/a.cc", '#include "run.h"\n', "module/file.h")
 
     def test_a_pure_module_may_not_depend_on_an_impure_one(self):
         cmake = "murmur_module(wire DEPENDS net)\n"
@@ -85,7 +85,7 @@ class Layering(unittest.TestCase):
         cmake = "murmur_module(base DEPENDS node)\n"
         status, output = self.check({"src/base/CMakeLists.txt": cmake})
         self.assertEqual(status, 1)
-        self.assertIn("base -> node -> moa -> base", output)
+        self.assertIn("base -> node -> answers -> base", output)
 
     def test_a_dependency_is_a_module(self):
         cmake = "murmur_module(wire DEPENDS utils)\n"

@@ -6,10 +6,10 @@
 prints one line per violation, FILE:LINE: what is wrong and what to do, and exits 1 if there is any.
 tests/layering_selftest.py shows that every rule here bites.
 
-The module rule: a file of src/A may include "A/..." and "B/..." where B is in the DEPENDS of A's
-own murmur_module(...) call; a *_test.cc also where B is in its TEST_DEPENDS. What a dependency
-itself depends on is linked too, so it would compile, but that is no licence to include it: name
-what you include.
+A module is a folder of src/. It has one or more libraries: folders with a murmur_module(...) call.
+A file may include headers of its own library and of those in that call's DEPENDS; a *_test.cc also
+of those in its TEST_DEPENDS. What a dependency itself depends on is linked too, so it would
+compile, but that is no licence to include it: name what you include.
 """
 
 import re
@@ -17,8 +17,8 @@ import sys
 from pathlib import Path
 
 # These may not use I/O, clocks, threads, randomness or JSON, nor depend on a module that does.
-PURE = {"base", "wire", "gossip", "prompt", "document", "queueing", "moa", "membership", "node",
-        "batch", "split", "sim"}
+PURE = {"base", "wire", "gossip", "prompt", "document", "queueing", "answers", "membership",
+        "node", "batch", "split", "sim"}
 
 IMPURE_HEADER = re.compile(
     r"boost/(asio|beast|json|url|thread|filesystem|random|process|unordered)(/|\.hpp|_)"
@@ -91,6 +91,7 @@ class Checker:
         self.root = Path(root)
         self.violations = []
         self.modules = {}  # name -> {"DEPENDS": [...], "TEST_DEPENDS": [...], ...}
+        self.folders = {}  # a library's folder -> its name
         self.private_functions = {}  # (module, is a test, name, families) -> its first file
 
     def report(self, path, line, what):
@@ -114,18 +115,22 @@ class Checker:
             if lists[""] != [name]:
                 self.report(cmake_file, 1, f"calls its module {lists['']}; its folder is {name}")
             self.modules[name] = lists
+            self.folders[cmake_file.parent] = name
 
     def read_modules(self):
-        for folder in sorted(path for path in (self.root / "src").iterdir() if path.is_dir()):
-            cmake_file = folder / "CMakeLists.txt"
-            if cmake_file.exists():
-                self.read_module(cmake_file)
-            elif any(path.suffix in CODE for path in folder.rglob("*")):
-                self.report(folder, 1, "has code but no CMakeLists.txt with murmur_module(...)")
+        for cmake_file in sorted((self.root / "src").glob("*/**/CMakeLists.txt")):
+            self.read_module(cmake_file)
+        strays = {path.parent for path in (self.root / "src").rglob("*")
+                  if path.suffix in CODE and not self.library_of(path)}
+        for folder in sorted(strays):
+            self.report(folder, 1, "has code but no CMakeLists.txt with murmur_module(...)")
+
+    def library_of(self, path):
+        return next((self.folders[above] for above in path.parents if above in self.folders), None)
 
     def check_table(self):
-        for name, lists in sorted(self.modules.items()):
-            cmake_file = self.root / "src" / name / "CMakeLists.txt"
+        for folder, name in self.folders.items():
+            cmake_file, lists = folder / "CMakeLists.txt", self.modules[name]
             for other in lists["DEPENDS"] + lists["TEST_DEPENDS"]:
                 if other not in self.modules:
                     self.report(cmake_file, 1, f"depends on {other}, which is no module of src/")
@@ -155,12 +160,12 @@ class Checker:
         allowed = {module, *lists["DEPENDS"]}
         if path.name.endswith("_test.cc"):
             allowed |= set(lists["TEST_DEPENDS"])
-        other = header.split("/")[0]
+        other = self.library_of(self.root / "src" / header)
         if "/" not in header or not (self.root / "src" / header).exists():
             self.report(path, line, f'"{header}" is no file under src/; write "module/file.h"')
         elif other not in allowed:
             self.report(path, line, f'includes "{header}", but {other} is not in the DEPENDS of '
-                                    f"src/{module}/CMakeLists.txt")
+                                    f"the CMakeLists.txt of {module}")
 
     def check_include(self, path, line, quote, header, module):
         if LLAMA_HEADER.match(header):
@@ -202,8 +207,7 @@ class Checker:
                                 "unity build may call instead: rename one")
 
     def check_cpp(self, path, text):
-        within = path.relative_to(self.root).parts
-        module = within[1] if within[0] == "src" and len(within) > 2 else None
+        module = self.library_of(path)
         for line, code in enumerate(without_comments(text).split("\n"), 1):
             self.check_code_line(path, line, code, module)
         if module and path.suffix == ".cc":
@@ -256,7 +260,7 @@ def main():
     violations = checker.run()
     for violation in violations:
         print(violation)
-    print(f"{len(checker.modules)} modules, {len(violations)} violations")
+    print(f"{len(checker.modules)} libraries, {len(violations)} violations")
     if not checker.modules:
         print("no module was found: is this the project's folder?")
     return 1 if violations or not checker.modules else 0

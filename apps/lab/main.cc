@@ -11,13 +11,14 @@
 #include "cli/command.h"
 #include "cli/hand_over.h"
 #include "cli/options/exit_code.h"
-#include "lab/commands.h"
+#include "lab/commands/commands.h"
 
 namespace {
 
 /// Restarts the program with huge pages. The simulator accesses gigabytes at random, which is
 /// faster with them (docs/research/simulation.md, "How fast it is"), and glibc only enables
-/// them at the start. The same holds for a larger cache of freed blocks: each run frees dozens of one size.
+/// them at the start. The same holds for a larger cache of freed blocks: each run frees dozens of
+/// one size.
 void begin_again_with_huge_pages(char** argv) {
   constexpr const char* kTunables = "GLIBC_TUNABLES";
   // NOLINTBEGIN(concurrency-mt-unsafe): no thread has started yet

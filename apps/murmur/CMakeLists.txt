@@ -1,5 +1,5 @@
 add_executable(murmur main.cc)
-target_link_libraries(murmur PRIVATE murmur_flags murmur_cli murmur_extract murmur_version)
+target_link_libraries(murmur PRIVATE murmur_flags murmur_cli murmur_documents murmur_version)
 
 if(MURMUR_BUNDLED_ENGINE)
   murmur_engine_sources(murmur ${murmur_own_level})

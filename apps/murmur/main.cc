@@ -9,11 +9,11 @@
 #include <string_view>
 #include <vector>
 
+#include "base/version/version.h"
 #include "cli/command.h"
 #include "cli/hand_over.h"
 #include "cli/options/exit_code.h"
-#include "extract/child.h"
-#include "version/version.h"
+#include "documents/child.h"
 
 #ifdef MURMUR_HAS_ENGINE
 #include "engine.h"

@@ -1,3 +1,3 @@
 murmur_module(daemon MOSTLY_WAITS
-  DEPENDS base version files split prompt document extract wire gossip membership queueing moa node batch jobs json sheet api crypto pairing net peer engine models lending http
+  DEPENDS base version platform split prompt document documents wire gossip membership queueing answers node batch jobs json sheet api crypto pairing net peer engine models lending server
   LIBRARIES Boost::headers Boost::json spdlog::spdlog Threads::Threads)

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "base/result.h"
-#include "split/speeds.h"
+#include "node/split/speeds.h"
 
 namespace murmur::engine {
 

@@ -8,7 +8,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "files/scratch_folder.h"
+#include "platform/scratch_folder.h"
 
 namespace murmur::engine {
 namespace {

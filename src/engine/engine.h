@@ -6,11 +6,11 @@
 #include <string>
 #include <variant>
 
+#include "answers/prompt/generation.h"
 #include "api/chat/api_error.h"
 #include "base/failure.h"
 #include "base/ids.h"
 #include "base/sentence.h"
-#include "prompt/generation.h"
 
 namespace murmur::engine {
 

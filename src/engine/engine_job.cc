@@ -8,10 +8,10 @@
 #include "api/chat/chat_chunk.h"
 #include "api/chat/chat_request.h"
 #include "api/chat/truncation.h"
+#include "api/json/json_reader.h"
+#include "api/json/member_edit.h"
 #include "base/hash.h"
 #include "base/say.h"
-#include "json/json_reader.h"
-#include "json/member_edit.h"
 
 namespace murmur::engine {
 namespace {

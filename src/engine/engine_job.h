@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "answers/prompt/generation.h"
 #include "api/backends/conversation_shape.h"
 #include "api/backends/forced_call.h"
 #include "api/backends/server_adapter.h"
@@ -18,7 +19,6 @@
 #include "engine/server_traits.h"
 #include "engine/token_counter.h"
 #include "net/http_client.h"
-#include "prompt/generation.h"
 
 namespace murmur::engine {
 

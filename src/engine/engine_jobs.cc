@@ -12,6 +12,7 @@
 #include <variant>
 #include <vector>
 
+#include "answers/prompt/deadly_request.h"
 #include "api/chat/api_error.h"
 #include "api/chat/chat_request.h"
 #include "api/embeddings/embedding_size.h"
@@ -27,7 +28,6 @@
 #include "engine/shared_requests.h"
 #include "net/asio.h"
 #include "net/task_group.h"
-#include "prompt/deadly_request.h"
 
 namespace murmur::engine {
 namespace asio = boost::asio;

@@ -7,12 +7,12 @@
 #include <memory>
 #include <string>
 
+#include "answers/prompt/prompt_template.h"
 #include "base/sentence.h"
 #include "engine/awaited.h"
 #include "engine/engine.h"
 #include "engine/server_traits.h"
 #include "net/http_client.h"
-#include "prompt/prompt_template.h"
 
 namespace murmur::engine {
 

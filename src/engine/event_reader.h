@@ -5,12 +5,12 @@
 #include <string_view>
 #include <variant>
 
+#include "answers/prompt/generation.h"
 #include "api/backends/tool_call_numbers.h"
 #include "api/chat/api_error.h"
 #include "api/chat/plain_request.h"
 #include "base/failure.h"
 #include "engine/engine.h"
-#include "prompt/generation.h"
 
 namespace murmur::engine {
 

@@ -39,8 +39,8 @@ struct GgufSummary {
   /// The kind of a file that is not a model by itself: "an image projector". Empty: a model.
   std::string accessory;
   /// Prompt templates that come with the model, because it was trained with them:
-  /// murmur.aggregate_template and murmur.select_template (prompt/prompt_template.h). Empty: the
-  /// defaults.
+  /// murmur.aggregate_template and murmur.select_template (answers/prompt/prompt_template.h).
+  /// Empty: the defaults.
   std::string aggregate_template;
   std::string select_template;
 

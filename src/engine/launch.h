@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
+#include "answers/prompt/prompt_template.h"
 #include "base/result.h"
 #include "engine/gguf_check.h"
 #include "engine/gpu_check.h"
-#include "prompt/prompt_template.h"
 
 namespace murmur::engine {
 

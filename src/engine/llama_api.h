@@ -6,10 +6,10 @@
 #include <string_view>
 #include <vector>
 
+#include "answers/prompt/chat.h"
 #include "base/result.h"
 #include "engine/engine.h"
 #include "net/http_client.h"
-#include "prompt/chat.h"
 
 // The parts of llama.cpp's HTTP API that a node needs besides completions. Each function is one
 // exchange. Documented in tools/server/README.md of llama.cpp.

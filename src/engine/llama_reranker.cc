@@ -8,9 +8,9 @@
 #include "base/utf8.h"
 #include "engine/engine_supervisor.h"
 #include "engine/llama_api.h"
-#include "files/scratch_folder.h"
 #include "net/asio.h"
 #include "net/http_client.h"
+#include "platform/scratch_folder.h"
 
 namespace murmur::engine {
 namespace {

@@ -5,10 +5,10 @@
 #include <utility>
 #include <vector>
 
+#include "answers/prompt/fit.h"
 #include "api/chat/overflow.h"
 #include "base/say.h"
 #include "engine/token_cut.h"
-#include "prompt/fit.h"
 
 namespace murmur::engine {
 namespace asio = boost::asio;

@@ -4,11 +4,11 @@
 #include <cstdint>
 #include <optional>
 
+#include "answers/prompt/generation.h"
+#include "answers/prompt/prompt_template.h"
 #include "base/failure.h"
 #include "base/result.h"
 #include "engine/token_counter.h"
-#include "prompt/generation.h"
-#include "prompt/prompt_template.h"
 
 namespace murmur::engine {
 

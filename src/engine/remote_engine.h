@@ -6,12 +6,12 @@
 #include <memory>
 #include <string>
 
+#include "answers/prompt/prompt_template.h"
 #include "base/result.h"
 #include "base/time.h"
 #include "engine/engine.h"
 #include "engine/remote_server.h"
 #include "net/server_url.h"
-#include "prompt/prompt_template.h"
 
 namespace murmur::engine {
 

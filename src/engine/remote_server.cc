@@ -6,10 +6,10 @@
 #include <string_view>
 #include <utility>
 
+#include "api/json/json_reader.h"
+#include "api/json/json_writer.h"
 #include "engine/llama_api.h"
 #include "engine/served_models.h"
-#include "json/json_reader.h"
-#include "json/json_writer.h"
 
 namespace murmur::engine {
 namespace asio = boost::asio;

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "base/utf8.h"
-#include "files/key_spelling.h"
-#include "files/read_text.h"
+#include "platform/key_spelling.h"
+#include "platform/read_text.h"
 
 namespace murmur::engine {
 namespace json = boost::json;

@@ -5,9 +5,9 @@
 #include <string_view>
 #include <vector>
 
+#include "answers/prompt/generation.h"
 #include "base/result.h"
 #include "base/time.h"
-#include "prompt/generation.h"
 
 namespace murmur::engine {
 

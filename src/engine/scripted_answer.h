@@ -4,12 +4,12 @@
 #include <string>
 #include <vector>
 
+#include "answers/prompt/generation.h"
+#include "answers/prompt/prompt_template.h"
 #include "api/chat/api_error.h"
 #include "base/failure.h"
 #include "base/result.h"
 #include "engine/script.h"
-#include "prompt/generation.h"
-#include "prompt/prompt_template.h"
 
 namespace murmur::engine {
 

@@ -3,9 +3,9 @@
 #include <boost/asio/any_io_executor.hpp>
 #include <memory>
 
+#include "answers/prompt/prompt_template.h"
 #include "engine/engine.h"
 #include "engine/script.h"
-#include "prompt/prompt_template.h"
 
 namespace murmur::engine {
 

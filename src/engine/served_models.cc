@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "api/json/json_reader.h"
 #include "base/printable.h"
-#include "json/json_reader.h"
 
 namespace murmur::engine {
 namespace {

@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
-#include "json/json_reader.h"
-#include "json/member_edit.h"
+#include "api/json/json_reader.h"
+#include "api/json/member_edit.h"
 #include "net/asio.h"
 
 namespace murmur::engine {

@@ -9,10 +9,10 @@
 #include <string>
 #include <vector>
 
+#include "api/json/json_reader.h"
 #include "engine/engine_jobs.h"
 #include "engine/fake_server.h"
 #include "engine/recording_sink.h"
-#include "json/json_reader.h"
 
 namespace murmur::engine {
 namespace {

@@ -4,10 +4,10 @@
 #include <utility>
 
 #include "api/chat/chat_request.h"
+#include "api/json/json_reader.h"
+#include "api/json/json_writer.h"
+#include "api/json/member_edit.h"
 #include "engine/llama_api.h"
-#include "json/json_reader.h"
-#include "json/json_writer.h"
-#include "json/member_edit.h"
 
 namespace murmur::engine {
 namespace asio = boost::asio;

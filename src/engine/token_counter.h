@@ -7,10 +7,10 @@
 #include <utility>
 #include <vector>
 
+#include "answers/prompt/chat.h"
+#include "answers/prompt/generation.h"
 #include "base/result.h"
 #include "net/http_client.h"
-#include "prompt/chat.h"
-#include "prompt/generation.h"
 
 namespace murmur::engine {
 

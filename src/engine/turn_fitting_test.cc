@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
+#include "api/json/json_reader.h"
+#include "api/json/json_writer.h"
 #include "engine/fake_server.h"
-#include "json/json_reader.h"
-#include "json/json_writer.h"
 
 namespace murmur::engine {
 namespace {

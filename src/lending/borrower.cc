@@ -9,12 +9,12 @@
 #include <optional>
 
 #include "base/say.h"
-#include "files/scratch_folder.h"
 #include "lending/lease_messages.h"
 #include "lending/relay.h"
 #include "net/asio.h"
 #include "net/task_group.h"
 #include "net/watchdog.h"
+#include "platform/scratch_folder.h"
 
 namespace murmur::lending {
 namespace asio = boost::asio;

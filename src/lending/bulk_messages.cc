@@ -3,9 +3,9 @@
 #include <boost/json/parse.hpp>
 #include <utility>
 
+#include "api/json/sentence_json.h"
 #include "base/printable.h"
 #include "base/say.h"
-#include "json/sentence_json.h"
 
 namespace murmur::lending {
 namespace {

@@ -5,9 +5,9 @@
 #include <string>
 #include <utility>
 
+#include "api/json/json_fields.h"
 #include "base/printable.h"
 #include "engine/worker_protocol.h"
-#include "json/json_fields.h"
 
 namespace murmur::lending {
 namespace {

@@ -9,10 +9,10 @@
 #include <fstream>
 #include <vector>
 
-#include "files/scratch_folder.h"
 #include "lending/borrower.h"
 #include "lending/bulk_test_support.h"
 #include "lending/lease_messages.h"
+#include "platform/scratch_folder.h"
 
 namespace murmur::lending {
 namespace {

@@ -9,8 +9,8 @@
 #include <optional>
 #include <utility>
 
-#include "json/json_reader.h"
-#include "json/json_writer.h"
+#include "api/json/json_reader.h"
+#include "api/json/json_writer.h"
 #include "lending/model_service.h"
 #include "models/members/relay_call.h"
 #include "net/asio.h"

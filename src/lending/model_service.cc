@@ -11,13 +11,13 @@
 #include <mutex>
 #include <utility>
 
+#include "api/json/json_reader.h"
+#include "api/json/json_writer.h"
 #include "base/hex.h"
-#include "crypto/sha256.h"
-#include "json/json_reader.h"
-#include "json/json_writer.h"
 #include "models/hub.h"
 #include "models/members/shared_models.h"
 #include "net/asio.h"
+#include "net/crypto/sha256.h"
 
 namespace murmur::lending {
 namespace {

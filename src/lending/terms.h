@@ -4,7 +4,7 @@
 #include <string>
 
 #include "base/time.h"
-#include "split/speeds.h"
+#include "node/split/speeds.h"
 
 namespace murmur::lending {
 

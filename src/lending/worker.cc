@@ -8,8 +8,8 @@
 #include <fstream>
 #include <utility>
 
-#include "files/private_folder.h"
 #include "lending/lendable.h"
+#include "platform/private_folder.h"
 
 namespace murmur::lending {
 namespace {

@@ -7,9 +7,9 @@
 #include "base/printable.h"
 #include "base/say.h"
 #include "base/trim.h"
-#include "files/read_file.h"
-#include "files/read_text.h"
 #include "models/url.h"
+#include "platform/read_file.h"
+#include "platform/read_text.h"
 
 namespace murmur::models {
 namespace {

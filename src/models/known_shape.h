@@ -1,7 +1,7 @@
 #pragma once
 
 #include "models/catalogue.h"
-#include "split/model_shape.h"
+#include "node/split/model_shape.h"
 
 namespace murmur::models {
 

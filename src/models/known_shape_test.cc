@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "split/speeds.h"
+#include "node/split/speeds.h"
 
 namespace murmur::models {
 namespace {

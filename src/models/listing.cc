@@ -8,8 +8,8 @@
 #include <map>
 #include <utility>
 
+#include "api/json/json_reader.h"
 #include "base/printable.h"
-#include "json/json_reader.h"
 #include "models/hub.h"
 #include "models/names.h"
 

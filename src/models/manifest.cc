@@ -4,7 +4,7 @@
 #include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>
 
-#include "json/json_reader.h"
+#include "api/json/json_reader.h"
 #include "models/hub.h"
 #include "models/names.h"
 

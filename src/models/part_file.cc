@@ -12,12 +12,12 @@
 #include <cstring>
 #include <utility>
 
+#include "api/json/json_reader.h"
 #include "base/assert.h"
 #include "base/hex.h"
 #include "base/say.h"
-#include "files/private_file.h"
-#include "files/read_file.h"
-#include "json/json_reader.h"
+#include "platform/private_file.h"
+#include "platform/read_file.h"
 
 namespace murmur::models {
 namespace {

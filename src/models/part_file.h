@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "crypto/sha256.h"
+#include "net/crypto/sha256.h"
 
 namespace murmur::models {
 

@@ -6,12 +6,12 @@
 #include <system_error>
 
 #include "base/say.h"
-#include "files/private_file.h"
-#include "files/private_folder.h"
-#include "files/read_file.h"
 #include "models/catalogue.h"
 #include "models/listing.h"
 #include "models/names.h"
+#include "platform/private_file.h"
+#include "platform/private_folder.h"
+#include "platform/read_file.h"
 
 namespace murmur::models {
 namespace {

@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "base/result.h"
-#include "files/file_lock.h"
 #include "models/catalogue.h"
 #include "models/manifest.h"
+#include "platform/file_lock.h"
 
 namespace murmur::models {
 

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "gossip/endpoint.h"
+#include "cluster/gossip/endpoint.h"
 
 namespace murmur::net {
 

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "gossip/endpoint.h"
+#include "cluster/gossip/endpoint.h"
 
 namespace murmur::net {
 

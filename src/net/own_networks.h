@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "gossip/endpoint.h"
+#include "cluster/gossip/endpoint.h"
 #include "net/own_address.h"
 
 // Decides which of this machine's addresses are of use for reaching other devices.

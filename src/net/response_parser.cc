@@ -5,7 +5,7 @@
 #include <boost/none.hpp>
 #include <boost/system/errc.hpp>
 
-#include "wire/load.h"
+#include "node/wire/load.h"
 
 namespace murmur::net {
 namespace {

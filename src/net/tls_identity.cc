@@ -4,7 +4,7 @@
 #include <openssl/x509.h>
 
 #include "base/assert.h"
-#include "crypto/certificate.h"
+#include "net/crypto/certificate.h"
 #include "net/tls_context.h"
 
 namespace murmur::net {

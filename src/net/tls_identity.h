@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "crypto/identity.h"
+#include "net/crypto/identity.h"
 
 namespace murmur::net {
 

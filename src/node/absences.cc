@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "answers/helpers/candidates.h"
+#include "answers/tuning.h"
 #include "base/say.h"
-#include "moa/helpers/candidates.h"
-#include "moa/tuning.h"
 #include "node/peer_choice.h"
 
 namespace murmur::node {

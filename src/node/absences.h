@@ -6,9 +6,9 @@
 #include <optional>
 #include <string>
 
+#include "answers/run/run.h"
 #include "base/sentence.h"
 #include "base/time.h"
-#include "moa/run/run.h"
 #include "node/peer_directory.h"
 #include "node/run_cluster.h"
 

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "answers/tuning.h"
 #include "base/assert.h"
 #include "base/overloaded.h"
 #include "base/say.h"
-#include "moa/tuning.h"
 #include "node/background.h"
 #include "node/demands.h"
 

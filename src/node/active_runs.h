@@ -10,10 +10,10 @@
 #include <variant>
 #include <vector>
 
+#include "answers/run/run.h"
 #include "base/ids.h"
 #include "base/sentence.h"
 #include "base/time.h"
-#include "moa/run/run.h"
 #include "node/absences.h"
 #include "node/effects.h"
 #include "node/input.h"

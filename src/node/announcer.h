@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "base/time.h"
-#include "membership/node_meta.h"
+#include "cluster/membership/node_meta.h"
 
 namespace murmur::node {
 

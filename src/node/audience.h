@@ -7,7 +7,7 @@
 #include <string_view>
 #include <utility>
 
-#include "membership/name_book.h"
+#include "cluster/membership/name_book.h"
 #include "node/peer_directory.h"
 
 namespace murmur::node {

@@ -2,11 +2,11 @@
 
 #include <optional>
 
+#include "answers/run/plan.h"
+#include "answers/run/task.h"
 #include "base/byte_count.h"
 #include "base/failure.h"
 #include "base/time.h"
-#include "moa/run/plan.h"
-#include "moa/run/task.h"
 #include "node/run_cluster.h"
 
 // The rules for runs that are part of a batch (moa::Background).

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/say.h"
-#include "wire/abilities.h"
+#include "node/wire/abilities.h"
 
 namespace murmur::node {
 namespace {

@@ -11,13 +11,13 @@
 
 #include "base/sentence.h"
 #include "base/time.h"
-#include "membership/membership.h"
-#include "membership/node_meta.h"
-#include "membership/signatures.h"
+#include "cluster/membership/membership.h"
+#include "cluster/membership/node_meta.h"
+#include "cluster/membership/signatures.h"
 #include "node/announcer.h"
 #include "node/effects.h"
 #include "node/input.h"
-#include "wire/load.h"
+#include "node/wire/load.h"
 
 namespace murmur::node {
 

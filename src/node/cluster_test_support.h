@@ -4,8 +4,8 @@
 #include <string_view>
 #include <vector>
 
-#include "membership/node_meta.h"
-#include "membership/signatures_test_support.h"
+#include "cluster/membership/node_meta.h"
+#include "cluster/membership/signatures_test_support.h"
 #include "node/input.h"
 
 // Members of a cluster for the tests of a node.

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "answers/run/task.h"
 #include "base/client_id.h"
 #include "base/hash.h"
-#include "moa/run/task.h"
 
 namespace murmur::node {
 

@@ -1,9 +1,9 @@
 #pragma once
 
-#include "moa/run/plan.h"
-#include "moa/run/strategy.h"
+#include "answers/run/plan.h"
+#include "answers/run/strategy.h"
 #include "node/input.h"
-#include "queueing/demand.h"
+#include "node/queueing/demand.h"
 
 // The room in the queue that each kind of request needs.
 namespace murmur::node {

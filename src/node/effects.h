@@ -8,14 +8,14 @@
 #include <variant>
 #include <vector>
 
+#include "answers/prompt/generation.h"
+#include "answers/reading/report.h"
+#include "answers/run/trace.h"
 #include "base/failure.h"
 #include "base/ids.h"
-#include "membership/effects.h"
-#include "moa/reading/report.h"
-#include "moa/run/trace.h"
-#include "prompt/generation.h"
-#include "queueing/job_class.h"
-#include "wire/propose.h"
+#include "cluster/membership/effects.h"
+#include "node/queueing/job_class.h"
+#include "node/wire/propose.h"
 
 // The output of a node: orders for the driver, and news for observers.
 namespace murmur::node {

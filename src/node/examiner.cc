@@ -5,9 +5,9 @@
 #include <memory>
 #include <utility>
 
+#include "answers/exam/schedule.h"
+#include "answers/tuning.h"
 #include "base/trim.h"
-#include "moa/exam/schedule.h"
-#include "moa/tuning.h"
 
 namespace murmur::node {
 namespace {

@@ -8,9 +8,9 @@
 #include <variant>
 #include <vector>
 
+#include "answers/exam/question.h"
 #include "base/ids.h"
 #include "base/time.h"
-#include "moa/exam/question.h"
 #include "node/effects.h"
 #include "node/input.h"
 #include "node/run_cluster.h"
@@ -20,7 +20,7 @@ namespace murmur::node {
 enum class ExamState : std::uint8_t { Off, Open, Done };
 
 /// Examines the node's own model and those of its peers while the node has nothing else to do
-/// (docs/exam.md). Each member has at most one open question; moa/exam/schedule.h chooses it.
+/// (docs/exam.md). Each member has at most one open question; answers/exam/schedule.h chooses it.
 class Examiner {
  public:
   /// Without `questions`, it does nothing.

@@ -6,19 +6,19 @@
 #include <variant>
 #include <vector>
 
+#include "answers/prompt/generation.h"
+#include "answers/run/plan.h"
 #include "base/byte_count.h"
 #include "base/failure.h"
 #include "base/ids.h"
 #include "base/sentence.h"
-#include "membership/config.h"
-#include "membership/device_facts.h"
-#include "membership/input.h"
-#include "membership/lending_facts.h"
-#include "membership/name_book.h"
-#include "moa/run/plan.h"
-#include "prompt/generation.h"
-#include "wire/load.h"
-#include "wire/propose.h"
+#include "cluster/membership/config.h"
+#include "cluster/membership/device_facts.h"
+#include "cluster/membership/input.h"
+#include "cluster/membership/lending_facts.h"
+#include "cluster/membership/name_book.h"
+#include "node/wire/load.h"
+#include "node/wire/propose.h"
 
 // The input of a node: facts, in the past tense. The driver assigns RequestIds; JobIds and CallIds
 // come from the node's own orders. A fact about an id that has ended is ignored, so a peer that

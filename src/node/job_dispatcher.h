@@ -10,14 +10,14 @@
 #include <variant>
 #include <vector>
 
+#include "answers/prompt/generation.h"
+#include "answers/votes/repetition.h"
 #include "base/failure.h"
 #include "base/ids.h"
 #include "base/sentence.h"
-#include "moa/answers/repetition.h"
 #include "node/effects.h"
-#include "prompt/generation.h"
-#include "queueing/job_queue.h"
-#include "queueing/token_speeds.h"
+#include "node/queueing/job_queue.h"
+#include "node/queueing/token_speeds.h"
 
 namespace murmur::node {
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "answers/tuning.h"
 #include "base/hash.h"
-#include "moa/tuning.h"
 #include "node/peer_choice.h"
 
 namespace murmur::node {

@@ -6,12 +6,12 @@
 #include <set>
 #include <vector>
 
+#include "answers/run/run.h"
+#include "answers/trust/panel.h"
+#include "answers/trust/reliability.h"
+#include "answers/trust/repeat_filter.h"
 #include "base/rng.h"
 #include "base/time.h"
-#include "moa/run/run.h"
-#include "moa/trust/panel.h"
-#include "moa/trust/reliability.h"
-#include "moa/trust/repeat_filter.h"
 #include "node/cluster_state.h"
 #include "node/input.h"
 #include "node/job_dispatcher.h"

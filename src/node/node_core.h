@@ -23,7 +23,7 @@
 #include "node/job_dispatcher.h"
 #include "node/known_members.h"
 #include "node/peer_table.h"
-#include "queueing/job_queue.h"
+#include "node/queueing/job_queue.h"
 
 namespace murmur::node {
 

@@ -7,10 +7,10 @@
 #include <iterator>
 #include <set>
 
+#include "answers/document/document_test_support.h"
+#include "answers/helpers/synthesis.h"
+#include "answers/reading/documents.h"
 #include "base/rng.h"
-#include "document/document_test_support.h"
-#include "moa/helpers/synthesis.h"
-#include "moa/reading/documents.h"
 #include "node/cluster_test_support.h"
 #include "node/node_core.h"
 #include "node/referee_test_support.h"

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <map>
 
+#include "answers/trust/spare_weights.h"
+#include "answers/trust/weighted_sample.h"
 #include "base/utf8.h"
-#include "membership/node_meta.h"
-#include "moa/trust/spare_weights.h"
-#include "moa/trust/weighted_sample.h"
+#include "cluster/membership/node_meta.h"
 
 namespace murmur::node {
 namespace {

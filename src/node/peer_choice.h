@@ -5,9 +5,9 @@
 #include <string_view>
 #include <vector>
 
+#include "answers/run/plan.h"
 #include "base/ids.h"
 #include "base/rng.h"
-#include "moa/run/plan.h"
 #include "node/peer_table.h"
 
 namespace murmur::node {

@@ -8,9 +8,9 @@
 #include <string_view>
 #include <vector>
 
+#include "answers/trust/spare_weights.h"
 #include "base/ids.h"
-#include "moa/trust/spare_weights.h"
-#include "wire/abilities.h"
+#include "node/wire/abilities.h"
 
 namespace murmur::node {
 

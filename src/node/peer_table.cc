@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "answers/trust/reliability.h"
 #include "base/assert.h"
-#include "moa/trust/reliability.h"
 #include "node/peer_choice.h"
 
 namespace murmur::node {

@@ -8,12 +8,12 @@
 #include <string_view>
 #include <vector>
 
+#include "answers/prompt/generation.h"
 #include "base/ids.h"
 #include "base/rng.h"
 #include "base/time.h"
 #include "node/peer_directory.h"
-#include "prompt/generation.h"
-#include "wire/load.h"
+#include "node/wire/load.h"
 
 namespace murmur::node {
 

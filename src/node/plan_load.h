@@ -3,12 +3,12 @@
 #include <cstddef>
 #include <optional>
 
+#include "answers/run/plan.h"
 #include "base/sentence.h"
 #include "base/time.h"
-#include "moa/run/plan.h"
 #include "node/effects.h"
+#include "node/queueing/arrival_rate.h"
 #include "node/run_cluster.h"
-#include "queueing/arrival_rate.h"
 
 namespace murmur::node {
 

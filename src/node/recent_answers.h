@@ -6,8 +6,8 @@
 #include <optional>
 #include <vector>
 
+#include "answers/trust/reliability.h"
 #include "base/ids.h"
-#include "moa/trust/reliability.h"
 
 namespace murmur::node {
 

@@ -5,9 +5,9 @@
 #include <optional>
 #include <vector>
 
+#include "answers/run/run.h"
 #include "base/ids.h"
 #include "base/sentence.h"
-#include "moa/run/run.h"
 #include "node/effects.h"
 
 namespace murmur::node {

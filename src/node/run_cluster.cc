@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "moa/reading/documents.h"
+#include "answers/reading/documents.h"
 #include "node/peer_choice.h"
 
 namespace murmur::node {

@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
+#include "answers/run/run.h"
 #include "base/rng.h"
-#include "moa/run/run.h"
 #include "node/input.h"
 #include "node/job_dispatcher.h"
 #include "node/known_members.h"

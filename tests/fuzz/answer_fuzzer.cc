@@ -27,9 +27,9 @@
 #include "engine/event_reader.h"
 #include "engine/llama_api.h"
 #include "engine/served_models.h"
+#include "net/peer/proposal_reader.h"
 #include "net/response_body.h"
 #include "net/response_parser.h"
-#include "peer/proposal_reader.h"
 #include "pieces.h"
 
 namespace murmur::fuzz {

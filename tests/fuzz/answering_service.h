@@ -7,10 +7,10 @@
 
 #include "api/chat/chat_request.h"
 #include "base/assert.h"
-#include "http/admin/cluster_service.h"
-#include "http/admin/device_service.h"
-#include "http/server/service.h"
-#include "wire/propose.h"
+#include "node/wire/propose.h"
+#include "server/admin/cluster_service.h"
+#include "server/admin/device_service.h"
+#include "server/http/service.h"
 
 namespace murmur::fuzz {
 

@@ -8,11 +8,11 @@
 #include <utility>
 
 #include "base/assert.h"
-#include "extract/extract.h"
-#include "extract/pack.h"
-#include "extract/pdf/layout.h"
-#include "extract/signature.h"
-#include "extract/text/ascii.h"
+#include "documents/extract.h"
+#include "documents/pack.h"
+#include "documents/pdf/layout.h"
+#include "documents/signature.h"
+#include "documents/text/ascii.h"
 
 namespace murmur::extract {
 namespace {

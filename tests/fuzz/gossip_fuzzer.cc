@@ -7,14 +7,14 @@
 #include <string_view>
 #include <vector>
 
-#include "gossip/datagram.h"
-#include "gossip/decode.h"
-#include "gossip/encode.h"
-#include "gossip/lzw.h"
-#include "gossip/messages.h"
-#include "gossip/serf_messages.h"
-#include "gossip/stream_reader.h"
-#include "gossip/test_support.h"
+#include "cluster/gossip/datagram.h"
+#include "cluster/gossip/decode.h"
+#include "cluster/gossip/encode.h"
+#include "cluster/gossip/lzw.h"
+#include "cluster/gossip/messages.h"
+#include "cluster/gossip/serf_messages.h"
+#include "cluster/gossip/stream_reader.h"
+#include "cluster/gossip/test_support.h"
 
 namespace murmur::gossip {
 namespace {

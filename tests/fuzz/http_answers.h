@@ -8,10 +8,10 @@
 #include <string_view>
 #include <vector>
 
+#include "answers/prompt/generation.h"
 #include "api/streams/sse.h"
 #include "base/assert.h"
 #include "pieces.h"
-#include "prompt/generation.h"
 
 namespace murmur::fuzz {
 

@@ -19,11 +19,11 @@
 
 #include "answering_service.h"
 #include "base/assert.h"
-#include "http/chat/engine_routes.h"
-#include "http/server/request.h"
-#include "http/server/session.h"
 #include "http_answers.h"
 #include "pieces.h"
+#include "server/chat/engine_routes.h"
+#include "server/http/request.h"
+#include "server/http/session.h"
 
 namespace murmur::fuzz {
 namespace {

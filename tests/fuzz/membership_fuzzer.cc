@@ -9,10 +9,10 @@
 #include <vector>
 
 #include "base/assert.h"
-#include "gossip/datagram.h"
-#include "gossip/decode.h"
-#include "gossip/serf_messages.h"
-#include "membership/membership.h"
+#include "cluster/gossip/datagram.h"
+#include "cluster/gossip/decode.h"
+#include "cluster/gossip/serf_messages.h"
+#include "cluster/membership/membership.h"
 
 namespace murmur::membership {
 namespace {

@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "base/assert.h"
-#include "crypto/aes_gcm.h"
-#include "crypto/key_agreement.h"
-#include "pairing/admitter.h"
-#include "pairing/joiner.h"
+#include "net/crypto/aes_gcm.h"
+#include "net/crypto/key_agreement.h"
+#include "net/pairing/admitter.h"
+#include "net/pairing/joiner.h"
 
 namespace murmur::pairing {
 namespace {

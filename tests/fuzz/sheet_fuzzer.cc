@@ -6,10 +6,10 @@
 
 #include "base/assert.h"
 #include "base/utf8.h"
-#include "files/csv.h"
+#include "batches/sheet/prompt_parts.h"
+#include "batches/sheet/whole_file.h"
 #include "pieces.h"
-#include "sheet/prompt_parts.h"
-#include "sheet/whole_file.h"
+#include "platform/csv.h"
 
 namespace murmur::fuzz {
 namespace {

@@ -6,6 +6,11 @@
 #include <string>
 #include <string_view>
 
+#include "answers/prompt/prompt_template.h"
+#include "answers/votes/final_answer.h"
+#include "answers/votes/repetition.h"
+#include "answers/votes/selection.h"
+#include "answers/votes/vote.h"
 #include "api/backends/engine_event.h"
 #include "api/chat/api_error.h"
 #include "api/chat/chat_chunk.h"
@@ -15,12 +20,7 @@
 #include "api/streams/stream_assembler.h"
 #include "base/assert.h"
 #include "base/utf8.h"
-#include "moa/answers/final_answer.h"
-#include "moa/answers/repetition.h"
-#include "moa/answers/selection.h"
-#include "moa/answers/vote.h"
-#include "prompt/prompt_template.h"
-#include "wire/headers.h"
+#include "node/wire/headers.h"
 
 namespace murmur {
 namespace {

@@ -1,9 +1,9 @@
 // A node decodes datagrams all the time: once its decoder is warm, none may cause an allocation.
 #include <gtest/gtest.h>
 
+#include "cluster/gossip/datagram.h"
+#include "cluster/gossip/encode.h"
 #include "gossip/allocations.h"
-#include "gossip/datagram.h"
-#include "gossip/encode.h"
 #include "gossip/golden_packets.h"
 
 namespace murmur::gossip::test {

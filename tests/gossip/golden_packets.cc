@@ -5,7 +5,7 @@
 #include <sstream>
 
 #include "base/assert.h"
-#include "gossip/test_support.h"
+#include "cluster/gossip/test_support.h"
 
 namespace murmur::gossip::test {
 namespace {

@@ -7,14 +7,14 @@
 #include <deque>
 
 #include "base/overloaded.h"
-#include "crypto/aes_gcm.h"
-#include "gossip/datagram.h"
-#include "gossip/decode.h"
-#include "gossip/encode.h"
-#include "gossip/lzw.h"
-#include "gossip/serf_messages.h"
-#include "gossip/stream_reader.h"
-#include "gossip/test_support.h"
+#include "cluster/gossip/datagram.h"
+#include "cluster/gossip/decode.h"
+#include "cluster/gossip/encode.h"
+#include "cluster/gossip/lzw.h"
+#include "cluster/gossip/serf_messages.h"
+#include "cluster/gossip/stream_reader.h"
+#include "cluster/gossip/test_support.h"
+#include "net/crypto/aes_gcm.h"
 
 namespace murmur::gossip::test {
 namespace {

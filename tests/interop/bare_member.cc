@@ -24,8 +24,8 @@
 #include <vector>
 
 #include "base/overloaded.h"
-#include "gossip/serf_messages.h"
-#include "peer/gossip_member.h"
+#include "cluster/gossip/serf_messages.h"
+#include "net/peer/gossip_member.h"
 
 namespace murmur {
 namespace {

@@ -1,4 +1,4 @@
-// Builds of different sources have different versions (src/version/README.md).
+// Builds of different sources have different versions (src/base/version/README.md).
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';

@@ -2,7 +2,7 @@
 add_executable(swarm_test swarm_test.cc scenarios_test.cc)
 target_compile_definitions(swarm_test PRIVATE
   MURMUR_SCENARIOS="${PROJECT_SOURCE_DIR}/scenarios")
-target_link_libraries(swarm_test PRIVATE murmur_flags murmur_sim murmur_lab GTest::gtest_main)
+target_link_libraries(swarm_test PRIVATE murmur_flags murmur_sim murmur_commands GTest::gtest_main)
 add_test(NAME swarm COMMAND swarm_test)
 set_tests_properties(swarm PROPERTIES LABELS sim)
 murmur_test_timeout(300 swarm)

@@ -1,12 +1,12 @@
 // Compares the rate at which simulated queues stop being bounded with theory.
-#include "sim/critical_rate.h"
+#include "lab/sim/critical_rate.h"
 
 #include <gtest/gtest.h>
 
 #include <optional>
 #include <vector>
 
-#include "sim/stability.h"
+#include "lab/sim/stability.h"
 
 namespace murmur::sim {
 namespace {

@@ -1,7 +1,7 @@
 // Compares simulations with known results of queueing theory. The precision requires long runs.
 #include <gtest/gtest.h>
 
-#include "sim/experiment.h"
+#include "lab/sim/experiment.h"
 
 namespace murmur::sim {
 namespace {

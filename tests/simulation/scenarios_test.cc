@@ -3,8 +3,8 @@
 
 #include <filesystem>
 
-#include "lab/sim/sim_options.h"
-#include "lab/sim/sim_run.h"
+#include "lab/commands/sim/sim_options.h"
+#include "lab/commands/sim/sim_run.h"
 
 namespace murmur::study {
 namespace {

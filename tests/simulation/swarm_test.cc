@@ -1,5 +1,5 @@
 // Random worlds from seeds with all checkers. `murmur sim swarm` runs more of them.
-#include "sim/swarm.h"
+#include "lab/sim/swarm.h"
 
 #include <gtest/gtest.h>
 
@@ -7,7 +7,7 @@
 #include <set>
 #include <utility>
 
-#include "moa/tuning.h"
+#include "answers/tuning.h"
 
 namespace murmur::sim {
 namespace {

@@ -3,9 +3,9 @@
 #include <string>
 #include <string_view>
 
+#include "answers/run/trace.h"
 #include "base/failure.h"
 #include "base/time.h"
-#include "moa/run/trace.h"
 
 // The lines of a scene: who does what to which object, in columns.
 namespace murmur::transcripts {

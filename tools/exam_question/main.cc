@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "moa/exam/generated.h"
+#include "answers/exam/generated.h"
 
 namespace {
 

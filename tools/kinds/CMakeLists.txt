@@ -1,16 +1,16 @@
-# murmur-kinds, which trains the model of src/moa/kind.
+# murmur-kinds, which trains the model of src/answers/kind.
 
 add_library(murmur_kind_training STATIC training.cc)
 target_include_directories(murmur_kind_training PUBLIC ${PROJECT_SOURCE_DIR}/tools)
-target_link_libraries(murmur_kind_training PUBLIC murmur_moa PRIVATE murmur_flags)
+target_link_libraries(murmur_kind_training PUBLIC murmur_answers PRIVATE murmur_flags)
 
 add_executable(murmur-kinds main.cc)
-target_link_libraries(murmur-kinds PRIVATE murmur_flags murmur_kind_training murmur_files)
+target_link_libraries(murmur-kinds PRIVATE murmur_flags murmur_kind_training murmur_platform)
 
 file(GLOB examples CONFIGURE_DEPENDS examples/*.txt)
-set(weights ${PROJECT_SOURCE_DIR}/src/moa/kind/weights.bin)
+set(weights ${PROJECT_SOURCE_DIR}/src/answers/kind/weights.bin)
 add_custom_target(kind_weights COMMAND murmur-kinds train ${weights} ${examples}
-  COMMENT "Training src/moa/kind/weights.bin" VERBATIM)
+  COMMENT "Training src/answers/kind/weights.bin" VERBATIM)
 
 if(MURMUR_TESTS)
   add_executable(kind_training_test training_test.cc)

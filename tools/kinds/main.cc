@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "files/read_file.h"
+#include "answers/votes/asked.h"
 #include "kinds/training.h"
-#include "moa/answers/asked.h"
+#include "platform/read_file.h"
 
 namespace murmur::kinds {
 namespace {

@@ -9,10 +9,10 @@
 #include <optional>
 #include <utility>
 
+#include "answers/kind/signs.h"
 #include "base/rng.h"
 #include "base/trim.h"
 #include "base/utf8.h"
-#include "moa/kind/signs.h"
 
 namespace murmur::kinds {
 namespace {

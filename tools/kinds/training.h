@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "answers/kind/sentence_model.h"
 #include "base/result.h"
-#include "moa/kind/sentence_model.h"
 
 namespace murmur::kinds {
 

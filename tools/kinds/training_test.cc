@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "moa/answers/asked.h"
+#include "answers/votes/asked.h"
 
 namespace murmur::kinds {
 namespace {

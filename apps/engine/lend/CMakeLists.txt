@@ -3,7 +3,7 @@
 add_library(murmur_engine_lend OBJECT cache_keeper.cc confinement.cc head_channel.cc lend_worker.cc
   lent_backend.cc repacker.cc rpc_channel.cc socket_io.cc weight_cache.cc worker_channel.cc)
 target_link_libraries(murmur_engine_lend PRIVATE murmur_flags
-  PUBLIC murmur_engine murmur_crypto murmur_files seccomp_library zstd_library)
+  PUBLIC murmur_engine murmur_crypto murmur_platform seccomp_library zstd_library)
 target_include_directories(murmur_engine_lend PUBLIC ${CMAKE_CURRENT_SOURCE_DIR}/..)
 target_include_directories(murmur_engine_lend SYSTEM PUBLIC
   ${murmur_llama_cpp}/ggml/include ${murmur_llama_cpp}/ggml/src)

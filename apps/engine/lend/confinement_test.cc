@@ -15,7 +15,7 @@
 #include <functional>
 #include <thread>
 
-#include "files/scratch_folder.h"
+#include "platform/scratch_folder.h"
 
 namespace murmur::lend {
 namespace {

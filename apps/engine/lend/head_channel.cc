@@ -11,7 +11,7 @@
 #include <string_view>
 #include <system_error>
 
-#include "crypto/sha256.h"
+#include "net/crypto/sha256.h"
 
 namespace murmur::lend {
 namespace {

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "base/hex.h"
-#include "crypto/sha256.h"
-#include "files/private_folder.h"
+#include "net/crypto/sha256.h"
+#include "platform/private_folder.h"
 
 namespace murmur::lend {
 namespace fs = std::filesystem;

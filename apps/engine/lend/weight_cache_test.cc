@@ -6,9 +6,9 @@
 #include <fstream>
 
 #include "base/hex.h"
-#include "crypto/sha256.h"
-#include "files/scratch_folder.h"
 #include "lend/cache_keeper.h"
+#include "net/crypto/sha256.h"
+#include "platform/scratch_folder.h"
 
 namespace murmur::lend {
 namespace {

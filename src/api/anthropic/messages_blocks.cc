@@ -5,7 +5,7 @@
 
 #include "api/chat/chat_translation.h"
 #include "api/chat/request_fields.h"
-#include "json/member_edit.h"
+#include "api/json/member_edit.h"
 
 // Anthropic's documentation, "Create a message".
 namespace murmur::openai {

@@ -1,5 +1,5 @@
+#include "api/json/json_writer.h"
 #include "api/streams/answer_writer.h"
-#include "json/json_writer.h"
 
 // Anthropic's documentation, "Streaming messages".
 namespace murmur::openai {

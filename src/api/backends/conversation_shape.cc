@@ -4,8 +4,8 @@
 #include <exception>
 #include <utility>
 
-#include "json/json_reader.h"
-#include "json/member_edit.h"
+#include "api/json/json_reader.h"
+#include "api/json/member_edit.h"
 
 namespace murmur::openai {
 namespace {

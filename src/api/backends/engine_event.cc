@@ -1,7 +1,7 @@
 #include "api/backends/engine_event.h"
 
 #include "api/backends/error_reader.h"
-#include "json/json_reader.h"
+#include "api/json/json_reader.h"
 
 namespace murmur::openai {
 namespace {

@@ -3,10 +3,10 @@
 #include <optional>
 #include <string_view>
 
+#include "answers/prompt/generation.h"
 #include "api/chat/api_error.h"
 #include "api/chat/plain_request.h"
 #include "base/result.h"
-#include "prompt/generation.h"
 
 namespace murmur::openai {
 

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "api/chat/overflow.h"
+#include "api/json/sentence_json.h"
 #include "base/utf8.h"
-#include "json/sentence_json.h"
 
 namespace murmur::openai {
 namespace {

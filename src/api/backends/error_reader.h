@@ -1,7 +1,7 @@
 #pragma once
 
 #include "api/chat/api_error.h"
-#include "json/json_reader.h"
+#include "api/json/json_reader.h"
 
 namespace murmur::openai {
 

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "json/json_writer.h"
+#include "api/json/json_writer.h"
 
 namespace murmur::openai {
 namespace {

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "json/json_reader.h"
-#include "json/member_edit.h"
+#include "api/json/json_reader.h"
+#include "api/json/member_edit.h"
 
 // Each function gives one demand of a chat completion the form that some servers read.
 // server_dialect.cc says which server needs which.

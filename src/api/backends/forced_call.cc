@@ -4,9 +4,9 @@
 #include <vector>
 
 #include "api/backends/tool_choice.h"
-#include "json/json_reader.h"
-#include "json/json_writer.h"
-#include "json/member_edit.h"
+#include "api/json/json_reader.h"
+#include "api/json/json_writer.h"
+#include "api/json/member_edit.h"
 
 namespace murmur::openai {
 namespace {

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "api/chat/chat_translation.h"
-#include "json/member_edit.h"
+#include "api/json/member_edit.h"
 
 namespace murmur::openai {
 namespace {

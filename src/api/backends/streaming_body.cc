@@ -1,6 +1,6 @@
 #include "api/chat/chat_request.h"
-#include "json/json_writer.h"
-#include "json/member_edit.h"
+#include "api/json/json_writer.h"
+#include "api/json/member_edit.h"
 
 namespace murmur::openai {
 namespace {

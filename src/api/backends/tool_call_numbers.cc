@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "json/member_edit.h"
+#include "api/json/member_edit.h"
 
 namespace murmur::openai {
 namespace {

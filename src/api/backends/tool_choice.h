@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "json/json_reader.h"
+#include "api/json/json_reader.h"
 
 namespace murmur::openai {
 

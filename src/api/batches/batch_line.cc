@@ -3,12 +3,12 @@
 #include <utility>
 
 #include "api/chat/chat_request.h"
+#include "api/json/json_reader.h"
 #include "base/assert.h"
 #include "base/hash.h"
 #include "base/say.h"
 #include "base/trim.h"
 #include "base/utf8.h"
-#include "json/json_reader.h"
 
 namespace murmur::openai {
 namespace {

@@ -4,8 +4,8 @@
 #include <string_view>
 
 #include "api/batches/batch_line.h"
-#include "json/json_members.h"
-#include "json/json_writer.h"
+#include "api/json/json_members.h"
+#include "api/json/json_writer.h"
 
 namespace murmur::openai {
 

@@ -4,10 +4,10 @@
 
 #include "api/batches/nullable.h"
 #include "api/chat/api_error.h"
+#include "api/json/json_reader.h"
+#include "api/json/member_edit.h"
 #include "base/say.h"
 #include "base/utf8.h"
-#include "json/json_reader.h"
-#include "json/member_edit.h"
 
 namespace murmur::openai {
 namespace {

@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "api/backends/error_reader.h"
+#include "api/json/json_members.h"
+#include "api/json/json_reader.h"
+#include "api/json/json_writer.h"
 #include "base/assert.h"
-#include "json/json_members.h"
-#include "json/json_reader.h"
-#include "json/json_writer.h"
 
 namespace murmur::openai {
 namespace {

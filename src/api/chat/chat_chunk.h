@@ -6,10 +6,10 @@
 #include <string_view>
 #include <vector>
 
+#include "answers/prompt/generation.h"
+#include "answers/run/trace.h"
 #include "api/chat/api_error.h"
 #include "base/result.h"
-#include "moa/run/trace.h"
-#include "prompt/generation.h"
 
 namespace murmur::openai {
 

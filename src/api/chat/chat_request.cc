@@ -6,7 +6,7 @@
 #include "api/chat/request_fields.h"
 #include "api/guards/request_bounds.h"
 #include "api/guards/request_weight.h"
-#include "json/json_reader.h"
+#include "api/json/json_reader.h"
 
 namespace murmur::openai {
 namespace {

@@ -5,13 +5,13 @@
 #include <string>
 #include <string_view>
 
+#include "answers/prompt/generation.h"
+#include "answers/run/plan.h"
 #include "api/chat/api_error.h"
 #include "api/chat/plain_request.h"
+#include "api/json/json_reader.h"
 #include "base/result.h"
-#include "json/json_reader.h"
-#include "moa/run/plan.h"
-#include "prompt/generation.h"
-#include "wire/propose.h"
+#include "node/wire/propose.h"
 
 namespace murmur::openai {
 

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "answers/prompt/chat.h"
 #include "api/chat/request_fields.h"
 #include "api/ollama/ollama.h"
-#include "prompt/chat.h"
 
 namespace murmur::openai {
 namespace {

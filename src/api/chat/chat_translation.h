@@ -8,9 +8,9 @@
 
 #include "api/chat/api_error.h"
 #include "api/chat/plain_request.h"
+#include "api/json/json_reader.h"
+#include "api/json/json_writer.h"
 #include "base/result.h"
-#include "json/json_reader.h"
-#include "json/json_writer.h"
 
 namespace murmur::openai {
 

@@ -4,7 +4,7 @@
 #include "api/chat/chat_chunk.h"
 #include "api/chat/token_odds.h"
 #include "api/chat/truncation.h"
-#include "json/json_reader.h"
+#include "api/json/json_reader.h"
 
 namespace murmur::openai {
 namespace {

@@ -1,8 +1,8 @@
 #include "api/chat/chat_chunk.h"
 #include "api/chat/run_report.h"
-#include "json/json_reader.h"
-#include "json/json_writer.h"
-#include "json/member_edit.h"
+#include "api/json/json_reader.h"
+#include "api/json/json_writer.h"
+#include "api/json/member_edit.h"
 
 namespace murmur::openai {
 namespace {

@@ -6,11 +6,11 @@
 #include <utility>
 
 #include "api/chat/api_error.h"
+#include "api/json/json_reader.h"
+#include "api/json/json_writer.h"
+#include "api/json/member_edit.h"
 #include "api/ollama/ollama.h"
 #include "base/say.h"
-#include "json/json_reader.h"
-#include "json/json_writer.h"
-#include "json/member_edit.h"
 
 namespace murmur::openai {
 namespace {

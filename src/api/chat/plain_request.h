@@ -6,7 +6,7 @@
 #include <utility>
 #include <variant>
 
-#include "prompt/generation.h"
+#include "answers/prompt/generation.h"
 
 namespace murmur::openai {
 

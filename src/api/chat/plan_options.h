@@ -4,8 +4,8 @@
 #include <string>
 #include <string_view>
 
+#include "answers/run/plan.h"
 #include "api/chat/chat_request.h"
-#include "moa/run/plan.h"
 
 namespace murmur::openai {
 

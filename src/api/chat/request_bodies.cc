@@ -1,6 +1,6 @@
 #include "api/chat/chat_request.h"
-#include "json/json_writer.h"
-#include "wire/abilities.h"
+#include "api/json/json_writer.h"
+#include "node/wire/abilities.h"
 
 namespace murmur::openai {
 namespace {

@@ -4,7 +4,7 @@
 #include <array>
 #include <limits>
 
-#include "wire/headers.h"
+#include "node/wire/headers.h"
 
 namespace murmur::openai {
 namespace {

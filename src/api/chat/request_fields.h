@@ -1,7 +1,7 @@
 #pragma once
 
 #include "api/chat/chat_request.h"
-#include "json/json_reader.h"
+#include "api/json/json_reader.h"
 
 // Each function reads one part of a chat completion's body. Problems are reported to the fields'
 // JsonReader. Fields that the node only passes on (`sampler_fields` and the like) are consecutive

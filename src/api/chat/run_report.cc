@@ -2,10 +2,10 @@
 
 #include <cstddef>
 
-#include "json/json_members.h"
-#include "json/sentence_json.h"
-#include "queueing/job_class.h"
-#include "wire/headers.h"
+#include "api/json/json_members.h"
+#include "api/json/sentence_json.h"
+#include "node/queueing/job_class.h"
+#include "node/wire/headers.h"
 
 namespace murmur::openai {
 namespace {

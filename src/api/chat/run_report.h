@@ -4,10 +4,10 @@
 #include <string>
 #include <vector>
 
+#include "answers/run/trace.h"
+#include "api/json/json_reader.h"
+#include "api/json/json_writer.h"
 #include "base/sentence.h"
-#include "json/json_reader.h"
-#include "json/json_writer.h"
-#include "moa/run/trace.h"
 
 namespace murmur::openai {
 

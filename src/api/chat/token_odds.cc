@@ -6,8 +6,8 @@
 #include <optional>
 #include <utility>
 
+#include "api/json/json_writer.h"
 #include "base/utf8.h"
-#include "json/json_writer.h"
 
 namespace murmur::openai {
 namespace {

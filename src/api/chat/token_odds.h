@@ -3,9 +3,9 @@
 #include <string>
 #include <vector>
 
+#include "answers/prompt/generation.h"
 #include "api/chat/chat_chunk.h"
-#include "json/json_reader.h"
-#include "prompt/generation.h"
+#include "api/json/json_reader.h"
 
 namespace murmur::openai {
 

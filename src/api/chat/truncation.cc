@@ -4,9 +4,9 @@
 #include <array>
 #include <utility>
 
+#include "answers/prompt/token_estimate.h"
 #include "api/chat/chat_translation.h"
-#include "json/member_edit.h"
-#include "prompt/token_estimate.h"
+#include "api/json/member_edit.h"
 
 namespace murmur::openai {
 namespace {

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "json/json_reader.h"
-#include "prompt/generation.h"
+#include "answers/prompt/generation.h"
+#include "api/json/json_reader.h"
 
 namespace murmur::openai {
 

@@ -7,9 +7,9 @@
 #include "api/chat/chat_translation.h"
 #include "api/documents/file_parts.h"
 #include "api/documents/long_input.h"
+#include "api/json/member_edit.h"
 #include "base/say.h"
 #include "base/trim.h"
-#include "json/member_edit.h"
 
 namespace murmur::openai {
 namespace {

@@ -5,8 +5,8 @@
 #include "api/chat/api_error.h"
 #include "api/chat/plain_request.h"
 #include "api/documents/attached_file.h"
+#include "api/json/json_reader.h"
 #include "base/result.h"
-#include "json/json_reader.h"
 
 // Each API's own form of a file in a message: `file` in chat completions, `input_file` in OpenAI's
 // responses, and `document` in Anthropic's messages.

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "answers/prompt/token_estimate.h"
 #include "api/documents/question_split.h"
 #include "base/say.h"
 #include "base/trim.h"
 #include "base/utf8.h"
-#include "prompt/token_estimate.h"
 
 namespace murmur::openai {
 namespace {

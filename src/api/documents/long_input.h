@@ -6,10 +6,10 @@
 #include <string_view>
 #include <vector>
 
+#include "answers/prompt/chat.h"
 #include "api/chat/overflow.h"
 #include "api/documents/attached_file.h"
-#include "json/json_reader.h"
-#include "prompt/chat.h"
+#include "api/json/json_reader.h"
 
 // Messages that are too long for the context are read as documents (docs/api/context.md).
 namespace murmur::openai {

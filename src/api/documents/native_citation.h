@@ -4,8 +4,8 @@
 #include <string>
 #include <string_view>
 
-#include "json/json_writer.h"
-#include "moa/reading/report.h"
+#include "answers/reading/report.h"
+#include "api/json/json_writer.h"
 
 namespace murmur::openai {
 

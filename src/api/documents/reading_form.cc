@@ -6,9 +6,9 @@
 
 #include "api/backends/tool_choice.h"
 #include "api/chat/chat_translation.h"
+#include "api/json/member_edit.h"
 #include "base/trim.h"
 #include "base/utf8.h"
-#include "json/member_edit.h"
 
 namespace murmur::openai {
 namespace {

@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-#include "prompt/generation.h"
+#include "answers/prompt/generation.h"
 
 namespace murmur::openai {
 

@@ -4,8 +4,8 @@
 #include <array>
 
 #include "api/chat/run_report.h"
-#include "json/json_members.h"
-#include "json/member_edit.h"
+#include "api/json/json_members.h"
+#include "api/json/member_edit.h"
 
 namespace murmur::openai {
 namespace {

@@ -3,10 +3,10 @@
 #include <string>
 #include <string_view>
 
+#include "answers/reading/report.h"
+#include "answers/run/trace.h"
 #include "api/chat/chat_chunk.h"
-#include "json/json_reader.h"
-#include "moa/reading/report.h"
-#include "moa/run/trace.h"
+#include "api/json/json_reader.h"
 
 // The news of reading in an answer's `murmur` object (docs/api/documents.md).
 namespace murmur::openai {

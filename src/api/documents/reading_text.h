@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-#include "moa/reading/report.h"
+#include "answers/reading/report.h"
 
 // A report of reading in words, for the end of an answer and for the command line.
 namespace murmur::openai {

@@ -2,8 +2,8 @@
 
 #include <vector>
 
-#include "json/json_reader.h"
-#include "json/json_writer.h"
+#include "api/json/json_reader.h"
+#include "api/json/json_writer.h"
 
 namespace murmur::openai {
 

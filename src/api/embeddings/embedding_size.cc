@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "api/embeddings/embedding.h"
-#include "json/member_edit.h"
+#include "api/json/member_edit.h"
 
 namespace murmur::openai {
 namespace {

@@ -4,8 +4,8 @@
 #include <charconv>
 
 #include "api/embeddings/embedding.h"
-#include "json/json_reader.h"
-#include "json/json_writer.h"
+#include "api/json/json_reader.h"
+#include "api/json/json_writer.h"
 
 namespace murmur::openai {
 namespace {

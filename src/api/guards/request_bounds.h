@@ -1,6 +1,6 @@
 #pragma once
 
-#include "json/json_reader.h"
+#include "api/json/json_reader.h"
 
 namespace murmur::openai {
 

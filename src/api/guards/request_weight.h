@@ -3,7 +3,7 @@
 #include <cstddef>
 
 #include "api/chat/plain_request.h"
-#include "json/json_reader.h"
+#include "api/json/json_reader.h"
 
 namespace murmur::openai {
 

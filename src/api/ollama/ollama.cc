@@ -3,7 +3,7 @@
 #include <chrono>
 #include <cstdio>
 
-#include "json/json_writer.h"
+#include "api/json/json_writer.h"
 
 namespace murmur::openai {
 namespace {

@@ -7,8 +7,8 @@
 
 #include "api/chat/api_error.h"
 #include "api/chat/plain_request.h"
+#include "api/json/json_reader.h"
 #include "base/result.h"
-#include "json/json_reader.h"
 
 // Ollama's own API (its documentation, "API"), for clients that speak no other.
 namespace murmur::openai {

@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "json/json_reader.h"
+#include "api/json/json_reader.h"
 
 namespace murmur::openai {
 

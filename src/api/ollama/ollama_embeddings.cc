@@ -1,7 +1,7 @@
+#include "api/json/json_reader.h"
+#include "api/json/json_writer.h"
 #include "api/ollama/ollama.h"
 #include "api/streams/answer_assembler.h"
-#include "json/json_reader.h"
-#include "json/json_writer.h"
 
 // Ollama's documentation, "Generate Embeddings".
 namespace murmur::openai {

@@ -2,11 +2,11 @@
 #include <optional>
 
 #include "api/chat/request_fields.h"
+#include "api/json/json_reader.h"
+#include "api/json/json_writer.h"
 #include "api/ollama/ollama.h"
 #include "api/ollama/ollama_context.h"
 #include "api/streams/answer_writer.h"
-#include "json/json_reader.h"
-#include "json/json_writer.h"
 
 // Ollama's documentation, "Generate a chat completion" and "Generate a completion".
 namespace murmur::openai {

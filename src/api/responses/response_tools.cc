@@ -3,7 +3,7 @@
 #include <set>
 #include <utility>
 
-#include "json/json_writer.h"
+#include "api/json/json_writer.h"
 
 namespace murmur::openai {
 namespace {

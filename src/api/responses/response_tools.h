@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "json/json_reader.h"
+#include "api/json/json_reader.h"
 
 namespace murmur::openai {
 

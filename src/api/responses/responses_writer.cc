@@ -2,11 +2,11 @@
 #include <array>
 #include <utility>
 
+#include "api/json/json_reader.h"
+#include "api/json/json_writer.h"
+#include "api/json/member_edit.h"
 #include "api/responses/response_tools.h"
 #include "api/streams/answer_writer.h"
-#include "json/json_reader.h"
-#include "json/json_writer.h"
-#include "json/member_edit.h"
 
 // OpenAI's reference, "Streaming events" of responses.
 namespace murmur::openai {

@@ -1,8 +1,8 @@
 #include "api/streams/answer_assembler.h"
 
+#include "api/json/json_reader.h"
+#include "api/json/json_writer.h"
 #include "api/streams/stream_assembler.h"
-#include "json/json_reader.h"
-#include "json/json_writer.h"
 
 namespace murmur::openai {
 namespace {

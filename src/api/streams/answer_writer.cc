@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "api/documents/reading_json.h"
+#include "api/json/json_reader.h"
+#include "api/json/json_writer.h"
 #include "api/ollama/ollama.h"
-#include "json/json_reader.h"
-#include "json/json_writer.h"
 
 namespace murmur::openai {
 namespace {

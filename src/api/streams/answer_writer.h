@@ -7,14 +7,14 @@
 #include <string_view>
 #include <vector>
 
+#include "answers/prompt/generation.h"
+#include "answers/reading/report.h"
 #include "api/chat/api_error.h"
 #include "api/chat/chat_chunk.h"
 #include "api/chat/plain_request.h"
 #include "api/documents/native_citation.h"
-#include "json/json_reader.h"
-#include "json/json_writer.h"
-#include "moa/reading/report.h"
-#include "prompt/generation.h"
+#include "api/json/json_reader.h"
+#include "api/json/json_writer.h"
 
 namespace murmur::openai {
 

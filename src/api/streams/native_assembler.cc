@@ -2,9 +2,9 @@
 #include <utility>
 #include <vector>
 
+#include "api/json/json_reader.h"
+#include "api/json/json_writer.h"
 #include "api/streams/answer_assembler.h"
-#include "json/json_reader.h"
-#include "json/json_writer.h"
 
 namespace murmur::openai {
 namespace {

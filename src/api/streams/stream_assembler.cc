@@ -7,8 +7,8 @@
 #include "api/backends/error_reader.h"
 #include "api/chat/chat_chunk.h"
 #include "api/chat/run_report.h"
-#include "json/json_reader.h"
-#include "json/json_writer.h"
+#include "api/json/json_reader.h"
+#include "api/json/json_writer.h"
 
 namespace murmur::openai {
 namespace {

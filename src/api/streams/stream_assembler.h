@@ -4,8 +4,8 @@
 #include <string>
 #include <string_view>
 
+#include "answers/run/trace.h"
 #include "base/result.h"
-#include "moa/run/trace.h"
 
 namespace murmur::openai {
 

@@ -2,9 +2,9 @@
 
 #include "api/chat/truncation.h"
 #include "api/documents/reading_json.h"
+#include "api/json/json_members.h"
 #include "base/utf8.h"
 #include "cli/terminal/text_width.h"
-#include "json/json_members.h"
 
 namespace murmur::cli {
 namespace {

@@ -5,9 +5,9 @@
 #include <string>
 #include <string_view>
 
+#include "answers/reading/report.h"
 #include "api/chat/run_report.h"
 #include "base/result.h"
-#include "moa/reading/report.h"
 
 namespace murmur::cli {
 

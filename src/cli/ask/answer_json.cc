@@ -1,6 +1,6 @@
 #include "cli/ask/answer_json.h"
 
-#include "json/json_writer.h"
+#include "api/json/json_writer.h"
 
 namespace murmur::cli {
 namespace {

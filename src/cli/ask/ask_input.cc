@@ -4,11 +4,11 @@
 
 #include <utility>
 
+#include "answers/run/strategy.h"
+#include "api/json/json_reader.h"
 #include "base/trim.h"
 #include "cli/ask/upload.h"
-#include "files/read_text.h"
-#include "json/json_reader.h"
-#include "moa/run/strategy.h"
+#include "platform/read_text.h"
 
 namespace murmur::cli {
 namespace {

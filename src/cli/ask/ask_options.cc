@@ -8,7 +8,7 @@
 #include "base/utf8.h"
 #include "cli/ask/unused_flag.h"
 #include "cli/options/plan_names.h"
-#include "wire/headers.h"
+#include "node/wire/headers.h"
 
 namespace murmur::cli {
 namespace {

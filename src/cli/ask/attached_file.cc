@@ -9,9 +9,9 @@
 #include <utility>
 
 #include "cli/terminal/text_width.h"
-#include "files/read_file.h"
-#include "files/read_text.h"
-#include "http/server/document_service.h"
+#include "platform/read_file.h"
+#include "platform/read_text.h"
+#include "server/http/document_service.h"
 
 namespace murmur::cli {
 namespace {

@@ -5,9 +5,9 @@
 
 #include "cli/ask/usual_node.h"
 #include "daemon/device/user_access.h"
-#include "files/read_text.h"
-#include "http/server/api_keys.h"
 #include "net/server_url.h"
+#include "platform/read_text.h"
+#include "server/http/api_keys.h"
 
 namespace murmur::cli {
 namespace {

@@ -6,8 +6,8 @@
 #include <filesystem>
 #include <variant>
 
-#include "files/private_file.h"
-#include "files/scratch_folder.h"
+#include "platform/private_file.h"
+#include "platform/scratch_folder.h"
 
 namespace murmur::cli {
 namespace {

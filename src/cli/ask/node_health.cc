@@ -3,8 +3,8 @@
 #include <boost/json/parse.hpp>
 #include <chrono>
 
+#include "api/json/json_fields.h"
 #include "cli/ask/node_request.h"
-#include "json/json_fields.h"
 
 namespace murmur::cli {
 

@@ -8,9 +8,9 @@
 #include <optional>
 #include <utility>
 
+#include "api/json/json_writer.h"
 #include "cli/options/exit_code.h"
 #include "cli/options/stop.h"
-#include "json/json_writer.h"
 
 namespace murmur::cli {
 namespace {

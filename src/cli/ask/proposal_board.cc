@@ -4,10 +4,10 @@
 #include <span>
 #include <string_view>
 
+#include "answers/run/plan.h"
 #include "cli/terminal/live_block.h"
 #include "cli/terminal/text_width.h"
 #include "cli/terminal/units.h"
-#include "moa/run/plan.h"
 
 namespace murmur::cli {
 namespace {

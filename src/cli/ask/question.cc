@@ -2,7 +2,7 @@
 
 #include <cmath>
 
-#include "json/json_writer.h"
+#include "api/json/json_writer.h"
 
 namespace murmur::cli {
 namespace {

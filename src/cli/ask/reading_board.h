@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
+#include "answers/reading/report.h"
 #include "base/time.h"
 #include "cli/ask/answer_event.h"
-#include "moa/reading/report.h"
 
 namespace murmur::cli {
 

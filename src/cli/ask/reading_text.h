@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "moa/reading/report.h"
+#include "answers/reading/report.h"
 
 namespace murmur::cli {
 

@@ -4,7 +4,7 @@
 
 #include "base/say.h"
 #include "cli/ask/node_request.h"
-#include "http/admin/cluster_json.h"
+#include "server/admin/cluster_json.h"
 
 namespace murmur::cli {
 

@@ -7,12 +7,12 @@
 #include <string_view>
 #include <utility>
 
+#include "api/json/json_members.h"
 #include "cli/ask/node_request.h"
 #include "cli/terminal/progress_line.h"
 #include "cli/terminal/text_width.h"
 #include "cli/terminal/ticker.h"
-#include "http/server/document_service.h"
-#include "json/json_members.h"
+#include "server/http/document_service.h"
 
 namespace murmur::cli {
 namespace {

@@ -8,10 +8,10 @@
 #include <filesystem>
 #include <utility>
 
+#include "api/json/json_writer.h"
 #include "base/utf8.h"
 #include "cli/ask/node_request.h"
 #include "cli/terminal/text_width.h"
-#include "json/json_writer.h"
 
 namespace murmur::cli {
 namespace {

@@ -6,17 +6,17 @@
 #include <utility>
 
 #include "api/batches/batch_line.h"
+#include "api/json/json_reader.h"
 #include "base/hex.h"
 #include "base/trim.h"
+#include "batches/sheet/prompt_parts.h"
+#include "batches/sheet/reader.h"
 #include "cli/ask/ask_input.h"
 #include "cli/ask/upload.h"
 #include "cli/batch/batch_results.h"
-#include "crypto/sha256.h"
-#include "files/key_spelling.h"
-#include "files/text_decoder.h"
-#include "json/json_reader.h"
-#include "sheet/prompt_parts.h"
-#include "sheet/reader.h"
+#include "net/crypto/sha256.h"
+#include "platform/key_spelling.h"
+#include "platform/text_decoder.h"
 
 namespace murmur::cli {
 namespace {

@@ -7,11 +7,11 @@
 #include <vector>
 
 #include "base/result.h"
+#include "batches/sheet/task.h"
 #include "cli/batch/batch_options.h"
 #include "cli/batch/folder_records.h"
 #include "cli/batch/large_file.h"
 #include "cli/terminal/output.h"
-#include "sheet/task.h"
 
 namespace murmur::cli {
 

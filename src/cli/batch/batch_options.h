@@ -3,10 +3,10 @@
 #include <string>
 
 #include "base/result.h"
+#include "batches/sheet/task.h"
 #include "cli/ask/node_address.h"
 #include "cli/command.h"
 #include "cli/options/options.h"
-#include "sheet/task.h"
 
 namespace murmur::cli {
 

@@ -10,10 +10,10 @@
 #include <system_error>
 #include <utility>
 
+#include "api/json/json_members.h"
+#include "batches/sheet/results.h"
 #include "cli/terminal/text_width.h"
-#include "files/csv.h"
-#include "json/json_members.h"
-#include "sheet/results.h"
+#include "platform/csv.h"
 
 namespace murmur::cli {
 namespace {

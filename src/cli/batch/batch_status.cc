@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "api/json/json_members.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/text_width.h"
 #include "cli/terminal/units.h"
-#include "json/json_members.h"
 
 namespace murmur::cli {
 namespace {

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "api/batches/objects.h"
-#include "json/json_reader.h"
+#include "api/json/json_reader.h"
 
 // A node's batch object, and its texts for people.
 namespace murmur::cli {

@@ -5,13 +5,13 @@
 #include <utility>
 
 #include "api/batches/batch_line.h"
+#include "api/json/json_writer.h"
+#include "batches/sheet/reader.h"
 #include "cli/terminal/progress_line.h"
 #include "daemon/documents/extraction.h"
-#include "extract/child.h"
-#include "extract/child_limits.h"
-#include "extract/hint.h"
-#include "json/json_writer.h"
-#include "sheet/reader.h"
+#include "documents/child.h"
+#include "documents/child_limits.h"
+#include "documents/hint.h"
 
 namespace murmur::cli {
 namespace {

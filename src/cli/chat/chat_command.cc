@@ -17,7 +17,7 @@
 #include "cli/options/exit_code.h"
 #include "cli/options/stop.h"
 #include "cli/terminal/command_context.h"
-#include "files/text_decoder.h"
+#include "platform/text_decoder.h"
 
 namespace murmur::cli {
 namespace {

@@ -1,9 +1,9 @@
 // ChatSession: /right and /wrong.
 #include <chrono>
 
+#include "api/json/json_writer.h"
 #include "cli/ask/node_request.h"
 #include "cli/chat/chat_session.h"
-#include "json/json_writer.h"
 
 namespace murmur::cli {
 

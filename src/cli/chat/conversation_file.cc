@@ -10,12 +10,12 @@
 #include <utility>
 #include <vector>
 
+#include "api/json/json_fields.h"
+#include "api/json/json_writer.h"
 #include "cli/terminal/text_width.h"
-#include "files/key_spelling.h"
-#include "files/private_file.h"
-#include "files/read_text.h"
-#include "json/json_fields.h"
-#include "json/json_writer.h"
+#include "platform/key_spelling.h"
+#include "platform/private_file.h"
+#include "platform/read_text.h"
 
 namespace murmur::cli {
 namespace {

@@ -12,7 +12,7 @@
 #include "cli/chat/standard_input.h"
 #include "cli/chat/state_folder.h"
 #include "cli/chat/typed_text.h"
-#include "files/private_file.h"
+#include "platform/private_file.h"
 
 namespace murmur::cli {
 namespace {

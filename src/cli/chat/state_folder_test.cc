@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <filesystem>
 
-#include "files/scratch_folder.h"
+#include "platform/scratch_folder.h"
 
 namespace murmur::cli {
 namespace {

@@ -16,7 +16,7 @@
 #include "cli/options/nearest_name.h"
 #include "cli/options/stop.h"
 #include "daemon/process/running_nodes.h"
-#include "http/admin/cluster_json.h"
+#include "server/admin/cluster_json.h"
 
 namespace murmur::cli {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "http/admin/cluster_view.h"
+#include "server/admin/cluster_view.h"
 
 namespace murmur::cli {
 

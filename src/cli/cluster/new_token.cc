@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "crypto/identity.h"
 #include "daemon/device/data_folder.h"
+#include "net/crypto/identity.h"
 #include "net/host_port.h"
 
 namespace murmur::cli {

@@ -3,8 +3,8 @@
 #include <string>
 
 #include "base/result.h"
-#include "gossip/join_token.h"
-#include "http/admin/cluster_view.h"
+#include "cluster/gossip/join_token.h"
+#include "server/admin/cluster_view.h"
 
 namespace murmur::cli {
 

@@ -6,8 +6,8 @@
 #include <filesystem>
 #include <optional>
 
-#include "crypto/identity.h"
 #include "daemon/device/data_folder.h"
+#include "net/crypto/identity.h"
 
 namespace murmur::cli {
 namespace {

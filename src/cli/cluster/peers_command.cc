@@ -17,7 +17,7 @@
 #include "cli/terminal/printable_json.h"
 #include "cli/terminal/text_width.h"
 #include "cli/terminal/units.h"
-#include "http/admin/cluster_json.h"
+#include "server/admin/cluster_json.h"
 
 namespace murmur::cli {
 namespace {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "http/admin/cluster_view.h"
+#include "server/admin/cluster_view.h"
 
 namespace murmur::cli {
 

@@ -8,7 +8,7 @@
 #include "cli/options/exit_code.h"
 #include "cli/options/stop.h"
 #include "cli/terminal/output.h"
-#include "http/admin/cluster_json.h"
+#include "server/admin/cluster_json.h"
 
 namespace murmur::cli {
 namespace {

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "cli/terminal/table.h"
-#include "http/admin/cluster_view.h"
+#include "server/admin/cluster_view.h"
 
 namespace murmur::cli {
 

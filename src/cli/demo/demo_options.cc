@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "answers/run/plan.h"
 #include "cli/ask/ask_options.h"
 #include "cli/ask/unused_flag.h"
 #include "cli/options/plan_names.h"
-#include "moa/run/plan.h"
 
 namespace murmur::cli {
 namespace {

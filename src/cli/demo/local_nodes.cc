@@ -15,15 +15,15 @@
 #include "cli/terminal/live_block.h"
 #include "cli/terminal/ticker.h"
 #include "cli/terminal/units.h"
-#include "crypto/random_key.h"
+#include "cluster/gossip/join_token.h"
 #include "engine/core_use.h"
 #include "engine/free_memory.h"
 #include "engine/launch.h"
 #include "engine/spawn.h"
-#include "files/private_file.h"
-#include "gossip/join_token.h"
-#include "http/admin/cluster_json.h"
+#include "net/crypto/random_key.h"
 #include "net/host_port.h"
+#include "platform/private_file.h"
+#include "server/admin/cluster_json.h"
 
 namespace murmur::cli {
 namespace {

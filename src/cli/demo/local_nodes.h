@@ -14,8 +14,8 @@
 #include "cli/demo/port_reservation.h"
 #include "cli/terminal/command_context.h"
 #include "engine/child_process.h"
-#include "files/scratch_folder.h"
 #include "net/endpoint.h"
+#include "platform/scratch_folder.h"
 
 namespace murmur::cli {
 

@@ -7,10 +7,10 @@
 #include <utility>
 #include <vector>
 
+#include "api/json/json_writer.h"
 #include "base/printable.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/units.h"
-#include "json/json_writer.h"
 #include "models/advice.h"
 #include "models/catalogue.h"
 #include "models/names.h"

@@ -3,8 +3,8 @@
 #include <cstddef>
 #include <string>
 
-#include "http/admin/device_service.h"
 #include "models/store.h"
+#include "server/admin/device_service.h"
 
 namespace murmur::cli {
 

@@ -13,11 +13,11 @@
 #include "cli/models/pull_model.h"
 #include "cli/options/exit_code.h"
 #include "cli/options/stop.h"
-#include "crypto/sha256.h"
 #include "daemon/process/running_nodes.h"
 #include "models/names.h"
 #include "models/reference.h"
 #include "models/store.h"
+#include "net/crypto/sha256.h"
 
 namespace murmur::cli {
 namespace {

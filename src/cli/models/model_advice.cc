@@ -18,7 +18,7 @@
 #include "daemon/process/running_nodes.h"
 #include "engine/device_speed.h"
 #include "engine/free_memory.h"
-#include "http/admin/device_operation.h"
+#include "server/admin/device_operation.h"
 
 namespace murmur::cli {
 namespace {

@@ -3,7 +3,7 @@
 #include <string>
 
 #include "cli/terminal/command_context.h"
-#include "http/admin/device_service.h"
+#include "server/admin/device_service.h"
 
 namespace murmur::cli {
 

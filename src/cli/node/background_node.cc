@@ -24,10 +24,10 @@
 #include "cli/terminal/ticker.h"
 #include "cli/terminal/units.h"
 #include "daemon/process/running_nodes.h"
-#include "files/file_lock.h"
-#include "files/private_folder.h"
-#include "files/read_file.h"
 #include "models/names.h"
+#include "platform/file_lock.h"
+#include "platform/private_folder.h"
+#include "platform/read_file.h"
 
 namespace murmur::cli {
 namespace {

@@ -17,18 +17,18 @@
 
 #include "cli/options/exit_code.h"
 #include "cli/options/stop.h"
-#include "crypto/aes_gcm.h"
-#include "crypto/key_agreement.h"
-#include "crypto/random_key.h"
 #include "daemon/device/data_folder.h"
 #include "daemon/process/running_nodes.h"
 #include "daemon/process/start.h"
 #include "net/asio.h"
+#include "net/crypto/aes_gcm.h"
+#include "net/crypto/key_agreement.h"
+#include "net/crypto/random_key.h"
 #include "net/host_port.h"
 #include "net/multicast.h"
 #include "net/own_address.h"
-#include "pairing/joiner.h"
-#include "peer/pairing_sockets.h"
+#include "net/pairing/joiner.h"
+#include "net/peer/pairing_sockets.h"
 
 namespace murmur::cli {
 namespace {

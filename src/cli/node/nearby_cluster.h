@@ -4,8 +4,8 @@
 #include <vector>
 
 #include "base/result.h"
+#include "cluster/gossip/join_token.h"
 #include "daemon/process/node_config.h"
-#include "gossip/join_token.h"
 
 namespace murmur::cli {
 

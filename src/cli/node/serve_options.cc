@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "answers/run/plan.h"
 #include "api/chat/chat_request.h"
 #include "cli/models/find_model.h"
 #include "cli/models/first_model.h"
@@ -19,13 +20,12 @@
 #include "daemon/device/data_folder.h"
 #include "daemon/process/start.h"
 #include "engine/stock_program.h"
-#include "http/server/cross_origin.h"
-#include "http/server/gate.h"
-#include "moa/run/plan.h"
 #include "net/host_port.h"
 #include "net/server_url.h"
-#include "queueing/demand.h"
-#include "wire/headers.h"
+#include "node/queueing/demand.h"
+#include "node/wire/headers.h"
+#include "server/http/cross_origin.h"
+#include "server/http/gate.h"
 
 namespace murmur::cli {
 namespace {

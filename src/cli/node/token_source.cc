@@ -3,7 +3,7 @@
 #include <iostream>
 
 #include "base/assert.h"
-#include "files/read_text.h"
+#include "platform/read_text.h"
 
 namespace murmur::cli {
 namespace {

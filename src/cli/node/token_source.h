@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "gossip/join_token.h"
+#include "cluster/gossip/join_token.h"
 
 namespace murmur::cli {
 

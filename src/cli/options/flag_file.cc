@@ -5,8 +5,8 @@
 
 #include "cli/options/flat_toml.h"
 #include "cli/options/nearest_name.h"
-#include "files/key_spelling.h"
-#include "files/read_text.h"
+#include "platform/key_spelling.h"
+#include "platform/read_text.h"
 
 namespace murmur::cli {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "moa/run/strategy.h"
+#include "answers/run/strategy.h"
 
 namespace murmur::cli {
 

@@ -5,8 +5,8 @@
 
 namespace murmur::cli {
 
-/// Returns the plans that --plan takes, one for each strategy (moa/run/strategy.h), in alphabetical
-/// order.
+/// Returns the plans that --plan takes, one for each strategy (answers/run/strategy.h), in
+/// alphabetical order.
 [[nodiscard]] std::vector<std::string> plan_names();
 /// Returns what each plan does, for help: "auto: ...; moa: ...; select: ...".
 [[nodiscard]] std::string plan_summaries();

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "base/hex.h"
-#include "files/key_spelling.h"
+#include "platform/key_spelling.h"
 
 namespace murmur::cli {
 namespace {

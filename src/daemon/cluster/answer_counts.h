@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "http/admin/cluster_view.h"
+#include "server/admin/cluster_view.h"
 
 namespace murmur::daemon {
 

@@ -8,13 +8,13 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "base/version/version.h"
 #include "daemon/cluster/cluster_start.h"
 #include "daemon/device/device_type.h"
 #include "daemon/process/start.h"
 #include "engine/free_memory.h"
 #include "net/endpoint.h"
 #include "net/host_port.h"
-#include "version/version.h"
 
 namespace murmur::daemon {
 namespace {

@@ -11,22 +11,22 @@
 #include <vector>
 
 #include "base/result.h"
-#include "crypto/identity.h"
+#include "cluster/gossip/join_token.h"
+#include "cluster/gossip/keyring.h"
+#include "cluster/membership/key_changes.h"
+#include "cluster/membership/membership.h"
+#include "cluster/membership/node_meta.h"
+#include "cluster/membership/signatures.h"
 #include "daemon/cluster/answer_counts.h"
 #include "daemon/cluster/cluster_config.h"
 #include "daemon/device/data_folder.h"
-#include "gossip/join_token.h"
-#include "gossip/keyring.h"
-#include "http/server/server.h"
-#include "membership/key_changes.h"
-#include "membership/membership.h"
-#include "membership/node_meta.h"
-#include "membership/signatures.h"
+#include "net/crypto/identity.h"
 #include "net/http_client.h"
+#include "net/peer/gossip_transport.h"
+#include "net/peer/peer_client.h"
 #include "node/effects.h"
 #include "node/input.h"
-#include "peer/gossip_transport.h"
-#include "peer/peer_client.h"
+#include "server/http/server.h"
 
 namespace murmur::daemon {
 

@@ -6,11 +6,11 @@
 #include "base/overloaded.h"
 #include "base/printable.h"
 #include "base/say.h"
-#include "crypto/random_key.h"
 #include "daemon/cluster/display_names.h"
 #include "daemon/cluster/member_views.h"
 #include "daemon/cluster/owner_limits.h"
-#include "pairing/messages.h"
+#include "net/crypto/random_key.h"
+#include "net/pairing/messages.h"
 
 namespace murmur::daemon {
 namespace {

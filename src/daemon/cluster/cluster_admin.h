@@ -17,8 +17,8 @@
 #include "daemon/cluster/member_removal.h"
 #include "daemon/cluster/member_renaming.h"
 #include "daemon/driver/core_loop.h"
-#include "http/admin/cluster_service.h"
 #include "net/own_address.h"
+#include "server/admin/cluster_service.h"
 
 namespace murmur::daemon {
 

@@ -12,10 +12,10 @@
 #include <string>
 
 #include "base/base64.h"
+#include "cluster/gossip/decode_error.h"
 #include "daemon/driver/node_driver.h"
-#include "files/private_file.h"
-#include "files/read_file.h"
-#include "gossip/decode_error.h"
+#include "platform/private_file.h"
+#include "platform/read_file.h"
 
 namespace murmur::daemon {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "gossip/join_token.h"
+#include "cluster/gossip/join_token.h"
 
 namespace murmur::daemon {
 

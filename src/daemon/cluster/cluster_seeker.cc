@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "net/asio.h"
-#include "peer/gossip_lookup.h"
+#include "net/peer/gossip_lookup.h"
 
 namespace murmur::daemon {
 namespace {

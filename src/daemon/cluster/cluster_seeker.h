@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "base/time.h"
-#include "gossip/endpoint.h"
+#include "cluster/gossip/endpoint.h"
 
 namespace murmur::daemon {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/say.h"
-#include "crypto/random_key.h"
+#include "net/crypto/random_key.h"
 #include "net/host_port.h"
 
 namespace murmur::daemon {

@@ -5,7 +5,7 @@
 
 #include <filesystem>
 
-#include "files/private_file.h"
+#include "platform/private_file.h"
 
 namespace murmur::daemon {
 namespace {

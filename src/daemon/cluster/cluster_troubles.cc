@@ -4,7 +4,7 @@
 
 #include "base/printable.h"
 #include "base/say.h"
-#include "gossip/decode_error.h"
+#include "cluster/gossip/decode_error.h"
 
 namespace murmur::daemon {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "base/sentence.h"
 #include "base/time.h"
-#include "membership/effects.h"
+#include "cluster/membership/effects.h"
 
 namespace murmur::daemon {
 

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "gossip/decode_error.h"
+#include "cluster/gossip/decode_error.h"
 
 namespace murmur::daemon {
 namespace {

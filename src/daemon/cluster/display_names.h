@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "http/admin/cluster_view.h"
+#include "server/admin/cluster_view.h"
 
 // Members' names for people. Two names are alike if they differ at most in the capitals of ASCII.
 namespace murmur::daemon {

@@ -12,7 +12,7 @@
 #include "daemon/cluster/cluster.h"
 #include "daemon/cluster/cluster_troubles.h"
 #include "daemon/driver/core_loop.h"
-#include "peer/gossip_transport.h"
+#include "net/peer/gossip_transport.h"
 
 namespace murmur::daemon {
 

@@ -8,10 +8,10 @@
 #include <vector>
 
 #include "base/result.h"
-#include "crypto/aes_gcm.h"
-#include "gossip/join_token.h"
-#include "pairing/admitter.h"
-#include "peer/pairing_sockets.h"
+#include "cluster/gossip/join_token.h"
+#include "net/crypto/aes_gcm.h"
+#include "net/pairing/admitter.h"
+#include "net/peer/pairing_sockets.h"
 
 namespace murmur::daemon {
 

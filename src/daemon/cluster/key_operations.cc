@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "base/base64.h"
-#include "crypto/identity.h"
-#include "crypto/wipe.h"
+#include "net/crypto/identity.h"
+#include "net/crypto/wipe.h"
 
 namespace murmur::daemon {
 namespace {

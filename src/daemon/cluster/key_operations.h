@@ -5,10 +5,10 @@
 #include <vector>
 
 #include "base/result.h"
-#include "gossip/keyring.h"
-#include "http/admin/cluster_view.h"
-#include "membership/effects.h"
-#include "membership/input.h"
+#include "cluster/gossip/keyring.h"
+#include "cluster/membership/effects.h"
+#include "cluster/membership/input.h"
+#include "server/admin/cluster_view.h"
 
 namespace murmur::daemon {
 

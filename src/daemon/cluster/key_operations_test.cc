@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "base/base64.h"
-#include "crypto/identity.h"
+#include "net/crypto/identity.h"
 
 namespace murmur::daemon {
 namespace {

@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "gossip/keyring.h"
+#include "cluster/gossip/keyring.h"
 
 namespace murmur::daemon {
 

@@ -9,7 +9,7 @@
 #include <cstdlib>
 #include <utility>
 
-#include "gossip/join_token.h"
+#include "cluster/gossip/join_token.h"
 #include "net/host_port.h"
 
 namespace murmur::daemon {

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "base/time.h"
+#include "cluster/gossip/endpoint.h"
 #include "engine/child_process.h"
-#include "gossip/endpoint.h"
 
 namespace murmur::daemon {
 

@@ -2,8 +2,8 @@
 
 #include <vector>
 
-#include "http/admin/cluster_view.h"
-#include "membership/lending_facts.h"
+#include "cluster/membership/lending_facts.h"
+#include "server/admin/cluster_view.h"
 
 namespace murmur::daemon {
 

@@ -5,8 +5,8 @@
 
 #include "api/chat/api_error.h"
 #include "base/say.h"
-#include "crypto/wipe.h"
-#include "http/admin/cluster_json.h"
+#include "net/crypto/wipe.h"
+#include "server/admin/cluster_json.h"
 
 namespace murmur::daemon {
 namespace {

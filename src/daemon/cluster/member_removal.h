@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "base/result.h"
-#include "http/admin/cluster_view.h"
 #include "net/http_client.h"
 #include "net/task_group.h"
+#include "server/admin/cluster_view.h"
 
 namespace murmur::daemon {
 

@@ -8,9 +8,9 @@
 #include "api/chat/api_error.h"
 #include "base/printable.h"
 #include "base/say.h"
+#include "cluster/membership/device_facts.h"
 #include "daemon/cluster/display_names.h"
-#include "http/admin/cluster_json.h"
-#include "membership/device_facts.h"
+#include "server/admin/cluster_json.h"
 
 namespace murmur::daemon {
 namespace {

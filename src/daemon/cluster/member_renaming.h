@@ -6,8 +6,8 @@
 #include "base/result.h"
 #include "daemon/cluster/cluster.h"
 #include "daemon/driver/core_loop.h"
-#include "http/admin/cluster_view.h"
 #include "net/task_group.h"
+#include "server/admin/cluster_view.h"
 
 namespace murmur::daemon {
 

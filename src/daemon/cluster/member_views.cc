@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <vector>
 
-#include "crypto/identity.h"
 #include "daemon/cluster/lending_views.h"
 #include "daemon/cluster/skill_views.h"
+#include "net/crypto/identity.h"
 #include "node/peer_choice.h"
 
 namespace murmur::daemon {

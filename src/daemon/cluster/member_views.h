@@ -3,9 +3,9 @@
 #include <set>
 #include <string>
 
+#include "cluster/membership/signatures.h"
 #include "daemon/driver/core_loop.h"
-#include "http/admin/cluster_view.h"
-#include "membership/signatures.h"
+#include "server/admin/cluster_view.h"
 
 namespace murmur::daemon {
 

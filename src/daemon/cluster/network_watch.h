@@ -10,14 +10,14 @@
 #include <vector>
 
 #include "base/result.h"
-#include "crypto/aes_gcm.h"
 #include "daemon/cluster/cluster.h"
 #include "daemon/cluster/cluster_admin.h"
 #include "daemon/cluster/gossip_link.h"
 #include "daemon/cluster/lan_discovery.h"
+#include "net/crypto/aes_gcm.h"
 #include "net/own_address.h"
-#include "pairing/member_finder.h"
-#include "peer/beacon_socket.h"
+#include "net/pairing/member_finder.h"
+#include "net/peer/beacon_socket.h"
 
 namespace murmur::daemon {
 

@@ -8,7 +8,7 @@
 #include "base/say.h"
 #include "daemon/cluster/cluster_start.h"
 #include "daemon/cluster/owner_limits.h"
-#include "http/admin/cluster_service.h"
+#include "server/admin/cluster_service.h"
 
 namespace murmur::daemon {
 

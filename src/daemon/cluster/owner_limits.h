@@ -4,7 +4,7 @@
 
 #include "base/sentence.h"
 #include "daemon/driver/core_loop.h"
-#include "http/admin/cluster_view.h"
+#include "server/admin/cluster_view.h"
 
 // Reports the two limits that an owner can set: --work-for and --share-with.
 namespace murmur::daemon {

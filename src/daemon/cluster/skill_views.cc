@@ -4,8 +4,8 @@
 #include <functional>
 #include <vector>
 
+#include "answers/run/plan.h"
 #include "base/rng.h"
-#include "moa/run/plan.h"
 
 namespace murmur::daemon {
 namespace {

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "base/time.h"
-#include "http/admin/cluster_view.h"
 #include "node/node_core.h"
+#include "server/admin/cluster_view.h"
 
 namespace murmur::daemon {
 

@@ -13,12 +13,12 @@
 #include <optional>
 
 #include "base/trim.h"
+#include "cluster/membership/device_facts.h"
 #include "daemon/cluster/keyring_json.h"
-#include "files/private_file.h"
-#include "files/private_folder.h"
-#include "files/read_file.h"
-#include "membership/device_facts.h"
 #include "net/host_port.h"
+#include "platform/private_file.h"
+#include "platform/private_folder.h"
+#include "platform/read_file.h"
 
 namespace murmur::daemon {
 namespace {

@@ -9,12 +9,12 @@
 #include <vector>
 
 #include "base/result.h"
-#include "crypto/identity.h"
+#include "cluster/gossip/endpoint.h"
+#include "cluster/gossip/keyring.h"
+#include "cluster/membership/name_book.h"
 #include "daemon/process/last_start.h"
-#include "files/file_lock.h"
-#include "gossip/endpoint.h"
-#include "gossip/keyring.h"
-#include "membership/name_book.h"
+#include "net/crypto/identity.h"
+#include "platform/file_lock.h"
 
 namespace murmur::daemon {
 

@@ -8,8 +8,8 @@
 #include <filesystem>
 #include <fstream>
 
-#include "files/private_file.h"
-#include "files/read_file.h"
+#include "platform/private_file.h"
+#include "platform/read_file.h"
 
 namespace murmur::daemon {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "daemon/device/device_models.h"
 #include "daemon/device/phone_link.h"
-#include "http/admin/device_service.h"
+#include "server/admin/device_service.h"
 
 namespace murmur::daemon {
 

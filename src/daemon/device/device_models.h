@@ -9,7 +9,7 @@
 #include "base/result.h"
 #include "daemon/device/model_list.h"
 #include "daemon/device/model_pull.h"
-#include "http/admin/device_service.h"
+#include "server/admin/device_service.h"
 
 namespace murmur::daemon {
 

@@ -6,7 +6,7 @@
 #include <fstream>
 #include <map>
 
-#include "files/scratch_folder.h"
+#include "platform/scratch_folder.h"
 
 namespace murmur::daemon {
 namespace {

@@ -12,10 +12,10 @@
 #include "engine/remote_engine.h"
 #include "engine/script.h"
 #include "engine/scripted_engine.h"
-#include "files/scratch_folder.h"
 #include "net/asio.h"
 #include "net/host_port.h"
 #include "net/server_probe.h"
+#include "platform/scratch_folder.h"
 
 namespace murmur::daemon {
 namespace {

@@ -7,7 +7,7 @@
 #include <fstream>
 
 #include "base/hex.h"
-#include "crypto/sha256.h"
+#include "net/crypto/sha256.h"
 
 namespace murmur::daemon {
 namespace {

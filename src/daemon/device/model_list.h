@@ -10,9 +10,9 @@
 #include <utility>
 
 #include "base/result.h"
-#include "http/admin/device_service.h"
 #include "models/rerankers.h"
-#include "split/placement.h"
+#include "node/split/placement.h"
+#include "server/admin/device_service.h"
 
 namespace murmur::daemon {
 

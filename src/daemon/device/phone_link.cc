@@ -9,8 +9,8 @@
 
 #include "base/hex.h"
 #include "base/say.h"
-#include "crypto/random_key.h"
-#include "files/private_file.h"
+#include "net/crypto/random_key.h"
+#include "platform/private_file.h"
 
 namespace murmur::daemon {
 namespace {

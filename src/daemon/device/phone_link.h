@@ -8,7 +8,7 @@
 #include <string>
 
 #include "base/result.h"
-#include "http/server/server.h"
+#include "server/http/server.h"
 
 namespace murmur::daemon {
 

@@ -7,8 +7,8 @@
 #include <list>
 
 #include "daemon/driver/node_driver.h"
-#include "files/private_file.h"
-#include "files/scratch_folder.h"
+#include "platform/private_file.h"
+#include "platform/scratch_folder.h"
 
 namespace murmur::daemon {
 namespace {

@@ -3,7 +3,7 @@
 #include <string>
 #include <utility>
 
-#include "files/read_text.h"
+#include "platform/read_text.h"
 
 namespace murmur::daemon {
 namespace {

@@ -2,10 +2,10 @@
 
 #include <optional>
 
+#include "answers/prompt/prompt_template.h"
 #include "base/result.h"
 #include "daemon/process/node_config.h"
 #include "engine/gguf_check.h"
-#include "prompt/prompt_template.h"
 
 namespace murmur::daemon {
 

@@ -5,8 +5,8 @@
 #include <string_view>
 #include <utility>
 
-#include "files/read_text.h"
 #include "net/server_url.h"
+#include "platform/read_text.h"
 
 namespace murmur::daemon {
 namespace {

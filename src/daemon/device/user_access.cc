@@ -2,7 +2,7 @@
 
 #include <boost/asio/ip/address.hpp>
 
-#include "files/read_text.h"
+#include "platform/read_text.h"
 
 namespace murmur::daemon {
 namespace {

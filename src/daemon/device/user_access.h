@@ -5,10 +5,10 @@
 
 #include "base/result.h"
 #include "daemon/process/node_config.h"
-#include "http/server/api_keys.h"
-#include "http/server/cross_origin.h"
-#include "http/server/server.h"
 #include "net/tls_certificate.h"
+#include "server/http/api_keys.h"
+#include "server/http/cross_origin.h"
+#include "server/http/server.h"
 
 namespace murmur::daemon {
 

@@ -5,8 +5,8 @@
 
 #include <filesystem>
 
-#include "files/private_file.h"
 #include "net/test_certificates.h"
+#include "platform/private_file.h"
 
 namespace murmur::daemon {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "document/document.h"
+#include "answers/document/document.h"
 
 namespace murmur::daemon {
 

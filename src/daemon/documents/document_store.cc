@@ -9,10 +9,10 @@
 #include "base/hex.h"
 #include "base/printable.h"
 #include "base/say.h"
-#include "crypto/sha256.h"
 #include "daemon/documents/extraction.h"
-#include "extract/hint.h"
+#include "documents/hint.h"
 #include "net/asio.h"
+#include "net/crypto/sha256.h"
 
 namespace murmur::daemon {
 namespace {

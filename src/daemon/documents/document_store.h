@@ -13,9 +13,9 @@
 #include "base/sentence.h"
 #include "base/time.h"
 #include "daemon/documents/document_cache.h"
-#include "extract/child.h"
-#include "extract/child_limits.h"
-#include "http/server/document_service.h"
+#include "documents/child.h"
+#include "documents/child_limits.h"
+#include "server/http/document_service.h"
 
 namespace murmur::daemon {
 

@@ -8,7 +8,7 @@
 #include <optional>
 #include <utility>
 
-#include "extract/pack.h"
+#include "documents/pack.h"
 
 namespace murmur::daemon {
 namespace {

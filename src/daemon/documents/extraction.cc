@@ -15,8 +15,8 @@
 #include <utility>
 
 #include "base/say.h"
+#include "documents/pack.h"
 #include "engine/child_process.h"
-#include "extract/pack.h"
 #include "net/asio.h"
 
 namespace murmur::daemon {

@@ -5,14 +5,14 @@
 #include <memory>
 #include <string>
 
+#include "answers/document/document.h"
 #include "base/time.h"
-#include "document/document.h"
+#include "documents/refusal.h"
 #include "engine/spawn.h"
-#include "extract/refusal.h"
 
 namespace murmur::daemon {
 
-/// A child process that turns one file into a document (extract/child.h). Destroying it kills the
+/// A child process that turns one file into a document (documents/child.h). Destroying it kills the
 /// child and all that it has started.
 class Extraction {
  public:

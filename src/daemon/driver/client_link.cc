@@ -8,7 +8,7 @@
 #include "api/chat/chat_request.h"
 #include "api/chat/plain_request.h"
 #include "base/hash.h"
-#include "version/version.h"
+#include "base/version/version.h"
 
 namespace murmur::daemon {
 namespace {

@@ -14,7 +14,7 @@
 #include "daemon/driver/engine_link.h"
 #include "daemon/driver/node_metrics.h"
 #include "daemon/driver/reranker_link.h"
-#include "http/server/service.h"
+#include "server/http/service.h"
 
 namespace murmur::daemon {
 

@@ -5,7 +5,7 @@
 #include "base/overloaded.h"
 #include "base/printable.h"
 #include "daemon/cluster/owner_limits.h"
-#include "wire/headers.h"
+#include "node/wire/headers.h"
 
 namespace murmur::daemon {
 

@@ -6,7 +6,7 @@
 
 #include "base/sentence.h"
 #include "daemon/driver/core_loop.h"
-#include "peer/peer_client.h"
+#include "net/peer/peer_client.h"
 
 namespace murmur::daemon {
 

@@ -4,10 +4,10 @@
 #include <vector>
 
 #include "api/batches/result_line.h"
+#include "batches/jobs/batch_work.h"
+#include "batches/jobs/contents.h"
+#include "batches/jobs/store.h"
 #include "daemon/jobs/stage.h"
-#include "jobs/batch_work.h"
-#include "jobs/contents.h"
-#include "jobs/store.h"
 
 namespace murmur::daemon {
 namespace {

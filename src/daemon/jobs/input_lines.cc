@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/say.h"
-#include "sheet/reader.h"
+#include "batches/sheet/reader.h"
 
 namespace murmur::daemon {
 namespace {

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "api/batches/batch_line.h"
-#include "jobs/stored_batches.h"
+#include "batches/jobs/stored_batches.h"
 
 namespace murmur::daemon {
 

@@ -8,12 +8,12 @@
 #include <utility>
 #include <vector>
 
+#include "batches/jobs/batch_rows.h"
+#include "batches/jobs/sweep.h"
 #include "daemon/driver/prometheus_text.h"
 #include "daemon/jobs/progress_json.h"
 #include "daemon/jobs/store_place.h"
-#include "http/server/server_context.h"
-#include "jobs/batch_rows.h"
-#include "jobs/sweep.h"
+#include "server/http/server_context.h"
 
 namespace murmur::daemon {
 namespace {

@@ -8,16 +8,16 @@
 #include <optional>
 #include <string>
 
+#include "batches/jobs/batch_work.h"
+#include "batches/jobs/store.h"
 #include "daemon/driver/node_driver.h"
 #include "daemon/jobs/pump_loop.h"
 #include "daemon/jobs/stage_runner.h"
 #include "daemon/process/node_config.h"
-#include "http/admin/cluster_service.h"
-#include "http/jobs/job_service.h"
-#include "http/kept/kept_routes.h"
-#include "http/server/server.h"
-#include "jobs/batch_work.h"
-#include "jobs/store.h"
+#include "server/admin/cluster_service.h"
+#include "server/http/server.h"
+#include "server/jobs/job_service.h"
+#include "server/kept/kept_routes.h"
 
 namespace murmur::daemon {
 

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <limits>
 
-#include "json/sentence_json.h"
+#include "api/json/sentence_json.h"
 
 namespace murmur::daemon {
 

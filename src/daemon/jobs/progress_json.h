@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "api/batches/objects.h"
-#include "batch/terms.h"
+#include "node/batch/terms.h"
 
 // The progress of a batch as the API shows it, and as the store keeps it once no more lines run.
 namespace murmur::daemon {

@@ -6,11 +6,11 @@
 
 #include "api/batches/result_line.h"
 #include "api/chat/api_error.h"
-#include "batch/comparable.h"
+#include "batches/sheet/task.h"
 #include "daemon/jobs/progress_json.h"
-#include "http/server/client_identity.h"
-#include "http/server/server_context.h"
-#include "sheet/task.h"
+#include "node/batch/comparable.h"
+#include "server/http/client_identity.h"
+#include "server/http/server_context.h"
 
 namespace murmur::daemon {
 namespace {

@@ -11,12 +11,12 @@
 #include <string>
 #include <vector>
 
-#include "batch/pump.h"
+#include "batches/jobs/batch_work.h"
+#include "batches/jobs/store.h"
 #include "daemon/jobs/write_group.h"
-#include "http/jobs/answer.h"
-#include "http/jobs/line_needs.h"
-#include "jobs/batch_work.h"
-#include "jobs/store.h"
+#include "node/batch/pump.h"
+#include "server/jobs/answer.h"
+#include "server/jobs/line_needs.h"
 
 namespace murmur::daemon {
 

@@ -4,8 +4,8 @@
 #include <memory>
 #include <optional>
 
-#include "jobs/database.h"
-#include "jobs/stored_batches.h"
+#include "batches/jobs/database.h"
+#include "batches/jobs/stored_batches.h"
 
 namespace murmur::daemon {
 

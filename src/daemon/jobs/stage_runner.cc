@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "http/server/server_context.h"
+#include "server/http/server_context.h"
 
 namespace murmur::daemon {
 

@@ -7,8 +7,8 @@
 #include <string>
 
 #include "base/sentence.h"
+#include "batches/jobs/store.h"
 #include "daemon/jobs/stage.h"
-#include "jobs/store.h"
 
 namespace murmur::daemon {
 

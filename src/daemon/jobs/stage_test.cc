@@ -8,9 +8,9 @@
 #include <sstream>
 #include <string>
 
-#include "files/scratch_folder.h"
-#include "jobs/batch_work.h"
-#include "jobs/disk.h"
+#include "batches/jobs/batch_work.h"
+#include "batches/jobs/disk.h"
+#include "platform/scratch_folder.h"
 
 namespace murmur::daemon {
 namespace {

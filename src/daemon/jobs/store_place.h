@@ -1,7 +1,7 @@
 #pragma once
 
+#include "batches/jobs/store.h"
 #include "daemon/process/node_config.h"
-#include "jobs/store.h"
 
 namespace murmur::daemon {
 

@@ -4,10 +4,10 @@
 #include <vector>
 
 #include "api/batches/result_line.h"
+#include "api/json/sentence_json.h"
+#include "batches/jobs/batch_work.h"
 #include "daemon/jobs/input_lines.h"
 #include "daemon/jobs/stage.h"
-#include "jobs/batch_work.h"
-#include "json/sentence_json.h"
 
 namespace murmur::daemon {
 namespace {

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "base/sentence.h"
-#include "jobs/store.h"
+#include "batches/jobs/store.h"
 
 namespace murmur::daemon {
 

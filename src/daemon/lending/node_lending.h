@@ -9,11 +9,11 @@
 #include <vector>
 
 #include "base/result.h"
+#include "cluster/membership/node_meta.h"
 #include "daemon/process/node_config.h"
 #include "engine/device_speed.h"
 #include "lending/borrower.h"
 #include "lending/bulk_network.h"
-#include "membership/node_meta.h"
 
 namespace murmur::http {
 struct ServerConfig;

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "daemon/driver/client_link.h"
-#include "http/server/server.h"
+#include "server/http/server.h"
 
 namespace murmur::daemon {
 

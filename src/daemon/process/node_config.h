@@ -8,9 +8,9 @@
 #include <string_view>
 #include <vector>
 
+#include "answers/run/plan.h"
 #include "base/time.h"
 #include "daemon/cluster/cluster_config.h"
-#include "moa/run/plan.h"
 
 namespace murmur::daemon {
 

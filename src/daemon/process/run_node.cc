@@ -37,11 +37,11 @@
 #include "daemon/process/start.h"
 #include "daemon/process/up_banner.h"
 #include "engine/llama_reranker.h"
-#include "http/server/server.h"
 #include "net/asio.h"
 #include "net/host_port.h"
 #include "net/own_address.h"
 #include "net/task_group.h"
+#include "server/http/server.h"
 
 namespace murmur::daemon {
 namespace {

@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "daemon/device/data_folder.h"
-#include "files/private_file.h"
-#include "files/private_folder.h"
+#include "platform/private_file.h"
+#include "platform/private_folder.h"
 
 namespace murmur::daemon {
 namespace {

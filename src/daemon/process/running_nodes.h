@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "files/file_lock.h"
+#include "platform/file_lock.h"
 
 namespace murmur::daemon {
 

@@ -7,10 +7,10 @@
 #include <random>
 #include <set>
 
+#include "answers/exam/generated.h"
 #include "base/printable.h"
+#include "cluster/gossip/messages.h"
 #include "engine/launch.h"
-#include "gossip/messages.h"
-#include "moa/exam/generated.h"
 
 namespace murmur::daemon {
 namespace {

@@ -6,8 +6,8 @@
 #include <array>
 
 #include "base/assert.h"
+#include "cluster/gossip/join_token.h"
 #include "daemon/cluster/cluster.h"
-#include "gossip/join_token.h"
 
 namespace murmur::daemon {
 namespace {

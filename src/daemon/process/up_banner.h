@@ -3,8 +3,8 @@
 #include <span>
 #include <string>
 
-#include "gossip/endpoint.h"
-#include "gossip/keyring.h"
+#include "cluster/gossip/endpoint.h"
+#include "cluster/gossip/keyring.h"
 
 namespace murmur::daemon {
 

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "gossip/join_token.h"
+#include "cluster/gossip/join_token.h"
 
 namespace murmur::daemon {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <fstream>
 
-#include "files/private_file.h"
+#include "platform/private_file.h"
 
 namespace murmur::daemon {
 

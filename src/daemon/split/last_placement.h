@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "split/placement.h"
+#include "node/split/placement.h"
 
 // The file `split` in a data folder has the last placement of a split model: a line with the
 // model's hash, and a line "LAYERS NAME" for each device. Losing it only costs a transfer.

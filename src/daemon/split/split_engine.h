@@ -14,8 +14,8 @@
 #include "daemon/split/memory_room.h"
 #include "daemon/split/split_planner.h"
 #include "engine/llama_engine.h"
-#include "files/scratch_folder.h"
 #include "net/task_group.h"
+#include "platform/scratch_folder.h"
 
 namespace murmur::daemon {
 

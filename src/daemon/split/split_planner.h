@@ -12,7 +12,7 @@
 #include "daemon/lending/node_lending.h"
 #include "daemon/split/speed_meter.h"
 #include "daemon/split/split_words.h"
-#include "split/placement.h"
+#include "node/split/placement.h"
 
 namespace murmur::daemon {
 

@@ -6,7 +6,7 @@
 
 #include "base/sentence.h"
 #include "daemon/lending/node_lending.h"
-#include "split/placement.h"
+#include "node/split/placement.h"
 
 namespace murmur::daemon {
 

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "files/read_file.h"
+#include "platform/read_file.h"
 
 namespace murmur::models {
 namespace {

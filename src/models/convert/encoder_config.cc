@@ -2,8 +2,8 @@
 
 #include <string>
 
+#include "api/json/json_reader.h"
 #include "base/printable.h"
-#include "json/json_reader.h"
 
 namespace murmur::models {
 namespace {

@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include "api/json/json_reader.h"
 #include "base/printable.h"
-#include "json/json_reader.h"
 
 namespace murmur::models {
 namespace {

@@ -8,7 +8,7 @@
 #include <optional>
 #include <utility>
 
-#include "json/json_reader.h"
+#include "api/json/json_reader.h"
 #include "models/convert/number_formats.h"
 
 namespace murmur::models {

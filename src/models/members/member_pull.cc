@@ -5,9 +5,9 @@
 #include <optional>
 #include <utility>
 
+#include "api/json/json_reader.h"
+#include "api/json/json_writer.h"
 #include "base/printable.h"
-#include "json/json_reader.h"
-#include "json/json_writer.h"
 #include "models/members/relay_call.h"
 
 namespace murmur::models {

@@ -1,0 +1,122 @@
+#include "answers/document/document.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "answers/document/words.h"
+#include "answers/prompt/token_estimate.h"
+#include "base/assert.h"
+#include "base/hash.h"
+#include "base/utf8.h"
+
+namespace murmur::document {
+namespace {
+
+/// A passage ends at the first sentence end after this many tokens, and at a paragraph's end after
+/// a third of them.
+constexpr std::size_t kPassageTokens = 90;
+/// Longer sentences, such as the rows of a table without stops, are cut between words.
+constexpr std::size_t kSentenceBytesMax = 600;
+constexpr std::size_t kPartTokensMax = 400;
+/// ICU gets a long text in blocks of this size, which bounds its memory.
+constexpr std::size_t kBlockBytes = 256U << 10U;
+
+/// Returns the length of the longest beginning of `text` that has at most `most` bytes and, if
+/// possible, ends with a line or a word.
+std::uint32_t length_within(std::string_view text, std::size_t most) {
+  if (text.size() <= most) { return static_cast<std::uint32_t>(text.size()); }
+  const std::string_view head = utf8_prefix(text, most);
+  for (const char blank : {'\n', ' '}) {
+    const std::size_t at = head.rfind(blank);
+    if (at != std::string_view::npos && at > most / 2) { return static_cast<std::uint32_t>(at); }
+  }
+  return static_cast<std::uint32_t>(head.size());
+}
+
+/// Returns the places at which a passage must begin, and the end of the text.
+std::vector<std::uint32_t> borders_of(const Source& source) {
+  std::vector<std::uint32_t> borders = source.pages;
+  for (const Span heading : source.headings) {
+    borders.push_back(line_start(source.text, heading.begin));
+  }
+  borders.push_back(static_cast<std::uint32_t>(source.text.size()));
+  std::ranges::sort(borders);
+  return borders;
+}
+
+/// Cuts a stretch of text without borders into passages.
+void add_passages(std::string_view text, Span stretch, std::vector<Passage>& passages) {
+  bool is_open = false;
+  const auto add = [&](Span span) {
+    const auto tokens = static_cast<std::uint32_t>(prompt::estimated_tokens(span.in(text)));
+    if (is_open) {
+      const Passage& last = passages.back();
+      const bool ends_paragraph =
+          Span{last.span.end, span.begin}.in(text).find("\n\n") != std::string_view::npos;
+      is_open = last.tokens < (ends_paragraph ? kPassageTokens / 3 : kPassageTokens) &&
+                span.end - last.span.begin <= 2 * kSentenceBytesMax;
+    }
+    if (!std::exchange(is_open, true)) { passages.push_back({span}); }
+    passages.back().span.end = span.end;
+    passages.back().tokens += tokens;
+  };
+  for (Span sentence : sentences_in(stretch.in(text))) {
+    sentence = {stretch.begin + sentence.begin, stretch.begin + sentence.end};
+    while (sentence.begin < sentence.end) {
+      const std::uint32_t end =
+          sentence.begin + length_within(sentence.in(text), kSentenceBytesMax);
+      add({sentence.begin, end});
+      sentence.begin = static_cast<std::uint32_t>(
+          std::min<std::size_t>(text.find_first_not_of(" \n\t", end), sentence.end));
+    }
+  }
+}
+
+void cut(Document& document) {
+  const std::string_view text = document.source.text;
+  std::uint32_t at = 0;
+  for (const std::uint32_t border : borders_of(document.source)) {
+    while (at < border) {
+      const std::uint32_t end = at + length_within(Span{at, border}.in(text), kBlockBytes);
+      add_passages(text, {at, end}, document.passages);
+      at = end;
+    }
+  }
+  std::size_t tokens = kPartTokensMax;
+  for (std::uint32_t i = 0; i < document.passages.size(); ++i) {
+    Passage& passage = document.passages[i];
+    if (document.parts.empty() || tokens + passage.tokens > kPartTokensMax) {
+      document.parts.push_back({i, i});
+      tokens = 0;
+    }
+    tokens += passage.tokens;
+    document.tokens += passage.tokens;
+    document.parts.back().end = i + 1;
+    passage.part = static_cast<std::uint32_t>(document.parts.size() - 1);
+  }
+}
+
+}  // namespace
+
+std::uint32_t line_start(std::string_view text, std::uint32_t byte) {
+  return static_cast<std::uint32_t>(text.substr(0, byte).rfind('\n') + 1);
+}
+
+Document index(Source source) {
+  MURMUR_ASSERT(source.text.size() <= kTextBytesMax);
+  Document document{.source = std::move(source)};
+  const std::string_view text = document.source.text;
+  TraceHash hash;
+  hash.add(text);
+  document.hash = hash.value();
+  cut(document);
+  for (std::uint32_t i = 0; i < document.passages.size(); ++i) {
+    const std::vector<Term> terms = terms_in(document.passages[i].span.in(text));
+    document.passages[i].terms = static_cast<std::uint32_t>(terms.size());
+    for (const Term term : terms) { document.postings.push_back({term, i}); }
+  }
+  std::ranges::sort(document.postings);
+  return document;
+}
+
+}  // namespace murmur::document

@@ -1,0 +1,186 @@
+#include "answers/document/words.h"
+
+#include <unicode/brkiter.h>
+#include <unicode/bytestream.h>
+#include <unicode/normalizer2.h>
+#include <unicode/uchar.h>
+#include <unicode/utext.h>
+#include <unicode/utf8.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <memory>
+
+#include "base/assert.h"
+#include "base/hash.h"
+
+namespace murmur::document {
+namespace {
+
+/// Longer words are compared by this many letters. That removes most endings in any language that
+/// has them, and needs no knowledge of the language.
+constexpr int kStemLetters = 5;
+
+constexpr std::string_view kDigits = "0123456789";
+
+using Breaks = std::unique_ptr<icu::BreakIterator>;
+
+/// Calls `take(span, status)` for each piece between two breaks.
+template <class Take>
+void split(icu::BreakIterator& breaks, std::string_view text, const Take& take) {
+  UErrorCode error = U_ZERO_ERROR;
+  const icu::LocalUTextPointer view(
+      utext_openUTF8(nullptr, text.data(), static_cast<std::int64_t>(text.size()), &error));
+  breaks.setText(view.getAlias(), error);
+  MURMUR_ASSERT(U_SUCCESS(error));
+  std::int32_t begin = breaks.first();
+  for (std::int32_t end = breaks.next(); end != icu::BreakIterator::DONE; end = breaks.next()) {
+    take(Span{static_cast<std::uint32_t>(begin), static_cast<std::uint32_t>(end)},
+         breaks.getRuleStatus());
+    begin = end;
+  }
+}
+
+/// Returns a new iterator. Copying one is far cheaper than loading its rules.
+template <icu::BreakIterator* (*Create)(const icu::Locale&, UErrorCode&)>
+Breaks breaks_by() {
+  static const Breaks kOriginal = [] {
+    UErrorCode error = U_ZERO_ERROR;
+    Breaks made(Create(icu::Locale::getRoot(), error));
+    MURMUR_ASSERT(U_SUCCESS(error));
+    return made;
+  }();
+  return Breaks(kOriginal->clone());
+}
+
+/// Returns the character at `at`, and moves behind it.
+UChar32 take_character(std::string_view text, std::size_t& at) {
+  const auto byte = [&](std::size_t i) { return static_cast<std::uint8_t>(text[i]); };
+  const std::uint8_t lead = byte(at++);
+  const int following = U8_COUNT_TRAIL_BYTES_UNSAFE(lead);
+  if (following == 0) { return lead; }
+  std::uint32_t code = lead & (0x3FU >> static_cast<unsigned>(following));
+  for (int i = 0; i < following && at < text.size(); ++i) {
+    code = (code << 6U) | (byte(at++) & 0x3FU);
+  }
+  return static_cast<UChar32>(code);
+}
+
+Term term_of(std::string_view letters) {
+  TraceHash hash;
+  hash.add(letters);
+  return static_cast<Term>(hash.value());
+}
+
+/// Returns the part of a word that is compared. Numbers and codes count whole.
+std::string_view stem_of(std::string_view word) {
+  if (word.find_first_of(kDigits) != std::string_view::npos) { return word; }
+  std::size_t end = 0;
+  for (int i = 0; i < kStemLetters && end < word.size(); ++i) { take_character(word, end); }
+  // Short words would keep the most common ending of plurals.
+  return word.substr(0, end > 3 && word[end - 1] == 's' ? end - 1 : end);
+}
+
+bool is_ideograph(UChar32 sign) { return u_hasBinaryProperty(sign, UCHAR_IDEOGRAPHIC) != 0; }
+
+void add_atoms(std::string_view text, Span word, std::vector<Span>& atoms) {
+  const bool is_decimal = word.in(text).find_first_not_of("0123456789.") == std::string_view::npos;
+  bool is_open = false;
+  for (std::size_t at = word.begin; at < word.end;) {
+    const auto begin = static_cast<std::uint32_t>(at);
+    const UChar32 sign = take_character(text, at);
+    if (u_ispunct(sign) != 0 && !is_decimal) {
+      is_open = false;
+      continue;
+    }
+    if (!is_open || is_ideograph(sign)) { atoms.push_back({begin, begin}); }
+    atoms.back().end = static_cast<std::uint32_t>(at);
+    is_open = !is_ideograph(sign);
+  }
+}
+
+/// Returns whether a sentence ends with an initial or a short title, as in "F." and "Dr.". ICU
+/// takes these for its end.
+bool ends_with_initial(std::string_view sentence) {
+  if (!sentence.ends_with('.')) { return false; }
+  sentence.remove_suffix(1);
+  const std::string_view word = sentence.substr(sentence.find_last_of(" \n.(") + 1);
+  if (word.empty()) { return false; }
+  std::size_t at = 0;
+  if (u_isupper(take_character(word, at)) == 0) { return false; }
+  return at == word.size() || (u_islower(take_character(word, at)) != 0 && at == word.size());
+}
+
+}  // namespace
+
+std::vector<Span> sentences_in(std::string_view text) {
+  // ICU ends a sentence at each line break, but text is often wrapped.
+  std::string unwrapped(text);
+  for (std::size_t at = text.find('\n'); at != std::string_view::npos && at + 1 < text.size();
+       at = text.find('\n', at + 1)) {
+    std::size_t next = at + 1;
+    if (at > 0 && text[at - 1] != '\n' && u_islower(take_character(text, next)) != 0) {
+      unwrapped[at] = ' ';
+    }
+  }
+  std::vector<Span> sentences;
+  const auto is_blank = [&](std::uint32_t at) {
+    return text[at] == ' ' || text[at] == '\n' || text[at] == '\t' || text[at] == '\r';
+  };
+  split(*breaks_by<icu::BreakIterator::createSentenceInstance>(), unwrapped, [&](Span span, int) {
+    while (span.begin < span.end && is_blank(span.begin)) { ++span.begin; }
+    while (span.begin < span.end && is_blank(span.end - 1)) { --span.end; }
+    if (span.begin == span.end) { return; }
+    const bool goes_on = !sentences.empty() && sentences.back().end + 1 == span.begin &&
+                         unwrapped[span.begin - 1] == ' ' &&
+                         ends_with_initial(sentences.back().in(text));
+    if (!goes_on) { sentences.push_back(span); }
+    sentences.back().end = span.end;
+  });
+  return sentences;
+}
+
+std::vector<Span> words_in(std::string_view text) {
+  std::vector<Span> words;
+  split(*breaks_by<icu::BreakIterator::createWordInstance>(), text, [&](Span span, int status) {
+    if (status >= UBRK_WORD_NONE_LIMIT) { words.push_back(span); }
+  });
+  return words;
+}
+
+std::string comparable(std::string_view text) {
+  UErrorCode error = U_ZERO_ERROR;
+  const icu::Normalizer2* folding = icu::Normalizer2::getNFKCCasefoldInstance(error);
+  MURMUR_ASSERT(U_SUCCESS(error));
+  std::string result;
+  icu::StringByteSink<std::string> sink(&result);
+  folding->normalizeUTF8(0, {text.data(), static_cast<std::int32_t>(text.size())}, sink, nullptr,
+                         error);
+  MURMUR_ASSERT(U_SUCCESS(error));
+  return result;
+}
+
+std::vector<Span> atoms_in(std::string_view text) {
+  std::vector<Span> atoms;
+  for (const Span word : words_in(text)) { add_atoms(text, word, atoms); }
+  return atoms;
+}
+
+std::vector<Term> terms_in(std::string_view text) {
+  const std::string plain = comparable(text);
+  std::vector<Term> terms;
+  Span last_sign;  // the last ideograph
+  for (const Span atom : atoms_in(plain)) {
+    terms.push_back(term_of(stem_of(atom.in(plain))));
+    std::size_t at = atom.begin;
+    if (!is_ideograph(take_character(plain, at))) { continue; }
+    // The dictionary splits a name differently in each sentence. Pairs of signs always match.
+    if (last_sign.end == atom.begin && last_sign.end > 0) {
+      terms.push_back(term_of(Span{last_sign.begin, atom.end}.in(plain)));
+    }
+    last_sign = atom;
+  }
+  return terms;
+}
+
+}  // namespace murmur::document

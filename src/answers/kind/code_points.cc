@@ -1,0 +1,90 @@
+#include "answers/kind/code_points.h"
+
+#include <unicode/normalizer2.h>
+#include <unicode/uchar.h>
+#include <unicode/unistr.h>
+#include <unicode/uscript.h>
+
+#include <cstdint>
+
+#include "base/assert.h"
+
+namespace murmur::moa::code_points {
+namespace {
+
+UChar32 code_of(char32_t c) { return static_cast<UChar32>(c); }
+
+std::u32string characters_of(const icu::UnicodeString& text) {
+  std::u32string characters;
+  for (std::int32_t at = 0; at < text.length(); at = text.moveIndex32(at, 1)) {
+    characters += static_cast<char32_t>(text.char32At(at));
+  }
+  return characters;
+}
+
+UScriptCode script_code_of(char32_t c) {
+  UErrorCode error = U_ZERO_ERROR;
+  return uscript_getScript(code_of(c), &error);
+}
+
+bool has_numeric_value(char32_t c) {
+  return u_getIntPropertyValue(code_of(c), UCHAR_NUMERIC_TYPE) != U_NT_NONE;
+}
+
+}  // namespace
+
+std::u32string decoded(std::string_view text) {
+  return characters_of(
+      icu::UnicodeString::fromUTF8({text.data(), static_cast<std::int32_t>(text.size())}));
+}
+
+std::u32string folded(std::u32string_view text) {
+  icu::UnicodeString units;
+  for (const char32_t c : text) { units.append(code_of(c)); }
+  UErrorCode error = U_ZERO_ERROR;
+  const icu::Normalizer2* folding = icu::Normalizer2::getNFKCCasefoldInstance(error);
+  MURMUR_ASSERT(U_SUCCESS(error));
+  return characters_of(folding->normalize(units, error));
+}
+
+bool is_letter(char32_t c) { return u_isalpha(code_of(c)) != 0 || is_accent(c); }
+
+bool is_accent(char32_t c) {
+  const auto type = u_charType(code_of(c));
+  return type == U_NON_SPACING_MARK || type == U_COMBINING_SPACING_MARK;
+}
+
+bool is_upper(char32_t c) { return u_isupper(code_of(c)) != 0; }
+bool is_lower(char32_t c) { return u_islower(code_of(c)) != 0; }
+bool is_digit(char32_t c) { return u_isdigit(code_of(c)) != 0; }
+bool is_space(char32_t c) { return u_isUWhiteSpace(code_of(c)) != 0; }
+bool is_greek(char32_t c) { return script_code_of(c) == USCRIPT_GREEK; }
+bool is_terminal(char32_t c) { return u_hasBinaryProperty(code_of(c), UCHAR_S_TERM) != 0; }
+
+bool is_question_mark(char32_t c) {
+  // Unicode has no property for these.
+  constexpr std::u32string_view kMarks = U"?¿\u037E՞؟፧᥅⁇⁈⁉‽⸮꘏꛷︖﹖？";
+  return kMarks.find(c) != std::u32string_view::npos;
+}
+
+bool is_syllable(char32_t c) {
+  return is_letter(c) && u_getIntPropertyValue(code_of(c), UCHAR_EAST_ASIAN_WIDTH) == U_EA_WIDE;
+}
+
+bool is_like_thai(char32_t c) {
+  return u_getIntPropertyValue(code_of(c), UCHAR_LINE_BREAK) == U_LB_COMPLEX_CONTEXT;
+}
+
+std::size_t number_length(std::u32string_view text) {
+  constexpr std::u32string_view kSeparators = U".,٫٬";
+  std::size_t end = 0;
+  for (; end < text.size(); ++end) {
+    const bool joins = end > 0 && end + 1 < text.size() && is_digit(text[end - 1]) &&
+                       kSeparators.find(text[end]) != std::u32string_view::npos &&
+                       is_digit(text[end + 1]);
+    if (!joins && !has_numeric_value(text[end])) { break; }
+  }
+  return end == 1 && is_letter(text[0]) ? 0 : end;
+}
+
+}  // namespace murmur::moa::code_points

@@ -1,0 +1,104 @@
+#include "answers/kind/kind.h"
+
+#include <gtest/gtest.h>
+
+#include <initializer_list>
+#include <vector>
+
+#include "base/rng.h"
+
+namespace murmur::moa {
+namespace {
+
+void expect_kind(Wanted kind, std::initializer_list<const char*> prompts,
+                 const SentenceModel& model = SentenceModel::built_in()) {
+  for (const char* prompt : prompts) {
+    EXPECT_EQ(to_string(asked_by(prompt, model).wanted), to_string(kind)) << prompt;
+  }
+}
+
+TEST(KindOfPrompt, AShortSumIsANumberInEveryLanguage) {
+  expect_kind(Wanted::Number, {"Was ist 17 mal 24?", "was ist 17 mal 24", "¿Cuánto es 17 por 24?",
+                               "17乘以24等于多少？", "17かける24は？", "十七乘以二十四是多少",
+                               "Сколько будет 17 на 24", "17 คูณ 24 ได้เท่าไร", "٤٢ + ١٧"});
+}
+
+TEST(KindOfPrompt, AFactIsOneInEveryLanguageAndWithoutAMark) {
+  expect_kind(Wanted::Fact,
+              {"Was ist die Hauptstadt von Australien?", "was ist die hauptstadt von australien",
+               "台灣最高的山是哪一座？", "澳大利亚的首都是哪里", "¿Quién pintó el Guernica?",
+               "オーストラリアの首都はどこ", "Где родился Пушкин?", "Ποιος έγραψε την Οδύσσεια;"});
+}
+
+TEST(KindOfPrompt, ReasonsAdviceAndTasksAreOpenInEveryLanguage) {
+  expect_kind(Wanted::Anything,
+              {"为什么天空是蓝色的？", "¿Cómo funciona un motor?", "Écris une lettre à ma tante.",
+               "Почему небо голубое?", "Übersetze: Wie viel kostet das?", "翻译：这个多少钱？",
+               "Ich habe 2 Kinder, 5 und 7 Jahre. Was können wir am Wochenende machen?"});
+}
+
+TEST(KindOfPrompt, AFollowUpOrAGreetingIsOpen) {
+  expect_kind(Wanted::Anything, {"And now?", "A longer one?", "Und weiter?", "Hello!", "你好"});
+}
+
+TEST(KindOfPrompt, GreetingsAndRulesForTheAnswerChangeNoKind) {
+  expect_kind(Wanted::Fact, {"Hi! What is the capital of Chad? Thanks!"});
+  expect_kind(
+      Wanted::Number,
+      {"Was ist 17 mal 24? Antworte nur mit der Zahl.",
+       "Question: Tom has 5 hats and loses 2. How many are left?\nAnswer:",
+       "Solve the problem step by step.\n\nTom has 5 hats and loses 2. How many are left?"});
+}
+
+TEST(KindOfPrompt, MathsInLatexWantsANumberUnlessItWantsAProof) {
+  expect_kind(Wanted::Number, {R"(Find the value of $x$ such that $\sqrt{2x+1} = 9$.)",
+                               R"(Simplify $\frac{3}{4} + \frac{1}{6}$.)",
+                               "Let $f(x) = x^2$. Compute\n\\[f(f(3)).\\]"});
+  expect_kind(Wanted::Anything,
+              {R"(Prove that $\sqrt{2}$ is irrational.)", "Explain the formula $E = mc^2$."});
+}
+
+TEST(KindOfPrompt, LabelledMaterialIsNoMultipleChoice) {
+  expect_kind(Wanted::Anything, {"Translate these sentences.\na) It rains.\nb) It snows."});
+  expect_kind(Wanted::Option, {"Water boils at\nA) 0\nB) 50\nC) 100\nD) 150"});
+}
+
+TEST(KindOfPrompt, SignsAloneFindSumsInALanguageThatTheModelLacks) {
+  std::vector<SentenceModel> models{SentenceModel::built_in()};
+  if (const auto empty = SentenceModel::from_bytes("")) { models.push_back(*empty); }
+  ASSERT_EQ(models.size(), 2U);
+  for (const SentenceModel& model : models) {
+    expect_kind(Wanted::Number,
+                {"Paljonko on 17 kertaa 24?", "לדנה יש 12 תפוחים. היא אוכלת 3. כמה נשארו?",
+                 "Annának 12 almája van. Megeszik 3 darabot. Hány almája marad?"},
+                model);
+    expect_kind(Wanted::Anything,
+                {"Miksi taivas on sininen?", "למה השמיים כחולים?", "Kirjoita 3 runoa sateesta."},
+                model);
+  }
+}
+
+TEST(KindOfPrompt, AnyMixtureOfSignsHasAKind) {
+  const std::vector<std::string> pieces{"$", "\"", "\\[", "?",  ".", ":",  "\n",   " ",    "1",
+                                        ",", "a",  "A",   "十", "ก", "α;", "\xff", "</a>", "<a>"};
+  Rng rng(1);
+  for (int i = 0; i < 2000; ++i) {
+    std::string prompt;
+    for (auto left = rng.below(12); left > 0; --left) {
+      prompt += pieces[rng.below(pieces.size())];
+    }
+    EXPECT_EQ(wanted_by(prompt + "\n```", 0, SentenceModel::built_in()), Wanted::Anything);
+    EXPECT_NO_THROW((void)wanted_by(prompt, 0, SentenceModel::built_in())) << prompt;
+  }
+}
+
+TEST(SentenceModelBytes, AreWholeRowsInOrder) {
+  const std::string bytes = SentenceModel::to_bytes({{1, {}}, {2, {}}});
+  const std::size_t half = bytes.size() / 2;
+  EXPECT_TRUE(SentenceModel::from_bytes(bytes).has_value());
+  EXPECT_FALSE(SentenceModel::from_bytes(bytes.substr(1)).has_value());
+  EXPECT_FALSE(SentenceModel::from_bytes(bytes.substr(half) + bytes.substr(0, half)).has_value());
+}
+
+}  // namespace
+}  // namespace murmur::moa

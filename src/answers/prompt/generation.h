@@ -1,0 +1,186 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "answers/prompt/chat.h"
+#include "base/ids.h"
+#include "base/time.h"
+
+namespace murmur::openai {
+struct PlainRequest;  // opaque here
+}
+
+namespace murmur::prompt {
+
+/// The texts of the previous layer's proposals, in the order in which the run recorded them.
+using Proposals = std::vector<std::string>;
+using ProposalsPtr = std::shared_ptr<const Proposals>;
+
+/// How a model uses the proposals in its prompt.
+enum class ProposalUse {
+  Aggregate,  ///< write one answer
+  Select,     ///< name the best
+  /// Read the prompt for Aggregate up to the end of these proposals, and write nothing. An engine
+  /// that keeps what it has read then has less to read when further proposals follow.
+  ReadAhead,
+};
+
+/// How a model names the proposal that it selects. Its prompt template asks for one of these.
+enum class SelectionMode {
+  Number,  ///< by its number, from 1
+  Text,    ///< by repeating it: the prompt template shows no numbers
+};
+
+/// The input of a model, as typed parts. Rendering needs the model's own template and fitting needs
+/// its tokenizer, so the engine does both. Without proposals, it is the plain conversation.
+struct Prompt {
+  ConversationPtr conversation;  ///< never null
+  ProposalsPtr proposals;        ///< null in the first layer
+  ProposalUse use = ProposalUse::Aggregate;
+};
+
+/// Returns about how many tokens a text of so many bytes has. English has four bytes per token.
+[[nodiscard]] constexpr std::size_t tokens_in(std::size_t bytes) { return bytes / 4; }
+
+[[nodiscard]] std::size_t text_bytes(const Prompt& prompt);
+
+/// How to choose the next token and when to stop. The engine's defaults apply to empty fields.
+struct Sampling {
+  std::optional<std::uint32_t> max_tokens;
+  std::optional<double> temperature;  ///< >= 0
+  std::optional<double> top_p;        ///< in [0, 1]
+  std::optional<std::uint32_t> seed;
+  std::vector<std::string> stop;
+  // The client's further fields, which every model that is asked gets. Only engines read them.
+  std::string sampler_fields = {};   ///< for the choice of tokens
+  std::string template_fields = {};  ///< for the chat template
+  bool truncates = false;  ///< the oldest turns are dropped if the context has no room for them
+  /// How many jobs with this very prompt are sent to one node together, this one included. Its
+  /// engine may read the prompt once for all of them.
+  std::uint32_t siblings = 1;
+};
+
+/// The form that a client requires of its answer, beyond text: tools, a grammar, log-probabilities.
+/// Only the model that writes the whole answer gets it.
+struct AnswerForm {
+  std::string fields;         ///< the client's, which only engines read
+  std::uint32_t choices = 1;  ///< how many answers
+};
+using AnswerFormPtr = std::shared_ptr<const AnswerForm>;
+inline constexpr std::uint32_t kChoicesMax = 16;
+
+/// A chat generation that the node composed: a proposal, a refinement, an aggregation.
+struct ChatGeneration {
+  Prompt prompt;
+  Sampling sampling;
+  /// Null if any text will do. Otherwise every piece carries the engine's event, as in a plain
+  /// generation, and the `choices` answers are written one after the other.
+  AnswerFormPtr form = nullptr;
+  bool is_background = false;  ///< if cancelled, the engine may drop its prompt to stop sooner
+};
+
+/// A client's own request for the local model. Only the API and the engine read it.
+struct PlainGeneration {
+  std::shared_ptr<const openai::PlainRequest> request;
+  std::size_t bytes = 0;
+  std::size_t generations = 1;  ///< how many it asks for at once: see generations_in()
+  ClientId client = {};
+  bool is_background = false;  ///< see moa::Background
+};
+
+using Generation = std::variant<ChatGeneration, PlainGeneration>;
+
+[[nodiscard]] std::size_t text_bytes(const Generation& generation);
+/// Returns how many answers the engine has to generate, which is what the queue counts. A plain
+/// request may list many prompts.
+[[nodiscard]] std::size_t generations_in(const Generation& generation);
+/// Returns the same for a chat with this form, which may be null.
+[[nodiscard]] std::size_t generations_in(const AnswerFormPtr& form);
+
+/// How much of its prompt an engine has read.
+struct Prefill {
+  std::uint32_t processed = 0;  ///< tokens, including those from its cache
+  std::uint32_t total = 0;      ///< 0: the job has just left the queue
+};
+
+/// The parts of a client's input that the model did not get.
+struct Truncated {
+  std::uint32_t messages = 0;     ///< the oldest of a conversation, for want of room in the context
+  std::uint32_t tokens = 0;       ///< the ends of texts to embed, likewise
+  std::uint32_t attachments = 0;  ///< pictures and files of earlier turns that it cannot read
+
+  [[nodiscard]] bool any() const { return *this != Truncated{}; }
+  /// Adds what another model of the same run did not get: keeps the larger of each number.
+  void add(const Truncated& other);
+
+  friend bool operator==(const Truncated&, const Truncated&) = default;
+};
+
+/// A token that a model could have written, and how probable it was.
+struct TokenOdds {
+  std::string token;
+  double probability = 0;  ///< in [0, 1]
+};
+/// The most alternatives that a piece lists.
+inline constexpr std::size_t kOddsMax = 20;
+
+/// A piece of generated output, as soon as the engine has it.
+struct Delta {
+  std::string text;
+  std::string reasoning;     ///< a thinking model's notes: shown, but no part of the answer
+  std::uint32_t tokens = 0;  ///< how many tokens this piece stands for
+  /// The engine's own event (tool calls, log-probabilities), which only the API reads. It is in
+  /// every piece of a plain generation and of one with an AnswerForm, and in no other.
+  std::shared_ptr<const std::string> event;
+  std::string event_name;    ///< empty if the event has none
+  std::uint32_t choice = 0;  ///< which of AnswerForm::choices it belongs to
+  /// Set in pieces that come while the engine reads the prompt. They have no text and no event.
+  std::optional<Prefill> prefill = {};
+  /// Set once, no later than in the first piece with output, if the prompt was truncated.
+  Truncated truncated = {};
+  /// The alternatives to its first token, if a form asked for `top_logprobs`.
+  std::vector<TokenOdds> odds = {};
+
+  /// Returns whether it has something for the client to read.
+  [[nodiscard]] bool has_output() const { return !text.empty() || !reasoning.empty() || event; }
+};
+
+enum class FinishReason {
+  Stop,    ///< the model ended its answer, or a stop string was met
+  Length,  ///< cut at max_tokens or at the end of the context
+};
+
+struct Usage {
+  std::uint32_t prompt_tokens = 0;
+  std::uint32_t completion_tokens = 0;
+};
+
+/// How long one job took. Measured where the job ran, so that no two clocks are ever compared.
+struct Timings {
+  Duration queue_wait{0};    ///< arrival in the queue to start
+  Duration ttft{0};          ///< arrival in the queue to first token
+  Duration service_time{0};  ///< start to end
+  Duration decode_time{0};   ///< first token to end
+};
+
+/// How a complete generation ended, and what it took.
+struct GenerationEnd {
+  std::string model;  ///< which wrote it
+  FinishReason finish = FinishReason::Stop;
+  Usage usage;
+  Timings timings;
+  bool prompt_cut = false;  ///< proposals or turns of its prompt were cut to fit the context
+  Truncated truncated = {};
+};
+
+/// Returns the decode speed over the tokens after the first, or 0 if there were fewer than two.
+[[nodiscard]] double tokens_per_s(const Usage& usage, const Timings& timings);
+
+}  // namespace murmur::prompt

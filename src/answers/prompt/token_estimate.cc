@@ -1,0 +1,33 @@
+#include "answers/prompt/token_estimate.h"
+
+namespace murmur::prompt {
+namespace {
+
+/// Returns the quarters of a token that a character takes, by its first byte.
+std::size_t quarter_tokens(unsigned char byte) {
+  const bool is_letter = (byte | 0x20U) >= 'a' && (byte | 0x20U) <= 'z';
+  if (is_letter || byte == ' ') { return 1; }
+  if (byte < 0x80) { return 2; }
+  if (byte < 0xc0) { return 0; }  // it continues a character
+  if (byte < 0xe0) { return 2; }
+  return byte < 0xf0 ? 4 : 8;
+}
+
+}  // namespace
+
+std::size_t estimated_tokens(std::string_view text) {
+  std::size_t quarters = 0;
+  for (const char byte : text) { quarters += quarter_tokens(static_cast<unsigned char>(byte)); }
+  return (quarters + 3) / 4;
+}
+
+std::size_t estimated_tokens(const Conversation& conversation) {
+  std::size_t tokens = 0;
+  for (const Message& message : conversation) {
+    tokens +=
+        kTokensAroundMessage + estimated_tokens(message.content) + estimated_tokens(message.fields);
+  }
+  return tokens;
+}
+
+}  // namespace murmur::prompt

@@ -1,0 +1,21 @@
+#pragma once
+
+#include <cstddef>
+#include <string_view>
+
+#include "answers/prompt/chat.h"
+
+namespace murmur::prompt {
+
+/// Returns about how many tokens a UTF-8 text has, for use where no tokenizer can be asked. A token
+/// is taken to be four Latin letters, two digits or signs, two letters of another alphabet, or one
+/// Chinese character. Tokenizers differ from this by a factor of two or more, in both directions.
+[[nodiscard]] std::size_t estimated_tokens(std::string_view text);
+
+/// The tokens that chat templates put around a message, roughly.
+inline constexpr std::size_t kTokensAroundMessage = 5;
+
+/// Does the same for the messages of a conversation, in a chat template.
+[[nodiscard]] std::size_t estimated_tokens(const Conversation& conversation);
+
+}  // namespace murmur::prompt

@@ -1,0 +1,48 @@
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "answers/document/support.h"
+#include "answers/reading/inquiry.h"
+#include "answers/run/machine.h"
+#include "base/sentence.h"
+
+// The ends of a run with documents.
+namespace murmur::moa {
+
+/// The last step: the leader answers from a text while the client watches.
+struct Conclusion {
+  prompt::Conversation conversation;
+  std::vector<document::Range> reads;  ///< the passages in it
+  /// The passages in which code looks for the answer's sources. Empty: it searches all.
+  std::vector<document::Range> sources;
+  Sentence reason;  ///< for the trace
+  std::size_t citations_max = 3;
+  /// Returns the machine that goes on if the context is too small, after Inquiry::tighten().
+  std::function<std::unique_ptr<Machine>()> if_too_long = nullptr;
+};
+[[nodiscard]] std::unique_ptr<Machine> conclude(InquiryPtr inquiry, Conclusion conclusion);
+
+/// An answer that code has written.
+struct Finding {
+  Sentence opening;
+  std::string items;  ///< each after a line break
+  std::vector<document::Quote> quotes;
+  Sentence reason;
+
+  [[nodiscard]] std::string text() const { return opening + items; }
+};
+/// Ends the run with it. If the client wants a form, the leader writes it in that form.
+void end_with(const InquiryPtr& inquiry, Finding finding, const RunView& run, Orders& orders);
+
+/// Ends the run with the answer that the passages `read` do not have one, and shows the sentence of
+/// `closest` that is nearest to the question.
+void end_unanswered(const InquiryPtr& inquiry, std::span<const document::Range> read,
+                    std::span<const document::Range> closest, const RunView& run, Orders& orders);
+
+}  // namespace murmur::moa

@@ -1,0 +1,132 @@
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <optional>
+#include <string_view>
+#include <utility>
+
+#include "answers/document/tally.h"
+#include "answers/document/words.h"
+#include "answers/reading/conclusion.h"
+#include "answers/reading/consultation.h"
+#include "answers/reading/prompts.h"
+#include "answers/reading/ways.h"
+#include "base/say.h"
+#include "base/trim.h"
+
+namespace murmur::moa {
+namespace {
+
+/// Code counts so many passages in one step, and then lets the node do other work.
+constexpr std::uint32_t kCountedInStep = 400;
+constexpr std::size_t kUsualTopWords = 10;
+constexpr std::size_t kTopWordsMax = 200;
+constexpr std::uint32_t kPhraseTokens = 16;
+
+/// Returns the text between the first pair of quotation marks, or an empty one.
+std::string_view quoted_in(std::string_view question) {
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 6> kMarks{
+      {{"\"", "\""}, {"„", "“"}, {"“", "”"}, {"«", "»"}, {"「", "」"}, {" '", "'"}}};
+  for (const auto& [opening, closing] : kMarks) {
+    const std::size_t begin = question.find(opening);
+    if (begin == std::string_view::npos) { continue; }
+    const std::string_view rest = question.substr(begin + opening.size());
+    const std::size_t end = rest.find(closing);
+    if (end != std::string_view::npos) { return trimmed(rest.substr(0, end)); }
+  }
+  return {};
+}
+
+Task naming_phrase(std::string_view question) {
+  using enum prompt::Role;
+  return task_for({{System, "Copy the word or name that the question wants counted."},
+                   {User, "How often is New York mentioned?"},
+                   {Assistant, "New York"},
+                   {User, "Wie oft spricht Anna Berg?"},
+                   {Assistant, "Anna Berg"},
+                   {User, std::string(question)}},
+                  {.tokens_max = kPhraseTokens, .form = grammar_form("root ::= [^\\n]+")});
+}
+
+/// Returns the first number in the question, or the usual one.
+std::size_t words_wanted(std::string_view question) {
+  const std::string plain = document::comparable(question);
+  const std::string_view rest =
+      std::string_view(plain).substr(std::min(plain.find_first_of("123456789"), plain.size()));
+  std::size_t number = kUsualTopWords;
+  std::from_chars(rest.begin(), rest.end(), number);
+  return std::min(number, kTopWordsMax);
+}
+
+class Counting final : public Machine {
+ public:
+  Counting(InquiryPtr inquiry, Request request, bool is_sure)
+      : inquiry_(std::move(inquiry)),
+        counts_words_(request == Request::Words),
+        is_sure_(is_sure) {}
+
+  void step(const RunView& run, const Event& event, Orders& orders) override {
+    const std::string& question = inquiry_->question();
+    if (event.kind == Event::Kind::Begun && !counts_words_) {
+      phrase_ = quoted_in(question);
+      is_sure_ = is_sure_ || !phrase_.empty();
+      if (phrase_.empty()) { naming_.start(*inquiry_, naming_phrase(question), orders); }
+    }
+    if (naming_.waits(*inquiry_, run, orders)) { return; }
+    if (!counts_words_ && !mentions_) {
+      if (phrase_.empty()) { phrase_ = trimmed(naming_.reply().text); }
+      if (document::Wording(question).share_of(phrase_) < 1) { return look_up_instead(orders); }
+      mentions_.emplace(phrase_);
+    }
+    const document::Collection& collection = inquiry_->collection();
+    for (const auto end = std::min(next_ + kCountedInStep, collection.passages()); next_ < end;) {
+      counts_words_ ? words_.add(collection, next_++) : mentions_->add(collection, next_++);
+    }
+    if (next_ < collection.passages()) { return orders.wake_at(run.now + 20ms); }
+    const bool labels_lines = mentions_ && 2 * mentions_->line_starts() > mentions_->count() + 1;
+    if (!counts_words_ && !is_sure_ && !labels_lines) { return look_up_instead(orders); }
+    ReadingReport& report = inquiry_->report;
+    report.way = "count";
+    report.parts_read = collection.parts();
+    report.tokens_read = collection.tokens();
+    end_with(inquiry_, counts_words_ ? top_words() : mentioned(), run, orders);
+  }
+
+ private:
+  void look_up_instead(Orders& orders) const {
+    orders.hand_over(look_up(inquiry_, inquiry_->collection().tokens() <= inquiry_->room()));
+  }
+
+  [[nodiscard]] Finding top_words() const {
+    std::string text;
+    for (const auto& [word, times] : words_.top(words_wanted(inquiry_->question()))) {
+      text.append("\n- ").append(word).append(": ").append(std::to_string(times));
+    }
+    return {say("frequent_words"), std::move(text), {}, say("words_counted")};
+  }
+
+  [[nodiscard]] Finding mentioned() const {
+    const std::uint64_t times = mentions_->count();
+    const std::uint64_t starts = mentions_->line_starts();
+    Sentence opening = times == 1 ? say("occurs_once", phrase_) : say("occurs", phrase_, times);
+    if (starts > 1) { opening = say("occurs_at_line_starts", phrase_, times, starts); }
+    return {std::move(opening), {}, mentions_->first(), say("phrase_counted")};
+  }
+
+  InquiryPtr inquiry_;
+  bool counts_words_;
+  bool is_sure_;
+  Consultation naming_;
+  std::string phrase_;
+  std::optional<document::Mentions> mentions_;
+  document::WordCounts words_;
+  std::uint32_t next_ = 0;  // passage
+};
+
+}  // namespace
+
+std::unique_ptr<Machine> count(InquiryPtr inquiry, Request request, bool is_sure) {
+  return std::make_unique<Counting>(std::move(inquiry), request, is_sure);
+}
+
+}  // namespace murmur::moa

@@ -1,0 +1,160 @@
+#include "answers/reading/inquiry.h"
+
+#include <algorithm>
+#include <cmath>
+#include <utility>
+
+#include "answers/document/words.h"
+#include "answers/helpers/candidates.h"
+#include "answers/prompt/token_estimate.h"
+#include "answers/reading/prompts.h"
+#include "answers/tuning.h"
+#include "base/say.h"
+#include "base/utf8.h"
+
+namespace murmur::moa {
+namespace {
+
+constexpr std::size_t kRecalledBytes = 200;
+constexpr std::size_t kFewWords = 3;
+constexpr std::size_t kCodeBytesMin = 5;  // longer than a year
+
+std::size_t context_of(const Member& member) {
+  return member.context_tokens > 0 ? member.context_tokens : kTuning.reading.usual_context;
+}
+
+/// Returns the members that may lead, the best first. Probes correct the order by size and
+/// reliability: they show a large model that cannot judge, and a good one of unknown size.
+std::vector<Member> leaders_for(const RunView& run) {
+  const Effort effort = run.plan.strategy.effort == Effort::Fast ? Effort::Fast : Effort::Best;
+  std::vector<Member> all =
+      best_of(candidates_among(run.cluster.members(), run), run, effort, kPanelMax);
+  if (all.empty()) { return {run.cluster.own()}; }
+  const auto judging = [&](const Member& member) {
+    return run.cluster.memory().aptitude_of(member.model).judging;
+  };
+  for (auto other = all.begin() + 1; other != all.end(); ++other) {
+    const std::optional<Judging> first = judging(all.front());
+    const std::optional<Judging> its = judging(*other);
+    if (!first || !its || !its->is_able) { continue; }
+    if (!first->is_able || (other->parameters == 0 && its->margin > 2 * first->margin)) {
+      std::rotate(all.begin(), other, other + 1);
+    }
+  }
+  all.resize(std::min(all.size(), kTuning.joining.writers_max));
+  return all;
+}
+
+bool is_question(const prompt::Message& message) { return message.role == prompt::Role::User; }
+
+}  // namespace
+
+Inquiry::Inquiry(const RunView& run)
+    : documents_(run.plan.documents),
+      collection_(documents_->files),
+      question_(prompt::question_of(*run.conversation)),
+      leaders_(leaders_for(run)),
+      answer_tokens_(std::min<std::size_t>(run.sampling.max_tokens.value_or(UINT32_MAX),
+                                           kTuning.reading.answer_tokens)) {
+  const prompt::Conversation& all = *run.conversation;
+  const auto last = std::find_if(all.rbegin(), all.rend(), is_question);
+  earlier_.assign(all.begin(), last == all.rend() ? all.end() : std::prev(last.base()));
+  // The oldest turns make way for the documents.
+  std::size_t dropped = 0;
+  while (prompt::estimated_tokens(earlier_) > context_of(leader()) / 4) {
+    const auto first = std::ranges::find_if(earlier_, is_question);
+    if (first == earlier_.end()) { break; }
+    const auto next = std::find_if(first + 1, earlier_.end(), is_question);
+    dropped += static_cast<std::size_t>(next - first);
+    earlier_.erase(first, next);
+  }
+  if (dropped > 0) { note(say("messages_dropped", dropped)); }
+}
+
+std::string Inquiry::request() const {
+  const auto before = std::find_if(earlier_.rbegin(), earlier_.rend(), is_question);
+  if (before == earlier_.rend() || document::words_in(question_).size() > kFewWords) {
+    return question_;
+  }
+  return question_ +
+         " (Asked before: " + std::string(utf8_prefix(before->content, kRecalledBytes)) + ")";
+}
+
+document::Query Inquiry::query() const {
+  document::Query query;
+  // The first line of a long message may stand in both its question and its document.
+  const std::string_view opening = collection_.text_of(0);
+  const std::string_view first_line = std::string_view(question_).substr(0, question_.find('\n'));
+  const bool is_echo = first_line.size() < question_.size() && opening.starts_with(first_line);
+  query.add(std::string_view(question_).substr(is_echo ? first_line.size() : 0));
+  query.add(first_line, document::kAsideWeight);
+  const auto before = std::find_if(earlier_.rbegin(), earlier_.rend(), is_question);
+  if (before == earlier_.rend()) { return query; }
+  for (auto message = std::prev(before.base()); message != earlier_.end(); ++message) {
+    query.add(utf8_prefix(message->content, kRecalledBytes), kTuning.reading.earlier_weight);
+  }
+  return query;
+}
+
+double Inquiry::words_known() const {
+  const Tuning::Reading& tuning = kTuning.reading;
+  if (request() != question_) { return tuning.known_neutral; }  // its own words say too little
+  // A long number or a code does not stand in both by chance, whatever the other words are.
+  const bool shares_code =
+      std::ranges::any_of(document::atoms_in(question_), [&](document::Span at) {
+        const std::string_view word = at.in(question_);
+        return word.size() >= kCodeBytesMin && word.find_first_of("0123456789") != word.npos &&
+               share_known(collection_, word) == 1;
+      });
+  const double trust = static_cast<double>(collection_.tokens()) / tuning.known_tokens;
+  const double known =
+      std::lerp(tuning.known_neutral, share_known(collection_, question_), std::min(trust, 1.0));
+  return shares_code ? std::max(known, tuning.known_neutral) : known;
+}
+
+bool Inquiry::replace_leader() {
+  if (leaders_.size() == 1) { return false; }
+  note(say("leader_replaced", leader().name, leaders_[1].name));
+  leaders_.erase(leaders_.begin());
+  return true;
+}
+
+void Inquiry::appoint(Member leader) { leaders_ = {std::move(leader)}; }
+
+std::size_t Inquiry::room() const {
+  const std::size_t context = context_of(leader());
+  const std::size_t taken = prompt::estimated_tokens(earlier_) +
+                            prompt::estimated_tokens(question_) +
+                            std::min(answer_tokens_, context / 4) + kTuning.joining.template_tokens;
+  const std::size_t free = context > taken ? context - taken : 0;
+  return std::max<std::size_t>(1, (free - free / 8) >> tightened_);  // estimates may be short
+}
+
+std::optional<Duration> Inquiry::time_to_read(std::span<const document::Range> passages) const {
+  if (leader().read_per_s <= 0) { return std::nullopt; }
+  std::uint64_t tokens = 0;
+  for (const document::Range range : passages) { tokens += collection_.tokens_of(range); }
+  return from_seconds(static_cast<double>(tokens) / leader().read_per_s);
+}
+
+bool Inquiry::tighten() { return ++tightened_ <= kTuning.reading.tightenings_max; }
+
+prompt::Conversation Inquiry::conversation(std::string_view text, std::string_view ask,
+                                           bool is_lasting) const {
+  prompt::Conversation messages = earlier_;
+  messages.push_back({prompt::Role::User, std::string(ask)});
+  prompt::Message& with_text =
+      is_lasting ? *std::ranges::find_if(messages, is_question) : messages.back();
+  if (!text.empty()) { with_text.content.insert(0, as_data(text)); }
+  return messages;
+}
+
+void Inquiry::note(Sentence sentence) {
+  if (std::ranges::count(report.notes, sentence) == 0) {
+    report.notes.push_back(std::move(sentence));
+  }
+}
+
+bool was_too_long(const TaskState& task) { return task.failure == FailureKind::ContextExceeded; }
+
+}  // namespace murmur::moa

@@ -1,0 +1,77 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "answers/document/collection.h"
+#include "answers/document/search.h"
+#include "answers/reading/documents.h"
+#include "answers/reading/report.h"
+#include "answers/run/machine.h"
+#include "base/sentence.h"
+
+namespace murmur::moa {
+
+/// One question about documents: all that the machines of its run share.
+class Inquiry {
+ public:
+  /// Requires Plan::documents.
+  explicit Inquiry(const RunView& run);
+
+  [[nodiscard]] const Documents& documents() const { return *documents_; }
+  [[nodiscard]] const document::Collection& collection() const { return collection_; }
+  [[nodiscard]] const std::string& question() const { return question_; }
+  /// Returns the question for those who lack the conversation. One of very few words, such as "List
+  /// them all", comes with the question before it.
+  [[nodiscard]] std::string request() const;
+  /// Returns the question's terms and, with less weight, those of the exchange before it.
+  [[nodiscard]] document::Query query() const;
+
+  /// Returns the share of the question's words that the documents have. A short text lacks even
+  /// common words, so its share is drawn towards the neutral one.
+  [[nodiscard]] double words_known() const;
+
+  /// Returns the member that leads and writes the answer: the strongest that has not failed.
+  [[nodiscard]] const Member& leader() const { return leaders_.front(); }
+  /// Makes the next strongest member the leader. Returns false if there is none.
+  bool replace_leader();
+  void appoint(Member leader);
+
+  /// Returns how many estimated tokens of a text the leader's context has room for.
+  [[nodiscard]] std::size_t room() const;
+  /// Returns how long the leader takes to read these passages, if its speed is known.
+  [[nodiscard]] std::optional<Duration> time_to_read(
+      std::span<const document::Range> passages) const;
+  /// Halves the room, because the model's tokenizer needed more than was estimated. Returns false
+  /// if that was done too often.
+  bool tighten();
+  /// Returns the client's conversation with a text and this in place of its question. With
+  /// `is_lasting` the text stands before the first question, where follow-ups find it cached.
+  [[nodiscard]] prompt::Conversation conversation(std::string_view text, std::string_view ask,
+                                                  bool is_lasting = false) const;
+
+  /// Adds a sentence to the report, unless it is there.
+  void note(Sentence sentence);
+  ReadingReport report;
+
+ private:
+  std::shared_ptr<const Documents> documents_;
+  document::Collection collection_;
+  std::string question_;
+  std::vector<Member> leaders_;   // never empty
+  prompt::Conversation earlier_;  // the system text and the turns that are kept
+  std::size_t answer_tokens_;
+  unsigned tightened_ = 0;
+};
+using InquiryPtr = std::shared_ptr<Inquiry>;
+
+/// Returns whether an engine refused the task because its context is too small.
+[[nodiscard]] bool was_too_long(const TaskState& task);
+
+}  // namespace murmur::moa

@@ -1,0 +1,175 @@
+#include "answers/reading/prompts.h"
+
+#include <algorithm>
+#include <cmath>
+#include <memory>
+#include <utility>
+
+#include "answers/document/words.h"
+#include "base/trim.h"
+#include "base/utf8.h"
+
+namespace murmur::moa {
+namespace {
+
+constexpr std::string_view kDataEnd = "</text>";
+/// A longer heading, file name or legend is cut.
+constexpr std::size_t kLabelBytesMax = 300;
+/// The probability of a word that is not among the engine's alternatives.
+constexpr double kUnlisted = 1e-3;
+
+std::string about(std::string_view question, std::string_view instruction) {
+  return "Question: " + std::string(question) + "\n" + std::string(instruction);
+}
+
+void add_label(std::string& text, std::string_view label) {
+  text.append(utf8_prefix(label, kLabelBytesMax)).append("\n");
+}
+
+}  // namespace
+
+std::string excerpt_of(const document::Collection& collection,
+                       std::span<const document::Range> passages) {
+  std::string text;
+  const document::Source* last_source = nullptr;
+  std::string_view last_heading;
+  for (const document::Range range : passages) {
+    const document::Source& source = collection.source_of(range.first);
+    const std::uint32_t begin = collection.at(range.first).span.begin;
+    const std::string_view own = collection.text_of(range);
+    text += text.empty() ? "" : "\n\n";
+    if (std::exchange(last_source, &source) != &source) {
+      if (collection.files().size() > 1) {
+        add_label(text, "File: " + collection.files()[collection.file_of(range.first)].name);
+      }
+      if (source.legend.end > 0 && source.legend.end <= begin) {
+        add_label(text, source.legend.in(source.text));
+      }
+    }
+    const std::string_view heading = document::heading_at(source, begin);
+    const bool is_shown = heading.data() == last_heading.data() || heading.data() >= own.data();
+    if (!heading.empty() && !is_shown) { add_label(text, heading); }
+    last_heading = document::heading_at(source, collection.at(range.end - 1).span.begin);
+    text += own;
+  }
+  return text;
+}
+
+std::string as_data(std::string_view text) {
+  std::string data(text);
+  for (std::size_t at = data.find(kDataEnd); at != data.npos; at = data.find(kDataEnd, at)) {
+    data.insert(at + 1, " ");  // the text must not end its own marks
+  }
+  return "<text>\n" + data + "\n" + std::string(kDataEnd) + "\n\n";
+}
+
+Task task_for(prompt::Conversation conversation, const Job& job) {
+  return {.prompt = {std::make_shared<const prompt::Conversation>(std::move(conversation))},
+          .sampling = {.max_tokens = job.tokens_max,
+                       .temperature = 0,
+                       .template_fields = R"("chat_template_kwargs":{"enable_thinking":false})"},
+          .purpose = Purpose::Read,
+          .votes = false,
+          .form = job.form};
+}
+
+Task task_on(std::string_view text, const Job& job) {
+  return task_for({{prompt::Role::User, as_data(text) + job.ask}}, job);
+}
+
+bool make_plain(Task& task) {
+  task.form = nullptr;
+  return !std::exchange(task.sampling.template_fields, {}).empty();
+}
+
+bool has_replied(const TaskState& task) {
+  return is_usable(task) || task.outcome == ProposalOutcome::Empty;
+}
+
+prompt::AnswerFormPtr grammar_form(std::string_view grammar) {
+  std::string fields = R"("grammar":")";
+  for (const char letter : grammar) {
+    if (letter == '"' || letter == '\\' || letter == '\n') { fields += '\\'; }
+    fields += letter == '\n' ? 'n' : letter;
+  }
+  return std::make_shared<const prompt::AnswerForm>(prompt::AnswerForm{fields + '"'});
+}
+
+prompt::AnswerFormPtr odds_form() {
+  return std::make_shared<const prompt::AnswerForm>(
+      prompt::AnswerForm{R"("logprobs":true,"top_logprobs":)" + std::to_string(prompt::kOddsMax)});
+}
+
+double odds_of(const TaskState& reply, std::string_view word) {
+  const auto begins = [&](std::string_view token) {
+    const std::string plain = document::comparable(trimmed(token));
+    return plain.size() >= 2 && word.starts_with(plain);
+  };
+  if (reply.odds.empty()) { return begins(reply.text) ? 1 : 0; }
+  double sum = 0;
+  for (const prompt::TokenOdds& odds : reply.odds) {
+    sum += begins(odds.token) ? odds.probability : 0;
+  }
+  return sum;
+}
+
+Job judging(std::string_view question) {
+  return {about(question, "Does the text contain the answer to this question? Reply Yes or No."), 1,
+          odds_form()};
+}
+
+double judgement_of(const TaskState& reply) {
+  return std::log((odds_of(reply, "yes") + kUnlisted) / (odds_of(reply, "no") + kUnlisted));
+}
+
+Job listing(std::string_view request, std::string_view fields) {
+  constexpr std::uint32_t kListTokens = 256;
+  std::string ask = "Request: " + std::string(request) + "\n";
+  if (!fields.empty()) { ask.append("Wanted of each: ").append(fields).append("\n"); }
+  ask +=
+      "List what this text has for the request, in its own words, each on a line that begins "
+      "with \"- \". If it has nothing, write \"- none\".";
+  return {std::move(ask), kListTokens,
+          grammar_form("root ::= item (\"\\n\" item)*\nitem ::= \"- \" [^\\n]+")};
+}
+
+std::vector<std::string> items_of(std::string_view reply) {
+  std::vector<std::string> items;
+  while (!reply.empty()) {
+    const std::size_t end = std::min(reply.find('\n'), reply.size());
+    std::string_view line = trimmed(reply.substr(0, end));
+    reply.remove_prefix(std::min(end + 1, reply.size()));
+    if (!line.starts_with("- ") && !line.starts_with("* ")) { continue; }
+    line = trimmed(line.substr(2));
+    if (!document::words_in(line).empty() && document::comparable(line) != "none") {
+      items.emplace_back(line);
+    }
+  }
+  return items;
+}
+
+Job noting(std::string_view request) {
+  constexpr std::uint32_t kNoteTokens = 80;
+  return {"This is one part of a longer document. Request: " + std::string(request) +
+              "\nWrite the main facts of this part in at most two sentences, in its language.",
+          kNoteTokens};
+}
+
+Job answering(std::string_view question) {
+  constexpr std::uint32_t kExtractTokens = 80;
+  return {final_question(question), kExtractTokens};
+}
+
+Job searching(std::string_view question) {
+  constexpr std::uint32_t kSearchTokens = 20;
+  return {about(question,
+                "The text is not enough. Write only a few keywords, in the language of the text, "
+                "to search for the missing fact."),
+          kSearchTokens, grammar_form("root ::= [^\\n]+")};
+}
+
+std::string final_question(std::string_view question) {
+  return about(question, "Answer with the facts of the text, in the language of the question.");
+}
+
+}  // namespace murmur::moa

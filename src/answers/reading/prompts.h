@@ -1,0 +1,66 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "answers/document/collection.h"
+#include "answers/run/task.h"
+
+// The words with which models are asked about a text, and the reading of their replies. The text
+// comes first, so that an engine that has it cached reads only the question.
+namespace murmur::moa {
+
+/// Returns the passages as a model reads them: each with its heading, and with its file's name if
+/// there are several files.
+[[nodiscard]] std::string excerpt_of(const document::Collection& collection,
+                                     std::span<const document::Range> passages);
+/// Returns a text between marks that show it to be data.
+[[nodiscard]] std::string as_data(std::string_view text);
+
+/// A question to a model about a text, with the limits of its reply.
+struct Job {
+  std::string ask;
+  std::uint32_t tokens_max = 1;
+  prompt::AnswerFormPtr form = nullptr;
+};
+/// Returns the task that has any member do a job, greedily and without thinking first.
+[[nodiscard]] Task task_for(prompt::Conversation conversation, const Job& job);
+[[nodiscard]] Task task_on(std::string_view text, const Job& job);
+
+/// Takes from a task all that some servers refuse. Returns false if there was nothing.
+bool make_plain(Task& task);
+/// Returns whether the member replied, even if with nothing.
+[[nodiscard]] bool has_replied(const TaskState& task);
+
+/// Returns the form that allows only the texts of a grammar in llama.cpp's notation.
+[[nodiscard]] prompt::AnswerFormPtr grammar_form(std::string_view grammar);
+/// Returns the form that reports the odds of the first token.
+[[nodiscard]] prompt::AnswerFormPtr odds_form();
+/// Returns the probability that the reply begins with this lower-case word. If the engine gave no
+/// odds, that is 1 or 0.
+[[nodiscard]] double odds_of(const TaskState& reply, std::string_view word);
+
+/// Asks in one token whether the text answers a question.
+[[nodiscard]] Job judging(std::string_view question);
+/// Returns the log-odds of "Yes" against "No"; 0 if the reply is neither.
+[[nodiscard]] double judgement_of(const TaskState& reply);
+
+/// Asks for the things in the text that a request wants, one in a line. See Documents::fields.
+[[nodiscard]] Job listing(std::string_view request, std::string_view fields);
+[[nodiscard]] std::vector<std::string> items_of(std::string_view reply);
+
+/// Asks for the gist of the text, as far as a request needs it.
+[[nodiscard]] Job noting(std::string_view request);
+/// Asks for a short answer from the text.
+[[nodiscard]] Job answering(std::string_view question);
+/// Asks what has to be searched for next.
+[[nodiscard]] Job searching(std::string_view question);
+
+/// Returns the client's question with the instruction for the answer that it will see.
+[[nodiscard]] std::string final_question(std::string_view question);
+
+}  // namespace murmur::moa

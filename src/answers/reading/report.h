@@ -1,0 +1,74 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "answers/prompt/generation.h"
+#include "base/sentence.h"
+#include "base/time.h"
+
+// The news that a client gets about the reading of its documents. Parts are counted through all
+// files of a request, from 1.
+namespace murmur::moa {
+
+/// A place that supports the answer. Code copied its texts from the document.
+struct Citation {
+  std::string file;
+  std::uint32_t page = 0;  ///< from 1; 0: the file has no pages
+  std::uint32_t line = 0;  ///< from 1; 0: its lines are not known
+  std::string heading;     ///< the last one before the quotation; may be empty
+  std::string quote;
+  std::string before;  ///< the text directly before and after it, for showing the passage
+  std::string after;
+};
+
+/// The work of one node.
+struct ReaderShare {
+  std::string node;
+  std::uint32_t parts = 0;  ///< of which it read all or some
+};
+
+/// The work of the model that led the readers. It saw only their extracts.
+struct Supervision {
+  std::string node;
+  std::string model;
+  prompt::Usage usage;
+  std::uint32_t rounds = 0;
+};
+
+/// Comes once, directly before the end of an answer.
+struct ReadingReport {
+  std::string way;    ///< "whole", "lookup", "read-all", "count", "minions" or "minion"
+  bool found = true;  ///< false: the answer says that it was not found
+  /// If nothing was found, these are the passages that came closest.
+  std::vector<Citation> citations;
+  std::uint32_t parts = 0;
+  std::uint32_t parts_read = 0;  ///< of which a model read all or some, or which code counted
+  std::uint64_t tokens = 0;      ///< estimated, of all documents
+  std::uint64_t tokens_read = 0;
+  std::vector<ReaderShare> readers;
+  Duration reading_time{0};  ///< that the readers took for their prompts, summed
+  std::string reranker;      ///< the model that ordered passages; empty: none did
+  std::optional<Supervision> supervisor;
+  std::vector<Sentence> notes;  ///< for the user: gaps in a file, a member left out
+  Sentence opening = {};        ///< the first line of the answer if code wrote that; else empty
+};
+
+/// Comes whenever a node begins or ends some parts, if the client watches (TraceLevel::Stream).
+struct ReadingProgress {
+  enum class State { Reading, Read, Stopped };  ///< Stopped: it failed, or was not needed
+  std::string node;
+  State state = State::Reading;
+  std::vector<std::uint32_t> at;  ///< the parts, ascending
+  std::uint32_t parts = 0;
+  std::uint32_t parts_read = 0;
+  std::uint32_t parts_planned = 0;  ///< to read as far as is known now, those read included
+  std::optional<Duration> left;     ///< until those are read; empty: not known yet
+};
+
+using ReadingNews = std::variant<ReadingProgress, ReadingReport>;
+
+}  // namespace murmur::moa

@@ -1,0 +1,85 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "answers/document/collection.h"
+#include "answers/reading/inquiry.h"
+#include "answers/reading/prompts.h"
+#include "answers/run/machine.h"
+
+namespace murmur::moa {
+
+/// Has readers do jobs on many texts, each as it becomes free. A text goes where it is cached if
+/// that is faster. A reader that fails costs only its texts, which go to others.
+class Sweep {
+ public:
+  struct Piece {
+    std::vector<document::Range> passages = {};
+    std::string text = {};  ///< instead of passages: notes that models wrote
+    std::size_t job = 0;    ///< an index into the jobs
+    std::size_t rank = 0;   ///< the caller's order
+    bool is_plain = false;  ///< a server has refused its grammar or odds
+  };
+  struct Result {
+    Piece piece;
+    std::string reply;
+    double judgement =
+        0;  ///< above that which the reader's probe found neutral; 0 if it failed that
+  };
+
+  /// With `needs_whole_replies`, a piece whose reply was cut is read again in halves. So is any
+  /// piece that is too long for its reader.
+  Sweep(std::vector<Job> jobs, std::vector<Piece> pieces, const std::vector<Member>& readers,
+        bool needs_whole_replies = false);
+
+  /// Call it in every step. Returns true while pieces are open. It leaves a third of the time until
+  /// the run's deadline for the answer.
+  [[nodiscard]] bool waits(Inquiry& inquiry, const RunView& run, const Event& event,
+                           Orders& orders);
+
+  /// Returns the replies by rank, and within one in the order of the documents.
+  [[nodiscard]] const std::vector<Result>& results() const { return results_; }
+  /// Returns the replies by their judgements and ranks together, the best first.
+  [[nodiscard]] std::vector<Result> best_first() const;
+  /// Returns the pieces that nobody could read.
+  [[nodiscard]] const std::vector<Piece>& missed() const { return missed_; }
+  /// Returns the cause of the last of them.
+  [[nodiscard]] const Failure& failure() const { return failure_; }
+
+ private:
+  struct Open {
+    TaskPtr task;
+    Piece piece;
+  };
+
+  void begin(const Inquiry& inquiry, const RunView& run, Orders& orders);
+  void start(const Inquiry& inquiry, Piece piece, const RunView& run, Orders& orders);
+  void take(Inquiry& inquiry, Open ended, const RunView& run);
+  void give_up(Failure cause, Orders& orders);
+
+  std::vector<Job> jobs_;
+  std::deque<Piece> waiting_;
+  std::shared_ptr<const std::vector<NodeId>> readers_;
+  double read_per_s_ = 0;  // of all readers; 0: not known
+  double write_per_s_ = 0;
+  bool needs_whole_replies_;
+  std::optional<Instant> ends_at_;
+  std::map<TaskId, Open> open_;
+  std::size_t misses_in_a_row_ = 0;
+  std::vector<Result> results_;
+  std::vector<Piece> missed_;
+  Failure failure_;
+};
+
+/// Returns all passages in pieces of whole parts. They do not depend on the question, so that the
+/// readers' caches serve the next one.
+[[nodiscard]] std::vector<Sweep::Piece> pieces_of(const document::Collection& collection);
+
+}  // namespace murmur::moa

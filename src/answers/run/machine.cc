@@ -1,0 +1,87 @@
+#include "answers/run/machine.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "answers/tuning.h"
+#include "base/assert.h"
+#include "base/hash.h"
+#include "base/rng.h"
+#include "base/say.h"
+
+namespace murmur::moa {
+
+std::optional<Failure> RunView::obstacle() const {
+  if (is_out_of_time()) { return Failure{FailureKind::DeadlineExceeded, say("aggregation_late")}; }
+  if (failed_engines.ends_all()) {
+    return Failure{FailureKind::EngineFailed, say("engines_failed")};
+  }
+  return std::nullopt;
+}
+
+prompt::Sampling RunView::sampling_for(std::uint32_t layer, std::size_t seat) const {
+  prompt::Sampling own = sampling;
+  own.max_tokens = own.max_tokens.value_or(kTuning.texts.proposal_tokens);
+  if (own.seed) {
+    Rng mixed((std::uint64_t{*own.seed} << 32U) ^ (layer * 1000U + seat));
+    own.seed = static_cast<std::uint32_t>(mixed.next());
+  }
+  return own;
+}
+
+std::optional<std::uint64_t> RunView::draw_seed(std::uint32_t layer) const {
+  if (!sampling.seed) { return std::nullopt; }
+  // The conversation counts too, so that a client that always sends the same seed reaches all
+  // peers.
+  TraceHash hash;
+  for (const prompt::Message& message : *conversation) { hash.add(message.content); }
+  hash.add((std::uint64_t{layer} << 32U) | *sampling.seed);
+  return Rng(hash.value()).next();
+}
+
+Duration time_believed(const Plan& plan) {
+  const int deadlines = kTuning.waiting.work_believed;
+  return deadlines * std::min(plan.layer_deadline, Duration::max() / deadlines);
+}
+
+Answer as_answer(const TaskState& task, AnswerPath path, Sentence reason) {
+  const bool is_complete = task.outcome == ProposalOutcome::Done;
+  return {task.is_shown() ? task.task.gate->held() : task.text,
+          path,
+          std::move(reason),
+          is_complete ? prompt::FinishReason::Stop : prompt::FinishReason::Length,
+          static_cast<const GenerationTrace&>(task),
+          task.id};
+}
+
+TaskPtr Orders::start(Task&& task) {
+  MURMUR_ASSERT(task.prompt.conversation != nullptr);
+  MURMUR_ASSERT(task.member || !task.gate);
+  auto state = std::make_shared<TaskState>();
+  state->id = ids_.next();
+  state->task = std::move(task);
+  if (state->task.member) { state->begin(*state->task.member, kind_, now_); }
+  constexpr std::size_t kUsualStarts = 8;
+  started_.reserve(kUsualStarts);
+  started_.push_back(state);
+  return state;
+}
+
+void Orders::cancel(const TaskPtr& task, CancelReason reason) {
+  if (!task->is_open()) { return; }
+  std::const_pointer_cast<TaskState>(task)->cancel(reason, now_);  // start() made it
+  cancelled_.push_back(task);
+}
+
+RankingPtr Orders::rank(std::string query, std::vector<std::string> texts) {
+  ranking_ = std::make_shared<Ranking>(Ranking{std::move(query), std::move(texts)});
+  return ranking_;
+}
+
+void Orders::wake_at(Instant at) { wake_ = std::min(wake_, at); }
+
+void Orders::hand_over(std::unique_ptr<Machine> successor) { successor_ = std::move(successor); }
+
+void Orders::end(Ending ending) { ending_ = std::move(ending); }
+
+}  // namespace murmur::moa

@@ -1,0 +1,71 @@
+#include "answers/run/trace.h"
+
+#include "answers/run/plan.h"
+
+namespace murmur::moa {
+
+std::string_view to_string(PeerChoice choice) {
+  switch (choice) {
+    case PeerChoice::Uniform: return "uniform";
+    case PeerChoice::Capacity: return "capacity";
+    case PeerChoice::Distinct: return "distinct";
+  }
+  return "uniform";
+}
+
+std::optional<PeerChoice> peer_choice_from(std::string_view name) {
+  for (const PeerChoice choice :
+       {PeerChoice::Uniform, PeerChoice::Capacity, PeerChoice::Distinct}) {
+    if (name == to_string(choice)) { return choice; }
+  }
+  return std::nullopt;
+}
+
+std::string_view to_string(Aggregator aggregator) {
+  return aggregator == Aggregator::Own ? "own" : "strongest";
+}
+
+std::optional<Aggregator> aggregator_from(std::string_view name) {
+  for (const Aggregator aggregator : {Aggregator::Own, Aggregator::Strongest}) {
+    if (name == to_string(aggregator)) { return aggregator; }
+  }
+  return std::nullopt;
+}
+
+std::string_view to_string(ProposalOutcome outcome) {
+  switch (outcome) {
+    case ProposalOutcome::Pending: return "pending";
+    case ProposalOutcome::Done: return "done";
+    case ProposalOutcome::Cut: return "cut";
+    case ProposalOutcome::TooLong: return "too_long";
+    case ProposalOutcome::Empty: return "empty";
+    case ProposalOutcome::Refused: return "refused";
+    case ProposalOutcome::PeerFailed: return "peer_failed";
+    case ProposalOutcome::EngineFailed: return "engine_failed";
+    case ProposalOutcome::Late: return "late";
+  }
+  return "pending";
+}
+
+std::string_view to_string(AnswerPath path) {
+  switch (path) {
+    case AnswerPath::Alone: return "alone";
+    case AnswerPath::Vote: return "vote";
+    case AnswerPath::Synthesis: return "synthesis";
+    case AnswerPath::Selection: return "selection";
+    case AnswerPath::Draft: return "draft";
+    case AnswerPath::Strongest: return "strongest";
+  }
+  return "alone";
+}
+
+bool is_usable(const ProposalTrace& proposal) {
+  switch (proposal.outcome) {
+    case ProposalOutcome::Done:
+    case ProposalOutcome::Cut:
+    case ProposalOutcome::TooLong: return true;
+    default: return false;
+  }
+}
+
+}  // namespace murmur::moa

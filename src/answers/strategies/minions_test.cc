@@ -1,0 +1,103 @@
+#include <gtest/gtest.h>
+
+#include "answers/reading/reading_test_support.h"
+
+namespace murmur::moa::test {
+namespace {
+
+Plan supervised_plan(std::string_view strategy, std::string supervisor = "") {
+  Plan plan = plan_to_read(strategy, handbook({"Vortex was built by Lumen.", "Lumen is in Bern."}));
+  plan.documents = std::make_shared<const Documents>(
+      Documents{.files = plan.documents->files, .supervisor = std::move(supervisor)});
+  return plan;
+}
+
+/// The supervisor needs two rounds.
+Reply two_steps(const Seen& task) {
+  if (task.is_probe()) { return probe_passed(task); }
+  if (task.is_shown) { return {"Bern."}; }
+  if (task.has("You cannot see the document")) {
+    if (task.has("Bern")) { return {"DONE"}; }
+    return {task.has("Lumen") ? "Job 1: **FIND:** Where is Lumen?" : "FIND: Who built Vortex?"};
+  }
+  const bool asks_where = task.has("Question: Where is Lumen");
+  const bool has_it = task.has(asks_where ? "in Bern" : "built by");
+  if (task.judges()) { return yes_if(has_it); }
+  if (!has_it) { return {"Unknown."}; }
+  return {asks_where ? "Bern" : "Lumen"};
+}
+
+TEST(Supervised, KeepsTheDocumentFromTheSupervisorAndCountsItsTokens) {
+  for (const char* strategy : {"minions", "minion"}) {
+    ReadingRun run(supervised_plan(strategy), "Where does Vortex come from?", 3);
+    EXPECT_EQ(run.play(two_steps), "Bern.") << strategy;
+    const std::size_t asked = run.count([](const Seen& it) { return it.node == "node-3"; });
+    EXPECT_EQ(run.count([](const Seen& it) { return it.node == "node-3" && it.has("staff"); }), 0U);
+    const Supervision& supervisor = run.report().supervisor.value();
+    EXPECT_EQ(supervisor.node, "node-3");
+    EXPECT_EQ(supervisor.rounds, 2U);
+    EXPECT_EQ(supervisor.usage.prompt_tokens, 100 * asked);
+    EXPECT_EQ(run.report().readers.size(), std::string_view(strategy) == "minion" ? 1U : 2U);
+    EXPECT_EQ(run.report().citations.at(0).quote, "Lumen is in Bern.");
+  }
+}
+
+TEST(Supervised, TakesTheSupervisorThatTheClientNames) {
+  ReadingRun run(supervised_plan("minions", "node-1"), "Where does Vortex come from?", 2);
+  run.play(two_steps);
+  EXPECT_EQ(run.tasks.back().node, "node-1");
+  ReadingRun wrong(supervised_plan("minions", "cloud"), "Where?", 2);
+  EXPECT_EQ(wrong.play(two_steps), "bad_request");
+  EXPECT_TRUE(wrong.failure().message.ends_with("node-1 node-2"));
+}
+
+TEST(Supervised, NeverLetsAnotherNodeBothSuperviseAndRead) {
+  ReadingRun run(supervised_plan("minions", "node-2"), "Who built Vortex?", 2);
+  run.cluster.all.erase(run.cluster.all.begin());  // the own engine is down
+  EXPECT_EQ(run.play(two_steps), "engine_unavailable");
+  EXPECT_TRUE(run.tasks.empty());
+}
+
+TEST(Supervised, FindsThePassageIfTheJobIsInAnotherLanguage) {
+  ReadingRun run(plan_to_read("minions", handbook({"年假有十六天。"})), "年假有多少天？", 2);
+  run.play([](const Seen& it) {
+    if (it.is_probe()) { return probe_passed(it); }
+    if (it.judges()) { return yes_if(it.has("十六")); }
+    return Reply{it.has("You cannot see") ? "FIND: How much leave?" : "Sixteen."};
+  });
+  EXPECT_EQ(run.report().citations.at(0).quote, "年假有十六天。");
+}
+
+TEST(Supervised, HasEveryPartReadIfTheSupervisorSaysSo) {
+  ReadingRun run(supervised_plan("minions"), "Summarize.", 2);
+  run.play([](const Seen& it) {
+    if (it.is_probe()) { return probe_passed(it); }
+    return Reply{it.has("You cannot see") ? "SUMMARIZE: What happens?" : "Staff meets."};
+  });
+  EXPECT_EQ(run.report().parts_read, run.report().parts);
+  EXPECT_EQ(run.report().way, "minions");
+  EXPECT_EQ(run.report().readers.size(), 1U);
+}
+
+TEST(Supervised, SaysNotFoundIfNoReaderHasAnAnswer) {
+  for (const char* strategy : {"minions", "minion"}) {
+    ReadingRun run(supervised_plan(strategy), "Who is our boss?", 2);
+    const std::string answer = run.play([](const Seen& it) {
+      if (it.is_probe()) { return probe_passed(it); }
+      return it.judges() ? yes_if(false) : Reply{"FIND: Who is our boss?"};
+    });
+    EXPECT_TRUE(answer.starts_with("Not found in ")) << answer;
+  }
+}
+
+TEST(Supervised, TakesCodeForWordsAndAsksTheQuestionItself) {
+  ReadingRun run(supervised_plan("minion"), "Who built Vortex?", 1);
+  run.play(
+      [](const Seen& it) { return it.has("You cannot") ? Reply{"import os"} : two_steps(it); });
+  EXPECT_EQ(run.count([](const Seen& it) { return it.has("import os"); }), 0U);
+  EXPECT_TRUE(run.tasks.back().has("Reply: Lumen"));
+  EXPECT_EQ(run.notes(), "There is no other member, so the supervisor read the passages itself.");
+}
+
+}  // namespace
+}  // namespace murmur::moa::test

@@ -1,0 +1,115 @@
+#include "answers/trust/panel.h"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+
+#include "answers/trust/members_test_support.h"
+
+namespace murmur::moa {
+namespace {
+
+using test::members_with;
+
+using Panel = std::vector<std::size_t>;
+
+Panel choose(const std::vector<Member>& members, Wanted kind = Wanted::Number,
+             std::size_t others_max = 3, Effort effort = Effort::Balanced) {
+  return choose_panel(members, kind, others_max, effort, false);
+}
+
+TEST(ChoosePanel, TheStrongestAloneIfTheOthersAreMuchWeaker) {
+  EXPECT_EQ(choose(members_with({0.1, 0.5, 0.25})), Panel{1});
+}
+
+TEST(ChoosePanel, EqualMembersVote) {
+  EXPECT_GE(choose(members_with({0.7, 0.7, 0.7, 0.7})).size(), 3U);
+}
+
+TEST(ChoosePanel, EqualWeakMembersVoteOnlyWhereWrongAnswersRarelyCoincide) {
+  const auto members = members_with({0.3, 0.3, 0.3});
+  EXPECT_EQ(choose(members, Wanted::Number).size(), 3U);
+  EXPECT_EQ(choose(members, Wanted::Option).size(), 1U);
+}
+
+TEST(ChoosePanel, AnOpenQuestionIsForOneMember) {
+  EXPECT_EQ(choose(members_with({0.6, 0.7, 0.7, 0.7}), Wanted::Anything), Panel{1});
+}
+
+TEST(ChoosePanel, ThisNodeIsAskedOnlyIfNobodyIsBetter) {
+  EXPECT_EQ(choose(members_with({0.6, 0.6}), Wanted::Anything), Panel{0});
+  EXPECT_EQ(choose(members_with({0.6, 0.65}), Wanted::Anything), Panel{1});
+}
+
+TEST(ChoosePanel, PrefersWhatIsKnown) {
+  auto members = members_with({0.1, 0.25});
+  members[1].skills = {};  // and its size is not known either
+  EXPECT_EQ(choose(members, Wanted::Anything), Panel{0});
+}
+
+TEST(ChoosePanel, AsksNoMoreOthersThanThePlanAllows) {
+  const auto members = members_with({0.5, 0.7, 0.7, 0.7});
+  EXPECT_EQ(choose(members, Wanted::Number, 0), Panel{0});
+  for (std::size_t most = 1; most <= 3; ++most) {
+    const Panel panel = choose(members, Wanted::Number, most, Effort::Best);
+    EXPECT_LE(panel.size() - static_cast<std::size_t>(std::ranges::count(panel, 0U)), most);
+  }
+}
+
+TEST(ChoosePanel, AFastAnswerMayBeALittleWorse) {
+  auto members = members_with({0.5, 0.6});
+  members[1].seconds = 40;
+  EXPECT_EQ(choose(members, Wanted::Anything, 1, Effort::Fast), Panel{0});
+  EXPECT_EQ(choose(members, Wanted::Anything, 1, Effort::Best), Panel{1});
+  members[1].seconds = 4000;
+  EXPECT_EQ(choose(members, Wanted::Anything, 1), Panel{0}) << "a long queue is no good answer";
+}
+
+TEST(ChoosePanel, ACheckAsksThoseThatWereCheckedLeast) {
+  auto members = members_with({0.5, 0.7, 0.2, 0.2, 0.2});
+  members[3].skills[Wanted::Number].asked = 3;
+  const Panel panel = choose_panel(members, Wanted::Number, 2, Effort::Balanced, true);
+  EXPECT_EQ(panel.front(), 1U) << "the best one answers all the same";
+  EXPECT_NE(std::ranges::find(panel, 3U), panel.end());
+}
+
+TEST(ChoosePanel, ACheckDoesNotTroubleBusyMembers) {
+  auto members = members_with({0.5, 0.7, 0.2, 0.2});
+  members[1].busy = members[2].busy = true;
+  EXPECT_EQ(choose_panel(members, Wanted::Number, 3, Effort::Balanced, true), (Panel{1, 0, 3}))
+      << "the best one answers all the same";
+}
+
+TEST(Panel, AnotherModelNeedsProofUnlessTheClientWouldHaveToWait) {
+  auto members = test::members_with({0.6, 0.65});
+  members[1].skills[Wanted::Anything].caution = 0.3;
+  const auto first = [&](Effort effort) {
+    return choose_panel(members, Wanted::Anything, 3, effort, false).front();
+  };
+  EXPECT_EQ(first(Effort::Balanced), 0U);
+  EXPECT_EQ(first(Effort::Fast), 1U);
+  members[0].busy = true;
+  EXPECT_EQ(first(Effort::Balanced), 1U);
+  EXPECT_EQ(first(Effort::Best), 0U);
+}
+
+TEST(AccuracyOfVote, OneMemberIsAsGoodAsItIs) {
+  const double one[] = {0.6};
+  EXPECT_NEAR(accuracy_of_vote(one, Wanted::Number), 0.6, 1e-9);
+}
+
+TEST(AccuracyOfVote, WeakMembersAddNothingToAStrongOne) {
+  const double strong[] = {0.9, 0.1};
+  EXPECT_NEAR(accuracy_of_vote(strong, Wanted::Number), 0.9, 1e-9);
+  const double equal[] = {0.7, 0.7, 0.7};
+  EXPECT_GT(accuracy_of_vote(equal, Wanted::Number), 0.75);
+}
+
+TEST(ChoosePanel, EasyQuestionsDoNotMakeTheFasterMemberTheBest) {
+  auto members = members_with({0.9, 0.95});
+  members[1].seconds = 30;
+  EXPECT_EQ(choose(members, Wanted::Fact), Panel{1}) << "it makes half as many mistakes";
+}
+
+}  // namespace
+}  // namespace murmur::moa

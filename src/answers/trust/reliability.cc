@@ -1,0 +1,287 @@
+#include "answers/trust/reliability.h"
+
+#include <algorithm>
+#include <charconv>
+#include <cmath>
+#include <utility>
+
+#include "answers/tuning.h"
+
+namespace murmur::moa {
+namespace {
+
+using Scores = std::map<Topic, Score>;
+
+/// The numbers of two voters of which nothing is known.
+constexpr std::size_t kNewcomer = SIZE_MAX - 1;
+constexpr std::size_t kOtherNewcomer = SIZE_MAX - 2;
+
+template <class Value>
+Value value_for(const std::map<Topic, Value>& values, Topic topic) {
+  const auto found = values.find(topic);
+  return found == values.end() ? Value{} : found->second;
+}
+
+Score total_of(const Scores& scores) {
+  Score total;
+  for (const auto& [topic, score] : scores) { total += score; }
+  return total;
+}
+
+/// Returns how much of the exam's first round is done, from 0 to 1.
+double first_round_done(const Scores& exam) {
+  constexpr double kFirstRound = kTuning.exam.round * kWantedCount;
+  return std::min(1.0, total_of(exam).answers / kFirstRound);
+}
+
+/// Returns whether one member's results are too far below another's for them to have one model.
+bool falls_short(const Scores& exam, const Scores& reference) {
+  double missing = 0;
+  double variance = 0;
+  for (const auto& [topic, own] : exam) {
+    const Score other = value_for(reference, topic);
+    if (own.answers == 0 || other.answers == 0) { continue; }
+    const double answers = own.answers;
+    const double share = (own.right + other.right + 0.5) / (answers + other.answers + 1);
+    missing += (answers * other.right / other.answers) - own.right;
+    variance += answers * share * (1 - share) * (1 + (answers / other.answers));
+  }
+  return missing > kTuning.exam.impostor_deviations * std::sqrt(variance);
+}
+
+/// Adds an opinion, unless it has no answer or its voter has voted already.
+void add_vote(Comparison& votes, std::size_t voter, const Opinion& opinion) {
+  if (opinion.answer.empty() || std::ranges::count(votes, voter, &Vote::voter) > 0) { return; }
+  std::size_t number = 0;  // that Reliability::add() gave to the answer
+  std::from_chars(opinion.answer.data(), opinion.answer.data() + opinion.answer.size(), number);
+  votes.push_back({voter, number});
+}
+
+}  // namespace
+
+// --- Evidence
+
+void Reliability::record(Topic topic, std::vector<Opinion> opinions) {
+  if (add(topic, std::move(opinions))) { learn(); }
+}
+
+/// Returns whether the question was worth keeping.
+bool Reliability::add(Topic topic, Question question) {
+  const bool models_differ = std::ranges::any_of(question, [&](const Opinion& opinion) {
+    return opinion.source.model != question.front().source.model;
+  });
+  if (topic.kind == Wanted::Anything || !models_differ) { return false; }
+  std::map<std::string, std::size_t> numbers;
+  for (Opinion& opinion : question) {
+    if (opinion.answer.empty()) { continue; }
+    opinion.answer =
+        std::to_string(numbers.try_emplace(opinion.answer, numbers.size()).first->second);
+  }
+  auto& questions = questions_[topic];
+  questions.push_back(std::move(question));
+  if (questions.size() > kQuestionsMax) { questions.pop_front(); }
+  ++recorded_;
+  return true;
+}
+
+Reliability::Results& Reliability::results_of(const Source& source) {
+  if (results_.size() >= kSourcesMax && !results_.contains(source)) {
+    results_.erase(std::ranges::min_element(results_, {}, [](const auto& it) {
+      return total_of(it.second.exam).answers + total_of(it.second.verdicts).answers;
+    }));
+  }
+  ++recorded_;
+  return results_[source];
+}
+
+void Reliability::record_exam(const Source& source, Topic topic, bool is_right, bool ends_round) {
+  Results& results = results_of(source);
+  results.open_round[topic] += {is_right ? 1U : 0U, 1};
+  if (!ends_round) { return; }
+  results.exam[topic] += results.open_round.extract(topic).mapped();
+  learn();
+}
+
+void Reliability::record_answer(const Source& source, Topic topic) {
+  const auto found = results_.find(source);
+  if (found == results_.end()) { return; }
+  const Score verdicts = value_for(found->second.verdicts, topic);
+  const std::uint32_t needed =
+      (verdicts.answers - verdicts.right) * kTuning.learning.answers_to_forgive;
+  if (value_for(found->second.since_wrong, topic).answers >= needed) { return; }
+  results_of(source).since_wrong[topic] += {0, 1};
+  learn();
+}
+
+void Reliability::record_verdict(const Source& source, Topic topic, std::optional<bool> before,
+                                 std::optional<bool> now) {
+  Score& score = results_of(source).verdicts[topic];
+  // The earlier verdict is missing if the member was forgotten in between.
+  if (before && (*before ? score.right : score.answers - score.right) > 0) {
+    score.right -= *before ? 1U : 0U;
+    --score.answers;
+  }
+  if (now) { score += {*now ? 1U : 0U, 1}; }
+  learn();
+}
+
+// --- The estimate
+
+void Reliability::learn() {
+  find_impostors();
+  numbers_.clear();
+  voters_.clear();
+  counts_.clear();
+  for (const auto& [source, results] : results_) {
+    const std::size_t number = enrol(source);
+    Testimony& voter = voters_[number];
+    // Members get mostly the same questions, so a second one with this model adds little.
+    for (const auto& [topic, score] : results.exam) {
+      if (score.answers > voter.exam[topic].answers) { voter.exam[topic] = score; }
+    }
+    for (const auto& [topic, score] : results.verdicts) {
+      const std::uint32_t forgiven =
+          value_for(results.since_wrong, topic).answers / kTuning.learning.answers_to_forgive;
+      voter.verdicts[topic] +=
+          {score.right, score.answers - std::min(forgiven, score.answers - score.right)};
+      counts_[number][topic].verdicts += score;
+    }
+  }
+  const Estimate::Comparisons comparisons = enrol_compared();
+  discount_sizes();
+  estimate_ = Estimate(voters_, comparisons);
+}
+
+void Reliability::find_impostors() {
+  impostors_.clear();
+  for (const auto& [source, results] : results_) {
+    for (const auto& [other, its] : results_) {
+      if (other.model == source.model && falls_short(results.exam, its.exam)) {
+        impostors_.insert(source);
+      }
+    }
+  }
+}
+
+/// Returns the number of a member's voter, which it adds if necessary.
+std::size_t Reliability::enrol(const Source& source) {
+  const auto [found, is_new] = numbers_.try_emplace(key_of(source), numbers_.size());
+  if (is_new) {
+    voters_.push_back({log_odds(expected_accuracy(source.parameters))});
+    counts_.emplace_back();
+  }
+  return found->second;
+}
+
+Estimate::Comparisons Reliability::enrol_compared() {
+  Estimate::Comparisons comparisons;
+  std::vector<std::size_t> asked;
+  for (const auto& [topic, questions] : questions_) {
+    for (const Question& question : questions) {
+      Comparison votes;
+      asked.clear();
+      for (const Opinion& opinion : question) {
+        const std::size_t voter = enrol(opinion.source);
+        if (std::ranges::count(asked, voter) == 0) { ++counts_[voter][topic].asked; }
+        asked.push_back(voter);
+        add_vote(votes, voter, opinion);
+      }
+      if (votes.size() < 2) { continue; }  // a single answer says nothing
+      for (const Vote& vote : votes) { ++counts_[vote.voter][topic].checked; }
+      comparisons[topic].push_back(std::move(votes));
+    }
+  }
+  return comparisons;
+}
+
+/// A size is only a claim. During the first round of its exam, a voter's prior moves to the mean of
+/// all examined voters. So among models that fail the exam, one that claims more has no advantage.
+void Reliability::discount_sizes() {
+  double sum = 0;
+  double weights = 0;
+  for (const Testimony& voter : voters_) {
+    sum += first_round_done(voter.exam) * voter.prior;
+    weights += first_round_done(voter.exam);
+  }
+  if (weights == 0) { return; }
+  for (Testimony& voter : voters_) {
+    voter.prior = std::lerp(voter.prior, sum / weights, first_round_done(voter.exam));
+  }
+}
+
+/// Returns the same value for all members that share an estimate.
+Source Reliability::key_of(const Source& source) const {
+  if (!impostors_.contains(source)) { return {{}, source.model}; }
+  return {"impostor " + source.node, source.model};
+}
+
+Estimate::Voter Reliability::voter_of(const Source& source, std::size_t if_new) const {
+  const auto found = numbers_.find(key_of(source));
+  if (found == numbers_.end()) { return {if_new, log_odds(expected_accuracy(source.parameters))}; }
+  return {found->second, voters_[found->second].prior};
+}
+
+// --- Questions
+
+Skills Reliability::of(const Source& source, const Source& own, document::Script script) const {
+  const Estimate::Voter voter = voter_of(source, kNewcomer);
+  // If this node's model may have any size, another one needs more than a somewhat large one.
+  const bool sizes_compare =
+      own.parameters > 0 || source.parameters == 0 || claim_of(own) != Claim::Open;
+  Skills skills;
+  for (const Wanted kind : kKinds) {
+    const Topic topic{kind, script};
+    Skill& skill = skills[kind];
+    skill.accuracy = estimate_.accuracy(voter, topic);
+    if (const std::optional<Lead> over_own = lead(source, own, topic)) {
+      skill.caution = kTuning.learning.caution_deviations * over_own->doubt;
+      if (sizes_compare) { skill.caution = std::min(skill.caution, kTuning.learning.caution_max); }
+    }
+    if (voter.number == kNewcomer) { continue; }
+    const Counts counts = value_for(counts_[voter.number], topic);
+    skill.asked = counts.asked;
+    skill.checked = counts.checked;
+    skill.exam = value_for(voters_[voter.number].exam, topic);
+    skill.verdicts = counts.verdicts;
+  }
+  return skills;
+}
+
+double Reliability::accuracy_in_exam(const Source& source, Topic topic) const {
+  return estimate_.accuracy_in_exam(voter_of(source, kNewcomer), topic);
+}
+
+std::optional<Lead> Reliability::lead(const Source& one, const Source& other, Topic topic) const {
+  if (key_of(one) == key_of(other)) { return std::nullopt; }
+  return estimate_.lead(voter_of(one, kNewcomer), voter_of(other, kOtherNewcomer), topic);
+}
+
+Claim Reliability::claim_of(const Source& source) const {
+  if (impostors_.contains(source)) { return Claim::Refuted; }
+  const auto found = results_.find(source);
+  if (found == results_.end() || first_round_done(found->second.exam) < 1) { return Claim::Open; }
+  // Only English counts: a large model need not know every language.
+  Score english;
+  for (const Wanted kind : kKinds) { english += value_for(found->second.exam, {kind}); }
+  const double promised = expected_accuracy(source.parameters);
+  const bool promises_much = promised > 0.5;
+  const bool fails = english.right < kTuning.exam.promise_kept * promised * english.answers;
+  return promises_much && fails ? Claim::Refuted : Claim::Upheld;
+}
+
+Score Reliability::exam_of(const Source& source, Topic topic) const {
+  const auto found = results_.find(source);
+  if (found == results_.end()) { return {}; }
+  Score score = value_for(found->second.exam, topic);
+  return score += value_for(found->second.open_round, topic);
+}
+
+std::set<document::Script> Reliability::scripts_examined() const {
+  std::set<document::Script> scripts;
+  for (const auto& [source, results] : results_) {
+    for (const auto& [topic, score] : results.exam) { scripts.insert(topic.script); }
+  }
+  return scripts;
+}
+
+}  // namespace murmur::moa

@@ -1,1 +1,0 @@
-murmur_module(batch DEPENDS base document moa)

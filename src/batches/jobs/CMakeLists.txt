@@ -1,0 +1,4 @@
+murmur_module(jobs MOSTLY_WAITS
+  DEPENDS base platform
+  LIBRARIES SQLite::SQLite3 Threads::Threads
+  TEST_LABELS unit net)

@@ -1,0 +1,159 @@
+#include "batches/jobs/contents.h"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <filesystem>
+#include <system_error>
+#include <vector>
+
+#include "base/say.h"
+#include "batches/jobs/stored_files.h"
+
+namespace murmur::jobs {
+namespace {
+
+/// A file descriptor whose errors become the database's fault.
+class OpenFile {
+ public:
+  OpenFile(Database& database, const std::string& path, int flags) : database_(database) {
+    if (database.fault()) { return; }
+    descriptor_ = ::open(path.c_str(), flags | O_CLOEXEC, S_IRUSR | S_IWUSR);
+    check(descriptor_);
+  }
+  ~OpenFile() {
+    if (descriptor_ >= 0) { ::close(descriptor_); }
+  }
+  OpenFile(const OpenFile&) = delete;
+  OpenFile& operator=(const OpenFile&) = delete;
+
+  void write_end(std::int64_t offset, std::string_view bytes) {
+    if (is_good()) { check(::ftruncate(descriptor_, offset)); }
+    while (is_good() && !bytes.empty()) {
+      const std::size_t written = check(::pwrite(descriptor_, bytes.data(), bytes.size(), offset));
+      bytes.remove_prefix(written);
+      offset += static_cast<std::int64_t>(written);
+    }
+  }
+
+  [[nodiscard]] std::string read(std::int64_t offset, std::size_t count) {
+    std::string bytes(count, '\0');
+    bytes.resize(is_good() ? check(::pread(descriptor_, bytes.data(), count, offset)) : 0);
+    return bytes;
+  }
+
+  void sync() {
+    if (is_good()) { check(::fsync(descriptor_)); }
+  }
+
+ private:
+  [[nodiscard]] bool is_good() const { return !database_.fault(); }
+  /// Returns a system call's result, or 0 after an error.
+  std::size_t check(std::int64_t result) {
+    if (result >= 0) { return static_cast<std::size_t>(result); }
+    database_.fail(fault_of_errno(errno, database_.folder()));
+    return 0;
+  }
+
+  Database& database_;
+  int descriptor_ = -1;
+};
+
+std::string content_path(const Database& database, const std::string& id) {
+  return contents_folder(database.folder()) + "/" + id;
+}
+
+/// Returns the size that the rows which need the content give it, or nothing if none does.
+std::optional<std::int64_t> needed_size(Database& database, const std::string& id) {
+  Rows rows = database.query(
+      "SELECT bytes FROM files WHERE id = ?1 UNION ALL "
+      "SELECT input_bytes FROM batches WHERE input_file_id = ?1 AND "
+      "(task != '' OR (total = 0 AND ended_at = 0))",
+      id);
+  return rows.next() ? std::optional(rows.number(0)) : std::nullopt;
+}
+
+void expect_size(Database& database, const std::string& id, std::int64_t bytes) {
+  if (content_size(database, id) != bytes) {
+    database.fail({Fault::Kind::Damaged, say("stored_file_damaged", id)});
+  }
+}
+
+}  // namespace
+
+std::string contents_folder(const std::string& folder) { return folder + "/contents"; }
+
+std::int64_t content_size(const Database& database, const std::string& id) {
+  struct stat status {};
+  return ::stat(content_path(database, id).c_str(), &status) == 0 ? status.st_size : -1;
+}
+
+void write_content(Database& database, const std::string& id, std::int64_t offset,
+                   std::string_view bytes) {
+  const auto size = [&] { return std::max<std::int64_t>(content_size(database, id), 0); };
+  const std::int64_t before = size();
+  if (before < offset) { expect_size(database, id, offset); }
+  OpenFile(database, content_path(database, id), O_WRONLY | O_CREAT).write_end(offset, bytes);
+  database.count_content(size() - before);
+}
+
+void append_content(Database& database, const std::string& id, std::string_view bytes) {
+  write_content(database, id, std::max<std::int64_t>(content_size(database, id), 0), bytes);
+}
+
+void sync_content(Database& database, const std::string& id, std::int64_t bytes) {
+  if (bytes == 0) { write_content(database, id, 0, ""); }
+  expect_size(database, id, bytes);
+  OpenFile(database, content_path(database, id), O_WRONLY).sync();
+  OpenFile(database, contents_folder(database.folder()), O_RDONLY | O_DIRECTORY).sync();
+}
+
+std::string read_content(Database& database, const std::string& id, std::int64_t offset,
+                         std::size_t bytes_max) {
+  const std::optional<std::int64_t> size = needed_size(database, id);
+  if (!size || offset >= *size) { return ""; }
+  expect_size(database, id, *size);
+  const std::size_t count = std::min(bytes_max, static_cast<std::size_t>(*size - offset));
+  return OpenFile(database, content_path(database, id), O_RDONLY).read(offset, count);
+}
+
+void release_content(Database& database, const std::string& id) {
+  if (!needed_size(database, id)) { database.remove_after_commit(id); }
+}
+
+void discard_content(Database& database, const std::string& id) { release_content(database, id); }
+
+void remove_content(Database& database, const std::string& id) {
+  const std::int64_t size = content_size(database, id);
+  if (size >= 0 && ::unlink(content_path(database, id).c_str()) == 0) {
+    database.count_content(-size);
+  }
+}
+
+void take_stock_of_contents(Database& database) {
+  namespace fs = std::filesystem;
+  std::vector<std::string> unneeded;
+  std::error_code error;
+  for (fs::directory_iterator entry(contents_folder(database.folder()), error);
+       !error && entry != fs::directory_iterator(); entry.increment(error)) {
+    const std::string id = entry->path().filename();
+    database.count_content(std::max<std::int64_t>(content_size(database, id), 0));
+    if (!needed_size(database, id)) { unneeded.push_back(id); }
+  }
+  // A damaged index can miss a row without an error, and a removal cannot be undone.
+  if (!unneeded.empty()) {
+    for (const std::string table : {"files", "batches"}) {
+      Rows verdict = database.query("PRAGMA integrity_check(" + table + ")");
+      if (verdict.next() && verdict.text(0) != "ok") {
+        database.fail(fault_of(Fault::Kind::Damaged, database.folder(), "in the table " + table));
+      }
+    }
+  }
+  if (database.fault()) { return; }
+  for (const std::string& id : unneeded) { remove_content(database, id); }
+}
+
+}  // namespace murmur::jobs

@@ -1,0 +1,1 @@
+murmur_module(sheet DEPENDS base platform json)

@@ -1,0 +1,143 @@
+#include "batches/sheet/results.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "api/json/json_reader.h"
+#include "api/json/json_writer.h"
+#include "base/printable.h"
+#include "base/trim.h"
+#include "base/utf8.h"
+#include "platform/csv.h"
+#include "platform/key_spelling.h"
+
+namespace murmur::sheet {
+namespace {
+
+constexpr openai::JsonReader::Limits kResultLimits{.depth = 80, .values = kRecordBytesMax};
+
+/// The three things that a record gains.
+struct Outcome {
+  std::string result;  ///< JSON if the task has a schema; empty: there is none
+  std::string model;
+  std::string error;
+};
+
+Outcome outcome_of(const Task& task, const Record& record, const Answer& given) {
+  if (record.kind == Record::Kind::Bad) { return {.error = record.problem.message}; }
+  Answer answer = checked_answer(task, given);
+  answer.text = to_valid_utf8(answer.text);
+  switch (answer.state) {
+    case Answer::State::Done: return {answer.text, answer.model, {}};
+    case Answer::State::Failed: return {{}, answer.model, answer.text};
+    case Answer::State::CutOff:
+      // A part of a label or of JSON must not pass for a result.
+      if (task.labels.empty() && task.schema.empty()) {
+        return {answer.text, answer.model, "cut off"};
+      }
+      return {{}, answer.model, "cut off: " + answer.text};
+    case Answer::State::Unfinished: break;
+  }
+  return {.error = "unfinished"};
+}
+
+/// Returns `name`, or "name_2" and so on if that is taken, and adds it to the taken names.
+std::string take_free_name(const std::string& name, std::vector<std::string>& taken) {
+  std::string free = name;
+  const auto is_same = [&](const std::string& other) { return is_same_key(other, free); };
+  for (std::size_t number = 2; std::ranges::any_of(taken, is_same); ++number) {
+    free = name + "_" + std::to_string(number);
+  }
+  taken.push_back(free);
+  return free;
+}
+
+std::string result_line(const Outcome& outcome) {
+  std::string line = outcome.result;
+  if (!outcome.error.empty()) { line += " [error: " + outcome.error + "]"; }
+  return printable(folded(line));
+}
+
+std::string result_object(const Task& task, const Record& record, const Outcome& outcome) {
+  openai::JsonReader json(record.text, kResultLimits);
+  const std::vector<std::string_view> keys = json.root().keys();
+  std::vector<std::string> taken(keys.begin(), keys.end());
+  openai::JsonWriter out;
+  out.begin_object().raw_members(
+      trimmed(std::string_view(record.text).substr(1, record.text.size() - 2)));
+  const auto add = [&](const std::string& name, const std::string& text, bool is_json) {
+    out.key(take_free_name(name, taken));
+    if (text.empty()) {
+      out.null();
+    } else {
+      is_json ? out.raw(text) : out.value(text);
+    }
+  };
+  add("result", outcome.result, !task.schema.empty());
+  add("model", outcome.model, false);
+  add("error", outcome.error, false);
+  return out.end_object().take();
+}
+
+std::vector<std::string> added_names(const Layout& layout) {
+  std::vector<std::string> names = layout.properties;
+  if (names.empty()) { names.emplace_back("result"); }
+  names.insert(names.end(), {"model", "error"});
+  std::vector<std::string> taken = layout.columns;
+  for (std::string& name : names) { name = take_free_name(name, taken); }
+  return names;
+}
+
+std::string cell_of_field(const openai::Field& field) {
+  if (!field.exists()) { return {}; }
+  return field.is_text() ? std::string(*field.text()) : field.json();
+}
+
+std::vector<std::string> added_cells(const Reader& reader, const Outcome& outcome) {
+  std::vector<std::string> cells;
+  if (reader.task().schema.empty()) {
+    cells.push_back(outcome.result);
+  } else {
+    openai::JsonReader json("{\"\":" + outcome.result + "}", kResultLimits);
+    const openai::Field value = json.root().child("");
+    for (const std::string& name : reader.layout().properties) {
+      cells.push_back(cell_of_field(value.child(name)));
+    }
+    if (cells.empty()) { cells.push_back(cell_of_field(value)); }
+  }
+  cells.insert(cells.end(), {outcome.model, outcome.error});
+  return cells;
+}
+
+std::string result_row(const Layout& layout, const Record& record,
+                       const std::vector<std::string>& added) {
+  std::string row = record.text;
+  for (const std::string& cell : added) {
+    const bool in_quotes = layout.quotes_all || cell.find(layout.separator) != std::string::npos;
+    (row += layout.separator) += csv_text_cell(cell, in_quotes);
+  }
+  return row + record.surplus;
+}
+
+std::string result_without_ends(const Reader& reader, const Record& record, const Answer& answer) {
+  const Task& task = reader.task();
+  if (record.kind == Record::Kind::Filler) { return record.text; }
+  if (record.kind == Record::Kind::Header) {
+    return result_row(reader.layout(), record, added_names(reader.layout()));
+  }
+  const Outcome outcome = outcome_of(task, record, answer);
+  if (task.format == Format::Lines) { return result_line(outcome); }
+  if (task.format == Format::JsonLines) { return result_object(task, record, outcome); }
+  return result_row(reader.layout(), record, added_cells(reader, outcome));
+}
+
+}  // namespace
+
+std::string result_text(const Reader& reader, const Record& record, const Answer& answer) {
+  const Layout& layout = reader.layout();
+  const char* const mark = layout.has_mark && record.line == 1 ? "\xEF\xBB\xBF" : "";
+  return mark + result_without_ends(reader, record, answer) + layout.line_end;
+}
+
+}  // namespace murmur::sheet

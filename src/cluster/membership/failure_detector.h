@@ -1,0 +1,135 @@
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "base/ids.h"
+#include "base/time.h"
+#include "cluster/membership/dissemination.h"
+#include "cluster/membership/input.h"
+#include "cluster/membership/suspicions.h"
+#include "cluster/membership/view.h"
+
+namespace murmur::membership {
+
+/// This node's estimate of its own health (Lifeguard's local health). The score rises when a probe
+/// lacks answers that healthy members would have sent, and when the node must refute a suspicion of
+/// itself. A node with a higher score probes more slowly, so that it does not blame others for its
+/// own slowness.
+class Awareness {
+ public:
+  /// The score stays in [0, max). Requires max > 0.
+  explicit Awareness(std::uint32_t max) : max_(max) {}
+
+  void adjust(std::int64_t delta) {
+    score_ = std::clamp<std::int64_t>(score_ + delta, 0, std::int64_t{max_} - 1);
+  }
+  /// Returns the score; 0 is healthy.
+  [[nodiscard]] std::uint32_t score() const { return static_cast<std::uint32_t>(score_); }
+  [[nodiscard]] Duration stretched(Duration interval) const { return interval * (score_ + 1); }
+
+ private:
+  std::uint32_t max_;
+  std::int64_t score_ = 0;
+};
+
+/// Probes the members one after the other, and answers the probes of others: SWIM's failure
+/// detector with Lifeguard's nacks, and a stream as a last resort.
+class FailureDetector {
+ public:
+  /// The probe of one member: first directly, then also through others and by a stream. It ends
+  /// with an answer, or at `end_at`.
+  struct Probe {
+    std::string target;
+    gossip::Endpoint endpoint;
+    std::uint32_t incarnation = 0;  ///< the target's when the probe began
+    std::uint32_t sequence = 0;
+    Instant sent_at;
+    Instant widen_at;  ///< when others are asked; never() once they have been
+    Instant end_at;
+    std::uint32_t nacks_wanted = 0;
+    std::uint32_t nacks = 0;
+    std::optional<StreamId> stream;  ///< as long as it is open
+    bool answered_by_stream = false;
+    std::string load;      ///< what the answer over the stream carried
+    bool refused = false;  ///< the target's machine refused the stream
+  };
+
+  /// All arguments must outlive it. `streams` numbers the streams that this node opens.
+  FailureDetector(View& view, Dissemination& dissemination, const Suspicions& suspicions,
+                  IdSequence<StreamId>& streams);
+
+  /// Schedules the first probe, at a random time.
+  void start();
+  /// Answers the probes for others whose time is up.
+  void expire_relays(Instant now, Effects& out);
+  /// Asks others to probe, and ends the probe, when it is time. Returns the probe if the target is
+  /// to be suspected.
+  [[nodiscard]] std::optional<Probe> end_if_due(Instant now, Effects& out);
+  /// Begins the next probe when it is time.
+  void begin_if_due(Instant now, Effects& out);
+  /// Ends the current probe without blame for its target.
+  void abort(Instant now, Effects& out);
+  /// Returns when one of these has something to do.
+  [[nodiscard]] Instant deadline() const;
+
+  void handle_ping(const gossip::Endpoint& from, const gossip::Ping& ping, Effects& out);
+  void handle_indirect_ping(Instant now, const gossip::Endpoint& from,
+                            const gossip::IndirectPing& ping, Effects& out);
+  void handle_ack(Instant now, const gossip::Ack& ack, Effects& out);
+  void handle_nack(const gossip::Nack& nack);
+  // These return false if the stream is not the current probe's.
+  [[nodiscard]] bool handle_answer(StreamId stream, const gossip::StreamMessage& message);
+  [[nodiscard]] bool handle_failure(Instant now, StreamId stream, bool refused);
+
+  /// Returns the answer to a ping. A murmur node also gets this node's load; Serf's agents complain
+  /// about any payload but their own.
+  [[nodiscard]] gossip::Ack ack_to(const gossip::Ping& ping) const;
+  /// Sets this node's load, at most kLoadBytesMax.
+  void set_load(std::string load);
+
+  [[nodiscard]] Awareness& awareness() { return awareness_; }
+  [[nodiscard]] const Awareness& awareness() const { return awareness_; }
+
+ private:
+  /// A probe on behalf of another node.
+  struct Relay {
+    std::uint32_t sequence = 0;  // of the asking node
+    gossip::Endpoint asker;
+    bool wants_nack = false;
+    Instant give_up_at;
+  };
+  static constexpr std::size_t kRelaysMax = 256;
+
+  [[nodiscard]] const Member* next_target(Instant now, Effects& out);
+  void ping_suspect(const Member& suspect, std::uint32_t sequence, Effects& out);
+  void warn_suspects(Instant now, Effects& out);
+  void widen(Instant now, Effects& out);
+  void hasten(Instant now);
+  /// Ends the current probe and returns it. Later answers to it are ignored.
+  [[nodiscard]] Probe take_probe(Instant now, Effects& out);
+  /// Returns the member that a ping claims to come from, or null if that is not plausible.
+  [[nodiscard]] const Member* sender(const gossip::Ping& ping) const;
+  /// Returns how others know this node as the source of a ping.
+  [[nodiscard]] gossip::Source here() const;
+
+  View& view_;
+  Dissemination& dissemination_;
+  const Suspicions& suspicions_;
+  IdSequence<StreamId>& streams_;
+  Awareness awareness_;
+  std::optional<Probe> probe_;
+  Instant next_at_;
+  Instant ended_at_;                       // of the last probe
+  std::size_t next_target_ = 0;            // in the table's order
+  std::map<std::uint32_t, Relay> relays_;  // by own sequence number
+  std::uint32_t sequence_;                 // of the last ping; starts at random
+  std::string load_;                       // as murmur nodes get it
+};
+
+}  // namespace murmur::membership

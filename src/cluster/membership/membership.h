@@ -1,0 +1,163 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/ids.h"
+#include "base/time.h"
+#include "cluster/gossip/messages.h"
+#include "cluster/gossip/serf_messages.h"
+#include "cluster/membership/config.h"
+#include "cluster/membership/dissemination.h"
+#include "cluster/membership/effects.h"
+#include "cluster/membership/failure_detector.h"
+#include "cluster/membership/input.h"
+#include "cluster/membership/lost_members.h"
+#include "cluster/membership/name_guard.h"
+#include "cluster/membership/presence.h"
+#include "cluster/membership/queries.h"
+#include "cluster/membership/serf_relay.h"
+#include "cluster/membership/suspicions.h"
+#include "cluster/membership/view.h"
+
+namespace murmur::membership {
+
+/// The data of a node at its start.
+struct Setup {
+  Config config;
+  std::string name;           ///< unique in the cluster; 1 to gossip::kNameBytesMax bytes
+  gossip::Endpoint endpoint;  ///< where others reach it
+  std::string meta;           ///< at most gossip::kMetaBytesMax bytes
+  /// Higher than any that the node used before: from a clock, or saved on disk. At least 1.
+  std::uint32_t incarnation = 1;
+  std::uint64_t seed = 0;  ///< everything random in it comes from here
+  bool keyed = false;      ///< the cluster has a key, so that its keys can be changed
+  /// Must outlive the Membership. With them, a node whose `meta` is from encode_node_meta() signs
+  /// what it says of itself, and keeps names with their keys. Null: it believes what memberlist
+  /// believes.
+  Signatures* signatures = nullptr;
+  NameBook names = {};  ///< from its last run
+};
+
+/// One node's part in the cluster's gossip, as a deterministic state machine. It knows which
+/// members there are, which seem to be gone, and the metadata of each. It implements SWIM with
+/// Lifeguard in memberlist's protocol, so that Serf agents can take part.
+///
+/// Like NodeCore, it takes facts and returns orders, and has neither socket nor clock. It decides
+/// which claims of others to believe; its parts probe, spread news, and speak for this node.
+class Membership {
+ public:
+  /// `pool` must outlive it; simulated nodes may share one. The nodes in `known` count as alive
+  /// without any announcement; this node may be among them.
+  Membership(Setup setup, RecordPool& pool, std::span<const gossip::Alive> known = {});
+  Membership(const Membership&) = delete;
+  Membership& operator=(const Membership&) = delete;
+
+  /// Takes one fact and appends what should happen to `out`. Requires that `now` is not earlier
+  /// than in the step before.
+  void step(Instant now, const Input& input, Effects& out);
+  /// Returns when it needs DeadlineReached.
+  [[nodiscard]] Instant next_deadline() const;
+
+  /// Returns all known nodes, including this one.
+  [[nodiscard]] const std::vector<Member>& members() const { return view_.table.members(); }
+  [[nodiscard]] const Member* find(std::string_view name) const { return view_.table.find(name); }
+  /// Returns this node's own incarnation. Save it on disk, so that a restart begins higher.
+  [[nodiscard]] std::uint32_t incarnation() const { return view_.self().incarnation; }
+  /// Returns the keys that the names of others belong to. Save it on disk, too.
+  [[nodiscard]] const NameBook& names() const { return guard_.book(); }
+  [[nodiscard]] std::uint32_t awareness() const { return detector_.awareness().score(); }
+  [[nodiscard]] std::size_t rumours() const { return dissemination_.rumours().size(); }
+  /// Returns the size of its view in bytes, without records.
+  [[nodiscard]] std::size_t view_bytes() const { return view_.table.bytes(); }
+
+  /// Stops the process if an invariant is broken. O(state): for tests and the simulator.
+  void check_invariants() const;
+
+ private:
+  /// An exchange of whole views that this node began.
+  struct Exchange {
+    gossip::Endpoint with;
+    bool joins = false;
+  };
+
+  static constexpr std::size_t kReasonBytesMax = 200;
+
+  /// Returns whether a node speaks our protocol. Other nodes do not become members.
+  [[nodiscard]] static bool speaks_our_protocol(const gossip::Versions& theirs);
+
+  void on(Instant now, const DatagramHeard& input, Effects& out);
+  void on(Instant now, const VisitHeard& input, Effects& out);
+  void on(Instant now, const CallAnswered& input, Effects& out);
+  void on(Instant now, const CallFailed& input, Effects& out);
+  void on(Instant now, const JoinWanted& input, Effects& out);
+  void on(Instant now, const MetaChanged& input, Effects& out);
+  void on(Instant now, const LoadChanged& input, Effects& out);
+  void on(Instant now, const AddressChanged& input, Effects& out);
+  void on(Instant now, const KeyChangeWanted& input, Effects& out);
+  void on(Instant now, const KeysChanged& input, Effects& out);
+  void on(Instant now, const LeaveWanted& input, Effects& out);
+  void on(Instant now, const MemberRemoved& input, Effects& out);
+  void on(Instant now, const AddressLeft& input, Effects& out);
+  void on(Instant now, const DeviceAdmitted& input, Effects& out);
+  void on(Instant now, const DeadlineReached& input, Effects& out);
+
+  // Accusations by others. They can make a member that stamps its records suspect, but no more.
+  void hear_suspect(Instant now, gossip::Suspect claim, Effects& out);
+  void hear_dead(Instant now, const gossip::Dead& claim, Effects& out);
+  /// Handles the report that a member has left, from a source that has no signatures.
+  void hear_has_left(Instant now, std::uint32_t incarnation, std::string_view name, Effects& out);
+  /// Returns the entry of another member if it has a stamp; else null.
+  [[nodiscard]] const Member* find_stamped(std::string_view name) const;
+
+  // Claims that are believed: one rule for each kind. They are compared by incarnation, which only
+  // the node itself raises, so old news changes nothing.
+  void handle_alive(Instant now, const gossip::Alive& claim, Effects& out);
+  void accept_alive(Instant now, Member& member, const gossip::Alive& claim,
+                    const RecordPtr& record, Effects& out);
+  [[nodiscard]] bool has_moved(Instant now, Member& member, const gossip::Alive& claim,
+                               Effects& out);
+  void handle_alive_of_self(Instant now, const gossip::Alive& claim, Effects& out);
+  void handle_suspect(Instant now, const gossip::Suspect& claim, Effects& out);
+  void handle_dead(Instant now, const gossip::Dead& claim, Effects& out);
+  void refute(Instant now, std::uint32_t accused, Effects& out);
+  /// Handles a note of a Murmur node, or a message of Serf's agents.
+  void handle_user(Instant now, std::string_view bytes, Effects& out);
+  /// Returns whether the message is to be relayed.
+  [[nodiscard]] bool handle_leave_intent(const gossip::LeaveIntent& intent);
+
+  // Whole views over streams: joining, repairing what rumours missed, finding lost members again
+  // (membership_views.cc).
+  void exchange(const gossip::Endpoint& with, bool joins, Effects& out);
+  void drop_exchanges(std::string_view why, Effects& out);
+  [[nodiscard]] std::string own_view(bool joins) const;
+  /// `exchange` is null if another node began it.
+  void take_view(Instant now, const gossip::PushPull& theirs, const Exchange* exchange,
+                 Effects& out);
+  void merge(Instant now, const gossip::NodeEntry& entry, Effects& out);
+  void sync(Instant now, Effects& out);
+  void reconnect(Instant now, Effects& out);
+
+  // Each part refers to those before it.
+  View view_;
+  SerfRelay serf_relay_;
+  Dissemination dissemination_;
+  Presence presence_;
+  NameGuard guard_;
+  Queries queries_;
+  Suspicions suspicions_;
+  IdSequence<StreamId> streams_;
+  FailureDetector detector_;
+  LostMembers lost_;
+  std::map<StreamId, Exchange> exchanges_;
+  Instant sync_at_;
+  Instant reconnect_at_;
+  Instant last_step_;
+};
+
+}  // namespace murmur::membership

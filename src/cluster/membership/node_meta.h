@@ -1,0 +1,84 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "cluster/gossip/endpoint.h"
+#include "cluster/membership/device_facts.h"
+#include "cluster/membership/lending_facts.h"
+#include "cluster/membership/signatures.h"
+
+namespace murmur::membership {
+
+/// How busy a node is, in coarse steps that may change in metadata every few seconds. Fresher
+/// figures come with the acks of probes and with every proposal.
+enum class LoadBucket : std::uint8_t { Free = 0, Busy = 1, Queued = 2, Full = 3 };
+
+/// The feature that says that a node's model runs on a GPU.
+inline constexpr std::string_view kOnGpu = "gpu";
+/// The feature that says that a node takes no work of others.
+inline constexpr std::string_view kOwnWorkOnly = "own";
+
+/// The metadata of a node: facts that change slowly, as Serf tags, so that `serf members` shows
+/// them too. With its signature, it has at most gossip::kMetaBytesMax bytes: long texts are cut.
+struct NodeMeta {
+  static constexpr std::size_t kModelBytesMax = 64;  ///< of a model's name
+
+  std::string version;     ///< of murmur
+  std::string peer_url;    ///< where it takes proposals: https://ADDRESS:PORT; empty: nowhere
+  std::string public_key;  ///< Ed25519, 32 bytes; peers pin their connections to it
+  std::string model;       ///< empty: none is loaded yet
+  std::string model_hash;  ///< 16 hex digits, equal for equal models; empty: not known
+  std::string features;    ///< words with commas, by which later versions can recognise each other
+  std::uint64_t parameters = 0;      ///< 0: not known
+  std::uint32_t context_tokens = 0;  ///< of one slot
+  std::uint32_t slots = 1;
+  std::uint32_t prefill_tokens_per_s = 0;  ///< a slow average; 0: not measured yet
+  std::uint32_t decode_tokens_per_s = 0;  ///< likewise, but quick to follow if it halves or doubles
+  /// Percentage of slot time that the work of the node's own user takes, as a slow average. 0:
+  /// none, or an earlier version, which does not report it.
+  std::uint32_t own_percent = 0;
+  LoadBucket load = LoadBucket::Free;
+  MemoryFacts memory;
+  DeviceFacts device;  ///< gets the room that the other fields leave
+
+  [[nodiscard]] bool has_feature(std::string_view word) const;
+
+  friend bool operator==(const NodeMeta&, const NodeMeta&) = default;
+};
+
+/// The incarnation and the gossip address for which a node has signed its record. Without a stamp,
+/// anybody could repeat an old record as news.
+struct Stamp {
+  std::uint32_t incarnation = 0;
+  gossip::Endpoint endpoint;
+
+  friend bool operator==(const Stamp&, const Stamp&) = default;
+};
+
+/// Returns the metadata of the node `name`, signed by its owner. The signature covers the name and
+/// every tag.
+[[nodiscard]] std::string encode_node_meta(std::string_view name, const NodeMeta& meta,
+                                           Signatures& signatures,
+                                           const std::optional<Stamp>& stamp = std::nullopt);
+
+/// Returns the public key in the metadata, or an empty text if there is none. This is only the
+/// owner that the record claims: the key may not have signed it.
+[[nodiscard]] std::string claimed_owner(std::string_view meta);
+
+/// Decoded metadata, and whether the key in it has signed it.
+struct SignedMeta {
+  NodeMeta meta;
+  bool genuine = false;
+  std::optional<Stamp> stamp = {};  ///< empty: from an earlier release
+};
+/// Returns nothing if the metadata is invalid, or not from a murmur node but from a Serf agent.
+/// Skips tags of later versions, which the signature covers too.
+[[nodiscard]] std::optional<SignedMeta> decode_node_meta(std::string_view name,
+                                                         std::string_view meta,
+                                                         Signatures& signatures);
+
+}  // namespace murmur::membership

@@ -1,0 +1,316 @@
+#include "cluster/membership/presence.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "base/assert.h"
+#include "cluster/membership/encoded.h"
+#include "cluster/membership/node_meta.h"
+
+namespace murmur::membership {
+namespace {
+
+// The subject of rumours in which this node tells Serf's agents that it joins or leaves: the newest
+// replaces the one before.
+constexpr std::string_view kIntent = "intent";
+constexpr Duration kIntentMax = std::chrono::seconds(2);
+constexpr Duration kDeathMax = std::chrono::seconds(5);
+// A node follows unsigned claims this far beyond its proven incarnation, and one further in each
+// interval. At that pace the incarnations last for years.
+constexpr std::uint64_t kLeapMax = 1U << 16U;
+constexpr Duration kLeapGrowsEvery = std::chrono::milliseconds(100);
+constexpr Duration kAskAgainAfter = std::chrono::seconds(1);
+constexpr Duration kRefusalsCountFor = std::chrono::minutes(1);
+
+}  // namespace
+
+void Presence::start() {
+  proven_ = view_.self().incarnation;
+  read_facts(view_.self().record->meta);
+  renew(proven_);
+}
+
+void Presence::read_facts(const std::string& meta) {
+  meta_ = meta;
+  if (view_.signatures == nullptr) { return; }
+  const auto read = decode_node_meta(view_.name, meta, *view_.signatures);
+  facts_ = read && read->genuine ? std::optional(read->meta) : std::nullopt;
+}
+
+void Presence::renew(std::uint32_t incarnation, gossip::Endpoint endpoint) {
+  Member& own = view_.self();
+  const Stamp stamp{incarnation, endpoint};
+  const std::string meta =
+      facts_ ? encode_node_meta(view_.name, *facts_, *view_.signatures, stamp) : meta_;
+  view_.table.set_record(own, view_.pool.get({view_.name, endpoint, meta, own.record->versions}));
+  own.incarnation = incarnation;
+}
+
+std::optional<SignedMeta> Presence::signed_by_self(const gossip::Alive& claim) const {
+  if (!facts_) { return std::nullopt; }
+  auto read = decode_node_meta(view_.name, claim.meta, *view_.signatures);
+  const bool is_own = read && read->genuine && read->meta.public_key == facts_->public_key;
+  return is_own ? read : std::nullopt;
+}
+
+void Presence::recall(const gossip::Alive& claim) {
+  const std::uint32_t current = view_.self().incarnation;
+  if (claim.incarnation <= current) { return; }
+  const auto own = signed_by_self(claim);
+  if (own && own->stamp && own->stamp->incarnation > current) {
+    proven_ = std::max(proven_, own->stamp->incarnation);
+  }
+}
+
+bool Presence::is_plausible(Instant now, std::uint32_t incarnation) const {
+  const auto grown = static_cast<std::uint64_t>(now.since_start() / kLeapGrowsEvery);
+  return !facts_ || incarnation < proven_ + kLeapMax + grown;
+}
+
+gossip::Message Presence::own_claim() const {
+  const Member& own = view_.self();
+  const Record& record = *own.record;
+  return gossip::Alive{own.incarnation, record.name, record.endpoint, record.meta, record.versions};
+}
+
+std::uint32_t Presence::next_incarnation(std::uint32_t above) const {
+  return std::min(std::max(view_.self().incarnation, above) + 1, kIncarnationMax);
+}
+
+void Presence::announce() {
+  if (departure_) { return; }
+  dissemination_.rumours().add(view_.name, encoded(own_claim()));
+}
+
+void Presence::describe(const std::string& meta) {
+  MURMUR_ASSERT(meta.size() <= gossip::kMetaBytesMax);
+  if (view_.leaving || meta == meta_) { return; }
+  read_facts(meta);
+  renew(next_incarnation(0));
+  announce();
+}
+
+void Presence::refute(Instant now, std::uint32_t accused, Effects& out) {
+  if (!is_plausible(now, accused)) { return; }
+  Member& own = view_.self();
+  // Outbid the rumour: peers keep the higher incarnation (SWIM, section 4.2).
+  renew(next_incarnation(accused));
+  view_.table.set_state(own, NodeState::Alive, now);
+  announce();
+  out.notices.push_back(SelfRefuted{own.incarnation});
+}
+
+void Presence::reassure(const gossip::Suspect& claim, Effects& out) {
+  const Member* accuser = view_.table.find(claim.from);
+  const bool is_refuted = claim.incarnation < view_.self().incarnation;
+  if (!is_refuted || view_.leaving || departure_) { return; }
+  if (accuser != nullptr && !accuser->gone()) {
+    dissemination_.send_together(*accuser, {own_claim()}, out);
+  }
+}
+
+void Presence::handle_namesake(Instant now, const gossip::Alive& claim, Effects& out) {
+  const Member& own = view_.self();
+  if (claimed_owner(claim.meta) != claimed_owner(own.record->meta)) {
+    out.notices.push_back(NameConflict{own.record, claim.endpoint});
+    return;
+  }
+  std::optional<Stamp> stamp;
+  if (facts_) {
+    const auto read = signed_by_self(claim);
+    if (!read || !is_plausible(now, claim.incarnation)) { return; }
+    stamp = read->stamp;
+    if (stamp && stamp->endpoint != claim.endpoint) { return; }
+  }
+  // An old address of this node was outbid when it was first heard of, and its incarnation does not
+  // rise again.
+  const bool rises = claim.incarnation >= own.incarnation;
+  const bool is_proven = !facts_ || stamp == Stamp{claim.incarnation, claim.endpoint};
+  if (rises && is_proven && reintroductions_ > 0 && !departure_) {
+    return handle_copy(now, claim, out);
+  }
+  if (needs_goodbye_to_move()) { return reintroduce(now, claim.incarnation, claim.endpoint, out); }
+  if (rises && is_proven) {
+    reintroductions_ = 1;
+    renew(next_incarnation(claim.incarnation));
+  }
+  announce();
+}
+
+void Presence::handle_refusal(Instant now, const Refusal& refusal, Effects& out) {
+  if (!facts_ || refusal.key != facts_->public_key) { return; }
+  if (now < refusals_count_until_) {
+    out.notices.push_back(OwnNameRefused{refusal.by});
+  } else if (ask_again_at_ == Instant::never()) {
+    refused_by_ = refusal.by;
+    ask_again_at_ = now + kAskAgainAfter;
+  }
+}
+
+void Presence::ask_again(Instant now, Effects& out) {
+  ask_again_at_ = Instant::never();
+  refusals_count_until_ = now + kRefusalsCountFor;
+  const Member* member = view_.table.find(refused_by_);
+  if (member != nullptr && !departure_ && !view_.leaving) {
+    dissemination_.send_together(*member, {own_claim()}, out);
+  }
+}
+
+/// Handles another device with this node's name and identity. It is told directly: other members
+/// may accept only one of the two, and that one would never learn of the other.
+void Presence::handle_copy(Instant now, const gossip::Alive& claim, Effects& out) {
+  constexpr Duration kTellAgainAfter = std::chrono::seconds(10);
+  reintroductions_since_ = now;
+  const bool has_identity = !claimed_owner(claim.meta).empty();
+  out.notices.push_back(NameConflict{view_.self().record, claim.endpoint, has_identity});
+  if (now < copy_told_until_) { return; }
+  copy_told_until_ = now + kTellAgainAfter;
+  renew(next_incarnation(claim.incarnation));
+  Dissemination::send_bare(claim.endpoint, own_claim(), out);
+}
+
+/// Leaves at an old address and returns, because others know this node by an address from before a
+/// restart that they missed.
+void Presence::reintroduce(Instant now, std::uint32_t old_incarnation, const gossip::Endpoint& old,
+                           Effects& out) {
+  Member& own = view_.self();
+  if (departure_ && old_incarnation < own.incarnation) { return; }
+  if (now - reintroductions_since_ > kReintroductionsPeriod) {
+    reintroductions_ = 0;
+    reintroductions_since_ = now;
+  }
+  if (reintroductions_ == kReintroductionsMax) {
+    // This is not an old address of this node but another node with its name. The counter is not
+    // reset until that node has been silent for a while.
+    reintroductions_since_ = now;
+    out.notices.push_back(NameConflict{own.record, old, !claimed_owner(own.record->meta).empty()});
+    return;
+  }
+  ++reintroductions_;
+  renew(std::max(own.incarnation, old_incarnation));
+  // The old record may be a liar's recording, so members that check signatures keep this node.
+  signs_goodbye_ = false;
+  departure_ = Departure{Departure::Step::Due, now, now};
+}
+
+void Presence::leave(Instant now, std::string note) {
+  if (view_.leaving) { return; }
+  signs_goodbye_ = true;
+  parting_note_ = std::move(note);
+  view_.leaving = true;
+  view_.table.set_state(view_.self(), NodeState::Left, now);
+  departure_ = Departure{Departure::Step::Due, now, now};
+}
+
+bool Presence::move(Instant now, const gossip::Endpoint& endpoint) {
+  const Member& own = view_.self();
+  if (view_.leaving || endpoint == own.record->endpoint) { return false; }
+  // A node never signs two addresses for one incarnation.
+  renew(facts_ ? next_incarnation(0) : own.incarnation, endpoint);
+  signs_goodbye_ = true;
+  if (!departure_) { departure_ = Departure{Departure::Step::Due, now, now}; }
+  return true;
+}
+
+void Presence::advance(Instant now, Effects& out) {
+  using Step = Departure::Step;
+  if (ask_again_at_ <= now) { ask_again(now, out); }
+  if (!departure_) { return; }
+  const Departure at = *departure_;
+  const std::size_t own = view_.leaving ? 0 : 1;
+  if (view_.table.present() == own) { return end_departure(out); }  // there is nobody to tell
+  const bool late = at.ends_at <= now;
+  switch (at.step) {
+    case Step::Due: return agents_present() ? say_intent(now, out) : say_death(now, out);
+    case Step::Intent:
+      if (late || !dissemination_.own_words().has(kIntent)) { say_death(now, out); }
+      return;
+    case Step::Death:
+      if (!late && dissemination_.rumours().has(view_.name)) { return; }
+      if (view_.leaving) { return end_departure(out); }
+      // Waits for as long again as the sending took, so that the death reaches all before the
+      // return does.
+      departure_ = Departure{Step::Settling, now, now + (now - at.began_at)};
+      return;
+    case Step::Settling:
+      if (late) { end_departure(out); }
+      return;
+  }
+}
+
+/// Tells Serf's agents that this node leaves. Gossip can miss an agent, which would then take this
+/// node for failed until it asks another agent. So some agents are also told directly.
+void Presence::say_intent(Instant now, Effects& out) {
+  const std::string message = say(gossip::LeaveIntent{serf_relay_.clocks().members, view_.name});
+  std::size_t told = 0;
+  for (const Member& member : view_.table.members()) {
+    if (!is_present_agent(member)) { continue; }
+    if (told++ == kToldInPersonMax) { break; }
+    out.actions.push_back(SendDatagram{member.record->endpoint, message});
+  }
+  departure_ = Departure{Departure::Step::Intent, now, now + kIntentMax};
+}
+
+void Presence::say_death(Instant now, Effects& out) {
+  const std::uint32_t incarnation = view_.self().incarnation;
+  const std::string signature =
+      facts_ && signs_goodbye_ ? view_.signatures->sign(goodbye_text(view_.name, incarnation)) : "";
+  const gossip::Dead goodbye{incarnation, view_.name, view_.name, signature};
+  dissemination_.rumours().add(view_.name, encoded(goodbye));
+  if (facts_) {
+    // Older members pass a goodbye on without its signature, and newer ones do not pass that on.
+    for (const Member* member : view_.told_in_person()) {
+      std::vector<gossip::Message> words{goodbye};
+      if (!parting_note_.empty() && view_.is_stamped(*member->record)) {
+        words.emplace_back(gossip::User{parting_note_});
+      }
+      dissemination_.send_together(*member, words, out);
+    }
+  }
+  if (!view_.leaving) { renew(next_incarnation(0)); }
+  departure_ = Departure{Departure::Step::Death, now, now + kDeathMax};
+}
+
+void Presence::end_departure(Effects& out) {
+  departure_.reset();
+  if (view_.leaving) {
+    out.notices.push_back(Gone{});
+    return;
+  }
+  announce();
+  say_joined();
+}
+
+void Presence::say_joined() {
+  if (departure_ || view_.leaving || !agents_present()) { return; }
+  say(gossip::JoinIntent{serf_relay_.clocks().members, view_.name});
+}
+
+template <class Intent>
+std::string Presence::say(const Intent& intent) {
+  (void)serf_relay_.take(intent);  // so that it is recognised when it comes back
+  std::string bytes;
+  gossip::append_serf_message(intent, bytes);
+  std::string message = encoded(gossip::User{bytes});
+  dissemination_.own_words().add(kIntent, message);
+  return message;
+}
+
+bool Presence::is_present_agent(const Member& member) const {
+  return !member.gone() && !member.record->ours && !view_.is_self(member.record->name);
+}
+
+bool Presence::agents_present() const {
+  const auto is_agent = [this](const Member& member) { return is_present_agent(member); };
+  return std::any_of(view_.table.members().begin(), view_.table.members().end(), is_agent);
+}
+
+bool Presence::needs_goodbye_to_move() const {
+  const auto lacks_stamps = [this](const Member& member) {
+    return !member.gone() && !view_.is_stamped(*member.record);
+  };
+  return !facts_ || std::ranges::any_of(view_.table.members(), lacks_stamps);
+}
+
+}  // namespace murmur::membership

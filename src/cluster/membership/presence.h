@@ -1,0 +1,123 @@
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "base/time.h"
+#include "cluster/membership/dissemination.h"
+#include "cluster/membership/effects.h"
+#include "cluster/membership/serf_relay.h"
+#include "cluster/membership/statements.h"
+#include "cluster/membership/view.h"
+
+namespace murmur::membership {
+
+/// This node's own entry in the cluster: announces it, defends it against claims of others, and
+/// withdraws it when the node leaves or moves to another address. If the view has signatures, it
+/// signs each incarnation and the goodbye.
+class Presence {
+ public:
+  /// All arguments must outlive it.
+  Presence(View& view, Dissemination& dissemination, SerfRelay& serf_relay)
+      : view_(view),
+        dissemination_(dissemination),
+        serf_relay_(serf_relay) {}
+
+  /// Stamps this node's first record. Call it once, when the view has that entry.
+  void start();
+  /// Tells Serf's agents that this node has joined. Otherwise an agent that learns of an earlier
+  /// leave only now would take this node for leaving.
+  void say_joined();
+  /// Changes this node's metadata and announces it. Does nothing if they are the same.
+  void describe(const std::string& meta);
+  /// Leaves for good. Gone follows when the others have been told. `note`, unless it is empty, goes
+  /// with the goodbye to the members that understand it.
+  void leave(Instant now, std::string note);
+  /// Leaves at the old address and returns at this one. Returns false if there is nothing to do.
+  bool move(Instant now, const gossip::Endpoint& endpoint);
+  /// Continues a departure, and asks a member that refused this node again, when it is time.
+  void advance(Instant now, Effects& out);
+  /// Returns when advance() has something to do.
+  [[nodiscard]] Instant deadline() const {
+    return std::min(departure_ ? departure_->ends_at : Instant::never(), ask_again_at_);
+  }
+  /// Returns whether a departure is under way. Then this node is neither alive nor gone.
+  [[nodiscard]] bool departs() const { return departure_.has_value(); }
+
+  /// Outbids a claim that this node is suspect, dead or different. Ignores an incarnation that this
+  /// node cannot have had, because a liar could otherwise use up all of them.
+  void refute(Instant now, std::uint32_t accused, Effects& out);
+  /// Resends the refutation to an accuser that missed it.
+  void reassure(const gossip::Suspect& claim, Effects& out);
+  /// Handles a claim of this node's name at another address: it is an old address of this node, or
+  /// another node.
+  void handle_namesake(Instant now, const gossip::Alive& claim, Effects& out);
+  /// Takes another's record of this node as proof that it has had that incarnation, if it is one.
+  void recall(const gossip::Alive& claim);
+  /// Reports a refusal if it is repeated. A first one may have overtaken the handover of the name.
+  void handle_refusal(Instant now, const Refusal& refusal, Effects& out);
+
+ private:
+  /// A departure, for good or to return at another address. If a node moved without notice, others
+  /// would take its new address for another node's claim. If it left without notice, Serf's agents
+  /// would take it for failed. Each step begins when the news of the one before has been sent.
+  struct Departure {
+    enum class Step : std::uint8_t {
+      Due,      // nothing was announced yet
+      Intent,   // tells Serf's agents that it leaves on purpose
+      Death,    // announces its own death
+      Settling  // waits until this has reached all; only before a return
+    };
+    Step step = Step::Due;
+    Instant began_at;  // of the step
+    Instant ends_at;   // of the step, even if others were not told by then
+  };
+  static constexpr std::uint32_t kReintroductionsMax = 3;
+  static constexpr Duration kReintroductionsPeriod = std::chrono::minutes(10);
+
+  /// Makes this node's record, with a new stamp if it signs.
+  void renew(std::uint32_t incarnation, gossip::Endpoint endpoint);
+  void renew(std::uint32_t incarnation) { renew(incarnation, view_.self().record->endpoint); }
+  void read_facts(const std::string& meta);
+  /// Returns the metadata of a claim if this node's key has signed it.
+  [[nodiscard]] std::optional<SignedMeta> signed_by_self(const gossip::Alive& claim) const;
+  [[nodiscard]] bool is_plausible(Instant now, std::uint32_t incarnation) const;
+  /// Announces this node. Does nothing during a departure, which the return would overtake.
+  void announce();
+  [[nodiscard]] gossip::Message own_claim() const;
+  [[nodiscard]] std::uint32_t next_incarnation(std::uint32_t above) const;
+  void handle_copy(Instant now, const gossip::Alive& claim, Effects& out);
+  void reintroduce(Instant now, std::uint32_t old_incarnation, const gossip::Endpoint& old,
+                   Effects& out);
+  void say_intent(Instant now, Effects& out);
+  void say_death(Instant now, Effects& out);
+  void ask_again(Instant now, Effects& out);
+  void end_departure(Effects& out);
+  /// Queues an intent of this node for Serf's agents, and returns the message.
+  template <class Intent>
+  std::string say(const Intent& intent);
+  [[nodiscard]] bool is_present_agent(const Member& member) const;
+  [[nodiscard]] bool agents_present() const;
+  /// Returns whether a member is present that accepts a new address only after a goodbye.
+  [[nodiscard]] bool needs_goodbye_to_move() const;
+
+  View& view_;
+  Dissemination& dissemination_;
+  SerfRelay& serf_relay_;
+  std::string meta_;               // as it was described, without a stamp
+  std::optional<NodeMeta> facts_;  // its content; empty: this node signs nothing
+  std::uint32_t proven_ = 0;       // the first incarnation, or a higher one of an earlier run
+  std::optional<Departure> departure_;
+  bool signs_goodbye_ = false;  // of this departure
+  std::string parting_note_;
+  std::string refused_by_;
+  Instant ask_again_at_ = Instant::never();
+  Instant refusals_count_until_;
+  std::uint32_t reintroductions_ = 0;
+  Instant reintroductions_since_;
+  Instant copy_told_until_;  // until then, a copy of this node is not told again
+};
+
+}  // namespace murmur::membership

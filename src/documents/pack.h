@@ -1,0 +1,23 @@
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "answers/document/document.h"
+#include "documents/refusal.h"
+
+// The answer of the child that reads a file. Both ends are the same program, so numbers are in the
+// machine's own form.
+namespace murmur::extract {
+
+inline constexpr std::size_t kPackedBytesMax = 128U << 20U;
+
+[[nodiscard]] std::string pack(const Extracted<document::Document>& outcome);
+
+/// Returns nothing unless the bytes are a refusal, or a document that keeps all rules of
+/// document.h. The child has read a stranger's file, so nothing that it says is trusted.
+[[nodiscard]] std::optional<Extracted<document::Document>> unpack(std::string_view bytes);
+
+}  // namespace murmur::extract

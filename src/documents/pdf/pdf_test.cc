@@ -1,0 +1,125 @@
+#include "documents/pdf/pdf.h"
+
+#include <cstdlib>
+
+#include "documents/pdf/wrapping.h"
+#include "documents/test_files.h"
+
+namespace murmur::extract {
+namespace {
+
+/// Returns the commands that draw lines of Courier, whose letters are 0.6 of its size wide.
+std::string lines_at(int left, int top, const Texts& lines, int size = 10, int leading = 12) {
+  std::string commands = "BT /F " + std::to_string(size) + " Tf " + std::to_string(leading) +
+                         " TL " + std::to_string(left) + " " + std::to_string(800 - top) + " Td ";
+  for (const std::string& line : lines) { commands += "(" + line + ") Tj T* "; }
+  return commands + "ET\n";
+}
+
+std::string pdf_of(const Texts& pages, const std::string& in_trailer = "") {
+  Texts objects{"<</Type/Catalog/Pages 2 0 R>>", "",
+                "<</Type/Font/Subtype/Type1/BaseFont/Courier>>"};
+  std::string kids;
+  for (const std::string& page : pages) {
+    objects.push_back("<</Length " + std::to_string(page.size()) + ">>stream\n" + page +
+                      "\nendstream");
+    objects.push_back("<</Type/Page/Parent 2 0 R/MediaBox[0 0 600 800]/Contents " +
+                      std::to_string(objects.size()) + " 0 R/Resources<</Font<</F 3 0 R>>>>>>");
+    kids += std::to_string(objects.size()) + " 0 R ";
+  }
+  objects[1] = "<</Type/Pages/Count " + std::to_string(pages.size()) + "/Kids[" + kids + "]>>";
+  const std::string count = std::to_string(objects.size() + 1);
+  std::string pdf = "%PDF-1.4\n";
+  std::string table = "xref\n0 " + count + "\n0000000000 65535 f \n";
+  for (std::size_t i = 0; i < objects.size(); ++i) {
+    table += std::to_string(10'000'000'000 + pdf.size()).substr(1) + " 00000 n \n";
+    pdf += std::to_string(i + 1) + " 0 obj\n" + objects[i] + "\nendobj\n";
+  }
+  return pdf + table + "trailer\n<</Root 1 0 R/Size " + count + in_trailer + ">>\nstartxref\n" +
+         std::to_string(pdf.size()) + "\n%%EOF\n";
+}
+
+TEST(Pdf, KeepsPagesAndHeadingsAndNamesPagesWithoutText) {
+  const std::string first = lines_at(50, 50, {"Tides"}, 18) + lines_at(50, 90, {"The sea rises."});
+  const std::string last = lines_at(50, 50, {"2"}, 18) + lines_at(90, 50, {"Winds"}, 18) +
+                           lines_at(50, 90, {"They blow."});
+  const auto source = source_of_file(pdf_of({first, "", "", "", last, ""}), "a.txt");
+  EXPECT_EQ(source.text, "Tides\n\nThe sea rises.\n\n2 Winds\n\nThey blow.");
+  EXPECT_EQ(source.pages, (std::vector<std::uint32_t>{0, 23, 23, 23, 23, 42}));
+  EXPECT_EQ(headings_of(source), (Texts{"Tides", "2 Winds"}));
+  EXPECT_EQ(source.gaps, std::vector<Sentence>{"pages 2 to 4 and 6 have no text"});
+}
+
+TEST(Pdf, JoinsWrappedLinesAndMendsHyphens) {
+  const Texts lines{"A well-known harbour has a light-", "house, which is also very well-",
+                    "known to sailors of the North", "Sea.", "Visit it."};
+  EXPECT_EQ(source_of_file(pdf_of({lines_at(50, 50, lines)})).text,
+            "A well-known harbour has a lighthouse, which is also very well-known to sailors of "
+            "the North Sea.\nVisit it.");
+}
+
+TEST(Pdf, JoinsLinesThatAreFarApart) {
+  const Texts lines{"A thesis is often typed with", "double spacing."};
+  EXPECT_EQ(source_of_file(pdf_of({lines_at(50, 50, lines, 10, 22)})).text,
+            "A thesis is often typed with double spacing.");
+}
+
+TEST(Pdf, ReadsTwoColumnsOneAfterTheOther) {
+  const std::string page =
+      lines_at(300, 50, {"right one, where it goes on", "for two more lines until it", "ends."}) +
+      lines_at(50, 50,
+               {"The left column begins with", "a sentence that is too long",
+                "for it and runs over to the"});
+  EXPECT_EQ(source_of_file(pdf_of({page})).text,
+            "The left column begins with a sentence that is too long for it and runs over to the "
+            "right one, where it goes on for two more lines until it ends.");
+}
+
+TEST(Pdf, ReadsATableRowByRow) {
+  const std::string page =
+      lines_at(50, 50, {"Boat", "Dinghy", "Yacht"}) + lines_at(200, 50, {"Fee", "12", "90"});
+  EXPECT_EQ(source_of_file(pdf_of({page})).text, "Boat | Fee\nDinghy | 12\nYacht | 90");
+}
+
+TEST(Pdf, JoinsChineseWithoutASpaceAndKoreanWithOne) {
+  const LineJoiner joiner({});
+  std::string text = "带薪年";
+  joiner.append(text, "假 휴가를");
+  joiner.append(text, "받습니다 Ein-");
+  joiner.append(text, "und Ausgang");
+  EXPECT_EQ(text, "带薪年假 휴가를 받습니다 Ein- und Ausgang");
+}
+
+TEST(Pdf, PutsHebrewInReadingOrderAndResolvesLigatures) {
+  PageCollector collector;
+  collector.add_row("1\t1\t0\t0\t0\t0\t0\t0\t600\t800\t-1\t###PAGE###");
+  collector.add_row("5\t1\t0\t0\t0\t0\t10\t10\t30\t10\t100\t\u05D2\u05D1\u05D0");
+  collector.add_row("4\t1\t0\t0\t1\t0\t10\t30\t30\t10\t-1\t###LINE###");
+  collector.add_row("5\t1\t0\t0\t1\t0\t10\t30\t30\t10\t100\to\uFB03ce");
+  const PdfBlock block = collector.finish().at(0).at(0);
+  EXPECT_EQ(block.lines.at(0).text, "\u05D0\u05D1\u05D2");
+  EXPECT_EQ(block.lines.at(1).text, "office");
+}
+
+TEST(Pdf, RefusesScansAndLockedAndDamagedFiles) {
+  EXPECT_TRUE(is_refused(pdf_of({"0 0 99 99 re f"}), "probably a scan"));
+  const Texts pages{lines_at(50, 50, {"Hello"})};
+  const std::string key = "<" + std::string(64, '7') + ">";
+  const std::string lock =
+      "/ID[<01><01>]/Encrypt<</Filter/Standard/V 1/R 2/P -4/O" + key + "/U" + key + ">>";
+  EXPECT_TRUE(is_refused(pdf_of(pages, lock), "password"));
+  EXPECT_TRUE(is_refused(pdf_of(pages).substr(0, 120), "damaged"));
+}
+
+// NOLINTBEGIN(concurrency-mt-unsafe): the test has one thread
+TEST(Pdf, SaysHowToInstallPoppler) {
+  const char* const before = std::getenv("PATH");
+  const std::string path = before == nullptr ? "/usr/bin" : before;
+  ::setenv("PATH", "/nonexistent", 1);
+  EXPECT_TRUE(is_refused(pdf_of({""}), "apt install poppler-utils"));
+  ::setenv("PATH", path.c_str(), 1);
+}
+// NOLINTEND(concurrency-mt-unsafe)
+
+}  // namespace
+}  // namespace murmur::extract

@@ -1,2 +1,0 @@
-murmur_module(eval MOSTLY_WAITS DEPENDS base files moa node prompt wire LIBRARIES Boost::json)
-target_link_libraries(murmur_eval PRIVATE utf8proc)

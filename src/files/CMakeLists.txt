@@ -1,1 +1,0 @@
-murmur_module(files MOSTLY_WAITS DEPENDS base)

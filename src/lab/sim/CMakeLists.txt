@@ -1,0 +1,2 @@
+murmur_module(sim DEPENDS base prompt wire gossip membership queueing answers batch node
+  TEST_LABELS sim)

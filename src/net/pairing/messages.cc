@@ -1,0 +1,103 @@
+#include "net/pairing/messages.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <initializer_list>
+#include <utility>
+
+#include "base/overloaded.h"
+#include "base/printable.h"
+#include "base/utf8.h"
+
+namespace murmur::pairing {
+namespace {
+
+constexpr std::string_view kMagic = "murmur\x01";  // with the protocol's version
+enum Type : char { kHello = 1, kOffer = 2, kReveal = 3, kAdmitted = 4 };
+
+/// Takes fields from the front of a datagram.
+class Fields {
+ public:
+  explicit Fields(std::string_view bytes) : rest_(bytes) {}
+
+  std::string take(std::size_t size) {
+    complete_ = complete_ && size <= rest_.size();
+    if (!complete_) { return {}; }
+    std::string field(rest_.substr(0, size));
+    rest_.remove_prefix(size);
+    return field;
+  }
+  std::string take_rest() { return take(rest_.size()); }
+  std::string take_name() {
+    std::string name = take_rest();
+    complete_ = complete_ && !name.empty() && clear_name(name) == name;
+    return name;
+  }
+  /// Returns whether all fields were there, and nothing else.
+  [[nodiscard]] bool complete() const { return complete_ && rest_.empty(); }
+
+ private:
+  std::string_view rest_;
+  bool complete_ = true;
+};
+
+std::string datagram(Type type, std::initializer_list<std::string_view> fields) {
+  std::string bytes(kMagic);
+  bytes += type;
+  for (const std::string_view field : fields) { bytes += field; }
+  return bytes;
+}
+
+}  // namespace
+
+std::string clear_name(std::string_view name) {
+  constexpr std::ptrdiff_t kDigitsMax = 5;
+  const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
+  std::string clear = printable(name);
+  if (std::ranges::count_if(clear, is_digit) > kDigitsMax) { std::erase_if(clear, is_digit); }
+  clear = utf8_prefix(to_valid_utf8(clear), kNameBytesMax);
+  return clear.empty() ? "device" : clear;
+}
+
+std::string to_datagram(const Message& message) {
+  return std::visit(
+      Overloaded{
+          [](const Hello& it) { return datagram(kHello, {it.commitment}); },
+          [](const Offer& it) {
+            return datagram(kOffer, {it.commitment, it.public_key, it.nonce, it.member});
+          },
+          [](const Reveal& it) {
+            return datagram(kReveal, {it.public_key, it.nonce, it.name});
+          },
+          [](const Admitted& it) {
+            return datagram(kAdmitted, {it.commitment, it.sealed_token});
+          },
+      },
+      message);
+}
+
+std::optional<Message> parse_datagram(std::string_view datagram) {
+  const bool is_ours = datagram.starts_with(kMagic) && datagram.size() > kMagic.size() &&
+                       datagram.size() <= kDatagramBytesMax;
+  if (!is_ours) { return std::nullopt; }
+  const char type = datagram[kMagic.size()];
+  Fields fields(datagram.substr(kMagic.size() + 1));
+  Message message;
+  switch (type) {  // a list in braces is evaluated in its order
+    case kHello: message = Hello{fields.take(kCommitmentBytes)}; break;
+    case kOffer:
+      message = Offer{fields.take(kCommitmentBytes), fields.take(crypto::kAgreementKeyBytes),
+                      fields.take(kPairingNonceBytes), fields.take_name()};
+      break;
+    case kReveal:
+      message = Reveal{fields.take(crypto::kAgreementKeyBytes), fields.take(kPairingNonceBytes),
+                       fields.take_name()};
+      break;
+    case kAdmitted: message = Admitted{fields.take(kCommitmentBytes), fields.take_rest()}; break;
+    default: return std::nullopt;
+  }
+  if (!fields.complete()) { return std::nullopt; }
+  return message;
+}
+
+}  // namespace murmur::pairing

@@ -1,0 +1,1 @@
+murmur_module(batch DEPENDS base document answers)

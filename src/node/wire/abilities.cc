@@ -1,0 +1,36 @@
+#include "node/wire/abilities.h"
+
+#include <algorithm>
+#include <charconv>
+#include <system_error>
+
+namespace murmur::wire {
+namespace {
+
+constexpr std::string_view kAbilitiesWord = "can=";
+
+}  // namespace
+
+Abilities needed_for(const prompt::Sampling& sampling, const prompt::AnswerFormPtr& form) {
+  const bool has_fields = !sampling.sampler_fields.empty() || !sampling.template_fields.empty();
+  return {(form ? Abilities::kForm : 0) | (has_fields ? Abilities::kFields : 0)};
+}
+
+std::string to_feature(Abilities abilities) {
+  return std::string(kAbilitiesWord) + std::to_string(abilities.bits);
+}
+
+std::optional<Abilities> abilities_in(std::string_view features) {
+  while (!features.empty()) {
+    std::string_view word = features.substr(0, features.find(','));
+    features.remove_prefix(std::min(word.size() + 1, features.size()));
+    if (!word.starts_with(kAbilitiesWord)) { continue; }
+    word.remove_prefix(kAbilitiesWord.size());
+    Abilities abilities;
+    const auto [end, ec] = std::from_chars(word.begin(), word.end(), abilities.bits);
+    if (ec == std::errc() && end == word.end()) { return abilities; }
+  }
+  return std::nullopt;
+}
+
+}  // namespace murmur::wire

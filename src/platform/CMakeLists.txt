@@ -1,0 +1,1 @@
+murmur_module(platform MOSTLY_WAITS DEPENDS base)

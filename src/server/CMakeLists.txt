@@ -1,0 +1,12 @@
+murmur_module(server MOSTLY_WAITS
+  DEPENDS base json version prompt wire document answers api crypto net jobs sheet
+  LIBRARIES Boost::headers Boost::json Threads::Threads
+  TEST_DEPENDS peer
+  TEST_LABELS unit net)
+
+include(${PROJECT_SOURCE_DIR}/cmake/page.cmake)
+set(page_files ${CMAKE_CURRENT_BINARY_DIR}/page_files.cc)
+murmur_page(${page_files})
+target_sources(murmur_server PRIVATE ${page_files})
+
+target_compile_definitions(murmur_server PRIVATE MURMUR_VERSION="${PROJECT_VERSION}")

@@ -1,0 +1,211 @@
+#include "server/admin/cluster_json.h"
+
+#include "api/json/json_members.h"
+
+namespace murmur::http {
+namespace {
+
+constexpr openai::JsonReader::Limits kClusterLimits{.depth = 32, .values = 10'000'000};
+
+constexpr auto kLoad = [](auto& load, const auto& member) {
+  member("waiting", load.waiting);
+  member("running", load.running);
+  member("free_slots", load.free_slots);
+  member("wait_estimate_ms", load.wait_estimate);
+  member("offered_load", load.offered_load);
+};
+
+constexpr auto kSkill = [](auto& skill, const auto& member) {
+  member("kind", skill.kind);
+  member("accuracy", skill.accuracy);
+  member("checked", skill.checked);
+  member("examined", skill.examined);
+  member("passed", skill.passed);
+  member("judged", skill.judged);
+  member("script", skill.script);
+  member("role", skill.role);
+};
+
+constexpr auto kModelShare = [](auto& share, const auto& member) {
+  member("member", share.member);
+  member("layers", share.layers);
+  member("bytes", share.bytes);
+};
+
+constexpr auto kMemberLease = [](auto& lease, const auto& member) {
+  member("head", lease.member);
+  member("layers", lease.layers);
+  member("bytes", lease.bytes);
+};
+
+constexpr auto kMemberLending = [](auto& lending, const auto& member) {
+  member("offer_bytes", lending.offer_bytes);
+  member("bytes_per_s", lending.bytes_per_s);
+  member("lease", lending.lease, kMemberLease);
+};
+
+constexpr auto kPeer = [](auto& peer, const auto& member) {
+  member("name", peer.name);
+  member("address", peer.address);
+  member("state", peer.state);
+  member("self", peer.is_self);
+  member("murmur", peer.is_murmur);
+  member("trusted", peer.trusted);
+  member("model", peer.model);
+  member("model_hash", peer.model_hash);
+  member("parameters", peer.parameters);
+  member("context_tokens", peer.context_tokens);
+  member("slots", peer.slots);
+  member("gpu", peer.on_gpu);
+  member("prefill_tokens_per_s", peer.prefill_tokens_per_s);
+  member("decode_tokens_per_s", peer.decode_tokens_per_s);
+  member("skills", peer.skills, kSkill);
+  member("other_scripts", peer.other_scripts, kSkill);
+  member("exam", peer.exam);
+  member("outvoted", peer.outvoted);
+  member("peer_url", peer.peer_url);
+  member("fingerprint", peer.fingerprint);
+  member("version", peer.version);
+  member("load", peer.load, kLoad);
+  member("round_trip_ms", peer.round_trip);
+  member("last_heard_ms", peer.last_heard);
+  member("display_name", peer.display_name);
+  member("named", peer.named);
+  member("renamable", peer.renamable);
+  member("device_type", peer.device_type);
+  member("memory_bytes", peer.memory_bytes);
+  member("answers", peer.answers);
+  member("answer_share", peer.answer_share);
+  member("own_work_only", peer.own_work_only);
+  member("prompts_withheld", peer.prompts_withheld);
+  member("accepts_bulk", peer.accepts_bulk);
+  member("lending", peer.lending, kMemberLending);
+  member("stands_on", peer.stands_on, kModelShare);
+  member("missing_bytes", peer.missing_bytes);
+};
+
+constexpr auto kJoinRequest = [](auto& request, const auto& member) {
+  member("name", request.name);
+  member("digits", request.digits);
+};
+
+constexpr auto kCluster = [](auto& view, const auto& member) {
+  member("self", view.self);
+  member("gossips", view.gossips);
+  member("encrypted", view.encrypted);
+  member("awareness", view.awareness);
+  member("probe_late_max_ms", view.probe_late_max);
+  member("bytes_sent", view.bytes_sent);
+  member("bytes_received", view.bytes_received);
+  member("datagrams_dropped", view.datagrams_dropped);
+  member("members", view.members, kPeer);
+  member("missed_key_change", view.missed_key_change);
+  member("troubles", view.troubles);
+  member("join_requests", view.join_requests, kJoinRequest);
+  member("away", view.away, kPeer);
+  member("gone", view.gone);
+  member("answers", view.answers);
+  member("own_work_only", view.own_work_only);
+  member("restricts_prompts", view.restricts_prompts);
+  member("share_with", view.share_with);
+};
+
+constexpr auto kKey = [](auto& key, const auto& member) {
+  member("fingerprint", key.fingerprint);
+  member("primary", key.primary);
+  member("holders", key.holders);
+};
+
+constexpr auto kListing = [](auto& listing, const auto& member) {
+  member("members", listing.members);
+  member("answered", listing.answered);
+  member("keys", listing.keys, kKey);
+  member("failures", listing.failures);
+};
+
+constexpr auto kStep = [](auto& step, const auto& member) {
+  member("what", step.what);
+  member("members", step.members);
+  member("answered", step.answered);
+  member("done", step.done);
+  member("failures", step.failures);
+};
+
+constexpr auto kRotation = [](auto& rotation, const auto& member) {
+  member("complete", rotation.complete);
+  member("steps", rotation.steps, kStep);
+  member("away", rotation.away);
+};
+
+constexpr auto kRemoval = [](auto& removal, const auto& member) {
+  member("removed", removal.removed);
+  member("members", removal.members);
+  member("failures", removal.failures);
+  member("away", removal.away);
+};
+
+constexpr auto kNewKey = [](auto& order, const auto& member) {
+  member("removed", order.removed);
+  member("key", order.key);
+};
+
+constexpr auto kRenaming = [](auto& renaming, const auto& member) {
+  member("member", renaming.member);
+  member("display_name", renaming.display_name);
+};
+
+std::string written(const auto& object, const auto& describe) {
+  openai::JsonWriter out;
+  openai::MemberWriter{out}.write_object(object, describe);
+  return out.take();
+}
+
+/// Every answer of a node has the list with this name.
+template <class Object>
+Result<Object> read(std::string_view json, std::string_view list, const auto& describe) {
+  openai::JsonReader reader(json, kClusterLimits);
+  if (!reader.root()[list].is_list()) { return Error{"the answer is not from a Murmur node"}; }
+  Object object;
+  describe(object, openai::MemberReader{reader.root()});
+  return object;
+}
+
+}  // namespace
+
+std::string to_json(const ClusterView& view) { return written(view, kCluster); }
+std::string to_json(const KeyListing& listing) { return written(listing, kListing); }
+std::string to_json(const KeyRotation& rotation) { return written(rotation, kRotation); }
+std::string to_json(const Removal& removal) { return written(removal, kRemoval); }
+std::string to_json(const NewKey& order) { return written(order, kNewKey); }
+std::string to_json(const Renaming& renaming) { return written(renaming, kRenaming); }
+
+Result<ClusterView> read_cluster(std::string_view json) {
+  return read<ClusterView>(json, "members", kCluster);
+}
+Result<KeyListing> read_keys(std::string_view json) {
+  return read<KeyListing>(json, "keys", kListing);
+}
+Result<KeyRotation> read_rotation(std::string_view json) {
+  return read<KeyRotation>(json, "steps", kRotation);
+}
+Result<Removal> read_removal(std::string_view json) {
+  return read<Removal>(json, "failures", kRemoval);
+}
+
+Result<Renaming> read_renaming(std::string_view json) {
+  openai::JsonReader reader(json, kClusterLimits);
+  Renaming renaming;
+  kRenaming(renaming, openai::MemberReader{reader.root()});
+  if (renaming.member.empty()) { return Error{"the answer is not from a Murmur node"}; }
+  return renaming;
+}
+
+Result<NewKey> read_new_key(std::string_view json) {
+  openai::JsonReader reader(json, {.depth = 2, .values = 8});
+  NewKey order;
+  kNewKey(order, openai::MemberReader{reader.root()});
+  if (order.removed.empty()) { return Error{"removed must be the name of a member"}; }
+  return order;
+}
+
+}  // namespace murmur::http

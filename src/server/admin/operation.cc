@@ -1,0 +1,172 @@
+#include "server/admin/operation.h"
+
+#include <string>
+#include <utility>
+
+#include "api/anthropic/messages_blocks.h"
+#include "api/backends/error_reader.h"
+#include "api/chat/chat_request.h"
+#include "api/json/json_reader.h"
+#include "api/json/json_writer.h"
+#include "api/json/member_edit.h"
+#include "base/assert.h"
+#include "base/say.h"
+#include "server/admin/cluster_json.h"
+#include "server/admin/device_operation.h"
+#include "server/admin/rename_operation.h"
+#include "server/chat/engine_routes.h"
+#include "server/http/gate.h"
+
+namespace murmur::http {
+namespace {
+
+Response refused_by_node(const Error& error) {
+  return error_response({.status = 409, .message = error.message, .code = "cluster_refused"});
+}
+
+template <class T>
+Response view_response(const Result<T>& result) {
+  return result ? Response{.body = to_json(*result)} : refused_by_node(result.error());
+}
+
+template <class T>
+std::function<void(Result<T>)> view_into(const std::shared_ptr<Outbox>& out) {
+  return [weak = std::weak_ptr(out)](const Result<T>& result) {
+    if (const auto waiting = weak.lock()) { waiting->end(view_response(result)); }
+  };
+}
+
+/// Returns an engine's reply to a query. llama-server's errors have one form on all its routes, but
+/// Anthropic's clients expect their own. The engine's further members, such as `code`, stay.
+Response query_response(const openai::EngineReply& said, openai::ApiFormat api_format) {
+  if (said.status < 400 || api_format != openai::ApiFormat::Messages) {
+    return {.status = said.status, .body = said.body};
+  }
+  openai::JsonReader reader(said.body, {});
+  Response response = error_response(openai::read_error(reader.root(), said.status), api_format);
+  const openai::Field error = reader.root().child("error");
+  if (!error.is_object()) { return response; }
+  const std::string type = openai::JsonReader(response.body, {}).root()["error"]["type"].json();
+  const std::string merged = openai::MemberEdit().set("type", type).apply(error.json());
+  response.body = openai::MemberEdit().set("error", merged).apply(response.body);
+  return response;
+}
+
+}  // namespace
+
+Result<std::string, openai::ApiError> only_field(const std::string& body, std::string_view name) {
+  openai::JsonReader reader(body, {.depth = 2, .values = 8});
+  const auto text = reader.root()[name].text();
+  if (text && !text->empty()) { return std::string(*text); }
+  const std::string what(name);
+  return openai::ApiError{
+      .status = 400,
+      .message = reader.problem() ? reader.problem()->message : what + " is missing",
+      .param = what,
+      .code = "invalid_value"};
+}
+
+Response response_to(const Result<void>& result) {
+  return result ? Response{.body = "{}"} : refused_by_node(result.error());
+}
+
+std::function<void(Result<void>)> answer_into(const std::shared_ptr<Outbox>& out) {
+  return [weak = std::weak_ptr(out)](const Result<void>& result) {
+    if (const auto waiting = weak.lock()) { waiting->end(response_to(result)); }
+  };
+}
+
+bool is_operation(Endpoint endpoint) {
+  switch (endpoint) {
+    case Endpoint::Leave:
+    case Endpoint::Keys:
+    case Endpoint::RotateKey:
+    case Endpoint::Admit:
+    case Endpoint::Rename:
+    case Endpoint::Remove: return true;
+    default: return is_device_operation(endpoint);
+  }
+}
+
+std::optional<openai::ApiError> operation_refusal(const Request& request, bool from_this_machine) {
+  if (!from_this_machine) {
+    return openai::ApiError{.status = 403,
+                            .message = say("not_this_machine", request.path),
+                            .code = "not_this_machine"};
+  }
+  if (request.method == "POST" && !says_json(request)) {
+    return openai::ApiError{.status = 415,
+                            .message = "Content-Type must be application/json",
+                            .code = "unsupported_media_type"};
+  }
+  return std::nullopt;
+}
+
+void start_operation(Endpoint endpoint, Request request, ClusterService& cluster,
+                     const std::shared_ptr<Outbox>& out) {
+  MURMUR_ASSERT(is_operation(endpoint));
+  if (endpoint == Endpoint::Leave) {
+    return cluster.leave([weak = std::weak_ptr(out)](const Result<void>& left) {
+      const auto waiting = weak.lock();
+      if (waiting) {
+        waiting->end(left ? Response{.body = R"({"left":true})"} : response_to(left));
+      }
+    });
+  }
+  if (endpoint == Endpoint::Keys) { return cluster.list_keys(view_into<KeyListing>(out)); }
+  if (endpoint == Endpoint::RotateKey) { return cluster.rotate_key(view_into<KeyRotation>(out)); }
+  if (endpoint == Endpoint::Rename) { return start_renaming(request, cluster, out); }
+  const bool admits = endpoint == Endpoint::Admit;
+  const auto value = only_field(request.body, admits ? "digits" : "member");
+  if (!value) { return out->end(error_response(value.error())); }
+  if (!admits) { return cluster.remove_member(*value, view_into<Removal>(out)); }
+  const Result<std::string> admitted = cluster.admit(*value);
+  if (!admitted) { return out->end(refused_by_node(admitted.error())); }
+  openai::JsonWriter json;
+  json.begin_object().key("admitted").value(*admitted).end_object();
+  out->end({.body = json.take()});
+}
+
+bool is_new_key(const Request& request) {
+  return request.method == "POST" && request.path == "/murmur/key";
+}
+
+Response take_new_key(const Request& request, ClusterService& cluster) {
+  const Result<NewKey> order = read_new_key(request.body);
+  if (!order) { return error_response({.status = 400, .message = order.error().message}); }
+  return response_to(cluster.take_new_key(*order));
+}
+
+void start_query(Request request, NodeService& service, const std::shared_ptr<Outbox>& out) {
+  const openai::ApiFormat api_format = error_format(request.path);
+  if (request.method == "POST") {  // engines need not cope with NUL and broken UTF-8
+    const auto read = openai::RequestBody(request.body).head();
+    if (!read) { return out->end(error_response(read.error(), api_format)); }
+  }
+  if (api_format == openai::ApiFormat::Messages) {
+    auto readable = openai::with_readable_blocks(std::move(request.body));
+    if (!readable) { return out->end(error_response(readable.error(), api_format)); }
+    request.body = *std::move(readable);
+  }
+  const bool is_get = request.method != "POST";
+  auto body = is_get ? nullptr : std::make_shared<const std::string>(std::move(request.body));
+  service.query(std::move(request.path), std::move(body),
+                [weak = std::weak_ptr(out), api_format](const auto& reply) {
+                  const auto waiting = weak.lock();
+                  if (!waiting) { return; }
+                  if (const auto* failure = std::get_if<Failure>(&reply)) {
+                    waiting->end(failure_response(*failure, api_format));
+                    return;
+                  }
+                  waiting->end(query_response(std::get<openai::EngineReply>(reply), api_format));
+                });
+}
+
+Response operation_timeout() {
+  return error_response({.status = 504,
+                         .message = say("operation_slow"),
+                         .type = "server_error",
+                         .code = "deadline_exceeded"});
+}
+
+}  // namespace murmur::http

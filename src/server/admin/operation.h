@@ -1,0 +1,58 @@
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "api/chat/api_error.h"
+#include "base/result.h"
+#include "server/admin/cluster_service.h"
+#include "server/http/outbox.h"
+#include "server/http/request.h"
+#include "server/http/response.h"
+#include "server/http/routes.h"
+#include "server/http/service.h"
+
+namespace murmur::http {
+
+// Operations for the node's owner, on the node's own machine: leave the cluster, list its keys,
+// change them, admit a device, remove or rename a member.
+
+/// Returns whether the endpoint is an operation, whose answer may have to wait for other nodes.
+[[nodiscard]] bool is_operation(Endpoint endpoint);
+
+/// Returns the text of the only field that a body has; the error names the field.
+[[nodiscard]] Result<std::string, openai::ApiError> only_field(const std::string& body,
+                                                               std::string_view name);
+/// Returns an empty object, or the node's reason as a 409.
+[[nodiscard]] Response response_to(const Result<void>& result);
+/// Returns a function that puts this response into the outbox, if that still exists.
+[[nodiscard]] std::function<void(Result<void>)> answer_into(const std::shared_ptr<Outbox>& out);
+
+/// Returns why the operation is refused, beyond the gate's reasons: it comes from another machine
+/// (403), or changes something without declaring a JSON body, for which browsers send a preflight
+/// first (415).
+[[nodiscard]] std::optional<openai::ApiError> operation_refusal(const Request& request,
+                                                                bool from_this_machine);
+
+/// Starts the operation. Its whole response goes into the outbox, now or later, if that still
+/// exists: an operation that has begun continues without its client. Requires
+/// is_operation(endpoint), and not is_device_operation().
+void start_operation(Endpoint endpoint, Request request, ClusterService& cluster,
+                     const std::shared_ptr<Outbox>& out);
+
+/// Returns whether a member orders this one to take a new key, which only the server for peers
+/// accepts (docs/dev/peer_protocol.md).
+[[nodiscard]] bool is_new_key(const Request& request);
+[[nodiscard]] Response take_new_key(const Request& request, ClusterService& cluster);
+
+/// Passes the request on to the engine (Endpoint::Query); the response goes into the outbox as for
+/// an operation.
+void start_query(Request request, NodeService& service, const std::shared_ptr<Outbox>& out);
+
+/// Returns the response for an operation that takes too long; it may still complete.
+[[nodiscard]] Response operation_timeout();
+
+}  // namespace murmur::http

@@ -1,0 +1,35 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "server/http/response.h"
+#include "server/http/service.h"
+
+namespace murmur::http {
+
+/// Returns the models that a client can name: the plans, `local`, and the local model's own name
+/// once it is known.
+[[nodiscard]] std::vector<std::string> model_names(const NodeService::Status& status);
+/// Returns a few lines for a client that opens the node's address: what it is, and the URLs for
+/// other clients. Browsers get the page (page.h), if the build has one. `address` is the URL as it
+/// was opened, such as http://127.0.0.1:8411.
+[[nodiscard]] Response front_page(const NodeService::Status& status, std::string_view address);
+/// GET /v1/models. `created_s`: Unix time.
+[[nodiscard]] Response models_response(const NodeService::Status& status, std::int64_t created_s);
+/// GET /v1/models/NAME, where NAME is percent-encoded; 404 if there is no such model.
+[[nodiscard]] Response model_response(const NodeService::Status& status, std::int64_t created_s,
+                                      std::string_view path);
+inline constexpr std::string_view kModelPrefix = "/v1/models/";
+/// Returns a 404 that lists the available models.
+[[nodiscard]] openai::ApiError model_not_found(const NodeService::Status& status);
+/// GET /health: 200 if the node accepts prompts, 503 while it is loading, draining or without an
+/// engine. A node that has no model accepts prompts while a peer is up. Both include the node's
+/// status.
+[[nodiscard]] Response health_response(const NodeService::Status& status);
+/// The same for clients that need a key and have none: only whether the node accepts prompts.
+[[nodiscard]] Response short_health_response(const NodeService::Status& status);
+
+}  // namespace murmur::http

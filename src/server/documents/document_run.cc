@@ -1,0 +1,155 @@
+#include "server/documents/document_run.h"
+
+#include <memory>
+#include <utility>
+
+#include "answers/reading/documents.h"
+#include "api/documents/long_input.h"
+#include "api/documents/reading_form.h"
+#include "api/documents/reading_text.h"
+#include "base/say.h"
+
+namespace murmur::http {
+namespace {
+
+openai::ApiError unfiltered_answer(const std::string& field) {
+  return {.message = field +
+                     ": cannot be used with documents, because links and images that a document "
+                     "puts into such an answer would stay active; leave it out, or ask for JSON",
+          .param = field,
+          .code = {}};
+}
+
+}  // namespace
+
+DocumentRun::DocumentRun(NodeService& service, DocumentService& documents, Reply& reply,
+                         Order order)
+    : service_(service),
+      reply_(reply),
+      order_(std::move(order)),
+      loader_(documents) {}
+
+DocumentRun::~DocumentRun() {
+  if (request_) { service_.abandon(*request_); }
+}
+
+void DocumentRun::start(std::vector<openai::AttachedFile> files) {
+  // An ordinary prompt would show the whole text to a supervisor.
+  if (files.empty() && order_.plan.strategy.reads_documents) {
+    if (auto shortened = openai::without_pasted_texts(*order_.chat.prompt.conversation)) {
+      order_.chat.prompt.conversation =
+          std::make_shared<const prompt::Conversation>(std::move(shortened->conversation));
+      files = std::move(shortened->files);
+    }
+  }
+  if (const std::string field(openai::field_against_filter(order_.chat.form)); !field.empty()) {
+    if (!files.empty()) { return reply_.refuse(unfiltered_answer(field)); }
+    order_.reads_long_input = false;
+  }
+  // Truncation would drop the document of an earlier turn without an error to react to.
+  keeps_old_turns_ = order_.reads_long_input && order_.chat.sampling.truncates &&
+                     openai::may_forget_long_message(*order_.chat.prompt.conversation,
+                                                     service_.status().plan_context_tokens());
+  load(std::move(files));
+}
+
+void DocumentRun::load(std::vector<openai::AttachedFile> files) {
+  loader_.load(std::move(files), [this](const std::optional<openai::ApiError>& error) {
+    order_.on_files_read();
+    if (error) { return reply_.refuse(*error); }
+    if (loader_.left_out() > 0) { reply_.leave_out_attachments(loader_.left_out()); }
+    submit();
+  });
+}
+
+void DocumentRun::submit() {
+  prompt::ChatGeneration chat = order_.chat;
+  moa::Plan plan = order_.plan;
+  if (keeps_old_turns_) { chat.sampling.truncates = false; }
+  if (!loader_.documents().empty()) {
+    openai::ReadingForm reading = openai::reading_form(chat.form);
+    chat.form = reading.form;
+    is_plain_text_ = reading.form == nullptr;
+    withholds_tools_ = reading.withholds_tools;
+    plan.documents =
+        std::make_shared<const moa::Documents>(moa::Documents{.files = loader_.documents(),
+                                                              .stay_here = plan.layers == 0,
+                                                              .supervisor = order_.supervisor,
+                                                              .fields = std::move(reading.fields)});
+  }
+  const std::size_t ended_before = runs_ended_;
+  const RequestId request = service_.submit_prompt(std::move(chat), std::move(plan), *this);
+  if (runs_ended_ == ended_before) { request_ = request; }
+}
+
+void DocumentRun::on_piece(const prompt::Delta& delta) {
+  has_output_ = has_output_ || delta.has_output();
+  if (!is_plain_text_) { return reply_.on_piece(delta); }
+  prompt::Delta disarmed = delta;
+  disarmed.text = text_filter_.add(delta.text);
+  disarmed.reasoning = reasoning_filter_.add(delta.reasoning);
+  reply_.on_piece(disarmed);
+}
+
+void DocumentRun::on_proposal_piece(const moa::ProposalPiece& piece) {
+  reply_.on_proposal_piece(piece);
+}
+
+void DocumentRun::on_progress(const moa::Progress& progress) { reply_.on_progress(progress); }
+
+void DocumentRun::on_reading(const moa::ReadingNews& news) {
+  if (const auto* const report = std::get_if<moa::ReadingReport>(&news)) {
+    report_ = *report;
+  } else {
+    reply_.on_reading(news);
+  }
+}
+
+void DocumentRun::on_end(const std::variant<prompt::GenerationEnd, Failure>& end,
+                         const moa::RunTrace* trace) {
+  ++runs_ended_;
+  request_.reset();
+  const auto* const failure = std::get_if<Failure>(&end);
+  if (failure == nullptr) {
+    conclude_reading();
+  } else if (failure->kind == FailureKind::ContextExceeded && retry_after(*failure)) {
+    return;
+  }
+  reply_.on_end(end, trace);
+}
+
+bool DocumentRun::retry_after(const Failure& overflow) {
+  using enum openai::OldTurns;
+  if (has_output_ || !order_.reads_long_input) { return false; }
+  const bool kept_old_turns = std::exchange(keeps_old_turns_, false);
+  const bool truncates = order_.chat.sampling.truncates;
+  auto shortened = openai::without_long_messages(
+      *order_.chat.prompt.conversation,
+      openai::overflow_in(overflow.message)
+          .value_or(openai::Overflow{.context_tokens = service_.status().plan_context_tokens()}),
+      kept_old_turns ? MayBeDropped : (truncates ? WereDropped : Stay));
+  if (!shortened) {
+    if (kept_old_turns) { submit(); }
+    return kept_old_turns;
+  }
+  order_.reads_long_input = false;
+  order_.chat.prompt.conversation =
+      std::make_shared<const prompt::Conversation>(std::move(shortened->conversation));
+  load(std::move(shortened->files));
+  return true;
+}
+
+void DocumentRun::conclude_reading() {
+  prompt::Delta last{.text = text_filter_.finish(), .reasoning = reasoning_filter_.finish()};
+  if (report_) {
+    std::vector<Sentence>& notes = report_->notes;
+    notes.insert(notes.end(), loader_.notes().begin(), loader_.notes().end());
+    if (withholds_tools_) { notes.emplace_back(say("tools_withheld")); }
+    if (report_->found) { reply_.cite(loader_.locate(report_->citations)); }
+    if (is_plain_text_ && order_.appends_sources) { last.text += openai::sources_text(*report_); }
+  }
+  if (last.has_output()) { reply_.on_piece(last); }
+  if (report_) { reply_.on_reading(*std::move(report_)); }
+}
+
+}  // namespace murmur::http

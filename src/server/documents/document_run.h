@@ -1,0 +1,73 @@
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "api/documents/attached_file.h"
+#include "api/documents/markup_filter.h"
+#include "server/chat/reply.h"
+#include "server/documents/file_loader.h"
+#include "server/http/service.h"
+
+namespace murmur::http {
+
+/// A client's run that has documents, or may get some. It stands between the node and the reply:
+/// it waits for the files, starts the run again if a message turns out to be too long, disarms the
+/// answer's markup and appends its sources. Destroying it abandons whatever is under way.
+class DocumentRun final : public ReplySink {
+ public:
+  struct Order {
+    prompt::ChatGeneration chat;
+    moa::Plan plan;
+    bool reads_long_input = false;
+    bool appends_sources = true;
+    std::string supervisor = {};
+    /// Called when it holds no file's bytes any more.
+    std::function<void()> on_files_read = [] {};
+  };
+
+  /// The services and the reply must outlive it.
+  DocumentRun(NodeService& service, DocumentService& documents, Reply& reply, Order order);
+  ~DocumentRun() override;
+  DocumentRun(const DocumentRun&) = delete;
+  DocumentRun& operator=(const DocumentRun&) = delete;
+
+  /// Reads the files, if there are any, and then submits the run. The reply may have ended when
+  /// this returns.
+  void start(std::vector<openai::AttachedFile> files);
+
+  void on_piece(const prompt::Delta& delta) override;
+  void on_proposal_piece(const moa::ProposalPiece& piece) override;
+  void on_progress(const moa::Progress& progress) override;
+  void on_reading(const moa::ReadingNews& news) override;
+  void on_end(const std::variant<prompt::GenerationEnd, Failure>& end,
+              const moa::RunTrace* trace) override;
+
+ private:
+  void load(std::vector<openai::AttachedFile> files);
+  void submit();
+  /// Returns whether the run starts again.
+  bool retry_after(const Failure& overflow);
+  void conclude_reading();
+
+  NodeService& service_;
+  Reply& reply_;
+  Order order_;
+  FileLoader loader_;
+
+  std::optional<RequestId> request_;  // set while the node works on it
+  std::size_t runs_ended_ = 0;
+  bool keeps_old_turns_ = false;  // for once, although the client allows to drop them
+  bool has_output_ = false;
+
+  bool is_plain_text_ = false;  // the answer is about documents, and has no form
+  bool withholds_tools_ = false;
+  openai::MarkupFilter text_filter_;
+  openai::MarkupFilter reasoning_filter_;
+  std::optional<moa::ReadingReport> report_;
+};
+
+}  // namespace murmur::http

@@ -1,0 +1,74 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "api/chat/api_error.h"
+#include "api/documents/attached_file.h"
+#include "api/documents/native_citation.h"
+#include "base/sentence.h"
+#include "server/http/document_service.h"
+
+namespace murmur::http {
+
+/// Returns the HTTP form of a refusal. `param` is the file's path in the request.
+[[nodiscard]] openai::ApiError to_api_error(const DocumentService::Refusal& refusal,
+                                            std::string param = {});
+/// Returns a client's name for a file as one short line that is not empty.
+[[nodiscard]] std::string shown_name(std::string_view name);
+
+/// Turns the files of one request into documents, one after the other, so that a folder does not
+/// fill the service's queue. Destroying it abandons the work.
+class FileLoader {
+ public:
+  using Done = std::function<void(std::optional<openai::ApiError>)>;
+
+  /// The service must outlive it.
+  explicit FileLoader(DocumentService& service) : service_(service) {}
+
+  /// Adds files to those of earlier calls, which must have ended. Calls `done` once, now or later.
+  void load(std::vector<openai::AttachedFile> files, Done done);
+
+  /// Returns the documents in the order of their files. Equal ones are there once, and no two have
+  /// the same name.
+  [[nodiscard]] const std::vector<document::Named>& documents() const { return documents_; }
+  /// Returns those of the citations that are from the client's files, and not from its messages.
+  [[nodiscard]] std::vector<openai::NativeCitation> locate(
+      const std::vector<moa::Citation>& citations) const;
+  /// Returns sentences for the report.
+  [[nodiscard]] const std::vector<Sentence>& notes() const { return notes_; }
+  /// Returns how many files of earlier turns could not be read.
+  [[nodiscard]] std::uint32_t left_out() const { return left_out_; }
+
+ private:
+  void go_on();
+  void on_read(const Result<DocumentService::Stored, DocumentService::Refusal>& read);
+  /// Ends the current file. Returns false, after `done`, if the documents are too long together.
+  bool keep(const DocumentService::Stored& stored);
+  void end(std::optional<openai::ApiError> error);
+
+  DocumentService& service_;
+  std::vector<openai::AttachedFile> files_;
+  std::vector<document::DocumentPtr> found_;  // for each file; null unless it has an id
+  std::size_t next_ = 0;
+  Done done_;
+  std::unique_ptr<DocumentService::Pending> pending_;
+
+  std::vector<document::Named> documents_;
+  struct Origin {
+    std::string id;  // empty: it was a message
+    std::size_t index = 0;
+    document::DocumentPtr document;
+  };
+  std::map<std::string, Origin> origins_;  // by the document's name
+  std::uint64_t tokens_ = 0;
+  std::vector<Sentence> notes_;
+  std::uint32_t left_out_ = 0;
+};
+
+}  // namespace murmur::http

@@ -1,0 +1,50 @@
+#include "server/http/client_identity.h"
+
+#include <initializer_list>
+#include <random>
+#include <string>
+
+#include "base/client_id.h"
+#include "net/crypto/sha256.h"
+
+namespace murmur::http {
+namespace {
+
+/// Returns a number above 0 that nobody outside this process can predict, or trace back to `parts`.
+std::uint32_t pseudonym(std::initializer_list<std::string_view> parts) {
+  static const std::string kSalt = [] {
+    std::random_device device;
+    return std::to_string(device()) + ' ' + std::to_string(device());
+  }();
+  crypto::Sha256 hash;
+  hash.add(kSalt);
+  for (const std::string_view part : parts) {
+    hash.add("\n");  // no header has one
+    hash.add(part);
+  }
+  std::uint32_t number = 0;
+  for (const char byte : hash.finish().substr(0, sizeof number)) {
+    number = (number << 8U) | static_cast<unsigned char>(byte);
+  }
+  return number | 1U;
+}
+
+}  // namespace
+
+ClientId client_of(const Request& request, net::ClientNetwork network,
+                   std::string_view fingerprint) {
+  const std::string address = std::to_string(static_cast<std::uint64_t>(network));
+  const std::string& key = request.owner;
+  const std::uint32_t party = !key.empty()           ? pseudonym({"key", key})
+                              : !fingerprint.empty() ? pseudonym({"member", fingerprint})
+                                                     : pseudonym({"address", address});
+  // Proposals without a user of their own are those of the paper, and of older nodes.
+  if (request.is_proposal && request.propose.client.empty()) { return client_id(party); }
+  const std::uint32_t program = pseudonym({address, request.user_agent, request.authorization,
+                                           request.api_key, request.propose.client});
+  return client_id(party, program);
+}
+
+ClientId client_of_owner(std::string_view owner) { return client_id(pseudonym({"key", owner}), 1); }
+
+}  // namespace murmur::http

@@ -1,0 +1,22 @@
+#pragma once
+
+#include <string_view>
+
+#include "base/ids.h"
+#include "net/client_network.h"
+#include "server/http/request.h"
+
+namespace murmur::http {
+
+/// Returns the client that a request counts for in the queue (base/client_id.h). The party is a
+/// valid key, else the `fingerprint` of a peer's TLS identity, else the `network`. Its programs
+/// differ in address, User-Agent or unchecked key; those of a peer in `Murmur-Client`. The id tells
+/// peers nothing about these, and is another one after each start, so it must not be stored.
+[[nodiscard]] ClientId client_of(const Request& request, net::ClientNetwork network,
+                                 std::string_view fingerprint);
+
+/// Returns the client for stored work, of which only its Request::owner is known. With a key, it
+/// has the same party as that key's requests.
+[[nodiscard]] ClientId client_of_owner(std::string_view owner);
+
+}  // namespace murmur::http

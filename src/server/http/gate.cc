@@ -1,0 +1,165 @@
+#include "server/http/gate.h"
+
+#include <algorithm>
+#include <boost/asio/ip/address.hpp>
+#include <boost/beast/core/string.hpp>
+
+#include "base/hex.h"
+#include "base/say.h"
+#include "net/crypto/sha256.h"
+#include "server/admin/page.h"
+#include "server/chat/verdict.h"
+#include "server/documents/upload.h"
+
+namespace murmur::http {
+namespace {
+
+bool equal_ignoring_case(std::string_view a, std::string_view b) {
+  return boost::beast::iequals({a.data(), a.size()}, {b.data(), b.size()});
+}
+
+/// Returns the host of "host", "host:port", "[v6]" or "[v6]:port".
+std::string_view without_port(std::string_view authority) {
+  if (!authority.starts_with('[')) { return authority.substr(0, authority.find(':')); }
+  const auto end = authority.find(']');
+  return end == authority.npos ? authority : authority.substr(1, end - 1);
+}
+
+openai::ApiError forbidden(std::string message, std::string code) {
+  return {.status = 403, .message = std::move(message), .code = std::move(code)};
+}
+
+bool may_stand_in_name(char c) {
+  return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || c == '-' || c == '.' || c == '_';
+}
+
+/// Returns whether no web site can have this name, given in lower case. The top-level domains
+/// `localhost` and `internal` are reserved; host.docker.internal and the like mean this machine,
+/// seen from a container.
+bool is_private(std::string_view name) {
+  return name == "localhost" || name.ends_with(".localhost") ||
+         (name.starts_with("host.") && name.ends_with(".internal"));
+}
+
+/// Checks the `Host` header, which may have a port, of a request to a node on loopback.
+std::optional<openai::ApiError> host_refusal(std::string_view host,
+                                             const std::vector<std::string>& own_names) {
+  boost::system::error_code ec;
+  boost::asio::ip::make_address(without_port(host), ec);
+  if (!ec) { return std::nullopt; }
+  const Result<std::string> name = parse_host_name(without_port(host));
+  if (!name) { return forbidden("the Host header names no host", "host_not_allowed"); }
+  const bool is_own = std::find(own_names.begin(), own_names.end(), *name) != own_names.end();
+  if (is_own || is_private(*name)) { return std::nullopt; }
+  return forbidden(*name +
+                       " is not a host name of this node, so a web site may have forged the "
+                       "request; if the name is yours, start the node with --host-name " +
+                       *name,
+                   "host_not_allowed");
+}
+
+bool same_origin(const Request& request) {
+  const std::string_view origin = request.origin;
+  const auto scheme = origin.find("://");
+  return scheme != origin.npos && equal_ignoring_case(origin.substr(scheme + 3), request.host);
+}
+
+bool is_owners(std::string_view path) {
+  return path.starts_with("/murmur/") && path != kUploadPath && path != kVerdictPath;
+}
+
+/// Returns the key of "Bearer KEY" (RFC 6750 2.1); empty for anything else.
+std::string_view bearer_of(std::string_view authorization) {
+  constexpr std::string_view kScheme = "Bearer ";
+  if (!equal_ignoring_case(authorization.substr(0, kScheme.size()), kScheme)) { return {}; }
+  authorization.remove_prefix(kScheme.size());
+  const auto first = authorization.find_first_not_of(' ');
+  return first == authorization.npos ? std::string_view() : authorization.substr(first);
+}
+
+bool is_json(std::string_view content_type) {
+  std::string_view type = content_type.substr(0, content_type.find(';'));
+  while (type.ends_with(' ') || type.ends_with('\t')) { type.remove_suffix(1); }
+  return equal_ignoring_case(type, "application/json");
+}
+
+}  // namespace
+
+Result<std::string> parse_host_name(std::string_view text) {
+  constexpr std::size_t kNameBytesMax = 253;  // of a DNS name
+  std::string name(text);
+  for (char& c : name) {
+    if (c >= 'A' && c <= 'Z') { c = static_cast<char>(c - 'A' + 'a'); }
+  }
+  const bool is_name = !name.empty() && name.size() <= kNameBytesMax &&
+                       std::all_of(name.begin(), name.end(), may_stand_in_name);
+  if (!is_name) {
+    return Error{"a host name must have the form desk.example, without http:// or a port"};
+  }
+  return Result<std::string>(boost::system::in_place_value, std::move(name));
+}
+
+std::optional<openai::ApiError> refusal(const Request& request, bool on_loopback,
+                                        const AllowedOrigins& allowed,
+                                        const std::vector<std::string>& own_names) {
+  const bool is_allowed = allowed.hold(request.origin) && !is_owners(request.path);
+  if (!request.origin.empty() && !same_origin(request) && !is_allowed) {
+    return forbidden(
+        "web pages of other origins may not use this node; allow one with --allow-origin",
+        "origin_not_allowed");
+  }
+  if (on_loopback && !request.host.empty()) {
+    if (auto refused = host_refusal(request.host, own_names)) { return refused; }
+  }
+  // A file has its own type. Only a page that names its origin, checked above, may send one.
+  const bool is_upload =
+      (request.path == kUploadPath || request.path == kFilesPath) && !request.origin.empty();
+  if (request.method == "POST" && request.is_from_browser && !request.content_type.empty() &&
+      !is_json(request.content_type) && !is_upload) {
+    return openai::ApiError{.status = 415,
+                            .message = "Content-Type must be application/json",
+                            .code = "unsupported_media_type"};
+  }
+  return std::nullopt;
+}
+
+bool shows_key(const Request& request, const ApiKeys& keys) {
+  if (!keys.needed()) { return true; }
+  return keys.hold(bearer_of(request.authorization)) || keys.hold(request.api_key);
+}
+
+std::string owner_of(const Request& request, const ApiKeys& keys) {
+  if (!keys.needed() || !keys.shared_owner.empty()) { return keys.shared_owner; }
+  const std::string_view bearer = bearer_of(request.authorization);
+  crypto::Sha256 hash;
+  hash.add(keys.hold(bearer) ? bearer : std::string_view(request.api_key));
+  return to_hex(hash.finish());
+}
+
+std::optional<openai::ApiError> key_refusal(const Request& request, const ApiKeys& keys) {
+  const bool is_open = request.path == "/health" || request.path == "/v1/health" ||
+                       is_preflight(request) ||
+                       (is_page(request.path) &&
+                        (request.path != "/" || (request.wants_page && !page_files().empty())));
+  if (is_open || shows_key(request, keys)) { return std::nullopt; }
+  const bool shows_none = request.authorization.empty() && request.api_key.empty();
+  return openai::ApiError{.status = 401,
+                          .message = shows_none ? say("key_required") : say("key_wrong"),
+                          .type = "authentication_error",
+                          .code = "invalid_api_key"};
+}
+
+bool says_json(const Request& request) { return is_json(request.content_type); }
+
+bool asks_for_proposal(const Request& request) {
+  return request.is_proposal && request.method == "POST" && request.path == "/v1/chat/completions";
+}
+
+openai::ApiError proposals_only() {
+  return forbidden(
+      "this port only answers peers that ask for proposals (POST /v1/chat/completions with a "
+      "Murmur-Run header); the node's API is on another port",
+      "proposals_only");
+}
+
+}  // namespace murmur::http

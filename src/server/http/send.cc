@@ -1,0 +1,57 @@
+#include "server/http/send.h"
+
+#include <boost/asio/buffer.hpp>
+#include <boost/asio/completion_condition.hpp>
+#include <boost/asio/write.hpp>
+#include <boost/beast/core/error.hpp>
+#include <utility>
+
+#include "server/http/room.h"
+
+namespace murmur::http {
+namespace {
+
+namespace beast = boost::beast;
+
+/// A completion condition: write everything. Records the client's progress in reading.
+class Progress {
+ public:
+  explicit Progress(ConnectionUsage& usage) : usage_(usage) {}
+  std::size_t operator()(const beast::error_code& ec, std::size_t written) {
+    usage_.moved(written - std::exchange(written_, written));
+    return asio::transfer_all()(ec, written);
+  }
+
+ private:
+  ConnectionUsage& usage_;
+  std::size_t written_ = 0;
+};
+
+}  // namespace
+
+asio::awaitable<bool> send(Stream& stream, std::string_view bytes, ServerContext& context,
+                           ConnectionUsage& usage) {
+  const Phase before = usage.phase();
+  // The kernel takes everything at once, unless the client is slow to read what came before.
+  beast::error_code failed;  // async_write fails in the same way
+  const std::size_t taken = stream.socket().write_some(asio::buffer(bytes), failed);
+  if (taken < bytes.size()) {
+    usage.enter(Phase::Reads);
+    usage.hold(bytes.size());
+    make_room_in_memory(context);
+  }
+  stream.expires_after(context.limits.send);
+  const auto [ec, n] = co_await asio::async_write(stream, asio::buffer(bytes.substr(taken)),
+                                                  Progress(usage), kNoThrow);
+  usage.enter(before);
+  co_return !ec;
+}
+
+Duration first_silence_for(const Request& request, const ServerContext& context) {
+  const std::size_t context_tokens = context.service.status().plan_context_tokens();
+  const bool may_overflow =
+      !request.is_proposal && context_tokens > 0 && request.body.size() > context_tokens / 2;
+  return may_overflow ? context.limits.whole_silence : context.limits.sign_of_life;
+}
+
+}  // namespace murmur::http

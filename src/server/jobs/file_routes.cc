@@ -1,0 +1,148 @@
+#include "server/jobs/file_routes.h"
+
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "api/batches/objects.h"
+#include "api/batches/upload_form.h"
+#include "base/say.h"
+#include "batches/jobs/paging.h"
+#include "server/http/body_stream.h"
+#include "server/jobs/store_call.h"
+
+namespace murmur::http {
+namespace {
+
+constexpr std::size_t kFilesListedMax = 10'000;  // as at OpenAI
+static_assert(openai::kBatchFileBytesMax == jobs::kFileBytesMax);
+
+openai::FileObject object_of_file(const jobs::FileRecord& file) {
+  return {.id = file.id,
+          .bytes = static_cast<std::uint64_t>(file.bytes),
+          .created_at = file.created_at,
+          .expires_at = file.expires_at,
+          .filename = file.filename,
+          .purpose = file.purpose};
+}
+
+/// Appends the form's file to the content of `id`. The next piece is read only when the last one is
+/// written, so a slow disk slows the client down.
+asio::awaitable<std::optional<Response>> store_content(JobCall& call, openai::UploadForm& form,
+                                                       std::string id) {
+  BodyStream& body = *call.request.stream;
+  while (!body.ended()) {
+    const auto piece = co_await body.read();
+    if (!piece) { co_return piece.error(); }
+    if (call.connection.context().given_up) { co_return stopping_response(); }
+    std::string content = form.add(*piece);
+    if (form.error()) { break; }
+    if (content.empty()) { continue; }
+    auto append = [id, content = std::move(content)](jobs::Database& database) {
+      jobs::append_content(database, id, content);
+      return true;
+    };
+    const auto written =
+        co_await ask_store<bool>(call.connection, jobs::Access::Add, std::move(append));
+    if (!written) { co_return written.error(); }
+  }
+  form.finish();
+  if (const auto& error = form.error()) { co_return error_response(*error); }
+  co_return std::nullopt;
+}
+
+asio::awaitable<Response> store_upload(JobCall& call, std::string boundary, std::string id) {
+  openai::UploadForm form(boundary, openai::kBatchFileBytesMax);
+  std::optional<Response> refusal = co_await store_content(call, form, id);
+  if (refusal) { co_return *std::move(refusal); }
+  const openai::UploadFields& fields = form.fields();
+  const std::int64_t now = unix_time_s();
+  const jobs::FileRecord file{.id = id,
+                              .owner = call.request.owner,
+                              .filename = fields.filename,
+                              .purpose = fields.purpose,
+                              .bytes = static_cast<std::int64_t>(fields.bytes),
+                              .created_at = now,
+                              .expires_at = now + fields.keep_seconds};
+  auto add = [file](jobs::Database& database) {
+    jobs::add_file(database, file);
+    return Response{.body = to_json(object_of_file(file))};
+  };
+  co_return co_await response_of_store(call.connection, jobs::Access::Add, std::move(add));
+}
+
+}  // namespace
+
+asio::awaitable<Response> post_file(JobCall& call) {
+  if (call.service.is_stopping()) { co_return stopping_response(); }
+  const std::optional<std::string> boundary = openai::form_boundary(call.request.content_type);
+  if (!boundary) {
+    co_return error_response(
+        {.status = 415, .message = say("upload_needs_form"), .code = "unsupported_media_type"});
+  }
+  const std::string id = jobs::new_id("file-");
+  Response response = co_await store_upload(call, *boundary, id);
+  if (response.status != 200) {
+    // If the client hung up at the last moment, the file is complete, but nobody knows its id.
+    const auto discard = [id, owner = call.request.owner](jobs::Database& database) {
+      if (!jobs::delete_file(database, owner, id, unix_time_s())) {
+        jobs::discard_content(database, id);
+      }
+    };
+    call.service.store().run(jobs::Access::Change, discard, [](const auto&) {});
+  }
+  co_return response;
+}
+
+asio::awaitable<Response> get_files(JobCall& call) {
+  const auto page = page_in_query(call.request, kFilesListedMax, kFilesListedMax);
+  if (!page) { co_return page.error(); }
+  auto list = [owner = call.request.owner, purpose = query_value(call.request.query, "purpose"),
+               page = *page](jobs::Database& database) {
+    const std::int64_t now = unix_time_s();
+    if (!page.after.empty() && jobs::place_of(database, "files", owner, page.after) == 0) {
+      return no_such_cursor();
+    }
+    const auto listed = jobs::list_files(database, owner, purpose, page, now);
+    std::vector<openai::FileObject> files;
+    files.reserve(listed.records.size());
+    for (const jobs::FileRecord& file : listed.records) { files.push_back(object_of_file(file)); }
+    return Response{.body = openai::to_json(files, listed.has_more)};
+  };
+  co_return co_await response_of_store(call.connection, jobs::Access::Read, std::move(list));
+}
+
+asio::awaitable<Response> get_file(JobCall& call) {
+  auto find = [owner = call.request.owner, id = call.id](jobs::Database& database) {
+    const auto file = jobs::find_file(database, owner, id, unix_time_s());
+    return file ? Response{.body = to_json(object_of_file(*file))} : no_such_file();
+  };
+  co_return co_await response_of_store(call.connection, jobs::Access::Read, std::move(find));
+}
+
+asio::awaitable<Response> remove_file(JobCall& call) {
+  auto remove = [owner = call.request.owner, id = call.id](jobs::Database& database) {
+    const bool was_there = jobs::delete_file(database, owner, id, unix_time_s());
+    return was_there ? Response{.body = openai::deleted_json("file", id)} : no_such_file();
+  };
+  co_return co_await response_of_store(call.connection, jobs::Access::Change, std::move(remove));
+}
+
+asio::awaitable<bool> get_file_content(JobCall& call) {
+  auto next = [owner = call.request.owner, id = call.id,
+               offset = std::make_shared<std::int64_t>(0)](jobs::Database& database) {
+    const auto file = jobs::find_file(database, owner, id, unix_time_s());
+    if (!file) { return BodyPiece{.refusal = no_such_file()}; }
+    BodyPiece piece{.bytes = jobs::read_content(database, id, *offset, kBodyPieceBytes),
+                    .content_type = "application/octet-stream",
+                    .body_bytes = static_cast<std::uint64_t>(file->bytes)};
+    *offset += static_cast<std::int64_t>(piece.bytes.size());
+    piece.is_last = *offset >= file->bytes;
+    if (piece.bytes.empty() && !piece.is_last) { piece.refusal = no_such_file(); }
+    return piece;
+  };
+  const bool head_only = call.request.method == "HEAD";
+  co_return co_await send_download(call.connection, head_only, std::move(next));
+}
+
+}  // namespace murmur::http

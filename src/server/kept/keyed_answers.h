@@ -1,0 +1,76 @@
+#pragma once
+
+#include <cstddef>
+#include <deque>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "api/documents/attached_file.h"
+#include "server/http/request.h"
+#include "server/jobs/answer.h"
+#include "server/jobs/job_service.h"
+#include "server/kept/keyed_answer.h"
+
+namespace murmur::http {
+
+/// The answers to requests with an Idempotency-Key that are in memory: those under way, stored ones
+/// that connections are reading, and the newest that the store did not take. There is at most one
+/// for each key.
+class KeyedAnswers {
+ public:
+  using Answer = std::shared_ptr<KeyedAnswer>;
+
+  /// `jobs` must outlive it.
+  KeyedAnswers(AnswerPlace place, JobService& jobs) : place_(std::move(place)), jobs_(jobs) {}
+  /// Cancels what is under way, although connections may still hold its answer.
+  ~KeyedAnswers();
+  KeyedAnswers(const KeyedAnswers&) = delete;
+  KeyedAnswers& operator=(const KeyedAnswers&) = delete;
+
+  /// Returns the answer with that owner and name, or null.
+  [[nodiscard]] Answer find(const jobs::KeyRecord& key);
+  /// Adds an answer that is Opening. Requires that find() has none. start(), replay() or drop()
+  /// must follow.
+  [[nodiscard]] Answer open(jobs::KeyRecord key);
+  /// Gives the key back, unless the answer is past Opening.
+  void drop(const Answer& answer);
+  /// Submits the request, whose `files` were taken out of its body. It goes on without a client.
+  /// Only an answer that succeeds is kept.
+  void start(const Answer& answer, Request request, std::vector<openai::AttachedFile> files);
+
+  /// Makes it the answer that was `stored`. Returns the error for a request to `path` if too much
+  /// of such answers is being read; it is still Opening then.
+  [[nodiscard]] std::optional<Response> replay(const Answer& answer, jobs::KeyRecord stored,
+                                               std::string_view path);
+
+  /// Looks for a key in the store. Returns nothing if it is not there, the store cannot tell in
+  /// time, or the client has hung up.
+  [[nodiscard]] asio::awaitable<std::optional<jobs::KeyRecord>> look_up(Connection& connection,
+                                                                        jobs::KeyRecord key);
+
+ private:
+  void on_events(const Answer& answer, std::string_view bytes);
+  void on_answered(const Answer& answer, Answered answered);
+  void keep(const Answer& answer);
+  /// Leaves a stored answer to the connections that read it, and to those that join them.
+  void leave_to_readers(const Answer& answer);
+  void remove(const Answer& answer);
+  /// Bounds the ended answers in memory, in number, bytes and age.
+  void forget_oldest();
+
+  AnswerPlace place_;
+  JobService& jobs_;
+  std::map<std::string, Answer> answers_;                         // by owner and name
+  std::map<std::string, std::weak_ptr<KeyedAnswer>> being_read_;  // likewise
+  std::deque<Answer> unstored_;  // those that have ended, the oldest first
+  bool is_store_late_ = false;   // nobody waits for it until it answers again
+};
+
+/// How long a key is kept after its answer.
+inline constexpr std::int64_t kKeySeconds = std::int64_t{24} * 3600;
+
+}  // namespace murmur::http

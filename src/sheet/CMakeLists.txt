@@ -1,1 +1,0 @@
-murmur_module(sheet DEPENDS base files json)
