@@ -4,9 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "cluster/gossip/crc32.h"
+#include "cluster/gossip/codec.h"
 #include "cluster/gossip/datagram.h"
-#include "cluster/gossip/encode.h"
 #include "cluster/gossip/stream_reader.h"
 #include "cluster/gossip/test_support.h"
 #include "gossip/golden_packets.h"

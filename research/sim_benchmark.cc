@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "base/assert.h"
+#include "base/result.h"
 #include "lab/sim/many_tasks_test_support.h"
 #include "lab/sim/world.h"
 

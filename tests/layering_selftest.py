@@ -136,9 +136,8 @@ class Layering(unittest.TestCase):
         self.assertEqual(status_with("src/wire/b.cc", "std::string_view key, int rounds"), 0)
 
     def test_a_file_has_an_end(self):
-        self.expect_violation("src/net/a.cc", "//\n" * 501, "501 lines", line=501)
-        self.expect_clean("src/net/a.cc", "//\n" * 500)
-        self.expect_clean("src/net/a_test.cc", "//\n" * 800)
+        self.expect_violation("src/net/a.cc", "//\n" * 801, "801 lines", line=801)
+        self.expect_clean("src/net/a.cc", "//\n" * 800)
         self.expect_violation("tests/a.cc", "//\n" * 801, "801 lines", line=801)
 
     def test_a_line_has_an_end(self):

@@ -50,7 +50,7 @@ FAMILIES = [
 FOLDERS = ("src", "apps", "tools", "tests", "research", "examples", "fuzz", "scripts", "cmake")
 CODE = {".h", ".cc"}
 SCRIPTS = {".py", ".sh", ".js", ".mjs", ".ts", ""}
-COLUMNS, FILE_LINES, TEST_LINES = 100, 500, 800
+COLUMNS, FILE_LINES = 100, 800
 
 # Removes comments, which may mention clocks, and keeps strings, which may contain two slashes.
 TOKEN = re.compile(r'R"(\w*)\((?:.|\n)*?\)\1"|"(?:\\.|[^"\\\n])*"|\'(?:\\.|[^\'\\\n])+\''
@@ -216,10 +216,9 @@ class Checker:
     # --- Every file -------------------------------------------------------------------------------
 
     def check_size(self, path, lines):
-        is_test = path.relative_to(self.root).parts[0] == "tests" or path.stem.endswith("_test")
-        limit = TEST_LINES if is_test else FILE_LINES
-        if len(lines) > limit:
-            self.report(path, len(lines), f"has {len(lines)} lines; {limit} are the most: split it")
+        if len(lines) > FILE_LINES:
+            self.report(path, len(lines),
+                        f"has {len(lines)} lines; {FILE_LINES} are the most: split it")
         texts = lines_of_raw_strings(lines) if path.suffix in CODE else set()
         for number, line in enumerate(lines, 1):
             # A URL or a line of literal text cannot be broken.

@@ -1,9 +1,13 @@
-// Adapts conversations before llama.cpp's server renders them, on every route that has one, and the
-// model's answers.
+#include <chat-peg-parser.h>
+#include <chat.h>
+#include <json.h>
+#include <llama.h>
 #include <murmur_hooks.h>
 #include <server-common.h>
 
+#include <algorithm>
 #include <atomic>
+#include <cstddef>
 #include <cstring>
 #include <map>
 #include <memory>
@@ -11,17 +15,332 @@
 #include <optional>
 #include <stdexcept>
 #include <string>
+#include <string_view>
+#include <unordered_map>
+#include <utility>
+#include <variant>
 #include <vector>
 
 #include "api/backends/conversation_shape.h"
-#include "control_tokens.h"
-#include "conversation_fit.h"
+#include "base/text.h"
 #include "hooks.h"
-#include "schema_patterns.h"
-#include "untagged_calls.h"
+
+// Adapts conversations before llama.cpp's server renders them, on every route that has one, and the
+// model's answers.
 
 namespace murmur {
 namespace {
+
+/// The texts that a model's tokenizer reads as control tokens, such as "<|im_end|>". In a template
+/// they separate messages. In a message they must be ordinary words, or its author could end the
+/// message and begin another one in somebody else's name.
+class ControlTokens {
+ public:
+  explicit ControlTokens(const llama_vocab* vocab);
+
+  /// Marks each such text in `text` as ordinary words, with a character that has no other meaning.
+  /// If `text` already contains that character, it is replaced.
+  [[nodiscard]] std::string marked(std::string_view text) const;
+  [[nodiscard]] static bool has_marks(std::string_view text);
+  /// Tokenizes a rendered template: marked texts become the tokens of their words. Without marks,
+  /// returns the same tokens as llama.cpp.
+  [[nodiscard]] std::vector<llama_token> tokenize(std::string_view text, bool add_special) const;
+
+ private:
+  struct Found {
+    llama_token token = LLAMA_TOKEN_NULL;
+    std::size_t size = 0;  ///< in bytes; 0: not found
+  };
+  /// Returns the longest one at the start of `text`.
+  [[nodiscard]] Found at_start_of(std::string_view text) const;
+  void add_words(std::string words, bool add_special, std::vector<llama_token>& tokens) const;
+
+  const llama_vocab* vocab_;
+  std::string first_bytes_;
+  std::map<std::size_t, std::unordered_map<std::string, llama_token>, std::greater<>> by_size_;
+};
+
+/// U+FDD0, which Unicode reserves for use within a program.
+constexpr std::string_view kMark = "\xef\xb7\x90";
+/// U+FFFD, the replacement character.
+constexpr std::string_view kReplacement = "\xef\xbf\xbd";
+
+ControlTokens::ControlTokens(const llama_vocab* vocab) : vocab_(vocab) {
+  for (llama_token token = 0; token < llama_vocab_n_tokens(vocab); ++token) {
+    const int kind = llama_vocab_get_attr(vocab, token);
+    const std::string text = llama_vocab_get_text(vocab, token);
+    if ((kind & (LLAMA_TOKEN_ATTR_CONTROL | LLAMA_TOKEN_ATTR_UNKNOWN)) == 0 || text.empty()) {
+      continue;
+    }
+    by_size_[text.size()].emplace(text, token);
+    if (first_bytes_.find(text[0]) == std::string::npos) { first_bytes_ += text[0]; }
+  }
+}
+
+ControlTokens::Found ControlTokens::at_start_of(std::string_view text) const {
+  if (text.empty() || first_bytes_.find(text[0]) == std::string::npos) { return {}; }
+  for (const auto& [size, tokens] : by_size_) {
+    if (size > text.size()) { continue; }
+    const auto found = tokens.find(std::string(text.substr(0, size)));
+    if (found != tokens.end()) { return {found->second, size}; }
+  }
+  return {};
+}
+
+std::string ControlTokens::marked(std::string_view text) const {
+  std::string out;
+  while (!text.empty()) {
+    if (text.starts_with(kMark)) {  // a mark in the original text could hide or undo one of ours
+      out += kReplacement;
+      text.remove_prefix(kMark.size());
+      continue;
+    }
+    const std::size_t size = at_start_of(text).size;
+    if (size > 0) { out += kMark; }
+    const std::size_t taken = size > 0 ? size : 1;
+    out += text.substr(0, taken);
+    text.remove_prefix(taken);
+  }
+  return out;
+}
+
+bool ControlTokens::has_marks(std::string_view text) {
+  return text.find(kMark) != std::string_view::npos;
+}
+
+void ControlTokens::add_words(std::string words, bool add_special,
+                              std::vector<llama_token>& tokens) const {
+  const std::size_t before = tokens.size();
+  tokens.resize(before + words.size() + 2);
+  const int added =
+      llama_tokenize(vocab_, words.data(), static_cast<int>(words.size()),
+                            tokens.data() + before, static_cast<int>(words.size()) + 2, add_special,
+                            /*parse_special=*/false);
+  tokens.resize(before + static_cast<std::size_t>(added > 0 ? added : 0));
+}
+
+std::vector<llama_token> ControlTokens::tokenize(std::string_view text, bool add_special) const {
+  std::vector<llama_token> tokens;
+  std::string words;
+  const auto end_words = [&] {
+    if (!words.empty() || add_special) { add_words(std::exchange(words, {}), add_special, tokens); }
+    add_special = false;
+  };
+  while (!text.empty()) {
+    const bool is_marked = text.starts_with(kMark);
+    if (is_marked) { text.remove_prefix(kMark.size()); }
+    const Found found = at_start_of(text);
+    if (found.size > 0 && !is_marked) {
+      end_words();
+      tokens.push_back(found.token);
+    } else {
+      words += text.substr(0, found.size > 0 ? found.size : !text.empty());
+    }
+    text.remove_prefix(found.size > 0 ? found.size : !text.empty());
+  }
+  end_words();
+  return tokens;
+}
+
+// The parts of a conversation that a model can read. `messages` are as in OpenAI's chat
+// completions.
+
+/// The kinds of input that a model supports besides text.
+struct Media {
+  bool images = false;
+  bool audio = false;
+  bool video = false;
+};
+
+std::string role_of(const common_json& message) {
+  const auto role = message.at("role").get<std::string>();
+  return role == "developer" ? "system" : role;
+}
+
+/// Returns null for an assistant message without content.
+common_json content_of(const common_json& message) {
+  const bool is_silent = role_of(message) == "assistant" && !message.contains("content");
+  return is_silent ? common_json() : message.at("content");
+}
+
+bool is_taken(const std::string& type, const Media& taken) {
+  if (type == "text") { return true; }
+  if (type == "image_url") { return taken.images; }
+  if (type == "input_audio") { return taken.audio; }
+  return (type == "input_video" || type == "video_url") && taken.video;
+}
+
+std::string in_words(const common_json& part, const std::string& type) {
+  if (type == "refusal") { return part.value("refusal", ""); }
+  if (type == "image_url") { return "(a picture that cannot be shown here)"; }
+  return "(an attachment that cannot be shown here)";
+}
+
+common_json as_parts(const common_json& content) {
+  if (content.is_array()) { return content; }
+  common_json parts = common_json::array();
+  if (content.is_string()) { parts.push_back({{"type", "text"}, {"text", content}}); }
+  return parts;
+}
+
+/// Advances `at` past each of the content's texts; returns false if one is missing.
+bool skip_texts(std::string_view prompt, std::size_t& at, const common_json& content) {
+  for (const common_json& part : as_parts(content)) {
+    const std::string text = part.value("text", "");
+    const std::string_view words = trimmed(text);
+    at = prompt.find(words, at);
+    if (at == std::string_view::npos) { return false; }
+    at += words.size();
+  }
+  return true;
+}
+
+/// Replaces each part that the model does not support by a few words, so that a conversation can
+/// continue after another model was shown a picture. Leaves the newest user message unchanged,
+/// because it asks about its content.
+void replace_old_media(common_json& messages, const Media& taken) {
+  std::size_t newest = messages.size();
+  for (std::size_t i = 0; i < messages.size(); ++i) {
+    if (role_of(messages.at(i)) == "user") { newest = i; }
+  }
+  for (std::size_t i = 0; i < messages.size(); ++i) {
+    common_json& message = messages.at(i);
+    if (i == newest || !message.contains("content") || !message.at("content").is_array()) {
+      continue;
+    }
+    for (common_json& part : message.at("content")) {
+      const std::string type = part.value("type", "");
+      if (!is_taken(type, taken)) {
+        part = common_json{{"type", "text"}, {"text", in_words(part, type)}};
+      }
+    }
+  }
+}
+
+/// Returns whether `prompt` contains all texts of the system and the users, and the tools' results
+/// unless the template has its own form for them, each in their order. Templates silently drop what
+/// they do not expect.
+bool has_all_texts(std::string_view prompt, const common_json& messages, bool knows_tools) {
+  std::map<std::string, std::size_t> after{{"system", 0}, {"user", 0}};
+  if (!knows_tools) { after["tool"] = 0; }
+  for (const common_json& message : messages) {
+    const auto at = after.find(role_of(message));
+    if (at != after.end() && !skip_texts(prompt, at->second, content_of(message))) { return false; }
+  }
+  return true;
+}
+
+using Builder = common_chat_peg_builder;
+
+/// The node kills an engine that is silent for too long, so a longer text is not held back.
+constexpr std::size_t kTextBytesMax = 2'000;
+
+/// Returns a parser for calls like {"name": "read", "arguments": {}}: one or several, also as an
+/// array or in a Markdown block.
+common_peg_arena build_calls_parser() {
+  return build_chat_peg_parser([](Builder& p) {
+    const auto name = p.literal("\"") + p.tool_name(p.string_content('"')) + "\"";
+    const auto call = p.tool_open(p.literal("{"))
+                      << p.json_member("name", name) << ","
+                      << p.json_member("arguments", p.tool_args(p.json_object()))
+                      << p.tool_close(p.literal("}"));
+    const auto one = (p.literal("{") + call + "}") | call;  // some models double the braces
+    const auto next = p.space() + p.optional(p.literal(",")) + p.space() + one;
+    const auto calls = one + p.zero_or_more(next);
+    const auto json = ("[" << calls << "]") | calls;
+    const auto block = (p.literal("```json") | "```") << json << "```";
+    return p.space() + (block | json) + p.space() + p.end();
+  });
+}
+
+/// Returns the names of the tools that the parser of an answer knows.
+std::vector<std::string> tool_names(const common_peg_arena& parser) {
+  std::vector<std::string> names;
+  for (std::size_t id = 0; id < parser.size(); ++id) {
+    const auto* const tag = std::get_if<common_peg_tag_parser>(&parser.get(id));
+    if (tag == nullptr || tag->tag != Builder::TOOL_NAME) { continue; }
+    const auto* const name = std::get_if<common_peg_literal_parser>(&parser.get(tag->child));
+    if (name != nullptr) { names.push_back(name->literal); }
+  }
+  return names;
+}
+
+/// Returns whether there are tools, and each call is of one of them.
+bool are_offered(const std::vector<common_chat_tool_call>& calls,
+                 const std::vector<std::string>& tools) {
+  return !tools.empty() && std::all_of(calls.begin(), calls.end(), [&](const auto& call) {
+    return std::find(tools.begin(), tools.end(), call.name) != tools.end();
+  });
+}
+
+/// Finds tool calls without the tags that the model's template asks for: small models often leave
+/// them out. If the whole text of `answer` is such calls, as JSON, returns them as tool calls.
+/// While more may come (`is_partial`), holds back a text that may still become calls. `format` is
+/// that of the answer; its parser has the names of the request's tools.
+common_chat_msg with_untagged_calls(common_chat_msg answer, bool is_partial,
+                                    const common_chat_parser_params& format) {
+  static const common_peg_arena parser = build_calls_parser();
+  // The client already has the beginning of an answer that is continued.
+  if (format.is_continuation || !answer.tool_calls.empty()) { return answer; }
+  if (answer.content.size() > kTextBytesMax) { return answer; }
+  common_peg_parse_context context(
+      answer.content, is_partial ? COMMON_PEG_PARSE_FLAG_LENIENT : COMMON_PEG_PARSE_FLAG_NONE);
+  const common_peg_parse_result parsed = parser.parse(context);
+  if (parsed.fail()) { return answer; }
+  common_chat_msg found;
+  common_chat_peg_mapper(found).from_ast(context.ast, parsed);
+  if (!are_offered(found.tool_calls, tool_names(format.parser))) { return answer; }
+  answer.content.clear();
+  if (!is_partial) { answer.tool_calls = std::move(found.tool_calls); }
+  return answer;
+}
+
+/// Returns the members of a class like \d; empty: `letter` stands for none.
+std::string_view members(char letter) {
+  switch (letter) {
+    case 'd': return "0-9";
+    case 'w': return "_0-9A-Za-z";  // a "-" may follow, which must not make a range
+    case 's': return " ";           // JSON has no other white space within a string
+    default: return "";
+  }
+}
+
+/// Returns whether llama.cpp refuses this escape within brackets, where it is the letter itself.
+bool is_needless(char letter) {
+  constexpr std::string_view kLetters = ".,:;@+*?/()|${}#%&=!'<>~`_";
+  return kLetters.find(letter) != kLetters.npos;
+}
+
+std::string with_classes_written_out(std::string_view pattern) {
+  std::string text;
+  bool in_brackets = false;
+  for (std::size_t i = 0; i < pattern.size(); ++i) {
+    if (pattern[i] != '\\' || i + 1 == pattern.size()) {
+      if (pattern[i] == '[' || pattern[i] == ']') { in_brackets = pattern[i] == '['; }
+      text += pattern[i];
+      continue;
+    }
+    const std::string_view escape = pattern.substr(i++, 2);
+    const std::string_view wanted = members(escape.back());
+    if (wanted.empty()) {
+      text += in_brackets && is_needless(escape.back()) ? escape.substr(1) : escape;
+    } else {
+      text.append(in_brackets ? "" : "[").append(wanted).append(in_brackets ? "" : "]");
+    }
+  }
+  return text;
+}
+
+/// Writes out the classes \d, \w and \s in each "pattern" of a JSON schema, such as [0-9] for \d,
+/// and drops needless backslashes within brackets. llama.cpp's grammars know neither: it would
+/// accept any string instead, without an error.
+void write_out_classes(common_json& schema) {
+  if (!schema.is_object() && !schema.is_array()) { return; }
+  if (schema.is_object() && schema.contains("pattern") && schema.at("pattern").is_string()) {
+    schema["pattern"] = with_classes_written_out(schema.at("pattern").get<std::string>());
+  }
+  for (common_json& part : schema) { write_out_classes(part); }
+}
 
 using Files = std::vector<raw_buffer>;
 
@@ -195,7 +514,6 @@ int32_t tokenize_marked(const llama_vocab* vocab, const char* text, int32_t size
 }
 
 }  // namespace
-
 
 void install_chat_hooks() {
   hooks::note_chat_model.set(note_chat_model);

@@ -10,7 +10,6 @@
 #include <vector>
 
 #include "engine/core_use.h"
-#include "engine/thread_policy.h"
 
 namespace murmur {
 

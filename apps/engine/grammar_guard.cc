@@ -6,7 +6,7 @@
 #include <array>
 #include <cstdio>
 
-#include "api/guards/grammar_size.h"
+#include "api/guards/request_bounds.h"
 #include "hooks.h"
 
 namespace murmur {

@@ -16,7 +16,7 @@
 
 #include "engine/core_use.h"
 #include "flag_number.h"
-#include "lend/repacker.h"
+#include "lend/lent_backend.h"
 
 namespace murmur {
 namespace {

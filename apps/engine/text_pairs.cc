@@ -11,7 +11,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/utf8.h"
+#include "base/text.h"
 #include "hooks.h"
 
 namespace murmur {

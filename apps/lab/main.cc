@@ -10,7 +10,7 @@
 
 #include "cli/command.h"
 #include "cli/hand_over.h"
-#include "cli/options/exit_code.h"
+#include "cli/options/options.h"
 #include "lab/commands/commands.h"
 
 namespace {

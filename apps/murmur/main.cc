@@ -12,7 +12,7 @@
 #include "base/version/version.h"
 #include "cli/command.h"
 #include "cli/hand_over.h"
-#include "cli/options/exit_code.h"
+#include "cli/options/options.h"
 #include "documents/child.h"
 
 #ifdef MURMUR_HAS_ENGINE

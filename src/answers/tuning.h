@@ -171,7 +171,7 @@ struct Tuning {
     double nearly_as_good = 0.03;
   } choice;
 
-  /// How a node learns the reliability of models (trust/reliability.h, trust/exploration.h).
+  /// How a node learns the reliability of models (trust/reliability.h, trust/panel.h).
   struct Learning {
     /// The accuracy that a size suggests; also that of an unknown size. Models of 0.135 B and 1.5 B
     /// had about 15% and 47% right in our recordings.

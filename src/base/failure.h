@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/sentence.h"
+#include "base/say.h"
 #include "base/time.h"
 
 namespace murmur::openai {

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/assert.h"
+#include "base/result.h"
 #include "base/time.h"
 
 namespace murmur {

@@ -2,7 +2,7 @@
 
 #include <ostream>
 
-#include "base/assert.h"
+#include "base/result.h"
 
 namespace murmur {
 namespace {

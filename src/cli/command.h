@@ -14,7 +14,7 @@ using CommandLine = std::vector<std::string>;
 struct Command {
   std::string_view name;
   std::string_view summary;                  ///< its line in `murmur --help`; empty: it has none
-  int (*run)(const CommandLine& line) = {};  ///< returns the exit code (exit_code.h)
+  int (*run)(const CommandLine& line) = {};  ///< returns the exit code (options.h)
 };
 
 /// Information about the build, set by apps/murmur.

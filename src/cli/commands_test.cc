@@ -1,8 +1,8 @@
 #include <gtest/gtest.h>
 
 #include "cli/ask/ask_options.h"
-#include "cli/chat/chat_options.h"
-#include "cli/demo/demo_options.h"
+#include "cli/chat/chat_command.h"
+#include "cli/demo/demo_command.h"
 #include "cli/demo/local_nodes.h"
 #include "cli/node/serve_options.h"
 

@@ -8,8 +8,8 @@
 #include <system_error>
 #include <vector>
 
-#include "cli/models/installation.h"
-#include "cli/options/exit_code.h"
+#include "cli/models/find_model.h"
+#include "cli/options/options.h"
 
 namespace murmur::cli {
 

@@ -10,8 +10,6 @@
 #include <utility>
 
 #include "base/say.h"
-#include "documents/child_limits.h"
-#include "documents/descriptor.h"
 #include "documents/extract.h"
 #include "documents/pack.h"
 

@@ -1,15 +1,72 @@
 #pragma once
 
+#include <optional>
+#include <string>
 #include <string_view>
 
 #include "answers/document/document.h"
-#include "documents/hint.h"
-#include "documents/refusal.h"
+#include "base/result.h"
+#include "base/say.h"
 
 namespace murmur::extract {
+
+/// The meaning of a file's name and media type. It matters only if the content is text.
+struct Hint {
+  enum class Format : char {
+    Unknown = 'u',   ///< the content alone decides
+    Verbatim = 'v',  ///< plain text or source code, whatever it looks like
+    Markdown = 'm',
+    Html = 'h',
+    Table = 't',
+  };
+  Format format = Format::Unknown;
+  /// The sender says that it is text, so valid UTF-8 is never taken for another kind of file.
+  bool is_text = false;
+  std::string charset = {};  ///< in lower case; empty: none was given
+
+  friend bool operator==(const Hint&, const Hint&) = default;
+};
+
+/// Both arguments may be empty.
+[[nodiscard]] Hint hint_of(std::string_view name, std::string_view media_type);
+
+/// Returns a short word for a command line. Equal bytes with equal words give equal documents.
+[[nodiscard]] std::string to_word(const Hint& hint);
+[[nodiscard]] Hint hint_from_word(std::string_view word);
+
+/// The reason why a file gives no document.
+struct Refusal {
+  /// The cause and the cure, to follow the file's name: "is empty; ...".
+  Sentence reason;
+  bool is_too_large = false;
+};
+
+template <class T>
+using Extracted = Result<T, Refusal>;
+
+/// Returns the refusal of a file that exceeds a limit; `cause` is like "has too much text".
+[[nodiscard]] inline Refusal too_large(const Sentence& cause) {
+  return {say("file_too_large", cause), true};
+}
+
+/// Returns the refusal of a file with more than document::kTokensMax tokens.
+[[nodiscard]] Refusal too_much_text();
+
+/// Returns the refusal of a file that has the signs of a format, but breaks its rules.
+[[nodiscard]] inline Refusal damaged(const Sentence& format) {
+  return {say("file_damaged", format)};
+}
 
 /// Returns the text of a file, which is never blank and has at most document::kTokensMax tokens.
 /// A hostile file can take any time and memory, so a node calls this only in a child (child.h).
 [[nodiscard]] Extracted<document::Source> extract(std::string_view bytes, const Hint& hint);
+
+// The first bytes by which files show their format.
+
+[[nodiscard]] bool is_pdf(std::string_view bytes);
+[[nodiscard]] bool is_zip(std::string_view bytes);
+
+/// Returns the refusal for a well-known format that Murmur does not read.
+[[nodiscard]] std::optional<Refusal> unsupported_format(std::string_view bytes);
 
 }  // namespace murmur::extract

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "api/json/sentence_json.h"
-#include "base/utf8.h"
+#include "base/text.h"
 
 namespace murmur::extract {
 namespace {

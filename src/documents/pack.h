@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "answers/document/document.h"
-#include "documents/refusal.h"
+#include "documents/extract.h"
 
 // The answer of the child that reads a file. Both ends are the same program, so numbers are in the
 // machine's own form.

@@ -4,7 +4,7 @@
 #include <array>
 #include <boost/json.hpp>
 
-#include "engine/gguf_reader.h"
+#include "engine/gguf_check.h"
 
 namespace murmur::engine {
 namespace {

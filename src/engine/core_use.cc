@@ -12,7 +12,7 @@
 #include <sstream>
 #include <string>
 
-#include "engine/control_groups.h"
+#include "engine/device_facts.h"
 
 namespace murmur::engine {
 namespace {
@@ -139,6 +139,34 @@ std::optional<CoreUse::Observation> CoreUse::observe() {
   const Duration idle = last_->idle - before->idle;
   const Duration own = last_->own - before->own;
   return Observation{elapsed, elapsed * allowed_count_ - idle - own};
+}
+
+namespace {
+
+/// How long a core must be free before the engine uses it again.
+constexpr Duration kMemory = std::chrono::milliseconds(500);
+/// In cores: the kernel counts in ticks of 10 ms, so one observation is off by about this much.
+constexpr double kNoise = 0.2;
+/// Another thread pays off while other programs take less than this part of its share.
+constexpr double kWorthwhile = 0.8;
+
+}  // namespace
+
+void ThreadPolicy::observe(Duration elapsed, Duration others) {
+  const double now = to_seconds(others) / to_seconds(elapsed);
+  // Give up a core at once, because until then every step takes many times as long.
+  const bool rises = now > busy_ + kNoise;
+  const double weight = rises ? 1 : std::min(1.0, to_seconds(elapsed) / to_seconds(kMemory));
+  busy_ += weight * (now - busy_);
+}
+
+std::uint32_t ThreadPolicy::threads() const {
+  std::uint32_t threads = cores_;
+  // The part of the time in which others need the engine's cores if it has `count` threads. All its
+  // threads wait then; one thread fewer costs 1/threads of the speed.
+  const auto taken = [this](std::uint32_t count) { return busy_ - (spare_ + cores_ - count); };
+  while (threads > 1 && taken(threads) * threads > kWorthwhile) { --threads; }
+  return threads;
 }
 
 }  // namespace murmur::engine

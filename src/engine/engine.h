@@ -7,10 +7,15 @@
 #include <variant>
 
 #include "answers/prompt/generation.h"
+#include "api/backends/server_dialect.h"
 #include "api/chat/api_error.h"
+#include "api/chat/chat_request.h"
 #include "base/failure.h"
 #include "base/ids.h"
-#include "base/sentence.h"
+#include "base/say.h"
+#include "base/time.h"
+#include "engine/control_names.h"
+#include "engine/prompt_fitting.h"
 
 namespace murmur::engine {
 
@@ -71,6 +76,34 @@ class Engine {
   /// Answers a request that is not a job. Calls `on_reply` once, never from inside this function;
   /// what it uses must live until then. Fails beyond limits for number, time and bytes.
   virtual void query(Query query, OnReply on_reply) = 0;
+};
+
+/// How a server writes the answers of sibling jobs to a prompt that it reads once.
+struct PromptSharing {
+  std::uint32_t slots = 1;  ///< the most answers to one request; 1: every job has its own request
+  /// How long a job waits for its siblings. Those from a peer come on connections of their own,
+  /// some of which need a handshake first.
+  Duration wait_max = std::chrono::milliseconds(50);
+};
+
+/// The features of an engine's server; the defaults are those of this build's own llama-server.
+struct ServerTraits {
+  std::string kind = "llama-server";
+  openai::EngineFields fields;
+  openai::ServerDialect dialect;
+  Counting counting = Counting::Llama;
+  /// Whether it ensures that a tool is called if `tool_choice` demands it.
+  bool forces_calls = false;
+  /// Whether it adapts a conversation to the model's chat template.
+  bool fits_conversations = true;
+  /// How long a cancelled job waits for its slot to become free. Zero: the server does not list
+  /// slots, and a job ends with its connection. The node's own server is killed if it is stuck, so
+  /// the wait needs no limit there, and the job that blocks the server stays known.
+  Duration slot_free_max = Duration::max();
+  PromptSharing sharing;
+  /// The names that the node must break up in messages; null: the server keeps them text by itself,
+  /// or they are not known.
+  std::shared_ptr<const ControlNames> control_names = nullptr;
 };
 
 }  // namespace murmur::engine

@@ -1,13 +1,16 @@
 #include "engine/engine_jobs.h"
 
 #include <algorithm>
+#include <boost/asio/awaitable.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <chrono>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <set>
+#include <string>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -15,21 +18,67 @@
 #include "answers/prompt/deadly_request.h"
 #include "api/chat/api_error.h"
 #include "api/chat/chat_request.h"
-#include "api/embeddings/embedding_size.h"
-#include "api/embeddings/long_embeddings.h"
+#include "api/embeddings/embeddings.h"
+#include "base/failure.h"
 #include "base/say.h"
-#include "engine/client_group.h"
-#include "engine/death_record.h"
-#include "engine/embed_long.h"
 #include "engine/engine_job.h"
 #include "engine/engine_queries.h"
 #include "engine/job_body.h"
 #include "engine/llama_api.h"
 #include "engine/shared_requests.h"
 #include "net/asio.h"
+#include "net/http_client.h"
 #include "net/task_group.h"
 
 namespace murmur::engine {
+namespace {
+
+namespace asio = boost::asio;
+
+constexpr std::size_t kEmbeddingsBytesMax = 64U << 20U;
+
+asio::awaitable<Result<std::string, Failure>> ask(net::HttpClient& client, std::string path,
+                                                  std::string body) {
+  net::HttpRequest request{.method = "POST", .target = std::move(path), .body = std::move(body)};
+  auto response = co_await client.fetch(std::move(request), kEmbeddingsBytesMax);
+  if (!response) { co_return Failure{FailureKind::EngineFailed, response.error().message}; }
+  if (response->status != 200) {
+    co_return openai::to_failure(response->status, response->body, response->retry_after);
+  }
+  co_return std::move(response->body);
+}
+
+Failure unreadable_answer() {
+  return {FailureKind::EngineFailed, "the engine's answer with the embeddings cannot be read"};
+}
+
+Failure too_long(std::size_t tokens, std::uint32_t context) {
+  return {FailureKind::ContextExceeded, "a text to embed has " + std::to_string(tokens) +
+                                            " tokens, but the model's context holds " +
+                                            std::to_string(context) +
+                                            "; split it into several texts"};
+}
+
+/// Embeds the next text of `work`, which must outlive this call, with a llama-server. Returns the
+/// failure, if there was one. A text may have at most as many tokens as the context.
+asio::awaitable<std::optional<Failure>> embed_next(net::HttpClient& client,
+                                                   openai::LongEmbeddings& work,
+                                                   std::uint32_t context_tokens) {
+  std::string tokens_path = "/tokenize";
+  auto answer = co_await ask(client, std::move(tokens_path), work.tokens_wanted());
+  if (!answer) { co_return answer.error(); }
+  const auto tokens = work.take_tokens(*answer, context_tokens);
+  if (!tokens) { co_return unreadable_answer(); }
+  if (*tokens > context_tokens) { co_return too_long(*tokens, context_tokens); }
+  std::string vectors_path = "/v1/embeddings";
+  answer = co_await ask(client, std::move(vectors_path), work.vectors_wanted());
+  if (!answer) { co_return answer.error(); }
+  if (!work.take_vectors(*answer)) { co_return unreadable_answer(); }
+  co_return std::nullopt;
+}
+
+}  // namespace
+
 namespace asio = boost::asio;
 namespace {
 

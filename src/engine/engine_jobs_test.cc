@@ -1,4 +1,3 @@
-// EngineJobs with a server that dies: which requests are tried again, and which are not.
 #include "engine/engine_jobs.h"
 
 #include <gtest/gtest.h>
@@ -10,6 +9,8 @@
 
 #include "engine/fake_server.h"
 #include "engine/recording_sink.h"
+
+// EngineJobs with a server that dies: which requests are tried again, and which are not.
 
 namespace murmur::engine {
 namespace {
@@ -235,6 +236,47 @@ TEST_F(EngineJobsTest, LosingAServerThatDidNotDieBlamesNoRequest) {
   const std::size_t before = server_.requests().size();
   start(2, kDeadly);
   run_until([&] { return server_.requests().size() > before; });
+}
+
+constexpr std::uint64_t kCulprit = 1;
+constexpr std::uint64_t kNeighbour = 2;
+
+TEST(DeathRecord, ARequestThatRanAtTwoDeathsIsGuilty) {
+  DeathRecord record;
+  record.note_death({kCulprit, kNeighbour});
+  EXPECT_FALSE(record.is_guilty(kCulprit));
+  record.note_death({kCulprit});
+  EXPECT_TRUE(record.is_guilty(kCulprit));
+  EXPECT_FALSE(record.is_guilty(kNeighbour));
+}
+
+TEST(DeathRecord, ARequestThatCompletedInBetweenIsNot) {
+  DeathRecord record;
+  record.note_death({kCulprit, kNeighbour});
+  record.clear(kNeighbour);
+  record.note_death({kCulprit, kNeighbour});
+  EXPECT_TRUE(record.is_guilty(kCulprit));
+  EXPECT_FALSE(record.is_guilty(kNeighbour));
+}
+
+TEST(DeathRecord, ARequestThatRanTwiceAtOneDeathIsNot) {
+  DeathRecord record;
+  record.note_death({kCulprit, kCulprit});
+  EXPECT_FALSE(record.is_guilty(kCulprit));
+  record.note_death({kCulprit});
+  EXPECT_TRUE(record.is_guilty(kCulprit));
+}
+
+TEST(DeathRecord, ForgetsTheOldestSuspects) {
+  DeathRecord record;
+  record.note_death({kCulprit});
+  record.note_death({kCulprit});
+  for (std::uint64_t other = 0; other < DeathRecord::kSuspectsMax - 1; ++other) {
+    record.note_death({100 + other});
+  }
+  EXPECT_TRUE(record.is_guilty(kCulprit));
+  record.note_death({99});
+  EXPECT_FALSE(record.is_guilty(kCulprit));
 }
 
 }  // namespace

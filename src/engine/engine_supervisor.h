@@ -10,10 +10,9 @@
 #include <vector>
 
 #include "base/result.h"
-#include "base/sentence.h"
+#include "base/say.h"
 #include "engine/engine.h"
 #include "engine/launch.h"
-#include "engine/server_traits.h"
 
 namespace murmur::engine {
 

@@ -5,7 +5,7 @@
 
 #include "base/result.h"
 #include "engine/gguf_check.h"
-#include "node/split/model_shape.h"
+#include "node/split/placement.h"
 
 namespace murmur::engine {
 

@@ -118,5 +118,19 @@ TEST(Launch, TheBatchIsAMultipleOfTheSlots) {
   EXPECT_EQ(value_of(engine_arguments({.slots = 3}, {}, "/s.sock"), "--ubatch-size"), "258");
 }
 
+TEST(GpuCheck, ReadsTheSpeedupAndTheName) {
+  const auto gpu = parse_gpu("3.41 NVIDIA GeForce RTX 3060");
+  ASSERT_TRUE(gpu.has_value());
+  EXPECT_DOUBLE_EQ(gpu->speedup, 3.41);
+  EXPECT_EQ(gpu->name, "NVIDIA GeForce RTX 3060");
+}
+
+TEST(GpuCheck, IgnoresAllOtherLines) {
+  // Other output of drivers and llama.cpp.
+  for (const char* line : {"", "3.41", "3.41 ", "ggml_vulkan: Found 1 Vulkan devices:", "x 2.0"}) {
+    EXPECT_FALSE(parse_gpu(line).has_value()) << line;
+  }
+}
+
 }  // namespace
 }  // namespace murmur::engine

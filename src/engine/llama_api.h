@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "answers/prompt/chat.h"
+#include "answers/prompt/generation.h"
 #include "base/result.h"
 #include "engine/engine.h"
 #include "net/http_client.h"

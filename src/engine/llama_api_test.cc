@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "base/utf8.h"
+#include "base/text.h"
 
 namespace murmur::engine {
 namespace {

@@ -5,12 +5,12 @@
 #include <span>
 #include <utility>
 
-#include "base/utf8.h"
+#include "base/text.h"
 #include "engine/engine_supervisor.h"
 #include "engine/llama_api.h"
 #include "net/asio.h"
 #include "net/http_client.h"
-#include "platform/scratch_folder.h"
+#include "platform/files.h"
 
 namespace murmur::engine {
 namespace {

@@ -7,8 +7,8 @@
 #include <variant>
 #include <vector>
 
-#include "api/chat/plain_request.h"
-#include "base/sentence.h"
+#include "api/chat/chat_request.h"
+#include "base/say.h"
 #include "engine/engine.h"
 
 namespace murmur::engine {

@@ -11,7 +11,7 @@
 #include "base/time.h"
 #include "engine/engine.h"
 #include "engine/remote_server.h"
-#include "net/server_url.h"
+#include "net/endpoint.h"
 
 namespace murmur::engine {
 

@@ -3,11 +3,11 @@
 #include <boost/asio/awaitable.hpp>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/result.h"
 #include "engine/engine.h"
-#include "engine/server_traits.h"
 #include "net/http_client.h"
 
 namespace murmur::engine {
@@ -37,5 +37,21 @@ struct RemoteRefusal {
 /// Identifies the server and its features by requests that generate nothing.
 [[nodiscard]] boost::asio::awaitable<Result<RemoteServer, RemoteRefusal>> discover(
     net::HttpClient& client, RemoteOptions options);
+
+/// A model in a server's GET /v1/models.
+struct ServedModel {
+  std::string id;
+  std::string owner;                 ///< "owned_by", which identifies some servers
+  std::uint32_t context_tokens = 0;  ///< 0: unknown
+  std::uint64_t parameters = 0;      ///< 0: unknown
+};
+
+/// Parses the answer. The error says what is wrong with it.
+[[nodiscard]] Result<std::vector<ServedModel>> parse_served_models(std::string_view json);
+
+/// Returns the model named `wanted`; if that is empty, the only one. Ollama's ":latest" may be
+/// omitted. The error lists the available models.
+[[nodiscard]] Result<ServedModel> choose_model(const std::vector<ServedModel>& served,
+                                               const std::string& wanted);
 
 }  // namespace murmur::engine

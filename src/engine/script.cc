@@ -5,9 +5,9 @@
 #include <optional>
 #include <utility>
 
-#include "base/utf8.h"
+#include "base/text.h"
 #include "platform/key_spelling.h"
-#include "platform/read_text.h"
+#include "platform/text_decoder.h"
 
 namespace murmur::engine {
 namespace json = boost::json;

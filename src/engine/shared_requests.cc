@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "api/json/json_reader.h"
-#include "api/json/member_edit.h"
+#include "api/json/json_writer.h"
 #include "net/asio.h"
 
 namespace murmur::engine {

@@ -8,8 +8,8 @@
 #include <string>
 
 #include "base/result.h"
+#include "engine/engine.h"
 #include "engine/engine_job.h"
-#include "engine/server_traits.h"
 #include "net/http_client.h"
 #include "net/task_group.h"
 

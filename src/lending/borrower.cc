@@ -14,7 +14,7 @@
 #include "net/asio.h"
 #include "net/task_group.h"
 #include "net/watchdog.h"
-#include "platform/scratch_folder.h"
+#include "platform/files.h"
 
 namespace murmur::lending {
 namespace asio = boost::asio;

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "base/result.h"
-#include "lending/member.h"
-#include "lending/terms.h"
+#include "lending/bulk_stream.h"
+#include "lending/lease_messages.h"
 
 namespace murmur::lending {
 

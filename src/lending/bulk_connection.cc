@@ -1,20 +1,103 @@
 #include "lending/bulk_connection.h"
 
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <sys/socket.h>
+
 #include <algorithm>
 #include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/ip/udp.hpp>
 #include <boost/asio/write.hpp>
+#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include <cstring>
 #include <utility>
 
-#include "base/printable.h"
+#include "api/json/sentence_json.h"
 #include "base/say.h"
-#include "lending/bulk_socket.h"
+#include "base/text.h"
+#include "net/asio.h"
 #include "net/tls_acceptor.h"
+#include "net/tls_certificate.h"
 #include "net/tls_context.h"
-#include "net/tls_trouble.h"
+#include "net/tls_tunnel.h"
 
 namespace murmur::lending {
+namespace {
+
+// The options of a bulk connection's TCP socket. A system that lacks one works without it.
+
+void set_socket_option(net::StreamSocket& socket, int level, int name, int value) {
+  (void)::setsockopt(socket.native_handle(), level, name, &value, sizeof(value));
+}
+
+/// Makes the kernel send small writes at once, and keep little that it cannot send yet.
+void keep_latency_low(net::StreamSocket& socket) {
+  constexpr int kUnsentBytesMax = 32 << 10;
+  set_socket_option(socket, IPPROTO_TCP, TCP_NODELAY, 1);
+  set_socket_option(socket, IPPROTO_TCP, TCP_NOTSENT_LOWAT, kUnsentBytesMax);
+}
+
+/// Marks the packets as background traffic or as normal ones. Wi-Fi and some routers let other
+/// packets pass the former.
+void set_background(net::StreamSocket& socket, bool is_background) {
+  constexpr int kClassSelector1 = 0x20;
+  const int traffic_class = is_background ? kClassSelector1 : 0;
+  set_socket_option(socket, IPPROTO_IP, IP_TOS, traffic_class);
+  set_socket_option(socket, IPPROTO_IPV6, IPV6_TCLASS, traffic_class);
+}
+
+/// Returns whether the socket is connected from an address that this machine no longer has.
+bool is_stranded(net::StreamSocket& socket) {
+  net::error_code ec;
+  const auto local = socket.local_endpoint(ec);
+  if (ec) { return false; }
+  boost::asio::ip::udp::endpoint own;
+  std::memcpy(own.data(), local.data(), std::min(local.size(), own.capacity()));
+  own.port(0);
+  boost::asio::ip::udp::socket probe(socket.get_executor());
+  probe.open(own.protocol(), ec);
+  if (!ec) { probe.bind(own, ec); }
+  return ec == boost::system::errc::address_not_available;
+}
+
+constexpr std::size_t kReasonBytesMax = 2000;
+
+Sentence bounded_reason(const Sentence& reason) {
+  const std::string safe = printable(std::string_view(reason).substr(0, kReasonBytesMax));
+  return safe == reason.text() ? reason : Sentence(safe);
+}
+
+}  // namespace
+
+std::optional<boost::json::object> read_greeting(std::string_view payload) {
+  boost::system::error_code ec;
+  boost::json::value parsed = boost::json::parse(payload, ec);
+  if (ec || !parsed.is_object()) { return std::nullopt; }
+  return std::move(parsed.get_object());
+}
+
+std::string end_payload(const Sentence& reason) {
+  if (reason.empty()) { return ""; }
+  openai::JsonWriter out;
+  openai::write_sentence(out.begin_object().key("reason"), bounded_reason(reason));
+  return out.end_object().take();
+}
+
+std::string end_payload(Refusal refusal) {
+  return refusal == Refusal::Busy ? R"({"refusal":"busy"})" : R"({"refusal":"unknown_service"})";
+}
+
+Sentence read_end(std::string_view payload, const std::string& sender) {
+  if (payload.empty()) { return {}; }
+  openai::JsonReader reader(payload, {});
+  const auto refusal = reader.root().child("refusal").text();
+  if (refusal == "busy") { return say("bulk_busy", sender); }
+  if (refusal == "unknown_service") { return say("bulk_unknown_service", sender); }
+  const Sentence reason = openai::read_sentence(reader.root().child("reason"));
+  return reason.empty() ? say("bulk_broke", sender) : bounded_reason(reason);
+}
+
 namespace asio = boost::asio;
 using net::error_code;
 using net::kNoThrow;

@@ -1,7 +1,9 @@
 #pragma once
 
+#include <algorithm>
 #include <boost/asio/ssl/stream.hpp>
 #include <boost/json/object.hpp>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -12,17 +14,66 @@
 #include <vector>
 
 #include "base/result.h"
-#include "lending/bulk_limits.h"
-#include "lending/bulk_messages.h"
+#include "base/say.h"
+#include "base/time.h"
+#include "lending/bulk_stream.h"
 #include "lending/frames.h"
-#include "lending/member.h"
-#include "lending/send_window.h"
-#include "lending/wakeup.h"
 #include "net/tls_tunnel.h"
 #include "net/watchdog.h"
 
 // Do not include this from headers: few source files should depend on OpenSSL.
+
 namespace murmur::lending {
+
+// The JSON in the frames that begin and end a bulk connection.
+
+/// Returns nothing unless the payload is a JSON object.
+[[nodiscard]] std::optional<boost::json::object> read_greeting(std::string_view payload);
+
+/// The reasons for which a request reaches no service.
+enum class Refusal : std::uint8_t { Busy, UnknownService };
+
+[[nodiscard]] std::string end_payload(const Sentence& reason);
+[[nodiscard]] std::string end_payload(Refusal refusal);
+/// Returns the reason that `sender` has given, safe for a log; empty only if the payload is.
+[[nodiscard]] Sentence read_end(std::string_view payload, const std::string& sender);
+
+/// Limits the data that a sender has under way, so that it fills the link but not the buffers of a
+/// router, behind which gossip would wait. TCP alone fills them. Like LEDBAT (RFC 6817), it takes
+/// any round trip above the shortest one as time in a queue.
+class SendWindow {
+ public:
+  static constexpr std::size_t kCreditStep = 16U << 10U;  ///< a receiver confirms no less at once
+  static constexpr std::size_t kBytesMin = 2 * kCreditStep;
+  static constexpr std::size_t kBytesMax = 2U << 20U;  ///< a receiver stores no more
+  static constexpr Duration kQueueTime = std::chrono::milliseconds(40);
+
+  /// Returns how many more bytes may be sent now.
+  [[nodiscard]] std::size_t room() const { return bytes_ - std::min(bytes_, under_way_); }
+  void sent(std::size_t bytes) { under_way_ += bytes; }
+  /// Returns false if so much was not under way.
+  [[nodiscard]] bool confirm(std::size_t bytes) {
+    if (bytes > under_way_) { return false; }
+    under_way_ -= bytes;
+    return true;
+  }
+
+  /// Takes a ping's round trip. The window changes only if it `was_full`, since otherwise the
+  /// delay is not its doing.
+  void observe(Duration round_trip, bool was_full) {
+    shortest_ = std::min(shortest_, round_trip);
+    if (!was_full) { return; }
+    const double wanted = to_seconds(shortest_ + kQueueTime);
+    const double factor = std::clamp(wanted / std::max(to_seconds(round_trip), 1e-6), 0.5, 2.0);
+    const auto scaled = static_cast<std::size_t>(static_cast<double>(bytes_) * factor);
+    bytes_ = std::clamp(scaled, kBytesMin, kBytesMax);
+  }
+
+ private:
+  std::size_t bytes_ = 2 * kBytesMin;
+  std::size_t under_way_ = 0;
+  Duration shortest_ = Duration::max();
+};
 
 /// The protocol behind a BulkStream. It reads from its socket at all times, so pings and the end
 /// get through while data waits. Credits bound that data. One thread; pending operations of the

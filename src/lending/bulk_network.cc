@@ -11,9 +11,9 @@
 #include <utility>
 #include <vector>
 
-#include "api/json/json_fields.h"
-#include "base/printable.h"
+#include "api/json/json_reader.h"
 #include "base/say.h"
+#include "base/text.h"
 #include "lending/bulk_connection.h"
 #include "net/eviction.h"
 #include "net/task_group.h"

@@ -9,10 +9,8 @@
 #include <string>
 
 #include "base/result.h"
-#include "lending/bulk_limits.h"
 #include "lending/bulk_stream.h"
-#include "lending/member.h"
-#include "net/client_network.h"
+#include "net/eviction.h"
 #include "net/tls_identity.h"
 #include "net/tls_tunnel.h"
 

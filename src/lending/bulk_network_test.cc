@@ -10,10 +10,9 @@
 #include <vector>
 
 #include "base/say.h"
-#include "lending/bulk_messages.h"
+#include "lending/bulk_connection.h"
 #include "lending/bulk_test_support.h"
 #include "lending/frames.h"
-#include "lending/send_window.h"
 
 namespace murmur::lending {
 namespace {

@@ -1,7 +1,10 @@
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <boost/json/object.hpp>
+#include <chrono>
+#include <cstddef>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -9,6 +12,8 @@
 
 #include "base/result.h"
 #include "base/time.h"
+#include "net/asio.h"
+#include "net/endpoint.h"
 
 namespace murmur::lending {
 
@@ -50,6 +55,36 @@ class BulkStream {
 
  private:
   std::shared_ptr<BulkConnection> connection_;
+};
+
+struct BulkLimits {
+  Duration ping_every = std::chrono::seconds(1);
+  /// A connection is lost after at most so many pings' time without a byte.
+  int silent_pings = 6;
+  Duration handshake = std::chrono::seconds(5);  ///< from the first byte to the request
+  std::size_t handshakes = 16;                   ///< at once; another one closes one of them
+  std::size_t connections_per_member = 8;        ///< that it has opened to this node
+  std::size_t connections = 64;                  ///< that all members have opened
+};
+
+/// The other end of a bulk connection.
+struct Member {
+  std::string name;
+  net::Endpoint endpoint;   ///< of its peer port; the host is an IP address
+  std::string fingerprint;  ///< of its identity; no other is accepted
+};
+
+/// A condition variable for the coroutines of one thread.
+class Wakeup {
+ public:
+  explicit Wakeup(const boost::asio::any_io_executor& executor)
+      : timer_(executor, net::Clock::time_point::max()) {}
+
+  [[nodiscard]] auto wait() { return timer_.async_wait(net::kNoThrow); }
+  void notify() { timer_.cancel(); }
+
+ private:
+  boost::asio::steady_timer timer_;
 };
 
 }  // namespace murmur::lending

@@ -1,6 +1,6 @@
 #include "lending/frames.h"
 
-#include "base/assert.h"
+#include "base/result.h"
 
 namespace murmur::lending {
 namespace {

@@ -5,8 +5,8 @@
 #include <string>
 #include <utility>
 
-#include "api/json/json_fields.h"
-#include "base/printable.h"
+#include "api/json/json_reader.h"
+#include "base/text.h"
 #include "engine/worker_protocol.h"
 
 namespace murmur::lending {

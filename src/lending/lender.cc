@@ -1,19 +1,77 @@
 #include "lending/lender.h"
 
+#include <unistd.h>
+
+#include <algorithm>
+#include <boost/asio/local/connect_pair.hpp>
+#include <boost/asio/local/stream_protocol.hpp>
 #include <boost/asio/post.hpp>
+#include <chrono>
+#include <filesystem>
+#include <fstream>
 #include <limits>
 #include <utility>
 
 #include "base/byte_text.h"
-#include "base/printable.h"
 #include "base/say.h"
+#include "base/text.h"
+#include "lending/bulk_stream.h"
 #include "lending/lease_messages.h"
-#include "lending/lendable.h"
 #include "lending/relay.h"
-#include "lending/wakeup.h"
 #include "net/watchdog.h"
+#include "platform/files.h"
 
 namespace murmur::lending {
+namespace {
+
+std::uint64_t quota_in(const std::string& folder, std::uint64_t limit_bytes) {
+  namespace fs = std::filesystem;
+  std::error_code ec;
+  const fs::space_info disk = fs::space(folder, ec);
+  if (ec) { return 0; }
+  std::uint64_t cached = 0;
+  for (fs::recursive_directory_iterator entry(folder, ec), end; !ec && entry != end;
+       entry.increment(ec)) {
+    std::error_code no_file;
+    const std::uint64_t size = entry->file_size(no_file);
+    if (!no_file) { cached += size; }
+  }
+  return cache_quota(limit_bytes, cached, disk.available);
+}
+
+}  // namespace
+
+Result<std::unique_ptr<engine::ChildProcess>> start_worker(
+    const WorkerConfig& config, std::uint64_t bytes, std::uint64_t limit_bytes,
+    net::StreamSocket& channel, engine::ChildProcess::Handlers handlers) {
+  const Result<void> made = make_private_folders(config.cache_folder);
+  if (!made) { return made.error(); }
+  boost::asio::local::stream_protocol::socket ours(channel.get_executor());
+  boost::asio::local::stream_protocol::socket theirs(channel.get_executor());
+  boost::system::error_code ec;
+  boost::asio::local::connect_pair(ours, theirs, ec);
+  if (ec) { return Error{"cannot make a socket: " + ec.message()}; }
+  channel = std::move(ours);
+  const engine::ChildCommand command{
+      .program = config.program,
+      .arguments = {"engine", "--lend-worker", "--memory", std::to_string(bytes), "--threads",
+                    std::to_string(config.threads), "--cache", config.cache_folder, "--cache-bytes",
+                    std::to_string(quota_in(config.cache_folder, limit_bytes))},
+      .channel = theirs.native_handle()};
+  return engine::ChildProcess::start(channel.get_executor(), command, std::move(handlers));
+}
+
+std::uint64_t memory_of(const engine::ChildProcess& worker) {
+  if (!worker.running()) { return 0; }
+  std::ifstream pages("/proc/" + std::to_string(worker.pid()) + "/statm");
+  std::uint64_t all = 0;
+  std::uint64_t resident = 0;
+  std::uint64_t of_files = 0;  // these count as free already
+  pages >> all >> resident >> of_files;
+  if (!pages || of_files > resident) { return 0; }
+  return (resident - of_files) * static_cast<std::uint64_t>(::sysconf(_SC_PAGESIZE));
+}
+
 namespace asio = boost::asio;
 
 namespace {
@@ -255,6 +313,67 @@ Lender::~Lender() {
 
 void Lender::set(LenderConditions conditions) {
   asio::post(network_.executor(), std::bind_front(&Impl::set, impl_, std::move(conditions)));
+}
+
+namespace {
+
+constexpr std::uint64_t kMarginMin = 64U << 20U;
+constexpr std::uint64_t kMarginMax = 1U << 30U;
+constexpr std::uint64_t kDiskKept = 1U << 30U;
+/// A change of an offer is announced if it has this size, or an eighth, and lasts for this time.
+constexpr std::uint64_t kOfferStepMin = 32U << 20U;
+constexpr Duration kOfferSettles = std::chrono::seconds(5);
+
+std::uint64_t minus_or_zero(std::uint64_t from, std::uint64_t taken) {
+  return from - std::min(from, taken);
+}
+
+std::uint64_t room_beyond(const DeviceMemory& memory, std::uint64_t kept) {
+  return minus_or_zero(memory.free_bytes + memory.worker_bytes, memory.reserved_bytes + kept);
+}
+
+}  // namespace
+
+std::uint64_t margin_bytes(const DeviceMemory& memory) {
+  return std::clamp(memory.total_bytes / 16, kMarginMin, kMarginMax);
+}
+
+std::uint64_t offer_bytes(const DeviceMemory& memory, std::uint64_t limit_bytes) {
+  return std::min(limit_bytes, room_beyond(memory, margin_bytes(memory)));
+}
+
+bool can_grant(const DeviceMemory& memory, std::uint64_t limit_bytes, std::uint64_t bytes) {
+  return bytes <= std::min(limit_bytes, room_beyond(memory, margin_bytes(memory) / 4 * 3));
+}
+
+std::uint64_t worker_limit(const DeviceMemory& memory, std::uint64_t limit_bytes,
+                           std::uint64_t bytes) {
+  return std::max(bytes, std::min(bytes + bytes / 4, offer_bytes(memory, limit_bytes)));
+}
+
+bool is_short(const DeviceMemory& memory) {
+  return memory.free_bytes < memory.reserved_bytes + margin_bytes(memory) / 4;
+}
+
+std::uint64_t cache_quota(std::uint64_t limit_bytes, std::uint64_t cached_bytes,
+                          std::uint64_t free_disk_bytes) {
+  const std::uint64_t room = minus_or_zero(cached_bytes + free_disk_bytes, kDiskKept);
+  return limit_bytes > room / 2 ? room : 2 * limit_bytes;
+}
+
+std::uint64_t SteadyOffer::follow(Instant now, std::uint64_t bytes, std::uint64_t limit_bytes) {
+  const std::uint64_t change = std::max(bytes, bytes_) - std::min(bytes, bytes_);
+  const bool is_at_an_end = bytes == 0 || bytes == limit_bytes;
+  const bool differs =
+      change >= std::max(kOfferStepMin, bytes_ / 8) || (change > 0 && is_at_an_end);
+  const Instant since = differs_since_.value_or(now);
+  differs_since_ = differs ? std::optional(since) : std::nullopt;
+  if (limit_bytes != limit_bytes_ || (differs && now - since >= kOfferSettles)) {
+    bytes_ = bytes;
+    limit_bytes_ = limit_bytes;
+    differs_since_.reset();
+  }
+  return bytes_;
 }
 
 }  // namespace murmur::lending

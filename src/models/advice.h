@@ -6,8 +6,10 @@
 #include <vector>
 
 #include "models/catalogue.h"
+#include "node/split/placement.h"
 
 // The rule by which a model is recommended. Pure.
+
 namespace murmur::models {
 
 /// About the speed at which people read: 4 words a second.
@@ -38,5 +40,9 @@ struct Advice {
 /// Recommends the best model that writes as fast as people read, or else the fastest. Any model
 /// that has the language comes before those that lack it. A model without a speed is left out.
 [[nodiscard]] Advice recommend(std::span<const Candidate> candidates, std::string_view language);
+
+/// Estimates the shape that engine::read_shape() would find in the model's file. The layers share
+/// equally what the file has beside its tables. Requires a model of catalogue().
+[[nodiscard]] split::ModelShape estimate_shape(const KnownModel& model);
 
 }  // namespace murmur::models

@@ -6,7 +6,7 @@
 
 namespace murmur::models {
 
-/// The figures from which a model's shape is estimated before its file is here (known_shape.h).
+/// The figures from which a model's shape is estimated before its file is here (advice.h).
 struct Dimensions {
   std::uint32_t layers = 0;
   std::uint32_t width = 0;

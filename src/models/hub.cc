@@ -4,12 +4,11 @@
 #include <array>
 #include <cstdlib>
 
-#include "base/printable.h"
 #include "base/say.h"
-#include "base/trim.h"
+#include "base/text.h"
 #include "models/url.h"
-#include "platform/read_file.h"
-#include "platform/read_text.h"
+#include "platform/files.h"
+#include "platform/text_decoder.h"
 
 namespace murmur::models {
 namespace {

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "base/sentence.h"
+#include "base/say.h"
 #include "models/web_head.h"
 
 namespace murmur::models {

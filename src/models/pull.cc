@@ -8,16 +8,13 @@
 
 #include "base/say.h"
 #include "engine/gguf_check.h"
-#include "models/convert/conversion.h"
 #include "models/convert/cross_encoder.h"
 #include "models/file_probe.h"
 #include "models/file_pull.h"
-#include "models/listing.h"
-#include "models/members/copy_plan.h"
 #include "models/members/member_pull.h"
+#include "models/members/member_search.h"
 #include "models/names.h"
 #include "models/pull_plan.h"
-#include "models/retry_policy.h"
 #include "models/url.h"
 #include "models/web_client.h"
 
@@ -436,6 +433,20 @@ bool Pull::report_progress() {
 Result<Pulled> pull(const PullRequest& request, const Hub& hub, Store store,
                     const PullCallbacks& callbacks) {
   return Pull(request, hub, store, callbacks).run();
+}
+
+void RetryPolicy::take(std::uint64_t bytes) {
+  bytes_ += bytes;
+  if (bytes_ >= kProgressBytes) { failures_ = 0; }
+}
+
+std::optional<Duration> RetryPolicy::after_failure(std::optional<Duration> asked) {
+  bytes_ = 0;
+  ++failures_;
+  if (failures_ > retries_ || (asked && *asked > kLongestAsked)) { return std::nullopt; }
+  if (asked) { return asked; }
+  constexpr unsigned kDoublingsMax = 10;
+  return std::min(kLongestWait, kFirstWait * (1U << std::min(failures_ - 1, kDoublingsMax)));
 }
 
 }  // namespace murmur::models

@@ -1,12 +1,232 @@
 #include "models/pull_plan.h"
 
+#include <algorithm>
+#include <array>
+#include <cctype>
 #include <filesystem>
+#include <initializer_list>
+#include <iterator>
+#include <map>
+#include <utility>
 
+#include "api/json/json_reader.h"
+#include "base/text.h"
 #include "models/convert/cross_encoder.h"
+#include "models/hub.h"
 #include "models/names.h"
 #include "models/url.h"
 
 namespace murmur::models {
+namespace {
+
+constexpr std::size_t kFilesMax = 20'000;
+constexpr openai::JsonReader::Limits kLimits{.depth = 32, .values = 500'000};
+constexpr std::uint64_t kFileBytesMax = std::uint64_t{1} << 50U;
+constexpr std::size_t kListedMax = 30;
+/// Marks a dynamic quant, which rounds some layers less than its plain namesake: "UD-Q4_K_M".
+constexpr std::string_view kDynamic = "UD-";
+
+bool is_model_file(std::string_view path) {
+  constexpr std::string_view kSuffix = ".gguf";
+  const std::string_view file = base_name(path);
+  return file.size() > kSuffix.size() &&
+         is_same_name(file.substr(file.size() - kSuffix.size()), kSuffix);
+}
+
+bool has_any(const std::string& stem, std::initializer_list<std::string_view> words) {
+  std::string lower = stem;
+  for (char& letter : lower) {
+    letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
+  }
+  return std::any_of(words.begin(), words.end(),
+                     [&](std::string_view word) { return lower.find(word) != std::string::npos; });
+}
+
+/// Returns whether it is a drafter, which only predicts tokens for a large model. A complete model
+/// with that ability has "MTP" inside its name.
+bool is_drafter(std::string_view path) {
+  constexpr std::array<std::string_view, 4> kKinds{"mtp", "eagle3", "dflash", "dspark"};
+  const auto begins = [](std::string_view text, std::string_view front) {
+    return is_same_name(text.substr(0, front.size()), front);
+  };
+  return std::any_of(kKinds.begin(), kKinds.end(), [&](std::string_view kind) {
+    return begins(path, std::string(kind) + '/') ||
+           begins(base_name(path), std::string(kind) + '-');
+  });
+}
+
+Result<HubFile> read_file_entry(const openai::Field& entry, std::string path) {
+  if (!is_safe_path(path)) {
+    return Error{"contains the unsafe file name \"" + printable(path.substr(0, 100)) +
+                 "\"; nothing was pulled"};
+  }
+  HubFile file;
+  file.path = std::move(path);
+  const openai::Field lfs = entry["lfs"];
+  const auto whole = lfs["size"].exists() ? lfs["size"] : entry["size"];
+  file.bytes = whole.whole_number(0, kFileBytesMax).value_or(0);
+  file.sha256 = sha256_from(lfs["sha256"].text().value_or(""));
+  return file;
+}
+
+/// Groups the files of each model.
+class Shelf {
+ public:
+  void add(HubFile file) {
+    const std::string_view name = base_name(file.path);
+    const std::string folder = file.path.substr(0, file.path.size() - name.size());
+    const auto split = split_name(name);
+    const std::string key =
+        folder + (split ? split_file(split->stem, 1, split->count) : std::string(name));
+    Set& set = sets_[key];
+    set.count = split ? split->count : 1;
+    set.files[split ? split->index : 1] = std::move(file);
+  }
+
+  std::vector<HubModel> models() && {
+    std::vector<HubModel> all;
+    for (auto& [key, set] : sets_) {
+      if (set.files.size() != set.count) { continue; }
+      HubModel model;
+      model.stem = stem_of(base_name(key));
+      model.quant = quant_of(model.stem);
+      for (auto& [index, file] : set.files) { model.files.push_back(std::move(file)); }
+      all.push_back(std::move(model));
+    }
+    std::stable_sort(all.begin(), all.end(),
+                     [](const HubModel& a, const HubModel& b) { return a.bytes() < b.bytes(); });
+    return all;
+  }
+
+ private:
+  struct Set {
+    std::size_t count = 1;
+    std::map<std::uint32_t, HubFile> files;  // by index, from 1
+  };
+  std::map<std::string, Set> sets_;  // by the first file's path
+};
+
+/// Returns a name that identifies the model among several: the quant if that is enough.
+std::string short_name(const Listing& listing, const HubModel& model) {
+  const auto same =
+      std::count_if(listing.models.begin(), listing.models.end(),
+                    [&](const HubModel& other) { return other.quant == model.quant; });
+  return model.quant.empty() || same > 1 ? model.stem : model.quant;
+}
+
+template <class Models>
+std::string listed(const Listing& listing, const Models& models) {
+  std::string text;
+  std::size_t count = 0;
+  for (const auto& model : models) {
+    if (count++ == kListedMax) { return text + ", ..."; }
+    text += (text.empty() ? "" : ", ") + short_name(listing, model);
+  }
+  return text;
+}
+
+/// Returns the models with this quant or, if there are none, with its dynamic variant.
+std::vector<HubModel> with_quant(const std::vector<HubModel>& models, std::string_view quant) {
+  std::vector<HubModel> fitting;
+  for (const std::string& name : {std::string(quant), std::string(kDynamic).append(quant)}) {
+    std::copy_if(models.begin(), models.end(), std::back_inserter(fitting),
+                 [&](const HubModel& model) { return is_same_name(model.quant, name); });
+    if (!fitting.empty()) { break; }
+  }
+  return fitting;
+}
+
+/// Returns whether the weights are rounded to 4 to 8 bits; with fewer, models lose much quality.
+bool has_four_to_eight_bits(const HubModel& model) {
+  return has_any(model.quant, {"q4", "q5", "q6", "q8", "mxfp4"});
+}
+
+/// Requires at least one model, the smallest first.
+HubModel usual(const std::vector<HubModel>& models) {
+  constexpr std::array<std::string_view, 6> kUsual{"Q4_K_M", "Q4_K_S", "Q4_0",
+                                                   "Q5_K_M", "Q6_K",   "Q8_0"};
+  for (const std::string_view quant : kUsual) {
+    const std::vector<HubModel> fitting = with_quant(models, quant);
+    if (!fitting.empty()) { return fitting.front(); }
+  }
+  const auto good = std::find_if(models.begin(), models.end(), has_four_to_eight_bits);
+  return good == models.end() ? models.front() : *good;
+}
+
+}  // namespace
+
+std::uint64_t HubModel::bytes() const {
+  std::uint64_t sum = 0;
+  for (const HubFile& file : files) { sum += file.bytes; }
+  return sum;
+}
+
+void mark_accessories(std::vector<HubModel>& models) {
+  const auto is_doubtful = [](const HubModel& model) {
+    return has_any(model.stem, {"lora", "adapter", "eagle3", "dflash", "dspark"});
+  };
+  bool has_plain = false;
+  for (HubModel& model : models) {
+    model.is_accessory = has_any(model.stem, {"mmproj", "imatrix", "ggml-vocab"}) ||
+                         is_drafter(model.files.front().path);
+    has_plain = has_plain || (!model.is_accessory && !is_doubtful(model));
+  }
+  for (HubModel& model : models) {
+    if (has_plain && is_doubtful(model)) { model.is_accessory = true; }
+  }
+}
+
+Result<Listing> parse_listing(std::string_view json) {
+  openai::JsonReader reader(json, kLimits);
+  const openai::Field root = reader.root();
+  Listing listing;
+  listing.revision = root["sha"].text().value_or("main");
+  if (!is_model_name(listing.revision)) { listing.revision = "main"; }
+  Shelf shelf;
+  std::vector<HubFile> checkpoint(kCheckpointFiles.size());
+  for (const openai::Field& entry : root["siblings"].items(kFilesMax)) {
+    std::string path(entry["rfilename"].text().value_or(""));
+    const auto place = static_cast<std::size_t>(std::ranges::find(kCheckpointFiles, path) -
+                                                kCheckpointFiles.begin());
+    const bool is_source = place < checkpoint.size();
+    if (!is_source && !is_model_file(path)) { continue; }
+    Result<HubFile> file = read_file_entry(entry, std::move(path));
+    if (!file) { return file.error(); }
+    if (is_source) {
+      checkpoint[place] = *std::move(file);
+    } else {
+      shelf.add(*std::move(file));
+    }
+  }
+  if (std::ranges::none_of(checkpoint, [](const HubFile& file) { return file.path.empty(); })) {
+    listing.checkpoint = std::move(checkpoint);
+  }
+  if (reader.problem()) { return Error{"cannot be read: " + printable(reader.problem()->message)}; }
+  listing.models = std::move(shelf).models();
+  mark_accessories(listing.models);
+  return listing;
+}
+
+Result<HubModel> choose(const Listing& listing, const std::string& repo, const std::string& quant) {
+  for (const HubModel& model : listing.models) {
+    if (is_same_name(model.stem, stem_of(quant))) { return model; }
+  }
+  std::vector<HubModel> models;
+  std::copy_if(listing.models.begin(), listing.models.end(), std::back_inserter(models),
+               [](const HubModel& model) { return !model.is_accessory; });
+  if (models.empty()) {
+    return Error{repo + " has no GGUF model; look for a repository with GGUF in its name"};
+  }
+  if (quant.empty()) { return usual(models); }
+  const std::vector<HubModel> fitting = with_quant(models, quant);
+  if (fitting.size() == 1) { return fitting.front(); }
+  if (fitting.empty()) {
+    return Error{repo + " has no " + printable(quant) + "; it has " + listed(listing, models)};
+  }
+  return Error{repo + " has several " + printable(quant) +
+               "; choose one: " + listed(listing, fitting)};
+}
+
 namespace {
 
 bool has_size(const std::string& path, std::uint64_t bytes) {

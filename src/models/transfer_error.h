@@ -3,7 +3,7 @@
 #include <optional>
 #include <string>
 
-#include "base/sentence.h"
+#include "base/say.h"
 #include "base/time.h"
 #include "models/hub.h"
 

@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "net/host_port.h"
+#include "net/endpoint.h"
 
 namespace murmur::models {
 namespace {

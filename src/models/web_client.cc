@@ -5,10 +5,10 @@
 
 #include <utility>
 
-#include "base/assert.h"
+#include "base/result.h"
 #include "base/say.h"
 #include "models/url.h"
-#include "net/tls_trouble.h"
+#include "net/tls_certificate.h"
 
 namespace murmur::models {
 namespace {

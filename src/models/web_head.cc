@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "base/trim.h"
+#include "base/text.h"
 #include "models/names.h"
 
 namespace murmur::models {

@@ -3,22 +3,53 @@
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/buffer.hpp>
+#include <boost/asio/generic/stream_protocol.hpp>
 #include <boost/system/error_code.hpp>
 #include <cstddef>
+#include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "base/time.h"
 #include "net/endpoint.h"
 #include "net/http_client.h"
-#include "net/name_lookup.h"
+#include "net/tls_certificate.h"
 #include "net/tls_tunnel.h"
-#include "net/transport_security.h"
 #include "net/watchdog.h"
 
 namespace murmur::net {
+
+/// Where a socket connects to: TCP or Unix.
+using Address = boost::asio::generic::stream_protocol::endpoint;
+
+struct Addresses {
+  boost::system::error_code error;
+  std::vector<Address> list;  ///< not empty unless there is an error; in the order to try them
+};
+
+/// Resolves a host's addresses through the system. The system's query cannot be cancelled and may
+/// take many seconds; cancel() ends the wait for it at once. One thread.
+class NameLookup {
+ public:
+  explicit NameLookup(boost::asio::any_io_executor executor);
+  ~NameLookup();
+  NameLookup(const NameLookup&) = delete;
+  NameLookup& operator=(const NameLookup&) = delete;
+
+  /// Returns the host's addresses; a numeric one needs no query. One call at a time.
+  [[nodiscard]] boost::asio::awaitable<Addresses> find(std::string host, std::uint16_t port);
+  /// Ends find() with operation_aborted. Idempotent.
+  void cancel();
+
+ private:
+  struct Question;
+  boost::asio::any_io_executor executor_;
+  std::shared_ptr<Question> question_;
+};
 
 /// A connection to one server over TCP, TLS or a Unix socket; it can be reopened after it was lost.
 /// Counts its bytes, without those that TLS adds.

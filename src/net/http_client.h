@@ -13,7 +13,7 @@
 #include "base/result.h"
 #include "base/time.h"
 #include "net/endpoint.h"
-#include "net/transport_security.h"
+#include "net/tls_certificate.h"
 
 namespace murmur::net {
 

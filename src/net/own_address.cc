@@ -16,7 +16,7 @@
 #include <tuple>
 
 #include "net/asio.h"
-#include "net/host_port.h"
+#include "net/endpoint.h"
 
 namespace murmur::net {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "net/host_port.h"
+#include "net/endpoint.h"
 
 namespace murmur::net {
 namespace {

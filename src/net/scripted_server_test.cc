@@ -16,7 +16,7 @@
 
 #include "base/time.h"
 #include "net/asio.h"
-#include "net/name_lookup.h"
+#include "net/connection.h"
 
 namespace murmur::net::testing {
 namespace {

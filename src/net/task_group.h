@@ -6,7 +6,7 @@
 #include <functional>
 #include <memory>
 
-#include "base/assert.h"
+#include "base/result.h"
 
 namespace murmur::net {
 

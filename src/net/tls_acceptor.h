@@ -12,7 +12,6 @@
 #include <string_view>
 
 #include "base/time.h"
-#include "net/client_network.h"
 #include "net/eviction.h"
 #include "net/tls_tunnel.h"
 

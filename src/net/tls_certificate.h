@@ -1,9 +1,13 @@
 #pragma once
 
+#include <boost/system/error_code.hpp>
 #include <memory>
 #include <string>
+#include <variant>
 
 #include "base/result.h"
+#include "net/tls_host.h"
+#include "net/tls_identity.h"
 
 namespace murmur::net {
 
@@ -43,5 +47,24 @@ class TlsCertificate {
   std::unique_ptr<Context> context_;
   std::string warning_;
 };
+
+// Explain, for users, how an operation on a TLS connection failed because of the other side.
+
+/// Explains why a public server's certificate is not accepted: `verdict` is one of OpenSSL's
+/// X509_V_ERR_*.
+[[nodiscard]] std::string certificate_trouble(long verdict);
+/// Explains a failed handshake, as seen by the client; never empty.
+[[nodiscard]] std::string handshake_trouble(const boost::system::error_code& ec);
+/// Returns whether a handshake failed, as seen by the server, because the client speaks HTTP
+/// without TLS.
+[[nodiscard]] bool is_plain_http(const boost::system::error_code& ec);
+/// Explains the end of a connection after its handshake; empty for a normal end. Only here does a
+/// client learn that the server refuses it: in TLS 1.3 its own part of the handshake is over by
+/// then.
+[[nodiscard]] std::string stream_trouble(const boost::system::error_code& ec);
+
+/// How a connection is protected: not at all, by TLS with a known node, or by TLS with a server
+/// whose certificate comes from a trusted authority.
+using TransportSecurity = std::variant<std::monostate, TlsPeer, TlsHost>;
 
 }  // namespace murmur::net

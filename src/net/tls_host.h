@@ -7,7 +7,7 @@
 
 namespace murmur::net {
 
-class TlsAuthorities;  // tls_authorities.h
+class TlsAuthorities;  // tls_tunnel.h
 using TlsAuthoritiesPtr = std::shared_ptr<const TlsAuthorities>;
 
 /// Returns the authorities that this machine trusts.

@@ -3,8 +3,8 @@
 #include <openssl/ssl.h>
 #include <openssl/x509.h>
 
-#include "base/assert.h"
-#include "net/crypto/certificate.h"
+#include "base/result.h"
+#include "net/crypto/identity.h"
 #include "net/tls_context.h"
 
 namespace murmur::net {

@@ -7,9 +7,9 @@
 #include <string>
 
 #include "answers/run/run.h"
-#include "base/sentence.h"
+#include "base/say.h"
 #include "base/time.h"
-#include "node/peer_directory.h"
+#include "node/peer_table.h"
 #include "node/run_cluster.h"
 
 namespace murmur::node {

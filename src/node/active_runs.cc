@@ -4,10 +4,9 @@
 #include <utility>
 
 #include "answers/tuning.h"
-#include "base/assert.h"
 #include "base/overloaded.h"
+#include "base/result.h"
 #include "base/say.h"
-#include "node/background.h"
 #include "node/demands.h"
 
 namespace murmur::node {

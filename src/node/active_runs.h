@@ -12,13 +12,12 @@
 
 #include "answers/run/run.h"
 #include "base/ids.h"
-#include "base/sentence.h"
+#include "base/say.h"
 #include "base/time.h"
 #include "node/absences.h"
-#include "node/effects.h"
-#include "node/input.h"
+#include "node/demands.h"
+#include "node/events.h"
 #include "node/job_dispatcher.h"
-#include "node/plan_load.h"
 #include "node/run_client.h"
 #include "node/run_cluster.h"
 

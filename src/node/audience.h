@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "cluster/membership/name_book.h"
-#include "node/peer_directory.h"
+#include "node/peer_table.h"
 
 namespace murmur::node {
 

@@ -6,7 +6,7 @@
 
 #include "cluster/membership/node_meta.h"
 #include "cluster/membership/signatures_test_support.h"
-#include "node/input.h"
+#include "node/events.h"
 
 // Members of a cluster for the tests of a node.
 namespace murmur::node::test {

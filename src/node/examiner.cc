@@ -7,7 +7,7 @@
 
 #include "answers/exam/schedule.h"
 #include "answers/tuning.h"
-#include "base/trim.h"
+#include "base/text.h"
 
 namespace murmur::node {
 namespace {

@@ -8,11 +8,10 @@
 #include <variant>
 #include <vector>
 
-#include "answers/exam/question.h"
+#include "answers/exam/generated.h"
 #include "base/ids.h"
 #include "base/time.h"
-#include "node/effects.h"
-#include "node/input.h"
+#include "node/events.h"
 #include "node/run_cluster.h"
 
 namespace murmur::node {

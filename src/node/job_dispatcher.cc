@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "base/assert.h"
+#include "base/result.h"
 #include "base/say.h"
 
 namespace murmur::node {

@@ -11,13 +11,13 @@
 #include <vector>
 
 #include "answers/prompt/generation.h"
-#include "answers/votes/repetition.h"
+#include "answers/votes/plain_text.h"
 #include "base/failure.h"
 #include "base/ids.h"
-#include "base/sentence.h"
-#include "node/effects.h"
+#include "base/say.h"
+#include "node/events.h"
 #include "node/queueing/job_queue.h"
-#include "node/queueing/token_speeds.h"
+#include "node/queueing/service_times.h"
 
 namespace murmur::node {
 

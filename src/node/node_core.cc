@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/assert.h"
 #include "base/overloaded.h"
+#include "base/result.h"
 #include "base/say.h"
 
 namespace murmur::node {

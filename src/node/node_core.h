@@ -12,14 +12,13 @@
 
 #include "base/ids.h"
 #include "base/rng.h"
-#include "base/sentence.h"
+#include "base/say.h"
 #include "base/time.h"
 #include "node/active_runs.h"
 #include "node/audience.h"
 #include "node/cluster_state.h"
-#include "node/effects.h"
+#include "node/events.h"
 #include "node/examiner.h"
-#include "node/input.h"
 #include "node/job_dispatcher.h"
 #include "node/known_members.h"
 #include "node/peer_table.h"
@@ -88,7 +87,7 @@ class NodeCore {
   void check_invariants() const;
 
  private:
-  // Inputs: requests (node_requests.cc).
+  // Inputs: requests (node_inputs.cc).
   void on(Instant now, const PromptSubmitted& input, Effects& out);
   void on(Instant now, const PlainSubmitted& input, Effects& out);
   void on(Instant now, const ProposalAsked& input, Effects& out);
@@ -99,7 +98,7 @@ class NodeCore {
   void on(Instant now, const ProposalEnded& input, Effects& out);
   void on(Instant now, const ProposalRefused& input, Effects& out);
   void on(Instant now, const PeerFailed& input, Effects& out);
-  // Inputs: from the cluster (node_cluster.cc).
+  // Inputs: from the cluster (node_inputs.cc).
   void on(Instant now, const PeerLoad& input, Effects& out);
   void on(Instant now, const ClusterEntered& input, Effects& out);
   void on(Instant now, const ClusterMoved& input, Effects& out);
@@ -137,7 +136,7 @@ class NodeCore {
   void answer_by_job(Instant now, AnswerOfRequest answer, queueing::JobClass job_class,
                      prompt::Generation&& generation, const queueing::Demand& demand, Effects& out);
 
-  // The peers that this node may ask (node_cluster.cc).
+  // The peers that this node may ask (node_inputs.cc).
   void handle(Instant now, const std::vector<PeerChange>& changes, Effects& out);
   void handle(Instant now, const PeerCame& change, Effects& out);
   void handle(Instant now, const PeerDoubted& change, Effects& out);

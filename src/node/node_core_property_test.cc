@@ -1,5 +1,5 @@
 // Random walks over all inputs of a node, including stale and repeated ones. In any order, the
-// promises of node_core.h and effects.h hold.
+// promises of node_core.h and events.h hold.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -9,7 +9,7 @@
 
 #include "answers/document/document_test_support.h"
 #include "answers/helpers/synthesis.h"
-#include "answers/reading/documents.h"
+#include "answers/reading/report.h"
 #include "base/rng.h"
 #include "node/cluster_test_support.h"
 #include "node/node_core.h"

@@ -4,8 +4,7 @@
 #include <map>
 
 #include "answers/trust/spare_weights.h"
-#include "answers/trust/weighted_sample.h"
-#include "base/utf8.h"
+#include "base/text.h"
 #include "cluster/membership/node_meta.h"
 
 namespace murmur::node {

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "answers/run/plan.h"
+#include "answers/run/strategy.h"
 #include "base/ids.h"
 #include "base/rng.h"
 #include "node/peer_table.h"

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "base/hash.h"
-#include "node/effects.h"
+#include "node/events.h"
 
 namespace murmur::node::test {
 

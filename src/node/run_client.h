@@ -7,8 +7,8 @@
 
 #include "answers/run/run.h"
 #include "base/ids.h"
-#include "base/sentence.h"
-#include "node/effects.h"
+#include "base/say.h"
+#include "node/events.h"
 
 namespace murmur::node {
 

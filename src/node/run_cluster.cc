@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "answers/reading/documents.h"
+#include "answers/reading/report.h"
 #include "node/peer_choice.h"
 
 namespace murmur::node {

@@ -11,7 +11,7 @@
 
 #include "answers/run/run.h"
 #include "base/rng.h"
-#include "node/input.h"
+#include "node/events.h"
 #include "node/job_dispatcher.h"
 #include "node/known_members.h"
 #include "node/peer_table.h"

@@ -3,8 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/printable.h"
-#include "base/trim.h"
+#include "base/text.h"
 #include "platform/key_spelling.h"
 
 namespace murmur {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
-#include "base/trim.h"
+#include "base/text.h"
 
 namespace murmur {
 

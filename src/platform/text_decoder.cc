@@ -1,15 +1,23 @@
 #include "platform/text_decoder.h"
 
 #include <iconv.h>
+#include <poll.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
+#include <bitset>
 #include <cerrno>
 #include <cstdint>
+#include <cstdio>
+#include <memory>
+#include <new>
+#include <system_error>
 #include <utility>
 
-#include "base/utf8.h"
-#include "platform/encoding_signs.h"
+#include "base/text.h"
+#include "platform/files.h"
 
 namespace murmur {
 namespace {
@@ -180,6 +188,187 @@ Result<void> TextDecoder::convert_line() {
     return Error{std::string(" is not in UTF-8, UTF-16 or Windows-1252") + kSaveAsUtf8};
   }
   return {};
+}
+
+namespace {
+
+constexpr std::size_t kHeadBytes = 4;
+
+bool is_binary_control(char byte) {
+  return static_cast<unsigned char>(byte) < ' ' &&
+         std::string_view("\t\n\r\f\x1b").find(byte) == std::string_view::npos;
+}
+
+/// Returns the length of the UTF-8 sequence of several bytes that begins `text`, or 0.
+std::size_t sequence_at_start(std::string_view text) {
+  for (std::size_t length = 2; length <= std::min<std::size_t>(4, text.size()); ++length) {
+    if (is_valid_utf8(text.substr(0, length))) { return length; }
+  }
+  return 0;
+}
+
+}  // namespace
+
+bool shows_encoding(std::string_view head) {
+  constexpr std::string_view kUnusual("\0\xEF\xFE\xFF", 4);
+  return head.size() >= kHeadBytes ||
+         (head.size() >= 2 && head.substr(0, 2).find_first_of(kUnusual) == std::string_view::npos);
+}
+
+std::optional<WideEncoding> wide_encoding_of(std::string_view head) {
+  constexpr WideEncoding kLittleEndian{"UTF-16LE", 2};
+  constexpr WideEncoding kBigEndian{"UTF-16BE", 2};
+  if (head.starts_with(std::string_view("\xFF\xFE\0\0", 4))) { return WideEncoding{"UTF-32LE", 4}; }
+  if (head.starts_with(std::string_view("\0\0\xFE\xFF", 4))) { return WideEncoding{"UTF-32BE", 4}; }
+  if (head.starts_with("\xFF\xFE")) { return kLittleEndian; }
+  if (head.starts_with("\xFE\xFF")) { return kBigEndian; }
+  if (head.size() < kHeadBytes) { return std::nullopt; }
+  const auto is_latin = [head](std::size_t low, std::size_t high) {
+    return !is_binary_control(head[low]) && head[high] == '\0';
+  };
+  if (is_latin(0, 1) && is_latin(2, 3)) { return kLittleEndian; }
+  if (is_latin(1, 0) && is_latin(3, 2)) { return kBigEndian; }
+  return std::nullopt;
+}
+
+bool looks_like_utf8(std::string_view line) {
+  std::size_t sequences = 0;
+  std::size_t strays = 0;
+  while (!line.empty()) {
+    const auto lead = static_cast<unsigned char>(line.front());
+    const std::size_t length = lead < 0x80 ? 0 : sequence_at_start(line);
+    // In Windows-1252 these would be an A with an accent, directly before symbols.
+    if (length > 0 && (lead == 0xC2 || lead == 0xC3 || lead == 0xE2)) { return true; }
+    if (lead >= 0x80) { ++(length > 0 ? sequences : strays); }
+    line.remove_prefix(std::max<std::size_t>(length, 1));
+  }
+  return sequences > strays + 1;
+}
+
+bool has_binary_controls(std::string_view line) {
+  return std::ranges::any_of(line, is_binary_control);
+}
+
+bool looks_like_other_script(std::string_view line) {
+  constexpr std::size_t kDifferentBytesMax = 4;  // Icelandic has four in a row
+  constexpr unsigned char kNoBreakSpace = 0xA0;
+  std::bitset<256> word;
+  for (const char each : line) {
+    const auto byte = static_cast<unsigned char>(each);
+    if (byte < 0x80 || byte == kNoBreakSpace) {
+      word.reset();
+    } else if (word.set(byte).count() > kDifferentBytesMax) {
+      return true;
+    }
+  }
+  return false;
+}
+
+namespace {
+
+constexpr std::size_t kTextChunkBytes = 64U << 10U;
+
+Result<void> move_lines(TextDecoder& decoder, std::string& text) {
+  while (const auto line = decoder.next_line()) {
+    if (!*line) { return line->error(); }
+    text += **line;
+  }
+  return {};
+}
+
+Error unreadable() { return Error{"cannot be read: " + std::generic_category().message(errno)}; }
+
+Error over_limit(std::size_t bytes_max) {
+  return Error{"is over the limit of " + std::to_string(bytes_max) + " bytes"};
+}
+
+/// Waits for bytes, also if another program has made the descriptor non-blocking.
+ssize_t read_chunk(int descriptor, std::string& chunk) {
+  for (;;) {
+    const ssize_t bytes = ::read(descriptor, chunk.data(), chunk.size());
+    if (bytes >= 0 || (errno != EINTR && errno != EAGAIN)) { return bytes; }
+    pollfd readable{descriptor, POLLIN, 0};
+    (void)::poll(&readable, 1, -1);
+  }
+}
+
+Result<void> read_all_lines(int descriptor, std::size_t bytes_max, Alphabet alphabet,
+                            std::string& text) {
+  TextDecoder decoder(SIZE_MAX, alphabet);
+  std::string chunk(kTextChunkBytes, '\0');
+  for (std::size_t total = 0;;) {
+    const ssize_t bytes = read_chunk(descriptor, chunk);
+    if (bytes < 0) { return unreadable(); }
+    if (bytes == 0) { break; }
+    total += static_cast<std::size_t>(bytes);
+    if (total > bytes_max) { return over_limit(bytes_max); }
+    decoder.add({chunk.data(), static_cast<std::size_t>(bytes)});
+    if (auto moved = move_lines(decoder, text); !moved) { return moved; }
+  }
+  decoder.finish();
+  return move_lines(decoder, text);
+}
+
+}  // namespace
+
+Result<std::string> decode_text(std::string_view bytes, Alphabet alphabet) {
+  TextDecoder decoder(SIZE_MAX, alphabet);
+  decoder.add(bytes);
+  decoder.finish();
+  std::string text;
+  if (const auto moved = move_lines(decoder, text); !moved) { return moved.error(); }
+  return {boost::system::in_place_value, std::move(text)};
+}
+
+Result<std::string> read_text(int descriptor, const std::string& name, std::size_t bytes_max,
+                              Alphabet alphabet) {
+  try {
+    std::string text;
+    const Result<void> read = read_all_lines(descriptor, bytes_max, alphabet, text);
+    if (!read) { return Error{name + ": " + read.error().message}; }
+    return {boost::system::in_place_value, std::move(text)};
+  } catch (const std::bad_alloc&) {  // a small device may have less memory than the limit
+    return Error{name + ": does not fit into this process's memory"};
+  }
+}
+
+Result<std::string> read_bytes(int descriptor, const std::string& name, std::size_t bytes_max) {
+  try {
+    std::string all;
+    std::string chunk(kTextChunkBytes, '\0');
+    while (all.size() <= bytes_max) {
+      const ssize_t bytes = read_chunk(descriptor, chunk);
+      if (bytes < 0) { return Error{name + ": " + unreadable().message}; }
+      if (bytes == 0) { return {boost::system::in_place_value, std::move(all)}; }
+      all.append(chunk, 0, static_cast<std::size_t>(bytes));
+    }
+    return Error{name + ": " + over_limit(bytes_max).message};
+  } catch (const std::bad_alloc&) {
+    return Error{name + ": does not fit into this process's memory"};
+  }
+}
+
+Result<std::string> read_text_file(const std::string& path, std::size_t bytes_max,
+                                   Alphabet alphabet) {
+  const auto close = [](std::FILE* open) { std::fclose(open); };
+  const std::unique_ptr<std::FILE, decltype(close)> file(std::fopen(path.c_str(), "re"), close);
+  struct stat status {};
+  if (!file || ::fstat(::fileno(file.get()), &status) != 0) {
+    return Error{path + ": " + unreadable().message};
+  }
+  if (S_ISDIR(status.st_mode)) { return Error{path + ": is a folder"}; }
+  if (std::cmp_greater(status.st_size, bytes_max)) {
+    return Error{path + ": " + over_limit(bytes_max).message};
+  }
+  return read_text(::fileno(file.get()), path, bytes_max, alphabet);
+}
+
+Result<std::string> read_private_text_file(const std::string& path, std::size_t bytes_max) {
+  const Result<std::string> bytes = read_private_file(path, bytes_max);
+  if (!bytes) { return bytes.error(); }
+  Result<std::string> text = decode_text(*bytes, Alphabet::Ascii);
+  if (!text) { return Error{path + ": " + text.error().message}; }
+  return text;
 }
 
 }  // namespace murmur

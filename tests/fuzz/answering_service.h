@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "api/chat/chat_request.h"
-#include "base/assert.h"
-#include "node/wire/propose.h"
+#include "base/result.h"
+#include "node/wire/headers.h"
 #include "server/admin/cluster_service.h"
 #include "server/admin/device_service.h"
 #include "server/http/service.h"

@@ -8,8 +8,7 @@
 #include <vector>
 
 #include "api/batches/batch_line.h"
-#include "api/batches/result_line.h"
-#include "base/assert.h"
+#include "base/result.h"
 #include "pieces.h"
 
 namespace {

@@ -7,12 +7,11 @@
 #include <string_view>
 #include <utility>
 
-#include "base/assert.h"
+#include "base/result.h"
 #include "documents/extract.h"
 #include "documents/pack.h"
 #include "documents/pdf/layout.h"
-#include "documents/signature.h"
-#include "documents/text/ascii.h"
+#include "documents/text/characters.h"
 
 namespace murmur::extract {
 namespace {

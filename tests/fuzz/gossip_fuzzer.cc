@@ -7,9 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "cluster/gossip/codec.h"
 #include "cluster/gossip/datagram.h"
-#include "cluster/gossip/decode.h"
-#include "cluster/gossip/encode.h"
 #include "cluster/gossip/lzw.h"
 #include "cluster/gossip/messages.h"
 #include "cluster/gossip/serf_messages.h"

@@ -10,7 +10,7 @@
 
 #include "answers/prompt/generation.h"
 #include "api/streams/sse.h"
-#include "base/assert.h"
+#include "base/result.h"
 #include "pieces.h"
 
 namespace murmur::fuzz {

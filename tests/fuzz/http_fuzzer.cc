@@ -18,11 +18,11 @@
 #include <vector>
 
 #include "answering_service.h"
-#include "base/assert.h"
+#include "base/result.h"
 #include "http_answers.h"
 #include "pieces.h"
 #include "server/chat/engine_routes.h"
-#include "server/http/request.h"
+#include "server/http/routes.h"
 #include "server/http/session.h"
 
 namespace murmur::fuzz {

@@ -8,9 +8,9 @@
 #include <string_view>
 #include <vector>
 
-#include "base/assert.h"
+#include "base/result.h"
+#include "cluster/gossip/codec.h"
 #include "cluster/gossip/datagram.h"
-#include "cluster/gossip/decode.h"
 #include "cluster/gossip/serf_messages.h"
 #include "cluster/membership/membership.h"
 

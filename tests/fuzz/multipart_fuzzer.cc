@@ -8,7 +8,7 @@
 
 #include "api/batches/objects.h"
 #include "api/batches/upload_form.h"
-#include "base/assert.h"
+#include "base/result.h"
 #include "pieces.h"
 
 namespace {

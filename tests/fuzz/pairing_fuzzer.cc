@@ -6,11 +6,10 @@
 #include <string_view>
 #include <vector>
 
-#include "base/assert.h"
+#include "base/result.h"
 #include "net/crypto/aes_gcm.h"
 #include "net/crypto/key_agreement.h"
-#include "net/pairing/admitter.h"
-#include "net/pairing/joiner.h"
+#include "net/pairing/pairing.h"
 
 namespace murmur::pairing {
 namespace {

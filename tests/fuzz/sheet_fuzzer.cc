@@ -4,9 +4,9 @@
 #include <string>
 #include <string_view>
 
-#include "base/assert.h"
-#include "base/utf8.h"
-#include "batches/sheet/prompt_parts.h"
+#include "base/result.h"
+#include "base/text.h"
+#include "batches/sheet/task.h"
 #include "batches/sheet/whole_file.h"
 #include "pieces.h"
 #include "platform/csv.h"

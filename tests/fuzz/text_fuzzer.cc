@@ -8,8 +8,7 @@
 
 #include "answers/prompt/prompt_template.h"
 #include "answers/votes/final_answer.h"
-#include "answers/votes/repetition.h"
-#include "answers/votes/selection.h"
+#include "answers/votes/plain_text.h"
 #include "answers/votes/vote.h"
 #include "api/backends/engine_event.h"
 #include "api/chat/api_error.h"
@@ -18,8 +17,8 @@
 #include "api/streams/answer_assembler.h"
 #include "api/streams/sse.h"
 #include "api/streams/stream_assembler.h"
-#include "base/assert.h"
-#include "base/utf8.h"
+#include "base/result.h"
+#include "base/text.h"
 #include "node/wire/headers.h"
 
 namespace murmur {

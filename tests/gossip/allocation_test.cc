@@ -1,8 +1,8 @@
 // A node decodes datagrams all the time: once its decoder is warm, none may cause an allocation.
 #include <gtest/gtest.h>
 
+#include "cluster/gossip/codec.h"
 #include "cluster/gossip/datagram.h"
-#include "cluster/gossip/encode.h"
 #include "gossip/allocations.h"
 #include "gossip/golden_packets.h"
 

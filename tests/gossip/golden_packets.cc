@@ -4,7 +4,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "base/assert.h"
+#include "base/result.h"
 #include "cluster/gossip/test_support.h"
 
 namespace murmur::gossip::test {

@@ -7,9 +7,8 @@
 #include <deque>
 
 #include "base/overloaded.h"
+#include "cluster/gossip/codec.h"
 #include "cluster/gossip/datagram.h"
-#include "cluster/gossip/decode.h"
-#include "cluster/gossip/encode.h"
 #include "cluster/gossip/lzw.h"
 #include "cluster/gossip/serf_messages.h"
 #include "cluster/gossip/stream_reader.h"

@@ -4,7 +4,7 @@
 #include <span>
 #include <utility>
 
-#include "base/assert.h"
+#include "base/result.h"
 #include "transcripts/narration.h"
 #include "transcripts/script.h"
 

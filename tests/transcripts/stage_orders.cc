@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/assert.h"
+#include "base/result.h"
 #include "transcripts/narration.h"
 #include "transcripts/stage.h"
 

@@ -8,7 +8,7 @@
 
 #include "answers/votes/asked.h"
 #include "kinds/training.h"
-#include "platform/read_file.h"
+#include "platform/files.h"
 
 namespace murmur::kinds {
 namespace {

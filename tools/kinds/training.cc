@@ -9,10 +9,9 @@
 #include <optional>
 #include <utility>
 
-#include "answers/kind/signs.h"
+#include "answers/kind/kind.h"
 #include "base/rng.h"
-#include "base/trim.h"
-#include "base/utf8.h"
+#include "base/text.h"
 
 namespace murmur::kinds {
 namespace {

@@ -1,7 +1,7 @@
 # Both ends of a model that is split over lenders. An object library, so that the kernels of each
 # engine's level come first when it is linked.
-add_library(murmur_engine_lend OBJECT cache_keeper.cc confinement.cc head_channel.cc lend_worker.cc
-  lent_backend.cc repacker.cc rpc_channel.cc socket_io.cc weight_cache.cc worker_channel.cc)
+add_library(murmur_engine_lend OBJECT confinement.cc lend_worker.cc
+  lent_backend.cc rpc_channel.cc weight_cache.cc)
 target_link_libraries(murmur_engine_lend PRIVATE murmur_flags
   PUBLIC murmur_engine murmur_crypto murmur_platform seccomp_library zstd_library)
 target_include_directories(murmur_engine_lend PUBLIC ${CMAKE_CURRENT_SOURCE_DIR}/..)

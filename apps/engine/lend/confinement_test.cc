@@ -15,7 +15,7 @@
 #include <functional>
 #include <thread>
 
-#include "platform/scratch_folder.h"
+#include "platform/files.h"
 
 namespace murmur::lend {
 namespace {

@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
@@ -14,10 +15,54 @@
 #include "engine_threads.h"
 #include "flag_number.h"
 #include "lend/confinement.h"
-#include "lend/worker_channel.h"
+#include "lend/lent_backend.h"
+#include "lend/rpc_channel.h"
+#include "lend/weight_cache.h"
 
 namespace murmur::lend {
 namespace {
+
+/// The worker's end of an RpcChannel. Weights go from the socket or the cache straight to their
+/// place in the backend's memory.
+class WorkerChannel : public RpcChannel {
+ public:
+  /// `backend` and `cache` must outlive this object.
+  WorkerChannel(int input, int output, LentBackend& backend, CacheKeeper& cache)
+      : RpcChannel(input, output),
+        backend_(backend),
+        cache_(cache) {}
+
+  bool end_message() override { return flush(); }
+
+ private:
+  bool receive_weights() override;
+
+  LentBackend& backend_;
+  CacheKeeper& cache_;
+};
+
+bool WorkerChannel::receive_weights() {
+  WeightsPlace place;
+  if (!receive_plain(&place, sizeof(place))) { return false; }
+  const std::size_t size = place.name.size;
+  char* const weights = backend_.place_for_weights(place.address, size);
+  if (weights == nullptr) { return false; }
+  if (size < kCachedBytesMin) { return receive_plain(weights, size); }
+
+  const bool is_cached = cache_.load(place.name, weights);
+  const CacheAnswer answer = is_cached ? CacheAnswer::Cached : CacheAnswer::Missing;
+  if (!send_plain(&answer, sizeof(answer))) { return false; }
+  if (is_cached) { return true; }
+  // In parts, so that the network and the disk work at the same time.
+  constexpr std::size_t kPartBytes = 128U << 10U;
+  cache_.begin_to_store(place.name);
+  for (std::size_t done = 0; done < size; done += kPartBytes) {
+    const std::size_t part = std::min(kPartBytes, size - done);
+    if (!receive_plain(weights + done, part)) { return false; }
+    cache_.store_part({weights + done, part});
+  }
+  return true;
+}
 
 constexpr int kFailed = 1;
 constexpr int kUsage = 2;

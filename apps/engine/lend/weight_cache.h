@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <filesystem>
 #include <functional>
@@ -8,9 +9,16 @@
 #include <string>
 #include <string_view>
 
-#include "lend/weights_name.h"
-
 namespace murmur::lend {
+
+/// Smaller weights are neither offered nor cached: sending them costs less than a round trip.
+inline constexpr std::uint64_t kCachedBytesMin = 32U << 10U;
+
+/// Identifies the weights of one tensor by their content.
+struct WeightsName {
+  std::uint64_t size = 0;
+  std::array<char, 32> sha256{};
+};
 
 /// A folder of weights, each in a file that is named by its SHA-256.
 ///
@@ -54,6 +62,28 @@ class WeightCache {
   int lock_ = -1;  // the folder itself
   bool has_lock_ = false;
   std::map<std::string, Entry> entries_;  // by the file's name; complete once it has the lock
+};
+
+/// Gives a confined worker its WeightCache. The worker cannot open files, so a child process does:
+/// the keeper. It does not trust the worker, which can only ask for weights by their hash, and hand
+/// in others. If the keeper fails, all weights are missing.
+class CacheKeeper {
+ public:
+  /// Forks the keeper, unless `folder` is empty. Requires that this process has only one thread.
+  /// The keeper closes its standard input and output, and ends after this object or this process.
+  CacheKeeper(const std::string& folder, std::uint64_t quota_bytes);
+  ~CacheKeeper();
+  CacheKeeper(const CacheKeeper&) = delete;
+  CacheKeeper& operator=(const CacheKeeper&) = delete;
+
+  /// Fills `weights`, which has `name.size` bytes. If it returns false, their content is arbitrary.
+  [[nodiscard]] bool load(const WeightsName& name, char* weights);
+  /// Announces weights. All of them must follow through store_part(), before any other call.
+  void begin_to_store(const WeightsName& name);
+  void store_part(std::string_view part);
+
+ private:
+  int socket_ = -1;
 };
 
 }  // namespace murmur::lend

@@ -5,10 +5,9 @@
 
 #include <fstream>
 
-#include "base/hex.h"
-#include "lend/cache_keeper.h"
+#include "base/encoding.h"
 #include "net/crypto/sha256.h"
-#include "platform/scratch_folder.h"
+#include "platform/files.h"
 
 namespace murmur::lend {
 namespace {

@@ -2,9 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "answers/document/collection.h"
 #include "answers/document/document_test_support.h"
-#include "base/utf8.h"
+#include "base/text.h"
 
 namespace murmur::document {
 namespace {

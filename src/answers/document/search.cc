@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "answers/document/words.h"
-#include "base/assert.h"
-#include "base/utf8.h"
+#include "base/result.h"
+#include "base/text.h"
 
 namespace murmur::document {
 namespace {

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "answers/document/collection.h"
+#include "answers/document/document.h"
 
 namespace murmur::document {
 

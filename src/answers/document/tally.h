@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "answers/document/collection.h"
+#include "answers/document/document.h"
 #include "answers/document/support.h"
 
 // Counts that need no model. Each takes one passage at a time, so that its caller can pause.

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -7,6 +8,7 @@
 #include "answers/document/document.h"
 
 // Sentences and words in any script, by ICU. All functions require UTF-8.
+
 namespace murmur::document {
 
 /// Returns the sentences, without the white space around them. A line break ends a sentence only if
@@ -25,5 +27,18 @@ namespace murmur::document {
 
 /// Returns the terms under which a text is indexed and searched, in order and with repetitions.
 [[nodiscard]] std::vector<Term> terms_in(std::string_view text);
+
+/// A writing system. Small models differ far more between these than between kinds of questions.
+enum class Script { Latin, Chinese, Japanese, Korean, Cyrillic, Arabic, Devanagari, Thai, Other };
+inline constexpr std::array kScripts{Script::Latin,      Script::Chinese,  Script::Japanese,
+                                     Script::Korean,     Script::Cyrillic, Script::Arabic,
+                                     Script::Devanagari, Script::Thai,     Script::Other};
+
+/// Returns "latin", "chinese" and so on.
+[[nodiscard]] std::string_view to_string(Script script);
+
+/// Returns the script in which a text is written. Names, formulas and code are in Latin letters in
+/// every language, so another script needs only a tenth of the letters. Requires UTF-8.
+[[nodiscard]] Script script_of(std::string_view text);
 
 }  // namespace murmur::document

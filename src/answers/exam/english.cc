@@ -1,4 +1,4 @@
-#include "answers/exam/language.h"
+#include "answers/exam/table.h"
 
 namespace murmur::moa::exam {
 

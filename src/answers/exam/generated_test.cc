@@ -8,7 +8,6 @@
 #include <string>
 #include <vector>
 
-#include "answers/exam/decks.h"
 #include "answers/exam/table.h"
 
 namespace murmur::moa::exam {

@@ -8,9 +8,8 @@
 #include "answers/document/words.h"
 #include "answers/votes/characters.h"
 #include "answers/votes/final_answer.h"
-#include "answers/votes/repetition.h"
-#include "base/trim.h"
-#include "base/utf8.h"
+#include "answers/votes/plain_text.h"
+#include "base/text.h"
 
 namespace murmur::moa::exam {
 namespace {

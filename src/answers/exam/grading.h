@@ -5,7 +5,6 @@
 #include <string_view>
 #include <vector>
 
-#include "answers/exam/language.h"
 #include "answers/exam/table.h"
 
 // Graders take any bytes. They ignore thoughts in <think> tags, and fail a text that ends in a

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/assert.h"
-#include "base/trim.h"
+#include "base/result.h"
+#include "base/text.h"
 
 namespace murmur::moa::exam {
 namespace {

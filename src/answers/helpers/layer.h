@@ -1,10 +1,18 @@
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
 #include <utility>
 #include <vector>
 
 #include "answers/run/machine.h"
+#include "answers/run/task.h"
+#include "answers/votes/vote.h"
+#include "base/failure.h"
+#include "base/say.h"
 #include "base/time.h"
 
 namespace murmur::moa {
@@ -51,5 +59,65 @@ class Layer {
 
 /// Returns the time that a step may take if it gets this part of what is left.
 [[nodiscard]] Duration share_of_time(const RunView& run, std::int64_t parts, std::int64_t of);
+
+/// The layers of the paper's Algorithm 1: each is written by this node and peers that are drawn
+/// anew, and refines the proposals of the one before. Differences from the paper: a layer may close
+/// without all of its proposals, and if it brought nothing, the one before it counts.
+class Layers {
+ public:
+  /// Call it in every step. Returns true if the strategy has nothing to do: a layer is open, or
+  /// this has ended the run because there is no proposal. Otherwise, once a layer was opened,
+  /// proposals() is not empty.
+  [[nodiscard]] bool waits(const RunView& run, const Event& event, Orders& orders);
+  /// Returns whether the plan has another layer, and there is reason and time for it.
+  [[nodiscard]] bool can_open(const RunView& run) const;
+  /// Opens it. Without a peer to ask, it hands the run over to the node's own model, unless the
+  /// strategy runs as in the paper. `live`: see Task.
+  void open(const RunView& run, Orders& orders, bool live = false);
+
+  /// Returns how many layers were opened.
+  [[nodiscard]] std::uint32_t count() const { return count_; }
+  /// Returns the tasks of the newest layer. Requires that one was opened.
+  [[nodiscard]] const std::vector<TaskPtr>& newest() const { return layer_->tasks(); }
+  /// Returns the usable proposals of the last layer that has any, in their recorded order.
+  [[nodiscard]] const std::vector<TaskPtr>& proposals() const { return proposals_; }
+  /// Returns the newest own proposal or, if there is none, the first of proposals().
+  [[nodiscard]] const TaskState& draft() const { return own_ ? *own_ : *proposals_.front(); }
+  /// Returns the draft as the answer if the own model can't judge the proposals, or need not.
+  [[nodiscard]] std::optional<Answer> draft_if_no_choice(const RunView& run) const;
+
+ private:
+  std::optional<Layer> layer_;
+  std::uint32_t count_ = 0;
+  bool is_open_ = false;
+  bool brought_any_ = true;  // the newest layer
+  std::vector<TaskPtr> proposals_;
+  TaskPtr own_;
+};
+
+/// Returns the failure if the node's own engine refused the client's request. It would refuse a
+/// synthesis too, so the run ends with this failure, even if peers are still writing.
+[[nodiscard]] std::optional<Failure> own_refusal(const std::vector<TaskPtr>& first_layer);
+
+/// Returns the needs of a run in layers: every proposal at its longest, and one own job.
+[[nodiscard]] Needs needs_of_layers(const Plan& plan, std::size_t peers);
+
+// Functions on proposals that have ended.
+
+/// Returns those that left text for the next step, in the same order.
+[[nodiscard]] std::vector<TaskPtr> usable_of(std::span<const TaskPtr> proposals);
+/// Returns their texts as a prompt has them.
+[[nodiscard]] prompt::ProposalsPtr texts_of(std::span<const TaskPtr> proposals);
+/// Returns the result of a weighted vote; those that were cut do not count.
+[[nodiscard]] std::optional<Verdict> verdict_of(std::span<const TaskPtr> proposals,
+                                                const Asked& asked);
+
+/// Returns what became of each but `except`.
+[[nodiscard]] std::vector<Sentence> outcomes_of(std::span<const TaskPtr> proposals,
+                                                const TaskPtr& except = nullptr);
+/// Returns the failure of a run in which none of `all` is usable. Its kind follows from `last`,
+/// those that were tried last.
+[[nodiscard]] Failure no_proposals(std::span<const TaskPtr> all, std::span<const TaskPtr> last,
+                                   bool is_out_of_time);
 
 }  // namespace murmur::moa

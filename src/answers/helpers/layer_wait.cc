@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "answers/trust/skill.h"
+#include "answers/trust/estimate.h"
 #include "answers/tuning.h"
 
 namespace murmur::moa {

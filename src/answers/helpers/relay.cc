@@ -5,8 +5,8 @@
 #include <memory>
 #include <utility>
 
-#include "answers/votes/repetition.h"
-#include "base/assert.h"
+#include "answers/votes/plain_text.h"
+#include "base/result.h"
 #include "base/say.h"
 
 namespace murmur::moa {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "answers/run/machine.h"
-#include "base/sentence.h"
+#include "base/say.h"
 #include "base/time.h"
 
 namespace murmur::moa {

@@ -3,13 +3,26 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <optional>
 #include <string>
 #include <vector>
 
-#include "answers/helpers/model_probes.h"
 #include "answers/run/machine.h"
+#include "base/time.h"
 
 namespace murmur::moa {
+
+/// Asks each member whose model is not known for one token. A peer that was named by hand shows its
+/// model only by an answer.
+class ModelProbes {
+ public:
+  /// Call it in every step, from the first on. Returns true while answers are worth waiting for.
+  [[nodiscard]] bool waits(const RunView& run, Orders& orders);
+
+ private:
+  std::vector<TaskPtr> probes_;
+  std::optional<Instant> ends_at_;
+};
 
 /// Has the best model answer Plan::samples times, on all members that have it. If those members go
 /// away or bring nothing, the next best model takes over. With a deadline, sampling ends after half

@@ -7,7 +7,7 @@
 
 #include <cstdint>
 
-#include "base/assert.h"
+#include "base/result.h"
 
 namespace murmur::moa::code_points {
 namespace {

@@ -3,7 +3,7 @@
 #include <cstddef>
 #include <string_view>
 
-#include "answers/prompt/chat.h"
+#include "answers/prompt/generation.h"
 
 namespace murmur::prompt {
 

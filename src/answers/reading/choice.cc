@@ -1,16 +1,17 @@
+#include "answers/reading/choice.h"
+
 #include <algorithm>
 #include <array>
 #include <string_view>
 #include <utility>
 
 #include "answers/reading/conclusion.h"
-#include "answers/reading/consultation.h"
+#include "answers/reading/inquiry.h"
 #include "answers/reading/prompts.h"
 #include "answers/reading/readers.h"
-#include "answers/reading/ways.h"
 #include "answers/tuning.h"
 #include "base/say.h"
-#include "base/utf8.h"
+#include "base/text.h"
 
 namespace murmur::moa {
 namespace {

@@ -9,7 +9,7 @@
 #include "answers/reading/prompts.h"
 #include "answers/tuning.h"
 #include "base/say.h"
-#include "base/utf8.h"
+#include "base/text.h"
 
 namespace murmur::moa {
 namespace {

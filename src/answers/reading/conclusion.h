@@ -10,7 +10,7 @@
 #include "answers/document/support.h"
 #include "answers/reading/inquiry.h"
 #include "answers/run/machine.h"
-#include "base/sentence.h"
+#include "base/say.h"
 
 // The ends of a run with documents.
 namespace murmur::moa {

@@ -7,12 +7,12 @@
 
 #include "answers/document/tally.h"
 #include "answers/document/words.h"
+#include "answers/reading/choice.h"
 #include "answers/reading/conclusion.h"
-#include "answers/reading/consultation.h"
+#include "answers/reading/inquiry.h"
 #include "answers/reading/prompts.h"
-#include "answers/reading/ways.h"
 #include "base/say.h"
-#include "base/trim.h"
+#include "base/text.h"
 
 namespace murmur::moa {
 namespace {

@@ -2,19 +2,22 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "answers/document/collection.h"
+#include "answers/document/document.h"
 #include "answers/document/search.h"
-#include "answers/reading/documents.h"
 #include "answers/reading/report.h"
 #include "answers/run/machine.h"
-#include "base/sentence.h"
+#include "answers/run/task.h"
+#include "base/say.h"
+#include "base/time.h"
 
 namespace murmur::moa {
 
@@ -73,5 +76,53 @@ using InquiryPtr = std::shared_ptr<Inquiry>;
 
 /// Returns whether an engine refused the task because its context is too small.
 [[nodiscard]] bool was_too_long(const TaskState& task);
+
+/// Keeps count of which node has read which parts in one run, from Task::reads.
+class ReadingLedger {
+ public:
+  explicit ReadingLedger(std::shared_ptr<const Documents> documents);
+
+  /// Notes that the strategy means to have so many further parts read, in about this time.
+  void expect(std::uint32_t parts, std::optional<Duration> time, Instant now);
+  /// Takes an attempt that begins or has ended. Returns the news for a client that watches.
+  [[nodiscard]] ReadingProgress note(const TaskState& attempt, Instant now);
+  /// Adds the figures to a strategy's report.
+  [[nodiscard]] ReadingReport complete(ReadingReport report) const;
+
+ private:
+  [[nodiscard]] std::optional<Duration> time_left(Instant now) const;
+
+  std::shared_ptr<const Documents> documents_;
+  document::Collection collection_;
+  std::vector<bool> is_read_;  // by passage
+  std::set<std::uint32_t> parts_read_;
+  std::map<std::string, std::set<std::uint32_t>> parts_by_node_;
+  Duration reading_time_{0};
+  // The stage that expect() has begun.
+  Instant since_;
+  std::uint32_t expected_ = 0;
+  std::set<std::uint32_t> done_;
+  std::optional<Duration> expected_time_;
+};
+
+/// Has the leader of an inquiry do one task that the client does not see. A server that refuses
+/// grammars or odds is asked without them. If the leader fails, the next one is asked.
+class Consultation {
+ public:
+  void start(Inquiry& inquiry, Task task, Orders& orders);
+  /// Call it in every step. Returns true while the task is open.
+  [[nodiscard]] bool waits(Inquiry& inquiry, const RunView& run, Orders& orders);
+
+  /// Returns the last attempt. Requires start().
+  [[nodiscard]] const TaskState& reply() const { return *attempt_; }
+  /// Returns whether the leader replied, even if with nothing.
+  [[nodiscard]] bool has_reply() const;
+  /// Returns why it did not.
+  [[nodiscard]] Failure failure() const;
+
+ private:
+  Task task_;
+  TaskPtr attempt_;
+};
 
 }  // namespace murmur::moa

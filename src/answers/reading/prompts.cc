@@ -6,8 +6,7 @@
 #include <utility>
 
 #include "answers/document/words.h"
-#include "base/trim.h"
-#include "base/utf8.h"
+#include "base/text.h"
 
 namespace murmur::moa {
 namespace {

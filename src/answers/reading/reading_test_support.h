@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "answers/document/document_test_support.h"
-#include "answers/reading/documents.h"
+#include "answers/reading/report.h"
 #include "answers/run/run_test_support.h"
-#include "base/sentence.h"
+#include "base/say.h"
 
 // A run with documents among members that reply by rules.
 namespace murmur::moa::test {

@@ -6,12 +6,14 @@
 #include <variant>
 #include <vector>
 
+#include "answers/document/document.h"
 #include "answers/prompt/generation.h"
-#include "base/sentence.h"
+#include "base/say.h"
 #include "base/time.h"
 
 // The news that a client gets about the reading of its documents. Parts are counted through all
 // files of a request, from 1.
+
 namespace murmur::moa {
 
 /// A place that supports the answer. Code copied its texts from the document.
@@ -70,5 +72,18 @@ struct ReadingProgress {
 };
 
 using ReadingNews = std::variant<ReadingProgress, ReadingReport>;
+
+/// The documents that a question is about, and the client's wishes for reading them. The run's
+/// conversation does not contain their text.
+struct Documents {
+  /// At least one, each with a passage; at most document::kTokensMax in all.
+  std::vector<document::Named> files;
+  bool stay_here = false;  ///< no other node gets any of it
+  /// The member that leads `minions` and `minion`, by name. Empty: the strongest.
+  std::string supervisor = {};
+  /// The things that the client's schema asks for, in words: "name, price (in euros), date". Empty:
+  /// it has no schema.
+  std::string fields = {};
+};
 
 }  // namespace murmur::moa

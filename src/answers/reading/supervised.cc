@@ -9,7 +9,7 @@
 #include "answers/reading/prompts.h"
 #include "answers/tuning.h"
 #include "base/say.h"
-#include "base/trim.h"
+#include "base/text.h"
 
 namespace murmur::moa {
 namespace {

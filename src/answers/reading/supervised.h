@@ -8,11 +8,10 @@
 #include <string_view>
 #include <vector>
 
-#include "answers/reading/consultation.h"
+#include "answers/reading/choice.h"
 #include "answers/reading/inquiry.h"
 #include "answers/reading/readers.h"
 #include "answers/reading/sweep.h"
-#include "answers/reading/ways.h"
 #include "answers/run/machine.h"
 
 namespace murmur::moa {

@@ -6,13 +6,18 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
+#include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
-#include "answers/document/collection.h"
+#include "answers/document/document.h"
+#include "answers/reading/conclusion.h"
 #include "answers/reading/inquiry.h"
 #include "answers/reading/prompts.h"
 #include "answers/run/machine.h"
+#include "base/say.h"
 
 namespace murmur::moa {
 
@@ -81,5 +86,20 @@ class Sweep {
 /// Returns all passages in pieces of whole parts. They do not depend on the question, so that the
 /// readers' caches serve the next one.
 [[nodiscard]] std::vector<Sweep::Piece> pieces_of(const document::Collection& collection);
+
+/// Joins the readers' lists. It drops duplicates, and items whose words are not in their passages.
+class ItemList {
+ public:
+  void add(const Inquiry& inquiry, std::span<const document::Range> passages,
+           std::string_view reply);
+  /// Returns the numbered list, or one without text if it has no item. Notes what was left out.
+  [[nodiscard]] Finding finding(Inquiry& inquiry) const;
+
+ private:
+  Finding finding_{.reason = say("items_listed")};
+  std::set<std::string> known_;
+  std::size_t invented_ = 0;
+  std::size_t repeated_ = 0;
+};
 
 }  // namespace murmur::moa

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "answers/votes/repetition.h"
+#include "answers/votes/plain_text.h"
 
 namespace murmur::moa {
 

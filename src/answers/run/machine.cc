@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "answers/tuning.h"
-#include "base/assert.h"
 #include "base/hash.h"
+#include "base/result.h"
 #include "base/rng.h"
 #include "base/say.h"
 

@@ -11,12 +11,12 @@
 
 #include "answers/reading/memory.h"
 #include "answers/reading/report.h"
-#include "answers/run/plan.h"
+#include "answers/run/strategy.h"
 #include "answers/run/task.h"
 #include "answers/votes/asked.h"
 #include "base/failure.h"
 #include "base/ids.h"
-#include "base/sentence.h"
+#include "base/say.h"
 #include "base/time.h"
 
 // Everything that a strategy sees and may do.

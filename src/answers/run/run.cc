@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "answers/helpers/synthesis.h"
-#include "answers/reading/ways.h"
+#include "answers/reading/choice.h"
 #include "answers/tuning.h"
-#include "base/assert.h"
+#include "base/result.h"
 #include "base/say.h"
 
 namespace murmur::moa {

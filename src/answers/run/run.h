@@ -8,15 +8,15 @@
 #include <variant>
 #include <vector>
 
-#include "answers/reading/ledger.h"
+#include "answers/reading/inquiry.h"
 #include "answers/run/machine.h"
-#include "answers/run/plan.h"
 #include "answers/run/run_record.h"
 #include "answers/run/scheduler.h"
+#include "answers/run/strategy.h"
 #include "answers/run/task.h"
 #include "base/byte_count.h"
 #include "base/ids.h"
-#include "base/sentence.h"
+#include "base/say.h"
 
 namespace murmur::moa {
 

@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -15,7 +16,7 @@
 #include "answers/trust/reliability.h"
 #include "answers/votes/asked.h"
 #include "base/ids.h"
-#include "base/sentence.h"
+#include "base/say.h"
 
 namespace murmur::moa {
 
@@ -78,5 +79,19 @@ class RunRecord {
   std::set<NodeId> failed_;
   Tally tally_;
 };
+
+/// Returns a remark that names the members whose final answer differs from that of `answer`, or
+/// nothing if there is none or the question is open. `generations` are in the order of their
+/// layers. A member's last layer with a final answer counts; it agrees if any text there does.
+[[nodiscard]] std::optional<Sentence> dissent_from(const TaskState& answer,
+                                                   std::span<const TaskPtr> generations,
+                                                   const Asked& asked);
+
+// Parts of the sentences about a run.
+
+/// Returns "open questions", "facts", "numbers" or "multiple choice".
+[[nodiscard]] Sentence say_kind(Wanted kind);
+/// Returns what became of a generation: "desk late (it was busy with other questions)".
+[[nodiscard]] Sentence say_outcome(const ProposalTrace& generation);
 
 }  // namespace murmur::moa

@@ -3,11 +3,10 @@
 #include <utility>
 
 #include "answers/prompt/deadly_request.h"
-#include "answers/votes/repetition.h"
-#include "base/assert.h"
+#include "answers/votes/plain_text.h"
+#include "base/result.h"
 #include "base/say.h"
-#include "base/trim.h"
-#include "base/utf8.h"
+#include "base/text.h"
 
 namespace murmur::moa {
 namespace {

@@ -8,14 +8,14 @@
 #include <string_view>
 #include <vector>
 
-#include "answers/document/collection.h"
+#include "answers/document/document.h"
 #include "answers/prompt/generation.h"
 #include "answers/run/answer_gate.h"
 #include "answers/run/trace.h"
 #include "answers/trust/panel.h"
 #include "base/failure.h"
 #include "base/ids.h"
-#include "base/sentence.h"
+#include "base/say.h"
 #include "base/time.h"
 
 namespace murmur::moa {

@@ -1,6 +1,6 @@
 #include "answers/run/trace.h"
 
-#include "answers/run/plan.h"
+#include "answers/run/strategy.h"
 
 namespace murmur::moa {
 

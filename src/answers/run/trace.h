@@ -13,7 +13,7 @@
 #include "base/byte_count.h"
 #include "base/failure.h"
 #include "base/ids.h"
-#include "base/sentence.h"
+#include "base/say.h"
 
 namespace murmur::moa {
 

@@ -3,15 +3,14 @@
 #include <set>
 #include <utility>
 
+#include "answers/reading/choice.h"
 #include "answers/reading/conclusion.h"
-#include "answers/reading/consultation.h"
-#include "answers/reading/finder.h"
+#include "answers/reading/inquiry.h"
 #include "answers/reading/readers.h"
 #include "answers/reading/sweep.h"
-#include "answers/reading/ways.h"
 #include "answers/tuning.h"
 #include "base/say.h"
-#include "base/trim.h"
+#include "base/text.h"
 
 namespace murmur::moa {
 namespace {

@@ -3,8 +3,7 @@
 #include <vector>
 
 #include "answers/helpers/candidates.h"
-#include "answers/helpers/layers.h"
-#include "answers/helpers/read_ahead.h"
+#include "answers/helpers/layer.h"
 #include "answers/helpers/synthesis.h"
 #include "answers/run/machine.h"
 #include "answers/tuning.h"

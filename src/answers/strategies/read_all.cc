@@ -3,15 +3,13 @@
 #include <utility>
 
 #include "answers/prompt/token_estimate.h"
+#include "answers/reading/choice.h"
 #include "answers/reading/conclusion.h"
-#include "answers/reading/item_list.h"
 #include "answers/reading/readers.h"
 #include "answers/reading/sweep.h"
-#include "answers/reading/ways.h"
 #include "answers/tuning.h"
 #include "base/say.h"
-#include "base/trim.h"
-#include "base/utf8.h"
+#include "base/text.h"
 
 namespace murmur::moa {
 namespace {

@@ -1,12 +1,11 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "answers/helpers/layers.h"
-#include "answers/helpers/proposals.h"
+#include "answers/helpers/layer.h"
 #include "answers/helpers/relay.h"
 #include "answers/helpers/synthesis.h"
 #include "answers/run/machine.h"
-#include "answers/votes/selection.h"
+#include "answers/votes/vote.h"
 #include "base/say.h"
 
 namespace murmur::moa {

@@ -6,14 +6,13 @@
 #include <utility>
 #include <vector>
 
-#include "answers/helpers/layers.h"
-#include "answers/helpers/proposals.h"
+#include "answers/helpers/layer.h"
 #include "answers/helpers/relay.h"
 #include "answers/helpers/synthesis.h"
 #include "answers/tuning.h"
 #include "answers/votes/vote.h"
 #include "base/say.h"
-#include "base/trim.h"
+#include "base/text.h"
 
 namespace murmur::moa {
 namespace {

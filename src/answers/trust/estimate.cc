@@ -1,6 +1,7 @@
 #include "answers/trust/estimate.h"
 
 #include <algorithm>
+#include <charconv>
 #include <cmath>
 #include <numeric>
 #include <utility>
@@ -8,6 +9,120 @@
 #include "answers/tuning.h"
 
 namespace murmur::moa {
+
+Regression::Regression(std::vector<double> spreads)
+    : spreads_(std::move(spreads)),
+      values_(spreads_.size()),
+      begins_(spreads_.size()) {}
+
+double Regression::log_odds_of(const Row& row) const {
+  double sum = row.offset;
+  for (const std::size_t effect : row.effects) { sum += values_[effect]; }
+  return sum;
+}
+
+double Regression::improve(std::span<const Row> rows) {
+  constexpr double kStepMax = 1;  // far from the fit the curve is flat, and a step overshoots
+  std::vector<double> step(size());
+  lower_.assign(size() * size(), 0);
+  for (std::size_t i = 0; i < size(); ++i) {
+    at(i, i) = 1 / (spreads_[i] * spreads_[i]);
+    step[i] = -values_[i] * at(i, i);
+    begins_[i] = i;
+  }
+  for (const Row& row : rows) {
+    const double p = 1 / (1 + std::exp(-log_odds_of(row)));
+    for (const std::size_t i : row.effects) {
+      step[i] += row.right - (row.answers * p);
+      for (const std::size_t j : row.effects) {
+        if (j <= i) { at(i, j) += row.answers * p * (1 - p); }
+        begins_[i] = std::min(begins_[i], j);
+      }
+    }
+  }
+  factorise();
+  solve_lower(step);
+  solve_upper(step);
+  double longest = 0;
+  for (const double each : step) { longest = std::max(longest, std::abs(each)); }
+  const double share = kStepMax / std::max(longest, kStepMax);
+  for (std::size_t i = 0; i < size(); ++i) { values_[i] += share * step[i]; }
+  return longest;
+}
+
+double Regression::variance(std::vector<double> factors) const {
+  solve_lower(factors);
+  return std::inner_product(factors.begin(), factors.end(), factors.begin(), 0.0);
+}
+
+void Regression::factorise() {
+  for (std::size_t i = 0; i < size(); ++i) {
+    for (std::size_t j = begins_[i]; j <= i; ++j) {
+      double rest = at(i, j);
+      for (std::size_t k = std::max(begins_[i], begins_[j]); k < j; ++k) {
+        rest -= at(i, k) * at(j, k);
+      }
+      at(i, j) = i == j ? std::sqrt(rest) : rest / at(j, j);
+    }
+  }
+}
+
+void Regression::solve_lower(std::vector<double>& vector) const {
+  for (std::size_t i = 0; i < size(); ++i) {
+    for (std::size_t j = begins_[i]; j < i; ++j) { vector[i] -= at(i, j) * vector[j]; }
+    vector[i] /= at(i, i);
+  }
+}
+
+void Regression::solve_upper(std::vector<double>& vector) const {
+  for (std::size_t i = size(); i-- > 0;) {
+    vector[i] /= at(i, i);
+    for (std::size_t j = begins_[i]; j < i; ++j) { vector[j] -= at(i, j) * vector[i]; }
+  }
+}
+
+double Skill::proven() const {
+  return caution == 0 ? accuracy : accuracy_at(log_odds(accuracy) - caution);
+}
+
+double log_odds(double p) { return std::log(p / (1 - p)); }
+
+double accuracy_at(double log_odds) {
+  constexpr double kAccuracyMin = 0.02;
+  return std::clamp(1 / (1 + std::exp(-log_odds)), kAccuracyMin, 1 - kAccuracyMin);
+}
+
+double wrong_answers(Wanted kind) { return kind == Wanted::Option ? 3 : 10; }
+
+double vote_weight(double accuracy, Wanted kind) {
+  return accuracy * (wrong_answers(kind) + 1) > 1 ? accuracy / (1 - accuracy) : 0;
+}
+
+double expected_accuracy(std::uint64_t parameters) {
+  const double tenfolds = parameters == 0 ? 0 : std::log10(static_cast<double>(parameters) / 1e9);
+  return std::clamp(accuracy_at(log_odds(kTuning.learning.accuracy_at_one_billion) +
+                                (kTuning.learning.log_odds_per_tenfold * tenfolds)),
+                    0.1, 0.9);
+}
+
+std::uint64_t parameters_in(std::string_view model_name) {
+  constexpr std::string_view kSeparators = "-_:/ ";
+  while (!model_name.empty()) {
+    const std::size_t end = std::min(model_name.find_first_of(kSeparators), model_name.size());
+    std::string_view word = model_name.substr(0, end);
+    model_name.remove_prefix(std::min(end + 1, model_name.size()));
+    if (word.ends_with(".gguf")) { word.remove_suffix(5); }
+    double number = 0;
+    const auto read = std::from_chars(word.data(), word.data() + word.size(), number);
+    if (read.ec != std::errc() || read.ptr + 1 != word.data() + word.size()) { continue; }
+    const char unit = *read.ptr;
+    if (number <= 0 || number > 1e4) { continue; }
+    if (unit == 'b' || unit == 'B') { return static_cast<std::uint64_t>(number * 1e9); }
+    if (unit == 'm' || unit == 'M') { return static_cast<std::uint64_t>(number * 1e6); }
+  }
+  return 0;
+}
+
 namespace {
 
 constexpr std::size_t kNoVoter = SIZE_MAX;

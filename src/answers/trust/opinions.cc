@@ -4,10 +4,10 @@
 #include <string>
 #include <string_view>
 
+#include "answers/votes/notation.h"
 #include "answers/votes/number_form.h"
 #include "answers/votes/number_words.h"
 #include "answers/votes/plain_text.h"
-#include "answers/votes/setting.h"
 #include "answers/votes/vote.h"
 #include "answers/votes/wording.h"
 

@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <charconv>
 #include <cmath>
+#include <set>
 #include <utility>
 
 #include "answers/tuning.h"
+#include "base/hash.h"
 
 namespace murmur::moa {
 namespace {
@@ -282,6 +284,28 @@ std::set<document::Script> Reliability::scripts_examined() const {
     for (const auto& [topic, score] : results.exam) { scripts.insert(topic.script); }
   }
   return scripts;
+}
+
+std::vector<Opinion> RepeatFilter::apply(const Asked& asked, std::vector<Opinion> opinions) {
+  if (opinions.size() < 2) { return opinions; }
+  if (!remember(asked, opinions)) {
+    for (Opinion& opinion : opinions) { opinion.answer.clear(); }
+  }
+  return opinions;
+}
+
+bool RepeatFilter::remember(const Asked& asked, const std::vector<Opinion>& opinions) {
+  std::set<std::string> members;
+  for (const auto& [source, answer] : opinions) {
+    members.insert(source.node + '\t' + source.model);
+  }
+  TraceHash hash;
+  hash.add(asked.words);
+  for (const std::string& member : members) { hash.add(member); }
+  if (std::ranges::count(questions_, hash.value()) > 0) { return false; }
+  questions_.push_back(hash.value());
+  if (questions_.size() > Reliability::kQuestionsMax) { questions_.pop_front(); }
+  return true;
 }
 
 }  // namespace murmur::moa

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "answers/kind/kind.h"
-#include "answers/kind/signs.h"
 #include "answers/votes/option_form.h"
 #include "answers/votes/plain_text.h"
 

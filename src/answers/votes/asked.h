@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "answers/document/script.h"
+#include "answers/document/words.h"
 
 namespace murmur::moa {
 

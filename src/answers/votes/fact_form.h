@@ -2,13 +2,16 @@
 
 #include <cstddef>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "answers/votes/setting.h"
+#include "answers/votes/asked.h"
+#include "answers/votes/notation.h"
 
 // A fact is what an answer adds to its question. These functions require text that as_read() gave.
+
 namespace murmur::moa {
 
 /// A final answer has at most this many words.
@@ -36,5 +39,16 @@ struct StatedWord {
 
 /// Returns whether a phrase has few enough words for a final answer.
 [[nodiscard]] bool is_brief(std::string_view phrase);
+
+/// Returns the final answers of some texts with one spelling for each fact. `answers` has the
+/// final_answer() of each text, or an empty text.
+///
+/// Facts agree if one has all words of the other ("Marple", "Miss Marple"), unless it is also part
+/// of a third that differs ("Korea"), or the longer one denies it. Sentences agree if that holds
+/// for their names, unless they differ by one word in the same place ("north of Paris", "south of
+/// Paris"). A sentence that is too long to be a fact agrees with the fact that it contains.
+[[nodiscard]] std::vector<std::string> with_facts_joined(std::vector<std::string> answers,
+                                                         std::span<const std::string_view> texts,
+                                                         const Asked& asked);
 
 }  // namespace murmur::moa

@@ -8,15 +8,14 @@
 #include "answers/votes/characters.h"
 #include "answers/votes/concluded.h"
 #include "answers/votes/fact_form.h"
-#include "answers/votes/marked_by_shape.h"
+#include "answers/votes/notation.h"
 #include "answers/votes/number_form.h"
 #include "answers/votes/number_words.h"
 #include "answers/votes/option_form.h"
 #include "answers/votes/plain_text.h"
 #include "answers/votes/sentence.h"
-#include "answers/votes/setting.h"
 #include "answers/votes/wording.h"
-#include "base/trim.h"
+#include "base/text.h"
 
 namespace murmur::moa {
 namespace {

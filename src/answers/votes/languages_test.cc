@@ -8,7 +8,7 @@
 #include "answers/votes/option_form.h"
 #include "answers/votes/plain_text.h"
 #include "answers/votes/vote.h"
-#include "base/utf8.h"
+#include "base/text.h"
 
 namespace murmur::moa {
 namespace {

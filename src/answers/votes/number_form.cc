@@ -11,7 +11,7 @@
 #include "answers/votes/characters.h"
 #include "answers/votes/plain_text.h"
 #include "answers/votes/wording.h"
-#include "base/trim.h"
+#include "base/text.h"
 
 namespace murmur::moa {
 namespace {

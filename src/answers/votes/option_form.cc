@@ -10,7 +10,7 @@
 #include "answers/votes/plain_text.h"
 #include "answers/votes/vocabulary.h"
 #include "answers/votes/wording.h"
-#include "base/trim.h"
+#include "base/text.h"
 
 namespace murmur::moa {
 namespace {

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "answers/prompt/generation.h"
 #include "answers/run/trace.h"
 #include "answers/votes/final_answer.h"
 
@@ -27,7 +28,7 @@ struct Plurality {
                                                  const Asked& asked);
 
 /// Returns the final answer of each text, so that texts that agree have equal answers; empty: the
-/// text has none. Spellings of a fact are joined (same_facts.h), and a numeral such as "1.250" is
+/// text has none. Spellings of a fact are joined (fact_form.h), and a numeral such as "1.250" is
 /// read as the other texts read it.
 [[nodiscard]] std::vector<std::string> final_answers(std::span<const std::string_view> texts,
                                                      const Asked& asked);
@@ -55,5 +56,14 @@ struct Verdict {
 /// Sets ProposalTrace::agrees in all proposals that come to the same answer as `answer`, which is
 /// one of them. Does nothing if it is null.
 void mark_agreement(RunTrace& trace, const Asked& asked, const ProposalTrace* answer);
+
+/// Returns the proposal that a model's reply names, as an index into `offered`, or nothing if it
+/// names none.
+///
+/// By number, it is the first number in the reply, counted from 1. By text, it is the first
+/// proposal with the same text or, if there is none, with the same final answer (final_answer.h).
+[[nodiscard]] std::optional<std::size_t> selected_index(std::string_view reply,
+                                                        const prompt::Proposals& offered,
+                                                        prompt::SelectionMode selection_mode);
 
 }  // namespace murmur::moa

@@ -11,7 +11,7 @@
 #include "answers/document/words.h"
 #include "answers/votes/characters.h"
 #include "answers/votes/plain_text.h"
-#include "base/assert.h"
+#include "base/result.h"
 
 namespace murmur::moa {
 namespace {

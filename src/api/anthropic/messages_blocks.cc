@@ -5,7 +5,7 @@
 
 #include "api/chat/chat_translation.h"
 #include "api/chat/request_fields.h"
-#include "api/json/member_edit.h"
+#include "api/json/json_writer.h"
 
 // Anthropic's documentation, "Create a message".
 namespace murmur::openai {

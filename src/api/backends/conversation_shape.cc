@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "api/json/json_reader.h"
-#include "api/json/member_edit.h"
+#include "api/json/json_writer.h"
 
 namespace murmur::openai {
 namespace {

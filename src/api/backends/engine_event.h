@@ -5,7 +5,8 @@
 
 #include "answers/prompt/generation.h"
 #include "api/chat/api_error.h"
-#include "api/chat/plain_request.h"
+#include "api/chat/chat_request.h"
+#include "api/json/json_reader.h"
 #include "base/result.h"
 
 namespace murmur::openai {
@@ -28,5 +29,14 @@ struct EngineEvent {
 /// Messages; parse_chunk() reads those of chats. The error says what is wrong.
 [[nodiscard]] Result<EngineEvent> parse_engine_event(ApiFormat api_format, std::string_view name,
                                                      std::string_view json);
+
+/// Reads a server's error from `object`, the value of {"error": ...}: in OpenAI's form,
+/// llama-server's (whose code is a status), vLLM's older one (the members are in `object` itself),
+/// or a plain text. `status` is the response's, or 0 within a stream, where the code replaces it.
+[[nodiscard]] ApiError read_error(const Field& object, unsigned status);
+
+/// Returns `text` as one line for logs and users: at most `bytes_max` bytes, without control
+/// characters.
+[[nodiscard]] std::string one_line(std::string_view text, std::size_t bytes_max);
 
 }  // namespace murmur::openai

@@ -3,6 +3,10 @@
 #include <gtest/gtest.h>
 
 #include <boost/json.hpp>
+#include <boost/json/parse.hpp>
+#include <string>
+
+#include "api/chat/chat_request.h"
 
 namespace murmur::openai {
 namespace {
@@ -120,6 +124,113 @@ TEST(ForcedCall, PassesOnOtherEventsUnchanged) {
   for (const std::string_view other : {"[DONE]", R"({"error":{"message":"x"}})",
                                        R"({"choices":[],"usage":{"prompt_tokens":3}})"}) {
     EXPECT_EQ(forced->translate(other), other);
+  }
+}
+
+constexpr std::string_view kTools = R"([{"type":"function","function":{"name":"add"}},)"
+                                    R"({"type":"function","function":{"name":"stop"}}])";
+
+std::string request_with(std::string_view choice, std::string_view tools = kTools) {
+  return R"({"messages":[],"tools":)" + std::string(tools) + R"(,"tool_choice":)" +
+         std::string(choice) + "}";
+}
+
+/// Returns the names of the tools that may be called.
+std::string demanded_by(std::string_view choice) {
+  const std::string body = request_with(choice);
+  JsonReader reader(body, {});
+  std::string names;
+  for (const Field& tool : demanded_tools(reader.root())) {
+    names.append(*tool["function"]["name"].text()).append(";");
+  }
+  EXPECT_FALSE(reader.problem());
+  return names;
+}
+
+std::string choice_error(const std::string& body, ApiFormat api_format = ApiFormat::Chat) {
+  const auto head = RequestBody(body).head(api_format);
+  return head ? "taken" : head.error().message;
+}
+
+TEST(ToolChoice, DemandsACallInThreeForms) {
+  EXPECT_EQ(demanded_by(R"("required")"), "add;stop;");
+  EXPECT_EQ(demanded_by(R"({"type":"function","function":{"name":"stop"}})"), "stop;");
+  EXPECT_EQ(demanded_by(R"({"type":"allowed_tools","allowed_tools":{"mode":"required","tools":)"
+                        R"([{"type":"function","function":{"name":"add"}}]}})"),
+            "add;");
+}
+
+TEST(ToolChoice, LeavesTheRestToTheModel) {
+  for (const std::string_view choice :
+       {R"("auto")", R"("none")", "null", R"({"type":"auto"})",
+        R"({"type":"allowed_tools","allowed_tools":{"mode":"auto","tools":[]}})"}) {
+    EXPECT_EQ(demanded_by(choice), "") << choice;
+  }
+}
+
+TEST(ToolChoice, ADemandForAMissingToolIsRefused) {
+  constexpr std::string_view kNone =
+      "tool_choice: requires a call, but tools has no matching function";
+  const std::string unknown = request_with(R"({"type":"function","function":{"name":"sub"}})");
+  EXPECT_EQ(choice_error(unknown), kNone);
+  EXPECT_EQ(choice_error(request_with(R"("required")", "[]")), kNone);
+  EXPECT_EQ(choice_error(R"({"messages":[],"tool_choice":"required"})"), kNone);
+  EXPECT_EQ(choice_error(request_with(R"("required")")), "taken");
+  EXPECT_EQ(choice_error(unknown, ApiFormat::Responses), "taken") << "its tools look different";
+}
+
+std::string chunk_of(const std::string& calls) {
+  return R"({"id":"x","choices":[{"index":0,"delta":{"tool_calls":[)" + calls +
+         R"(]},"finish_reason":null}]})";
+}
+
+/// Returns the numbers of the calls in a chunk, joined.
+std::string numbers(ToolCallNumbers& stream, const std::string& calls) {
+  const auto chunk = boost::json::parse(stream.apply(chunk_of(calls)));
+  std::string found;
+  for (const auto& call : chunk.at("choices").at(0).at("delta").at("tool_calls").as_array()) {
+    found += std::to_string(call.at("index").to_number<int>());
+  }
+  return found;
+}
+
+TEST(ToolCallNumbers, CallsWithOneIndexAndDifferentIdsAreDifferent) {
+  ToolCallNumbers stream;
+  EXPECT_EQ(numbers(stream, R"({"index":0,"id":"c1","function":{"name":"on","arguments":""}})"),
+            "0");
+  EXPECT_EQ(numbers(stream, R"({"index":0,"function":{"arguments":"{}"}})"), "0");
+  EXPECT_EQ(numbers(stream, R"({"index":0,"id":"c2","function":{"name":"off","arguments":""}})"),
+            "1");
+  EXPECT_EQ(numbers(stream, R"({"index":0,"function":{"arguments":"{}"}})"), "1");
+  EXPECT_EQ(numbers(stream, R"({"index":0,"id":"c1","function":{"arguments":" "}})"), "0");
+}
+
+TEST(ToolCallNumbers, CallsWithoutAnIndexGetOne) {
+  ToolCallNumbers stream;
+  EXPECT_EQ(numbers(stream, R"({"function":{"name":"on"}},{"function":{"name":"on"}})"), "01");
+  EXPECT_EQ(numbers(stream, R"({"function":{"arguments":"{}"}})"), "1");
+}
+
+TEST(ToolCallNumbers, EveryAnswerInAChunkIsKept) {
+  ToolCallNumbers stream;
+  const auto chunk = boost::json::parse(stream.apply(
+      R"({"choices":[{"index":0,"delta":{"tool_calls":[{"id":"a"},{"id":"b"}]}},
+                     {"index":1,"delta":{"tool_calls":[{"id":"c"}]}},
+                     {"index":2,"delta":{"content":"none"}}]})"));
+  EXPECT_EQ(chunk.at("choices"),
+            boost::json::parse(
+                R"([{"index":0,"delta":{"tool_calls":[{"id":"a","index":0},{"id":"b","index":1}]}},
+                    {"index":1,"delta":{"tool_calls":[{"id":"c","index":0}]}},
+                    {"index":2,"delta":{"content":"none"}}])"));
+}
+
+TEST(ToolCallNumbers, CorrectNumbersStayUnchanged) {
+  ToolCallNumbers stream;
+  for (const std::string& chunk :
+       {chunk_of(R"({"id":"a", "index":0})"), chunk_of(R"({"id":"b", "index":1})"),
+        chunk_of(R"({"index":0})"), chunk_of(""), std::string(R"({"choices":[]})"),
+        std::string("\"tool_calls\"")}) {
+    EXPECT_EQ(stream.apply(chunk), chunk);
   }
 }
 

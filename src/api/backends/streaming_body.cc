@@ -1,6 +1,5 @@
 #include "api/chat/chat_request.h"
 #include "api/json/json_writer.h"
-#include "api/json/member_edit.h"
 
 namespace murmur::openai {
 namespace {

@@ -2,8 +2,6 @@
 
 #include <cmath>
 
-#include "api/batches/nullable.h"
-
 namespace murmur::openai {
 namespace {
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <concepts>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -7,10 +8,13 @@
 #include <vector>
 
 #include "api/batches/batch_line.h"
-#include "base/sentence.h"
+#include "api/json/json_members.h"
+#include "api/json/json_writer.h"
+#include "base/say.h"
 
 // OpenAI's objects for files and batches. Times are Unix seconds. Empty texts and times of 0 are
 // written as null.
+
 namespace murmur::openai {
 
 struct FileObject {
@@ -83,5 +87,32 @@ struct BatchObject {
 [[nodiscard]] std::string to_json(const std::vector<BatchObject>& batches, bool has_more);
 /// Returns the answer to a DELETE. `object` is "file" or "batch".
 [[nodiscard]] std::string deleted_json(std::string_view object, std::string_view id);
+
+/// Writes members of an open object, with null for what is empty or 0.
+struct NullableWriter {
+  JsonWriter& out;
+
+  void text(std::string_view name, std::string_view text) const {
+    text.empty() ? out.key(name).null() : out.member(name, text);
+  }
+  void json(std::string_view name, std::string_view json) const {
+    out.key(name).raw(json.empty() ? "null" : json);
+  }
+  void number(std::string_view name, std::integral auto number) const {
+    number == 0 ? out.key(name).null() : out.member(name, number);
+  }
+  void sentence(std::string_view name, const Sentence& sentence) const {
+    sentence.empty() ? void(out.key(name).null()) : MemberWriter{out}(name, sentence);
+  }
+};
+
+inline void write_batch_error(JsonWriter& out, const BatchError& error) {
+  const NullableWriter nullable{out.begin_object()};
+  out.member("code", error.code);
+  MemberWriter{out}("message", error.message);
+  nullable.text("param", error.param);
+  nullable.number("line", error.line);
+  out.end_object();
+}
 
 }  // namespace murmur::openai

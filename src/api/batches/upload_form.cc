@@ -1,14 +1,140 @@
 #include "api/batches/upload_form.h"
 
+#include <algorithm>
 #include <charconv>
+#include <map>
 #include <utility>
 
-#include "base/printable.h"
+#include "base/percent.h"
 #include "base/say.h"
-#include "base/trim.h"
-#include "base/utf8.h"
+#include "base/text.h"
 
 namespace murmur::openai {
+namespace {
+
+constexpr std::string_view kCrLf = "\r\n";
+constexpr std::string_view kHeadEnd = "\r\n\r\n";
+constexpr std::size_t kBoundaryBytesMax = 200;  // RFC 2046 allows 70
+
+/// Returns a header's word in lower case, without the space around it.
+std::string header_token(std::string_view text) {
+  std::string token(trimmed(text));
+  for (char& c : token) {
+    if (c >= 'A' && c <= 'Z') { c = static_cast<char>(c - 'A' + 'a'); }
+  }
+  return token;
+}
+
+/// Returns the text before the first `end`, and removes both from `rest`.
+std::string_view take_before(std::string_view& rest, std::string_view end) {
+  const std::string_view text = rest.substr(0, rest.find(end));
+  rest.remove_prefix(std::min(rest.size(), text.size() + end.size()));
+  return text;
+}
+
+/// Does the same for a parameter's value, which may be in quotes, and the semicolon after it.
+std::string take_parameter_value(std::string_view& rest) {
+  rest = trimmed(rest);
+  if (!rest.starts_with('"')) { return std::string(trimmed(take_before(rest, ";"))); }
+  std::string value;
+  for (rest.remove_prefix(1); !rest.empty() && rest.front() != '"'; rest.remove_prefix(1)) {
+    // Browsers send any other backslash as it is.
+    if (rest.starts_with(R"(\")") || rest.starts_with(R"(\\)")) { rest.remove_prefix(1); }
+    value += rest.front();
+  }
+  take_before(rest, ";");
+  return value;
+}
+
+/// Returns the parameters of `type; name=value; ...` by their names in lower case.
+std::map<std::string, std::string> header_parameters(std::string_view rest) {
+  std::map<std::string, std::string> parameters;
+  take_before(rest, ";");
+  while (!rest.empty()) {
+    std::string name = header_token(take_before(rest, "="));
+    parameters.emplace(std::move(name), take_parameter_value(rest));
+  }
+  return parameters;
+}
+
+/// Decodes UTF-8'language'percent-encoded (RFC 8187), which .NET sends.
+std::string extended_value(std::string_view text) {
+  return percent_decoded(text.substr(text.rfind('\'') + 1));
+}
+
+/// Returns the parameters of the Content-Disposition among the lines of a part's head.
+std::map<std::string, std::string> disposition_in(std::string_view lines) {
+  while (!lines.empty()) {
+    std::string_view line = take_before(lines, kCrLf);
+    if (header_token(take_before(line, ":")) == "content-disposition") {
+      return header_parameters(line);
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
+std::optional<std::string> form_boundary(std::string_view content_type) {
+  if (header_token(content_type.substr(0, content_type.find(';'))) != "multipart/form-data") {
+    return std::nullopt;
+  }
+  std::string boundary = header_parameters(content_type)["boundary"];
+  if (boundary.empty() || boundary.size() > kBoundaryBytesMax) { return std::nullopt; }
+  return boundary;
+}
+
+MultipartReader::MultipartReader(std::string_view boundary, FormSink& sink)
+    : delimiter_("\r\n--" + std::string(boundary)),
+      sink_(sink) {}
+
+void MultipartReader::add(std::string_view bytes) {
+  unread_ += bytes;
+  std::string_view rest = unread_;
+  for (bool goes_on = true; goes_on && !ended() && !is_malformed();) {
+    goes_on = state_ == State::Head ? read_head(rest) : read_content(rest);
+  }
+  unread_ = ended() || is_malformed() ? std::string() : std::string(rest);
+}
+
+bool MultipartReader::read_content(std::string_view& rest) {
+  const std::size_t found = rest.find(delimiter_);
+  const bool has_end = found != std::string_view::npos;
+  // The last bytes may be the beginning of a delimiter.
+  const std::size_t sure =
+      has_end ? found : rest.size() - std::min(rest.size(), delimiter_.size() - 1);
+  if (state_ == State::Content && sure > 0) { sink_.on_bytes(rest.substr(0, sure)); }
+  rest.remove_prefix(sure);
+  if (!has_end) { return false; }
+  if (state_ == State::Content) { sink_.on_part_end(); }
+  rest.remove_prefix(delimiter_.size());
+  state_ = State::Head;
+  return true;
+}
+
+bool MultipartReader::read_head(std::string_view& rest) {
+  if (rest.starts_with("--")) {
+    state_ = State::Ended;
+    return true;
+  }
+  if (rest.substr(0, kPartHeadBytesMax).find(kHeadEnd) == std::string_view::npos) {
+    if (rest.size() >= kPartHeadBytesMax) { state_ = State::Malformed; }
+    return false;
+  }
+  std::string_view head = take_before(rest, kHeadEnd);
+  const bool ends_boundary = trimmed(take_before(head, kCrLf)).empty();
+  std::map<std::string, std::string> parameters = disposition_in(head);
+  if (!ends_boundary || parameters["name"].empty()) {
+    state_ = State::Malformed;
+    return true;
+  }
+  const std::string& extended = parameters["filename*"];
+  sink_.on_part(parameters["name"],
+                extended.empty() ? parameters["filename"] : extended_value(extended));
+  state_ = State::Content;
+  return true;
+}
+
 namespace {
 
 /// More than any valid value of a field has.

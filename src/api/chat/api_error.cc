@@ -6,11 +6,11 @@
 #include <optional>
 #include <vector>
 
-#include "api/backends/error_reader.h"
+#include "api/backends/engine_event.h"
 #include "api/json/json_members.h"
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
-#include "base/assert.h"
+#include "base/result.h"
 
 namespace murmur::openai {
 namespace {

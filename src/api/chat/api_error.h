@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "base/failure.h"
-#include "base/sentence.h"
+#include "base/say.h"
 
 namespace murmur::openai {
 

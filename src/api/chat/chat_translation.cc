@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "answers/prompt/chat.h"
+#include "answers/prompt/generation.h"
 #include "api/chat/request_fields.h"
 #include "api/ollama/ollama.h"
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "api/chat/api_error.h"
-#include "api/chat/plain_request.h"
+#include "api/chat/chat_request.h"
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
 #include "base/result.h"
@@ -31,7 +31,7 @@ enum class Attachments {
                                                          std::string_view body,
                                                          Attachments attachments);
 
-// Shared by the readers (messages_reader.cc, responses_reader.cc, ollama_reader.cc).
+// Shared by the readers (messages.cc, responses.cc, ollama.cc).
 
 inline constexpr JsonReader::Limits kTranslationLimits{.depth = 64, .values = 200'000};
 inline constexpr std::size_t kEntriesMax = 10'000;  ///< per list; request_bounds.h allows fewer

@@ -8,7 +8,6 @@
 #include "api/chat/api_error.h"
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
-#include "api/json/member_edit.h"
 #include "api/ollama/ollama.h"
 #include "base/say.h"
 

@@ -5,9 +5,9 @@
 #include <string>
 #include <string_view>
 
-#include "api/chat/plain_request.h"
+#include "api/chat/chat_request.h"
 #include "base/failure.h"
-#include "base/sentence.h"
+#include "base/say.h"
 
 // A prompt that is too long for the model's context. Libraries and agents recognise this error by
 // the words of each API's own server, and then shorten the conversation or choose another model.

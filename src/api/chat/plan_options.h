@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "answers/run/plan.h"
+#include "answers/run/strategy.h"
 #include "api/chat/chat_request.h"
 
 namespace murmur::openai {

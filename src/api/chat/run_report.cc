@@ -4,7 +4,7 @@
 
 #include "api/json/json_members.h"
 #include "api/json/sentence_json.h"
-#include "node/queueing/job_class.h"
+#include "node/queueing/service_times.h"
 #include "node/wire/headers.h"
 
 namespace murmur::openai {

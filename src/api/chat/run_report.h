@@ -7,7 +7,7 @@
 #include "answers/run/trace.h"
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
-#include "base/sentence.h"
+#include "base/say.h"
 
 namespace murmur::openai {
 

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "api/json/json_writer.h"
-#include "base/utf8.h"
+#include "base/text.h"
 
 namespace murmur::openai {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "answers/prompt/token_estimate.h"
 #include "api/chat/chat_translation.h"
-#include "api/json/member_edit.h"
+#include "api/json/json_writer.h"
 
 namespace murmur::openai {
 namespace {

@@ -1,16 +1,38 @@
 #pragma once
 
+#include <cstddef>
+#include <functional>
 #include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
 
 #include "api/chat/api_error.h"
-#include "api/chat/plain_request.h"
-#include "api/documents/attached_file.h"
+#include "api/chat/chat_request.h"
 #include "api/json/json_reader.h"
 #include "base/result.h"
+#include "base/say.h"
 
 // Each API's own form of a file in a message: `file` in chat completions, `input_file` in OpenAI's
 // responses, and `document` in Anthropic's messages.
+
 namespace murmur::openai {
+
+/// A file that a request brings or names, or a message that is read like one.
+struct AttachedFile {
+  std::string name;        ///< for citations and errors; may be empty
+  std::string media_type;  ///< may be empty
+  std::string bytes;
+  std::string id = {};     ///< set instead of the bytes if it was uploaded before
+  std::string param = {};  ///< its path in the request
+  /// It is in an earlier turn, so the request does not fail if it cannot be read.
+  bool is_old = false;
+  Sentence note = {};  ///< for the report; may be empty
+};
+
+/// The question for a document that comes without one.
+inline constexpr std::string_view kDefaultQuestion = "Summarize the document.";
+inline constexpr std::string_view kPlainTextType = "text/plain";
 
 /// Returns the type that such a part has in this API; empty if the API has none.
 [[nodiscard]] std::string_view file_part_type(ApiFormat api_format);
@@ -24,5 +46,33 @@ namespace murmur::openai {
 
 /// Returns the error for an id under which the node has no document.
 [[nodiscard]] ApiError document_not_found(const AttachedFile& file);
+
+/// A client's body without its files, and those files in their order.
+struct Detached {
+  std::string body;
+  std::vector<AttachedFile> files = {};
+};
+
+struct DetachOptions {
+  ApiFormat api_format = ApiFormat::Chat;
+  /// Returns whether a request for this model is answered by a plan.
+  std::function<bool(const std::string& model)> names_plan;
+  std::size_t body_bytes_max = 0;  ///< without the files
+};
+
+/// Returns false if detach_files() would return the body as it is. It only searches for a word.
+[[nodiscard]] bool may_have_files(std::string_view body, const DetachOptions& options);
+
+/// Takes the files out of a request, so that the rest of the node reads a small body of text.
+/// - Files without a question get kDefaultQuestion.
+/// - A part that cannot be read is an error in the newest turn. In earlier turns it stays, and a
+///   few words replace it later.
+/// - Anthropic's documents of text stay in their message if the request has no other file and is
+///   for the local model or offers tools.
+/// - If the body is still too large, its long messages become files where reads_long_input()
+///   allows it. Otherwise the error is a 413.
+/// Leaves other faults of the body to those who read it next. May run on any thread.
+[[nodiscard]] Result<Detached, ApiError> detach_files(std::string body,
+                                                      const DetachOptions& options);
 
 }  // namespace murmur::openai

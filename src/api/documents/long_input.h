@@ -6,12 +6,13 @@
 #include <string_view>
 #include <vector>
 
-#include "answers/prompt/chat.h"
+#include "answers/prompt/generation.h"
 #include "api/chat/overflow.h"
-#include "api/documents/attached_file.h"
+#include "api/documents/file_parts.h"
 #include "api/json/json_reader.h"
 
 // Messages that are too long for the context are read as documents (docs/api/context.md).
+
 namespace murmur::openai {
 
 /// Returns whether a client accepts that, by its body in any API. One that asks for the error does
@@ -50,5 +51,17 @@ enum class OldTurns {
 /// whether or not it would fit. Returns nothing if there is none.
 [[nodiscard]] std::optional<Shortened> without_pasted_texts(
     const prompt::Conversation& conversation);
+
+/// A long message as a question and the text that it is about.
+struct QuestionSplit {
+  std::string question;  ///< empty: the message seems to have none
+  /// The message without the question, with all its line breaks. A piece that may as well belong to
+  /// the text stays in both.
+  std::string text;
+};
+
+/// Finds the question at the start or the end of a message, or at both. It knows no words, only
+/// signs that languages share: question marks, colons, empty lines and shortness. Requires UTF-8.
+[[nodiscard]] QuestionSplit split_question(std::string_view message);
 
 }  // namespace murmur::openai

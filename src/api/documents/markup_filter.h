@@ -4,6 +4,8 @@
 #include <string>
 #include <string_view>
 
+#include "answers/prompt/generation.h"
+
 namespace murmur::openai {
 
 /// Disarms the images, links and raw HTML in a stream of Markdown (CommonMark with GitHub's
@@ -46,5 +48,20 @@ class MarkupFilter {
 
 /// Returns a text as one line in which no Markdown or HTML takes effect.
 [[nodiscard]] std::string escaped_markup(std::string_view text);
+
+/// The form of an answer about documents.
+struct ReadingForm {
+  prompt::AnswerFormPtr form;  ///< null: any text will do
+  bool withholds_tools = false;
+  std::string fields = {};  ///< as in moa::Documents
+};
+
+/// Takes the tools out of a client's form, which may be null, so that no instruction in a document
+/// can call one. They stay if the client demands a call: that is extraction into a schema.
+[[nodiscard]] ReadingForm reading_form(const prompt::AnswerFormPtr& form);
+
+/// Returns "n" or "logprobs" if that field makes free text pass as the engine's own events, whose
+/// markup cannot be disarmed. Otherwise empty.
+[[nodiscard]] std::string_view field_against_filter(const prompt::AnswerFormPtr& form);
 
 }  // namespace murmur::openai

@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdint>
 
 #include "api/chat/run_report.h"
+#include "api/documents/markup_filter.h"
 #include "api/json/json_members.h"
-#include "api/json/member_edit.h"
+#include "api/json/json_writer.h"
 
 namespace murmur::openai {
 namespace {
@@ -114,6 +116,123 @@ moa::ReadingProgress read_reading_progress(const Field& progress) {
     read.at.push_back(static_cast<std::uint32_t>(part.whole_number(0, UINT32_MAX).value_or(0)));
   }
   return read;
+}
+
+namespace {
+
+constexpr std::string_view kSourcesTitle = "Sources:";
+constexpr std::string_view kClosestTitle = "Closest passages:";
+constexpr std::string_view kNotePrefix = "Note: ";
+
+/// Removes the first line from a text, and returns it.
+std::string_view take_line(std::string_view& text) {
+  const std::string_view line = text.substr(0, text.find('\n'));
+  text.remove_prefix(std::min(text.size(), line.size() + 1));
+  return line;
+}
+
+bool is_coverage(std::string_view line) {
+  for (const std::string_view words : {"Read ", " of "}) {
+    if (!line.starts_with(words)) { return false; }
+    line.remove_prefix(words.size());
+    const std::size_t digits = line.find_first_not_of("0123456789");
+    if (digits == 0 || digits == std::string_view::npos) { return false; }
+    line.remove_prefix(digits);
+  }
+  return line.starts_with(" part") && line.ends_with('.');
+}
+
+bool is_sources_text(std::string_view text) {
+  std::string_view line = take_line(text);
+  if (line == kSourcesTitle || line == kClosestTitle) {
+    do { line = take_line(text); } while (line.starts_with('['));
+  }
+  if (!is_coverage(line)) { return false; }
+  while (text.starts_with(kNotePrefix)) { take_line(text); }
+  return text.empty();
+}
+
+}  // namespace
+
+std::string place_of(const moa::Citation& citation) {
+  if (citation.page > 0) { return citation.file + ", page " + std::to_string(citation.page); }
+  if (citation.line > 0) { return citation.file + ", line " + std::to_string(citation.line); }
+  return citation.heading.empty() ? citation.file : citation.file + ", under " + citation.heading;
+}
+
+std::string coverage_of(const moa::ReadingReport& report) {
+  std::string text = "Read " + std::to_string(report.parts_read) + " of " +
+                     std::to_string(report.parts) + (report.parts == 1 ? " part" : " parts");
+  std::string_view separator = ": ";
+  for (const moa::ReaderShare& reader : report.readers) {
+    text.append(separator).append(reader.node).append(" ").append(std::to_string(reader.parts));
+    separator = ", ";
+  }
+  return text + '.';
+}
+
+std::string_view title_of_citations(const moa::ReadingReport& report) {
+  return report.found ? kSourcesTitle : kClosestTitle;
+}
+
+std::string sources_text(const moa::ReadingReport& report) {
+  std::string text = "\n\n";
+  if (!report.citations.empty()) { text.append(title_of_citations(report)).append("\n"); }
+  std::size_t number = 0;
+  for (const moa::Citation& citation : report.citations) {
+    text += "[" + std::to_string(++number) + "] " + escaped_markup(place_of(citation)) + ": \"" +
+            escaped_markup(citation.quote) + "\"\n";
+  }
+  text += escaped_markup(coverage_of(report));
+  for (const Sentence& note : report.notes) {
+    text.append("\n").append(kNotePrefix).append(escaped_markup(note));
+  }
+  return text;
+}
+
+std::string_view without_sources(std::string_view answer) {
+  const std::string_view text = answer.substr(0, answer.find_last_not_of(" \r\n") + 1);
+  const std::size_t start = text.rfind("\n\n");
+  const bool has_sources = start != text.npos && is_sources_text(text.substr(start + 2));
+  return has_sources ? answer.substr(0, start) : answer;
+}
+
+namespace {
+
+std::uint64_t count_code_points(std::string_view text) {
+  const auto begins_one = [](char byte) { return (static_cast<unsigned char>(byte) >> 6U) != 2; };
+  return static_cast<std::uint64_t>(std::ranges::count_if(text, begins_one));
+}
+
+}  // namespace
+
+std::size_t characters_before(const moa::Citation& citation, std::string_view text) {
+  // The text around it tells a quotation from its repetitions.
+  std::size_t at = text.find(citation.before + citation.quote + citation.after);
+  at = at == std::string_view::npos ? text.find(citation.quote) : at + citation.before.size();
+  return at == std::string_view::npos ? 0 : count_code_points(text.substr(0, at));
+}
+
+void write_location(JsonWriter& out, const NativeCitation& citation) {
+  const moa::Citation& cited = citation.cited;
+  out.begin_object().member("type", cited.page > 0 ? "page_location" : "char_location");
+  out.member("cited_text", cited.quote).member("file_id", citation.file_id);
+  out.member("document_index", std::uint64_t{citation.file_index});
+  out.member("document_title", cited.file);
+  if (cited.page > 0) {
+    out.member("start_page_number", cited.page).member("end_page_number", cited.page + 1);
+  } else {
+    const std::uint64_t begin = citation.begin;
+    out.member("start_char_index", begin);
+    out.member("end_char_index", begin + count_code_points(cited.quote));
+  }
+  out.end_object();
+}
+
+void write_annotation(JsonWriter& out, const NativeCitation& citation) {
+  out.begin_object().member("type", "file_citation").member("file_id", citation.file_id);
+  out.member("filename", citation.cited.file);
+  out.member("index", std::uint64_t{citation.file_index}).end_object();
 }
 
 }  // namespace murmur::openai

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstddef>
 #include <string>
 #include <string_view>
 
@@ -7,8 +8,10 @@
 #include "answers/run/trace.h"
 #include "api/chat/chat_chunk.h"
 #include "api/json/json_reader.h"
+#include "api/json/json_writer.h"
 
 // The news of reading in an answer's `murmur` object (docs/api/documents.md).
+
 namespace murmur::openai {
 
 /// Returns an answer's `murmur` object: the trace's members and `reading`. Either may be null;
@@ -26,5 +29,36 @@ namespace murmur::openai {
 
 [[nodiscard]] moa::ReadingReport read_reading_report(const Field& reading);
 [[nodiscard]] moa::ReadingProgress read_reading_progress(const Field& progress);
+
+// A report of reading in words, for the end of an answer and for the command line.
+
+/// Returns "report.pdf, page 12", "notes.md, line 40", or only the file's name. Nothing is escaped.
+[[nodiscard]] std::string place_of(const moa::Citation& citation);
+/// Returns "Read 5 of 60 parts: laptop 3, phone 2." Nothing is escaped.
+[[nodiscard]] std::string coverage_of(const moa::ReadingReport& report);
+/// Returns "Sources:", or "Closest passages:" if nothing was found.
+[[nodiscard]] std::string_view title_of_citations(const moa::ReadingReport& report);
+
+/// Returns the text that follows an answer: an empty line, the citations, the coverage and the
+/// notes. No Markdown or HTML from a document takes effect in it.
+[[nodiscard]] std::string sources_text(const moa::ReadingReport& report);
+/// Returns an answer without such a text at its end. A model that saw it would imitate it.
+[[nodiscard]] std::string_view without_sources(std::string_view answer);
+
+/// A citation with the further facts that the forms of OpenAI and Anthropic have.
+struct NativeCitation {
+  moa::Citation cited;
+  std::string file_id;
+  std::size_t file_index = 0;  ///< among the files of the request
+  std::size_t begin = 0;       ///< the quotation's first character in the file's text
+};
+
+/// Returns the number of characters before the quotation in a file's text; 0 if it is not there.
+[[nodiscard]] std::size_t characters_before(const moa::Citation& citation, std::string_view text);
+
+/// Writes Anthropic's `page_location`, or `char_location` for a file without pages.
+void write_location(JsonWriter& out, const NativeCitation& citation);
+/// Writes OpenAI's `file_citation`.
+void write_annotation(JsonWriter& out, const NativeCitation& citation);
 
 }  // namespace murmur::openai

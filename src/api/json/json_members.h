@@ -12,7 +12,7 @@
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
 #include "api/json/sentence_json.h"
-#include "base/sentence.h"
+#include "base/say.h"
 #include "base/time.h"
 
 // A format that a node writes and another program of ours reads is described once, by a function

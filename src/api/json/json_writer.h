@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace murmur::openai {
 
@@ -49,5 +50,27 @@ class JsonWriter {
   std::string out_;
   bool needs_comma_ = false;
 };
+
+/// Sets and removes members of a JSON object without parsing the rest of it.
+class MemberEdit {
+ public:
+  /// `value` must be JSON.
+  MemberEdit& set(std::string_view name, std::string_view value);
+  MemberEdit& remove(std::string_view name);
+  [[nodiscard]] bool empty() const { return names_.empty(); }
+
+  /// Returns the object with the new members first. Copies all other members byte by byte. Requires
+  /// that `object` is a valid JSON object.
+  [[nodiscard]] std::string apply(std::string_view object) const;
+
+ private:
+  std::string json_ = "{";  // an object that is still open
+  std::vector<std::string_view> names_;
+};
+
+/// Returns `json` with each broken character replaced by U+FFFD, because one would make the whole
+/// text invalid: bytes that are not UTF-8, and escapes for half of a surrogate pair. Clients that
+/// cut texts by bytes or UTF-16 units send them. Drops a byte order mark at the start.
+[[nodiscard]] std::string repair_text(std::string json);
 
 }  // namespace murmur::openai

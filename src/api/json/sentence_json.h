@@ -2,7 +2,7 @@
 
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
-#include "base/sentence.h"
+#include "base/say.h"
 
 // A sentence as {"id", "values", "text"}; docs/dev/codes.md describes it.
 namespace murmur::openai {

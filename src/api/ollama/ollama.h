@@ -6,11 +6,12 @@
 #include <string_view>
 
 #include "api/chat/api_error.h"
-#include "api/chat/plain_request.h"
+#include "api/chat/chat_request.h"
 #include "api/json/json_reader.h"
 #include "base/result.h"
 
 // Ollama's own API (its documentation, "API"), for clients that speak no other.
+
 namespace murmur::openai {
 
 [[nodiscard]] constexpr bool is_ollama(ApiFormat api_format) {

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "api/chat/plain_request.h"
+#include "api/chat/chat_request.h"
 #include "base/result.h"
 
 namespace murmur::openai {
@@ -35,8 +35,8 @@ inline constexpr std::string_view kMessageStart =
     R"("model":"local","content":[],"stop_reason":null,"stop_sequence":null,)"
     R"("usage":{"input_tokens":0,"output_tokens":0}}})";
 
-// One for each API format (text_assembler.cc, native_assembler.cc, message_assembler.cc,
-// ollama_embeddings.cc).
+// One for each API format (stream_assembler.cc, stream_assembler.cc, stream_assembler.cc,
+// ollama.cc).
 
 [[nodiscard]] std::unique_ptr<AnswerAssembler> make_text_assembler();
 [[nodiscard]] std::unique_ptr<AnswerAssembler> make_native_assembler(std::string_view body);

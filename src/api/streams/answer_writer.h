@@ -11,8 +11,8 @@
 #include "answers/reading/report.h"
 #include "api/chat/api_error.h"
 #include "api/chat/chat_chunk.h"
-#include "api/chat/plain_request.h"
-#include "api/documents/native_citation.h"
+#include "api/chat/chat_request.h"
+#include "api/documents/reading_json.h"
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
 
@@ -117,7 +117,7 @@ class AnswerWriter {
                                                                std::string_view request,
                                                                AnswerWriter::OnEvent on_event);
 
-// One for each API (messages_writer.cc, responses_writer.cc, ollama_writer.cc).
+// One for each API (messages.cc, responses.cc, ollama.cc).
 
 [[nodiscard]] std::unique_ptr<AnswerWriter> make_messages_writer(CompletionHead head,
                                                                  AnswerWriter::OnEvent on_event);

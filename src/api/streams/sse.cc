@@ -2,7 +2,7 @@
 
 #include <optional>
 
-#include "base/assert.h"
+#include "base/result.h"
 
 namespace murmur::openai {
 namespace {

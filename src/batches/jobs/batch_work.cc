@@ -1,6 +1,5 @@
 #include "batches/jobs/batch_work.h"
 
-#include "batches/jobs/batch_rows.h"
 #include "batches/jobs/contents.h"
 
 namespace murmur::jobs {

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "batches/jobs/database.h"
@@ -11,6 +12,7 @@
 
 // The steps by which a node carries a batch from Validating to its end. Each is for a piece of work
 // of Store, may be repeated after a crash, and does nothing to a batch that was deleted.
+
 namespace murmur::jobs {
 
 struct OpenBatch {
@@ -62,5 +64,16 @@ void end_batch(Database& database, const std::string& id, const ResultFile& outp
 // For sweep(). Each returns whether it has deleted something.
 bool expire_batches(Database& database, std::int64_t now);
 bool erase_deleted_lines(Database& database);
+
+// The rows of a batch, as stored_batches.cc and batch_work.cc share them.
+
+/// Returns the number by which other tables refer to the batch, or 0 if there is no such batch. A
+/// key is never used again.
+[[nodiscard]] std::int64_t batch_key(Database& database, const std::string& id);
+/// Returns the batch with this key, whoever owns it.
+[[nodiscard]] std::optional<BatchRecord> batch_with_key(Database& database, std::int64_t key);
+[[nodiscard]] std::optional<BatchStatus> batch_status_from(std::string_view name);
+/// Deletes the batch and its result files, and leaves its lines to erase_deleted_lines().
+void erase_batch(Database& database, std::int64_t key);
 
 }  // namespace murmur::jobs

@@ -4,8 +4,8 @@
 #include <string>
 #include <string_view>
 
-#include "base/assert.h"
-#include "base/sentence.h"
+#include "base/result.h"
+#include "base/say.h"
 
 namespace murmur::jobs {
 

@@ -12,10 +12,8 @@
 
 #include "batches/jobs/batch_work.h"
 #include "batches/jobs/contents.h"
-#include "batches/jobs/disk.h"
-#include "batches/jobs/schema.h"
-#include "batches/jobs/sweep.h"
-#include "platform/scratch_folder.h"
+#include "batches/jobs/database.h"
+#include "platform/files.h"
 
 namespace murmur::jobs {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "batches/jobs/batch_rows.h"
+#include "batches/jobs/batch_work.h"
 #include "batches/jobs/contents.h"
 #include "batches/jobs/paging.h"
 

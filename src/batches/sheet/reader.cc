@@ -1,20 +1,211 @@
 #include "batches/sheet/reader.h"
 
 #include <algorithm>
+#include <cstddef>
 #include <deque>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <tuple>
 #include <utility>
+#include <vector>
 
 #include "api/json/json_reader.h"
+#include "base/result.h"
 #include "base/say.h"
-#include "base/trim.h"
-#include "batches/sheet/file_start.h"
+#include "base/text.h"
 #include "batches/sheet/record_maker.h"
-#include "batches/sheet/table_head.h"
 #include "platform/csv.h"
+#include "platform/key_spelling.h"
 #include "platform/text_decoder.h"
 
 namespace murmur::sheet {
 namespace {
+
+// The facts that the first bytes of a file show.
+
+/// Returns the cause and the cure if these bytes begin a well-known format that is no text.
+std::optional<Sentence> foreign_format(std::string_view bytes) {
+  const auto has = [bytes](std::string_view part) {
+    return bytes.find(part) != std::string_view::npos;
+  };
+  const bool is_zip = bytes.starts_with("PK\3\4");
+  if (bytes.starts_with("%PDF-") || (is_zip && has("word/"))) { return say("sheet_document"); }
+  if (is_zip || bytes.starts_with("\xD0\xCF\x11\xE0")) { return say("sheet_workbook"); }
+  if (bytes.starts_with("\x1F\x8B")) { return say("sheet_compressed"); }
+  if (bytes.starts_with("{\\rtf")) { return say("sheet_rich_text"); }
+  return std::nullopt;
+}
+
+/// Sets the line end, and whether results need a byte order mark. Excel reads UTF-8 only with one,
+/// so a file in any other encoding gets it too.
+void choose_encoding(std::string_view bytes, Format format, Layout& layout) {
+  const bool is_wide = wide_encoding_of(bytes).has_value();
+  const std::size_t end = bytes.find_first_of("\r\n");
+  // In UTF-16, these bytes may be half of another character. Such files come from Windows.
+  if (is_wide || (end != std::string_view::npos && bytes[end] == '\r')) {
+    layout.line_end = "\r\n";
+  }
+  const std::size_t last = bytes.find_last_of("\r\n");  // the bytes may end within a character
+  const bool is_legacy = last != std::string_view::npos && !is_valid_utf8(bytes.substr(0, last));
+  const bool is_marked = is_wide || bytes.starts_with("\xEF\xBB\xBF");
+  layout.has_mark = format == Format::Csv && (is_marked || is_legacy);
+}
+
+/// The row that names a table's columns.
+struct TableHead {
+  char separator = ',';
+  std::size_t end = 0;  ///< the offset of the row after it
+  CsvRow row = {};
+  bool follows_blank = false;            ///< the row above it has no text
+  std::vector<std::size_t> wanted = {};  ///< the index of each wanted column
+};
+
+constexpr std::size_t kSampleRows = 50;
+constexpr std::size_t kColumnsMax = 16'384;  // as in Excel
+
+/// The first rows with text, if they are split at one separator. Each might be the header.
+using Sample = std::vector<TableHead>;
+
+Sample sample_of(std::string_view text, char separator, bool skips_first) {
+  Sample sample;
+  CsvReader reader(text, separator);
+  if (skips_first) { (void)reader.next_row(); }
+  for (bool follows_blank = false; !reader.at_end() && sample.size() < kSampleRows;) {
+    CsvRow row = reader.next_row();
+    const bool is_blank = used_cells(row) == 0;
+    if (!is_blank) {
+      sample.push_back(
+          {separator, text.size() - reader.rest().size(), std::move(row), follows_blank});
+    }
+    follows_blank = is_blank;
+  }
+  return sample;
+}
+
+std::vector<std::size_t> columns_named(const CsvRow& row, const std::string& name) {
+  std::vector<std::size_t> exact;
+  std::vector<std::size_t> similar;
+  for (std::size_t i = 0; i < row.cells.size(); ++i) {
+    if (is_same_key(row.cells[i], name)) { (row.cells[i] == name ? exact : similar).push_back(i); }
+  }
+  return exact.empty() ? similar : exact;
+}
+
+/// Returns the first row that is no title. A spreadsheet fills a title's row with empty cells, and
+/// people leave a blank line below it.
+std::size_t first_below_titles(const Sample& sample) {
+  std::size_t widest = 0;
+  for (const TableHead& head : sample) { widest = std::max(widest, used_cells(head.row)); }
+  bool has_bare_title = false;
+  for (std::size_t i = 0; i < sample.size(); ++i) {
+    const CsvRow& row = sample[i].row;
+    const std::size_t used = used_cells(row);
+    if (used < widest && used * 2 <= row.cells.size()) { continue; }
+    if (row.cells.size() == 1) {
+      has_bare_title = true;
+      continue;
+    }
+    return !has_bare_title || sample[i].follows_blank ? i : 0;
+  }
+  return 0;
+}
+
+/// Returns whether the rows above one can be titles: they are narrower, or a few that a blank line
+/// sets apart. Otherwise a cell that equals a missing column's name would hide the rows above it.
+bool has_only_titles_above(const Sample& sample, std::size_t index) {
+  constexpr std::size_t kWideTitlesMax = 5;
+  const CsvRow& row = sample[index].row;
+  const auto is_narrower = [&](const TableHead& above) {
+    return used_cells(above.row) < used_cells(row);
+  };
+  const auto end = sample.begin() + static_cast<std::ptrdiff_t>(index);
+  return std::all_of(sample.begin(), end, is_narrower) ||
+         (index <= kWideTitlesMax && sample[index].follows_blank);
+}
+
+/// Returns the first row with all names. A title may be a column's name, so rows of several cells
+/// have priority.
+std::optional<std::size_t> first_with(const Sample& sample, const std::vector<std::string>& names) {
+  std::optional<std::size_t> found;
+  for (std::size_t i = 0; i < sample.size(); ++i) {
+    const CsvRow& row = sample[i].row;
+    const auto is_missing = [&](const auto& name) { return columns_named(row, name).empty(); };
+    if (std::ranges::any_of(names, is_missing) || !has_only_titles_above(sample, i)) { continue; }
+    if (used_cells(row) > 1) { return i; }
+    if (!found) { found = i; }
+  }
+  return found;
+}
+
+/// Returns how well a header fits the rows below it; more is better.
+auto fit_of(const Sample& sample, std::size_t head) {
+  const std::size_t width = sample[head].row.cells.size();
+  const auto rows =
+      std::count_if(sample.begin() + static_cast<std::ptrdiff_t>(head), sample.end(),
+                    [width](const TableHead& other) { return other.row.cells.size() == width; });
+  return std::tuple(width > 1, rows, width);
+}
+
+std::optional<TableHead> best_head(const std::vector<Sample>& samples,
+                                   const std::vector<std::string>& names) {
+  const Sample* best = nullptr;
+  std::size_t best_row = 0;
+  for (const Sample& sample : samples) {
+    if (sample.empty()) { continue; }
+    const auto row = names.empty() ? first_below_titles(sample) : first_with(sample, names);
+    // With one column, the first separator is as good as any.
+    if (!row || (best != nullptr && sample[*row].row.cells.size() == 1)) { continue; }
+    if (best == nullptr || fit_of(sample, *row) > fit_of(*best, best_row)) {
+      best = &sample;
+      best_row = *row;
+    }
+  }
+  if (best == nullptr) { return std::nullopt; }
+  return (*best)[best_row];
+}
+
+std::vector<Sentence> shown_columns(const CsvRow& row) {
+  constexpr std::size_t kShownMax = 30;
+  constexpr std::size_t kShownBytes = 60;
+  std::vector<Sentence> names;
+  for (const std::string& cell : row.cells) {
+    if (cell.empty() || names.size() == kShownMax) { continue; }
+    names.emplace_back(printable(utf8_prefix(folded(cell), kShownBytes)));
+  }
+  return names;
+}
+
+/// Finds the separator and the header in the first lines of a table, which `row.sources` then
+/// points into. The header must have all `wanted` names. Capitals and spaces around a name count
+/// only if several columns fit.
+Result<TableHead, Problem> find_table_head(std::string_view text,
+                                           const std::vector<std::string>& wanted) {
+  std::vector<Sample> samples;
+  const char named = named_separator(text.substr(0, text.find('\n')));
+  if (std::string_view(",;\t|").find(named) != std::string_view::npos) {
+    samples.push_back(sample_of(text, named, true));
+  } else {
+    for (const char separator : {',', ';', '\t'}) {
+      samples.push_back(sample_of(text, separator, false));
+    }
+  }
+  std::optional<TableHead> head = best_head(samples, wanted);
+  if (!head) { head = best_head(samples, {}); }  // for the error
+  if (!head || head->row.cells.size() > kColumnsMax) {
+    return Problem{.line = 1, .message = say("sheet_no_header")};
+  }
+  const std::uint64_t line = head->row.line;
+  for (const std::string& name : wanted) {
+    const std::vector<std::size_t> found = columns_named(head->row, name);
+    if (found.empty()) {
+      return Problem{line, name, say("sheet_no_column", name, shown_columns(head->row))};
+    }
+    if (found.size() > 1) { return Problem{line, name, say("sheet_column_twice", name)}; }
+    head->wanted.push_back(found.front());
+  }
+  return *std::move(head);
+}
 
 /// So many bytes decide the layout. The number is fixed, so the caller's pieces do not matter.
 constexpr std::size_t kStartBytes = 64U << 10U;

@@ -1,14 +1,56 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <optional>
+#include <string>
 #include <string_view>
+#include <vector>
 
-#include "batches/sheet/record.h"
+#include "base/say.h"
 #include "batches/sheet/task.h"
 
 namespace murmur::sheet {
+
+/// The reason why a record, or a whole file, gives no request.
+struct Problem {
+  std::uint64_t line = 0;  ///< from 1
+  std::string field = {};  ///< the column or field at fault; may be empty
+  Sentence message = {};   ///< the cause and the cure, without the line's number
+};
+
+/// A line of a file, or a row of a table, which may take several lines.
+struct Record {
+  enum class Kind : std::uint8_t {
+    Request,  ///< has `body`
+    Bad,      ///< has `problem`, and counts as a failed request
+    Header,   ///< the names of a table's columns: no request
+    Filler,   ///< a blank line, or a title above a table: no request
+  };
+  Kind kind = Kind::Filler;
+  /// The line on which it begins, from 1. It rises from record to record, so it identifies one.
+  std::uint64_t line = 0;
+  std::string body = {};  ///< JSON for POST /v1/chat/completions
+  Problem problem = {};
+
+  // For result_text():
+  /// The record without its last line end, in UTF-8, and mended so that results can follow it: a
+  /// row has one cell for each column, and a line of JSON is an object.
+  std::string text = {};
+  std::string surplus = {};  ///< a row's cells beyond the columns, each after a separator
+};
+
+/// The way in which a file is written. Results are written in the same way.
+struct Layout {
+  char separator = ',';
+  bool quotes_all = false;  ///< each cell of the header is in quotes
+  bool has_mark = false;    ///< results begin with a byte order mark
+  std::string line_end = "\n";
+  std::vector<std::string> columns = {};
+  /// The properties of the task's schema. A table gets a column for each, instead of "result".
+  std::vector<std::string> properties = {};
+};
 
 inline constexpr std::size_t kRecordBytesMax = std::size_t{1} << 20;
 

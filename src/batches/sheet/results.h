@@ -7,6 +7,7 @@
 #include "batches/sheet/reader.h"
 
 // To write results, read the input again, and pass every record, of any kind, to result_text().
+
 namespace murmur::sheet {
 
 /// The outcome of a record's request.

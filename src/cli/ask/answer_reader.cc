@@ -2,7 +2,94 @@
 
 #include <utility>
 
+#include "api/chat/truncation.h"
+#include "api/documents/reading_json.h"
+#include "api/json/json_members.h"
+#include "base/text.h"
+#include "cli/terminal/layout.h"
+
 namespace murmur::cli {
+namespace {
+
+using openai::Field;
+using openai::JsonReader;
+using openai::MemberReader;
+
+/// The last chunk has the whole trace.
+constexpr JsonReader::Limits kEventLimits{.depth = 32, .values = 1'000'000};
+constexpr std::size_t kExcerptBytes = 300;
+
+constexpr auto kPieceMembers = [](auto& piece, const auto& member) {
+  member("layer", piece.layer);
+  member("seat", piece.seat);
+  member("node", piece.node);
+  member("text", piece.text);
+};
+constexpr auto kPrefillMembers = [](auto& prefill, const auto& member) {
+  member("processed", prefill.processed);
+  member("total", prefill.total);
+};
+constexpr auto kProgressMembers = [](auto& progress, const auto& member) {
+  member("layer", progress.layer);
+  member("seat", progress.seat);
+  member("node", progress.node);
+  member("state", progress.state);
+  member("busy", progress.busy);
+  member("prompt_progress", progress.prefill, kPrefillMembers);
+};
+constexpr auto kUsageMembers = [](auto& usage, const auto& member) {
+  member("prompt_tokens", usage.prompt_tokens);
+  member("completion_tokens", usage.completion_tokens);
+};
+
+}  // namespace
+
+Result<AnswerEvent> parse_answer_event(std::string_view text) {
+  JsonReader json(text, kEventLimits);
+  if (json.problem()) { return Error{"the node's stream is not JSON"}; }
+  const Field chunk = json.root();
+  AnswerEvent event;
+  if (chunk["error"].exists()) {
+    event.error = error_message(text);
+    event.error_code = error_member(text, "code");
+    return event;
+  }
+  const Field choice = chunk["choices"].first();
+  MemberReader{choice}("finish_reason", event.finish_reason);
+  MemberReader{choice["delta"]}("content", event.text);
+  MemberReader{choice["delta"]}("reasoning_content", event.reasoning);
+  const Field murmur = chunk["murmur"];
+  MemberReader{murmur}("proposal", event.proposal, kPieceMembers);
+  MemberReader{murmur}("progress", event.progress, kProgressMembers);
+  if (murmur["path"].exists()) { event.report = read_run_report(murmur); }
+  if (const Field reading = murmur["reading"]; reading.is_object()) {
+    event.reading = Reading{openai::read_reading_report(reading), reading.json()};
+  }
+  if (const Field progress = murmur["reading_progress"]; progress.is_object()) {
+    event.reading_progress = openai::read_reading_progress(progress);
+  }
+  MemberReader{chunk}("usage", event.usage, kUsageMembers);
+  event.messages_not_read = openai::read_truncated(chunk).messages;
+  return event;
+}
+
+std::string error_member(std::string_view body, std::string_view name) {
+  JsonReader json(body, kEventLimits);
+  std::string text;
+  MemberReader{json.root()["error"]}(name, text);
+  return text;
+}
+
+std::string error_message(std::string_view body) {
+  JsonReader json(body, kEventLimits);
+  const Field error = json.root()["error"];
+  for (const Field& message : {error["message"], error}) {
+    if (message.is_text() && message.size() > 0) { return std::string(*message.text()); }
+  }
+  const std::string line = one_line(body.substr(0, kExcerptBytes));
+  return line.empty() ? "no reason was given" : line;
+}
+
 namespace {
 
 constexpr std::size_t kAnswerBytesMax = 64U << 20U;

@@ -5,24 +5,18 @@
 #include <optional>
 #include <vector>
 
-#include "cli/ask/answer_json.h"
 #include "cli/ask/ask_input.h"
 #include "cli/ask/ask_node.h"
 #include "cli/ask/ask_options.h"
 #include "cli/ask/node_request.h"
-#include "cli/ask/reading_text.h"
 #include "cli/ask/reading_view.h"
-#include "cli/ask/remarks.h"
-#include "cli/ask/report_text.h"
 #include "cli/ask/talk.h"
-#include "cli/ask/unread_input.h"
 #include "cli/ask/upload.h"
 #include "cli/ask/views.h"
 #include "cli/command.h"
-#include "cli/options/exit_code.h"
-#include "cli/options/stop.h"
+#include "cli/options/options.h"
+#include "cli/terminal/layout.h"
 #include "cli/terminal/printable_json.h"
-#include "cli/terminal/text_width.h"
 
 namespace murmur::cli {
 namespace {

@@ -1,14 +1,23 @@
 #include "cli/ask/ask_input.h"
 
+#include <poll.h>
+#include <sys/ioctl.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <array>
+#include <string_view>
 #include <utility>
 
 #include "answers/run/strategy.h"
+#include "api/chat/plan_options.h"
 #include "api/json/json_reader.h"
-#include "base/trim.h"
+#include "base/result.h"
+#include "base/text.h"
 #include "cli/ask/upload.h"
-#include "platform/read_text.h"
+#include "cli/options/options.h"
+#include "platform/text_decoder.h"
 
 namespace murmur::cli {
 namespace {
@@ -81,6 +90,93 @@ Result<AskInput> read_ask_input(const AskOptions& ask, Output& notes) {
 bool is_too_long(const AskFailure& failure) {
   constexpr unsigned kContentTooLarge = 413;
   return failure.code == "context_length_exceeded" || failure.status == kContentTooLarge;
+}
+
+PendingInput pending_input(int descriptor) {
+  struct stat status {};
+  if (::fstat(descriptor, &status) != 0) { return PendingInput::None; }
+  if (S_ISREG(status.st_mode)) {
+    const bool has_more = ::lseek(descriptor, 0, SEEK_CUR) < status.st_size;
+    return has_more ? PendingInput::Text : PendingInput::None;
+  }
+  if (!S_ISFIFO(status.st_mode) && !S_ISSOCK(status.st_mode)) { return PendingInput::None; }
+  // In this order, a writer that writes and ends between the two calls is not missed.
+  pollfd readable{descriptor, POLLIN, 0};
+  const bool would_wait = ::poll(&readable, 1, 0) == 0;
+  int waiting = 0;
+  if (::ioctl(descriptor, FIONREAD, &waiting) == 0 && waiting > 0) { return PendingInput::Text; }
+  if (!would_wait) { return PendingInput::None; }
+  return S_ISFIFO(status.st_mode) ? PendingInput::OpenPipe : PendingInput::OpenSocket;
+}
+
+UnreadInputNotice::UnreadInputNotice(std::string command, std::string cure)
+    : command_(std::move(command)),
+      cure_(std::move(cure)),
+      at_start_(pending_input(STDIN_FILENO)) {
+  if (at_start_ == PendingInput::Text || at_start_ == PendingInput::OpenPipe) { say(); }
+}
+
+UnreadInputNotice::~UnreadInputNotice() {
+  if (at_start_ == PendingInput::OpenSocket && pending_input(STDIN_FILENO) == PendingInput::Text) {
+    say();
+  }
+}
+
+void UnreadInputNotice::say() const {
+  (void)report(command_,
+               "standard input is not read, so the model does not get its text; " + cure_ +
+                   ", or add </dev/null to hide this note",
+               kDone);
+}
+
+namespace {
+
+/// The flag for a field of the API's `murmur` object.
+struct PlanFlag {
+  std::string_view field;
+  std::string_view name;
+  void (*unset)(Question& question);
+};
+
+constexpr std::array<PlanFlag, 6> kPlanFlags{{
+    {"layers", "layers", [](Question& it) { it.layers.reset(); }},
+    {"fan_out", "fan-out", [](Question& it) { it.fan_out.reset(); }},
+    {"choice", "choose", [](Question& it) { it.choice.clear(); }},
+    {"samples", "samples", [](Question& it) { it.samples.reset(); }},
+    {"aggregator", "aggregator", [](Question& it) { it.aggregator.clear(); }},
+    {"supervisor", "supervisor", [](Question& it) { it.supervisor.clear(); }},
+}};
+
+moa::Plan plan_of(const Question& question) {
+  moa::Plan plan;
+  // "local" is no strategy; it takes the same flags as the default one.
+  plan.strategy.name = question.plan;
+  plan.strategy = moa::strategy_from(question.plan).value_or(plan.strategy);
+  return plan;
+}
+
+}  // namespace
+
+std::optional<UnusedFlag> unused_flag(const Question& question) {
+  if (question.plan.empty()) { return std::nullopt; }
+  openai::RunOptions options;
+  options.layers = question.layers;
+  options.fan_out = question.fan_out;
+  options.choice = moa::peer_choice_from(question.choice);
+  options.samples = question.samples;
+  options.aggregator = moa::aggregator_from(question.aggregator);
+  options.supervisor = question.supervisor;
+  const auto unused = openai::unused_option(plan_of(question), options);
+  if (!unused) { return std::nullopt; }
+  const auto* const flag = std::ranges::find(kPlanFlags, unused->field, &PlanFlag::field);
+  MURMUR_ASSERT(flag != kPlanFlags.end());
+  return UnusedFlag{std::string(flag->name), unused->why, flag->unset};
+}
+
+Result<void> check_plan_flags(const Question& question) {
+  const std::optional<UnusedFlag> unused = unused_flag(question);
+  if (!unused) { return {}; }
+  return Error{"--" + unused->name + " " + unused->why};
 }
 
 }  // namespace murmur::cli

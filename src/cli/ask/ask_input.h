@@ -6,6 +6,7 @@
 #include "base/result.h"
 #include "cli/ask/ask_node.h"
 #include "cli/ask/ask_options.h"
+#include "cli/ask/question.h"
 #include "cli/terminal/output.h"
 
 namespace murmur::cli {
@@ -27,5 +28,54 @@ struct AskInput {
 
 /// Returns whether the node refused a question for its length.
 [[nodiscard]] bool is_too_long(const AskFailure& failure);
+
+/// Says whether a descriptor has anything to read.
+enum class PendingInput {
+  None,      ///< a terminal, a device such as /dev/null, or an input that has ended
+  Text,      ///< bytes are waiting
+  OpenPipe,  ///< no bytes yet, but a program may still write some
+  OpenSocket
+};
+
+/// Neither reads nor waits, so that a loop such as `while read` keeps its input.
+[[nodiscard]] PendingInput pending_input(int descriptor);
+
+/// Says once on standard error that a command does not read the text on its standard input.
+///
+/// An open pipe is reported at once, because its writer may be slower than the answer. Programs
+/// often start a command with a socket that they never write to. So a socket is reported only if
+/// text has arrived, at the beginning or when this object ends.
+class UnreadInputNotice {
+ public:
+  /// `cure` says how the model can get the text.
+  UnreadInputNotice(std::string command, std::string cure);
+  ~UnreadInputNotice();
+  UnreadInputNotice(const UnreadInputNotice&) = delete;
+  UnreadInputNotice& operator=(const UnreadInputNotice&) = delete;
+
+ private:
+  void say() const;
+
+  std::string command_;
+  std::string cure_;
+  PendingInput at_start_;
+};
+
+/// The cure for commands that read standard input if the prompt has a "-".
+inline constexpr const char* kAddDash = "add \"-\" after the prompt to append it";
+
+/// A flag of a question that its plan would ignore.
+struct UnusedFlag {
+  std::string name;                   ///< without dashes: "fan-out"
+  std::string why;                    ///< the rest of a sentence that begins with the name
+  void (*unset)(Question& question);  ///< leaves its value to the node
+};
+
+/// Returns the first such flag. If the question leaves the plan to the node, only the node can
+/// tell.
+[[nodiscard]] std::optional<UnusedFlag> unused_flag(const Question& question);
+
+/// Refuses a question with such a flag.
+[[nodiscard]] Result<void> check_plan_flags(const Question& question);
 
 }  // namespace murmur::cli

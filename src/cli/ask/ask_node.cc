@@ -6,10 +6,10 @@
 #include <optional>
 #include <utility>
 
-#include "base/trim.h"
+#include "base/text.h"
 #include "cli/ask/answer_reader.h"
-#include "cli/ask/chat_request.h"
-#include "cli/terminal/ticker.h"
+#include "cli/ask/question.h"
+#include "cli/terminal/command_context.h"
 #include "net/http_client.h"
 
 namespace murmur::cli {

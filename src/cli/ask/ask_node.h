@@ -4,10 +4,10 @@
 #include <string>
 
 #include "base/result.h"
-#include "cli/ask/answer.h"
+#include "cli/ask/answer_reader.h"
 #include "cli/ask/node_address.h"
 #include "cli/ask/question.h"
-#include "cli/terminal/interrupt.h"
+#include "cli/terminal/command_context.h"
 #include "cli/terminal/output.h"
 
 namespace murmur::cli {

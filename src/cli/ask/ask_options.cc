@@ -4,10 +4,9 @@
 #include <limits>
 
 #include "api/chat/chat_request.h"
-#include "base/trim.h"
-#include "base/utf8.h"
-#include "cli/ask/unused_flag.h"
-#include "cli/options/plan_names.h"
+#include "base/text.h"
+#include "cli/ask/ask_input.h"
+#include "cli/options/flag_value.h"
 #include "node/wire/headers.h"
 
 namespace murmur::cli {

@@ -8,9 +8,9 @@
 #include <system_error>
 #include <utility>
 
-#include "cli/terminal/text_width.h"
-#include "platform/read_file.h"
-#include "platform/read_text.h"
+#include "cli/terminal/layout.h"
+#include "platform/files.h"
+#include "platform/text_decoder.h"
 #include "server/http/document_service.h"
 
 namespace murmur::cli {

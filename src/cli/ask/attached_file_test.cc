@@ -7,7 +7,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "platform/scratch_folder.h"
+#include "platform/files.h"
 
 namespace murmur::cli {
 namespace {

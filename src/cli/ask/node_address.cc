@@ -3,11 +3,11 @@
 #include <cstdlib>
 #include <utility>
 
-#include "cli/ask/usual_node.h"
+#include "cli/ask/node_request.h"
 #include "daemon/device/user_access.h"
-#include "net/server_url.h"
-#include "platform/read_text.h"
-#include "server/http/api_keys.h"
+#include "net/endpoint.h"
+#include "platform/text_decoder.h"
+#include "server/http/gate.h"
 
 namespace murmur::cli {
 namespace {

@@ -7,7 +7,7 @@
 #include "cli/options/options.h"
 #include "net/endpoint.h"
 #include "net/http_client.h"
-#include "net/transport_security.h"
+#include "net/tls_certificate.h"
 
 namespace murmur::cli {
 
@@ -15,7 +15,7 @@ inline constexpr const char* kDefaultNode = "http://127.0.0.1:8411";
 
 /// The flags of the commands that talk to a running node.
 struct NodeFlags {
-  std::string url;           ///< empty: the node on this device (usual_node.h)
+  std::string url;           ///< empty: the node on this device (node_request.h)
   std::string api_key_path;  ///< empty: use MURMUR_API_KEY, if it is set
   std::string ca_path;       ///< empty: use this machine's trusted authorities
 };

@@ -6,8 +6,7 @@
 #include <filesystem>
 #include <variant>
 
-#include "platform/private_file.h"
-#include "platform/scratch_folder.h"
+#include "platform/files.h"
 
 namespace murmur::cli {
 namespace {

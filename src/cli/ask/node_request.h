@@ -1,13 +1,16 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/result.h"
 #include "base/time.h"
 #include "cli/ask/ask_node.h"
 #include "cli/ask/node_address.h"
+#include "daemon/process/running_nodes.h"
 #include "net/http_client.h"
 
 namespace murmur::cli {
@@ -38,5 +41,40 @@ inline constexpr Duration kOperationPatience = std::chrono::seconds(150);
 
 /// Prints why there is no answer, and what to do if there is no node. Returns the exit code.
 [[nodiscard]] int report(const std::string& command, const AskFailure& failure);
+
+/// A node's answer at /health.
+struct NodeHealth {
+  /// "ok", "loading", "draining", "engine_lost" or "no_model"; empty: no answer.
+  std::string status;
+  std::string model;       ///< empty: unknown
+  std::string name;        ///< the node's, as others see it; empty: unknown
+  std::uint64_t jobs = 0;  ///< running and waiting
+  std::uint64_t context_tokens = 0;  ///< 0: unknown
+  std::string why_no_model = {};     ///< only with the status "no_model"
+};
+[[nodiscard]] NodeHealth fetch_health(AskPlace place, const NodeAddress& node);
+
+/// Returns this user's nodes, and the one at the default address, which may belong to another user
+/// or the system: its `pid` is 0, and its data folder is unknown.
+[[nodiscard]] std::vector<daemon::RunningNode> nodes_here(AskPlace place);
+[[nodiscard]] std::vector<daemon::RunningNode> nodes_here();
+/// Returns those with this name. Only a node knows its name, and it may be slow to tell.
+[[nodiscard]] std::vector<daemon::RunningNode> nodes_named(const std::string& name);
+/// Returns an empty status if the node does not answer.
+[[nodiscard]] NodeHealth health_of(AskPlace place, const daemon::RunningNode& node);
+
+/// Lists nodes with their models and addresses, for an error.
+[[nodiscard]] std::string listed(const std::vector<daemon::RunningNode>& nodes);
+
+/// Returns the node that a command means if it names none. Prefers this device's node in its
+/// cluster (its data folder is `device_folder`), then other nodes in a cluster, then those that run
+/// until they are stopped, and last those of `murmur run`. Among equals, the one at the default
+/// address comes first; without that, the error lists them. Returns the default address if there
+/// are no nodes.
+[[nodiscard]] Result<daemon::RunningNode> choose_usual_node(std::vector<daemon::RunningNode> nodes,
+                                                            const std::string& device_folder);
+
+/// Looks for that node on this device.
+[[nodiscard]] Result<daemon::RunningNode> find_usual_node();
 
 }  // namespace murmur::cli

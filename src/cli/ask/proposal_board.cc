@@ -4,9 +4,9 @@
 #include <span>
 #include <string_view>
 
-#include "answers/run/plan.h"
-#include "cli/terminal/live_block.h"
-#include "cli/terminal/text_width.h"
+#include "answers/run/strategy.h"
+#include "cli/terminal/layout.h"
+#include "cli/terminal/output.h"
 #include "cli/terminal/units.h"
 
 namespace murmur::cli {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/time.h"
-#include "cli/ask/answer_event.h"
+#include "cli/ask/answer_reader.h"
 
 namespace murmur::cli {
 

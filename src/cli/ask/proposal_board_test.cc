@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "cli/terminal/text_width.h"
+#include "cli/terminal/layout.h"
 
 namespace murmur::cli {
 namespace {

@@ -91,4 +91,13 @@ std::string chat_body(const Question& question) {
   return out.take();
 }
 
+net::HttpRequest chat_request(const Question& question) {
+  net::HttpRequest request;
+  request.method = "POST";
+  request.target = "/v1/chat/completions";
+  request.headers = {{"Content-Type", "application/json"}, {"Accept", "text/event-stream"}};
+  request.body = chat_body(question);
+  return request;
+}
+
 }  // namespace murmur::cli

@@ -8,6 +8,7 @@
 #include "base/time.h"
 #include "cli/ask/attached_file.h"
 #include "cli/chat/conversation.h"
+#include "net/http_client.h"
 
 namespace murmur::cli {
 
@@ -48,5 +49,8 @@ struct Question {
 /// Returns the body of `POST /v1/chat/completions`; requests a stream. Requires valid UTF-8,
 /// and uploaded files.
 [[nodiscard]] std::string chat_body(const Question& question);
+
+/// Returns the request that sends a question to a node; the answer is a stream of events.
+[[nodiscard]] net::HttpRequest chat_request(const Question& question);
 
 }  // namespace murmur::cli

@@ -1,8 +1,7 @@
 #include <gtest/gtest.h>
 
-#include "cli/ask/reading_board.h"
-#include "cli/ask/reading_text.h"
-#include "cli/terminal/text_width.h"
+#include "cli/ask/reading_view.h"
+#include "cli/terminal/layout.h"
 
 namespace murmur::cli {
 namespace {

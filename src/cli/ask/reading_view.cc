@@ -1,8 +1,89 @@
 #include "cli/ask/reading_view.h"
 
-#include "cli/terminal/text_width.h"
+#include <algorithm>
+#include <chrono>
+
+#include "api/documents/reading_json.h"
+#include "base/say.h"
+#include "cli/ask/node_request.h"
+#include "cli/ask/proposal_board.h"
+#include "cli/terminal/layout.h"
+#include "cli/terminal/output.h"
+#include "cli/terminal/units.h"
+#include "server/admin/cluster_json.h"
 
 namespace murmur::cli {
+namespace {
+
+constexpr std::size_t kReadersShownMax = 256;
+
+/// Returns "part 3" or "parts 3-5, 9". Requires at least one.
+std::string part_ranges(const std::set<std::uint32_t>& parts) {
+  std::string text;
+  for (const std::uint32_t part : parts) {
+    if (!parts.contains(part - 1)) {
+      text += (text.empty() ? "" : ", ") + std::to_string(part);
+    } else if (!parts.contains(part + 1)) {
+      text += "-" + std::to_string(part);
+    }
+  }
+  return (parts.size() == 1 ? "part " : "parts ") + text;
+}
+
+}  // namespace
+
+void ReadingBoard::note(const moa::ReadingProgress& progress, Duration elapsed) {
+  using enum moa::ReadingProgress::State;
+  last_ = progress;
+  last_at_ = elapsed;
+  if (progress.state == Reading) { writer_.clear(); }
+  if (readers_.size() >= kReadersShownMax && !readers_.contains(progress.node)) { return; }
+  Reader& reader = readers_[progress.node];
+  for (const std::uint32_t part : progress.at) {
+    if (progress.state == Reading) {
+      reader.at.insert(part);
+    } else {
+      reader.at.erase(part);
+    }
+  }
+  if (progress.state == Read) { reader.read += progress.at.size(); }
+}
+
+void ReadingBoard::note_writer(const ProposalProgress& progress) {
+  const std::string delay = delay_text(progress);
+  writer_.clear();
+  if (progress.state != "pending") { return; }
+  writer_ = one_line(progress.node + " " + (delay.empty() ? "writes" : delay));
+}
+
+std::string ReadingBoard::headline(Duration elapsed) const {
+  std::string line = spinner_frame(to_seconds(elapsed)) + " read " +
+                     std::to_string(last_.parts_read) + " of " +
+                     std::to_string(last_.parts_planned) + " parts";
+  if (last_.parts_planned < last_.parts) {
+    line += " (" + std::to_string(last_.parts) + " in all)";
+  }
+  const Duration left = last_.left.value_or(Duration{0}) - (elapsed - last_at_);
+  if (left < std::chrono::seconds(1)) { return line + ", " + seconds_text(elapsed); }
+  const auto seconds = std::chrono::round<std::chrono::seconds>(left);
+  const bool is_short = seconds < std::chrono::minutes(1);
+  return line + ", about " +
+         (is_short ? std::to_string(seconds.count()) + " s" : seconds_text(seconds)) + " left";
+}
+
+std::vector<std::string> ReadingBoard::lines(std::size_t columns, std::size_t rows,
+                                             Duration elapsed) const {
+  std::vector<std::string> lines{headline(elapsed)};
+  for (const auto& [node, reader] : readers_) {
+    const std::string work = reader.at.empty() ? " has read " + std::to_string(reader.read)
+                                               : " reads " + part_ranges(reader.at);
+    lines.push_back("  " + one_line(node) + work);
+  }
+  if (!writer_.empty()) { lines.push_back("  " + writer_); }
+  lines.resize(std::min(lines.size(), std::max<std::size_t>(rows, 2) - 1));
+  for (std::string& line : lines) { line = cut_end(line, std::max<std::size_t>(columns, 2) - 1); }
+  return lines;
+}
 
 void ReadingView::on_reading(const moa::ReadingProgress& progress, Duration elapsed) {
   if (phase_ == Phase::Answering || !errors_.is_terminal()) { return; }
@@ -40,6 +121,69 @@ void ReadingView::on_tick(Duration elapsed) {
 void ReadingView::on_end() {
   errors_.write(block_.erase());
   inner_.on_end();
+}
+
+namespace {
+
+/// Breaks a text into indented lines, so that no quotation can pose as a line of ours.
+std::string indented(const std::string& text, std::size_t columns) {
+  constexpr std::string_view kIndent = "    ";
+  const std::size_t room = columns > 2 * kIndent.size() ? columns - kIndent.size() : columns;
+  WordWrap wrap;
+  std::string wrapped = wrap.add(one_line(text), room);
+  wrapped += wrap.finish(room);
+  std::string lines(kIndent);
+  for (const char c : wrapped) {
+    lines += c;
+    if (c == '\n') { lines += kIndent; }
+  }
+  return lines + "\n";
+}
+
+std::string supervisor_line(const moa::Supervision& it) {
+  return one_line("Supervised by " + it.node + " (" + it.model + ") in " +
+                  std::to_string(it.rounds) + (it.rounds == 1 ? " round" : " rounds") +
+                  "; it read " + std::to_string(it.usage.prompt_tokens) + " tokens and wrote " +
+                  std::to_string(it.usage.completion_tokens)) +
+         ".\n";
+}
+
+}  // namespace
+
+std::string reading_text(const moa::ReadingReport& report, std::size_t columns) {
+  std::string text;
+  if (!report.citations.empty()) { text.append(openai::title_of_citations(report)).append("\n"); }
+  for (const moa::Citation& citation : report.citations) {
+    text += "  " + one_line(openai::place_of(citation)) + "\n";
+    text += indented("\"" + citation.quote + "\"", columns);
+  }
+  text += one_line(openai::coverage_of(report)) + "\n";
+  if (report.supervisor) { text += supervisor_line(*report.supervisor); }
+  for (const Sentence& note : report.notes) { text += "Note: " + one_line(note) + "\n"; }
+  return text;
+}
+
+std::vector<Sentence> remarks_on(const Answer& answer) {
+  std::vector<Sentence> remarks = answer.report ? answer.report->remarks : std::vector<Sentence>();
+  std::erase_if(remarks, [](const Sentence& remark) { return remark.empty(); });
+  return remarks;
+}
+
+bool is_about_cluster(const Sentence& remark) {
+  constexpr SentenceCode<2> kAway = "better_member_away";
+  return remark == kShutOut ||
+         (remark.coded() != nullptr && remark.coded()->wording == kAway.wording);
+}
+
+bool is_shut_out(AskPlace place, const NodeAddress& node, const Answer& answer) {
+  if (!answer.report || answer.report->path != "alone") { return false; }
+  constexpr Duration kTimeout = std::chrono::seconds(1);
+  net::HttpClient client =
+      client_of(place.context, node, {.connect = kTimeout, .silence = kTimeout});
+  const auto json = fetch_json(place, client, with_key({.target = "/murmur/peers"}, node));
+  if (!json) { return false; }
+  const Result<http::ClusterView> view = http::read_cluster(*json);
+  return view && view->missed_key_change;
 }
 
 }  // namespace murmur::cli

@@ -1,13 +1,47 @@
 #pragma once
 
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
 #include <string_view>
+#include <vector>
 
-#include "cli/ask/answer.h"
-#include "cli/ask/reading_board.h"
-#include "cli/terminal/live_block.h"
+#include "answers/reading/report.h"
+#include "base/say.h"
+#include "base/time.h"
+#include "cli/ask/answer_reader.h"
+#include "cli/ask/ask_node.h"
+#include "cli/ask/node_address.h"
 #include "cli/terminal/output.h"
 
 namespace murmur::cli {
+
+/// Knows which node reads which parts of the documents, and returns the lines that show it.
+class ReadingBoard {
+ public:
+  /// `elapsed` counts from the question.
+  void note(const moa::ReadingProgress& progress, Duration elapsed);
+  /// Records the state of the node that writes the answer.
+  void note_writer(const ProposalProgress& progress);
+
+  /// Returns at most `rows` lines, each narrower than `columns`.
+  [[nodiscard]] std::vector<std::string> lines(std::size_t columns, std::size_t rows,
+                                               Duration elapsed) const;
+
+ private:
+  struct Reader {
+    std::set<std::uint32_t> at;
+    std::size_t read = 0;
+  };
+  [[nodiscard]] std::string headline(Duration elapsed) const;
+
+  std::map<std::string, Reader> readers_;
+  moa::ReadingProgress last_;
+  Duration last_at_{0};
+  std::string writer_;  // its line; empty: nobody writes
+};
 
 /// Shows the reading of documents on a terminal, and leaves everything else to another view.
 class ReadingView final : public AnswerView {
@@ -36,5 +70,28 @@ class ReadingView final : public AnswerView {
   ReadingBoard board_;
   LiveBlock block_;
 };
+
+/// Returns the sources of an answer, how much was read by whom, and the notes. The lines are safe
+/// for a terminal of `columns` columns.
+[[nodiscard]] std::string reading_text(const moa::ReadingReport& report, std::size_t columns);
+
+inline constexpr std::string_view kRerankerHint =
+    "\"murmur pull reranker\" gets a small model that finds passages better";
+/// Returns whether passages were searched without a reranker.
+[[nodiscard]] inline bool misses_reranker(const moa::ReadingReport& report) {
+  return report.way == "lookup" && report.reranker.empty();
+}
+
+/// Returns the node's reasons to doubt an answer. An older node gives none. Their text is not safe
+/// to print.
+[[nodiscard]] std::vector<Sentence> remarks_on(const Answer& answer);
+
+/// Returns whether a remark is likely to hold for the next answers, too.
+[[nodiscard]] bool is_about_cluster(const Sentence& remark);
+
+inline constexpr const char* kShutOut =
+    "this device is alone, because the others have another key; see murmur peers";
+/// Returns whether the node answered alone, and has missed a change of its cluster's key. Asks it.
+[[nodiscard]] bool is_shut_out(AskPlace place, const NodeAddress& node, const Answer& answer);
 
 }  // namespace murmur::cli

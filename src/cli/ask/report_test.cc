@@ -2,9 +2,8 @@
 
 #include <boost/json/parse.hpp>
 
-#include "cli/ask/answer_event.h"
-#include "cli/ask/answer_json.h"
-#include "cli/ask/report_text.h"
+#include "cli/ask/answer_reader.h"
+#include "cli/ask/views.h"
 
 // A run's report from the node's JSON to the table and to --json.
 namespace murmur::cli {

@@ -6,7 +6,7 @@
 #include "cli/ask/ask_node.h"
 #include "cli/ask/ask_options.h"
 #include "cli/ask/node_address.h"
-#include "cli/chat/chat_options.h"
+#include "cli/chat/chat_command.h"
 
 namespace murmur::cli {
 

@@ -9,9 +9,9 @@
 
 #include "api/json/json_members.h"
 #include "cli/ask/node_request.h"
-#include "cli/terminal/progress_line.h"
-#include "cli/terminal/text_width.h"
-#include "cli/terminal/ticker.h"
+#include "cli/terminal/command_context.h"
+#include "cli/terminal/layout.h"
+#include "cli/terminal/output.h"
 #include "server/http/document_service.h"
 
 namespace murmur::cli {

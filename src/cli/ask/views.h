@@ -1,15 +1,16 @@
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
-#include "cli/ask/answer.h"
+#include "cli/ask/answer_reader.h"
 #include "cli/ask/proposal_board.h"
 #include "cli/terminal/formula_text.h"
-#include "cli/terminal/live_block.h"
+#include "cli/terminal/layout.h"
 #include "cli/terminal/output.h"
-#include "cli/terminal/word_wrap.h"
 
 namespace murmur::cli {
 
@@ -93,5 +94,37 @@ class QuietView : public AnswerView {
   Output& errors_;
   LiveBlock block_;
 };
+
+/// Returns a table of all generations of a run, followed by the reasons for failed ones. Empty if
+/// the answer has no report.
+[[nodiscard]] std::string report_table(const Answer& answer, std::size_t columns);
+
+/// Returns everything about an answer: the text of each proposal, the table and the summary.
+[[nodiscard]] std::string trace_text(const Answer& answer, std::size_t columns);
+
+/// Returns one line with the asked node's own proposal, if that is not the answer.
+[[nodiscard]] std::string alone_line(const Answer& answer);
+
+/// Returns one line if a node failed while it wrote the answer and another wrote the rest, whose
+/// model may know less; else nothing. A newer node says that in a remark instead.
+[[nodiscard]] std::string continued_line(const Answer& answer);
+
+/// Returns whether a model that gave the answer had no room for the whole conversation.
+[[nodiscard]] bool forgot_turns(const Answer& answer);
+
+/// Returns one line: path, reason, latency, ttft, bytes between nodes.
+[[nodiscard]] std::string summary_line(const Answer& answer);
+
+/// The requested values, for what the node's report does not contain.
+struct AskedFor {
+  std::optional<std::uint32_t> layers;
+  std::optional<std::uint32_t> fan_out;
+  std::optional<std::uint32_t> nodes;
+};
+
+/// Returns the object that --json prints, without a line feed: answer, path, reason, layers,
+/// fan_out, nodes, proposals[], aggregations[], aggregation, omitted, reading, usage,
+/// bytes_sent, bytes_received, latency_ms, ttft_ms.
+[[nodiscard]] std::string answer_json(const Answer& answer, const AskedFor& asked);
 
 }  // namespace murmur::cli

@@ -1,23 +1,86 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <chrono>
 #include <ctime>
 #include <filesystem>
 #include <optional>
+#include <set>
+#include <string>
 #include <system_error>
 #include <utility>
+#include <vector>
 
 #include "cli/ask/node_request.h"
 #include "cli/batch/batch_client.h"
 #include "cli/batch/batch_results.h"
-#include "cli/batch/batch_view.h"
 #include "cli/command.h"
-#include "cli/options/exit_code.h"
-#include "cli/options/stop.h"
+#include "cli/options/options.h"
 #include "cli/terminal/command_context.h"
+#include "cli/terminal/layout.h"
+#include "cli/terminal/output.h"
 
 namespace murmur::cli {
 namespace {
+
+/// Shows a batch's progress: in place on a terminal, and elsewhere as a line from time to time.
+class BatchView {
+ public:
+  /// `output` must outlive this object.
+  explicit BatchView(Output& output) : output_(output) {}
+
+  void show(const BatchStatus& batch);
+  /// Prints a line that stays.
+  void say(const std::string& line);
+  /// Prints a line that stays, unless it has been printed before.
+  void say_once(const std::string& line);
+  /// Replaces the progress by each member's share.
+  void show_shares(const BatchStatus& batch);
+  /// Removes the progress from a terminal.
+  void erase() { output_.write(block_.erase()); }
+
+ private:
+  Output& output_;
+  LiveBlock block_;
+  std::chrono::steady_clock::time_point next_line_;
+  std::set<std::string> said_;
+};
+
+void BatchView::show(const BatchStatus& batch) {
+  // A terminal cuts the reason in a member's line, so it gets the whole sentence too.
+  for (const std::string& notice : batch_notices(batch)) { say_once(notice); }
+  if (!output_.is_terminal()) {
+    const auto now = std::chrono::steady_clock::now();
+    if (now < next_line_ || batch.status == "validating") { return; }
+    next_line_ = now + std::chrono::seconds(15);
+    const std::string shares = batch_shares_text(batch);
+    return say(batch_progress_text(batch) + (shares.empty() ? "" : "; " + shares));
+  }
+  std::vector<std::string> lines = batch_member_lines(batch);
+  const std::string done =
+      bar(batch.completed + batch.failed, std::max<std::uint64_t>(batch.total, 1));
+  lines.insert(lines.begin(), done + " " + batch_progress_text(batch));
+  const Output::Size size = output_.size();
+  lines.resize(std::min<std::size_t>(lines.size(), std::max(size.rows, 2U) - 1));
+  for (std::string& line : lines) { line = cut_end(line, std::max(size.columns, 2U) - 1); }
+  output_.write(block_.draw(lines));
+}
+
+void BatchView::say(const std::string& line) {
+  erase();
+  output_.write(one_line(line) + "\n");
+}
+
+void BatchView::say_once(const std::string& line) {
+  constexpr std::size_t kRememberedMax = 1000;
+  if (said_.size() == kRememberedMax) { said_.clear(); }
+  if (said_.insert(line).second) { say(line); }
+}
+
+void BatchView::show_shares(const BatchStatus& batch) {
+  erase();
+  for (const std::string& line : batch_member_lines(batch)) { output_.write(line + "\n"); }
+}
 
 /// The results are written, but some records have none.
 constexpr int kSomeRecordsFailed = 3;

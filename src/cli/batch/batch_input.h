@@ -1,19 +1,71 @@
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/result.h"
 #include "batches/sheet/task.h"
+#include "cli/ask/attached_file.h"
 #include "cli/batch/batch_options.h"
-#include "cli/batch/folder_records.h"
-#include "cli/batch/large_file.h"
 #include "cli/terminal/output.h"
 
 namespace murmur::cli {
+
+/// An open file that may be too large for memory, and is read several times. Errors name it.
+class LargeFile {
+ public:
+  /// Returns an empty file without a name, which ends with this object or its process.
+  [[nodiscard]] static Result<LargeFile> temporary();
+  /// Opens a file, or standard input for "-". Copies one that cannot be read twice, such as a pipe,
+  /// but stops soon after `bytes_max`.
+  [[nodiscard]] static Result<LargeFile> open(const std::string& path, std::size_t bytes_max);
+  ~LargeFile();
+  LargeFile(LargeFile&& other) noexcept;
+  LargeFile& operator=(LargeFile&& other) noexcept;
+
+  [[nodiscard]] std::size_t size() const { return size_; }
+  /// Returns the next piece at an offset below size(), which is never empty.
+  [[nodiscard]] Result<std::string> piece_at(std::size_t offset) const;
+  [[nodiscard]] Result<void> each_piece(const std::function<void(std::string_view)>& take) const;
+  /// Passes each line with its line feed, if it has one.
+  [[nodiscard]] Result<void> each_line(const std::function<void(std::string_view)>& take) const;
+
+  /// Requires a temporary file.
+  [[nodiscard]] Result<void> append(std::string_view bytes);
+  /// Requires a temporary file. The next append() overwrites its content.
+  void clear() { size_ = 0; }
+  /// Replaces the content of the file at `path` by this one's.
+  [[nodiscard]] Result<void> copy_to(const std::string& path) const;
+
+ private:
+  LargeFile(int descriptor, std::string name) : descriptor_(descriptor), name_(std::move(name)) {}
+  [[nodiscard]] Result<LargeFile> temporary_copy(std::size_t bytes_max) const;
+  [[nodiscard]] Result<void> write(std::string_view bytes) const;
+  /// Returns the error for `errno`; `verb` is "read" or "written".
+  [[nodiscard]] Error cannot_be(const char* verb) const;
+
+  int descriptor_;  // -1: none
+  std::string name_;
+  std::size_t size_ = 0;
+};
+
+struct FolderEntry {
+  std::string name;
+  std::uint64_t line = 0;  ///< of its record; 0: it has none
+  std::string cause = {};  ///< why it has none
+};
+
+/// Appends a JSON line {"file", "text"} for each file that has text, which a child process extracts
+/// as for documents. Names the other files on `notes`. Returns an entry for each file, but stops
+/// once `records` is too large for a batch.
+[[nodiscard]] Result<std::vector<FolderEntry>> write_folder_records(
+    const std::vector<AttachedFile>& files, LargeFile& records, Output& notes);
 
 /// Counts the records without a good result, and keeps the first ones to show them.
 struct BatchFaults {

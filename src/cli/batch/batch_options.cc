@@ -7,8 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/trim.h"
-#include "base/utf8.h"
+#include "base/text.h"
 #include "cli/ask/ask_options.h"
 
 namespace murmur::cli {

@@ -12,7 +12,7 @@
 
 #include "api/json/json_members.h"
 #include "batches/sheet/results.h"
-#include "cli/terminal/text_width.h"
+#include "cli/terminal/layout.h"
 #include "platform/csv.h"
 
 namespace murmur::cli {

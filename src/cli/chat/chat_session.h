@@ -3,18 +3,55 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
-#include "base/sentence.h"
-#include "cli/ask/answer.h"
+#include "base/result.h"
+#include "base/say.h"
+#include "cli/ask/answer_reader.h"
 #include "cli/ask/ask_node.h"
 #include "cli/ask/talk.h"
-#include "cli/chat/chat_line.h"
-#include "cli/chat/chat_options.h"
+#include "cli/chat/chat_command.h"
 #include "cli/chat/conversation.h"
 #include "cli/terminal/output.h"
 
 namespace murmur::cli {
+
+/// The commands of `murmur chat`.
+enum class ChatVerb {
+  Help,
+  Trace,
+  Plan,
+  Layers,
+  FanOut,
+  Samples,
+  Aggregator,
+  System,
+  File,
+  Right,
+  Wrong,
+  Retry,
+  Undo,
+  Clear,
+  Save,
+  Replace,
+  Load,
+  Quit,
+};
+
+struct ChatCommand {
+  ChatVerb verb = ChatVerb::Help;
+  std::string argument;  ///< empty: none was given
+};
+
+/// Returns whether an input is a command instead of a question: it begins with a slash.
+[[nodiscard]] inline bool is_chat_command(std::string_view input) { return input.starts_with('/'); }
+
+/// Parses an input such as "/plan moa". The error names the closest command, or the correct usage.
+[[nodiscard]] Result<ChatCommand> parse_chat_command(std::string_view input);
+
+/// Returns all commands, one per line, and the rules for other input.
+[[nodiscard]] std::string chat_help();
 
 /// The outputs of a chat.
 struct ChatScreen {

@@ -1,9 +1,23 @@
 #include "cli/chat/conversation.h"
 
 #include <algorithm>
+#include <boost/json/array.hpp>
+#include <boost/json/parse.hpp>
+#include <boost/json/value.hpp>
+#include <cstdlib>
+#include <filesystem>
+#include <optional>
+#include <system_error>
 #include <utility>
+#include <vector>
 
-#include "base/assert.h"
+#include "api/json/json_reader.h"
+#include "api/json/json_writer.h"
+#include "base/result.h"
+#include "cli/terminal/layout.h"
+#include "platform/files.h"
+#include "platform/key_spelling.h"
+#include "platform/text_decoder.h"
 
 namespace murmur::cli {
 
@@ -70,5 +84,162 @@ std::optional<Turn> Conversation::undo() {
 }
 
 void Conversation::clear() { *this = Conversation(std::move(system_), {}); }
+
+
+namespace {
+
+namespace json = boost::json;
+
+constexpr std::string_view kSpace = " \t\r\n";
+
+std::string message_line(std::string_view role, const std::string& content) {
+  openai::JsonWriter out;
+  out.begin_object().member("role", role).member("content", content).end_object();
+  return out.take() + "\n";
+}
+
+std::string system_line(const Conversation& conversation) {
+  if (conversation.files().empty()) {
+    return conversation.system().empty() ? "" : message_line("system", conversation.system());
+  }
+  openai::JsonWriter out;
+  out.begin_object().member("role", "system").member("content", conversation.system());
+  out.key("files").begin_array();
+  for (const AttachedFile& file : conversation.files()) {
+    out.begin_object().member("name", file.name).member("path", file.path).end_object();
+  }
+  out.end_array().end_object();
+  return out.take() + "\n";
+}
+
+/// Ignores the "files" of other programs, which have another form.
+std::vector<AttachedFile> listed_files(const json::object& message) {
+  std::vector<AttachedFile> files;
+  const json::value* const listed = message.if_contains("files");
+  if (listed == nullptr || !listed->is_array()) { return files; }
+  for (const json::value& entry : listed->get_array()) {
+    if (!entry.is_object() || !entry.get_object().contains("path")) { continue; }
+    const std::string path(text_at(entry.get_object(), "path"));
+    const std::string name = one_line(text_at(entry.get_object(), "name"));
+    files.push_back({.name = name.empty() ? one_line(path) : name, .path = path});
+  }
+  return files;
+}
+
+std::string nth(std::size_t index) { return "message " + std::to_string(index + 1); }
+
+Result<json::array> parse_lines(std::string_view text) {
+  json::array messages;
+  while (!text.empty()) {
+    const std::size_t end = text.find('\n');
+    const std::string_view line = text.substr(0, end);
+    text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
+    if (line.find_first_not_of(kSpace) == std::string_view::npos) { continue; }
+    boost::system::error_code broken;
+    messages.push_back(json::parse(line, broken));
+    if (broken) { return Error{nth(messages.size() - 1) + " is not JSON: " + broken.message()}; }
+  }
+  return messages;
+}
+
+Result<json::array> parse_messages(std::string_view text) {
+  const std::size_t begin = text.find_first_not_of(kSpace);
+  if (begin == std::string_view::npos || text[begin] != '[') { return parse_lines(text); }
+  boost::system::error_code broken;
+  json::value messages = json::parse(text, broken);
+  if (broken) { return Error{"it is not JSON: " + broken.message()}; }
+  return std::move(messages.as_array());
+}
+
+/// Builds the conversation from its messages.
+class Assembly {
+ public:
+  Result<void> take(const json::value& message) {
+    const json::object* fields = message.if_object();
+    const json::value* content = fields == nullptr ? nullptr : value_of_key(*fields, "content");
+    if (content == nullptr || !content->is_string()) {
+      return Error{"is not an object with a text as its \"content\""};
+    }
+    const json::value* const named = value_of_key(*fields, "role");
+    const std::string role(named != nullptr && named->is_string() ? named->get_string() : "");
+    std::string text(content->get_string());
+    if (is_same_key(role, "system") && is_first_) {
+      system_ = std::move(text);
+      files_ = listed_files(*fields);
+    } else if (is_same_key(role, "user") && !question_) {
+      question_ = std::move(text);
+    } else if (is_same_key(role, "assistant") && question_) {
+      turns_.push_back({std::move(*question_), std::move(text)});
+      question_.reset();
+    } else {
+      return Error{"has the role \"" + role + "\" out of turn"};
+    }
+    is_first_ = false;
+    return {};
+  }
+  Result<Conversation> finish() {
+    if (question_) { return Error{"its last question has no answer"}; }
+    Conversation conversation(std::move(system_), std::move(turns_));
+    conversation.set_files(std::move(files_));
+    return conversation;
+  }
+
+ private:
+  bool is_first_ = true;
+  std::string system_;
+  std::vector<AttachedFile> files_;
+  std::vector<Turn> turns_;
+  std::optional<std::string> question_;
+};
+
+constexpr std::size_t kConversationBytesMax = 32U << 20U;  // no node accepts more
+
+std::string with_home(const std::string& path) {
+  const char* const home = std::getenv("HOME");  // NOLINT(concurrency-mt-unsafe): nobody changes it
+  return path.starts_with("~/") && home != nullptr ? home + path.substr(1) : path;
+}
+
+}  // namespace
+
+std::string conversation_text(const Conversation& conversation) {
+  std::string text = system_line(conversation);
+  for (const Turn& turn : conversation.turns()) {
+    text += message_line("user", turn.question) + message_line("assistant", turn.answer);
+  }
+  return text;
+}
+
+Result<Conversation> parse_conversation(std::string_view text) {
+  const Result<json::array> messages = parse_messages(text);
+  if (!messages) { return messages.error(); }
+  Assembly assembly;
+  for (std::size_t index = 0; index < messages->size(); ++index) {
+    if (const Result<void> taken = assembly.take((*messages)[index]); !taken) {
+      return Error{nth(index) + " " + taken.error().message};
+    }
+  }
+  return assembly.finish();
+}
+
+Result<void> save_conversation(const std::string& path, const Conversation& conversation,
+                               bool replaces) {
+  const std::string place = with_home(path);
+  std::error_code ignored;
+  const std::filesystem::file_status there = std::filesystem::symlink_status(place, ignored);
+  if (std::filesystem::exists(there)) {
+    if (!replaces) { return Error{path + " already exists; /save! replaces it"}; }
+    // A rename would put a file in the place of a device or a link, which nobody means.
+    if (!std::filesystem::is_regular_file(there)) { return Error{path + " is not a regular file"}; }
+  }
+  return write_private_file(place, conversation_text(conversation));
+}
+
+Result<Conversation> load_conversation(const std::string& path) {
+  const Result<std::string> text = read_text_file(with_home(path), kConversationBytesMax);
+  if (!text) { return text.error(); }
+  Result<Conversation> conversation = parse_conversation(*text);
+  if (!conversation) { return Error{path + ": " + conversation.error().message}; }
+  return conversation;
+}
 
 }  // namespace murmur::cli

@@ -1,20 +1,84 @@
 #include "cli/chat/edited_lines.h"
 
 #include <histedit.h>
+#include <sys/stat.h>
 
 #include <boost/asio/signal_set.hpp>
+#include <cerrno>
 #include <clocale>
 #include <csignal>
+#include <cstddef>
 #include <cstdio>
+#include <cstdlib>
 #include <filesystem>
+#include <system_error>
 #include <utility>
 
-#include "cli/chat/standard_input.h"
-#include "cli/chat/state_folder.h"
-#include "cli/chat/typed_text.h"
-#include "platform/private_file.h"
+#include "base/text.h"
+#include "cli/chat/line_source.h"
+#include "platform/files.h"
 
 namespace murmur::cli {
+namespace {
+
+std::string escaped(std::string_view entry) {
+  std::string line;
+  for (const char letter : entry) {
+    if (letter == '\n') {
+      line += "\\n";
+    } else if (letter == '\\') {
+      line += "\\\\";
+    } else {
+      line += letter;
+    }
+  }
+  return line;
+}
+
+std::string unescaped(std::string_view line) {
+  std::string entry;
+  for (std::size_t at = 0; at < line.size(); ++at) {
+    if (line[at] != '\\' || at + 1 == line.size()) {
+      entry += line[at];
+      continue;
+    }
+    ++at;
+    entry += line[at] == 'n' ? '\n' : line[at];
+  }
+  return entry;
+}
+
+}  // namespace
+
+LineHistory::LineHistory(std::string_view text) {
+  while (!text.empty()) {
+    const std::size_t end = text.find('\n');
+    add(unescaped(text.substr(0, end)));
+    text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
+  }
+}
+
+bool LineHistory::add(std::string_view entry) {
+  // One large paste must not replace all other entries.
+  constexpr std::size_t kEntryBytesMax = kBytesMax / 16;
+  if (entry.empty() || entry.size() > kEntryBytesMax) { return false; }
+  if (entry.find('\0') != std::string_view::npos) { return false; }
+  if (!entries_.empty() && entries_.back() == entry) { return false; }
+  entries_.emplace_back(entry);
+  bytes_ += entry.size();
+  while (entries_.size() > kEntriesMax || bytes_ > kBytesMax) {
+    bytes_ -= entries_.front().size();
+    entries_.pop_front();
+  }
+  return true;
+}
+
+std::string LineHistory::text() const {
+  std::string text;
+  for (const std::string& entry : entries_) { text += escaped(entry) + "\n"; }
+  return text;
+}
+
 namespace {
 
 constexpr std::size_t kHistoryFileBytesMax = 4 * LineHistory::kBytesMax;
@@ -201,5 +265,86 @@ void EditedLines::remember(std::string_view input) {
 }
 
 std::string EditedLines::take_history_problem() { return std::exchange(history_problem_, {}); }
+
+
+namespace {
+
+constexpr std::string_view kPasteBegins = "\x1b[200~";
+constexpr std::string_view kPasteEnds = "\x1b[201~";
+constexpr char32_t kReplacement = U'\ufffd';
+
+std::size_t typed_length(unsigned char lead) {
+  if (lead < 0xc0U || lead >= 0xf8U) { return 1; }
+  if (lead < 0xe0U) { return 2; }
+  return lead < 0xf0U ? 3 : 4;
+}
+
+bool is_control_key(char32_t character) {
+  return character < 0x20 || (character >= 0x7f && character < 0xa0);
+}
+
+}  // namespace
+
+bool TypedText::skip(std::string_view mark) {
+  if (!bytes_.starts_with(mark)) { return false; }
+  bytes_.erase(0, mark.size());
+  return true;
+}
+
+std::optional<char32_t> TypedText::take_character() {
+  if (bytes_.empty()) { return std::nullopt; }
+  const auto lead = static_cast<unsigned char>(bytes_.front());
+  const std::size_t length = typed_length(lead);
+  if (bytes_.size() < length) { return std::nullopt; }
+  const std::string sequence = bytes_.substr(0, length);
+  if (!is_valid_utf8(sequence)) {
+    bytes_.erase(0, 1);
+    return kReplacement;
+  }
+  bytes_.erase(0, length);
+  if (length == 1) { return lead; }
+  char32_t character = lead & (0x7fU >> length);
+  for (const char byte : sequence.substr(1)) {
+    character = (character << 6U) | (static_cast<unsigned char>(byte) & 0x3fU);
+  }
+  return character;
+}
+
+std::optional<char32_t> TypedText::next() {
+  for (;;) {
+    if (!pasting_) {
+      if (!skip(kPasteBegins)) { return take_character(); }
+      pasting_ = true;
+    }
+    if (skip(kPasteEnds)) {
+      pasting_ = false;
+      continue;
+    }
+    if (kPasteEnds.starts_with(bytes_)) { return std::nullopt; }  // the rest of the mark may follow
+    const std::optional<char32_t> character = take_character();
+    if (character == U'\r' || character == U'\n') {
+      if (character == U'\r') { (void)skip("\n"); }
+      return kPastedLineFeed;
+    }
+    if (!character || character == U'\t' || !is_control_key(*character)) { return character; }
+  }
+}
+
+std::string state_folder() {
+  // NOLINTBEGIN(concurrency-mt-unsafe): no thread changes the environment
+  const char* const state_home = std::getenv("XDG_STATE_HOME");
+  const char* const home = std::getenv("HOME");
+  // NOLINTEND(concurrency-mt-unsafe)
+  // A relative path must be ignored (XDG Base Directory Specification).
+  if (state_home != nullptr && *state_home == '/') { return std::string(state_home) + "/murmur"; }
+  if (home != nullptr && *home == '/') { return std::string(home) + "/.local/state/murmur"; }
+  return {};
+}
+
+bool make_state_folder(const std::string& folder) {
+  std::error_code ignored;
+  std::filesystem::create_directories(std::filesystem::path(folder).parent_path(), ignored);
+  return ::mkdir(folder.c_str(), S_IRWXU) == 0 || errno == EEXIST;
+}
 
 }  // namespace murmur::cli

@@ -1,17 +1,41 @@
 #pragma once
 
 #include <boost/asio/io_context.hpp>
+#include <cstddef>
+#include <deque>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "base/result.h"
-#include "cli/chat/line_history.h"
 #include "cli/chat/line_source.h"
-#include "cli/terminal/interrupt.h"
+#include "cli/terminal/command_context.h"
 #include "cli/terminal/output.h"
 
 namespace murmur::cli {
+
+/// Earlier inputs for the arrow keys, oldest first; drops the oldest when it is full.
+class LineHistory {
+ public:
+  static constexpr std::size_t kEntriesMax = 1000;
+  static constexpr std::size_t kBytesMax = 1U << 20U;
+
+  LineHistory() = default;
+  /// Reads the text of a file, which may contain any bytes.
+  explicit LineHistory(std::string_view text);
+
+  /// Adds an entry, unless it is empty, too large, or the same as the last one. Returns whether it
+  /// was added.
+  bool add(std::string_view entry);
+  [[nodiscard]] const std::deque<std::string>& entries() const { return entries_; }
+  /// Returns a line for each entry: \n stands for a line feed, \\ for a backslash.
+  [[nodiscard]] std::string text() const;
+
+ private:
+  std::deque<std::string> entries_;
+  std::size_t bytes_ = 0;
+};
 
 /// Lines that a user edits on a terminal with libedit: supports arrow keys, ~/.editrc and the
 /// history. Several pasted lines count as one. The context runs while the user types.
@@ -44,5 +68,33 @@ class EditedLines final : public LineSource {
   std::string history_problem_;
   LineHistory history_;
 };
+
+/// Replaces a line feed in pasted text, because a typed one ends the line. It is NEL, which no
+/// keyboard sends.
+inline constexpr char32_t kPastedLineFeed = U'\u0085';
+
+/// Decodes the bytes of a terminal in bracketed paste mode (xterm's mode 2004) into characters. Of
+/// pasted text, returns only printable characters, tabs and line ends, so that it cannot trigger
+/// editing commands.
+class TypedText {
+ public:
+  void add(std::string_view bytes) { bytes_ += bytes; }
+  /// Returns the next character; U+FFFD for invalid UTF-8; nothing if more bytes are needed.
+  [[nodiscard]] std::optional<char32_t> next();
+
+ private:
+  [[nodiscard]] bool skip(std::string_view mark);
+  [[nodiscard]] std::optional<char32_t> take_character();
+
+  std::string bytes_;
+  bool pasting_ = false;
+};
+
+/// Returns the folder for data that commands can do without: $XDG_STATE_HOME/murmur, or
+/// ~/.local/state/murmur. Empty if there is neither.
+[[nodiscard]] std::string state_folder();
+
+/// Creates the folder and its parents, only for its owner. Returns false on failure.
+[[nodiscard]] bool make_state_folder(const std::string& folder);
 
 }  // namespace murmur::cli

@@ -1,6 +1,10 @@
 #pragma once
 
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/posix/stream_descriptor.hpp>
 #include <string>
+
+#include "cli/terminal/command_context.h"
 
 namespace murmur::cli {
 
@@ -23,5 +27,24 @@ class LineSource {
 /// stands for the line feed, and a line that begins with `"""` goes on until the next `"""`, as in
 /// Ollama. An interrupt drops all of them.
 [[nodiscard]] TypedLine next_input(LineSource& lines);
+
+/// Reads standard input while the context runs.
+class StandardInput {
+ public:
+  /// Both must outlive this object.
+  StandardInput(boost::asio::io_context& context, const Interrupt& interrupt);
+
+  enum class Got { Bytes, End, Interrupt };
+  /// Waits for input, runs the context meanwhile, and appends the input to `into`.
+  Got read(std::string& into);
+
+ private:
+  [[nodiscard]] bool wait();
+
+  boost::asio::io_context& context_;
+  const Interrupt& interrupt_;
+  // Closed if standard input is a file, which never blocks.
+  boost::asio::posix::stream_descriptor readiness_;
+};
 
 }  // namespace murmur::cli

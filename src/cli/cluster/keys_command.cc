@@ -1,3 +1,5 @@
+#include "cli/cluster/keys_command.h"
+
 #include <unistd.h>
 
 #include <algorithm>
@@ -7,18 +9,156 @@
 #include <vector>
 
 #include "cli/ask/node_request.h"
-#include "cli/ask/usual_node.h"
-#include "cli/cluster/keys_text.h"
-#include "cli/cluster/new_token.h"
 #include "cli/command.h"
-#include "cli/models/models_folder.h"
-#include "cli/options/exit_code.h"
-#include "cli/options/nearest_name.h"
-#include "cli/options/stop.h"
+#include "cli/models/find_model.h"
+#include "cli/options/options.h"
+#include "cli/terminal/layout.h"
+#include "daemon/device/data_folder.h"
 #include "daemon/process/running_nodes.h"
+#include "net/crypto/identity.h"
+#include "net/endpoint.h"
 #include "server/admin/cluster_json.h"
 
 namespace murmur::cli {
+namespace {
+
+constexpr std::size_t kUnlimited = 10'000;
+
+std::string of(std::size_t some, std::size_t all) {
+  return std::to_string(some) + " of " + std::to_string(all);
+}
+
+std::string indented(const std::vector<std::string>& failures) {
+  std::string lines;
+  for (const std::string& failure : failures) { lines += "  " + one_line(failure) + "\n"; }
+  return lines;
+}
+
+std::string in_words(const std::string& step) {
+  if (step == "list") { return "check all keys"; }
+  if (step == "return") { return "use the current key"; }
+  if (step == "clear") { return "remove a leftover key"; }
+  if (step == "install") { return "install the new key"; }
+  if (step == "use") { return "use the new key"; }
+  if (step == "remove") { return "remove the old key"; }
+  if (step == "check") { return "check all keys again"; }
+  return one_line(step);
+}
+
+/// Returns the state after a change that stopped at this step.
+std::string state_after(const std::string& step) {
+  if (step == "use") {
+    return "not all members use the new key yet, and the old one still works everywhere";
+  }
+  if (step == "remove" || step == "check") {
+    return "the new key is in use, but some members may still accept an old one (see murmur keys "
+           "list)";
+  }
+  return "the old key is still in use";
+}
+
+}  // namespace
+
+std::string listing_text(const http::KeyListing& listing) {
+  Table table({{"", Table::Align::Left}, {"key"}, {"held by"}});
+  for (const http::KeyListing::Key& key : listing.keys) {
+    table.add({key.primary ? "*" : "", key.fingerprint, of(key.holders, listing.members)});
+  }
+  std::string text = table.render(kUnlimited);
+  if (listing.answered < listing.members) {
+    text += of(listing.answered, listing.members) + " members answered\n";
+  }
+  return text + indented(listing.failures);
+}
+
+std::string rotation_text(const http::KeyRotation& rotation) {
+  std::string text;
+  for (const http::KeyRotation::Step& step : rotation.steps) {
+    text += in_words(step.what) + ": " + of(step.done, step.members) + " members\n";
+    text += indented(step.failures);
+  }
+  return text;
+}
+
+std::string away_text(const http::KeyRotation& rotation) {
+  std::string names;
+  for (const std::string& name : rotation.away) {
+    names += (names.empty() ? "" : ", ") + one_line(name);
+  }
+  return names.empty()
+             ? ""
+             : "members that are away need a new join token to come back: " + names + "\n";
+}
+
+std::string rotation_failure(const http::KeyRotation& rotation) {
+  if (rotation.steps.empty()) { return "the node does not report what it did"; }
+  if (rotation.complete) { return ""; }
+  return state_after(rotation.steps.back().what) +
+         "; run it again when all members answer, or when the missing ones count as dead";
+}
+
+namespace {
+
+Error not_of_this_node(const std::string& folder) {
+  return Error{folder + " is not this node's folder; name that with --data"};
+}
+
+void add_seed(const http::PeerView& peer, gossip::JoinToken& token) {
+  const auto read = net::parse_host_port(peer.address);
+  if (!read || !read->port || token.seeds.size() == gossip::JoinToken::kSeedsMax) { return; }
+  const auto endpoint = net::gossip_endpoint(read->host, *read->port);
+  if (endpoint) { token.seeds.push_back(*endpoint); }
+}
+
+/// Returns whether the node is on loopback only until its address comes. A device that found that
+/// address in a token would look for the cluster on its own machine.
+bool is_offline(const http::PeerView& self, const std::string& data_folder) {
+  const auto read = net::parse_host_port(self.address);
+  return read && net::is_loopback(read->host) &&
+         !net::is_loopback(daemon::last_start_in(data_folder).gossip_address);
+}
+
+}  // namespace
+
+Result<gossip::JoinToken> new_token(const http::ClusterView& view, const std::string& data_folder) {
+  if (!view.gossips) { return Error{view.self + " is not in a cluster: there is nothing to join"}; }
+  if (view.members.empty()) {
+    return Error{view.self + " is still loading its model; try again later"};
+  }
+  if (view.missed_key_change) {
+    return Error{
+        "the cluster's key was changed while this device was away, so its token would be useless; "
+        "run murmur keys token on another device, and murmur join TOKEN with that one here"};
+  }
+  const auto self = std::find_if(view.members.begin(), view.members.end(),
+                                 [](const http::PeerView& peer) { return peer.is_self; });
+  const auto identity = daemon::identity_in(data_folder);
+  if (!identity) { return identity.error(); }
+  if (self == view.members.end() ||
+      self->fingerprint != crypto::fingerprint(identity->public_key())) {
+    return not_of_this_node(data_folder);
+  }
+  const auto keyring = daemon::keyring_in(data_folder);
+  if (!keyring) { return keyring.error(); }
+  if (keyring->empty()) { return Error{"this cluster has no key, so there is no token for it"}; }
+  gossip::JoinToken token{keyring->primary(), {}};
+  if (!is_offline(*self, data_folder)) { add_seed(*self, token); }
+  for (const http::PeerView& peer : view.members) {
+    if (!peer.is_self && peer.is_murmur && peer.state == "alive") { add_seed(peer, token); }
+  }
+  return token;
+}
+
+std::string doubt_about_token(const http::ClusterView& view, const std::string& data_folder) {
+  const bool has_company = std::any_of(
+      view.members.begin(), view.members.end(),
+      [](const http::PeerView& peer) { return !peer.is_self && peer.state == "alive"; });
+  const auto known = daemon::known_members_in(data_folder);
+  if (has_company || !known || known->empty()) { return ""; }
+  return "no other member answers now, so this device cannot know whether the cluster's key has "
+         "changed; if nobody can join with this token, run murmur keys token on another device";
+}
+
 namespace {
 
 const char* const kKeysExample =

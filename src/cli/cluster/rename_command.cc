@@ -2,11 +2,10 @@
 
 #include <string>
 
-#include "base/printable.h"
+#include "base/text.h"
 #include "cli/ask/node_request.h"
 #include "cli/command.h"
-#include "cli/options/exit_code.h"
-#include "cli/options/stop.h"
+#include "cli/options/options.h"
 #include "cli/terminal/output.h"
 #include "server/admin/cluster_json.h"
 

@@ -1,31 +1,68 @@
 #include "cli/demo/local_nodes.h"
 
+#include <arpa/inet.h>
+#include <netinet/in.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
 #include <algorithm>
 #include <boost/asio/steady_timer.hpp>
+#include <cerrno>
 #include <chrono>
 #include <filesystem>
 #include <string>
 #include <string_view>
+#include <system_error>
 #include <utility>
 
 #include "base/overloaded.h"
 #include "cli/ask/node_request.h"
-#include "cli/models/installation.h"
-#include "cli/models/models_folder.h"
-#include "cli/terminal/live_block.h"
-#include "cli/terminal/ticker.h"
+#include "cli/models/find_model.h"
+#include "cli/terminal/command_context.h"
+#include "cli/terminal/output.h"
 #include "cli/terminal/units.h"
 #include "cluster/gossip/join_token.h"
 #include "engine/core_use.h"
-#include "engine/free_memory.h"
+#include "engine/device_facts.h"
 #include "engine/launch.h"
 #include "engine/spawn.h"
-#include "net/crypto/random_key.h"
-#include "net/host_port.h"
-#include "platform/private_file.h"
+#include "net/crypto/aes_gcm.h"
+#include "net/endpoint.h"
+#include "platform/files.h"
 #include "server/admin/cluster_json.h"
 
 namespace murmur::cli {
+
+Result<PortReservation> PortReservation::make() {
+  PortReservation reservation(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0), 0);
+  sockaddr_in address{};
+  address.sin_family = AF_INET;
+  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  auto* const generic = reinterpret_cast<sockaddr*>(&address);
+  socklen_t length = sizeof address;
+  const int on = 1;
+  const bool done =
+      reservation.socket_ >= 0 &&
+      ::setsockopt(reservation.socket_, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) == 0 &&
+      ::bind(reservation.socket_, generic, length) == 0 &&
+      ::getsockname(reservation.socket_, generic, &length) == 0;
+  if (!done) { return Error{"no free port: " + std::generic_category().message(errno)}; }
+  reservation.port_ = ntohs(address.sin_port);
+  return reservation;
+}
+
+PortReservation::~PortReservation() {
+  if (socket_ >= 0) { ::close(socket_); }
+}
+PortReservation::PortReservation(PortReservation&& other) noexcept
+    : socket_(std::exchange(other.socket_, -1)),
+      port_(other.port_) {}
+PortReservation& PortReservation::operator=(PortReservation&& other) noexcept {
+  std::swap(socket_, other.socket_);
+  std::swap(port_, other.port_);
+  return *this;
+}
+
 namespace {
 
 std::string node_name(std::size_t index) { return "node-" + std::to_string(index + 1); }

@@ -1,6 +1,8 @@
 #pragma once
 
+#include <filesystem>
 #include <string>
+#include <vector>
 
 #include "base/result.h"
 #include "models/pull_progress.h"
@@ -20,5 +22,28 @@ namespace murmur::cli {
                                                     const std::string& text,
                                                     const std::string& data_folder,
                                                     const models::PullWatch& watch = {});
+
+/// Returns the file of this program.
+[[nodiscard]] std::filesystem::path own_program();
+
+/// Returns the *.gguf files in the models folder of a binary in `binary_folder`, sorted by name:
+/// ../models for a build, or ../share/murmur-models for an installation. The error names both.
+[[nodiscard]] Result<std::vector<std::string>> find_models(
+    const std::filesystem::path& binary_folder);
+
+/// Returns the folder that --data names, or the default one if it is empty. The error says that
+/// there is none.
+[[nodiscard]] Result<std::string> data_folder_or_default(const std::string& data_folder);
+
+/// Returns the models folder of a data folder; empty means the default one. The error says that
+/// there is none.
+[[nodiscard]] Result<std::string> models_folder(const std::string& data_folder);
+
+/// Returns the file of the model that a user names: a path, or the name of a pulled model
+/// (models::Store::find), in the data folder or in the default one. A text with a slash, one that
+/// ends with .gguf and the name of an existing file are paths, and are returned unchanged. The
+/// error says which models there are, or how to get this one.
+[[nodiscard]] Result<std::string> model_file(const std::string& text,
+                                             const std::string& data_folder);
 
 }  // namespace murmur::cli

@@ -1,7 +1,9 @@
 #include "cli/models/find_model.h"
 
 #include <gtest/gtest.h>
+#include <stdlib.h>
 
+#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 
@@ -42,6 +44,93 @@ TEST_F(FindModelTest, AnUnknownNameIsAnError) {
 TEST_F(FindModelTest, SuggestsTheModelThatANameOfOllamaMeans) {
   EXPECT_NE(found("qwen2.5:1.5b").find("did you mean qwen2.5-1.5b-instruct?"), std::string::npos);
   EXPECT_NE(found("gemma3:1b").find("did you mean gemma-3-1b-it?"), std::string::npos);
+}
+
+namespace fs = std::filesystem;
+
+class ModelFolder : public testing::Test {
+ protected:
+  void SetUp() override {
+    std::string pattern = (fs::temp_directory_path() / "murmur-models-XXXXXX").string();
+    ASSERT_NE(::mkdtemp(pattern.data()), nullptr);
+    root = pattern;
+  }
+  void TearDown() override { fs::remove_all(root); }
+  void touch(const char* file) const {
+    fs::create_directories((root / file).parent_path());
+    std::ofstream(root / file) << "x";
+  }
+  fs::path root;
+};
+
+TEST_F(ModelFolder, TheModelsBesideTheBinaryAreSortedByName) {
+  touch("models/b.gguf");
+  touch("models/a.gguf");
+  touch("models/notes.txt");
+  touch("models/test/c.gguf");
+  const auto models = find_models(root / "bin");
+  ASSERT_TRUE(models.has_value());
+  EXPECT_EQ(*models, (std::vector<std::string>{root / "models/a.gguf", root / "models/b.gguf"}));
+}
+
+TEST_F(ModelFolder, AnInstallationHasThemUnderShare) {
+  touch("share/murmur-models/a.gguf");
+  EXPECT_EQ(find_models(root / "bin")->size(), 1U);
+}
+
+TEST_F(ModelFolder, WithoutModelsTheErrorNamesTheFolders) {
+  const auto models = find_models(root / "bin");
+  ASSERT_FALSE(models.has_value());
+  EXPECT_NE(models.error().message.find((root / "models").string()), std::string::npos);
+  EXPECT_NE(models.error().message.find("--model"), std::string::npos);
+}
+
+TEST(OwnProgram, IsAFileThatExists) { EXPECT_TRUE(fs::exists(own_program())); }
+
+
+
+namespace fs = std::filesystem;
+
+class ModelFileTest : public testing::Test {
+ protected:
+  ModelFileTest() {
+    fs::create_directories(data_ / "models");
+    std::ofstream(data_ / "models" / "small-Q8_0.gguf") << "GGUF";
+  }
+  ~ModelFileTest() override { fs::remove_all(data_); }
+  std::string file(const std::string& text) {
+    const auto found = model_file(text, data_.string());
+    return found ? *found : "error: " + found.error().message;
+  }
+  fs::path data_ = fs::path(testing::TempDir()) / "murmur_model_file";
+};
+
+TEST_F(ModelFileTest, APathStaysUnchanged) {
+  EXPECT_EQ(file("m.gguf"), "m.gguf");
+  EXPECT_EQ(file("./small-Q8_0"), "./small-Q8_0");
+  EXPECT_EQ(file(data_.string()), data_.string());
+}
+
+TEST_F(ModelFileTest, ANameIsThatOfAPulledModel) {
+  EXPECT_EQ(file("small-Q8_0"), (data_ / "models" / "small-Q8_0.gguf").string());
+  EXPECT_EQ(file("SMALL-q8_0"), (data_ / "models" / "small-Q8_0.gguf").string());
+}
+
+TEST_F(ModelFileTest, ANodeWithItsOwnFolderAlsoFindsTheModelsInTheDefaultOne) {
+  const char* const set = std::getenv("XDG_DATA_HOME");
+  const std::string before = set == nullptr ? "" : set;
+  const fs::path shared = data_ / "murmur" / "models";
+  fs::create_directories(shared);
+  std::ofstream(shared / "big-Q8_0.gguf") << "GGUF";
+  ::setenv("XDG_DATA_HOME", data_.c_str(), 1);
+  EXPECT_EQ(file("big-Q8_0"), (shared / "big-Q8_0.gguf").string());
+  ::setenv("XDG_DATA_HOME", before.c_str(), 1);  // an empty one counts as none
+}
+
+TEST_F(ModelFileTest, AnUnknownNameIsAnErrorThatSaysHowToGetIt) {
+  EXPECT_EQ(file("qwen3-0.6b"),
+            "error: the model qwen3-0.6b is not here yet; get it with murmur pull qwen3-0.6b");
+  EXPECT_NE(file("small-Q8_1").find("did you mean small-Q8_0?"), std::string::npos);
 }
 
 }  // namespace

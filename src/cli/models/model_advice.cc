@@ -1,5 +1,6 @@
 #include "cli/models/model_advice.h"
 
+#include <algorithm>
 #include <boost/asio/co_spawn.hpp>
 #include <chrono>
 #include <cstdlib>
@@ -12,13 +13,17 @@
 #include <vector>
 
 #include "cli/ask/node_request.h"
-#include "cli/models/models_folder.h"
+#include "cli/models/find_model.h"
+#include "cli/options/options.h"
 #include "daemon/device/model_list.h"
 #include "daemon/process/node_config.h"
 #include "daemon/process/running_nodes.h"
-#include "engine/device_speed.h"
-#include "engine/free_memory.h"
-#include "server/admin/device_operation.h"
+#include "engine/device_facts.h"
+#include "engine/gguf_check.h"
+#include "engine/gguf_shape.h"
+#include "models/rerankers.h"
+#include "models/store.h"
+#include "server/admin/operation.h"
 
 namespace murmur::cli {
 namespace {
@@ -102,6 +107,43 @@ std::string user_language() {
     return code == "C" || code == "POSIX" || code.empty() ? "en" : std::string(code);
   }
   return "en";
+}
+
+namespace {
+
+bool fits_this_device(const std::string& path) {
+  const auto shape = engine::read_shape(path);
+  const auto free = engine::free_memory_bytes();
+  if (!shape || !free) { return true; }  // the start reports a damaged file
+  return split::whole_bytes(*shape, daemon::NodeConfig().context_tokens) <= *free;
+}
+
+}  // namespace
+
+std::string first_model(const std::string& data_folder, bool lends) {
+  auto models = models::Store(data_folder + "/models").models();
+  std::erase_if(models, [](const auto& model) {
+    return models::is_reranker(model.path) || !fits_this_device(model.path);
+  });
+  const auto largest = std::ranges::max_element(models, {}, &models::StoredModel::bytes);
+  if (largest != models.end()) { return largest->path; }
+  return lends ? std::string(daemon::kNoModel) : "qwen2.5-0.5b-instruct";
+}
+
+Result<void, int> get_reranker(const std::string& command, daemon::NodeConfig& config) {
+  if (config.reranker.empty() || config.reranker == daemon::kNoReranker) { return {}; }
+  auto file = find_or_pull(command, config.reranker, config.cluster.data_folder);
+  if (!file) { return file.error(); }
+  const auto summary = engine::check_gguf(*file);
+  if (!summary) { return report(command, "--reranker: " + summary.error().message, kUsage); }
+  if (!summary->is_reranker) {
+    return report(
+        command,
+        "--reranker: " + config.reranker + " is not a reranker; murmur pull reranker gets one",
+        kUsage);
+  }
+  config.reranker = *std::move(file);
+  return {};
 }
 
 }  // namespace murmur::cli

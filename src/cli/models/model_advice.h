@@ -2,7 +2,9 @@
 
 #include <string>
 
+#include "base/result.h"
 #include "cli/terminal/command_context.h"
+#include "daemon/process/node_config.h"
 #include "server/admin/device_service.h"
 
 namespace murmur::cli {
@@ -15,5 +17,14 @@ namespace murmur::cli {
 
 /// Returns the user's language from the locale's variables, such as "zh"; "en" if they name none.
 [[nodiscard]] std::string user_language();
+
+/// Returns the value of --model for a device that never had one: the largest model that is here and
+/// fits. Otherwise it is a small one, which is then pulled, or none for a device that `lends`.
+[[nodiscard]] std::string first_model(const std::string& data_folder, bool lends);
+
+/// Replaces the name in `config.reranker` by its file, which it pulls if necessary. The error is
+/// the exit code, and was reported.
+[[nodiscard]] Result<void, int> get_reranker(const std::string& command,
+                                             daemon::NodeConfig& config);
 
 }  // namespace murmur::cli

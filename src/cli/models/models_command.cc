@@ -1,19 +1,236 @@
+#include "cli/models/models_command.h"
+
 #include <unistd.h>
 
+#include <algorithm>
+#include <cmath>
+#include <cstdio>
+#include <map>
+#include <utility>
+#include <vector>
+
+#include "api/json/json_writer.h"
+#include "base/text.h"
 #include "cli/command.h"
-#include "cli/models/catalogue_table.h"
+#include "cli/models/find_model.h"
 #include "cli/models/model_advice.h"
-#include "cli/models/models_folder.h"
-#include "cli/options/exit_code.h"
-#include "cli/options/nearest_name.h"
 #include "cli/options/options.h"
-#include "cli/options/stop.h"
+#include "cli/terminal/layout.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/printable_json.h"
 #include "cli/terminal/units.h"
+#include "models/advice.h"
+#include "models/catalogue.h"
 #include "models/names.h"
+#include "models/rerankers.h"
 
 namespace murmur::cli {
+namespace {
+
+using Align = Table::Align;
+
+/// A narrower table would cut the names of models, so it has fewer columns.
+constexpr std::size_t kAllColumnsWidth = 160;
+
+/// Rounds up to a multiple of `step` gigabytes: the values are not more exact than that.
+std::string gigabytes(std::uint64_t bytes, double step) {
+  const double rounded = std::ceil(static_cast<double>(bytes) / 1e9 / step) * step;
+  char text[32];
+  std::snprintf(text, sizeof text, step < 0.1 ? "%.2f GB" : "%.1f GB", rounded);
+  return text;
+}
+
+std::string quant_of(const models::StoredModel& model) {
+  return model.manifest ? model.manifest->quant : models::quant_of(model.name);
+}
+
+std::string reranker_offer() {
+  return "murmur pull reranker gets a small model (" +
+         gigabytes(models::known_reranker().file_bytes, 0.01) +
+         " to download) that finds the passages of a\ndocument which answer a question, in 14 "
+         "languages. Nodes use it by themselves.\n";
+}
+
+const http::ModelView* find_rated(const http::ModelsView& view, const std::string& name) {
+  const auto found = std::ranges::find(view.models, name, &http::ModelView::name);
+  return found == view.models.end() ? nullptr : &*found;
+}
+
+std::string with_commas(const std::vector<std::string>& words) {
+  std::string text;
+  for (const std::string& word : words) { text += (text.empty() ? "" : ", ") + word; }
+  return text;
+}
+
+/// The cells that say how a model would run; empty if that is not known.
+struct RatingCells {
+  std::string memory;
+  std::string speed;
+  std::string place;
+};
+
+RatingCells rating_cells(const http::ModelView* model) {
+  if (model == nullptr) { return {}; }
+  std::string place = model->fits ? "fits" : "too big";
+  if (!model->split.empty()) { place = "split on " + std::to_string(model->split.size()); }
+  constexpr double kShownMin = 0.1;
+  const double speed = model->tokens_per_s;
+  return {gigabytes(model->memory_bytes, 0.1),
+          speed > 0 && speed < kShownMin ? "<0.1" : rate_text(speed), std::move(place)};
+}
+
+/// Returns "en" for one language, else their number and the user's one if it is among them.
+std::string languages_cell(const models::Claims& claims, const std::string& language) {
+  if (claims.language_count == 1) { return std::string(claims.languages); }
+  const std::vector<std::string> named = models::codes_in(claims.languages);
+  const bool is_named = std::ranges::find(named, language) != named.end();
+  const std::string first = is_named ? language : named.front();
+  return first + " +" + std::to_string(claims.language_count - 1);
+}
+
+std::string advice_line(const char* place, const http::ModelView* model) {
+  if (model == nullptr) { return ""; }
+  std::vector<std::string> parts;
+  for (const http::PartView& part : model->split) {
+    parts.push_back(part.device + " (" + std::to_string(part.layers) + " layers)");
+  }
+  return printable(std::string("Recommended for ") + place + ": " + model->name + ", about " +
+                   rating_cells(model).speed + " tokens/s" +
+                   (parts.empty() ? "" : " on " + with_commas(parts))) +
+         "\n";
+}
+
+/// Returns the recommendations, and the cure for a model that is too big: one that is here, or else
+/// the smallest.
+std::string advice_text(const http::ModelsView& view, const std::string& language) {
+  auto advice = std::ranges::find(view.recommended, language, &http::AdviceView::language);
+  if (advice == view.recommended.end()) { advice = view.recommended.begin(); }
+  std::string text;
+  if (advice != view.recommended.end()) {
+    text = advice_line("this device", find_rated(view, advice->device)) +
+           advice_line("the cluster", find_rated(view, advice->cluster));
+  }
+  const auto has_speed = [](const http::ModelView& model) { return model.tokens_per_s > 0; };
+  if (std::ranges::none_of(view.models, has_speed) &&
+      std::ranges::any_of(view.models, &http::ModelView::fits)) {
+    text += view.measuring ? "This device's speed is still being measured.\n"
+                           : "This device's speed could not be measured.\n";
+  }
+  const auto too_big = std::ranges::max_element(view.models, {}, [](const http::ModelView& model) {
+    return std::pair(!model.lacks.empty(), model.here);
+  });
+  if (too_big != view.models.end() && !too_big->lacks.empty()) {
+    text += printable(too_big->lacks.text()) + ".\n";
+  }
+  return text;
+}
+
+/// Returns a row for each family of models, with its maker's statements.
+std::string families_table(const std::string& language, std::size_t width) {
+  std::map<std::string, const models::Claims*> families;
+  for (const models::KnownModel& model : models::catalogue()) {
+    // The family's name ends with its version, as in "gemma-3" and "qwen3.5".
+    const std::size_t end = model.name.find('-', model.name.find_first_of("0123456789"));
+    families.emplace(model.name.substr(0, end), &model.claims);
+  }
+  Table table({{"family"}, {"languages"}, {"good at"}});
+  for (const auto& [name, claims] : families) {
+    table.add(
+        {name, languages_cell(*claims, language), with_commas(models::codes_in(claims->good_at))});
+  }
+  return table.render(width);
+}
+
+}  // namespace
+
+std::string catalogue_table(const models::Store& store, const http::ModelsView& view,
+                            const std::string& language, std::size_t width) {
+  const Table::Column size{"size", Align::Right};
+  const Table::Column memory{"memory", Align::Right};
+  const Table::Column speed{"tokens/s", Align::Right};
+  Table wide(
+      {{"name"}, size, memory, {"from"}, {"here"}, {"room"}, speed, {"languages"}, {"good at"}});
+  Table narrow({{"name"}, size, memory, {"here"}, {"room"}, speed});
+  for (const models::KnownModel& model : models::catalogue()) {
+    const std::string name(model.name);
+    const auto stored = store.find(name);
+    const RatingCells rating = rating_cells(find_rated(view, stored ? stored->name : name));
+    const std::string file = gigabytes(model.file_bytes, 0.01);
+    const std::string here = stored ? "yes" : "";
+    wide.add({name, file, rating.memory, std::string(model.repo) + ":" + std::string(model.quant),
+              here, rating.place, rating.speed, languages_cell(model.claims, language),
+              with_commas(models::codes_in(model.claims.good_at))});
+    narrow.add({name, file, rating.memory, here, rating.place, rating.speed});
+  }
+  const std::string tables = width >= kAllColumnsWidth
+                                 ? wide.render(width)
+                                 : narrow.render(width) + "\n" + families_table(language, width);
+  return tables + "\n" + advice_text(view, language) +
+         "\n"
+         "murmur pull NAME gets one of these, and murmur pull OWNER/REPO[:QUANT] any other GGUF\n"
+         "of the hub. Memory and speed are predictions for the processor. Languages and strengths\n"
+         "are the makers' statements. Each model has its own licence: see its page on the hub.\n" +
+         (store.find(models::known_reranker().name) ? "" : "\n" + reranker_offer());
+}
+
+std::string models_table(const models::Store& store, const http::ModelsView& view,
+                         const std::string& language, std::size_t width) {
+  const auto stored = store.models();
+  const auto unfinished = store.unfinished();
+  if (stored.empty() && unfinished.empty()) {
+    return "no models in " + store.folder() +
+           " yet; murmur pull lists recommended ones. You can also put GGUF files there\n";
+  }
+  const Table::Column size{"size", Align::Right};
+  const Table::Column memory{"memory", Align::Right};
+  const Table::Column speed{"tokens/s", Align::Right};
+  Table wide({{"name"}, size, {"quant"}, {"from"}, memory, {"room"}, speed});
+  Table narrow({{"name"}, size, {"quant"}, memory, {"room"}, speed});
+  for (const models::StoredModel& model : stored) {
+    const std::string from = model.manifest ? model.manifest->source() : "added by hand";
+    const bool is_reranker = models::is_reranker(model.path);
+    const RatingCells rating = rating_cells(find_rated(view, model.name));
+    wide.add({model.name, bytes_text(model.bytes), quant_of(model),
+              is_reranker ? "a reranker; " + from : from, rating.memory, rating.place,
+              rating.speed});
+    narrow.add({model.name, bytes_text(model.bytes), quant_of(model), rating.memory,
+                is_reranker ? "a reranker" : rating.place, rating.speed});
+  }
+  for (const models::UnfinishedModel& model : unfinished) {
+    const std::string bytes = bytes_text(model.bytes);
+    wide.add({model.name, bytes, "", "unfinished; pull it again to resume", "", "", ""});
+    narrow.add({model.name, bytes, "", "", "unfinished", ""});
+  }
+  return (width >= kAllColumnsWidth ? wide : narrow).render(width) +
+         (language.empty() ? "" : "\n" + advice_text(view, language));
+}
+
+std::string models_json(const models::Store& store) {
+  openai::JsonWriter out;
+  out.begin_object().member("folder", store.folder()).key("models").begin_array();
+  for (const models::StoredModel& model : store.models()) {
+    out.begin_object().member("name", model.name).member("path", model.path);
+    out.member("bytes", model.bytes).member("quant", quant_of(model));
+    out.member("reranker", models::is_reranker(model.path));
+    if (model.manifest) {
+      out.member("repo", model.manifest->repo).member("revision", model.manifest->revision);
+      out.member("url", model.manifest->url).key("files").begin_array();
+      for (const models::ManifestFile& file : model.manifest->files) {
+        out.begin_object().member("name", file.name).member("bytes", file.bytes);
+        out.member("sha256", file.sha256).end_object();
+      }
+      out.end_array();
+    }
+    out.end_object();
+  }
+  out.end_array().key("unfinished").begin_array();
+  for (const models::UnfinishedModel& model : store.unfinished()) {
+    out.begin_object().member("name", model.name).member("bytes", model.bytes).end_object();
+  }
+  out.end_array().end_object();
+  return out.take();
+}
+
 namespace {
 
 constexpr const char* kDataHelp =

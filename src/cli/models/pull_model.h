@@ -1,8 +1,16 @@
 #pragma once
 
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <optional>
 #include <string>
+#include <utility>
 
 #include "base/result.h"
+#include "base/time.h"
+#include "cli/terminal/output.h"
 #include "models/pull.h"
 
 namespace murmur::cli {
@@ -21,5 +29,47 @@ struct PullOptions {
 /// reason has already been printed.
 [[nodiscard]] Result<models::Pulled, int> pull_model(const PullOptions& options,
                                                      const std::string& folder);
+
+/// Measures the growth of a number during the last seconds.
+class SpeedMeter {
+ public:
+  static constexpr Duration kWindow = std::chrono::seconds(8);
+  /// A shorter time says nothing.
+  static constexpr Duration kLeast = std::chrono::milliseconds(500);
+
+  /// Adds the current value. Time must not go back.
+  void add(Duration now, std::uint64_t count);
+  /// Returns the growth per second; nothing if it is not yet known.
+  [[nodiscard]] std::optional<double> per_s() const;
+
+ private:
+  std::deque<std::pair<Duration, std::uint64_t>> samples_;  // within the window, oldest first
+};
+
+/// Returns "[#####-----] 43%, 412.0 MB of 986.1 MB, 10.2 MB/s, 56.0 s left, file 1 of 2".
+[[nodiscard]] std::string pull_line(const models::PullProgress& progress,
+                                    std::optional<double> bytes_per_s, Duration elapsed);
+
+/// Shows the progress of a pull.
+class PullProgressView {
+ public:
+  /// `output` must outlive this object.
+  explicit PullProgressView(Output& output) : line_(output) {}
+
+  /// Call it at least once a second; it redraws the bar at most every kTickPeriod.
+  void tick(const models::PullProgress& progress);
+  /// Prints a line that stays.
+  void say(const std::string& line) { line_.say(line); }
+  /// Leaves the terminal at the start of a line, until the next tick.
+  void end() { line_.end(); }
+
+ private:
+  using Clock = std::chrono::steady_clock;
+
+  ProgressLine line_;
+  SpeedMeter speed_;
+  Clock::time_point began_ = Clock::now();
+  Clock::time_point drawn_;
+};
 
 }  // namespace murmur::cli

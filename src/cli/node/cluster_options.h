@@ -5,6 +5,7 @@
 
 #include "base/result.h"
 #include "cli/options/options.h"
+#include "cluster/gossip/join_token.h"
 #include "daemon/cluster/cluster_config.h"
 
 namespace murmur::cli {
@@ -26,5 +27,16 @@ void add_cluster_flags(Options& options, ClusterFlags& flags, daemon::ClusterCon
 [[nodiscard]] Result<void> apply_cluster_flags(const ClusterFlags& flags,
                                                const std::vector<std::string>& own_addresses,
                                                daemon::ClusterConfig& cluster);
+
+/// The source of a join token: a word, a file, or standard input. Other users of the machine can
+/// read a command line.
+struct TokenSource {
+  std::vector<std::string> words;  ///< on the command line
+  std::string file;                ///< --token-file; empty: not given
+};
+
+/// Requires that there is a source. Reads the token, from one line of standard input if the word is
+/// "-". The error is one line, and does not repeat the token.
+[[nodiscard]] Result<gossip::JoinToken> read_token(const TokenSource& source);
 
 }  // namespace murmur::cli

@@ -7,7 +7,6 @@
 #include <fstream>
 
 #include "cli/node/serve_options.h"
-#include "cli/node/token_source.h"
 #include "daemon/device/data_folder.h"
 
 // How `serve`, `up` and `join` handle the cluster flags.

@@ -15,19 +15,17 @@
 #include <span>
 #include <utility>
 
-#include "cli/options/exit_code.h"
-#include "cli/options/stop.h"
+#include "cli/options/options.h"
 #include "daemon/device/data_folder.h"
 #include "daemon/process/running_nodes.h"
 #include "daemon/process/start.h"
 #include "net/asio.h"
 #include "net/crypto/aes_gcm.h"
 #include "net/crypto/key_agreement.h"
-#include "net/crypto/random_key.h"
-#include "net/host_port.h"
-#include "net/multicast.h"
+#include "net/endpoint.h"
 #include "net/own_address.h"
-#include "net/pairing/joiner.h"
+#include "net/own_networks.h"
+#include "net/pairing/pairing.h"
 #include "net/peer/pairing_sockets.h"
 
 namespace murmur::cli {

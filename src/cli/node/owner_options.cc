@@ -4,8 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/printable.h"
-#include "base/trim.h"
+#include "base/text.h"
 #include "daemon/cluster/peer_option.h"
 #include "daemon/device/data_folder.h"
 #include "daemon/process/start.h"

@@ -7,24 +7,20 @@
 #include <string_view>
 #include <utility>
 
-#include "answers/run/plan.h"
+#include "answers/run/strategy.h"
 #include "api/chat/chat_request.h"
 #include "cli/models/find_model.h"
-#include "cli/models/first_model.h"
-#include "cli/models/models_folder.h"
+#include "cli/models/model_advice.h"
 #include "cli/node/cluster_options.h"
 #include "cli/node/owner_options.h"
-#include "cli/node/token_source.h"
-#include "cli/options/plan_names.h"
+#include "cli/options/flag_value.h"
 #include "daemon/cluster/peer_option.h"
 #include "daemon/device/data_folder.h"
 #include "daemon/process/start.h"
 #include "engine/stock_program.h"
-#include "net/host_port.h"
-#include "net/server_url.h"
+#include "net/endpoint.h"
 #include "node/queueing/demand.h"
 #include "node/wire/headers.h"
-#include "server/http/cross_origin.h"
 #include "server/http/gate.h"
 
 namespace murmur::cli {

@@ -3,17 +3,131 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <cctype>
+#include <cstddef>
+#include <cstdio>
 #include <cstdlib>
 #include <map>
+#include <optional>
+#include <string>
 #include <utility>
+#include <vector>
 
-#include "cli/options/exit_code.h"
-#include "cli/options/flag_file.h"
-#include "cli/options/nearest_name.h"
-#include "cli/terminal/text_width.h"
+#include "base/result.h"
+#include "cli/options/flat_toml.h"
+#include "cli/terminal/layout.h"
+#include "platform/key_spelling.h"
+#include "platform/text_decoder.h"
 
 namespace murmur::cli {
 namespace {
+
+/// A flag that a file sets.
+struct FlagInFile {
+  const CLI::Option* option = nullptr;
+  /// The same on a command line; none for a switch that is off. An invalid value matters only if
+  /// nothing overrides it.
+  Result<std::vector<std::string>> words;
+  std::string place;  ///< "churn.toml: line 3: "
+};
+
+enum class FlagFileKind {
+  Configuration,  ///< an empty list sets nothing, and a switch may also be 1, 0, "yes" or "no"
+  Scenario        ///< both are errors
+};
+
+/// Returns the keys that a file may have.
+std::vector<std::string> keys_of(const CLI::App& app) {
+  std::vector<std::string> keys;
+  for (const CLI::Option* option : app.get_options()) {
+    if (!option->get_configurable()) { continue; }
+    for (const std::string& name : option->get_lnames()) { keys.push_back(name); }
+  }
+  return keys;
+}
+
+/// Returns the flag with this name, else one whose name has other capitals, else null.
+const CLI::Option* option_named(const std::string& key, const CLI::App& app) {
+  if (const auto* const exact = app.get_option_no_throw((key.size() == 1 ? "-" : "--") + key)) {
+    return exact;
+  }
+  const auto is_key = [&key](const std::string& name) { return is_same_key(name, key); };
+  for (const CLI::Option* option : app.get_options()) {
+    if (std::ranges::any_of(option->get_lnames(), is_key)) { return option; }
+    if (std::ranges::any_of(option->get_snames(), is_key)) { return option; }
+  }
+  return nullptr;
+}
+
+Result<const CLI::Option*> option_of(const std::string& key, const CLI::App& app) {
+  const CLI::Option* const option = option_named(key, app);
+  if (option == nullptr) {
+    return Error{"there is no key " + key + did_you_mean(key, keys_of(app))};
+  }
+  if (!option->get_configurable()) { return Error{key + " cannot be set in a file"}; }
+  return option;
+}
+
+/// Returns whether a switch is on; nothing if the value is not one for a switch.
+std::optional<bool> switch_state(const Setting& setting, FlagFileKind kind) {
+  if (setting.values.size() != 1) { return std::nullopt; }
+  const std::string& value = setting.values.front();
+  if (value == "true" || value == "false") { return value == "true"; }
+  if (kind == FlagFileKind::Scenario) { return std::nullopt; }
+  // The spellings of CLI11, as in the environment: 1, "yes", "off"; "" and "{}" mean on.
+  bool is_on = true;
+  const bool is_known = value.empty() || value == "{}" || CLI::detail::lexical_cast(value, is_on);
+  return is_known ? std::optional(is_on) : std::nullopt;
+}
+
+Result<std::vector<std::string>> words_of(const Setting& setting, const CLI::Option& option,
+                                          FlagFileKind kind) {
+  if (setting.values.empty() && kind == FlagFileKind::Configuration) {
+    return std::vector<std::string>();
+  }
+  const std::string flag = "--" + option.get_lnames().front();
+  const bool is_switch = option.get_items_expected_max() == 0;
+  if (is_switch) {
+    const std::optional<bool> is_on = switch_state(setting, kind);
+    if (!is_on) { return Error{setting.key + " must be true or false"}; }
+    return *is_on ? std::vector{flag} : std::vector<std::string>();
+  }
+  if (setting.values.empty()) { return Error{setting.key + " must not be an empty list"}; }
+  if (setting.values.size() > 1 && option.get_items_expected_max() < 2) {
+    return Error{setting.key + " takes one value, not a list"};
+  }
+  std::vector<std::string> words;
+  for (const std::string& value : setting.values) {
+    if (value.empty()) { return Error{setting.key + " must not be empty"}; }
+    words.push_back(flag + "=" + value);
+  }
+  return words;
+}
+
+/// Reads flags from a file as described in flat_toml.h: `nodes = 8` or `n = 8` is --nodes 8, a list
+/// stands for several values, and `gossip = true` is --gossip. Keys may have other capitals. The
+/// error is one line that names the file, and the line if its text is wrong.
+Result<std::vector<FlagInFile>> read_flag_file(const std::string& path, const CLI::App& app,
+                                               FlagFileKind kind) {
+  constexpr std::size_t kBytesMax = std::size_t{1} << 20U;
+  const Result<std::string> content = read_text_file(path, kBytesMax);
+  if (!content) { return content.error(); }
+  const auto settings = parse_flat_toml(*content);
+  if (!settings) { return Error{path + ": " + settings.error().message}; }
+  std::vector<FlagInFile> flags;
+  for (const Setting& setting : *settings) {
+    const std::string place = path + ": " + in_line(setting, "");
+    const auto option = option_of(setting.key, app);
+    if (!option) { return Error{place + option.error().message}; }
+    const auto is_repeated = [&setting](const Setting& earlier) {
+      return earlier.line < setting.line && is_same_key(earlier.key, setting.key);
+    };
+    if (std::ranges::any_of(*settings, is_repeated)) {
+      return Error{place + "the key " + setting.key + " is given twice"};
+    }
+    flags.push_back({*option, words_of(setting, **option, kind), place});
+  }
+  return flags;
+}
 
 /// Returns MURMUR_QUEUE_MB for "--queue-mb".
 std::string environment_name(const std::string& long_name) {
@@ -314,6 +428,67 @@ std::string value_in(const std::vector<std::string>& arguments, const std::strin
     if (word->starts_with(flag + "=")) { value = word->substr(flag.size() + 1); }
   }
   return value;
+}
+
+int report(const Stop& stop) {
+  if (stop.exit_code == kDone) {
+    std::fputs(stop.text.c_str(), stdout);
+  } else {
+    std::fprintf(stderr, "%s\n", stop.text.c_str());
+  }
+  return stop.exit_code;
+}
+
+int report(const std::string& command, const std::string& message, int exit_code) {
+  // The message may contain a server's text: remove line breaks and control characters.
+  std::fprintf(stderr, "murmur %s: %s\n", command.c_str(), one_line(message).c_str());
+  return exit_code;
+}
+
+namespace {
+
+// Longer words are not compared, because the cost is quadratic.
+constexpr std::size_t kNameLengthMax = 64;
+
+// Optimal string alignment: Levenshtein's distance, but a swap of neighbours counts once.
+std::size_t distance(std::string_view from, std::string_view to) {
+  std::vector<std::size_t> before;  // row i - 2
+  std::vector<std::size_t> above(to.size() + 1);
+  for (std::size_t j = 0; j <= to.size(); ++j) { above[j] = j; }
+  for (std::size_t i = 1; i <= from.size(); ++i) {
+    std::vector<std::size_t> row(to.size() + 1, i);
+    for (std::size_t j = 1; j <= to.size(); ++j) {
+      const std::size_t change = from[i - 1] == to[j - 1] ? 0 : 1;
+      row[j] = std::min({above[j] + 1, row[j - 1] + 1, above[j - 1] + change});
+      if (i > 1 && j > 1 && from[i - 1] == to[j - 2] && from[i - 2] == to[j - 1]) {
+        row[j] = std::min(row[j], before[j - 2] + 1);
+      }
+    }
+    before = std::move(above);
+    above = std::move(row);
+  }
+  return above[to.size()];
+}
+
+}  // namespace
+
+std::string nearest_name(std::string_view wrong, const std::vector<std::string>& known) {
+  if (wrong.size() > kNameLengthMax) { return {}; }
+  std::string nearest;
+  std::size_t nearest_distance = std::max<std::size_t>(1, wrong.size() / 3) + 1;
+  for (const std::string& name : known) {
+    const std::size_t changes = distance(wrong, name);
+    if (changes < nearest_distance) {
+      nearest = name;
+      nearest_distance = changes;
+    }
+  }
+  return nearest;
+}
+
+std::string did_you_mean(std::string_view wrong, const std::vector<std::string>& known) {
+  const std::string nearest = nearest_name(wrong, known);
+  return nearest.empty() ? "" : ", did you mean " + nearest + "?";
 }
 
 }  // namespace murmur::cli

@@ -3,6 +3,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/result.h"
@@ -42,7 +43,7 @@ struct Stop {
 
 /// The flags of one command, based on CLI11. Each flag also has an environment variable (MURMUR_
 /// and its long name in capitals) and a key with its name in the file that --config names
-/// (flag_file.h). The order of priority is: command line, environment, file, default.
+/// (options.cc). The order of priority is: command line, environment, file, default.
 class Options {
  public:
   explicit Options(CommandHelp help);
@@ -81,5 +82,29 @@ class Options {
 /// environment. Empty if there is none.
 [[nodiscard]] std::string value_in(const std::vector<std::string>& arguments,
                                    const std::string& flag);
+
+// The exit codes of all commands.
+inline constexpr int kDone = 0;
+inline constexpr int kFailed = 1;  ///< the command ran but failed
+inline constexpr int kUsage = 2;   ///< it could not start: a wrong flag, a missing file
+/// Returns the code for an end by a signal, as a shell reports it.
+[[nodiscard]] constexpr int killed_by(int signal) { return 128 + signal; }
+
+
+
+/// Prints why a command does not run, and returns the exit code.
+[[nodiscard]] int report(const Stop& stop);
+/// Prints "murmur ask: MESSAGE" to standard error, as one line. Returns `exit_code`.
+[[nodiscard]] int report(const std::string& command, const std::string& message, int exit_code);
+
+/// Returns the known name that is closest to `wrong`, counting letters that were inserted, dropped,
+/// changed or swapped with their neighbour. Empty if more than a third of the letters differ; the
+/// first one if several are equally close.
+[[nodiscard]] std::string nearest_name(std::string_view wrong,
+                                       const std::vector<std::string>& known);
+
+/// Returns ", did you mean NAME?" or an empty text.
+[[nodiscard]] std::string did_you_mean(std::string_view wrong,
+                                       const std::vector<std::string>& known);
 
 }  // namespace murmur::cli

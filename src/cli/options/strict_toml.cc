@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/hex.h"
+#include "base/encoding.h"
 #include "platform/key_spelling.h"
 
 namespace murmur::cli {

@@ -4,7 +4,7 @@
 #include <array>
 #include <utility>
 
-#include "base/trim.h"
+#include "base/text.h"
 
 namespace murmur::cli {
 namespace {

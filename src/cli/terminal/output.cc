@@ -4,14 +4,18 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <array>
 #include <cerrno>
 #include <csignal>
 #include <cstddef>
 #include <cstdlib>
 #include <iostream>
+#include <string_view>
 #include <system_error>
 
-#include "cli/options/exit_code.h"
+#include "cli/options/options.h"
+#include "cli/terminal/layout.h"
 
 namespace murmur::cli {
 
@@ -53,6 +57,80 @@ Output::Size Output::size() const {
     return {};
   }
   return {window.ws_col, window.ws_row};
+}
+
+namespace {
+
+// ECMA-48 control sequences.
+constexpr std::string_view kEraseToLineEnd = "\x1b[K";
+constexpr std::string_view kEraseBelow = "\x1b[J";
+std::string cursor_up(std::size_t lines) {
+  return lines == 0 ? "" : "\x1b[" + std::to_string(lines) + "A";
+}
+
+}  // namespace
+
+std::string LiveBlock::draw(const std::vector<std::string>& lines) {
+  // Overwrite the old text line by line: erasing all of it first would flicker.
+  std::string text = cursor_up(height_);
+  for (const std::string& line : lines) { text.append(line).append(kEraseToLineEnd).append("\n"); }
+  if (lines.size() < height_) { text.append(kEraseBelow); }
+  height_ = lines.size();
+  return text;
+}
+
+std::string LiveBlock::erase() {
+  if (height_ == 0) { return {}; }
+  const std::string text = cursor_up(height_).append(kEraseBelow);
+  height_ = 0;
+  return text;
+}
+
+std::string spinner_frame(double seconds) {
+  constexpr std::array<std::string_view, 8> kFrames{"⠋", "⠙", "⠹", "⠸", "⠼", "⠴", "⠦", "⠇"};
+  constexpr double kFramesPerSecond = 10;
+  const auto frame = static_cast<std::size_t>(seconds * kFramesPerSecond) % kFrames.size();
+  return std::string(kFrames[frame]);
+}
+
+namespace {
+
+constexpr std::chrono::milliseconds kFirstDrawing{500};
+constexpr std::chrono::milliseconds kBetweenDrawings{50};
+constexpr std::chrono::seconds kBetweenLines{15};  // where they stay
+
+}  // namespace
+
+ProgressLine::ProgressLine(Output& output) : output_(output), next_(Clock::now()) {
+  if (output_.is_terminal()) {
+    next_ += kFirstDrawing;
+  } else {
+    next_ += kBetweenLines;
+  }
+}
+
+void ProgressLine::show(const std::string& line) {
+  const Clock::time_point now = Clock::now();
+  if (now < next_) { return; }
+  if (output_.is_terminal()) {
+    const std::size_t columns = std::max(output_.size().columns, 2U) - 1;
+    output_.write(block_.draw({cut_end(one_line(line), columns)}));
+    next_ = now + kBetweenDrawings;
+  } else {
+    output_.write(one_line(line) + "\n");
+    next_ = now + kBetweenLines;
+  }
+}
+
+void ProgressLine::say(const std::string& line) {
+  end();
+  output_.write(one_line(line) + "\n");
+}
+
+std::string bar(std::uint64_t done, std::uint64_t whole) {
+  constexpr std::size_t kCells = 24;
+  const std::size_t filled = whole == 0 ? kCells : std::min(kCells, kCells * done / whole);
+  return "[" + std::string(filled, '#') + std::string(kCells - filled, '-') + "]";
 }
 
 }  // namespace murmur::cli

@@ -1,7 +1,11 @@
 #pragma once
 
+#include <chrono>
 #include <cstddef>
+#include <cstdint>
+#include <string>
 #include <string_view>
+#include <vector>
 
 namespace murmur::cli {
 
@@ -35,5 +39,51 @@ class Output {
   int descriptor_;
   int error_ = 0;  // from the write that failed
 };
+
+/// A block of lines at the bottom of a terminal that is redrawn in place. Returns the texts to
+/// write, and writes nothing itself. The cursor stays at the start of the line below the block.
+class LiveBlock {
+ public:
+  /// Replaces the block. Requires that no line is wider than the terminal or has a line break.
+  [[nodiscard]] std::string draw(const std::vector<std::string>& lines);
+  /// Removes the block.
+  [[nodiscard]] std::string erase();
+  /// Keeps the block as ordinary text; the next one is drawn below it.
+  void keep() { height_ = 0; }
+
+ private:
+  std::size_t height_ = 0;
+};
+
+/// Returns one frame of a spinner. It depends on the time, so that the speed is constant.
+[[nodiscard]] std::string spinner_frame(double seconds);
+
+/// One line that says how far long work has come. A terminal shows it in place, but not for work
+/// that ends at once; any other output gets a new line from time to time.
+class ProgressLine {
+ public:
+  /// `output` must outlive this object.
+  explicit ProgressLine(Output& output);
+  ~ProgressLine() { end(); }
+  ProgressLine(const ProgressLine&) = delete;
+  ProgressLine& operator=(const ProgressLine&) = delete;
+
+  /// Shows the line, if it is time for it. Call this several times a second.
+  void show(const std::string& line);
+  /// Prints a line that stays.
+  void say(const std::string& line);
+  /// Removes the line from the terminal, until the next show().
+  void end() { output_.write(block_.erase()); }
+
+ private:
+  using Clock = std::chrono::steady_clock;
+
+  Output& output_;
+  LiveBlock block_;
+  Clock::time_point next_;
+};
+
+/// Returns "[######------------------]".
+[[nodiscard]] std::string bar(std::uint64_t done, std::uint64_t whole);
 
 }  // namespace murmur::cli

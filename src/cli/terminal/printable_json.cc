@@ -5,7 +5,7 @@
 #include <array>
 #include <cstdio>
 
-#include "base/printable.h"
+#include "base/text.h"
 
 namespace murmur::cli {
 

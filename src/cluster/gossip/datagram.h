@@ -13,6 +13,7 @@
 
 // The content of a datagram, after decryption: [checksum] [compress] (compound | message). A part
 // of a compound may itself be compressed or a compound.
+
 namespace murmur::gossip {
 
 /// Deepest nesting of Compound and Compress. Honest senders need three.
@@ -78,5 +79,8 @@ class DatagramBuilder {
   std::array<std::uint16_t, kPartsMax> lengths_{};
   std::string bodies_;
 };
+
+/// Returns the CRC-32 of IEEE 802.3, as zlib and Go's hash/crc32 compute it.
+[[nodiscard]] std::uint32_t crc32(std::string_view bytes);
 
 }  // namespace murmur::gossip

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "cluster/gossip/encode.h"
+#include "cluster/gossip/codec.h"
 #include "cluster/gossip/lzw_test_support.h"
 #include "cluster/gossip/test_support.h"
 

@@ -4,9 +4,9 @@
 #include <cstdint>
 #include <optional>
 
-#include "base/assert.h"
-#include "base/trim.h"
-#include "cluster/gossip/crc32.h"
+#include "base/result.h"
+#include "base/text.h"
+#include "cluster/gossip/datagram.h"
 
 namespace murmur::gossip {
 namespace {

@@ -5,10 +5,12 @@
 #include <cstddef>
 #include <cstdint>
 #include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
 #include "base/result.h"
+#include "cluster/gossip/decode_error.h"
 
 namespace murmur::gossip {
 
@@ -55,5 +57,69 @@ class Keyring {
  private:
   std::vector<Key> keys_;
 };
+
+// Encryption as in memberlist (security.go): a version, a nonce, and AES-GCM's output. A datagram
+// has nothing else; in a stream, a type and a length come first, and are authenticated. This does
+// not protect against replay: incarnations and sequence numbers have to.
+
+inline constexpr std::size_t kNonceBytes = 12;
+inline constexpr std::size_t kTagBytes = 16;
+/// The bytes that encryption adds to a datagram; a stream's frame has kFrameBytes more.
+inline constexpr std::size_t kSealBytes = 1 + kNonceBytes + kTagBytes;
+inline constexpr std::size_t kFrameBytes = 5;
+
+using Nonce = std::array<char, kNonceBytes>;
+
+/// AES-GCM (NIST SP 800-38D) with 12-byte nonces and 16-byte tags. It is injected: writing our own
+/// cipher would be a mistake, and a simulation needs none.
+class Aead {
+ public:
+  virtual ~Aead() = default;
+  /// Appends the ciphertext and its tag to `out`, which must not contain any of the other
+  /// arguments.
+  virtual void seal(const Key& key, const Nonce& nonce, std::string_view associated,
+                    std::string_view plaintext, std::string& out) = 0;
+  /// Appends the plaintext of `sealed`, which is ciphertext and tag, to `out`. Returns false and
+  /// leaves `out` unchanged if the tag does not match this key, nonce and associated data.
+  [[nodiscard]] virtual bool open(const Key& key, const Nonce& nonce, std::string_view associated,
+                                  std::string_view sealed, std::string& out) = 0;
+};
+
+/// The source of nonces. No two may ever be equal under one key, in the whole cluster. So they are
+/// random, and there must be a new key before 2^32 messages (SP 800-38D, 8.3).
+class NonceSource {
+ public:
+  virtual ~NonceSource() = default;
+  [[nodiscard]] virtual Nonce next() = 0;
+};
+
+/// Padded fills the plaintext up to 16 bytes (PKCS7); only protocol level 1 needs that.
+enum class SealVersion : std::uint8_t { Padded = 0, Plain = 1 };
+
+/// How plaintext is handled if there is a key. Accept is for the time in which a cluster without a
+/// key gets one.
+enum class Plaintext : std::uint8_t { Refuse, Accept };
+
+/// Appends the encrypted form of `plaintext` to `out`. Requires a ring that is not empty.
+void seal_datagram(const Keyring& ring, Aead& aead, NonceSource& nonces, std::string_view plaintext,
+                   std::string& out, SealVersion version = SealVersion::Plain);
+
+/// Returns the plaintext of a datagram, as a view of `buffer`, which is overwritten. Returns
+/// `datagram` itself if the ring is empty, or if no key opens it and plaintext is accepted: nothing
+/// marks an encrypted datagram. CannotDecrypt.
+[[nodiscard]] Decoded<std::string_view> open_datagram(const Keyring& ring, Aead& aead,
+                                                      Plaintext plaintext,
+                                                      std::string_view datagram,
+                                                      std::string& buffer);
+
+/// Does the same for everything that is sent over one direction of a stream.
+void seal_stream(const Keyring& ring, Aead& aead, NonceSource& nonces, std::string_view plaintext,
+                 std::string& out, SealVersion version = SealVersion::Plain);
+
+/// Returns the plaintext of a frame's payload, as a view of `buffer`, which is overwritten. `frame`
+/// is the type and the length before the payload. CannotDecrypt.
+[[nodiscard]] Decoded<std::string_view> open_frame(const Keyring& ring, Aead& aead,
+                                                   std::string_view frame, std::string_view payload,
+                                                   std::string& buffer);
 
 }  // namespace murmur::gossip

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "base/assert.h"
+#include "base/result.h"
 
 namespace murmur::gossip {
 namespace {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/rng.h"
-#include "cluster/gossip/crc32.h"
+#include "cluster/gossip/datagram.h"
 #include "cluster/gossip/lzw_test_support.h"
 #include "cluster/gossip/test_support.h"
 

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <utility>
 
-#include "cluster/gossip/message_type.h"
+#include "cluster/gossip/messages.h"
 #include "cluster/gossip/msgpack.h"
 
 namespace murmur::gossip::test {

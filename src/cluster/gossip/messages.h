@@ -12,6 +12,7 @@
 // The messages of memberlist's wire protocol (levels 1 to 5). Texts and bytes are views. In a
 // decoded message, they are valid as long as the bytes that it was read from. In a message to
 // encode, they must be valid until the encoder returns.
+
 namespace murmur::gossip {
 
 /// The longest node name that is accepted or sent.
@@ -131,5 +132,23 @@ struct StreamError {
 
 /// Any message of a stream.
 using StreamMessage = std::variant<PushPull, Ping, Ack, User, StreamError>;
+
+/// The first byte of what memberlist sends (`messageType` in its net.go).
+enum class MessageType : std::uint8_t {
+  Ping = 0,
+  IndirectPing = 1,
+  Ack = 2,
+  Suspect = 3,
+  Alive = 4,
+  Dead = 5,
+  PushPull = 6,  ///< streams only
+  Compound = 7,  ///< datagrams only
+  User = 8,      ///< in streams with a header that says how long it is
+  Compress = 9,
+  Encrypt = 10,  ///< streams only; an encrypted datagram has no type
+  Nack = 11,
+  Checksum = 12,  ///< datagrams only
+  Error = 13,     ///< streams only
+};
 
 }  // namespace murmur::gossip

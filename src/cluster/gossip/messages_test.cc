@@ -2,8 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "base/rng.h"
-#include "cluster/gossip/decode.h"
-#include "cluster/gossip/encode.h"
+#include "cluster/gossip/codec.h"
 #include "cluster/gossip/msgpack.h"
 #include "cluster/gossip/test_support.h"
 

@@ -6,8 +6,8 @@
 #include <string_view>
 
 #include "base/hash.h"
-#include "cluster/gossip/encode.h"
-#include "cluster/gossip/sealing.h"
+#include "cluster/gossip/codec.h"
+#include "cluster/gossip/keyring.h"
 
 // For tests and fuzzers of this module.
 namespace murmur::gossip {

@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "base/hash.h"
+#include "cluster/gossip/codec.h"
 #include "cluster/gossip/datagram.h"
-#include "cluster/gossip/decode.h"
 #include "cluster/gossip/serf_messages.h"
 #include "cluster/membership/membership.h"
 

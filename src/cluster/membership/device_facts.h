@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -28,5 +29,55 @@ enum class NameFault { TooLong, NotPrintable };
 /// broken UTF-8, and characters that control a terminal, change the direction of text or cannot be
 /// seen. Joiners, which Persian and emoji need, may stand beside other characters.
 [[nodiscard]] Result<std::string, NameFault> to_display_name(std::string_view text);
+
+/// The feature that says that a node accepts bulk connections.
+inline constexpr std::string_view kAcceptsBulk = "bulk";
+
+/// The layers that a member holds of another member's model.
+struct LeaseFacts {
+  static constexpr std::size_t kHeadDigits = 8;
+
+  std::string head;  ///< the head's fingerprint; only its first kHeadDigits digits are announced
+  std::uint32_t layers = 0;
+  std::uint64_t bytes = 0;
+
+  friend bool operator==(const LeaseFacts&, const LeaseFacts&) = default;
+};
+
+/// The memory that a member lends. Sizes are announced in whole MiB, and the speed in steps of
+/// 10 MB/s. A member of an earlier version lends nothing.
+struct LendingFacts {
+  bool lends = false;             ///< its owner has switched lending on
+  std::uint64_t offer_bytes = 0;  ///< on offer now; during a lease, only to its head, in its place
+  /// Bytes of Q4_K weights that its worker multiplies in a second; 0: not measured.
+  std::uint64_t bytes_per_s = 0;
+  std::optional<LeaseFacts> lease = {};
+
+  friend bool operator==(const LendingFacts&, const LendingFacts&) = default;
+};
+
+/// A member's own model, if that does not fit its device. Both numbers are 0 otherwise.
+struct SplitFacts {
+  std::uint32_t kept_layers = 0;    ///< the layers on the head; lenders hold the others
+  std::uint64_t missing_bytes = 0;  ///< the model waits for so much memory; then it keeps no layers
+
+  friend bool operator==(const SplitFacts&, const SplitFacts&) = default;
+};
+
+/// The contents of the one tag that carries both.
+struct MemoryFacts {
+  static constexpr std::size_t kTextBytesMax = 24;
+
+  LendingFacts lending = {};
+  SplitFacts split = {};
+
+  friend bool operator==(const MemoryFacts&, const MemoryFacts&) = default;
+};
+
+/// Returns the value of the tag, which is empty if there is nothing to say. A number that is too
+/// large becomes the largest that fits. Missing memory is rounded up, and an offer down.
+[[nodiscard]] std::string encode_memory_facts(const MemoryFacts& facts);
+/// Returns empty facts for an invalid text. Skips bytes that a later version has appended.
+[[nodiscard]] MemoryFacts decode_memory_facts(std::string_view text);
 
 }  // namespace murmur::membership

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "cluster/membership/encoded.h"
+#include "cluster/membership/rumour_queue.h"
 
 namespace murmur::membership {
 

@@ -8,7 +8,7 @@
 #include "base/time.h"
 #include "cluster/gossip/datagram.h"
 #include "cluster/gossip/messages.h"
-#include "cluster/membership/effects.h"
+#include "cluster/membership/events.h"
 #include "cluster/membership/rumour_queue.h"
 #include "cluster/membership/serf_relay.h"
 #include "cluster/membership/view.h"

@@ -2,12 +2,64 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cmath>
 #include <utility>
 
-#include "base/assert.h"
-#include "cluster/membership/encoded.h"
+#include "base/result.h"
+#include "cluster/membership/rumour_queue.h"
 
 namespace murmur::membership {
+
+Suspicion::Suspicion(std::string_view first_accuser, const SuspicionTimes& times, Instant now)
+    : times_(times),
+      began_(now),
+      accusers_{std::string(first_accuser)} {
+  MURMUR_ASSERT(times.min <= times.max);
+}
+
+bool Suspicion::accuse(std::string_view accuser) {
+  if (accusers_.size() > times_.wanted) { return false; }
+  if (std::find(accusers_.begin(), accusers_.end(), accuser) != accusers_.end()) { return false; }
+  accusers_.emplace_back(accuser);
+  return true;
+}
+
+Instant Suspicion::deadline() const {
+  if (times_.wanted == 0) { return began_ + times_.min; }
+  const double others = static_cast<double>(accusers_.size() - 1);
+  const double share = std::log(others + 1.0) / std::log(static_cast<double>(times_.wanted) + 1.0);
+  const Duration shorter = from_seconds(share * to_seconds(times_.max - times_.min));
+  const auto wait = std::chrono::floor<std::chrono::milliseconds>(times_.max - shorter);
+  return began_ + std::max<Duration>(times_.min, wait);
+}
+
+void Suspicions::add(std::string_view suspect, const Suspicion& suspicion) {
+  const bool is_new = by_suspect_.emplace(suspect, suspicion).second;
+  MURMUR_ASSERT(is_new);
+  deadlines_.insert({suspicion.deadline(), std::string(suspect)});
+}
+
+bool Suspicions::accuse(std::string_view suspect, std::string_view accuser) {
+  const auto running = by_suspect_.find(suspect);
+  MURMUR_ASSERT(running != by_suspect_.end());
+  deadlines_.erase({running->second.deadline(), running->first});
+  const bool is_news = running->second.accuse(accuser);
+  deadlines_.insert({running->second.deadline(), running->first});
+  return is_news;
+}
+
+void Suspicions::drop(std::string_view suspect) {
+  const auto running = by_suspect_.find(suspect);
+  if (running == by_suspect_.end()) { return; }
+  deadlines_.erase({running->second.deadline(), running->first});
+  by_suspect_.erase(running);
+}
+
+std::optional<std::string> Suspicions::due(Instant now) const {
+  if (deadline() > now) { return std::nullopt; }
+  return deadlines_.begin()->second;
+}
+
 namespace {
 
 // From these protocol versions on a node understands nacks and pings over a stream.

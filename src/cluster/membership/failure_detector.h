@@ -5,17 +5,74 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "base/ids.h"
 #include "base/time.h"
 #include "cluster/membership/dissemination.h"
-#include "cluster/membership/input.h"
-#include "cluster/membership/suspicions.h"
+#include "cluster/membership/events.h"
 #include "cluster/membership/view.h"
 
 namespace murmur::membership {
+
+/// How long a suspect has to refute. See config.h for the source of the figures.
+struct SuspicionTimes {
+  Duration min{0};           ///< when `wanted` others suspect it too
+  Duration max{0};           ///< when nobody else does; >= min
+  std::uint32_t wanted = 0;  ///< 0: the wait is `min` from the start
+};
+
+/// One suspicion and its accusers. Each new accuser shortens the wait, logarithmically: the first
+/// ones count most (Lifeguard, section IV-B).
+class Suspicion {
+ public:
+  Suspicion(std::string_view first_accuser, const SuspicionTimes& times, Instant now);
+
+  /// Adds an accuser. Returns false if it is known already, or if no more are needed.
+  bool accuse(std::string_view accuser);
+  /// Returns when the suspect is taken for dead. May lie in the past after accuse().
+  [[nodiscard]] Instant deadline() const;
+
+ private:
+  SuspicionTimes times_;
+  Instant began_;
+  std::vector<std::string> accusers_;  // the first, and at most `wanted` others
+};
+
+/// The running suspicions, one for each suspect, in the order in which they end.
+class Suspicions {
+ public:
+  using Deadlines = std::set<std::pair<Instant, std::string>>;
+
+  /// Requires that nobody suspects this member yet.
+  void add(std::string_view suspect, const Suspicion& suspicion);
+  /// Adds an accuser to a running suspicion, which may end earlier then. Returns false if that is
+  /// no news. Requires contains(suspect).
+  bool accuse(std::string_view suspect, std::string_view accuser);
+  /// Ends a suspicion, if there is one.
+  void drop(std::string_view suspect);
+
+  [[nodiscard]] bool contains(std::string_view suspect) const {
+    return by_suspect_.contains(suspect);
+  }
+  [[nodiscard]] std::size_t size() const { return by_suspect_.size(); }
+  /// Returns the suspect whose time is up first; nothing if no time is up.
+  [[nodiscard]] std::optional<std::string> due(Instant now) const;
+  /// Returns when due() has something to say.
+  [[nodiscard]] Instant deadline() const {
+    return deadlines_.empty() ? Instant::never() : deadlines_.begin()->first;
+  }
+  /// Returns all suspects with the end of their time, in order.
+  [[nodiscard]] const Deadlines& deadlines() const { return deadlines_; }
+
+ private:
+  std::map<std::string, Suspicion, std::less<>> by_suspect_;
+  Deadlines deadlines_;
+};
 
 /// This node's estimate of its own health (Lifeguard's local health). The score rises when a probe
 /// lacks answers that healthy members would have sent, and when the node must refute a suspicion of

@@ -4,9 +4,9 @@
 #include <utility>
 #include <vector>
 
-#include "base/assert.h"
-#include "base/base64.h"
-#include "cluster/membership/encoded.h"
+#include "base/encoding.h"
+#include "base/result.h"
+#include "cluster/membership/rumour_queue.h"
 
 namespace murmur::membership {
 namespace {

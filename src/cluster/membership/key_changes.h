@@ -10,8 +10,7 @@
 #include "base/ids.h"
 #include "cluster/gossip/keyring.h"
 #include "cluster/gossip/serf_messages.h"
-#include "cluster/membership/effects.h"
-#include "cluster/membership/input.h"
+#include "cluster/membership/events.h"
 
 namespace murmur::membership {
 

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/assert.h"
 #include "base/overloaded.h"
-#include "cluster/membership/encoded.h"
+#include "base/result.h"
 #include "cluster/membership/node_meta.h"
+#include "cluster/membership/rumour_queue.h"
 
 namespace murmur::membership {
 

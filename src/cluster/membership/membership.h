@@ -14,15 +14,12 @@
 #include "cluster/gossip/serf_messages.h"
 #include "cluster/membership/config.h"
 #include "cluster/membership/dissemination.h"
-#include "cluster/membership/effects.h"
+#include "cluster/membership/events.h"
 #include "cluster/membership/failure_detector.h"
-#include "cluster/membership/input.h"
-#include "cluster/membership/lost_members.h"
-#include "cluster/membership/name_guard.h"
+#include "cluster/membership/name_book.h"
 #include "cluster/membership/presence.h"
 #include "cluster/membership/queries.h"
 #include "cluster/membership/serf_relay.h"
-#include "cluster/membership/suspicions.h"
 #include "cluster/membership/view.h"
 
 namespace murmur::membership {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "base/base64.h"
+#include "base/encoding.h"
 #include "cluster/gossip/serf_messages.h"
 #include "cluster/membership/rules_test_support.h"
 

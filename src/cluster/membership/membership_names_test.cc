@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "cluster/membership/cluster_test_support.h"
-#include "cluster/membership/encoded.h"
+#include "cluster/membership/rumour_queue.h"
 #include "cluster/membership/signatures_test_support.h"
 
 namespace murmur::membership {

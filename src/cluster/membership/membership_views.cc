@@ -2,8 +2,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "cluster/membership/encoded.h"
 #include "cluster/membership/membership.h"
+#include "cluster/membership/rumour_queue.h"
 
 namespace murmur::membership {
 

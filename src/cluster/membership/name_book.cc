@@ -6,7 +6,7 @@
 #include <system_error>
 #include <utility>
 
-#include "base/base64.h"
+#include "base/encoding.h"
 #include "cluster/gossip/messages.h"
 
 namespace murmur::membership {
@@ -117,6 +117,173 @@ void NameBook::read_line(std::string_view line) {
   if (!is_valid || holders_.size() == kNamesMax) { return; }
   bind(*first, *key);
   raise(*first, incarnation, false);
+}
+
+bool NameGuard::is_old_news(const Member& entry, const gossip::Alive& claim) const {
+  if (claim.incarnation > entry.incarnation) { return false; }
+  const Record& known = *entry.record;
+  if (view_.signatures == nullptr || claim.meta == known.meta) { return true; }
+  return view_.is_stamped(known) &&
+         claimed_owner(claim.meta) == view_.genuine(known)->meta.public_key;
+}
+
+NameGuard::Verdict NameGuard::judge(Instant now, const gossip::Alive& claim,
+                                    const RecordPtr& record, Effects& out) {
+  if (view_.signatures == nullptr) { return Verdict::Ordinary; }
+  const SignedMeta* const claimed = view_.genuine(*record);
+  if (claimed != nullptr) {
+    const Stamp told{claim.incarnation, claim.endpoint};
+    if (claimed->stamp && *claimed->stamp != told) { return Verdict::Refuse; }
+    admit_if_expected(now, claim, claimed->meta.public_key, out);
+  }
+  const Member* const entry = view_.table.find(claim.node);
+  const NameBook::Holder* const holder = book_.find(claim.node);
+  if (holder != nullptr && (claimed == nullptr || claimed->meta.public_key != holder->key)) {
+    return refuse(entry, record, out);
+  }
+  if (claimed == nullptr || entry == nullptr) { return Verdict::Ordinary; }
+  return compare(*entry, *claimed, claim.incarnation);
+}
+
+NameGuard::Verdict NameGuard::refuse(const Member* entry, const RecordPtr& record,
+                                     Effects& out) const {
+  const bool is_there = entry != nullptr && !entry->gone();
+  if (is_there && entry->record->endpoint != record->endpoint) {
+    out.notices.emplace_back(NameConflict{entry->record, record->endpoint});
+    return Verdict::Refuse;
+  }
+  out.notices.emplace_back(NameRefused{record});
+  const SignedMeta* const claimed = view_.genuine(*record);
+  if (claimed == nullptr) { return Verdict::Refuse; }
+  const std::string note = encode_note(Refusal{claimed->meta.public_key, view_.name});
+  Dissemination::send_bare(record->endpoint, gossip::User{note}, out);
+  // A device that was set up anew at its old address answers the probes of its old self.
+  return is_there ? Verdict::Doubt : Verdict::Refuse;
+}
+
+NameGuard::Verdict NameGuard::compare(const Member& entry, const SignedMeta& claimed,
+                                      std::uint32_t incarnation) const {
+  const SignedMeta* const known = view_.genuine(*entry.record);
+  if (known == nullptr || known->meta.public_key != claimed.meta.public_key) {
+    const bool is_living_agent = !entry.gone() && !entry.record->ours;
+    return is_living_agent ? Verdict::Ordinary : Verdict::Replace;
+  }
+  // Anybody may have raised the incarnation of a record without a stamp.
+  if (!known->stamp) { return claimed.stamp ? Verdict::Replace : Verdict::Ordinary; }
+  if (incarnation <= entry.incarnation) { return Verdict::Refuse; }
+  // A record without a stamp is a recording, unless the node runs an earlier release again. In that
+  // case it cannot refute a suspicion.
+  return claimed.stamp || entry.gone() ? Verdict::Replace : Verdict::Doubt;
+}
+
+void NameGuard::accept(const Record& record, bool has_come) {
+  const SignedMeta* const read = view_.genuine(record);
+  if (read == nullptr) { return; }
+  bind(record.name, read->meta.public_key);
+  if (read->stamp) { book_.raise(record.name, read->stamp->incarnation, has_come); }
+}
+
+void NameGuard::bind(std::string_view name, std::string_view key) {
+  book_.bind(name, key, [this](std::string_view other) { return is_present(other); });
+}
+
+bool NameGuard::is_present(std::string_view name) const {
+  const Member* const member = view_.table.find(name);
+  return member != nullptr && !member->gone();
+}
+
+bool NameGuard::is_signed(const Member& member, const gossip::Dead& goodbye) const {
+  const SignedMeta* const read = view_.genuine(*member.record);
+  return read != nullptr && !goodbye.signature.empty() &&
+         view_.signatures->verify(read->meta.public_key,
+                                  goodbye_text(goodbye.node, goodbye.incarnation),
+                                  goodbye.signature);
+}
+
+bool NameGuard::is_signed(const Handover& handover) const {
+  std::string_view key;
+  if (view_.is_self(handover.signer)) {
+    if (const SignedMeta* own = view_.genuine(*view_.self().record)) { key = own->meta.public_key; }
+  } else if (const NameBook::Holder* signer = book_.find(handover.signer)) {
+    key = signer->key;
+  }
+  return !key.empty() && view_.signatures->verify(key, handover.text(), handover.signature);
+}
+
+void NameGuard::hear(const Handover& handover, Effects& out) {
+  if (view_.signatures == nullptr) { return; }
+  // Only its holder can free a name.
+  const bool frees = handover.key.empty();
+  if (frees && handover.signer != handover.name) { return; }
+  const Handover* const last = book_.handover_of(handover.name);
+  const bool is_known = last != nullptr && *last == handover;
+  // A holder's clock may be behind that of the member that admitted it.
+  if (last != nullptr && !is_known && !frees && handover.time <= last->time) { return; }
+  const NameBook::Holder* const holder = book_.find(handover.name);
+  const std::string_view key = holder != nullptr ? holder->key : std::string_view();
+  if (view_.is_self(handover.name) || key == handover.key) {
+    if (!is_known && is_signed(handover)) { book_.keep(handover); }
+    return;
+  }
+  // An exchange of views brings it again, so one that comes too early is not lost.
+  if (is_present(handover.name)) { return; }
+  if (holder != nullptr && handover.time < holder->incarnation) { return; }
+  if (is_signed(handover)) { carry_out(handover, out); }
+}
+
+void NameGuard::carry_out(const Handover& handover, Effects& out) {
+  if (book_.find(handover.name) != nullptr) {
+    out.notices.emplace_back(NameHandedOver{handover.name, handover.signer});
+  }
+  if (handover.key.empty()) {
+    book_.forget(handover.name);
+  } else {
+    bind(handover.name, handover.key);
+  }
+  book_.keep(handover);
+}
+
+void NameGuard::expect(Instant now, const DeviceAdmitted& device) {
+  if (admissions_.size() == kAdmissionsMax) { admissions_.erase(admissions_.begin()); }
+  admissions_.push_back({device, now + kAdmissionFor});
+}
+
+void NameGuard::admit_if_expected(Instant now, const gossip::Alive& claim, const std::string& key,
+                                  Effects& out) {
+  std::erase_if(admissions_, [now](const Admission& it) { return it.until <= now; });
+  const auto admission = std::ranges::find_if(admissions_, [&](const Admission& it) {
+    const auto shorten = it.device.shorten;
+    return it.device.name == (shorten != nullptr ? shorten(claim.node) : std::string(claim.node));
+  });
+  if (admission == admissions_.end() || is_present(claim.node)) { return; }
+  const NameBook::Holder* const holder = book_.find(claim.node);
+  if (holder != nullptr && holder->key == key) { return; }
+  // Others may know an earlier holder even if this node does not.
+  const Handover handover = issue(claim.node, key, admission->device.unix_time_s);
+  admissions_.erase(admission);
+  carry_out(handover, out);
+  const std::string note = encode_note(handover);
+  for (const Member* member : view_.told_in_person()) {
+    if (!view_.is_stamped(*member->record)) { continue; }
+    dissemination_.send_together(*member, {gossip::User{note}, claim}, out);
+  }
+}
+
+Handover NameGuard::issue(std::string_view name, std::string key, std::uint32_t time) const {
+  if (const NameBook::Holder* holder = book_.find(name)) {
+    time = std::max(time, holder->incarnation);
+  }
+  if (const Handover* last = book_.handover_of(name)) {
+    time = std::max(time, std::min(last->time, kIncarnationMax) + 1);
+  }
+  Handover handover{std::string(name), std::move(key), time, view_.name, {}};
+  handover.signature = view_.signatures->sign(handover.text());
+  return handover;
+}
+
+std::string NameGuard::resignation() const {
+  if (view_.signatures == nullptr) { return {}; }
+  return encode_note(issue(view_.name, {}, view_.self().incarnation));
 }
 
 }  // namespace murmur::membership

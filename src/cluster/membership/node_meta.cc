@@ -5,11 +5,9 @@
 #include <cstddef>
 #include <vector>
 
-#include "base/assert.h"
-#include "base/base64.h"
-#include "base/hex.h"
-#include "base/printable.h"
-#include "base/utf8.h"
+#include "base/encoding.h"
+#include "base/result.h"
+#include "base/text.h"
 #include "cluster/gossip/messages.h"
 #include "cluster/gossip/serf_messages.h"
 #include "cluster/membership/statements.h"

@@ -8,10 +8,19 @@
 
 #include "cluster/gossip/endpoint.h"
 #include "cluster/membership/device_facts.h"
-#include "cluster/membership/lending_facts.h"
-#include "cluster/membership/signatures.h"
 
 namespace murmur::membership {
+
+/// Ed25519 (RFC 8032) with this node's key. It is injected, like the cipher of gossip: writing our
+/// own would be a mistake, and a simulation needs none.
+class Signatures {
+ public:
+  virtual ~Signatures() = default;
+  /// Signs with this node's key.
+  [[nodiscard]] virtual std::string sign(std::string_view message) = 0;
+  [[nodiscard]] virtual bool verify(std::string_view public_key, std::string_view message,
+                                    std::string_view signature) = 0;
+};
 
 /// How busy a node is, in coarse steps that may change in metadata every few seconds. Fresher
 /// figures come with the acks of probes and with every proposal.

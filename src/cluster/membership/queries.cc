@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "cluster/membership/encoded.h"
+#include "cluster/membership/rumour_queue.h"
 
 namespace murmur::membership {
 namespace {

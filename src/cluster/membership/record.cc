@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "base/assert.h"
+#include "base/result.h"
 #include "cluster/gossip/serf_messages.h"
 
 namespace murmur::membership {

@@ -8,6 +8,8 @@
 #include <string_view>
 #include <vector>
 
+#include "cluster/gossip/codec.h"
+
 namespace murmur::membership {
 
 /// News that waits to be sent. Each rumour goes into enough packets to reach everybody with high
@@ -76,5 +78,16 @@ class RumourQueue {
   std::uint64_t orders_ = 0;
   std::uint64_t packet_ = 1;
 };
+
+[[nodiscard]] inline std::string encoded(const gossip::Message& message) {
+  std::string bytes;
+  gossip::append_message(message, bytes);
+  return bytes;
+}
+[[nodiscard]] inline std::string encoded_for_stream(const gossip::StreamMessage& message) {
+  std::string bytes;
+  gossip::append_stream_message(message, bytes);
+  return bytes;
+}
 
 }  // namespace murmur::membership

@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "base/hash.h"
-#include "cluster/membership/signatures.h"
+#include "cluster/membership/node_meta.h"
 
 namespace murmur::membership {
 

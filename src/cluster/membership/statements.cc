@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/hex.h"
+#include "base/encoding.h"
 #include "cluster/gossip/messages.h"
 #include "cluster/gossip/msgpack.h"
 

@@ -4,7 +4,7 @@
 #include <charconv>
 #include <utility>
 
-#include "base/printable.h"
+#include "base/text.h"
 
 namespace murmur::daemon {
 

@@ -7,14 +7,13 @@
 #include <filesystem>
 #include <utility>
 
-#include "base/assert.h"
+#include "base/result.h"
 #include "base/version/version.h"
 #include "daemon/cluster/cluster_start.h"
 #include "daemon/device/device_type.h"
 #include "daemon/process/start.h"
-#include "engine/free_memory.h"
+#include "engine/device_facts.h"
 #include "net/endpoint.h"
-#include "net/host_port.h"
 
 namespace murmur::daemon {
 namespace {

@@ -16,7 +16,6 @@
 #include "cluster/membership/key_changes.h"
 #include "cluster/membership/membership.h"
 #include "cluster/membership/node_meta.h"
-#include "cluster/membership/signatures.h"
 #include "daemon/cluster/answer_counts.h"
 #include "daemon/cluster/cluster_config.h"
 #include "daemon/device/data_folder.h"
@@ -24,8 +23,7 @@
 #include "net/http_client.h"
 #include "net/peer/gossip_transport.h"
 #include "net/peer/peer_client.h"
-#include "node/effects.h"
-#include "node/input.h"
+#include "node/events.h"
 #include "server/http/server.h"
 
 namespace murmur::daemon {

@@ -2,14 +2,14 @@
 
 #include <spdlog/spdlog.h>
 
-#include "base/base64.h"
+#include "base/encoding.h"
 #include "base/overloaded.h"
-#include "base/printable.h"
 #include "base/say.h"
+#include "base/text.h"
 #include "daemon/cluster/display_names.h"
 #include "daemon/cluster/member_views.h"
 #include "daemon/cluster/owner_limits.h"
-#include "net/crypto/random_key.h"
+#include "net/crypto/aes_gcm.h"
 #include "net/pairing/messages.h"
 
 namespace murmur::daemon {

@@ -9,13 +9,14 @@
 #include <utility>
 #include <vector>
 
-#include "base/sentence.h"
+#include "base/say.h"
 #include "daemon/cluster/cluster.h"
+#include "daemon/cluster/cluster_start.h"
+#include "daemon/cluster/display_names.h"
 #include "daemon/cluster/gossip_link.h"
 #include "daemon/cluster/join_requests.h"
 #include "daemon/cluster/key_operations.h"
-#include "daemon/cluster/member_removal.h"
-#include "daemon/cluster/member_renaming.h"
+#include "daemon/cluster/owner_limits.h"
 #include "daemon/driver/core_loop.h"
 #include "net/own_address.h"
 #include "server/admin/cluster_service.h"
@@ -76,6 +77,47 @@ class ClusterAdmin final : public http::ClusterService {
   std::set<std::string> removed_;              // members that have not come back
   std::function<void(Result<void>)> on_forgotten_;  // set while a client waits for leave()
   std::function<void()> on_left_;
+};
+
+/// The administration of a node whose peers are configured: it has no members, and refuses every
+/// operation with the way into a cluster.
+class NoCluster final : public http::ClusterService {
+ public:
+  /// `loop` must outlive it.
+  explicit NoCluster(const CoreLoop& loop) : loop_(loop) {}
+
+  [[nodiscard]] http::ClusterView view() const override {
+    http::ClusterView view{.self = loop_.name()};
+    show_limits(loop_, view);
+    Sentence hint = hint_at_cluster();
+    if (!hint.empty()) { view.troubles.push_back(std::move(hint)); }
+    return view;
+  }
+  void leave(std::function<void(Result<void>)> done) override { done(refusal()); }
+  void list_keys(std::function<void(Result<http::KeyListing>)> done) override { done(refusal()); }
+  void rotate_key(std::function<void(Result<http::KeyRotation>)> done) override { done(refusal()); }
+  [[nodiscard]] Result<std::string> admit(std::string_view /*digits*/) override {
+    return refusal();
+  }
+  void remove_member(std::string /*name*/,
+                     std::function<void(Result<http::Removal>)> done) override {
+    done(refusal());
+  }
+  [[nodiscard]] Result<void> take_new_key(const http::NewKey& /*order*/) override {
+    return refusal();
+  }
+  void rename(const http::Renaming& /*wish*/,
+              std::function<void(Result<http::Renaming, http::RenameRefusal>)> done) override {
+    done(http::RenameRefusal{.message = refusal().message});
+  }
+  [[nodiscard]] Result<void> take_new_name(const http::Renaming& /*order*/) override {
+    return refusal();
+  }
+
+ private:
+  static Error refusal() { return Error{say("not_in_cluster")}; }
+
+  const CoreLoop& loop_;
 };
 
 }  // namespace murmur::daemon

@@ -11,11 +11,10 @@
 #include <optional>
 #include <string>
 
-#include "base/base64.h"
+#include "base/encoding.h"
 #include "cluster/gossip/decode_error.h"
 #include "daemon/driver/node_driver.h"
-#include "platform/private_file.h"
-#include "platform/read_file.h"
+#include "platform/files.h"
 
 namespace murmur::daemon {
 namespace {

@@ -1,6 +1,6 @@
 #include "daemon/cluster/cluster_config.h"
 
-#include "net/host_port.h"
+#include "net/endpoint.h"
 
 namespace murmur::daemon {
 

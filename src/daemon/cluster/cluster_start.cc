@@ -1,10 +1,20 @@
 #include "daemon/cluster/cluster_start.h"
 
-#include <algorithm>
+#include <spdlog/spdlog.h>
 
+#include <algorithm>
+#include <boost/json/array.hpp>
+#include <boost/json/parse.hpp>
+#include <boost/json/value.hpp>
+#include <optional>
+#include <utility>
+
+#include "base/encoding.h"
 #include "base/say.h"
-#include "net/crypto/random_key.h"
-#include "net/host_port.h"
+#include "net/asio.h"
+#include "net/crypto/aes_gcm.h"
+#include "net/endpoint.h"
+#include "net/peer/gossip_member.h"
 
 namespace murmur::daemon {
 namespace {
@@ -84,6 +94,101 @@ Sentence hint_at_cluster() {
   const Result<gossip::Keyring> keys = keyring_in(*folder);
   if (!keys || keys->empty()) { return ""; }
   return say("cluster_not_started");
+}
+
+namespace {
+
+namespace asio = boost::asio;
+
+// Short at first, because devices that are switched on together start together.
+constexpr Duration kPauseMin = std::chrono::milliseconds(100);
+constexpr Duration kPauseMax = std::chrono::seconds(10);
+// How often to check whether the node is alone.
+constexpr Duration kLookAgain = std::chrono::seconds(5);
+
+}  // namespace
+
+ClusterSeeker::ClusterSeeker(const asio::any_io_executor& executor, Seeking seeking)
+    : seeking_(std::move(seeking)),
+      timer_(executor) {}
+
+asio::awaitable<void> ClusterSeeker::run() {
+  Duration pause = kPauseMin;
+  while (!stopped_) {
+    const bool alone = seeking_.is_alone();
+    if (alone) { co_await look(); }
+    if (stopped_) { co_return; }
+    timer_.expires_after(alone ? pause : kLookAgain);
+    pause = alone ? std::min(2 * pause, kPauseMax) : kPauseMin;
+    co_await timer_.async_wait(net::kNoThrow);
+  }
+}
+
+void ClusterSeeker::stop() {
+  stopped_ = true;
+  timer_.cancel();
+}
+
+asio::awaitable<void> ClusterSeeker::look() {
+  const std::vector<std::string> seeds = seeking_.seeds();
+  const std::size_t count = std::min(seeds.size(), kSeedsPerRound);
+  std::vector<gossip::Endpoint> found;
+  for (std::size_t i = 0; i < count; ++i) {
+    const auto places = co_await find(seeds[next_++ % seeds.size()]);
+    found.insert(found.end(), places.begin(), places.end());
+  }
+  if (!stopped_ && !found.empty()) { seeking_.join(std::move(found)); }
+}
+
+asio::awaitable<std::vector<gossip::Endpoint>> ClusterSeeker::find(std::string seed) {
+  auto found = co_await net::find_gossip(seed);
+  std::string& said = trouble_[seed];
+  if (found) {
+    said.clear();
+    co_return *std::move(found);
+  }
+  if (std::exchange(said, found.error().message) != found.error().message) {
+    spdlog::warn("{}; trying again", said);
+  }
+  co_return std::vector<gossip::Endpoint>();
+}
+
+namespace {
+
+namespace json = boost::json;
+
+std::optional<gossip::Key> key_of(const json::value& value) {
+  const json::string* const text = value.if_string();
+  if (text == nullptr) { return std::nullopt; }
+  const auto bytes = from_base64({text->data(), text->size()});
+  if (!bytes) { return std::nullopt; }
+  const auto key = gossip::Key::from_bytes(*bytes);
+  return key ? std::optional(*key) : std::nullopt;
+}
+
+}  // namespace
+
+std::string to_json(const gossip::Keyring& keyring) {
+  std::string text = "[";
+  for (const gossip::Key& key : keyring.keys()) {
+    if (text.size() > 1) { text += ','; }
+    text += "\n  \"" + to_base64(key.bytes()) + '"';
+  }
+  return text + "\n]\n";
+}
+
+Result<gossip::Keyring> keyring_from_json(std::string_view text) {
+  boost::system::error_code ec;
+  const json::value parsed = json::parse({text.data(), text.size()}, ec);
+  const json::array* const listed = ec ? nullptr : parsed.if_array();
+  if (listed == nullptr) { return Error{"it is truncated or not a JSON array of keys"}; }
+  gossip::Keyring keyring;
+  for (const json::value& value : *listed) {
+    const auto key = key_of(value);
+    if (!key) { return Error{"one of its keys is not 16, 24 or 32 bytes in base64"}; }
+    if (const Result<void> added = keyring.add(*key); !added) { return added.error(); }
+  }
+  return keyring;
 }
 
 }  // namespace murmur::daemon

@@ -5,7 +5,7 @@
 
 #include <filesystem>
 
-#include "platform/private_file.h"
+#include "platform/files.h"
 
 namespace murmur::daemon {
 namespace {

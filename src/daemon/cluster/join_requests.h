@@ -10,7 +10,7 @@
 #include "base/result.h"
 #include "cluster/gossip/join_token.h"
 #include "net/crypto/aes_gcm.h"
-#include "net/pairing/admitter.h"
+#include "net/pairing/pairing.h"
 #include "net/peer/pairing_sockets.h"
 
 namespace murmur::daemon {

@@ -4,7 +4,7 @@
 
 #include <optional>
 
-#include "base/base64.h"
+#include "base/encoding.h"
 #include "net/crypto/identity.h"
 
 namespace murmur::daemon {

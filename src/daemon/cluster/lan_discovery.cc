@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "cluster/gossip/join_token.h"
-#include "net/host_port.h"
+#include "net/endpoint.h"
 
 namespace murmur::daemon {
 namespace {

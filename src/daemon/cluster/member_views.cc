@@ -1,15 +1,101 @@
 #include "daemon/cluster/member_views.h"
 
 #include <algorithm>
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <string>
+#include <utility>
 #include <vector>
 
-#include "daemon/cluster/lending_views.h"
-#include "daemon/cluster/skill_views.h"
+#include "answers/run/strategy.h"
+#include "base/rng.h"
+#include "base/time.h"
 #include "net/crypto/identity.h"
+#include "node/node_core.h"
 #include "node/peer_choice.h"
+#include "server/admin/cluster_view.h"
 
 namespace murmur::daemon {
 namespace {
+
+/// Shows what a node has learned about its members, at one moment.
+class SkillViews {
+ public:
+  /// `core` must outlive it.
+  SkillViews(const node::NodeCore& core, Instant now);
+
+  /// Sets the skills and the state of the exam in a member's view.
+  void rate(const moa::Source& member, http::PeerView& view) const;
+
+ private:
+  [[nodiscard]] http::SkillView view_of(const moa::Source& member, moa::Topic topic,
+                                        const moa::Skill& skill) const;
+
+  const node::NodeCore& core_;
+  std::vector<moa::Source> examinees_;
+  /// The places in the panel that `auto` chooses among idle members, by Source::node.
+  std::map<std::pair<std::string, moa::Topic>, std::size_t> places_;
+};
+
+const char* exam_in_words(node::ExamState state) {
+  if (state == node::ExamState::Off) { return "off"; }
+  return state == node::ExamState::Open ? "open" : "done";
+}
+
+SkillViews::SkillViews(const node::NodeCore& core, Instant now)
+    : core_(core),
+      examinees_(core.examiner().examinees(now)) {
+  const moa::Plan usual;
+  for (const document::Script script : core.members().scripts()) {
+    Rng rng(0);
+    std::vector<moa::Member> members = core.members().available(now, {}, script, rng);
+    for (moa::Member& member : members) {
+      member.seconds -= member.wait_seconds;
+      member.busy = false;
+    }
+    for (const moa::Wanted kind : moa::kKinds) {
+      const std::vector<std::size_t> panel =
+          choose_panel(members, kind, usual.fan_out, usual.strategy.effort, false);
+      for (std::size_t place = 0; place < panel.size(); ++place) {
+        places_[{members[panel[place]].source().node, {kind, script}}] = place;
+      }
+    }
+  }
+}
+
+http::SkillView SkillViews::view_of(const moa::Source& member, moa::Topic topic,
+                                    const moa::Skill& skill) const {
+  const bool is_examined = skill.exam.answers > 0;
+  http::SkillView view{.kind = std::string(moa::in_words(topic.kind)),
+                       .accuracy = is_examined ? core_.reliability().accuracy_in_exam(member, topic)
+                                               : skill.accuracy,
+                       .checked = skill.checked,
+                       .examined = skill.exam.answers,
+                       .passed = skill.exam.right,
+                       .judged = skill.verdicts.answers,
+                       .script = std::string(to_string(topic.script))};
+  if (const auto place = places_.find({member.node, topic}); place != places_.end()) {
+    view.role = place->second == 0 ? "answers" : "votes";
+  }
+  return view;
+}
+
+void SkillViews::rate(const moa::Source& member, http::PeerView& view) const {
+  const moa::Reliability& reliability = core_.reliability();
+  for (const document::Script script : core_.members().scripts()) {
+    const moa::Skills skills = reliability.of(member, core_.members().own_source(), script);
+    auto& views = script == document::Script::Latin ? view.skills : view.other_scripts;
+    for (const moa::Wanted kind : moa::kKinds) {
+      const moa::Skill& skill = skills[kind];
+      if (skill.checked + skill.exam.answers + skill.verdicts.answers == 0) { continue; }
+      views.push_back(view_of(member, {kind, script}, skill));
+    }
+  }
+  std::ranges::stable_sort(view.skills, std::greater(), &http::SkillView::accuracy);
+  view.exam = exam_in_words(core_.examiner().state_of(member, examinees_));
+  view.outvoted = reliability.claim_of(member) == moa::Claim::Refuted;
+}
 
 const char* in_words(membership::NodeState state) {
   switch (state) {
@@ -107,6 +193,46 @@ void list_members(const CoreLoop& loop, membership::Signatures& signatures,
     if (const auto& last = record->signed_meta(signatures)) {
       describe(last->meta, view.away.back());
     }
+  }
+}
+
+namespace {
+
+bool can_hold_layers(const http::PeerView& member) {
+  return member.trusted && (member.state == "alive" || member.state == "suspect");
+}
+
+}  // namespace
+
+void describe_memory(const membership::MemoryFacts& facts, http::PeerView& view) {
+  view.missing_bytes = facts.split.missing_bytes;
+  if (facts.split.kept_layers > 0) { view.stands_on = {{view.name, facts.split.kept_layers}}; }
+  const membership::LendingFacts& lent = facts.lending;
+  if (!lent.lends && !lent.lease) { return; }
+  view.lending =
+      http::LendingView{lent.lease ? 0 : lent.offer_bytes, lent.bytes_per_s, std::nullopt};
+  if (lent.lease) {
+    view.lending->lease = http::ShareView{lent.lease->head, lent.lease->layers, lent.lease->bytes};
+  }
+}
+
+void connect_leases(std::vector<http::PeerView>& members) {
+  for (http::PeerView& lender : members) {
+    if (!can_hold_layers(lender)) {
+      lender.lending.reset();
+      lender.stands_on.clear();
+      lender.missing_bytes = 0;
+    }
+    if (!lender.lending || !lender.lending->lease) { continue; }
+    http::ShareView& lease = *lender.lending->lease;
+    const std::string prefix = std::exchange(lease.member, "");
+    const auto head = std::ranges::find_if(members, [&](const http::PeerView& it) {
+      return &it != &lender && can_hold_layers(it) && it.fingerprint.starts_with(prefix);
+    });
+    if (head == members.end()) { continue; }
+    lease.member = head->name;
+    if (head->stands_on.empty()) { head->stands_on.push_back({head->name}); }
+    head->stands_on.push_back({lender.name, lease.layers, lease.bytes});
   }
 }
 

@@ -2,8 +2,10 @@
 
 #include <set>
 #include <string>
+#include <vector>
 
-#include "cluster/membership/signatures.h"
+#include "cluster/membership/device_facts.h"
+#include "cluster/membership/node_meta.h"
 #include "daemon/driver/core_loop.h"
 #include "server/admin/cluster_view.h"
 
@@ -14,5 +16,13 @@ namespace murmur::daemon {
 /// that the node has entered its cluster, whose signatures are `signatures`.
 void list_members(const CoreLoop& loop, membership::Signatures& signatures,
                   const std::set<std::string>& removed, http::ClusterView& view);
+
+/// Puts what a member announces of its memory into its view. The view is incomplete until
+/// connect_leases() has seen it.
+void describe_memory(const membership::MemoryFacts& facts, http::PeerView& view);
+
+/// Names the head of each lease, and lists with each head the members that hold its layers. Only
+/// members that are alive or suspect, and whose record is signed, lend anything.
+void connect_leases(std::vector<http::PeerView>& members);
 
 }  // namespace murmur::daemon

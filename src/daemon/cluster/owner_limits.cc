@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "base/printable.h"
 #include "base/say.h"
+#include "base/text.h"
 
 namespace murmur::daemon {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "base/sentence.h"
+#include "base/say.h"
 #include "daemon/driver/core_loop.h"
 #include "server/admin/cluster_view.h"
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "net/host_port.h"
+#include "net/endpoint.h"
 
 namespace murmur::daemon {
 namespace {

@@ -12,13 +12,11 @@
 #include <limits>
 #include <optional>
 
-#include "base/trim.h"
+#include "base/text.h"
 #include "cluster/membership/device_facts.h"
-#include "daemon/cluster/keyring_json.h"
-#include "net/host_port.h"
-#include "platform/private_file.h"
-#include "platform/private_folder.h"
-#include "platform/read_file.h"
+#include "daemon/cluster/cluster_start.h"
+#include "net/endpoint.h"
+#include "platform/files.h"
 
 namespace murmur::daemon {
 namespace {

@@ -12,9 +12,9 @@
 #include "cluster/gossip/endpoint.h"
 #include "cluster/gossip/keyring.h"
 #include "cluster/membership/name_book.h"
-#include "daemon/process/last_start.h"
+#include "daemon/process/start.h"
 #include "net/crypto/identity.h"
-#include "platform/file_lock.h"
+#include "platform/files.h"
 
 namespace murmur::daemon {
 

@@ -8,8 +8,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "platform/private_file.h"
-#include "platform/read_file.h"
+#include "platform/files.h"
 
 namespace murmur::daemon {
 namespace {

@@ -6,7 +6,7 @@
 #include <fstream>
 #include <string_view>
 
-#include "base/trim.h"
+#include "base/text.h"
 
 namespace murmur::daemon {
 namespace {

@@ -6,7 +6,7 @@
 #include <fstream>
 #include <map>
 
-#include "platform/scratch_folder.h"
+#include "platform/files.h"
 
 namespace murmur::daemon {
 namespace {

@@ -2,20 +2,29 @@
 
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
 #include <boost/asio/steady_timer.hpp>
+#include <cerrno>
 #include <chrono>
+#include <cstdint>
+#include <cstring>
+#include <fstream>
+#include <string>
+#include <string_view>
 #include <utility>
 
-#include "daemon/device/remote_option.h"
+#include "base/encoding.h"
 #include "engine/gguf_check.h"
 #include "engine/llama_engine.h"
 #include "engine/remote_engine.h"
 #include "engine/script.h"
 #include "engine/scripted_engine.h"
 #include "net/asio.h"
-#include "net/host_port.h"
+#include "net/crypto/sha256.h"
+#include "net/endpoint.h"
 #include "net/server_probe.h"
-#include "platform/scratch_folder.h"
+#include "platform/files.h"
+#include "platform/text_decoder.h"
 
 namespace murmur::daemon {
 namespace {
@@ -175,6 +184,77 @@ Result<std::unique_ptr<EngineHost>> EngineHost::create(asio::any_io_executor exe
   if (!config.engine_url.empty()) { return host_remote(std::move(executor), config, plan, sink); }
   return config.script_path.empty() ? host_model(std::move(executor), config, plan, sink)
                                     : host_script(std::move(executor), config, plan, sink);
+}
+
+namespace {
+
+constexpr std::size_t kKeyBytesMax = 4096;
+
+/// Returns the key without the line feed that editors append. The error does not repeat it.
+Result<std::string> read_key(const std::string& path) {
+  auto text = read_private_text_file(path, kKeyBytesMax);
+  if (!text) { return text.error(); }
+  constexpr std::string_view kSpace = " \t\r\n";
+  const std::size_t begin = text->find_first_not_of(kSpace);
+  if (begin == std::string::npos) { return Error{path + " is empty"}; }
+  std::string key = text->substr(begin, text->find_last_not_of(kSpace) + 1 - begin);
+  const bool is_one_word =
+      std::all_of(key.begin(), key.end(), [](char c) { return c > ' ' && c < '\x7f'; });
+  if (!is_one_word) { return Error{path + " must contain one key on one line"}; }
+  return Result<std::string>(boost::system::in_place_value, std::move(key));
+}
+
+}  // namespace
+
+Result<engine::RemoteConfig> remote_config(const NodeConfig& config) {
+  auto url = net::parse_server_url(config.engine_url);
+  if (!url) { return Error{"--engine: " + url.error().message}; }
+  engine::RemoteConfig remote;
+  remote.url = *std::move(url);
+  remote.options = {.model = config.engine_model,
+                    .slots = config.slots,
+                    .context_tokens = config.context_tokens,
+                    .has_key = !config.engine_key_path.empty()};
+  if (config.engine_key_path.empty()) { return remote; }
+  if (!net::keeps_secrets(remote.url)) {
+    return Error{"--engine-key-file: the key would be sent to " + net::to_string(remote.url) +
+                 " unencrypted; use https://, or a tunnel that ends on this machine"};
+  }
+  auto key = read_key(config.engine_key_path);
+  if (!key) { return Error{"--engine-key-file: " + key.error().message}; }
+  remote.key = *std::move(key);
+  return remote;
+}
+
+namespace {
+
+constexpr std::uint64_t kPartBytes = 8U << 20U;
+constexpr std::size_t kHashBytes = 8;
+
+bool add_part(std::ifstream& file, std::uint64_t from, std::uint64_t size, crypto::Sha256& hash) {
+  std::string part(size, '\0');
+  file.seekg(static_cast<std::streamoff>(from));
+  file.read(part.data(), static_cast<std::streamsize>(size));
+  hash.add(part);
+  return file.good();
+}
+
+}  // namespace
+
+Result<std::string> model_hash(const std::string& path) {
+  std::ifstream file(path, std::ios::binary | std::ios::ate);
+  if (!file) { return Error{"cannot read " + path + ": " + std::strerror(errno)}; }
+  const auto size = static_cast<std::uint64_t>(file.tellg());
+  crypto::Sha256 hash;
+  hash.add(std::to_string(size));
+  const std::uint64_t part = std::min(size, kPartBytes);
+  if (!add_part(file, 0, part, hash) || !add_part(file, size - part, part, hash)) {
+    return Error{"cannot read " + path + ": " +
+                 (file.eof() ? "it became shorter while it was read" : std::strerror(errno))};
+  }
+  const std::string digest = hash.finish();
+  return Result<std::string>(boost::system::in_place_value,
+                             to_hex(std::string_view(digest).substr(0, kHashBytes)));
 }
 
 }  // namespace murmur::daemon

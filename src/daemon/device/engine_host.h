@@ -3,12 +3,14 @@
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
 #include <memory>
+#include <string>
 
 #include "base/result.h"
 #include "daemon/process/node_config.h"
 #include "daemon/process/start.h"
 #include "engine/engine.h"
 #include "engine/launch.h"
+#include "engine/remote_engine.h"
 
 namespace murmur::daemon {
 
@@ -33,5 +35,14 @@ class EngineHost {
   [[nodiscard]] virtual boost::asio::awaitable<void> stop() = 0;
   [[nodiscard]] virtual engine::Engine& engine() = 0;
 };
+
+/// Returns the server given by `--engine` and the related flags, without its prompt templates.
+/// Reads the key's file, which only its owner may read; sends a key to another machine only over
+/// TLS. The error is one line that names the flag.
+[[nodiscard]] Result<engine::RemoteConfig> remote_config(const NodeConfig& config);
+
+/// Returns 16 hex digits that are equal for equal model files: from the SHA-256 of the file's size
+/// and its first and last 8 MiB. Reading all of a large model would take longer than loading it.
+[[nodiscard]] Result<std::string> model_hash(const std::string& path);
 
 }  // namespace murmur::daemon

@@ -5,13 +5,12 @@
 #include <vector>
 
 #include "base/say.h"
-#include "daemon/split/split_words.h"
-#include "engine/free_memory.h"
+#include "daemon/split/split_planner.h"
+#include "engine/device_facts.h"
 #include "engine/gguf_check.h"
 #include "engine/gguf_shape.h"
 #include "models/advice.h"
 #include "models/catalogue.h"
-#include "models/known_shape.h"
 #include "models/store.h"
 
 namespace murmur::daemon {

@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "base/say.h"
-#include "daemon/device/model_source.h"
+#include "daemon/device/engine_host.h"
 #include "engine/gguf_shape.h"
-#include "engine/gpu_check.h"
+#include "engine/launch.h"
 
 namespace murmur::daemon {
 namespace asio = boost::asio;
@@ -227,6 +227,26 @@ Sentence OwnModel::lack_of(const WantedModel& model) const {
   return too_big(model, room_.bytes(),
                  planner_ || !config_.engine_program.empty() ? say("split_not_possible")
                                                              : say("split_needs_cluster"));
+}
+
+namespace {
+
+const std::string& source_file(const NodeConfig& config) {
+  return config.model_path.empty() ? config.script_path : config.model_path;
+}
+
+}  // namespace
+
+std::string model_source(const NodeConfig& config) {
+  if (!config.engine_url.empty()) { return config.engine_url; }
+  if (config.has_no_model) { return std::string(kNoModel); }
+  return std::filesystem::absolute(source_file(config));
+}
+
+std::string hash_of_model_source(const NodeConfig& config) {
+  if (!config.engine_url.empty() || config.has_no_model) { return ""; }
+  const auto hash = model_hash(source_file(config));
+  return hash ? *hash : std::string();
 }
 
 }  // namespace murmur::daemon

@@ -9,8 +9,9 @@
 
 #include "base/result.h"
 #include "daemon/device/engine_host.h"
-#include "daemon/driver/engine_link.h"
+#include "daemon/driver/engine_links.h"
 #include "daemon/lending/node_lending.h"
+#include "daemon/process/node_config.h"
 #include "daemon/split/split_engine.h"
 
 namespace murmur::daemon {
@@ -93,5 +94,12 @@ class OwnModel {
   bool loading_ = true;  // from the start on
   bool stopping_ = false;
 };
+
+/// Returns the absolute path of the node's model or script, or its engine's URL.
+[[nodiscard]] std::string model_source(const NodeConfig& config);
+
+/// Returns the hash by which other nodes recognise equal models. It is empty for another server's
+/// model and for a file that cannot be read; then they compare names.
+[[nodiscard]] std::string hash_of_model_source(const NodeConfig& config);
 
 }  // namespace murmur::daemon

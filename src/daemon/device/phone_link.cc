@@ -7,10 +7,10 @@
 #include <sstream>
 #include <utility>
 
-#include "base/hex.h"
+#include "base/encoding.h"
 #include "base/say.h"
-#include "net/crypto/random_key.h"
-#include "platform/private_file.h"
+#include "net/crypto/aes_gcm.h"
+#include "platform/files.h"
 
 namespace murmur::daemon {
 namespace {

@@ -7,8 +7,7 @@
 #include <list>
 
 #include "daemon/driver/node_driver.h"
-#include "platform/private_file.h"
-#include "platform/scratch_folder.h"
+#include "platform/files.h"
 
 namespace murmur::daemon {
 namespace {

@@ -3,7 +3,7 @@
 #include <string>
 #include <utility>
 
-#include "platform/read_text.h"
+#include "platform/text_decoder.h"
 
 namespace murmur::daemon {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <boost/asio/ip/address.hpp>
 
-#include "platform/read_text.h"
+#include "platform/text_decoder.h"
 
 namespace murmur::daemon {
 namespace {

@@ -6,8 +6,7 @@
 #include "base/result.h"
 #include "daemon/process/node_config.h"
 #include "net/tls_certificate.h"
-#include "server/http/api_keys.h"
-#include "server/http/cross_origin.h"
+#include "server/http/gate.h"
 #include "server/http/server.h"
 
 namespace murmur::daemon {

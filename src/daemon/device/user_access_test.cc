@@ -6,7 +6,7 @@
 #include <filesystem>
 
 #include "net/test_certificates.h"
-#include "platform/private_file.h"
+#include "platform/files.h"
 
 namespace murmur::daemon {
 namespace {

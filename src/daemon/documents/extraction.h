@@ -7,7 +7,7 @@
 
 #include "answers/document/document.h"
 #include "base/time.h"
-#include "documents/refusal.h"
+#include "documents/extract.h"
 #include "engine/spawn.h"
 
 namespace murmur::daemon {

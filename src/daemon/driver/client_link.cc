@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "api/chat/chat_request.h"
-#include "api/chat/plain_request.h"
 #include "base/hash.h"
 #include "base/version/version.h"
 

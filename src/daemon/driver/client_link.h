@@ -11,9 +11,8 @@
 
 #include "daemon/cluster/cluster.h"
 #include "daemon/driver/core_loop.h"
-#include "daemon/driver/engine_link.h"
+#include "daemon/driver/engine_links.h"
 #include "daemon/driver/node_metrics.h"
-#include "daemon/driver/reranker_link.h"
 #include "server/http/service.h"
 
 namespace murmur::daemon {

@@ -2,22 +2,52 @@
 
 #include <boost/asio/any_io_executor.hpp>
 #include <functional>
+#include <map>
+#include <memory>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <utility>
 
+#include "base/say.h"
 #include "daemon/cluster/cluster.h"
 #include "daemon/cluster/cluster_admin.h"
 #include "daemon/cluster/gossip_link.h"
-#include "daemon/cluster/no_cluster.h"
 #include "daemon/driver/client_link.h"
 #include "daemon/driver/core_loop.h"
-#include "daemon/driver/engine_link.h"
+#include "daemon/driver/engine_links.h"
 #include "daemon/driver/node_metrics.h"
-#include "daemon/driver/peer_links.h"
-#include "daemon/driver/reranker_link.h"
+#include "net/peer/peer_client.h"
 
 namespace murmur::daemon {
+
+/// Connects the core to the peers that it may ask: passes each call to its peer's client, and turns
+/// the answers into inputs.
+class PeerLinks final : public net::PeerSink {
+ public:
+  /// `loop` must outlive it.
+  explicit PeerLinks(CoreLoop& loop) : loop_(loop) {}
+
+  /// Requires that this object is the client's sink.
+  void attach(NodeId peer, std::unique_ptr<net::PeerClient> client);
+  /// Closes the kept connections, because the address from which they were made may be gone.
+  void close_idle();
+
+  void perform(const node::AskPeer& ask);
+  void perform(const node::CancelCall& cancel);
+  void perform(const node::DetachPeer& gone) { clients_.erase(gone.peer); }
+
+  void on_peer_load(CallId call, const wire::Load& load) override;
+  void on_proposal_text(CallId call, prompt::Delta delta) override;
+  void on_proposal_ended(CallId call, prompt::GenerationEnd end, ByteCount bytes) override;
+  void on_proposal_refused(CallId call, Failure failure, ByteCount bytes) override;
+  void on_peer_failed(CallId call, Sentence reason, ByteCount bytes) override;
+
+ private:
+  CoreLoop& loop_;
+  std::map<NodeId, std::unique_ptr<net::PeerClient>> clients_;
+  std::map<CallId, NodeId> calls_;  // which peer to tell when a call is cancelled
+};
 
 /// Runs one NodeCore on real devices. It holds a link to each kind of device, and hands every order
 /// and notice of the core to the link that it concerns. It makes no decisions itself. Everything

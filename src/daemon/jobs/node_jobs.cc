@@ -4,18 +4,113 @@
 
 #include <algorithm>
 #include <boost/asio/post.hpp>
+#include <filesystem>
 #include <functional>
+#include <string>
+#include <system_error>
 #include <utility>
 #include <vector>
 
-#include "batches/jobs/batch_rows.h"
-#include "batches/jobs/sweep.h"
-#include "daemon/driver/prometheus_text.h"
-#include "daemon/jobs/progress_json.h"
-#include "daemon/jobs/store_place.h"
+#include "batches/jobs/batch_work.h"
+#include "batches/jobs/store.h"
+#include "daemon/device/data_folder.h"
+#include "daemon/driver/node_metrics.h"
+#include "daemon/jobs/pump_loop.h"
+#include "daemon/process/node_config.h"
 #include "server/http/server_context.h"
 
 namespace murmur::daemon {
+namespace {
+
+/// Returns where and how much a node stores; the callbacks are not set. Creates nothing.
+///
+/// Several nodes without a cluster may share a data folder, and clients know them by their ports,
+/// so each has jobs/PORT in it. A member of a cluster has jobs/cluster, unless it finds only the
+/// folder that a node on its port has left. Nobody can come back to a node on any free port, so
+/// without --data its store is temporary.
+jobs::StoreConfig store_place(const NodeConfig& config) {
+  std::string data = config.cluster.data_folder;
+  const bool is_nameless = config.port == 0 && data.empty() && !config.cluster.enabled;
+  jobs::StoreConfig store{.is_temporary = config.temporary_store || is_nameless,
+                          .bytes_max = static_cast<std::int64_t>(config.store_bytes)};
+  if (data.empty()) {
+    const Result<std::string> usual = default_data_folder();
+    if (!usual) { return store; }
+    data = *usual;
+  }
+  const std::string of_port = data + "/jobs/" + std::to_string(config.port);
+  const std::string of_cluster = data + "/jobs/cluster";
+  std::error_code ignored;
+  const bool is_members = config.cluster.enabled && (std::filesystem::exists(of_cluster, ignored) ||
+                                                     !std::filesystem::exists(of_port, ignored));
+  store.folder = is_members ? of_cluster : of_port;
+  return store;
+}
+
+}  // namespace
+
+StageRunner::StageRunner(jobs::Store& store, std::function<void(const std::string&)> on_end)
+    : store_(store),
+      on_end_(std::move(on_end)) {}
+
+void StageRunner::add(const std::string& id, std::shared_ptr<Stage> stage) {
+  entries_.push_back({id, std::move(stage)});
+  step_all();
+}
+
+void StageRunner::remove(const std::string& id) {
+  const auto found = std::ranges::find(entries_, id, &Entry::id);
+  if (found == entries_.end()) { return; }
+  store_.run(
+      jobs::Access::Change,
+      [stage = found->stage](jobs::Database& database) { stage->abandon(database); },
+      [](const Result<void, jobs::Fault>&) {});  // what is left goes at the next start
+  entries_.erase(found);
+  step_all();
+}
+
+void StageRunner::resume() {
+  for (Entry& entry : entries_) { entry.is_resting = false; }
+  step_all();
+}
+
+Sentence StageRunner::trouble(const std::string& id) const {
+  const auto found = std::ranges::find(entries_, id, &Entry::id);
+  return found == entries_.end() ? Sentence() : found->trouble;
+}
+
+void StageRunner::step_all() {
+  std::size_t active = 0;
+  for (Entry& entry : entries_) {
+    if (is_stopped_ || ++active > kActiveMax) { return; }
+    if (entry.is_resting || std::exchange(entry.is_stepping, true)) { continue; }
+    store_.run(
+        jobs::Access::Continue,
+        [stage = entry.stage](jobs::Database& database) {
+          return stage->step(database, http::unix_time_s());
+        },
+        [this, stage = entry.stage.get()](const Result<bool, jobs::Fault>& is_complete) {
+          on_step(stage, is_complete);
+        });
+  }
+}
+
+void StageRunner::on_step(const Stage* stage, const Result<bool, jobs::Fault>& is_complete) {
+  const auto entry =
+      std::ranges::find_if(entries_, [stage](const Entry& it) { return it.stage.get() == stage; });
+  if (entry == entries_.end()) { return; }
+  entry->is_stepping = false;
+  entry->is_resting = !is_complete;
+  entry->trouble = is_complete ? Sentence() : is_complete.error().message;
+  entry->stage->settle(is_complete ? std::nullopt : std::optional(is_complete.error()));
+  if (is_complete && *is_complete) {
+    const std::string id = entry->id;
+    entries_.erase(entry);
+    on_end_(id);
+  }
+  step_all();
+}
+
 namespace {
 
 /// Work that has failed is tried again this often.

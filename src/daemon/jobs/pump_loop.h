@@ -9,16 +9,59 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
+#include <utility>
 #include <vector>
 
+#include "api/batches/objects.h"
+#include "base/say.h"
 #include "batches/jobs/batch_work.h"
 #include "batches/jobs/store.h"
-#include "daemon/jobs/write_group.h"
 #include "node/batch/pump.h"
+#include "node/batch/terms.h"
 #include "server/jobs/answer.h"
-#include "server/jobs/line_needs.h"
+#include "server/jobs/job_service.h"
 
 namespace murmur::daemon {
+
+/// Commits small writes together: those that come while one transaction is under way make up the
+/// next one. So a slow disk delays results, but does not limit their rate.
+class WriteGroup {
+ public:
+  using Work = std::function<void(jobs::Database&)>;
+  /// Gets an empty sentence once the write is durable, and otherwise the reason why it is not.
+  using Done = std::function<void(const Sentence& failure)>;
+
+  /// The store must outlive the group, and call nothing back afterwards.
+  explicit WriteGroup(jobs::Store& store) : store_(store) {}
+
+  void add(Work work, Done done) {
+    works_.push_back(std::move(work));
+    dones_.push_back(std::move(done));
+    if (!is_writing_) { flush(); }
+  }
+
+  /// Hands the waiting writes to the store now.
+  void flush() {
+    is_writing_ = !works_.empty();
+    if (!is_writing_) { return; }
+    store_.run(
+        jobs::Access::Continue,
+        [works = std::exchange(works_, {})](jobs::Database& database) {
+          for (const Work& work : works) { work(database); }
+        },
+        [this, dones = std::exchange(dones_, {})](const Result<void, jobs::Fault>& stored) {
+          for (const Done& done : dones) { done(stored ? Sentence() : stored.error().message); }
+          flush();
+        });
+  }
+
+ private:
+  jobs::Store& store_;
+  std::vector<Work> works_;  // at most the windows of the batches
+  std::vector<Done> dones_;
+  bool is_writing_ = false;
+};
 
 /// Steps the pump in real time, and carries out its orders with the store and the node's ordinary
 /// path for requests. It makes no decisions. One thread.
@@ -106,5 +149,14 @@ class PumpLoop {
   std::map<batch::AttemptId, OpenAttempt> attempts_;
   Counts counts_;
 };
+
+// The progress of a batch as the API shows it, and as the store keeps it once no more lines run.
+
+/// Leaves the members' display names empty.
+[[nodiscard]] openai::BatchProgress shown_progress(const batch::Progress& progress);
+
+[[nodiscard]] std::string last_progress_json(const batch::Progress& progress);
+/// Returns the speed and the members, without their lines. Skips what it cannot read.
+[[nodiscard]] openai::BatchProgress parse_last_progress(std::string_view json);
 
 }  // namespace murmur::daemon

@@ -9,8 +9,8 @@
 #include <string>
 
 #include "batches/jobs/batch_work.h"
-#include "batches/jobs/disk.h"
-#include "platform/scratch_folder.h"
+#include "batches/jobs/store.h"
+#include "platform/files.h"
 
 namespace murmur::daemon {
 namespace {

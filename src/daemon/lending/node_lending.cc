@@ -6,10 +6,11 @@
 #include <boost/asio/steady_timer.hpp>
 #include <chrono>
 #include <utility>
+#include <vector>
 
 #include "base/byte_text.h"
-#include "base/printable.h"
 #include "base/say.h"
+#include "base/text.h"
 #include "daemon/cluster/cluster.h"
 #include "daemon/driver/core_loop.h"
 #include "lending/lender.h"
@@ -281,5 +282,36 @@ lending::BulkNetwork& NodeLending::network() { return impl_->network(); }
 lending::Borrower& NodeLending::borrower() { return impl_->borrower(); }
 LendingStatus NodeLending::status() const { return impl_->status(); }
 Result<void> NodeLending::set_limit(std::uint64_t bytes) { return impl_->set_limit(bytes); }
+
+namespace {
+
+/// A node that has met no member so long after its start lets pulls go to the hub.
+constexpr Duration kArrivalMax = std::chrono::seconds(6);
+
+lending::ModelRelay::Cluster relay_cluster(const NodeLending& lending, bool expects_members) {
+  const auto members = [&lending] {
+    std::vector<lending::Member> able;
+    for (LivingMember& living : lending.members()) {
+      if (living.takes_bulk) { able.push_back(std::move(living.member)); }
+    }
+    return able;
+  };
+  const auto until = net::Clock::now() + (expects_members ? kArrivalMax : Duration::zero());
+  return {members,
+          [&lending, until] { return net::Clock::now() < until && lending.members().empty(); }};
+}
+
+}  // namespace
+
+ModelSharing::ModelSharing(const boost::asio::any_io_executor& executor, NodeLending& lending,
+                           const Cluster& cluster, const NodeConfig& config,
+                           const std::string& folder)
+    : service_(lending.network(), config.work_for == kWorkForSelf ? "" : folder),
+      relay_(executor, lending.network(),
+             relay_cluster(lending, !cluster.seeds().empty() || config.cluster.token)) {
+  if (const auto listening = relay_.listen(folder); !listening) {
+    spdlog::warn("pulls on this device cannot ask members: {}", listening.error().message);
+  }
+}
 
 }  // namespace murmur::daemon

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
 #include <cstdint>
 #include <functional>
@@ -11,9 +12,10 @@
 #include "base/result.h"
 #include "cluster/membership/node_meta.h"
 #include "daemon/process/node_config.h"
-#include "engine/device_speed.h"
+#include "engine/device_facts.h"
 #include "lending/borrower.h"
 #include "lending/bulk_network.h"
+#include "lending/model_service.h"
 
 namespace murmur::http {
 struct ServerConfig;
@@ -92,6 +94,22 @@ class NodeLending {
  private:
   class Impl;
   std::unique_ptr<Impl> impl_;
+};
+
+/// A cluster member's part in copying models: it sends its own to members, and lets pulls on this
+/// device ask them for theirs. Create it on the node's thread when the node enters its cluster.
+class ModelSharing {
+ public:
+  /// `lending` must outlive it. `folder` holds the models.
+  ModelSharing(const boost::asio::any_io_executor& executor, NodeLending& lending,
+               const Cluster& cluster, const NodeConfig& config, const std::string& folder);
+
+  /// Serves pulls until the executor stops.
+  [[nodiscard]] boost::asio::awaitable<void> run() { return relay_.run(); }
+
+ private:
+  lending::ModelService service_;
+  lending::ModelRelay relay_;
 };
 
 }  // namespace murmur::daemon

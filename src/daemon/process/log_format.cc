@@ -5,7 +5,7 @@
 #include <ctime>
 #include <string>
 
-#include "base/printable.h"
+#include "base/text.h"
 
 namespace murmur::daemon {
 namespace {

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "answers/run/plan.h"
+#include "answers/run/strategy.h"
 #include "base/time.h"
 #include "daemon/cluster/cluster_config.h"
 

@@ -7,8 +7,7 @@
 #include <utility>
 
 #include "daemon/device/data_folder.h"
-#include "platform/private_file.h"
-#include "platform/private_folder.h"
+#include "platform/files.h"
 
 namespace murmur::daemon {
 namespace {

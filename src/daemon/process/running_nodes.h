@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "platform/file_lock.h"
+#include "platform/files.h"
 
 namespace murmur::daemon {
 

@@ -4,13 +4,67 @@
 
 #include <algorithm>
 #include <chrono>
+#include <fstream>
+#include <string>
 #include <utility>
+#include <vector>
 
+#include "base/result.h"
 #include "base/say.h"
-#include "daemon/split/last_placement.h"
 #include "net/asio.h"
+#include "node/split/placement.h"
+#include "platform/files.h"
 
 namespace murmur::daemon {
+namespace {
+
+// The file `split` in a data folder has the last placement of a split model: a line with the
+// model's hash, and a line "LAYERS NAME" for each device. Losing it only costs a transfer.
+
+/// Returns no shares if the file is missing, damaged, or about another model. Their bytes are 0.
+std::vector<split::Share> last_placement(const std::string& data_folder,
+                                         const std::string& model_hash) {
+  std::ifstream file(data_folder + "/split");
+  std::string hash;
+  if (!std::getline(file, hash) || hash != model_hash) { return {}; }
+  std::vector<split::Share> shares;
+  split::Share share;
+  while (file >> share.layers && file.get() == ' ' && std::getline(file, share.device)) {
+    if (std::ranges::count(shares, share.device, &split::Share::device) > 0) { return {}; }
+    shares.push_back(share);
+  }
+  return shares;
+}
+
+Result<void> keep_placement(const std::string& data_folder, const std::string& model_hash,
+                            const std::vector<split::Share>& shares) {
+  std::string text = model_hash + "\n";
+  for (const split::Share& share : shares) {
+    text += std::to_string(share.layers) + " " + share.device + "\n";
+  }
+  return write_private_file(data_folder + "/split", text);
+}
+
+}  // namespace
+
+std::uint64_t MemoryRoom::bytes() const { return limit_ ? *limit_ : free_now() + taken(); }
+
+void MemoryRoom::begin_loading(std::uint64_t needed_bytes) {
+  needed_ = needed_bytes;
+  free_before_ = free_now();
+  taken_.reset();
+}
+
+std::uint64_t MemoryRoom::free_now() const {
+  constexpr std::uint64_t kPlenty = std::uint64_t{1} << 50U;  // if the kernel does not say
+  return free_().value_or(kPlenty);
+}
+
+std::uint64_t MemoryRoom::taken() const {
+  if (taken_) { return std::min(*taken_, needed_); }
+  return std::min(free_before_ - std::min(free_before_, free_now()), needed_);
+}
+
 namespace asio = boost::asio;
 namespace {
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
 #include <cstdint>
 #include <map>
@@ -8,13 +9,64 @@
 #include <vector>
 
 #include "base/result.h"
+#include "base/say.h"
 #include "base/time.h"
 #include "daemon/lending/node_lending.h"
-#include "daemon/split/speed_meter.h"
-#include "daemon/split/split_words.h"
+#include "engine/device_facts.h"
+#include "net/task_group.h"
 #include "node/split/placement.h"
 
 namespace murmur::daemon {
+
+/// Knows how fast this device computes, and measures it when it is first needed. Other work can
+/// only slow a measurement down, so it repeats it a few times, far apart, and keeps the best
+/// figures.
+class SpeedMeter {
+ public:
+  /// `threads` is as in NodeConfig.
+  SpeedMeter(boost::asio::any_io_executor executor, std::uint32_t threads);
+
+  /// Returns the speeds so far, which are empty at first.
+  [[nodiscard]] const split::Speeds& so_far() const { return best_; }
+  /// Does the same, and starts a measurement if one is due.
+  [[nodiscard]] const split::Speeds& known();
+  /// Does the same, but waits for the measurement. The speeds are empty if all have failed.
+  [[nodiscard]] boost::asio::awaitable<split::Speeds> measured();
+  [[nodiscard]] bool is_measuring() const { return tasks_.size() > 0; }
+
+ private:
+  void measure_if_due();
+  [[nodiscard]] boost::asio::awaitable<void> measure();
+
+  boost::asio::any_io_executor executor_;
+  std::uint32_t threads_;
+  split::Speeds best_;
+  int measurements_ = 0;
+  Instant next_at_{Duration::zero()};
+  net::TaskGroup tasks_;
+};
+
+/// A model that is to be placed.
+struct WantedModel {
+  std::string name;
+  split::ModelShape shape;
+  std::uint64_t tokens = 0;  ///< of the context, in all slots together
+
+  [[nodiscard]] std::uint64_t whole_bytes() const { return split::whole_bytes(shape, tokens); }
+};
+
+/// Says how much memory the model needs and how much this device has, and then the cure.
+[[nodiscard]] Sentence too_big(const WantedModel& model, std::uint64_t room_bytes,
+                               const Sentence& cure);
+
+/// Says how much is missing, and which members could lend it. `refusals` are the reasons of those
+/// that should lend and do not.
+[[nodiscard]] Sentence cure_for(const split::Shortfall& shortfall,
+                                const std::vector<LivingMember>& members,
+                                std::vector<Sentence> refusals = {});
+
+/// Returns a line for the log, with each device's layers and the predicted speed.
+[[nodiscard]] std::string plan_line(const std::string& model, const split::Placement& placement);
 
 /// A model can't be placed now.
 struct Unplaced {

@@ -8,9 +8,8 @@
 #include <vector>
 
 #include "base/say.h"
-#include "base/trim.h"
+#include "base/text.h"
 #include "documents/markup/parser.h"
-#include "documents/text/ascii.h"
 #include "documents/text/characters.h"
 #include "documents/text/text_builder.h"
 

@@ -3,7 +3,7 @@
 #include <string_view>
 
 #include "answers/document/document.h"
-#include "documents/refusal.h"
+#include "documents/extract.h"
 
 namespace murmur::extract {
 

@@ -1,11 +1,264 @@
 #include "documents/pdf/layout.h"
 
+#include <unicode/normalizer2.h>
+#include <unicode/ubidi.h>
+#include <unicode/uchar.h>
+#include <unicode/unistr.h>
+
 #include <algorithm>
+#include <array>
 #include <cmath>
+#include <cstdint>
 #include <iterator>
 #include <utility>
 
+#include "answers/document/document.h"
+#include "answers/prompt/token_estimate.h"
+#include "base/text.h"
+#include "documents/text/characters.h"
+
 namespace murmur::extract {
+namespace {
+
+/// Fonts name some glyphs by these instead of the usual characters: Chinese radicals, ligatures,
+/// and the joined forms of Arabic.
+bool is_glyph_form(char32_t c) {
+  return (c >= 0x2E80 && c <= 0x2FDF) || (c >= 0xF900 && c <= 0xFDFF) ||
+         (c >= 0xFE70 && c <= 0xFEFC);
+}
+
+std::string with_usual_characters(std::string_view text) {
+  std::string usual;
+  while (!text.empty()) {
+    const char32_t c = take_character(text);
+    if (!is_glyph_form(c)) {
+      // Word's bullets are private characters of the fonts Symbol and Wingdings.
+      append_character(usual, c == 0xF0B7 || c == 0xF0A7 ? U'•' : c);
+      continue;
+    }
+    UErrorCode status = U_ZERO_ERROR;
+    const icu::Normalizer2* const nfkc = icu::Normalizer2::getNFKCInstance(status);
+    if (nfkc != nullptr) {
+      nfkc->normalize(icu::UnicodeString(static_cast<UChar32>(c)), status).toUTF8String(usual);
+    }
+  }
+  return usual;
+}
+
+/// Poppler lists letters from left to right, also those of Arabic and Hebrew.
+std::string in_reading_order(std::string text) {
+  int balance = 0;
+  bool has_any = false;
+  for (std::string_view rest = text; !rest.empty();) {
+    const UCharDirection way = u_charDirection(static_cast<UChar32>(take_character(rest)));
+    const bool is_leftward = way == U_RIGHT_TO_LEFT || way == U_RIGHT_TO_LEFT_ARABIC;
+    has_any = has_any || is_leftward;
+    balance += is_leftward ? 1 : way == U_LEFT_TO_RIGHT ? -1 : 0;
+  }
+  if (!has_any) { return text; }
+  const icu::UnicodeString seen = icu::UnicodeString::fromUTF8(text);
+  std::u16string read(static_cast<std::size_t>(seen.length()), u' ');
+  UErrorCode status = U_ZERO_ERROR;
+  const icu::LocalUBiDiPointer bidi(ubidi_open());
+  ubidi_setReorderingMode(bidi.getAlias(), UBIDI_REORDER_INVERSE_LIKE_DIRECT);
+  ubidi_setPara(bidi.getAlias(), seen.getBuffer(), seen.length(), balance > 0 ? 1 : 0, nullptr,
+                &status);
+  const std::int32_t length = ubidi_writeReordered(bidi.getAlias(), read.data(), seen.length(),
+                                                   UBIDI_KEEP_BASE_COMBINING, &status);
+  if (U_FAILURE(status) != 0) { return text; }
+  text.clear();
+  icu::UnicodeString(read.data(), length).toUTF8String(text);
+  return text;
+}
+
+float coordinate(std::string_view field) {
+  const float value = number_or(field, 0.0F);
+  return std::isfinite(value) ? std::clamp(value, -1e6F, 1e6F) : 0;
+}
+
+/// Returns the text between two words. Poppler also begins a word where the font changes, and
+/// between Chinese characters that are spread to fill their line.
+std::string_view between(const PdfWord& first, const PdfWord& second) {
+  const char32_t before = last_character(first.text);
+  const char32_t after = first_character(second.text);
+  const bool needs_none = needs_no_space(before) && needs_no_space(after);
+  if (first.box.shared_height(second.box) <= 0) { return needs_none ? "" : " "; }
+  const float height = std::max(first.box.height(), second.box.height());
+  const float gap = std::max(second.box.left - first.box.right, first.box.left - second.box.right);
+  const bool is_spread = needs_none && std::min(first.text.size(), second.text.size()) <= 3;
+  if (gap > (is_spread ? 0.7F : 0.06F) * height) { return " "; }
+  const bool is_raised = second.box.bottom < first.box.bottom - 0.2F * height;
+  return is_raised && is_exponent(before, after) ? "^" : "";
+}
+
+}  // namespace
+
+float Box::shared_height(const Box& other) const {
+  return std::min(bottom, other.bottom) - std::max(top, other.top);
+}
+
+void Box::include(const Box& other) {
+  *this = {std::min(left, other.left), std::min(top, other.top), std::max(right, other.right),
+           std::max(bottom, other.bottom)};
+}
+
+Box PdfBlock::box() const {
+  Box all = lines.front().box;
+  for (const PdfLine& line : lines) { all.include(line.box); }
+  return all;
+}
+
+bool PageCollector::add_row(std::string_view row) {
+  // level, page, flow, block, line, word, left, top, width, height, confidence; then the text
+  std::array<std::string_view, 11> fields;
+  for (std::string_view& field : fields) { field = take_until(row, '\t'); }
+  if (fields[0] != "5") {
+    if (row.starts_with("###")) { end_line(); }
+    if (row == "###PAGE###") { pages_.emplace_back(); }
+    begins_block_ = begins_block_ || row == "###PAGE###" || row == "###FLOW###";
+  } else if (!trimmed(row).empty() && !pages_.empty()) {
+    const float left = coordinate(fields[6]);
+    const float top = coordinate(fields[7]);
+    words_.push_back({std::string(trimmed(row)),
+                      {left, top, left + coordinate(fields[8]), top + coordinate(fields[9])}});
+  }
+  return tokens_ + words_.size() + pages_.size() <= document::kTokensMax;
+}
+
+std::vector<PdfPage> PageCollector::finish() {
+  end_line();
+  return std::move(pages_);
+}
+
+void PageCollector::end_line() {
+  if (words_.empty()) { return; }
+  const std::vector<PdfWord> words = std::exchange(words_, {});
+  PdfLine line{words[0].text, words[0].box};
+  const PdfWord* longest = words.data();
+  for (std::size_t i = 1; i < words.size(); ++i) {
+    line.text += between(words[i - 1], words[i]);
+    line.text += words[i].text;
+    line.box.include(words[i].box);
+    if (words[i].text.size() > longest->text.size()) { longest = &words[i]; }
+  }
+  const bool is_upright = line.text.size() > 6 && line.box.height() > line.box.width();
+  line.size = is_upright ? 0 : longest->box.height();
+  line.first_word_width =
+      needs_no_space(first_character(line.text)) ? 2 * line.size : words[0].box.width();
+  line.text = with_usual_characters(in_reading_order(std::move(line.text)));
+  if (line.text.empty()) { return; }
+  tokens_ += prompt::estimated_tokens(line.text);
+  if (std::exchange(begins_block_, false)) { pages_.back().emplace_back(); }
+  pages_.back().back().lines.push_back(std::move(line));
+}
+
+namespace {
+
+constexpr std::string_view kAroundWords = " .,;:!?()[]\"'-/";
+constexpr char32_t kSoftHyphen = 0xAD;
+constexpr char32_t kHyphen = 0x2010;
+
+bool is_lower(char32_t c) { return u_islower(static_cast<UChar32>(c)) != 0; }
+bool is_letter(char32_t c) { return u_isalpha(static_cast<UChar32>(c)) != 0; }
+
+std::string_view first_word(std::string_view text) {
+  return text.substr(0, text.find_first_of(kAroundWords));
+}
+
+std::string_view last_word(std::string_view text) {
+  return text.substr(text.find_last_of(kAroundWords) + 1);
+}
+
+std::string compound_of(std::string_view before, std::string_view after) {
+  return lowered(last_word(before)) + "-" + lowered(first_word(after));
+}
+
+bool ends_sentence(std::string_view text) {
+  return std::u32string_view(U".!?:。！？：").find(last_character(text)) !=
+         std::u32string_view::npos;
+}
+
+bool begins_item(const PdfLine& line) {
+  const std::string_view word = std::string_view(line.text).substr(0, line.text.find(' '));
+  return line.begins_item || (is_list_marker(word) && word.find_first_of("0123456789") != 0);
+}
+
+}  // namespace
+
+bool is_list_marker(std::string_view word) {
+  if (is_among(word, "• ◦ ▪ ■ ● ○ ‣ · - *")) { return true; }
+  if (word.starts_with('(')) { word.remove_prefix(1); }
+  const bool is_closed = word.ends_with('.') || word.ends_with(')');
+  if (is_closed) { word.remove_suffix(1); }
+  if (word.empty() || word.size() > 8) { return false; }
+  if (word.find_first_not_of("0123456789.") == std::string_view::npos) {
+    return contains(word, ".") || (is_closed && word.size() <= 2);
+  }
+  return is_closed && (word.size() == 1 || word.find_first_not_of("ivx") == std::string_view::npos);
+}
+
+bool continues_sentence(const PdfLine& line, const PdfLine& next) {
+  const bool is_alike = line.size > 0 && std::abs(line.size - next.size) < 0.1F * line.size;
+  if (!is_alike || ends_sentence(line.text) || begins_item(next)) { return false; }
+  const float gap = next.box.top - line.box.bottom;
+  const bool is_below = gap > -0.3F * line.size && gap < 2 * line.size &&
+                        next.box.left < line.box.left + 3 * line.size &&
+                        next.box.right < line.box.right + 4 * line.size;
+  const bool is_next_column =
+      gap < 0 && next.box.left > line.box.right && next.box.shared_height(line.box) <= 0;
+  const char32_t first = first_character(next.text);
+  if (line.box.width() > 25 * line.size && is_below && is_letter(first)) { return true; }
+  return line.box.width() > 12 * line.size && (is_below || is_next_column) &&
+         (is_lower(first) || needs_no_space(first));
+}
+
+bool is_wrapped(const PdfLine& line, const PdfLine& next, const Box& block) {
+  if (begins_item(next)) { return false; }
+  const std::string_view word = std::string_view(next.text).substr(0, next.text.find(' '));
+  if (is_list_marker(word) &&
+      (ends_sentence(line.text) || !is_lower(last_character(line.text)) || word.ends_with('.'))) {
+    return false;
+  }
+  if (is_lower(first_character(next.text)) && block.width() > 12 * line.size &&
+      line.box.width() > 0.7F * block.width()) {
+    return true;
+  }
+  const float room = block.width() - (line.box.right - block.left);
+  return room < next.first_word_width + line.size;
+}
+
+LineJoiner::LineJoiner(const std::vector<PdfPage>& pages) {
+  const auto learn = [this](std::string_view text) {
+    for (std::size_t at = text.find('-'); at < text.size() - 1; at = text.find('-', at + 1)) {
+      compounds_.insert(compound_of(text.substr(0, at), text.substr(at + 1)));
+    }
+  };
+  for (const PdfPage& page : pages) {
+    for (const PdfBlock& block : page) {
+      for (const PdfLine& line : block.lines) { learn(line.text); }
+    }
+  }
+}
+
+void LineJoiner::append(std::string& text, std::string_view next) const {
+  const char32_t last = last_character(text);
+  const char32_t first = first_character(next);
+  if (last == '-' || last == kHyphen) {
+    const std::string_view stem(text.data(), text.size() - (last == '-' ? 1 : 3));
+    // A hyphen before these stands for a word: "pre- and post-war".
+    if (stem.ends_with(' ') || is_among(first_word(next), "and or und oder")) {
+      text += ' ';
+    } else if (is_letter(last_character(stem)) && is_lower(first) &&
+               !compounds_.contains(compound_of(stem, next))) {
+      text.resize(stem.size());
+    }
+  } else if (!text.empty() && last != kSoftHyphen && !needs_no_space(last) &&
+             !needs_no_space(first)) {
+    text += ' ';
+  }
+  text += next;
+}
+
 namespace {
 
 /// The searches below compare all pairs, so fuller pages, such as maps, stay in Poppler's order.

@@ -2,7 +2,7 @@
 
 #include <cstdlib>
 
-#include "documents/pdf/wrapping.h"
+#include "documents/pdf/layout.h"
 #include "documents/test_files.h"
 
 namespace murmur::extract {

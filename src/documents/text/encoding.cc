@@ -12,11 +12,9 @@
 #include <utility>
 
 #include "base/say.h"
-#include "base/utf8.h"
-#include "documents/text/ascii.h"
+#include "base/text.h"
 #include "documents/text/characters.h"
-#include "platform/encoding_signs.h"
-#include "platform/read_text.h"
+#include "platform/text_decoder.h"
 
 namespace murmur::extract {
 namespace {

@@ -4,8 +4,8 @@
 #include <string_view>
 #include <vector>
 
-#include "base/sentence.h"
-#include "documents/refusal.h"
+#include "base/say.h"
+#include "documents/extract.h"
 
 namespace murmur::extract {
 

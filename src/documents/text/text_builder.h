@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string_view>
+#include <vector>
 
 #include "answers/document/document.h"
 
@@ -46,5 +47,17 @@ class TextBuilder {
   std::optional<std::uint32_t> heading_;  // its first byte, once it has text
   std::optional<std::uint32_t> cell_;     // where the open cell begins
 };
+
+/// Returns whether the first lines are a table beyond doubt: several rows with the same number of
+/// fields, between commas, semicolons or tabs.
+[[nodiscard]] bool looks_like_table(std::string_view text);
+
+/// Returns the row that names the columns, also below a title or empty rows. The span is empty if
+/// the table begins with data.
+[[nodiscard]] document::Span table_header(std::string_view text);
+
+/// Returns the headings of both of CommonMark's kinds, without their marks. Front matter, fenced
+/// code and comments have none.
+[[nodiscard]] std::vector<document::Span> markdown_headings(std::string_view text);
 
 }  // namespace murmur::extract

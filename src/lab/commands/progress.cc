@@ -1,9 +1,16 @@
 #include "lab/commands/progress.h"
 
 #include <algorithm>
+#include <atomic>
+#include <chrono>
+#include <condition_variable>
+#include <mutex>
+#include <thread>
 #include <utility>
+#include <vector>
 
 #include "cli/terminal/units.h"
+#include "engine/core_use.h"
 
 namespace murmur::study {
 
@@ -26,6 +33,36 @@ void Progress::show(std::size_t done, const std::string& state) {
   if (!work_.name.empty()) { text += ": " + work_.name; }
   if (!state.empty()) { text += (work_.name.empty() ? ": " : ", ") + state; }
   line_.show(text);
+}
+
+namespace {
+
+constexpr std::chrono::milliseconds kTick{100};
+
+}  // namespace
+
+void on_all_cores(std::size_t count, const std::function<void(std::size_t)>& job,
+                  const std::function<void(std::size_t done)>& on_tick) {
+  std::atomic<std::size_t> next = 0;
+  std::mutex mutex;
+  std::condition_variable changed;
+  std::size_t done = 0;
+  const auto work = [&] {
+    for (std::size_t i = next++; i < count; i = next++) {
+      job(i);
+      const std::lock_guard lock(mutex);
+      ++done;
+      changed.notify_one();
+    }
+  };
+  const std::size_t cores = engine::CoreUse().cores();
+  std::vector<std::jthread> threads;
+  for (std::size_t i = 0; i < std::min(cores, count); ++i) { threads.emplace_back(work); }
+  for (std::size_t said = 0; said < count; on_tick(said)) {
+    std::unique_lock lock(mutex);
+    changed.wait_for(lock, kTick, [&] { return done > said; });
+    said = done;
+  }
 }
 
 }  // namespace murmur::study

@@ -2,10 +2,11 @@
 
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <string>
 
 #include "base/time.h"
-#include "cli/terminal/progress_line.h"
+#include "cli/terminal/output.h"
 
 namespace murmur::study {
 
@@ -39,5 +40,11 @@ class Progress {
   Work work_;
   Clock::time_point began_;
 };
+
+/// Calls job(0) .. job(count - 1), one per core at a time and in any order, and returns when all
+/// are done. Meanwhile this thread calls `on_tick` from time to time with the number of finished
+/// jobs. Jobs must not share data or throw.
+void on_all_cores(std::size_t count, const std::function<void(std::size_t)>& job,
+                  const std::function<void(std::size_t done)>& on_tick);
 
 }  // namespace murmur::study

@@ -7,8 +7,8 @@
 #include <string_view>
 
 #include "answers/votes/vote.h"
-#include "base/assert.h"
-#include "base/trim.h"
+#include "base/result.h"
+#include "base/text.h"
 
 namespace murmur::eval {
 namespace {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <boost/json/fwd.hpp>
 #include <cstddef>
 #include <optional>
 #include <string>
@@ -48,5 +49,8 @@ struct Ungraded {
 
 /// Parses a file; the error names it.
 [[nodiscard]] Result<std::vector<Question>> load_dataset(const std::string& path);
+
+/// Reads a question as parse_dataset() describes it, from this line of its file.
+[[nodiscard]] Result<Question> question_from(const boost::json::object& object, std::size_t line);
 
 }  // namespace murmur::eval

@@ -9,8 +9,8 @@
 #include <regex>
 #include <utility>
 
-#include "lab/eval/json_words.h"
-#include "platform/read_text.h"
+#include "lab/eval/json_lines.h"
+#include "platform/text_decoder.h"
 
 namespace murmur::eval {
 namespace {

@@ -8,7 +8,7 @@
 #include <fstream>
 
 #include "lab/eval/journal.h"
-#include "platform/read_file.h"
+#include "platform/files.h"
 
 namespace murmur::eval {
 namespace {

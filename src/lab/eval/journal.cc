@@ -14,8 +14,8 @@
 #include <utility>
 
 #include "lab/eval/folder_format.h"
-#include "lab/eval/json_words.h"
-#include "platform/read_file.h"
+#include "lab/eval/json_lines.h"
+#include "platform/files.h"
 
 namespace murmur::eval {
 namespace {

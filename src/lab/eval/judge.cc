@@ -7,7 +7,7 @@
 #include "answers/votes/plain_text.h"
 #include "answers/votes/vocabulary.h"
 #include "answers/votes/wording.h"
-#include "base/trim.h"
+#include "base/text.h"
 #include "lab/eval/composed.h"
 
 namespace murmur::eval {

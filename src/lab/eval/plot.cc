@@ -7,8 +7,8 @@
 #include <cstdio>
 #include <string_view>
 
-#include "base/assert.h"
-#include "base/printable.h"
+#include "base/result.h"
+#include "base/text.h"
 
 namespace murmur::eval {
 namespace {

@@ -8,8 +8,8 @@
 #include <string>
 #include <utility>
 
-#include "base/trim.h"
-#include "lab/eval/question_json.h"
+#include "base/text.h"
+#include "lab/eval/dataset.h"
 #include "platform/csv.h"
 #include "platform/key_spelling.h"
 

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "answers/exam/question.h"
+#include "answers/exam/generated.h"
 #include "base/result.h"
 #include "lab/eval/recording.h"
 

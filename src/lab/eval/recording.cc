@@ -6,12 +6,11 @@
 #include <boost/json/serialize.hpp>
 #include <utility>
 
+#include "lab/eval/dataset.h"
 #include "lab/eval/json_lines.h"
-#include "lab/eval/json_words.h"
 #include "lab/eval/judge.h"
-#include "lab/eval/question_json.h"
 #include "platform/key_spelling.h"
-#include "platform/read_text.h"
+#include "platform/text_decoder.h"
 
 namespace murmur::eval {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <boost/json/value.hpp>
 
-#include "lab/eval/json_words.h"
+#include "lab/eval/json_lines.h"
 #include "platform/csv.h"
 
 namespace murmur::eval {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "lab/eval/journal.h"
-#include "lab/eval/replay_summary.h"
+#include "lab/eval/replay.h"
 #include "lab/eval/setting.h"
 #include "lab/eval/summary.h"
 

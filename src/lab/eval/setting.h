@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "answers/run/plan.h"
+#include "answers/run/strategy.h"
 #include "base/result.h"
 
 namespace murmur::eval {

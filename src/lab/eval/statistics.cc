@@ -5,7 +5,7 @@
 #include <numeric>
 #include <vector>
 
-#include "base/assert.h"
+#include "base/result.h"
 
 namespace murmur::eval {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/assert.h"
+#include "base/result.h"
 
 namespace murmur::sim {
 namespace {

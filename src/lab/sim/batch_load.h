@@ -2,17 +2,17 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <variant>
 #include <vector>
 
-#include "answers/run/plan.h"
+#include "answers/run/strategy.h"
 #include "base/failure.h"
 #include "base/time.h"
 #include "lab/sim/distribution.h"
-#include "node/batch/facts.h"
-#include "node/batch/orders.h"
+#include "node/batch/terms.h"
 
 namespace murmur::sim {
 
@@ -76,6 +76,32 @@ struct BatchNews {
   std::size_t batch = 0;  ///< its index in BatchLoad::batches
   /// The members that its pump was told of, or a write that has reached the disk.
   std::variant<batch::MembersListed, Stored, batch::StoreMemory, batch::EndBatch> what;
+};
+
+/// The part of one batch that is on its origin's disk, and so outlives a crash. Lines have the
+/// numbers 2, 4, 6, ..., as in a file with empty lines.
+struct StoredBatch {
+  struct Result {
+    std::string member;
+    LineResult result;
+  };
+
+  /// `plan` must outlive it.
+  StoredBatch(batch::BatchId batch, const BatchPlan& its_plan) : id(batch), plan(&its_plan) {}
+
+  [[nodiscard]] batch::BatchOpened opened(Instant now) const;
+  [[nodiscard]] batch::LinesRead read(const batch::ReadLines& order) const;
+  /// Returns the answer of a model with this habit to a line.
+  [[nodiscard]] std::string answer(batch::LineNumber line, Habit habit,
+                                   const std::string& model) const;
+
+  batch::BatchId id;
+  const BatchPlan* plan;
+  bool is_accepted = false;
+  bool is_cancelled = false;
+  bool has_ended = false;
+  std::string memory;
+  std::map<batch::LineNumber, Result> results;
 };
 
 }  // namespace murmur::sim

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <variant>
 
-#include "base/assert.h"
-#include "lab/sim/text.h"
+#include "base/result.h"
+#include "lab/sim/names.h"
 #include "lab/sim/world.h"
 
 namespace murmur::sim {

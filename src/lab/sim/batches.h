@@ -13,7 +13,6 @@
 #include "base/rng.h"
 #include "base/time.h"
 #include "lab/sim/batch_load.h"
-#include "lab/sim/batch_store.h"
 #include "lab/sim/calls.h"
 #include "lab/sim/hosts.h"
 #include "lab/sim/observer.h"

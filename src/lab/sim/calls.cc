@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/client_id.h"
-#include "lab/sim/text.h"
+#include "lab/sim/names.h"
 
 namespace murmur::sim {
 namespace {

@@ -11,8 +11,7 @@
 #include "base/ids.h"
 #include "base/time.h"
 #include "lab/sim/hosts.h"
-#include "lab/sim/id_table.h"
-#include "node/effects.h"
+#include "node/events.h"
 
 namespace murmur::sim {
 

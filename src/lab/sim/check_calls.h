@@ -6,6 +6,7 @@
 #include <set>
 #include <vector>
 
+#include "lab/sim/background_work.h"
 #include "lab/sim/checker.h"
 
 namespace murmur::sim {
@@ -45,6 +46,35 @@ class CheckCalls final : public Checker {
   std::map<Key, bool> asked_;  // calls that peers got, until they are over: has the peer ended it?
   std::set<Key> early_;        // cancelled before the peer was told of them, if it ever is
   std::set<Key> unheard_;      // cancelled, and the peer must still learn of it
+};
+
+/// Checks that work that nobody wants any more stops. A job whose asker hangs up is withdrawn or
+/// cancelled at once. A cancelled job ends and has no further effect, and a withdrawn one never
+/// starts.
+class CheckCancelled final : public Checker {
+ public:
+  explicit CheckCancelled(std::size_t hosts) : Checker("cancelled"), hosts_(hosts) {}
+
+  void on_step(const Step& step) override;
+  void on_crash(Instant at, std::size_t host) override;
+
+ private:
+  enum class State { Waiting, Running };
+  struct Host {
+    std::map<JobId, State> jobs;          // that are still wanted
+    std::map<JobId, Instant> cancelled;   // not ended yet, and since when
+    std::map<RequestId, JobId> asked_by;  // the jobs of asking peers
+    Instant due = Instant::never();       // the node's next deadline
+    BackgroundWork background;
+  };
+
+  void expect_silence(const Step& step, JobId job);
+  void note(const Step& step, const node::Notice& notice);
+  void cancel(const Step& step, JobId job);
+  void judge_requests(const Step& step);
+  void judge_ends(const Step& step);
+
+  std::vector<Host> hosts_;
 };
 
 }  // namespace murmur::sim

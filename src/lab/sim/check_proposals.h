@@ -6,7 +6,7 @@
 #include <set>
 #include <vector>
 
-#include "answers/run/plan.h"
+#include "answers/run/strategy.h"
 #include "answers/run/trace.h"
 #include "lab/sim/checker.h"
 

@@ -4,12 +4,9 @@
 #include <utility>
 
 #include "lab/sim/check_batches.h"
-#include "lab/sim/check_bounds.h"
-#include "lab/sim/check_cancelled.h"
-#include "lab/sim/check_order.h"
+#include "lab/sim/check_calls.h"
 #include "lab/sim/check_proposals.h"
 #include "lab/sim/check_requests.h"
-#include "lab/sim/check_shares.h"
 
 namespace murmur::sim {
 

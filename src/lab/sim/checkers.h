@@ -4,8 +4,8 @@
 #include <optional>
 #include <vector>
 
+#include "lab/sim/check_batches.h"
 #include "lab/sim/check_calls.h"
-#include "lab/sim/check_tasks.h"
 #include "lab/sim/checker.h"
 #include "lab/sim/experiment.h"
 #include "lab/sim/world.h"

@@ -5,10 +5,9 @@
 #include <utility>
 #include <vector>
 
-#include "base/assert.h"
+#include "base/result.h"
 #include "lab/sim/expected_load.h"
 #include "lab/sim/fluid_bound.h"
-#include "lab/sim/fluid_flow.h"
 
 namespace murmur::sim {
 namespace {

@@ -59,8 +59,8 @@ class CriticalRateSearch {
 /// Returns ExperimentReport::growth for one seed, if users ask at `rate_per_s` on average.
 [[nodiscard]] double growth_at(ExperimentOptions options, double rate_per_s, std::uint64_t seed);
 
-/// The critical rate according to theory (expected_load.h, fluid_flow.h). In prompts per second and
-/// user, on average.
+/// The critical rate according to theory (expected_load.h, fluid_bound.h). In prompts per second
+/// and user, on average.
 struct RateBounds {
   double theorem = 0;    ///< Theorem 1, Remark 1, or their form for unlike users; per slot
   double corrected = 0;  ///< by class and by batching, at the busiest engine

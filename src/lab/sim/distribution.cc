@@ -1,11 +1,15 @@
 #include "lab/sim/distribution.h"
 
 #include <algorithm>
+#include <charconv>
 #include <cmath>
+#include <optional>
+#include <string>
 #include <utility>
 
-#include "base/assert.h"
 #include "base/overloaded.h"
+#include "base/result.h"
+#include "base/text.h"
 
 namespace murmur::sim {
 namespace {
@@ -65,6 +69,71 @@ double Distribution::draw(Rng& rng) const {
           [&](const Empirical& shape) { return (*shape.values)[rng.below(shape.values->size())]; },
       },
       shape_);
+}
+
+namespace {
+
+/// Reads all of `text` as a number in [0, largest].
+std::optional<double> number(std::string_view text, double largest) {
+  double value = 0;
+  const char* end = text.data() + text.size();
+  const auto [stopped, error] = std::from_chars(text.data(), end, value);
+  const bool in_range = value >= 0 && value <= largest;  // also refuses NaN
+  if (error != std::errc{} || stopped != end || !in_range) { return std::nullopt; }
+  return value;
+}
+
+/// Returns the text before the first `mark` and the text after it; without a `mark`, all of it and
+/// nothing.
+std::pair<std::string_view, std::string_view> split(std::string_view text, char mark) {
+  const std::size_t at = text.find(mark);
+  if (at == std::string_view::npos) { return {text, {}}; }
+  return {text.substr(0, at), text.substr(at + 1)};
+}
+
+std::optional<Distribution> by_form(std::string_view form, std::string_view parameters) {
+  const auto [first, second] = split(parameters, ':');
+  if (form == "lognormal" || form == "normal") {
+    const bool is_normal = form == "normal";
+    const auto mean = number(first, Distribution::kValueMax);
+    const auto variation =
+        number(second, is_normal ? Distribution::kNormalVariationMax : Distribution::kVariationMax);
+    if (!mean || *mean == 0 || !variation || *variation == 0) { return std::nullopt; }
+    return is_normal ? Distribution::normal(*mean, *variation)
+                     : Distribution::log_normal(*mean, *variation);
+  }
+  const auto value = number(parameters, Distribution::kValueMax);
+  if (!value) { return std::nullopt; }
+  if (form == "const") { return Distribution::constant(*value); }
+  if (form == "exp" && *value > 0) { return Distribution::exponential(*value); }
+  return std::nullopt;
+}
+
+}  // namespace
+
+Result<Distribution> parse_distribution(std::string_view text) {
+  const auto [form, parameters] = split(text, ':');
+  if (const auto distribution = by_form(form, parameters)) { return *distribution; }
+  return Error{
+      "must be const:S (S from 0 to 1e9), exp:S (S above 0, to 1e9), normal:S:CV (CV above 0, to "
+      "0.33) or lognormal:S:CV (CV above 0, to 100)"};
+}
+
+Result<std::vector<double>> parse_measured(std::string_view text) {
+  std::vector<double> values;
+  for (std::size_t line = 1; !text.empty(); ++line) {
+    auto [content, rest] = split(text, '\n');
+    text = rest;
+    content = trimmed(content);
+    if (content.empty() || content.starts_with('#')) { continue; }
+    const auto value = number(content, Distribution::kValueMax);
+    if (!value || *value == 0) {
+      return Error{"line " + std::to_string(line) + " must be one number above 0, to 1e9"};
+    }
+    values.push_back(*value);
+  }
+  if (values.empty()) { return Error{"must hold at least one number above 0, to 1e9"}; }
+  return values;
 }
 
 }  // namespace murmur::sim

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "base/assert.h"
+#include "base/result.h"
 
 namespace murmur::sim {
 namespace {

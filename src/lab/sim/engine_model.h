@@ -8,7 +8,7 @@
 #include "base/rng.h"
 #include "base/time.h"
 #include "lab/sim/distribution.h"
-#include "node/queueing/job_class.h"
+#include "node/queueing/service_times.h"
 
 namespace murmur::sim {
 

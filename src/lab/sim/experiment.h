@@ -9,7 +9,7 @@
 #include <optional>
 #include <vector>
 
-#include "answers/run/plan.h"
+#include "answers/run/strategy.h"
 #include "base/time.h"
 #include "lab/sim/faults.h"
 #include "lab/sim/floods.h"

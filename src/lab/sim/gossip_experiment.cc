@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "base/assert.h"
+#include "base/result.h"
 
 namespace murmur::sim {
 namespace {

@@ -3,7 +3,6 @@
 #include <string>
 #include <utility>
 
-#include "lab/sim/gossip_address.h"
 #include "lab/sim/names.h"
 
 namespace murmur::sim {

@@ -6,10 +6,9 @@
 
 #include "base/ids.h"
 #include "cluster/membership/config.h"
-#include "cluster/membership/effects.h"
+#include "cluster/membership/events.h"
 #include "lab/sim/hosts.h"
-#include "lab/sim/id_table.h"
-#include "node/effects.h"
+#include "node/events.h"
 
 namespace murmur::sim {
 

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "base/assert.h"
-#include "cluster/gossip/decode.h"
-#include "lab/sim/gossip_address.h"
+#include "base/result.h"
+#include "cluster/gossip/codec.h"
+#include "lab/sim/names.h"
 
 namespace murmur::sim {
 

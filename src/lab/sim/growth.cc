@@ -1,6 +1,6 @@
 #include "lab/sim/growth.h"
 
-#include "base/assert.h"
+#include "base/result.h"
 
 namespace murmur::sim {
 

@@ -6,7 +6,7 @@
 
 #include "base/ids.h"
 #include "base/time.h"
-#include "lab/sim/id_table.h"
+#include "lab/sim/hosts.h"
 #include "lab/sim/observer.h"
 
 namespace murmur::sim {

@@ -7,7 +7,6 @@
 #include "base/time.h"
 #include "lab/sim/growth.h"
 #include "lab/sim/interval.h"
-#include "lab/sim/load_figures.h"
 #include "lab/sim/load_plan.h"
 
 namespace murmur::sim {

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "answers/tuning.h"
-#include "lab/sim/check_bounds.h"
-#include "lab/sim/check_tasks.h"
+#include "lab/sim/check_batches.h"
+#include "lab/sim/check_requests.h"
 #include "lab/sim/many_tasks_test_support.h"
 
 namespace murmur::sim {

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "answers/run/machine.h"
-#include "lab/sim/text.h"
+#include "lab/sim/names.h"
 #include "lab/sim/world.h"
 
 namespace murmur::sim::test {

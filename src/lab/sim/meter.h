@@ -8,11 +8,11 @@
 
 #include "base/ids.h"
 #include "base/time.h"
+#include "lab/sim/interval.h"
 #include "lab/sim/observer.h"
-#include "lab/sim/samples.h"
 #include "lab/sim/time_average.h"
 #include "lab/sim/world.h"
-#include "node/queueing/job_class.h"
+#include "node/queueing/service_times.h"
 
 namespace murmur::sim {
 

@@ -6,8 +6,7 @@
 
 #include "base/ids.h"
 #include "base/time.h"
-#include "node/effects.h"
-#include "node/input.h"
+#include "node/events.h"
 #include "node/node_core.h"
 
 namespace murmur::sim {

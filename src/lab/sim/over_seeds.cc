@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "base/assert.h"
+#include "base/result.h"
 #include "lab/sim/growth.h"
 
 namespace murmur::sim {

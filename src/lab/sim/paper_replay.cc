@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/assert.h"
+#include "base/result.h"
 #include "base/rng.h"
 #include "lab/sim/experiment.h"
 #include "lab/sim/reference_replay.h"

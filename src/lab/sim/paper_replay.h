@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/time.h"
-#include "lab/sim/spread.h"
+#include "lab/sim/interval.h"
 #include "lab/sim/stability.h"
 
 namespace murmur::sim {

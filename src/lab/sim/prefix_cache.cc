@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "lab/sim/text.h"
+#include "lab/sim/names.h"
 
 namespace murmur::sim {
 

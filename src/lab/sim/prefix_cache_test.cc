@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "lab/sim/host_engine.h"
-#include "lab/sim/text.h"
+#include "lab/sim/names.h"
 
 namespace murmur::sim {
 namespace {

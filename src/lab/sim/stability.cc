@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "base/assert.h"
+#include "base/result.h"
 
 namespace murmur::sim {
 double stable_rate(const RunShape& shape, double service_mean_s) {

@@ -1,6 +1,6 @@
 #include "lab/sim/time_average.h"
 
-#include "base/assert.h"
+#include "base/result.h"
 
 namespace murmur::sim {
 

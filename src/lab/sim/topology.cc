@@ -4,7 +4,7 @@
 #include <set>
 #include <utility>
 
-#include "base/assert.h"
+#include "base/result.h"
 
 namespace murmur::sim {
 namespace {

@@ -3,12 +3,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/assert.h"
 #include "base/overloaded.h"
-#include "cluster/gossip/decode.h"
-#include "lab/sim/gossip_address.h"
+#include "base/result.h"
+#include "cluster/gossip/codec.h"
 #include "lab/sim/names.h"
-#include "lab/sim/text.h"
 
 namespace murmur::sim {
 namespace {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "api/json/json_reader.h"
-#include "base/printable.h"
+#include "base/text.h"
 
 namespace murmur::models {
 namespace {

@@ -3,7 +3,7 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "models/convert/encoder_config.h"
+#include "models/convert/cross_encoder.h"
 #include "models/convert/gguf_head.h"
 
 namespace murmur::models {

@@ -7,8 +7,8 @@
 
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
-#include "base/printable.h"
-#include "models/members/relay_call.h"
+#include "base/text.h"
+#include "models/members/member_search.h"
 
 namespace murmur::models {
 namespace {

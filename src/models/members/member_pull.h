@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "base/result.h"
+#include "models/file_pull.h"
 #include "models/members/member_search.h"
-#include "models/part_file.h"
 #include "models/pull_plan.h"
 
 namespace murmur::models {

@@ -1,7 +1,16 @@
 #include "models/members/member_search.h"
 
+#include <poll.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/un.h>
+#include <unistd.h>
+
 #include <algorithm>
+#include <cerrno>
 #include <chrono>
+#include <cstddef>
+#include <filesystem>
 #include <memory>
 #include <optional>
 #include <thread>
@@ -9,8 +18,10 @@
 
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
-#include "base/printable.h"
-#include "models/members/relay_call.h"
+#include "base/result.h"
+#include "base/text.h"
+#include "models/names.h"
+#include "models/pull_plan.h"
 
 namespace murmur::models {
 namespace {
@@ -114,5 +125,171 @@ std::vector<MemberSource> search_members(const std::string& address, const std::
   }
   return members;
 }
+
+namespace {
+
+constexpr std::uint64_t kCopyBytesMax = std::uint64_t{1} << 50U;  // sums must not overflow
+
+bool is_usable(const Manifest& manifest) {
+  const auto is_word = [](const std::string& text) { return text.empty() || is_model_name(text); };
+  return is_word(manifest.quant) && is_word(manifest.revision) &&
+         std::ranges::all_of(manifest.files, [](const ManifestFile& file) {
+           return !file.sha256.empty() && file.bytes > 0 && file.bytes <= kCopyBytesMax;
+         });
+}
+
+/// `stored` is the manifest for this device, without files.
+PullPlan plan_copy(Manifest stored, const std::vector<ManifestFile>& files) {
+  PullPlan plan{std::move(stored), {}};
+  for (std::size_t i = 0; i < files.size(); ++i) {
+    plan.files.push_back(
+        {"", local_file(plan.manifest.name, i, files.size()), files[i].bytes, files[i].sha256});
+  }
+  return plan;
+}
+
+/// Returns the one that a pull would take if the repository had no others; null if none fits.
+const Manifest* choose_manifest(const HubReference& wanted, std::vector<const Manifest*> among) {
+  std::ranges::stable_sort(among, {}, [](const Manifest* it) { return it->bytes(); });
+  Listing listing;
+  for (const Manifest* manifest : among) {
+    const HubFile all_files{manifest->name + ".gguf", manifest->bytes(), ""};
+    listing.models.push_back({manifest->name, manifest->quant, {all_files}});
+  }
+  mark_accessories(listing.models);
+  const auto chosen = choose(listing, wanted.repo, wanted.quant);
+  if (!chosen) { return nullptr; }
+  return *std::ranges::find(among, chosen->stem, &Manifest::name);
+}
+
+bool agrees(const PullPlan& of_hub, const Manifest& manifest) {
+  const Manifest& listed = of_hub.manifest;
+  const bool is_same_source = listed.repo.empty()
+                                  ? manifest.source() == listed.source()
+                                  : is_same_name(manifest.source(), listed.source());
+  if (!is_same_source || !is_usable(manifest)) { return false; }
+  if (of_hub.converts()) { return manifest.revision == listed.revision; }
+  return std::ranges::equal(of_hub.files, manifest.files,
+                            [](const PlannedFile& wanted, const ManifestFile& file) {
+                              return wanted.bytes.value_or(file.bytes) == file.bytes &&
+                                     (wanted.sha256.empty() || wanted.sha256 == file.sha256);
+                            });
+}
+
+}  // namespace
+
+std::vector<PullPlan> plan_copies(const HubReference& wanted,
+                                  const std::vector<MemberSource>& members,
+                                  const std::string& name) {
+  std::vector<const Manifest*> choices;  // one of each member
+  for (const MemberSource& member : members) {
+    std::vector<const Manifest*> usable;
+    for (const Manifest& manifest : member.manifests) {
+      if (is_same_name(manifest.repo, wanted.repo) && is_usable(manifest)) {
+        usable.push_back(&manifest);
+      }
+    }
+    if (const Manifest* const choice = choose_manifest(wanted, usable)) {
+      choices.push_back(choice);
+    }
+  }
+  const Manifest* const best = choose_manifest(wanted, choices);
+  std::stable_partition(choices.begin(), choices.end(), [best](const Manifest* it) {
+    return best == nullptr || it->quant == best->quant;
+  });
+  std::vector<PullPlan> plans;
+  for (const Manifest* choice : choices) {
+    plans.push_back(plan_copy({.name = name.empty() ? choice->name : name,
+                               .repo = wanted.repo,
+                               .quant = choice->quant,
+                               .revision = choice->revision},
+                              choice->files));
+  }
+  return plans;
+}
+
+std::vector<PullPlan> plan_copies(const PullPlan& of_hub,
+                                  const std::vector<MemberSource>& members) {
+  std::vector<PullPlan> plans;
+  if (std::ranges::all_of(of_hub.files, &PlannedFile::is_identified)) { return plans; }
+  for (const MemberSource& member : members) {
+    for (const Manifest& manifest : member.manifests) {
+      if (!agrees(of_hub, manifest)) { continue; }
+      Manifest stored = of_hub.manifest;
+      stored.revision = manifest.revision;
+      plans.push_back(plan_copy(std::move(stored), manifest.files));
+    }
+  }
+  return plans;
+}
+
+namespace {
+
+constexpr std::size_t kRelayReadBytes = 256U << 10U;
+constexpr std::size_t kRelayLineBytesMax = 4U << 20U;
+
+bool connect_to(int socket, const std::string& address) {
+  sockaddr_un place{.sun_family = AF_UNIX};
+  MURMUR_ASSERT(address.size() <= sizeof(place.sun_path));
+  std::copy(address.begin(), address.end(), &place.sun_path[0]);
+  const auto size = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + address.size());
+  return ::connect(socket, reinterpret_cast<const sockaddr*>(&place), size) == 0;
+}
+
+}  // namespace
+
+std::optional<std::string> relay_address(const std::string& models_folder) {
+  // The models folder itself may not exist yet. The numbers are the same for all paths to it.
+  const std::filesystem::path data_folder = std::filesystem::path(models_folder).parent_path();
+  struct stat status {};
+  if (::stat(data_folder.c_str(), &status) != 0) { return std::nullopt; }
+  return std::string(1, '\0') + "murmur-models-" + std::to_string(status.st_dev) + "-" +
+         std::to_string(status.st_ino);
+}
+
+bool is_own_user(int socket) {
+  ucred other{};
+  socklen_t size = sizeof(other);
+  return ::getsockopt(socket, SOL_SOCKET, SO_PEERCRED, &other, &size) == 0 &&
+         other.uid == ::geteuid();
+}
+
+RelayCall::RelayCall(const std::string& address, const std::string& request)
+    : socket_(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)) {
+  const std::string line = request + "\n";
+  const bool is_sent =
+      socket_ >= 0 && connect_to(socket_, address) && is_own_user(socket_) &&
+      ::send(socket_, line.data(), line.size(), MSG_NOSIGNAL) == static_cast<ssize_t>(line.size());
+  if (!is_sent) { close(); }
+}
+
+void RelayCall::close() {
+  if (socket_ >= 0) { ::close(std::exchange(socket_, -1)); }
+}
+
+bool RelayCall::receive(Duration wait) {
+  if (received_.size() > kRelayLineBytesMax) { close(); }
+  if (has_ended()) { return false; }
+  pollfd watched{.fd = socket_, .events = POLLIN};
+  const auto milliseconds = std::chrono::ceil<std::chrono::milliseconds>(wait).count();
+  if (::poll(&watched, 1, static_cast<int>(milliseconds)) <= 0) { return false; }
+  const std::size_t before = received_.size();
+  received_.resize(before + kRelayReadBytes);
+  const ssize_t count = ::recv(socket_, &received_[before], kRelayReadBytes, 0);
+  if (count == 0 || (count < 0 && errno != EINTR && errno != EAGAIN)) { close(); }
+  received_.resize(before + static_cast<std::size_t>(std::max<ssize_t>(count, 0)));
+  return count > 0;
+}
+
+std::optional<std::string> RelayCall::take_line() {
+  received_.erase(0, received_.find_first_not_of('\n'));
+  const std::size_t end = received_.find('\n');
+  if (end == std::string::npos) { return std::nullopt; }
+  std::string line = received_.substr(0, end);
+  received_.erase(0, end + 1);
+  return line;
+}
+
+std::string RelayCall::take_bytes() { return std::exchange(received_, {}); }
 
 }  // namespace murmur::models

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "base/result.h"
-#include "models/manifest.h"
 #include "models/store.h"
 
 // The part of the store that members may have. A link to a file elsewhere is never part of it.

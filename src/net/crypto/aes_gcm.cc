@@ -1,11 +1,13 @@
 #include "net/crypto/aes_gcm.h"
 
+#include <openssl/crypto.h>
 #include <openssl/evp.h>
 #include <openssl/rand.h>
 
+#include <array>
 #include <string>
 
-#include "base/assert.h"
+#include "base/result.h"
 #include "net/crypto/openssl.h"
 
 namespace murmur::crypto {
@@ -80,6 +82,19 @@ gossip::Nonce RandomNonces::next() {
   gossip::Nonce nonce;
   must(RAND_bytes(reinterpret_cast<unsigned char*>(nonce.data()), nonce.size()));
   return nonce;
+}
+
+gossip::Key random_key() {
+  std::array<char, gossip::Key::kBytesMax> bytes{};
+  const int done =
+      RAND_bytes(reinterpret_cast<unsigned char*>(bytes.data()), static_cast<int>(bytes.size()));
+  MURMUR_ASSERT(done == 1);  // without randomness there is no secret
+  return *gossip::Key::from_bytes({bytes.data(), bytes.size()});
+}
+
+void wipe(std::string& secret) {
+  OPENSSL_cleanse(secret.data(), secret.size());
+  secret.clear();
 }
 
 }  // namespace murmur::crypto

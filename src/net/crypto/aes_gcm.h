@@ -1,8 +1,9 @@
 #pragma once
 
 #include <memory>
+#include <string>
 
-#include "cluster/gossip/sealing.h"
+#include "cluster/gossip/keyring.h"
 
 namespace murmur::crypto {
 
@@ -28,5 +29,12 @@ class RandomNonces final : public gossip::NonceSource {
  public:
   [[nodiscard]] gossip::Nonce next() override;
 };
+
+/// Returns a new key for AES-256 from the system's randomness.
+[[nodiscard]] gossip::Key random_key();
+
+/// Empties a secret and overwrites its bytes. A compiler would remove an ordinary overwrite of
+/// bytes that are not read again.
+void wipe(std::string& secret);
 
 }  // namespace murmur::crypto

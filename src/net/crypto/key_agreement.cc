@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "base/assert.h"
+#include "base/result.h"
 #include "net/crypto/openssl.h"
 
 namespace murmur::crypto {

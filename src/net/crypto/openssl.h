@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/assert.h"
+#include "base/result.h"
 
 // Shared by this module's OpenSSL calls.
 

@@ -2,7 +2,7 @@
 
 #include <openssl/evp.h>
 
-#include "base/assert.h"
+#include "base/result.h"
 
 namespace murmur::crypto {
 

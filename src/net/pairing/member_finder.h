@@ -5,15 +5,64 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
+#include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/rng.h"
 #include "base/time.h"
-#include "net/pairing/beacon.h"
-#include "net/pairing/network_choice.h"
+#include "cluster/gossip/endpoint.h"
+#include "cluster/gossip/keyring.h"
 
 namespace murmur::pairing {
+
+/// The message by which a member shows itself to the other members on one of its networks. Its
+/// format is in docs/network_changes.md.
+struct Beacon {
+  static constexpr std::size_t kFormerMax = 3;
+  static constexpr std::size_t kEchoesMax = 24;
+
+  std::string name;
+  gossip::Endpoint endpoint;             ///< where it gossips
+  std::vector<gossip::Endpoint> former;  ///< where it has gossiped since its start, and has left
+  std::uint16_t company = 0;             ///< how many other members it is connected with
+  bool is_home = false;                  ///< `endpoint` is on the network that carries this beacon
+  bool searches = false;                 ///< it asks all members to echo its challenge
+  std::uint64_t challenge = 0;
+  /// Challenges of other members. Each proves to its owner that this beacon is not a recording.
+  std::vector<std::uint64_t> echoes;
+
+  friend bool operator==(const Beacon&, const Beacon&) = default;
+};
+
+/// Encrypts a beacon for the holders of the cluster's key. All beacons have the same length.
+/// Requires a name that gossip allows, and lists within their limits.
+[[nodiscard]] std::string seal_beacon(const Beacon& beacon, const gossip::Key& cluster_key,
+                                      gossip::NonceSource& nonces);
+
+/// Returns nothing unless the datagram is a beacon that was sealed with one of these keys.
+[[nodiscard]] std::optional<Beacon> open_beacon(std::string_view datagram,
+                                                const gossip::Keyring& cluster_keys);
+
+/// One of this device's networks, named by the endpoint that the node has or would have there.
+using Network = gossip::Endpoint;
+
+/// Another member, as seen from this device's networks.
+struct Neighbour {
+  std::set<Network> heard_on;  ///< where its beacons arrive; none from an older version
+  std::set<Network> home_on;   ///< those that lead to its own endpoint
+  std::size_t company = 0;     ///< how many other members it is connected with; 0 if not known
+};
+
+/// Returns the network on which a node should gossip that is `here` now, connected with `company`
+/// others. Prefers the network with the most members, then that of the largest connected group,
+/// then the one where most gossip already, then IPv4 and the lower address. So members that share
+/// several networks all choose the same one. Never leaves a member behind that sends no beacons.
+[[nodiscard]] Network choose_network(const Network& here, std::size_t company,
+                                     std::span<const Network> networks,
+                                     std::span<const Neighbour> neighbours);
 
 /// A node's place among its networks and in its cluster.
 struct Surroundings {

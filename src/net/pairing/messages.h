@@ -6,10 +6,12 @@
 #include <string_view>
 #include <variant>
 
+#include "cluster/gossip/keyring.h"
 #include "net/crypto/key_agreement.h"
 #include "net/crypto/sha256.h"
 
 // The datagrams of the pairing protocol, in the order in which they are sent (docs/dev/pairing.md).
+
 namespace murmur::pairing {
 
 inline constexpr std::size_t kCommitmentBytes = crypto::Sha256::kBytes;
@@ -50,5 +52,18 @@ using Message = std::variant<Hello, Offer, Reveal, Admitted>;
 /// Returns nothing if it is not a whole message of this version, or if a name in it is not a
 /// clear_name().
 [[nodiscard]] std::optional<Message> parse_datagram(std::string_view datagram);
+
+/// Returns the hash by which a device commits itself to what it will reveal.
+[[nodiscard]] std::string commitment_to(const Reveal& reveal);
+
+/// Returns the six digits that both sides show. They are equal only if both have the same keys: an
+/// attacker between the two has one guess in a million for each attempt.
+[[nodiscard]] std::string digits_of(const Offer& offer, const Reveal& reveal);
+
+/// Returns the only key that opens the token: both sides compute it from their own key and the
+/// other's public one. Returns nothing if that one is invalid.
+[[nodiscard]] std::optional<gossip::Keyring> token_key(const Offer& offer, const Reveal& reveal,
+                                                       const crypto::AgreementKey& own,
+                                                       std::string_view other);
 
 }  // namespace murmur::pairing

@@ -6,10 +6,8 @@
 #include <vector>
 
 #include "net/crypto/aes_gcm.h"
-#include "net/crypto/random_key.h"
-#include "net/pairing/admitter.h"
-#include "net/pairing/agreement.h"
-#include "net/pairing/joiner.h"
+#include "net/pairing/messages.h"
+#include "net/pairing/pairing.h"
 
 namespace murmur::pairing {
 namespace {

@@ -3,8 +3,8 @@
 #include <string>
 #include <utility>
 
-#include "net/host_port.h"
-#include "net/multicast.h"
+#include "net/endpoint.h"
+#include "net/own_networks.h"
 
 namespace murmur::net {
 

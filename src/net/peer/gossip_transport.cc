@@ -12,8 +12,8 @@
 #include <utility>
 #include <variant>
 
+#include "cluster/gossip/codec.h"
 #include "cluster/gossip/datagram.h"
-#include "cluster/gossip/encode.h"
 #include "cluster/gossip/stream_reader.h"
 #include "net/asio.h"
 #include "net/crypto/aes_gcm.h"

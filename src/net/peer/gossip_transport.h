@@ -11,9 +11,7 @@
 #include "cluster/gossip/decode_error.h"
 #include "cluster/gossip/keyring.h"
 #include "cluster/gossip/messages.h"
-#include "cluster/gossip/sealing.h"
-#include "cluster/membership/effects.h"
-#include "cluster/membership/input.h"
+#include "cluster/membership/events.h"
 
 namespace murmur::net {
 

@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "cluster/gossip/encode.h"
+#include "cluster/gossip/codec.h"
 #include "net/asio.h"
 
 namespace murmur::net {

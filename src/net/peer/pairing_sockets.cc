@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "net/asio.h"
-#include "net/multicast.h"
+#include "net/own_networks.h"
 
 // Firewalls take an answer to a multicast for a stranger's datagram, so both sides send from the
 // port that their owners can open, if it is free.

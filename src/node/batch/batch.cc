@@ -1,10 +1,11 @@
-// Batch: its life from opening to the end, and its dealings with the store.
 #include "node/batch/batch.h"
 
 #include <algorithm>
 #include <utility>
 
 #include "base/overloaded.h"
+
+// Batch: its life from opening to the end, and its dealings with the store.
 
 namespace murmur::batch {
 namespace {

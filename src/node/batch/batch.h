@@ -2,24 +2,117 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
+#include <variant>
 #include <vector>
 
 #include "base/failure.h"
 #include "base/ids.h"
+#include "base/say.h"
 #include "base/time.h"
 #include "node/batch/backoff.h"
-#include "node/batch/facts.h"
-#include "node/batch/orders.h"
-#include "node/batch/pace.h"
 #include "node/batch/roster.h"
+#include "node/batch/terms.h"
 #include "node/batch/window.h"
 #include "node/batch/workers.h"
-#include "node/batch/writes.h"
 
 namespace murmur::batch {
+
+/// Measures how fast lines end: over the last half minute, or the last 20 lines if they took
+/// longer.
+class Pace {
+ public:
+  explicit Pace(Instant now) : began_at_(now), marks_{{now, 0}} {}
+
+  void count(Instant now) {
+    constexpr std::uint32_t kLinesMin = 20;
+    ++lines_;
+    if (now - marks_.back().at >= 1s) { marks_.push_back({now, lines_}); }
+    while (marks_.size() > 1 && now - marks_[1].at >= 30s &&
+           lines_ - marks_[1].lines >= kLinesMin) {
+      marks_.pop_front();
+    }
+  }
+
+  [[nodiscard]] std::uint32_t lines() const { return lines_; }
+  /// These return lines per second.
+  [[nodiscard]] double lately(Instant now) const { return since(marks_.front(), now); }
+  [[nodiscard]] double overall(Instant now) const { return since({began_at_, 0}, now); }
+
+ private:
+  struct Mark {
+    Instant at;
+    std::uint32_t lines;
+  };
+
+  [[nodiscard]] double since(const Mark& mark, Instant now) const {
+    return now > mark.at ? (lines_ - mark.lines) / to_seconds(now - mark.at) : 0;
+  }
+
+  Instant began_at_;
+  std::deque<Mark> marks_;
+  std::uint32_t lines_ = 0;
+};
+
+/// The writes of one batch that are not durable yet. It repeats each until it is.
+class Writes {
+ public:
+  using Write = std::variant<StoreResult, StoreMemory, EndBatch>;
+
+  /// `ids` must outlive it.
+  explicit Writes(IdSequence<WriteId>& ids) : ids_(&ids) {}
+
+  /// Gives the write its id, and orders it.
+  void order(Write write, Orders& out) {
+    const WriteId id = ids_->next();
+    std::visit(
+        [&](auto& order) {
+          order.write = id;
+          out.emplace_back(order);
+        },
+        write);
+    open_.emplace(id, std::move(write));
+  }
+
+  /// Returns the write if it is durable now. Requires has(ended.write).
+  [[nodiscard]] std::optional<Write> on(Instant now, const WriteEnded& ended) {
+    Write write = std::move(open_.extract(ended.write).mapped());
+    if (!ended.failure.empty()) {
+      failure_ = ended.failure;
+      failed_.push_back(std::move(write));
+      rest_.fail(now);
+      return std::nullopt;
+    }
+    if (size() == 0) {
+      failure_ = {};
+      rest_.succeed();
+    }
+    return write;
+  }
+
+  /// Orders the failed writes again, once their pause is over.
+  void repeat(Instant now, Orders& out) {
+    if (rest_.holds(now)) { return; }
+    for (Write& write : std::exchange(failed_, {})) { order(std::move(write), out); }
+  }
+
+  [[nodiscard]] bool has(WriteId write) const { return open_.contains(write); }
+  [[nodiscard]] std::size_t size() const { return open_.size() + failed_.size(); }
+  /// Returns why a write has failed, until all are durable; else an empty sentence.
+  [[nodiscard]] const Sentence& failure() const { return failure_; }
+  [[nodiscard]] Instant next_deadline(Instant now) const { return rest_.end(now); }
+
+ private:
+  IdSequence<WriteId>* ids_;
+  std::map<WriteId, Write> open_;
+  std::vector<Write> failed_;
+  Sentence failure_;
+  Backoff rest_{std::chrono::seconds(1), std::chrono::seconds(8)};
+};
 
 /// One open batch of the pump.
 class Batch {
@@ -43,10 +136,10 @@ class Batch {
   void on(Instant now, const AttemptEnded& ended, Orders& out);
 
   /// Gives the member a line, if the batch has one for it. Requires that the member takes one.
-  /// `turn` is higher than in any call before (batch_choice.cc).
+  /// `turn` is higher than in any call before (batch_outcome.cc).
   bool start_line(Instant now, const std::string& member, std::uint64_t turn, Orders& out);
 
-  [[nodiscard]] Progress progress(Instant now) const;  // batch_progress.cc
+  [[nodiscard]] Progress progress(Instant now) const;  // batch_outcome.cc
   [[nodiscard]] Instant next_deadline(Instant now) const;
   [[nodiscard]] bool has(WriteId write) const { return writes_.has(write); }
   /// Returns whether its end is durable.
@@ -78,7 +171,7 @@ class Batch {
   void forget_stored(Orders& out);
   void store_memory(Orders& out);
 
-  // batch_choice.cc
+  // batch_outcome.cc
   [[nodiscard]] bool may_answer(const Seat& seat, Reach reach) const;
   /// Returns whether the member has failed the line, or has too small a context for it.
   [[nodiscard]] static bool is_hopeless(const Seat& seat, const Entry& entry);
@@ -99,7 +192,7 @@ class Batch {
   [[nodiscard]] bool on_failure(Instant now, const Attempt& attempt, const Failure& failure);
   void store(Instant now, Entry& entry, AttemptId attempt, const std::string& member, Orders& out);
 
-  // batch_progress.cc
+  // batch_outcome.cc
   [[nodiscard]] Share share_of(Instant now, const Seat& seat) const;
   [[nodiscard]] Sentence trouble(Instant now) const;
 

@@ -5,8 +5,6 @@
 #include <string>
 #include <vector>
 
-#include "node/batch/normal_json.h"
-
 namespace murmur::batch {
 namespace {
 

@@ -7,7 +7,7 @@
 #include <tuple>
 #include <vector>
 
-#include "base/assert.h"
+#include "base/result.h"
 #include "node/batch/batch.h"
 #include "node/batch/workers.h"
 

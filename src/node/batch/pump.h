@@ -5,8 +5,6 @@
 #include <optional>
 
 #include "base/time.h"
-#include "node/batch/facts.h"
-#include "node/batch/orders.h"
 #include "node/batch/terms.h"
 
 namespace murmur::batch {

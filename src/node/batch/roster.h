@@ -7,10 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "base/sentence.h"
+#include "base/say.h"
 #include "base/time.h"
 #include "node/batch/backoff.h"
-#include "node/batch/facts.h"
 #include "node/batch/samples.h"
 #include "node/batch/terms.h"
 

@@ -9,11 +9,9 @@
 #include <vector>
 
 #include "base/rng.h"
-#include "base/sentence.h"
+#include "base/say.h"
 #include "base/time.h"
 #include "node/batch/backoff.h"
-#include "node/batch/facts.h"
-#include "node/batch/orders.h"
 #include "node/batch/terms.h"
 
 namespace murmur::batch {

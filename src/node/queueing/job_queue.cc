@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "base/assert.h"
 #include "base/client_id.h"
+#include "base/result.h"
 
 namespace murmur::queueing {
 namespace {

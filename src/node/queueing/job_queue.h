@@ -9,10 +9,7 @@
 
 #include "base/ids.h"
 #include "base/time.h"
-#include "node/queueing/arrival_rate.h"
 #include "node/queueing/demand.h"
-#include "node/queueing/fair_line.h"
-#include "node/queueing/job_class.h"
 #include "node/queueing/service_times.h"
 #include "node/queueing/shares.h"
 
@@ -32,7 +29,7 @@ using Admission = std::variant<Admitted, Rejected>;
 
 /// The one queue of a node, bounded in jobs and in bytes, in front of `slots` service positions
 /// (the paper's server is slots = 1). Clients share its room (shares.h) and take turns in each of
-/// its lines (fair_line.h). It knows the id, the class and the client of a job, but not its text.
+/// its lines (shares.h). It knows the id, the class and the client of a job, but not its text.
 ///
 /// Most jobs are one generation. A list of prompts, or several answers to one prompt, is one job of
 /// many generations: it takes that many places, and its wait and its service time depend on them.

@@ -3,8 +3,87 @@
 #include <algorithm>
 #include <optional>
 #include <utility>
+#include <vector>
+
+#include "base/result.h"
 
 namespace murmur::split {
+namespace {
+
+// Measured with the bundled engine, which reads 256 tokens at a time, and rounded up.
+constexpr std::uint64_t kEngineBytes = 40'000'000;
+constexpr std::uint64_t kWorkerBytes = 20'000'000;
+constexpr std::uint64_t kBytesForWord = 400;  // of the vocabulary: the tokenizer and the samplers
+constexpr std::uint64_t kBytesForWidth = 20'000;  // the numbers inside a layer
+constexpr std::uint64_t kBytesForToken = 1'500;   // of the context: the attention's mask
+
+/// Returns the bytes of some layers with their cache, and of the buffers that compute them.
+std::uint64_t bytes_of_layers(const ModelShape& model, std::uint64_t tokens, std::size_t first,
+                              std::size_t count) {
+  std::uint64_t bytes = model.width * kBytesForWidth + tokens * kBytesForToken;
+  for (std::size_t i = first; i < first + count; ++i) {
+    bytes += layer_bytes(model.layers[i], tokens);
+  }
+  return bytes;
+}
+
+}  // namespace
+
+std::uint64_t weight_bytes(const ModelShape& model) {
+  std::uint64_t bytes = model.ends.bytes;
+  for (const ModelPart& layer : model.layers) { bytes += layer.bytes; }
+  return bytes;
+}
+
+std::uint64_t cache_bytes(const ModelShape& model) {
+  std::uint64_t bytes = 0;
+  for (const ModelPart& layer : model.layers) { bytes += layer.cache_bytes; }
+  return bytes;
+}
+
+std::uint64_t head_bytes(const ModelShape& model, std::uint64_t tokens, std::size_t layers) {
+  return kEngineBytes + model.vocabulary * kBytesForWord + model.ends.bytes +
+         bytes_of_layers(model, tokens, 0, layers);
+}
+
+std::uint64_t lender_bytes(const ModelShape& model, std::uint64_t tokens, std::size_t first,
+                           std::size_t count) {
+  return kWorkerBytes + bytes_of_layers(model, tokens, first, count);
+}
+
+namespace {
+
+double median_speed(const Speeds& speeds) {
+  std::vector<double> all;
+  for (const auto& [type, speed] : speeds) { all.push_back(speed); }
+  std::ranges::sort(all);
+  return all[all.size() / 2];
+}
+
+}  // namespace
+
+double seconds_for(const ModelPart& part, const Speeds& speeds) {
+  MURMUR_ASSERT(!speeds.empty());
+  double seconds = 0;
+  for (const auto& [type, bytes] : part.read) {
+    const auto measured = speeds.find(type);
+    seconds += static_cast<double>(bytes) /
+               (measured == speeds.end() ? median_speed(speeds) : measured->second);
+  }
+  return seconds;
+}
+
+double seconds_for_layer(const ModelPart& layer, const Speeds& speeds) {
+  return seconds_for(layer, speeds) + kLayerOverheadBytes / median_speed(speeds);
+}
+
+double tokens_per_s(const ModelShape& model, const Speeds& speeds) {
+  if (speeds.empty()) { return 0; }
+  double seconds = seconds_for(model.ends, speeds);
+  for (const ModelPart& layer : model.layers) { seconds += seconds_for_layer(layer, speeds); }
+  return seconds > 0 ? 1 / seconds : 0;
+}
+
 namespace {
 
 /// Each device can fail or go to sleep, so one more must be worth this factor of speed.

@@ -1,14 +1,73 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <variant>
 #include <vector>
 
-#include "node/split/model_shape.h"
-#include "node/split/speeds.h"
-
 namespace murmur::split {
+
+/// The number by which ggml and GGUF name a way to store weights, such as 12 for Q4_K.
+using WeightType = std::uint32_t;
+
+/// Weights that stay together on one device.
+struct ModelPart {
+  std::uint64_t bytes = 0;
+  /// The bytes that each token reads. With experts, they are fewer than all.
+  std::map<WeightType, std::uint64_t> read;
+  std::uint64_t cache_bytes = 0;  ///< for one token of the context
+};
+
+/// The sizes of a model that decide its memory and its speed.
+struct ModelShape {
+  std::vector<ModelPart> layers;
+  ModelPart ends;           ///< the table of tokens, the output layer and all the rest
+  std::uint64_t width = 0;  ///< numbers that pass from one layer to the next for a token
+  std::uint64_t vocabulary = 0;
+};
+
+/// Returns the bytes of all weights.
+[[nodiscard]] std::uint64_t weight_bytes(const ModelShape& model);
+
+/// Returns the bytes that all layers keep for one token of the context.
+[[nodiscard]] std::uint64_t cache_bytes(const ModelShape& model);
+
+/// Returns the memory of a layer with a context of `tokens`.
+[[nodiscard]] inline std::uint64_t layer_bytes(const ModelPart& layer, std::uint64_t tokens) {
+  return layer.bytes + layer.cache_bytes * tokens;
+}
+
+/// Returns the memory that an engine needs for the model's ends and its first `layers` layers,
+/// with a context of `tokens` in all slots together.
+[[nodiscard]] std::uint64_t head_bytes(const ModelShape& model, std::uint64_t tokens,
+                                       std::size_t layers);
+
+/// Returns the memory that a worker needs for `count` layers from `first` on.
+[[nodiscard]] std::uint64_t lender_bytes(const ModelShape& model, std::uint64_t tokens,
+                                         std::size_t first, std::size_t count);
+
+/// Returns the memory that the model needs on one device.
+[[nodiscard]] inline std::uint64_t whole_bytes(const ModelShape& model, std::uint64_t tokens) {
+  return head_bytes(model, tokens, model.layers.size());
+}
+
+/// The bytes of weights that a device multiplies in a second while it writes, as measured.
+using Speeds = std::map<WeightType, double>;
+
+/// Returns the time that a token takes in this part. A type that was not measured counts as the
+/// median of the others. Requires a measured type.
+[[nodiscard]] double seconds_for(const ModelPart& part, const Speeds& speeds);
+
+/// Besides its products, a layer attends, normalises, and lets its threads meet. With a short
+/// prompt that takes about as long as so many bytes of weights, which matters for small models.
+inline constexpr double kLayerOverheadBytes = 2e6;
+
+/// Does the same as seconds_for(), with that overhead.
+[[nodiscard]] double seconds_for_layer(const ModelPart& layer, const Speeds& speeds);
+
+/// Predicts how fast one device writes with the whole model. Returns 0 if no type is measured.
+[[nodiscard]] double tokens_per_s(const ModelShape& model, const Speeds& speeds);
 
 /// A device that can hold a part of a model.
 struct Device {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "base/sentence.h"
+#include "base/say.h"
 #include "base/time.h"
 #include "node/wire/load.h"
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "base/sentence.h"
+#include "base/say.h"
 
 namespace murmur::http {
 

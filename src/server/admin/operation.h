@@ -9,10 +9,10 @@
 #include "api/chat/api_error.h"
 #include "base/result.h"
 #include "server/admin/cluster_service.h"
-#include "server/http/outbox.h"
-#include "server/http/request.h"
+#include "server/admin/device_service.h"
 #include "server/http/response.h"
 #include "server/http/routes.h"
+#include "server/http/send.h"
 #include "server/http/service.h"
 
 namespace murmur::http {
@@ -54,5 +54,17 @@ void start_query(Request request, NodeService& service, const std::shared_ptr<Ou
 
 /// Returns the response for an operation that takes too long; it may still complete.
 [[nodiscard]] Response operation_timeout();
+
+// Operations on the node's own device: get a model, use it, lend memory, open the page to phones.
+
+[[nodiscard]] bool is_device_operation(Endpoint endpoint);
+/// Starts the operation; its response goes into the outbox as for start_operation(). Requires
+/// is_device_operation(endpoint).
+void start_device_operation(Endpoint endpoint, const Request& request, DeviceService& device,
+                            const std::shared_ptr<Outbox>& out);
+
+[[nodiscard]] std::string to_json(const ModelsView& view);
+/// Does the reverse. Returns nothing if the text is no list of models.
+[[nodiscard]] std::optional<ModelsView> parse_models_view(std::string_view json);
 
 }  // namespace murmur::http

@@ -3,9 +3,9 @@
 #include <memory>
 
 #include "server/admin/cluster_service.h"
-#include "server/http/outbox.h"
-#include "server/http/request.h"
 #include "server/http/response.h"
+#include "server/http/routes.h"
+#include "server/http/send.h"
 
 namespace murmur::http {
 

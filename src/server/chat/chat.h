@@ -10,7 +10,7 @@
 #include "base/result.h"
 #include "server/chat/reply.h"
 #include "server/documents/document_run.h"
-#include "server/http/request.h"
+#include "server/http/routes.h"
 #include "server/http/service.h"
 
 namespace murmur::http {

@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "api/chat/api_error.h"
-#include "api/chat/plain_request.h"
+#include "api/chat/chat_request.h"
 
 namespace murmur::http {
 

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "server/http/response.h"
+#include "server/http/routes.h"
 #include "server/http/service.h"
 
 namespace murmur::http {
@@ -31,5 +32,11 @@ inline constexpr std::string_view kModelPrefix = "/v1/models/";
 [[nodiscard]] Response health_response(const NodeService::Status& status);
 /// The same for clients that need a key and have none: only whether the node accepts prompts.
 [[nodiscard]] Response short_health_response(const NodeService::Status& status);
+
+/// Answers Ollama's GET /api/version, /api/tags and /api/ps, and POST /api/show and /api/pull.
+/// `unknown_model` is as in chat.h: unless it is empty, every model can be shown. `started_s`: Unix
+/// time.
+[[nodiscard]] Response ollama_info(const Request& request, const NodeService::Status& status,
+                                   const std::string& unknown_model, std::int64_t started_s);
 
 }  // namespace murmur::http

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "api/chat/plain_request.h"
+#include "api/chat/chat_request.h"
 #include "server/http/service.h"
 
 namespace murmur::http {

@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "api/chat/chat_chunk.h"
-#include "api/documents/native_citation.h"
+#include "api/documents/reading_json.h"
 #include "api/streams/sse.h"
-#include "server/http/limits.h"
-#include "server/http/outbox.h"
+#include "server/http/send.h"
+#include "server/http/server_context.h"
 #include "server/http/service.h"
 
 namespace murmur::http {

@@ -3,8 +3,8 @@
 #include <memory>
 #include <string_view>
 
-#include "server/http/outbox.h"
-#include "server/http/request.h"
+#include "server/http/routes.h"
+#include "server/http/send.h"
 #include "server/http/service.h"
 
 namespace murmur::http {

@@ -3,10 +3,10 @@
 #include <memory>
 #include <utility>
 
-#include "answers/reading/documents.h"
+#include "answers/reading/report.h"
 #include "api/documents/long_input.h"
-#include "api/documents/reading_form.h"
-#include "api/documents/reading_text.h"
+#include "api/documents/markup_filter.h"
+#include "api/documents/reading_json.h"
 #include "base/say.h"
 
 namespace murmur::http {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "api/documents/attached_file.h"
+#include "api/documents/file_parts.h"
 #include "api/documents/markup_filter.h"
 #include "server/chat/reply.h"
 #include "server/documents/file_loader.h"

@@ -4,11 +4,11 @@
 #include <map>
 #include <set>
 
-#include "answers/reading/documents.h"
+#include "answers/reading/report.h"
 #include "api/chat/overflow.h"
 #include "api/json/json_writer.h"
 #include "api/streams/sse.h"
-#include "base/base64.h"
+#include "base/encoding.h"
 #include "server/http/test_support.h"
 
 // Requests with files and with long messages: what the node gets, and what the client gets.

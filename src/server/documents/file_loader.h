@@ -1,18 +1,26 @@
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "api/chat/api_error.h"
-#include "api/documents/attached_file.h"
-#include "api/documents/native_citation.h"
-#include "base/sentence.h"
+#include "api/documents/file_parts.h"
+#include "api/documents/reading_json.h"
+#include "base/result.h"
+#include "base/say.h"
+#include "server/http/asio.h"
 #include "server/http/document_service.h"
+#include "server/http/response.h"
+#include "server/http/routes.h"
+#include "server/http/send.h"
+#include "server/http/server_context.h"
 
 namespace murmur::http {
 
@@ -70,5 +78,43 @@ class FileLoader {
   std::vector<Sentence> notes_;
   std::uint32_t left_out_ = 0;
 };
+
+// Bodies with files are much larger than others. This file bounds their memory, and keeps their
+// parsing off the node's thread.
+
+/// Returns the limit on the body of a request, of which only the head is needed.
+[[nodiscard]] std::size_t body_bytes_max(const Request& request, const ServerContext& context);
+
+/// A request's share of Limits::file_bytes_in_all. The context must outlive it.
+class FileMemory {
+ public:
+  explicit FileMemory(ServerContext& context) : context_(context) {}
+  ~FileMemory() { release(); }
+  FileMemory(const FileMemory&) = delete;
+  FileMemory& operator=(const FileMemory&) = delete;
+
+  /// Takes a share for the request's body. Returns the refusal if there is no room.
+  [[nodiscard]] std::optional<Response> take(const Request& request);
+  /// Does the same for further bytes of a request to `path`.
+  [[nodiscard]] std::optional<Response> add(std::size_t bytes, std::string_view path);
+  void release();
+
+ private:
+  ServerContext& context_;
+  std::size_t bytes_ = 0;
+};
+
+/// Takes the files out of a request's body (openai::detach_files()). If there are some, `memory`
+/// holds their share afterwards. All arguments must outlive the coroutine.
+[[nodiscard]] asio::awaitable<Result<std::vector<openai::AttachedFile>, Response>> take_files(
+    Request& request, ServerContext& context, FileMemory& memory);
+
+inline constexpr std::string_view kUploadPath = "/murmur/documents";
+
+/// Starts POST /murmur/documents?name=NAME, whose body is a file. The response comes in `out`, now
+/// or later; `out` must outlive the result, which may be null. Destroying that abandons the work.
+[[nodiscard]] std::unique_ptr<DocumentService::Pending> start_upload(Request request,
+                                                                     DocumentService* documents,
+                                                                     Outbox& out);
 
 }  // namespace murmur::http

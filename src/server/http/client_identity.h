@@ -3,8 +3,8 @@
 #include <string_view>
 
 #include "base/ids.h"
-#include "net/client_network.h"
-#include "server/http/request.h"
+#include "net/eviction.h"
+#include "server/http/routes.h"
 
 namespace murmur::http {
 

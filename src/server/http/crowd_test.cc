@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "server/http/connection_usage.h"
+#include "server/http/room.h"
 #include "server/http/test_support.h"
 
 // At a server's limits: which connections are closed, and what well-behaved clients get.

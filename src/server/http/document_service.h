@@ -10,7 +10,7 @@
 
 #include "answers/document/document.h"
 #include "base/result.h"
-#include "base/sentence.h"
+#include "base/say.h"
 
 namespace murmur::http {
 

@@ -3,15 +3,137 @@
 #include <algorithm>
 #include <boost/asio/ip/address.hpp>
 #include <boost/beast/core/string.hpp>
+#include <utility>
 
-#include "base/hex.h"
+#include "base/encoding.h"
 #include "base/say.h"
+#include "base/text.h"
 #include "net/crypto/sha256.h"
 #include "server/admin/page.h"
 #include "server/chat/verdict.h"
-#include "server/documents/upload.h"
+#include "server/documents/file_loader.h"
 
 namespace murmur::http {
+namespace {
+
+bool is_visible_ascii(char c) { return c > ' ' && c <= '~'; }
+
+std::string key_digest(std::string_view key) {
+  crypto::Sha256 hash;
+  hash.add(key);
+  return hash.finish();
+}
+
+/// Compares every byte, wherever the first difference is. Requires equal sizes.
+bool equal_in_constant_time(std::string_view a, std::string_view b) {
+  unsigned difference = 0;
+  for (std::size_t i = 0; i < a.size(); ++i) {
+    difference |= static_cast<unsigned char>(a[i]) ^ static_cast<unsigned char>(b[i]);
+  }
+  return difference == 0;
+}
+
+}  // namespace
+
+Result<void> check_api_key(std::string_view key) {
+  if (key.size() < kApiKeyBytesMin || key.size() > kApiKeyBytesMax) {
+    return Error{"a key must have " + std::to_string(kApiKeyBytesMin) + " to " +
+                 std::to_string(kApiKeyBytesMax) + " characters; this one has " +
+                 std::to_string(key.size())};
+  }
+  if (!std::all_of(key.begin(), key.end(), is_visible_ascii)) {
+    return Error{"a key must consist of visible ASCII characters, without spaces"};
+  }
+  return {};
+}
+
+Result<std::vector<std::string>> parse_api_keys(std::string_view text) {
+  std::vector<std::string> keys;
+  for (std::size_t number = 1; !text.empty(); ++number) {
+    const auto end = std::min(text.find('\n'), text.size());
+    const std::string_view line = trimmed(text.substr(0, end));
+    text.remove_prefix(std::min(end + 1, text.size()));
+    if (line.empty() || line.starts_with('#')) { continue; }
+    if (const auto good = check_api_key(line); !good) {
+      return Error{"line " + std::to_string(number) + ": " + good.error().message};
+    }
+    keys.emplace_back(line);
+  }
+  if (keys.empty()) { return Error{"it contains no key; create one with openssl rand -hex 24"}; }
+  return keys;
+}
+
+ApiKeys::ApiKeys(const std::vector<std::string>& keys) {
+  for (const std::string& key : keys) { digests_.push_back(key_digest(key)); }
+}
+
+bool ApiKeys::hold(std::string_view key) const {
+  const std::string shown = key_digest(key);
+  bool found = false;
+  for (const std::string& digest : digests_) { found |= equal_in_constant_time(digest, shown); }
+  return found;
+}
+
+namespace {
+
+std::string lower(std::string_view text) {
+  std::string out(text);
+  for (char& c : out) {
+    if (c >= 'A' && c <= 'Z') { c = static_cast<char>(c - 'A' + 'a'); }
+  }
+  return out;
+}
+
+bool may_stand_in_authority(char c) {
+  return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') ||
+         std::string_view("-._~:[]").find(c) != std::string_view::npos;
+}
+
+}  // namespace
+
+Result<std::string> parse_origin(std::string_view text) {
+  std::string origin = lower(text);
+  const auto scheme = origin.find("://");
+  if (scheme == origin.npos || scheme == 0) {
+    return Error{"an origin must have the form https://host or http://host:port"};
+  }
+  const std::string_view authority = std::string_view(origin).substr(scheme + 3);
+  const bool is_host =
+      !authority.empty() && std::all_of(authority.begin(), authority.end(), may_stand_in_authority);
+  if (!is_host) { return Error{"after https:// an origin can have only a host and a port"}; }
+  return Result<std::string>(boost::system::in_place_value, std::move(origin));
+}
+
+bool AllowedOrigins::hold(std::string_view origin) const {
+  return std::find(origins_.begin(), origins_.end(), lower(origin)) != origins_.end();
+}
+
+std::string cross_origin_lines(const Request& request, const AllowedOrigins& allowed) {
+  if (!allowed.any()) { return {}; }
+  // Needed without permission too: a cache must not give one page's answer to another.
+  std::string lines = "Vary: Origin\r\n";
+  if (!allowed.hold(request.origin)) { return lines; }
+  lines += "Access-Control-Allow-Origin: " + request.origin + "\r\n";
+  return lines + "Access-Control-Expose-Headers: Retry-After, X-Request-Id, Murmur-Truncated, "
+ "Idempotent-Replayed\r\n";
+}
+
+bool is_preflight(const Request& request) {
+  return request.method == "OPTIONS" && !request.origin.empty() &&
+         !request.preflight_method.empty();
+}
+
+Response preflight_response(const Request& request) {
+  Response response{.content_type = {}};
+  response.more_headers = "Access-Control-Allow-Methods: GET, HEAD, POST, DELETE\r\n";
+  // Allow whatever clients send: OpenAI's and Anthropic's have a dozen headers of their own.
+  if (!request.preflight_headers.empty()) {
+    response.more_headers += "Access-Control-Allow-Headers: " + request.preflight_headers + "\r\n";
+  }
+  response.more_headers += "Access-Control-Max-Age: 600\r\n";
+  return response;
+}
+
 namespace {
 
 bool equal_ignoring_case(std::string_view a, std::string_view b) {

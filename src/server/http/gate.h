@@ -3,15 +3,72 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "api/chat/api_error.h"
 #include "base/result.h"
-#include "server/http/api_keys.h"
-#include "server/http/cross_origin.h"
-#include "server/http/request.h"
+#include "server/http/response.h"
+#include "server/http/routes.h"
 
 namespace murmur::http {
+
+/// The length of a key; shorter ones could be guessed.
+inline constexpr std::size_t kApiKeyBytesMin = 16;
+inline constexpr std::size_t kApiKeyBytesMax = 512;
+
+/// Requires visible ASCII without spaces, because a header carries the key. Errors do not repeat
+/// it.
+[[nodiscard]] Result<void> check_api_key(std::string_view key);
+/// Reads a file with one key per line, at least one; ignores empty lines and lines that begin with
+/// #. The error names the line, and repeats no key.
+[[nodiscard]] Result<std::vector<std::string>> parse_api_keys(std::string_view text);
+
+/// Controls access to a node: allows everybody, or only clients with one of its keys. Stores only
+/// the SHA-256 of each key. A comparison takes the same time for every wrong key.
+class ApiKeys {
+ public:
+  ApiKeys() = default;  ///< everybody
+  explicit ApiKeys(const std::vector<std::string>& keys);
+
+  /// Returns whether a key is needed at all.
+  [[nodiscard]] bool needed() const { return !digests_.empty(); }
+  [[nodiscard]] bool hold(std::string_view key) const;
+
+  /// If set, what clients store belongs to this owner, whichever key they have.
+  std::string shared_owner;
+
+ private:
+  std::vector<std::string> digests_;
+};
+
+// Web pages of other origins that may use a node (CORS: the Fetch standard, "HTTP CORS protocol"):
+// only those whose origins the node's owner names.
+
+/// Parses an origin as browsers write it: "https://host", "http://host:port", in lower case. The
+/// error says what is wrong; "*" and "null" are invalid.
+[[nodiscard]] Result<std::string> parse_origin(std::string_view text);
+
+class AllowedOrigins {
+ public:
+  AllowedOrigins() = default;  ///< none
+  /// Requires origins as parse_origin() returns them.
+  explicit AllowedOrigins(std::vector<std::string> origins) : origins_(std::move(origins)) {}
+
+  [[nodiscard]] bool any() const { return !origins_.empty(); }
+  [[nodiscard]] bool hold(std::string_view origin) const;
+
+ private:
+  std::vector<std::string> origins_;
+};
+
+/// Returns the header lines that let a page read the answer; empty if no origin is allowed.
+[[nodiscard]] std::string cross_origin_lines(const Request& request, const AllowedOrigins& allowed);
+
+/// Returns whether a browser asks if a page may send a request (OPTIONS with the method to come).
+[[nodiscard]] bool is_preflight(const Request& request);
+/// Returns the response that permits it. Requires an allowed origin.
+[[nodiscard]] Response preflight_response(const Request& request);
 
 /// Parses a host name for --host-name and returns it in lower case. The error says what is wrong.
 [[nodiscard]] Result<std::string> parse_host_name(std::string_view text);

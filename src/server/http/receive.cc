@@ -14,15 +14,14 @@
 #include <utility>
 
 #include "api/batches/batch_line.h"
-#include "api/json/text_repair.h"
+#include "api/json/json_writer.h"
 #include "base/say.h"
 #include "net/watchdog.h"
 #include "server/chat/engine_routes.h"
-#include "server/documents/intake.h"
-#include "server/documents/upload.h"
-#include "server/http/body_stream.h"
+#include "server/documents/file_loader.h"
 #include "server/http/gate.h"
 #include "server/http/room.h"
+#include "server/http/route_family.h"
 #include "server/http/routes.h"
 
 namespace murmur::http {

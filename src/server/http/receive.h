@@ -5,11 +5,10 @@
 
 #include "base/result.h"
 #include "server/http/asio.h"
-#include "server/http/connection_usage.h"
-#include "server/http/request.h"
 #include "server/http/response.h"
+#include "server/http/room.h"
+#include "server/http/routes.h"
 #include "server/http/server_context.h"
-#include "server/http/stream.h"
 
 namespace murmur::http {
 

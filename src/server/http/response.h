@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "api/chat/api_error.h"
-#include "api/chat/plain_request.h"
+#include "api/chat/chat_request.h"
 #include "base/failure.h"
 #include "base/time.h"
 

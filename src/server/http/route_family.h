@@ -1,13 +1,17 @@
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <string>
 #include <string_view>
 
+#include "base/result.h"
 #include "server/http/asio.h"
-#include "server/http/request.h"
 #include "server/http/response.h"
+#include "server/http/routes.h"
+#include "server/http/send.h"
 
 namespace murmur::http {
 
@@ -50,6 +54,46 @@ class RouteFamily {
   [[nodiscard]] virtual bool takes(const Request& request) const = 0;
   /// Returns whether the connection can continue.
   [[nodiscard]] virtual asio::awaitable<bool> answer(Request request, Connection& connection) = 0;
+};
+
+/// The body of a request that is too large for memory, as it arrives. If the request is answered
+/// before all of it is read, the connection ends after the answer.
+class BodyStream {
+ public:
+  virtual ~BodyStream() = default;
+  /// Returns the next few hundred kilobytes. The error is the answer for the client, which may be
+  /// gone. Requires !ended().
+  [[nodiscard]] virtual asio::awaitable<Result<std::string, Response>> read() = 0;
+  [[nodiscard]] virtual bool ended() const = 0;
+};
+
+class Session;
+
+/// Lends a session to a family of routes, for one request.
+class FamilyConnection final : public Connection {
+ public:
+  /// `next_family` is the index of the first family that pass_on() asks.
+  FamilyConnection(Session& session, Framing framing, std::size_t next_family);
+
+  [[nodiscard]] ServerContext& context() override;
+  [[nodiscard]] asio::awaitable<bool> respond(Response response) override;
+  [[nodiscard]] asio::awaitable<bool> pass_on(Request request) override;
+  [[nodiscard]] asio::awaitable<bool> begin(std::string_view content_type,
+                                            std::string_view more_headers) override;
+  void announce(std::uint64_t bytes) override;
+  [[nodiscard]] asio::awaitable<bool> send(std::string_view bytes) override;
+  [[nodiscard]] asio::awaitable<bool> end() override;
+  [[nodiscard]] std::function<void()> waker() override;
+  [[nodiscard]] asio::awaitable<bool> wait(Clock::time_point until) override;
+
+ private:
+  [[nodiscard]] asio::awaitable<bool> write(std::string bytes);
+
+  Session& session_;
+  Framing framing_;
+  std::size_t next_family_;
+  std::string length_header_;
+  std::shared_ptr<Outbox> signal_;  // holds no bytes: it only wakes and breaks
 };
 
 }  // namespace murmur::http

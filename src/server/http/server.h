@@ -15,10 +15,9 @@
 #include "net/tls_certificate.h"
 #include "server/admin/cluster_service.h"
 #include "server/admin/device_service.h"
-#include "server/http/api_keys.h"
-#include "server/http/cross_origin.h"
 #include "server/http/document_service.h"
-#include "server/http/limits.h"
+#include "server/http/gate.h"
+#include "server/http/server_context.h"
 #include "server/http/service.h"
 
 namespace murmur::http {

@@ -10,13 +10,13 @@
 
 #include "answers/prompt/generation.h"
 #include "answers/reading/report.h"
-#include "answers/run/plan.h"
+#include "answers/run/strategy.h"
 #include "answers/run/trace.h"
 #include "api/chat/api_error.h"
 #include "base/failure.h"
 #include "base/ids.h"
+#include "node/wire/headers.h"
 #include "node/wire/load.h"
-#include "node/wire/propose.h"
 
 namespace murmur::http {
 

@@ -6,18 +6,16 @@
 #include <memory>
 #include <string>
 
-#include "net/client_network.h"
+#include "net/eviction.h"
 #include "net/tls_tunnel.h"
 #include "server/chat/reply.h"
 #include "server/http/asio.h"
-#include "server/http/connection_usage.h"
-#include "server/http/outbox.h"
 #include "server/http/receive.h"
-#include "server/http/request.h"
 #include "server/http/response.h"
+#include "server/http/room.h"
 #include "server/http/routes.h"
+#include "server/http/send.h"
 #include "server/http/server_context.h"
-#include "server/http/stream.h"
 
 namespace murmur::http {
 

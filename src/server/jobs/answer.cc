@@ -3,21 +3,132 @@
 #include <boost/asio/post.hpp>
 #include <charconv>
 #include <limits>
+#include <optional>
+#include <string>
 #include <utility>
 #include <variant>
+#include <vector>
 
-#include "api/batches/result_line.h"
+#include "api/batches/batch_line.h"
 #include "api/chat/chat_request.h"
-#include "api/documents/detach.h"
-#include "api/json/member_edit.h"
-#include "base/assert.h"
+#include "api/documents/file_parts.h"
+#include "api/json/json_writer.h"
+#include "base/result.h"
 #include "server/chat/chat.h"
 #include "server/chat/engine_routes.h"
 #include "server/http/server_context.h"
-#include "server/jobs/service_tap.h"
+#include "server/http/service.h"
 
 namespace murmur::http {
 namespace {
+
+/// Stands between a route and the node, for one request at a time. Marks the request as background
+/// work, and notes how it ended.
+class ServiceTap final : public NodeService, private ReplySink {
+ public:
+  /// Without `background`, requests pass unchanged. The service must outlive it.
+  ServiceTap(NodeService& service, std::optional<moa::Background> background)
+      : service_(service),
+        background_(std::move(background)) {}
+
+  /// Returns the end of the last request, if that succeeded.
+  [[nodiscard]] const std::optional<prompt::GenerationEnd>& end() const { return end_; }
+  [[nodiscard]] std::optional<FailureKind> failure() const { return failure_; }
+  /// Returns the name of the node that wrote the answer; empty if that is not known.
+  [[nodiscard]] const std::string& writer() const { return writer_; }
+
+  RequestId submit_prompt(prompt::ChatGeneration chat, moa::Plan plan, ReplySink& sink) override;
+  RequestId submit_plain(prompt::PlainGeneration plain, ReplySink& sink) override;
+  RequestId submit_proposal(wire::Propose propose, ReplySink& sink) override {
+    return service_.submit_proposal(std::move(propose), sink);
+  }
+  void abandon(RequestId request) override { service_.abandon(request); }
+  void judge(RunId run, std::optional<bool> is_right,
+             std::function<void(std::optional<Failure>)> done) override {
+    service_.judge(run, is_right, std::move(done));
+  }
+  [[nodiscard]] Status status() const override { return service_.status(); }
+  [[nodiscard]] std::string metrics() const override { return service_.metrics(); }
+  [[nodiscard]] wire::Load load() const override { return service_.load(); }
+  [[nodiscard]] moa::Plan default_plan() const override { return service_.default_plan(); }
+  void query(std::string path, std::shared_ptr<const std::string> body,
+             std::function<void(std::variant<openai::EngineReply, Failure>)> done) override {
+    service_.query(std::move(path), std::move(body), std::move(done));
+  }
+
+ private:
+  void begin(ReplySink& sink);
+  void on_piece(const prompt::Delta& delta) override { sink_->on_piece(delta); }
+  void on_proposal_piece(const moa::ProposalPiece& piece) override {
+    sink_->on_proposal_piece(piece);
+  }
+  void on_progress(const moa::Progress& progress) override { sink_->on_progress(progress); }
+  void on_reading(const moa::ReadingNews& news) override { sink_->on_reading(news); }
+  void on_end(const std::variant<prompt::GenerationEnd, Failure>& end,
+              const moa::RunTrace* trace) override;
+
+  NodeService& service_;
+  std::optional<moa::Background> background_;
+  ReplySink* sink_ = nullptr;
+  bool hides_trace_ = false;  // it was requested only to find the writer
+  std::optional<prompt::GenerationEnd> end_;
+  std::optional<FailureKind> failure_;
+  std::string writer_;
+};
+
+/// Returns the node whose generation is the answer. A run's end has that generation's timings.
+std::string writer_in(const moa::RunTrace& trace, const prompt::GenerationEnd& end) {
+  std::string writer;
+  const auto look_in = [&](const std::vector<moa::ProposalTrace>& generations) {
+    for (const moa::ProposalTrace& it : generations) {
+      if (moa::is_usable(it) && it.model == end.model && it.timings.ttft == end.timings.ttft &&
+          it.timings.service_time == end.timings.service_time) {
+        writer = it.node;
+      }
+    }
+  };
+  for (const moa::LayerTrace& layer : trace.layers) { look_in(layer.proposals); }
+  look_in(trace.aggregations);
+  return writer;
+}
+
+void ServiceTap::begin(ReplySink& sink) {
+  sink_ = &sink;
+  hides_trace_ = false;
+  end_.reset();
+  failure_.reset();
+  writer_.clear();
+}
+
+RequestId ServiceTap::submit_prompt(prompt::ChatGeneration chat, moa::Plan plan, ReplySink& sink) {
+  begin(sink);
+  plan.background = background_;
+  if (background_ && plan.trace == moa::TraceLevel::Off) {
+    plan.trace = moa::TraceLevel::Final;
+    hides_trace_ = true;
+  }
+  if (background_ && background_->members.size() == 1) { writer_ = background_->members.front(); }
+  return service_.submit_prompt(std::move(chat), std::move(plan), *this);
+}
+
+RequestId ServiceTap::submit_plain(prompt::PlainGeneration plain, ReplySink& sink) {
+  begin(sink);
+  plain.is_background = background_.has_value();
+  writer_ = service_.status().node;
+  return service_.submit_plain(std::move(plain), *this);
+}
+
+void ServiceTap::on_end(const std::variant<prompt::GenerationEnd, Failure>& end,
+                        const moa::RunTrace* trace) {
+  if (const auto* const failure = std::get_if<Failure>(&end)) {
+    failure_ = failure->kind;
+  } else {
+    const prompt::GenerationEnd& done = end_.emplace(std::get<prompt::GenerationEnd>(end));
+    std::string writer = trace != nullptr ? writer_in(*trace, done) : "";
+    if (!writer.empty()) { writer_ = std::move(writer); }
+  }
+  sink_->on_end(end, hides_trace_ ? nullptr : trace);  // this may submit the next request
+}
 
 /// Returns the body of a request for an answer in one piece, now.
 std::string for_whole_answer(std::string body) {

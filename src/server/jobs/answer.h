@@ -8,16 +8,17 @@
 #include <string_view>
 #include <vector>
 
-#include "answers/run/plan.h"
-#include "api/documents/attached_file.h"
+#include "answers/run/strategy.h"
+#include "api/documents/file_parts.h"
 #include "base/failure.h"
 #include "base/ids.h"
 #include "server/http/document_service.h"
-#include "server/http/limits.h"
 #include "server/http/response.h"
+#include "server/http/server_context.h"
 #include "server/http/service.h"
 
 // Answers a request that has no connection, in the same way as one that has.
+
 namespace murmur::http {
 
 class Reply;

@@ -1,18 +1,131 @@
 #include "server/jobs/batch_routes.h"
 
 #include <algorithm>
+#include <charconv>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
+#include "api/batches/batch_line.h"
 #include "api/batches/objects.h"
+#include "api/batches/upload_form.h"
+#include "api/chat/api_error.h"
+#include "api/json/json_reader.h"
 #include "api/json/sentence_json.h"
+#include "base/result.h"
 #include "base/say.h"
 #include "batches/jobs/paging.h"
-#include "server/jobs/batch_order.h"
-#include "server/jobs/store_call.h"
+#include "batches/jobs/stored_batches.h"
+#include "batches/sheet/reader.h"
+#include "batches/sheet/results.h"
+#include "batches/sheet/task.h"
+#include "server/jobs/job_call.h"
 
 namespace murmur::http {
 namespace {
+
+using openai::Field;
+
+/// Deep enough for the schema of a task.
+constexpr openai::JsonReader::Limits kOrderLimits{.depth = 64, .values = 200'000};
+constexpr std::int64_t kWindowHoursMax = 720;
+// OpenAI's limits on metadata.
+constexpr std::size_t kMetadataPairsMax = 16;
+constexpr std::size_t kMetadataKeyCharactersMax = 64;
+constexpr std::size_t kMetadataValueCharactersMax = 512;
+
+std::size_t count_characters(std::string_view utf8) {
+  return static_cast<std::size_t>(std::ranges::count_if(
+      utf8, [](char byte) { return (static_cast<unsigned char>(byte) & 0xC0U) != 0x80U; }));
+}
+
+std::int64_t read_window_seconds(const Field& window) {
+  const std::string_view text = window.text().value_or("24h");
+  std::int64_t hours = 0;
+  const char* const end = text.data() + text.size();
+  const char* const unit = std::from_chars(text.data(), end, hours).ptr;
+  if (std::string_view(unit, end) != "h" || hours < 1 || hours > kWindowHoursMax) {
+    window.complain(R"(must be a number of hours from "1h" to "720h", such as "24h")");
+    return 0;
+  }
+  return hours * 3600;
+}
+
+std::string read_batch_metadata(const Field& metadata) {
+  if (!metadata.exists()) { return {}; }
+  const std::vector<std::string_view> keys = metadata.keys();
+  if (keys.size() > kMetadataPairsMax) { metadata.complain("must have at most 16 pairs"); }
+  for (const std::string_view key : keys) {
+    const Field value = metadata[key];
+    if (count_characters(key) > kMetadataKeyCharactersMax) {
+      metadata.complain("must have keys of at most 64 characters");
+    }
+    if (!value.is_text() ||
+        count_characters(value.text().value_or("")) > kMetadataValueCharactersMax) {
+      value.complain("must be text of at most 512 characters");
+    }
+  }
+  return metadata.json();
+}
+
+std::int64_t read_keep_seconds(const Field& expiry) {
+  if (!expiry.exists()) { return jobs::kKeepSeconds; }
+  if (expiry["anchor"].text() != "created_at") { expiry["anchor"].complain("must be created_at"); }
+  const auto seconds =
+      expiry["seconds"].whole_number(openai::kExpirySecondsMin, openai::kExpirySecondsMax);
+  if (!seconds) { expiry["seconds"].complain("is required"); }
+  return static_cast<std::int64_t>(seconds.value_or(0));
+}
+
+void read_batch_extras(const Field& extras, jobs::BatchRecord& batch) {
+  for (const std::string_view key : extras.keys()) {
+    if (key != "models" && key != "task") {
+      extras[key].complain("is unknown; the options of a batch are models and task");
+    }
+  }
+  batch.models = extras["models"].text().value_or("agreeing");
+  if (batch.models != "agreeing" && batch.models != "any" && batch.models != "best") {
+    extras["models"].complain("must be agreeing, any or best");
+  }
+  if (!extras["task"].exists()) { return; }
+  batch.task = sheet::task_json(sheet::read_task(extras["task"]));
+  if (openai::batch_format(batch.endpoint) != openai::ApiFormat::Chat) {
+    extras["task"].complain("needs the endpoint /v1/chat/completions");
+  }
+}
+
+/// Reads the body of POST /v1/batches at the Unix time `now`. Leaves the record's id, owner and
+/// filename empty. Ignores unknown fields, as OpenAI does, except in `murmur`.
+Result<jobs::BatchRecord, openai::ApiError> read_batch_order(std::string_view body,
+                                                             std::int64_t now) {
+  openai::JsonReader reader(body, kOrderLimits);
+  reader.refuse_nul();
+  const Field root = reader.root();
+  jobs::BatchRecord batch;
+  batch.input_file_id = root["input_file_id"].text().value_or("");
+  if (batch.input_file_id.empty()) {
+    root["input_file_id"].complain("must be the id of a file that was uploaded to /v1/files");
+  }
+  batch.endpoint = root["endpoint"].text().value_or("");
+  if (!openai::batch_format(batch.endpoint)) {
+    root["endpoint"].complain(
+        "must be /v1/chat/completions, /v1/responses, /v1/completions or /v1/embeddings");
+  }
+  batch.created_at = now;
+  batch.expires_at = now + read_window_seconds(root["completion_window"]);
+  batch.metadata = read_batch_metadata(root["metadata"]);
+  batch.keep_seconds = read_keep_seconds(root["output_expires_after"]);
+  read_batch_extras(root["murmur"], batch);
+  if (const auto& problem = reader.problem()) {
+    return openai::ApiError{
+        .message = problem->message, .param = problem->path, .code = "invalid_value"};
+  }
+  return batch;
+}
 
 constexpr std::size_t kBatchesListed = 20;
 constexpr std::size_t kBatchesListedMax = 100;
@@ -199,6 +312,107 @@ asio::awaitable<Response> remove_batch(JobCall& call) {
   auto tell = [&service = call.service, id = call.id] { service.batch_changed(id); };
   co_return co_await response_of_store(call.connection, jobs::Access::Change, std::move(remove),
                                        std::move(tell));
+}
+
+namespace {
+
+/// Makes the results of one batch piece by piece, on the store's thread.
+class ResultPieces {
+ public:
+  ResultPieces(std::string owner, std::string id) : owner_(std::move(owner)), id_(std::move(id)) {}
+
+  BodyPiece next(jobs::Database& database) {
+    const auto batch = jobs::find_batch(database, owner_, id_, unix_time_s());
+    if (!batch) { return {.refusal = no_such_batch()}; }
+    if (batch->status == jobs::BatchStatus::Failed && batch->total == 0) {
+      return {.refusal =
+                  error_response({.message = say("batch_no_results"), .code = "batch_failed"})};
+    }
+    if (batch->task.empty()) { return next_lines(database); }
+    if (!reader_) {
+      const Result<sheet::Task> task = sheet::parse_task(batch->task);
+      if (!task) {
+        return {.refusal = error_response({.status = 500, .message = task.error().message})};
+      }
+      reader_.emplace(*task, false);
+    }
+    return next_records(database, *reader_, batch->input_file_id);
+  }
+
+ private:
+  void read_lines(jobs::Database& database) {
+    lines_ = jobs::read_lines(database, id_, position_, kBodyPieceBytes);
+    position_ += static_cast<std::int64_t>(lines_.size());
+    at_ = 0;
+    has_more_lines_ = !lines_.empty();
+  }
+
+  BodyPiece next_lines(jobs::Database& database) {
+    read_lines(database);
+    BodyPiece piece{.content_type = "application/x-ndjson", .is_last = !has_more_lines_};
+    for (const jobs::LineRecord& line : lines_) {
+      if (line.result) { piece.bytes.append(line.result->text).append("\n"); }
+    }
+    return piece;
+  }
+
+  BodyPiece next_records(jobs::Database& database, sheet::Reader& reader, const std::string& file) {
+    BodyPiece piece{.content_type = sheet::media_type(reader.task().format)};
+    const std::int64_t read_until = offset_ + std::int64_t{kBodyPieceBytes};
+    while (piece.bytes.size() < kBodyPieceBytes && offset_ < read_until && !piece.is_last) {
+      if (const std::optional<sheet::Record> record = reader.next()) {
+        piece.bytes += sheet::result_text(reader, *record, answer_to(database, *record));
+      } else if (has_more_input_) {
+        read_input(database, reader, file);
+      } else {
+        piece.is_last = true;
+      }
+    }
+    return piece;
+  }
+
+  void read_input(jobs::Database& database, sheet::Reader& reader, const std::string& file) {
+    constexpr std::size_t kInputPieceBytes = 64U << 10U;
+    const std::string bytes = jobs::read_content(database, file, offset_, kInputPieceBytes);
+    offset_ += static_cast<std::int64_t>(bytes.size());
+    has_more_input_ = !bytes.empty();
+    has_more_input_ ? reader.add(bytes) : reader.finish();
+  }
+
+  /// Requires that records come in the file's order.
+  sheet::Answer answer_to(jobs::Database& database, const sheet::Record& record) {
+    if (record.kind != sheet::Record::Kind::Request) { return {}; }
+    const auto number = static_cast<std::int64_t>(record.line);
+    for (; has_more_lines_; ++at_) {
+      if (at_ == lines_.size()) { read_lines(database); }
+      if (!has_more_lines_ || lines_[at_].number > number) { break; }
+      const jobs::LineRecord& line = lines_[at_];
+      if (line.number < number) { continue; }
+      return line.result ? sheet::answer_of_result_line(line.result->text) : sheet::Answer{};
+    }
+    return {};
+  }
+
+  std::string owner_;
+  std::string id_;
+
+  std::vector<jobs::LineRecord> lines_;
+  std::size_t at_ = 0;         // in lines_
+  std::int64_t position_ = 0;  // of the line after lines_
+  bool has_more_lines_ = true;
+
+  std::optional<sheet::Reader> reader_;
+  std::int64_t offset_ = 0;  // in the input file
+  bool has_more_input_ = true;
+};
+
+}  // namespace
+
+asio::awaitable<bool> get_batch_results(JobCall& call) {
+  auto next = [pieces = std::make_shared<ResultPieces>(call.request.owner, call.id)](
+                  jobs::Database& database) { return pieces->next(database); };
+  const bool head_only = call.request.method == "HEAD";
+  co_return co_await send_download(call.connection, head_only, std::move(next));
 }
 
 }  // namespace murmur::http

@@ -9,7 +9,6 @@
 
 #include "api/json/json_members.h"
 #include "server/http/server_context.h"
-#include "server/jobs/batch_results.h"
 #include "server/jobs/batch_routes.h"
 #include "server/jobs/file_routes.h"
 #include "server/jobs/job_call.h"

@@ -1,10 +1,14 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
+#include "answers/run/strategy.h"
+#include "answers/votes/asked.h"
 #include "api/batches/objects.h"
 #include "batches/jobs/store.h"
 #include "batches/jobs/stored_batches.h"
+#include "server/http/service.h"
 
 namespace murmur::http {
 
@@ -21,5 +25,26 @@ class JobService {
   /// Returns whether the node takes no new work, because it is about to stop.
   [[nodiscard]] virtual bool is_stopping() = 0;
 };
+
+/// Says which members a request of a batch needs.
+struct LineNeeds {
+  enum class Kind {
+    OneMember,  ///< any one member can answer it: the plans `auto` and `fast`
+    /// Only this node can: embeddings, completions, `local`, no layers, no peers, several choices.
+    /// Also a request that will be refused.
+    OwnModel,
+    Several,  ///< any other plan, which combines the members that it is given
+  };
+  Kind kind = Kind::OwnModel;
+  moa::Topic topic = {};  ///< for NodeCore::background_members(); not set for OwnModel
+  /// The request's question as the node reads it, to compare answers; not set for OwnModel.
+  moa::Asked asked = {};
+};
+
+/// Reads a body as start_answer() would. `path` must have an openai::batch_format(). The other
+/// arguments are the node's. May run on any thread.
+[[nodiscard]] LineNeeds line_needs(std::string_view path, std::string_view body,
+                                   const NodeService::Status& status, const moa::Plan& default_plan,
+                                   const std::string& unknown_model);
 
 }  // namespace murmur::http

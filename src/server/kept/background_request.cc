@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "api/chat/chat_request.h"
-#include "api/json/member_edit.h"
-#include "base/assert.h"
+#include "api/json/json_writer.h"
+#include "base/result.h"
 #include "batches/jobs/stored_files.h"
 #include "server/chat/chat.h"
 #include "server/chat/engine_routes.h"

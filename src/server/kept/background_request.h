@@ -4,12 +4,12 @@
 #include <string_view>
 #include <vector>
 
-#include "api/documents/attached_file.h"
+#include "api/documents/file_parts.h"
 #include "base/result.h"
 #include "batches/jobs/stored_responses.h"
 #include "server/http/asio.h"
-#include "server/http/request.h"
 #include "server/http/response.h"
+#include "server/http/routes.h"
 #include "server/http/server_context.h"
 
 // Reads and checks a request for a background response.

@@ -5,9 +5,9 @@
 #include <set>
 #include <utility>
 
-#include "api/backends/error_reader.h"
+#include "api/backends/engine_event.h"
 #include "api/json/json_reader.h"
-#include "api/json/member_edit.h"
+#include "api/json/json_writer.h"
 #include "base/client_id.h"
 #include "base/say.h"
 #include "server/http/client_identity.h"

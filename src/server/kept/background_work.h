@@ -18,7 +18,6 @@
 #include "server/jobs/job_service.h"
 #include "server/kept/background_request.h"
 #include "server/kept/response_log.h"
-#include "server/kept/watchers.h"
 
 namespace murmur::http {
 

@@ -7,15 +7,15 @@
 #include <memory>
 #include <string>
 
-#include "base/hex.h"
+#include "base/encoding.h"
 #include "base/say.h"
 #include "net/crypto/sha256.h"
 #include "server/chat/engine_routes.h"
-#include "server/documents/intake.h"
+#include "server/documents/file_loader.h"
 #include "server/http/routes.h"
 #include "server/http/send.h"
-#include "server/jobs/store_call.h"
-#include "server/jobs/stored_attachments.h"
+#include "server/jobs/file_routes.h"
+#include "server/jobs/job_call.h"
 #include "server/kept/background_request.h"
 
 namespace murmur::http {

@@ -6,7 +6,6 @@
 
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
-#include "api/json/member_edit.h"
 #include "base/say.h"
 
 namespace murmur::http {

@@ -1,9 +1,13 @@
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "api/chat/api_error.h"
@@ -62,5 +66,31 @@ class ResponseLog {
 /// Returns an event without a number, which OpenAI's clients raise as an exception.
 [[nodiscard]] std::string error_event(const openai::ApiError& error);
 inline constexpr std::string_view kErrorEvent = "error";
+
+/// The connections that wait for news of something.
+class Watchers {
+ public:
+  /// A connection watches for as long as it holds this.
+  using Watch = std::shared_ptr<std::function<void()>>;
+
+  /// `wake` is a Connection::waker().
+  [[nodiscard]] Watch add(std::function<void()> wake) {
+    std::erase_if(watches_, [](const auto& watch) { return watch.expired(); });
+    Watch watch = std::make_shared<std::function<void()>>(std::move(wake));
+    watches_.emplace_back(watch);
+    return watch;
+  }
+  void wake() const {
+    for (const auto& watch : watches_) {
+      if (const Watch held = watch.lock()) { (*held)(); }
+    }
+  }
+  [[nodiscard]] bool any() const {
+    return std::ranges::any_of(watches_, [](const auto& watch) { return !watch.expired(); });
+  }
+
+ private:
+  std::vector<std::weak_ptr<std::function<void()>>> watches_;
+};
 
 }  // namespace murmur::http

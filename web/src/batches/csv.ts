@@ -1,5 +1,5 @@
 // Finds the header and the first rows of a table by the node's rules
-// (src/batches/sheet/table_head.cc). Pure: no page, no network.
+// (src/batches/sheet/reader.cc). Pure: no page, no network.
 
 interface Row {
   line: number;

@@ -4,8 +4,8 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
 
-#include "api/json/json_fields.h"
-#include "base/assert.h"
+#include "api/json/json_reader.h"
+#include "base/result.h"
 
 namespace murmur::study {
 namespace {

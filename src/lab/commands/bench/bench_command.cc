@@ -4,8 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "cli/options/exit_code.h"
-#include "cli/options/nearest_name.h"
+#include "cli/options/options.h"
 #include "lab/commands/commands.h"
 
 namespace murmur::study {

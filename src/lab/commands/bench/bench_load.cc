@@ -1,6 +1,9 @@
+#include "lab/commands/bench/bench_load.h"
+
 #include <sys/resource.h>
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdio>
 #include <iterator>
 #include <numeric>
@@ -9,21 +12,97 @@
 #include <utility>
 #include <vector>
 
+#include "api/json/json_writer.h"
+#include "base/result.h"
 #include "base/rng.h"
 #include "cli/demo/local_nodes.h"
-#include "cli/options/exit_code.h"
-#include "cli/options/stop.h"
+#include "cli/options/options.h"
+#include "cli/terminal/command_context.h"
 #include "lab/commands/bench/bench_load_options.h"
-#include "lab/commands/bench/load_calibration.h"
 #include "lab/commands/bench/load_report.h"
 #include "lab/commands/bench/load_runner.h"
-#include "lab/commands/bench/load_script.h"
+#include "lab/commands/bench/load_users.h"
 #include "lab/commands/commands.h"
 #include "lab/commands/progress.h"
 #include "lab/sim/load_experiment.h"
-#include "platform/scratch_folder.h"
+#include "lab/sim/load_plan.h"
+#include "net/task_group.h"
+#include "platform/files.h"
 
 namespace murmur::study {
+namespace {
+
+/// The results of all nodes' users.
+struct Findings {
+  std::vector<std::vector<double>> service_s;
+  std::string failure;
+  std::size_t answered = 0;
+};
+
+boost::asio::awaitable<void> ask_in_turn(LoadUsers& users, std::size_t node, std::size_t prompts,
+                                         Findings& found) {
+  for (std::size_t i = 0; i < prompts && found.failure.empty(); ++i) {
+    const PromptEnd end = co_await users.ask(node);
+    if (end.how == PromptEnd::How::BrokenOff) { co_return; }
+    if (end.how != PromptEnd::How::Answered) {
+      found.failure = "node-" + std::to_string(node + 1) + ": " +
+                      (end.failure.empty() ? "the queue is full" : end.failure);
+      co_return;
+    }
+    ++found.answered;
+    for (const auto& [by, seconds] : end.services) { found.service_s[by].push_back(seconds); }
+  }
+}
+
+/// Measures the seconds of each node's generations while every user asks `prompts` questions one
+/// after the other. The machine is then as busy as nodes that share it can make it, but no queue is
+/// long. Fails if a prompt has no answer, or if the user cancels.
+Result<std::vector<std::vector<double>>> measure_service(
+    cli::CommandContext& command, const cli::LocalNodes& nodes, const sim::LoadPlan& plan,
+    std::size_t prompts, const LoadQuestions& questions, Progress& progress) {
+  LoadUsers users(command, nodes, plan, questions);
+  Findings found;
+  found.service_s.resize(nodes.size());
+  net::TaskGroup tasks(command.context.get_executor(), net::stop_for_bug);
+  for (std::size_t node = 0; node < nodes.size(); ++node) {
+    tasks.spawn(ask_in_turn(users, node, prompts, found));
+  }
+  const cli::Ticker ticker(command.context, cli::kTickPeriod,
+                           [&] { progress.show(found.answered); });
+  while (tasks.size() > 0) {
+    command.context.run_one();
+    if (command.broken_off() || !found.failure.empty()) { users.break_off(); }
+  }
+  progress.end();
+  if (command.broken_off()) { return Error{"interrupted"}; }
+  if (!found.failure.empty()) { return Error{found.failure}; }
+  return std::move(found.service_s);
+}
+
+std::string script_of(const std::vector<Duration>& service_times) {
+  openai::JsonWriter out;
+  out.begin_object().key("service_ms").begin_array();
+  for (const Duration time : service_times) { out.value(to_milliseconds(time)); }
+  out.end_array().key("rules").begin_array();
+  out.begin_object().member("answer", "an answer").end_object();
+  out.end_array().end_object();
+  return out.take();
+}
+
+}  // namespace
+
+Result<std::vector<std::string>> write_scripts(const std::string& folder,
+                                               const sim::LoadSchedule& schedule) {
+  std::vector<std::string> files;
+  for (const auto& times : schedule.service_times) {
+    files.push_back(folder + "/script-" + std::to_string(files.size() + 1) + ".json");
+    if (auto written = write_private_file(files.back(), script_of(times)); !written) {
+      return written.error();
+    }
+  }
+  return files;
+}
+
 namespace {
 
 constexpr std::size_t kCalibrationPrompts = 10;  // for each user

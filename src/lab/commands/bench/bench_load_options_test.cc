@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "cli/options/exit_code.h"
+#include "cli/options/options.h"
 
 namespace murmur::study {
 namespace {

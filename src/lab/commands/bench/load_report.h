@@ -6,7 +6,6 @@
 #include "lab/commands/bench/bench_load_options.h"
 #include "lab/commands/bench/load_runner.h"
 #include "lab/sim/load_experiment.h"
-#include "lab/sim/load_figures.h"
 #include "lab/sim/load_plan.h"
 
 namespace murmur::study {

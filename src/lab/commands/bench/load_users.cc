@@ -3,9 +3,7 @@
 #include <chrono>
 
 #include "api/chat/run_report.h"
-#include "cli/ask/answer_event.h"
 #include "cli/ask/answer_reader.h"
-#include "cli/ask/chat_request.h"
 #include "cli/ask/question.h"
 #include "cli/ask/views.h"
 

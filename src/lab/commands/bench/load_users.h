@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "cli/ask/answer.h"
+#include "cli/ask/answer_reader.h"
 #include "cli/demo/local_nodes.h"
 #include "lab/sim/load_plan.h"
 #include "net/http_client.h"

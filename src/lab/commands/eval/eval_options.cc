@@ -4,8 +4,8 @@
 #include <string_view>
 #include <utility>
 
-#include "cli/demo/demo_options.h"
-#include "cli/options/plan_names.h"
+#include "cli/demo/demo_command.h"
+#include "cli/options/flag_value.h"
 #include "lab/eval/replay.h"
 #include "node/wire/headers.h"
 

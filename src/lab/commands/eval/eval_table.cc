@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "cli/terminal/table.h"
+#include "cli/terminal/layout.h"
 #include "cli/terminal/units.h"
 #include "lab/commands/eval/ungraded_text.h"
 

@@ -13,12 +13,10 @@
 
 #include "base/hash.h"
 #include "base/rng.h"
-#include "cli/ask/answer_event.h"
 #include "cli/ask/answer_reader.h"
-#include "cli/ask/chat_request.h"
 #include "cli/ask/question.h"
 #include "cli/ask/views.h"
-#include "cli/terminal/ticker.h"
+#include "cli/terminal/command_context.h"
 #include "lab/commands/progress.h"
 #include "net/http_client.h"
 

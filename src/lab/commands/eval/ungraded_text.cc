@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "cli/terminal/text_width.h"
+#include "cli/terminal/layout.h"
 
 namespace murmur::study {
 

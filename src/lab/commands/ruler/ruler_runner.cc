@@ -9,7 +9,7 @@
 #include "cli/ask/ask_input.h"
 #include "cli/ask/node_request.h"
 #include "cli/ask/views.h"
-#include "cli/terminal/ticker.h"
+#include "cli/terminal/command_context.h"
 #include "lab/commands/progress.h"
 
 namespace murmur::study {

@@ -6,16 +6,13 @@
 #include <utility>
 #include <vector>
 
-#include "cli/options/exit_code.h"
-#include "cli/options/nearest_name.h"
-#include "cli/options/stop.h"
+#include "cli/options/options.h"
 #include "lab/commands/commands.h"
 #include "lab/commands/sim/sim_options.h"
 #include "lab/commands/sim/sim_report.h"
 #include "lab/commands/sim/sim_run.h"
 #include "lab/commands/sim/sim_seeds.h"
-#include "lab/commands/sim/sim_swarm_options.h"
-#include "lab/commands/sim/sim_violation.h"
+#include "lab/commands/sim/sim_swarm_command.h"
 
 namespace murmur::study {
 namespace {

@@ -5,9 +5,9 @@
 #include <limits>
 #include <utility>
 
-#include "cli/options/exit_code.h"
+#include "cli/options/options.h"
 #include "lab/commands/sim/sim_strategy_flags.h"
-#include "lab/commands/sim/sim_swarm_options.h"
+#include "lab/commands/sim/sim_swarm_command.h"
 #include "lab/commands/sim/sim_values.h"
 #include "lab/commands/sim/sim_world_flags.h"
 #include "lab/sim/expected_load.h"

@@ -4,7 +4,7 @@
 
 #include <fstream>
 
-#include "cli/options/exit_code.h"
+#include "cli/options/options.h"
 
 namespace murmur::study {
 namespace {

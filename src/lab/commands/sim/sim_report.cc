@@ -8,7 +8,7 @@
 #include "api/json/json_writer.h"
 #include "cli/terminal/units.h"
 #include "lab/commands/interval_text.h"
-#include "lab/commands/sim/sim_violation.h"
+#include "lab/commands/sim/sim_run.h"
 
 namespace murmur::study {
 namespace {

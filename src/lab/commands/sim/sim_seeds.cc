@@ -6,7 +6,6 @@
 
 #include "cli/terminal/output.h"
 #include "cli/terminal/units.h"
-#include "lab/commands/all_cores.h"
 #include "lab/commands/interval_text.h"
 #include "lab/commands/progress.h"
 #include "lab/commands/sim/sim_run.h"

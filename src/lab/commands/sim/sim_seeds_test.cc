@@ -5,7 +5,7 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
 
-#include "cli/options/exit_code.h"
+#include "cli/options/options.h"
 #include "lab/commands/sim/sim_run.h"
 
 namespace murmur::study {

@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
-#include "answers/run/plan.h"
-#include "cli/options/plan_names.h"
+#include "answers/run/strategy.h"
+#include "cli/options/flag_value.h"
 
 namespace murmur::study {
 namespace {

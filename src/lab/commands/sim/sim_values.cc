@@ -7,11 +7,11 @@
 #include <utility>
 #include <vector>
 
-#include "base/trim.h"
+#include "base/text.h"
 #include "cli/options/flat_toml.h"
 #include "lab/eval/dataset.h"
 #include "platform/key_spelling.h"
-#include "platform/read_text.h"
+#include "platform/text_decoder.h"
 
 namespace murmur::study {
 namespace {

@@ -5,7 +5,7 @@
 #include <fstream>
 
 #include "base/rng.h"
-#include "cli/options/exit_code.h"
+#include "cli/options/options.h"
 #include "lab/commands/sim/sim_options.h"
 #include "lab/commands/sim/sim_run.h"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "answers/run/plan.h"
+#include "answers/run/strategy.h"
 #include "api/chat/chat_request.h"
 #include "lab/commands/sim/sim_values.h"
 #include "lab/sim/topology.h"

@@ -5,6 +5,7 @@
 #include "lab/eval/ruler/tasks.h"
 
 // The generators behind ruler_tasks(). The same arguments give the same sample.
+
 namespace murmur::eval {
 
 struct NeedleForm {

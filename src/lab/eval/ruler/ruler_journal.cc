@@ -11,7 +11,7 @@
 #include <system_error>
 
 #include "lab/eval/json_lines.h"
-#include "platform/read_file.h"
+#include "platform/files.h"
 
 namespace murmur::eval {
 namespace {

@@ -6,7 +6,7 @@
 #include <sstream>
 
 #include "lab/eval/ruler/ruler_summary.h"
-#include "platform/scratch_folder.h"
+#include "platform/files.h"
 
 namespace murmur::eval {
 namespace {

@@ -6,7 +6,7 @@
 #include <optional>
 #include <utility>
 
-#include "base/trim.h"
+#include "base/text.h"
 #include "lab/eval/json_lines.h"
 #include "lab/eval/ruler/generators.h"
 

@@ -1,0 +1,43 @@
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "answers/reading/inquiry.h"
+#include "answers/run/machine.h"
+
+namespace murmur::moa {
+
+// The ways to read documents, as machines that can hand a run over to each other.
+
+/// Returns the first machine of a run with Plan::documents.
+[[nodiscard]] std::unique_ptr<Machine> read_documents();
+
+/// The kinds of request.
+enum class Request { Fact, Summary, List, Mentions, Words };
+
+/// Finds the kind of the request and goes on with its way. With `reads_all` that is never a
+/// look-up, and even a short document is shared among the members.
+[[nodiscard]] std::unique_ptr<Machine> choose_way(bool reads_all);
+
+/// Searches in waves until passages support an answer. With `is_whole`, the leader gets all text
+/// first. If nothing is found, `otherwise` goes on, if it is set. `inquiry` is null at a run's
+/// start.
+[[nodiscard]] std::unique_ptr<Machine> look_up(InquiryPtr inquiry, bool is_whole,
+                                               std::unique_ptr<Machine> otherwise = nullptr);
+
+/// Has the members read everything. They write notes for a Fact or a Summary, or items for a List.
+[[nodiscard]] std::unique_ptr<Machine> read_all(InquiryPtr inquiry, Request request);
+/// Does the same with these readers, who get `job` in place of the client's question.
+[[nodiscard]] std::unique_ptr<Machine> read_all(InquiryPtr inquiry, Request request,
+                                                std::string job, std::vector<Member> readers);
+
+/// Has code count Mentions or Words. Unless it `is_sure` that the request is about mentions, it
+/// counts only a phrase that is quoted or that labels lines, and else looks the answer up.
+[[nodiscard]] std::unique_ptr<Machine> count(InquiryPtr inquiry, Request request, bool is_sure);
+
+/// Returns all passages, one range for each file.
+[[nodiscard]] std::vector<document::Range> everything_in(const document::Collection& collection);
+
+}  // namespace murmur::moa

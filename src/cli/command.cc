@@ -1,0 +1,149 @@
+#include "cli/command.h"
+
+#include <poll.h>
+#include <unistd.h>
+
+#include <array>
+#include <csignal>
+#include <iostream>
+#include <string_view>
+#include <utility>
+
+#include "cli/options/options.h"
+
+namespace murmur::cli {
+namespace {
+
+constexpr auto kCommands = std::to_array<Command>(
+    {{"run", "Chat with a model; get it first if it is not here", run_command},
+     {"ps", "List the nodes on this device", ps_command},
+     {"stop", "Stop a node on this device", stop_command},
+     {"pull", "Get a model, or list recommended small ones", pull_command},
+     {"models", "List the models on this device; also: murmur list", models_command},
+     {"list", "", models_command},
+     {"rm", "Remove a pulled model", rm_command},
+     {"serve", "Run a node", serve_command},
+     {"up", "Start this device's node in its cluster; make a cluster if it has none", up_command},
+     {"join", "Run a node in an existing cluster", join_command},
+     {"admit", "Let a device that wants to join into the cluster", admit_command},
+     {"remove", "Take another device out of the cluster for good", remove_command},
+     {"rename", "Give a device of the cluster a name for people", rename_command},
+     {"leave", "Take the node out of its cluster", leave_command},
+     {"peers", "Show the members of the cluster", peers_command},
+     {"keys", "Show or change the keys of the cluster", keys_command},
+     {"ask", "Ask a node one question", ask_command},
+     {"chat", "Chat with a node", chat_command},
+     {"batch", "Apply a prompt to each line, row or file, on all devices", batch_command},
+     {"demo", "Start a few nodes on this machine and let them answer a prompt together",
+      demo_command}});
+
+int version_command(const CommandLine& line, const BuildInfo& build) {
+  Options options({"version", "Shows what this binary was built from.", "", "murmur version"});
+  const Result<Arguments, Stop> arguments = options.parse(line);
+  if (!arguments) { return report(arguments.error()); }
+  if (!arguments->words.empty()) {
+    return report(options.wrong_usage("unexpected argument \"" + arguments->words.front() + "\""));
+  }
+  std::cout << "murmur " << build.version << "\n"
+            << "engine: "
+            << (build.llama_cpp.empty() ? "none bundled" : "llama.cpp " + build.llama_cpp) << "\n"
+            << "compiler: " << build.compiler << "\n";
+  if (!build.llama_cpp_origin.empty()) {
+    std::cout << "engine source: " << build.llama_cpp_origin << "\n";
+  }
+  return kDone;
+}
+
+std::string help_line(const Command& command) {
+  constexpr std::size_t kNameColumns = 10;
+  std::string name(command.name);
+  name.resize(kNameColumns, ' ');
+  return "  " + name + std::string(command.summary) + "\n";
+}
+
+std::string help(std::span<const Command> commands) {
+  std::string text =
+      "Murmur: small language models on your own devices answer prompts together.\n"
+      "\n"
+      "Usage: murmur COMMAND [FLAGS]\n"
+      "\n";
+  for (const Command& command : commands) {
+    if (!command.summary.empty()) { text += help_line(command); }
+  }
+  return text +
+         "  engine    Run the bundled llama.cpp server, with its own flags\n"
+         "  version   Show what this binary was built from\n"
+         "\n"
+         "murmur COMMAND --help lists the flags of a command.\n"
+         "\n"
+         "Examples:\n"
+         "  murmur demo \"Name three rivers.\"\n"
+         "  murmur run qwen3-0.6b\n"
+         "  murmur up --model qwen3-0.6b\n";
+}
+
+/// Reports a failure if standard output could not be written.
+int written(int code) {
+  if (code != kDone || std::cout.flush()) { return code; }
+  pollfd output{STDOUT_FILENO, POLLOUT, 0};
+  const bool reader_is_gone = ::poll(&output, 1, 0) == 1 && (output.revents & POLLERR) != 0;
+  if (reader_is_gone) { return killed_by(SIGPIPE); }
+  std::cerr << "murmur: standard output cannot be written\n";
+  return kFailed;
+}
+
+/// The names that other programs use for our commands.
+constexpr std::array<std::pair<std::string_view, std::string_view>, 11> kOtherNames{
+    {{"status", "ps"},
+     {"show", "models"},
+     {"ls", "list"},
+     {"start", "run"},
+     {"download", "pull"},
+     {"get", "pull"},
+     {"install", "pull"},
+     {"remove", "rm"},
+     {"delete", "rm"},
+     {"kill", "stop"},
+     {"quit", "stop"}}};
+
+int unknown(const std::string& name, std::span<const Command> commands) {
+  for (const auto& [other, ours] : kOtherNames) {
+    if (name == other) {
+      std::cerr << "murmur: there is no command " << name << "; try murmur " << ours
+                << " (see murmur --help)\n";
+      return kUsage;
+    }
+  }
+  std::vector<std::string> known{"engine", "version", "--help"};
+  for (const Command& command : commands) { known.emplace_back(command.name); }
+  std::cerr << "murmur: there is no command " << name << did_you_mean(name, known)
+            << " (see murmur --help)\n";
+  return kUsage;
+}
+
+}  // namespace
+
+std::span<const Command> commands() { return kCommands; }
+
+int run(const CommandLine& line, std::span<const Command> commands, const BuildInfo& build) {
+  if (line.empty()) {
+    std::cerr << help(commands);
+    return kUsage;
+  }
+  const std::string& name = line.front();
+  const CommandLine rest(line.begin() + 1, line.end());
+  if (name == "help" && !rest.empty()) { return run({rest.front(), "--help"}, commands, build); }
+  for (const Command& command : commands) {
+    if (name == command.name) { return written(command.run(rest)); }
+  }
+  if (name == "version" || name == "--version" || name == "-v") {
+    return written(version_command(rest, build));
+  }
+  if (name == "--help" || name == "-h" || name == "help") {
+    std::cout << help(commands);
+    return written(kDone);
+  }
+  return unknown(name, commands);
+}
+
+}  // namespace murmur::cli

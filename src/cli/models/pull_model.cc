@@ -1,0 +1,200 @@
+#include "cli/models/pull_model.h"
+
+#include <unistd.h>
+
+#include <csignal>
+#include <optional>
+#include <utility>
+
+#include "cli/command.h"
+#include "cli/models/find_model.h"
+#include "cli/models/model_advice.h"
+#include "cli/models/models_command.h"
+#include "cli/options/options.h"
+#include "cli/terminal/command_context.h"
+#include "cli/terminal/units.h"
+#include "engine/gguf_check.h"
+#include "models/hub.h"
+#include "models/names.h"
+#include "models/pull.h"
+#include "models/store.h"
+
+namespace murmur::cli {
+namespace {
+
+using models::PullProgress;
+using Step = PullProgress::Step;
+
+std::string bytes_now(const PullProgress& progress) {
+  if (!progress.whole || *progress.whole == 0) { return bytes_text(progress.done); }
+  const auto per_cent =
+      100.0 * static_cast<double>(progress.done) / static_cast<double>(*progress.whole);
+  return bar(progress.done, *progress.whole) + " " + std::to_string(static_cast<int>(per_cent)) +
+         "%, " + bytes_text(progress.done) + " of " + bytes_text(*progress.whole);
+}
+
+std::string speed_now(const PullProgress& progress, double bytes_per_s) {
+  std::string text = ", " + bytes_text(static_cast<std::uint64_t>(bytes_per_s)) + "/s";
+  if (progress.whole && *progress.whole > progress.done && bytes_per_s >= 1) {
+    const auto left = static_cast<double>(*progress.whole - progress.done);
+    text += ", " + seconds_text(from_seconds(left / bytes_per_s)) + " left";
+  }
+  return text;
+}
+
+}  // namespace
+
+void SpeedMeter::add(Duration now, std::uint64_t count) {
+  samples_.emplace_back(now, count);
+  while (samples_.size() > 2 && samples_[1].first <= now - kWindow) { samples_.pop_front(); }
+}
+
+std::optional<double> SpeedMeter::per_s() const {
+  if (samples_.empty()) { return std::nullopt; }
+  const Duration time = samples_.back().first - samples_.front().first;
+  if (time < kLeast) { return std::nullopt; }
+  return static_cast<double>(samples_.back().second - samples_.front().second) / to_seconds(time);
+}
+
+std::string pull_line(const PullProgress& progress, std::optional<double> bytes_per_s,
+                      Duration elapsed) {
+  if (progress.step == Step::Asking) {
+    return spinner_frame(to_seconds(elapsed)) + " asking, " + seconds_text(elapsed);
+  }
+  std::string text = bytes_now(progress);
+  switch (progress.step) {
+    case Step::Checking: text += ", checking what is there"; break;
+    case Step::Waiting: text += ", waiting"; break;
+    case Step::Finishing: text += ", writing to the disk"; break;
+    default:
+      if (bytes_per_s) { text += speed_now(progress, *bytes_per_s); }
+  }
+  if (!progress.from.empty()) { text += ", from " + progress.from; }
+  if (progress.files > 1) {
+    text += ", file " + std::to_string(progress.file) + " of " + std::to_string(progress.files);
+  }
+  return text;
+}
+
+void PullProgressView::tick(const PullProgress& progress) {
+  const Clock::time_point now = Clock::now();
+  if (now - drawn_ < kTickPeriod) { return; }
+  drawn_ = now;
+  const Duration elapsed = now - began_;
+  speed_.add(elapsed, progress.received);
+  line_.show(pull_line(progress, speed_.per_s(), elapsed));
+}
+
+namespace {
+
+constexpr unsigned kRetriesMax = 1000;
+const char* const kPullExample =
+    "murmur pull\n"
+    "murmur pull qwen2.5-1.5b-instruct\n"
+    "murmur pull reranker\n"
+    "murmur pull Qwen/Qwen3-0.6B-GGUF:Q8_0\n"
+    "murmur pull https://example.org/models/small-q4_k_m.gguf --name small";
+
+Result<PullOptions, Stop> parse_pull(const CommandLine& line) {
+  PullOptions pull;
+  Options options(
+      {"pull",
+       "Gets a model from a repository of the hub (Hugging Face, or the server in HF_ENDPOINT)\n"
+       "or from a URL. Gated repositories need HF_TOKEN, or the token file of Hugging Face's\n"
+       "tools. While this device's node runs in a cluster, a member that has the model sends it.\n"
+       "Resumes an interrupted pull. Without a name, lists models, predicts their\n"
+       "speeds on this device and its cluster, and recommends one.",
+       "[FLAGS] [NAME|OWNER/REPO[:QUANT]|URL]", kPullExample});
+  options.add({"--name", "NAME", "Name for the model on this device; default: the file's name"},
+              text_into(pull.name));
+  options.add(
+      {"--data", "FOLDER", "Data folder, which holds models/; default: ~/.local/share/murmur"},
+      text_into(pull.data_folder));
+  options.add({"--retries", "N", "Retries after temporary errors; progress resets the count"},
+              integer_into(pull.retries, 0, kRetriesMax));
+  const Result<Arguments, Stop> arguments = options.parse(line);
+  if (!arguments) { return arguments.error(); }
+  if (arguments->words.size() > 1) {
+    return options.wrong_usage("unexpected argument \"" + arguments->words[1] + "\"");
+  }
+  if (!arguments->words.empty()) { pull.what = arguments->words.front(); }
+  return pull;
+}
+
+void tell(Output& output, const models::Pulled& pulled, const models::Store& store) {
+  const models::Manifest& model = pulled.manifest;
+  const auto summary = engine::check_gguf(store.path_of(model.files.front().name));
+  if (summary && !summary->accessory.empty()) {
+    output.write(model.name + " (" + bytes_text(model.bytes()) + ") is here; it is " +
+                 summary->accessory + ", not a language model\n");
+    return;
+  }
+  const std::string use = summary && summary->is_reranker
+                              ? "it is a reranker, which nodes use for questions on documents"
+                              : "run it with: murmur run " + model.name;
+  output.write(model.name + " (" + bytes_text(model.bytes()) + ") is " +
+               (pulled.was_there ? "already here" : "ready") + "; " + use + "\n");
+}
+
+std::string stopped_text(const models::PullProgress& progress) {
+  if (progress.done == 0) { return "stopped"; }
+  const std::string of = progress.whole ? " of " + bytes_text(*progress.whole) : "";
+  return "stopped; " + bytes_text(progress.done) + of + " are kept; run the same command to resume";
+}
+
+}  // namespace
+
+Result<models::Pulled, int> pull_model(const PullOptions& options, const std::string& folder) {
+  const auto what = models::parse_reference(options.what);
+  if (!what) { return report(options.command, what.error().message, kUsage); }
+  const auto hub = models::find_hub(models::process_environment);
+  if (!hub) { return report(options.command, hub.error().message, kUsage); }
+  std::signal(SIGXFSZ, SIG_IGN);  // exceeding a limit on file sizes must only fail the write
+  CommandContext command;
+  PullProgressView view(command.errors);
+  models::PullProgress progress;
+  bool is_called_off = false;
+  const auto on_progress = [&](const models::PullProgress& now) {
+    progress = now;
+    view.tick(now);
+    is_called_off = options.watch && !options.watch(now);
+    command.context.poll();  // notices Ctrl-C
+    return !is_called_off && !command.interrupt.raised();
+  };
+  auto pulled = models::pull({*what, options.name, options.retries}, *hub, models::Store(folder),
+                             {[&view](const std::string& line) { view.say(line); }, on_progress});
+  view.end();
+  if (pulled) { return *std::move(pulled); }
+  if (command.interrupt.raised()) {
+    return report(options.command, stopped_text(progress), killed_by(command.interrupt.signal()));
+  }
+  if (is_called_off) { return report(options.command, stopped_text(progress), kFailed); }
+  // Other commands pull by themselves, perhaps a model that the user has not named.
+  const std::string cure =
+      options.command == "pull"
+          ? ""
+          : " (" + options.what +
+                " was not downloaded; the path of a GGUF file works as a model, too)";
+  return report(options.command, pulled.error().message + cure, kFailed);
+}
+
+int pull_command(const CommandLine& line) {
+  const Result<PullOptions, Stop> options = parse_pull(line);
+  if (!options) { return report(options.error()); }
+  const Result<std::string> folder = models_folder(options->data_folder);
+  if (!folder) { return report("pull", folder.error().message, kUsage); }
+  Output output(STDOUT_FILENO);
+  if (!options->what.empty()) {
+    const Result<models::Pulled, int> pulled = pull_model(*options, *folder);
+    if (pulled) { tell(output, *pulled, models::Store(*folder)); }
+    return pulled ? kDone : pulled.error();
+  }
+  CommandContext command;
+  const http::ModelsView view = rated_models(command, options->data_folder, true);
+  if (command.interrupt.raised()) { return killed_by(command.interrupt.signal()); }
+  output.write(
+      catalogue_table(models::Store(*folder), view, user_language(), output.table_columns()));
+  return kDone;
+}
+
+}  // namespace murmur::cli

@@ -1,0 +1,101 @@
+#include "daemon/driver/engine_links.h"
+
+#include <spdlog/spdlog.h>
+
+#include <chrono>
+#include <cstdint>
+#include <vector>
+
+#include "base/say.h"
+#include "base/text.h"
+#include "models/names.h"
+
+namespace murmur::daemon {
+
+void EngineLink::detach(const Sentence& reason) {
+  ready_ = false;
+  absence_ = {};
+  loop_.tell(node::EngineLost{reason});
+}
+
+void EngineLink::do_without(const Sentence& reason) {
+  ready_ = false;
+  absence_ = reason;
+  loop_.tell(node::EngineLost{.reason = reason, .is_lasting = true});
+}
+
+void EngineLink::query(std::string path, std::shared_ptr<const std::string> body,
+                       std::function<void(std::variant<openai::EngineReply, Failure>)> done) {
+  if (!ready_) {
+    const char* const usual =
+        info_.model.empty() ? "the engine is still loading" : "the engine is being restarted";
+    const Sentence why = absence_.empty() ? Sentence(usual) : absence_;
+    return done(Failure{FailureKind::EngineUnavailable, why, std::chrono::seconds(1)});
+  }
+  engine::Query query{.method = body ? "POST" : "GET", .path = std::move(path)};
+  query.body = std::move(body);
+  engine_->query(std::move(query), std::move(done));
+}
+
+void EngineLink::on_engine_ready(const engine::EngineInfo& info) {
+  info_ = info;
+  ready_ = true;
+  absence_ = {};
+  ready_at_ = loop_.now();
+  metrics_.engine_ready();
+  spdlog::info("engine ready: {} ({:.1f} M parameters, context {})", info.model,
+               static_cast<double>(info.parameters) * 1e-6, info.context_tokens);
+  if (!info.gpu.empty()) { spdlog::info("the engine uses the GPU {}", info.gpu); }
+  if (info.chat_template.empty() && info.parameters > 0) {  // a script has neither
+    spdlog::warn("{} has no chat template: using llama.cpp's default", info.model);
+  }
+  const std::uint64_t parameters =
+      info.parameters > 0 ? info.parameters : moa::parameters_in(info.model);
+  loop_.tell(node::EngineReady{info.model, info.context_tokens, parameters, model_hash_,
+                               info.selection_mode, !info.gpu.empty(), info.aggregates,
+                               info.reads_ahead});
+}
+
+void EngineLink::on_engine_lost(const Sentence& reason) {
+  spdlog::error("engine lost: {}", reason.text());
+  detach(reason);
+}
+
+void EngineLink::on_generated(JobId job, prompt::Delta delta) {
+  metrics_.generated(delta.tokens);
+  loop_.tell(node::Generated{job, std::move(delta)});
+}
+
+void EngineLink::on_job_ended(JobId job, std::variant<prompt::GenerationEnd, Failure> end) {
+  const auto* const done = std::get_if<prompt::GenerationEnd>(&end);
+  if (done != nullptr) { metrics_.prompt_read(done->usage.prompt_tokens); }
+  loop_.tell(node::JobEnded{job, std::move(end)});
+}
+
+void RerankerLink::attach(engine::Reranker& reranker, FindModel find_model) {
+  reranker_ = &reranker;
+  find_model_ = std::move(find_model);
+}
+
+void RerankerLink::refresh() {
+  if (reranker_ == nullptr) { return; }
+  std::string path = find_model_();
+  if (path == model_path_) { return; }
+  model_path_ = std::move(path);
+  tell_(node::RerankerChanged{models::stem_of(models::base_name(model_path_))});
+}
+
+void RerankerLink::perform(const node::RankTexts& order) {
+  const RankingId ranking = order.ranking;
+  if (model_path_.empty()) {
+    return tell_(node::TextsRanked{ranking, {}, say("reranker_removed")});
+  }
+  const auto on_scores = [this, ranking](Result<std::vector<double>> scores) {
+    if (scores) { return tell_(node::TextsRanked{ranking, *std::move(scores)}); }
+    spdlog::warn("the reranker failed: {}", printable(scores.error().message));
+    tell_(node::TextsRanked{ranking, {}, scores.error().message});
+  };
+  reranker_->rank({model_path_, order.query, order.texts}, on_scores);
+}
+
+}  // namespace murmur::daemon

@@ -1,0 +1,92 @@
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <utility>
+#include <variant>
+
+#include "base/say.h"
+#include "daemon/driver/core_loop.h"
+#include "daemon/driver/node_metrics.h"
+#include "engine/engine.h"
+#include "engine/reranker.h"
+#include "node/events.h"
+
+namespace murmur::daemon {
+
+/// Connects the core to the node's own engine: passes jobs to it, and turns its events into inputs.
+///
+/// The engine is attached after construction, because it needs this object as its sink. It must
+/// outlive the last step.
+class EngineLink final : public engine::EngineSink {
+ public:
+  /// `loop` and `metrics` must outlive it.
+  EngineLink(CoreLoop& loop, NodeMetrics& metrics) : loop_(loop), metrics_(metrics) {}
+
+  /// Call it again for an engine with another model, after detach().
+  void attach(engine::Engine& engine) { engine_ = &engine; }
+  /// Makes the jobs wait for another engine, or end. Those that already generate something end with
+  /// this engine.
+  void detach(const Sentence& reason);
+  /// Says that no engine will be ready soon, so that no job waits for one.
+  void do_without(const Sentence& reason);
+  /// Names a model that is not ready yet, so that a request for it learns why.
+  void expect(std::string model) { info_ = {.model = std::move(model)}; }
+  /// Tells the members how the model is split, or how much memory it lacks.
+  void announce(const membership::SplitFacts& split) { loop_.tell(node::SplitChanged{split}); }
+  /// Sets the hash of the model file, by which other nodes recognise equal models.
+  void set_model_hash(std::string hash) { model_hash_ = std::move(hash); }
+
+  void perform(const node::StartJob& start) { engine_->start(start.job, start.generation); }
+  void perform(const node::CancelJob& cancel) { engine_->cancel(cancel.job); }
+  /// Implements http::NodeService::query().
+  void query(std::string path, std::shared_ptr<const std::string> body,
+             std::function<void(std::variant<openai::EngineReply, Failure>)> done);
+
+  [[nodiscard]] bool ready() const { return ready_; }
+  /// Returns when an engine last became ready; the start if none has.
+  [[nodiscard]] Instant ready_at() const { return ready_at_; }
+  /// Describes the last engine that was ready or expected; empty if there was none.
+  [[nodiscard]] const engine::EngineInfo& info() const { return info_; }
+
+  void on_engine_ready(const engine::EngineInfo& info) override;
+  void on_engine_lost(const Sentence& reason) override;
+  void on_generated(JobId job, prompt::Delta delta) override;
+  void on_job_ended(JobId job, std::variant<prompt::GenerationEnd, Failure> end) override;
+
+ private:
+  CoreLoop& loop_;
+  NodeMetrics& metrics_;
+  engine::Engine* engine_ = nullptr;
+  std::string model_hash_;
+  engine::EngineInfo info_;
+  Sentence absence_;  // the reason of do_without(), until an engine is ready
+  bool ready_ = false;
+  Instant ready_at_{Duration::zero()};
+};
+
+/// Connects the core to the node's reranker: tells it which one there is, and answers each of its
+/// rankings once. Without attach() the node has none.
+class RerankerLink {
+ public:
+  /// Returns the path of the reranker that the node should use now; empty: none.
+  using FindModel = std::function<std::string()>;
+
+  /// `tell` gives an input to the core.
+  explicit RerankerLink(std::function<void(node::Input)> tell) : tell_(std::move(tell)) {}
+
+  /// `reranker` must outlive the last step.
+  void attach(engine::Reranker& reranker, FindModel find_model);
+  /// Tells the core if a reranker has been pulled or removed. Call it before a run that may rank.
+  void refresh();
+  void perform(const node::RankTexts& order);
+
+ private:
+  std::function<void(node::Input)> tell_;
+  engine::Reranker* reranker_ = nullptr;
+  FindModel find_model_;
+  std::string model_path_;  // empty: none
+};
+
+}  // namespace murmur::daemon

@@ -1,0 +1,252 @@
+#include <utility>
+
+#include "base/result.h"
+#include "base/say.h"
+#include "node/demands.h"
+#include "node/node_core.h"
+#include "node/peer_choice.h"
+
+// NodeCore: inputs from the cluster, and the peers that it may ask because of them.
+
+namespace murmur::node {
+namespace {
+
+PeerTraits traits_of(const membership::NodeMeta& meta) {
+  return {model_key(meta.model, meta.model_hash),
+          {.total = static_cast<double>(meta.decode_tokens_per_s) * meta.slots,
+           .own_share = meta.own_percent / 100.0},
+          meta.parameters,
+          static_cast<double>(meta.decode_tokens_per_s),
+          meta.context_tokens,
+          wire::abilities_in(meta.features),
+          meta.slots,
+          static_cast<double>(meta.prefill_tokens_per_s)};
+}
+
+}  // namespace
+
+void NodeCore::on(Instant now, const ClusterEntered& input, Effects& /*out*/) {
+  MURMUR_ASSERT(!cluster_);
+  MURMUR_ASSERT(records_ != nullptr);
+  const auto slots = static_cast<std::uint32_t>(dispatcher_.queue().slots());
+  cluster_ = std::make_unique<ClusterState>(now, input, rng_.next(), slots, own_work_only_,
+                                            *records_, *signatures_);
+  audience_.recall(input.audience_keys);
+  audience_.learn(input.names, self_.name);
+}
+
+void NodeCore::on(Instant now, const ClusterMoved& input, Effects& out) {
+  MURMUR_ASSERT(cluster_ != nullptr);
+  cluster_->move(now, input, out);
+}
+
+void NodeCore::on(Instant now, const DeviceRenamed& input, Effects& out) {
+  MURMUR_ASSERT(cluster_ != nullptr);
+  cluster_->rename(now, input.display_name, out);
+}
+
+void NodeCore::on(Instant /*now*/, const LendingChanged& input, Effects& /*out*/) {
+  memory_.lending = input.lending;
+}
+
+void NodeCore::on(Instant /*now*/, const SplitChanged& input, Effects& /*out*/) {
+  memory_.split = input.split;
+}
+
+void NodeCore::on(Instant now, const GossipHeard& input, Effects& out) {
+  MURMUR_ASSERT(cluster_ != nullptr);
+  const membership::NameBook& names = cluster_->membership().names();
+  const std::uint64_t changes_before = names.changes();
+  const std::vector<PeerChange> changes = cluster_->hear(now, input.fact, out);
+  if (names.changes() != changes_before) { audience_.learn(names, self_.name); }
+  handle(now, changes, out);
+  if (const auto* const removed = std::get_if<membership::MemberRemoved>(&input.fact)) {
+    runs_.forget_member(removed->name);
+  }
+}
+
+const membership::NodeMeta& NodeCore::meta_of(const membership::Record& record) const {
+  return record.signed_meta(*signatures_)->meta;
+}
+
+void NodeCore::handle(Instant now, const std::vector<PeerChange>& changes, Effects& out) {
+  for (const PeerChange& change : changes) {
+    std::visit([&](const auto& news) { handle(now, news, out); }, change);
+  }
+}
+
+void NodeCore::handle(Instant now, const PeerCame& change, Effects& out) {
+  const membership::Record& record = *change.record;
+  const membership::NodeMeta& meta = meta_of(record);
+  if (meta.has_feature(membership::kOwnWorkOnly) ||
+      !audience_.includes(record.name, meta.public_key)) {
+    handle(now, PeerWent{record.name, say("peer_takes_no_proposals")}, out);
+    return runs_.forget_member(record.name);  // it is not away, so no answer should miss it
+  }
+  const auto known = peers_.find(record.name);
+  if (known) {
+    const auto found = found_.find(*known);
+    if (found == found_.end()) { return; }  // named by hand: the user's settings stay
+    const membership::NodeMeta& before = meta_of(*found->second);
+    if (before.peer_url == meta.peer_url && before.public_key == meta.public_key) {
+      found->second = change.record;
+      return peers_.set_traits(*known, traits_of(meta));
+    }
+    part_with(now, *known, say("peer_moved"), out);
+  }
+  const NodeId peer = peers_.add(record.name, traits_of(meta));
+  found_.emplace(peer, change.record);
+  out.actions.push_back(AttachPeer{peer, record.name, meta.peer_url, meta.public_key});
+}
+
+void NodeCore::handle(Instant /*now*/, const PeerDoubted& change, Effects& /*out*/) {
+  const auto peer = peers_.find(change.name);
+  if (peer && found_.contains(*peer)) { peers_.set_doubtful(*peer, change.doubtful); }
+}
+
+void NodeCore::handle(Instant now, const PeerWent& change, Effects& out) {
+  const auto peer = peers_.find(change.name);
+  if (peer && found_.contains(*peer)) { part_with(now, *peer, change.reason, out); }
+}
+
+/// Removes a peer. Calls to it end at once, not at the layer's deadline.
+void NodeCore::part_with(Instant now, NodeId peer, const Sentence& reason, Effects& out) {
+  runs_.part_with(now, peer, reason, out);
+  examiner_.forget(peer, out);
+  out.actions.push_back(DetachPeer{peer});
+  found_.erase(peer);
+  peers_.remove(peer);
+}
+
+void NodeCore::on(Instant now, const PeerLoad& input, Effects& /*out*/) {
+  const auto peer = runs_.peer_of(input.call);
+  if (peer) { peers_.heard(*peer, input.load); }
+  if (peer && cluster_) { cluster_->hear_load(now, peers_.name(*peer), input.load); }
+}
+
+wire::Load NodeCore::load(Instant now) const {
+  const queueing::JobQueue& queue = dispatcher_.queue();
+  wire::Load load;
+  load.waiting = static_cast<std::uint32_t>(queue.waiting());
+  load.running = static_cast<std::uint32_t>(queue.running());
+  const bool takes_jobs = dispatcher_.engine_is_ready() && !draining_;
+  load.free_slots = takes_jobs ? static_cast<std::uint32_t>(queue.slots() - queue.running()) : 0;
+  load.wait_estimate = queue.wait_estimate() + queue.overrun(now);
+  load.offered_load = queue.measured_load(now);
+  return load;
+}
+
+SelfReport NodeCore::self_report(Instant now) const {
+  if (dispatcher_.engine_is_gone()) { return {.load = load(now), .memory = memory_}; }
+  return {.model = engine_.model,
+          .model_hash = engine_.model_hash,
+          .parameters = engine_.parameters,
+          .context_tokens = engine_.context_tokens,
+          .on_gpu = engine_.on_gpu,
+          .prefill_tokens_per_s = dispatcher_.speeds().prefill(),
+          .decode_tokens_per_s = dispatcher_.speeds().decode(),
+          .own_share = dispatcher_.queue().own_load(now),
+          .load = load(now),
+          .memory = memory_};
+}
+
+namespace {
+
+// NodeCore: inputs from clients and from peers that ask.
+
+const Failure kDraining{FailureKind::Draining, say("node_stopping")};
+
+}  // namespace
+
+void NodeCore::fail(RequestId request, Failure failure, Effects& out) {
+  requests_.erase(request);
+  out.actions.push_back(ReplyEnd{request, std::move(failure)});
+}
+
+void NodeCore::on(Instant now, const PromptSubmitted& input, Effects& out) {
+  const prompt::ConversationPtr& conversation = input.chat.prompt.conversation;
+  MURMUR_ASSERT(conversation && !conversation->empty());
+  if (draining_) { return fail(input.request, kDraining, out); }
+  runs_.start(now, input, out);
+}
+
+void NodeCore::on(Instant now, const PlainSubmitted& input, Effects& out) {
+  constexpr auto kClass = queueing::JobClass::Local;
+  if (input.generation.is_background && !draining_) {
+    const AnswerOfRequest answer{input.request};
+    return await(input.request, dispatcher_.offer_background(now, answer, kClass, input.generation),
+                 out);
+  }
+  answer_by_job(now, {input.request}, kClass, input.generation, demand_of(input), out);
+}
+
+void NodeCore::on(Instant now, const ProposalAsked& input, Effects& out) {
+  if (own_work_only_) {
+    return fail(input.request, {FailureKind::EngineUnavailable, say("own_work_only")}, out);
+  }
+  if (draining_) { return fail(input.request, kDraining, out); }
+  const wire::Propose& propose = input.propose;
+  if (propose.is_spare && !takes_exams_) {
+    return fail(input.request, {FailureKind::EngineUnavailable, "it runs with --no-exam"}, out);
+  }
+  if (propose.is_spare) {
+    auto started = runs_.size() > 0
+                       ? no_spare_time()
+                       : dispatcher_.start_spare(
+                             now, AnswerOfRequest{input.request},
+                             prompt::ChatGeneration{propose.prompt, propose.sampling, propose.form},
+                             out);
+    return await(input.request, std::move(started), out);
+  }
+  const auto job_class = propose.is_answer   ? queueing::JobClass::Aggregate
+                         : propose.layer > 1 ? queueing::JobClass::Refine
+                                             : queueing::JobClass::Propose;
+  if (propose.is_background) {
+    auto taken = dispatcher_.offer_background(
+        now, AnswerOfRequest{input.request, propose.is_answer || propose.live}, job_class,
+        prompt::ChatGeneration{propose.prompt, propose.sampling, propose.form});
+    return await(input.request, std::move(taken), out);
+  }
+  const Duration wait = dispatcher_.queue().wait_estimate(propose.client);
+  if (wait >= propose.time_left) {
+    // Work that would end after its asker gave up would only delay others.
+    return fail(input.request, {FailureKind::QueueFull, say("queue_too_long"), wait}, out);
+  }
+  answer_by_job(now, {input.request, propose.is_answer || propose.live}, job_class,
+                prompt::ChatGeneration{propose.prompt, propose.sampling, propose.form},
+                demand_of(propose), out);
+}
+
+void NodeCore::answer_by_job(Instant now, AnswerOfRequest answer, queueing::JobClass job_class,
+                             prompt::Generation&& generation, const queueing::Demand& demand,
+                             Effects& out) {
+  if (draining_) { return fail(answer.request, kDraining, out); }
+  await(answer.request,
+        dispatcher_.offer(now, answer, job_class, std::move(generation), demand, out), out);
+}
+
+void NodeCore::await(RequestId request, std::variant<JobId, Failure> job, Effects& out) {
+  if (auto* failure = std::get_if<Failure>(&job)) {
+    return fail(request, std::move(*failure), out);
+  }
+  requests_.emplace(request, std::get<JobId>(job));
+}
+
+void NodeCore::on(Instant /*now*/, const VerdictGiven& input, Effects& out) {
+  if (!members_.learn_verdict(input.run, input.is_right)) {
+    return fail(input.request, {FailureKind::BadRequest, "this node does not remember that answer"},
+                out);
+  }
+  out.actions.emplace_back(ReplyEnd{input.request, prompt::GenerationEnd{}});
+}
+
+void NodeCore::on(Instant now, const RequestAbandoned& input, Effects& out) {
+  if (runs_.abandon(now, input.request, out)) { return; }
+  const auto found = requests_.find(input.request);
+  if (found == requests_.end()) { return; }
+  const JobId job = found->second;
+  requests_.erase(found);
+  dispatcher_.cancel(job, out);
+}
+
+}  // namespace murmur::node
