@@ -8,6 +8,7 @@ find_package(OpenSSL 3.0 REQUIRED COMPONENTS Crypto SSL)
 find_package(CURL 7.88 REQUIRED)
 find_package(tomlplusplus 3.3 REQUIRED)
 find_package(ICU REQUIRED COMPONENTS i18n uc)
+find_package(ZLIB REQUIRED)
 find_package(LibXml2 2.9 REQUIRED)
 find_package(SQLite3 3.37 REQUIRED)
 

@@ -1,10 +1,10 @@
 #pragma once
 
-#include <charconv>
 #include <cstdint>
 #include <string>
 #include <string_view>
-#include <system_error>
+
+#include "base/numbers.h"
 
 namespace murmur {
 
@@ -14,14 +14,12 @@ inline constexpr unsigned kThreadsMax = 1024;
 template <class Number>
 [[nodiscard]] std::string take_number(std::string_view flag, std::string_view text,
                                       std::uint64_t lowest, std::uint64_t highest, Number& into) {
-  std::uint64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  const bool whole = error == std::errc() && end == text.data() + text.size();
-  if (!whole || value < lowest || value > highest) {
+  const auto value = as_number_within(text, lowest, highest);
+  if (!value) {
     return std::string(flag) + " must be " + std::to_string(lowest) + " to " +
            std::to_string(highest) + ", not \"" + std::string(text) + "\"";
   }
-  into = static_cast<Number>(value);
+  into = static_cast<Number>(*value);
   return "";
 }
 

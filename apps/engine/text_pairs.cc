@@ -6,11 +6,11 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cstdio>
 #include <string>
 #include <string_view>
 
+#include "base/numbers.h"
 #include "base/text.h"
 #include "hooks.h"
 
@@ -23,19 +23,12 @@ std::size_t& pair_limit() {
   return limit;
 }
 
-/// Returns the number that the text begins with, or 0.
-int number_in(std::string_view text) {
-  int number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return number;
-}
-
 /// Gives the second text its token type, in a model that Murmur converted: such a file has each
 /// token a second time (src/models/convert/encoder_tokenizer.h).
 void mark_second_text(const llama_model* model, const llama_vocab* vocab, server_tokens& tokens) {
   std::array<char, 16> value{};
   llama_model_meta_val_str(model, "murmur.second_text_offset", value.data(), value.size());
-  const int offset = number_in(value.data());
+  const int offset = number_or(value.data(), 0);
   if (offset <= 0 || offset != llama_vocab_n_tokens(vocab) / 2) { return; }
   bool is_second = false;
   for (std::size_t i = 0; i < tokens.size(); ++i) {
@@ -74,7 +67,7 @@ bool take_pair_limit(int& argc, char** argv) {
   char** const end = argv + argc;
   char** const flag = std::find(argv, end, std::string_view("--cut-pairs-at"));
   if (flag == end) { return true; }
-  const int limit = flag + 1 == end ? 0 : number_in(flag[1]);
+  const int limit = flag + 1 == end ? 0 : number_or(flag[1], 0);
   if (limit <= 0) {
     std::fputs("murmur engine: --cut-pairs-at needs a number of tokens\n", stderr);
     return false;

@@ -1,18 +1,16 @@
 #include "base/percent.h"
 
-#include <charconv>
+#include "base/numbers.h"
 
 namespace murmur {
 
 std::string percent_decoded(std::string_view text) {
   std::string value;
   while (!text.empty()) {
-    unsigned char byte = 0;
-    const bool is_escape =
-        text.size() >= 3 && text.front() == '%' &&
-        std::from_chars(text.data() + 1, text.data() + 3, byte, 16).ptr == text.data() + 3;
-    value += is_escape ? static_cast<char>(byte) : text.front();
-    text.remove_prefix(is_escape ? 3 : 1);
+    const bool may_escape = text.size() >= 3 && text.front() == '%';
+    const auto byte = may_escape ? as_number<unsigned char>(text.substr(1, 2), 16) : std::nullopt;
+    value += byte ? static_cast<char>(*byte) : text.front();
+    text.remove_prefix(byte ? 3 : 1);
   }
   return value;
 }

@@ -20,7 +20,15 @@ namespace murmur {
 
 /// An error that is not our bug, described for the person who can fix it.
 struct Error {
+  /// What a caller can do about it.
+  enum class Kind : unsigned char {
+    Failed,       ///< nothing: the same attempt would fail again
+    TooLarge,     ///< send less
+    Busy,         ///< try again later
+    Unreachable,  ///< the same, or try elsewhere: there was no answer at all
+  };
   Sentence message;
+  Kind kind = Kind::Failed;
 };
 
 /// Called by value() if there is no value, which is our own bug: stops the process. Boost.System

@@ -25,35 +25,46 @@ Sequence classify(unsigned char lead) {
 
 }  // namespace
 
+CodePoint first_code_point(std::string_view text) {
+  constexpr CodePoint kBrokenByte{kReplacement, 1};
+  if (text.empty()) { return {}; }
+  const Sequence sequence = classify(static_cast<unsigned char>(text[0]));
+  if (sequence.length == 0 || text.size() < sequence.length) { return kBrokenByte; }
+  std::uint32_t code = sequence.lead_bits;
+  for (std::size_t i = 1; i < sequence.length; ++i) {
+    if (!is_continuation(text[i])) { return kBrokenByte; }
+    code = (code << 6U) | (static_cast<unsigned char>(text[i]) & 0x3fU);
+  }
+  const bool surrogate = code >= 0xd800 && code <= 0xdfff;
+  if (code < sequence.smallest || code > 0x10ffff || surrogate) { return kBrokenByte; }
+  return {code, sequence.length};
+}
+
+void append_character(std::string& text, char32_t code) {
+  const unsigned more = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
+  const std::uint32_t lead = more == 0 ? 0 : (0xff80U >> more) & 0xffU;
+  text += static_cast<char>(lead | (code >> (6 * more)));
+  for (unsigned i = more; i > 0; --i) {
+    text += static_cast<char>(0x80U | ((code >> (6 * (i - 1))) & 0x3fU));
+  }
+}
+
 bool is_valid_utf8(std::string_view text) {
-  std::size_t at = 0;
-  while (at < text.size()) {
-    const Sequence sequence = classify(static_cast<unsigned char>(text[at]));
-    if (sequence.length == 0 || text.size() - at < sequence.length) { return false; }
-    std::uint32_t code_point = sequence.lead_bits;
-    for (std::size_t i = 1; i < sequence.length; ++i) {
-      if (!is_continuation(text[at + i])) { return false; }
-      code_point = (code_point << 6U) | (static_cast<unsigned char>(text[at + i]) & 0x3fU);
-    }
-    const bool surrogate = code_point >= 0xd800 && code_point <= 0xdfff;
-    if (code_point < sequence.smallest || code_point > 0x10ffff || surrogate) { return false; }
-    at += sequence.length;
+  while (!text.empty()) {
+    const auto [code, size] = first_code_point(text);
+    if (code == kReplacement && size == 1) { return false; }
+    text.remove_prefix(size);
   }
   return true;
 }
 
 std::string to_valid_utf8(std::string_view text) {
-  constexpr std::string_view kReplacement = "\xef\xbf\xbd";
-  constexpr std::size_t kCharacterBytesMax = 4;
   std::string out;
   out.reserve(text.size());
   while (!text.empty()) {
-    std::size_t length = 1;
-    const std::size_t longest = std::min(kCharacterBytesMax, text.size());
-    while (length <= longest && !is_valid_utf8(text.substr(0, length))) { ++length; }
-    const bool is_character = length <= longest;
-    out += is_character ? text.substr(0, length) : kReplacement;
-    text.remove_prefix(is_character ? length : 1);
+    const auto [code, size] = first_code_point(text);
+    append_character(out, code);
+    text.remove_prefix(size);
   }
   return out;
 }

@@ -6,6 +6,18 @@
 
 namespace murmur {
 
+inline constexpr char32_t kReplacement = 0xFFFD;
+
+/// A character of UTF-8 text. A byte that belongs to none is U+FFFD, with size 1.
+struct CodePoint {
+  char32_t code = 0;
+  std::size_t size = 0;  ///< in bytes
+};
+
+/// Returns a size and a code of 0 for an empty text.
+[[nodiscard]] CodePoint first_code_point(std::string_view text);
+void append_character(std::string& text, char32_t code);
+
 /// Returns whether `text` is well-formed UTF-8 (RFC 3629: no surrogates, nothing over U+10FFFF, no
 /// overlong forms).
 [[nodiscard]] bool is_valid_utf8(std::string_view text);

@@ -38,7 +38,7 @@ void limit_this_process() {
   std::ofstream("/proc/self/oom_score_adj") << 1000;
 }
 
-Extracted<document::Source> extract_input(const Hint& hint) {
+Result<document::Source> extract_input(const Hint& hint) {
   std::string bytes;
   const bool is_whole = read_all(STDIN_FILENO, [&bytes](std::string_view piece) {
     bytes += piece;
@@ -55,10 +55,10 @@ int run_child(std::string_view hint_word) {
   // The C libraries between here and an allocation cannot pass an exception on.
   static const std::string kNoMemory = pack(out_of_memory());
   std::set_new_handler([] { ::_exit(write_all(STDOUT_FILENO, kNoMemory) ? 0 : 1); });
-  Extracted<document::Source> source = extract_input(hint_from_word(hint_word));
+  Result<document::Source> source = extract_input(hint_from_word(hint_word));
   if (!source) { return write_all(STDOUT_FILENO, pack(source.error())) ? 0 : 1; }
-  Extracted<document::Document> document = document::index(*std::move(source));
-  if (document->passages.empty()) { document = Refusal{say("file_blank")}; }
+  Result<document::Document> document = document::index(*std::move(source));
+  if (document->passages.empty()) { document = Error{say("file_blank")}; }
   return write_all(STDOUT_FILENO, pack(document)) ? 0 : 1;
 }
 

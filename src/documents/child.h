@@ -25,7 +25,7 @@ inline constexpr std::string_view kChildCommand = "extract-document";
 inline constexpr std::size_t kMemoryBytesMax = 1U << 30U;
 inline constexpr std::chrono::seconds kTimeMax{180};
 
-[[nodiscard]] inline Refusal out_of_memory() {
+[[nodiscard]] inline Error out_of_memory() {
   return too_large(say("over_memory", kMemoryBytesMax >> 20U));
 }
 

@@ -60,14 +60,14 @@ Hint hint_from_word(std::string_view word) {
   return {static_cast<Format>(word[0]), word[1] == '+', std::string(word.substr(2))};
 }
 
-Refusal too_much_text() { return too_large(say("over_tokens", document::kTokensMax)); }
+Error too_much_text() { return too_large(say("over_tokens", document::kTokensMax)); }
 
 namespace {
 
-Extracted<document::Source> read_decoded(Decoded decoded, Hint::Format format) {
+Result<document::Source> read_decoded(Decoded decoded, Hint::Format format) {
   const bool is_open = format == Hint::Format::Unknown;
   if (format == Hint::Format::Html || (is_open && looks_like_html(decoded.text))) {
-    Extracted<document::Source> page = read_html(decoded.text);
+    Result<document::Source> page = read_html(decoded.text);
     if (page) { page->gaps = std::move(decoded.notes); }
     return page;
   }
@@ -79,9 +79,9 @@ Extracted<document::Source> read_decoded(Decoded decoded, Hint::Format format) {
   return source;
 }
 
-Extracted<document::Source> read_any(std::string_view bytes, const Hint& hint) {
+Result<document::Source> read_any(std::string_view bytes, const Hint& hint) {
   if (hint.is_text && is_valid_utf8(bytes)) {
-    Extracted<Decoded> decoded = decode(bytes, "");  // UTF-16 can be valid UTF-8 too
+    Result<Decoded> decoded = decode(bytes, "");  // UTF-16 can be valid UTF-8 too
     return read_decoded(decoded ? *std::move(decoded) : Decoded{cleaned(bytes)}, hint.format);
   }
   if (is_zip(bytes)) { return read_docx(bytes); }
@@ -89,7 +89,7 @@ Extracted<document::Source> read_any(std::string_view bytes, const Hint& hint) {
   if (const auto refusal = unsupported_format(bytes)) { return *refusal; }
   const std::string_view head = bytes.substr(0, 4096);
   const bool is_markup = hint.format == Hint::Format::Html || trimmed(head).starts_with('<');
-  Extracted<Decoded> decoded =
+  Result<Decoded> decoded =
       decode(bytes, hint.charset.empty() && is_markup ? charset_in(head) : hint.charset);
   if (!decoded) { return decoded.error(); }
   return read_decoded(*std::move(decoded), hint.format);
@@ -97,10 +97,10 @@ Extracted<document::Source> read_any(std::string_view bytes, const Hint& hint) {
 
 }  // namespace
 
-Extracted<document::Source> extract(std::string_view bytes, const Hint& hint) {
-  const Refusal empty{say("file_empty")};
+Result<document::Source> extract(std::string_view bytes, const Hint& hint) {
+  const Error empty{say("file_empty")};
   if (bytes.empty()) { return empty; }
-  Extracted<document::Source> source = read_any(bytes, hint);
+  Result<document::Source> source = read_any(bytes, hint);
   if (!source) { return source; }
   if (trimmed(source->text).empty()) { return empty; }
   if (prompt::estimated_tokens(source->text) > document::kTokensMax) { return too_much_text(); }
@@ -143,7 +143,7 @@ constexpr std::array<Signature, 17> kBinarySignatures{{
 }};
 
 /// Office keeps its old formats in a compound file, and also the new ones once they are locked.
-Refusal compound_file(std::string_view bytes) {
+Error compound_file(std::string_view bytes) {
   if (contains(bytes, "E\0n\0c\0r\0y\0p\0t\0e\0d\0P\0a\0c\0k\0a\0g\0e"sv)) {
     return {say("file_office_locked")};
   }
@@ -164,13 +164,13 @@ bool is_zip(std::string_view bytes) {
   return bytes.starts_with("PK\3\4") || bytes.starts_with("PK\5\6");
 }
 
-std::optional<Refusal> unsupported_format(std::string_view bytes) {
+std::optional<Error> unsupported_format(std::string_view bytes) {
   if (bytes.starts_with("\xD0\xCF\x11\xE0")) { return compound_file(bytes); }
-  if (bytes.starts_with("{\\rtf")) { return Refusal{say("file_rtf")}; }
+  if (bytes.starts_with("{\\rtf")) { return Error{say("file_rtf")}; }
   if (!contains(bytes.substr(0, 1024), "\0"sv) && is_valid_utf8(bytes)) { return std::nullopt; }
   for (const Signature& signature : kBinarySignatures) {
     if (bytes.substr(std::min(signature.offset, bytes.size())).starts_with(signature.bytes)) {
-      return Refusal{say(signature.reason)};
+      return Error{say(signature.reason)};
     }
   }
   return std::nullopt;

@@ -34,32 +34,23 @@ struct Hint {
 [[nodiscard]] std::string to_word(const Hint& hint);
 [[nodiscard]] Hint hint_from_word(std::string_view word);
 
-/// The reason why a file gives no document.
-struct Refusal {
-  /// The cause and the cure, to follow the file's name: "is empty; ...".
-  Sentence reason;
-  bool is_too_large = false;
-};
-
-template <class T>
-using Extracted = Result<T, Refusal>;
+// The message of each Error here has the cause and the cure, to follow the file's name:
+// "is empty; ...".
 
 /// Returns the refusal of a file that exceeds a limit; `cause` is like "has too much text".
-[[nodiscard]] inline Refusal too_large(const Sentence& cause) {
-  return {say("file_too_large", cause), true};
+[[nodiscard]] inline Error too_large(const Sentence& cause) {
+  return {say("file_too_large", cause), Error::Kind::TooLarge};
 }
 
 /// Returns the refusal of a file with more than document::kTokensMax tokens.
-[[nodiscard]] Refusal too_much_text();
+[[nodiscard]] Error too_much_text();
 
 /// Returns the refusal of a file that has the signs of a format, but breaks its rules.
-[[nodiscard]] inline Refusal damaged(const Sentence& format) {
-  return {say("file_damaged", format)};
-}
+[[nodiscard]] inline Error damaged(const Sentence& format) { return {say("file_damaged", format)}; }
 
 /// Returns the text of a file, which is never blank and has at most document::kTokensMax tokens.
 /// A hostile file can take any time and memory, so a node calls this only in a child (child.h).
-[[nodiscard]] Extracted<document::Source> extract(std::string_view bytes, const Hint& hint);
+[[nodiscard]] Result<document::Source> extract(std::string_view bytes, const Hint& hint);
 
 // The first bytes by which files show their format.
 
@@ -67,6 +58,6 @@ using Extracted = Result<T, Refusal>;
 [[nodiscard]] bool is_zip(std::string_view bytes);
 
 /// Returns the refusal for a well-known format that Murmur does not read.
-[[nodiscard]] std::optional<Refusal> unsupported_format(std::string_view bytes);
+[[nodiscard]] std::optional<Error> unsupported_format(std::string_view bytes);
 
 }  // namespace murmur::extract

@@ -103,7 +103,7 @@ TEST(Extract, RefusesOtherFilesWithTheirCause) {
 TEST(Extract, RefusesTooManyTokens) {
   std::string text(4 * document::kTokensMax, 'a');
   EXPECT_TRUE(extract(text, {}));
-  EXPECT_TRUE(extract(text + "a", {}).error().is_too_large);
+  EXPECT_EQ(extract(text + "a", {}).error().kind, Error::Kind::TooLarge);
 }
 
 TEST(Extract, FindsHeadingsOfMarkdownOutsideCode) {

@@ -164,28 +164,30 @@ bool postings_match_passages(const Document& document) {
 
 }  // namespace
 
-std::string pack(const Extracted<Document>& outcome) {
+std::string pack(const Result<Document>& outcome) {
   Packer packer;
   packer(outcome.has_value());
   if (outcome) {
     each_field(*outcome, packer);
   } else {
-    packer(outcome.error().is_too_large);
-    packer(outcome.error().reason);
+    packer(outcome.error().kind == Error::Kind::TooLarge);
+    packer(outcome.error().message);
   }
   return std::move(packer.bytes);
 }
 
-std::optional<Extracted<Document>> unpack(std::string_view bytes) {
+std::optional<Result<Document>> unpack(std::string_view bytes) {
   Unpacker unpacker{bytes};
   bool is_document = false;
   unpacker(is_document);
   if (!is_document) {
-    Refusal refusal;
-    unpacker(refusal.is_too_large);
-    unpacker(refusal.reason);
-    if (!unpacker.has_taken_all() || !is_sentence(refusal.reason)) { return std::nullopt; }
-    return Extracted<Document>(std::move(refusal));
+    Error refusal;
+    bool is_too_large = false;
+    unpacker(is_too_large);
+    if (is_too_large) { refusal.kind = Error::Kind::TooLarge; }
+    unpacker(refusal.message);
+    if (!unpacker.has_taken_all() || !is_sentence(refusal.message)) { return std::nullopt; }
+    return Result<Document>(std::move(refusal));
   }
   Document document;
   each_field(document, unpacker);
@@ -193,7 +195,7 @@ std::optional<Extracted<Document>> unpack(std::string_view bytes) {
                         ascend_in(document.source.text, document.passages) &&
                         parts_cover_passages(document) && postings_match_passages(document);
   if (!is_valid) { return std::nullopt; }
-  return Extracted<Document>(std::move(document));
+  return Result<Document>(std::move(document));
 }
 
 }  // namespace murmur::extract

@@ -14,10 +14,10 @@ namespace murmur::extract {
 
 inline constexpr std::size_t kPackedBytesMax = 128U << 20U;
 
-[[nodiscard]] std::string pack(const Extracted<document::Document>& outcome);
+[[nodiscard]] std::string pack(const Result<document::Document>& outcome);
 
 /// Returns nothing unless the bytes are a refusal, or a document that keeps all rules of
 /// document.h. The child has read a stranger's file, so nothing that it says is trusted.
-[[nodiscard]] std::optional<Extracted<document::Document>> unpack(std::string_view bytes);
+[[nodiscard]] std::optional<Result<document::Document>> unpack(std::string_view bytes);
 
 }  // namespace murmur::extract

@@ -28,10 +28,10 @@ TEST(Pack, ADocumentAndARefusalComeBackWhole) {
   EXPECT_EQ((*back)->postings, sent.postings);
   EXPECT_EQ(pack(*back), pack(sent));
 
-  const auto refusal = unpack(pack(Refusal{"is huge", true}));
+  const auto refusal = unpack(pack(Error{"is huge", Error::Kind::TooLarge}));
   ASSERT_TRUE(refusal && !*refusal);
-  EXPECT_EQ(refusal->error().reason, "is huge");
-  EXPECT_TRUE(refusal->error().is_too_large);
+  EXPECT_EQ(refusal->error().message, "is huge");
+  EXPECT_EQ(refusal->error().kind, Error::Kind::TooLarge);
 }
 
 TEST(Pack, RejectsTooFewAndTooManyBytes) {

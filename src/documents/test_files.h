@@ -16,7 +16,7 @@ namespace murmur::extract {
 inline document::Source source_of_file(std::string_view bytes, std::string_view name = "",
                                        std::string_view media_type = "") {
   const auto source = extract(bytes, hint_of(name, media_type));
-  EXPECT_TRUE(source) << source.error().reason;
+  EXPECT_TRUE(source) << source.error().message;
   return source ? *source : document::Source{};
 }
 
@@ -25,7 +25,7 @@ inline testing::AssertionResult is_refused(std::string_view bytes, std::string_v
                                            std::string_view name = "") {
   const auto source = extract(bytes, hint_of(name, ""));
   if (source) { return testing::AssertionFailure() << "read as " << source->text.substr(0, 200); }
-  const std::string& reason = source.error().reason;
+  const std::string& reason = source.error().message;
   return testing::AssertionResult(reason.find(words) != std::string::npos) << reason;
 }
 

@@ -11,6 +11,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/backoff.h"
 #include "base/say.h"
 #include "engine/child_process.h"
 #include "engine/device_facts.h"
@@ -177,7 +178,7 @@ class EngineSupervisor::Impl {
   asio::awaitable<void> restart(Duration& pause) {
     while (!stopping_) {
       co_await wait(pause);
-      pause = std::min(pause * 2, kPauseMax);
+      pause = next_pause(pause, {}, kPauseMax);
       if (stopping_) { co_return; }
       const auto info = co_await launch();
       if (stopping_) { co_return; }

@@ -1,10 +1,11 @@
 #include "engine/gguf_shape.h"
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <string_view>
 #include <vector>
+
+#include "base/numbers.h"
 
 namespace murmur::engine {
 namespace {
@@ -30,11 +31,10 @@ std::uint64_t cache_of_layer(const LayerRows& rows, std::uint64_t usual) {
 std::size_t take_layer(std::string_view& name, std::size_t none) {
   constexpr std::string_view kPrefix = "blk.";
   if (!name.starts_with(kPrefix)) { return none; }
-  std::size_t layer = 0;
-  const char* const end = name.data() + name.size();
-  const auto [dot, error] = std::from_chars(name.data() + kPrefix.size(), end, layer);
-  if (error != std::errc() || dot == end || layer >= none) { return none; }
-  name = std::string_view(dot + 1, end);
+  std::string_view rest = name.substr(kPrefix.size());
+  const std::size_t layer = take_leading<std::size_t>(rest).value_or(none);
+  if (rest.empty() || layer >= none) { return none; }
+  name = rest.substr(1);
   return layer;
 }
 

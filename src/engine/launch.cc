@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <boost/asio/steady_timer.hpp>
-#include <charconv>
 #include <filesystem>
 #include <string_view>
 #include <utility>
 
+#include "base/numbers.h"
 #include "engine/child_process.h"
 #include "net/asio.h"
 
@@ -20,10 +20,10 @@ constexpr Duration kMeasuringMax = std::chrono::minutes(1);  // drivers first co
 
 std::optional<Gpu> parse_gpu(std::string_view line) {
   Gpu gpu;
-  const char* const end = line.data() + line.size();
-  const auto [rest, error] = std::from_chars(line.data(), end, gpu.speedup);
-  if (error != std::errc() || end - rest < 2 || *rest != ' ') { return std::nullopt; }
-  gpu.name.assign(rest + 1, end);
+  const auto speedup = take_leading<decltype(gpu.speedup)>(line);
+  if (!speedup || line.size() < 2 || line.front() != ' ') { return std::nullopt; }
+  gpu.speedup = *speedup;
+  gpu.name = line.substr(1);
   return gpu;
 }
 

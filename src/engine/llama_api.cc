@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "api/chat/chat_request.h"
+#include "base/text.h"
 
 namespace murmur::engine {
 namespace json = boost::json;
@@ -117,25 +118,6 @@ auto parse_and(std::string_view text, Reader reader) -> decltype(reader(json::va
   return reader(value);
 }
 
-void append_utf8(std::string& out, std::uint32_t code) {
-  const auto add = [&](std::uint32_t byte) { out += static_cast<char>(byte); };
-  if (code < 0x80) {
-    add(code);
-  } else if (code < 0x800) {
-    add(0xc0U | (code >> 6U));
-    add(0x80U | (code & 0x3fU));
-  } else if (code < 0x10000) {
-    add(0xe0U | (code >> 12U));
-    add(0x80U | ((code >> 6U) & 0x3fU));
-    add(0x80U | (code & 0x3fU));
-  } else {
-    add(0xf0U | (code >> 18U));
-    add(0x80U | ((code >> 12U) & 0x3fU));
-    add(0x80U | ((code >> 6U) & 0x3fU));
-    add(0x80U | (code & 0x3fU));
-  }
-}
-
 }  // namespace
 
 boost::asio::awaitable<bool> is_healthy(net::HttpClient& client) {
@@ -214,11 +196,13 @@ boost::asio::awaitable<Result<std::uint32_t>> count_busy_slots(net::HttpClient& 
 
 std::string every_kind_of_character() {
   std::string text = "plain text, a tab\tand lines\r\n";
-  for (std::uint32_t code = 1; code < 0x80; ++code) { append_utf8(text, code); }
-  for (std::uint32_t code = 0x80; code < 0x800; code += 31) { append_utf8(text, code); }
-  for (std::uint32_t code = 0x800; code < 0xd800; code += 911) { append_utf8(text, code); }
-  for (std::uint32_t code = 0xe000; code < 0x10000; code += 911) { append_utf8(text, code); }
-  for (std::uint32_t code = 0x10000; code < 0x110000; code += 8191) { append_utf8(text, code); }
+  for (std::uint32_t code = 1; code < 0x80; ++code) { append_character(text, code); }
+  for (std::uint32_t code = 0x80; code < 0x800; code += 31) { append_character(text, code); }
+  for (std::uint32_t code = 0x800; code < 0xd800; code += 911) { append_character(text, code); }
+  for (std::uint32_t code = 0xe000; code < 0x10000; code += 911) { append_character(text, code); }
+  for (std::uint32_t code = 0x10000; code < 0x110000; code += 8191) {
+    append_character(text, code);
+  }
   return text;
 }
 

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <utility>
 
+#include "base/backoff.h"
 #include "base/say.h"
 #include "engine/engine_jobs.h"
 #include "net/asio.h"
@@ -69,8 +70,7 @@ class RemoteEngine::Impl {
   [[nodiscard]] bool lacks_server() const { return lacks_server_; }
 
  private:
-  using Found = Result<RemoteServer, RemoteRefusal>;
-  using Cause = RemoteRefusal::Cause;
+  using Found = Result<RemoteServer>;
 
   asio::awaitable<Found> find_loaded() {
     const auto began = Clock::now();
@@ -79,8 +79,8 @@ class RemoteEngine::Impl {
     std::string told;
     while (true) {
       auto found = co_await discover(client_, config_.options);
-      if (found || found.error().cause == Cause::Lasting || stopping_) { co_return found; }
-      const bool loads = found.error().cause == Cause::Loading;
+      if (found || found.error().kind == Error::Kind::Failed || stopping_) { co_return found; }
+      const bool loads = found.error().kind == Error::Kind::Busy;
       bool may_come = loads;
       if (!loads) { may_come = co_await is_absent(); }
       // A server that has only just appeared gets its time to settle, however long it was awaited.
@@ -97,7 +97,7 @@ class RemoteEngine::Impl {
         on_line_(about(why) + "; waiting for it");
       }
       co_await wait(pause);
-      pause = std::min(pause * 2, kFirstRetryMax);
+      pause = next_pause(pause, {}, kFirstRetryMax);
     }
   }
 
@@ -155,7 +155,7 @@ class RemoteEngine::Impl {
     std::string told;
     while (!stopping_) {
       co_await wait(pause);
-      pause = std::min(pause * 2, kRetryMax);
+      pause = next_pause(pause, kRetryFirst, kRetryMax);
       if (stopping_) { co_return; }
       auto found = co_await discover(client_, config_.options);
       if (stopping_) { co_return; }

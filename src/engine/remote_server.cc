@@ -1,13 +1,13 @@
 #include "engine/remote_server.h"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 #include <string_view>
 #include <utility>
 
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
+#include "base/numbers.h"
 #include "base/text.h"
 #include "engine/llama_api.h"
 
@@ -57,8 +57,7 @@ std::optional<std::string> version_in(const std::string& body) {
 bool is_older_ollama(std::string_view version) {
   constexpr unsigned kFirstMinor = 13;
   if (!version.starts_with("0.")) { return false; }
-  unsigned minor = 0;
-  std::from_chars(version.data() + 2, version.data() + version.size(), minor);
+  const unsigned minor = number_or(version.substr(2), 0U);
   return minor > 0 && minor < kFirstMinor;
 }
 
@@ -94,7 +93,7 @@ class Discovery {
       : client_(client),
         options_(std::move(options)) {}
 
-  asio::awaitable<Result<RemoteServer, RemoteRefusal>> run() {
+  asio::awaitable<Result<RemoteServer>> run() {
     auto chosen = co_await find_model();
     if (!chosen) { co_return chosen.error(); }
     found_.info.model = chosen->id;
@@ -115,21 +114,19 @@ class Discovery {
   }
 
  private:
-  asio::awaitable<Result<ServedModel, RemoteRefusal>> find_model() {
+  asio::awaitable<Result<ServedModel>> find_model() {
     net::HttpRequest request{.target = "/v1/models"};
     const auto response = co_await client_.fetch(std::move(request), kAnswerBytesMax);
-    if (!response) {
-      co_return RemoteRefusal{response.error().message, RemoteRefusal::Cause::Unreachable};
-    }
+    if (!response) { co_return Error{response.error().message, Error::Kind::Unreachable}; }
     if (response->status != 200) { co_return refusal(response->status); }
     const auto served = parse_served_models(response->body);
-    if (!served) { co_return RemoteRefusal{served.error().message}; }
+    if (!served) { co_return Error{served.error().message}; }
     const auto chosen = choose_model(*served, options_.model);
-    if (!chosen) { co_return RemoteRefusal{chosen.error().message}; }
+    if (!chosen) { co_return Error{chosen.error().message}; }
     co_return *chosen;
   }
 
-  [[nodiscard]] RemoteRefusal refusal(unsigned code) const {
+  [[nodiscard]] Error refusal(unsigned code) const {
     const std::string status = "status " + std::to_string(code);
     switch (code) {
       case 401:
@@ -139,7 +136,7 @@ class Discovery {
                     : "it requires a key (" + status + "): give it with --engine-key-file"};
       case 502:  // a proxy answers so while its server boots
       case 504:
-      case 503: return {"it is still loading (" + status + ")", RemoteRefusal::Cause::Loading};
+      case 503: return {"it is still loading (" + status + ")", Error::Kind::Busy};
       default: break;
     }
     return {"it answers /v1/models with " + status + ": it is not a server with an OpenAI API"};
@@ -147,7 +144,7 @@ class Discovery {
 
   /// Identifies the server by `owned_by`, else by probing its endpoints. Returns an error if it
   /// cannot be used.
-  asio::awaitable<std::optional<RemoteRefusal>> tell_kind(std::string owner) {
+  asio::awaitable<std::optional<Error>> tell_kind(std::string owner) {
     if (owner == "vllm") {
       co_await be_vllm();
       co_return std::nullopt;
@@ -296,8 +293,7 @@ class Discovery {
 
 }  // namespace
 
-asio::awaitable<Result<RemoteServer, RemoteRefusal>> discover(net::HttpClient& client,
-                                                              RemoteOptions options) {
+asio::awaitable<Result<RemoteServer>> discover(net::HttpClient& client, RemoteOptions options) {
   Discovery discovery(client, std::move(options));
   auto found = co_await discovery.run();
   co_return found;

@@ -28,15 +28,10 @@ struct RemoteServer {
   std::vector<std::string> lacks;  ///< missing features, one line each, for the log
 };
 
-/// Why the server cannot be used, as one line for users.
-struct RemoteRefusal {
-  std::string message;
-  enum class Cause { Lasting, Unreachable, Loading } cause = Cause::Lasting;
-};
-
-/// Identifies the server and its features by requests that generate nothing.
-[[nodiscard]] boost::asio::awaitable<Result<RemoteServer, RemoteRefusal>> discover(
-    net::HttpClient& client, RemoteOptions options);
+/// Identifies the server and its features by requests that generate nothing. The error is one line
+/// for users; it is Busy while the server loads.
+[[nodiscard]] boost::asio::awaitable<Result<RemoteServer>> discover(net::HttpClient& client,
+                                                                    RemoteOptions options);
 
 /// A model in a server's GET /v1/models.
 struct ServedModel {

@@ -13,6 +13,7 @@
 #include <cstring>
 #include <utility>
 
+#include "api/json/json_reader.h"
 #include "api/json/sentence_json.h"
 #include "base/say.h"
 #include "base/text.h"
@@ -69,13 +70,6 @@ Sentence bounded_reason(const Sentence& reason) {
 }
 
 }  // namespace
-
-std::optional<boost::json::object> read_greeting(std::string_view payload) {
-  boost::system::error_code ec;
-  boost::json::value parsed = boost::json::parse(payload, ec);
-  if (ec || !parsed.is_object()) { return std::nullopt; }
-  return std::move(parsed.get_object());
-}
 
 std::string end_payload(const Sentence& reason) {
   if (reason.empty()) { return ""; }
@@ -323,7 +317,7 @@ bool BulkConnection::handle(const Frame& frame) {
   switch (frame.type) {
     case FrameType::Greeting:
       if (std::exchange(was_greeted_, true)) { return false; }
-      greeting_ = read_greeting(frame.payload);
+      greeting_ = parse_object(frame.payload);
       changed_.notify();
       return greeting_.has_value();
     case FrameType::Data: return was_greeted_ && store(frame.payload);

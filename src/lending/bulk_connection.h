@@ -27,9 +27,6 @@ namespace murmur::lending {
 
 // The JSON in the frames that begin and end a bulk connection.
 
-/// Returns nothing unless the payload is a JSON object.
-[[nodiscard]] std::optional<boost::json::object> read_greeting(std::string_view payload);
-
 /// The reasons for which a request reaches no service.
 enum class Refusal : std::uint8_t { Busy, UnknownService };
 

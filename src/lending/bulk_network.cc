@@ -84,7 +84,7 @@ class BulkNetwork::Impl {
     if (!is_member) { co_return; }
     auto request = co_await connection->greeting();
     if (!request || connection->has_ended()) { co_return; }
-    const auto found = services_.find(cli::text_at(*request, "service"));
+    const auto found = services_.find(text_at(*request, "service"));
     if (found == services_.end()) { co_return connection->refuse(Refusal::UnknownService); }
     if (!begin_to_serve(connection)) { co_return connection->refuse(Refusal::Busy); }
     const Service service = found->second;  // a coroutine may refer to its function's captures

@@ -9,6 +9,7 @@
 #include <thread>
 #include <vector>
 
+#include "api/json/json_reader.h"
 #include "base/say.h"
 #include "lending/bulk_connection.h"
 #include "lending/bulk_test_support.h"
@@ -309,7 +310,7 @@ TEST(BulkMessages, AnyEndWithAPayloadIsAnErrorThatIsSafeToLog) {
   EXPECT_EQ(read_end("not JSON", "bert"), "the connection to bert broke off");
   EXPECT_EQ(read_end(R"({"reason":"a\nb"})", "bert"), "a?b");
   EXPECT_LE(end_payload(Sentence(std::string(100'000, '"'))).size(), kPayloadBytesMax);
-  EXPECT_FALSE(read_greeting("[]"));
+  EXPECT_FALSE(parse_object("[]"));
 }
 
 TEST(SendWindow, FillsALinkButNotItsQueue) {

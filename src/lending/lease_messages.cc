@@ -1,11 +1,11 @@
 #include "lending/lease_messages.h"
 
 #include <algorithm>
-#include <charconv>
 #include <string>
 #include <utility>
 
 #include "api/json/json_reader.h"
+#include "base/numbers.h"
 #include "base/text.h"
 #include "engine/worker_protocol.h"
 
@@ -30,15 +30,15 @@ boost::json::object lease_request(const LeaseTerms& terms) {
 }
 
 bool has_our_protocol(const boost::json::object& request) {
-  return cli::text_at(request, "protocol") == engine::kWorkerProtocol;
+  return text_at(request, "protocol") == engine::kWorkerProtocol;
 }
 
 std::optional<LeaseTerms> read_terms(const boost::json::object& request) {
-  const std::uint64_t bytes = cli::count_at(request, "bytes");
-  const std::uint64_t layers = cli::count_at(request, "layers");
+  const std::uint64_t bytes = count_at(request, "bytes");
+  const std::uint64_t layers = count_at(request, "layers");
   if (bytes == 0 || bytes > kLentBytesMax || layers > kLentLayersMax) { return std::nullopt; }
   return LeaseTerms{bytes, static_cast<std::uint32_t>(layers),
-                    printable(cli::text_at(request, "model").substr(0, kModelNameBytesMax))};
+                    printable(text_at(request, "model").substr(0, kModelNameBytesMax))};
 }
 
 boost::json::object offer_answer(const Offer& offer) {
@@ -48,16 +48,12 @@ boost::json::object offer_answer(const Offer& offer) {
 }
 
 Offer read_offer(const boost::json::object& answer) {
-  Offer offer{.bytes = std::min(cli::count_at(answer, "bytes"), kLentBytesMax)};
-  const boost::json::object* const speeds = cli::object_at(answer, "bytes_per_s");
-  if (speeds == nullptr) { return offer; }
-  for (const auto& entry : *speeds) {
-    const std::string_view key = entry.key();
-    split::WeightType type = 0;
-    const auto [end, error] = std::from_chars(key.data(), key.data() + key.size(), type);
-    const double speed = cli::number_at(*speeds, key);
-    const bool is_type = error == std::errc() && end == key.data() + key.size();
-    if (is_type && speed >= 1 && speed <= kSpeedMax) { offer.speeds[type] = speed; }
+  Offer offer{.bytes = std::min(count_at(answer, "bytes"), kLentBytesMax)};
+  const boost::json::object& speeds = object_at(answer, "bytes_per_s");
+  for (const auto& entry : speeds) {
+    const auto type = as_number<split::WeightType>(entry.key());
+    const double speed = number_at(speeds, entry.key());
+    if (type && speed >= 1 && speed <= kSpeedMax) { offer.speeds[*type] = speed; }
   }
   return offer;
 }

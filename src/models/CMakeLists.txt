@@ -1,3 +1,3 @@
 murmur_module(models MOSTLY_WAITS
-  DEPENDS base json platform split crypto net engine
+  DEPENDS base json platform split crypto net engine gguf
   LIBRARIES Boost::headers Boost::json CURL::libcurl OpenSSL::SSL)

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cstdio>
 
+#include "base/numbers.h"
 #include "base/result.h"
 #include "models/catalogue.h"
 #include "models/url.h"
@@ -35,11 +35,7 @@ std::string_view without_extension(std::string_view file) {
 }
 
 std::optional<std::uint32_t> five_digits(std::string_view text) {
-  std::uint32_t number = 0;
-  const auto [end, ec] = std::from_chars(text.data(), text.data() + text.size(), number);
-  const bool good =
-      text.size() == kNumberDigits && ec == std::errc() && end == text.data() + text.size();
-  return good ? std::optional(number) : std::nullopt;
+  return text.size() == kNumberDigits ? as_number<std::uint32_t>(text) : std::nullopt;
 }
 
 /// Recognises "Q4_K_M", "IQ2_XXS", "TQ1_0", "F16", "BF16", "MXFP4_MOE"; in capitals.

@@ -6,6 +6,7 @@
 #include <thread>
 #include <utility>
 
+#include "base/backoff.h"
 #include "base/say.h"
 #include "engine/gguf_check.h"
 #include "models/convert/cross_encoder.h"
@@ -445,8 +446,9 @@ std::optional<Duration> RetryPolicy::after_failure(std::optional<Duration> asked
   ++failures_;
   if (failures_ > retries_ || (asked && *asked > kLongestAsked)) { return std::nullopt; }
   if (asked) { return asked; }
-  constexpr unsigned kDoublingsMax = 10;
-  return std::min(kLongestWait, kFirstWait * (1U << std::min(failures_ - 1, kDoublingsMax)));
+  Duration wait{};
+  for (unsigned i = 0; i < failures_; ++i) { wait = next_pause(wait, kFirstWait, kLongestWait); }
+  return wait;
 }
 
 }  // namespace murmur::models

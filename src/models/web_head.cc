@@ -1,21 +1,13 @@
 #include "models/web_head.h"
 
 #include <algorithm>
-#include <charconv>
 
+#include "base/numbers.h"
 #include "base/text.h"
 #include "models/names.h"
 
 namespace murmur::models {
 namespace {
-
-std::optional<std::uint64_t> whole_number(std::string_view digits) {
-  std::uint64_t number = 0;
-  const char* const end = digits.data() + digits.size();
-  const auto [stopped, ec] = std::from_chars(digits.data(), end, number);
-  if (digits.empty() || ec != std::errc() || stopped != end) { return std::nullopt; }
-  return number;
-}
 
 /// Removes the text up to the first separator, and that too. Returns it without white space.
 std::string_view take_until(char separator, std::string_view& text) {
@@ -28,7 +20,7 @@ std::string_view take_until(char separator, std::string_view& text) {
 std::optional<std::uint64_t> parameter(std::string_view item, std::string_view key) {
   while (!item.empty()) {
     std::string_view pair = take_until(';', item);
-    if (take_until('=', pair) == key) { return whole_number(pair); }
+    if (take_until('=', pair) == key) { return as_number<std::uint64_t>(pair); }
   }
   return std::nullopt;
 }
@@ -49,7 +41,7 @@ std::string_view WebHead::field(std::string_view name) const {
 }
 
 std::optional<std::uint64_t> WebHead::number(std::string_view name) const {
-  return whole_number(field(name));
+  return as_number<std::uint64_t>(field(name));
 }
 
 std::optional<ContentRange> content_range(const WebHead& head) {
@@ -60,10 +52,10 @@ std::optional<ContentRange> content_range(const WebHead& head) {
   const std::size_t dash = text.find('-');
   const std::size_t slash = text.find('/');
   if (dash == text.npos || slash == text.npos || slash < dash) { return std::nullopt; }
-  const auto first = whole_number(text.substr(0, dash));
-  const auto last = whole_number(text.substr(dash + 1, slash - dash - 1));
+  const auto first = as_number<std::uint64_t>(text.substr(0, dash));
+  const auto last = as_number<std::uint64_t>(text.substr(dash + 1, slash - dash - 1));
   const std::string_view whole = text.substr(slash + 1);
-  const auto whole_bytes = whole_number(whole);
+  const auto whole_bytes = as_number<std::uint64_t>(whole);
   const bool fits = whole == "*" || (whole_bytes && last && *last < *whole_bytes);
   if (!first || !last || *last < *first || !fits) { return std::nullopt; }
   return ContentRange{*first, whole_bytes};

@@ -4,9 +4,9 @@
 #include <boost/asio/ip/address.hpp>
 #include <boost/url/parse.hpp>
 #include <boost/url/url_view.hpp>
-#include <charconv>
 #include <utility>
 
+#include "base/numbers.h"
 #include "net/asio.h"
 
 namespace murmur::net {
@@ -14,6 +14,7 @@ namespace {
 
 constexpr std::string_view kUnixPrefix = "unix:";
 constexpr std::string_view kHttpPrefix = "http://";
+constexpr std::string_view kSecure = "https://";
 constexpr std::size_t kUrlBytesMax = 2048;
 
 Error about(std::string_view url, std::string_view what) {
@@ -45,13 +46,6 @@ std::string_view surplus_of(const boost::urls::url_view& url) {
   return {};
 }
 
-/// Returns 0 if `digits` is not a port. Boost.URL's port_number() wraps around at 65536.
-std::uint16_t read_port(std::string_view digits) {
-  std::uint16_t port = 0;
-  const auto [end, ec] = std::from_chars(digits.data(), digits.data() + digits.size(), port);
-  return ec == std::errc() && end == digits.data() + digits.size() ? port : std::uint16_t{0};
-}
-
 /// Returns the path prefix of all requests to a server whose URL has the path `path`. Drops a
 /// trailing /v1 or route: every target already has them.
 std::string base_path_of(std::string_view path) {
@@ -73,7 +67,8 @@ Result<Endpoint> from_parsed(std::string_view url, const boost::urls::url_view& 
   if (endpoint.host.empty() || !is_printable(endpoint.host)) {
     return about(url, "the host is missing or invalid");
   }
-  endpoint.port = parsed.has_port() ? read_port(parsed.port()) : usual_port;
+  // Boost.URL's port_number() wraps around at 65536.
+  endpoint.port = parsed.has_port() ? number_or<std::uint16_t>(parsed.port(), 0) : usual_port;
   if (endpoint.port == 0) { return about(url, "the port must be from 1 to 65535"); }
   endpoint.base_path = base_path_of({parsed.encoded_path().data(), parsed.encoded_path().size()});
   return endpoint;
@@ -123,22 +118,12 @@ std::string to_string(const Endpoint& endpoint) {
 
 std::string authority(const Endpoint& endpoint) {
   if (!endpoint.socket_path.empty()) { return "localhost"; }
-  const bool is_ipv6 = endpoint.host.find(':') != std::string::npos;
-  const std::string host = is_ipv6 ? "[" + endpoint.host + "]" : endpoint.host;
-  return host + ":" + std::to_string(endpoint.port);
+  return join_host_port(endpoint.host, endpoint.port);
 }
 
 namespace {
 
 constexpr std::size_t kHostBytesMax = 253;  // of a DNS name
-
-std::optional<std::uint16_t> read_port(std::string_view digits, std::uint16_t port_min) {
-  std::uint16_t port = 0;
-  const char* const end = digits.data() + digits.size();
-  const auto [stopped, ec] = std::from_chars(digits.data(), end, port);
-  if (ec != std::errc() || stopped != end || port < port_min) { return std::nullopt; }
-  return port;
-}
 
 bool is_host_character(char c) { return c > ' ' && c < '\x7f' && c != '[' && c != ']' && c != '/'; }
 
@@ -171,7 +156,7 @@ Result<HostPort> parse_host_port(std::string_view text, std::uint16_t port_min) 
   if (!good) { return Error{"expected HOST or HOST:PORT"}; }
   HostPort read{std::string(parts->host), std::nullopt};
   if (!parts->has_port) { return read; }
-  read.port = read_port(parts->port, port_min);
+  read.port = as_number_within<std::uint16_t>(parts->port, port_min, UINT16_MAX);
   if (!read.port) {
     return Error{"the port must be from " + std::to_string(port_min) + " to 65535"};
   }
@@ -203,12 +188,6 @@ bool is_loopback(std::string_view address) {
   const auto parsed = asio::ip::make_address(std::string(address), ec);
   return !ec && parsed.is_loopback();
 }
-
-namespace {
-
-constexpr std::string_view kSecure = "https://";
-
-}  // namespace
 
 Result<ServerUrl> parse_server_url(std::string_view text) {
   const bool is_secure = text.starts_with(kSecure);

@@ -7,6 +7,7 @@
 
 #include "answers/exam/schedule.h"
 #include "answers/tuning.h"
+#include "base/backoff.h"
 #include "base/text.h"
 
 namespace murmur::node {
@@ -221,7 +222,7 @@ void Examiner::fail(Instant now, NodeId member, const Failure& failure, Effects&
     out.notices.emplace_back(
         ExamStuck{is_own ? node_.self.name : node_.peers.name(member), failure.message});
   }
-  conduct.pause = std::clamp(2 * conduct.pause, kExam.pause, longest);
+  conduct.pause = next_pause(conduct.pause, kExam.pause, longest);
   conduct.rests_until = now + conduct.pause;
 }
 

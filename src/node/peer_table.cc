@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "answers/trust/reliability.h"
+#include "base/backoff.h"
 #include "base/result.h"
 #include "node/peer_choice.h"
 
@@ -171,12 +172,9 @@ Duration PeerTable::failed(NodeId peer, Instant now) {
   Backoff& backoff = backoffs_[peer];
   // Several open calls to one peer fail together: that is one failure, not several.
   if (backoff.until > now) { return backoff.until - now; }
-  constexpr std::uint32_t kDoublingsMax = 6;
-  const Duration length =
-      std::min(kBackoffMin * (1 << std::min(backoff.failures, kDoublingsMax)), kBackoffMax);
-  ++backoff.failures;
-  backoff.until = now + length;
-  return length;
+  backoff.length = next_pause(backoff.length, kBackoffMin, kBackoffMax);
+  backoff.until = now + backoff.length;
+  return backoff.length;
 }
 
 void PeerTable::heard(NodeId peer) { backoffs_.erase(peer); }

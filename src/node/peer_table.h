@@ -131,7 +131,7 @@ class PeerTable {
 
  private:
   struct Backoff {
-    std::uint32_t failures = 0;  // in a row
+    Duration length{0};  // of the last pause
     Instant until;
   };
   struct Found {

@@ -1,1 +1,1 @@
-murmur_module(platform MOSTLY_WAITS DEPENDS base)
+murmur_module(platform MOSTLY_WAITS DEPENDS base LIBRARIES ICU::uc)

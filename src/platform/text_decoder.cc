@@ -1,12 +1,11 @@
 #include "platform/text_decoder.h"
 
-#include <iconv.h>
 #include <poll.h>
 #include <sys/stat.h>
+#include <unicode/ucnv.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <bitset>
 #include <cerrno>
 #include <cstdint>
@@ -31,47 +30,42 @@ constexpr const char* kExportAsText = "; save or export it as plain text";
 
 }  // namespace
 
-/// Converts one encoding to UTF-8 with the C library's iconv.
+/// Converts one encoding to UTF-8 with ICU.
 class TextDecoder::Converter {
  public:
-  Converter(const char* encoding, std::size_t unit_bytes)
-      : handle_(::iconv_open("UTF-8", encoding)),
-        unit_bytes_(unit_bytes) {}
-  ~Converter() {
-    if (is_open()) { ::iconv_close(handle_); }
+  Converter(const char* encoding, std::size_t unit_bytes) : unit_bytes_(unit_bytes) {
+    UErrorCode status = U_ZERO_ERROR;
+    icu_.adoptInstead(ucnv_open(encoding, &status));
+    ucnv_setToUCallBack(icu_.getAlias(), UCNV_TO_U_CALLBACK_STOP, nullptr, nullptr, nullptr,
+                        &status);
+    MURMUR_ASSERT(U_SUCCESS(status));
   }
-  Converter(const Converter&) = delete;
-  Converter& operator=(const Converter&) = delete;
 
   /// Converts the whole characters in `bytes` and removes them from it.
   std::string take(std::string& bytes) {
-    if (!is_open()) {
-      bytes.clear();
-      return {kUnconverted};
-    }
     std::string text;
-    std::array<char, 4096> buffer{};
-    char* from = bytes.data();
-    std::size_t left = bytes.size();
-    for (int error = 0; left > 0 && error != EINVAL;) {
-      char* to = buffer.data();
-      std::size_t room = buffer.size();
-      error = ::iconv(handle_, &from, &left, &to, &room) == SIZE_MAX ? errno : 0;
-      text.append(buffer.data(), to);
-      if (error == EILSEQ) {
+    std::string_view rest = bytes;
+    while (!rest.empty()) {
+      const char* next = rest.begin();
+      UErrorCode status = U_ZERO_ERROR;
+      const UChar32 code = ucnv_getNextUChar(icu_.getAlias(), &next, rest.end(), &status);
+      if (U_FAILURE(status) != 0) { ucnv_resetToUnicode(icu_.getAlias()); }
+      if (status == U_TRUNCATED_CHAR_FOUND) { break; }
+      // ICU takes the five bytes that Windows-1252 does not use for control characters.
+      if (U_FAILURE(status) != 0 || (unit_bytes_ == 1 && code >= 0x80 && code < 0xA0)) {
         text += kUnconverted;
-        from += unit_bytes_;
-        left -= unit_bytes_;
+        rest.remove_prefix(unit_bytes_);
+      } else {
+        append_character(text, static_cast<char32_t>(code));
+        rest = {next, rest.end()};
       }
     }
-    bytes.erase(0, bytes.size() - left);
+    bytes.erase(0, bytes.size() - rest.size());
     return text;
   }
 
  private:
-  [[nodiscard]] bool is_open() const { return reinterpret_cast<std::intptr_t>(handle_) != -1; }
-
-  iconv_t handle_;
+  icu::LocalUConverterPointer icu_;
   std::size_t unit_bytes_;
 };
 
@@ -201,10 +195,8 @@ bool is_binary_control(char byte) {
 
 /// Returns the length of the UTF-8 sequence of several bytes that begins `text`, or 0.
 std::size_t sequence_at_start(std::string_view text) {
-  for (std::size_t length = 2; length <= std::min<std::size_t>(4, text.size()); ++length) {
-    if (is_valid_utf8(text.substr(0, length))) { return length; }
-  }
-  return 0;
+  const std::size_t size = first_code_point(text).size;
+  return size > 1 ? size : 0;
 }
 
 }  // namespace

@@ -67,7 +67,7 @@ class TextDecoder {
 
 /// UTF-16 or UTF-32 in one byte order.
 struct WideEncoding {
-  const char* name;  ///< for iconv
+  const char* name;  ///< for ICU
   std::size_t unit_bytes;
 };
 

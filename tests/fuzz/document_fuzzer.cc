@@ -18,7 +18,7 @@ namespace {
 
 void read_file_named(std::string_view name, std::string_view bytes) {
   if (is_pdf(bytes)) { return; }  // another program reads it
-  Extracted<document::Source> source = extract(bytes, hint_of(name, ""));
+  Result<document::Source> source = extract(bytes, hint_of(name, ""));
   if (!source) { return; }
   const document::Document document = document::index(*std::move(source));
   MURMUR_ASSERT(document.passages.empty() || unpack(pack(document)).has_value());

@@ -25,7 +25,7 @@
 
 #include "base/overloaded.h"
 #include "cluster/gossip/serf_messages.h"
-#include "net/peer/gossip_member.h"
+#include "interop/gossip_member.h"
 
 namespace murmur {
 namespace {

@@ -4,7 +4,7 @@ add_library(murmur_tiny_gguf STATIC
   atomic_file.cc gguf_writer.cc grammar_weights.cc model.cc tensor_encoding.cc vocabulary.cc
   weights.cc)
 target_include_directories(murmur_tiny_gguf PUBLIC ${PROJECT_SOURCE_DIR}/tools)
-target_link_libraries(murmur_tiny_gguf PRIVATE murmur_flags)
+target_link_libraries(murmur_tiny_gguf PRIVATE murmur_flags PUBLIC murmur_gguf)
 
 add_executable(murmur-tiny-gguf main.cc)
 target_link_libraries(murmur-tiny-gguf PRIVATE murmur_flags murmur_tiny_gguf CLI11::CLI11)

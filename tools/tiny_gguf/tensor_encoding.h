@@ -6,14 +6,12 @@
 #include <string>
 #include <string_view>
 
+#include "models/gguf/gguf_head.h"
+
 namespace murmur::tiny_gguf {
 
 /// How a tensor's numbers are stored; the values are ggml's own type numbers (`enum ggml_type`).
 enum class TensorType : std::uint32_t { F32 = 0, F16 = 1, Q8_0 = 8 };
-
-/// The number of weights that share one scale in Q8_0: a block is that scale (f16) and one signed
-/// byte for each weight.
-inline constexpr std::size_t kQ8BlockWeights = 32;
 
 [[nodiscard]] std::string_view type_name(TensorType type);
 
@@ -27,9 +25,5 @@ inline constexpr std::size_t kQ8BlockWeights = 32;
 /// Appends the row in ggml's layout (little-endian). Requires finite values within f16's range
 /// (except for f32), and that row.size() is a multiple of column_multiple(type).
 void append_row(TensorType type, std::span<const float> row, std::string& out);
-
-/// Returns the IEEE 754 binary16 bits nearest to `value`, ties to even; infinity beyond 65504.
-[[nodiscard]] std::uint16_t to_half(float value);
-[[nodiscard]] float from_half(std::uint16_t bits);
 
 }  // namespace murmur::tiny_gguf

@@ -12,6 +12,9 @@
 namespace murmur::tiny_gguf {
 namespace {
 
+using models::from_half;
+using models::to_half;
+
 TEST(Half, EveryFiniteHalfIsUnchangedAfterConversionToFloat) {
   for (std::uint32_t bits = 0; bits <= 0xffffU; ++bits) {
     const auto half = static_cast<std::uint16_t>(bits);
@@ -27,10 +30,10 @@ TEST(Half, TiesGoToTheEvenNeighbour) {
   EXPECT_EQ(to_half(0x1.0p-25F), 0x0000);
 }
 
-TEST(Half, ValuesThatAreTooLargeBecomeInfinity) {
+TEST(Half, ValuesThatAreTooLargeBecomeTheLargestHalf) {
   EXPECT_EQ(to_half(65519.0F), 0x7bff);
-  EXPECT_EQ(to_half(65520.0F), 0x7c00);
-  EXPECT_EQ(to_half(-std::numeric_limits<float>::infinity()), 0xfc00);
+  EXPECT_EQ(to_half(65520.0F), 0x7bff);
+  EXPECT_EQ(to_half(-std::numeric_limits<float>::infinity()), 0xfbff);
 }
 
 /// Decodes a block like ggml: scale times each byte.
@@ -47,7 +50,7 @@ std::vector<float> decoded_q8_block(const std::string& bytes) {
 TEST(Q8, ABlockIsAccurateToHalfAStepOfItsLargestWeight) {
   for (std::uint64_t seed = 0; seed < 100; ++seed) {
     WeightStream stream(seed, "block", 0);
-    std::array<float, kQ8BlockWeights> block{};
+    std::array<float, models::kQ8BlockValues> block{};
     float largest = 0;
     for (float& weight : block) {
       weight = stream.next_normal();
@@ -66,7 +69,7 @@ TEST(Q8, ABlockIsAccurateToHalfAStepOfItsLargestWeight) {
 
 TEST(Q8, ABlockOfZerosStaysZero) {
   std::string bytes;
-  append_row(TensorType::Q8_0, std::array<float, kQ8BlockWeights>{}, bytes);
+  append_row(TensorType::Q8_0, std::array<float, models::kQ8BlockValues>{}, bytes);
   EXPECT_EQ(bytes, std::string(34, '\0'));
 }
 

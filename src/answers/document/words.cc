@@ -7,7 +7,6 @@
 #include <unicode/unistr.h>
 #include <unicode/uscript.h>
 #include <unicode/utext.h>
-#include <unicode/utf8.h>
 
 #include <algorithm>
 #include <cstddef>
@@ -61,14 +60,8 @@ Breaks breaks_by() {
 
 /// Returns the character at `at`, and moves behind it.
 UChar32 take_character(std::string_view text, std::size_t& at) {
-  const auto byte = [&](std::size_t i) { return static_cast<std::uint8_t>(text[i]); };
-  const std::uint8_t lead = byte(at++);
-  const int following = U8_COUNT_TRAIL_BYTES_UNSAFE(lead);
-  if (following == 0) { return lead; }
-  std::uint32_t code = lead & (0x3FU >> static_cast<unsigned>(following));
-  for (int i = 0; i < following && at < text.size(); ++i) {
-    code = (code << 6U) | (byte(at++) & 0x3FU);
-  }
+  const auto [code, size] = first_code_point(text.substr(at));
+  at += size;
   return static_cast<UChar32>(code);
 }
 

@@ -1,6 +1,5 @@
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <optional>
 #include <string_view>
 #include <utility>
@@ -11,6 +10,7 @@
 #include "answers/reading/conclusion.h"
 #include "answers/reading/inquiry.h"
 #include "answers/reading/prompts.h"
+#include "base/numbers.h"
 #include "base/say.h"
 #include "base/text.h"
 
@@ -53,9 +53,7 @@ std::size_t words_wanted(std::string_view question) {
   const std::string plain = document::comparable(question);
   const std::string_view rest =
       std::string_view(plain).substr(std::min(plain.find_first_of("123456789"), plain.size()));
-  std::size_t number = kUsualTopWords;
-  std::from_chars(rest.begin(), rest.end(), number);
-  return std::min(number, kTopWordsMax);
+  return std::min(number_or<std::size_t>(rest, kUsualTopWords), kTopWordsMax);
 }
 
 class Counting final : public Machine {

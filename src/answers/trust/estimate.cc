@@ -1,12 +1,12 @@
 #include "answers/trust/estimate.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <numeric>
 #include <utility>
 
 #include "answers/tuning.h"
+#include "base/numbers.h"
 
 namespace murmur::moa {
 
@@ -112,10 +112,9 @@ std::uint64_t parameters_in(std::string_view model_name) {
     std::string_view word = model_name.substr(0, end);
     model_name.remove_prefix(std::min(end + 1, model_name.size()));
     if (word.ends_with(".gguf")) { word.remove_suffix(5); }
-    double number = 0;
-    const auto read = std::from_chars(word.data(), word.data() + word.size(), number);
-    if (read.ec != std::errc() || read.ptr + 1 != word.data() + word.size()) { continue; }
-    const char unit = *read.ptr;
+    const double number = take_leading<double>(word).value_or(0);
+    if (word.size() != 1) { continue; }
+    const char unit = word.front();
     if (number <= 0 || number > 1e4) { continue; }
     if (unit == 'b' || unit == 'B') { return static_cast<std::uint64_t>(number * 1e9); }
     if (unit == 'm' || unit == 'M') { return static_cast<std::uint64_t>(number * 1e6); }

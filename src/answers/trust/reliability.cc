@@ -1,13 +1,13 @@
 #include "answers/trust/reliability.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <set>
 #include <utility>
 
 #include "answers/tuning.h"
 #include "base/hash.h"
+#include "base/numbers.h"
 
 namespace murmur::moa {
 namespace {
@@ -54,9 +54,8 @@ bool falls_short(const Scores& exam, const Scores& reference) {
 /// Adds an opinion, unless it has no answer or its voter has voted already.
 void add_vote(Comparison& votes, std::size_t voter, const Opinion& opinion) {
   if (opinion.answer.empty() || std::ranges::count(votes, voter, &Vote::voter) > 0) { return; }
-  std::size_t number = 0;  // that Reliability::add() gave to the answer
-  std::from_chars(opinion.answer.data(), opinion.answer.data() + opinion.answer.size(), number);
-  votes.push_back({voter, number});
+  // The answer is the number that Reliability::add() gave to it.
+  votes.push_back({voter, number_or<std::size_t>(opinion.answer, 0)});
 }
 
 }  // namespace

@@ -7,11 +7,11 @@
 //
 // A TOPIC is "number", or "number/chinese" in another script than Latin.
 #include <algorithm>
-#include <charconv>
 #include <string>
 #include <utility>
 
 #include "answers/trust/reliability.h"
+#include "base/numbers.h"
 
 namespace murmur::moa {
 namespace {
@@ -47,8 +47,10 @@ std::string_view next_part(std::string_view& text, char separator) {
 
 template <class Number>
 bool read_field(std::string_view& line, Number& number) {
-  const std::string_view field = next_part(line, '\t');
-  return std::from_chars(field.data(), field.data() + field.size(), number).ec == std::errc();
+  std::string_view field = next_part(line, '\t');
+  const auto read = take_leading<Number>(field);
+  number = read.value_or(number);
+  return read.has_value();
 }
 
 bool read_field(std::string_view& line, Source& source) {

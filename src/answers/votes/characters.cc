@@ -22,19 +22,6 @@ bool is_in_script(char32_t code, UScriptCode script) {
 
 }  // namespace
 
-CodePoint first_code_point(std::string_view text) {
-  if (text.empty()) { return {}; }
-  const auto byte = [&](std::size_t i) -> std::uint32_t {
-    return static_cast<std::uint8_t>(text[i]);
-  };
-  if (!is_beyond_ascii(text[0])) { return {byte(0), 1}; }
-  const std::size_t size = byte(0) < 0xE0 ? 2 : byte(0) < 0xF0 ? 3 : kCodePointBytesMax;
-  if (size > text.size() || !is_valid_utf8(text.substr(0, size))) { return kBrokenByte; }
-  std::uint32_t code = byte(0) & (0x7FU >> size);
-  for (std::size_t i = 1; i < size; ++i) { code = (code << 6U) | (byte(i) & 0x3FU); }
-  return {code, size};
-}
-
 CodePoint last_code_point(std::string_view text) {
   for (std::size_t size = 1; size <= kCodePointBytesMax && size <= text.size(); ++size) {
     const std::string_view end = text.substr(text.size() - size);

@@ -3,6 +3,8 @@
 #include <cstddef>
 #include <string_view>
 
+#include "base/text.h"
+
 namespace murmur::moa {
 
 /// These classify the bytes of lower-case text.
@@ -13,14 +15,7 @@ constexpr bool is_beyond_ascii(char c) { return static_cast<unsigned char>(c) >=
 /// Also true for the bytes of letters beyond ASCII.
 constexpr bool is_word(char c) { return is_letter(c) || is_digit(c) || is_beyond_ascii(c); }
 
-/// A character of UTF-8 text. A byte that belongs to none is U+FFFD, with size 1.
-struct CodePoint {
-  char32_t code = 0;
-  std::size_t size = 0;  ///< in bytes
-};
-
-/// These return a size and a code of 0 for an empty text.
-[[nodiscard]] CodePoint first_code_point(std::string_view text);
+/// Returns a size and a code of 0 for an empty text.
 [[nodiscard]] CodePoint last_code_point(std::string_view text);
 [[nodiscard]] std::size_t code_point_count(std::string_view text);
 

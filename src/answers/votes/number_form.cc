@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cstdint>
 #include <numeric>
 #include <utility>
@@ -11,6 +10,7 @@
 #include "answers/votes/characters.h"
 #include "answers/votes/plain_text.h"
 #include "answers/votes/wording.h"
+#include "base/numbers.h"
 #include "base/text.h"
 
 namespace murmur::moa {
@@ -49,9 +49,9 @@ std::optional<std::string> as_fraction(std::string_view above, std::string_view 
   const bool negative = above.starts_with('-');
   if (negative) { above.remove_prefix(1); }
   const auto read = [](std::string_view text, std::int64_t& number) {
+    number = number_or(text, number);
     return !text.empty() && text.size() <= kDigitsMax &&
-           text.find_first_not_of(kDigits) == std::string_view::npos &&
-           std::from_chars(text.data(), text.data() + text.size(), number).ec == std::errc();
+           text.find_first_not_of(kDigits) == std::string_view::npos;
   };
   std::int64_t whole = 0;
   if (const std::size_t space = above.find(' '); space != std::string_view::npos) {
@@ -106,12 +106,10 @@ std::size_t take_power_of_ten(std::string_view& text, Tongue tongue) {
     if (!behind_space(text).starts_with(times)) { continue; }
     const std::string_view ten = behind_space(behind_space(text).substr(times.size()));
     if (!ten.starts_with("10^")) { continue; }
-    std::uint8_t power = 0;
-    const auto read = std::from_chars(ten.data() + 3, ten.data() + ten.size(), power);
-    if (read.ec == std::errc()) {
-      text.remove_prefix(static_cast<std::size_t>(read.ptr - text.data()));
-    }
-    return power;
+    std::string_view rest = ten.substr(3);
+    const auto power = take_leading<std::uint8_t>(rest);
+    if (power) { text = rest; }
+    return power.value_or(0);
   }
   return 0;
 }
@@ -132,8 +130,7 @@ std::string as_time(std::string_view numeral, std::string_view behind) {
   };
   const bool is_pm = follows("pm") || follows("p.m");
   if (!is_pm && !follows("am") && !follows("a.m")) { return std::string(numeral); }
-  unsigned hour = 0;
-  std::from_chars(numeral.data(), numeral.data() + numeral.size(), hour);
+  const unsigned hour = number_or(numeral, 0U);
   return std::to_string(hour % 12 + (is_pm ? 12 : 0)).append(numeral.substr(numeral.find(':')));
 }
 

@@ -1,7 +1,6 @@
 #include "answers/votes/vote.h"
 
 #include <algorithm>
-#include <charconv>
 #include <functional>
 #include <map>
 #include <numeric>
@@ -14,6 +13,7 @@
 #include "answers/tuning.h"
 #include "answers/votes/fact_form.h"
 #include "answers/votes/final_answer.h"
+#include "base/numbers.h"
 #include "base/text.h"
 
 namespace murmur::moa {
@@ -144,9 +144,8 @@ namespace {
 std::optional<std::size_t> numbered(std::string_view reply, std::size_t count) {
   const std::size_t at = reply.find_first_of("0123456789");
   if (at == std::string_view::npos) { return std::nullopt; }
-  std::size_t number = 0;
-  const auto read = std::from_chars(reply.data() + at, reply.data() + reply.size(), number);
-  if (read.ec != std::errc() || number < 1 || number > count) { return std::nullopt; }
+  const auto number = number_or<std::size_t>(reply.substr(at), 0);
+  if (number < 1 || number > count) { return std::nullopt; }
   return number - 1;
 }
 

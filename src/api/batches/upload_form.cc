@@ -1,10 +1,10 @@
 #include "api/batches/upload_form.h"
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <utility>
 
+#include "base/numbers.h"
 #include "base/percent.h"
 #include "base/say.h"
 #include "base/text.h"
@@ -147,11 +147,7 @@ std::string name_of_upload(std::string_view sent) {
 }
 
 std::optional<std::int64_t> expiry_seconds(std::string_view digits) {
-  std::int64_t seconds = 0;
-  const char* const end = digits.data() + digits.size();
-  const bool is_number = std::from_chars(digits.data(), end, seconds).ptr == end;
-  if (!is_number || seconds < kExpirySecondsMin || seconds > kExpirySecondsMax) { return {}; }
-  return seconds;
+  return as_number_within<std::int64_t>(digits, kExpirySecondsMin, kExpirySecondsMax);
 }
 
 }  // namespace

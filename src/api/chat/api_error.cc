@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <optional>
 #include <vector>
 
@@ -10,6 +9,7 @@
 #include "api/json/json_members.h"
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
+#include "base/numbers.h"
 #include "base/result.h"
 
 namespace murmur::openai {
@@ -75,11 +75,8 @@ FailureKind kind_of(const ApiError& error) {
 /// Reads whole seconds; the header's other form, a date, is not supported because it needs a clock.
 Duration parse_retry_after(std::string_view text) {
   constexpr std::uint32_t kSecondsMax = 3600;
-  std::uint32_t seconds = 0;
-  const auto [end, ec] = std::from_chars(text.data(), text.data() + text.size(), seconds);
-  if (end != text.data() + text.size()) { return Duration::zero(); }
-  if (ec == std::errc::result_out_of_range) { seconds = kSecondsMax; }
-  return std::chrono::seconds(std::min(seconds, kSecondsMax));
+  if (text.empty() || text.find_first_not_of("0123456789") != text.npos) { return {}; }
+  return std::chrono::seconds(std::min(number_or(text, kSecondsMax), kSecondsMax));
 }
 
 void write_or_null(JsonWriter& out, std::string_view name, std::string_view text) {

@@ -1,6 +1,5 @@
 #include "api/chat/overflow.h"
 
-#include <charconv>
 #include <cstddef>
 #include <memory>
 #include <utility>
@@ -9,6 +8,7 @@
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
 #include "api/ollama/ollama.h"
+#include "base/numbers.h"
 #include "base/say.h"
 
 namespace murmur::openai {
@@ -18,11 +18,7 @@ namespace {
 constexpr std::string_view kBetweenCounts = " tokens, but the model's context holds ";
 
 /// Returns the number at the start of a text, or 0.
-std::uint64_t leading_count(std::string_view text) {
-  std::uint64_t count = 0;
-  std::from_chars(text.begin(), text.end(), count);
-  return count;
-}
+std::uint64_t leading_count(std::string_view text) { return number_or<std::uint64_t>(text, 0); }
 
 std::string openai_words(const std::optional<Overflow>& overflow) {
   if (!overflow) { return "This model's maximum context length is exceeded."; }

@@ -1,7 +1,6 @@
 #include "api/embeddings/embeddings.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <cstdint>
 #include <cstring>
@@ -11,6 +10,7 @@
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
 #include "base/encoding.h"
+#include "base/numbers.h"
 
 namespace murmur::openai {
 namespace {
@@ -121,11 +121,7 @@ constexpr std::size_t kInputsMax = 1'000'000;
 /// Returns the number that follows `label` in llama-server's message, or 0.
 std::size_t limit_in(std::string_view refusal, std::string_view label) {
   const std::size_t at = refusal.find(label);
-  std::size_t limit = 0;
-  if (at == refusal.npos) { return limit; }
-  const std::string_view number = refusal.substr(at + label.size());
-  std::from_chars(number.data(), number.data() + number.size(), limit);
-  return limit;
+  return at == refusal.npos ? 0 : number_or<std::size_t>(refusal.substr(at + label.size()), 0);
 }
 
 /// Returns the texts of an input, which is one text or a list of them. A text is a string or a list

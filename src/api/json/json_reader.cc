@@ -5,11 +5,11 @@
 #include <boost/json/monotonic_resource.hpp>
 #include <boost/json/parser.hpp>
 #include <boost/json/value.hpp>
-#include <charconv>
 #include <cmath>
 #include <utility>
 
 #include "api/json/json_writer.h"
+#include "base/numbers.h"
 #include "base/text.h"
 
 namespace murmur::openai {
@@ -125,16 +125,19 @@ Members members_of(const Field& object) {
 
 }  // namespace murmur::openai
 
-namespace murmur::cli {
+namespace murmur {
 
-const boost::json::object* object_at(const boost::json::object& from, std::string_view key) {
-  const boost::json::value* value = from.if_contains(key);
-  return value == nullptr ? nullptr : value->if_object();
+std::optional<boost::json::object> parse_object(std::string_view text) {
+  boost::system::error_code error;
+  boost::json::value parsed = boost::json::parse(text, error);
+  if (error || !parsed.is_object()) { return std::nullopt; }
+  return std::move(parsed.get_object());
 }
 
-const boost::json::array* array_at(const boost::json::object& from, std::string_view key) {
+const boost::json::object& object_at(const boost::json::object& from, std::string_view key) {
+  static const boost::json::object kNone;
   const boost::json::value* value = from.if_contains(key);
-  return value == nullptr ? nullptr : value->if_array();
+  return value != nullptr && value->is_object() ? value->get_object() : kNone;
 }
 
 std::string text_at(const boost::json::object& from, std::string_view key) {
@@ -163,7 +166,7 @@ bool flag_at(const boost::json::object& from, std::string_view key) {
   return value != nullptr && value->is_bool() && value->get_bool();
 }
 
-}  // namespace murmur::cli
+}  // namespace murmur
 
 namespace murmur::openai {
 namespace {
@@ -194,7 +197,7 @@ std::optional<std::uint64_t> as_whole(const json::value& value) {
   return static_cast<std::uint64_t>(*number);
 }
 
-std::optional<double> as_number(const json::value& value) {
+std::optional<double> as_real(const json::value& value) {
   if (const auto* number = value.if_double()) { return *number; }
   if (const auto* number = value.if_int64()) { return static_cast<double>(*number); }
   if (const auto* number = value.if_uint64()) { return static_cast<double>(*number); }
@@ -245,15 +248,13 @@ std::size_t Field::size() const {
 }
 
 std::optional<double> Field::if_number() const {
-  return exists() ? as_number(*value_) : std::nullopt;
+  return exists() ? as_real(*value_) : std::nullopt;
 }
 
 Field Field::child(std::string_view name) const {
   if (!is_list()) { return is_object() ? (*this)[name] : Field(nullptr, path_, *problem_); }
-  std::size_t index = 0;
-  const auto [end, ec] = std::from_chars(name.data(), name.data() + name.size(), index);
-  const bool is_entry = ec == std::errc() && end == name.data() + name.size() && index < size();
-  return is_entry ? item(index) : Field(nullptr, path_, *problem_);
+  const auto index = as_number<std::size_t>(name);
+  return index && *index < size() ? item(*index) : Field(nullptr, path_, *problem_);
 }
 
 Field Field::operator[](std::string_view key) const {
@@ -290,7 +291,7 @@ std::optional<bool> Field::boolean() const {
 
 std::optional<double> Field::number(double min, double max) const {
   if (!exists()) { return std::nullopt; }
-  const std::optional<double> number = as_number(*value_);
+  const std::optional<double> number = as_real(*value_);
   if (number && *number >= min && *number <= max) { return number; }
   complain("must be a number from " + plain(min) + " to " + plain(max));
   return std::nullopt;

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <string_view>
 
+#include "base/numbers.h"
 #include "base/result.h"
 #include "base/text.h"
 
@@ -200,10 +201,7 @@ constexpr std::size_t kEscapeBytes = 6;  // \uXXXX
 std::uint32_t escaped_unit(std::string_view json, std::size_t at) {
   const std::string_view escape = json.substr(std::min(at, json.size()), kEscapeBytes);
   if (escape.size() < kEscapeBytes || !escape.starts_with("\\u")) { return 0; }
-  std::uint32_t unit = 0;
-  const char* const end = escape.data() + escape.size();
-  const auto parsed = std::from_chars(escape.data() + 2, end, unit, 16);
-  return parsed.ptr == end ? unit : 0;
+  return as_number<std::uint32_t>(escape.substr(2), 16).value_or(0);
 }
 
 bool is_high_surrogate(std::uint32_t unit) { return unit >= 0xd800 && unit < 0xdc00; }

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/io_context.hpp>
-#include <boost/json/parse.hpp>
 #include <chrono>
 #include <csignal>
 #include <exception>
@@ -106,17 +105,14 @@ NodeHealth fetch_health(AskPlace place, const NodeAddress& node) {
   const Result<net::HttpResponse> response =
       fetch(place, client, with_key({.target = "/health"}, node));
   if (!response) { return {}; }
-  boost::system::error_code wrong;
-  const boost::json::value value = boost::json::parse(response->body, wrong);
-  const boost::json::object* const health = value.if_object();
-  if (wrong || health == nullptr) { return {}; }
+  const auto health = parse_object(response->body);
+  if (!health) { return {}; }
   NodeHealth found{text_at(*health, "status"), text_at(*health, "model")};
   found.name = text_at(*health, "node");
   found.why_no_model = text_at(*health, "why_no_model");
   found.context_tokens = count_at(*health, "context_tokens");
-  if (const boost::json::object* const queue = object_at(*health, "queue")) {
-    found.jobs = count_at(*queue, "waiting") + count_at(*queue, "running");
-  }
+  const boost::json::object& queue = object_at(*health, "queue");
+  found.jobs = count_at(queue, "waiting") + count_at(queue, "running");
   return found;
 }
 

@@ -172,14 +172,14 @@ Result<document::Source> extracted_source(boost::asio::io_context& context,
       .program = "/proc/self/exe",
       .arguments = {std::string(extract::kChildCommand), to_word(extract::hint_of(file.name, ""))},
       .starts_at_once = true};
-  std::optional<extract::Extracted<document::Document>> outcome;
+  std::optional<Result<document::Document>> outcome;
   context.restart();
   const auto child = daemon::Extraction::start(
       context.get_executor(), command, *std::move(bytes), extract::kTimeMax,
-      [&outcome](extract::Extracted<document::Document> ended) { outcome = std::move(ended); });
+      [&outcome](Result<document::Document> ended) { outcome = std::move(ended); });
   if (!child) { return Error{file.name + " cannot be read now: " + child.error().message}; }
   while (!outcome) { context.run_one(); }
-  if (!*outcome) { return Error{file.name + " " + outcome->error().reason}; }
+  if (!*outcome) { return Error{file.name + " " + outcome->error().message}; }
   return std::move((*outcome)->source);
 }
 

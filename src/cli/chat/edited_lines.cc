@@ -271,7 +271,6 @@ namespace {
 
 constexpr std::string_view kPasteBegins = "\x1b[200~";
 constexpr std::string_view kPasteEnds = "\x1b[201~";
-constexpr char32_t kReplacement = U'\ufffd';
 
 std::size_t typed_length(unsigned char lead) {
   if (lead < 0xc0U || lead >= 0xf8U) { return 1; }
@@ -296,18 +295,9 @@ std::optional<char32_t> TypedText::take_character() {
   const auto lead = static_cast<unsigned char>(bytes_.front());
   const std::size_t length = typed_length(lead);
   if (bytes_.size() < length) { return std::nullopt; }
-  const std::string sequence = bytes_.substr(0, length);
-  if (!is_valid_utf8(sequence)) {
-    bytes_.erase(0, 1);
-    return kReplacement;
-  }
-  bytes_.erase(0, length);
-  if (length == 1) { return lead; }
-  char32_t character = lead & (0x7fU >> length);
-  for (const char byte : sequence.substr(1)) {
-    character = (character << 6U) | (static_cast<unsigned char>(byte) & 0x3fU);
-  }
-  return character;
+  const CodePoint character = first_code_point(bytes_);
+  bytes_.erase(0, character.size);
+  return character.code;
 }
 
 std::optional<char32_t> TypedText::next() {

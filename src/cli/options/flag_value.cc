@@ -1,12 +1,12 @@
 #include "cli/options/flag_value.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <cstdio>
 #include <utility>
 
 #include "answers/run/strategy.h"
+#include "base/numbers.h"
 #include "base/text.h"
 
 namespace murmur::cli {
@@ -51,24 +51,13 @@ std::string short_text(double number) {
 
 Result<std::uint64_t> parse_integer(std::string_view text, std::uint64_t smallest,
                                     std::uint64_t largest) {
-  std::uint64_t number = 0;
-  const char* end = text.data() + text.size();
-  const auto [stopped, error] = std::from_chars(text.data(), end, number);
-  if (error != std::errc{} || stopped != end || number < smallest || number > largest) {
-    return Error{expected("a whole number", std::to_string(smallest), std::to_string(largest))};
-  }
-  return number;
+  if (const auto number = as_number_within(text, smallest, largest)) { return *number; }
+  return Error{expected("a whole number", std::to_string(smallest), std::to_string(largest))};
 }
 
 Result<double> parse_real(std::string_view text, double smallest, double largest) {
-  double number = 0;
-  const char* end = text.data() + text.size();
-  const auto [stopped, error] = std::from_chars(text.data(), end, number);
-  const bool in_range = number >= smallest && number <= largest;  // also refuses NaN
-  if (error != std::errc{} || stopped != end || !in_range) {
-    return Error{expected("a number", short_text(smallest), short_text(largest))};
-  }
-  return number;
+  if (const auto number = as_number_within(text, smallest, largest)) { return *number; }
+  return Error{expected("a number", short_text(smallest), short_text(largest))};
 }
 
 Result<std::uint64_t> parse_size(std::string_view text) {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "base/text.h"
 
 namespace murmur::cli {
 namespace {
@@ -22,12 +23,8 @@ struct Character {
 
 // Requires a non-empty text.
 Character first_character(std::string_view text) {
-  utf8proc_int32_t code_point = 0;
-  const utf8proc_ssize_t length =
-      utf8proc_iterate(reinterpret_cast<const utf8proc_uint8_t*>(text.data()),
-                       static_cast<utf8proc_ssize_t>(text.size()), &code_point);
-  if (length < 0) { return {text.substr(0, 1)}; }
-  return {text.substr(0, static_cast<std::size_t>(length)), static_cast<std::uint32_t>(code_point)};
+  const auto [code, size] = first_code_point(text);
+  return {text.substr(0, size), code};
 }
 
 std::vector<Character> characters_of(std::string_view text) {

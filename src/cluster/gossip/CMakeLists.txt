@@ -1,1 +1,1 @@
-murmur_module(gossip DEPENDS base)
+murmur_module(gossip DEPENDS base LIBRARIES ZLIB::ZLIB)

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <span>
 
 #include "base/encoding.h"
+#include "base/numbers.h"
 #include "base/text.h"
 
 namespace murmur::membership {
@@ -119,10 +119,7 @@ std::uint64_t steps_above(std::uint64_t number, std::uint64_t step) {
 }
 
 std::uint64_t head_number(std::string_view fingerprint) {
-  const std::string_view digits = fingerprint.substr(0, LeaseFacts::kHeadDigits);
-  std::uint64_t number = 0;
-  (void)std::from_chars(digits.data(), digits.data() + digits.size(), number, 16);
-  return number;
+  return number_or<std::uint64_t>(fingerprint.substr(0, LeaseFacts::kHeadDigits), 0, 16);
 }
 
 }  // namespace

@@ -1,12 +1,12 @@
 #include "cluster/membership/name_book.h"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 #include <system_error>
 #include <utility>
 
 #include "base/encoding.h"
+#include "base/numbers.h"
 #include "cluster/gossip/messages.h"
 
 namespace murmur::membership {
@@ -110,13 +110,12 @@ void NameBook::read_line(std::string_view line) {
     return;
   }
   const std::optional<std::string> key = from_base64(take_until(line, ' '));
-  std::uint32_t incarnation = 0;
-  const bool is_valid =
-      kind == kNameLine && gossip::is_node_name(*first) && key && key->size() == kPublicKeyBytes &&
-      std::from_chars(line.data(), line.data() + line.size(), incarnation).ec == std::errc();
+  const auto incarnation = take_leading<std::uint32_t>(line);
+  const bool is_valid = kind == kNameLine && gossip::is_node_name(*first) && key &&
+                        key->size() == kPublicKeyBytes && incarnation;
   if (!is_valid || holders_.size() == kNamesMax) { return; }
   bind(*first, *key);
-  raise(*first, incarnation, false);
+  raise(*first, *incarnation, false);
 }
 
 bool NameGuard::is_old_news(const Member& entry, const gossip::Alive& claim) const {

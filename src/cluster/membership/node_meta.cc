@@ -1,11 +1,11 @@
 #include "cluster/membership/node_meta.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstddef>
 #include <vector>
 
 #include "base/encoding.h"
+#include "base/numbers.h"
 #include "base/result.h"
 #include "base/text.h"
 #include "cluster/gossip/messages.h"
@@ -50,18 +50,18 @@ std::string from_hex(std::string_view digits, std::size_t bytes) {
   if (digits.size() != 2 * bytes) { return {}; }
   std::string out;
   for (std::size_t i = 0; i < digits.size(); i += 2) {
-    unsigned byte = 0;
-    const auto [end, ec] = std::from_chars(digits.data() + i, digits.data() + i + 2, byte, 16);
-    if (ec != std::errc() || end != digits.data() + i + 2) { return {}; }
-    out += static_cast<char>(byte);
+    const auto byte = as_number<unsigned>(digits.substr(i, 2), 16);
+    if (!byte) { return {}; }
+    out += static_cast<char>(*byte);
   }
   return out;
 }
 
 template <class Number>
 bool read(std::string_view text, Number& into) {
-  const auto [end, ec] = std::from_chars(text.data(), text.data() + text.size(), into);
-  return ec == std::errc() && end == text.data() + text.size();
+  const auto number = as_number<Number>(text);
+  into = number.value_or(into);
+  return number.has_value();
 }
 
 bool read_speeds(std::string_view text, NodeMeta& into) {

@@ -1,9 +1,9 @@
 #include "daemon/cluster/answer_counts.h"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
+#include "base/numbers.h"
 #include "base/text.h"
 
 namespace murmur::daemon {
@@ -16,10 +16,8 @@ AnswerCounts AnswerCounts::from_text(std::string_view text) {
     text.remove_prefix(end + 1);
     const std::size_t tab = line.find('\t');
     if (tab == std::string_view::npos || read.counts_.size() == kMembersMax) { continue; }
-    std::uint64_t count = 0;
-    const auto [stopped, ec] = std::from_chars(line.data(), line.data() + tab, count);
-    if (ec != std::errc() || stopped != line.data() + tab || count > kCountMax) { continue; }
-    read.counts_.emplace(line.substr(tab + 1), count);
+    const auto count = as_number_within<std::uint64_t>(line.substr(0, tab), 0, kCountMax);
+    if (count) { read.counts_.emplace(line.substr(tab + 1), *count); }
   }
   return read;
 }

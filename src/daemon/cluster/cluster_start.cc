@@ -9,12 +9,13 @@
 #include <optional>
 #include <utility>
 
+#include "base/backoff.h"
 #include "base/encoding.h"
 #include "base/say.h"
 #include "net/asio.h"
 #include "net/crypto/aes_gcm.h"
 #include "net/endpoint.h"
-#include "net/peer/gossip_member.h"
+#include "net/peer/gossip_lookup.h"
 
 namespace murmur::daemon {
 namespace {
@@ -119,7 +120,7 @@ asio::awaitable<void> ClusterSeeker::run() {
     if (alone) { co_await look(); }
     if (stopped_) { co_return; }
     timer_.expires_after(alone ? pause : kLookAgain);
-    pause = alone ? std::min(2 * pause, kPauseMax) : kPauseMin;
+    pause = alone ? next_pause(pause, kPauseMin, kPauseMax) : kPauseMin;
     co_await timer_.async_wait(net::kNoThrow);
   }
 }

@@ -5,13 +5,13 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <charconv>
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
 #include <limits>
 #include <optional>
 
+#include "base/numbers.h"
 #include "base/text.h"
 #include "cluster/membership/device_facts.h"
 #include "daemon/cluster/cluster_start.h"
@@ -243,14 +243,11 @@ Result<void> DataFolder::save_book(Book which, const membership::NameBook& book)
 std::uint32_t DataFolder::last_incarnation() const {
   const Result<std::string> text = read_file(file(kIncarnation), kFileBytesMax);
   if (!text) { return 0; }
-  std::uint32_t last = 0;
-  const char* const end = text->data() + text->size();
-  const auto [stopped, ec] = std::from_chars(text->data(), end, last);
+  std::string_view rest = *text;
+  const std::uint32_t last = take_leading<std::uint32_t>(rest).value_or(0);
   // A damaged file does no harm while the clock is right; otherwise the other members' records make
   // the node raise its incarnation.
-  if (ec != std::errc() || stopped == end || *stopped != '\n' || last > kIncarnationMax) {
-    return 0;
-  }
+  if (!rest.starts_with('\n') || last > kIncarnationMax) { return 0; }
   return last;
 }
 
@@ -306,10 +303,9 @@ Result<void> DataFolder::save_answers(std::string_view text) { return write(kAns
 std::uint64_t DataFolder::lend_limit() const {
   const Result<std::string> text = read_file(file(kLendFile), kFileBytesMax);
   if (!text) { return 0; }
-  std::uint64_t bytes = 0;
-  const char* const end = text->data() + text->size();
-  const auto [stopped, ec] = std::from_chars(text->data(), end, bytes);
-  return ec == std::errc() && stopped != end && *stopped == '\n' ? bytes : 0;
+  std::string_view rest = *text;
+  const std::uint64_t bytes = take_leading<std::uint64_t>(rest).value_or(0);
+  return rest.starts_with('\n') ? bytes : 0;
 }
 
 Result<void> DataFolder::save_lend_limit(std::uint64_t bytes) {

@@ -119,13 +119,12 @@ std::unique_ptr<DocumentStore::Pending> DocumentStore::admit(const std::shared_p
   upload->name = name.empty() ? "the file" : printable(name);
   upload->done = std::move(done);
   upload->hash.add(upload->hint + "\n");
-  std::optional<Refusal> refusal;
+  std::optional<Error> refusal;
   if (bytes.size() > kFileBytesMax) {
-    refusal = {Refusal::Kind::TooLarge,
-               extract::too_large(say("over_megabytes", kFileBytesMax >> 20U)).reason};
+    refusal = extract::too_large(say("over_megabytes", kFileBytesMax >> 20U));
   } else if (pending_ >= config_.pending_max ||
              pending_bytes_ + bytes.size() > config_.pending_bytes_max) {
-    refusal = {Refusal::Kind::Busy, say("file_must_wait")};
+    refusal = {say("file_must_wait"), Error::Kind::Busy};
   } else {
     ++pending_;
     pending_bytes_ += bytes.size();
@@ -170,7 +169,7 @@ void DocumentStore::enqueue(const std::shared_ptr<Upload>& upload) {
     job.wait.async_wait([this, weak = std::weak_ptr(*found)](net::error_code error) {
       const std::shared_ptr<Job> late = weak.lock();
       if (!error && late && !late->extraction) {
-        refuse(late, Refusal::Kind::Busy, say("file_must_wait"));
+        end(late, Error{say("file_must_wait"), Error::Kind::Busy});
       }
     });
   }
@@ -195,7 +194,7 @@ void DocumentStore::start_jobs() {
                                      on_extracted(weak.lock(), std::move(outcome));
                                    });
   if (!started) {
-    return refuse(job, Refusal::Kind::Busy, say("file_not_now", started.error().message));
+    return end(job, Error{say("file_not_now", started.error().message), Error::Kind::Busy});
   }
   job->extraction = *std::move(started);
   job->wait.cancel();
@@ -203,24 +202,16 @@ void DocumentStore::start_jobs() {
 
 void DocumentStore::on_extracted(const std::shared_ptr<Job>& job, Outcome outcome) {
   if (!outcome) {
-    const bool is_too_large = outcome.error().is_too_large;
-    const Refusal refusal{is_too_large ? Refusal::Kind::TooLarge : Refusal::Kind::Unreadable,
-                          outcome.error().reason};
-    refusals_.emplace_back(job->id, refusal);
+    refusals_.emplace_back(job->id, outcome.error());
     if (refusals_.size() > config_.refusals_max) { refusals_.pop_front(); }
-    return end(job, refusal);
+    return end(job, outcome.error());
   }
   const auto document = std::make_shared<const document::Document>(*std::move(outcome));
   cache_.add(job->id, document);
   end(job, Stored{job->id, document});
 }
 
-void DocumentStore::refuse(const std::shared_ptr<Job>& job, Refusal::Kind kind,
-                           const Sentence& reason) {
-  end(job, Refusal{kind, reason});
-}
-
-void DocumentStore::end(const std::shared_ptr<Job>& job, const Result<Stored, Refusal>& result) {
+void DocumentStore::end(const std::shared_ptr<Job>& job, const Result<Stored>& result) {
   const std::vector<std::shared_ptr<Upload>> uploads = std::exchange(job->uploads, {});
   for (const auto& upload : uploads) { upload->job.reset(); }
   jobs_.remove(job);
@@ -232,11 +223,11 @@ void DocumentStore::end(const std::shared_ptr<Job>& job, const Result<Stored, Re
   for (const auto& upload : uploads) { answer(*upload, result); }
 }
 
-void DocumentStore::answer(Upload& upload, Result<Stored, Refusal> result) {
+void DocumentStore::answer(Upload& upload, Result<Stored> result) {
   const Done done = std::move(upload.done);
   release(upload);
   if (!result) {
-    result = Refusal{result.error().kind, say("file_refused", upload.name, result.error().message)};
+    result = Error{say("file_refused", upload.name, result.error().message), result.error().kind};
   }
   if (done) { done(std::move(result)); }
 }
@@ -250,7 +241,7 @@ void DocumentStore::release(Upload& upload) {
   const std::shared_ptr<Job> job = std::exchange(upload.job, {}).lock();
   if (!job) { return; }
   std::erase_if(job->uploads, [&](const auto& other) { return other.get() == &upload; });
-  if (job->uploads.empty()) { end(job, Refusal{}); }
+  if (job->uploads.empty()) { end(job, Error{}); }
 }
 
 }  // namespace murmur::daemon

@@ -75,7 +75,7 @@ class DocumentStore final : public http::DocumentService {
   struct Upload;
   struct Job;
   class Ticket;
-  using Outcome = extract::Extracted<document::Document>;
+  using Outcome = Result<document::Document>;
 
   std::unique_ptr<Pending> admit(const std::shared_ptr<Upload>& upload, const std::string& name,
                                  const std::string& media_type, std::string bytes, Done done);
@@ -83,16 +83,15 @@ class DocumentStore final : public http::DocumentService {
   void enqueue(const std::shared_ptr<Upload>& upload);
   void start_jobs();
   void on_extracted(const std::shared_ptr<Job>& job, Outcome outcome);
-  void refuse(const std::shared_ptr<Job>& job, Refusal::Kind kind, const Sentence& reason);
-  void end(const std::shared_ptr<Job>& job, const Result<Stored, Refusal>& result);
-  void answer(Upload& upload, Result<Stored, Refusal> result);
+  void end(const std::shared_ptr<Job>& job, const Result<Stored>& result);
+  void answer(Upload& upload, Result<Stored> result);
   void release(Upload& upload);
 
   boost::asio::any_io_executor executor_;
   DocumentStoreConfig config_;
   DocumentCache cache_;
   std::list<std::shared_ptr<Job>> jobs_;  // running and waiting, oldest first
-  using Refused = std::pair<std::string, Refusal>;
+  using Refused = std::pair<std::string, Error>;
   std::deque<Refused> refusals_;  // with their files' ids, oldest first
   std::size_t pending_ = 0;
   std::size_t pending_bytes_ = 0;

@@ -16,11 +16,11 @@ namespace {
 /// The child is a shell command. With `cat`, a packed document comes back as itself.
 class DocumentStoreTest : public testing::Test {
  protected:
-  using Kind = DocumentStore::Refusal::Kind;
+  using Kind = Error::Kind;
 
   struct Call {
     std::unique_ptr<DocumentStore::Pending> pending;
-    std::optional<Result<DocumentStore::Stored, DocumentStore::Refusal>> result;
+    std::optional<Result<DocumentStore::Stored>> result;
 
     [[nodiscard]] DocumentStore::Stored stored() const {
       return result && *result ? **result : DocumentStore::Stored{};
@@ -97,10 +97,10 @@ TEST_F(DocumentStoreTest, TheLeastRecentlyUsedDocumentMakesRoom) {
 
 TEST_F(DocumentStoreTest, ARefusalNamesEachFile) {
   open("cat");
-  const Call& first = add(extract::pack(extract::Refusal{"is a scan"}), "a.pdf");
-  const Call& second = add(extract::pack(extract::Refusal{"is a scan"}), "");
-  EXPECT_TRUE(ended(second).is_refused(Kind::Unreadable, "the file is a scan"));
-  EXPECT_TRUE(first.is_refused(Kind::Unreadable, "a.pdf is a scan"));
+  const Call& first = add(extract::pack(Error{"is a scan"}), "a.pdf");
+  const Call& second = add(extract::pack(Error{"is a scan"}), "");
+  EXPECT_TRUE(ended(second).is_refused(Kind::Failed, "the file is a scan"));
+  EXPECT_TRUE(first.is_refused(Kind::Failed, "a.pdf is a scan"));
   const Call& huge = add(std::string(DocumentStore::kFileBytesMax + 1, 'a'));
   EXPECT_TRUE(ended(huge).is_refused(Kind::TooLarge, "a.txt has more than 52 MB"));
 }
@@ -124,9 +124,9 @@ TEST_F(DocumentStoreTest, TheLatestRefusalsAreRepeatedForFilesOfEarlierTurns) {
 
 TEST_F(DocumentStoreTest, SurvivesAChildThatCrashesLiesOrNeverEnds) {
   open("kill -TERM $$");
-  EXPECT_TRUE(ended(add("x")).is_refused(Kind::Unreadable, "a.txt could not be read"));
+  EXPECT_TRUE(ended(add("x")).is_refused(Kind::Failed, "a.txt could not be read"));
   open("cat");
-  EXPECT_TRUE(ended(add("nonsense")).is_refused(Kind::Unreadable, "a.txt could not be read"));
+  EXPECT_TRUE(ended(add("nonsense")).is_refused(Kind::Failed, "a.txt could not be read"));
   open("cat /dev/zero");
   EXPECT_TRUE(ended(add("x")).is_refused(Kind::TooLarge, "a.txt has more text"));
   open("tail -f /dev/null", {.time_max = 0s});

@@ -45,7 +45,7 @@ struct Extraction::State : std::enable_shared_from_this<State> {
       if (error) { return; }
       const auto seconds = std::chrono::ceil<std::chrono::seconds>(time_max).count();
       // With its low priority, the child is also slow while other programs use all cores.
-      self->end(extract::Refusal{say("file_too_slow", seconds), true});
+      self->end(Error{say("file_too_slow", seconds), Error::Kind::TooLarge});
     });
   }
 
@@ -58,10 +58,10 @@ struct Extraction::State : std::enable_shared_from_this<State> {
       return end(extract::too_large(say("over_device")));
     }
     const std::string how = has_succeeded ? "an invalid answer" : engine::to_string(*exit);
-    end(extract::Refusal{say("file_reader_ended", how)});
+    end(Error{say("file_reader_ended", how)});
   }
 
-  void end(extract::Extracted<document::Document> outcome) {
+  void end(Result<document::Document> outcome) {
     const Done call = std::exchange(done, nullptr);
     close();
     if (call) { call(std::move(outcome)); }

@@ -16,7 +16,7 @@ namespace murmur::daemon {
 /// child and all that it has started.
 class Extraction {
  public:
-  using Done = std::function<void(extract::Extracted<document::Document>)>;
+  using Done = std::function<void(Result<document::Document>)>;
 
   /// Calls `done` once and later, unless the result is destroyed before; `done` may destroy it.
   [[nodiscard]] static Result<std::unique_ptr<Extraction>> start(

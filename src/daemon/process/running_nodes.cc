@@ -6,6 +6,7 @@
 #include <tuple>
 #include <utility>
 
+#include "api/json/json_reader.h"
 #include "daemon/device/data_folder.h"
 #include "platform/files.h"
 
@@ -44,27 +45,14 @@ std::optional<RunningNode> read_entry(const std::string& path) {
   }
   const Result<std::string> text = read_private_file(path, kEntryBytesMax);
   if (!text) { return std::nullopt; }
-  boost::system::error_code wrong;
-  const json::value value = json::parse(*text, wrong);
-  const json::object* const object = value.if_object();
-  if (wrong || object == nullptr) { return std::nullopt; }
-  const auto number = [&](const char* key) {
-    const json::value* const found = object->if_contains(key);
-    return found != nullptr && found->is_int64() ? found->get_int64() : 0;
-  };
-  const auto words = [&](const char* key) {
-    const json::value* const found = object->if_contains(key);
-    return found != nullptr && found->is_string() ? std::string(found->get_string()) : "";
-  };
-  RunningNode node{static_cast<pid_t>(number("pid")), words("url"), words("source"),
-                   number("since"), words("data")};
-  const auto is_set = [&](const char* key) {
-    const json::value* const found = object->if_contains(key);
-    return found != nullptr && *found == json::value(true);
-  };
-  node.stops_when_idle = is_set("stops_when_idle");
-  node.context_tokens = static_cast<std::uint32_t>(number("ctx"));
-  node.stopping = is_set("stopping");
+  const auto entry = parse_object(*text);
+  if (!entry) { return std::nullopt; }
+  RunningNode node{static_cast<pid_t>(count_at(*entry, "pid")), text_at(*entry, "url"),
+                   text_at(*entry, "source"), static_cast<std::int64_t>(count_at(*entry, "since")),
+                   text_at(*entry, "data")};
+  node.stops_when_idle = flag_at(*entry, "stops_when_idle");
+  node.context_tokens = static_cast<std::uint32_t>(count_at(*entry, "ctx"));
+  node.stopping = flag_at(*entry, "stopping");
   return node.pid > 0 ? std::optional(std::move(node)) : std::nullopt;
 }
 

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <concepts>
 #include <filesystem>
 #include <random>
@@ -12,6 +11,7 @@
 #include <string_view>
 
 #include "answers/exam/generated.h"
+#include "base/numbers.h"
 #include "base/text.h"
 #include "cluster/gossip/messages.h"
 #include "engine/launch.h"
@@ -174,12 +174,10 @@ void read_setting(std::string_view text, std::vector<std::string>& into) {
     text.remove_prefix(std::min(into.back().size() + 1, text.size()));
   }
 }
-bool read_setting(std::string_view text, std::integral auto& into) {
-  return std::from_chars(text.data(), text.data() + text.size(), into).ec == std::errc();
-}
+void read_setting(std::string_view text, std::integral auto& into) { into = number_or(text, into); }
 template <std::integral Number>
 void read_setting(std::string_view text, std::optional<Number>& into) {
-  if (Number number = 0; read_setting(text, number)) { into = number; }
+  if (const auto number = take_leading<Number>(text)) { into = number; }
 }
 
 std::string absolute_or_empty(const std::string& path) {

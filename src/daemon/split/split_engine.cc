@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/backoff.h"
 #include "base/result.h"
 #include "base/say.h"
 #include "net/asio.h"
@@ -149,7 +150,7 @@ asio::awaitable<void> SplitEngine::run(std::shared_ptr<SplitEngine> /*kept_alive
     if (was_settled) { retry = kRetryFirst; }
     if (was_settled || lender_failed_) { continue; }
     co_await pause(retry);
-    retry = std::min(retry * 2, kRetryMax);
+    retry = next_pause(retry, kRetryFirst, kRetryMax);
   }
 }
 

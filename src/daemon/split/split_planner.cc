@@ -9,6 +9,7 @@
 #include <utility>
 #include <variant>
 
+#include "base/backoff.h"
 #include "base/byte_text.h"
 #include "base/say.h"
 #include "engine/device_facts.h"
@@ -204,7 +205,7 @@ void SplitPlanner::avoid(const std::string& lender, Sentence why) {
   Avoided& avoided = avoided_[lender];
   const bool is_in_row = avoided.pause > Duration::zero() && now < avoided.until + kAvoidMax;
   avoided.why = std::move(why);
-  avoided.pause = is_in_row ? std::min(avoided.pause * 2, kAvoidMax) : kAvoidFirst;
+  avoided.pause = next_pause(is_in_row ? avoided.pause : Duration{}, kAvoidFirst, kAvoidMax);
   avoided.until = now + avoided.pause;
 }
 

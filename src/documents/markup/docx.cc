@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/numbers.h"
 #include "base/say.h"
 #include "base/text.h"
 #include "documents/markup/parser.h"
@@ -355,7 +356,7 @@ class BodyReader final : public RunReader {
   std::vector<std::string> due_notes_;
 };
 
-Refusal other_archive(const ZipArchive& archive) {
+Error other_archive(const ZipArchive& archive) {
   if (archive.has("xl/workbook.xml") || archive.has("xl/workbook.bin")) {
     return {say("file_excel")};
   }
@@ -384,7 +385,7 @@ void add_headers_and_footers(ZipArchive& archive, TextBuilder& out) {
 
 }  // namespace
 
-Extracted<document::Source> read_docx(std::string_view bytes) {
+Result<document::Source> read_docx(std::string_view bytes) {
   std::optional<ZipArchive> archive = ZipArchive::open(bytes);
   if (!archive) { return damaged(say("format_word_or_zip")); }
   const std::vector<std::string> paths = archive->paths();
@@ -405,7 +406,7 @@ Extracted<document::Source> read_docx(std::string_view bytes) {
   if (archive->failure()) { return *archive->failure(); }
   document::Source source = out.finish();
   if (reader.unread == 0) { return source; }
-  if (source.text.empty()) { return Refusal{say("file_only_pictures")}; }
+  if (source.text.empty()) { return Error{say("file_only_pictures")}; }
   source.gaps.push_back(reader.unread == 1 ? say("picture_not_read")
                                            : say("pictures_not_read", reader.unread));
   return source;
@@ -454,7 +455,7 @@ void ZipArchive::parse(const std::string& path, MarkupHandler& handler) {
   if (is_too_large) {
     failure_ = too_large(say("over_unpacked", kUnpackedBytesMax >> 20U));
   } else if (declared.encryption_method != ZIP_EM_NONE) {
-    failure_ = Refusal{say("file_zip_locked")};
+    failure_ = Error{say("file_zip_locked")};
   } else if (!is_read || is_broken) {
     failure_ = damaged(say("format_word"));
   }

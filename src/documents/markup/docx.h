@@ -16,7 +16,7 @@ namespace murmur::extract {
 /// Reads a ZIP archive as a Word document, or says which other kind of archive it is. The text is
 /// that with all tracked changes accepted. Footnotes and comments follow their paragraph or table,
 /// and headers and footers come last. There are no pages, because the file does not hold them.
-[[nodiscard]] Extracted<document::Source> read_docx(std::string_view bytes);
+[[nodiscard]] Result<document::Source> read_docx(std::string_view bytes);
 
 }  // namespace murmur::extract
 
@@ -38,14 +38,14 @@ class ZipArchive {
 
   /// Parses a file if it is there. After a failure it does nothing, and failure() says why.
   void parse(const std::string& path, MarkupHandler& handler);
-  [[nodiscard]] const std::optional<Refusal>& failure() const { return failure_; }
+  [[nodiscard]] const std::optional<Error>& failure() const { return failure_; }
 
  private:
   explicit ZipArchive(zip* archive);
 
   std::unique_ptr<zip, void (*)(zip*)> archive_;
   std::uint64_t unpacked_bytes_ = 0;
-  std::optional<Refusal> failure_;
+  std::optional<Error> failure_;
 };
 
 }  // namespace murmur::extract

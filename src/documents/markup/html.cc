@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/numbers.h"
 #include "base/say.h"
 #include "base/text.h"
 #include "documents/markup/parser.h"
@@ -123,13 +124,13 @@ bool looks_like_html(std::string_view text) {
          rest.starts_with("<head>");
 }
 
-Extracted<document::Source> read_html(std::string_view page) {
+Result<document::Source> read_html(std::string_view page) {
   TextBuilder out;
   PageReader reader(out);
   parse_html(page, reader);
   if (out.is_full()) { return too_much_text(); }
   document::Source source = out.finish();
-  if (trimmed(source.text).empty()) { return Refusal{say("file_web_page_empty")}; }
+  if (trimmed(source.text).empty()) { return Error{say("file_web_page_empty")}; }
   return source;
 }
 

@@ -11,6 +11,6 @@ namespace murmur::extract {
 [[nodiscard]] bool looks_like_html(std::string_view text);
 
 /// Returns the text that a browser shows without scripts and style sheets. Requires UTF-8.
-[[nodiscard]] Extracted<document::Source> read_html(std::string_view page);
+[[nodiscard]] Result<document::Source> read_html(std::string_view page);
 
 }  // namespace murmur::extract

@@ -14,6 +14,7 @@
 
 #include "answers/document/document.h"
 #include "answers/prompt/token_estimate.h"
+#include "base/numbers.h"
 #include "base/text.h"
 #include "documents/text/characters.h"
 

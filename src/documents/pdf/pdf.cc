@@ -60,7 +60,7 @@ bool read_rows(int descriptor, const std::function<bool(std::string_view)>& take
   });
 }
 
-Refusal failure_of(int status, std::string_view complaints) {
+Error failure_of(int status, std::string_view complaints) {
   if (WIFEXITED(status) && WEXITSTATUS(status) == kNotFound) { return {say("pdftotext_missing")}; }
   if (contains(complaints, "Usage: pdftotext")) { return {say("pdftotext_too_old")}; }
   if (contains(complaints, "Incorrect password") || contains(complaints, "security handler") ||
@@ -73,7 +73,7 @@ Refusal failure_of(int status, std::string_view complaints) {
   return damaged("PDF");
 }
 
-Refusal cannot_start() {
+Error cannot_start() {
   return {say("pdftotext_not_started", std::generic_category().message(errno))};
 }
 
@@ -81,8 +81,8 @@ Refusal cannot_start() {
 /// table of words (-tsv). If `take_row` returns false, the file has too much text. Returns the
 /// first complaints of a run that succeeded. No file on a disk is involved. Requires a single
 /// thread.
-Extracted<std::string> run_pdftotext(std::string_view pdf,
-                                     const std::function<bool(std::string_view)>& take_row) {
+Result<std::string> run_pdftotext(std::string_view pdf,
+                                  const std::function<bool(std::string_view)>& take_row) {
   const Descriptor input(::memfd_create("pdf", MFD_CLOEXEC));
   const Descriptor errors(::memfd_create("errors", MFD_CLOEXEC));
   std::array<int, 2> ends{-1, -1};
@@ -106,7 +106,7 @@ Extracted<std::string> run_pdftotext(std::string_view pdf,
   ::lseek(errors.number(), 0, SEEK_SET);
   read_all(errors.number(), [&](std::string_view piece) { return !(complaints += piece).empty(); });
   if (status != 0) { return failure_of(status, complaints); }
-  return Extracted<std::string>(boost::system::in_place_value, std::move(complaints));
+  return Result<std::string>(boost::system::in_place_value, std::move(complaints));
 }
 
 using Paragraphs = std::vector<PdfParagraph>;
@@ -223,9 +223,9 @@ document::Source source_of(std::vector<PdfPage> pages) {
 
 }  // namespace
 
-Extracted<document::Source> read_pdf(std::string_view bytes) {
+Result<document::Source> read_pdf(std::string_view bytes) {
   PageCollector collector;
-  const Extracted<std::string> complaints =
+  const Result<std::string> complaints =
       run_pdftotext(bytes, [&](std::string_view row) { return collector.add_row(row); });
   if (!complaints) { return complaints.error(); }
   // Poppler also complains about harmless faults, but these lose text.
@@ -242,8 +242,8 @@ Extracted<document::Source> read_pdf(std::string_view bytes) {
   }
   if (blank.size() == pages.size()) {
     if (is_damaged || pages.empty()) { return damaged("PDF"); }
-    if (contains(*complaints, "language pack")) { return Refusal{say("file_needs_fonts")}; }
-    return Refusal{say("file_scan")};
+    if (contains(*complaints, "language pack")) { return Error{say("file_needs_fonts")}; }
+    return Error{say("file_scan")};
   }
   document::Source source = source_of(std::move(pages));
   if (!blank.empty()) { source.gaps.push_back(without_text(blank)); }

@@ -9,6 +9,6 @@ namespace murmur::extract {
 
 /// Returns a PDF's text with its pages and headings. Pages without text are named in the gaps; if
 /// all are without, the file is refused.
-[[nodiscard]] Extracted<document::Source> read_pdf(std::string_view bytes);
+[[nodiscard]] Result<document::Source> read_pdf(std::string_view bytes);
 
 }  // namespace murmur::extract

@@ -4,7 +4,6 @@
 #include <unicode/utf8.h>
 
 #include <algorithm>
-#include <array>
 #include <cstdint>
 
 namespace murmur::extract {
@@ -54,13 +53,6 @@ char32_t last_character(std::string_view text) {
   char32_t last = 0;
   while (!text.empty()) { last = take_character(text); }
   return last;
-}
-
-void append_character(std::string& text, char32_t character) {
-  std::array<std::uint8_t, U8_MAX_LENGTH> bytes{};
-  std::size_t length = 0;
-  U8_APPEND_UNSAFE(bytes, length, character);
-  text.append(reinterpret_cast<const char*>(bytes.data()), length);
 }
 
 bool needs_no_space(char32_t character) {

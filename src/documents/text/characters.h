@@ -1,21 +1,19 @@
 #pragma once
 
 #include <algorithm>
-#include <charconv>
 #include <string>
 #include <string_view>
+
+#include "base/text.h"
 
 // All functions accept damaged UTF-8, whose stray bytes count as U+FFFD.
 
 namespace murmur::extract {
 
-inline constexpr char32_t kReplacement = 0xFFFD;
-
 /// Removes the first character from `rest` and returns it; 0 if there is none.
 char32_t take_character(std::string_view& rest);
 [[nodiscard]] char32_t first_character(std::string_view text);
 [[nodiscard]] char32_t last_character(std::string_view text);
-void append_character(std::string& text, char32_t character);
 
 /// Returns whether a character belongs to a script without spaces between words, such as Chinese.
 [[nodiscard]] bool needs_no_space(char32_t character);
@@ -54,13 +52,6 @@ inline std::string_view take_until(std::string_view& rest, char separator) {
     if (take_until(words, ' ') == word) { return true; }
   }
   return false;
-}
-
-/// Returns the number with which `text` begins, or `otherwise`.
-template <class Number>
-[[nodiscard]] Number number_or(std::string_view text, Number otherwise) {
-  std::from_chars(text.data(), text.data() + text.size(), otherwise);
-  return otherwise;
 }
 
 }  // namespace murmur::extract

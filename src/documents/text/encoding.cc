@@ -130,7 +130,7 @@ Decoded with_damage_noted(std::string_view text) {
   return decoded;
 }
 
-Extracted<Decoded> decode_by_guess(std::string_view bytes) {
+Result<Decoded> decode_by_guess(std::string_view bytes) {
   const std::string sample = telling_sample(bytes);
   const Census as_utf8 = census_of(sample);
   if (as_utf8.others >= 2 * as_utf8.broken) { return with_damage_noted(bytes); }
@@ -147,7 +147,7 @@ Extracted<Decoded> decode_by_guess(std::string_view bytes) {
   }
   // This also reads files in which some lines are UTF-8.
   if (const Result<std::string> mixed = decode_text(bytes)) { return Decoded{cleaned(*mixed)}; }
-  if (looks_like_other_script(sample)) { return Refusal{say("file_encoding_unknown")}; }
+  if (looks_like_other_script(sample)) { return Error{say("file_encoding_unknown")}; }
   return with_damage_noted(to_utf8(bytes, kWestern).value_or(""));
 }
 
@@ -160,11 +160,11 @@ std::optional<std::string> wide_encoding(std::string_view bytes) {
 
 }  // namespace
 
-Extracted<Decoded> decode(std::string_view bytes, const std::string& charset) {
+Result<Decoded> decode(std::string_view bytes, const std::string& charset) {
   if (const auto wide = wide_encoding(bytes)) {
     return with_damage_noted(to_utf8(bytes, *wide).value_or(""));
   }
-  if (has_many_controls(bytes)) { return Refusal{say("file_binary")}; }
+  if (has_many_controls(bytes)) { return Error{say("file_binary")}; }
   if (is_valid_utf8(bytes)) {
     // Japanese mail switches to its characters with escape sequences, and needs only seven bits.
     const bool is_jis = contains(bytes, "\x1b$B") && std::ranges::none_of(bytes, is_beyond_ascii);

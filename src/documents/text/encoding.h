@@ -17,7 +17,7 @@ struct Decoded {
 /// Decodes text in any usual encoding, and refuses binary data. A byte order mark decides first,
 /// then valid UTF-8, then `charset`, which may be empty or wrong, and last the statistics of the
 /// bytes.
-[[nodiscard]] Extracted<Decoded> decode(std::string_view bytes, const std::string& charset);
+[[nodiscard]] Result<Decoded> decode(std::string_view bytes, const std::string& charset);
 
 /// Returns the name after the first "charset=" or "encoding=" in lower case, or an empty string.
 [[nodiscard]] std::string charset_in(std::string_view text);

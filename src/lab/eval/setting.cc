@@ -1,8 +1,8 @@
 #include "lab/eval/setting.h"
 
 #include <algorithm>
-#include <charconv>
 
+#include "base/numbers.h"
 #include "base/text.h"
 
 namespace murmur::eval {
@@ -13,11 +13,7 @@ std::optional<std::uint32_t> value_of(std::string_view part, std::string_view na
                                       std::uint32_t most) {
   part = trimmed(part);
   if (!part.starts_with(name)) { return std::nullopt; }
-  part.remove_prefix(name.size());
-  std::uint32_t value = 0;
-  const auto read = std::from_chars(part.data(), part.data() + part.size(), value);
-  const bool whole = read.ec == std::errc() && read.ptr == part.data() + part.size();
-  return whole && value <= most ? std::optional(value) : std::nullopt;
+  return as_number_within<std::uint32_t>(part.substr(name.size()), 0, most);
 }
 
 Result<Setting> parse_setting(std::string_view text, const SettingLimits& limits) {

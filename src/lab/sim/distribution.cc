@@ -1,12 +1,12 @@
 #include "lab/sim/distribution.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <optional>
 #include <string>
 #include <utility>
 
+#include "base/numbers.h"
 #include "base/overloaded.h"
 #include "base/result.h"
 #include "base/text.h"
@@ -75,12 +75,7 @@ namespace {
 
 /// Reads all of `text` as a number in [0, largest].
 std::optional<double> number(std::string_view text, double largest) {
-  double value = 0;
-  const char* end = text.data() + text.size();
-  const auto [stopped, error] = std::from_chars(text.data(), end, value);
-  const bool in_range = value >= 0 && value <= largest;  // also refuses NaN
-  if (error != std::errc{} || stopped != end || !in_range) { return std::nullopt; }
-  return value;
+  return as_number_within(text, 0.0, largest);
 }
 
 /// Returns the text before the first `mark` and the text after it; without a `mark`, all of it and

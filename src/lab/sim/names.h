@@ -1,13 +1,13 @@
 #pragma once
 
 #include <array>
-#include <charconv>
 #include <cstddef>
 #include <cstdint>
 #include <string>
 #include <string_view>
 
 #include "answers/prompt/generation.h"
+#include "base/numbers.h"
 #include "cluster/gossip/endpoint.h"
 
 // Names of simulated hosts. Hosts are numbered from 0, their names and nodes from 1.
@@ -50,9 +50,7 @@ namespace murmur::sim {
 
 /// Returns 0 for any other text.
 [[nodiscard]] inline std::uint32_t tokens_of(std::string_view text) {
-  std::uint32_t tokens = 0;
-  std::from_chars(text.data(), text.data() + text.size(), tokens);
-  return tokens;
+  return number_or<std::uint32_t>(text, 0);
 }
 
 /// Returns the length of all parts of a prompt together.

@@ -11,8 +11,8 @@
 #include "base/text.h"
 #include "engine/gguf_check.h"
 #include "models/convert/encoder_tokenizer.h"
-#include "models/convert/gguf_head.h"
 #include "models/convert/safetensors.h"
+#include "models/gguf/gguf_head.h"
 #include "platform/files.h"
 
 namespace murmur::models {

@@ -4,7 +4,7 @@
 
 #include "base/result.h"
 #include "models/convert/cross_encoder.h"
-#include "models/convert/gguf_head.h"
+#include "models/gguf/gguf_head.h"
 
 namespace murmur::models {
 

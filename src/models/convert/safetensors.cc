@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "api/json/json_reader.h"
-#include "models/convert/gguf_head.h"
+#include "models/gguf/gguf_head.h"
 
 namespace murmur::models {
 namespace {

@@ -10,11 +10,11 @@
 #include <variant>
 #include <vector>
 
+#include "base/backoff.h"
 #include "base/failure.h"
 #include "base/ids.h"
 #include "base/say.h"
 #include "base/time.h"
-#include "node/batch/backoff.h"
 #include "node/batch/roster.h"
 #include "node/batch/terms.h"
 #include "node/batch/window.h"

@@ -1,7 +1,6 @@
 #include "node/batch/comparable.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstddef>
 #include <cstdint>
 #include <utility>
@@ -10,6 +9,7 @@
 #include "answers/votes/asked.h"
 #include "answers/votes/final_answer.h"
 #include "answers/votes/plain_text.h"
+#include "base/numbers.h"
 #include "base/text.h"
 #include "node/batch/fields.h"
 
@@ -76,15 +76,6 @@ std::optional<std::string> comparable(std::string_view question, std::string_vie
 namespace {
 
 constexpr int kJsonDepthMax = 32;
-
-void append_utf8(std::string& text, std::uint32_t code) {
-  const unsigned more = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
-  const std::uint32_t lead = more == 0 ? 0 : (0xff80U >> more) & 0xffU;
-  text += static_cast<char>(lead | (code >> (6 * more)));
-  for (unsigned i = more; i > 0; --i) {
-    text += static_cast<char>(0x80U | ((code >> (6 * (i - 1))) & 0x3fU));
-  }
-}
 
 /// The module is pure and has no JSON library. Each function returns nothing after an error.
 class JsonNormaliser {
@@ -160,10 +151,9 @@ class JsonNormaliser {
     std::int32_t exponent = 0;
     if (take_here("e") || take_here("E")) {
       const bool is_below = !take_here("+") && take_here("-");
-      const std::string_view run = digits();
-      const auto read = std::from_chars(run.data(), run.data() + run.size(), exponent);
-      if (read.ec != std::errc()) { return std::nullopt; }
-      exponent = is_below ? -exponent : exponent;
+      const auto read = as_number<decltype(exponent)>(digits());
+      if (!read) { return std::nullopt; }
+      exponent = is_below ? -*read : *read;
     }
     const std::size_t first = all.find_first_not_of('0');
     if (first == std::string::npos) { return "0"; }
@@ -174,10 +164,8 @@ class JsonNormaliser {
   }
 
   std::optional<std::uint32_t> code_unit() {
-    const std::string_view hex = rest_.substr(0, 4);
-    std::uint32_t unit = 0;
-    const char* const stop = std::from_chars(hex.data(), hex.data() + hex.size(), unit, 16).ptr;
-    if (stop - hex.data() != 4) { return std::nullopt; }
+    const auto unit = as_number<std::uint32_t>(rest_.substr(0, 4), 16);
+    if (!unit || rest_.size() < 4) { return std::nullopt; }
     rest_.remove_prefix(4);
     return unit;
   }
@@ -190,7 +178,7 @@ class JsonNormaliser {
         if (!low) { return false; }
         code = 0x10000 + ((*code & 0x3ffU) << 10U) + (*low & 0x3ffU);
       }
-      if (code) { append_utf8(text, *code); }
+      if (code) { append_character(text, *code); }
       return code.has_value();
     }
     constexpr std::string_view kLetters = "\"\\/bfnrt";

@@ -1,10 +1,11 @@
 #pragma once
 
-#include <charconv>
 #include <cstddef>
 #include <cstdint>
 #include <string>
 #include <string_view>
+
+#include "base/numbers.h"
 
 // The format of StoreMemory: a sequence of fields, each as "LENGTH:TEXT ".
 namespace murmur::batch {
@@ -37,11 +38,9 @@ class FieldReader {
 
  private:
   std::uint32_t number_in(std::string_view digits) {
-    std::uint32_t number = 0;
-    const char* const end = digits.data() + digits.size();
-    const auto [stop, error] = std::from_chars(digits.data(), end, number);
-    is_valid_ = is_valid_ && error == std::errc() && stop == end;
-    return is_valid_ ? number : 0;
+    const auto number = as_number<std::uint32_t>(digits);
+    is_valid_ = is_valid_ && number;
+    return is_valid_ ? *number : 0;
   }
 
   std::string_view rest_;

@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
+#include "base/backoff.h"
 #include "base/say.h"
 #include "base/time.h"
-#include "node/batch/backoff.h"
 #include "node/batch/samples.h"
 #include "node/batch/terms.h"
 

@@ -8,10 +8,10 @@
 #include <string>
 #include <vector>
 
+#include "base/backoff.h"
 #include "base/rng.h"
 #include "base/say.h"
 #include "base/time.h"
-#include "node/batch/backoff.h"
 #include "node/batch/terms.h"
 
 namespace murmur::batch {

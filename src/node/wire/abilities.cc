@@ -1,8 +1,9 @@
 #include "node/wire/abilities.h"
 
 #include <algorithm>
-#include <charconv>
 #include <system_error>
+
+#include "base/numbers.h"
 
 namespace murmur::wire {
 namespace {
@@ -26,9 +27,7 @@ std::optional<Abilities> abilities_in(std::string_view features) {
     features.remove_prefix(std::min(word.size() + 1, features.size()));
     if (!word.starts_with(kAbilitiesWord)) { continue; }
     word.remove_prefix(kAbilitiesWord.size());
-    Abilities abilities;
-    const auto [end, ec] = std::from_chars(word.begin(), word.end(), abilities.bits);
-    if (ec == std::errc() && end == word.end()) { return abilities; }
+    if (const auto bits = as_number<decltype(Abilities::bits)>(word)) { return Abilities{*bits}; }
   }
   return std::nullopt;
 }

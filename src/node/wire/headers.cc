@@ -1,11 +1,11 @@
 #include "node/wire/headers.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdio>
 #include <utility>
 
 #include "base/client_id.h"
+#include "base/numbers.h"
 
 namespace murmur::wire {
 namespace {
@@ -15,13 +15,12 @@ constexpr std::size_t kRunDigits = 16;
 /// Reads all of `text` as a number in [min, max].
 Result<std::uint64_t> parse_number(std::string_view text, int base, std::uint64_t min,
                                    std::uint64_t max) {
-  std::uint64_t value = 0;
-  const auto [end, ec] = std::from_chars(text.data(), text.data() + text.size(), value, base);
-  if (ec != std::errc() || end != text.data() + text.size() || value < min || value > max) {
+  const auto value = as_number<std::uint64_t>(text, base);
+  if (!value || *value < min || *value > max) {
     return Error{"must be a whole number from " + std::to_string(min) + " to " +
                  std::to_string(max)};
   }
-  return value;
+  return *value;
 }
 
 Error about(std::string_view header, const Error& error) {

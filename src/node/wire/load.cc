@@ -2,9 +2,10 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cmath>
 #include <cstdio>
+
+#include "base/numbers.h"
 
 namespace murmur::wire {
 namespace {
@@ -47,9 +48,9 @@ bool take(std::string_view& rest, std::string_view name, std::uint64_t max, std:
           std::string_view separator) {
   if (!rest.starts_with(name)) { return false; }
   rest.remove_prefix(name.size());
-  const auto [end, ec] = std::from_chars(rest.data(), rest.data() + rest.size(), into);
-  if (ec != std::errc() || into > max) { return false; }
-  rest.remove_prefix(static_cast<std::size_t>(end - rest.data()));
+  const auto number = take_leading<std::uint64_t>(rest);
+  if (!number || *number > max) { return false; }
+  into = *number;
   if (!rest.starts_with(separator)) { return false; }
   rest.remove_prefix(separator.size());
   return true;

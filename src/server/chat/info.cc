@@ -5,7 +5,6 @@
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>
-#include <charconv>
 #include <cstdio>
 #include <optional>
 #include <string_view>
@@ -15,6 +14,7 @@
 #include "api/json/json_writer.h"
 #include "api/ollama/ollama.h"
 #include "base/encoding.h"
+#include "base/percent.h"
 #include "base/say.h"
 #include "base/version/version.h"
 #include "net/crypto/sha256.h"
@@ -61,25 +61,6 @@ json::object model_object(const std::string& name, const NodeService::Status& st
     model["meta"] = json::object{{"n_ctx", status.context_tokens}, {"n_params", status.parameters}};
   }
   return model;
-}
-
-std::optional<unsigned> hex_digit(char digit) {
-  unsigned value = 0;
-  const auto [end, ec] = std::from_chars(&digit, &digit + 1, value, 16);
-  if (ec != std::errc()) { return std::nullopt; }
-  return value;
-}
-
-/// Decodes RFC 3986 2.1; a % without a valid code stays as it is.
-std::string percent_decoded(std::string_view text) {
-  std::string out;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const auto high = i + 2 < text.size() && text[i] == '%' ? hex_digit(text[i + 1]) : std::nullopt;
-    const auto low = high ? hex_digit(text[i + 2]) : std::nullopt;
-    out += low ? static_cast<char>(*high * 16 + *low) : text[i];
-    if (low) { i += 2; }
-  }
-  return out;
 }
 
 }  // namespace

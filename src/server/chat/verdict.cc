@@ -1,13 +1,13 @@
 #include "server/chat/verdict.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
 #include <optional>
 #include <vector>
 
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
+#include "base/numbers.h"
 #include "base/say.h"
 #include "node/wire/headers.h"
 #include "server/http/response.h"
@@ -22,10 +22,9 @@ struct UsersVerdict {
 
 std::optional<RunId> run_named(std::string_view digits) {
   constexpr std::size_t kRunDigits = 16;
-  std::uint64_t number = 0;
-  const auto [end, ec] = std::from_chars(digits.begin(), digits.end(), number, 16);
-  if (digits.size() != kRunDigits || ec != std::errc() || end != digits.end()) { return {}; }
-  return RunId{number};
+  const auto number = as_number<std::uint64_t>(digits, 16);
+  if (digits.size() != kRunDigits || !number) { return {}; }
+  return RunId{*number};
 }
 
 Result<UsersVerdict, openai::ApiError> read_verdict(const std::string& body) {

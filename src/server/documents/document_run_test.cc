@@ -45,8 +45,8 @@ class FakeDocuments final : public DocumentService {
     std::shared_ptr<Done> done;
   };
 
-  Result<Stored, Refusal> read(const std::string& name, std::string bytes) {
-    if (bytes == "damaged") { return Refusal{.message = name + " is damaged"}; }
+  Result<Stored> read(const std::string& name, std::string bytes) {
+    if (bytes == "damaged") { return Error{.message = name + " is damaged"}; }
     const std::size_t hash = std::hash<std::string>()(bytes);
     const std::size_t tokens = bytes.size();
     const std::string id = "doc-" + std::to_string(hash);
@@ -246,7 +246,7 @@ TEST_F(DocumentTest, AStreamShowsLifeWhileItsFileIsReadAndThenGetsTheError) {
   documents_.holds_back = true;
   Client client = send(post(chat_of(asking_about(file_part("a", "x")), R"(,"stream":true)")));
   ASSERT_NE(client.read_until(openai::kSseComment), "");
-  (*documents_.waiting.lock())(DocumentService::Refusal{.message = "a is locked"});
+  (*documents_.waiting.lock())(Error{.message = "a is locked"});
   EXPECT_NE(client.read_until("a is locked"), "");
 }
 

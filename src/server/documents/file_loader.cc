@@ -15,8 +15,8 @@
 
 namespace murmur::http {
 
-openai::ApiError to_api_error(const DocumentService::Refusal& refusal, std::string param) {
-  using Kind = DocumentService::Refusal::Kind;
+openai::ApiError to_api_error(const Error& refusal, std::string param) {
+  using Kind = Error::Kind;
   if (refusal.kind == Kind::Busy) {
     return openai::to_api_error({.kind = FailureKind::QueueFull, .message = refusal.message});
   }
@@ -57,13 +57,13 @@ void FileLoader::go_on() {
                              [this](const auto& read) { on_read(read); });
 }
 
-void FileLoader::on_read(const Result<DocumentService::Stored, DocumentService::Refusal>& read) {
+void FileLoader::on_read(const Result<DocumentService::Stored>& read) {
   if (read) {
     if (keep(*read)) { go_on(); }
     return;
   }
   const openai::AttachedFile& file = files_[next_];
-  if (!file.is_old || read.error().kind == DocumentService::Refusal::Kind::Busy) {
+  if (!file.is_old || read.error().kind == Error::Kind::Busy) {
     return end(to_api_error(read.error(), file.param));
   }
   notes_.push_back(say("file_left_out", read.error().message));
@@ -83,9 +83,9 @@ bool FileLoader::keep(const DocumentService::Stored& stored) {
   const std::string given = shown_name(file.name);
   tokens_ += document->tokens;
   if (tokens_ > document::kTokensMax) {
-    end(to_api_error({DocumentService::Refusal::Kind::TooLarge,
-                      say("files_too_long", given, tokens_, document::kTokensMax)},
-                     file.param));
+    end(to_api_error(
+        {say("files_too_long", given, tokens_, document::kTokensMax), Error::Kind::TooLarge},
+        file.param));
     return false;
   }
   std::string name = given;

@@ -25,8 +25,7 @@
 namespace murmur::http {
 
 /// Returns the HTTP form of a refusal. `param` is the file's path in the request.
-[[nodiscard]] openai::ApiError to_api_error(const DocumentService::Refusal& refusal,
-                                            std::string param = {});
+[[nodiscard]] openai::ApiError to_api_error(const Error& refusal, std::string param = {});
 /// Returns a client's name for a file as one short line that is not empty.
 [[nodiscard]] std::string shown_name(std::string_view name);
 
@@ -55,7 +54,7 @@ class FileLoader {
 
  private:
   void go_on();
-  void on_read(const Result<DocumentService::Stored, DocumentService::Refusal>& read);
+  void on_read(const Result<DocumentService::Stored>& read);
   /// Ends the current file. Returns false, after `done`, if the documents are too long together.
   bool keep(const DocumentService::Stored& stored);
   void end(std::optional<openai::ApiError> error);

@@ -28,16 +28,6 @@ class DocumentService {
     document::DocumentPtr document;
   };
 
-  struct Refusal {
-    enum class Kind {
-      Unreadable,  ///< its format is not supported, or it is damaged, locked or without text
-      TooLarge,    ///< it exceeds a limit on bytes, tokens, memory or time
-      Busy,        ///< too many files wait to be read; the client may try again
-    };
-    Kind kind = Kind::Unreadable;
-    Sentence message;  ///< names the file, the cause and the cure
-  };
-
   /// Work that has not ended. Destroying it abandons the work; `done` may destroy it. It must not
   /// outlive the service.
   class Pending {
@@ -45,7 +35,10 @@ class DocumentService {
     virtual ~Pending() = default;
   };
 
-  using Done = std::function<void(Result<Stored, Refusal>)>;
+  /// An error names the file, the cause and the cure. It is TooLarge for a limit on bytes, tokens,
+  /// memory or time, and Busy if too many files wait to be read. A file whose format is not
+  /// supported, or that is damaged, locked or without text, has Failed.
+  using Done = std::function<void(Result<Stored>)>;
 
   virtual ~DocumentService() = default;
 

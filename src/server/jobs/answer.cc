@@ -1,7 +1,6 @@
 #include "server/jobs/answer.h"
 
 #include <boost/asio/post.hpp>
-#include <charconv>
 #include <limits>
 #include <optional>
 #include <string>
@@ -13,6 +12,7 @@
 #include "api/chat/chat_request.h"
 #include "api/documents/file_parts.h"
 #include "api/json/json_writer.h"
+#include "base/numbers.h"
 #include "base/result.h"
 #include "server/chat/chat.h"
 #include "server/chat/engine_routes.h"
@@ -150,7 +150,7 @@ prompt::Usage usage_of_embeddings(std::string_view body) {
   prompt::Usage usage;
   const std::size_t digits = body.find_first_of("0123456789", body.rfind("\"prompt_tokens\""));
   if (digits != std::string_view::npos) {
-    std::from_chars(body.data() + digits, body.data() + body.size(), usage.prompt_tokens);
+    usage.prompt_tokens = number_or(std::string_view(body).substr(digits), usage.prompt_tokens);
   }
   return usage;
 }

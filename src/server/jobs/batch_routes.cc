@@ -1,7 +1,6 @@
 #include "server/jobs/batch_routes.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -16,6 +15,7 @@
 #include "api/chat/api_error.h"
 #include "api/json/json_reader.h"
 #include "api/json/sentence_json.h"
+#include "base/numbers.h"
 #include "base/result.h"
 #include "base/say.h"
 #include "batches/jobs/paging.h"
@@ -44,11 +44,9 @@ std::size_t count_characters(std::string_view utf8) {
 }
 
 std::int64_t read_window_seconds(const Field& window) {
-  const std::string_view text = window.text().value_or("24h");
-  std::int64_t hours = 0;
-  const char* const end = text.data() + text.size();
-  const char* const unit = std::from_chars(text.data(), end, hours).ptr;
-  if (std::string_view(unit, end) != "h" || hours < 1 || hours > kWindowHoursMax) {
+  std::string_view text = window.text().value_or("24h");
+  const std::int64_t hours = take_leading<std::int64_t>(text).value_or(0);
+  if (text != "h" || hours < 1 || hours > kWindowHoursMax) {
     window.complain(R"(must be a number of hours from "1h" to "720h", such as "24h")");
     return 0;
   }

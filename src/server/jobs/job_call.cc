@@ -1,7 +1,6 @@
 #include "server/jobs/job_call.h"
 
-#include <charconv>
-
+#include "base/numbers.h"
 #include "base/say.h"
 #include "server/admin/operation.h"
 
@@ -18,9 +17,8 @@ Result<jobs::Page, Response> page_in_query(const Request& request, std::size_t l
                                            std::size_t limit_max) {
   jobs::Page page{.after = query_value(request.query, "after"), .limit = limit_default};
   if (const std::string digits = query_value(request.query, "limit"); !digits.empty()) {
-    const char* const end = digits.data() + digits.size();
-    const auto read = std::from_chars(digits.data(), end, page.limit);
-    if (read.ptr != end || read.ec != std::errc() || page.limit < 1 || page.limit > limit_max) {
+    page.limit = as_number<decltype(page.limit)>(digits).value_or(0);
+    if (page.limit < 1 || page.limit > limit_max) {
       return bad_query("limit", "must be a whole number from 1 to " + std::to_string(limit_max));
     }
   }

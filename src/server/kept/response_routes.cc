@@ -1,7 +1,6 @@
 #include "server/kept/response_routes.h"
 
 #include <boost/asio/this_coro.hpp>
-#include <charconv>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -10,6 +9,7 @@
 
 #include "api/json/json_members.h"
 #include "api/json/json_writer.h"
+#include "base/numbers.h"
 #include "base/say.h"
 #include "server/documents/file_loader.h"
 #include "server/http/route_family.h"
@@ -137,12 +137,9 @@ Result<std::optional<std::int64_t>, Response> first_event_of(std::string_view qu
   }
   if (stream != "true" && stream != "True") { return refuse("stream", "must be true or false"); }
   const std::string text = query_value(query, "starting_after");
-  std::int32_t after = -1;
-  const auto [end, ec] = std::from_chars(text.data(), text.data() + text.size(), after);
-  if (!text.empty() && (ec != std::errc() || end != text.data() + text.size() || after < -1)) {
-    return refuse("starting_after", "must be the sequence_number of an event");
-  }
-  return std::optional(std::int64_t{after} + 1);
+  const auto after = text.empty() ? -1 : as_number_within(text, -1, INT32_MAX);
+  if (!after) { return refuse("starting_after", "must be the sequence_number of an event"); }
+  return std::optional(std::int64_t{*after} + 1);
 }
 
 }  // namespace

@@ -1,7 +1,6 @@
 #include "lab/commands/bench/batch_speeds.h"
 
 #include <algorithm>
-#include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
 
 #include "api/json/json_reader.h"
@@ -13,7 +12,7 @@ namespace {
 namespace json = boost::json;
 
 Duration milliseconds_at(const json::object& timings, std::string_view key) {
-  return from_seconds(cli::number_at(timings, key) / 1000);
+  return from_seconds(number_at(timings, key) / 1000);
 }
 
 Result<double> prefill_speed(const std::vector<JobMarks>& jobs) {
@@ -65,15 +64,12 @@ Result<double> decode_speed(const std::vector<JobMarks>& jobs) {
 }  // namespace
 
 std::optional<EngineTimings> read_engine_timings(std::string_view event) {
-  boost::system::error_code failed;
-  const json::value chunk = json::parse(json::string_view(event.data(), event.size()), failed);
-  if (failed || !chunk.is_object()) { return std::nullopt; }
-  const json::object* timings = cli::object_at(chunk.get_object(), "timings");
-  if (timings == nullptr) { return std::nullopt; }
-  EngineTimings read{.prompt_tokens = cli::count_at(*timings, "prompt_n"),
-                     .reading = milliseconds_at(*timings, "prompt_ms"),
-                     .written_tokens = cli::count_at(*timings, "predicted_n"),
-                     .writing = milliseconds_at(*timings, "predicted_ms")};
+  const json::object chunk = parse_object(event).value_or(json::object());
+  const json::object& timings = object_at(chunk, "timings");
+  EngineTimings read{.prompt_tokens = count_at(timings, "prompt_n"),
+                     .reading = milliseconds_at(timings, "prompt_ms"),
+                     .written_tokens = count_at(timings, "predicted_n"),
+                     .writing = milliseconds_at(timings, "predicted_ms")};
   if (read.written_tokens == 0) { return std::nullopt; }
   return read;
 }

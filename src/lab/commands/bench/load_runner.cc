@@ -4,7 +4,6 @@
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/json/object.hpp>
-#include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
 #include <chrono>
 #include <utility>
@@ -164,32 +163,19 @@ Result<LoadRun> run_load(cli::CommandContext& command, const cli::LocalNodes& no
   return Runner(command, nodes, plan, questions, progress).run(schedule, seed);
 }
 
-namespace json = boost::json;
-
-namespace {
-
-bool is_full(const json::object& answer) {
-  const json::object* const error = cli::object_at(answer, "error");
-  return error != nullptr && cli::text_at(*error, "code") == "too_many_connections";
-}
-
-}  // namespace
-
 Result<sim::QueueSample> read_queue(std::string_view text) {
-  boost::system::error_code ec;
-  const json::value parsed = json::parse({text.data(), text.size()}, ec);
-  const json::object* const object = ec ? nullptr : parsed.if_object();
-  if (object != nullptr && is_full(*object)) {
+  const boost::json::object answer = parse_object(text).value_or(boost::json::object());
+  if (text_at(object_at(answer, "error"), "code") == "too_many_connections") {
     return Error{
         "the node's queue cannot be read, because waiting prompts take all its connections; use a "
         "shorter --horizon or a lower --rho"};
   }
-  const json::object* const queue = object == nullptr ? nullptr : cli::object_at(*object, "queue");
-  if (queue == nullptr) { return Error{"the answer is not from a Murmur node"}; }
+  const boost::json::object& queue = object_at(answer, "queue");
+  if (queue.empty()) { return Error{"the answer is not from a Murmur node"}; }
   return sim::QueueSample{.at = Instant(),
                           .node = 0,
-                          .waiting = cli::count_at(*queue, "waiting"),
-                          .running = cli::count_at(*queue, "running")};
+                          .waiting = count_at(queue, "waiting"),
+                          .running = count_at(queue, "running")};
 }
 
 QueueWatch::QueueWatch(cli::CommandContext& command, const cli::LocalNodes& nodes,

@@ -1,4 +1,4 @@
-#include "models/convert/gguf_head.h"
+#include "models/gguf/gguf_head.h"
 
 #include <gtest/gtest.h>
 

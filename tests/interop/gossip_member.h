@@ -1,17 +1,12 @@
 #pragma once
 
 #include <boost/asio/any_io_executor.hpp>
-#include <boost/asio/awaitable.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <chrono>
 #include <deque>
 #include <functional>
 #include <memory>
-#include <string>
-#include <vector>
 
-#include "base/result.h"
-#include "cluster/gossip/endpoint.h"
 #include "cluster/membership/membership.h"
 #include "net/peer/gossip_transport.h"
 
@@ -67,10 +62,5 @@ class GossipMember final : public GossipSink {
   // alive.
   std::shared_ptr<GossipMember*> alive_ = std::make_shared<GossipMember*>(this);
 };
-
-/// Resolves a host that a person named ("attic:7946", "10.0.0.7"; default port 7946) to all of its
-/// addresses. Fails if the name is unknown or invalid.
-[[nodiscard]] boost::asio::awaitable<Result<std::vector<gossip::Endpoint>>> find_gossip(
-    std::string where);
 
 }  // namespace murmur::net

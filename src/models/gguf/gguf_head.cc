@@ -1,4 +1,4 @@
-#include "models/convert/gguf_head.h"
+#include "models/gguf/gguf_head.h"
 
 #include <algorithm>
 #include <array>
@@ -98,8 +98,8 @@ void GgufHead::add_tensor(std::string_view name, TensorType type, std::uint64_t 
   put_number(tensors_, type);
   put_number(tensors_, data_bytes_);
   const std::uint64_t values = rows * columns;
-  data_bytes_ +=
-      type == TensorType::Q8 ? values / kQ8BlockValues * kQ8BlockBytes : values * sizeof(float);
+  data_bytes_ += type == TensorType::Q8 ? values / kQ8BlockValues * kQ8BlockBytes
+                                        : values * (type == TensorType::F16 ? 2 : 4);
   data_bytes_ += padding(data_bytes_).size();
 }
 
@@ -153,7 +153,7 @@ std::uint16_t to_half(float number) {
   // The leading one of a normal number, and a carry from rounding, go into the exponent's bits.
   const auto fraction = static_cast<unsigned>(std::nearbyint(std::ldexp(size, 10 - exponent)));
   const unsigned bits = static_cast<unsigned>(exponent + 14) * kHalfFractions + fraction;
-  return static_cast<std::uint16_t>(number < 0 ? bits | kHalfSign : bits);
+  return static_cast<std::uint16_t>(std::signbit(number) ? bits | kHalfSign : bits);
 }
 
 std::string to_q8(std::span<const float> weights) {

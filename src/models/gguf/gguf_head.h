@@ -13,7 +13,7 @@ namespace murmur::models {
 /// github.com/ggml-org/ggml/blob/master/docs/gguf.md, version 3.
 class GgufHead {
  public:
-  enum class TensorType : std::uint32_t { F32 = 0, Q8 = 8 };  // as ggml numbers them
+  enum class TensorType : std::uint32_t { F32 = 0, F16 = 1, Q8 = 8 };  // as ggml numbers them
 
   void add_number(std::string_view key, std::uint32_t number);
   void add_real(std::string_view key, float number);

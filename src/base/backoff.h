@@ -4,7 +4,12 @@
 
 #include "base/time.h"
 
-namespace murmur::batch {
+namespace murmur {
+
+/// Returns the pause after one more failure in a row: twice the last one, within the limits.
+[[nodiscard]] constexpr Duration next_pause(Duration last, Duration shortest, Duration longest) {
+  return std::clamp(2 * last, shortest, longest);
+}
 
 /// A pause that doubles with each failure in a row.
 class Backoff {
@@ -14,7 +19,7 @@ class Backoff {
   /// Begins a pause. Failures during a pause count as one.
   void fail(Instant now) {
     if (holds(now)) { return; }
-    length_ = std::clamp(2 * length_, shortest_, longest_);
+    length_ = next_pause(length_, shortest_, longest_);
     until_ = now + length_;
   }
   /// Makes the next pause the shortest one. A pause that has begun goes on.
@@ -35,4 +40,4 @@ class Backoff {
   Instant until_;
 };
 
-}  // namespace murmur::batch
+}  // namespace murmur
