@@ -25,6 +25,8 @@ CLEAN = {
     "src/net/clock.cc": '#include <boost/asio.hpp>\n#include <thread>\n#include "base/time.h"\n'
                         "auto t = std::chrono::steady_clock::now();\n",
     "src/net/task_group.cc": "void f() { co_spawn(ex, g(), asio::detached); }\n",
+    "src/base/public.txt": "base/time.h\n",
+    "src/answers/public.txt": "answers/run.h\n",
     "apps/engine/engine.cc": "int llama_server(int, char**);\n",
 }
 
@@ -72,7 +74,34 @@ class Layering(unittest.TestCase):
         self.expect_violation("src/node/a.h", '#include "base/time.h"\n', "base is not in")
 
     def test_only_tests_see_the_test_dependencies(self):
-        self.expect_violation("src/answers/a.cc", '\n#include "wire/propose.h"\n', "wire", line=2)
+        status, output = self.check({"src/answers/a.cc": '\n#include "wire/propose.h"\n'})
+        self.assertEqual(status, 1)
+        self.assertIn('a.cc:2: includes "wire/propose.h", but wire is not in', output)
+
+    def test_other_modules_see_only_public_headers(self):
+        inner = {"src/base/inner.h": "\n"}
+        for path, status in (("src/net/a.cc", 1), ("apps/engine/a.cc", 1), ("src/base/a.cc", 0),
+                             ("src/net/a_test.cc", 0)):
+            found, output = self.check({**inner, path: '#include "base/inner.h"\n'})
+            self.assertEqual((found, "public.txt" in output), (status, bool(status)), output)
+
+    def test_a_public_header_has_a_user(self):
+        self.expect_violation("src/wire/public.txt", "wire/propose.h\n", "no other module")
+
+    def test_modules_and_public_headers_are_few(self):
+        modules = {f"src/m{i}/CMakeLists.txt": f"murmur_module(m{i})\n" for i in range(12)}
+        self.assertIn("17 modules", self.check(modules)[1])
+        headers = [f"base/{i}.h" for i in range(35)]
+        _, output = self.check({
+            **{"src/" + header: "\n" for header in headers},
+            "src/base/public.txt": "\n".join(["base/time.h", *headers]),
+            "src/net/a.cc": "".join(f'#include "{header}"\n' for header in headers)})
+        self.assertIn("35 public headers are the most\n5 libraries, 1 violations", output)
+
+    def test_a_library_inside_a_module_has_its_own_edges(self):
+        inner = {"src/net/tls/CMakeLists.txt": "murmur_module(tls)\n"}
+        _, output = self.check({**inner, "src/net/tls/a.cc": '#include "base/time.h"\n'})
+        self.assertIn("base is not in the DEPENDS", output)
 
     def test_an_include_names_its_module(self):
         self.expect_violation("src/answers/a.cc", '#include "run.h"\n', "module/file.h")

@@ -10,6 +10,8 @@ A module is a folder of src/. It has one or more libraries: folders with a murmu
 A file may include headers of its own library and of those in that call's DEPENDS; a *_test.cc also
 of those in its TEST_DEPENDS. What a dependency itself depends on is linked too, so it would
 compile, but that is no licence to include it: name what you include.
+
+Other modules and apps/ include only the headers in a module's public.txt; tests may look inside.
 """
 
 import re
@@ -51,6 +53,7 @@ FOLDERS = ("src", "apps", "tools", "tests", "research", "examples", "fuzz", "scr
 CODE = {".h", ".cc"}
 SCRIPTS = {".py", ".sh", ".js", ".mjs", ".ts", ""}
 COLUMNS, FILE_LINES = 100, 800
+MODULES, PUBLIC_HEADERS = 16, 35
 
 # Removes comments, which may mention clocks, and keeps strings, which may contain two slashes.
 TOKEN = re.compile(r'R"(\w*)\((?:.|\n)*?\)\1"|"(?:\\.|[^"\\\n])*"|\'(?:\\.|[^\'\\\n])+\''
@@ -92,6 +95,7 @@ class Checker:
         self.violations = []
         self.modules = {}  # name -> {"DEPENDS": [...], "TEST_DEPENDS": [...], ...}
         self.folders = {}  # a library's folder -> its name
+        self.used = {}  # a header -> {another module that includes it: (a file, its line)}
         self.private_functions = {}  # (module, is a test, name, families) -> its first file
 
     def report(self, path, line, what):
@@ -153,6 +157,34 @@ class Checker:
                     ways.append(way + [other])
         return []
 
+    # --- What modules see of each other -----------------------------------------------------------
+
+    def note_use(self, path, line, header):
+        top, user = path.relative_to(self.root).parts[:2]
+        is_test = path.stem.endswith(("_test", "test_support"))
+        if top not in ("src", "apps") or is_test or not (self.root / "src" / header).is_file():
+            return
+        user = user if top == "src" else top
+        if user != header.split("/")[0]:
+            self.used.setdefault(header, {}).setdefault(user, (path, line))
+
+    def check_interfaces(self):
+        modules = sorted({folder.relative_to(self.root).parts[1] for folder in self.folders})
+        if len(modules) > MODULES:
+            self.report(self.root / "src", 1, f"has {len(modules)} modules; {MODULES} are the most")
+        public = set()
+        for listing in (self.root / "src").glob("*/public.txt"):
+            for line, header in enumerate(listing.read_text().split(), 1):
+                public.add(header)
+                if header not in self.used or not header.startswith(listing.parent.name + "/"):
+                    self.report(listing, line, f"no other module includes {header} from this one")
+                if line == PUBLIC_HEADERS + 1:
+                    self.report(listing, line, f"{PUBLIC_HEADERS} public headers are the most")
+        for header, users in sorted(self.used.items()):
+            if header not in public:
+                for path, line in users.values():
+                    self.report(path, line, f"{header} is not in the public.txt of its module")
+
     # --- C++ --------------------------------------------------------------------------------------
 
     def check_quoted_include(self, path, line, header, module):
@@ -181,6 +213,8 @@ class Checker:
         within = path.relative_to(self.root).parts
         include = INCLUDE.match(code)
         in_murmur = within[:2] == ("apps", "engine")
+        if include:
+            self.note_use(path, line, include.group(2))
         if include and not in_murmur:
             self.check_include(path, line, *include.groups(), module)
         if LLAMA_ENTRY.search(code) and not in_murmur:
@@ -250,6 +284,7 @@ class Checker:
         self.check_table()
         for path in self.files():
             self.check_file(path)
+        self.check_interfaces()
         return self.violations
 
 
