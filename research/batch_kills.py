@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Counts the lines of batches that kill -9 loses or doubles.
 
-  bench/batch_kills.py [--rounds 200] [--lines 400] [--seed 1]
+  research/batch_kills.py [--rounds 200] [--lines 400] [--seed 1]
 
 Three nodes gossip; their scripted engines echo each line's id. The first runs one batch after the
 other. Each round waits until the batch is validating, running or finalizing, kills the origin, a

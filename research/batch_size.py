@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """The time and the memory that one scripted node needs for a batch of the largest size.
 
-  bench/batch_size.py [--lines 50000] [--mb 200]
+  research/batch_size.py [--lines 50000] [--mb 200]
 
 Prints for each phase its time, the node's peak memory so far, the size of its store, and the
 slowest answer to GET /v1/batches/ID, which waits for the store's thread. Run it with a tenth of

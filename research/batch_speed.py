@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """A batch with real models on unequal devices, beside what those devices can do.
 
-  bench/batch_speed.py MODEL.gguf [MODEL.gguf ...] [--cores 0.6 0.4 0.25 0.15] [--lines 120]
+  research/batch_speed.py MODEL.gguf [MODEL.gguf ...] [--cores 0.6 0.4 0.25 0.15] [--lines 120]
 
 Each device is a node with one slot within a quota of the processor, which needs root. The devices
 take the models in turn. Each round measures, with the same kind of lines:

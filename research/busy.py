@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """How fast a node writes while its owner's programs keep cores busy, and what they lose by it.
 
-  bench/busy.py --model qwen2.5-0.5b-instruct.gguf [--rounds N] [--seconds N]
+  research/busy.py --model qwen2.5-0.5b-instruct.gguf [--rounds N] [--seconds N]
 
 puts side by side, in turns, on an idle device and beside 1, 2, ... busy programs, up to one for
 each core: a node as it comes, nodes whose engine keeps to a fixed number of threads, and

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """What the bundled models are worth together: the tables of models/README.md.
 
-  bench/collaboration.py [--models FOLDER] [--limit N] [--repeats N] [--out FOLDER]
+  research/collaboration.py [--models FOLDER] [--limit N] [--repeats N] [--out FOLDER]
 
 With `murmur eval` on data/skills/test.jsonl: what each model knows alone; four specialists with the
 plans auto, moa (pure synthesis) and select; what a plain vote of the four makes of their answers;

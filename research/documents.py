@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""Measures how well and how fast nodes read documents. bench/README.md has the method.
+"""Measures how well and how fast nodes read documents. research/README.md has the method.
 
-  bench/documents.py questions FOLDER --models STRONGEST.gguf OTHER.gguf --out answers.jsonl
-  bench/documents.py scaling TEXT --model MODEL.gguf --out scaling.jsonl
-  bench/documents.py summary answers.jsonl scaling.jsonl
+  research/documents.py questions FOLDER --models STRONGEST.gguf OTHER.gguf --out answers.jsonl
+  research/documents.py scaling TEXT --model MODEL.gguf --out scaling.jsonl
+  research/documents.py summary answers.jsonl scaling.jsonl
 
 Each result is appended to --out at once, and the same command resumes. Needs a release build:
 scripts/setup --for bench.

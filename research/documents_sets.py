@@ -1,4 +1,4 @@
-"""Loads the questions of bench/documents.py, and marks answers. bench/README.md has the format."""
+"""Loads the questions of documents.py, and marks answers. research/README.md has the format."""
 
 import hashlib
 import json

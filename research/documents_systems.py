@@ -1,4 +1,4 @@
-"""The systems that bench/documents.py compares, and the nodes on which they run."""
+"""The systems that research/documents.py compares, and the nodes on which they run."""
 
 import contextlib
 import http.client

@@ -1,4 +1,4 @@
-"""Prints the tables of bench/documents.py from its records."""
+"""Prints the tables of research/documents.py from its records."""
 
 import statistics
 from collections.abc import Iterable, Iterator

@@ -1,4 +1,4 @@
-"""Tests the marks, the search and the records of bench/documents.py."""
+"""Tests the marks, the search and the records of research/documents.py."""
 
 import pathlib
 import tempfile

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Gives models the exam, and prints how many questions of each kind and level they get right.
 
-  bench/exam.py ANSWERS.jsonl MODEL.gguf... [--script NAME] [--count N] [--seed N]
+  research/exam.py ANSWERS.jsonl MODEL.gguf... [--script NAME] [--count N] [--seed N]
 
 ANSWERS keeps each answer, and no question in it is asked again. So a run can be stopped and
 continued, and a changed grader needs no model. Needs the build of scripts/setup.

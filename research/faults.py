@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """How long one fault holds up the users of a node.
 
-  bench/faults.py [--rounds N]
+  research/faults.py [--rounds N]
 
 A line per fault: median [min .. max] in seconds. Needs a release build: scripts/setup --for bench.
 """

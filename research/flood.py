@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Measures what a flood costs other users, with scripted engines on loopback.
 
-  bench/flood.py node        one client sends ten times what a node can answer
-  bench/flood.py neighbour   100 clients keep one node busy, whose runs ask a slower neighbour
+  research/flood.py node        one client sends ten times what a node can answer
+  research/flood.py neighbour   100 clients keep one node busy, whose runs ask a slower neighbour
 
 The flood never waits. Of its refused requests, a share (--returning) is sent once more after its
 Retry-After; the run lasts until the last of these. Polite users ask one question at a time, from

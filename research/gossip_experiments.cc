@@ -1,4 +1,4 @@
-// What gossip reaches under virtual time: the table of docs/dev/gossip.md. For each number of
+// What gossip reaches under virtual time: the table of docs/research/gossip.md. For each number of
 // members on the command line (5 30 100 1000 if there is none) the means over some seeds, then what
 // Lifeguard is worth and what loss does. Same numbers on every run.
 #include <cstdio>

@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
 """Gossip measured against Debian's Serf 0.9.4, both in the same run, side by side.
 
-  bench/gossip_versus_serf.py lan        five members: until all see a kill, a tag change, a join
-  bench/gossip_versus_serf.py partition  ten members, partitioned five and five, then healed
-  bench/gossip_versus_serf.py loss       twenty members with 10%, then 25% packet loss
-  bench/gossip_versus_serf.py idle       twenty idle members: traffic, CPU and memory
-  bench/gossip_versus_serf.py all        everything, in about half an hour
+  research/gossip_versus_serf.py lan        five members: until all see a kill, a tag change, a join
+  research/gossip_versus_serf.py partition  ten members, partitioned five and five, then healed
+  research/gossip_versus_serf.py loss       twenty members with 10%, then 25% packet loss
+  research/gossip_versus_serf.py idle       twenty idle members: traffic, CPU and memory
+  research/gossip_versus_serf.py all        everything, in about half an hour
 
 Both clusters run at the same time, so that a busy machine disturbs both; with the same tags, a key
 of 32 bytes, the profile `lan`. A figure is median [min .. max]. Needs Linux's namespaces (as root,

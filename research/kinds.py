@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Measures how well the kind of a question is found, on public data (docs/languages.md).
+"""Measures how well the kind of a question is found, on public data (docs/research/exam.md).
 
-    bench/kinds.py --twins mgsm/*.tsv --twins xquad-*.jsonl --open mt_bench.question.jsonl
+    research/kinds.py --twins mgsm/*.tsv --twins xquad-*.jsonl --open mt_bench.question.jsonl
 
 Each row has three figures: with the built-in model, with a model that was trained without the
 row's language, and with the signs alone.

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Tests whether the queues of real nodes stay bounded under a given load.
 
-  bench/load.py --rho 0.9,1.1 --service exp:0.1 --horizon 600 --warmup 60
-  bench/load.py -M 2 -k 2 --rho 0.8 --models bundled --json
+  research/load.py --rho 0.9,1.1 --service exp:0.1 --horizon 600 --warmup 60
+  research/load.py -M 2 -k 2 --rho 0.8 --models bundled --json
 
 Runs `murmur bench load` of this build, and prints its figures as a Markdown table.
 docs/research/stability_load.md describes the figures and has results. Needs a release build:

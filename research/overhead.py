@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """What a node costs beside its engine: time in the way of an answer, and memory and CPU at rest.
 
-  bench/overhead.py latency   time to the first token and to the last, through a node and without it
-  bench/overhead.py idle      memory and CPU of four nodes of a cluster, without a model, at rest
+  research/overhead.py latency   time to the first and the last token, through a node and without it
+  research/overhead.py idle      memory and CPU of four nodes of a cluster, without a model, at rest
 
 The engine of `latency` answers by the clock (a script), as fast for one client as for a hundred, so
 what is measured is the way to it. Both sides are asked in turns in one run. Needs a release build:

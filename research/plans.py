@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
-"""Asks four real nodes short questions with every plan, for the table of docs/plans.md.
+"""Asks four real nodes short questions with every plan, for the table of docs/research/plans.md.
 
-  bench/plans.py A.gguf B.gguf C.gguf D.gguf --out answers.jsonl
+  research/plans.py A.gguf B.gguf C.gguf D.gguf --out answers.jsonl
 
 `murmur eval` measures the same, but takes one setting after the other and turns the prompt cache
 off. This script takes one question after the other, so that the engines read each question once,
 and so that an interrupted run has equally many answers of each plan. The same command resumes.
-bench/plans_table.py prints the results. Needs a release build: scripts/setup --for bench.
+research/plans_table.py prints the results. Needs a release build: scripts/setup --for bench.
 """
 
 import argparse

@@ -1,4 +1,4 @@
-"""The questions of bench/plans.py, and how an answer is read from a text."""
+"""The questions of research/plans.py, and how an answer is read from a text."""
 
 import functools
 import itertools

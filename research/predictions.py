@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """The speeds that the page's Models predicts while a toy model runs, and the measured ones.
 
-  bench/predictions.py MODEL.gguf... [--threads 1] [--rounds 5] [--tokens 16]
+  research/predictions.py MODEL.gguf... [--threads 1] [--rounds 5] [--tokens 16]
 
 In each round, a node starts with the bundled student and predicts all speeds. Then it uses each
 model in turn. The result is the median of the rounds' ratios, because a machine's speed drifts.

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """How late nodes come to probe each other while their engines take all of the machine.
 
-  bench/probe_lateness.py [--seconds N] [--clients N] [--threads N] [--profile NAME]
+  research/probe_lateness.py [--seconds N] [--clients N] [--threads N] [--profile NAME]
 
 Four nodes with the bundled specialists find each other by gossip on loopback. Clients ask them all
 the time, two layers of three other nodes for each prompt. Then, for each node: by how much its

@@ -1,15 +1,15 @@
 #!/usr/bin/env python3
-"""Builds the recordings that `murmur eval --recorded` and bench/who_knows.py replay.
+"""Builds the recordings that `murmur eval --recorded` and research/who_knows.py replay.
 
-  bench/recordings.py published --out FOLDER [--from CLONE]
-  bench/recordings.py arc --out QUESTIONS.jsonl [--from FILE]
-  bench/recordings.py record QUESTIONS.jsonl A.gguf B.gguf ... --out answers.jsonl
-  bench/recordings.py join QUESTIONS.jsonl answers.jsonl --out recording.jsonl
+  research/recordings.py published --out FOLDER [--from CLONE]
+  research/recordings.py arc --out QUESTIONS.jsonl [--from FILE]
+  research/recordings.py record QUESTIONS.jsonl A.gguf B.gguf ... --out answers.jsonl
+  research/recordings.py join QUESTIONS.jsonl answers.jsonl --out recording.jsonl
 
 `published` builds gsm8k400.jsonl and trivia_qa.jsonl from the files of LLM-PeerReview, and checks
 their SHA-256. `arc` does so for the questions of ARC-Easy. `record` asks your models, and keeps the
 answers by question id, without the questions and their right answers. `join` puts those back.
-bench/README.md has the format.
+research/README.md has the format.
 """
 
 import argparse

@@ -1,4 +1,4 @@
-"""Tests bench/recordings.py with made-up questions."""
+"""Tests research/recordings.py with made-up questions."""
 
 import dataclasses
 import hashlib

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """What a node adds to its engine, measured side by side in one run.
 
-  bench/serving.py decode    decode tokens/s through a node and from llama.cpp's server alone
-  bench/serving.py bytes     bytes on the network for a proposal of 200 tokens, beyond its prompt
-  bench/serving.py cancel    how long a cancelled job keeps its slot, decoding and prefilling
+  research/serving.py decode    decode tokens/s through a node and from llama.cpp's server alone
+  research/serving.py bytes     bytes on the network for a proposal of 200 tokens, beyond its prompt
+  research/serving.py cancel    how long a cancelled job keeps its slot, decoding and prefilling
 
 Both servers run the same model, threads, slots and context, from the same binary; rounds alternate
 between them, so that a machine that slows down slows both. A line per figure: median [min .. max].

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """How fast `murmur sim` is, on one core: events per second, memory, with checkers, with gossip.
 
-  bench/simulator.py [--rounds N] [--only NAME]
+  research/simulator.py [--rounds N] [--only NAME]
 
 Prints a Markdown table: median and range of the rounds and the target. Needs a release build:
 scripts/setup --for bench.

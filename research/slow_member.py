@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """What one hopeless member of four costs the others: median latencies with it and without it.
 
-  bench/slow_member.py [--questions N] [--recorded FILE]
+  research/slow_member.py [--questions N] [--recorded FILE]
 
 Two clusters of four nodes answer the same questions at the same time, by a script: each says a text
 of its own at a speed of its own. In one of them the fourth node rambles: it writes on and on and

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """A model on devices of which none can hold it, beside llama.cpp's RPC with default flags.
 
-  bench/split.py smollm2-1.7b.gguf qwen-1.5b.gguf --small-model smollm2-135m.gguf --out FOLDER
+  research/split.py smollm2-1.7b.gguf qwen-1.5b.gguf --small-model smollm2-135m.gguf --out FOLDER
 
 It needs root and an idle machine.
 
@@ -13,7 +13,7 @@ Parts:
   faults      with the first model: a lender is killed, stopped or cut off while an answer runs
 
 The folder gets records.jsonl and the logs. The same command resumes, and repeats failed parts.
-bench/README.md has the method.
+research/README.md has the method.
 """
 
 import argparse

@@ -1,4 +1,4 @@
-"""The devices of bench/split.py: Murmur's head and lenders, and llama.cpp's RPC beside them."""
+"""The devices of research/split.py: Murmur's head and lenders, and llama.cpp's RPC beside them."""
 
 import contextlib
 import dataclasses

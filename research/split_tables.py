@@ -1,4 +1,4 @@
-"""Prints the tables of bench/split.py from its records."""
+"""Prints the tables of research/split.py from its records."""
 
 import statistics
 from collections.abc import Iterator, Sequence

@@ -1,4 +1,4 @@
-"""The arithmetic and the verdicts of bench/split.py."""
+"""The arithmetic and the verdicts of research/split.py."""
 
 import unittest
 

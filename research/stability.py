@@ -1,15 +1,15 @@
 #!/usr/bin/env python3
 """The experiments of docs/research/stability/: measures, and writes the pages' tables and plots.
 
-  bench/stability.py all        everything below
-  bench/stability.py like       identical nodes: growth and queue against rho
-  bench/stability.py critical   identical nodes: the rate at which queues stop being bounded
-  bench/stability.py unlike     different nodes: uniform choice and capacity choice
-  bench/stability.py gossiped   the same with speeds and loads that nodes measure and gossip
-  bench/stability.py users      users with different rates: uniform choice and capacity choice
-  bench/stability.py classes    jobs that take longer because they read proposals
-  bench/stability.py batching   engines that serve several jobs at a time
-  bench/stability.py paper      a replay of the paper's tables
+  research/stability.py all        everything below
+  research/stability.py like       identical nodes: growth and queue against rho
+  research/stability.py critical   identical nodes: the rate at which queues stop being bounded
+  research/stability.py unlike     different nodes: uniform choice and capacity choice
+  research/stability.py gossiped   the same with speeds and loads that nodes measure and gossip
+  research/stability.py users      users with different rates: uniform choice and capacity choice
+  research/stability.py classes    jobs that take longer because they read proposals
+  research/stability.py batching   engines that serve several jobs at a time
+  research/stability.py paper      a replay of the paper's tables
 
 Runs `murmur sim` on all cores. Needs a release build (scripts/setup --for bench) and gnuplot.
 """

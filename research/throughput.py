@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """How much faster several equal devices serve one client than one device does.
 
-  bench/throughput.py [--devices 4] [--open 12] [--seconds 10] [--rounds 3]
+  research/throughput.py [--devices 4] [--open 12] [--seconds 10] [--rounds 3]
 
 The engines are scripted: each answer takes a quarter of a second, and one is written at a time.
 The client keeps its requests open at the first node. One device and the cluster are measured at the

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """How fast the engine of this build reads and writes, beside that of another build.
 
-  bench/two_builds.py OTHER_MURMUR MODEL.gguf [--rounds 10]
+  research/two_builds.py OTHER_MURMUR MODEL.gguf [--rounds 10]
 
 Both engines answer the same streamed chat request at the same time, on the same core. So a machine
 whose speed drifts slows both alike. A speed is tokens for each second of the engine's processor

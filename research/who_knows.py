@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """What a cluster gains over its best member, and what liars cost it, from recorded answers.
 
-  bench/who_knows.py households SET... [--orders N] [--plan NAME] [--no-exam]
-  bench/who_knows.py gain       SET... [the same] [--fan-out K]
-  bench/who_knows.py liars      SET... [the same] [--fan-out K]
+  research/who_knows.py households SET... [--orders N] [--plan NAME] [--no-exam]
+  research/who_knows.py gain       SET... [the same] [--fan-out K]
+  research/who_knows.py liars      SET... [the same] [--fan-out K]
 
 A SET is a file of `murmur eval --record`. Several files joined by "+" are an equal mix of their
 questions. Each of several orders draws --exam-questions of each file as the exam. The other

@@ -64,7 +64,6 @@ common_json format_error(const std::string& message, int type) {
 
 }  // namespace
 
-
 void install_error_hooks() {
   hooks::adapt_routes.set(adapt_routes);
   hooks::format_error.set(format_error);

@@ -48,7 +48,6 @@ void accept_token(llama_grammar& grammar, llama_token token) {
 
 }  // namespace
 
-
 void install_grammar_hooks() {
   hooks::allow_grammar.set(allow_grammar);
   hooks::accept_token.set(accept_token);

@@ -46,8 +46,6 @@ TEST(Printable, ReplacesWhatControlsATerminalOrForgesALine) {
 
 TEST(Printable, ReplacesEachByteOfInvalidUtf8) { EXPECT_EQ(printable("a\xFF\xC3z"), "a??z"); }
 
-
-
 TEST(Trimmed, IsATextWithoutTheWhiteSpaceAtItsEnds) {
   EXPECT_EQ(trimmed(" \t two words\r\n"), "two words");
   EXPECT_EQ(trimmed("x"), "x");

@@ -29,7 +29,7 @@ inline constexpr std::chrono::seconds kTimeMax{180};
   return too_large(say("over_memory", kMemoryBytesMax >> 20U));
 }
 
-// Blocking input and output, for the child alone.
+// The rest is blocking input and output, which only the child may use.
 
 /// Closes a file descriptor at the end of its scope.
 class Descriptor {

@@ -34,7 +34,7 @@ struct Hint {
 [[nodiscard]] std::string to_word(const Hint& hint);
 [[nodiscard]] Hint hint_from_word(std::string_view word);
 
-// The message of each Error here has the cause and the cure, to follow the file's name:
+// The message of each Error of extraction has the cause and the cure, to follow the file's name:
 // "is empty; ...".
 
 /// Returns the refusal of a file that exceeds a limit; `cause` is like "has too much text".

@@ -160,8 +160,6 @@ bool ChildProcess::is_stopped() const {
 }
 const std::deque<std::string>& ChildProcess::last_lines() const { return state_->lines.last(); }
 
-
-
 void OutputLines::feed(std::string_view bytes) {
   while (!bytes.empty()) {
     const std::size_t end = bytes.find('\n');

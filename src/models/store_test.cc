@@ -95,8 +95,6 @@ TEST_F(StoreTest, ChecksTheFreeSpace) {
 
 TEST_F(StoreTest, IsEmptyWithoutAFolder) { EXPECT_TRUE(Store("/nowhere/models").models().empty()); }
 
-
-
 Manifest small() {
   return {.name = "m-Q8_0",
           .repo = "o/r",

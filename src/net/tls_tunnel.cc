@@ -265,8 +265,6 @@ std::function<void(Duration)> TlsTunnel::ender() const {
 const std::string& TlsTunnel::trouble() const { return impl_->trouble(); }
 asio::awaitable<void> TlsTunnel::drained() { return impl_->drained(); }
 
-
-
 namespace {
 
 std::unique_ptr<asio::ssl::context> client_context() {

@@ -81,8 +81,6 @@ class TlsTunnel {
   std::shared_ptr<Impl> impl_;
 };
 
-// Do not include this from headers: few source files should depend on OpenSSL.
-
 /// The certificate authorities that this machine trusts, for connections to public servers:
 /// OpenSSL's default ones, or those in the file and folder that SSL_CERT_FILE and SSL_CERT_DIR
 /// name. TLS 1.2 or later. Created once, read-only after that.

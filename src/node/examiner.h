@@ -19,7 +19,8 @@ namespace murmur::node {
 enum class ExamState : std::uint8_t { Off, Open, Done };
 
 /// Examines the node's own model and those of its peers while the node has nothing else to do
-/// (docs/exam.md). Each member has at most one open question; answers/exam/schedule.h chooses it.
+/// (docs/dev/answering.md). Each member has at most one open question; answers/exam/schedule.h
+/// chooses it.
 class Examiner {
  public:
   /// Without `questions`, it does nothing.

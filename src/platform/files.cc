@@ -131,8 +131,6 @@ Result<void> make_folders(const fs::path& path) {
 
 Result<void> make_private_folders(const std::string& path) { return make_folders(path); }
 
-
-
 Result<std::optional<FileLock>> FileLock::take(const std::string& path) {
   const int descriptor = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, S_IRUSR | S_IWUSR);
   if (descriptor < 0) { return Error{"cannot write " + path + ": " + std::strerror(errno)}; }

@@ -1,4 +1,4 @@
-// Prints or grades one question of the exam, for bench/exam.py.
+// Prints or grades one question of the exam, for research/exam.py.
 
 #include <algorithm>
 #include <iostream>

@@ -8,7 +8,7 @@ export interface Proposal {
   seat: number;
   node: string;
   text: string;
-  /** "pending" while it is written; then its outcome, as in docs/api.md */
+  /** "pending" while it is written; then its outcome, as in docs/dev/api_internals.md */
   state: string;
   /** Whether it comes to the same answer; known once that is complete. */
   agrees?: boolean;
@@ -26,7 +26,10 @@ export interface Answer {
   joins?: string;
   /** Why that device has no text yet: it has other work, or has read this share of the prompt. */
   delay?: 'busy' | number;
-  /** How it was made: "strongest", "vote" ... as in docs/api.md; undefined until it has ended. */
+  /**
+   * How it was made: "strongest", "vote" ... as in docs/dev/api_internals.md; undefined until it
+   * has ended.
+   */
   path?: string;
   reason?: string;
   reasonCoded?: Coded;

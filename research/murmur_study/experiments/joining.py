@@ -17,7 +17,7 @@ from testbed.say import say
 from testbed.statistics import Estimate, estimate
 
 MOA, SELF_MOA = "moa M=1,k=3", "self-moa 4"
-ROWS = ("auto", MOA, SELF_MOA)  # of bench/plans.py
+ROWS = ("auto", MOA, SELF_MOA)  # of research/plans.py
 TEXTS = 5  # that MOA and SELF_MOA write for an answer
 VOTE = f"its vote of {TEXTS}"
 

@@ -20,7 +20,7 @@ from testbed.statistics import Estimate, estimate
 
 ORDERS = 10  # of the recorded questions, each with its own exam
 EXAM_QUESTIONS = 60
-CREDITS = {  # for the recordings that bench/recordings.py builds
+CREDITS = {  # for the recordings that research/recordings.py builds
     ("gsm8k400", "trivia_qa"): "gsm8k400 and trivia_qa have answers of four models of 7 to 8 B, "
     "which Chen et al. published with LLM-PeerReview (arXiv 2512.23213). The questions are from "
     "GSM8K (Cobbe et al.) and TriviaQA (Joshi et al.).",
@@ -80,7 +80,7 @@ def evaluated(study, dataset):
 
 
 def replayed(files):
-    """No model runs. This is `bench/who_knows.py gain`, and gives its figures."""
+    """No model runs. This is `research/who_knows.py gain`, and gives its figures."""
     exam = {"exam_questions": EXAM_QUESTIONS, "no_exam": False, "fixed_split": False}
     options = argparse.Namespace(files=len(files), orders=ORDERS, plan="auto", fan_out=3, **exam)
     summaries = who_knows.replay(*who_knows.load(files), options)

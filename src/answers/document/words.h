@@ -7,7 +7,7 @@
 
 #include "answers/document/document.h"
 
-// Sentences and words in any script, by ICU. All functions require UTF-8.
+// Sentences and words in any script, and the script of a text, by ICU. All functions require UTF-8.
 
 namespace murmur::document {
 

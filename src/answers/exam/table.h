@@ -34,7 +34,7 @@ using Blanks = std::map<char, std::string>;
 /// bounds). Returns nothing if a difference is not positive or / leaves a remainder.
 [[nodiscard]] std::optional<Blanks> drawn(std::string_view recipe, Rng& rng);
 
-/// All words of the exam in one language. Tables have the form that table.h reads, and lists are
+/// All words of the exam in one language. Tables have the form that rows_of() reads, and lists are
 /// separated by semicolons. A language has no questions of a kind whose table is empty.
 struct Language {
   // These follow a question, and say how to answer.

@@ -8,7 +8,8 @@
 #include "answers/run/machine.h"
 #include "base/say.h"
 
-// Machines that write the answer. A strategy ends by handing its run over to one of them.
+// Machines that write the answer, and reading ahead for them. A strategy ends by handing its run
+// over to one of these machines.
 
 namespace murmur::moa {
 

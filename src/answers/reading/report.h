@@ -11,8 +11,8 @@
 #include "base/say.h"
 #include "base/time.h"
 
-// The news that a client gets about the reading of its documents. Parts are counted through all
-// files of a request, from 1.
+// The documents of a request, and the news that its client gets about their reading. Parts are
+// counted through all files of a request, from 1.
 
 namespace murmur::moa {
 

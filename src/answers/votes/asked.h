@@ -49,7 +49,7 @@ struct Topic {
 
 class SentenceModel;
 
-/// Reads a question in any language (docs/languages.md). A kind that the client has `stated`
+/// Reads a question in any language (docs/dev/answering.md). A kind that the client has `stated`
 /// replaces the one that the question shows.
 [[nodiscard]] Asked asked_by(std::string_view question, std::optional<Wanted> stated = {});
 /// Reads a question with another model than the built-in one.

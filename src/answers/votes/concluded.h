@@ -6,8 +6,8 @@
 
 #include "answers/votes/notation.h"
 
-// The number or the option to which a text comes. These require text that as_read() gave, in lower
-// case unless they say otherwise.
+// The number or the option to which a text comes. These three functions require text that
+// as_read() gave, in lower case unless they say otherwise.
 
 namespace murmur::moa {
 

@@ -10,7 +10,8 @@
 #include "answers/votes/asked.h"
 #include "answers/votes/notation.h"
 
-// A fact is what an answer adds to its question. These functions require text that as_read() gave.
+// A fact is what an answer adds to its question. Functions that take one `text` require that
+// as_read() gave it.
 
 namespace murmur::moa {
 

@@ -7,8 +7,8 @@
 
 #include "answers/votes/notation.h"
 
-// Numbers without digits. These read plain text in lower case, and return the normal form of
-// number_form.h.
+// Numbers without digits. These read plain text in lower case. Those that return a string return
+// the normal form of number_form.h.
 
 namespace murmur::moa {
 

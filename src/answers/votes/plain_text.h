@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-// One spelling for the texts of all scripts. These functions accept any bytes.
+// One spelling for the texts of all scripts. The functions for it accept any bytes.
 
 namespace murmur::moa {
 

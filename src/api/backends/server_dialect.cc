@@ -16,21 +16,12 @@
 namespace murmur::openai {
 namespace {
 
-// Each function gives one demand of a chat completion the form that some servers read.
-// server_dialect.cc says which server needs which.
+// Each Rewrite gives one demand of a chat completion the form that some servers read. The dialects
+// below say which server needs which.
 
 /// Returns the changes to a body; none if it does not make this demand. Leaves a field of the wrong
 /// type to the server.
 using Rewrite = MemberEdit (*)(const Field& body);
-
-// Repetitions.
-
-// The form of the answer.
-
-// Tools.
-
-// Thinking, which clients switch with `think`, `thinking`, `enable_thinking`, `reasoning`,
-// `reasoning_effort`, an argument of the template, or a budget of tokens.
 
 constexpr std::string_view kThinkingSwitch = "enable_thinking";
 
@@ -162,6 +153,8 @@ MemberEdit ask_for_one_logprob(const Field& body) {
   return gets_none ? MemberEdit().set("top_logprobs", "1") : MemberEdit();
 }
 
+// Repetitions.
+
 MemberEdit penalty_as_repeat(const Field& body) {
   return renamed(body, "repetition_penalty", "repeat_penalty");
 }
@@ -180,6 +173,8 @@ MemberEdit drop_idle_window(const Field& body) {
   const bool is_idle = body["repeat_last_n"].exists() && !is_used;
   return is_idle ? MemberEdit().remove("repeat_last_n") : MemberEdit();
 }
+
+// The form of the answer.
 
 /// Turns llama-server's ways to give a schema into OpenAI's `response_format`, with a name.
 MemberEdit schema_as_format(const Field& body) {
@@ -208,6 +203,8 @@ MemberEdit grammar_as_structured_outputs(const Field& body) {
   return edit.remove("grammar");
 }
 
+// Tools.
+
 /// Turns a `tool_choice` of `allowed_tools` into its mode, and offers only those tools.
 MemberEdit narrow_tools(const Field& body) {
   const Field allowed = body["tool_choice"].child("allowed_tools");
@@ -233,6 +230,9 @@ MemberEdit drop_unwanted_tools(const Field& body) {
   if (!is_word(body["tool_choice"], "none") || has_schema) { return {}; }
   return MemberEdit().remove("tools").remove("tool_choice");
 }
+
+// Thinking, which clients switch with `think`, `thinking`, `enable_thinking`, `reasoning`,
+// `reasoning_effort`, an argument of the template, or a budget of tokens.
 
 /// Gives the template the argument `enable_thinking`, and the server `reasoning_effort`.
 MemberEdit thinking_as_argument(const Field& body) {

@@ -55,7 +55,7 @@ class TruncatableChat {
   std::optional<std::size_t> max_tokens_;
 };
 
-// How a client learns what the model did not get (docs/api/context.md).
+// How a client learns what the model did not get (docs/api/chat.md).
 
 inline constexpr std::string_view kTruncatedHeader = "Murmur-Truncated";
 inline constexpr std::string_view kTruncatedMember = "murmur_truncated";

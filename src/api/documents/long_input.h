@@ -11,7 +11,7 @@
 #include "api/documents/file_parts.h"
 #include "api/json/json_reader.h"
 
-// Messages that are too long for the context are read as documents (docs/api/context.md).
+// Messages that are too long for the context are read as documents (docs/api/chat.md).
 
 namespace murmur::openai {
 

@@ -14,7 +14,7 @@
 
 namespace murmur::openai {
 
-// A text's vector in an answer of /v1/embeddings: a list of numbers, or base64 of little-endian
+// In an answer of /v1/embeddings, a text's vector is a list of numbers, or base64 of little-endian
 // floats, as numpy and OpenAI's SDKs read it.
 
 /// Returns an empty vector if `embedding` is neither.

@@ -106,6 +106,7 @@ class JsonReader {
 
 // For JSON of other programs, in which anything may be missing or have another type, and nobody
 // needs to be told so.
+
 namespace murmur {
 
 /// Returns nothing if the text is not a JSON object.

@@ -10,8 +10,8 @@
 #include "batches/jobs/database.h"
 #include "batches/jobs/stored_batches.h"
 
-// The steps by which a node carries a batch from Validating to its end. Each is for a piece of work
-// of Store, may be repeated after a crash, and does nothing to a batch that was deleted.
+// The steps by which a node carries a batch from Validating to its end. Each step is for a piece of
+// work of Store, may be repeated after a crash, and does nothing to a batch that was deleted.
 
 namespace murmur::jobs {
 

@@ -155,7 +155,6 @@ void QuietView::on_tick(Duration elapsed) {
 
 void QuietView::on_end() { errors_.write(block_.erase()); }
 
-
 namespace {
 
 std::string milliseconds_text(double milliseconds) {

@@ -12,7 +12,7 @@
 #include "cli/chat/chat_session.h"
 #include "cli/terminal/layout.h"
 
-// The part of ChatSession that manages the conversation's files.
+// The part of ChatSession that manages the conversation's files, and the paths typed for them.
 
 namespace murmur::cli {
 namespace {

@@ -85,7 +85,6 @@ std::optional<Turn> Conversation::undo() {
 
 void Conversation::clear() { *this = Conversation(std::move(system_), {}); }
 
-
 namespace {
 
 namespace json = boost::json;

@@ -266,7 +266,6 @@ void EditedLines::remember(std::string_view input) {
 
 std::string EditedLines::take_history_problem() { return std::exchange(history_problem_, {}); }
 
-
 namespace {
 
 constexpr std::string_view kPasteBegins = "\x1b[200~";

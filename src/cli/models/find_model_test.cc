@@ -87,8 +87,6 @@ TEST_F(ModelFolder, WithoutModelsTheErrorNamesTheFolders) {
 
 TEST(OwnProgram, IsAFileThatExists) { EXPECT_TRUE(fs::exists(own_program())); }
 
-
-
 namespace fs = std::filesystem;
 
 class ModelFileTest : public testing::Test {

@@ -35,7 +35,7 @@ struct FlagValue {
 /// Writes a number with no more digits than necessary: "0.5", "20".
 [[nodiscard]] std::string short_text(double number);
 
-// The functions below keep a reference: `into` must outlive the parsing.
+// The functions that take `into` keep a reference: it must outlive the parsing.
 
 [[nodiscard]] FlagValue text_into(std::string& into);
 [[nodiscard]] FlagValue list_into(std::vector<std::string>& into);

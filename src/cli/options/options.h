@@ -90,8 +90,6 @@ inline constexpr int kUsage = 2;   ///< it could not start: a wrong flag, a miss
 /// Returns the code for an end by a signal, as a shell reports it.
 [[nodiscard]] constexpr int killed_by(int signal) { return 128 + signal; }
 
-
-
 /// Prints why a command does not run, and returns the exit code.
 [[nodiscard]] int report(const Stop& stop);
 /// Prints "murmur ask: MESSAGE" to standard error, as one line. Returns `exit_code`.

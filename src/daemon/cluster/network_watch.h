@@ -25,7 +25,7 @@
 namespace murmur::daemon {
 
 /// Keeps a node in touch with its cluster while the machine's networks change: follows the
-/// addresses, and carries out the orders of a pairing::MemberFinder (docs/network_changes.md). A
+/// addresses, and carries out the orders of a pairing::MemberFinder (docs/dev/devices.md). A
 /// node that is meant for loopback sends nothing. One thread.
 class NetworkWatch {
  public:

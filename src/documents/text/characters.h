@@ -6,7 +6,7 @@
 
 #include "base/text.h"
 
-// All functions accept damaged UTF-8, whose stray bytes count as U+FFFD.
+// The functions on characters accept damaged UTF-8, whose stray bytes count as U+FFFD.
 
 namespace murmur::extract {
 

@@ -99,7 +99,6 @@ void CheckOrder::on_step(const Step& step) {
 
 void CheckOrder::on_crash(Instant /*at*/, std::size_t host) { waiting_.at(host) = {}; }
 
-
 namespace {
 
 /// The core's own check takes time in proportion to its state, and stops the process if it fails.

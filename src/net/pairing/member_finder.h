@@ -19,7 +19,7 @@
 namespace murmur::pairing {
 
 /// The message by which a member shows itself to the other members on one of its networks. Its
-/// format is in docs/network_changes.md.
+/// format is in docs/dev/devices.md.
 struct Beacon {
   static constexpr std::size_t kFormerMax = 3;
   static constexpr std::size_t kEchoesMax = 24;

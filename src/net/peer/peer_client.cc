@@ -182,7 +182,6 @@ void PeerClient::cancel(CallId call) { impl_->cancel(call); }
 
 void PeerClient::close_idle() { impl_->close_idle(); }
 
-
 namespace {
 
 /// Returns whether the server itself refused the request. A proxy's error page does not count, nor

@@ -12,7 +12,7 @@
 
 namespace murmur::http {
 
-// The bodies of /murmur/... (docs/api.md). Texts from other nodes may contain any bytes.
+// The bodies of /murmur/... (docs/api/cluster.md). Texts from other nodes may contain any bytes.
 
 [[nodiscard]] std::string to_json(const ClusterView& view);
 [[nodiscard]] std::string to_json(const KeyListing& listing);
@@ -32,8 +32,8 @@ namespace murmur::http {
 /// The error says what a member's order lacks.
 [[nodiscard]] Result<NewKey> read_new_key(std::string_view json);
 
-/// Streams how the node and its cluster change (GET /murmur/events, docs/api.md). It looks at them
-/// twice a second, and only while somebody listens.
+/// Streams how the node and its cluster change (GET /murmur/events, docs/dev/api_internals.md). It
+/// looks at them twice a second, and only while somebody listens.
 class ClusterEvents final : public Reply {
  public:
   ClusterEvents(Outbox& out, const NodeService& service, const ClusterService& cluster,

@@ -78,7 +78,7 @@ class FileLoader {
   std::uint32_t left_out_ = 0;
 };
 
-// Bodies with files are much larger than others. This file bounds their memory, and keeps their
+// Bodies with files are much larger than others. What follows bounds their memory, and keeps their
 // parsing off the node's thread.
 
 /// Returns the limit on the body of a request, of which only the head is needed.
