@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "answers/prompt/generation.h"
-#include "answers/votes/plain_text.h"
+#include "answers/votes/repetition.h"
 #include "base/failure.h"
 #include "base/ids.h"
 #include "base/say.h"

@@ -8,7 +8,7 @@
 
 #include "answers/prompt/prompt_template.h"
 #include "answers/votes/final_answer.h"
-#include "answers/votes/plain_text.h"
+#include "answers/votes/repetition.h"
 #include "answers/votes/vote.h"
 #include "api/backends/engine_event.h"
 #include "api/chat/api_error.h"

@@ -8,7 +8,7 @@
 #include "answers/document/words.h"
 #include "answers/votes/characters.h"
 #include "answers/votes/final_answer.h"
-#include "answers/votes/plain_text.h"
+#include "answers/votes/repetition.h"
 #include "base/text.h"
 
 namespace murmur::moa::exam {

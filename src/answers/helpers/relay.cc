@@ -5,7 +5,7 @@
 #include <memory>
 #include <utility>
 
-#include "answers/votes/plain_text.h"
+#include "answers/votes/repetition.h"
 #include "base/result.h"
 #include "base/say.h"
 

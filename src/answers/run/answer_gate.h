@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "answers/votes/plain_text.h"
+#include "answers/votes/repetition.h"
 
 namespace murmur::moa {
 

@@ -8,7 +8,7 @@
 #include <variant>
 
 #include "answers/tuning.h"
-#include "answers/votes/plain_text.h"
+#include "answers/votes/repetition.h"
 #include "base/overloaded.h"
 #include "base/result.h"
 #include "base/rng.h"

@@ -1,4 +1,4 @@
-#include "answers/votes/plain_text.h"
+#include "answers/votes/repetition.h"
 
 #include <gtest/gtest.h>
 
