@@ -1,4 +1,4 @@
-"""Runs `murmur bench` for load.py and the study."""
+"""Runs `murmur bench` for load.py and calibrate.py."""
 
 import pathlib
 import signal
