@@ -15,7 +15,7 @@ function(murmur_fuzzer name)
   set_tests_properties(${name} PROPERTIES LABELS fuzz TIMEOUT 300)
 endfunction()
 
-murmur_fuzzer(text_fuzzer DEPENDS api json wire prompt moa)
+murmur_fuzzer(text_fuzzer DEPENDS api json wire prompt answers)
 
 set(gossip_seeds ${CMAKE_CURRENT_BINARY_DIR}/gossip_seeds)
 murmur_fuzzer(gossip_fuzzer DEPENDS gossip base SEEDS ${gossip_seeds})
@@ -25,9 +25,9 @@ add_custom_command(TARGET gossip_fuzzer POST_BUILD VERBATIM
 
 murmur_fuzzer(pairing_fuzzer DEPENDS pairing crypto gossip base)
 
-murmur_fuzzer(document_fuzzer DEPENDS extract document base)
+murmur_fuzzer(document_fuzzer DEPENDS documents document base)
 
-murmur_fuzzer(sheet_fuzzer DEPENDS sheet files base)
+murmur_fuzzer(sheet_fuzzer DEPENDS sheet platform base)
 target_link_libraries(sheet_fuzzer PRIVATE Boost::json)
 
 # The first byte has another meaning there, but the packets are still useful seeds.
@@ -36,7 +36,7 @@ add_dependencies(membership_fuzzer gossip_fuzzer)
 
 # Bytes from clients, and answers of engines and peers.
 set(http_seeds ${CMAKE_CURRENT_BINARY_DIR}/http_seeds)
-murmur_fuzzer(http_fuzzer DEPENDS http net api base SEEDS ${http_seeds}/http)
+murmur_fuzzer(http_fuzzer DEPENDS server net api base SEEDS ${http_seeds}/http)
 murmur_fuzzer(answer_fuzzer DEPENDS engine peer net api base SEEDS ${http_seeds}/answer)
 add_dependencies(answer_fuzzer http_fuzzer)
 target_link_libraries(http_fuzzer PRIVATE Boost::json)
