@@ -2,7 +2,7 @@
 # What the scripts of this folder share. Sourced, never run.
 # Words for people go to stderr: stdout belongs to the answer (`scripts/demo --json`).
 
-ROOT="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
+ROOT="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)"
 LOG_DIR="$ROOT/build/logs"
 CACHE_DIR="${MURMUR_CACHE_DIR:-${XDG_CACHE_HOME:-${HOME:-$ROOT/build}/.cache}/murmur}"
 
