@@ -20,7 +20,7 @@ namespace murmur {
 
 /// An error that is not our bug, described for the person who can fix it.
 struct Error {
-  /// What a caller can do about it.
+  /// The kind tells a caller what it can do.
   enum class Kind : unsigned char {
     Failed,       ///< nothing: the same attempt would fail again
     TooLarge,     ///< send less
