@@ -37,8 +37,8 @@ Result<void> SseParser::feed(std::string_view bytes,
     const bool is_cr = bytes[end] == '\r';
     bytes.remove_prefix(end + 1);
     end_line(on_data);
-    if (is_cr && bytes.starts_with('\n')) { bytes.remove_prefix(1); }
     after_cr_ = is_cr && bytes.empty();
+    if (is_cr && bytes.starts_with('\n')) { bytes.remove_prefix(1); }
   }
   return {};
 }

@@ -35,6 +35,10 @@ TEST(Sse, AllLineEndsCount) {
   EXPECT_EQ(parse({"data: a\r\rdata: b\r\n\r\ndata: c\n\n"}), (Events{"a", "b", "c"}));
 }
 
+TEST(Sse, ALineFeedAfterAPieceWithAWholeLineEndIsALineOfItsOwn) {
+  EXPECT_EQ(parse({"data: a\r\n", "\n"}), Events{"a"});
+}
+
 TEST(Sse, OnlyDataCounts) {
   EXPECT_EQ(parse({":\n\n: ping\nevent: x\nid: 1\nretry: 5\ndatabase: y\ndata: a\n\n"}),
             Events{"a"});
