@@ -33,11 +33,19 @@ inline constexpr auto kAnswerWordings = std::to_array<Wording>({
     {"plan_unstable",
      "with M = {layers} and k = {peers}, this node gets {percent}% of the work that it can "
      "do, so its queue grows; ask for fewer, or use auto"},
+    {"vote_unsettled", "the vote is not settled: only {agree} of {answers} answers agree, so check "
+                       "this one"},
     {"better_member_away", "{node} knows more, but is away, so {writer} answered"},
     {"better_member_failed", "{node} knows more, but gave no answer, so {writer} answered"},
 
     // Reasons for the path of an answer
     {"answers_agree", "{agree} of {answers} answers agree"},
+    {"vote_sure", "sure: {agree} of {answers} reasonings reach this result"},
+    {"untested_choice", "{node} is the likeliest choice; the models are not tested yet for {kind} "
+                        "in this language"},
+    {"equal_choice", "{node} has the same model as the others"},
+    {"none_proved_better", "no other model has proved better than that of {node} for {kind}"},
+    {"thinking_pays", "{node} thought first, because that helps its model with {kind}"},
     {"alone_under_load", "{node} answered alone, because the others have work"},
     {"spread_under_load", "{node} is about as good as {better}, and has less work"},
     {"best_choice", "{node} is the best choice for {kind}"},

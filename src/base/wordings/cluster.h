@@ -9,7 +9,29 @@ namespace murmur {
 
 // clang-format off
 inline constexpr auto kClusterWordings = std::to_array<Wording>({
+    // What a device adds to its cluster, and what would add more
+    {"adds_untested", "Its model is not tested yet: it has answered {answers} of its first "
+                      "{questions} questions."},
+    {"adds_unexamined", "Its model is not tested, so Murmur goes by its size."},
+    {"adds_no_model", "It passes questions on to the others."},
+    {"adds_most", "It writes most answers."},
+    {"adds_kinds", "It answers {kinds}."},
+    {"adds_equal", "It takes about {percent}% of a batch, reads documents, and votes."},
+    {"adds_equal_unmeasured", "It shares batches, reads documents, and votes."},
+    {"adds_votes", "It votes, and steps in when {node} is away."},
+    {"adds_standby", "It steps in when {node} is away."},
+    {"could_copy", "With the model of {node}, which fits, it would take about {percent}% of a "
+                   "batch."},
+    {"could_copy_unmeasured", "With the model of {node}, which fits, it would share batches and "
+                              "vote."},
+    {"could_lend", "The model of {node} is too big for it, but it can lend its memory for a "
+                   "larger one."},
+
     // Pulling and loading models
+    {"copy_no_member", "{node} is not reachable from a running node of this data folder"},
+    {"copy_not_shared", "{node} does not hand out {model}; there, the file must be in the models "
+                        "folder, not linked, and Murmur must be up to date and work for others"},
+    {"copy_broke_off", "{node} did not send all of {model}; try again, and it continues"},
     {"still_pulling", "{model} is still being pulled"},
     {"pulled_elsewhere", "another murmur process is pulling or removing {model}; wait until it "
                          "has finished"},

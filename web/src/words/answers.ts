@@ -10,6 +10,7 @@ export const en = {
   wrote: (name: string) => `${name} wrote this`,
   agreed: (names: string, one: boolean) => (one ? `${names} agrees` : `${names} agree`),
   stopped: 'Stopped',
+  onlyThought: 'There is no answer: the model wrote only thoughts, until they or its room ended.',
   cutOff: 'This answer was cut off: it filled the model’s context, or repeated itself.',
   notRead: (turns: number) =>
     `This chat is too long for the model. It has not read the first ` +
@@ -66,6 +67,7 @@ export const hant: typeof en = {
   draft: (name, number) => `${name}，草稿 ${number}`,
   omitted: (count) => `另有 ${count} 份文字未顯示。`,
   stopped: '已停止',
+  onlyThought: '沒有回答：模型只寫了思考過程，直到思考結束或空間用完。',
   cutOff: '這個回答被截斷了：它填滿了模型的上下文，或是不斷重複。',
   notRead: (turns) =>
     `這段對話對模型來說太長了，它沒有讀到最前面的 ${turns} 個問題和回答。請重新貼上需要的內容，或開始新的對話。`,
@@ -114,6 +116,7 @@ export const hans: typeof en = {
   draft: (name, number) => `${name}，草稿 ${number}`,
   omitted: (count) => `另有 ${count} 份文字未显示。`,
   stopped: '已停止',
+  onlyThought: '没有回答：模型只写了思考过程，直到思考结束或空间用完。',
   cutOff: '这个回答被截断了：它填满了模型的上下文，或是不断重复。',
   notRead: (turns) =>
     `这段对话对模型来说太长了，它没有读到最前面的 ${turns} 个问题和回答。请重新粘贴需要的内容，或开始新的对话。`,

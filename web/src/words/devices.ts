@@ -57,6 +57,8 @@ export const en = {
   activities: { reads: 'reads your question', writes: 'answers your question' },
   unknownState: 'away',
   modelUnknown: 'model not known',
+  copyModel: (name: string) => `Copy the model of ${name}, and use it`,
+  copyThere: 'To do that, type this on that device:',
   ownWorkOnly: 'Takes no work from other devices.',
   getsNoPrompts: (own: string) => `Is not allowed to see what is asked on ${own}.`,
 
@@ -167,6 +169,8 @@ export const hant: typeof en = {
   activities: { reads: '正在閱讀你的問題', writes: '正在回答你的問題' },
   unknownState: '離線',
   modelUnknown: '模型不明',
+  copyModel: (name) => `複製 ${name} 的模型並改用它`,
+  copyThere: '請在那台裝置上輸入：',
   ownWorkOnly: '不接受其他裝置的工作。',
   getsNoPrompts: (own) => `不能看到在 ${own} 上提出的問題。`,
 
@@ -271,6 +275,8 @@ export const hans: typeof en = {
   activities: { reads: '正在阅读你的问题', writes: '正在回答你的问题' },
   unknownState: '离线',
   modelUnknown: '模型不明',
+  copyModel: (name) => `复制 ${name} 的模型并改用它`,
+  copyThere: '请在那台设备上输入：',
   ownWorkOnly: '不接受其他设备的工作。',
   getsNoPrompts: (own) => `不能看到在 ${own} 上提出的问题。`,
 

@@ -11,6 +11,7 @@ import * as storage from './node/storage.ts';
 /** The node's own English serves for all other codes. These stay under an answer for good. */
 const english = {
   others_disagreed: '{count} of {members} devices disagreed: {answers}.',
+  vote_unsettled: 'The vote is not settled: only {agree} of {answers} answers agree. Check this one.',
   member_said: '{node} said “{answer}”',
   better_member_away: '{node} knows more, but was away, so {writer} answered.',
   better_member_failed: '{node} knows more, but gave no answer, so {writer} answered.',

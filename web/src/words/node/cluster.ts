@@ -1,6 +1,21 @@
 // The node's sentences about its models and its cluster.
 
 export const hant = {
+  adds_untested: '它的模型尚未測驗完：前 {questions} 題已回答 {answers} 題。',
+  adds_unexamined: '它的模型未經測驗，所以 Murmur 依模型大小判斷。',
+  adds_no_model: '它把問題轉給其他裝置。',
+  adds_most: '大部分的回答由它撰寫。',
+  adds_kinds: '它負責回答{kinds}。',
+  adds_equal: '它承擔約 {percent}% 的批次工作，也閱讀文件和投票。',
+  adds_equal_unmeasured: '它分擔批次工作，也閱讀文件和投票。',
+  adds_votes: '它參與投票，並在 {node} 離線時接手。',
+  adds_standby: '它在 {node} 離線時接手。',
+  could_copy: '它裝得下 {node} 的模型；換用後可承擔約 {percent}% 的批次工作。',
+  could_copy_unmeasured: '它裝得下 {node} 的模型；換用後可分擔批次工作並參與投票。',
+  could_lend: '{node} 的模型對它來說太大，但它可以借出記憶體給更大的模型。',
+  copy_no_member: '無法從這個資料夾正在執行的節點連上 {node}',
+  copy_not_shared: '{node} 不提供 {model}；在那台裝置上，檔案必須放在模型資料夾裡（不能是連結），Murmur 也必須是最新版並接受其他裝置的工作',
+  copy_broke_off: '{node} 沒有傳完 {model}；再試一次就會接著傳',
   still_pulling: '{model} 還在下載中',
   pulled_elsewhere: '另一個 murmur 程式正在下載或移除 {model}；請等它完成',
   host_not_found: '找不到這個主機；有連上網路嗎？',
@@ -86,6 +101,21 @@ export const hant = {
 };
 
 export const hans: typeof hant = {
+  adds_untested: '它的模型尚未测验完：前 {questions} 题已回答 {answers} 题。',
+  adds_unexamined: '它的模型未经测验，所以 Murmur 按模型大小判断。',
+  adds_no_model: '它把问题转给其他设备。',
+  adds_most: '大部分回答由它撰写。',
+  adds_kinds: '它负责回答{kinds}。',
+  adds_equal: '它承担约 {percent}% 的批量任务，也阅读文档和投票。',
+  adds_equal_unmeasured: '它分担批量任务，也阅读文档和投票。',
+  adds_votes: '它参与投票，并在 {node} 离线时接手。',
+  adds_standby: '它在 {node} 离线时接手。',
+  could_copy: '它装得下 {node} 的模型；换用后可承担约 {percent}% 的批量任务。',
+  could_copy_unmeasured: '它装得下 {node} 的模型；换用后可分担批量任务并参与投票。',
+  could_lend: '{node} 的模型对它来说太大，但它可以借出内存给更大的模型。',
+  copy_no_member: '无法从这个文件夹正在运行的节点连上 {node}',
+  copy_not_shared: '{node} 不提供 {model}；在那台设备上，文件必须放在模型文件夹里（不能是链接），Murmur 也必须是最新版并接受其他设备的工作',
+  copy_broke_off: '{node} 没有传完 {model}；再试一次就会接着传',
   still_pulling: '{model} 还在下载中',
   pulled_elsewhere: '另一个 murmur 程序正在下载或移除 {model}；请等它完成',
   host_not_found: '找不到这个主机；有连上网络吗？',
