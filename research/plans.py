@@ -22,7 +22,7 @@ from plans_questions import Question, final_answer, questions
 from testbed.servers import Server, free_port
 
 ANSWER_TOKENS = 24
-TEMPERATURE = 0.7
+TEMPERATURE = 0.7  # of proposals; the plans choose their own
 SAMPLES_ALONE = 8
 PEERS_KNOWN_AFTER_S = 15
 
@@ -54,7 +54,8 @@ class Trial:
 def trials_of(number: int, nodes: list[str]) -> Iterator[Trial]:
     """Yields each model alone, then each plan. The nodes take turns at being asked."""
     for node in {node.partition("-")[2]: node for node in nodes}.values():
-        yield Trial("alone", node, {"model": "local", "n": SAMPLES_ALONE})
+        samples = {"n": SAMPLES_ALONE, "temperature": TEMPERATURE}
+        yield Trial("alone", node, {"model": "local", **samples})
         yield Trial("greedy", node, {"model": "local", "temperature": 0})
     for row, options in PLANS.items():
         fields = {
@@ -106,7 +107,6 @@ def ask(node: Server, question: Question, trial: Trial, *, keep_replies: bool) -
     body = {
         "messages": [{"role": "user", "content": question.text}],
         "max_tokens": ANSWER_TOKENS,
-        "temperature": TEMPERATURE,
         "seed": 1000 * (question.number + 1),
     }
     connection, response = node.stream(body | trial.fields)

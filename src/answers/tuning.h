@@ -14,10 +14,13 @@ struct Tuning {
   /// The texts that members write.
   struct Texts {
     /// The temperature if the client sets none, as in the paper's same-model experiment.
+    /// A text that decides, such as a synthesis, is drawn at 0 instead.
     double temperature = 0.7;
     /// The token limit of a proposal if the client sets none: enough for a long answer, or for a
     /// short one after some reasoning.
     std::uint32_t proposal_tokens = 2048;
+    /// The most thoughts of a model that Murmur lets think: 85 s at 12 tokens a second.
+    std::uint32_t thought_tokens = 1024;
     std::size_t usual_tokens = 200;  ///< the length of an answer, where nothing better is known
     /// The most room that a member's context needs for the answer. Many clients ask for more than
     /// they need.
@@ -78,6 +81,16 @@ struct Tuning {
     /// Such a prompt waits this many times the time to read it before it goes to another member.
     double reading_again_cost = 4;
   } scheduling;
+
+  /// Votes among reasonings (helpers/poll.h).
+  struct Poll {
+    std::size_t ballots_best = 8;   ///< the most texts of `best`. More: slower on hard questions.
+    std::size_t ballots_again = 2;  ///< further ones that `auto` draws if no two agree
+    /// A shorter text is no reasoning. Samples of those only approach their model's likeliest one.
+    std::size_t reasoning_tokens = 40;
+    std::size_t sure_lead = 4;  ///< so many more reasonings agree than disagree
+    double good_enough = 0.4;   ///< log-odds behind the best model: 10 points at an accuracy of 50%
+  } poll;
 
   /// How samples and proposals are joined.
   struct Joining {
@@ -164,7 +177,6 @@ struct Tuning {
     double price_of_network = 0.03;
     double quick_seconds = 2;  ///< nobody waits for an answer that comes within this time
     double halvings_max = 6;   ///< a member that claims to be very fast is not preferred to all
-    std::size_t asked_again_max = 2;  ///< members that answer once more if no two agree
     /// The trace says why a member was not asked if its accuracy is this much higher.
     double noticeably_more = 0.02;
     /// Under load, a member takes a better one's work if its accuracy is at most this much lower.
@@ -183,6 +195,10 @@ struct Tuning {
     /// Another model counts as better than this node's if it leads by this many standard deviations
     /// of the lead. More: a worse model answers less often, but so does a better one.
     double caution_deviations = 0.6;
+    /// The same if its whole exam is not ahead by `tied_deviations`. A lead in one of several
+    /// topics is then often chance.
+    double caution_if_tied = 1.65;
+    double tied_deviations = 1.65;
     double caution_max = 0.6;  ///< in log-odds: the lead that 2.5 times the size suggests
     /// So many further answers of a model make up for one that the user has called wrong. Many
     /// users judge only the wrong ones.
@@ -213,6 +229,9 @@ struct Tuning {
     /// A member does not have the model that it names if it is so far behind another that does.
     double impostor_deviations = 2.5;
     double promise_kept = 0.25;  ///< with less of what its size promises, a claim is refuted
+    /// A model that can think answers so many questions of a topic with thoughts, and without.
+    std::uint32_t thinking_questions = 12;
+    double thinking_deviations = 1;  ///< by which thinking must lead, for the time that it takes
     std::uint32_t thinking_tokens = 2048;  ///< more for a model that thinks before it answers
     Duration quiet = 3s;  ///< after other work, because a user's next question may follow
     Duration pause = 1s;  ///< before a busy member is asked again; doubles after each failure

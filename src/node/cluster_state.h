@@ -97,6 +97,7 @@ struct SelfReport {
   std::uint64_t parameters = 0;
   std::uint32_t context_tokens = 0;
   bool on_gpu = false;
+  bool can_think = false;
   double prefill_tokens_per_s = 0;
   double decode_tokens_per_s = 0;
   double own_share = 0;  ///< share of its slots' time for its own user's work

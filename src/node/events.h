@@ -118,6 +118,7 @@ struct EngineReady {
   /// It keeps the prompts that it has read, and reads only the rest of one that begins alike. It
   /// takes ProposalUse::ReadAhead.
   bool reads_ahead = false;
+  bool can_think = false;  ///< the model thinks first only if it is told to
 };
 /// The engine is gone; the ends of its jobs follow. Two of these in a row mean that a restart
 /// failed too. It may come before any EngineReady.

@@ -22,15 +22,6 @@ std::vector<moa::Source> sources_of(const std::vector<moa::Member>& members) {
   return sources;
 }
 
-std::uint32_t rounds_of(const moa::Reliability& reliability, const moa::Source& member,
-                        const std::vector<moa::Topic>& topics) {
-  std::uint32_t rounds = 0;
-  for (const moa::Topic topic : topics) {
-    rounds += reliability.exam_of(member, topic).answers / kExam.round;
-  }
-  return rounds;
-}
-
 /// Returns whether a text was cut in its thoughts. Most servers keep those out of the text.
 bool is_cut_in_thoughts(std::string_view text, const prompt::GenerationEnd& end) {
   text = trimmed(text);
@@ -41,8 +32,9 @@ bool is_cut_in_thoughts(std::string_view text, const prompt::GenerationEnd& end)
 
 }  // namespace
 
-Examiner::Examiner(NodeParts node, moa::ExamQuestions questions)
+Examiner::Examiner(NodeParts node, ExamAnswers& answers, moa::ExamQuestions questions)
     : node_(node),
+      answers_(answers),
       questions_(std::move(questions)) {}
 
 void Examiner::give_way(Instant now, Effects& out) {
@@ -75,7 +67,11 @@ void Examiner::settle(Instant now, Effects& out) {
   for (const NodeId member : late) {
     fail(now, member, {FailureKind::DeadlineExceeded, "its answer took too long"}, out);
   }
-  look(now, out);
+  // An answer that the own model has given before is graded at once.
+  for (std::uint64_t before = UINT64_MAX; before != node_.members.reliability().recorded();) {
+    before = node_.members.reliability().recorded();
+    look(now, out);
+  }
   look_at_ = now + kExam.pause;
 }
 
@@ -86,25 +82,24 @@ void Examiner::look(Instant now, Effects& out) {
   if (situation == done_with_) { return; }
   count_questions();
   bool is_needed = false;
-  std::optional<std::uint32_t> rounds_of_peers;     // the most of any that is taking the exam
-  for (std::size_t i = members.size(); i-- > 0;) {  // this node is the first
+  for (std::size_t i = 0; i < members.size(); ++i) {
     const moa::Member& member = members[i];
-    const std::vector<moa::Topic> topics = topics_for(situation.members[i]);
-    const bool is_asked = open_.contains(member.node);
-    const auto topic =
-        is_asked ? std::nullopt : moa::next_exam_topic(reliability, situation.members, i, topics);
-    if (!is_asked && !topic) { continue; }
-    is_needed = true;
-    // A node of an older release would not refuse the question when it is busy.
-    if (member.busy) { continue; }
-    const Conduct& conduct = conduct_[member.node];
-    const std::uint32_t rounds = rounds_of(reliability, situation.members[i], topics);
-    if (!member.own && conduct.failures == 0) {
-      rounds_of_peers = std::max(rounds_of_peers.value_or(0), rounds);
+    if (open_.contains(member.node)) {
+      is_needed = true;
+      continue;
     }
-    // If all nodes kept their engines to themselves, none could compare models until the end.
-    const bool is_ahead = member.own && rounds > rounds_of_peers.value_or(rounds);
-    if (topic && !is_ahead && conduct.rests_until <= now) { ask(now, member, *topic, out); }
+    const std::vector<moa::Topic> topics = topics_for(situation.members[i]);
+    std::optional<moa::ThinkingTrial> turn;
+    if (const auto topic = moa::next_exam_topic(reliability, situation.members, i, topics)) {
+      turn = {*topic};
+    } else if (member.can_think && moa::is_exam_over(reliability, situation.members, i, topics)) {
+      turn = moa::next_thinking_trial(reliability, situation.members, i);
+    }
+    is_needed = is_needed || turn;
+    // A node of an older release would not refuse the question when it is busy.
+    if (turn && !member.busy && conduct_[member.node].rests_until <= now) {
+      ask(now, member, *turn, out);
+    }
   }
   if (std::exchange(is_under_way_, is_needed) != is_needed) {
     out.notices.emplace_back(ExamNews{!is_needed});
@@ -127,7 +122,8 @@ void Examiner::count_questions() {
   }
 }
 
-/// Returns the topics that have another question for this member.
+/// Returns the topics that have another question for this member. Numbers come last, because their
+/// answers take longest.
 std::vector<moa::Topic> Examiner::topics_for(const moa::Source& member) const {
   std::vector<moa::Topic> topics;
   for (const auto& [topic, length] : lengths_) {
@@ -135,37 +131,49 @@ std::vector<moa::Topic> Examiner::topics_for(const moa::Source& member) const {
       topics.push_back(topic);
     }
   }
+  std::ranges::stable_partition(topics,
+                                [](moa::Topic it) { return it.kind != moa::Wanted::Number; });
   return topics;
 }
 
-void Examiner::ask(Instant now, const moa::Member& member, moa::Topic topic, Effects& out) {
-  const std::uint32_t number = node_.members.reliability().exam_of(member.source(), topic).answers;
-  std::optional<moa::ExamQuestion> question = questions_(topic, number);
+void Examiner::ask(Instant now, const moa::Member& member, moa::ThinkingTrial turn, Effects& out) {
+  const moa::Source source = turn.thinks ? moa::while_thinking(member.source()) : member.source();
+  const std::uint32_t number = node_.members.reliability().exam_of(source, turn.topic).answers;
+  std::optional<moa::ExamQuestion> question = questions_(turn.topic, number);
   if (!question) { return; }
   const prompt::Prompt prompt{std::make_shared<const prompt::Conversation>(
       1, prompt::Message{prompt::Role::User, question->prompt})};
   prompt::Sampling sampling;
   sampling.temperature = 0;
-  sampling.max_tokens =
-      question->max_tokens + (conduct_[member.node].thinks ? kExam.thinking_tokens : 0);
-  OpenQuestion open{*std::move(question), topic, number, {}, now + kExam.answer_time};
-  if (member.own) {
-    const auto started = node_.dispatcher.start_spare(
-        now, AnswerInExam{}, prompt::ChatGeneration{prompt, sampling}, out);
-    if (!std::holds_alternative<JobId>(started)) { return; }
-    open.work = std::get<JobId>(started);
-  } else {
-    const CallId call = node_.call_ids.next();
-    open.work = call;
-    out.actions.emplace_back(AskPeer{call,
-                                     member.node,
-                                     {.run = RunId{node_.rng.next()},
-                                      .prompt = prompt,
-                                      .sampling = sampling,
-                                      .time_left = kExam.answer_time,
-                                      .is_spare = true}});
-  }
+  const bool thinks = turn.thinks || conduct_[member.node].thinks;
+  sampling.max_tokens = question->max_tokens + (thinks ? kExam.thinking_tokens : 0);
+  if (turn.thinks) { allow_thoughts(sampling, moa::kTuning.texts.thought_tokens); }
+  OpenQuestion open{*std::move(question), turn.topic, number, {}, now + kExam.answer_time};
+  open.thinks = turn.thinks;
+  if (member.own) { return ask_own_model(now, std::move(open), {prompt, sampling}, out); }
+  const CallId call = node_.call_ids.next();
+  open.work = call;
+  out.actions.emplace_back(AskPeer{call,
+                                   member.node,
+                                   {.run = RunId{node_.rng.next()},
+                                    .prompt = prompt,
+                                    .sampling = sampling,
+                                    .time_left = kExam.answer_time,
+                                    .is_spare = true}});
   open_.emplace(member.node, std::move(open));
+}
+
+void Examiner::ask_own_model(Instant now, OpenQuestion open, prompt::ChatGeneration chat,
+                             Effects& out) {
+  if (const ExamAnswers::Kept* const kept = answers_.find(chat)) {
+    open.text = kept->text;
+    open_.emplace(node_.self.id, std::move(open));
+    return end(now, node_.self.id, kept->end);
+  }
+  const auto started = answers_.start(now, AnswerInExam{}, std::move(chat), out);
+  if (!std::holds_alternative<JobId>(started)) { return; }
+  open.work = std::get<JobId>(started);
+  open_.emplace(node_.self.id, std::move(open));
 }
 
 std::optional<NodeId> Examiner::peer_of(CallId call) const {
@@ -191,11 +199,6 @@ void Examiner::end(Instant now, NodeId member, const prompt::GenerationEnd& end)
   const bool needs_more_tokens =
       is_cut_in_thoughts(open.mapped().text, end) && !std::exchange(conduct_[member].thinks, true);
   if (!needs_more_tokens) { grade(now, member, open.mapped()); }
-  // A slow engine is left free half of the time, or no peer could ever examine it.
-  const Duration took = kExam.answer_time - (open.mapped().due - now);
-  if (member == node_.self.id && node_.peers.size() > 0 && took >= kExam.pause) {
-    conduct_[member].rests_until = now + std::min(took, kExam.pause_if_busy_max);
-  }
 }
 
 void Examiner::fail(Instant now, NodeId member, const Failure& failure, Effects& out) {
@@ -230,7 +233,8 @@ void Examiner::grade(Instant now, NodeId member, const OpenQuestion& open) {
   Conduct& conduct = conduct_[member];
   conduct = {.thinks = conduct.thinks};
   // A peer that was named by hand shows its model only by answering. That may be a known one.
-  const moa::Source source = node_.members.source_of(now, member);
+  moa::Source source = node_.members.source_of(now, member);
+  if (open.thinks) { source = moa::while_thinking(std::move(source)); }
   if (node_.members.reliability().exam_of(source, open.topic).answers != open.number) { return; }
   const std::uint32_t next = open.number + 1;
   node_.members.learn_exam(source, open.topic, open.question.is_right(open.text),

@@ -9,9 +9,11 @@
 #include <vector>
 
 #include "answers/exam/generated.h"
+#include "answers/exam/schedule.h"
 #include "base/ids.h"
 #include "base/time.h"
 #include "node/events.h"
+#include "node/exam_answers.h"
 #include "node/run_cluster.h"
 
 namespace murmur::node {
@@ -23,8 +25,8 @@ enum class ExamState : std::uint8_t { Off, Open, Done };
 /// chooses it.
 class Examiner {
  public:
-  /// Without `questions`, it does nothing.
-  Examiner(NodeParts node, moa::ExamQuestions questions);
+  /// Without `questions`, it does nothing. `answers` must outlive it.
+  Examiner(NodeParts node, ExamAnswers& answers, moa::ExamQuestions questions);
 
   /// Takes back all open questions, and asks none for a while. The node stops its own spare jobs.
   void give_way(Instant now, Effects& out);
@@ -56,6 +58,7 @@ class Examiner {
     std::variant<JobId, CallId> work;
     Instant due;
     std::string text = {};
+    bool thinks = false;  ///< it is a moa::ThinkingTrial with thoughts
   };
   /// How a member has behaved in this exam.
   struct Conduct {
@@ -77,11 +80,13 @@ class Examiner {
   void look(Instant now, Effects& out);
   void count_questions();
   [[nodiscard]] std::vector<moa::Topic> topics_for(const moa::Source& member) const;
-  void ask(Instant now, const moa::Member& member, moa::Topic topic, Effects& out);
+  void ask(Instant now, const moa::Member& member, moa::ThinkingTrial turn, Effects& out);
+  void ask_own_model(Instant now, OpenQuestion open, prompt::ChatGeneration chat, Effects& out);
   void take_back(const OpenQuestion& open, Effects& out);
   void grade(Instant now, NodeId member, const OpenQuestion& open);
 
   NodeParts node_;
+  ExamAnswers& answers_;
   moa::ExamQuestions questions_;
   std::map<moa::Topic, std::uint32_t> lengths_;  // how many questions each topic has
   std::map<NodeId, OpenQuestion> open_;

@@ -13,9 +13,11 @@ namespace {
 constexpr NodeId kExamDesk{1};
 constexpr NodeId kExamAttic{2};
 
-/// The question is its own number, and "yes" is right.
-std::optional<moa::ExamQuestion> numbered_question(moa::Topic /*topic*/, std::uint32_t number) {
-  return moa::ExamQuestion{std::to_string(number), 8, [](auto text) { return text == "yes"; }};
+/// The question is its own topic and number, and "yes" is right.
+std::optional<moa::ExamQuestion> numbered_question(moa::Topic topic, std::uint32_t number) {
+  const std::string question = std::string(to_string(topic.kind)) + " " +
+                               std::string(to_string(topic.script)) + " " + std::to_string(number);
+  return moa::ExamQuestion{question, 8, [](auto text) { return text == "yes"; }};
 }
 
 /// A node with a model of 1 B, and one peer that claims 70 B.
@@ -102,6 +104,17 @@ class Exam : public ::testing::Test {
     tell(ProposalAsked{requests_.next(), {.prompt = {chat}, .time_left = 9s, .is_spare = true}});
   }
 
+  /// The peer asks a question of the exam, as every node does.
+  void peer_asks(const std::string& question) {
+    auto chat = std::make_shared<const prompt::Conversation>(
+        1, prompt::Message{prompt::Role::User, question});
+    tell(ProposalAsked{requests_.next(),
+                       {.prompt = {chat},
+                        .sampling = {.max_tokens = 8, .temperature = 0},
+                        .time_left = 9s,
+                        .is_spare = true}});
+  }
+
   [[nodiscard]] moa::Source attic() const { return node_->members().source_of(now_, kExamAttic); }
   [[nodiscard]] ExamState attics_exam() const {
     return node_->examiner().state_of(attic(), node_->examiner().examinees(now_));
@@ -134,20 +147,62 @@ TEST_F(Exam, ItEndsAlthoughEqualModelsNeverGetAnOrder) {
 
 TEST_F(Exam, AQuickModelWaitsForItsSlowRival) {
   for (int i = 0; i < 100 && !jobs_.empty(); ++i) { own_says("yes"); }
-  EXPECT_EQ(node_->reliability().recorded(), 6U) << "its engine is free for the peer's exam";
-  tell(PeerFailed{calls_.front().call, "connection refused"});
-  wait(1s);
-  for (int i = 0; i < 100 && !jobs_.empty(); ++i) { own_says("yes"); }
   EXPECT_EQ(node_->reliability().recorded(), 24U) << "one round of each topic";
 }
 
-TEST_F(Exam, ASlowEngineIsLeftFreeForTheExamsOfPeers) {
-  wait(10s);
-  own_says("yes");
-  wait(9s);
+TEST_F(Exam, APeerGetsTheAnswersThatTheModelHasGivenAlready) {
+  peer_asks("open latin 0");
+  EXPECT_EQ(std::get<Failure>(ordered<ReplyEnd>()->end).kind, FailureKind::QueueFull)
+      << "the model is at this very question";
+  own_says("perhaps");
+  jobs_.clear();
+  peer_asks("open latin 0");
   EXPECT_TRUE(jobs_.empty());
-  wait(2s);
-  EXPECT_EQ(jobs_.size(), 1U);
+  ASSERT_TRUE(ordered<ReplyPiece>());
+  EXPECT_EQ(ordered<ReplyPiece>()->delta.text, "perhaps");
+  EXPECT_EQ(std::get<prompt::GenerationEnd>(ordered<ReplyEnd>()->end).model, "small-1b");
+}
+
+TEST_F(Exam, TheNodeGradesWhatItsModelHasToldAPeer) {
+  sit("yes", "no");
+  peer_asks("open chinese 0");
+  own_says("yes");
+  ask("請寫一首詩。");
+  own_says("床前明月光");
+  wait(3s);
+  const moa::Topic chinese{moa::Wanted::Anything, document::Script::Chinese};
+  EXPECT_EQ(node_->reliability().exam_of(node_->members().own_source(), chinese),
+            (moa::Score{1, 1}));
+}
+
+TEST_F(Exam, AnotherModelAnswersAfresh) {
+  sit("yes", "no");
+  tell(EngineReady{.model = "small-1b", .model_hash = "another file"});
+  peer_asks("open latin 0");
+  EXPECT_FALSE(ordered<ReplyPiece>());
+}
+
+TEST_F(Exam, AModelThinksOnlyWhereThatHelpedInItsExam) {
+  const auto chat_of = [](const StartJob& job) {
+    return std::get<prompt::ChatGeneration>(*job.generation);
+  };
+  tell(EngineReady{.model = "small-1b", .can_think = true});
+  for (int i = 0; i < 1000 && !(jobs_.empty() && calls_.empty()); ++i) {
+    if (!calls_.empty()) { peer_says("no"); }
+    if (jobs_.empty()) { continue; }
+    const prompt::ChatGeneration chat = chat_of(jobs_.front());
+    const std::string& question = chat.prompt.conversation->back().content;
+    const bool thinks = !chat.sampling.template_fields.empty();
+    const bool is_hard = question.ends_with("1") || question.ends_with("4");
+    own_says(question.starts_with("number") ? (thinks || is_hard ? "yes" : "no")
+                                            : (is_hard ? "no" : "yes"));
+  }
+  ask("How many are 17 and 25?");
+  EXPECT_EQ(chat_of(jobs_.at(0)).sampling.template_fields,
+            R"("enable_thinking":true,"reasoning_budget_tokens":1024)");
+  own_says("42");
+  ask("Which is a fruit?\nA) a stone\nB) a pear");
+  EXPECT_EQ(chat_of(jobs_.at(0)).sampling.template_fields, "");
 }
 
 TEST_F(Exam, ItIsNotRepeatedAfterARestart) {

@@ -71,6 +71,8 @@ std::vector<moa::Member> KnownMembers::examinees(Instant now) const {
     peers.resize(kSampleMax);
   }
   for (const Candidate& peer : peers) { members.push_back(describe(now, peer, 0)); }
+  // So all nodes choose the same one among those with one model.
+  std::ranges::sort(members, {}, &moa::Member::name);
   return members;
 }
 
@@ -164,12 +166,14 @@ moa::Member KnownMembers::describe(Instant now, const Candidate& node, std::size
   std::size_t slots = member.own ? queue.slots() : node.traits.slots;  // 0: not known
   if (member.own) {
     member.model_name = engine_.model;
+    member.can_think = engine_.can_think;
   } else {
     member.name = peers_.name(node.id);
     const PeerInfo* info = cluster_ ? cluster_->peer_info(member.name) : nullptr;
     if (info != nullptr && info->meta) {
       member.model_name = info->meta->model;
       slots = info->meta->slots;
+      member.can_think = info->meta->has_feature(membership::kCanThink);
     }
     const std::optional<wire::Load> load = info != nullptr ? info->load : std::nullopt;
     wait = load ? load->wait_estimate : Duration{0};

@@ -36,7 +36,7 @@ NodeCore::NodeCore(Setup setup)
       signatures_(setup.signatures),
       members_(self_, engine_, peers_, dispatcher_, cluster_, std::move(setup.reliability)),
       runs_(parts(), setup.reports_tasks),
-      examiner_(parts(), std::move(setup.exam)),
+      examiner_(parts(), exam_answers_, std::move(setup.exam)),
       takes_exams_(setup.takes_exams),
       own_work_only_(setup.own_work_only) {
   MURMUR_ASSERT((records_ == nullptr) == (signatures_ == nullptr));
@@ -119,6 +119,7 @@ void NodeCore::on(Instant now, const PeerFailed& input, Effects& out) {
 }
 
 void NodeCore::on(Instant now, const Generated& input, Effects& out) {
+  exam_answers_.add(input.job, input.delta);
   const auto owner = dispatcher_.generated(now, input.job, input.delta);
   if (owner) { deliver_text(now, *owner, input.delta, out); }
   if (dispatcher_.rambles(input.job)) { cut_off(now, input.job, out); }
@@ -129,6 +130,7 @@ void NodeCore::cut_off(Instant now, JobId job, Effects& out) {
   JobDispatcher::Ended so_far = dispatcher_.so_far(now, job);
   dispatcher_.cancel(job, out);
   so_far.end.finish = prompt::FinishReason::Length;
+  exam_answers_.keep(job, so_far.end, engine_.model);
   deliver_end(now, std::move(so_far), std::nullopt, out);
 }
 
@@ -149,11 +151,13 @@ void NodeCore::deliver_text(Instant now, const JobOwner& owner, const prompt::De
 void NodeCore::on(Instant now, const JobEnded& input, Effects& out) {
   const auto* const done = std::get_if<prompt::GenerationEnd>(&input.end);
   auto job = dispatcher_.ended(now, input.job, done != nullptr, out);
+  if (!job || done == nullptr) { exam_answers_.drop(input.job); }
   if (!job) { return; }
   std::optional<Failure> failure;
   if (done != nullptr) {
     job->end = completed(*done, job->end.timings);
     dispatcher_.record_speeds(*job);
+    exam_answers_.keep(input.job, job->end, engine_.model);
   } else {
     failure = std::get<Failure>(input.end);
   }
@@ -183,6 +187,9 @@ void NodeCore::deliver_end(Instant now, JobDispatcher::Ended&& job,
 
 void NodeCore::on(Instant /*now*/, const EngineReady& input, Effects& /*out*/) {
   if (engine_.model != input.model) { dispatcher_.forget_speeds(); }
+  if (engine_.model != input.model || engine_.model_hash != input.model_hash) {
+    exam_answers_.forget();
+  }
   engine_ = input;
   if (engine_.parameters == 0) { engine_.parameters = moa::parameters_in(engine_.model); }
   dispatcher_.engine_ready();

@@ -18,6 +18,7 @@
 #include "node/audience.h"
 #include "node/cluster_state.h"
 #include "node/events.h"
+#include "node/exam_answers.h"
 #include "node/examiner.h"
 #include "node/job_dispatcher.h"
 #include "node/known_members.h"
@@ -162,6 +163,7 @@ class NodeCore {
   IdSequence<CallId> call_ids_;
   KnownMembers members_;
   ActiveRuns runs_;
+  ExamAnswers exam_answers_{dispatcher_};
   Examiner examiner_;
   bool takes_exams_;
   bool own_work_only_;

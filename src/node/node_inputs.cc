@@ -143,6 +143,7 @@ SelfReport NodeCore::self_report(Instant now) const {
           .parameters = engine_.parameters,
           .context_tokens = engine_.context_tokens,
           .on_gpu = engine_.on_gpu,
+          .can_think = engine_.can_think,
           .prefill_tokens_per_s = dispatcher_.speeds().prefill(),
           .decode_tokens_per_s = dispatcher_.speeds().decode(),
           .own_share = dispatcher_.queue().own_load(now),
@@ -190,12 +191,15 @@ void NodeCore::on(Instant now, const ProposalAsked& input, Effects& out) {
     return fail(input.request, {FailureKind::EngineUnavailable, "it runs with --no-exam"}, out);
   }
   if (propose.is_spare) {
-    auto started = runs_.size() > 0
-                       ? no_spare_time()
-                       : dispatcher_.start_spare(
-                             now, AnswerOfRequest{input.request},
-                             prompt::ChatGeneration{propose.prompt, propose.sampling, propose.form},
-                             out);
+    prompt::ChatGeneration chat{propose.prompt, propose.sampling, propose.form};
+    if (const ExamAnswers::Kept* const kept = exam_answers_.find(chat)) {
+      out.actions.emplace_back(ReplyPiece{input.request, {.text = kept->text}});
+      out.actions.emplace_back(ReplyEnd{input.request, kept->end});
+      return;
+    }
+    auto started = runs_.size() > 0 ? no_spare_time()
+                                    : exam_answers_.start(now, AnswerOfRequest{input.request},
+                                                          std::move(chat), out);
     return await(input.request, std::move(started), out);
   }
   const auto job_class = propose.is_answer   ? queueing::JobClass::Aggregate

@@ -30,6 +30,15 @@ void RunClient::tell(moa::Progress progress, Effects& out) {
 void RunClient::send(prompt::Delta&& piece, Effects& out) {
   if (!piece.has_output() && !piece.truncated.any()) { return; }
   if (holds_) { return held_.push_back(std::move(piece)); }
+  if (holds_thoughts_ && !piece.event && !piece.reasoning.empty()) {
+    if (held_.empty()) { held_.emplace_back(); }
+    held_.back().reasoning += std::exchange(piece.reasoning, {});
+    return send(std::move(piece), out);
+  }
+  // Thoughts stand before the answer.
+  for (prompt::Delta& thoughts : std::exchange(held_, {})) {
+    out.actions.emplace_back(ReplyPiece{request_, std::move(thoughts)});
+  }
   out.actions.emplace_back(ReplyPiece{request_, std::move(piece)});
 }
 

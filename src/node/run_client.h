@@ -18,7 +18,8 @@ class RunClient {
  public:
   RunClient(RequestId request, const moa::Plan& plan)
       : request_(request),
-        holds_(plan.can_restart()) {}
+        holds_(plan.can_restart()),
+        holds_thoughts_(!plan.streams) {}
 
   [[nodiscard]] RequestId request() const { return request_; }
 
@@ -34,6 +35,7 @@ class RunClient {
  private:
   RequestId request_;
   bool holds_;
+  bool holds_thoughts_;  // so that those of a writer that fails do not come with another's answer
   std::vector<prompt::Delta> held_;      // within moa::kEventBytesMax, or the own model's context
   std::map<std::uint32_t, int> stages_;  // by seat, as last told
 };

@@ -16,11 +16,13 @@ const sizes = { 'modest-1b': 1e9, 'boastful-70b': 70e9 };
  */
 async function startPupils(t) {
   const asked = [];
+  const models = [];
   const flagsFor = await serveModels(t, sizes, ({ model, messages }) => {
     asked.push(messages.at(-1).content);
+    models.push(model);
     return model === 'modest-1b' ? 'A' : 'Purple tides rehearse.';
   });
-  return { asked, flagsFor };
+  return { asked, models, flagsFor };
 }
 
 const membersOf = async (node) => (await (await fetch(`${node.url}/murmur/peers`)).json()).members;
@@ -34,7 +36,7 @@ async function poemOf(node) {
 }
 
 test('a member that only claims 70 B fails the exam, which a restart does not undo', async (t) => {
-  const { asked, flagsFor } = await startPupils(t);
+  const { asked, models, flagsFor } = await startPupils(t);
   const desk = await gossipNode(t, 'desk', ['up'], flagsFor('modest-1b'));
   const other = await gossipNode(t, 'attic', ['join', desk.token], flagsFor('boastful-70b'));
   const isOver = async () => {
@@ -42,6 +44,9 @@ test('a member that only claims 70 B fails the exam, which a restart does not un
     return members.length === 4 && members.every(({ exam }) => exam === 'done');
   };
   await eventually(isOver, 'the exam ends', 120_000);
+
+  const once = new Set(asked.map((it, i) => `${models[i]} ${it}`));
+  assert.equal(asked.length, once.size, 'each model answers each question once for both nodes');
 
   const attic = await memberOf(desk, 'attic');
   assert.equal(attic.outvoted, true);

@@ -32,6 +32,9 @@ inline constexpr std::uint32_t kExamLevels = 6;
 /// A topic has this many different questions, or none.
 inline constexpr std::uint32_t kExamQuestionsMax = 14 * kExamLevels;
 
+/// All nodes ask the same questions, so that a model answers each only once for its cluster.
+inline constexpr std::uint64_t kExamSeed = 1;
+
 /// Returns Murmur's own questions. Each depends only on the seed, its topic and its number.
 /// Their max_tokens (48 to 640) leave no room for thoughts, which a thinking model needs on top.
 [[nodiscard]] ExamQuestions generated_questions(std::uint64_t seed);

@@ -71,6 +71,23 @@ std::optional<Topic> next_exam_topic(const Reliability& reliability,
   return next;
 }
 
+std::optional<ThinkingTrial> next_thinking_trial(const Reliability& reliability,
+                                                 std::span<const Source> members,
+                                                 std::size_t index) {
+  constexpr std::uint32_t kQuestions = kTuning.exam.thinking_questions;
+  for (const Topic topic : {Topic{Wanted::Number}, Topic{Wanted::Option}}) {
+    if (!Standing{reliability, members, topic}.stands_for_its_model(index)) { continue; }
+    const Score plain = reliability.exam_of(members[index], topic);
+    if (plain.answers < kQuestions) { return ThinkingTrial{topic, false}; }
+    const bool has_room_to_gain = plain.right + 1 < plain.answers;
+    if (has_room_to_gain &&
+        reliability.exam_of(while_thinking(members[index]), topic).answers < kQuestions) {
+      return ThinkingTrial{topic, true};
+    }
+  }
+  return std::nullopt;
+}
+
 bool is_exam_over(const Reliability& reliability, std::span<const Source> members,
                   std::size_t index, std::span<const Topic> topics) {
   return std::ranges::none_of(topics, [&](Topic topic) {

@@ -23,4 +23,15 @@ namespace murmur::moa {
 [[nodiscard]] bool is_exam_over(const Reliability& reliability, std::span<const Source> members,
                                 std::size_t index, std::span<const Topic> topics);
 
+/// A question that shows whether thinking helps a model.
+struct ThinkingTrial {
+  Topic topic;
+  bool thinks = false;
+};
+/// Returns the next one for `members[index]`, whose model can think; nothing if it needs none. One
+/// member with that model answers the same first questions without thoughts and with them.
+[[nodiscard]] std::optional<ThinkingTrial> next_thinking_trial(const Reliability& reliability,
+                                                               std::span<const Source> members,
+                                                               std::size_t index);
+
 }  // namespace murmur::moa

@@ -34,10 +34,7 @@ Layer::Layer(const RunView& run, Orders& orders, std::vector<Task> tasks, Rules 
 
 bool Layer::waits(const RunView& run, const Event& event, Orders& orders) {
   if (!is_open_) { return false; }
-  if (event.kind == Event::Kind::Ended) {
-    closes_at_ = closes_at(run);
-    if (rules_.decides_early && is_decided(run.asked)) { close(orders, CancelReason::Needless); }
-  }
+  if (event.kind == Event::Kind::Ended) { closes_at_ = closes_at(run); }
   const bool is_complete = std::ranges::none_of(tasks_, &TaskState::is_open);
   if (is_complete || run.now >= closes_at_) { close(orders); }
   if (is_open_) { orders.wake_at(closes_at_); }
@@ -69,15 +66,6 @@ Instant Layer::closes_at(const RunView& run) const {
   std::vector<const ProposalTrace*> proposals;
   for (const TaskPtr& task : tasks_) { proposals.push_back(task.get()); }
   return std::min(share_ends_at_, opened_at_ + layer_wait(proposals, *last_usable - opened_at_));
-}
-
-bool Layer::is_decided(const Asked& asked) const {
-  double missing = 0;
-  for (const TaskPtr& task : tasks_) {
-    if (task->is_open()) { missing += vote_weight(task->proven, asked.wanted); }
-  }
-  const auto verdict = verdict_of(usable_of(tasks_), asked);
-  return verdict && verdict->lead > missing;
 }
 
 std::optional<Failure> own_refusal(const std::vector<TaskPtr>& first_layer) {

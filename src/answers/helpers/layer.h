@@ -28,8 +28,7 @@ class Layer {
     /// The layer's part of the time until the run's deadline, as a fraction.
     std::int64_t parts = 1;
     std::int64_t of = 2;
-    bool has_fallback = false;   ///< there is something to answer with if the layer brings nothing
-    bool decides_early = false;  ///< it closes once the missing proposals can't change its vote
+    bool has_fallback = false;  ///< there is something to answer with if the layer brings nothing
   };
 
   /// Starts the tasks, and sets their Task::due. Requires at least one.
@@ -47,7 +46,6 @@ class Layer {
 
  private:
   [[nodiscard]] Instant closes_at(const RunView& run) const;
-  [[nodiscard]] bool is_decided(const Asked& asked) const;
 
   std::vector<TaskPtr> tasks_;
   Rules rules_;
@@ -56,6 +54,9 @@ class Layer {
   Instant closes_at_;
   bool is_open_ = true;
 };
+
+/// For members that write the answer themselves. A little time stays to deliver it.
+inline constexpr Layer::Rules kNearlyAllTime{.parts = 19, .of = 20};
 
 /// Returns the time that a step may take if it gets this part of what is left.
 [[nodiscard]] Duration share_of_time(const RunView& run, std::int64_t parts, std::int64_t of);

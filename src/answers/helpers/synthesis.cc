@@ -85,7 +85,7 @@ class Synthesising final : public Machine {
     }
     relay_.start(run, orders,
                  {.prompt = {run.conversation, texts_of(synthesis_.proposals)},
-                  .sampling = run.sampling,
+                  .sampling = run.likeliest(run.sampling),
                   .member = next,
                   .purpose = Purpose::Join,
                   .depth = 2});

@@ -38,6 +38,11 @@ std::size_t text_bytes(const Conversation& conversation) {
   return bytes;
 }
 
+void allow_thoughts(Sampling& sampling, std::uint32_t tokens) {
+  sampling.template_fields =
+      R"("enable_thinking":true,"reasoning_budget_tokens":)" + std::to_string(tokens);
+}
+
 void Truncated::add(const Truncated& other) {
   messages = std::max(messages, other.messages);
   tokens = std::max(tokens, other.tokens);

@@ -96,6 +96,9 @@ struct Sampling {
   std::uint32_t siblings = 1;
 };
 
+/// Tells a model that can think to do so, for at most `tokens`. Requires no template_fields.
+void allow_thoughts(Sampling& sampling, std::uint32_t tokens);
+
 /// The form that a client requires of its answer, beyond text: tools, a grammar, log-probabilities.
 /// Only the model that writes the whole answer gets it.
 struct AnswerForm {

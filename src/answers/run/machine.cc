@@ -29,6 +29,11 @@ prompt::Sampling RunView::sampling_for(std::uint32_t layer, std::size_t seat) co
   return own;
 }
 
+prompt::Sampling RunView::likeliest(prompt::Sampling drawn) const {
+  if (!client_set_temperature) { drawn.temperature = 0; }
+  return drawn;
+}
+
 std::optional<std::uint64_t> RunView::draw_seed(std::uint32_t layer) const {
   if (!sampling.seed) { return std::nullopt; }
   // The conversation counts too, so that a client that always sends the same seed reaches all

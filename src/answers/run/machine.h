@@ -76,6 +76,7 @@ struct RunView {
   Cluster& cluster;
   std::size_t room;  ///< how many more tasks without a member may start in this step
   FailedEngines failed_engines;
+  bool client_set_temperature;
 
   [[nodiscard]] bool is_out_of_time() const { return now >= deadline; }
   /// Returns why no model can write more, or nothing.
@@ -83,6 +84,8 @@ struct RunView {
   /// Returns the client's sampling for a proposal, with a limit to its length and a seed of its
   /// own: with one seed for all, equal models would propose equal texts.
   [[nodiscard]] prompt::Sampling sampling_for(std::uint32_t layer, std::size_t seat) const;
+  /// Returns `drawn` for a text that decides: at temperature 0, unless the client has set one.
+  [[nodiscard]] prompt::Sampling likeliest(prompt::Sampling drawn) const;
   /// Returns the seed for drawing the proposers of a layer, if the client set a seed. So the same
   /// request asks the same peers again, whatever else the node has drawn.
   [[nodiscard]] std::optional<std::uint64_t> draw_seed(std::uint32_t layer) const;
@@ -114,6 +117,7 @@ struct Answer {
   TaskId from = {};         ///< and its task
   /// Set if the run has documents. The run adds who has read how much.
   std::shared_ptr<const ReadingReport> reading = nullptr;
+  std::optional<VoteCount> vote = {};
 };
 using Ending = std::variant<Answer, Failure>;
 

@@ -191,8 +191,17 @@ void Run::take_step(Instant now, Cluster& cluster, Commands& out) {
 
 void Run::step(const Event& event, Instant now, Cluster& cluster, Commands& out) {
   const std::size_t room = kTuning.scheduling.window - scheduler_.size();
-  const RunView view{id_,    now,       deadline_, plan_, conversation_,
-                     asked_, sampling_, cluster,   room,  record_.failed_engines()};
+  const RunView view{id_,
+                     now,
+                     deadline_,
+                     plan_,
+                     conversation_,
+                     asked_,
+                     sampling_,
+                     cluster,
+                     room,
+                     record_.failed_engines(),
+                     client_set_temperature_};
   Orders orders(task_ids_, asked_.wanted, now);
   machine_->step(view, event, orders);
   const bool is_overdue = event.kind == Event::Kind::Woken && view.is_out_of_time();

@@ -123,6 +123,7 @@ class Run {
   prompt::ConversationPtr conversation_;
   Asked asked_;
   prompt::Sampling sampling_;
+  bool client_set_temperature_ = sampling_.temperature.has_value();
   Instant deadline_ = Instant::never();
   std::unique_ptr<Machine> machine_;
   Instant wake_ = Instant::never();

@@ -84,7 +84,11 @@ RunTrace RunRecord::trace(const Answer& answer, const Asked& asked) const {
                  .reason = answer.reason,
                  .omitted = omitted_,
                  .omitted_usage = omitted_usage_,
-                 .omitted_traffic = omitted_traffic_};
+                 .omitted_traffic = omitted_traffic_,
+                 .vote = answer.vote};
+  if (answer.vote && answer.vote->sureness == Sureness::Unsettled) {
+    trace.remarks.push_back(say("vote_unsettled", answer.vote->agree, answer.vote->answers));
+  }
   // A draft may have replaced a continued text that the client had not seen.
   if (begun_by_ && answer.path != AnswerPath::Draft) {
     trace.reason = say("continued_text", answer.written.node);
@@ -249,16 +253,6 @@ Sentence outcome_alone(ProposalOutcome outcome) {
 }
 
 }  // namespace
-
-Sentence say_kind(Wanted kind) {
-  switch (kind) {
-    case Wanted::Anything: break;
-    case Wanted::Fact: return say("kind_fact");
-    case Wanted::Number: return say("kind_number");
-    case Wanted::Option: return say("kind_choice");
-  }
-  return say("kind_open");
-}
 
 Sentence say_outcome(const ProposalTrace& generation) {
   Sentence said = outcome_alone(generation.outcome);

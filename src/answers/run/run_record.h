@@ -89,8 +89,6 @@ class RunRecord {
 
 // Parts of the sentences about a run.
 
-/// Returns "open questions", "facts", "numbers" or "multiple choice".
-[[nodiscard]] Sentence say_kind(Wanted kind);
 /// Returns what became of a generation: "desk late (it was busy with other questions)".
 [[nodiscard]] Sentence say_outcome(const ProposalTrace& generation);
 

@@ -42,7 +42,7 @@ void TaskState::begin(const Member& member, Wanted kind, Instant now) {
   parameters = member.parameters;
   votes = task.votes;
   accuracy = member.skills[kind].accuracy;
-  proven = member.skills[kind].proven();
+  proven = member.skills[kind].in_vote();
   expected_seconds = member.seconds;
   busy = member.busy;
   is_stranger = member.is_stranger;
@@ -115,7 +115,9 @@ void TaskState::end(GenerationResult&& result, bool is_formed, Instant now) {
   // A tool call has no text, and a text that continues another may have nothing to add.
   const bool is_call = is_formed && is_shown() && has_begun();
   const bool is_blank = trimmed(task.gate ? task.gate->text() : text).empty() && !is_call;
-  if (is_usable(*this) && is_blank && !(own && is_final_text())) {
+  // The client's limit has cut its thoughts. A weaker model's answer would be no cure.
+  const bool only_thought = outcome == ProposalOutcome::Cut && thought_bytes > 0;
+  if (is_usable(*this) && is_blank && !only_thought && !(own && is_final_text())) {
     outcome = ProposalOutcome::Empty;
   }
   detail = result.failure ? result.failure->message : std::move(result.detail);

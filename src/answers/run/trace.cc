@@ -59,6 +59,21 @@ std::string_view to_string(AnswerPath path) {
   return "alone";
 }
 
+std::string_view to_string(Sureness sureness) {
+  if (sureness == Sureness::Sure) { return "sure"; }
+  return sureness == Sureness::Likely ? "likely" : "unsettled";
+}
+
+Sentence say_kind(Wanted kind) {
+  switch (kind) {
+    case Wanted::Anything: break;
+    case Wanted::Fact: return say("kind_fact");
+    case Wanted::Number: return say("kind_number");
+    case Wanted::Option: return say("kind_choice");
+  }
+  return say("kind_open");
+}
+
 bool is_usable(const ProposalTrace& proposal) {
   switch (proposal.outcome) {
     case ProposalOutcome::Done:

@@ -103,6 +103,21 @@ inline constexpr std::array kAnswerPaths{AnswerPath::Alone,     AnswerPath::Vote
                                          AnswerPath::Draft,     AnswerPath::Strongest};
 [[nodiscard]] std::string_view to_string(AnswerPath path);
 
+/// How far a vote has settled its question.
+enum class Sureness {
+  Unsettled,  ///< its answer has no majority
+  Likely,     ///< it has one
+  Sure,       ///< the reasonings that reach it are far more than all others
+};
+/// Returns "unsettled", "likely" or "sure".
+[[nodiscard]] std::string_view to_string(Sureness sureness);
+
+struct VoteCount {
+  std::size_t agree = 0;
+  std::size_t answers = 0;
+  Sureness sureness = Sureness::Unsettled;
+};
+
 /// Everything that happened in a run. It is part of the run's state, not gathered by observers.
 struct RunTrace {
   RunId run;
@@ -117,7 +132,11 @@ struct RunTrace {
   Wanted kind = Wanted::Anything;      ///< as which the run treated its question
   std::vector<Sentence> remarks = {};  ///< reasons for the user to doubt the answer
   Sentence continued_because = {};     ///< the failure of `begun_by`
+  std::optional<VoteCount> vote = {};  ///< if several answers were counted
 };
+
+/// Returns "open questions", "facts", "numbers" or "multiple choice".
+[[nodiscard]] Sentence say_kind(Wanted kind);
 
 /// Returns whether the proposal left text that the next step may use.
 [[nodiscard]] bool is_usable(const ProposalTrace& proposal);

@@ -1,7 +1,5 @@
 #include <algorithm>
 #include <cstdint>
-#include <functional>
-#include <iterator>
 #include <optional>
 #include <string>
 #include <utility>
@@ -9,22 +7,37 @@
 
 #include "answers/helpers/candidates.h"
 #include "answers/helpers/layer.h"
+#include "answers/helpers/poll.h"
 #include "answers/helpers/relay.h"
 #include "answers/run/machine.h"
-#include "answers/run/run_record.h"
 #include "answers/strategies/trained_auto.h"
 #include "answers/trust/panel.h"
 #include "answers/trust/under_load.h"
 #include "answers/tuning.h"
-#include "answers/votes/final_answer.h"
 #include "base/rng.h"
 #include "base/say.h"
 
 namespace murmur::moa {
 namespace {
 
-/// Chosen members write the answer themselves. A little time stays to deliver it.
-constexpr Layer::Rules kNearlyAllTime{.parts = 19, .of = 20};
+/// Says why `chosen` is preferred to `others`. It is called the best only on evidence.
+Sentence why_chosen(const RunView& run, const Member& chosen, std::vector<Member> others) {
+  const Wanted kind = kind_of(run);
+  std::erase_if(others, [&](const Member& it) { return it.model == chosen.model; });
+  if (others.empty()) { return say("equal_choice", chosen.name); }
+  const auto is_tested = [&](const Member& it) { return it.skills[kind].is_tested(); };
+  if (!is_tested(chosen) || !std::ranges::all_of(others, is_tested)) {
+    return say("untested_choice", chosen.name, say_kind(kind));
+  }
+  const auto is_close = [&](const Member& it) {
+    return it.skills[kind].accuracy > chosen.skills[kind].accuracy;
+  };
+  if (std::ranges::any_of(others, is_close)) {
+    return say("none_proved_better", chosen.name, say_kind(kind));
+  }
+  return run.plan.formed ? say("best_for_forms", chosen.name)
+                         : say("best_choice", chosen.name, say_kind(kind));
+}
 
 /// Says why a member answers alone. If another one knows more, that is what the user wonders about.
 /// `members` are the candidates among those that are `able`.
@@ -42,8 +55,26 @@ Sentence why_alone(const RunView& run, const Member& chosen, const std::vector<M
     if (is_slower && run.plan.deadline) { return say("better_too_late", strongest.name); }
     if (!fits) { return say("better_context_small", strongest.name); }
   }
-  return run.plan.formed ? say("best_for_forms", chosen.name)
-                         : say("best_choice", chosen.name, say_kind(kind_of(run)));
+  return why_chosen(run, chosen, able);
+}
+
+/// Returns whether the member should think before it answers: its exam says that this helps, the
+/// client has said nothing about it, and there are time and tokens for it.
+bool should_think(const RunView& run, const Member& member) {
+  const bool has_room =
+      run.sampling.max_tokens.value_or(UINT32_MAX) >= 2 * kTuning.texts.thought_tokens;
+  const bool has_time =
+      run.plan.strategy.effort != Effort::Fast && !run.plan.deadline && !run.plan.background;
+  return member.skills[kind_of(run)].gains_by_thinking && run.sampling.template_fields.empty() &&
+         has_room && has_time;
+}
+
+/// Returns the sampling of a member that answers alone. A closed question has one right answer, and
+/// the likeliest text has it most often.
+prompt::Sampling sampling_alone(const RunView& run, bool thinks) {
+  prompt::Sampling sampling = run.sampling;
+  if (thinks) { allow_thoughts(sampling, kTuning.texts.thought_tokens); }
+  return kind_of(run) == Wanted::Anything ? sampling : run.likeliest(std::move(sampling));
 }
 
 /// Returns whether runs wait even if each asks one member. Models that were trained to join answers
@@ -114,49 +145,25 @@ std::vector<NodeId> learners_among(const RunView& run, const std::vector<Member>
   return learners;
 }
 
-/// Returns whether more samples can settle a vote in which no two answers agree.
-bool is_worth_asking_again(const RunView& run, const std::vector<TaskPtr>& voters) {
-  const auto readable = std::ranges::count_if(voters, [&](const TaskPtr& voter) {
-    return voter->outcome == ProposalOutcome::Done && final_answer(voter->text, run.asked);
-  });
-  const bool samples_differ = run.sampling.temperature != 0.0;
-  return !run.obstacle() && run.plan.strategy.effort != Effort::Fast &&
-         run.asked.wanted != Wanted::Anything && readable > 1 && samples_differ;
-}
-
-/// Returns the best voters, who answer once more. A model that is right more often than not repeats
-/// its right answers, but rarely a slip.
-std::vector<Member> best_voters(std::vector<Member> able, const std::vector<TaskPtr>& voters,
-                                Wanted kind) {
-  std::erase_if(able, [&](const Member& member) {
-    return std::ranges::count(voters, member.node, &ProposalTrace::proposer) == 0;
-  });
-  std::ranges::stable_sort(able, std::greater(),
-                           [&](const Member& member) { return member.skills[kind].proven(); });
-  able.resize(std::min(able.size(), kTuning.choice.asked_again_max));
-  return able;
-}
-
-/// Returns the proposals of the members that vote. If none of those has answered, all count.
-std::vector<TaskPtr> proposals_that_count(const std::vector<TaskPtr>& proposals) {
-  std::vector<TaskPtr> counted;
-  std::ranges::copy_if(proposals, std::back_inserter(counted), &ProposalTrace::votes);
-  return counted.empty() ? proposals : counted;
-}
-
-/// Returns the answer that has the most weight behind it. `asked` counts voters and learners.
-Answer winner(const std::vector<TaskPtr>& voters, const std::optional<Verdict>& verdict,
-              std::size_t asked, Wanted kind) {
-  if (verdict && verdict->votes > 1) {
-    return as_answer(*voters[verdict->winner], AnswerPath::Vote,
-                     say("answers_agree", verdict->votes, voters.size()));
+/// Returns the answer that has the most weight behind it. `asked` are the voters and learners.
+Answer winner(const RunView& run, const Poll& poll, const std::vector<Member>& asked) {
+  const auto [chosen, vote] = poll.result(run.asked);
+  const Member& writer = *chosen->task.member;
+  const Sentence why = why_chosen(run, writer, asked);
+  const bool is_best = why == say("best_choice", writer.name, say_kind(kind_of(run)));
+  Answer answer =
+      as_answer(*chosen, vote.agree > 1 ? AnswerPath::Vote : AnswerPath::Strongest, why);
+  if (vote.sureness == Sureness::Sure) {
+    answer.reason = say("vote_sure", vote.agree, vote.answers);
+  } else if (vote.agree > 1) {
+    answer.reason = say("answers_agree", vote.agree, vote.answers);
+  } else if (is_best && vote.answers > 1) {
+    answer.reason = say("answers_differ", writer.name, say_kind(kind_of(run)));
+  } else if (is_best && poll.has_learners()) {
+    answer.reason = say("others_asked_to_learn", writer.name, say_kind(kind_of(run)));
   }
-  const auto strongest = std::ranges::max_element(voters, {}, &ProposalTrace::proven);
-  const TaskState& chosen = verdict ? *voters[verdict->winner] : **strongest;
-  Sentence reason = voters.size() > 1 ? say("answers_differ", chosen.node, say_kind(kind))
-                    : asked > 1       ? say("others_asked_to_learn", chosen.node, say_kind(kind))
-                                      : say("best_choice", chosen.node, say_kind(kind));
-  return as_answer(chosen, AnswerPath::Strongest, std::move(reason));
+  if (vote.answers > 1) { answer.vote = vote; }
+  return answer;
 }
 
 /// Asks a panel that votes, or one member whose text the client watches. If that brings nothing, it
@@ -172,17 +179,16 @@ class Auto final : public Machine {
       for (const TaskPtr& task : last_) { orders.cancel(task); }
       return orders.end(*std::move(refusal));
     }
-    if ((panel_ && panel_->waits(run, event, orders)) || relay_.waits(run, orders)) { return; }
-    const std::vector<TaskPtr> proposals = usable_of(asked_);
-    if (proposals.empty()) { return try_others(run, orders); }
-    if (panel_) { return count_votes(run, orders, proposals); }
+    if (poll_) { return go_on_polling(run, event, orders); }
+    if (relay_.waits(run, orders)) { return; }
+    if (usable_of(asked_).empty()) { return try_others(run, orders); }
     orders.end(ending_of(*relay_.writer(), AnswerPath::Strongest, why_alone_));
   }
 
  private:
   /// Returns the members that have not failed in this run.
-  [[nodiscard]] std::vector<Member> able_members(const RunView& run, bool has_proposals) const {
-    const bool only_own = run.failed_engines.is_suspect() && !has_proposals;
+  [[nodiscard]] std::vector<Member> able_members(const RunView& run) const {
+    const bool only_own = run.failed_engines.is_suspect();
     std::vector<Member> able = run.cluster.members();
     std::erase_if(able, [&](const Member& member) {
       if (member.own ? own_text_ != nullptr : only_own) { return true; }
@@ -195,9 +201,9 @@ class Auto final : public Machine {
 
   /// Takes the next step while there is no usable proposal.
   void try_others(const RunView& run, Orders& orders) {
-    const bool own_was_last = own_text_ && own_text_ == relay_.writer() && !panel_;
+    const bool own_was_last = own_text_ && own_text_ == relay_.writer() && !poll_;
     if (own_was_last && !may_replace_own_text(run)) { return end_with_own_text(orders); }
-    const std::vector<Member> able = able_members(run, false);
+    const std::vector<Member> able = able_members(run);
     // If the own model was tried, the client hears why that failed.
     const bool nobody_is_left = (able.empty() || run.failed_engines.ends_all()) && !own_text_;
     if (layers_ > 0 && (nobody_is_left || !relay_.can_continue(run) || run.is_out_of_time())) {
@@ -249,46 +255,53 @@ class Auto final : public Machine {
     std::vector<Member> panel;
     for (const std::size_t i : chosen.members) { panel.push_back(members[i]); }
     if (panel.empty()) { return false; }
-    if (panel.size() > 1 && !relay_.is_begun(run)) {
+    const Member& first = panel.front();
+    const bool thinks = !checks && !relay_.is_begun(run) && should_think(run, first);
+    if (!thinks && !relay_.is_begun(run)) {
+      const bool may_grow = !checks && !slow && !chosen.is_smaller;
+      Poll::Order order = may_grow ? with_more_seats(run, panel, members) : Poll::Order{panel};
+      if (checks) { order.learners = learners_among(run, panel); }
       // To learn, it waits for all; but not if the client is in a hurry.
       const bool is_urgent = effort == Effort::Fast || run.plan.deadline;
-      Layer::Rules rules = kNearlyAllTime;
-      rules.decides_early = !run.plan.wait_for_all && (!checks || is_urgent);
-      ask_panel(run, orders, panel, checks ? learners_among(run, panel) : std::vector<NodeId>(),
-                rules);
-      return true;
+      order.decides_early = !run.plan.wait_for_all && (!checks || is_urgent);
+      if (order.seats.size() > 1) {
+        rivals_ = members;
+        note_round(poll_.emplace(std::move(order)).open(run, orders, ++layers_));
+        return true;
+      }
     }
-    const Member& first = panel.front();
     const TaskPtr before = asked_.empty() ? own_text_ : asked_.front();
-    Sentence reason = before ? say("gave_no_answer", before->node)
-                      : slow ? say("too_slow_to_compare", first.name)
-                             : why_under_load(chosen, members)
-                                   .value_or(why_alone(run, first, able, members));
+    Sentence reason =
+        before   ? say("gave_no_answer", before->node)
+        : thinks ? say("thinking_pays", first.name, say_kind(kind))
+        : slow   ? say("too_slow_to_compare", first.name)
+                 : why_under_load(chosen, members).value_or(why_alone(run, first, able, members));
     if (first.own && !relay_.is_begun(run)) {
-      ask_own_model(run, orders, std::move(reason));
+      ask_own_model(run, orders, std::move(reason), thinks);
     } else {
       why_alone_ = std::move(reason);
-      ask_one(run, orders, first, start_limit(run, first, able, members));
+      ask_one(run, orders, first, start_limit(run, first, able, members), thinks);
     }
     return true;
   }
 
   /// This node's model answers as if it was alone.
-  void ask_own_model(const RunView& run, Orders& orders, Sentence reason) {
-    panel_.reset();
+  void ask_own_model(const RunView& run, Orders& orders, Sentence reason, bool thinks = false) {
+    poll_.reset();
     why_own_ = std::move(reason);
     own_text_ = relay_.start(run, orders,
                              {.prompt = {run.conversation},
-                              .sampling = run.sampling,
+                              .sampling = sampling_alone(run, thinks),
                               .member = run.cluster.own(),
                               .purpose = Purpose::Alone});
   }
 
-  void ask_one(const RunView& run, Orders& orders, const Member& member, Duration starts_within) {
-    panel_.reset();
+  void ask_one(const RunView& run, Orders& orders, const Member& member, Duration starts_within,
+               bool thinks) {
+    poll_.reset();
     ++layers_;
     Task task{.prompt = {run.conversation},
-              .sampling = run.sampling,
+              .sampling = sampling_alone(run, thinks),
               .member = member,
               .due = run.now + share_of_time(run, kNearlyAllTime.parts, kNearlyAllTime.of),
               .layer = layers_,
@@ -297,43 +310,23 @@ class Auto final : public Machine {
     asked_.push_back(last_.front());
   }
 
-  void ask_panel(const RunView& run, Orders& orders, const std::vector<Member>& panel,
-                 const std::vector<NodeId>& learners, Layer::Rules rules) {
-    ++layers_;
-    std::vector<Task> tasks;
-    tasks.reserve(panel.size());
-    for (const Member& member : panel) {
-      tasks.push_back({.prompt = {run.conversation},
-                       .sampling = run.sampling_for(layers_, tasks.size()),
-                       .member = member,
-                       .layer = layers_,
-                       .votes = std::ranges::count(learners, member.node) == 0,
-                       .teaches = layers_ == 1});
-    }
-    last_ = panel_.emplace(run, orders, std::move(tasks), rules).tasks();
+  void note_round(const std::vector<TaskPtr>& tasks) {
+    last_ = tasks;
     asked_.insert(asked_.end(), last_.begin(), last_.end());
   }
 
-  /// Answers, or asks again if no two agree.
-  void count_votes(const RunView& run, Orders& orders, const std::vector<TaskPtr>& proposals) {
-    const std::vector<TaskPtr> voters = proposals_that_count(proposals);
-    const std::optional<Verdict> verdict = verdict_of(voters, run.asked);
-    const bool differ = voters.size() > 1 && (!verdict || verdict->votes < 2);
-    if (differ && !std::exchange(asked_again_, true) && is_worth_asking_again(run, voters)) {
-      const std::vector<Member> best =
-          best_voters(able_members(run, true), voters, run.asked.wanted);
-      Layer::Rules rules = kNearlyAllTime;
-      rules.has_fallback = true;
-      if (!best.empty()) { return ask_panel(run, orders, best, {}, rules); }
-    }
-    orders.end(winner(voters, verdict, proposals.size(), run.asked.wanted));
+  void go_on_polling(const RunView& run, const Event& event, Orders& orders) {
+    if (poll_->waits(run, event, orders)) { return; }
+    if (usable_of(asked_).empty()) { return try_others(run, orders); }
+    if (poll_->needs_round(run)) { return note_round(poll_->open(run, orders, ++layers_)); }
+    orders.end(winner(run, *poll_, rivals_));
   }
 
   std::uint32_t layers_ = 0;
   std::vector<TaskPtr> asked_;  // the proposals of all layers
   std::vector<TaskPtr> last_;   // those of the newest
-  std::optional<Layer> panel_;  // empty while one member writes
-  bool asked_again_ = false;
+  std::optional<Poll> poll_;    // empty while one member writes
+  std::vector<Member> rivals_;  // among which its members were chosen
   bool is_crowded_ = false;  // the own model would have joined proposals, but for the load
   Relay relay_;
   Sentence why_alone_;
@@ -343,7 +336,12 @@ class Auto final : public Machine {
 
 Needs needs_of_auto(const Plan& plan, std::size_t peers) {
   Needs needs = needs_of_layers(plan, peers);
-  if (plan.fan_out > 0 && peers > 0) { needs.texts += kTuning.choice.asked_again_max; }
+  if (plan.fan_out == 0) { return needs; }
+  if (peers > 0) { needs.texts += kTuning.poll.ballots_again; }
+  if (plan.strategy.effort == Effort::Best && !plan.background) {
+    needs.own_jobs = kTuning.poll.ballots_best;
+    needs.texts = std::max(needs.texts, kTuning.poll.ballots_best);
+  }
   return needs;
 }
 

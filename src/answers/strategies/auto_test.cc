@@ -167,25 +167,6 @@ TEST_F(AutoAmongMembers, IfAllDifferAndWouldRepeatThemselvesTheMostReliableIsRig
   EXPECT_EQ(open(at(1s)), "strongest: 42");
 }
 
-TEST_F(AutoAmongMembers, TheTwoBestAnswerAgainIfAllDiffer) {
-  for (const Strategy& plan : {Strategy::kBest, Strategy::kAuto}) {
-    ask(kSum, {0.5, 0.7, 0.69}, {.strategy = plan});
-    ASSERT_EQ(open(), "node-2 node-3 node-1") << plan.name;
-    for (std::size_t seat = 0; seat < 3; ++seat) {
-      say(seat, seat == 0 ? "32" : seat == 1 ? "41" : "42");
-      finish(seat);
-    }
-    ASSERT_EQ(open(at(1s)), "node-2 node-3");
-    EXPECT_EQ(run_->task().prompt.proposals, nullptr) << "they do not see the others' answers";
-    EXPECT_TRUE(waits(at(2s)));
-    say(0, "42", at(3s));
-    finish(0, Done, at(3s));
-    say(1, "42", at(4s));
-    finish(1, Done, at(4s));
-    EXPECT_EQ(open(at(4s)), "vote: 42");
-  }
-}
-
 TEST_F(AutoAmongMembers, WaitsForASlowMemberAsLongAsItsSpeedPromises) {
   ask(kSum, {0.7, 0.7, 0.7});
   members_[2].seconds = 30;  // three times as long as the others
@@ -466,26 +447,6 @@ TEST_F(AutoAmongMembers, TwoOfThreeSimilarMembersThatAgreeAreAVote) {
   EXPECT_EQ(answer.reason, "2 of 2 answers agree");
 }
 
-TEST_F(AutoAmongMembers, OnlyProposalsWithTheAnswerAgreeWhenMembersWereAskedTwice) {
-  ask(kSum, {0.7, 0.7, 0.7});
-  for (const std::vector<const char*>& layer : {std::vector{"1", "2", "3"}, {"4", "1"}}) {
-    ASSERT_TRUE(open().starts_with("node-1 node-2"));
-    for (std::size_t seat = 0; seat < layer.size(); ++seat) {
-      say(seat, layer[seat]);
-      finish(seat);
-    }
-  }
-  open(at(1s));
-  const Answer& answer = run_->answer();
-  ASSERT_EQ(answer.text, "1");
-  const RunTrace trace = run_->trace();
-  for (const LayerTrace& layer : trace.layers) {
-    for (const ProposalTrace& proposal : layer.proposals) {
-      EXPECT_EQ(proposal.agrees, proposal.text == "1") << proposal.node << ": " << proposal.text;
-    }
-  }
-}
-
 TEST_F(AutoAmongMembers, AFieldThatTwoServersLackGoesToTheThird) {
   ask(kEssay, {0.2, 0.8, 0.7, 0.6});
   for (const char* node : {"node-2", "node-3"}) {
@@ -494,6 +455,52 @@ TEST_F(AutoAmongMembers, AFieldThatTwoServersLackGoesToTheThird) {
     run_->end(0, {.outcome = Refused, .failure = lacked}, at(1s));
   }
   EXPECT_EQ(open(), "node-4");
+}
+
+TEST_F(AutoAmongMembers, ALoneWriterOfAClosedAnswerWritesItsLikeliestText) {
+  for (const char* question : {kSum, kEssay}) {
+    ask(question, {0.3, 0.7});
+    ASSERT_EQ(open(), "node-2");
+    EXPECT_EQ(run_->task().sampling.temperature, question == kSum ? 0 : 0.7);
+  }
+}
+
+TEST_F(AutoAmongMembers, NobodyIsCalledTheBestWithoutEvidence) {
+  const auto examine = [&](std::size_t count) {
+    for (std::size_t i = 0; i < count; ++i) { members_[i].skills[Wanted::Anything].exam = {3, 6}; }
+  };
+  ask(kEssay, {0.7, 0.3});
+  examine(2);
+  EXPECT_EQ(why_alone(), "node-1 is the best choice for open questions");
+  ask(kEssay, {0.7, 0.3});
+  examine(1);
+  EXPECT_NE(why_alone().find("not tested yet"), std::string::npos);
+  ask(kEssay, {0.5, 0.55});
+  examine(2);
+  members_[1].skills[Wanted::Anything].caution_to_lead = 1;
+  EXPECT_TRUE(why_alone().starts_with("no other model has proved better"));
+}
+
+TEST_F(AutoAmongMembers, ThinkingNeedsAGainAndRoomAndAClientThatHasNotDecided) {
+  const auto thinks = [&](const Plan& plan, const prompt::Sampling& sampling) {
+    ask(kSum, {0.3, 0.7}, plan, sampling);
+    members_[1].skills[Wanted::Number].gains_by_thinking = true;
+    EXPECT_EQ(open(), "node-2");
+    return run_->task().sampling.template_fields.find("true") != std::string::npos;
+  };
+  EXPECT_TRUE(thinks({}, {}));
+  EXPECT_FALSE(thinks({.strategy = Strategy::kFast}, {}));
+  EXPECT_FALSE(thinks({}, {.max_tokens = 200}));
+  EXPECT_FALSE(thinks({}, {.template_fields = R"("think":false)"}));
+}
+
+TEST_F(AutoAmongMembers, AWeakerModelDoesNotAnswerBecauseTheLimitCutTheBestOnesThoughts) {
+  ask(kEssay, {0.3, 0.7}, {}, {.max_tokens = 20});
+  ASSERT_EQ(open(), "node-2");
+  run_->send(run_->seats[0], {.reasoning = "Rivers, let me see"});
+  finish(0, Cut);
+  EXPECT_EQ(open(at(1s)), "strongest: ");
+  EXPECT_EQ(run_->answer().finish, prompt::FinishReason::Length);
 }
 
 }  // namespace

@@ -113,5 +113,14 @@ TEST(MoaStrategy, ADeadlineRulesOutTheStrongestOnlyForALongAnswerAndTheTraceSays
   }
 }
 
+TEST(MoaStrategy, ProposalsVaryAndTheJoiningDoesNotUnlessTheClientSetsATemperature) {
+  for (const std::optional<double> given : {std::optional<double>(), std::optional(0.9)}) {
+    auto run = make_run({.strategy = Strategy::kMoa}, {.temperature = given});
+    play_layer(run, {{"41"}, {"42"}});
+    EXPECT_EQ(run.task(1).sampling.temperature, given.value_or(0.7));
+    EXPECT_EQ(begin_text(run).sampling.temperature, given.value_or(0));
+  }
+}
+
 }  // namespace
 }  // namespace murmur::moa

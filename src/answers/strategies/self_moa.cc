@@ -87,7 +87,7 @@ class SelfMoaSeq final : public Machine {
   void start_fold(const RunView& run, Orders& orders, const std::vector<TaskPtr>& texts,
                   std::size_t fresh) {
     fold_ = orders.start({.prompt = {run.conversation, texts_of(texts)},
-                          .sampling = run.sampling_for(2, joined_ + failures_),
+                          .sampling = run.likeliest(run.sampling_for(2, joined_ + failures_)),
                           .model = samples_.model(),
                           .purpose = Purpose::Join,
                           .depth = 2});

@@ -73,7 +73,7 @@ class VoteOrSynthesise final : public Machine {
     if (answer) { return orders.end(*std::move(answer)); }
     synthesis_ =
         orders.start({.prompt = {run.conversation, texts_of(layers_.proposals())},
-                      .sampling = run.sampling,
+                      .sampling = run.likeliest(run.sampling),
                       .member = run.cluster.own(),
                       .purpose = Purpose::Join,
                       .gate = AnswerGate(run.plan.streams ? kTuning.texts.held_bytes : SIZE_MAX)});

@@ -82,6 +82,10 @@ void Regression::solve_upper(std::vector<double>& vector) const {
 }
 
 double Skill::proven() const {
+  return caution_to_lead == 0 ? in_vote() : accuracy_at(log_odds(in_vote()) - caution_to_lead);
+}
+
+double Skill::in_vote() const {
   return caution == 0 ? accuracy : accuracy_at(log_odds(accuracy) - caution);
 }
 
@@ -158,9 +162,11 @@ double Estimate::spread_of(Cause cause) {
 }
 
 std::vector<Estimate::Effect> Estimate::ability_of(std::size_t voter, Topic topic) {
-  return {{voter, Cause::General},
-          {voter, Cause::Kind, {.kind = topic.kind}},
-          {voter, Cause::Script, {.script = topic.script}}};
+  std::vector<Effect> effects{{voter, Cause::General}, {voter, Cause::Kind, {.kind = topic.kind}}};
+  if (topic.script != document::Script::Latin) {
+    effects.push_back({voter, Cause::Script, {.script = topic.script}});
+  }
+  return effects;
 }
 
 Estimate::Effect Estimate::addition_of(const Cell& cell) {

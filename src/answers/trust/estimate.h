@@ -81,9 +81,15 @@ struct Skill {
   Score verdicts = {};  ///< of the user
   /// The log-odds by which it must beat this node's own model, because the evidence may be chance.
   double caution = 0;
+  double caution_to_lead = 0;      ///< further ones before it answers in that model's place
+  bool gains_by_thinking = false;  ///< the exam shows it
 
+  /// Returns whether the truth of any answer is known. Agreement alone may mislead.
+  [[nodiscard]] bool is_tested() const { return exam.answers + verdicts.answers > 0; }
   /// Returns the accuracy that counts against this node's own model.
   [[nodiscard]] double proven() const;
+  /// Returns the accuracy by which its vote is weighed.
+  [[nodiscard]] double in_vote() const;
 };
 
 /// A member's skills in one script, by the kind of question.
@@ -112,6 +118,12 @@ struct Source {
 
   friend auto operator<=>(const Source&, const Source&) = default;
 };
+
+/// Returns the source for the exam's answers that a member gives after thinking.
+[[nodiscard]] inline Source while_thinking(Source source) {
+  source.model += "+thinking";
+  return source;
+}
 
 /// The answer that a member gave to a question.
 struct Opinion {
@@ -166,7 +178,10 @@ struct Lead {
 ///
 /// A voter's log-odds are the sum of its prior, its general ability, its ability for the kind of
 /// question and for the script, and the ease of the questions. So evidence on one topic says a
-/// little about the others. Compared answers are graded by the estimate itself, in turns with the
+/// little about the others. The Latin script has no term: its results are the starting belief for
+/// every other one.
+///
+/// Compared answers are graded by the estimate itself, in turns with the
 /// fit: expectation maximisation after Dawid and Skene (1979).
 class Estimate {
  public:

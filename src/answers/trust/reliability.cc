@@ -36,8 +36,8 @@ double first_round_done(const Scores& exam) {
   return std::min(1.0, total_of(exam).answers / kFirstRound);
 }
 
-/// Returns whether one member's results are too far below another's for them to have one model.
-bool falls_short(const Scores& exam, const Scores& reference) {
+/// Returns by how many standard deviations one member's whole exam is behind another's.
+double shortfall(const Scores& exam, const Scores& reference) {
   double missing = 0;
   double variance = 0;
   for (const auto& [topic, own] : exam) {
@@ -48,7 +48,7 @@ bool falls_short(const Scores& exam, const Scores& reference) {
     missing += (answers * other.right / other.answers) - own.right;
     variance += answers * share * (1 - share) * (1 + (answers / other.answers));
   }
-  return missing > kTuning.exam.impostor_deviations * std::sqrt(variance);
+  return variance > 0 ? missing / std::sqrt(variance) : 0;
 }
 
 /// Adds an opinion, unless it has no answer or its voter has voted already.
@@ -157,7 +157,8 @@ void Reliability::find_impostors() {
   impostors_.clear();
   for (const auto& [source, results] : results_) {
     for (const auto& [other, its] : results_) {
-      if (other.model == source.model && falls_short(results.exam, its.exam)) {
+      if (other.model == source.model &&
+          shortfall(results.exam, its.exam) > kTuning.exam.impostor_deviations) {
         impostors_.insert(source);
       }
     }
@@ -226,18 +227,13 @@ Estimate::Voter Reliability::voter_of(const Source& source, std::size_t if_new) 
 
 Skills Reliability::of(const Source& source, const Source& own, document::Script script) const {
   const Estimate::Voter voter = voter_of(source, kNewcomer);
-  // If this node's model may have any size, another one needs more than a somewhat large one.
-  const bool sizes_compare =
-      own.parameters > 0 || source.parameters == 0 || claim_of(own) != Claim::Open;
   Skills skills;
   for (const Wanted kind : kKinds) {
     const Topic topic{kind, script};
     Skill& skill = skills[kind];
     skill.accuracy = estimate_.accuracy(voter, topic);
-    if (const std::optional<Lead> over_own = lead(source, own, topic)) {
-      skill.caution = kTuning.learning.caution_deviations * over_own->doubt;
-      if (sizes_compare) { skill.caution = std::min(skill.caution, kTuning.learning.caution_max); }
-    }
+    add_caution(source, own, topic, skill);
+    skill.gains_by_thinking = gains_by_thinking(source, kind);
     if (voter.number == kNewcomer) { continue; }
     const Counts counts = value_for(counts_[voter.number], topic);
     skill.asked = counts.asked;
@@ -246,6 +242,41 @@ Skills Reliability::of(const Source& source, const Source& own, document::Script
     skill.verdicts = counts.verdicts;
   }
   return skills;
+}
+
+void Reliability::add_caution(const Source& source, const Source& own, Topic topic,
+                              Skill& skill) const {
+  const Tuning::Learning& learning = kTuning.learning;
+  const std::optional<Lead> over_own = lead(source, own, topic);
+  if (!over_own) { return; }
+  // Otherwise any model would win at home in a script that is not examined yet.
+  const double doubt =
+      std::min(over_own->doubt, lead(source, own, {topic.kind}).value_or(*over_own).doubt);
+  // If this node's model may have any size, another one needs more than a somewhat large one.
+  const bool sizes_compare =
+      own.parameters > 0 || source.parameters == 0 || claim_of(own) != Claim::Open;
+  skill.caution = learning.caution_deviations * doubt;
+  if (sizes_compare) { skill.caution = std::min(skill.caution, learning.caution_max); }
+  const Scores its_exam = exam_of_model(source);
+  const Scores own_exam = exam_of_model(own);
+  const bool are_examined = first_round_done(its_exam) == 1 && first_round_done(own_exam) == 1;
+  if (are_examined && shortfall(own_exam, its_exam) < learning.tied_deviations) {
+    skill.caution_to_lead = (learning.caution_if_tied * doubt) - skill.caution;
+  }
+}
+
+bool Reliability::gains_by_thinking(const Source& source, Wanted kind) const {
+  const Source thinking = while_thinking(source);
+  if (value_for(exam_of_model(thinking), {kind}).answers < kTuning.exam.thinking_questions) {
+    return false;
+  }
+  const Lead gain = lead(thinking, source, {kind}).value_or(Lead{});
+  return gain.size > kTuning.exam.thinking_deviations * gain.doubt;
+}
+
+Scores Reliability::exam_of_model(const Source& source) const {
+  const auto found = numbers_.find(key_of(source));
+  return found == numbers_.end() ? Scores() : voters_[found->second].exam;
 }
 
 double Reliability::accuracy_in_exam(const Source& source, Topic topic) const {

@@ -83,6 +83,9 @@ class Reliability {
   std::size_t enrol(const Source& source);
   [[nodiscard]] Estimate::Comparisons enrol_compared();
   void discount_sizes();
+  void add_caution(const Source& source, const Source& own, Topic topic, Skill& skill) const;
+  [[nodiscard]] bool gains_by_thinking(const Source& source, Wanted kind) const;
+  [[nodiscard]] std::map<Topic, Score> exam_of_model(const Source& source) const;
   [[nodiscard]] Source key_of(const Source& source) const;
   [[nodiscard]] Estimate::Voter voter_of(const Source& source, std::size_t if_new) const;
 

@@ -4,6 +4,8 @@
 
 #include "base/rng.h"
 
+#include <array>
+
 namespace murmur::moa {
 namespace {
 
@@ -352,6 +354,28 @@ TEST(RepeatFilter, SeveralQuestionsMayHaveTheSameAnswer) {
   for (const char* question : {"What is 1 + 6?", "What is 2 + 5?", "What is 3 + 4?"}) {
     EXPECT_EQ(counted(filter, question, "77"), "77");
   }
+}
+
+TEST(Reliability, ATiedExamReplacesNobodyThoughOneTopicDiffersByChance) {
+  Reliability reliability;
+  const std::array<std::array<int, 2>, kWantedCount> right{
+      {{17, 15}, {18, 16}, {14, 20}, {16, 17}}};
+  for (std::size_t i = 0; i < kWantedCount; ++i) {  // 65 against 68
+    examine(reliability, kOwn, {kKinds.at(i)}, right.at(i)[0], 30);
+    examine(reliability, kOther, {kKinds.at(i)}, right.at(i)[1], 30);
+  }
+  for (const Wanted kind : kKinds) { EXPECT_FALSE(replaces_own(reliability, kOther, {kind})); }
+}
+
+TEST(Reliability, ALeadInEnglishIsBelievedInAScriptThatIsNotExamined) {
+  Reliability reliability;
+  for (const Wanted kind : kKinds) {
+    examine(reliability, kOwn, {kind}, 15, 30);
+    examine(reliability, kOther, {kind}, 19, 30);
+  }
+  const Topic chinese{Wanted::Fact, document::Script::Chinese};
+  EXPECT_TRUE(replaces_own(reliability, kOther, chinese));
+  EXPECT_FALSE(reliability.of(kOther, kOwn, chinese.script)[chinese.kind].is_tested());
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include <boost/json/serialize.hpp>
 #include <utility>
 
+#include "base/numbers.h"
 #include "lab/eval/dataset.h"
 #include "lab/eval/json_lines.h"
 #include "lab/eval/judge.h"
@@ -19,6 +20,7 @@ namespace json = boost::json;
 
 constexpr std::size_t kRecordingBytesMax = 1U << 30U;
 constexpr double kSecondsMax = 86'400;
+constexpr std::uint32_t kSlotsMax = 64;
 
 Result<RecordedAnswer> answer_from(const json::value& value) {
   const json::object* const details = value.if_object();
@@ -33,6 +35,7 @@ Result<RecordedAnswer> answer_from(const json::value& value) {
   if (const json::value* const tokens = value_of_key(*details, "tokens"); tokens && !error) {
     answer.tokens = tokens->to_number<std::uint32_t>(error);
   }
+  answer.is_likeliest = text_at(*details, "temperature") == "0";
   const bool possible = !error && seconds_taken >= 0 && seconds_taken <= kSecondsMax;
   if (!possible) { return Error{"has impossible seconds or tokens"}; }
   return answer;
@@ -82,6 +85,10 @@ class RecordingReader {
         boost::system::error_code error;
         model.parameters = parameters->to_number<std::uint64_t>(error);
         if (error) { return Error{"has an impossible number of parameters for " + model.name}; }
+      }
+      model.slots = number_or(text_at(*details, "slots").value_or("1"), 0U);
+      if (model.slots == 0 || model.slots > kSlotsMax) {
+        return Error{"has an impossible number of slots for " + model.name};
       }
       const auto known = std::ranges::find(recording_.models, model.name, &RecordedModel::name);
       if (is_first) {
@@ -156,6 +163,7 @@ json::value answers_value(const std::vector<RecordedAnswer>& answers) {
     json::object& one = list.emplace_back(json::object{{"text", answer.text}}).get_object();
     if (answer.seconds) { one["seconds"] = *answer.seconds; }
     if (answer.tokens > 0) { one["tokens"] = answer.tokens; }
+    if (answer.is_likeliest) { one["temperature"] = 0; }
   }
   return list.size() == 1 ? list.front() : json::value(std::move(list));
 }
@@ -196,6 +204,7 @@ std::string to_json_lines(const Recording& recording) {
   for (const RecordedModel& model : recording.models) {
     models[model.name] = json::object{
         {"hash", model.hash}, {"parameters", model.parameters}, {"aggregates", model.aggregates}};
+    if (model.slots > 1) { models[model.name].get_object()["slots"] = model.slots; }
   }
   std::string text =
       json::serialize(json::object{{"models", models}, {"hardware", recording.hardware}}) + "\n";

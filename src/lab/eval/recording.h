@@ -18,6 +18,7 @@ struct RecordedAnswer {
   std::string text;
   std::optional<double> seconds = {};  ///< that the model took; empty: not known
   std::uint32_t tokens = 0;            ///< that it wrote; 0: not known
+  bool is_likeliest = false;           ///< it is known to be drawn at temperature 0
 };
 
 /// A question and the answers of each model.
@@ -33,6 +34,7 @@ struct RecordedModel {
   std::string hash = {};         ///< of its file; empty: not known
   bool aggregates = false;       ///< it was trained to write one answer from several proposals
   std::uint64_t parameters = 0;  ///< 0: not known, unless its name gives them
+  std::uint32_t slots = 1;       ///< of its node in a replay
 };
 
 /// The answers of several models to the same questions.
@@ -49,10 +51,11 @@ struct Recording {
 [[nodiscard]] bool is_right(std::string_view text, const RecordedQuestion& question);
 
 /// Parses JSON lines, each with a question as in a dataset, and with `answers`: an object that has,
-/// for each model, a text, or an object with text, seconds and tokens, or a list of these. `answer`
-/// can be a list of texts that are right. Questions without a right answer, or without an answer of
-/// each model, are in `left_out`. A line without `answers` may describe the `models` (by name:
-/// hash, parameters and aggregates) and the `hardware`. The error names the line.
+/// for each model, a text, or an object with text, seconds, tokens and temperature, or a list of
+/// these. `answer` can be a list of texts that are right. Questions without a right answer, or
+/// without an answer of each model, are in `left_out`. A line without `answers` may describe the
+/// `models` (by name: hash, parameters, aggregates and slots) and the `hardware`. The error names
+/// the line.
 [[nodiscard]] Result<Recording> parse_recording(std::string_view text);
 /// Returns a text that parse_recording() reads.
 [[nodiscard]] std::string to_json_lines(const Recording& recording);

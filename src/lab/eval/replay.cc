@@ -54,7 +54,8 @@ node::PeerDirectoryPtr nodes_of(const Recording& recording) {
     nodes.push_back({identity_of(i),
                      {.model = node::model_key(model.name, model.hash),
                       .parameters = parameters_of(model),
-                      .tokens_per_s = kUsualTokens / to_seconds(mean_time(recording, i))}});
+                      .tokens_per_s = kUsualTokens / to_seconds(mean_time(recording, i)),
+                      .slots = model.slots}});
   }
   return std::make_shared<const node::PeerDirectory>(std::move(nodes));
 }
@@ -77,6 +78,7 @@ class RecordedCluster {
         exam_(exam),
         node_({.self = identity_of(asked),
                .peers = nodes_of(recording),
+               .slots = recording.models[asked].slots,
                .reliability = std::move(learned),
                .exam = exam != nullptr ? exam->questions() : nullptr}) {
     const RecordedModel& model = recording.models[asked];
@@ -112,6 +114,7 @@ class RecordedCluster {
     std::multimap<Instant, node::Input> agenda = {};  ///< equal times: in the order of insertion
     std::map<std::size_t, std::size_t> begun = {};    ///< how many texts each model has begun
     std::string said = {};
+    std::optional<moa::VoteCount> vote = {};
     Replayed result = {};
   };
 
@@ -187,6 +190,9 @@ class RecordedCluster {
                      [&](const node::CancelJob& cancel) {
                        exchange.agenda.emplace(now_, node::JobEnded{cancel.job, {}});
                      },
+                     [&](const node::ReplyEnd& end) {
+                       if (end.trace && end.trace->vote) { exchange.vote = end.trace->vote; }
+                     },
                      [&](const node::ReplyPiece& piece) { exchange.said += piece.delta.text; },
                      [](const auto& /*other*/) {},
                  },
@@ -198,14 +204,15 @@ class RecordedCluster {
   }
 
   void write(Exchange& exchange, const node::StartJob& start) const {
-    const RecordedAnswer& answer = begin(exchange, asked_);
+    const auto& chat = std::get<prompt::ChatGeneration>(*start.generation);
+    const RecordedAnswer& answer = begin(exchange, asked_, chat.sampling);
     const Instant end = now_ + time_of(answer);
     exchange.agenda.emplace(end, node::Generated{start.job, {answer.text}});
     exchange.agenda.emplace(end, node::JobEnded{start.job, {}});
   }
 
   void write(Exchange& exchange, const node::AskPeer& call) const {
-    const RecordedAnswer& answer = begin(exchange, call.peer.value - 1);
+    const RecordedAnswer& answer = begin(exchange, call.peer.value - 1, call.propose.sampling);
     const Instant end = now_ + time_of(answer);
     if (call.propose.live) {  // the peer says that it has begun, so that nobody else is asked
       exchange.agenda.emplace(now_, node::ProposalText{call.call, {.prefill = prompt::Prefill{}}});
@@ -215,9 +222,18 @@ class RecordedCluster {
   }
 
   /// Returns the model's next answer to the question, or its first one again, and counts it.
-  static const RecordedAnswer& begin(Exchange& exchange, std::size_t model) {
+  /// Answers that are marked as drawn at temperature 0 serve that temperature, and no other.
+  static const RecordedAnswer& begin(Exchange& exchange, std::size_t model,
+                                     const prompt::Sampling& sampling) {
     const auto& answers = exchange.question.answers[model];
-    const RecordedAnswer& answer = answers[exchange.begun[model]++ % answers.size()];
+    const RecordedAnswer* chosen = nullptr;
+    const auto likeliest = std::ranges::find_if(answers, &RecordedAnswer::is_likeliest);
+    if (sampling.temperature == 0.0 && likeliest != answers.end()) { chosen = &*likeliest; }
+    for (std::size_t left = answers.size(); chosen == nullptr; --left) {
+      const RecordedAnswer& next = answers[exchange.begun[model]++ % answers.size()];
+      if (!next.is_likeliest || left == 1) { chosen = &next; }
+    }
+    const RecordedAnswer& answer = *chosen;
     ++exchange.result.texts;
     exchange.result.tokens += answer.tokens;
     return answer;
@@ -227,6 +243,7 @@ class RecordedCluster {
     exchange.result.seconds = to_seconds(run.latency);
     exchange.result.right = run.answered && is_right(exchange.said, exchange.question);
     exchange.result.path = run.answered ? to_string(run.path) : to_string(run.failure);
+    exchange.result.is_sure = exchange.vote && exchange.vote->sureness == moa::Sureness::Sure;
   }
 
   std::size_t asked_;
@@ -247,7 +264,8 @@ std::vector<Replayed> replay(const Recording& recording, std::size_t asked,
   const moa::Plan plan{.strategy = setting.strategy,
                        .layers = setting.layers,
                        .fan_out = setting.fan_out,
-                       .layer_deadline = std::chrono::hours(24)};  // as live nodes get it in eval
+                       .layer_deadline = std::chrono::hours(24),  // as live nodes get it in eval
+                       .trace = moa::TraceLevel::Final};
   auto cluster = std::make_unique<RecordedCluster>(recording, asked, exam);
   std::vector<Replayed> replayed;
   replayed.reserve(recording.questions.size());
@@ -275,6 +293,8 @@ SettingSummary costs_of(const ReplayedSetting& replay, bool timed) {
                          .asked = node_name(static_cast<std::uint32_t>(replay.asked))};
   for (const Replayed& answer : replay.answers) {
     ++summary.paths[answer.path];
+    summary.sure += answer.is_sure ? 1 : 0;
+    summary.sure_right += answer.is_sure && answer.right ? 1 : 0;
     summary.texts += answer.texts;
     summary.tokens += answer.tokens;
     if (timed) {

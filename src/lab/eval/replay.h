@@ -19,6 +19,7 @@ struct Replayed {
   double seconds = 0;        ///< until the answer was there, if it is known how long models took
   std::uint32_t texts = 0;   ///< how many the members began for it
   std::uint64_t tokens = 0;  ///< of these texts, whole
+  bool is_sure = false;      ///< its vote said so
 };
 
 /// Returns whether recorded answers are enough for a strategy: it chooses among them, and has no

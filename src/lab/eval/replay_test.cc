@@ -145,9 +145,17 @@ TEST(Replay, GoesByTheRecordedSizeOfAModelNotByItsName) {
 }
 
 TEST(Replay, AMemberThatIsAskedAgainGivesItsNextAnswer) {
+  const auto reasons = [](const std::string& result) {
+    return RecordedAnswer{
+        "First I count those in the basket, and then those that lie beside it on the table. None "
+        "of them is in both places, so I can simply add the two counts. That gives " +
+        result};
+  };
   const Recording recording =
       test::a_recording({{{.id = "q", .prompt = "How many are there?", .answer = "5"},
-                          {{{"1"}, {"5"}}, {{"2"}, {"5"}}, {{"3"}, {"5"}}}}});
+                          {{reasons("1"), reasons("5")},
+                           {reasons("2"), reasons("5")},
+                           {reasons("3"), reasons("5")}}}});
   EXPECT_TRUE(replay(recording, 0, {moa::Strategy::kBest, 1, 2}).front().right);
   EXPECT_TRUE(replay(recording, 0, {moa::Strategy::kAuto, 1, 2}).front().right);
   EXPECT_FALSE(replay(recording, 0, {moa::Strategy::kFast, 1, 2}).front().right);

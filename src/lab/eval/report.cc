@@ -69,6 +69,9 @@ json::object to_object(const SettingSummary& setting) {
   object["queue_mean"] = setting.queue_mean;
   object["texts"] = setting.texts;
   object["tokens"] = setting.tokens;
+  if (setting.sure > 0) {
+    object["sure"] = json::object{{"answers", setting.sure}, {"right", setting.sure_right}};
+  }
   object["bytes"] = setting.bytes;
   object["missing_proposals"] = setting.missing_proposals;
   return object;

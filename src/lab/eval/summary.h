@@ -66,6 +66,8 @@ struct SettingSummary {
   double queue_mean = 0;
   std::uint64_t texts = 0;   ///< generated on all nodes
   std::uint64_t tokens = 0;  ///< of these texts
+  std::uint64_t sure = 0;    ///< answers whose vote was sure; counted only in a replay
+  std::uint64_t sure_right = 0;
   std::uint64_t bytes = 0;   ///< between nodes
   std::uint64_t missing_proposals = 0;
 };

@@ -171,9 +171,16 @@ void CheckProposals::judge(const Step& step, const moa::Plan& plan, const moa::R
   for (const moa::LayerTrace& each : trace.layers) {
     const std::uint32_t layer = each.depth;  // as the proposers were told
     if (layer > plan.layers) { object(step.at, step.host, "a layer too many"); }
-    if (each.proposals.size() > plan.fan_out + 1) {
+    std::set<NodeId> proposers;
+    for (const moa::ProposalTrace& proposal : each.proposals) {
+      if (!proposers.insert(proposal.proposer).second && !plan.strategy.chooses_members) {
+        object(step.at, step.host,
+               "layer " + std::to_string(layer) + ": a second proposal of " + proposal.node);
+      }
+    }
+    if (proposers.size() > plan.fan_out + 1) {
       object(step.at, step.host,
-             "layer " + std::to_string(layer) + " has " + std::to_string(each.proposals.size()) +
+             "layer " + std::to_string(layer) + " has " + std::to_string(proposers.size()) +
                  " proposals");
     }
     judge(step, run, layer, each.proposals);
@@ -186,19 +193,17 @@ void CheckProposals::judge(const Step& step, const Run& run, std::uint32_t layer
     object(step.at, step.host, "layer " + std::to_string(layer) + ": " + what);
   };
   const auto ended = run.ended.find(layer);
-  std::set<NodeId> proposers;
+  std::multiset<NodeId> ends = ended == run.ended.end() ? std::multiset<NodeId>() : ended->second;
   for (const moa::ProposalTrace& proposal : proposals) {
     const bool was_chosen = proposal.expected_seconds > 0;  // then the best are the first
     const bool may_lack_own = !proposal.own && hosts_[step.host].has_lost_engine;
-    if (!was_chosen && !may_lack_own && proposal.own != proposers.empty()) {
+    if (!was_chosen && !may_lack_own && proposal.own != (&proposal == &proposals.front())) {
       wrong("the own proposal is not the first");
     }
-    if (!proposers.insert(proposal.proposer).second) {
-      wrong("a second proposal of " + proposal.node);
-    }
     if (proposal.own || !has_ended(proposal.outcome)) { continue; }
-    const bool in_time = ended != run.ended.end() && ended->second.contains(proposal.proposer);
-    if (!in_time) { wrong("the proposal of " + proposal.node + " counts and has not ended"); }
+    if (ends.extract(proposal.proposer).empty()) {
+      wrong("the proposal of " + proposal.node + " counts and has not ended");
+    }
   }
 }
 

@@ -15,7 +15,8 @@ namespace murmur::sim {
 /// Checks that no proposal counts twice or after its layer closed. The runs' own traces say what
 /// counted (so plans must ask for them, moa::TraceLevel::Final), and this compares them with the
 /// node's input. Each layer has at most k others, after the origin's own, all different, and each
-/// proposal that counts has really ended while its layer was open.
+/// proposal that counts has really ended while its layer was open. In a vote, a member may write
+/// several, and each needs an end of its own.
 ///
 /// A run of samples has one layer, in which a member may appear any number of times. There, each
 /// sample that counts needs an end of its own, no more count than the plan has, and all are of one

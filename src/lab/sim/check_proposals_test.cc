@@ -41,8 +41,9 @@ node::Effects answer(std::vector<moa::LayerTrace> layers) {
 
 /// A run of up to two layers that has asked nodes 2 and 3.
 struct Asked {
-  Asked() {
+  explicit Asked(const moa::Strategy& strategy = moa::Strategy::kAuto) {
     moa::Plan plan;
+    plan.strategy = strategy;
     plan.layers = 2;
     plan.fan_out = 2;
     history.step(test::prompt(1, plan), {{ask(1, 2, 1), ask(2, 3, 1)}, {}});
@@ -86,9 +87,12 @@ TEST(CheckProposals, ObjectsToOneThatEndedAfterItsLayerClosed) {
 }
 
 TEST(CheckProposals, ObjectsToOneThatCountsTwice) {
-  Asked run;
+  Asked run(moa::Strategy::kMoa);
   run.ended(1, answer({{{proposal(1), proposal(2), proposal(2)}}}));
   EXPECT_EQ(run.objection(), "node-1: layer 1: a second proposal of node-2");
+  Asked vote;
+  vote.ended(1, answer({{{proposal(1), proposal(2), proposal(2)}}}));
+  EXPECT_EQ(vote.objection(), "node-1: layer 1: the proposal of node-2 counts and has not ended");
 }
 
 TEST(CheckProposals, ObjectsToAPromptThatReadsMoreThanHasEnded) {

@@ -155,7 +155,7 @@ class EvalFlags {
          "Seed for sampling and for the choice of peers; with --recorded, for the order of the "
          "questions"},
         cli::integer_into(eval_.sampling.seed, 0, 1'000'000'000), Use::Both);
-    add({"--temperature", "T", "Sampling temperature"},
+    add({"--temperature", "T", "Temperature of all texts; at 0.7, deciding ones are drawn at 0"},
         cli::real_into(eval_.sampling.temperature, 0, 2), Use::OnlyLive);
     add({"--max-tokens", "N", "Maximum length of each proposal and of the answer"},
         cli::integer_into(eval_.sampling.max_tokens, 1, 1'000'000), Use::OnlyLive);

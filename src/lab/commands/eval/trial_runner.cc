@@ -11,6 +11,7 @@
 #include <string_view>
 #include <utility>
 
+#include "answers/tuning.h"
 #include "base/hash.h"
 #include "base/rng.h"
 #include "cli/ask/answer_reader.h"
@@ -260,7 +261,10 @@ class Trials {
     set_plan_options(key.setting, question);
     question.read_ahead = false;  // the engines keep no prompt
     question.max_tokens = sampling_.max_tokens;
-    question.temperature = sampling_.temperature;
+    // Nodes that choose their usual temperature themselves join at 0.
+    if (sampling_.temperature != moa::kTuning.texts.temperature) {
+      question.temperature = sampling_.temperature;
+    }
     question.seed = seed_of(key);
     question.wait_for_all = true;  // or the answer would depend on how busy the machine is
     question.trace = cli::Question::Trace::Final;
