@@ -32,6 +32,7 @@ struct EngineInfo {
   /// Its own route for Anthropic's messages cuts a long prompt without a word, as Ollama's does.
   bool cuts_messages = false;
   bool reads_ahead = false;  ///< a job with ProposalUse::ReadAhead shortens the later aggregation
+  bool can_think = false;    ///< a request can switch its thinking on and off
 };
 
 /// A request to an engine that generates nothing, for example for a text's tokens or its
@@ -104,6 +105,8 @@ struct ServerTraits {
   /// The names that the node must break up in messages; null: the server keeps them text by itself,
   /// or they are not known.
   std::shared_ptr<const ControlNames> control_names = nullptr;
+  openai::ThinkingControl thinking = {};
+  bool owner_set_thinking = false;  ///< by an argument of the server; the node then leaves it alone
 };
 
 }  // namespace murmur::engine

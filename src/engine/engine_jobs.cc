@@ -149,6 +149,10 @@ class EngineJobs::Impl {
     info_->selection_mode = templates_.select.selection_mode();
     info_->aggregates = templates_.trained;
     traits_ = std::move(traits);
+    if (traits_.dialect.kind == openai::ServerKind::Llama && !traits_.owner_set_thinking) {
+      traits_.thinking = openai::thinking_control_of(info.chat_template);
+    }
+    info_->can_think = traits_.thinking.switches;
     template_tokens_.reset();
     tasks_.spawn(measure_template());
     sink_.on_engine_ready(*info_);

@@ -115,8 +115,11 @@ class EngineSupervisor::Impl {
   [[nodiscard]] const std::string& socket_path() const { return socket_path_; }
   [[nodiscard]] bool is_stopped() const { return child_ && child_->is_stopped(); }
   [[nodiscard]] ServerTraits traits() const {
-    return stock_ ? stock_->traits()
-                  : ServerTraits{.sharing = {.slots = slots_for_one_prompt(config_)}};
+    ServerTraits traits = stock_
+                              ? stock_->traits()
+                              : ServerTraits{.sharing = {.slots = slots_for_one_prompt(config_)}};
+    traits.owner_set_thinking = sets_thinking(config_);
+    return traits;
   }
   [[nodiscard]] std::vector<std::string> lacks() const {
     if (!stock_) { return {}; }

@@ -119,8 +119,17 @@ boost::asio::awaitable<BodyOrFailure> body_for(EngineJob& job, ServerTraits trai
                                                FittingContext context) {
   TokenCounter counter(job.client, traits.counting, traits.fields.model,
                        TokenCounter::kBytesPerToken - job.misjudged);
-  if (plain_of(job) != nullptr) { co_return co_await plain_body(job, counter, traits, context); }
-  co_return co_await composed_body(job, counter, traits, context);
+  const bool is_plain = plain_of(job) != nullptr;
+  auto writing = is_plain ? plain_body(job, counter, traits, context)
+                          : composed_body(job, counter, traits, context);
+  BodyOrFailure body = co_await std::move(writing);
+  if (!body || !is_chat(job)) { co_return body; }
+  openai::ThinkingControl control = traits.thinking;
+  control.switches = control.switches && !is_plain;  // `local` is the model as its makers set it
+  const std::size_t context_left =
+      context.context_tokens -
+      std::min(context.context_tokens, context.template_tokens.value_or(0));
+  co_return openai::with_thinking_settled(*std::move(body), control, context_left);
 }
 
 namespace {

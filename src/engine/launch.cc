@@ -198,6 +198,11 @@ bool can_read_ahead(const EngineConfig& config, const GgufSummary& model) {
          !passes_on(config, "--no-cache-prompt");
 }
 
+bool sets_thinking(const EngineConfig& config) {
+  return passes_on(config, "--reasoning") || passes_on(config, "-rea") ||
+         passes_on(config, "--reasoning-budget");
+}
+
 std::uint32_t slots_for_one_prompt(const EngineConfig& config) {
   // llama.cpp fails an answer to a shared prompt instead of shifting its context.
   return passes_on(config, "--context-shift") ? 1 : config.slots;

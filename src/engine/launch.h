@@ -92,4 +92,7 @@ struct EngineConfig {
 /// Returns how many slots can write answers to a prompt that one of them has read.
 [[nodiscard]] std::uint32_t slots_for_one_prompt(const EngineConfig& config);
 
+/// Returns whether the owner's arguments say whether, or how long, the model thinks.
+[[nodiscard]] bool sets_thinking(const EngineConfig& config);
+
 }  // namespace murmur::engine

@@ -231,6 +231,8 @@ class Discovery {
     net::HttpRequest request{.method = "POST", .target = "/api/show", .body = name.take()};
     const auto shown = co_await client_.fetch(std::move(request), kAnswerBytesMax);
     found_.traits.dialect.may_think = !shown || may_think(shown->body);
+    found_.traits.thinking.switches = shown && found_.traits.dialect.may_think &&
+                                      shown->body.find("capabilities") != std::string::npos;
     const auto loaded = co_await get(client_, "/api/ps");
     found_.info.context_tokens =
         context_in(body_of(loaded), "models", "name", found_.info.model,

@@ -141,7 +141,9 @@ export function grown(answer: Answer, json: string): Answer {
   if (messagesNotRead) next = { ...next, messagesNotRead };
   const { progress, proposal, layers } = piece.murmur ?? {};
   if (progress?.layer === 0) {
-    next = { ...next, joins: progress.node, delay: delayOf(progress) };
+    // The thoughts of a device that failed are not those of the answer.
+    const thoughts = next.joins && next.joins !== progress.node ? '' : next.thoughts;
+    next = { ...next, thoughts, joins: progress.node, delay: delayOf(progress) };
   } else if (progress) {
     const { state } = progress;
     next = { ...next, proposals: changed(next.proposals, progress, () => ({ state })) };

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "answers/prompt/token_estimate.h"
 #include "api/chat/chat_translation.h"
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
@@ -439,6 +440,57 @@ Result<std::string, Failure> in_dialect(std::string body, ApiFormat api_format,
     return Failure{FailureKind::BadRequest, problem->message};
   }
   return rewritten.take();
+}
+
+ThinkingControl thinking_control_of(std::string_view chat_template) {
+  const auto has = [&](std::string_view word) {
+    return chat_template.find(word) != chat_template.npos;
+  };
+  return {.switches = has(kThinkingSwitch), .bounds = has("think") || has("THINK")};
+}
+
+namespace {
+
+/// Returns the most tokens for thoughts, if they and the answer have `room`. A budget that the
+/// request has `given` leaves at least a quarter, and any other one half, up to 1,024 tokens.
+double thought_budget(double room, std::optional<double> given) {
+  constexpr double kAnswerTokens = 1024;
+  return given ? std::min(*given, room - std::min(room, kAnswerTokens) / 4)
+               : room - std::min(room / 2, kAnswerTokens);
+}
+
+}  // namespace
+
+std::string with_thinking_settled(std::string body, ThinkingControl control,
+                                  std::size_t context_tokens) {
+  if (!control.switches && !control.bounds) { return body; }
+  JsonReader reader(body, kTranslationLimits);
+  const Field root = reader.root();
+  if (!root.is_object()) { return body; }
+  const bool is_decided = !level_of_thinking(root).empty() || switched_beside_template(root) ||
+                          root["chat_template_kwargs"].child(kThinkingSwitch).exists() ||
+                          budget_in(root).exists();
+  MemberEdit edit;
+  if (control.switches && !is_decided) { edit.set(kThinkingSwitch, "false"); }
+  if (control.bounds) {
+    // Pictures take far fewer tokens than their bytes suggest, so a quarter always counts as free.
+    const auto context = static_cast<double>(context_tokens);
+    const auto prompt = static_cast<double>(prompt::estimated_tokens(body));
+    double room = std::max(context - prompt, context / 4);
+    const Field limit = first_given(root, {"n_predict", "max_completion_tokens", "max_tokens"});
+    if (limit.if_number() > 0) { room = std::min(room, *limit.if_number()); }
+    std::optional<double> given = budget_in(root).if_number();
+    if (given < 0) { given.reset(); }
+    const auto budget = static_cast<std::uint64_t>(thought_budget(room, given));
+    edit.set("reasoning_budget_tokens", std::to_string(budget));
+    // After thoughts that end in the middle of a sentence, SmolLM3 begins a new turn of the user.
+    if (!root["reasoning_budget_message"].exists()) {
+      edit.set("reasoning_budget_message",
+               R"("\n\nI have no more time to think, so I answer now.\n")");
+    }
+  }
+  // The server names what is wrong with a body.
+  return edit.empty() || reader.problem() ? body : edit.apply(body);
 }
 
 bool limits_calls(ServerKind kind) { return rules_of(kind).limits_calls; }

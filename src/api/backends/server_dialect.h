@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -37,6 +38,19 @@ struct ServerDialect {
 /// change the answer if the server did not ignore it.
 [[nodiscard]] Result<std::string, Failure> in_dialect(std::string body, ApiFormat api_format,
                                                       const ServerDialect& dialect);
+
+/// What a request can do about the thinking of a server's model.
+struct ThinkingControl {
+  bool switches = false;  ///< switch it on and off
+  bool bounds = false;    ///< end the thoughts after a number of tokens
+};
+/// Returns what llama-server can do with a model that has this chat template.
+[[nodiscard]] ThinkingControl thinking_control_of(std::string_view chat_template);
+
+/// Returns the body of a chat completion with thinking switched off, unless the body says anything
+/// about it, and with a budget for thoughts that leaves room for the answer.
+[[nodiscard]] std::string with_thinking_settled(std::string body, ThinkingControl control,
+                                                std::size_t context_tokens);
 
 /// Returns whether the server writes a single tool call if `parallel_tool_calls` is false.
 [[nodiscard]] bool limits_calls(ServerKind kind);

@@ -216,5 +216,32 @@ TEST_F(ServerAdapterTest, OnlyTheFirstCallPassesIfTheServerIgnoresParallelToolCa
       json::parse(R"([{"id":"a","type":"function","function":{"name":"f","arguments":"{}"}}])"));
 }
 
+json::value settled(const std::string& members, ThinkingControl control = {true, true}) {
+  return json::parse(with_thinking_settled("{" + members + "}", control, 4096));
+}
+
+TEST(Thinking, IsOffUnlessTheRequestSaysAnythingAboutIt) {
+  EXPECT_EQ(settled("", {.switches = true}), object_of(R"("enable_thinking":false)"));
+  for (const char* wish :
+       {R"("think":true)", R"("reasoning_effort":"high")", R"("thinking":{"type":"enabled"})",
+        R"("chat_template_kwargs":{"enable_thinking":true})", R"("reasoning_budget_tokens":-1)"}) {
+    EXPECT_EQ(settled(wish, {.switches = true}), object_of(wish));
+  }
+  EXPECT_EQ(settled(R"("max_tokens":9)", {}), object_of(R"("max_tokens":9)"));
+}
+
+TEST(Thinking, LeavesRoomForTheAnswer) {
+  const auto budget = [](const std::string& members) {
+    return settled(R"("think":true,)" + members).at("reasoning_budget_tokens").to_number<int>();
+  };
+  EXPECT_EQ(budget(R"("max_tokens":200)"), 100);
+  EXPECT_EQ(budget(R"("max_tokens":3000)"), 1976);
+  EXPECT_TRUE(settled("").at("reasoning_budget_message").as_string().ends_with("now.\n"));
+  EXPECT_EQ(budget(R"("max_tokens":200,"thinking_budget_tokens":120)"), 120);
+  EXPECT_EQ(budget(R"("max_tokens":200,"thinking_budget_tokens":5000)"), 150);
+  EXPECT_LT(budget(R"("messages":[{"content":")" + std::string(8000, 'a') + "\"}]"), 1100)
+      << "the prompt takes half of the context";
+}
+
 }  // namespace
 }  // namespace murmur::openai

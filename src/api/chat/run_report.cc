@@ -41,6 +41,12 @@ constexpr std::size_t kLayersShownMax = 64;
 constexpr std::size_t kProposalsShownMax = 4096;
 constexpr std::size_t kRemarksShownMax = 8;
 
+constexpr auto kVoteMembers = [](auto& vote, const auto& member) {
+  member("agree", vote.agree);
+  member("answers", vote.answers);
+  member("sureness", vote.sureness);
+};
+
 GenerationReport report_of(const moa::ProposalTrace& generation, queueing::JobClass job_class) {
   const prompt::Timings& timings = generation.timings;
   GenerationReport report{.node = generation.node, .model = generation.model};
@@ -152,6 +158,10 @@ void write_remarks(JsonWriter& out, const std::vector<Sentence>& remarks) {
   out.end_array();
 }
 
+void write_vote(JsonWriter& out, const VoteReport& vote) {
+  MemberWriter{out.key("vote")}.write_object(vote, kVoteMembers);
+}
+
 std::string trace_json(const moa::RunTrace& trace) {
   JsonWriter out;
   out.begin_object().member("run", wire::to_hex(trace.run));
@@ -159,6 +169,9 @@ std::string trace_json(const moa::RunTrace& trace) {
   MemberWriter{out}("reason", trace.reason);
   out.member("kind", to_string(trace.kind));
   write_remarks(out, trace.remarks);
+  if (const auto& vote = trace.vote) {
+    write_vote(out, {vote->agree, vote->answers, std::string(to_string(vote->sureness))});
+  }
   if (!trace.begun_by.empty()) {
     out.member("begun_by", trace.begun_by);
     MemberWriter{out}("continued_because", trace.continued_because);
@@ -182,6 +195,7 @@ RunReport read_run_report(const Field& murmur) {
   member("reason", report.reason);
   member("begun_by", report.begun_by);
   member("kind", report.kind);
+  member("vote", report.vote, kVoteMembers);
   for (const Field& remark : first_items(murmur["remarks"], kRemarksShownMax)) {
     report.remarks.push_back(read_sentence(remark));
   }

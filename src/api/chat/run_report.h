@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -67,6 +68,13 @@ inline constexpr auto kPartsOfAggregation = [](auto& report, const auto& member)
   member("bytes_received", report.bytes_received);
 };
 
+/// A moa::VoteCount in a run's report.
+struct VoteReport {
+  std::uint64_t agree = 0;
+  std::uint64_t answers = 0;
+  std::string sureness;
+};
+
 /// The report of a run as its client gets it: the `murmur` object of an answer.
 struct RunReport {
   std::string run;
@@ -82,6 +90,7 @@ struct RunReport {
   std::string begun_by = {};  ///< as in moa::RunTrace
   std::string kind = {};      ///< of the question; empty: the node is too old to tell
   std::vector<Sentence> remarks = {};
+  std::optional<VoteReport> vote = {};
 };
 
 /// Returns the `murmur` object for a run: run, path, reason, kind, remarks, layers[].proposals[],
@@ -90,6 +99,8 @@ struct RunReport {
 [[nodiscard]] std::string trace_json(const moa::RunTrace& trace);
 /// Writes the member `remarks` of an open object.
 void write_remarks(JsonWriter& out, const std::vector<Sentence>& remarks);
+/// Writes the member `vote` of an open object.
+void write_vote(JsonWriter& out, const VoteReport& vote);
 /// Reads the object of trace_json(). Fields that are missing or have another type stay empty,
 /// because the report is for people, and another version of a node may send other fields.
 [[nodiscard]] RunReport read_run_report(const Field& murmur);

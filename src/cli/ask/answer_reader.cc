@@ -97,6 +97,14 @@ constexpr std::string_view kLastEvent = "[DONE]";
 
 }  // namespace
 
+std::string why_empty(const Answer& answer) {
+  if (answer.reasoning.empty()) { return "the answer is empty: the model wrote no text"; }
+  return answer.finish_reason == "length"
+             ? "the answer is empty: the model's thoughts used up its tokens; raise --max-tokens "
+               "or the node's --ctx, or add --think off"
+             : "the answer is empty: the model ended within its thoughts; try --think off";
+}
+
 AnswerReader::AnswerReader(AnswerView& view, std::function<Duration()> elapsed)
     : view_(view),
       elapsed_(std::move(elapsed)) {}
@@ -140,6 +148,7 @@ void AnswerReader::take_text(const AnswerEvent& event, Duration now) {
     return;
   }
   answer_.reasoning += event.reasoning;
+  if (!event.reasoning.empty()) { view_.on_thought(now); }
   if (event.text.empty()) { return; }
   if (answer_.text.empty()) { answer_.ttft = now; }
   answer_.text += event.text;

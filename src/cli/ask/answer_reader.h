@@ -82,6 +82,9 @@ inline constexpr std::string_view kCutOff =
   return answer.finish_reason == "length" && !question.max_tokens;
 }
 
+/// Says why an answer has no text, and what helps.
+[[nodiscard]] std::string why_empty(const Answer& answer);
+
 /// Shows an answer as it arrives. `elapsed` counts from the question.
 class AnswerView {
  public:
@@ -89,6 +92,8 @@ class AnswerView {
   virtual void on_proposal(const ProposalPiece& piece, Duration elapsed) = 0;
   virtual void on_progress(const ProposalProgress& /*progress*/, Duration /*elapsed*/) {}
   virtual void on_reading(const moa::ReadingProgress& /*progress*/, Duration /*elapsed*/) {}
+  /// Called for each piece of a thinking model's thoughts.
+  virtual void on_thought(Duration /*elapsed*/) {}
   /// Erases what it shows while it waits, because another view draws there now.
   virtual void make_room() {}
   virtual void on_text(std::string_view text, Duration elapsed) = 0;

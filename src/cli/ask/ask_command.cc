@@ -103,12 +103,24 @@ int ask_once(AskOptions ask, const FindNode& find_node) {
   show(*answer, ask, output, errors);
   const std::string continued = continued_line(*answer);
   if (!continued.empty()) { errors.write("(" + continued + ")\n"); }
+  if (const std::string vote = vote_line(*answer); !vote.empty() && errors.is_terminal()) {
+    errors.write("(" + vote + ")\n");
+  }
   std::vector<Sentence> remarks = remarks_on(*answer);
   if (errors.is_terminal() && is_shut_out(place, *node, *answer)) {
     remarks.emplace_back(kShutOut);
   }
   for (const Sentence& remark : remarks) { errors.write("(" + one_line(remark) + ")\n"); }
-  if (is_cut_off(*answer, ask.question)) { errors.write("(" + std::string(kCutOff) + ")\n"); }
+  if (answer->text.empty() && !answer->reasoning.empty()) {
+    return report(ask.command, why_empty(*answer), kFailed);
+  }
+  if (answer->text.empty()) {
+    errors.write("(" + why_empty(*answer) + ")\n");
+  } else if (is_cut_off(*answer, ask.question)) {
+    errors.write("(" + std::string(kCutOff) + ")\n");
+  } else if (answer->finish_reason == "length" && errors.is_terminal()) {
+    errors.write("(cut at the token limit)\n");
+  }
   return output.closed() ? output.exit_code_of_closed() : kDone;
 }
 

@@ -126,6 +126,10 @@ void add_question_flags(Options& options, Question& question) {
               integer_into(question.max_tokens, 1, 1U << 20U));
   options.add({"--temperature", "T", "Sampling temperature; 0: always the likeliest token"},
               real_into(question.temperature, 0, 2));
+  options.add({"--think", "WHEN",
+               "For a model that can think before it answers: on or off; default: where its exam "
+               "shows a gain"},
+              choice_into(question.think, {"on", "off"}));
   options.add({"--seed", "N", "Seed for sampling"},
               integer_into(question.seed, 0, std::numeric_limits<std::uint32_t>::max()));
   options.add({"--system", "TEXT", "System prompt"}, text_into(question.system));

@@ -85,6 +85,7 @@ std::string chat_body(const Question& question) {
   if (question.max_tokens) { out.member("max_tokens", *question.max_tokens); }
   if (question.temperature) { out.member("temperature", *question.temperature); }
   if (question.seed) { out.member("seed", *question.seed); }
+  if (!question.think.empty()) { out.member("enable_thinking", question.think == "on"); }
   if (!question.schema.empty()) { write_schema(out, question.schema); }
   write_run_options(out, question);
   out.end_object();

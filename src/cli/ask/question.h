@@ -31,6 +31,7 @@ struct Question {
   std::optional<std::uint32_t> max_tokens;
   std::optional<double> temperature;
   std::optional<std::uint32_t> seed;
+  std::string think;  ///< "on", "off", or empty: the node decides
   enum class Trace { Off, Final, Stream } trace = Trace::Off;
   std::vector<AttachedFile> files;
   std::string supervisor;      ///< a member's name, or empty: the strongest

@@ -106,6 +106,12 @@ void ReadingView::on_progress(const ProposalProgress& progress, Duration elapsed
   }
 }
 
+void ReadingView::on_thought(Duration elapsed) {
+  errors_.write(block_.erase());
+  phase_ = Phase::Answering;
+  inner_.on_thought(elapsed);
+}
+
 void ReadingView::on_text(std::string_view text, Duration elapsed) {
   errors_.write(block_.erase());
   phase_ = Phase::Answering;

@@ -56,6 +56,7 @@ class ReadingView final : public AnswerView {
   void on_reading(const moa::ReadingProgress& progress, Duration elapsed) override;
   void on_proposal(const ProposalPiece& piece, Duration elapsed) override;
   void on_progress(const ProposalProgress& progress, Duration elapsed) override;
+  void on_thought(Duration elapsed) override;
   void on_text(std::string_view text, Duration elapsed) override;
   void on_tick(Duration elapsed) override;
   void on_end() override;

@@ -77,6 +77,12 @@ void LiveView::on_proposal(const ProposalPiece& piece, Duration elapsed) {
   if (elapsed - drawn_at_ >= kRedrawEvery) { draw(elapsed); }
 }
 
+void LiveView::on_thought(Duration /*elapsed*/) {
+  if (answering_) { return; }
+  shows_proposals_ = false;
+  delay_ = "thinks";
+}
+
 void LiveView::make_room() {
   output_.write(block_.erase());
   shows_proposals_ = false;
@@ -284,6 +290,12 @@ std::string continued_line(const Answer& answer) {
   return one_line(report->begun_by + " failed while it wrote; " + writer + " wrote the rest");
 }
 
+std::string vote_line(const Answer& answer) {
+  const auto& report = answer.report;
+  if (!report || !report->vote || report->vote->sureness == "unsettled") { return {}; }
+  return one_line(report->reason);
+}
+
 bool forgot_turns(const Answer& answer) {
   if (!answer.report) { return false; }
   // In later steps, a cut prompt means that proposals were cut.
@@ -338,6 +350,7 @@ void write_report(JsonWriter& out, const openai::RunReport& report, std::string_
   out.member("run", report.run).member("path", report.path).member("reason", report.reason);
   out.member("kind", report.kind);
   openai::write_remarks(out, report.remarks);
+  if (report.vote) { openai::write_vote(out, *report.vote); }
   out.key("proposals").begin_array();
   for (const openai::GenerationReport& proposal : report.proposals) {
     write_generation(out, proposal);

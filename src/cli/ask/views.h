@@ -23,6 +23,7 @@ class LiveView : public AnswerView {
 
   void on_proposal(const ProposalPiece& piece, Duration elapsed) override;
   void on_progress(const ProposalProgress& progress, Duration elapsed) override;
+  void on_thought(Duration elapsed) override;
   void make_room() override;
   void on_text(std::string_view text, Duration elapsed) override;
   void on_tick(Duration elapsed) override;
@@ -108,6 +109,9 @@ class QuietView : public AnswerView {
 /// Returns one line if a node failed while it wrote the answer and another wrote the rest, whose
 /// model may know less; else nothing. A newer node says that in a remark instead.
 [[nodiscard]] std::string continued_line(const Answer& answer);
+
+/// Returns one line that says how many agree, if a vote has settled the answer; else nothing.
+[[nodiscard]] std::string vote_line(const Answer& answer);
 
 /// Returns whether a model that gave the answer had no room for the whole conversation.
 [[nodiscard]] bool forgot_turns(const Answer& answer);

@@ -262,12 +262,13 @@ void ChatSession::ask_open_question() {
     return;
   }
   if (answer->text.empty()) {
-    fail("the answer is empty");
+    fail(why_empty(*answer));
     return;
   }
   if (answer->reading && question.sources_apart) { show_reading(answer->reading->report); }
   if (const std::string line = continued_line(*answer); !line.empty()) { note(line); }
   note_unread(*answer, conversation_.before_question().size() - question.before.size());
+  if (const std::string line = vote_line(*answer); !line.empty()) { note(line); }
   note_remarks(*node, *answer);
   if (is_cut_off(*answer, settings_)) { note(std::string(kCutOff)); }
   if (answer->finish_reason == "length" && settings_.max_tokens) { note("cut at the token limit"); }

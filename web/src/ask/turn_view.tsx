@@ -45,6 +45,7 @@ function doing(answer: Answer): string {
   const pending = answer.proposals.filter((it) => it.state === 'pending');
   const joins = answer.joins && nameOf(answer.joins);
   if (answer.text) return w.writes(joins ?? namesOf(pending)[0] ?? ownName.value);
+  if (answer.thoughts) return w.thinks(joins ?? ownName.value, true);
   const readers =
     answer.reading?.readers.filter((it) => it.now.length).map((it) => nameOf(it.node)) ?? [];
   if (readers.length) return w.areReading(listed(readers), readers.length === 1);
@@ -178,8 +179,9 @@ function End({ turn, index }: { turn: Turn; index: number }) {
   }
   const { reading, report } = answer;
   const stopped = reading ? w.stoppedReading(reading.partsRead, reading.parts) : w.stopped;
-  const summary = w.clauses([turn.stopped ? stopped : credit(answer), secondsOf(seconds)]);
   const reason = answer.reasonCoded ? say(answer.reasonCoded) : answer.reason;
+  const sure = reason && answer.reasonCoded?.id === 'vote_sure' ? [reason] : [];
+  const summary = w.clauses([turn.stopped ? stopped : credit(answer), ...sure, secondsOf(seconds)]);
   return (
     <footer class="end">
       {answer.proposals.length > 0 || reason ? (
@@ -206,6 +208,8 @@ export function TurnView({ turn, index, earlier }: { turn: Turn; index: number; 
   const w = words.value;
   const { answer } = turn;
   const isOver = turn.seconds !== undefined;
+  const hasEnded = isOver && !turn.stopped && turn.failure === undefined;
+  const onlyThought = hasEnded && !answer.text && answer.thoughts !== '';
   const isLast = index === current.value.turns.length - 1;
   return (
     <article class="turn">
@@ -229,9 +233,9 @@ export function TurnView({ turn, index, earlier }: { turn: Turn; index: number; 
       {answer.text && (
         <Document text={textOf(answer)} isInert={isAboutDocuments([...earlier, turn])} />
       )}
-      {answer.isCutOff && (
+      {(answer.isCutOff || onlyThought) && (
         <p class="left-out" role="note">
-          {w.cutOff}
+          {onlyThought ? w.onlyThought : w.cutOff}
         </p>
       )}
       {answer.remarks?.length ? (
