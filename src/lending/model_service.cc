@@ -74,15 +74,20 @@ class ModelService::Impl {
     openai::JsonReader reader(boost::json::serialize(request), {});
     const openai::Field root = reader.root();
     const std::string source(root["source"].text().value_or(""));
+    const std::string model(root["model"].text().value_or(""));
     const FileRequest file{models::sha256_from(root["sha256"].text().value_or("")),
                            root["bytes"].whole_number(0, kModelBytesMax).value_or(0),
                            root["offset"].whole_number(0, kModelBytesMax).value_or(0)};
-    if (reader.problem() || (source.empty() && file.sha256.empty()) || file.offset > file.bytes) {
-      co_return stream.end("a request for a model needs source, or sha256, bytes and offset");
+    if (reader.problem() || (source.empty() && model.empty() && file.sha256.empty()) ||
+        file.offset > file.bytes) {
+      co_return stream.end(
+          "a request for a model needs source, model, or sha256, bytes and offset");
     }
     stream.answer({});
     Result<void> sent;
-    if (source.empty()) {
+    if (!model.empty()) {
+      sent = co_await self->send_manifest(stream, model);
+    } else if (source.empty()) {
       sent = co_await self->send_file(stream, file);
     } else {
       sent = co_await self->send_manifests(stream, source);
@@ -128,6 +133,28 @@ class ModelService::Impl {
     const auto manifests = co_await on_disk(std::move(find));
     if (!manifests) { co_return manifests.error(); }
     const std::string line = manifests_line(*manifests);
+    co_return co_await stream.send(line);
+  }
+
+  /// Sends a list with the manifest of this model, or an empty one.
+  asio::awaitable<Result<void>> send_manifest(BulkStream& stream, std::string name) {
+    std::function<Result<std::optional<models::Manifest>>()> find = [store = store_, name] {
+      return store.folder().empty() ? std::nullopt : models::shared_manifest(store, name);
+    };
+    auto found = co_await on_disk(std::move(find));
+    if (!found) { co_return found.error(); }
+    std::vector<models::Manifest> manifests;
+    if (*found) {
+      for (models::ManifestFile& file : manifests.emplace_back(**std::move(found)).files) {
+        if (!file.sha256.empty()) { continue; }
+        const auto opened = models::SharedFile::open(store_.path_of(file.name), file.bytes);
+        if (!opened) { co_return Error{"the file has changed"}; }
+        const auto hash = co_await hash_of(stream, opened, file.bytes);
+        if (!hash) { co_return hash.error(); }
+        file.sha256 = *hash;
+      }
+    }
+    const std::string line = manifests_line(manifests);
     co_return co_await stream.send(line);
   }
 

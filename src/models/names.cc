@@ -186,6 +186,11 @@ std::string_view without_hub(std::string_view text) {
 Result<Reference> parse_reference(std::string_view given) {
   const std::string_view text = without_hub(given);
   if (text.find("://") != text.npos) { return file_reference(text); }
+  if (const std::size_t at = text.find('@');
+      at != text.npos && at + 1 < text.size() && is_model_name(text.substr(0, at))) {
+    return Reference(
+        MemberReference{std::string(text.substr(0, at)), std::string(text.substr(at + 1))});
+  }
   const std::size_t colon = text.find(':');
   const std::string_view place = text.substr(0, colon);
   const std::string quant(colon == text.npos ? "" : text.substr(colon + 1));

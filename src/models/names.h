@@ -58,10 +58,17 @@ struct FileReference {
   std::string url;  ///< as parse_url() returns it
 };
 
-using Reference = std::variant<HubReference, FileReference>;
+/// A model that a member of the cluster has, whatever its source.
+struct MemberReference {
+  std::string model;
+  std::string member;  ///< its name in the API
+};
+
+using Reference = std::variant<HubReference, FileReference, MemberReference>;
 
 /// Parses a user's reference to a model: OWNER/NAME[:QUANT], optionally after the hub's URL; a
-/// catalogue name with or without another quant; or a file's URL. The error lists these forms.
+/// catalogue name with or without another quant; a file's URL; or MODEL@MEMBER. The error lists
+/// these forms.
 [[nodiscard]] Result<Reference> parse_reference(std::string_view text);
 
 }  // namespace murmur::models

@@ -54,6 +54,7 @@ class Pull {
  private:
   [[nodiscard]] Result<Pulled> pull_from(const FileReference& wanted);
   [[nodiscard]] Result<Pulled> pull_from(const HubReference& wanted);
+  [[nodiscard]] Result<Pulled> pull_from(const MemberReference& wanted);
   /// Gets the model that the hub describes, from members if they have it.
   [[nodiscard]] Result<Pulled> pull_planned(PullPlan plan);
   // These return nothing if no member can send one of the copies.
@@ -151,6 +152,25 @@ Result<Pulled> Pull::pull_from(const HubReference& wanted) {
   auto planned = plan(wanted, *listed);
   if (!planned) { return planned.error(); }
   return pull_planned(*std::move(planned));
+}
+
+Result<Pulled> Pull::pull_from(const MemberReference& wanted) {
+  members_.search(store_.folder(), wanted);
+  if (stopped_) { return Error{"stopped"}; }
+  if (members_.members().empty()) { return Error{say("copy_no_member", wanted.member)}; }
+  const std::vector<Manifest> listed = members_.members().front().manifests;
+  std::optional<PullPlan> plan =
+      listed.empty() ? std::nullopt : plan_same(listed.front(), request_.name);
+  if (!plan) { return Error{say("copy_not_shared", wanted.member, wanted.model)}; }
+  // A model without a source has no manifest by which carry_out() could recognise it.
+  if (const auto here = store_.find(plan->manifest.name);
+      here && !here->manifest && here->bytes == plan->bytes()) {
+    Manifest same = listed.front();
+    same.name = here->name;
+    return Pulled{std::move(same), true};
+  }
+  if (auto pulled = copy({*std::move(plan)})) { return *std::move(pulled); }
+  return Error{say("copy_broke_off", wanted.member, wanted.model)};
 }
 
 Result<Pulled> Pull::pull_planned(PullPlan plan) {
@@ -390,7 +410,8 @@ Result<void> Pull::make_whole(const PullPlan& plan) {
     const Result<void> done = part ? part->become_whole() : Result<void>(part.error());
     if (!done) { return done; }
   }
-  return store_.keep(plan.manifest);
+  // A member's model that was added by hand counts as such here, too.
+  return plan.manifest.source().empty() ? Result<void>() : store_.keep(plan.manifest);
 }
 
 Result<void> Pull::with_retries(const Attempt& attempt) {

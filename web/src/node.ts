@@ -173,6 +173,9 @@ export async function phoneLink(): Promise<string> {
   return ((await response.json()) as { url: string }).url;
 }
 
+/** Returns the models of this device, and its latest download. */
+export const listModels = async (): Promise<unknown> => (await request('/murmur/models')).json();
+
 /** Makes the node measure its speed, if it has not yet. Its events bring the predictions. */
 export const askForSpeeds = () => request('/murmur/models').catch(() => undefined);
 

@@ -343,6 +343,23 @@ std::vector<std::string> limit_lines(const ClusterView& view, const PeersLook& l
   return lines;
 }
 
+/// Returns what each device adds, and the command that makes it add more.
+std::vector<std::string> help_lines(const ClusterView& view, const PeersLook& look) {
+  std::string text;
+  for (const PeerView& peer : in_order(view.members, look)) {
+    if (peer.adds.empty()) { continue; }
+    std::string line = display_name_cell(peer) + ": " + peer.adds;
+    if (!peer.could_add.empty()) { line += " " + peer.could_add; }
+    if (!peer.copy_from.empty()) {
+      line += peer.is_self ? " Type: murmur copy" : " Type there: murmur copy";
+    }
+    WordWrap wrap;
+    text += wrap.add(one_line(line), look.columns);
+    text += wrap.finish(look.columns) + "\n";
+  }
+  return lines_of(text, look.columns);
+}
+
 }  // namespace
 
 std::vector<std::string> peers_lines(const ClusterView& view, const PeersLook& look) {
@@ -355,6 +372,13 @@ std::vector<std::string> peers_lines(const ClusterView& view, const PeersLook& l
   above.rows -= std::min(above.rows, notes.size());
   std::vector<std::string> lines = member_lines(view, above);
   lines.insert(lines.end(), notes.begin(), notes.end());
+  // Programs read the lines below the headline as rows, so they get these on standard error.
+  const std::vector<std::string> help = help_lines(view, look);
+  if (!look.for_programs && !look.skills && !help.empty() &&
+      lines.size() + help.size() < look.rows) {
+    lines.emplace_back();
+    lines.insert(lines.end(), help.begin(), help.end());
+  }
   std::string away;
   for (const PeerView& peer : view.away) {
     away += (away.empty() ? "away: " : ", ") + name_in(look, peer);
@@ -497,6 +521,10 @@ class PeersView {
       return;
     }
     for (const std::string& line : lines) { output_.write(line + "\n"); }
+    if (!look.for_programs || skills_) { return; }
+    for (const std::string& line : help_lines(view, look)) {
+      Output(STDERR_FILENO).write(line + "\n");
+    }
   }
 
   Output& output_;

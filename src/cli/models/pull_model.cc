@@ -171,7 +171,7 @@ Result<models::Pulled, int> pull_model(const PullOptions& options, const std::st
   if (is_called_off) { return report(options.command, stopped_text(progress), kFailed); }
   // Other commands pull by themselves, perhaps a model that the user has not named.
   const std::string cure =
-      options.command == "pull"
+      options.command == "pull" || options.command == "copy"
           ? ""
           : " (" + options.what +
                 " was not downloaded; the path of a GGUF file works as a model, too)";

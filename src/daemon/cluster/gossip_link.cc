@@ -12,6 +12,8 @@
 #include "base/say.h"
 #include "base/text.h"
 #include "cluster/gossip/decode_error.h"
+#include "daemon/cluster/display_names.h"
+#include "daemon/cluster/member_views.h"
 #include "daemon/cluster/owner_limits.h"
 
 namespace murmur::daemon {
@@ -215,6 +217,23 @@ const membership::Membership& GossipLink::membership() const {
   return loop_.core().cluster()->membership();
 }
 
+/// Tells the owner what this device adds, once that is known, and again when the advice changes.
+void GossipLink::log_help() {
+  if (gone_) { return; }
+  http::ClusterView view;
+  list_members(loop_, cluster_.signatures(), {}, view);
+  settle_display_names(view);
+  show_help(loop_, view);
+  const auto self = std::ranges::find(view.members, true, &http::PeerView::is_self);
+  if (self == view.members.end() || self->adds.empty() || self->exam == "open") { return; }
+  const std::string situation = self->model + " " + self->copy_from;
+  if (std::exchange(told_help_, situation) == situation) { return; }
+  std::string text = self->adds;
+  if (!self->could_add.empty()) { text += " " + self->could_add; }
+  if (!self->copy_from.empty()) { text += " Type: murmur copy"; }
+  spdlog::info("this device: {}", printable(text));
+}
+
 void GossipLink::save_regularly() {
   if (gone_) { return; }
   cluster_.remember(membership());
@@ -225,6 +244,7 @@ void GossipLink::save_regularly() {
   save_timer_.async_wait([this](const boost::system::error_code& ec) {
     if (ec) { return; }
     log_audience_troubles();  // not at the start, when it has met nobody yet
+    log_help();
     save_regularly();
   });
 }

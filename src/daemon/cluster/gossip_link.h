@@ -119,6 +119,7 @@ class GossipLink final : public net::GossipSink {
   void note(const membership::JoinFailed& failed);
   void note_gone();
   void save_regularly();
+  void log_help();
   void save_names();
   void log_audience_troubles();
 
@@ -129,6 +130,7 @@ class GossipLink final : public net::GossipSink {
   bool members_came_ = false;                // in this step
   std::uint64_t name_changes_ = 0;           // as of the last attempt to save them
   std::vector<Sentence> audience_troubles_;  // as they were logged
+  std::string told_help_;                    // the model and the advice of the last log_help()
   bool gone_ = false;
   std::vector<std::function<void()>> on_gone_;
 };

@@ -11,6 +11,7 @@
 #include "answers/run/strategy.h"
 #include "base/rng.h"
 #include "base/time.h"
+#include "daemon/cluster/member_help.h"
 #include "net/crypto/identity.h"
 #include "node/node_core.h"
 #include "node/peer_choice.h"
@@ -194,6 +195,25 @@ void list_members(const CoreLoop& loop, membership::Signatures& signatures,
       describe(last->meta, view.away.back());
     }
   }
+}
+
+void show_help(const CoreLoop& loop, http::ClusterView& view) {
+  const moa::Reliability& reliability = loop.core().reliability();
+  const moa::Source own = loop.core().members().own_source();
+  std::vector<Helper> helpers;
+  for (http::PeerView& member : view.members) {
+    const bool takes_part = member.is_self || (!member.own_work_only && !member.prompts_withheld);
+    if (member.state != "alive" || !member.trusted || !takes_part) { continue; }
+    const moa::Source source{member.is_self ? "" : member.name,
+                             node::model_key(member.model, member.model_hash), member.parameters};
+    const moa::Skills skills = reliability.of(source, own);
+    Helper& helper = helpers.emplace_back(Helper{.view = &member, .model = source.model});
+    for (const moa::Wanted kind : moa::kKinds) {
+      helper.strength += moa::log_odds(skills[kind].accuracy) / moa::kWantedCount;
+      helper.exam_answers += reliability.exam_of(source, {kind}).answers;
+    }
+  }
+  describe_help(helpers);
 }
 
 namespace {

@@ -127,7 +127,7 @@ node::Setup core_setup(const NodeConfig& config, const StartPlan& plan, std::str
   setup.takes_exams = !config.no_exam;
   // A node without peers has nothing to choose, and no list of members that shows the results.
   const bool can_have_peers = config.cluster.enabled || !plan.peers.empty();
-  if (can_have_peers && !config.no_exam) { setup.exam = moa::generated_questions(plan.seed); }
+  if (can_have_peers && !config.no_exam) { setup.exam = moa::generated_questions(moa::kExamSeed); }
   return setup;
 }
 

@@ -61,6 +61,14 @@ void MemberPull::search(const std::string& models_folder, const std::string& sou
   members_ = search_members(address_, source, callbacks_.go_on);
 }
 
+void MemberPull::search(const std::string& models_folder, const MemberReference& wanted) {
+  address_ = relay_address(models_folder).value_or("");
+  if (address_.empty()) { return; }
+  if (auto member = ask_member(address_, wanted, callbacks_.go_on)) {
+    members_ = {*std::move(member)};
+  }
+}
+
 Result<bool> MemberPull::load(const PlannedFile& file, PartFile& part) {
   if (usable_bytes(file, part) == *file.bytes) {
     if (const auto right = keep_if_right(file, part); !right || *right) { return right; }

@@ -32,6 +32,8 @@ class MemberPull {
   /// Finds the members, if a node of a cluster uses this folder, and their models from `source`,
   /// which is a repository or a URL.
   void search(const std::string& models_folder, const std::string& source);
+  /// Does the same for one member, and one of its models.
+  void search(const std::string& models_folder, const MemberReference& wanted);
   /// Returns those that have not failed.
   [[nodiscard]] const std::vector<MemberSource>& members() const { return members_; }
 

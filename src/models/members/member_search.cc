@@ -126,6 +126,27 @@ std::vector<MemberSource> search_members(const std::string& address, const std::
   return members;
 }
 
+std::optional<MemberSource> ask_member(const std::string& address, const MemberReference& wanted,
+                                       const std::function<bool()>& go_on) {
+  constexpr Duration kSilenceMax = std::chrono::seconds(30);
+  std::vector<MemberSource> members = list_members(address, go_on);
+  const auto member = std::ranges::find(members, wanted.member, &MemberSource::name);
+  if (member == members.end()) { return std::nullopt; }
+  const std::string request =
+      openai::JsonWriter().begin_object().member("model", wanted.model).end_object().take();
+  RelayCall call(address, relayed(*member, request));
+  std::optional<std::string> line;
+  for (auto heard_at = SearchClock::now();
+       !line && !call.has_ended() && SearchClock::now() < heard_at + kSilenceMax && go_on();) {
+    if (call.receive(kSearchStep)) { heard_at = SearchClock::now(); }
+    line = call.take_line();
+  }
+  if (auto manifests = line ? read_manifests(*line) : std::nullopt) {
+    member->manifests = *std::move(manifests);
+  }
+  return std::move(*member);
+}
+
 namespace {
 
 constexpr std::uint64_t kCopyBytesMax = std::uint64_t{1} << 50U;  // sums must not overflow
@@ -206,6 +227,16 @@ std::vector<PullPlan> plan_copies(const HubReference& wanted,
                               choice->files));
   }
   return plans;
+}
+
+std::optional<PullPlan> plan_same(const Manifest& manifest, const std::string& name) {
+  if (!is_usable(manifest) || printable(manifest.source()) != manifest.source()) {
+    return std::nullopt;
+  }
+  Manifest stored = manifest;
+  stored.files.clear();
+  if (!name.empty()) { stored.name = name; }
+  return plan_copy(std::move(stored), manifest.files);
 }
 
 std::vector<PullPlan> plan_copies(const PullPlan& of_hub,

@@ -31,6 +31,13 @@ struct MemberSource {
                                                        const std::string& source,
                                                        const std::function<bool()>& go_on);
 
+/// Asks one member for the manifest of one model, and waits while it hashes the files. Returns the
+/// member with that manifest, or with none if it does not hand the model out. Returns nothing if
+/// there is no such member.
+[[nodiscard]] std::optional<MemberSource> ask_member(const std::string& address,
+                                                     const MemberReference& wanted,
+                                                     const std::function<bool()>& go_on);
+
 // Plans that rely on a member's manifest, for want of the hub's hashes. Their files have no URL.
 // Manifests that lack a hash or a size, or have an unusable quant or revision, are ignored.
 
@@ -39,6 +46,9 @@ struct MemberSource {
 [[nodiscard]] std::vector<PullPlan> plan_copies(const HubReference& wanted,
                                                 const std::vector<MemberSource>& members,
                                                 const std::string& name);
+
+/// Returns the plan for a member's model as it is there; nothing if its manifest is unusable.
+[[nodiscard]] std::optional<PullPlan> plan_same(const Manifest& manifest, const std::string& name);
 
 /// Returns the members' models that agree with all that the hub's plan says. A converted model
 /// must be from the same commit. Returns none if the plan itself has the hashes of all files.

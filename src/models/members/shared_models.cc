@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <filesystem>
 #include <system_error>
 #include <utility>
 
@@ -45,6 +46,22 @@ std::vector<Manifest> shared_manifests(const Store& store, std::string_view sour
     }
   }
   return manifests;
+}
+
+std::optional<Manifest> shared_manifest(const Store& store, std::string_view name) {
+  const std::optional<StoredModel> model = store.find(name);
+  if (!model) { return std::nullopt; }
+  Manifest manifest = model->manifest.value_or(Manifest{.name = model->name});
+  for (const std::string& path :
+       model->manifest ? std::vector<std::string>() : paths_of(store, *model)) {
+    std::error_code missing;  // opening it then fails
+    manifest.files.push_back(
+        {std::string(base_name(path)), std::filesystem::file_size(path, missing), ""});
+  }
+  const bool is_whole = std::ranges::all_of(manifest.files, [&](const ManifestFile& file) {
+    return SharedFile::open(store.path_of(file.name), file.bytes) != nullptr;
+  });
+  return is_whole ? std::optional(std::move(manifest)) : std::nullopt;
 }
 
 std::shared_ptr<const SharedFile> SharedFile::open(const std::string& path, std::uint64_t bytes) {

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,6 +17,10 @@ namespace murmur::models {
 /// Returns the manifests of the complete models from `source`: a repository, or a URL without its
 /// query.
 [[nodiscard]] std::vector<Manifest> shared_manifests(const Store& store, std::string_view source);
+
+/// Returns the manifest of the complete model with this name. One that was put into the folder by
+/// hand has no source and no hashes.
+[[nodiscard]] std::optional<Manifest> shared_manifest(const Store& store, std::string_view name);
 
 /// An open file of the store. It stays readable if the model is removed or replaced.
 class SharedFile {

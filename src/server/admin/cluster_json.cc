@@ -87,6 +87,9 @@ constexpr auto kPeer = [](auto& peer, const auto& member) {
   member("lending", peer.lending, kMemberLending);
   member("stands_on", peer.stands_on, kModelShare);
   member("missing_bytes", peer.missing_bytes);
+  member("adds", peer.adds);
+  member("could_add", peer.could_add);
+  member("copy_from", peer.copy_from);
 };
 
 constexpr auto kJoinRequest = [](auto& request, const auto& member) {

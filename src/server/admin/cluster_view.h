@@ -91,6 +91,10 @@ struct PeerView {
   std::vector<ShareView> stands_on = {};    ///< its split model, the head first; empty: not split
   std::uint64_t missing_bytes = 0;          ///< memory that its model waits for
 
+  Sentence adds = {};          ///< what it does for its cluster now; empty: it is away or alone
+  Sentence could_add = {};     ///< what would add more; may be empty
+  std::string copy_from = {};  ///< the member whose model `could_add` advises; else empty
+
   friend bool operator==(const PeerView&, const PeerView&) = default;
 };
 

@@ -10,6 +10,7 @@ import { change, isLocal } from '../node.ts';
 import { Alert } from '../saying.tsx';
 import { allAnswers, gossips, nameOf, ownName } from './cluster.ts';
 import { type Device, isHere } from './device.ts';
+import { Help } from './help.tsx';
 import { Name } from './name.tsx';
 import { Bar, Skills } from './skills.tsx';
 
@@ -128,6 +129,7 @@ export function Card({ device, activity }: { device: Device; activity?: Activity
           ]}
         />
       </div>
+      {isHere(device) && <Help device={device} />}
       {isHere(device) && <Splitting device={device} />}
       {device.doesOwnWorkOnly && <p class="limit">{w.ownWorkOnly}</p>}
       {device.getsNoPrompts && <p class="limit">{w.getsNoPrompts(ownName.value)}</p>}

@@ -29,6 +29,9 @@ interface Member {
   answers?: number;
   stands_on?: Holding[];
   missing_bytes?: number;
+  adds_coded?: Coded;
+  could_add_coded?: Coded;
+  copy_from?: string;
   lending?: {
     offer_bytes: number;
     lease: { head: string; layers: number; bytes: number } | null;
@@ -103,6 +106,9 @@ function fromMember(reported: Member): Device {
     isOutvoted: member.outvoted ?? false,
     doesOwnWorkOnly: member.own_work_only ?? false,
     getsNoPrompts: member.prompts_withheld ?? false,
+    adds: member.adds_coded,
+    couldAdd: member.could_add_coded,
+    copyFrom: member.copy_from,
     answers: member.answers ?? 0,
     running: own?.queue.running ?? member.load?.running ?? 0,
     waiting: own?.queue.waiting ?? member.load?.waiting ?? 0,

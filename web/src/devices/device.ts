@@ -1,4 +1,5 @@
 // A device as the page shows it, and what is known about its model. Pure: no page, no network.
+import type { Coded } from '../coded.ts';
 
 export const deviceTypes = [
   'desktop',
@@ -68,6 +69,11 @@ export interface Device {
   doesOwnWorkOnly: boolean;
   /** This node's owner has not named it among the devices that may see the prompts. */
   getsNoPrompts: boolean;
+  /** What it does for the cluster now, and what would add more. */
+  adds?: Coded;
+  couldAdd?: Coded;
+  /** The member whose model `couldAdd` advises. */
+  copyFrom?: string;
   /** How many answers to this node's users it has written. */
   answers: number;
   running: number;

@@ -1,0 +1,87 @@
+#include <unistd.h>
+
+#include <algorithm>
+#include <string>
+
+#include "base/text.h"
+#include "cli/ask/node_request.h"
+#include "cli/command.h"
+#include "cli/models/find_model.h"
+#include "cli/models/pull_model.h"
+#include "cli/options/options.h"
+#include "cli/terminal/output.h"
+#include "models/names.h"
+#include "server/admin/cluster_json.h"
+
+namespace murmur::cli {
+namespace {
+
+struct CopyOptions {
+  NodeFlags node;
+  std::string data_folder;
+  std::string device;  // empty: the one that the node advises
+};
+
+Result<CopyOptions, Stop> parse_copy(const CommandLine& line) {
+  CopyOptions copy;
+  Options options({"copy",
+                   "Copies the model of another device of the cluster, checks it, and makes this\n"
+                   "device's node use it. Resumes an interrupted copy. Without a name, takes the\n"
+                   "device that murmur peers advises.",
+                   "[FLAGS] [DEVICE]", "murmur copy\nmurmur copy desk"});
+  add_node_flags(options, copy.node);
+  options.add({"--data", "FOLDER", "Data folder of the node; default: ~/.local/share/murmur"},
+              text_into(copy.data_folder));
+  const Result<Arguments, Stop> arguments = options.parse(line);
+  if (!arguments) { return arguments.error(); }
+  if (arguments->words.size() > 1) {
+    return options.wrong_usage("give one device, in quotes if its name has spaces");
+  }
+  if (!arguments->words.empty()) { copy.device = arguments->words.front(); }
+  return copy;
+}
+
+Result<http::PeerView> device_to_copy(const http::ClusterView& view, std::string wanted) {
+  const auto self = std::ranges::find(view.members, true, &http::PeerView::is_self);
+  if (self == view.members.end()) {
+    return Error{"this node is in no cluster; murmur up or murmur join starts one that is"};
+  }
+  if (wanted.empty()) { wanted = self->copy_from; }
+  std::string others;
+  for (const http::PeerView& member : view.members) {
+    if (member.is_self || member.state != "alive" || member.model.empty()) { continue; }
+    if (!wanted.empty() && (member.name == wanted || member.display_name == wanted)) {
+      return member;
+    }
+    others += (others.empty() ? "" : ", ") + member.display_name + " (" + member.model + ")";
+  }
+  if (others.empty()) { return Error{"no other device with a model is there now"}; }
+  return Error{printable((wanted.empty() ? "no model is known to be better and to fit here"
+                                         : "no other device with a model is called " + wanted) +
+                         "; name one of these: " + others)};
+}
+
+}  // namespace
+
+int copy_command(const CommandLine& line) {
+  const Result<CopyOptions, Stop> copy = parse_copy(line);
+  if (!copy) { return report(copy.error()); }
+  const Result<std::string> folder = models_folder(copy->data_folder);
+  if (!folder) { return report("copy", folder.error().message, kUsage); }
+  const Result<std::string, int> json = fetch_for("copy", copy->node, {.target = "/murmur/peers"});
+  if (!json) { return json.error(); }
+  const Result<http::ClusterView> view = http::read_cluster(*json);
+  const Result<http::PeerView> from = view ? device_to_copy(*view, copy->device) : view.error();
+  if (!from) { return report("copy", from.error().message, kFailed); }
+
+  const auto pulled = pull_model(
+      {.what = models::model_name(from->model) + "@" + from->name, .command = "copy"}, *folder);
+  if (!pulled) { return pulled.error(); }
+  const std::string& name = pulled->manifest.name;
+  const auto used = fetch_for("copy", copy->node, owner_post("/murmur/models/use", "model", name));
+  if (!used) { return used.error(); }
+  Output(STDOUT_FILENO).write("this device now runs " + name + "\n");
+  return kDone;
+}
+
+}  // namespace murmur::cli

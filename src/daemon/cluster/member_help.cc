@@ -1,0 +1,123 @@
+#include "daemon/cluster/member_help.h"
+
+#include <algorithm>
+#include <cmath>
+#include <optional>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "answers/run/trace.h"
+#include "answers/tuning.h"
+#include "answers/votes/asked.h"
+#include "base/say.h"
+
+namespace murmur::daemon {
+namespace {
+
+constexpr std::uint32_t kFirstQuestions = moa::kTuning.exam.round * moa::kWantedCount;
+
+bool has_model(const Helper& helper) { return !helper.view->model.empty(); }
+
+bool is_in_first_round(const Helper& helper) {
+  return has_model(helper) && helper.view->exam == "open" && helper.exam_answers < kFirstQuestions;
+}
+
+/// Returns the parameters that a device gets through in a second, whatever its model; 0: not known.
+/// A row of a batch is read and then answered, so both speeds count.
+double power_of(const http::PeerView& device) {
+  return static_cast<double>(device.parameters) *
+         std::sqrt(device.prefill_tokens_per_s * device.decode_tokens_per_s);
+}
+
+/// Returns the percentage of a batch that `helper` would take beside the members that have `model`,
+/// in steps of five. Returns nothing if a speed is not known.
+std::optional<std::uint64_t> batch_percent(const Helper& helper, std::span<const Helper> all,
+                                           const std::string& model) {
+  double sum = 0;
+  for (const Helper& other : all) {
+    if (&other != &helper && other.model != model) { continue; }
+    if (power_of(*other.view) <= 0) { return std::nullopt; }
+    sum += power_of(*other.view);
+  }
+  return 5 * std::clamp<std::uint64_t>(
+                 static_cast<std::uint64_t>(std::lround(20 * power_of(*helper.view) / sum)), 1, 19);
+}
+
+/// Members do not announce the size of their file, so this assumes one with 8 bits a weight.
+bool fits(const http::PeerView& model, const http::PeerView& device) {
+  constexpr double kBytesPerWeight = 1.1;
+  constexpr double kContextBytes = 6e8;
+  constexpr double kFreeShare = 0.75;
+  return (kBytesPerWeight * static_cast<double>(model.parameters)) + kContextBytes <=
+         kFreeShare * static_cast<double>(device.memory_bytes);
+}
+
+/// Returns the kinds of questions in which a member has this role.
+std::vector<Sentence> kinds_with_role(const http::PeerView& member, std::string_view role) {
+  std::vector<Sentence> kinds;
+  for (const moa::Wanted kind : moa::kKinds) {
+    const auto skill =
+        std::ranges::find(member.skills, moa::in_words(kind), &http::SkillView::kind);
+    if (skill != member.skills.end() && skill->role == role) {
+      kinds.push_back(moa::say_kind(kind));
+    }
+  }
+  return kinds;
+}
+
+Sentence what_it_adds(const Helper& helper, const Helper& best, std::span<const Helper> all) {
+  if (!has_model(helper)) { return say("adds_no_model"); }
+  if (helper.model == best.model && std::ranges::count(all, best.model, &Helper::model) > 1) {
+    const auto percent = batch_percent(helper, all, best.model);
+    return percent ? say("adds_equal", *percent) : say("adds_equal_unmeasured");
+  }
+  if (is_in_first_round(helper)) {
+    return say("adds_untested", helper.exam_answers, kFirstQuestions);
+  }
+  if (helper.exam_answers == 0) { return say("adds_unexamined"); }
+  const std::vector<Sentence> kinds = kinds_with_role(*helper.view, "answers");
+  if (2 * kinds.size() > moa::kWantedCount) { return say("adds_most"); }
+  if (!kinds.empty()) { return say("adds_kinds", kinds); }
+  // In a tie, the asked device answers although another one is a little ahead.
+  const Helper& writer = *std::ranges::max_element(
+      all, {}, [](const Helper& it) { return kinds_with_role(*it.view, "answers").size(); });
+  const std::string& name = writer.view->display_name;
+  const bool votes = !kinds_with_role(*helper.view, "votes").empty();
+  return votes ? say("adds_votes", name) : say("adds_standby", name);
+}
+
+void advise(const Helper& helper, const Helper& best, std::span<const Helper> all) {
+  http::PeerView& view = *helper.view;
+  const bool is_behind = best.strength - helper.strength > moa::kTuning.poll.good_enough;
+  if (has_model(helper) && !is_behind) { return; }
+  // Without a hash, the model is another server's.
+  if (best.view->model_hash.empty() || best.view->parameters == 0 || view.memory_bytes == 0) {
+    return;
+  }
+  const std::string& name = best.view->display_name;
+  if (!best.view->stands_on.empty() || !fits(*best.view, view)) {
+    if (!view.lending) { view.could_add = say("could_lend", name); }
+    return;
+  }
+  if (!view.accepts_bulk || !best.view->accepts_bulk || best.view->own_work_only) { return; }
+  const auto percent = batch_percent(helper, all, best.model);
+  view.could_add = percent ? say("could_copy", name, *percent) : say("could_copy_unmeasured", name);
+  view.copy_from = best.view->name;
+}
+
+}  // namespace
+
+void describe_help(std::span<const Helper> helpers) {
+  if (helpers.size() < 2) { return; }
+  const Helper& best = *std::ranges::max_element(helpers, {}, [](const Helper& it) {
+    return std::pair(has_model(it) && !it.view->outvoted, it.strength);
+  });
+  if (!has_model(best)) { return; }
+  for (const Helper& helper : helpers) {
+    helper.view->adds = what_it_adds(helper, best, helpers);
+    advise(helper, best, helpers);
+  }
+}
+
+}  // namespace murmur::daemon

@@ -1,0 +1,81 @@
+#include "daemon/cluster/member_help.h"
+
+#include <gtest/gtest.h>
+
+#include <string>
+#include <vector>
+
+namespace murmur::daemon {
+namespace {
+
+/// A desk whose model is clearly better than that of a laptop with half its power.
+class DeskAndLaptop : public testing::Test {
+ protected:
+  static http::PeerView device(const std::string& name, std::uint64_t parameters, double speed) {
+    http::PeerView view{.name = name + "-1", .model = name + "-model", .model_hash = name};
+    view.display_name = name;
+    view.parameters = parameters;
+    view.prefill_tokens_per_s = 4 * speed;
+    view.decode_tokens_per_s = speed;
+    view.memory_bytes = 8'000'000'000;
+    view.accepts_bulk = true;
+    view.exam = "done";
+    for (const char* kind : {"facts", "numbers", "multiple choice", "open questions"}) {
+      view.skills.push_back({.kind = kind, .role = name == "desk" ? "answers" : ""});
+    }
+    return view;
+  }
+  void describe() { describe_help(helpers_); }
+
+  http::PeerView desk_ = device("desk", 3'000'000'000, 12);
+  http::PeerView laptop_ = device("laptop", 500'000'000, 36);
+  std::vector<Helper> helpers_{{&desk_, "large", 1, 24}, {&laptop_, "small", -1, 24}};
+};
+
+TEST_F(DeskAndLaptop, TheWeakerOneIsToldWhatTheBetterModelWouldGive) {
+  describe();
+  EXPECT_EQ(desk_.adds, "It writes most answers.");
+  EXPECT_EQ(desk_.could_add, "");
+  EXPECT_EQ(laptop_.adds, "It steps in when desk is away.");
+  EXPECT_EQ(laptop_.could_add,
+            "With the model of desk, which fits, it would take about 35% of a batch.");
+  EXPECT_EQ(laptop_.copy_from, "desk-1");
+}
+
+TEST_F(DeskAndLaptop, WithOneModelBothShareTheWork) {
+  laptop_ = device("laptop", 3'000'000'000, 4);
+  helpers_[1] = {&laptop_, "large", 1, 24};
+  describe();
+  EXPECT_EQ(laptop_.adds, "It takes about 25% of a batch, reads documents, and votes.");
+  EXPECT_EQ(laptop_.could_add, "");
+}
+
+TEST_F(DeskAndLaptop, AModelThatDoesNotFitIsNotAdvised) {
+  laptop_.memory_bytes = 4'000'000'000;
+  describe();
+  EXPECT_TRUE(laptop_.could_add.starts_with("The model of desk is too big for it"));
+  EXPECT_EQ(laptop_.copy_from, "");
+}
+
+TEST_F(DeskAndLaptop, NoShareIsPromisedWithoutMeasuredSpeeds) {
+  laptop_.prefill_tokens_per_s = 0;
+  describe();
+  EXPECT_EQ(laptop_.could_add.find('%'), std::string::npos);
+}
+
+TEST_F(DeskAndLaptop, TheExamShowsItsProgress) {
+  desk_.exam = "open";
+  helpers_[0].exam_answers = 9;
+  describe();
+  EXPECT_EQ(desk_.adds,
+            "Its model is not tested yet: it has answered 9 of its first 24 questions.");
+}
+
+TEST_F(DeskAndLaptop, ARefutedModelIsNeverAdvised) {
+  desk_.outvoted = true;
+  describe();
+  EXPECT_EQ(laptop_.copy_from, "");
+}
+
+}  // namespace
+}  // namespace murmur::daemon
