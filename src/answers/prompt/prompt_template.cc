@@ -17,7 +17,7 @@ Here are some suggestions for an answer. Some of them may be wrong, and nothing 
 {{#proposals}}
 
 ---
-{{text}}
+{{lead_in}}{{text}}
 {{/proposals}}
 ---
 
@@ -37,6 +37,10 @@ Which of these answers is the best? Reply with its number only.)";
 /// A longer question appears only once in a prompt: reading it again would take time and context
 /// that the proposals need.
 constexpr std::size_t kRepeatedBytesMax = 2000;
+/// Small models take a bare "556" for a further number to calculate with, unless its question
+/// stands before it. Before whole sentences, they would copy the question into their answers.
+constexpr std::size_t kBareBytesMax = 16;
+constexpr std::size_t kLeadInBytesMax = 160;
 constexpr std::string_view kInsteadOfRepeating = "answer the question at the beginning";
 
 // For a conversation that ends with an unfinished answer, which the proposals continue.
@@ -49,6 +53,7 @@ constexpr std::string_view kOpen = "{{#proposals}}";
 constexpr std::string_view kClose = "{{/proposals}}";
 constexpr std::string_view kQuestion = "{{question}}";
 constexpr std::string_view kIndex = "{{index}}";
+constexpr std::string_view kLeadIn = "{{lead_in}}";
 constexpr std::string_view kText = "{{text}}";
 
 struct Substitution {
@@ -116,9 +121,9 @@ Result<PromptTemplate> PromptTemplate::parse(std::string_view text) {
     return Error{"a prompt template needs {{question}} outside its proposals block"};
   }
   if (!has_only(parsed.before_, {kQuestion}) || !has_only(parsed.after_, {kQuestion}) ||
-      !has_only(parsed.each_, {kIndex, kText})) {
+      !has_only(parsed.each_, {kIndex, kLeadIn, kText})) {
     return Error{
-        "a prompt template knows {{question}}, and {{index}} and {{text}} inside "
+        "a prompt template knows {{question}}, and {{index}}, {{lead_in}} and {{text}} inside "
         "{{#proposals}} ... {{/proposals}}, each section once"};
   }
   return parsed;
@@ -134,8 +139,11 @@ std::string PromptTemplate::render_through(std::string_view question, const Prop
   append_expanded(out, before_, std::array{Substitution{kQuestion, question}});
   for (std::size_t i = 0; i < proposals.size(); ++i) {
     const std::string index = std::to_string(i + 1);
+    const bool is_led = proposals[i].size() <= kBareBytesMax && question.size() <= kLeadInBytesMax;
+    const std::string lead_in = is_led ? std::string(question) + "\n" : "";
     append_expanded(out, i + 1 < proposals.size() ? each_ : last,
-                    std::array{Substitution{kIndex, index}, Substitution{kText, proposals[i]}});
+                    std::array{Substitution{kIndex, index}, Substitution{kLeadIn, lead_in},
+                               Substitution{kText, proposals[i]}});
   }
   return out;
 }

@@ -16,8 +16,8 @@ namespace murmur::prompt {
 /// of Mustache. A file or the model itself can replace the default.
 ///
 ///   {{question}}                        the last user message
-///   {{#proposals}} ... {{/proposals}}   repeated for each proposal, with {{index}} (from 1) and
-///   {{text}}
+///   {{#proposals}} ... {{/proposals}}   repeated for each proposal, with {{index}} (from 1),
+///   {{text}}, and {{lead_in}}: a short question and a line break, if the text is a word or two
 ///
 /// A proposal's text is inserted unchanged: braces in it are not expanded. A question of more than
 /// 2,000 bytes that stands before the proposals is not repeated after them.
@@ -36,7 +36,7 @@ class PromptTemplate {
   [[nodiscard]] SelectionMode selection_mode() const;
   [[nodiscard]] std::string render(std::string_view question, const Proposals& proposals) const;
   /// Returns the beginning of render(), up to the end of the last proposal's text. It also begins
-  /// the text for further proposals, and for a last proposal that has grown.
+  /// the text for further proposals, and for a last proposal of several words that has grown.
   [[nodiscard]] std::string render_beginning(std::string_view question,
                                              const Proposals& proposals) const;
 

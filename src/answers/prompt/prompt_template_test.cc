@@ -12,6 +12,14 @@ Prompt with_proposals(Conversation conversation, Proposals proposals) {
           std::make_shared<const Proposals>(std::move(proposals))};
 }
 
+TEST(PromptTemplate, AShortQuestionLeadsInABareProposal) {
+  const auto led =
+      PromptTemplate::parse("{{question}}{{#proposals}}|{{lead_in}}{{text}}{{/proposals}}");
+  EXPECT_EQ(led->render("q", {"556", "That makes 556 in all."}), "q|q\n556|That makes 556 in all.");
+  const std::string longer(161, 'q');
+  EXPECT_EQ(led->render(longer, {"556"}), longer + "|556");
+}
+
 TEST(PromptTemplate, RepeatsItsBlockForEachProposal) {
   const auto prompt_template =
       PromptTemplate::parse("Q: {{question}}\n{{#proposals}}{{index}}={{text}};{{/proposals}}!");
