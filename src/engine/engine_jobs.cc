@@ -152,7 +152,7 @@ class EngineJobs::Impl {
     if (traits_.dialect.kind == openai::ServerKind::Llama && !traits_.owner_set_thinking) {
       traits_.thinking = openai::thinking_control_of(info.chat_template);
     }
-    info_->can_think = traits_.thinking.switches;
+    info_->can_think = traits_.thinking.switches && traits_.thinking.bounds;
     template_tokens_.reset();
     tasks_.spawn(measure_template());
     sink_.on_engine_ready(*info_);

@@ -1,6 +1,7 @@
 #include "answers/helpers/poll.h"
 
 #include <algorithm>
+#include <array>
 #include <iterator>
 #include <set>
 #include <string>
@@ -66,6 +67,25 @@ bool has_free_seat(const RunView& run, const Member& member, const std::vector<M
          seconds <= kTuning.waiting.speed_margin * seats.front().seconds;
 }
 
+/// Returns whether it proves something that texts agree with `winner`: they are reasonings that
+/// differ, and not all of one device if there are several.
+bool is_evidence(const std::vector<TaskPtr>& texts, const TaskPtr& winner, const Asked& asked) {
+  // Wrong reasonings rarely meet in one number, but often in one of a few options.
+  if (asked.wanted != Wanted::Number) { return false; }
+  std::set<NodeId> devices;
+  std::set<NodeId> agreeing;
+  std::set<std::string_view> paths;
+  for (const TaskPtr& text : texts) {
+    if (!is_reasoning(*text)) { return false; }
+    devices.insert(text->proposer);
+    const std::optional<Verdict> both = verdict_of(std::array{winner, text}, asked);
+    if (!both || both->votes < 2) { continue; }
+    agreeing.insert(text->proposer);
+    paths.insert(text->text);
+  }
+  return paths.size() > 1 && (devices.size() == 1 || agreeing.size() > 1);
+}
+
 }  // namespace
 
 Poll::Order with_more_seats(const RunView& run, const std::vector<Member>& panel,
@@ -87,6 +107,11 @@ Poll::Order with_more_seats(const RunView& run, const std::vector<Member>& panel
   }
   // Two texts can outvote nobody, and `auto` has no time for further rounds.
   return {seats.size() > 2 || wants_best(run) ? seats : panel};
+}
+
+bool has_time_for_rounds(const RunView& run, const Member& member) {
+  return wants_best(run) && samples_help(run) &&
+         2 * member.seconds <= to_seconds(share_of_time(run, 1, 1));
 }
 
 const std::vector<TaskPtr>& Poll::open(const RunView& run, Orders& orders, std::uint32_t layer) {
@@ -208,10 +233,12 @@ Poll::Outcome Poll::result(const Asked& asked) const {
   }
   VoteCount vote{verdict->votes, texts.size()};
   if (vote.agree > 1 && 2 * vote.agree > vote.answers) { vote.sureness = Sureness::Likely; }
-  // Wrong reasonings rarely meet in one number, but often in one of a few options.
-  const auto is_short = [](const TaskPtr& text) { return !is_reasoning(*text); };
-  if (asked.wanted == Wanted::Number && std::ranges::none_of(texts, is_short) &&
-      2 * vote.agree >= vote.answers + kTuning.poll.sure_lead) {
+  const bool has_lead = 2 * vote.agree >= vote.answers + kTuning.poll.sure_lead;
+  // The first texts must be heard, or a quick device would decide alone.
+  const bool lacks_voter = std::ranges::any_of(tasks_, [&](const TaskPtr& task) {
+    return task->votes && task->is_open() && task.get() == &first_of(task->proposer);
+  });
+  if (has_lead && !lacks_voter && is_evidence(texts, texts[verdict->winner], asked)) {
     vote.sureness = Sureness::Sure;
   }
   return {texts[verdict->winner], vote};

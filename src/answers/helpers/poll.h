@@ -61,4 +61,7 @@ class Poll {
 [[nodiscard]] Poll::Order with_more_seats(const RunView& run, const std::vector<Member>& panel,
                                           const std::vector<Member>& members);
 
+/// Returns whether `member` draws reasonings one after the other, if it has only one seat.
+[[nodiscard]] bool has_time_for_rounds(const RunView& run, const Member& member);
+
 }  // namespace murmur::moa

@@ -11,8 +11,9 @@
 namespace murmur::moa {
 namespace {
 
-std::string reasoning_to(int result) {
-  return "First we count the eggs that the ducks lay in one day. Then we take away those that "
+std::string reasoning_to(int result, std::size_t seat = 0) {
+  return std::string(seat % 2 == 0 ? "First" : "To begin,") +
+         " we count the eggs that the ducks lay in one day. Then we take away those that "
          "Janet eats and those that she bakes with. She sells the rest at the market for the usual "
          "price.\nThe answer is " +
          std::to_string(result) + ".";
@@ -25,9 +26,10 @@ class TwoEqualDevices : public testing::Test {
     prepare(strategy, slots, std::move(sampling));
     return run_->who_is_asked();
   }
-  void prepare(const Strategy& strategy, std::uint32_t slots, prompt::Sampling sampling = {}) {
+  void prepare(const Strategy& strategy, std::uint32_t slots, prompt::Sampling sampling = {},
+               bool wants_thoughts = false) {
     run_.emplace(
-        Plan{.strategy = strategy}, std::move(sampling),
+        Plan{.strategy = strategy, .wants_thoughts = wants_thoughts}, std::move(sampling),
         "Janet has 16 eggs, uses 7, and sells each other one for $2. How much does she get?");
     run_->cluster.all = test::members_with({0.5, 0.5});
     for (Member& member : run_->cluster.all) {
@@ -38,7 +40,7 @@ class TwoEqualDevices : public testing::Test {
   /// Ends the first seats with reasonings that reach these results. Returns what the run does then.
   std::string reach(const std::vector<int>& results) {
     for (std::size_t seat = 0; seat < results.size(); ++seat) {
-      run_->say(seat, reasoning_to(results[seat]));
+      run_->say(seat, reasoning_to(results[seat], seat));
     }
     return run_->who_is_asked();
   }
@@ -68,9 +70,39 @@ TEST_F(TwoEqualDevices, TheVoteStopsAsSoonAsItIsSure) {
   EXPECT_TRUE(run_->running.empty());
 }
 
+TEST_F(TwoEqualDevices, AQuickDeviceCannotMakeItSureAlone) {
+  ask(Strategy::kBest, 4);
+  for (std::size_t seat = 1; seat < 8; seat += 2) { run_->say(seat, reasoning_to(7, seat / 2)); }
+  EXPECT_EQ(run_->who_is_asked(), "wait");
+  for (std::size_t seat = 0; seat < 8; seat += 2) { run_->say(seat, reasoning_to(18)); }
+  EXPECT_EQ(run_->who_is_asked(), "vote: " + reasoning_to(18));
+  EXPECT_EQ(vote().sureness, Sureness::Unsettled);
+}
+
+TEST_F(TwoEqualDevices, CopiesOfOneTextAreNotSure) {
+  ask(Strategy::kBest, 4);
+  for (std::size_t seat = 0; seat < 4; ++seat) { run_->say(seat, reasoning_to(18)); }
+  run_->say(4, reasoning_to(18));
+  EXPECT_EQ(run_->who_is_asked(), "vote: " + reasoning_to(18));
+  EXPECT_EQ(vote().sureness, Sureness::Likely);
+}
+
+TEST_F(TwoEqualDevices, OneSlotOfOneDeviceDrawsInRounds) {
+  prepare(Strategy::kBest, 1);
+  run_->cluster.all.pop_back();
+  ASSERT_EQ(run_->who_is_asked(), "node-1");
+  EXPECT_EQ(reach({18}), "node-1");
+}
+
+TEST_F(TwoEqualDevices, AClientThatAsksForThoughtsReadsAlong) {
+  prepare(Strategy::kBest, 4, {}, true);
+  for (Member& member : run_->cluster.all) { member.can_think = true; }
+  EXPECT_EQ(run_->who_is_asked(), "generate alone");
+}
+
 TEST_F(TwoEqualDevices, SamplesOutvoteTheLikeliestTextButItWinsATie) {
   ask(Strategy::kBest, 4);
-  EXPECT_EQ(reach({32, 18, 18, 9, 18, 7, 18, 18}), "vote: " + reasoning_to(18));
+  EXPECT_EQ(reach({32, 18, 18, 9, 18, 7, 18, 18}), "vote: " + reasoning_to(18, 1));
   EXPECT_EQ(vote().sureness, Sureness::Likely);
   ask(Strategy::kBest, 4);
   EXPECT_EQ(reach({32, 18, 18, 32, 1, 2, 3, 4}), "vote: " + reasoning_to(32));
@@ -84,10 +116,10 @@ TEST_F(TwoEqualDevices, WithOneSlotEachTheyDrawInRoundsUpToTheLimit) {
   EXPECT_EQ(run_->task(0).sampling.temperature, 0.7);
   EXPECT_EQ(reach({2, 3}), "node-1 node-2");
   EXPECT_EQ(reach({18, 4}), "node-1 node-2");
-  EXPECT_EQ(reach({5, 6}), "vote: " + reasoning_to(18));
+  EXPECT_EQ(reach({5, 6}), "vote: " + reasoning_to(18, 1));
   for (const LayerTrace& layer : run_->trace().layers) {
     for (const ProposalTrace& it : layer.proposals) {
-      EXPECT_EQ(it.agrees, it.text == reasoning_to(18));
+      EXPECT_EQ(it.agrees, it.text.ends_with("is 18."));
     }
   }
 }

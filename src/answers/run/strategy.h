@@ -129,6 +129,7 @@ struct Plan {
   /// Whether the client reads the answer as it is written. If not, a synthesis is checked as a
   /// whole before any of it is sent.
   bool streams = true;
+  bool wants_thoughts = false;  ///< the client has switched thinking on
   /// Whether the answer has a form that proposals do not have (tools, a grammar). Then one model
   /// writes all of it, and no other can continue it.
   bool formed = false;

@@ -116,7 +116,7 @@ void TaskState::end(GenerationResult&& result, bool is_formed, Instant now) {
   const bool is_call = is_formed && is_shown() && has_begun();
   const bool is_blank = trimmed(task.gate ? task.gate->text() : text).empty() && !is_call;
   // The client's limit has cut its thoughts. A weaker model's answer would be no cure.
-  const bool only_thought = outcome == ProposalOutcome::Cut && thought_bytes > 0;
+  const bool only_thought = outcome == ProposalOutcome::Cut && thought_bytes > 0 && is_shown();
   if (is_usable(*this) && is_blank && !only_thought && !(own && is_final_text())) {
     outcome = ProposalOutcome::Empty;
   }

@@ -30,7 +30,8 @@ Sentence why_chosen(const RunView& run, const Member& chosen, std::vector<Member
     return say("untested_choice", chosen.name, say_kind(kind));
   }
   const auto is_close = [&](const Member& it) {
-    return it.skills[kind].accuracy > chosen.skills[kind].accuracy;
+    return log_odds(it.skills[kind].accuracy) + kTuning.waiting.clearly_better >
+           log_odds(chosen.skills[kind].accuracy);
   };
   if (std::ranges::any_of(others, is_close)) {
     return say("none_proved_better", chosen.name, say_kind(kind));
@@ -257,14 +258,16 @@ class Auto final : public Machine {
     if (panel.empty()) { return false; }
     const Member& first = panel.front();
     const bool thinks = !checks && !relay_.is_begun(run) && should_think(run, first);
-    if (!thinks && !relay_.is_begun(run)) {
+    // A client that asks for thoughts reads along, which it cannot do in a vote.
+    const bool shows_thoughts = thinks || (run.plan.wants_thoughts && first.can_think);
+    if (!shows_thoughts && !relay_.is_begun(run)) {
       const bool may_grow = !checks && !slow && !chosen.is_smaller;
       Poll::Order order = may_grow ? with_more_seats(run, panel, members) : Poll::Order{panel};
       if (checks) { order.learners = learners_among(run, panel); }
       // To learn, it waits for all; but not if the client is in a hurry.
       const bool is_urgent = effort == Effort::Fast || run.plan.deadline;
       order.decides_early = !run.plan.wait_for_all && (!checks || is_urgent);
-      if (order.seats.size() > 1) {
+      if (order.seats.size() > 1 || (may_grow && has_time_for_rounds(run, first))) {
         rivals_ = members;
         note_round(poll_.emplace(std::move(order)).open(run, orders, ++layers_));
         return true;

@@ -93,12 +93,14 @@ void write_messages_choice(JsonWriter& chat, const Field& choice) {
 void write_messages_thinking(JsonWriter& chat, const Field& body) {
   const Field thinking = body["thinking"];
   const Field given = body["chat_template_kwargs"];
-  const bool turns_off =
-      thinking["type"].text() == "disabled" && !given["enable_thinking"].exists();
-  if (turns_off || given.exists()) {
+  const bool is_on = thinking["type"].text() != "disabled";
+  // A budget says by itself that the model is to think.
+  const bool switches = thinking["type"].is_text() && !given["enable_thinking"].exists() &&
+                        !(is_on && thinking["budget_tokens"].exists());
+  if (switches || given.exists()) {
     chat.key("chat_template_kwargs").begin_object();
     for (const std::string_view name : given.keys()) { chat.key(name).raw(given[name].json()); }
-    if (turns_off) { chat.member("enable_thinking", false); }
+    if (switches) { chat.member("enable_thinking", is_on); }
     chat.end_object();
   }
   if (thinking["budget_tokens"].exists() && !body["thinking_budget_tokens"].exists()) {

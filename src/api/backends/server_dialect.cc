@@ -461,17 +461,21 @@ double thought_budget(double room, std::optional<double> given) {
 
 }  // namespace
 
+bool asks_for_thoughts(const Field& body) {
+  const std::string_view level = level_of_thinking(body);
+  return level != "none" &&
+         (!level.empty() || switched_beside_template(body) ||
+          body["chat_template_kwargs"].child(kThinkingSwitch).exists() || budget_in(body).exists());
+}
+
 std::string with_thinking_settled(std::string body, ThinkingControl control,
                                   std::size_t context_tokens) {
   if (!control.switches && !control.bounds) { return body; }
   JsonReader reader(body, kTranslationLimits);
   const Field root = reader.root();
   if (!root.is_object()) { return body; }
-  const bool is_decided = !level_of_thinking(root).empty() || switched_beside_template(root) ||
-                          root["chat_template_kwargs"].child(kThinkingSwitch).exists() ||
-                          budget_in(root).exists();
   MemberEdit edit;
-  if (control.switches && !is_decided) { edit.set(kThinkingSwitch, "false"); }
+  if (control.switches && !asks_for_thoughts(root)) { edit.set(kThinkingSwitch, "false"); }
   if (control.bounds) {
     // Pictures take far fewer tokens than their bytes suggest, so a quarter always counts as free.
     const auto context = static_cast<double>(context_tokens);
@@ -479,6 +483,8 @@ std::string with_thinking_settled(std::string body, ThinkingControl control,
     double room = std::max(context - prompt, context / 4);
     const Field limit = first_given(root, {"n_predict", "max_completion_tokens", "max_tokens"});
     if (limit.if_number() > 0) { room = std::min(room, *limit.if_number()); }
+    constexpr double kClosingTokens = 20;  // the sentence below, and the end of the thoughts
+    room = std::max(room - kClosingTokens, 0.0);
     std::optional<double> given = budget_in(root).if_number();
     if (given < 0) { given.reset(); }
     const auto budget = static_cast<std::uint64_t>(thought_budget(room, given));
@@ -486,7 +492,7 @@ std::string with_thinking_settled(std::string body, ThinkingControl control,
     // After thoughts that end in the middle of a sentence, SmolLM3 begins a new turn of the user.
     if (!root["reasoning_budget_message"].exists()) {
       edit.set("reasoning_budget_message",
-               R"("\n\nI have no more time to think, so I answer now.\n")");
+               R"("\nI have no more time to think, so I answer now.\n")");
     }
   }
   // The server names what is wrong with a body.

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "api/chat/chat_request.h"
+#include "api/json/json_reader.h"
 #include "api/ollama/ollama_backend.h"
 #include "base/failure.h"
 #include "base/result.h"
@@ -47,8 +48,11 @@ struct ThinkingControl {
 /// Returns what llama-server can do with a model that has this chat template.
 [[nodiscard]] ThinkingControl thinking_control_of(std::string_view chat_template);
 
-/// Returns the body of a chat completion with thinking switched off, unless the body says anything
-/// about it, and with a budget for thoughts that leaves room for the answer.
+/// Returns whether the body of a chat completion switches thinking on, in any client's words.
+[[nodiscard]] bool asks_for_thoughts(const Field& body);
+
+/// Returns the body of a chat completion with thinking switched off, unless the body asks for
+/// thoughts, and with a budget for thoughts that leaves room for the answer.
 [[nodiscard]] std::string with_thinking_settled(std::string body, ThinkingControl control,
                                                 std::size_t context_tokens);
 

@@ -234,11 +234,11 @@ TEST(Thinking, LeavesRoomForTheAnswer) {
   const auto budget = [](const std::string& members) {
     return settled(R"("think":true,)" + members).at("reasoning_budget_tokens").to_number<int>();
   };
-  EXPECT_EQ(budget(R"("max_tokens":200)"), 100);
-  EXPECT_EQ(budget(R"("max_tokens":3000)"), 1976);
+  EXPECT_EQ(budget(R"("max_tokens":200)"), 90);
+  EXPECT_EQ(budget(R"("max_tokens":3000)"), 1956);
   EXPECT_TRUE(settled("").at("reasoning_budget_message").as_string().ends_with("now.\n"));
   EXPECT_EQ(budget(R"("max_tokens":200,"thinking_budget_tokens":120)"), 120);
-  EXPECT_EQ(budget(R"("max_tokens":200,"thinking_budget_tokens":5000)"), 150);
+  EXPECT_EQ(budget(R"("max_tokens":200,"thinking_budget_tokens":5000)"), 135);
   EXPECT_LT(budget(R"("messages":[{"content":")" + std::string(8000, 'a') + "\"}]"), 1100)
       << "the prompt takes half of the context";
 }

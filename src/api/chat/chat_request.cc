@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "api/backends/forced_call.h"
+#include "api/backends/server_dialect.h"
 #include "api/chat/request_fields.h"
 #include "api/guards/request_bounds.h"
 #include "api/json/json_reader.h"
@@ -80,6 +81,7 @@ Result<ChatRequest, ApiError> RequestBody::chat() {
                   .sampling = read_sampling(root),
                   .form = read_form(root)};
   request.murmur = read_run_options(root["murmur"]);
+  request.wants_thoughts = asks_for_thoughts(root);
   if (json_.problem()) { return to_api_error(*json_.problem()); }
   return request;
 }

@@ -87,6 +87,7 @@ struct ChatRequest {
   /// is null if they require nothing.
   prompt::ChatGeneration chat;
   RunOptions murmur;
+  bool wants_thoughts = false;
 };
 
 /// The body of a request, parsed once for all that the node reads from it. Errors name the field's

@@ -35,6 +35,7 @@ TEST(ChatTranslation, AMessagesRequestBecomesAnEquivalentChat) {
           "function":{"name":"add","arguments":"{\"a\":4,\"b\":5}"}}]},
         {"role":"tool","content":"9","tool_call_id":"t1"},
         {"role":"user","content":"So?"}],
+        "chat_template_kwargs":{"enable_thinking":true},
         "stop":["END"],"model":"murmur","max_tokens":9,"murmur":{"layers":1}})"));
 }
 

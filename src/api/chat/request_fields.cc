@@ -48,15 +48,16 @@ constexpr std::array<std::string_view, 30> kSamplerFields{"frequency_penalty",
                                                           "t_max_predict_ms",
                                                           "length_penalty"};
 /// Fields that control a model's reasoning, and others that its template reads.
-constexpr std::array<std::string_view, 9> kTemplateFields{"reasoning_effort",
-                                                          "reasoning_budget_tokens",
-                                                          "thinking_budget_tokens",
-                                                          "reasoning_budget_message",
-                                                          "enable_thinking",
-                                                          "thinking",
-                                                          "think",
-                                                          "verbosity",
-                                                          "chat_template_kwargs"};
+constexpr std::array<std::string_view, 10> kTemplateFields{"reasoning",
+                                                           "reasoning_effort",
+                                                           "reasoning_budget_tokens",
+                                                           "thinking_budget_tokens",
+                                                           "reasoning_budget_message",
+                                                           "enable_thinking",
+                                                           "thinking",
+                                                           "think",
+                                                           "verbosity",
+                                                           "chat_template_kwargs"};
 
 constexpr std::string_view kNoMessages = "must be a list of at least one message";
 

@@ -127,7 +127,14 @@ bool AnswerReader::take(std::string_view data) {
   }
   const Duration now = elapsed_();
   if (event->proposal) { view_.on_proposal(*event->proposal, now); }
-  if (event->progress) { view_.on_progress(*event->progress, now); }
+  if (event->progress) {
+    view_.on_progress(*event->progress, now);
+    // The thoughts of a writer that was replaced do not belong to the answer.
+    if (event->progress->layer == 0 && answer_.text.empty() &&
+        std::exchange(writer_, event->progress->node) != event->progress->node) {
+      answer_.reasoning.clear();
+    }
+  }
   if (event->reading_progress) { view_.on_reading(*event->reading_progress, now); }
   take_text(*event, now);
   if (!event->finish_reason.empty()) {

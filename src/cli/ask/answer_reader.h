@@ -122,6 +122,7 @@ class AnswerReader {
   void take_text(const AnswerEvent& event, Duration now);
 
   AnswerView& view_;
+  std::string writer_;
   std::function<Duration()> elapsed_;
   Answer answer_;
   std::string error_;

@@ -53,6 +53,16 @@ TEST_F(AnswerReaderTest, JoinsThePiecesOfAnAnswer) {
   EXPECT_EQ(view.seen, (std::vector<std::string>{"b: Elbe", "The ", "Rhine"}));
 }
 
+TEST_F(AnswerReaderTest, KeepsOnlyTheThoughtsOfTheLastWriter) {
+  for (const std::string node : {"desk", "laptop"}) {
+    EXPECT_TRUE(reader.take(R"({"murmur":{"progress":{"layer":0,"state":"pending","node":")" +
+                            node + R"("}}})"));
+    EXPECT_TRUE(reader.take(R"({"choices":[{"delta":{"reasoning_content":")" + node + R"("}}]})"));
+  }
+  EXPECT_TRUE(reader.take(kFirst) && reader.take(kLast) && reader.take("[DONE]"));
+  EXPECT_EQ(reader.finish()->reasoning, "laptop");
+}
+
 TEST_F(AnswerReaderTest, AStreamWithoutAFinishIsNoAnswer) {
   EXPECT_TRUE(reader.take(kFirst));
   EXPECT_EQ(reader.finish().error().message, "the node broke off its answer");

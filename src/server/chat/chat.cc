@@ -151,6 +151,7 @@ Result<ActiveChat, Response> start_run(openai::RequestBody& body, const ClientAp
   plan = openai::with_options(plan, asked->murmur);
   if (!named) { plan.layers = 0; }
   plan.streams = asked->head.stream;
+  plan.wants_thoughts = asked->wants_thoughts;
   plan.client = place.client;
 
   ActiveChat active;
