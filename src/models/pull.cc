@@ -14,6 +14,7 @@
 #include "models/file_pull.h"
 #include "models/members/member_pull.h"
 #include "models/members/member_search.h"
+#include "models/members/shared_models.h"
 #include "models/names.h"
 #include "models/pull_plan.h"
 #include "models/url.h"
@@ -163,11 +164,9 @@ Result<Pulled> Pull::pull_from(const MemberReference& wanted) {
       listed.empty() ? std::nullopt : plan_same(listed.front(), request_.name);
   if (!plan) { return Error{say("copy_not_shared", wanted.member, wanted.model)}; }
   // A model without a source has no manifest by which carry_out() could recognise it.
-  if (const auto here = store_.find(plan->manifest.name);
-      here && !here->manifest && here->bytes == plan->bytes()) {
-    Manifest same = listed.front();
-    same.name = here->name;
-    return Pulled{std::move(same), true};
+  if (auto here = shared_manifest(store_, plan->manifest.name);
+      here && here->source().empty() && has_same_files(store_, *here, listed.front())) {
+    return Pulled{*std::move(here), true};
   }
   if (auto pulled = copy({*std::move(plan)})) { return *std::move(pulled); }
   return Error{say("copy_broke_off", wanted.member, wanted.model)};

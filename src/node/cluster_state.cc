@@ -29,7 +29,8 @@ bool is_other_share(std::uint32_t told, std::uint32_t measured) {
 /// Returns the fields of which every change is announced: all except measurements and memory.
 auto facts(const NodeMeta& meta) {
   return std::tie(meta.version, meta.peer_url, meta.public_key, meta.model, meta.model_hash,
-                  meta.features, meta.parameters, meta.context_tokens, meta.slots, meta.load);
+                  meta.features, meta.parameters, meta.offered_mebibytes, meta.context_tokens,
+                  meta.slots, meta.load);
 }
 
 /// Returns the larger relative change of the memory that is offered and of that which is missing.
@@ -209,6 +210,7 @@ void ClusterState::report(Instant now, const SelfReport& report, Effects& out) {
   wanted_.model = report.model;
   wanted_.model_hash = report.model_hash;
   wanted_.parameters = report.parameters;
+  wanted_.offered_mebibytes = report.offered_mebibytes;
   wanted_.context_tokens = report.context_tokens;
   wanted_.features = features_ + (report.on_gpu ? "," + std::string(membership::kOnGpu) : "");
   if (report.can_think) { wanted_.features.append(",").append(membership::kCanThink); }

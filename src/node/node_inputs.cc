@@ -144,6 +144,7 @@ SelfReport NodeCore::self_report(Instant now) const {
           .context_tokens = engine_.context_tokens,
           .on_gpu = engine_.on_gpu,
           .can_think = engine_.can_think,
+          .offered_mebibytes = engine_.offered_mebibytes,
           .prefill_tokens_per_s = dispatcher_.speeds().prefill(),
           .decode_tokens_per_s = dispatcher_.speeds().decode(),
           .own_share = dispatcher_.queue().own_load(now),

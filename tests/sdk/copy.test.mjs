@@ -22,7 +22,8 @@ async function deskAndLaptop(t, place = fs.copyFileSync) {
   const desk = await gossipNode(t, 'desk', ['up'], ['--model', 'wise', ...ENGINE], data);
   const flags = ['--model', 'none', ...ENGINE];
   const laptop = await gossipNode(t, 'laptop', ['join', desk.token], flags);
-  await eventually(async () => (await selfOf(laptop))?.copy_from === 'desk', 'advice', 30_000);
+  const isKnown = (it) => (place === fs.symlinkSync ? it?.adds : it?.copy_from === 'desk');
+  await eventually(async () => isKnown(await selfOf(laptop)), 'advice', 30_000);
   return { desk, laptop };
 }
 
@@ -48,9 +49,20 @@ test('murmur copy follows the advice of murmur peers', async (t) => {
 
 test('a model that its owner keeps outside the folder is not handed out', async (t) => {
   const { laptop } = await deskAndLaptop(t, fs.symlinkSync);
-  const { code, stderr } = await copy(laptop);
+  assert.equal((await selfOf(laptop)).copy_from, '');
+  const { code, stderr } = await copy(laptop, 'desk');
   assert.equal(code, 1);
   assert.match(stderr, /desk does not hand out wise; there, the file must be in the models folder/);
+});
+
+test('another model of the same name and size does not pass for it', async (t) => {
+  const { laptop } = await deskAndLaptop(t);
+  const other = fs.readFileSync(source);
+  other[other.length - 1] ^= 1;
+  fs.mkdirSync(join(laptop.data, 'models'), { mode: 0o700, recursive: true });
+  fs.writeFileSync(join(laptop.data, 'models', 'wise.gguf'), other);
+  assert.match((await copy(laptop)).stderr, /already another model wise/);
+  assert.equal((await copy(laptop, '--name', 'wiser')).stdout, 'this device now runs wiser\n');
 });
 
 test('one click on the page does the same', { skip }, async (t) => {

@@ -19,6 +19,7 @@ namespace {
 struct CopyOptions {
   NodeFlags node;
   std::string data_folder;
+  std::string name;    // empty: the one that it has there
   std::string device;  // empty: the one that the node advises
 };
 
@@ -32,6 +33,8 @@ Result<CopyOptions, Stop> parse_copy(const CommandLine& line) {
   add_node_flags(options, copy.node);
   options.add({"--data", "FOLDER", "Data folder of the node; default: ~/.local/share/murmur"},
               text_into(copy.data_folder));
+  options.add({"--name", "NAME", "Name for the model on this device, if another has its name"},
+              text_into(copy.name));
   const Result<Arguments, Stop> arguments = options.parse(line);
   if (!arguments) { return arguments.error(); }
   if (arguments->words.size() > 1) {
@@ -74,8 +77,10 @@ int copy_command(const CommandLine& line) {
   const Result<http::PeerView> from = view ? device_to_copy(*view, copy->device) : view.error();
   if (!from) { return report("copy", from.error().message, kFailed); }
 
-  const auto pulled = pull_model(
-      {.what = models::model_name(from->model) + "@" + from->name, .command = "copy"}, *folder);
+  const auto pulled = pull_model({.what = models::model_name(from->model) + "@" + from->name,
+                                  .name = copy->name,
+                                  .command = "copy"},
+                                 *folder);
   if (!pulled) { return pulled.error(); }
   const std::string& name = pulled->manifest.name;
   const auto used = fetch_for("copy", copy->node, owner_post("/murmur/models/use", "model", name));

@@ -36,6 +36,7 @@ constexpr std::string_view kLoad = "l";
 constexpr std::string_view kMemory = "b";
 constexpr std::string_view kDevice = "d";  // type/MiB
 constexpr std::string_view kDisplayName = "n";
+constexpr std::string_view kOffered = "z";  // MiB
 constexpr std::string_view kStamp = "i";
 constexpr std::string_view kSignature = "g";
 
@@ -156,6 +157,9 @@ bool read_tag(const Tag& tag, NodeMeta& into) {
     return !into.public_key.empty();
   }
   if (tag.key == kMemory) { into.memory = decode_memory_facts(tag.value); }
+  if (tag.key == kOffered && !read(tag.value, into.offered_mebibytes)) {
+    into.offered_mebibytes = 0;
+  }
   read_device_tag(tag, into.device);
   return true;
 }
@@ -263,6 +267,8 @@ std::string encode_node_meta(std::string_view name, const NodeMeta& meta, Signat
   add_front(tags, kModel, utf8_prefix(model, NodeMeta::kModelBytesMax));
   const std::string device = device_text(meta.device);
   add_if_room(tags, {kDevice, device});
+  const std::string offered = std::to_string(meta.offered_mebibytes);
+  if (meta.offered_mebibytes > 0) { add_if_room(tags, {kOffered, offered}); }
   add_front(tags, kDisplayName, utf8_prefix(meta.device.display_name, DeviceFacts::kNameBytesMax));
   const std::string signature = to_hex(signatures.sign(signed_text(name, encoded(tags))));
   add(kSignature, signature);

@@ -45,6 +45,7 @@ struct NodeMeta {
   std::string model_hash;  ///< 16 hex digits, equal for equal models; empty: not known
   std::string features;    ///< words with commas, by which later versions can recognise each other
   std::uint64_t parameters = 0;      ///< 0: not known
+  std::uint32_t offered_mebibytes = 0;  ///< of its model, if members may copy that
   std::uint32_t context_tokens = 0;  ///< of one slot
   std::uint32_t slots = 1;
   std::uint32_t prefill_tokens_per_s = 0;  ///< a slow average; 0: not measured yet

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <optional>
 #include <string_view>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -44,12 +45,10 @@ std::optional<std::uint64_t> batch_percent(const Helper& helper, std::span<const
                  static_cast<std::uint64_t>(std::lround(20 * power_of(*helper.view) / sum)), 1, 19);
 }
 
-/// Members do not announce the size of their file, so this assumes one with 8 bits a weight.
 bool fits(const http::PeerView& model, const http::PeerView& device) {
-  constexpr double kBytesPerWeight = 1.1;
   constexpr double kContextBytes = 6e8;
   constexpr double kFreeShare = 0.75;
-  return (kBytesPerWeight * static_cast<double>(model.parameters)) + kContextBytes <=
+  return static_cast<double>(model.offered_bytes) + kContextBytes <=
          kFreeShare * static_cast<double>(device.memory_bytes);
 }
 
@@ -80,8 +79,9 @@ Sentence what_it_adds(const Helper& helper, const Helper& best, std::span<const 
   if (2 * kinds.size() > moa::kWantedCount) { return say("adds_most"); }
   if (!kinds.empty()) { return say("adds_kinds", kinds); }
   // In a tie, the asked device answers although another one is a little ahead.
-  const Helper& writer = *std::ranges::max_element(
-      all, {}, [](const Helper& it) { return kinds_with_role(*it.view, "answers").size(); });
+  const Helper& writer = *std::ranges::max_element(all, {}, [&](const Helper& it) {
+    return std::tuple(&it != &helper, kinds_with_role(*it.view, "answers").size(), &it == &best);
+  });
   const std::string& name = writer.view->display_name;
   const bool votes = !kinds_with_role(*helper.view, "votes").empty();
   return votes ? say("adds_votes", name) : say("adds_standby", name);
@@ -91,10 +91,7 @@ void advise(const Helper& helper, const Helper& best, std::span<const Helper> al
   http::PeerView& view = *helper.view;
   const bool is_behind = best.strength - helper.strength > moa::kTuning.poll.good_enough;
   if (has_model(helper) && !is_behind) { return; }
-  // Without a hash, the model is another server's.
-  if (best.view->model_hash.empty() || best.view->parameters == 0 || view.memory_bytes == 0) {
-    return;
-  }
+  if (best.view->offered_bytes == 0 || view.memory_bytes == 0) { return; }
   const std::string& name = best.view->display_name;
   if (!best.view->stands_on.empty() || !fits(*best.view, view)) {
     if (!view.lending) { view.could_add = say("could_lend", name); }

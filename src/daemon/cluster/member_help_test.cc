@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace murmur::daemon {
@@ -15,6 +16,7 @@ class DeskAndLaptop : public testing::Test {
     http::PeerView view{.name = name + "-1", .model = name + "-model", .model_hash = name};
     view.display_name = name;
     view.parameters = parameters;
+    view.offered_bytes = parameters;
     view.prefill_tokens_per_s = 4 * speed;
     view.decode_tokens_per_s = speed;
     view.memory_bytes = 8'000'000'000;
@@ -55,6 +57,19 @@ TEST_F(DeskAndLaptop, AModelThatDoesNotFitIsNotAdvised) {
   describe();
   EXPECT_TRUE(laptop_.could_add.starts_with("The model of desk is too big for it"));
   EXPECT_EQ(laptop_.copy_from, "");
+}
+
+TEST_F(DeskAndLaptop, AModelThatIsNotHandedOutIsNotAdvised) {
+  desk_.offered_bytes = 0;
+  describe();
+  EXPECT_EQ(laptop_.could_add, "");
+}
+
+TEST_F(DeskAndLaptop, NoDeviceStepsInForItself) {
+  desk_.skills.clear();
+  std::swap(helpers_[0], helpers_[1]);
+  describe();
+  EXPECT_EQ(laptop_.adds, "It steps in when desk is away.");
 }
 
 TEST_F(DeskAndLaptop, NoShareIsPromisedWithoutMeasuredSpeeds) {

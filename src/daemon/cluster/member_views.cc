@@ -113,6 +113,7 @@ void describe(const membership::NodeMeta& meta, http::PeerView& view) {
   view.model = meta.model;
   view.model_hash = meta.model_hash;
   view.parameters = meta.parameters;
+  view.offered_bytes = std::uint64_t{meta.offered_mebibytes} << 20U;
   view.context_tokens = meta.context_tokens;
   view.slots = meta.slots;
   view.on_gpu = meta.has_feature(membership::kOnGpu);

@@ -7,12 +7,31 @@
 #include <utility>
 
 #include "base/say.h"
+#include "daemon/device/data_folder.h"
 #include "daemon/device/engine_host.h"
 #include "engine/gguf_shape.h"
 #include "engine/launch.h"
+#include "models/members/shared_models.h"
 
 namespace murmur::daemon {
 namespace asio = boost::asio;
+
+namespace {
+
+/// Returns the size of the node's model if it lies in the models folder, where members can copy it.
+std::uint32_t offered_mebibytes(const NodeConfig& config) {
+  const models::Store store(models_folder(config));
+  for (const models::StoredModel& model : store.models()) {
+    std::error_code missing;
+    if (std::filesystem::equivalent(model.path, config.model_path, missing) &&
+        models::shared_manifest(store, model.name)) {
+      return static_cast<std::uint32_t>(model.bytes >> 20U) + 1;
+    }
+  }
+  return 0;
+}
+
+}  // namespace
 
 OwnModel::OwnModel(asio::any_io_executor executor, NodeConfig& config, const StartPlan& plan,
                    EngineLink& link)
@@ -53,7 +72,10 @@ asio::awaitable<Result<void>> OwnModel::load() {
     co_return Result<void>();
   }
   // Only members compare hashes. The stored batches of other nodes know their model by its name.
-  if (config_.cluster.enabled) { link_.set_model_hash(hash_of_model_source(config_)); }
+  if (config_.cluster.enabled) {
+    link_.set_model_hash(hash_of_model_source(config_));
+    link_.set_offered(offered_mebibytes(config_));
+  }
   if (config_.memory_bytes && !config_.rpc_workers.empty()) {
     spdlog::warn("--memory does not limit a model with --rpc, whose layers llama.cpp places");
   }
@@ -241,6 +263,12 @@ std::string model_source(const NodeConfig& config) {
   if (!config.engine_url.empty()) { return config.engine_url; }
   if (config.has_no_model) { return std::string(kNoModel); }
   return std::filesystem::absolute(source_file(config));
+}
+
+std::string models_folder(const NodeConfig& config) {
+  if (!config.cluster.data_folder.empty()) { return config.cluster.data_folder + "/models"; }
+  const Result<std::string> folder = default_data_folder();
+  return folder ? *folder + "/models" : "";
 }
 
 std::string hash_of_model_source(const NodeConfig& config) {

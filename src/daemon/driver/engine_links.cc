@@ -53,7 +53,7 @@ void EngineLink::on_engine_ready(const engine::EngineInfo& info) {
       info.parameters > 0 ? info.parameters : moa::parameters_in(info.model);
   loop_.tell(node::EngineReady{info.model, info.context_tokens, parameters, model_hash_,
                                info.selection_mode, !info.gpu.empty(), info.aggregates,
-                               info.reads_ahead, info.can_think});
+                               info.reads_ahead, info.can_think, offered_mebibytes_});
 }
 
 void EngineLink::on_engine_lost(const Sentence& reason) {

@@ -37,6 +37,7 @@ class EngineLink final : public engine::EngineSink {
   void announce(const membership::SplitFacts& split) { loop_.tell(node::SplitChanged{split}); }
   /// Sets the hash of the model file, by which other nodes recognise equal models.
   void set_model_hash(std::string hash) { model_hash_ = std::move(hash); }
+  void set_offered(std::uint32_t mebibytes) { offered_mebibytes_ = mebibytes; }
 
   void perform(const node::StartJob& start) { engine_->start(start.job, start.generation); }
   void perform(const node::CancelJob& cancel) { engine_->cancel(cancel.job); }
@@ -60,6 +61,7 @@ class EngineLink final : public engine::EngineSink {
   NodeMetrics& metrics_;
   engine::Engine* engine_ = nullptr;
   std::string model_hash_;
+  std::uint32_t offered_mebibytes_ = 0;
   engine::EngineInfo info_;
   Sentence absence_;  // the reason of do_without(), until an engine is ready
   bool ready_ = false;

@@ -100,7 +100,8 @@ class NodeProcess {
         make_room_(std::move(make_room)),
         tasks_(io_.get_executor(), log_escape),
         driver_(io_.get_executor(), setup(), config_.plan, cluster),
-        device_(io_.get_executor(), models_folder(), config_.reranker, model_, device_functions()),
+        device_(io_.get_executor(), models_folder(config_), config_.reranker, model_,
+                device_functions()),
         reranker_(io_.get_executor(), {.threads = config_.threads, .on_line = log_reranker}),
         signals_(io_, SIGINT, SIGTERM) {}
 
@@ -187,12 +188,6 @@ class NodeProcess {
     if (!listening) { return listening.error(); }
     into.emplace(*std::move(listening));
     return {};
-  }
-
-  [[nodiscard]] std::string models_folder() const {
-    if (!config_.cluster.data_folder.empty()) { return config_.cluster.data_folder + "/models"; }
-    const Result<std::string> folder = default_data_folder();
-    return folder ? *folder + "/models" : "";
   }
 
   [[nodiscard]] DeviceControl::Process device_functions() {
@@ -353,7 +348,7 @@ class NodeProcess {
     GossipLink& link = driver_.gossip();
     link.enter(peer_server_->port());
     lending_->start();
-    sharing_.emplace(io_.get_executor(), *lending_, *cluster_, config_, models_folder());
+    sharing_.emplace(io_.get_executor(), *lending_, *cluster_, config_, models_folder(config_));
     tasks_.spawn(sharing_->run());
     watch_.emplace(io_.get_executor(), config_.name, *cluster_, link, driver_.admin(),
                    [this](const std::string& address) { return move_to(address); });

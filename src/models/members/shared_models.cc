@@ -11,7 +11,9 @@
 #include <system_error>
 #include <utility>
 
+#include "base/encoding.h"
 #include "models/names.h"
+#include "net/crypto/sha256.h"
 
 namespace murmur::models {
 namespace {
@@ -46,6 +48,22 @@ std::vector<Manifest> shared_manifests(const Store& store, std::string_view sour
     }
   }
   return manifests;
+}
+
+bool has_same_files(const Store& store, const Manifest& here, const Manifest& wanted) {
+  constexpr std::uint64_t kPieceBytes = 1U << 20U;
+  return std::ranges::equal(here.files, wanted.files, [&](const auto& own, const auto& other) {
+    const auto file = SharedFile::open(store.path_of(own.name), other.bytes);
+    if (!file) { return false; }
+    crypto::Sha256 hash;
+    for (std::uint64_t offset = 0; offset < other.bytes;) {
+      const auto piece = file->read(offset, std::min(kPieceBytes, other.bytes - offset));
+      if (!piece) { return false; }
+      hash.add(*piece);
+      offset += piece->size();
+    }
+    return to_hex(hash.finish()) == other.sha256;
+  });
 }
 
 std::optional<Manifest> shared_manifest(const Store& store, std::string_view name) {

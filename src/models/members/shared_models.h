@@ -22,6 +22,9 @@ namespace murmur::models {
 /// hand has no source and no hashes.
 [[nodiscard]] std::optional<Manifest> shared_manifest(const Store& store, std::string_view name);
 
+/// Returns whether the files of `here` have the sizes and hashes of `wanted`. Reads them whole.
+[[nodiscard]] bool has_same_files(const Store& store, const Manifest& here, const Manifest& wanted);
+
 /// An open file of the store. It stays readable if the model is removed or replaced.
 class SharedFile {
  public:

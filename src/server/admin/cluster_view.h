@@ -58,6 +58,7 @@ struct PeerView {
   std::string model;
   std::string model_hash;
   std::uint64_t parameters = 0;
+  std::uint64_t offered_bytes = 0;  ///< of its model, if members may copy that
   std::uint64_t context_tokens = 0;
   std::uint64_t slots = 0;
   bool on_gpu = false;  ///< the model runs on a GPU, at least in part
