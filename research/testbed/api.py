@@ -13,7 +13,7 @@ from testbed.waiting import LabError
 Json = dict[str, Any]
 Exchange = tuple[http.client.HTTPConnection, http.client.HTTPResponse]
 
-ANSWER_TIMEOUT_S = 600.0
+ANSWER_TIMEOUT_S = 3600.0
 
 
 class Api:
