@@ -8,7 +8,7 @@ import { serveModels } from './two_models.mjs';
 
 delete process.env.MURMUR_NO_EXAM;
 
-const sizes = { 'modest-1b': 1e9, 'boastful-70b': 70e9 };
+const sizes = { 'modest-1b': 1_100_048_384, 'boastful-70b': 70e9 };
 
 /**
  * Starts a server with two models. The modest one always picks option A, which is right in a
@@ -48,6 +48,7 @@ test('a member that only claims 70 B fails the exam, which a restart does not un
   const once = new Set(asked.map((it, i) => `${models[i]} ${it}`));
   assert.equal(asked.length, once.size, 'each model answers each question once for both nodes');
 
+  assert.doesNotMatch((await memberOf(desk, 'desk')).adds, /not tested/);
   const attic = await memberOf(desk, 'attic');
   assert.equal(attic.outvoted, true);
   assert.deepEqual(

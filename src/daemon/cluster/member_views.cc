@@ -130,7 +130,6 @@ void describe(const membership::NodeMeta& meta, http::PeerView& view) {
   if (!meta.public_key.empty()) { view.fingerprint = crypto::fingerprint(meta.public_key); }
 }
 
-/// `member` is empty for the node itself.
 moa::Source source_of(const std::string& member, const membership::NodeMeta& meta) {
   return {member, node::model_key(meta.model, meta.model_hash), meta.parameters};
 }
@@ -141,7 +140,7 @@ http::PeerView view_of_self(const CoreLoop& loop, const SkillViews& skills,
   if (const auto& own = record.signed_meta(signatures)) {
     describe(own->meta, view);
     describe_memory(own->meta.memory, view);
-    skills.rate(source_of("", own->meta), view);
+    if (!view.model.empty()) { skills.rate(loop.core().members().own_source(), view); }
   }
   view.load = loop.core().load(loop.now());
   return view;
@@ -205,8 +204,11 @@ void show_help(const CoreLoop& loop, http::ClusterView& view) {
   for (http::PeerView& member : view.members) {
     const bool takes_part = member.is_self || (!member.own_work_only && !member.prompts_withheld);
     if (member.state != "alive" || !member.trusted || !takes_part) { continue; }
-    const moa::Source source{member.is_self ? "" : member.name,
-                             node::model_key(member.model, member.model_hash), member.parameters};
+    // A node knows its own parameters exactly, and announces them rounded.
+    const moa::Source source =
+        member.is_self ? own
+                       : moa::Source{member.name, node::model_key(member.model, member.model_hash),
+                                     member.parameters};
     const moa::Skills skills = reliability.of(source, own);
     Helper& helper = helpers.emplace_back(Helper{.view = &member, .model = source.model});
     for (const moa::Wanted kind : moa::kKinds) {
