@@ -487,7 +487,11 @@ std::string with_thinking_settled(std::string body, ThinkingControl control,
     room = std::max(room - kClosingTokens, 0.0);
     std::optional<double> given = budget_in(root).if_number();
     if (given < 0) { given.reset(); }
-    const auto budget = static_cast<std::uint64_t>(thought_budget(room, given));
+    // A template switches thinking off by writing empty thoughts, which llama.cpp counts too. If
+    // they used up the budget, the sentence below would become the answer.
+    constexpr double kEmptyThoughtTokens = 8;
+    const auto budget =
+        static_cast<std::uint64_t>(std::max(thought_budget(room, given), kEmptyThoughtTokens));
     edit.set("reasoning_budget_tokens", std::to_string(budget));
     // After thoughts that end in the middle of a sentence, SmolLM3 begins a new turn of the user.
     if (!root["reasoning_budget_message"].exists()) {
