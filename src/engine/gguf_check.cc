@@ -237,6 +237,7 @@ class HeadParser {
     summary_.width = size_of(".embedding_length");
     summary_.state_bytes = size_of(".ssm.inner_size") * sizeof(float) *
                            (size_of(".ssm.state_size") + size_of(".ssm.conv_kernel"));
+    summary_.layers_sharing = size_of(".attention.shared_kv_layers");
     summary_.has_sliding_window = size_of(".attention.sliding_window") > 0;
     if (const std::uint64_t experts = size_of(".expert_count"); experts > 0) {
       const std::uint64_t used = std::min(experts, size_of(".expert_used_count", experts));

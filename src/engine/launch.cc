@@ -100,6 +100,8 @@ std::vector<std::string> lending_arguments(const std::vector<LentLayers>& lent) 
           "--override-tensor", "^(output|token_embd|cls)=CPU",
           // A draft model would take the lenders' memory beyond their leases.
           "--device-draft", "none",
+          // A checkpoint would copy the lent layers' state to this device, for each prompt.
+          "--ctx-checkpoints", "0",
           // Workers rearrange their weights at the first token, which no user should wait for.
           "--warmup"};
 }

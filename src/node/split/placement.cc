@@ -142,6 +142,7 @@ std::vector<std::optional<Beginning>> on_head(const ModelShape& model, std::uint
   for (std::uint32_t layers = 0; layers < found.size(); ++layers) {
     const std::uint64_t bytes = head_bytes(model, tokens, layers);
     if (bytes > head.bytes) { break; }
+    if (!model.may_cut_after(layers)) { continue; }
     const double seconds = times.ends() + times.of(0, layers);
     found[layers] = Beginning{{{head.name, layers, bytes}}, seconds, seconds, !head.speeds.empty()};
   }
@@ -163,6 +164,7 @@ void add_lender(const ModelShape& model, std::uint64_t tokens, const Device& len
       for (std::uint32_t count = 1; first + count <= layers; ++count) {
         bytes += layer_bytes(model.layers[first + count - 1], tokens);
         if (bytes > lender.bytes) { break; }
+        if (!model.may_cut_after(first + count)) { continue; }
         const double layers_s = times.of(first, count);
         std::optional<Beginning>& after = best[lenders][first + count];
         if (after && after->cost <= before->cost + Beginning::cost_of(lender, layers_s)) {
@@ -200,7 +202,7 @@ std::optional<Beginning> repeated(const ModelShape& model, std::uint64_t tokens,
     const auto lender = std::ranges::find(lenders, earlier[i].device, &Device::name);
     if (lender == lenders.end() || count == 0 || first + count > layers) { return std::nullopt; }
     const std::uint64_t bytes = lender_bytes(model, tokens, first, count);
-    if (bytes > lender->bytes) { return std::nullopt; }
+    if (bytes > lender->bytes || !model.may_cut_after(first + count)) { return std::nullopt; }
     all->add(*lender, {lender->name, count, bytes}, LayerTimes(model, *lender).of(first, count));
     first += count;
   }

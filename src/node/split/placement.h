@@ -25,6 +25,12 @@ struct ModelShape {
   ModelPart ends;           ///< the table of tokens, the output layer and all the rest
   std::uint64_t width = 0;  ///< numbers that pass from one layer to the next for a token
   std::uint64_t vocabulary = 0;
+  /// So many last layers share a cache. Across a cut, all of it would travel with each token.
+  std::size_t tied_layers = 0;
+
+  [[nodiscard]] bool may_cut_after(std::size_t count) const {
+    return count + tied_layers <= layers.size() || count == layers.size();
+  }
 };
 
 /// Returns the bytes of all weights.

@@ -52,6 +52,16 @@ TEST(Placement, SplitsNothingThatFitsEvenIfALenderIsFaster) {
   EXPECT_NEAR(tokens_per_s(model(), speed(5)), placement.tokens_per_s, 1e-9);
 }
 
+TEST(Placement, NeverCutsBetweenLayersThatShareACache) {
+  ModelShape tied = model();
+  tied.tied_layers = 12;
+  EXPECT_EQ(layers_of(placed(head(20), {lender("pi", 14)})), "desk:20 pi:8");
+  EXPECT_EQ(layers_of(std::get<Placement>(place(tied, kTokens, head(20), {lender("pi", 14)}))),
+            "desk:16 pi:12");
+  EXPECT_EQ(std::get<Shortfall>(place(tied, kTokens, head(20), {lender("pi", 10)})).bytes,
+            lender("pi", 12).bytes);
+}
+
 TEST(Placement, FillsTheFasterDevice) {
   EXPECT_EQ(layers_of(placed(head(20), {lender("pi", 20, 1)})), "desk:20 pi:8");
   EXPECT_EQ(layers_of(placed(head(20, 1), {lender("pc", 20)})), "desk:8 pc:20");
