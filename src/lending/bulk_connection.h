@@ -45,6 +45,8 @@ class SendWindow {
   static constexpr std::size_t kBytesMax = 2U << 20U;  ///< a receiver stores no more
   static constexpr Duration kQueueTime = std::chrono::milliseconds(40);
 
+  static constexpr Duration kShortestHolds = std::chrono::seconds(30);
+
   /// Returns how many more bytes may be sent now.
   [[nodiscard]] std::size_t room() const { return bytes_ - std::min(bytes_, under_way_); }
   void sent(std::size_t bytes) { under_way_ += bytes; }
@@ -60,6 +62,14 @@ class SendWindow {
   void observe(Duration round_trip, bool was_full) {
     shortest_ = std::min(shortest_, round_trip);
     if (!was_full) { return; }
+    // The path may have become longer (RFC 6817, 2.4.2). A small window empties the queue, so that
+    // the next pings measure the path alone.
+    if ((full_for_ += round_trip) > kShortestHolds) {
+      full_for_ = Duration::zero();
+      shortest_ = Duration::max();
+      bytes_ = kBytesMin;
+      return;
+    }
     const double wanted = to_seconds(shortest_ + kQueueTime);
     const double factor = std::clamp(wanted / std::max(to_seconds(round_trip), 1e-6), 0.5, 2.0);
     const auto scaled = static_cast<std::size_t>(static_cast<double>(bytes_) * factor);
@@ -70,6 +80,7 @@ class SendWindow {
   std::size_t bytes_ = 2 * kBytesMin;
   std::size_t under_way_ = 0;
   Duration shortest_ = Duration::max();
+  Duration full_for_{0};  // the sum of the round trips of a full window since `shortest_` began
 };
 
 /// The protocol behind a BulkStream. It reads from its socket at all times, so pings and the end

@@ -328,6 +328,13 @@ TEST(SendWindow, FillsALinkButNotItsQueue) {
   }
 }
 
+TEST(SendWindow, RecoversAfterThePathHasBecomeLonger) {
+  SendWindow window;
+  window.observe(from_seconds(0.01), false);
+  for (int round = 0; round < 400; ++round) { window.observe(from_seconds(0.1), true); }
+  EXPECT_EQ(window.room(), SendWindow::kBytesMax);
+}
+
 TEST(SendWindow, RefusesACreditForBytesThatWereNotSent) {
   SendWindow window;
   window.sent(10);
