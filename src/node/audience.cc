@@ -22,15 +22,12 @@ PeerDirectoryPtr Audience::among(PeerDirectoryPtr named) const {
   return std::make_shared<const PeerDirectory>(std::move(entries));
 }
 
-void Audience::learn(const membership::NameBook& cluster, std::string_view self) {
+void Audience::learn(const membership::NameBook& cluster) {
   if (!names_) { return; }
   for (const std::string& name : *names_) {
     const auto* const holder = cluster.find(name);
     if (holder == nullptr) { continue; }
-    const membership::Handover* const handover = cluster.handover_of(name);
-    const bool was_admitted_here =
-        handover != nullptr && handover->signer == self && handover->key == holder->key;
-    if (keys_.find(name) == nullptr || was_admitted_here) { keys_.bind(name, holder->key); }
+    if (keys_.find(name) == nullptr) { keys_.bind(name, holder->key); }
   }
 }
 

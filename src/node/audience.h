@@ -16,7 +16,7 @@ namespace murmur::node {
 /// every request to a peer needs an entry there.
 ///
 /// A member counts with the key that its name had first. If the name changes hands, the new key
-/// counts only if the user admitted that device on this node.
+/// does not count.
 class Audience {
  public:
   using Names = std::set<std::string, std::less<>>;
@@ -35,8 +35,8 @@ class Audience {
   [[nodiscard]] PeerDirectoryPtr among(PeerDirectoryPtr named) const;
   /// Takes the keys() of the last run, except those of names that it no longer has.
   void recall(const membership::NameBook& keys);
-  /// Takes the keys that it lacks from the cluster's names. `self` is this node's name.
-  void learn(const membership::NameBook& cluster, std::string_view self);
+  /// Takes the keys that it lacks from the cluster's names.
+  void learn(const membership::NameBook& cluster);
   /// Returns whether a member may see the prompts. Call learn() first.
   [[nodiscard]] bool includes(std::string_view name, std::string_view key) const;
 

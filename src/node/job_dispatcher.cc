@@ -161,7 +161,11 @@ std::optional<JobOwner> JobDispatcher::generated(Instant now, JobId job,
   if (found == jobs_.end() || !found->second.wanted) { return std::nullopt; }
   Job& running = found->second;
   if (delta.tokens > 0) {
-    if (running.first_token_at) { speeds_.wrote(delta.tokens, now - running.last_token_at); }
+    if (running.first_token_at) {
+      speeds_ = speeds(now);
+      wrote_at_ = now;
+      speeds_.wrote(delta.tokens, now - running.last_token_at);
+    }
     running.first_token_at = running.first_token_at.value_or(now);
     running.last_token_at = now;
     running.tokens += delta.tokens;

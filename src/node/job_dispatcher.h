@@ -114,7 +114,9 @@ class JobDispatcher {
   std::vector<JobOwner> start_waiting(Instant now, Effects& out);
 
   [[nodiscard]] const queueing::JobQueue& queue() const { return queue_; }
-  [[nodiscard]] const queueing::TokenSpeeds& speeds() const { return speeds_; }
+  [[nodiscard]] queueing::TokenSpeeds speeds(Instant now) const {
+    return speeds_.after(now - wrote_at_);
+  }
   /// The engine has another model.
   void forget_speeds() { speeds_ = {}; }
   /// Records the speeds of a finished job, from the engine's figures where it has them.
@@ -148,6 +150,7 @@ class JobDispatcher {
 
   queueing::JobQueue queue_;
   queueing::TokenSpeeds speeds_;
+  Instant wrote_at_;  // when it last measured the speed of writing
   EngineState engine_ = EngineState::Starting;
   bool has_read_ahead_ = false;  // in the last job that was completed
   bool is_loss_lasting_ = false;

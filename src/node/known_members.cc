@@ -203,11 +203,11 @@ moa::Member KnownMembers::describe(Instant now, const Candidate& node, std::size
 
 PeerTraits KnownMembers::own_traits(Instant now) const {
   PeerTraits own{model_key(engine_.model, engine_.model_hash), peers_.own_capacity(),
-                 engine_.parameters, dispatcher_.speeds().decode(), engine_.context_tokens};
-  own.prefill_tokens_per_s = dispatcher_.speeds().prefill();
+                 engine_.parameters, dispatcher_.speeds(now).decode(), engine_.context_tokens};
+  own.prefill_tokens_per_s = dispatcher_.speeds(now).prefill();
   if (own.capacity.total > 0) { return own; }
   own.capacity.total =
-      dispatcher_.speeds().decode() * static_cast<double>(dispatcher_.queue().slots());
+      dispatcher_.speeds(now).decode() * static_cast<double>(dispatcher_.queue().slots());
   own.capacity.own_share = dispatcher_.queue().own_load(now);
   return own;
 }

@@ -32,7 +32,7 @@ void NodeCore::on(Instant now, const ClusterEntered& input, Effects& /*out*/) {
   cluster_ = std::make_unique<ClusterState>(now, input, rng_.next(), slots, own_work_only_,
                                             *records_, *signatures_);
   audience_.recall(input.audience_keys);
-  audience_.learn(input.names, self_.name);
+  audience_.learn(input.names);
 }
 
 void NodeCore::on(Instant now, const ClusterMoved& input, Effects& out) {
@@ -58,7 +58,7 @@ void NodeCore::on(Instant now, const GossipHeard& input, Effects& out) {
   const membership::NameBook& names = cluster_->membership().names();
   const std::uint64_t changes_before = names.changes();
   const std::vector<PeerChange> changes = cluster_->hear(now, input.fact, out);
-  if (names.changes() != changes_before) { audience_.learn(names, self_.name); }
+  if (names.changes() != changes_before) { audience_.learn(names); }
   handle(now, changes, out);
   if (const auto* const removed = std::get_if<membership::MemberRemoved>(&input.fact)) {
     runs_.forget_member(removed->name);
@@ -145,8 +145,8 @@ SelfReport NodeCore::self_report(Instant now) const {
           .on_gpu = engine_.on_gpu,
           .can_think = engine_.can_think,
           .offered_mebibytes = engine_.offered_mebibytes,
-          .prefill_tokens_per_s = dispatcher_.speeds().prefill(),
-          .decode_tokens_per_s = dispatcher_.speeds().decode(),
+          .prefill_tokens_per_s = dispatcher_.speeds(now).prefill(),
+          .decode_tokens_per_s = dispatcher_.speeds(now).decode(),
           .own_share = dispatcher_.queue().own_load(now),
           .load = load(now),
           .memory = memory_};

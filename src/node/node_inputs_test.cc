@@ -462,7 +462,7 @@ TEST_F(ClusterNodeTest, OnlyItsAudienceBecomesItsPeers) {
   EXPECT_EQ(ask(8), (std::set<std::string>{"cellar", "garage"}));
 }
 
-TEST_F(ClusterNodeTest, ANameInItsAudienceDoesNotPassToAnotherKeyUnlessItsUserAdmitsThat) {
+TEST_F(ClusterNodeTest, ANameInItsAudienceDoesNotPassToAnotherKey) {
   start({}, Audience({"cellar"}));
   meet("cellar", 2);
   tell(GossipHeard{membership::MemberRemoved{"cellar"}});  // any member can order this
@@ -475,7 +475,8 @@ TEST_F(ClusterNodeTest, ANameInItsAudienceDoesNotPassToAnotherKeyUnlessItsUserAd
   gossip(gossip::Dead{incarnation_, "cellar", "cellar"});
   tell(GossipHeard{membership::DeviceAdmitted{"cellar"}});
   meet("cellar", 8);
-  EXPECT_EQ(ask(3), std::set<std::string>{"cellar"});
+  EXPECT_TRUE(core_->cluster()->peer_info("cellar")->genuine);
+  EXPECT_EQ(core_->peers().size(), 0U);
 }
 
 TEST_F(ClusterNodeTest, APeerThatLeftIsNotAskedUntilItComesBack) {

@@ -59,6 +59,10 @@ void RunClient::finish(const moa::Run& run, moa::Answer&& answer,
     remarks.insert(remarks.end(), more_remarks.begin(), more_remarks.end());
   }
   prompt::GenerationEnd& end = answer.written;
+  if (answer.reading) {  // all that the readers read and wrote led to the answer
+    end.usage.prompt_tokens = static_cast<std::uint32_t>(std::min<std::uint64_t>(
+        end.usage.prompt_tokens + run.record().helping_tokens(), UINT32_MAX));
+  }
   end.finish = answer.finish;
   reply.end = std::move(end);
   out.actions.emplace_back(std::move(reply));

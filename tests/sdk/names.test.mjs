@@ -94,12 +94,13 @@ test('a name stays with its key until the user or its owner gives it up', async 
     const device = await joiningNode(t, 'pi', 'desk', model(t));
     const waits = async () => (await view(desk)).join_requests.some(({ name }) => name === 'pi');
     await eventually(waits, 'desk shows the device', slow);
+    await assert.rejects(murmur(desk, 'admit', device.digits), /belongs to another device/);
     await murmur(desk, 'admit', device.digits);
     pi = await device.confirm();
     await knows(attic, pi);
     await knows(desk, pi);
     assert.match(log(attic), /the name pi now belongs to a new device, which was admitted on desk/);
-    assert.deepEqual((await desk.health()).peers.up, ['pi']);
+    assert.deepEqual((await desk.health()).peers.up, [], 'the right to get prompts stays behind');
   });
 });
 

@@ -77,6 +77,9 @@ inline constexpr auto kClusterWordings = std::to_array<Wording>({
                        "murmur join shows there"},
     {"digits_twice", "two devices show these digits, which may be an attack; end murmur join on "
                      "the new device and start it again"},
+    {"name_is_taken", "the name {name} belongs to another device, which loses it if you admit "
+                      "this one; admit it once more if it replaces that device, and otherwise "
+                      "join with another --name"},
     {"removal_under_way", "another member is being removed"},
     {"removal_of_self", "this is the device itself: murmur leave takes it out"},
     {"no_such_member", "the cluster has no member {node}; murmur peers lists the names"},

@@ -64,8 +64,8 @@ void say(const std::string& text) {
 class AdmissionDialog {
  public:
   /// With `stays_here`, it looks only for a cluster on this machine.
-  AdmissionDialog(const std::string& name, bool stays_here)
-      : joiner_(name, crypto::AgreementKey::generate(), random_nonce()),
+  AdmissionDialog(pairing::Joiner joiner, bool stays_here)
+      : joiner_(std::move(joiner)),
         stays_here_(stays_here),
         timer_(context_),
         input_flags_(::fcntl(STDIN_FILENO, F_GETFL)),
@@ -198,6 +198,18 @@ class AdmissionDialog {
   bool asked_again_ = false;
 };
 
+/// Binds the digits to the key with which the node will sign, if it has one.
+pairing::Joiner joiner_for(const std::string& name, const std::string& data_folder) {
+  crypto::AgreementKey key = crypto::AgreementKey::generate();
+  std::string nonce = random_nonce();
+  if (auto folder = daemon::DataFolder::open(data_folder)) {
+    if (const Result<crypto::Identity> identity = folder->identity()) {
+      nonce = pairing::nonce_for(key.public_key(), identity->public_key());
+    }
+  }
+  return {name, std::move(key), std::move(nonce)};
+}
+
 /// Returns the name that the node will have in its cluster.
 std::string coming_name(const daemon::NodeConfig& config) {
   if (!config.name.empty()) { return config.name; }
@@ -233,7 +245,9 @@ Result<void> check_ready_to_join(const daemon::NodeConfig& config) {
 
 Result<gossip::JoinToken, int> token_from_nearby(const daemon::NodeConfig& config) {
   const bool stays_here = net::is_loopback(config.cluster.wanted_address);
-  auto token = AdmissionDialog(coming_name(config), stays_here).run();
+  auto token =
+      AdmissionDialog(joiner_for(coming_name(config), config.cluster.data_folder), stays_here)
+          .run();
   if (!token) { return report("join", token.error().message, kUsage); }
   return *std::move(token);
 }

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <span>
@@ -104,6 +105,8 @@ struct DeviceAdmitted {
   std::uint32_t unix_time_s = 0;
   /// Returns a name as the user would have seen it. Null: unchanged.
   std::string (*shorten)(std::string_view name) = nullptr;
+  /// Returns whether a key may be that device's. Null: any may.
+  std::function<bool(std::string_view key)> may_have = nullptr;
 };
 /// next_deadline() has come.
 struct DeadlineReached {};

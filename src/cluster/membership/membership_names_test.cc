@@ -362,6 +362,14 @@ TEST_F(SignedCluster, RemovingAMemberFreesItsName) {
   EXPECT_TRUE(cluster_.run_until([&] { return pi_is(kOtherKey); }, 2s));
 }
 
+TEST_F(SignedCluster, AnAdmissionHoldsForNoOtherKey) {
+  stop(kPi);
+  cluster_.tell(kAttic,
+                DeviceAdmitted{"pi", clock(), nullptr, [](std::string_view) { return false; }});
+  cluster_.tell(start("pi", kOtherKey, 30), JoinWanted{{endpoint(2)}});
+  EXPECT_FALSE(cluster_.run_until([&] { return pi_is(kOtherKey); }, 60s));
+}
+
 TEST_F(SignedCluster, AnAdmittedDeviceGetsItsOldNameAlsoOnAMemberThatWasOff) {
   stop(kShed);
   stop(kPi);

@@ -251,6 +251,7 @@ void NameGuard::admit_if_expected(Instant now, const gossip::Alive& claim, const
                                   Effects& out) {
   std::erase_if(admissions_, [now](const Admission& it) { return it.until <= now; });
   const auto admission = std::ranges::find_if(admissions_, [&](const Admission& it) {
+    if (it.device.may_have && !it.device.may_have(key)) { return false; }
     const auto shorten = it.device.shorten;
     return it.device.name == (shorten != nullptr ? shorten(claim.node) : std::string(claim.node));
   });

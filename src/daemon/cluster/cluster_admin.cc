@@ -133,10 +133,12 @@ void ClusterAdmin::rotate_key(std::function<void(Result<http::KeyRotation>)> don
 Result<std::string> ClusterAdmin::admit(std::string_view digits) {
   if (!gossip_.has_entered()) { return still_loading(); }
   if (!join_requests_) { return open_to_all(); }
-  const Result<pairing::JoinRequest> admitted = join_requests_->admit(digits);
+  const Result<pairing::Reveal> admitted =
+      join_requests_->admit(digits, state().membership().names());
   if (!admitted) { return admitted.error(); }
   loop_.tell(node::GossipHeard{
-      membership::DeviceAdmitted{admitted->name, unix_time_s(), pairing::clear_name}});
+      membership::DeviceAdmitted{admitted->name, unix_time_s(), pairing::clear_name,
+                                 std::bind_front(pairing::may_sign_with, *admitted)}});
   return Result<std::string>(boost::system::in_place_value, admitted->name);
 }
 

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <utility>
 
+#include "base/say.h"
 #include "net/asio.h"
 
 namespace murmur::daemon {
@@ -61,12 +62,24 @@ std::vector<pairing::JoinRequest> JoinRequests::waiting() const {
   return admitter_.requests(steady_time());
 }
 
-Result<pairing::JoinRequest> JoinRequests::admit(std::string_view digits) {
+Result<pairing::Reveal> JoinRequests::admit(std::string_view digits,
+                                            const membership::NameBook& names) {
   std::string plain(digits);
   std::erase(plain, ' ');
-  auto admitted = admitter_.admit(steady_time(), plain);
-  if (admitted) { spdlog::info("{} may join the cluster", admitted->name); }
-  return admitted;
+  const Instant now = steady_time();
+  const pairing::Reveal* const device = admitter_.reveal_of(now, plain);
+  if (device == nullptr) { return admitter_.admit(now, plain).error(); }
+  const auto loses_name = [device](const auto& holder) {
+    return pairing::clear_name(holder.first) == device->name &&
+           device->nonce != pairing::nonce_for(device->public_key, holder.second.key);
+  };
+  if (std::ranges::any_of(names.holders(), loses_name) &&
+      std::exchange(warned_, device->nonce) != device->nonce) {
+    return Error{say("name_is_taken", device->name)};
+  }
+  if (const auto admitted = admitter_.admit(now, plain); !admitted) { return admitted.error(); }
+  spdlog::info("{} may join the cluster", device->name);
+  return *device;
 }
 
 }  // namespace murmur::daemon

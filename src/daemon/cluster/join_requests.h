@@ -9,6 +9,7 @@
 
 #include "base/result.h"
 #include "cluster/gossip/join_token.h"
+#include "cluster/membership/name_book.h"
 #include "net/crypto/aes_gcm.h"
 #include "net/pairing/pairing.h"
 #include "net/peer/pairing_sockets.h"
@@ -28,8 +29,10 @@ class JoinRequests {
   void listen(const std::vector<net::OwnAddress>& networks);
 
   [[nodiscard]] std::vector<pairing::JoinRequest> waiting() const;
-  /// Admits the device that shows these digits; spaces in them are ignored.
-  [[nodiscard]] Result<pairing::JoinRequest> admit(std::string_view digits);
+  /// Admits the device that shows these digits; spaces in them are ignored. If another key has its
+  /// name among `names`, the first call only returns a warning.
+  [[nodiscard]] Result<pairing::Reveal> admit(std::string_view digits,
+                                              const membership::NameBook& names);
 
  private:
   [[nodiscard]] std::optional<std::string> answer(std::string_view datagram);
@@ -40,6 +43,7 @@ class JoinRequests {
   crypto::RandomNonces nonces_;
   pairing::Admitter admitter_;
   std::vector<pairing::JoinRequest> announced_;
+  std::string warned_;  // the nonce of the device that the last warning was about
   std::vector<net::PairingListener> listeners_;
 };
 

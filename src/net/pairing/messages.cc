@@ -120,6 +120,23 @@ std::string hash_of(const Offer& offer, const Reveal& reveal) {
 
 }  // namespace
 
+namespace {
+constexpr std::string_view kNamesKey = "key1";
+}  // namespace
+
+std::string nonce_for(std::string_view public_key, std::string_view identity) {
+  crypto::Sha256 hash;
+  hash.add("murmur pairing identity");
+  hash.add(public_key);
+  hash.add(identity);
+  return (std::string(kNamesKey) + hash.finish()).substr(0, kPairingNonceBytes);
+}
+
+bool may_sign_with(const Reveal& reveal, std::string_view identity) {
+  return !reveal.nonce.starts_with(kNamesKey) ||
+         reveal.nonce == nonce_for(reveal.public_key, identity);
+}
+
 std::string commitment_to(const Reveal& reveal) {
   return hash_of({"murmur joiner 1", reveal.public_key, reveal.nonce, reveal.name});
 }

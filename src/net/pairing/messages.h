@@ -53,6 +53,12 @@ using Message = std::variant<Hello, Offer, Reveal, Admitted>;
 /// clear_name().
 [[nodiscard]] std::optional<Message> parse_datagram(std::string_view datagram);
 
+/// Returns the nonce of a device that will sign with the key `identity`. Its digits then hold for
+/// that key alone. `public_key` is that of its Reveal, which is new and secret until then.
+[[nodiscard]] std::string nonce_for(std::string_view public_key, std::string_view identity);
+/// Returns false if the device has named another key so. One of an earlier release names none.
+[[nodiscard]] bool may_sign_with(const Reveal& reveal, std::string_view identity);
+
 /// Returns the hash by which a device commits itself to what it will reveal.
 [[nodiscard]] std::string commitment_to(const Reveal& reveal);
 

@@ -52,6 +52,7 @@ std::optional<std::string> Admitter::hear(Instant now, std::uint64_t period,
   device->heard_at = now;
   if (!device->request) {
     device->request = JoinRequest{reveal->name, digits_of(device->offer, *reveal)};
+    device->reveal = *reveal;
   }
   if (!device->admitted) { return std::nullopt; }
   if (device->token.empty()) { device->token = token_for(*device, *reveal, token); }
@@ -99,6 +100,14 @@ std::vector<JoinRequest> Admitter::requests(Instant now) const {
     if (waits(now, device)) { waiting.push_back(*device.request); }
   }
   return waiting;
+}
+
+const Reveal* Admitter::reveal_of(Instant now, std::string_view digits) const {
+  const auto shows_them = [&](const Device& it) {
+    return waits(now, it) && it.request->digits == digits;
+  };
+  if (std::ranges::count_if(devices_, shows_them) != 1) { return nullptr; }
+  return &std::ranges::find_if(devices_, shows_them)->reveal;
 }
 
 Result<JoinRequest> Admitter::admit(Instant now, std::string_view digits) {

@@ -53,6 +53,8 @@ class Admitter {
 
   /// Returns the devices that wait for a person's decision.
   [[nodiscard]] std::vector<JoinRequest> requests(Instant now) const;
+  /// Returns what the one device that waits with these digits has revealed, or null.
+  [[nodiscard]] const Reveal* reveal_of(Instant now, std::string_view digits) const;
   /// Admits the device that shows these digits: it gets the token at its next datagram. The error
   /// is for the person.
   [[nodiscard]] Result<JoinRequest> admit(Instant now, std::string_view digits);
@@ -67,6 +69,7 @@ class Admitter {
     std::optional<JoinRequest> request = std::nullopt;  // once it has revealed itself
     bool admitted = false;
     std::string token = {};  // the datagram with it, once the device is admitted
+    Reveal reveal = {};
   };
 
   [[nodiscard]] Device* find(std::string_view commitment);
@@ -101,7 +104,7 @@ class Joiner {
   static constexpr Duration kCollectFor = std::chrono::milliseconds(1500);
   static constexpr std::size_t kClustersMax = 4;
 
-  /// `name` is the device's. `nonce` is random, with kPairingNonceBytes.
+  /// `name` is the device's. `nonce` is from nonce_for(), or random with kPairingNonceBytes.
   Joiner(const std::string& name, crypto::AgreementKey key, std::string nonce);
 
   /// Returns the datagrams to send to all members now, and then every kRepeatEvery.

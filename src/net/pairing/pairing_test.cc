@@ -82,6 +82,14 @@ TEST(Pairing, ADeviceGetsTheTokenOnceAPersonHasAdmittedItAtOneMember) {
   EXPECT_EQ(pi.found()[0].token->seeds, kitchen.token.seeds);
 }
 
+TEST(Pairing, ADeviceNamesTheKeyThatItWillSignWith) {
+  const Reveal reveal{"public", nonce_for("public", "its key"), "pi"};
+  EXPECT_EQ(reveal.nonce.size(), kPairingNonceBytes);
+  EXPECT_TRUE(may_sign_with(reveal, "its key"));
+  EXPECT_FALSE(may_sign_with(reveal, "another key"));
+  EXPECT_TRUE(may_sign_with({"public", std::string(kPairingNonceBytes, 'r'), "pi"}, "any key"));
+}
+
 TEST(Pairing, LostDatagramsOnlyDelayIt) {
   TestMember desk("desk", crypto::random_key());
   Joiner pi = device("pi");

@@ -1,5 +1,6 @@
 #include "node/queueing/service_times.h"
 
+#include <algorithm>
 #include <cmath>
 
 #include "base/result.h"
@@ -70,6 +71,14 @@ void TokenSpeeds::record(std::uint32_t prompt_tokens, Duration prefill_time,
   blend(prefill_, prompt_tokens, prefill_time);
   // The first token counts as part of the prefill.
   blend(decode_, completion_tokens > 0 ? completion_tokens - 1 : 0, decode_time);
+  best_decode_ = std::max(best_decode_, decode_);
+}
+
+TokenSpeeds TokenSpeeds::after(Duration idle) const {
+  constexpr Duration kForgottenAfter = std::chrono::minutes(10);
+  TokenSpeeds speeds = *this;
+  if (idle > kForgottenAfter) { speeds.decode_ = std::max(decode_, best_decode_); }
+  return speeds;
 }
 
 void ArrivalRate::record(Instant now, double amount) {

@@ -71,12 +71,17 @@ class TokenSpeeds {
   void record(std::uint32_t prompt_tokens, Duration prefill_time, std::uint32_t completion_tokens,
               Duration decode_time);
 
+  /// Returns the speeds after so long without a measurement. A node that was slow for a while gets
+  /// less work, and so no new measurement. So its best speed of writing counts again.
+  [[nodiscard]] TokenSpeeds after(Duration idle) const;
+
   [[nodiscard]] double prefill() const { return prefill_; }
   [[nodiscard]] double decode() const { return decode_; }
 
  private:
   double prefill_ = 0;
   double decode_ = 0;
+  double best_decode_ = 0;  // at the end of a job
   std::uint32_t tokens_lately_ = 0;
   Duration time_lately_{0};
 };

@@ -38,6 +38,14 @@ TEST(TokenSpeeds, ShowWithinTwoSecondsThatWritingBecameMuchSlower) {
   EXPECT_DOUBLE_EQ(speeds.decode(), 100);
 }
 
+TEST(TokenSpeeds, ASlowSpellIsForgottenAfterAWhile) {
+  TokenSpeeds speeds;
+  speeds.record(100, 1s, 101, 1s);
+  speeds.wrote(20, 2s);
+  EXPECT_DOUBLE_EQ(speeds.after(60s).decode(), 10);
+  EXPECT_DOUBLE_EQ(speeds.after(900s).decode(), 100);
+}
+
 TEST(TokenSpeeds, IgnoreSmallChangesWhileAJobRuns) {
   TokenSpeeds speeds;
   speeds.record(100, 1s, 101, 1s);
