@@ -26,7 +26,7 @@ add_library(utf8proc INTERFACE)
 target_include_directories(utf8proc SYSTEM INTERFACE ${UTF8PROC_INCLUDE_DIR})
 target_link_libraries(utf8proc INTERFACE ${UTF8PROC_LIBRARY})
 
-# libzip's CMake package requires its command-line tools, and uchardet has none.
+# libzip's CMake package requires its command-line tools, and uchardet and Gumbo have none.
 find_path(LIBZIP_INCLUDE_DIR zip.h REQUIRED)
 find_library(LIBZIP_LIBRARY zip REQUIRED)
 add_library(libzip INTERFACE)
@@ -38,6 +38,12 @@ find_library(UCHARDET_LIBRARY uchardet REQUIRED)
 add_library(uchardet INTERFACE)
 target_include_directories(uchardet SYSTEM INTERFACE ${UCHARDET_INCLUDE_DIR})
 target_link_libraries(uchardet INTERFACE ${UCHARDET_LIBRARY})
+
+find_path(GUMBO_INCLUDE_DIR gumbo.h REQUIRED)
+find_library(GUMBO_LIBRARY gumbo REQUIRED)
+add_library(libgumbo INTERFACE)
+target_include_directories(libgumbo SYSTEM INTERFACE ${GUMBO_INCLUDE_DIR})
+target_link_libraries(libgumbo INTERFACE ${GUMBO_LIBRARY})
 
 if(MURMUR_TESTS)
   find_package(GTest REQUIRED)

@@ -82,7 +82,7 @@ def lead_of(answers: list[Json]) -> int:
 
 
 def answers_to(engine: Api, slot: int, question: Json) -> list[Json]:
-    """Draws texts in pairs until one result leads. Lengths stand for times, which order a replay."""
+    """Draws texts in pairs until one result leads. Lengths stand for the times of a replay."""
     answers: list[Json] = []
     while len(answers) < TEXTS and (len(answers) % 2 == 1 or lead_of(answers) < LEAD):
         temperature = 0.7 if answers else 0

@@ -28,7 +28,7 @@ readonly BUILD_PACKAGES=(g++ cmake ninja-build ccache git ca-certificates
   libboost1.81-dev libboost-json1.81-dev libboost-url1.81-dev libcli11-dev libspdlog-dev libssl-dev
   libcurl4-openssl-dev libedit-dev libtomlplusplus-dev libutf8proc-dev libsqlite3-dev
   libicu-dev libxml2-dev libzip-dev libuchardet-dev libseccomp-dev libzstd-dev zlib1g-dev
-  poppler-utils poppler-data)
+  libgumbo-dev poppler-utils poppler-data)
 readonly TEST_PACKAGES=(libgtest-dev librapidcheck-dev curl openssl python3 python3-pip
   mesa-vulkan-drivers chromium-headless-shell)
 readonly ALL_PACKAGES=(clang-14 libclang-rt-14-dev mmdebstrap

@@ -1,3 +1,3 @@
 murmur_module(documents
   DEPENDS base json platform prompt document
-  LIBRARIES ICU::uc LibXml2::LibXml2 libzip uchardet)
+  LIBRARIES ICU::i18n ICU::uc LibXml2::LibXml2 libzip libgumbo ZLIB::ZLIB)

@@ -8,12 +8,15 @@
 #include "answers/prompt/token_estimate.h"
 #include "base/say.h"
 #include "base/text.h"
-#include "documents/markup/docx.h"
-#include "documents/markup/html.h"
+#include "documents/mail.h"
+#include "documents/markup/formats.h"
 #include "documents/pdf/pdf.h"
 #include "documents/text/characters.h"
 #include "documents/text/encoding.h"
+#include "documents/text/grid.h"
+#include "documents/text/markdown.h"
 #include "documents/text/text_builder.h"
+#include "platform/key_spelling.h"
 
 namespace murmur::extract {
 namespace {
@@ -27,6 +30,7 @@ Format format_of_name(std::string_view name) {
   if (is_among(ending, "md markdown mdown mdx rmd qmd")) { return Format::Markdown; }
   if (is_among(ending, "html htm xhtml")) { return Format::Html; }
   if (is_among(ending, "csv tsv tab")) { return Format::Table; }
+  if (is_among(ending, "eml mbox mht mhtml")) { return Format::Mail; }
   // These are source code, although they may begin like a web page.
   const bool is_template = is_among(ending, "php vue svelte jsp erb ejs hbs j2 jinja twig cshtml");
   return is_template ? Format::Verbatim : Format::Unknown;
@@ -35,6 +39,7 @@ Format format_of_name(std::string_view name) {
 Format format_of_type(std::string_view type) {
   if (is_among(type, "text/markdown text/x-markdown")) { return Format::Markdown; }
   if (is_among(type, "text/html application/xhtml+xml")) { return Format::Html; }
+  if (type == "message/rfc822") { return Format::Mail; }
   return is_among(type, "text/csv text/tab-separated-values") ? Format::Table : Format::Unknown;
 }
 
@@ -64,47 +69,140 @@ Error too_much_text() { return too_large(say("over_tokens", document::kTokensMax
 
 namespace {
 
-Result<document::Source> read_decoded(Decoded decoded, Hint::Format format) {
-  const bool is_open = format == Hint::Format::Unknown;
-  if (format == Hint::Format::Html || (is_open && looks_like_html(decoded.text))) {
-    Result<document::Source> page = read_html(decoded.text);
-    if (page) { page->gaps = std::move(decoded.notes); }
+/// Mail may be attached to mail so many times.
+constexpr int kAttachedDepthMax = 5;
+
+Result<document::Source> read_decoded(Decoded decoded, Format format) {
+  const bool is_open = format == Format::Unknown;
+  if (format == Format::Html || (is_open && looks_like_html(decoded.text))) {
+    TextBuilder out;
+    for (Sentence& note : decoded.notes) { out.note(std::move(note)); }
+    read_html(decoded.text, out);
+    Result<document::Source> page = out.finish();
+    if (page && trimmed(page->text).empty()) { return Error{say("file_web_page_empty")}; }
     return page;
   }
   document::Source source{.text = std::move(decoded.text), .gaps = std::move(decoded.notes)};
-  if (format == Hint::Format::Markdown) { source.headings = markdown_headings(source.text); }
-  if (format == Hint::Format::Table || (is_open && looks_like_table(source.text))) {
-    source.legend = table_header(source.text);
+  if (format == Format::Markdown) { find_markdown_headings(source); }
+  if (format == Format::Table || is_open) { find_csv_tables(source, !is_open); }
+  if (source.rows.empty()) { find_markdown_tables(source); }
+  return source;
+}
+
+/// Returns an error if the archive is none of the formats.
+Result<void> read_archive(Archive& archive, const TakeSheet& take, TextBuilder& out) {
+  std::string path = OfficePart(archive, "").first_of("officeDocument");
+  for (const char* usual : {"word/document.xml", "xl/workbook.xml", "ppt/presentation.xml"}) {
+    if (!archive.has(path)) { path = usual; }
+  }
+  if (path.ends_with(".bin")) { return Error{say("file_excel")}; }
+  if (archive.has(path)) {
+    const OfficePart main(archive, path);
+    contains(path, "workbook")       ? read_xlsx(main, take, out)
+    : contains(path, "presentation") ? read_pptx(main, out)
+                                     : read_docx(main, out);
+  } else if (archive.has("META-INF/container.xml")) {
+    read_epub(archive, out);
+  } else if (archive.tree_of("META-INF/manifest.xml").first("encryption-data").exists()) {
+    return Error{say("file_zip_locked")};
+  } else if (archive.has("content.xml")) {
+    read_open_document(archive, take, out);
+  } else if (archive.has("Index/Document.iwa")) {
+    return Error{say("file_iwork")};
+  } else {
+    return archive.has("[Content_Types].xml") ? damaged(say("format_word_or_zip"))
+                                              : Error{say("file_zip")};
+  }
+  if (archive.failure() && !out.is_full()) { return *archive.failure(); }
+  return {};
+}
+
+Result<document::Source> read_packed(Archive& archive) {
+  TextBuilder out;
+  const auto add_sheet = [&out](const std::string& name, Grid grid) {
+    if (!grid.rows().empty()) { out.add_heading(name, 1); }
+    out.add_table(std::move(grid));
+  };
+  if (const Result<void> read = read_archive(archive, add_sheet, out); !read) {
+    return read.error();
+  }
+  Result<document::Source> source = out.finish();
+  if (source && source->text.empty() && out.has_pictures()) {
+    return Error{say("file_only_pictures")};
   }
   return source;
 }
 
-Result<document::Source> read_any(std::string_view bytes, const Hint& hint) {
+/// Returns the sheet with this name, or the only one that has cells.
+Result<document::Source> read_sheet(Archive& archive, const std::string& wanted) {
+  constexpr std::size_t kNamesShownMax = 20;
+  std::vector<Sentence> names;
+  std::optional<Grid> chosen;
+  const auto take = [&](const std::string& name, Grid grid) {
+    if (grid.rows().empty() && !grid.is_full()) { return; }
+    if (names.size() < kNamesShownMax) { names.emplace_back(printable(utf8_prefix(name, 40))); }
+    if (wanted.empty() || is_same_key(name, wanted)) { chosen = std::move(grid); }
+  };
+  TextBuilder out;
+  if (const Result<void> read = read_archive(archive, take, out); !read) { return read.error(); }
+  if (names.empty()) { return Error{say("file_no_workbook")}; }
+  if (!chosen) { return Error{say("sheet_unknown", names)}; }
+  if (wanted.empty() && names.size() > 1) { return Error{say("sheet_not_chosen", names)}; }
+  chosen->fill_merged("");
+  if (chosen->is_full()) { return too_much_text(); }
+  return document::Source{.text = csv_of(*chosen), .gaps = out.gaps()};
+}
+
+Result<document::Source> read_checked(std::string_view bytes, const Hint& hint, int depth);
+
+Result<document::Source> read_any(std::string_view bytes, const Hint& hint, int depth) {
   if (hint.is_text && is_valid_utf8(bytes)) {
     Result<Decoded> decoded = decode(bytes, "");  // UTF-16 can be valid UTF-8 too
     return read_decoded(decoded ? *std::move(decoded) : Decoded{cleaned(bytes)}, hint.format);
   }
-  if (is_zip(bytes)) { return read_docx(bytes); }
+  if (is_zip(bytes)) {
+    std::optional<Archive> archive = Archive::open(bytes);
+    if (!archive) { return damaged(say("format_word_or_zip")); }
+    return hint.format == Format::Sheet ? read_sheet(*archive, hint.charset)
+                                        : read_packed(*archive);
+  }
   if (is_pdf(bytes)) { return read_pdf(bytes); }
   if (const auto refusal = unsupported_format(bytes)) { return *refusal; }
+  if (hint.format == Format::Mail || (hint.format == Format::Unknown && looks_like_mail(bytes))) {
+    if (depth == kAttachedDepthMax) { return Error{say("file_archive")}; }
+    TextBuilder out;
+    const auto read_attached = [depth](std::string_view file, const Hint& its) {
+      return read_checked(file, its, depth + 1);
+    };
+    read_mail(bytes, read_attached, out);
+    return out.finish();
+  }
   const std::string_view head = bytes.substr(0, 4096);
-  const bool is_markup = hint.format == Hint::Format::Html || trimmed(head).starts_with('<');
+  const bool is_markup = hint.format == Format::Html || trimmed(head).starts_with('<');
   Result<Decoded> decoded =
       decode(bytes, hint.charset.empty() && is_markup ? charset_in(head) : hint.charset);
   if (!decoded) { return decoded.error(); }
   return read_decoded(*std::move(decoded), hint.format);
 }
 
-}  // namespace
-
-Result<document::Source> extract(std::string_view bytes, const Hint& hint) {
+Result<document::Source> read_checked(std::string_view bytes, const Hint& hint, int depth) {
   const Error empty{say("file_empty")};
   if (bytes.empty()) { return empty; }
-  Result<document::Source> source = read_any(bytes, hint);
+  Result<document::Source> source = read_any(bytes, hint, depth);
   if (!source) { return source; }
   if (trimmed(source->text).empty()) { return empty; }
   if (prompt::estimated_tokens(source->text) > document::kTokensMax) { return too_much_text(); }
+  if (const std::size_t count = source->gaps.size(); count > kGapsMax) {
+    source->gaps.resize(kGapsMax);
+    source->gaps.back() = say("more_gaps", count - kGapsMax + 1);
+  }
   return source;
+}
+
+}  // namespace
+
+Result<document::Source> extract(std::string_view bytes, const Hint& hint) {
+  return read_checked(bytes, hint, 0);
 }
 
 namespace {

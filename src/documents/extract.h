@@ -18,6 +18,9 @@ struct Hint {
     Markdown = 'm',
     Html = 'h',
     Table = 't',
+    Mail = 'e',
+    /// The text is to be one sheet of a workbook, as CSV. `charset` is its name, or empty.
+    Sheet = 's',
   };
   Format format = Format::Unknown;
   /// The sender says that it is text, so valid UTF-8 is never taken for another kind of file.
@@ -33,6 +36,9 @@ struct Hint {
 /// Returns a short word for a command line. Equal bytes with equal words give equal documents.
 [[nodiscard]] std::string to_word(const Hint& hint);
 [[nodiscard]] Hint hint_from_word(std::string_view word);
+
+/// The most notes that a file has about its gaps.
+inline constexpr std::size_t kGapsMax = 16;
 
 // The message of each Error of extraction has the cause and the cure, to follow the file's name:
 // "is empty; ...".

@@ -17,9 +17,9 @@ std::string encoded(const std::string& text, const char* encoding) {
   return bytes.substr(0, static_cast<std::size_t>(size));
 }
 
-std::string legend_of(const std::string& table, std::string_view name = "a.csv") {
+std::string header_of(const std::string& table, std::string_view name = "a.csv") {
   const document::Source source = source_of_file(table, name);
-  return std::string(source.legend.in(source.text));
+  return source.tables.empty() ? "" : std::string(source.tables[0].header.in(source.text));
 }
 
 TEST(Extract, ReadsTextInTheUsualEncodings) {
@@ -116,14 +116,15 @@ TEST(Extract, FindsHeadingsOfMarkdownOutsideCode) {
   EXPECT_EQ(headings_of(source_of_file("# a comment\nx = 1\n", "a.py")), Texts{});
 }
 
-TEST(Extract, TheHeaderOfATableIsItsLegend) {
-  EXPECT_EQ(legend_of("name,age\r\nAda,36\r\n"), "name,age");
-  EXPECT_EQ(legend_of("sep=;\nStaff;;\n;;\nname;pay;town\nAda;1,5;Ely\n"), "name;pay;town");
-  EXPECT_EQ(legend_of("Staff list\n\n\"full\nname\"\tage\nAda\t36\n"), "\"full\nname\"\tage");
-  EXPECT_EQ(legend_of("town,2023,2024\nEly,5,6\n"), "town,2023,2024");
-  EXPECT_EQ(legend_of("Ada,36\nBob,41\n"), "");
-  EXPECT_EQ(legend_of("a,b,c\n1,2,3\n4,5,6\n7,8,9\n1,2,3\n", ""), "a,b,c");
-  EXPECT_EQ(legend_of("Well, yes, of course.\nNo.\n", ""), "");
+TEST(Extract, FindsTheHeaderOfATable) {
+  EXPECT_EQ(header_of("name,age\r\nAda,36\r\n"), "name,age");
+  EXPECT_EQ(header_of("sep=;\nStaff;;\n;;\nname;pay;town\nAda;1,5;Ely\n"), "name;pay;town");
+  EXPECT_EQ(header_of("Staff list\n\n\"full\nname\"\tage\nAda\t36\n"), "\"full\nname\"\tage");
+  EXPECT_EQ(header_of("town,2023,2024\nEly,5,6\n"), "town,2023,2024");
+  EXPECT_EQ(header_of("Who,Pay,\nname,gross,net\nAda,5,4\n"), "Who,Pay,\nname,gross,net");
+  EXPECT_EQ(header_of("Ada,36\nBob,41\n"), "");
+  EXPECT_EQ(header_of("a,b,c\n1,2,3\n4,5,6\n7,8,9\n1,2,3\n", ""), "a,b,c");
+  EXPECT_EQ(header_of("Well, yes, of course.\nNo.\n", ""), "");
 }
 
 TEST(Extract, ReadsWhatAWebPageShows) {
@@ -135,7 +136,7 @@ TEST(Extract, ReadsWhatAWebPageShows) {
       "<table><tr><th colspan=2>Port<th>Time<tr><td><p>Ely<td><td>9:10</table>End");
   EXPECT_EQ(source.text,
             "Tides\n\nHigh water\n\nFish & chips, 1 < 2\n10^3 on the 1st\n\n3. three\n4. four\n\n"
-            "a\n  b\n\nPort | | Time\nEly | | 9:10\n\nEnd");
+            "a\n  b\n\nPort | 〃Port | Time\nEly | | 9:10\n\nEnd");
   EXPECT_EQ(headings_of(source), (Texts{"Tides", "High water"}));
   EXPECT_FALSE(source.has_lines);
   EXPECT_TRUE(is_refused("<html><script>fill()</script>", "web page without text"));

@@ -18,7 +18,6 @@ using document::Span;
 
 constexpr std::size_t kSentenceBytesMax = 1000;
 constexpr std::size_t kSentenceJsonBytesMax = 16 * kSentenceBytesMax;
-constexpr std::size_t kGapsMax = 16;
 
 template <class T>
 concept Flat = std::has_unique_object_representations_v<T>;
@@ -93,9 +92,10 @@ struct Unpacker {
 /// The bindings fail to compile when a field is added, so that none is forgotten.
 void each_field(auto& document, auto& visit) {
   auto& [source, hash, tokens, passages, parts, postings] = document;
-  auto& [text, pages, headings, has_lines, legend, gaps] = source;
+  auto& [text, pages, headings, has_lines, levels, tables, rows, gaps] = source;
   const auto all = [&visit](auto&... fields) { (visit(fields), ...); };
-  all(text, pages, headings, has_lines, legend, gaps, hash, tokens, passages, parts, postings);
+  all(text, pages, headings, has_lines, levels, tables, rows, gaps);
+  all(hash, tokens, passages, parts, postings);
 }
 
 bool is_clean(std::string_view text) {
@@ -120,6 +120,9 @@ class PlaceCheck {
   }
   bool operator()(Span span) { return (*this)(span.begin) && (*this)(span.end); }
   bool operator()(const document::Passage& passage) { return (*this)(passage.span); }
+  bool operator()(const document::Table& table) {
+    return PlaceCheck(text_)(table.header) && (*this)(table.rows);
+  }
 
  private:
   std::string_view text_;
@@ -135,7 +138,8 @@ bool is_sound(const document::Source& source) {
   const std::string_view text = source.text;
   return text.size() <= document::kTextBytesMax && is_clean(text) &&
          ascend_in(text, source.pages) && ascend_in(text, source.headings) &&
-         PlaceCheck(text)(source.legend) && std::ranges::all_of(source.gaps, is_sentence);
+         ascend_in(text, source.tables) && ascend_in(text, source.rows) &&
+         std::ranges::all_of(source.gaps, is_sentence);
 }
 
 bool parts_cover_passages(const Document& document) {

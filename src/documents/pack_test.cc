@@ -15,7 +15,8 @@ Document two_pages() {
                           .pages = {0, 18},
                           .headings = {{0, 5}},
                           .has_lines = false,
-                          .legend = {7, 10},
+                          .tables = {{{7, 10}, {11, 16}}},
+                          .rows = {{7, 10}, {11, 16}},
                           .gaps = {"page 3 has no text"}});
 }
 
@@ -49,7 +50,8 @@ TEST(Pack, RejectsEachBrokenRule) {
       [](Document& d) { d.source.pages[1] = 999; },
       [](Document& d) { d.source.pages[0] = 19; },
       [](Document& d) { d.source.headings[0].begin = 1; },
-      [](Document& d) { d.source.legend.end = 6; },
+      [](Document& d) { d.source.tables[0].header.end = 6; },
+      [](Document& d) { d.source.rows[1].begin = 8; },
       [](Document& d) { d.source.gaps[0] = "\x1b[2J"; },
       [](Document& d) { d.passages.back().span.end = 999; },
       [](Document& d) { d.passages.back().span.begin = 0; },

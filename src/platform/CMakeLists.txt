@@ -1,1 +1,1 @@
-murmur_module(platform MOSTLY_WAITS DEPENDS base LIBRARIES ICU::uc)
+murmur_module(platform MOSTLY_WAITS DEPENDS base LIBRARIES ICU::uc uchardet)

@@ -1,8 +1,11 @@
 #include "platform/csv.h"
 
 #include <algorithm>
+#include <span>
+#include <tuple>
 #include <utility>
 
+#include "base/mime.h"
 #include "base/text.h"
 #include "platform/key_spelling.h"
 
@@ -16,6 +19,16 @@ std::size_t closing_quote(std::string_view text, std::size_t opening) {
     at = text.find('"', at + 2);
   }
   return at;
+}
+
+/// Returns whether each line has as many tabs as the first. Such lines are rows of their own, and
+/// the quotes that seem to join them are text, such as an inch mark.
+bool are_rows(std::string_view lines) {
+  const auto tabs = std::ranges::count(lines.substr(0, lines.find('\n')), '\t');
+  while (!lines.empty()) {
+    if (std::ranges::count(take_before(lines, "\n"), '\t') != tabs) { return false; }
+  }
+  return true;
 }
 
 std::string with_single_quotes(std::string_view doubled) {
@@ -79,10 +92,20 @@ void CsvReader::add_cell(CsvRow& row) {
 
 CsvRow CsvReader::next_row() {
   CsvRow row{.line = line_};
+  const std::string_view text = rest_;
   for (bool goes_on = true; goes_on;) {
     add_cell(row);
     goes_on = !at_end() && rest_.front() != '\n';
     if (!at_end()) { rest_.remove_prefix(1); }
+  }
+  const auto has_tab = [](const std::string& cell) { return cell.find('\t') != cell.npos; };
+  if (separator_ == '\t' && line_ > row.line && std::ranges::any_of(row.cells, has_tab) &&
+      are_rows(text.substr(0, text.size() - rest_.size()))) {
+    rest_ = text;
+    line_ = row.line;
+    row = CsvReader(take_before(rest_, "\n"), separator_).next_row();
+    row.line = line_;
+    row.unclosed_line = 0;
   }
   ++line_;
   return row;
@@ -110,6 +133,138 @@ std::string csv_text_cell(std::string_view text, bool in_quotes) {
   // A spreadsheet may also split at semicolons and tabs.
   if (!in_quotes && safe.find_first_of(",;\t\"\r\n") == std::string::npos) { return safe; }
   return csv_quoted(safe);
+}
+
+std::vector<std::size_t> columns_named(const CsvRow& row, const std::string& name) {
+  std::vector<std::size_t> exact;
+  std::vector<std::size_t> similar;
+  for (std::size_t i = 0; i < row.cells.size(); ++i) {
+    if (is_same_key(row.cells[i], name)) { (row.cells[i] == name ? exact : similar).push_back(i); }
+  }
+  return exact.empty() ? similar : exact;
+}
+
+namespace {
+
+constexpr std::size_t kSampleRows = 50;
+
+/// The first rows with text, if they are split at one separator. Each might be the header.
+using Sample = std::vector<TableHead>;
+
+Sample sample_of(std::string_view text, char separator, bool skips_first) {
+  Sample sample;
+  CsvReader reader(text, separator);
+  if (skips_first) { (void)reader.next_row(); }
+  for (bool follows_blank = false; !reader.at_end() && sample.size() < kSampleRows;) {
+    CsvRow row = reader.next_row();
+    const bool is_blank = used_cells(row) == 0;
+    if (!is_blank) {
+      sample.push_back(
+          {separator, text.size() - reader.rest().size(), std::move(row), follows_blank});
+    }
+    follows_blank = is_blank;
+  }
+  return sample;
+}
+
+/// Returns whether several rows from this one on are equally wide. In a single column of texts with
+/// commas they are not, or a space follows each comma.
+bool is_grid_from(const Sample& sample, std::size_t first) {
+  const auto is_alike = [&](const TableHead& head) {
+    return head.row.cells.size() == sample[first].row.cells.size() &&
+           (head.row.cells.size() > 2 || !head.row.sources.back().starts_with(' '));
+  };
+  return first + 1 < sample.size() &&
+         std::ranges::all_of(std::span(sample).subspan(first), is_alike);
+}
+
+/// Returns the first row that is no title. A spreadsheet fills a title's row with empty cells, and
+/// people leave a blank line below it.
+std::size_t first_below_titles(const Sample& sample) {
+  std::size_t widest = 0;
+  for (const TableHead& head : sample) { widest = std::max(widest, used_cells(head.row)); }
+  bool has_bare_title = false;
+  for (std::size_t i = 0; i < sample.size(); ++i) {
+    const CsvRow& row = sample[i].row;
+    const std::size_t used = used_cells(row);
+    if (used < widest && used * 2 <= row.cells.size()) { continue; }
+    if (row.cells.size() == 1) {
+      has_bare_title = true;
+      continue;
+    }
+    return !has_bare_title || sample[i].follows_blank || is_grid_from(sample, i) ? i : 0;
+  }
+  return 0;
+}
+
+/// Returns whether the rows above one can be titles: they are narrower, or a few that a blank line
+/// sets apart. Otherwise a cell that equals a missing column's name would hide the rows above it.
+bool has_only_titles_above(const Sample& sample, std::size_t index) {
+  constexpr std::size_t kWideTitlesMax = 5;
+  const CsvRow& row = sample[index].row;
+  const auto is_narrower = [&](const TableHead& above) {
+    return used_cells(above.row) < used_cells(row);
+  };
+  const auto end = sample.begin() + static_cast<std::ptrdiff_t>(index);
+  return std::all_of(sample.begin(), end, is_narrower) ||
+         (index <= kWideTitlesMax && sample[index].follows_blank);
+}
+
+/// Returns the first row with all names. A title may be a column's name, so rows of several cells
+/// have priority.
+std::optional<std::size_t> first_with(const Sample& sample, const std::vector<std::string>& names) {
+  std::optional<std::size_t> found;
+  for (std::size_t i = 0; i < sample.size(); ++i) {
+    const CsvRow& row = sample[i].row;
+    const auto is_missing = [&](const auto& name) { return columns_named(row, name).empty(); };
+    if (std::ranges::any_of(names, is_missing) || !has_only_titles_above(sample, i)) { continue; }
+    if (used_cells(row) > 1) { return i; }
+    if (!found) { found = i; }
+  }
+  return found;
+}
+
+/// Returns how well a header fits the rows below it; more is better.
+auto fit_of(const Sample& sample, std::size_t head) {
+  const std::size_t width = sample[head].row.cells.size();
+  const auto rows =
+      std::count_if(sample.begin() + static_cast<std::ptrdiff_t>(head), sample.end(),
+                    [width](const TableHead& other) { return other.row.cells.size() == width; });
+  return std::tuple(width > 1, rows, width);
+}
+
+std::optional<TableHead> best_head(const std::vector<Sample>& samples,
+                                   const std::vector<std::string>& names) {
+  const Sample* best = nullptr;
+  std::size_t best_row = 0;
+  for (const Sample& sample : samples) {
+    if (sample.empty()) { continue; }
+    const auto row = names.empty() ? first_below_titles(sample) : first_with(sample, names);
+    // With one column, the first separator is as good as any.
+    if (!row || (best != nullptr && sample[*row].row.cells.size() == 1)) { continue; }
+    if (best == nullptr || fit_of(sample, *row) > fit_of(*best, best_row)) {
+      best = &sample;
+      best_row = *row;
+    }
+  }
+  if (best == nullptr) { return std::nullopt; }
+  return (*best)[best_row];
+}
+
+}  // namespace
+
+std::optional<TableHead> find_table_head(std::string_view text,
+                                         const std::vector<std::string>& names) {
+  std::vector<Sample> samples;
+  const char named = named_separator(text.substr(0, text.find('\n')));
+  if (std::string_view(",;\t|").find(named) != std::string_view::npos) {
+    samples.push_back(sample_of(text, named, true));
+  } else {
+    for (const char separator : {',', ';', '\t'}) {
+      samples.push_back(sample_of(text, separator, false));
+    }
+  }
+  return best_head(samples, names);
 }
 
 }  // namespace murmur

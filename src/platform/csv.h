@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -42,6 +43,22 @@ class CsvReader {
   char separator_;
   std::size_t line_ = 1;
 };
+
+/// The row that names a table's columns.
+struct TableHead {
+  char separator = ',';
+  std::size_t end = 0;  ///< the offset of the row after it
+  CsvRow row = {};
+  bool follows_blank = false;  ///< the row above it has no text
+};
+
+/// Finds the separator, and the header below any titles, in the first lines of a table. The header
+/// must have all `names`. Its `row.sources` point into the text.
+[[nodiscard]] std::optional<TableHead> find_table_head(std::string_view text,
+                                                       const std::vector<std::string>& names = {});
+
+/// Returns the cells with this name. Capitals and spaces around it count only if several fit.
+[[nodiscard]] std::vector<std::size_t> columns_named(const CsvRow& row, const std::string& name);
 
 /// Returns the separator that a line such as "sep=;" names for Excel, or 0 for any other line.
 [[nodiscard]] char named_separator(std::string_view line);

@@ -2,6 +2,7 @@
 
 #include <poll.h>
 #include <sys/stat.h>
+#include <uchardet/uchardet.h>
 #include <unicode/ucnv.h>
 #include <unistd.h>
 
@@ -15,6 +16,7 @@
 #include <system_error>
 #include <utility>
 
+#include "base/mime.h"
 #include "base/text.h"
 #include "platform/files.h"
 
@@ -173,13 +175,16 @@ Result<void> TextDecoder::convert_line() {
   if (!is_valid && has_binary_controls(line_)) {
     return Error{std::string(kBinary) + "control bytes" + kExportAsText};
   }
-  if (!legacy_) { legacy_ = std::make_unique<Converter>("WINDOWS-1252", 1); }
+  if (!legacy_) { legacy_ = std::make_unique<Converter>(legacy_name_.c_str(), 1); }
   std::string bytes = line_;
   std::string text = legacy_->take(bytes);
-  if (!looks_like_other_script(line_) && text.find(kUnconverted) == std::string::npos) {
+  const bool is_western = legacy_name_ == kWesternEncoding;
+  const bool fits = bytes.empty() && text.find(kUnconverted) == std::string::npos;
+  if (fits && !(is_western && looks_like_other_script(line_))) {
     line_ = std::move(text);
   } else if (!is_valid) {
-    return Error{std::string(" is not in UTF-8, UTF-16 or Windows-1252") + kSaveAsUtf8};
+    return Error{" is not in UTF-8, UTF-16 or " + (is_western ? "Windows-1252" : legacy_name_) +
+                 kSaveAsUtf8};
   }
   return {};
 }
@@ -221,6 +226,60 @@ std::optional<WideEncoding> wide_encoding_of(std::string_view head) {
   if (is_latin(0, 1) && is_latin(2, 3)) { return kLittleEndian; }
   if (is_latin(1, 0) && is_latin(3, 2)) { return kBigEndian; }
   return std::nullopt;
+}
+
+std::string encoding_named(std::string_view label) {
+  std::string name = header_token(label);
+  if (name == "gb2312" || name == "gbk") { return "gb18030"; }
+  if (name == "euc-kr" || name == "uhc" || name == "ks_c_5601-1987") { return "windows-949"; }
+  if (name == "big5") { return "big5-hkscs"; }
+  if (name == "iso-8859-9") { return "windows-1254"; }
+  const bool is_western = name == "iso-8859-1" || name == "latin1" || name.ends_with("ascii");
+  return is_western ? std::string(kWesternEncoding) : name;
+}
+
+bool is_known_encoding(const std::string& encoding) {
+  UErrorCode status = U_ZERO_ERROR;
+  const icu::LocalUConverterPointer converter(ucnv_open(encoding.c_str(), &status));
+  return !encoding.empty() && U_SUCCESS(status) != 0;
+}
+
+void add_telling_sample(std::string_view bytes, std::string& sample) {
+  constexpr std::size_t kSampleBytes = 64U << 10U;
+  constexpr std::size_t kBytesBefore = 200;
+  const auto is_beyond_ascii = [](char byte) { return static_cast<unsigned char>(byte) >= 0x80; };
+  while (!bytes.empty() && sample.size() < kSampleBytes) {
+    const std::string_view line = take_before(bytes, "\n");
+    const auto first =
+        static_cast<std::size_t>(std::ranges::find_if(line, is_beyond_ascii) - line.begin());
+    if (first == line.size()) { continue; }
+    sample.append(line.substr(first - std::min(first, kBytesBefore), kSampleBytes)).append("\n");
+  }
+}
+
+std::string guess_encoding(std::string_view sample) {
+  std::size_t sequences = 0;
+  std::size_t strays = 0;
+  std::size_t letters = 0;
+  for (std::string_view rest = sample; !rest.empty();) {
+    const auto lead = static_cast<unsigned char>(rest.front());
+    const std::size_t length = sequence_at_start(rest);
+    if (lead >= 0x80) { ++(length > 0 ? sequences : strays); }
+    if (lead >= 0xB0) { ++letters; }
+    rest.remove_prefix(std::max<std::size_t>(length, 1));
+  }
+  if (sequences >= 2 * strays) { return {}; }
+  // A few accents or quotation marks fit many code pages, of which the western one is most likely.
+  if (letters < 8 && !looks_like_other_script(sample)) { return std::string(kWesternEncoding); }
+  const std::unique_ptr<uchardet, void (*)(uchardet_t)> detector(uchardet_new(), uchardet_delete);
+  uchardet_handle_data(detector.get(), sample.data(), sample.size());
+  uchardet_data_end(detector.get());
+  std::string name = encoding_named(uchardet_get_charset(detector.get()));
+  // Only the code pages of Windows have letters and signs here.
+  const bool has_windows_bytes = std::ranges::any_of(
+      sample, [](char byte) { return (static_cast<unsigned char>(byte) & 0xE0U) == 0x80U; });
+  if (name == "iso-8859-2" && has_windows_bytes) { return "windows-1250"; }
+  return name.starts_with("utf") || !is_known_encoding(name) ? std::string(kWesternEncoding) : name;
 }
 
 bool looks_like_utf8(std::string_view line) {
@@ -284,9 +343,8 @@ ssize_t read_chunk(int descriptor, std::string& chunk) {
   }
 }
 
-Result<void> read_all_lines(int descriptor, std::size_t bytes_max, Alphabet alphabet,
+Result<void> read_all_lines(int descriptor, std::size_t bytes_max, TextDecoder& decoder,
                             std::string& text) {
-  TextDecoder decoder(SIZE_MAX, alphabet);
   std::string chunk(kTextChunkBytes, '\0');
   for (std::size_t total = 0;;) {
     const ssize_t bytes = read_chunk(descriptor, chunk);
@@ -303,8 +361,10 @@ Result<void> read_all_lines(int descriptor, std::size_t bytes_max, Alphabet alph
 
 }  // namespace
 
-Result<std::string> decode_text(std::string_view bytes, Alphabet alphabet) {
+Result<std::string> decode_text(std::string_view bytes, Alphabet alphabet,
+                                std::string_view assumed) {
   TextDecoder decoder(SIZE_MAX, alphabet);
+  decoder.assume(std::string(assumed));
   decoder.add(bytes);
   decoder.finish();
   std::string text;
@@ -313,10 +373,12 @@ Result<std::string> decode_text(std::string_view bytes, Alphabet alphabet) {
 }
 
 Result<std::string> read_text(int descriptor, const std::string& name, std::size_t bytes_max,
-                              Alphabet alphabet) {
+                              Alphabet alphabet, std::string_view assumed) {
   try {
+    TextDecoder decoder(SIZE_MAX, alphabet);
+    decoder.assume(std::string(assumed));
     std::string text;
-    const Result<void> read = read_all_lines(descriptor, bytes_max, alphabet, text);
+    const Result<void> read = read_all_lines(descriptor, bytes_max, decoder, text);
     if (!read) { return Error{name + ": " + read.error().message}; }
     return {boost::system::in_place_value, std::move(text)};
   } catch (const std::bad_alloc&) {  // a small device may have less memory than the limit
@@ -341,7 +403,7 @@ Result<std::string> read_bytes(int descriptor, const std::string& name, std::siz
 }
 
 Result<std::string> read_text_file(const std::string& path, std::size_t bytes_max,
-                                   Alphabet alphabet) {
+                                   Alphabet alphabet, std::string_view assumed) {
   const auto close = [](std::FILE* open) { std::fclose(open); };
   const std::unique_ptr<std::FILE, decltype(close)> file(std::fopen(path.c_str(), "re"), close);
   struct stat status {};
@@ -352,7 +414,7 @@ Result<std::string> read_text_file(const std::string& path, std::size_t bytes_ma
   if (std::cmp_greater(status.st_size, bytes_max)) {
     return Error{path + ": " + over_limit(bytes_max).message};
   }
-  return read_text(::fileno(file.get()), path, bytes_max, alphabet);
+  return read_text(::fileno(file.get()), path, bytes_max, alphabet, assumed);
 }
 
 Result<std::string> read_private_text_file(const std::string& path, std::size_t bytes_max) {

@@ -6,10 +6,13 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "base/result.h"
 
 namespace murmur {
+
+inline constexpr std::string_view kWesternEncoding = "windows-1252";
 
 /// The characters that carry meaning in a kind of text.
 enum class Alphabet {
@@ -19,7 +22,8 @@ enum class Alphabet {
 
 /// Turns text, as editors and spreadsheets save it, into lines of UTF-8.
 ///
-/// Reads UTF-8, UTF-16, UTF-32 with a byte order mark, and Windows-1252, which includes Latin-1.
+/// Reads UTF-8, UTF-16, UTF-32 with a byte order mark, and Windows-1252, which includes Latin-1,
+/// or the encoding that it is told to assume instead of that.
 /// Removes byte order marks. CR LF and CR become LF. The result does not depend on how the bytes
 /// are divided among the calls of add().
 class TextDecoder {
@@ -29,6 +33,8 @@ class TextDecoder {
   TextDecoder(const TextDecoder&) = delete;
   TextDecoder& operator=(const TextDecoder&) = delete;
 
+  /// Sets the encoding of lines that are not Unicode. Requires is_known_encoding(), and no add().
+  void assume(std::string encoding) { legacy_name_ = std::move(encoding); }
   void add(std::string_view bytes);
   /// Ends the input, which completes a last line that has no line end.
   void finish();
@@ -51,11 +57,12 @@ class TextDecoder {
 
   std::size_t line_bytes_max_;
   Alphabet alphabet_;
+  std::string legacy_name_{kWesternEncoding};
   std::string raw_;  // bytes that wait for the choice of the encoding, or for their other half
   bool has_encoding_ = false;
   bool is_unicode_ = false;            // the beginning rules out Windows-1252
   std::unique_ptr<Converter> wide_;    // from UTF-16 or UTF-32
-  std::unique_ptr<Converter> legacy_;  // from Windows-1252, once a line has needed it
+  std::unique_ptr<Converter> legacy_;  // from `legacy_name_`, once a line has needed it
   std::string line_;
   std::size_t number_ = 1;
   bool is_refused_ = false;  // the rest of this line is dropped
@@ -79,6 +86,17 @@ struct WideEncoding {
 /// two Latin characters in UTF-16.
 [[nodiscard]] std::optional<WideEncoding> wide_encoding_of(std::string_view head);
 
+/// Returns the encoding that a label such as "latin1" means, in lower case. Files with the label of
+/// an old encoding usually are in its successor (WHATWG Encoding).
+[[nodiscard]] std::string encoding_named(std::string_view label);
+[[nodiscard]] bool is_known_encoding(const std::string& encoding);
+
+/// Adds the stretches of a text that have bytes beyond ASCII to `sample`, until that has enough.
+void add_telling_sample(std::string_view bytes, std::string& sample);
+/// Returns the likeliest encoding by the statistics of such a sample. Returns an empty text for
+/// UTF-8, also if it has a few faults, and kWesternEncoding if nothing else fits.
+[[nodiscard]] std::string guess_encoding(std::string_view sample);
+
 /// Returns whether a line has more characters in UTF-8 than Windows-1252 gives by chance.
 [[nodiscard]] bool looks_like_utf8(std::string_view line);
 
@@ -93,13 +111,15 @@ struct WideEncoding {
 // line feeds, as TextDecoder describes, or its first error.
 
 [[nodiscard]] Result<std::string> decode_text(std::string_view bytes,
-                                              Alphabet alphabet = Alphabet::Unicode);
+                                              Alphabet alphabet = Alphabet::Unicode,
+                                              std::string_view assumed = kWesternEncoding);
 
 /// Reads from a descriptor until its end, but stops at the first line that is not text, and after
 /// `bytes_max` bytes. The error begins with `name`.
 [[nodiscard]] Result<std::string> read_text(int descriptor, const std::string& name,
                                             std::size_t bytes_max,
-                                            Alphabet alphabet = Alphabet::Unicode);
+                                            Alphabet alphabet = Alphabet::Unicode,
+                                            std::string_view assumed = kWesternEncoding);
 
 /// Reads from a descriptor like read_text(), but returns the bytes as they are.
 [[nodiscard]] Result<std::string> read_bytes(int descriptor, const std::string& name,
@@ -107,7 +127,8 @@ struct WideEncoding {
 
 /// Reads a file like read_text(), with the errors of read_file().
 [[nodiscard]] Result<std::string> read_text_file(const std::string& path, std::size_t bytes_max,
-                                                 Alphabet alphabet = Alphabet::Unicode);
+                                                 Alphabet alphabet = Alphabet::Unicode,
+                                                 std::string_view assumed = kWesternEncoding);
 
 /// Reads keys or certificates like read_private_file(), and decodes them.
 [[nodiscard]] Result<std::string> read_private_text_file(const std::string& path,

@@ -16,7 +16,7 @@ namespace {
 /// A passage ends at the first sentence end after this many tokens, and at a paragraph's end after
 /// a third of them.
 constexpr std::size_t kPassageTokens = 90;
-/// Longer sentences, such as the rows of a table without stops, are cut between words.
+/// Longer sentences, such as lists without stops, are cut between words.
 constexpr std::size_t kSentenceBytesMax = 600;
 constexpr std::size_t kPartTokensMax = 400;
 /// ICU gets a long text in blocks of this size, which bounds its memory.
@@ -46,7 +46,8 @@ std::vector<std::uint32_t> borders_of(const Source& source) {
 }
 
 /// Cuts a stretch of text without borders into passages.
-void add_passages(std::string_view text, Span stretch, std::vector<Passage>& passages) {
+void add_passages(const Source& source, Span stretch, std::vector<Passage>& passages) {
+  const std::string_view text = source.text;
   bool is_open = false;
   const auto add = [&](Span span) {
     const auto tokens = static_cast<std::uint32_t>(prompt::estimated_tokens(span.in(text)));
@@ -61,11 +62,12 @@ void add_passages(std::string_view text, Span stretch, std::vector<Passage>& pas
     passages.back().span.end = span.end;
     passages.back().tokens += tokens;
   };
-  for (Span sentence : sentences_in(stretch.in(text))) {
-    sentence = {stretch.begin + sentence.begin, stretch.begin + sentence.end};
+  for (Span sentence : units_in(source, stretch)) {
+    const bool is_row = table_at(source, sentence.begin) != nullptr;
     while (sentence.begin < sentence.end) {
       const std::uint32_t end =
-          sentence.begin + length_within(sentence.in(text), kSentenceBytesMax);
+          sentence.begin +
+          length_within(sentence.in(text), is_row ? kRowBytesMax : kSentenceBytesMax);
       add({sentence.begin, end});
       sentence.begin = static_cast<std::uint32_t>(
           std::min<std::size_t>(text.find_first_not_of(" \n\t", end), sentence.end));
@@ -73,16 +75,7 @@ void add_passages(std::string_view text, Span stretch, std::vector<Passage>& pas
   }
 }
 
-void cut(Document& document) {
-  const std::string_view text = document.source.text;
-  std::uint32_t at = 0;
-  for (const std::uint32_t border : borders_of(document.source)) {
-    while (at < border) {
-      const std::uint32_t end = at + length_within(Span{at, border}.in(text), kBlockBytes);
-      add_passages(text, {at, end}, document.passages);
-      at = end;
-    }
-  }
+void add_parts(Document& document) {
   std::size_t tokens = kPartTokensMax;
   for (std::uint32_t i = 0; i < document.passages.size(); ++i) {
     Passage& passage = document.passages[i];
@@ -95,6 +88,19 @@ void cut(Document& document) {
     document.parts.back().end = i + 1;
     passage.part = static_cast<std::uint32_t>(document.parts.size() - 1);
   }
+}
+
+void cut(Document& document) {
+  const std::string_view text = document.source.text;
+  std::uint32_t at = 0;
+  for (const std::uint32_t border : borders_of(document.source)) {
+    while (at < border) {
+      const std::uint32_t end = at + length_within(Span{at, border}.in(text), kBlockBytes);
+      add_passages(document.source, {at, end}, document.passages);
+      at = end;
+    }
+  }
+  add_parts(document);
 }
 
 }  // namespace
@@ -118,6 +124,44 @@ Document index(Source source) {
   }
   std::ranges::sort(document.postings);
   return document;
+}
+
+Document slice(const Document& document, Range passages) {
+  const auto all = document.passages.begin();
+  Document part{.source = document.source,
+                .hash = document.hash + (std::uint64_t{passages.first} << 32U) + passages.end,
+                .passages = {all + passages.first, all + passages.end}};
+  add_parts(part);
+  for (const Posting posting : document.postings) {
+    if (posting.passage < passages.first || posting.passage >= passages.end) { continue; }
+    part.postings.push_back({posting.term, posting.passage - passages.first});
+  }
+  return part;
+}
+
+const Table* table_at(const Source& source, std::uint32_t byte) {
+  const auto table = std::ranges::upper_bound(source.tables, byte, {},
+                                              [](const Table& it) { return it.rows.end; });
+  return table != source.tables.end() && table->rows.begin <= byte ? &*table : nullptr;
+}
+
+std::vector<Span> units_in(const Source& source, Span stretch) {
+  std::vector<Span> units;
+  const auto add_sentences = [&](Span prose) {
+    if (trimmed(prose.in(source.text)).empty()) { return; }
+    for (const Span sentence : sentences_in(prose.in(source.text))) {
+      units.push_back({prose.begin + sentence.begin, prose.begin + sentence.end});
+    }
+  };
+  auto row = std::ranges::upper_bound(source.rows, stretch.begin, {}, &Span::end);
+  for (; row != source.rows.end() && row->begin < stretch.end; ++row) {
+    const Span own{std::max(row->begin, stretch.begin), std::min(row->end, stretch.end)};
+    add_sentences({stretch.begin, own.begin});
+    units.push_back(own);
+    stretch.begin = own.end;
+  }
+  add_sentences(stretch);
+  return units;
 }
 
 namespace {
@@ -191,19 +235,28 @@ std::size_t parts_in(const Collection& collection, std::span<const Range> passag
   return parts.size();
 }
 
-std::string_view heading_at(const Source& source, std::uint32_t byte) {
+std::vector<Span> headings_at(const Source& source, std::uint32_t byte) {
   const auto after = std::ranges::upper_bound(source.headings, byte, {}, [&](Span heading) {
     return line_start(source.text, heading.begin);
   });
-  return after == source.headings.begin() ? std::string_view() : (after - 1)->in(source.text);
+  std::vector<Span> path;
+  unsigned below = UINT8_MAX + 1;
+  for (auto i = static_cast<std::size_t>(after - source.headings.begin()); i > 0 && below > 1;) {
+    const unsigned level = --i < source.levels.size() ? source.levels[i] : 1;
+    if (level >= below) { continue; }
+    path.insert(path.begin(), source.headings[i]);
+    below = level;
+  }
+  return path;
 }
 
 Place place_of(const Source& source, std::uint32_t byte) {
   const auto page = std::ranges::upper_bound(source.pages, byte) - source.pages.begin();
   const auto line =
       source.has_lines ? 1 + std::ranges::count(Span{0, byte}.in(source.text), '\n') : 0;
+  const std::vector<Span> headings = headings_at(source, byte);
   return {static_cast<std::uint32_t>(page), static_cast<std::uint32_t>(line),
-          heading_at(source, byte)};
+          headings.empty() ? std::string_view() : headings.back().in(source.text)};
 }
 
 }  // namespace murmur::document

@@ -30,6 +30,20 @@ struct Span {
 /// Returns the first byte of the line that has this one.
 [[nodiscard]] std::uint32_t line_start(std::string_view text, std::uint32_t byte);
 
+/// A grid. In a format without lines of its own, " | " stands between its cells.
+struct Table {
+  /// The rows that name its columns; may be empty. Models get them with each excerpt. They may be
+  /// those of an earlier table, which this one continues.
+  Span header;
+  Span rows;  ///< from the first below the header to the last
+};
+
+/// A longer row is cut into several passages.
+inline constexpr std::size_t kRowBytesMax = 1600;
+
+/// Begins a cell that repeats its neighbour, because the two are merged.
+inline constexpr std::string_view kDitto = "〃";
+
 /// The text of a file, and the places by which people find things in it.
 struct Source {
   /// UTF-8 without control characters other than tab and line feed; at most kTextBytesMax. An empty
@@ -38,9 +52,10 @@ struct Source {
   std::vector<std::uint32_t> pages = {};  ///< the first byte of each, ascending; may be empty
   std::vector<Span> headings = {};        ///< ascending, and none overlaps another
   bool has_lines = true;                  ///< its lines are those of the file, so they can be cited
-  /// A line that explains all others, such as the column names of a table; empty: there is none.
-  /// Models get it with each excerpt.
-  Span legend = {};
+  /// For each heading; it belongs to the last one before it with a smaller level. May be empty.
+  std::vector<std::uint8_t> levels = {};
+  std::vector<Table> tables = {};  ///< ascending by their rows
+  std::vector<Span> rows = {};     ///< of all tables, with their headers; ascending
   /// Sentences for the user about things in the file that are not in the text: "pages 3 and 4 have
   /// no text".
   std::vector<Sentence> gaps = {};
@@ -90,6 +105,9 @@ using DocumentPtr = std::shared_ptr<const Document>;
 struct Named {
   std::string name;
   DocumentPtr document;  ///< never null
+  /// It came with the question, and others came before.
+  bool is_new = false;
+  Sentence place = {};  ///< such as "page 17", if the document is only that much of the file
 };
 
 /// Consecutive passages or parts of a collection, by their numbers.
@@ -147,8 +165,16 @@ class Collection {
 /// Returns how many parts have some of these passages.
 [[nodiscard]] std::size_t parts_in(const Collection& collection, std::span<const Range> passages);
 
-/// Returns the last heading that begins at this byte or before it, or an empty text.
-[[nodiscard]] std::string_view heading_at(const Source& source, std::uint32_t byte);
+/// Returns a document of only these passages. Requires at least one.
+[[nodiscard]] Document slice(const Document& document, Range passages);
+
+/// Returns the table that has this byte below its header, or null.
+[[nodiscard]] const Table* table_at(const Source& source, std::uint32_t byte);
+/// Returns the pieces that belong together in a stretch of text: sentences, and rows of tables.
+[[nodiscard]] std::vector<Span> units_in(const Source& source, Span stretch);
+
+/// Returns the last heading that begins at this byte or before it, after those that it belongs to.
+[[nodiscard]] std::vector<Span> headings_at(const Source& source, std::uint32_t byte);
 /// Takes time in proportion to `byte`, because it counts lines.
 [[nodiscard]] Place place_of(const Source& source, std::uint32_t byte);
 

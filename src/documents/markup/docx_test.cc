@@ -1,5 +1,3 @@
-#include "documents/markup/docx.h"
-
 #include "documents/test_files.h"
 
 namespace murmur::extract {
@@ -63,9 +61,10 @@ TEST(Docx, NumbersListsAsWordDoes) {
 
 TEST(Docx, KeepsTablesFootnotesAndHeaders) {
   const std::string body = "<p>" + run_with("Fees") +
-                           "<r><footnoteReference w:id='5'/><pic/></r></p>" + "<tbl><tr><tc>" +
-                           para("Boat") + para("hire") + "</tc><tc>" + para("40") +
-                           "</tc></tr><tr><tc><p/></tc><tc>" + para("7") + "</tc></tr></tbl>";
+                           "<r><footnoteReference w:id='5'/><drawing><pic/></drawing></r></p>" +
+                           "<tbl><tr><tc>" + para("Boat") + para("hire") + "</tc><tc>" +
+                           para("40") + "</tc></tr><tr><tc><p/></tc><tc>" + para("7") +
+                           "</tc></tr></tbl>";
   const std::string notes = "<footnote w:id='5'>" + para("With tax.") + "</footnote>";
   const auto source =
       source_of_file(docx_of(body, {{"word/footnotes.xml", word_part("footnotes", notes)},
@@ -74,14 +73,47 @@ TEST(Docx, KeepsTablesFootnotesAndHeaders) {
   EXPECT_EQ(source.gaps, std::vector<Sentence>{"a picture or embedded object is not read"});
 }
 
+TEST(Docx, KeepsTheMeaningOfSymbolsFormulasAndStruckText) {
+  const auto text_of = [](const std::string& runs) {
+    return source_of_file(docx_of("<p>" + runs + "</p>"));
+  };
+  const auto sign = [](const std::string& font, const std::string& code) {
+    return "<r><sym w:font='" + font + "' w:char='" + code + "'/></r>";
+  };
+  EXPECT_EQ(text_of(sign("Symbol", "F02D") + run_with("50") + sign("Symbol", "F06D") +
+                    run_with("W", "<rFonts w:ascii='Symbol'/>"))
+                .text,
+            "−50µΩ");
+  EXPECT_EQ(text_of(run_with("900", "<strike/>") + run_with("950", "<strike w:val='0'/>")).text,
+            "[struck out: 900] 950");
+  EXPECT_EQ(text_of(run_with("3") + "<oMath><f><fPr/><num>" + run_with("1") + "</num><den>" +
+                    run_with("2") + "</den></f></oMath>")
+                .text,
+            "3 1/2");
+  const auto unknown = text_of(run_with("1") + sign("Webdings", "F061") + run_with("2"));
+  EXPECT_EQ(unknown.text, "1\uFFFD2");
+  EXPECT_EQ(unknown.gaps.size(), 1U);
+}
+
+TEST(Docx, CellsKeepTheirColumns) {
+  const auto cell = [](const std::string& text, const std::string& format = "") {
+    return "<tc><tcPr>" + format + "</tcPr>" + para(text) + "</tc>";
+  };
+  const std::string rows = "<tr>" + cell("Day") + cell("In") + "</tr><tr>" +
+                           cell("May", "<vMerge w:val='restart'/>") + cell("1") + "</tr><tr>" +
+                           cell("", "<vMerge/>") + cell("2") +
+                           "</tr><tr><trPr><gridBefore w:val='1'/></trPr>" + cell("3") + "</tr>";
+  EXPECT_EQ(source_of_file(docx_of("<tbl>" + rows + "</tbl>")).text,
+            "Day | In\nMay | 1\n〃May | 2\n| 3");
+}
+
 TEST(Docx, RefusesDamagedFilesAndOtherArchives) {
   const std::string whole = docx_of(para("Hello"));
   EXPECT_TRUE(is_refused(whole.substr(0, whole.size() / 2), "damaged"));
   EXPECT_TRUE(is_refused(docx_of(para("Hello") + "<p>"), "damaged"));
   EXPECT_TRUE(is_refused(docx_of(""), "is empty"));
-  EXPECT_TRUE(is_refused(docx_of("<p><r><pic/></r></p>"), "only pictures"));
-  EXPECT_TRUE(is_refused(zip_of({{"xl/workbook.xml", "<a/>"}}), "as CSV", "a.docx"));
-  EXPECT_TRUE(is_refused(zip_of({{"ppt/presentation.xml", "<a/>"}}), "PowerPoint"));
+  EXPECT_TRUE(is_refused(docx_of("<p><r><drawing><pic/></drawing></r></p>"), "only pictures"));
+  EXPECT_TRUE(is_refused(zip_of({{"Index/Document.iwa", "a"}}), "Keynote", "a.docx"));
   EXPECT_TRUE(is_refused(zip_of({{"a.txt", "a"}}), "unpack it"));
 }
 

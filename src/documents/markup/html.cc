@@ -1,113 +1,241 @@
-#include "documents/markup/html.h"
-
 #include <algorithm>
 #include <cstdint>
-#include <optional>
-#include <string>
+#include <map>
+#include <set>
 #include <utility>
-#include <vector>
 
 #include "base/numbers.h"
 #include "base/say.h"
 #include "base/text.h"
-#include "documents/markup/parser.h"
+#include "documents/markup/formats.h"
 #include "documents/text/characters.h"
-#include "documents/text/text_builder.h"
+#include "documents/text/encoding.h"
+#include "documents/text/marks.h"
 
 namespace murmur::extract {
 namespace {
 
-constexpr std::string_view kUnseenTags = "script style template noscript svg iframe datalist rp rt";
-constexpr std::string_view kHeadingTags = "h1 h2 h3 h4 h5 h6 title";
-constexpr std::string_view kLineTags = "br li dt dd div option summary caption figcaption";
+constexpr std::string_view kUnseenTags = "script style noscript datalist rp rt noframes";
+constexpr std::string_view kPictureTags = "img svg iframe frame object embed canvas video audio";
+constexpr std::string_view kLineTags = "br dt dd div option summary caption figcaption legend tr";
 constexpr std::string_view kParagraphTags =
-    "p pre ul ol dl table blockquote section article header footer main nav aside figure form hr "
+    "p pre ul ol dl blockquote section article header footer main nav aside figure form hr "
     "address details fieldset center";
 
-bool is_hidden(const Element& element) {
-  // libxml2 does not know that these have no content, so it would hide the text after them.
-  if (is_among(element.name, "source track wbr embed")) { return false; }
-  std::string style = lowered(element["style"]);
-  std::erase(style, ' ');
-  const bool is_folded = element["hidden"] == "until-found";
-  return is_among(element.name, kUnseenTags) || (element.find("hidden") && !is_folded) ||
-         contains(style, "display:none") || contains(style, "visibility:hidden");
+/// Returns declarations of CSS in lower case, and without spaces.
+std::string compact_style(std::string_view css) {
+  std::string style = lowered(css);
+  std::erase_if(style, [](char c) { return c == ' ' || c == '\n' || c == '\t' || c == '\r'; });
+  return style;
 }
 
-class PageReader final : public MarkupHandler {
+void apply_css(std::string_view css, TextStyle& style) {
+  using enum TextStyle::Height;
+  if (contains(css, "line-through")) { style.is_struck = true; }
+  const bool is_moved_up = contains(css, "position:relative") && contains(css, ";top:-");
+  if (contains(css, "vertical-align:super") || (is_moved_up && contains(css, "font-size"))) {
+    style.height = Raised;
+  }
+  if (contains(css, "vertical-align:sub")) { style.height = Lowered; }
+  if (contains(css, "font-family:symbol")) { style.font = "Symbol"; }
+  if (contains(css, "font-family:wingdings")) { style.font = "Wingdings"; }
+}
+
+/// Closes elements such as <a/>, which XHTML allows and HTML would leave open.
+std::string with_end_tags(std::string_view page) {
+  std::string closed;
+  while (!page.empty()) {
+    closed += take_until(page, '<');
+    if (page.empty()) { break; }
+    const std::string_view tag = take_until(page, '>');
+    const std::string_view name = tag.substr(0, tag.find_first_of(" \t\n/"));
+    closed.append("<").append(tag.ends_with('/') ? tag.substr(0, tag.size() - 1) : tag) += '>';
+    if (tag.ends_with('/') && name != "br") { closed.append("</").append(name) += '>'; }
+  }
+  return closed;
+}
+
+class PageReader {
  public:
   explicit PageReader(TextBuilder& out) : out_(out) {}
 
-  bool open(const Element& element) override {
-    if (is_hidden(element)) { return false; }
-    const std::string_view name = element.name;
-    separate(name);
-    if (is_among(name, kHeadingTags)) {
-      out_.begin_heading();
-    } else if (name == "td" || name == "th") {
-      const int columns = std::clamp(number_or(element["colspan"], 1), 1, 20);
-      for (; spanned_ > 0; --spanned_) { out_.begin_cell(); }
-      out_.begin_cell();
-      spanned_ = columns - 1;
-    } else if (name == "ul" || name == "ol") {
-      lists_.push_back(name == "ol" ? std::optional<std::int64_t>(number_or(element["start"], 1))
-                                    : std::nullopt);
-    } else if (name == "li") {
-      marker_ = !lists_.empty() && lists_.back() ? std::to_string((*lists_.back())++) + ". " : "- ";
-    } else if (name == "img" && !element["alt"].empty()) {
-      text(" " + std::string(element["alt"]) + " ");
-    } else if (name == "sup") {
-      is_raised_ = true;
-    } else if (name == "pre") {
-      ++verbatim_depth_;
-    }
-    return true;
-  }
-
-  void close(std::string_view name) override {
-    if (is_among(name, kHeadingTags)) { out_.end_heading(); }
-    if ((name == "ul" || name == "ol") && !lists_.empty()) { lists_.pop_back(); }
-    if (name == "pre" && verbatim_depth_ > 0) { --verbatim_depth_; }
-    if (name == "li") { marker_.clear(); }
-    if (name == "sup") { is_raised_ = false; }
-    separate(name);
-  }
-
-  void text(std::string_view text) override {
-    if (!trimmed(text).empty()) {
-      out_.add(std::exchange(marker_, {}));
-      if (std::exchange(is_raised_, false) && is_exponent(last_, first_character(text))) {
-        out_.add("^");
+  /// Learns the rules that depend on one class, or on a tag alone. Rules that hide are left out,
+  /// because scripts show such text on a click.
+  void learn(std::string_view sheet) {
+    const std::string css = lowered(sheet);
+    for (std::string_view rest = css; !rest.empty();) {
+      std::string_view selectors = take_until(rest, '{');
+      selectors.remove_prefix(selectors.find_last_of("};/") + 1);
+      if (trimmed(selectors).starts_with('@')) { continue; }
+      const std::string rule = compact_style(take_until(rest, '}'));
+      while (!selectors.empty()) {
+        const std::string_view selector = trimmed(take_until(selectors, ','));
+        const std::string_view last = selector.substr(selector.find_last_of(" >") + 1);
+        if (last == selector || contains(last, ".")) { rules_[std::string(last)] += rule + ';'; }
       }
     }
-    last_ = last_character(text);
-    if (verbatim_depth_ > 0) {
-      out_.add_verbatim(text);
-    } else {
-      out_.add(text);
+  }
+
+  void read(const Node& node, TextStyle style) {
+    if (!node.exists()) { return out_.add(node.text, style); }
+    const std::string_view name = node.name;
+    const std::string css = compact_style(node["style"]);
+    if (is_hidden(node, css) || out_.is_full()) { return; }
+    restyle(node, css, style);
+    if (name == "math") { return out_.add(formula_text(node), style); }
+    if (name == "table") { return read_grid(node, style); }
+    if (name == "input") { return read_input(node); }
+    if (is_among(name, kPictureTags)) { return read_picture(node); }
+    if (name == "title" || (name.size() == 2 && name[0] == 'h' && name != "hr")) {
+      out_.begin_heading(number_or(name.substr(1), 1U));
+      read_content(node, style);
+      return out_.end_heading();
+    }
+    const bool is_list = is_among(name, "ul ol menu");
+    separate(name, css);
+    if (is_list) { lists_.push_back(list_of(node)); }
+    if (name == "li") { out_.begin_item(label_of(node)); }
+    read_content(node, style);
+    if (name == "li") { out_.begin_item(""); }
+    if (is_list) { lists_.pop_back(); }
+    separate(name, css);
+  }
+
+ private:
+  struct List {
+    std::string_view type;  // empty: it has bullets
+    std::int64_t next = 1;
+    std::int64_t step = 1;
+  };
+
+  static bool is_hidden(const Node& element, std::string_view css) {
+    const bool is_folded = element["hidden"] == "until-found";
+    return is_among(element.name, kUnseenTags) || (element.find("hidden") && !is_folded) ||
+           contains(css, "display:none") || contains(css, "visibility:hidden");
+  }
+
+  void restyle(const Node& element, std::string_view css, TextStyle& style) const {
+    const std::string& name = element.name;
+    if (is_among(name, "del s strike")) { style.is_struck = true; }
+    if (name == "sup") { style.height = TextStyle::Height::Raised; }
+    if (name == "sub") { style.height = TextStyle::Height::Lowered; }
+    if (name == "pre") { style.is_verbatim = true; }
+    if (name == "font" && element.find("face")) { style.font = element["face"]; }
+    const auto apply = [&](const std::string& selector) {
+      if (const auto rule = rules_.find(selector); rule != rules_.end()) {
+        apply_css(rule->second, style);
+      }
+    };
+    apply(name);
+    const std::string classes = lowered(element["class"]);
+    for (std::string_view rest = classes; !rest.empty();) {
+      const std::string selector = '.' + std::string(take_until(rest, ' '));
+      apply(selector);
+      apply(name + selector);
+    }
+    apply_css(css, style);
+  }
+
+  void read_content(const Node& element, const TextStyle& style) {
+    const Node* before = nullptr;
+    for (const Node& child : element.children) {
+      // Style sheets set such elements apart, as in a price with small cents.
+      if (before != nullptr && before->name == "span" && child.name == "span" &&
+          (*before)["class"] != child["class"] && are_numbers(*before, child)) {
+        TextStyle its = style;
+        restyle(child, compact_style(child["style"]), its);
+        if (its.height == style.height) { out_.add(" "); }
+      }
+      read(child, style);
+      before = &child;
     }
   }
 
-  [[nodiscard]] bool has_enough() const override { return out_.is_full(); }
+  static bool are_numbers(const Node& left, const Node& right) {
+    const auto is_digit = [](char32_t c) { return c >= '0' && c <= '9'; };
+    return is_digit(last_character(left.content())) && is_digit(first_character(right.content()));
+  }
 
- private:
-  void separate(std::string_view name) {
-    if (name == "tr" || name == "table") {
-      out_.end_row();
-      spanned_ = 0;
-    }
-    if (is_among(name, kLineTags)) { out_.end_line(); }
+  void separate(std::string_view name, std::string_view css) {
+    if (is_among(name, kLineTags) || contains(css, "display:block")) { out_.end_line(); }
     if (is_among(name, kParagraphTags)) { lists_.empty() ? out_.end_paragraph() : out_.end_line(); }
-    if (name == "button") { out_.add(" "); }
+    if (is_among(name, "button label select textarea")) { out_.add(" "); }
+  }
+
+  static List list_of(const Node& list) {
+    if (list.name != "ol") { return {}; }
+    const bool is_reversed = list.find("reversed").has_value();
+    const std::int64_t first = is_reversed ? std::ssize(list.all("li")) : 1;
+    return {list.find("type").value_or("1"), number_or(list["start"], static_cast<int>(first)),
+            is_reversed ? -1 : 1};
+  }
+
+  std::string label_of(const Node& item) {
+    if (lists_.empty() || lists_.back().type.empty()) { return "-"; }
+    List& list = lists_.back();
+    const std::int64_t number = item.find("value") ? number_or(item["value"], 0) : list.next;
+    list.next = number + list.step;
+    return spelled(number, list.type) + ".";
+  }
+
+  void read_input(const Node& input) {
+    const std::string type = lowered(input["type"]);
+    if (is_among(type, "checkbox radio")) {
+      return out_.add(input.find("checked") ? " ☑ " : " ☐ ");
+    }
+    if (!is_among(type, "hidden password")) { out_.add(" " + std::string(input["value"]) + " "); }
+  }
+
+  /// An empty description says that a picture only decorates.
+  void read_picture(const Node& picture) {
+    const auto description = picture.find("alt");
+    if (!description && picture["aria-hidden"] != "true") { return out_.skip_picture(); }
+    out_.add(" " + std::string(description.value_or("")) + " ");
+  }
+
+  void read_grid(const Node& table, const TextStyle& style) {
+    for (const Node& child : table.children) {
+      if (child.name == "caption") { read(child, style); }
+    }
+    MarkupTable grid;
+    std::map<const Node*, TextStyle> styles;  // of cells in rows that are struck out
+    for (const char* part : {"thead", "tbody", "tfoot"}) {
+      for (const Node& group : table.children) {
+        if (group.name != part) { continue; }
+        add_rows(group, grid, styles);
+      }
+    }
+    const auto read_cell = [&](const Node& cell) {
+      read(cell, styles.contains(&cell) ? styles[&cell] : style);
+    };
+    read_table(grid, read_cell, out_);
+  }
+
+  void add_rows(const Node& group, MarkupTable& grid, std::map<const Node*, TextStyle>& styles) {
+    std::vector<const Node*> rows = group.all("tr");
+    std::erase_if(rows,
+                  [](const Node* it) { return is_hidden(*it, compact_style((*it)["style"])); });
+    for (std::size_t i = 0; i < rows.size(); ++i) {
+      TextStyle style;
+      restyle(*rows[i], compact_style((*rows[i])["style"]), style);
+      std::vector<MarkupCell>& row = grid.rows.emplace_back();
+      bool has_only_names = true;
+      for (const Node* const cell : rows[i]->all("td th")) {
+        if (contains(compact_style((*cell)["style"]), "display:none")) { continue; }
+        const std::size_t left = rows.size() - i;
+        const std::size_t down = (*cell)["rowspan"] == "0" ? left : span_in((*cell)["rowspan"]);
+        row.push_back({cell, span_in((*cell)["colspan"]), std::min(down, left)});
+        has_only_names = has_only_names && (cell->name == "th" || cell->children.empty());
+        if (style.is_struck) { styles[cell] = style; }
+      }
+      const bool is_head = group.name == "thead" || has_only_names;
+      if (is_head && grid.marked_rows + 1 == grid.rows.size()) { ++grid.marked_rows; }
+    }
   }
 
   TextBuilder& out_;
-  std::vector<std::optional<std::int64_t>> lists_;  // the next number of each open list
-  std::string marker_;                              // waits for the text of its item
-  std::size_t verbatim_depth_ = 0;
-  int spanned_ = 0;  // further columns of the last cell
-  char32_t last_ = 0;
-  bool is_raised_ = false;
+  std::map<std::string, std::string> rules_;  // by their selectors
+  std::vector<List> lists_;                   // the open ones
 };
 
 }  // namespace
@@ -124,14 +252,43 @@ bool looks_like_html(std::string_view text) {
          rest.starts_with("<head>");
 }
 
-Result<document::Source> read_html(std::string_view page) {
-  TextBuilder out;
+void read_html(std::string_view page, TextBuilder& out) {
+  const Node root = page.starts_with("<?xml") ? parse_html(with_end_tags(page)) : parse_html(page);
   PageReader reader(out);
-  parse_html(page, reader);
-  if (out.is_full()) { return too_much_text(); }
-  document::Source source = out.finish();
-  if (trimmed(source.text).empty()) { return Error{say("file_web_page_empty")}; }
-  return source;
+  for (const Node* const sheet : root.all("style")) { reader.learn(sheet->content()); }
+  reader.read(root, {});
+}
+
+void read_epub(Archive& archive, TextBuilder& out) {
+  const std::string path(archive.tree_of("META-INF/container.xml").first("rootfile")["full-path"]);
+  archive.require(path);
+  const Node package = archive.tree_of(path);
+  const Node encryption = archive.tree_of("META-INF/encryption.xml");
+  std::set<std::string> locked;
+  for (const Node* const it : encryption.all("CipherReference")) {
+    locked.insert(linked_path("", (*it)["URI"]));
+  }
+  PageReader reader(out);
+  std::map<std::string_view, std::string> files;
+  for (const Node* const item : package.all("item")) {
+    const std::string& file = files[(*item)["id"]] = linked_path(path, (*item)["href"]);
+    if ((*item)["media-type"] == "text/css") { reader.learn(archive.bytes_of(file)); }
+  }
+  out.add_paragraph(package.first("title").content());
+  for (const Node* const item : package.all("itemref")) {
+    const std::string& file = files[(*item)["idref"]];
+    archive.require(file);
+    Result<Decoded> page = Error{say("file_zip_locked")};
+    if (!locked.contains(file)) { page = decode(archive.bytes_of(file), ""); }
+    if (!page) {
+      out.add_file(file, page.error());
+      continue;
+    }
+    const Node root = parse_html(with_end_tags(page->text));
+    for (const Node* const sheet : root.all("style")) { reader.learn(sheet->content()); }
+    out.end_paragraph();
+    reader.read(root.child("body"), {});
+  }
 }
 
 }  // namespace murmur::extract

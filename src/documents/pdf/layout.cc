@@ -10,12 +10,14 @@
 #include <cmath>
 #include <cstdint>
 #include <iterator>
+#include <span>
 #include <utility>
 
 #include "answers/document/document.h"
 #include "answers/prompt/token_estimate.h"
 #include "base/numbers.h"
 #include "base/text.h"
+#include "documents/pdf/tables.h"
 #include "documents/text/characters.h"
 
 namespace murmur::extract {
@@ -33,8 +35,7 @@ std::string with_usual_characters(std::string_view text) {
   while (!text.empty()) {
     const char32_t c = take_character(text);
     if (!is_glyph_form(c)) {
-      // Word's bullets are private characters of the fonts Symbol and Wingdings.
-      append_character(usual, c == 0xF0B7 || c == 0xF0A7 ? U'•' : c);
+      append_character(usual, c == 0xF0B7 || c == 0xF0A7 ? U'•' : c);  // Word's bullets
       continue;
     }
     UErrorCode status = U_ZERO_ERROR;
@@ -89,13 +90,47 @@ std::string_view between(const PdfWord& first, const PdfWord& second) {
   const bool is_spread = needs_none && std::min(first.text.size(), second.text.size()) <= 3;
   if (gap > (is_spread ? 0.7F : 0.06F) * height) { return " "; }
   const bool is_raised = second.box.bottom < first.box.bottom - 0.2F * height;
-  return is_raised && is_exponent(before, after) ? "^" : "";
+  if (is_raised) { return is_exponent(before, after) ? "^" : ""; }
+  const bool is_moved = std::abs(second.box.bottom - first.box.bottom) > 0.1F * height;
+  return is_moved && u_isdigit(static_cast<UChar32>(before)) != 0 && is_figure(second.text) ? " "
+                                                                                            : "";
+}
+
+PdfLine line_of_words(std::span<const PdfWord> words) {
+  PdfLine line{words[0].text, words[0].box};
+  const PdfWord* longest = words.data();
+  for (std::size_t i = 1; i < words.size(); ++i) {
+    line.text += between(words[i - 1], words[i]);
+    line.text += words[i].text;
+    line.box.include(words[i].box);
+    if (words[i].text.size() > longest->text.size()) { longest = &words[i]; }
+  }
+  const bool is_upright = line.text.size() > 6 && line.box.height() > line.box.width();
+  line.size = is_upright ? 0 : longest->box.height();
+  line.first_word_width =
+      needs_no_space(first_character(line.text)) ? 2 * line.size : words[0].box.width();
+  line.text = with_usual_characters(in_reading_order(std::move(line.text)));
+  return line;
+}
+
+/// Returns whether a figure has more than a space beside it. A typewriter's space is as wide as a
+/// letter.
+bool are_apart(const PdfWord& first, const PdfWord& second) {
+  const float gap = second.box.left - first.box.right;
+  const float letter = first.box.width() / static_cast<float>(first.text.size());
+  return gap > 0.36F * first.box.height() && std::abs(gap - letter) > 0.03F * letter &&
+         (is_figure(first.text) || is_figure(second.text)) && first.text.size() > 1 &&
+         second.text.size() > 1;
 }
 
 }  // namespace
 
 float Box::shared_height(const Box& other) const {
   return std::min(bottom, other.bottom) - std::max(top, other.top);
+}
+
+bool Box::is_level_with(const Box& other) const {
+  return shared_height(other) > 0.5F * std::min(height(), other.height());
 }
 
 void Box::include(const Box& other) {
@@ -115,7 +150,10 @@ bool PageCollector::add_row(std::string_view row) {
   for (std::string_view& field : fields) { field = take_until(row, '\t'); }
   if (fields[0] != "5") {
     if (row.starts_with("###")) { end_line(); }
-    if (row == "###PAGE###") { pages_.emplace_back(); }
+    if (row == "###PAGE###") {
+      pages_.emplace_back();
+      areas_.push_back(coordinate(fields[8]) * coordinate(fields[9]));
+    }
     begins_block_ = begins_block_ || row == "###PAGE###" || row == "###FLOW###";
   } else if (!trimmed(row).empty() && !pages_.empty()) {
     const float left = coordinate(fields[6]);
@@ -134,20 +172,13 @@ std::vector<PdfPage> PageCollector::finish() {
 void PageCollector::end_line() {
   if (words_.empty()) { return; }
   const std::vector<PdfWord> words = std::exchange(words_, {});
-  PdfLine line{words[0].text, words[0].box};
-  const PdfWord* longest = words.data();
-  for (std::size_t i = 1; i < words.size(); ++i) {
-    line.text += between(words[i - 1], words[i]);
-    line.text += words[i].text;
-    line.box.include(words[i].box);
-    if (words[i].text.size() > longest->text.size()) { longest = &words[i]; }
-  }
-  const bool is_upright = line.text.size() > 6 && line.box.height() > line.box.width();
-  line.size = is_upright ? 0 : longest->box.height();
-  line.first_word_width =
-      needs_no_space(first_character(line.text)) ? 2 * line.size : words[0].box.width();
-  line.text = with_usual_characters(in_reading_order(std::move(line.text)));
+  PdfLine line = line_of_words(words);
   if (line.text.empty()) { return; }
+  for (std::size_t begin = 0, end = 1; end <= words.size(); ++end) {
+    if (end < words.size() ? !are_apart(words[end - 1], words[end]) : begin == 0) { continue; }
+    line.pieces.push_back(line_of_words(std::span(words).subspan(begin, end - begin)));
+    begin = end;
+  }
   tokens_ += prompt::estimated_tokens(line.text);
   if (std::exchange(begins_block_, false)) { pages_.back().emplace_back(); }
   pages_.back().back().lines.push_back(std::move(line));
@@ -263,18 +294,14 @@ void LineJoiner::append(std::string& text, std::string_view next) const {
 namespace {
 
 /// The searches below compare all pairs, so fuller pages, such as maps, stay in Poppler's order.
-constexpr std::size_t kLinesSearchedMax = 2000;
-
-bool is_level(const Box& a, const Box& b) {
-  return a.shared_height(b) > 0.5F * std::min(a.height(), b.height());
-}
+constexpr std::size_t kLinesSearchedMax = 6000;
 
 /// Returns the line that closely follows a list's marker, or null.
 PdfLine* line_after(const PdfLine& marker, PdfPage& page) {
   for (PdfBlock& block : page) {
     for (PdfLine& line : block.lines) {
       const float gap = line.box.left - marker.box.right;
-      if (&line != &marker && !line.text.empty() && is_level(line.box, marker.box) && gap > 0 &&
+      if (&line != &marker && !line.text.empty() && line.box.is_level_with(marker.box) && gap > 0 &&
           gap < 2.5F * line.size && !is_list_marker(line.text)) {
         return &line;
       }
@@ -283,13 +310,26 @@ PdfLine* line_after(const PdfLine& marker, PdfPage& page) {
   return nullptr;
 }
 
+/// A number such as "4.1" or "-" is a cell if more than one text stands beside it.
+bool is_marker(const PdfLine& marker, const PdfPage& page) {
+  if (!is_list_marker(marker.text)) { return false; }
+  if (!is_figure(marker.text) && marker.text != "-") { return true; }
+  return std::ranges::none_of(page, [&](const PdfBlock& block) {
+    return std::ranges::any_of(block.lines, [&](const PdfLine& it) {
+      const bool is_near = it.box.right < marker.box.left && it.box.width() < 12 * it.size;
+      return &it != &marker && it.box.is_level_with(marker.box) && (is_near || is_figure(it.text));
+    });
+  });
+}
+
 void attach_markers(PdfPage& page) {
   for (PdfBlock& block : page) {
     for (PdfLine& marker : block.lines) {
-      PdfLine* const line = is_list_marker(marker.text) ? line_after(marker, page) : nullptr;
+      PdfLine* const line = is_marker(marker, page) ? line_after(marker, page) : nullptr;
       if (line == nullptr) { continue; }
       line->text = std::exchange(marker.text, {}) + " " + line->text;
       line->begins_item = true;
+      line->pieces.clear();
     }
   }
   for (PdfBlock& block : page) {
@@ -309,6 +349,16 @@ struct Region {
     const auto wrapped = static_cast<std::size_t>(std::ranges::count(is_continued, true));
     return lines[0].size == 0 ||
            (wrapped >= 2 && 2 * wrapped >= lines.size() && box.width() > 12 * lines[0].size);
+  }
+  /// Does the same, but two lines are enough if a sentence runs from one into the other.
+  [[nodiscard]] bool has_sentences() const {
+    const auto is_broken = [](const PdfLine& line, const PdfLine& next) {
+      return line.box.width() > 12 * line.size && !ends_sentence(line.text) &&
+             !is_figure(next.text);
+    };
+    return is_prose() ||
+           (std::ranges::adjacent_find(lines, is_broken) != lines.end() &&
+            std::ranges::count(is_continued, true) > 0 && ends_sentence(lines.back().text));
   }
 };
 
@@ -343,14 +393,22 @@ PdfParagraph paragraph_of(const Region& region, const LineJoiner& joiner) {
       text += (i > 0 ? "\n" : "") + region.lines[i].text;
     }
   }
-  return {{std::move(text)}, size};
+  return {std::move(text), size};
+}
+
+/// Returns whether short texts stand beside this area, as the other cells of a table's row do.
+bool has_cells_beside(const Box& area, const std::vector<Region>& regions) {
+  return std::ranges::any_of(regions, [&](const Region& it) {
+    return it.box.shared_height(area) > 0 && !it.has_sentences() &&
+           (it.box.right < area.left || it.box.left > area.right);
+  });
 }
 
 /// Returns the gaps between columns of prose, each a little taller than its columns.
 std::vector<Box> gutters_between(const std::vector<Region>& regions) {
   std::vector<const Region*> prose;
   for (const Region& region : regions) {
-    if (region.is_prose()) { prose.push_back(&region); }
+    if (region.has_sentences() && region.lines[0].size > 0) { prose.push_back(&region); }
   }
   std::vector<Box> gutters;
   for (const Region* left : prose) {
@@ -358,18 +416,68 @@ std::vector<Box> gutters_between(const std::vector<Region>& regions) {
       if (left->box.right > right->box.left || left->box.shared_height(right->box) <= 0) {
         continue;
       }
+      Box both = left->box;
+      both.include(right->box);
+      const bool are_long = left->lines.size() > 5 && right->lines.size() > 5;
+      if (!are_long && has_cells_beside(both, regions)) { continue; }
       const float margin = 3 * left->lines[0].size;
-      gutters.push_back({left->box.right, std::min(left->box.top, right->box.top) - margin,
-                         right->box.left, std::max(left->box.bottom, right->box.bottom) + margin});
+      gutters.push_back(
+          {left->box.right, both.top - margin, right->box.left, both.bottom + margin});
     }
   }
   return gutters;
 }
 
+/// Returns a gutter with those that go on above and below it, and as tall as the prose beside it.
+Box whole_gutter(Box gutter, const std::vector<Box>& gutters, const PdfPage& page) {
+  for (float height = 0; height < gutter.height();) {
+    height = gutter.height();
+    for (const Box& other : gutters) {
+      const float left = std::max(gutter.left, other.left);
+      const float right = std::min(gutter.right, other.right);
+      if (left >= right || gutter.shared_height(other) <= 0) { continue; }
+      gutter = {left, std::min(gutter.top, other.top), right,
+                std::max(gutter.bottom, other.bottom)};
+    }
+    for (const PdfBlock& block : page) {
+      const Box box = block.box();
+      const float size = block.lines[0].size;
+      const bool is_beside = box.right < gutter.right || box.left > gutter.left;
+      if (!is_beside || box.width() < 12 * size || box.shared_height(gutter) <= 0) { continue; }
+      gutter.top = std::min(gutter.top, box.top - 2 * size);
+      gutter.bottom = std::max(gutter.bottom, box.bottom + 2 * size);
+    }
+  }
+  return gutter;
+}
+
+/// Poppler reads short paragraphs that stand side by side in turn. This puts one column after the
+/// other, between the blocks that span both.
+void order_columns(PdfPage& page, const Box& gutter) {
+  const auto spans = [&](const Box& it) {
+    return it.right > gutter.right && it.left < gutter.left;
+  };
+  const auto is_outside = [&](const PdfBlock& it) {
+    return it.box().shared_height(gutter) <= 0 || spans(it.box());
+  };
+  for (auto begin = page.begin(); begin != page.end();) {
+    begin = std::find_if_not(begin, page.end(), is_outside);
+    const auto end = std::find_if(begin, page.end(), is_outside);
+    if (begin == end) { break; }
+    const UCharDirection way =
+        u_charDirection(static_cast<UChar32>(first_character(begin->lines[0].text)));
+    const bool is_leftward = way == U_RIGHT_TO_LEFT || way == U_RIGHT_TO_LEFT_ARABIC;
+    std::stable_partition(begin, end, [&](const PdfBlock& it) {
+      return (it.box().left < gutter.left) != is_leftward;
+    });
+    begin = end;
+  }
+}
+
 bool share_rows(const Box& a, const Box& b, const std::vector<Box>& gutters) {
   const Box& left = a.left < b.left ? a : b;
   const Box& right = a.left < b.left ? b : a;
-  if (left.right > right.left || !is_level(a, b)) { return false; }
+  if (left.right > right.left || !a.is_level_with(b)) { return false; }
   return std::ranges::none_of(gutters, [&](const Box& gutter) {
     return gutter.shared_height(a) > 0 && left.right < gutter.right && right.left > gutter.left;
   });
@@ -390,51 +498,71 @@ std::vector<const Region*> take_neighbours(Region& first, std::vector<Region*>& 
   return group;
 }
 
-struct Cell {
-  const Region* region;
+/// Regions that are read together: a paragraph, or the cells of tables.
+struct Cluster {
+  std::vector<const Region*> regions;  // empty: another cluster has taken them
   Box box;
-  std::string text;
+  bool is_table = false;
+
+  void take(Cluster& other) {
+    box.include(other.box);
+    std::ranges::move(std::exchange(other.regions, {}), std::back_inserter(regions));
+  }
 };
-using CellRow = std::vector<Cell>;
 
-std::vector<CellRow> rows_by_height(const std::vector<const Region*>& group) {
-  CellRow cells;
-  for (const Region* region : group) {
-    for (const PdfLine& line : region->lines) { cells.push_back({region, line.box, line.text}); }
-  }
-  std::ranges::stable_sort(cells, {}, [](const Cell& cell) { return cell.box.top; });
-  std::vector<CellRow> rows;
-  for (Cell& cell : cells) {
-    if (rows.empty() || !is_level(rows.back()[0].box, cell.box)) { rows.emplace_back(); }
-    rows.back().push_back(std::move(cell));
-  }
-  for (CellRow& row : rows) {
-    std::ranges::stable_sort(row, {}, [](const Cell& cell) { return cell.box.left; });
-  }
-  return rows;
+/// Returns whether a cluster has further rows of a table, or the only cell of a row.
+bool belongs_to(const Cluster& table, const Cluster& other) {
+  const Box& box = other.box;
+  const float size = other.regions[0]->lines[0].size;
+  const float gap = -table.box.shared_height(box);
+  if (size == 0 || box.left > table.box.right || box.right < table.box.left) { return false; }
+  if (other.is_table) { return gap < 2.5F * size; }
+  const bool is_within = box.left > table.box.left - size && box.right < table.box.right + 3 * size;
+  // A sum may stand alone below its column. So may a page's number, which is shorter.
+  const std::string& text = other.regions[0]->lines[0].text;
+  const bool is_sum = is_figure(text) && text.size() > 3 && box.top > table.box.top;
+  return (is_within && gap < -0.5F * size) || (is_within && is_sum && gap < size);
 }
 
-/// If a row has only further lines of some cells above it, adds them there and returns true.
-bool extend_cells(CellRow& above, const CellRow& row, const LineJoiner& joiner) {
-  const auto cell_above = [&above](const Cell& cell) {
-    return std::ranges::find(above, cell.region, &Cell::region);
-  };
-  const auto has_one = [&](const Cell& cell) { return cell_above(cell) != above.end(); };
-  if (row.size() >= above.size() || !std::ranges::all_of(row, has_one)) { return false; }
-  for (const Cell& cell : row) { joiner.append(cell_above(cell)->text, cell.text); }
-  return true;
+/// Returns whether a paragraph stands between two tables.
+bool are_parted(const Box& a, const Box& b, const std::vector<Cluster>& clusters) {
+  return std::ranges::any_of(clusters, [&](const Cluster& it) {
+    return !it.is_table && !it.regions.empty() && 2 * it.box.width() > a.width() &&
+           it.box.bottom > std::min(a.bottom, b.bottom) && it.box.top < std::max(a.top, b.top) &&
+           it.box.left < a.right && it.box.right > a.left;
+  });
 }
 
-void add_rows(const std::vector<const Region*>& group, const LineJoiner& joiner,
-              std::vector<PdfParagraph>& paragraphs) {
-  std::vector<CellRow> rows;
-  for (CellRow& row : rows_by_height(group)) {
-    if (rows.empty() || !extend_cells(rows.back(), row, joiner)) { rows.push_back(std::move(row)); }
+void join_tables(std::vector<Cluster>& clusters) {
+  for (Cluster& table : clusters) {
+    for (std::size_t size = 0; table.is_table && size < table.regions.size();) {
+      size = table.regions.size();
+      for (Cluster& other : clusters) {
+        if (&other != &table && !other.regions.empty() && belongs_to(table, other) &&
+            !(other.is_table && are_parted(table.box, other.box, clusters))) {
+          table.take(other);
+        }
+      }
+    }
   }
-  for (CellRow& row : rows) {
-    PdfParagraph& paragraph = paragraphs.emplace_back();
-    paragraph.size = row[0].region->lines[0].size;
-    for (Cell& cell : row) { paragraph.cells.push_back(std::move(cell.text)); }
+}
+
+void add_tables(const Cluster& cluster, std::vector<PdfParagraph>& paragraphs) {
+  std::vector<PdfLine> lines;
+  for (const Region* region : cluster.regions) {
+    lines.insert(lines.end(), region->lines.begin(), region->lines.end());
+  }
+  for (PdfRows& rows : tables_of(std::move(lines))) {
+    const PdfRow& top = rows[0];
+    // A heading's number may stand far before it.
+    const bool is_numbered = top.size() == 2 &&
+                             top[0].text.find_first_not_of("0123456789.") == std::string::npos &&
+                             !is_figure(top[1].text);
+    if (rows.size() == 1 && (top.size() == 1 || is_numbered)) {
+      paragraphs.push_back({top[0].text + (is_numbered ? " " + top[1].text : ""), top[0].size});
+    } else {
+      paragraphs.push_back({"", top[0].size, std::move(rows)});
+    }
   }
 }
 
@@ -444,30 +572,45 @@ std::vector<PdfParagraph> paragraphs_of(PdfPage page, const LineJoiner& joiner) 
   std::size_t lines = 0;
   for (const PdfBlock& block : page) { lines += block.lines.size(); }
   const bool is_searched = lines <= kLinesSearchedMax;
-  if (is_searched) { attach_markers(page); }
+  std::vector<Box> gutters;
+  if (is_searched) {
+    attach_markers(page);
+    const std::vector<Box> short_ones = gutters_between(regions_of(page));
+    for (const Box& gutter : short_ones) {
+      const auto covers = [&](const Box& it) {
+        return it.left >= gutter.left && it.right <= gutter.right && it.shared_height(gutter) > 0;
+      };
+      if (std::ranges::any_of(gutters, covers)) { continue; }
+      order_columns(page, gutters.emplace_back(whole_gutter(gutter, short_ones, page)));
+    }
+  }
   std::vector<Region> regions = regions_of(std::move(page));
-  const std::vector<Box> gutters = is_searched ? gutters_between(regions) : std::vector<Box>();
   std::vector<Region*> candidates;
   for (Region& region : regions) {
     // Prose beside other prose is a column of the page; beside short texts, it is a cell.
     const auto borders = [&region](const Box& gutter) {
-      return gutter.left == region.box.right || gutter.right == region.box.left;
+      return gutter.shared_height(region.box) > 0;
     };
     const bool is_column =
         region.is_prose() && (region.lines.size() > 5 || region.lines[0].size == 0 ||
                               std::ranges::any_of(gutters, borders));
     if (is_searched && !is_column) { candidates.push_back(&region); }
   }
-  std::vector<PdfParagraph> paragraphs;
+  std::vector<Cluster> clusters;
   for (Region& region : regions) {
     if (region.is_taken) { continue; }
-    const bool may_be_cell = std::ranges::binary_search(candidates, &region);
-    const std::vector<const Region*> group =
-        may_be_cell ? take_neighbours(region, candidates, gutters) : std::vector<const Region*>();
-    if (group.size() > 1) {
-      add_rows(group, joiner, paragraphs);
-    } else {
-      paragraphs.push_back(paragraph_of(region, joiner));
+    Cluster& cluster = clusters.emplace_back(Cluster{{&region}, region.box});
+    if (!std::ranges::binary_search(candidates, &region)) { continue; }
+    cluster.regions = take_neighbours(region, candidates, gutters);
+    for (const Region* cell : cluster.regions) { cluster.box.include(cell->box); }
+    cluster.is_table = cluster.regions.size() > 1;
+  }
+  join_tables(clusters);
+  std::vector<PdfParagraph> paragraphs;
+  for (const Cluster& cluster : clusters) {
+    if (cluster.regions.size() > 1) { add_tables(cluster, paragraphs); }
+    if (cluster.regions.size() == 1) {
+      paragraphs.push_back(paragraph_of(*cluster.regions[0], joiner));
     }
   }
   return paragraphs;

@@ -20,6 +20,7 @@ struct Box {
   [[nodiscard]] float height() const { return bottom - top; }
   /// Returns the height that both boxes share; less than 0 if one is above the other.
   [[nodiscard]] float shared_height(const Box& other) const;
+  [[nodiscard]] bool is_level_with(const Box& other) const;
   void include(const Box& other);
 };
 
@@ -34,6 +35,8 @@ struct PdfLine {
   float size = 0;              ///< the height of most of its letters; 0 if it is not horizontal
   float first_word_width = 0;  ///< up to the first place where a line may break
   bool begins_item = false;    ///< a list's bullet or number was put before it
+  /// Its parts, if it has figures with more than a space beside them. In a table those are cells.
+  std::vector<PdfLine> pieces = {};
 };
 
 /// Lines that Poppler takes for one paragraph, or for one column of a table.
@@ -51,11 +54,14 @@ class PageCollector {
   bool add_row(std::string_view row);
   /// No block or line of the result is empty.
   [[nodiscard]] std::vector<PdfPage> finish();
+  /// Returns the area of each page, in square points.
+  [[nodiscard]] const std::vector<float>& areas() const { return areas_; }
 
  private:
   void end_line();
 
   std::vector<PdfPage> pages_;
+  std::vector<float> areas_;
   std::vector<PdfWord> words_;  // of the open line
   bool begins_block_ = true;
   std::size_t tokens_ = 0;
@@ -85,10 +91,11 @@ class LineJoiner {
   std::set<std::string, std::less<>> compounds_;  // in lower case
 };
 
-/// A paragraph, or a row of a table.
+/// A paragraph, or a table.
 struct PdfParagraph {
-  std::vector<std::string> cells;  ///< one unless it is a row; a line feed is a break on purpose
-  float size = 0;                  ///< of its letters
+  std::string text;                             ///< a line feed is a break on purpose
+  float size = 0;                               ///< of its letters
+  std::vector<std::vector<PdfLine>> rows = {};  ///< instead of a text
 };
 
 /// Returns a page's paragraphs in reading order. Poppler finds the columns of prose, but it also

@@ -7,6 +7,7 @@
 #include <sys/wait.h>
 #include <unicode/uchar.h>
 #include <unistd.h>
+#include <zlib.h>
 
 #include <algorithm>
 #include <array>
@@ -15,16 +16,20 @@
 #include <csignal>
 #include <functional>
 #include <map>
+#include <sstream>
 #include <string>
 #include <string_view>
 #include <system_error>
 #include <utility>
 #include <vector>
 
+#include "base/numbers.h"
 #include "base/say.h"
+#include "base/text.h"
 #include "documents/child.h"
 #include "documents/extract.h"
 #include "documents/pdf/layout.h"
+#include "documents/pdf/tables.h"
 #include "documents/text/characters.h"
 #include "documents/text/text_builder.h"
 
@@ -34,7 +39,11 @@ namespace {
 constexpr int kNotFound = 127;
 constexpr rlim_t kComplaintBytesMax = 64U << 10U;
 
-[[noreturn]] void become_pdftotext(pid_t parent, const std::array<int, 3>& streams) {
+/// A program of Poppler and its arguments, with a null at their end. It reads standard input.
+using PopplerCommand = std::vector<const char*>;
+
+[[noreturn]] void become(const PopplerCommand& command, pid_t parent,
+                         const std::array<int, 3>& streams) {
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (::getppid() != parent) { ::_exit(1); }
   for (std::size_t i = 0; i < streams.size(); ++i) { ::dup2(streams[i], static_cast<int>(i)); }
@@ -43,7 +52,7 @@ constexpr rlim_t kComplaintBytesMax = 64U << 10U;
   const rlimit complaints{kComplaintBytesMax, kComplaintBytesMax};
   (void)::setrlimit(RLIMIT_FSIZE, &complaints);
   ::signal(SIGXFSZ, SIG_IGN);
-  ::execlp("pdftotext", "pdftotext", "-tsv", "-enc", "UTF-8", "/proc/self/fd/0", "-", nullptr);
+  ::execvp(command[0], const_cast<char* const*>(command.data()));  // NOLINT(*-const-cast)
   ::_exit(kNotFound);
 }
 
@@ -77,12 +86,11 @@ Error cannot_start() {
   return {say("pdftotext_not_started", std::generic_category().message(errno))};
 }
 
-/// Runs Poppler's pdftotext, as a program because of its licence, and passes on each row of its
-/// table of words (-tsv). If `take_row` returns false, the file has too much text. Returns the
-/// first complaints of a run that succeeded. No file on a disk is involved. Requires a single
-/// thread.
-Result<std::string> run_pdftotext(std::string_view pdf,
-                                  const std::function<bool(std::string_view)>& take_row) {
+/// Runs Poppler, as a program because of its licence, and passes on each line that it prints. If
+/// `take_row` returns false, the file has too much text. Returns the first complaints of a run that
+/// succeeded. No file on a disk is involved. Requires a single thread.
+Result<std::string> run_poppler(const PopplerCommand& command, std::string_view pdf,
+                                const std::function<bool(std::string_view)>& take_row) {
   const Descriptor input(::memfd_create("pdf", MFD_CLOEXEC));
   const Descriptor errors(::memfd_create("errors", MFD_CLOEXEC));
   std::array<int, 2> ends{-1, -1};
@@ -95,7 +103,7 @@ Result<std::string> run_pdftotext(std::string_view pdf,
   const pid_t parent = ::getpid();
   const pid_t pid = ::fork();
   if (pid < 0) { return cannot_start(); }
-  if (pid == 0) { become_pdftotext(parent, {input.number(), ends[1], errors.number()}); }
+  if (pid == 0) { become(command, parent, {input.number(), ends[1], errors.number()}); }
   its_output.close();
   const bool is_whole = read_rows(output.number(), take_row);
   if (!is_whole) { ::kill(pid, SIGKILL); }
@@ -112,7 +120,7 @@ Result<std::string> run_pdftotext(std::string_view pdf,
 using Paragraphs = std::vector<PdfParagraph>;
 
 /// A font that does not say which characters its glyphs are gives control or private characters.
-bool has_readable_text(const PdfPage& page) {
+std::size_t readable_letters(const PdfPage& page) {
   std::size_t letters = 0;
   std::size_t unknown = 0;
   for (const PdfBlock& block : page) {
@@ -125,11 +133,11 @@ bool has_readable_text(const PdfPage& page) {
       }
     }
   }
-  return letters > unknown;
+  return letters > unknown ? letters : 0;
 }
 
-/// Returns a sentence such as "pages 3 to 5 and 9 have no text". Requires ascending numbers.
-Sentence without_text(const std::vector<std::size_t>& pages) {
+/// Returns pieces such as "3 to 5" and "9". Requires ascending numbers.
+std::vector<Sentence> ranges_of(const std::vector<std::size_t>& pages) {
   constexpr std::size_t kRangesMax = 12;
   std::vector<Sentence> ranges;
   std::size_t i = 0;
@@ -141,7 +149,12 @@ Sentence without_text(const std::vector<std::size_t>& pages) {
     i = last > i + 1 ? last + 1 : i + 1;
   }
   if (i < pages.size()) { ranges.push_back(say("more_pages", pages.size() - i)); }
+  return ranges;
+}
+
+Sentence without_text(const std::vector<std::size_t>& pages) {
   if (pages.size() == 1) { return say("page_without_text", pages[0]); }
+  std::vector<Sentence> ranges = ranges_of(pages);
   const Sentence last = ranges.back();
   ranges.pop_back();
   return ranges.empty() ? say("page_range_without_text", last)
@@ -157,22 +170,19 @@ class HeadingTest {
     for (const Paragraphs& page : pages) {
       for (const PdfParagraph& paragraph : page) {
         const float size = std::round(2 * paragraph.size) / 2;
-        if ((bytes_by_size[size] += paragraph.cells[0].size()) > most) {
+        if ((bytes_by_size[size] += paragraph.text.size()) > most) {
           most = bytes_by_size[size];
           body_size_ = size;
         }
       }
-      if (!page.empty()) { ++page_tops_[page[0].cells[0]]; }
+      if (!page.empty()) { ++page_tops_[page[0].text]; }
     }
   }
 
   bool operator()(const PdfParagraph& paragraph) const {
-    const std::string& text = paragraph.cells.back();
-    const bool follows_number =
-        paragraph.cells.size() == 2 &&
-        paragraph.cells[0].find_first_not_of("0123456789.") == std::string::npos;
-    if ((paragraph.cells.size() > 1 && !follows_number) || text.size() > 150 || text.size() < 3 ||
-        text.ends_with('.') || text.find_first_not_of("0123456789.,%$ ") == std::string::npos) {
+    const std::string& text = paragraph.text;
+    if (text.size() > 150 || text.size() < 3 || text.ends_with('.') ||
+        text.find_first_not_of("0123456789.,%$ ") == std::string::npos) {
       return false;
     }
     const auto top = page_tops_.find(text);
@@ -190,43 +200,153 @@ class HeadingTest {
   std::map<std::string, std::size_t> page_tops_;
 };
 
-void write_paragraph(const PdfParagraph& paragraph, bool is_heading, TextBuilder& out) {
-  if (paragraph.cells.size() > 1 && !is_heading) {
-    for (const std::string& cell : paragraph.cells) {
-      out.begin_cell();
-      out.add(cell);
-    }
-    return out.end_row();
-  }
-  is_heading ? out.begin_heading() : out.end_paragraph();
-  for (std::string_view rest : paragraph.cells) {
-    for (; !rest.empty(); out.end_line()) { out.add(take_until(rest, '\n')); }
-  }
-  out.end_heading();
-  out.end_paragraph();
+/// Larger letters come first, and among equal ones the number with fewer parts.
+unsigned level_of_heading(const PdfParagraph& heading) {
+  const std::string_view text = heading.text;
+  const std::string_view number = text.substr(0, text.find_first_not_of("0123456789."));
+  const auto parts = std::min<std::ptrdiff_t>(
+      std::ranges::count(number, '.') - (number.ends_with('.') ? 1 : 0), 3);
+  return 4 * (60 - static_cast<unsigned>(std::min(std::round(heading.size), 59.0F))) +
+         static_cast<unsigned>(parts);
 }
 
-document::Source source_of(std::vector<PdfPage> pages) {
+/// A piece of a table, and whether it goes on with the last one.
+struct TablePiece {
+  Grid grid;
+  bool continues = false;
+};
+
+/// Returns the pieces of all tables, in order. A table goes on after a few lines, such as a page's
+/// footer and header. Lines with several texts among those are no pieces of it.
+std::vector<TablePiece> tables_in(const std::vector<Paragraphs>& pages, const LineJoiner& joiner) {
+  constexpr std::size_t kBytesBetweenMax = 300;
+  std::vector<std::vector<const PdfRows*>> tables;
+  std::vector<std::pair<std::size_t, std::size_t>> order;  // of the pieces in `tables`
+  std::size_t open = 0;
+  std::size_t bytes_between = kBytesBetweenMax + 1;
+  for (const Paragraphs& page : pages) {
+    for (const PdfParagraph& paragraph : page) {
+      bytes_between += paragraph.text.size();
+      const PdfRows& rows = paragraph.rows;
+      if (rows.empty()) { continue; }
+      const bool continues =
+          bytes_between <= kBytesBetweenMax && continues_table(*tables[open][0], rows);
+      if (!continues) { tables.emplace_back(); }
+      const std::size_t table = continues ? open : tables.size() - 1;
+      order.emplace_back(table, tables[table].size());
+      tables[table].push_back(&rows);
+      if (!continues && rows.size() == 1) { continue; }
+      open = table;
+      bytes_between = 0;
+    }
+  }
+  std::vector<std::vector<Grid>> grids;
+  grids.reserve(tables.size());
+  for (const auto& table : tables) { grids.push_back(grids_of(table, joiner)); }
+  std::vector<TablePiece> pieces;
+  pieces.reserve(order.size());
+  for (const auto& [table, piece] : order) {
+    pieces.push_back({std::move(grids[table][piece]), piece > 0});
+  }
+  return pieces;
+}
+
+void write_pages(std::vector<PdfPage> pages, TextBuilder& out) {
   const LineJoiner joiner(pages);
   std::vector<Paragraphs> laid_out;
   for (PdfPage& page : pages) { laid_out.push_back(paragraphs_of(std::move(page), joiner)); }
   const HeadingTest is_heading(laid_out);
-  TextBuilder out;
+  std::vector<TablePiece> tables = tables_in(laid_out, joiner);
+  auto table = tables.begin();
   for (const Paragraphs& page : laid_out) {
     out.begin_page();
     for (const PdfParagraph& paragraph : page) {
-      write_paragraph(paragraph, is_heading(paragraph), out);
+      if (!paragraph.rows.empty()) {
+        out.add_table(std::move(table->grid), table->continues);
+        ++table;
+        continue;
+      }
+      is_heading(paragraph) ? out.begin_heading(level_of_heading(paragraph)) : out.end_paragraph();
+      for (std::string_view rest = paragraph.text; !rest.empty(); out.end_line()) {
+        out.add(take_until(rest, '\n'));
+      }
+      out.end_heading();
     }
   }
-  return out.finish();
+}
+
+/// Counts the pictures that are larger than a logo, and returns the pages that are hardly more.
+std::vector<std::size_t> find_pictures(std::string_view pdf, const std::vector<PdfPage>& pages,
+                                       const std::vector<float>& areas, TextBuilder& out) {
+  constexpr double kLogoShare = 0.04;
+  constexpr std::size_t kStampLettersMax = 300;
+  std::vector<double> covered(pages.size());
+  std::vector<std::size_t> counts(pages.size());
+  const auto take = [&](std::string_view row) {
+    // page, number, type, width, height, ..., and the resolutions before the last two
+    std::vector<std::string> fields;
+    std::istringstream words{std::string(row)};
+    for (std::string word; words >> word;) { fields.push_back(word); }
+    const std::size_t page =
+        fields.size() < 10 ? SIZE_MAX : number_or<std::size_t>(fields[0], 0) - 1;
+    if (page >= pages.size() || !is_among(fields[2], "image stencil")) { return true; }
+    const auto points = [&](std::size_t size, std::size_t resolution) {
+      return 72 * number_or(fields[size], 0.0) / std::max(number_or(fields[resolution], 1.0), 0.5);
+    };
+    const double share =
+        points(3, fields.size() - 4) * points(4, fields.size() - 3) / std::max(areas[page], 1.0F);
+    covered[page] += share;
+    counts[page] += share > kLogoShare && share < 0.9 ? 1 : 0;  // else it is behind the text
+    return true;
+  };
+  (void)run_poppler({"pdfimages", "-list", "/proc/self/fd/0", nullptr}, pdf, take);
+  std::vector<std::size_t> scans;
+  for (std::size_t i = 0; i < pages.size(); ++i) {
+    const std::size_t letters = readable_letters(pages[i]);
+    if (letters == 0) { continue; }
+    if (covered[i] > 0.5 && letters < kStampLettersMax) {
+      scans.push_back(i + 1);
+    } else {
+      for (; counts[i] > 0; --counts[i]) { out.skip_picture(); }
+    }
+  }
+  return scans;
+}
+
+std::size_t count_notes_in(std::string_view objects) {
+  constexpr std::string_view kKey = "/Subtype";
+  std::size_t count = 0;
+  for (auto at = objects.find(kKey); at != objects.npos; at = objects.find(kKey, at + 1)) {
+    const std::string_view value = trimmed(objects.substr(at + kKey.size(), 16));
+    count += value.starts_with("/Text") && value.find_first_of("/> \r\n", 1) == 5 ? 1U : 0U;
+  }
+  return count;
+}
+
+/// Poppler's programs do not show sticky notes. They are among the objects, which may be packed.
+std::size_t count_sticky_notes(std::string_view pdf) {
+  constexpr std::size_t kPackedMax = 2000;
+  std::size_t count = count_notes_in(pdf);
+  std::string objects(1U << 20U, ' ');
+  for (std::size_t i = 0, at = pdf.find("/ObjStm"); i < kPackedMax && at != pdf.npos; ++i) {
+    pdf.remove_prefix(std::min(pdf.find("stream", at), pdf.size()));
+    take_until(pdf, '\n');
+    uLongf size = objects.size();
+    (void)::uncompress(reinterpret_cast<Bytef*>(objects.data()), &size,
+                       reinterpret_cast<const Bytef*>(pdf.data()), pdf.size());
+    count += count_notes_in({objects.data(), size});
+    at = pdf.find("/ObjStm");
+  }
+  return count;
 }
 
 }  // namespace
 
 Result<document::Source> read_pdf(std::string_view bytes) {
   PageCollector collector;
-  const Result<std::string> complaints =
-      run_pdftotext(bytes, [&](std::string_view row) { return collector.add_row(row); });
+  const Result<std::string> complaints = run_poppler(
+      {"pdftotext", "-tsv", "-cropbox", "-enc", "UTF-8", "/proc/self/fd/0", "-", nullptr}, bytes,
+      [&](std::string_view row) { return collector.add_row(row); });
   if (!complaints) { return complaints.error(); }
   // Poppler also complains about harmless faults, but these lose text.
   const bool is_damaged =
@@ -236,7 +356,7 @@ Result<document::Source> read_pdf(std::string_view bytes) {
   std::vector<PdfPage> pages = collector.finish();
   std::vector<std::size_t> blank;
   for (std::size_t i = 0; i < pages.size(); ++i) {
-    if (has_readable_text(pages[i])) { continue; }
+    if (readable_letters(pages[i]) > 0) { continue; }
     pages[i].clear();
     blank.push_back(i + 1);
   }
@@ -245,13 +365,17 @@ Result<document::Source> read_pdf(std::string_view bytes) {
     if (contains(*complaints, "language pack")) { return Error{say("file_needs_fonts")}; }
     return Error{say("file_scan")};
   }
-  document::Source source = source_of(std::move(pages));
-  if (!blank.empty()) { source.gaps.push_back(without_text(blank)); }
-  if (is_damaged) { source.gaps.emplace_back(say("text_may_be_missing")); }
-  if (contains(*complaints, "language pack")) {
-    source.gaps.emplace_back(say("asian_text_missing"));
+  TextBuilder out;
+  const std::vector<std::size_t> scans = find_pictures(bytes, pages, collector.areas(), out);
+  write_pages(std::move(pages), out);
+  if (!blank.empty()) { out.note(without_text(blank)); }
+  if (!scans.empty()) { out.note(say("pages_are_pictures", ranges_of(scans))); }
+  if (is_damaged) { out.note(say("text_may_be_missing")); }
+  if (contains(*complaints, "language pack")) { out.note(say("asian_text_missing")); }
+  if (const std::size_t notes = count_sticky_notes(bytes); notes > 0) {
+    out.note(say("sticky_notes_not_read", notes));
   }
-  return source;
+  return out.finish();
 }
 
 }  // namespace murmur::extract

@@ -81,6 +81,47 @@ TEST(Pdf, ReadsATableRowByRow) {
   EXPECT_EQ(source_of_file(pdf_of({page})).text, "Boat | Fee\nDinghy | 12\nYacht | 90");
 }
 
+TEST(Pdf, AmountsStayUnderTheirNamesAlsoOnTheNextPage) {
+  const auto row = [](int top, const std::string& what, int left, const std::string& amount) {
+    return lines_at(50, top, {what}) + lines_at(left, top, {amount});
+  };
+  // The names are at the left of their columns, and the amounts at the right.
+  const std::string first = row(50, "Text", 200, "Out") + lines_at(300, 50, {"In"}) +
+                            row(66, "Rent", 260, "950") + row(82, "Pay", 354, "2100") +
+                            row(98, "Bus", 266, "12");
+  const auto source =
+      source_of_file(pdf_of({first, row(50, "Gift", 366, "40") + row(66, "Tax", 372, "7")}));
+  EXPECT_EQ(source.text,
+            "Text | Out | In\nRent | 950 |\nPay | | 2100\nBus | 12 |\n\nGift | | 40\nTax | | 7");
+  EXPECT_EQ(source.tables.back().header.in(source.text), "Text | Out | In");
+}
+
+TEST(Pdf, ReadsShortParagraphsOfTwoColumnsInTurn) {
+  std::string page;
+  for (const int top : {50, 90}) {
+    page += lines_at(50, top,
+                     {"The left column has a line", "and ends at " + std::to_string(top) + "."}) +
+            lines_at(300, top,
+                     {"The right column has a line", "and ends at " + std::to_string(top) + "."});
+  }
+  EXPECT_EQ(
+      source_of_file(pdf_of({page})).text,
+      "The left column has a line and ends at 50.\n\nThe left column has a line and ends at 90.\n\n"
+      "The right column has a line and ends at 50.\n\nThe right column has a line and ends at 90.");
+}
+
+TEST(Pdf, NamesAScanThatHasAStampAndStickyNotes) {
+  const std::string scan =
+      "q 600 0 0 800 0 0 cm BI /W 20 /H 20 /BPC 8 /CS /G ID " + std::string(400, 'a') + " EI Q\n";
+  const auto source =
+      source_of_file(pdf_of({lines_at(50, 50, {"Typed."}), scan + lines_at(50, 780, {"Copy 7"})},
+                            "/X<</Subtype /Text>>"));
+  ASSERT_EQ(source.gaps.size(), 2U);
+  EXPECT_NE(source.gaps[0].find("except for a few typed words: 2;"), std::string::npos)
+      << source.gaps[0];
+  EXPECT_EQ(source.gaps[1], "sticky notes are not read: 1");
+}
+
 TEST(Pdf, JoinsChineseWithoutASpaceAndKoreanWithOne) {
   const LineJoiner joiner({});
   std::string text = "带薪年";

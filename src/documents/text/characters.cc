@@ -65,7 +65,7 @@ bool needs_no_space(char32_t character) {
 
 bool is_exponent(char32_t before, char32_t raised) {
   const auto is_digit = [](char32_t c) { return c >= '0' && c <= '9'; };
-  return is_digit(before) && (is_digit(raised) || raised == '-' || raised == U'−');
+  return before != 0 && (is_digit(raised) || raised == '-' || raised == U'−');
 }
 
 std::string cleaned(std::string_view text) {

@@ -1,13 +1,11 @@
 #include "documents/text/encoding.h"
 
-#include <uchardet/uchardet.h>
 #include <unicode/uchar.h>
 #include <unicode/ucnv.h>
 #include <unicode/unistr.h>
 
 #include <algorithm>
 #include <cstdint>
-#include <memory>
 #include <optional>
 #include <utility>
 
@@ -20,7 +18,6 @@ namespace murmur::extract {
 namespace {
 
 constexpr std::size_t kSampleBytes = 64U << 10U;
-constexpr const char* kWestern = "windows-1252";
 
 /// Returns nothing if ICU does not know the encoding.
 std::optional<std::string> to_utf8(std::string_view bytes, const std::string& encoding) {
@@ -31,14 +28,6 @@ std::optional<std::string> to_utf8(std::string_view bytes, const std::string& en
   if (U_FAILURE(status) != 0) { return std::nullopt; }
   std::string text;
   return std::move(wide.toUTF8String(text));
-}
-
-/// Files that are labelled with an old encoding usually are in its successor (WHATWG Encoding).
-std::string superset_of(const std::string& encoding) {
-  if (is_among(encoding, "gb2312 gbk")) { return "gb18030"; }
-  if (is_among(encoding, "euc-kr uhc ks_c_5601-1987")) { return "windows-949"; }
-  if (encoding == "iso-8859-9") { return "windows-1254"; }
-  return is_among(encoding, "iso-8859-1 latin1 ascii us-ascii") ? kWestern : encoding;
 }
 
 struct Census {
@@ -96,31 +85,6 @@ std::optional<std::string> unmarked_utf16(std::string_view bytes) {
 
 bool is_beyond_ascii(char byte) { return static_cast<unsigned char>(byte) >= 0x80; }
 
-/// Returns the first stretches of the text that have bytes beyond ASCII.
-std::string telling_sample(std::string_view bytes) {
-  std::string sample;
-  while (!bytes.empty() && sample.size() < kSampleBytes) {
-    const std::string_view line = take_until(bytes, '\n');
-    const auto first =
-        static_cast<std::size_t>(std::ranges::find_if(line, is_beyond_ascii) - line.begin());
-    if (first == line.size()) { continue; }
-    sample += line.substr(first - std::min<std::size_t>(first, 200), kSampleBytes);
-    sample += '\n';
-  }
-  return sample;
-}
-
-std::string guess_encoding(const std::string& sample) {
-  // A few accents or quotation marks fit many code pages, of which the western one is most likely.
-  const auto letters = std::ranges::count_if(
-      sample, [](char byte) { return static_cast<unsigned char>(byte) >= 0xB0; });
-  if (letters < 8 && !looks_like_other_script(sample)) { return kWestern; }
-  const std::unique_ptr<uchardet, void (*)(uchardet_t)> detector(uchardet_new(), uchardet_delete);
-  uchardet_handle_data(detector.get(), sample.data(), sample.size());
-  uchardet_data_end(detector.get());
-  return superset_of(lowered(uchardet_get_charset(detector.get())));
-}
-
 Decoded with_damage_noted(std::string_view text) {
   Decoded decoded{cleaned(text)};
   const std::size_t at = decoded.text.find("\uFFFD");
@@ -131,24 +95,18 @@ Decoded with_damage_noted(std::string_view text) {
 }
 
 Result<Decoded> decode_by_guess(std::string_view bytes) {
-  const std::string sample = telling_sample(bytes);
-  const Census as_utf8 = census_of(sample);
-  if (as_utf8.others >= 2 * as_utf8.broken) { return with_damage_noted(bytes); }
+  std::string sample;
+  add_telling_sample(bytes, sample);
   const std::string encoding = guess_encoding(sample);
-  const std::optional<std::string> text =
-      is_among(encoding, "windows-1252 utf-8") || encoding.empty() ? std::nullopt
-                                                                   : to_utf8(bytes, encoding);
-  if (text) {
-    Decoded decoded = with_damage_noted(*text);
-    if (std::ranges::count_if(sample, is_beyond_ascii) < 200) {
-      decoded.notes.push_back(say("encoding_guessed", encoding));
-    }
-    return decoded;
-  }
+  if (encoding.empty()) { return with_damage_noted(bytes); }
   // This also reads files in which some lines are UTF-8.
-  if (const Result<std::string> mixed = decode_text(bytes)) { return Decoded{cleaned(*mixed)}; }
-  if (looks_like_other_script(sample)) { return Error{say("file_encoding_unknown")}; }
-  return with_damage_noted(to_utf8(bytes, kWestern).value_or(""));
+  const Result<std::string> text = decode_text(bytes, Alphabet::Unicode, encoding);
+  if (!text && encoding == kWesternEncoding && looks_like_other_script(sample)) {
+    return Error{say("file_encoding_unknown")};
+  }
+  Decoded decoded = with_damage_noted(text ? *text : to_utf8(bytes, encoding).value_or(""));
+  decoded.notes.push_back(say("encoding_guessed", encoding));
+  return decoded;
 }
 
 std::optional<std::string> wide_encoding(std::string_view bytes) {
@@ -172,7 +130,9 @@ Result<Decoded> decode(std::string_view bytes, const std::string& charset) {
   }
   if (bytes.starts_with("\uFEFF")) { return with_damage_noted(bytes); }
   if (!charset.empty() && !charset.starts_with("utf")) {
-    if (const auto text = to_utf8(bytes, superset_of(charset))) { return with_damage_noted(*text); }
+    if (const auto text = to_utf8(bytes, encoding_named(charset))) {
+      return with_damage_noted(*text);
+    }
   }
   return decode_by_guess(bytes);
 }

@@ -1,284 +1,294 @@
 #include "documents/text/text_builder.h"
 
-#include <algorithm>
-#include <cstdint>
-#include <map>
-#include <utility>
-#include <vector>
+#include <unicode/uchar.h>
 
-#include "base/numbers.h"
+#include <algorithm>
+#include <numeric>
+#include <utility>
+
+#include "base/say.h"
 #include "base/text.h"
+#include "documents/extract.h"
 #include "documents/text/characters.h"
+#include "documents/text/marks.h"
 
 namespace murmur::extract {
 namespace {
 
-constexpr std::size_t kShortCellBytes = 300;
 constexpr std::size_t kHeadingBytesMax = 300;
-constexpr std::size_t kBarsMax = 64;
+constexpr std::size_t kFileNameBytesMax = 100;
+
+bool is_space(char32_t c) { return c == ' ' || c == '\t' || c == '\n' || c == 0xA0; }
+bool is_numeral(char32_t c) { return u_isdigit(static_cast<UChar32>(c)) != 0; }
+
+/// Returns whether a raised text only ends a word, as in 1st, 2e or Mme.
+bool is_raised_ending(std::string_view text) {
+  const std::string_view word = text.substr(0, text.find(' '));
+  for (std::string_view rest = word; !rest.empty();) {
+    if (u_isalpha(static_cast<UChar32>(take_character(rest))) == 0) { return false; }
+  }
+  return word.size() > 1 || is_among(word, "e o a");
+}
+
+/// Returns the columns in which any row has text.
+std::vector<std::size_t> used_columns(const Grid& grid) {
+  std::vector<bool> is_used;
+  for (const Grid::Row& row : grid.rows()) {
+    is_used.resize(std::max(is_used.size(), row.size()));
+    for (std::size_t i = 0; i < row.size(); ++i) { is_used[i] = is_used[i] || !row[i].empty(); }
+  }
+  std::vector<std::size_t> columns;
+  for (std::size_t i = 0; i < is_used.size(); ++i) {
+    if (is_used[i]) { columns.push_back(i); }
+  }
+  return columns;
+}
+
+std::string line_of_row(const Grid::Row& row, const std::vector<std::size_t>& columns,
+                        const Grid::Row& names) {
+  std::string line;
+  for (const std::size_t column : columns) {
+    if (column != columns.front()) { line += line.empty() ? "|" : " |"; }
+    if (column >= row.size() || row[column].empty()) { continue; }
+    if (!line.empty()) { line += ' '; }
+    const bool is_named = column < names.size() && !names[column].empty();
+    for (const char c : folded(is_named ? names[column] + ": " + row[column] : row[column])) {
+      if (c == '|') { line += '\\'; }
+      line += c;
+    }
+  }
+  return line;
+}
 
 }  // namespace
 
-void TextBuilder::add(std::string_view text) {
+void TextBuilder::add(std::string_view text, const TextStyle& style) {
+  if (style.is_hidden) { return; }
+  const SignFont font = sign_font(style.font);
   const std::string clean = cleaned(text);
   for (std::string_view rest = clean; !rest.empty();) {
-    const char32_t c = take_character(rest);
-    if (c == ' ' || c == '\t' || c == '\n' || c == 0xA0) {
+    const std::string_view here = rest;
+    char32_t c = take_character(rest);
+    if (is_space(c) && !style.is_verbatim) {
       ask_for(Gap::Space);
-    } else {
-      write_gap();
-      append_character(source_.text, c);
+      continue;
     }
+    c = shown_sign(c, font);
+    if (c == 0) {
+      ++symbols_;
+      c = kReplacement;
+    }
+    if (style.height != flow_.height || style.is_struck != flow_.is_struck) {
+      change_style(style, here);
+    }
+    write_gap();
+    append_character(flow_.source.text, c);
   }
 }
 
-void TextBuilder::add_verbatim(std::string_view text) {
-  if (text.empty()) { return; }
-  write_gap();
-  source_.text += cleaned(text);
+void TextBuilder::change_style(const TextStyle& style, std::string_view text) {
+  using enum TextStyle::Height;
+  std::string& written = flow_.source.text;
+  if (style.is_struck != flow_.is_struck) {
+    if (flow_.is_struck) { written += ']'; }
+    ask_for(Gap::Space);
+    if (style.is_struck) {
+      write_gap();
+      written += "[struck out: ";
+    }
+    flow_.is_struck = style.is_struck;
+  }
+  if (std::exchange(flow_.height, style.height) == style.height) { return; }
+  const bool joins_digits =
+      is_numeral(last_character(written)) && is_numeral(first_character(text));
+  if (style.height == Raised && !is_raised_ending(text) && !text.starts_with('[')) {
+    write_gap();
+    written += '^';
+  } else if (joins_digits && flow_.gap == Gap::None) {
+    written += style.height == Lowered ? '_' : ' ';
+  }
 }
 
-void TextBuilder::begin_heading() {
+void TextBuilder::add_paragraph(std::string_view text) {
+  end_paragraph();
+  add(text);
+  end_paragraph();
+}
+
+void TextBuilder::begin_item(std::string label) {
+  if (!flow_.label.empty() && !label.empty()) { write_gap(); }  // an item that begins with a list
+  if (!flow_.heading) { end_line(); }
+  flow_.label = std::move(label);
+}
+
+void TextBuilder::begin_heading(unsigned level) {
   end_heading();
-  gap_ = Gap::Paragraph;
-  is_in_heading_ = true;
+  end_paragraph();
+  flow_.level = std::clamp(level, 1U, 250U);
 }
 
 void TextBuilder::end_heading() {
-  if (!std::exchange(is_in_heading_, false)) { return; }
-  const std::optional<std::uint32_t> begin = std::exchange(heading_, std::nullopt);
+  if (flow_.level == 0) { return; }
+  const std::optional<std::uint32_t> begin = std::exchange(flow_.heading, std::nullopt);
+  end_paragraph();
   if (begin && *begin < size() && size() - *begin <= kHeadingBytesMax) {
-    source_.headings.push_back({*begin, size()});
+    flow_.source.headings.push_back({*begin, size()});
+    flow_.source.levels.push_back(static_cast<std::uint8_t>(flow_.level));
   }
-  gap_ = Gap::Paragraph;
+  flow_.level = 0;
 }
 
-void TextBuilder::begin_cell() {
-  if (cell_) {
-    bars_ = std::min(bars_ + 1, kBarsMax);
-  } else {
-    gap_ = std::max(gap_, Gap::Line);
-  }
-  cell_ = size();
-}
-
-void TextBuilder::end_row() {
-  cell_.reset();
-  bars_ = 0;
-  end_line();
+void TextBuilder::add_heading(std::string_view text, unsigned level) {
+  begin_heading(level);
+  add(text);
+  end_heading();
 }
 
 void TextBuilder::begin_page() {
   end_paragraph();
-  ++pages_;
+  ++flow_.pages;
 }
 
-document::Source TextBuilder::finish() {
+document::Span TextBuilder::write_row(const Grid::Row& row, const std::vector<std::size_t>& columns,
+                                      const Grid::Row& names) {
+  std::string line = line_of_row(row, columns, {});
+  // A passage from the middle of such a row could not count its columns.
+  if (line.size() > document::kRowBytesMax) { line = line_of_row(row, columns, names); }
+  end_line();
+  write_gap();
+  const std::uint32_t begin = size();
+  flow_.source.text += cleaned(line);
+  return flow_.source.rows.emplace_back(document::Span{begin, size()});
+}
+
+void TextBuilder::add_table(Grid grid, bool continues) {
+  std::vector<Grid::Head> heads = grid.heads();
+  grid.fill_merged(document::kDitto);
+  has_full_grid_ = has_full_grid_ || grid.is_full();
+  std::vector<std::size_t> columns = used_columns(grid);
+  std::vector<document::Table>& tables = flow_.source.tables;
+  document::Span header;
+  if (continues) {
+    header = flow_.header;
+    heads.clear();
+  }
+  if (grid.columns > 0) {
+    columns.resize(grid.columns);
+    std::iota(columns.begin(), columns.end(), 0);
+  }
   end_heading();
-  source_.pages.insert(source_.pages.end(), pages_, size());
-  return std::move(source_);
+  end_paragraph();
+  Grid::Row names;
+  auto head = heads.begin();
+  bool is_open = false;
+  for (std::size_t i = 0; i < grid.rows().size() && !is_full(); ++i) {
+    const Grid::Row& row = grid.rows()[i];
+    if (row.empty()) { continue; }
+    if (head != heads.end() && i >= head->first) {
+      if (i == head->first && is_open) { end_paragraph(); }
+      const document::Span span = write_row(row, columns, {});
+      header = {i == head->first ? span.begin : header.begin, span.end};
+      names = row;
+      is_open = false;
+      if (i + 1 == head->end) { ++head; }
+      continue;
+    }
+    const document::Span span = write_row(row, columns, names);
+    if (!std::exchange(is_open, true)) { tables.push_back({header, span}); }
+    tables.back().rows.end = span.end;
+  }
+  if (grid.rows().size() > 1) { flow_.header = header; }
+  end_paragraph();
+}
+
+void TextBuilder::add_file(const std::string& name, const Result<document::Source>& file) {
+  const std::string shown(utf8_prefix(printable(name), kFileNameBytesMax));
+  if (!file) { return note(say("part_not_read", shown, file.error().message)); }
+  for (const Sentence& gap : file->gaps) { note(say("about", shown, gap)); }
+  add_heading(shown, 1);
+  write_gap();
+  document::Source& all = flow_.source;
+  const auto moved = [by = size()](document::Span it) {
+    return document::Span{it.begin + by, it.end + by};
+  };
+  for (std::size_t i = 0; i < file->headings.size(); ++i) {
+    all.headings.push_back(moved(file->headings[i]));
+    all.levels.push_back(static_cast<std::uint8_t>(file->levels[i] + 1));
+  }
+  for (const auto& [header, rows] : file->tables) {
+    all.tables.push_back({moved(header), moved(rows)});
+  }
+  for (const document::Span row : file->rows) { all.rows.push_back(moved(row)); }
+  all.text += file->text;
+  end_paragraph();
+}
+
+std::string TextBuilder::line_of(const std::function<void()>& fill) {
+  Flow outer = std::exchange(flow_, {});
+  fill();
+  const std::string_view close = flow_.is_struck ? "]" : "";
+  const Flow inner = std::exchange(flow_, std::move(outer));
+  std::string line;
+  for (std::string_view rest = inner.source.text; !rest.empty();) {
+    const std::string_view piece = trimmed(take_until(rest, '\n'));
+    if (piece.empty()) { continue; }
+    // Two numbers must not read as one, nor two rows of a table in the cell.
+    const bool joins_digits =
+        is_numeral(last_character(line)) && is_numeral(first_character(piece));
+    if (!line.empty()) { line += joins_digits || !inner.source.rows.empty() ? "; " : " "; }
+    line += piece;
+  }
+  return line.append(close);
+}
+
+void TextBuilder::skip_picture() {
+  ++pictures_;
+  ask_for(Gap::Space);
+}
+
+void TextBuilder::note(Sentence gap) { gaps_.push_back(std::move(gap)); }
+
+std::vector<Sentence> TextBuilder::gaps() const {
+  std::vector<Sentence> gaps = gaps_;
+  if (pictures_ > 0) {
+    gaps.push_back(pictures_ == 1 ? say("picture_not_read") : say("pictures_not_read", pictures_));
+  }
+  if (symbols_ > 0) { gaps.push_back(say("symbols_not_read", symbols_)); }
+  return gaps;
+}
+
+bool TextBuilder::is_full() const {
+  return has_full_grid_ || flow_.source.text.size() > 4 * document::kTokensMax;
+}
+
+Result<document::Source> TextBuilder::finish() {
+  if (is_full()) { return too_much_text(); }
+  end_heading();
+  end_paragraph();
+  document::Source& source = flow_.source;
+  source.pages.insert(source.pages.end(), flow_.pages, size());
+  source.gaps = gaps();
+  return std::move(source);
 }
 
 void TextBuilder::ask_for(Gap gap) {
-  const bool stays_in_line = heading_ || (cell_ && size() - *cell_ < kShortCellBytes);
-  gap_ = std::max(gap_, stays_in_line ? Gap::Space : gap);
+  if (gap >= Gap::Line && std::exchange(flow_.is_struck, false)) { flow_.source.text += ']'; }
+  if (!flow_.label.empty() && flow_.level == 0) { return; }  // the item's line is still empty
+  flow_.gap = std::max(flow_.gap, flow_.heading ? Gap::Space : gap);
 }
 
 void TextBuilder::write_gap() {
-  std::string& text = source_.text;
-  const Gap gap = std::exchange(gap_, Gap::None);
-  if (gap == Gap::None && bars_ == 0 && !text.empty()) { return; }
+  std::string& text = flow_.source.text;
+  const Gap gap = std::exchange(flow_.gap, Gap::None);
+  if (gap == Gap::None && !text.empty()) { return; }
   if (!text.empty()) { text += gap == Gap::Paragraph ? "\n\n" : gap == Gap::Line ? "\n" : " "; }
-  source_.pages.insert(source_.pages.end(), std::exchange(pages_, 0), size());
-  for (; bars_ > 0; --bars_) { text += "| "; }
-  if (is_in_heading_ && !heading_) { heading_ = size(); }
+  flow_.source.pages.insert(flow_.source.pages.end(), std::exchange(flow_.pages, 0), size());
+  if (flow_.level > 0 && !flow_.heading) { flow_.heading = size(); }
+  if (!flow_.label.empty()) { text += cleaned(std::exchange(flow_.label, {})) + ' '; }
 }
 
-std::uint32_t TextBuilder::size() const { return static_cast<std::uint32_t>(source_.text.size()); }
-
-namespace {
-
-constexpr std::size_t kRowsSampled = 50;
-constexpr std::size_t kLegendBytesMax = 1000;
-
-struct SampleRow {
-  std::string_view text;
-  std::size_t fields = 0;
-  std::size_t filled = 0;
-  std::size_t numbers = 0;  ///< also dates and amounts
-};
-
-struct TableSample {
-  std::vector<SampleRow> rows;  ///< without empty ones
-  std::size_t columns = 0;      ///< the most frequent number of fields above one
-  std::size_t agreeing = 0;     ///< rows with that number
-};
-
-/// Removes a field from `rest`, but not the separator or line end after it.
-std::string_view take_field(std::string_view& rest, char separator) {
-  std::size_t at = std::min(rest.find_first_not_of(' '), rest.size());
-  while (at < rest.size() && rest[at] == '"') {  // a doubled quote goes round again
-    at = std::min(rest.find('"', at + 1), rest.size() - 1) + 1;
-  }
-  while (at < rest.size() && rest[at] != separator && rest[at] != '\n') { ++at; }
-  const std::string_view field = rest.substr(0, at);
-  rest.remove_prefix(at);
-  return field;
-}
-
-SampleRow take_row(std::string_view& rest, char separator) {
-  SampleRow row{rest};
-  for (bool goes_on = true; goes_on;) {
-    const std::string_view field = take_field(rest, separator);
-    ++row.fields;
-    if (field.find_first_not_of(" \t\"") != std::string_view::npos) {
-      ++row.filled;
-      if (field.find_first_not_of(" \"0123456789.,:/+-%$") == std::string_view::npos) {
-        ++row.numbers;
-      }
-    }
-    goes_on = rest.starts_with(separator);
-    if (!rest.empty()) { rest.remove_prefix(1); }
-  }
-  row.text = trimmed(row.text.substr(0, row.text.size() - rest.size()));
-  return row;
-}
-
-TableSample sample_with(char separator, std::string_view rest) {
-  TableSample sample;
-  std::map<std::size_t, std::size_t> rows_by_fields;
-  while (!rest.empty() && sample.rows.size() < kRowsSampled) {
-    const SampleRow row = take_row(rest, separator);
-    if (row.filled == 0) { continue; }
-    sample.rows.push_back(row);
-    if (row.fields > 1 && ++rows_by_fields[row.fields] >= sample.agreeing) {
-      sample.agreeing = rows_by_fields[row.fields];
-      sample.columns = row.fields;
-    }
-  }
-  return sample;
-}
-
-TableSample best_sample(std::string_view text, std::string_view separators) {
-  if (text.starts_with("sep=")) { take_until(text, '\n'); }  // a line for Excel
-  TableSample best = sample_with(separators[0], text);
-  for (const char separator : separators.substr(1)) {
-    TableSample sample = sample_with(separator, text);
-    if (sample.agreeing > best.agreeing) { best = std::move(sample); }
-  }
-  return best;
-}
-
-/// A title has few fields, even if a spreadsheet has padded it with separators.
-const SampleRow* first_full_row(const TableSample& sample) {
-  std::size_t most = 0;
-  for (const SampleRow& row : sample.rows) { most = std::max(most, row.filled); }
-  most = std::min(most, std::max<std::size_t>(sample.columns, 1));
-  for (const SampleRow& row : sample.rows) {
-    const bool is_comment = row.text.starts_with("# ") && row.fields != sample.columns;
-    const bool is_wide = row.fields >= sample.columns || row.filled > 2;
-    const bool is_indexed = most == 2 && row.fields == 2 && row.text.starts_with(',');
-    if (!is_comment && is_wide && (2 * row.filled > most || is_indexed)) { return &row; }
-  }
-  return nullptr;
-}
-
-/// Names may be years, as in "country,2023,2024", but no other numbers.
-bool names_columns(const SampleRow& row) {
-  if (row.numbers == 0) { return true; }
-  std::size_t years = 0;
-  for (std::string_view rest = row.text; !rest.empty();) {
-    const std::size_t digits = std::min(rest.find_first_not_of("0123456789"), rest.size());
-    const int number = number_or(rest.substr(0, digits), 0);
-    if (number >= 1900 && number <= 2100) { ++years; }
-    rest.remove_prefix(std::min(rest.size(), digits + 1));
-  }
-  return years >= row.numbers && (years >= 2 || row.filled > 2) && row.numbers < row.filled;
-}
-
-}  // namespace
-
-bool looks_like_table(std::string_view text) {
-  const TableSample sample = best_sample(text, "\t;,");
-  return sample.columns >= 3 && sample.agreeing >= 5 && sample.agreeing == sample.rows.size();
-}
-
-document::Span table_header(std::string_view text) {
-  const TableSample sample = best_sample(text, "\t;,|");
-  const SampleRow* const row = first_full_row(sample);
-  if (row == nullptr || !names_columns(*row)) { return {}; }
-  const auto begin = static_cast<std::uint32_t>(row->text.data() - text.data());
-  return {begin,
-          begin + static_cast<std::uint32_t>(utf8_prefix(row->text, kLegendBytesMax).size())};
-}
-
-namespace {
-
-constexpr std::size_t kTitleBytesMax = 300;
-
-/// Returns the beginning of `line` that consists of `mark`.
-std::string_view run_of(char mark, std::string_view line) {
-  return line.substr(0, line.find_first_not_of(mark));
-}
-
-/// Returns the title in a line such as "## Title ##", or an empty text.
-std::string_view title_after_hashes(std::string_view line) {
-  const std::size_t level = run_of('#', line).size();
-  if (level == 0 || level > 6 || line.find_first_of(" \t") != level) { return {}; }
-  line.remove_prefix(level);
-  const std::string_view open = line.substr(0, line.find_last_not_of('#') + 1);
-  return trimmed(open.ends_with(' ') ? open : line);
-}
-
-bool is_underline(std::string_view line) {
-  return line.size() >= 2 && (run_of('=', line) == line || run_of('-', line) == line);
-}
-
-void skip_front_matter(std::string_view& rest) {
-  const std::size_t end = rest.starts_with("---\n") ? rest.find("\n---\n") : std::string_view::npos;
-  if (end != std::string_view::npos) { rest.remove_prefix(end + 5); }
-}
-
-/// Skips the code or comment that `line` opens, and returns whether it opens one.
-bool skip_block(std::string_view line, std::string_view& rest) {
-  if (line.starts_with("<!--")) {
-    while (!contains(line, "-->") && !rest.empty()) { line = take_until(rest, '\n'); }
-    return true;
-  }
-  if (line.starts_with("- ") || line.starts_with("* ")) { line.remove_prefix(2); }
-  const std::string_view fence = run_of(line.starts_with('~') ? '~' : '`', line);
-  if (fence.size() < 3 || contains(line.substr(fence.size()), "`")) { return false; }
-  while (!rest.empty()) {
-    line = trimmed(take_until(rest, '\n'));
-    if (line.starts_with(fence) && run_of(fence[0], line) == line) { break; }
-  }
-  return true;
-}
-
-}  // namespace
-
-std::vector<document::Span> markdown_headings(std::string_view text) {
-  std::vector<document::Span> headings;
-  std::string_view rest = text;
-  skip_front_matter(rest);
-  std::string_view lone_line;  // the line before, if it began a paragraph
-  bool is_in_paragraph = false;
-  while (!rest.empty()) {
-    const std::string_view whole = take_until(rest, '\n');
-    const std::string_view line = trimmed(whole);
-    const bool is_code =
-        skip_block(line, rest) || whole.starts_with("    ") || whole.starts_with('\t');
-    const std::string_view title = is_underline(line) ? lone_line : title_after_hashes(line);
-    if (!is_code && !title.empty() && title.size() <= kTitleBytesMax) {
-      const auto begin = static_cast<std::uint32_t>(title.data() - text.data());
-      headings.push_back({begin, begin + static_cast<std::uint32_t>(title.size())});
-    }
-    const bool is_prose = !is_code && !line.empty() && title.empty();
-    const bool may_be_title = is_prose && !is_in_paragraph && !contains("-*>|", line.substr(0, 1));
-    lone_line = may_be_title ? line : std::string_view();
-    is_in_paragraph = is_prose;
-  }
-  return headings;
+std::uint32_t TextBuilder::size() const {
+  return static_cast<std::uint32_t>(flow_.source.text.size());
 }
 
 }  // namespace murmur::extract

@@ -1,0 +1,191 @@
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "base/numbers.h"
+#include "base/say.h"
+#include "base/text.h"
+#include "documents/markup/formats.h"
+#include "documents/markup/number_format.h"
+#include "documents/text/characters.h"
+
+namespace murmur::extract {
+namespace {
+
+struct CellPlace {
+  std::size_t row = 0;
+  std::size_t column = 0;
+};
+
+/// Reads a name such as "AB12". Takes from `usual` what it lacks.
+CellPlace place_named(std::string_view name, CellPlace usual = {}) {
+  constexpr std::size_t kLettersMax = 3;
+  const std::size_t letters = std::min(name.find_first_of("0123456789"), name.size());
+  if (letters == 0 || letters > kLettersMax) { return usual; }
+  std::size_t column = 0;
+  for (const char letter : name.substr(0, letters)) {
+    column = 26 * column + static_cast<unsigned char>(letter) % 32;
+  }
+  const auto row = number_or<std::uint32_t>(name.substr(letters), 0);
+  return {row > 0 ? row - 1 : usual.row, std::max<std::size_t>(column, 1) - 1};
+}
+
+/// Decodes the characters that a workbook writes like "_x000D_".
+std::string unescaped(std::string_view text) {
+  std::string plain;
+  while (!text.empty()) {
+    const bool may_be_code = text.starts_with("_x") && text.size() > 6 && text[6] == '_';
+    const auto code = may_be_code ? as_number<std::uint16_t>(text.substr(2, 4), 16) : std::nullopt;
+    code ? append_character(plain, *code) : plain.push_back(text[0]);
+    text.remove_prefix(code ? 7 : 1);
+  }
+  return plain;
+}
+
+TextStyle style_of_font(const Node& font) {
+  using enum TextStyle::Height;
+  const Node& strike = font.child("strike");
+  const std::string_view align = font.child("vertAlign")["val"];
+  return {.height = align == "superscript" ? Raised
+                    : align == "subscript" ? Lowered
+                                           : Level,
+          .is_struck = strike.exists() && !is_among(strike["val"], "0 false"),
+          .font = std::string(font.child(font.name == "font" ? "name" : "rFont")["val"])};
+}
+
+class WorkbookReader {
+ public:
+  WorkbookReader(const OfficePart& main, TextBuilder& out) : main_(main), out_(out) {}
+
+  void read_all(const TakeSheet& take) {
+    const Node book = main_.tree();
+    from_1904_ = is_among(book.child("workbookPr")["date1904"], "1 true");
+    read_styles(main_.archive().tree_of(main_.first_of("styles", "xl/styles.xml")));
+    const auto keep = [this](const Node& text) {
+      texts_.push_back(text_of(text));
+      return true;
+    };
+    main_.archive().parse(main_.first_of("sharedStrings", "xl/sharedStrings.xml"),
+                          {[](const Node& it) { return it.name == "si"; }, keep});
+    for (const Node* const sheet : book.child("sheets").all("sheet")) {
+      const std::string name((*sheet)["name"]);
+      if (is_among((*sheet)["state"], "hidden veryHidden")) {
+        out_.note(say("sheet_hidden", name));
+      } else if (!out_.is_full()) {
+        const OfficePart part(main_.archive(), main_.path_of((*sheet)["r:id"]));
+        take(name, grid_of(part));
+        read_beside_cells(part);
+      }
+    }
+    if (uncomputed_ > 0) { out_.note(say("cells_not_computed", uncomputed_)); }
+  }
+
+ private:
+  struct Look {
+    std::string format;
+    TextStyle style;
+  };
+
+  void read_styles(const Node& styles) {
+    std::map<unsigned, std::string_view> formats;
+    for (const Node* const format : styles.child("numFmts").all("numFmt")) {
+      formats[number_or((*format)["numFmtId"], 0U)] = (*format)["formatCode"];
+    }
+    const std::vector<const Node*> fonts = styles.child("fonts").all("font");
+    for (const Node* const look : styles.child("cellXfs").all("xf")) {
+      const unsigned id = number_or((*look)["numFmtId"], 0U);
+      const auto font = number_or<std::size_t>((*look)["fontId"], 0);
+      looks_.push_back({std::string(formats.contains(id) ? formats[id] : built_in_format(id)),
+                        font < fonts.size() ? style_of_font(*fonts[font]) : TextStyle()});
+    }
+  }
+
+  std::string text_of(const Node& runs) {
+    return out_.line_of([&] {
+      for (const Node& run : runs.children) {
+        if (!is_among(run.name, "t r")) { continue; }
+        const std::string text =
+            cleaned(unescaped((run.name == "t" ? run : run.child("t")).content()));
+        TextStyle style = style_of_font(run.child("rPr"));
+        style.is_verbatim = true;
+        out_.add(text, style);
+      }
+    });
+  }
+
+  std::string value_of(const Node& cell) {
+    const std::string_view type = cell["t"];
+    const auto index = number_or<std::size_t>(cell["s"], 0);
+    const Look plain;
+    const Look& look = index < looks_.size() ? looks_[index] : plain;
+    std::string value = cell.child("v").content();
+    if (value.empty() && type != "str" && cell.child("f").exists()) { ++uncomputed_; }
+    if (type == "s") {
+      const auto shared = number_or(value, texts_.size());
+      value = shared < texts_.size() ? texts_[shared] : "";
+    } else if (type == "inlineStr") {
+      value = text_of(cell.child("is"));
+    } else if (type == "b") {
+      value = value == "1" ? "TRUE" : "FALSE";
+    } else if (const auto number = as_number<double>(value); number && is_among(type, " n")) {
+      value = shown_number(*number, look.format, from_1904_);
+    }
+    return out_.line_of([&] { out_.add(value, look.style); });
+  }
+
+  Grid grid_of(const OfficePart& sheet) {
+    Grid grid;
+    std::size_t next_row = 0;
+    const auto take = [&](const Node& piece) {
+      if (piece.name == "mergeCell") {
+        std::string_view range = piece["ref"];
+        const CellPlace first = place_named(take_until(range, ':'));
+        const CellPlace last = place_named(range, first);
+        if (last.row < first.row || last.column < first.column) { return true; }
+        grid.merge(
+            {first.row, first.column, last.row - first.row + 1, last.column - first.column + 1});
+        return true;
+      }
+      const auto number = number_or<std::uint32_t>(piece["r"], 0);
+      CellPlace place{number > 0 ? number - 1 : next_row};
+      next_row = place.row + 1;
+      for (const Node* const cell : piece.all("c")) {
+        place = place_named((*cell)["r"], place);
+        if (!cell->children.empty()) { grid.set(place.row, place.column, value_of(*cell)); }
+        ++place.column;
+      }
+      return !grid.is_full();
+    };
+    sheet.archive().require(sheet.path());
+    sheet.archive().parse(
+        sheet.path(), {[](const Node& it) { return is_among(it.name, "row mergeCell"); }, take});
+    return grid;
+  }
+
+  void read_beside_cells(const OfficePart& sheet) {
+    const Node comments = sheet.archive().tree_of(sheet.first_of("comments"));
+    for (const Node* const comment : comments.all("comment")) {
+      out_.add_paragraph("Comment on " + std::string((*comment)["ref"]) + ": " +
+                         text_of(comment->child("text")));
+    }
+    for (const std::string& path : sheet.paths_of("drawing")) {
+      const OfficePart drawing(sheet.archive(), path);
+      read_drawing(drawing.tree(), drawing, out_);
+    }
+  }
+
+  const OfficePart& main_;
+  TextBuilder& out_;
+  bool from_1904_ = false;
+  std::vector<Look> looks_;
+  std::vector<std::string> texts_;  // that cells share
+  std::size_t uncomputed_ = 0;
+};
+
+}  // namespace
+
+void read_xlsx(const OfficePart& main, const TakeSheet& take, TextBuilder& out) {
+  WorkbookReader(main, out).read_all(take);
+}
+
+}  // namespace murmur::extract

@@ -1,0 +1,226 @@
+#include "documents/text/grid.h"
+
+#include <unicode/uchar.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <utility>
+
+#include "base/numbers.h"
+#include "base/text.h"
+#include "documents/text/characters.h"
+#include "platform/csv.h"
+
+namespace murmur::extract {
+namespace {
+
+constexpr std::size_t kGridCellsMax = 12'000'000;
+constexpr std::size_t kRowsSampled = 50;
+constexpr std::size_t kHeadRowsMax = 3;
+
+std::size_t filled_in(const Grid::Row& row) {
+  return row.size() - static_cast<std::size_t>(std::ranges::count(row, ""));
+}
+
+bool has_year(std::string_view cell) {
+  while (!cell.empty()) {
+    const std::optional<unsigned> number = take_leading<unsigned>(cell);
+    if (number >= 1900 && number <= 2100) { return true; }
+    if (!number) { cell.remove_prefix(1); }
+  }
+  return false;
+}
+
+/// Names may be years or months, as in "country,2023,2024", but no other figures.
+bool names_columns(const Grid::Row& row) {
+  std::size_t periods = 0;
+  bool are_years = true;
+  for (std::size_t i = 0; i < row.size(); ++i) {
+    if (!is_figure(row[i])) { continue; }
+    if (i == 0 || !has_year(row[i])) { return false; }
+    ++periods;
+    are_years = are_years && row[i].size() == 4;
+  }
+  return periods != 1 || (are_years && filled_in(row) > 2);
+}
+
+/// Returns whether a row has text above a figure of the next one.
+bool stands_above_figures(const Grid::Row& row, const Grid::Row& next) {
+  for (std::size_t i = 0; i < std::min(row.size(), next.size()); ++i) {
+    if (!row[i].empty() && is_figure(next[i]) && !is_figure(row[i])) { return true; }
+  }
+  return false;
+}
+
+}  // namespace
+
+bool is_figure(std::string_view cell) {
+  std::size_t digits = 0;
+  std::size_t capitals = 0;  // of a currency, as in "12 EUR"
+  while (!cell.empty()) {
+    const auto c = static_cast<UChar32>(take_character(cell));
+    if (u_isdigit(c) != 0) { ++digits; }
+    if (u_isalpha(c) == 0) { continue; }
+    if (u_isupper(c) == 0) { return false; }
+    ++capitals;
+  }
+  return digits > 0 && (capitals == 0 || (capitals == 3 && digits > 1));
+}
+
+void Grid::set(std::size_t row, std::size_t column, std::string text) {
+  if (text.empty() || is_full()) { return; }
+  const std::size_t width = row < rows_.size() ? rows_[row].size() : 0;
+  cells_ += std::max(row + 1, rows_.size()) - rows_.size() + std::max(column + 1, width) - width;
+  bytes_ += text.size();
+  if (is_full()) { return; }
+  rows_.resize(std::max(row + 1, rows_.size()));
+  rows_[row].resize(std::max(column + 1, width));
+  rows_[row][column] = std::move(text);
+}
+
+void Grid::merge(const Merge& cells) {
+  if (cells.rows > 1 || cells.columns > 1) { merges_.push_back(cells); }
+}
+
+bool Grid::is_full() const { return cells_ > kGridCellsMax || bytes_ > 4 * document::kTokensMax; }
+
+Grid::Head Grid::head_in(std::size_t first, std::size_t end, bool is_first) const {
+  if (first < marked_rows) { return {first, std::min(marked_rows, end - 1)}; }
+  const std::size_t sampled = std::min(end, first + kRowsSampled);
+  std::size_t most = 0;
+  for (std::size_t i = first; i < sampled; ++i) { most = std::max(most, filled_in(rows_[i])); }
+  // A title has few cells. The corner above the names of the rows may be empty.
+  const auto is_title = [most](const Row& row) {
+    return 2 * filled_in(row) <= most && !(most == 2 && row.size() == 2 && row[0].empty());
+  };
+  Head head{first, first};
+  while (is_title(rows_[head.first])) { ++head.first; }
+  head.end = head.first + 1;
+  const bool is_partial = !is_first && filled_in(rows_[head.first]) + 1 < most;
+  if (head.end == end || is_partial || !names_columns(rows_[head.first]) ||
+      !(is_first || stands_above_figures(rows_[head.first],
+                                         rows_[head.end + (rows_[head.end].empty() ? 1 : 0)]))) {
+    return {};
+  }
+  // A cell over some of the columns names their group, and the next row names each.
+  const auto groups_columns = [&](std::size_t row) {
+    return std::ranges::any_of(merges_, [&](const Merge& it) {
+      return it.row == row && it.columns > 1 && it.columns < most;
+    });
+  };
+  if (head.first > first && groups_columns(head.first - 1)) { --head.first; }
+  // CSV has no merged cells, but leaves them empty.
+  const auto names_more = [&](std::size_t row) {
+    return filled_in(rows_[row]) > filled_in(rows_[row - 1]) &&
+           stands_above_figures(rows_[row], rows_[row + 1]);
+  };
+  while (head.end + 1 < end && head.end - head.first < kHeadRowsMax &&
+         (groups_columns(head.end - 1) || names_more(head.end)) && names_columns(rows_[head.end])) {
+    ++head.end;
+  }
+  return head;
+}
+
+std::vector<Grid::Head> Grid::heads() const {
+  const auto end_of_block = [this](std::size_t row) {
+    while (row < rows_.size() && !rows_[row].empty()) { ++row; }
+    return row;
+  };
+  std::vector<Head> heads;
+  for (std::size_t first = 0; first < rows_.size(); ++first) {
+    std::size_t end = end_of_block(first);
+    // An empty row may stand below the header.
+    const bool is_lone = end > first && (end == first + 1 || filled_in(rows_[end - 2]) < 2);
+    const std::size_t names = is_lone && end + 1 < rows_.size() ? filled_in(rows_[end - 1]) : 0;
+    if (names > 1 && (!names_columns(rows_[end + 1]) || filled_in(rows_[end + 1]) < names)) {
+      end = end_of_block(end + 1);
+    }
+    if (end < first + 2) { continue; }
+    const Head head = head_in(first, end, heads.empty());
+    if (head.end > head.first && filled_in(rows_[head.end - 1]) + filled_in(rows_[head.end]) > 1) {
+      heads.push_back(head);
+    }
+    first = end;
+  }
+  return heads;
+}
+
+void Grid::fill_merged(std::string_view mark) {
+  const std::vector<Head> all = merges_.empty() ? std::vector<Head>() : heads();
+  std::size_t width = 0;
+  for (const Row& row : rows_) { width = std::max(width, row.size()); }
+  for (const Merge& cells : merges_) {
+    if (cells.row >= rows_.size() || cells.column >= rows_[cells.row].size()) { continue; }
+    const std::string text = rows_[cells.row][cells.column];
+    const auto head = std::ranges::upper_bound(all, cells.row, {}, &Head::end);
+    const bool is_name = head != all.end() && head->first <= cells.row && cells.columns < width;
+    const std::size_t across = is_name ? cells.columns : 1;
+    const std::size_t count = std::min(cells.rows, rows_.size() - cells.row) * across;
+    for (std::size_t i = 1; i < count && !text.empty() && !is_full(); ++i) {
+      set(cells.row + i / across, cells.column + i % across, std::string(mark) + text);
+    }
+  }
+}
+
+std::string csv_of(const Grid& grid) {
+  std::size_t width = 0;
+  for (const Grid::Row& row : grid.rows()) { width = std::max(width, row.size()); }
+  std::string csv;
+  for (const Grid::Row& row : grid.rows()) {
+    for (std::size_t i = 0; i < width && !row.empty(); ++i) {
+      const std::string_view cell = i < row.size() ? std::string_view(row[i]) : "";
+      csv += i > 0 ? "," : "";
+      csv += cell.find_first_of(",;\t\"\n") == cell.npos ? std::string(cell) : csv_quoted(cell);
+    }
+    csv += '\n';
+  }
+  return csv;
+}
+
+namespace {
+
+bool is_surely_csv(std::string_view text, char separator) {
+  CsvReader reader(text, separator);
+  std::size_t rows = 0;
+  for (std::size_t width = 0; !reader.at_end() && rows < kRowsSampled;) {
+    const CsvRow row = reader.next_row();
+    if (used_cells(row) == 0) { continue; }
+    if (row.cells.size() < 3 || (rows++ > 0 && row.cells.size() != width)) { return false; }
+    width = row.cells.size();
+  }
+  return rows >= 5;
+}
+
+}  // namespace
+
+void find_csv_tables(document::Source& source, bool is_named) {
+  const std::string_view text = source.text;
+  const std::optional<TableHead> first = find_table_head(text);
+  if (!first) { return; }
+  const bool has_bars = first->row.cells.size() == 1 && contains(first->row.cells[0], "|");
+  const char separator = has_bars ? '|' : first->separator;
+  if (!is_named && (has_bars || !is_surely_csv(text, separator))) { return; }
+  const auto offset_of = [&](std::string_view part) {
+    return static_cast<std::uint32_t>(part.data() - text.data());
+  };
+  Grid grid;
+  std::vector<document::Span> spans;
+  CsvReader reader(text.substr(offset_of(first->row.sources[0])), separator);
+  while (!reader.at_end()) {
+    const std::string_view rest = reader.rest();
+    const CsvRow row = reader.next_row();
+    for (std::size_t i = 0; i < row.cells.size(); ++i) { grid.set(spans.size(), i, row.cells[i]); }
+    std::string_view line = rest.substr(0, rest.size() - reader.rest().size());
+    line = line.substr(0, line.find_last_not_of(" \t\n") + 1);  // a tab at its start is a cell
+    spans.push_back({offset_of(rest), offset_of(rest) + static_cast<std::uint32_t>(line.size())});
+    if (!line.empty()) { source.rows.push_back(spans.back()); }
+  }
+  for (const Grid::Head head : grid.heads()) {
+    if (!source.tables.empty()) { source.tables.back().rows.end = spans[head.first].begin; }
+    source.tables.push_back({{spans[head.first].begin, spans[head.end - 1].end},
+                             {spans[head.end].begin, source.rows.back().end}});
+  }
+}
+
+}  // namespace murmur::extract
