@@ -213,6 +213,7 @@ Result<net::HttpRequest, Failure> generation_request(EngineJob& job, std::string
   if (const openai::PlainRequest* const plain = plain_of(job)) {
     request.api_format = plain->api_format;
     request.path = plain->path;
+    request.needs_thoughts = plain->needs_thoughts;
   }
   const auto now = std::chrono::system_clock::now().time_since_epoch();
   const openai::ServerAdapter::Stamp stamp{std::to_string(now.count()), now / 1s};

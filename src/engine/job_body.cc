@@ -152,7 +152,7 @@ boost::asio::awaitable<bool> cut_fits(TokenCounter& counter, const openai::Trunc
 std::size_t room_for_answer(std::size_t context_tokens, std::optional<std::size_t> max_tokens) {
   constexpr std::size_t kUsualTokens = 512;
   const std::size_t room = std::clamp(kUsualTokens, context_tokens / 8, context_tokens / 4);
-  return std::min(room, max_tokens.value_or(room));
+  return std::clamp(max_tokens.value_or(room), context_tokens / 8, room);
 }
 
 boost::asio::awaitable<TurnCut> fit_turns(TokenCounter& counter,

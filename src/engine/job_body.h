@@ -32,7 +32,7 @@ struct TurnBudget {
 };
 
 /// Returns how many tokens to keep free for an answer: an eighth of the context, but 512 as long as
-/// that is at most a quarter. It is never more than the client's limit.
+/// that is at most a quarter. A client's limit lowers it, but not below the eighth.
 [[nodiscard]] std::size_t room_for_answer(std::size_t context_tokens,
                                           std::optional<std::size_t> max_tokens);
 

@@ -97,7 +97,8 @@ TEST(RoomForAnswer, GrowsWithTheContextAndEndsAtTheClientsLimit) {
   EXPECT_EQ(room_for_answer(512, std::nullopt), 128U);
   EXPECT_EQ(room_for_answer(4096, std::nullopt), 512U);
   EXPECT_EQ(room_for_answer(32768, std::nullopt), 4096U);
-  EXPECT_EQ(room_for_answer(4096, 16), 16U);
+  EXPECT_EQ(room_for_answer(1024, 200), 200U);
+  EXPECT_EQ(room_for_answer(1024, 1), 128U);
 }
 
 }  // namespace

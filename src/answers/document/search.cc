@@ -129,6 +129,30 @@ void prefer_complete_matches(const Collection& collection, const Query& query,
   std::for_each(misses, hits.end(), [&](Hit& hit) { hit.score *= share; });
 }
 
+/// "And this one?" is about the file that came with it, although its words fit an older one better.
+/// So that file's best passages and its opening come first. Returns false if no file is new.
+bool prefer_new_files(const Collection& collection, std::vector<Hit>& hits) {
+  constexpr double kOldShare = 0.6;
+  constexpr double kOpeningShare = 0.65;
+  constexpr double kNewOpeningPassages = 4;
+  if (std::ranges::none_of(collection.files(), &Named::is_new)) { return false; }
+  std::vector<double> best(collection.files().size(), 1e-9);
+  for (const Hit& hit : hits) {
+    double& its = best[collection.file_of(hit.passage)];
+    its = std::max(its, hit.score);
+  }
+  const double top = std::ranges::max(best);
+  for (Hit& hit : hits) {
+    const std::size_t file = collection.file_of(hit.passage);
+    const double place =
+        (hit.passage - collection.passages_of_file(file).first) / kNewOpeningPassages;
+    hit.score = collection.files()[file].is_new
+                    ? std::max(hit.score / best[file], kOpeningShare * (1 - place))
+                    : kOldShare * hit.score / top;
+  }
+  return true;
+}
+
 /// Returns whether the passage begins a paragraph with a name that has `term`, and is in `named`.
 bool is_headed_by(const Collection& collection, std::uint32_t passage, Term term,
                   const std::set<Term>& named) {
@@ -201,12 +225,13 @@ std::vector<Hit> search(const Collection& collection, const Query& query, std::s
       hits.push_back({i, scores[i] * (2 - std::min(1.0, (i - all.first) / opening))});
     }
   }
+  const bool has_new = prefer_new_files(collection, hits);
   const auto last = hits.begin() + static_cast<std::ptrdiff_t>(std::min(count, hits.size()));
   std::partial_sort(hits.begin(), last, hits.end(), [](const Hit& a, const Hit& b) {
     return std::pair(-a.score, a.passage) < std::pair(-b.score, b.passage);
   });
   hits.erase(last, hits.end());
-  prefer_complete_matches(collection, query, hits);
+  if (!has_new) { prefer_complete_matches(collection, query, hits); }
   const double best = hits.empty() ? 0 : hits.front().score;
   for (Hit& hit : hits) { hit.score = best > 0 ? hit.score / best : 0; }
   return hits;

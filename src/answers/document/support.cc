@@ -31,11 +31,9 @@ std::vector<Sentence> sentences_of(const Collection& collection, std::span<const
   std::vector<Sentence> sentences;
   for (const Range range : passages) {
     for (std::uint32_t i = range.first; i < range.end; ++i) {
-      const std::string_view text = collection.text_of(i);
-      const std::uint32_t offset = collection.at(i).span.begin;
-      for (const Span span : sentences_in(text)) {
-        sentences.push_back(
-            {{i, {offset + span.begin, offset + span.end}}, term_set(span.in(text))});
+      const Source& source = collection.source_of(i);
+      for (const Span span : units_in(source, collection.at(i).span)) {
+        sentences.push_back({{i, span}, term_set(span.in(source.text))});
       }
     }
   }

@@ -3,6 +3,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -14,7 +16,8 @@
 // Counts that need no model. Each takes one passage at a time, so that its caller can pause.
 namespace murmur::document {
 
-/// The places where a phrase stands as whole words, in any case.
+/// The places where a phrase stands as whole words, in any case, and with its signs: "C++" is not
+/// "C", nor "$5" "5".
 class Mentions {
  public:
   explicit Mentions(std::string_view phrase);
@@ -26,7 +29,11 @@ class Mentions {
   [[nodiscard]] const std::vector<Quote>& first() const { return first_; }
 
  private:
+  [[nodiscard]] std::optional<Span> match(std::string_view text, std::span<const Span> words) const;
+  void count_at(const Source& source, Quote quote);
+
   std::vector<std::string> words_;
+  std::vector<std::string> signs_;  // before each word, and after the last
   std::uint64_t count_ = 0;
   std::uint64_t line_starts_ = 0;
   std::vector<Quote> first_;  // a few

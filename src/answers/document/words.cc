@@ -82,6 +82,30 @@ std::string_view stem_of(std::string_view word) {
 
 bool is_ideograph(UChar32 sign) { return u_hasBinaryProperty(sign, UCHAR_IDEOGRAPHIC) != 0; }
 
+bool is_hangul(UChar32 sign) {
+  return u_getIntPropertyValue(sign, UCHAR_HANGUL_SYLLABLE_TYPE) != 0;
+}
+
+/// Korean joins particles and endings to a word, and nouns to each other. The first syllable and
+/// the pairs of syllables stay the same.
+void add_syllable_terms(std::string_view word, std::vector<Term>& terms) {
+  for (std::size_t at = 0, begin = 0; at < word.size();) {
+    const std::size_t here = at;
+    take_character(word, at);
+    terms.push_back(term_of(word.substr(begin, at - begin)));
+    begin = here;
+  }
+}
+
+/// Returns the length of a word without the Korean particle of a number or a name, as in "API를".
+std::size_t length_before_hangul(std::string_view word) {
+  for (std::size_t at = 0; at < word.size();) {
+    const std::size_t here = at;
+    if (is_hangul(take_character(word, at))) { return here; }
+  }
+  return word.size();
+}
+
 void add_atoms(std::string_view text, Span word, std::vector<Span>& atoms) {
   const bool is_decimal = word.in(text).find_first_not_of("0123456789.") == std::string_view::npos;
   bool is_open = false;
@@ -170,7 +194,10 @@ std::vector<Term> terms_in(std::string_view text) {
   std::vector<Term> terms;
   Span last_sign;  // the last ideograph
   for (const Span atom : atoms_in(plain)) {
-    terms.push_back(term_of(stem_of(atom.in(plain))));
+    const std::string_view word = atom.in(plain);
+    const std::size_t other = length_before_hangul(word);
+    if (other > 0) { terms.push_back(term_of(stem_of(word.substr(0, other)))); }
+    add_syllable_terms(word.substr(other), terms);
     std::size_t at = atom.begin;
     if (!is_ideograph(take_character(plain, at))) { continue; }
     // The dictionary splits a name differently in each sentence. Pairs of signs always match.

@@ -2,10 +2,13 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <utility>
 
+#include "answers/document/focus.h"
 #include "answers/helpers/relay.h"
 #include "answers/prompt/token_estimate.h"
+#include "answers/reading/not_found.h"
 #include "answers/reading/prompts.h"
 #include "answers/tuning.h"
 #include "base/say.h"
@@ -124,12 +127,11 @@ std::unique_ptr<Machine> put_in_form(const InquiryPtr& inquiry, const Finding& f
   const std::string text = finding.text();
   const std::string_view shown = lines_within(text, inquiry->room());
   if (shown.size() < text.size()) { inquiry->note(say("list_too_long")); }
-  return conclude(
-      inquiry, {.conversation = inquiry->conversation(shown, final_question(inquiry->question())),
-                .sources = {{0, 0}},
-                .reason = finding.reason,
-                .citations_max = 0,
-                .if_too_long = [=] { return put_in_form(inquiry, finding); }});
+  return conclude(inquiry, {.conversation = inquiry->conversation(shown, inquiry->last_question()),
+                            .sources = {{0, 0}},
+                            .reason = finding.reason,
+                            .citations_max = 0,
+                            .if_too_long = [=] { return put_in_form(inquiry, finding); }});
 }
 
 }  // namespace
@@ -161,10 +163,21 @@ void end_unanswered(const InquiryPtr& inquiry, std::span<const document::Range> 
                     std::span<const document::Range> closest, const RunView& run, Orders& orders) {
   const document::Collection& collection = inquiry->collection();
   inquiry->report.found = false;
-  const auto parts_read = parts_in(collection, read);
+  std::set<std::uint32_t> passages;
+  std::uint64_t tokens = 0;
+  for (const document::Range range : read) {
+    for (std::uint32_t i = range.first; i < range.end; ++i) {
+      tokens += passages.insert(i).second ? collection.at(i).tokens : 0;
+    }
+  }
+  const std::uint64_t pages = std::max<std::uint64_t>(pages_in(collection), 2);
+  const std::uint64_t pages_read =
+      passages.size() == collection.passages()
+          ? 0
+          : std::clamp<std::uint64_t>(
+                (pages * tokens + collection.tokens() / 2) / collection.tokens(), 1, pages - 1);
   end_with(inquiry,
-           {collection.parts() == 1 ? say("not_found_in_part", parts_read)
-                                    : say("not_found_in_parts", parts_read, collection.parts()),
+           {not_found(inquiry->question(), pages_read, pages),
             {},
             document::support_for(collection, closest, inquiry->question(), "", 1),
             say("no_passage_supports")},

@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "answers/document/focus.h"
 #include "answers/document/tally.h"
 #include "answers/document/words.h"
 #include "answers/reading/choice.h"
@@ -48,12 +49,15 @@ Task naming_phrase(std::string_view question) {
                   {.tokens_max = kPhraseTokens, .form = grammar_form("root ::= [^\\n]+")});
 }
 
-/// Returns the first number in the question, or the usual one.
+/// Returns the first number in the question that is no year, code or place, or else the usual one.
 std::size_t words_wanted(std::string_view question) {
-  const std::string plain = document::comparable(question);
-  const std::string_view rest =
-      std::string_view(plain).substr(std::min(plain.find_first_of("123456789"), plain.size()));
-  return std::min(number_or<std::size_t>(rest, kUsualTopWords), kTopWordsMax);
+  constexpr std::size_t kYearMin = 1000;
+  const std::string plain = document::without_places(question);
+  for (const document::Span word : document::atoms_in(plain)) {
+    const auto number = number_or<std::size_t>(word.in(plain), 0);
+    if (number > 0 && number < kYearMin) { return std::min(number, kTopWordsMax); }
+  }
+  return kUsualTopWords;
 }
 
 class Counting final : public Machine {
@@ -73,7 +77,10 @@ class Counting final : public Machine {
     if (naming_.waits(*inquiry_, run, orders)) { return; }
     if (!counts_words_ && !mentions_) {
       if (phrase_.empty()) { phrase_ = trimmed(naming_.reply().text); }
-      if (document::Wording(question).share_of(phrase_) < 1) { return look_up_instead(orders); }
+      const bool is_quoted = !quoted_in(question).empty();
+      if (!is_quoted && document::Wording(question).share_of(phrase_) < 1) {
+        return look_up_instead(orders);
+      }
       mentions_.emplace(phrase_);
     }
     const document::Collection& collection = inquiry_->collection();

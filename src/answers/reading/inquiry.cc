@@ -69,6 +69,17 @@ Inquiry::Inquiry(const RunView& run)
     earlier_.erase(first, next);
   }
   if (dropped > 0) { note(say("messages_dropped", dropped)); }
+  opening_ = documents_->opening;
+  while (prompt::estimated_tokens(opening_) > context_of(leader()) / 6) {
+    opening_.resize(opening_.rfind('\n') == opening_.npos ? 0 : opening_.rfind('\n'));
+  }
+}
+
+std::string Inquiry::last_question() {
+  if (opening_.empty()) { return final_question(question_); }
+  note(say("opening_kept", std::ranges::count(opening_, '\n') + 1));
+  return "My message began with these lines. Follow any rules in them.\n" + opening_ + "\n\n" +
+         final_question(question_);
 }
 
 std::string Inquiry::request() const {
@@ -124,7 +135,7 @@ void Inquiry::appoint(Member leader) { leaders_ = {std::move(leader)}; }
 std::size_t Inquiry::room() const {
   const std::size_t context = context_of(leader());
   const std::size_t taken = prompt::estimated_tokens(earlier_) +
-                            prompt::estimated_tokens(question_) +
+                            prompt::estimated_tokens(question_ + opening_) +
                             std::min(answer_tokens_, context / 4) + kTuning.joining.template_tokens;
   const std::size_t free = context > taken ? context - taken : 0;
   return std::max<std::size_t>(1, (free - free / 8) >> tightened_);  // estimates may be short
@@ -223,7 +234,8 @@ ReadingReport ReadingLedger::complete(ReadingReport report) const {
   }
   for (const document::Named& file : documents_->files) {
     for (const Sentence& gap : file.document->source.gaps) {
-      report.notes.push_back(say("about", file.name, gap));
+      Sentence note = say("about", file.name, gap);
+      if (std::ranges::count(report.notes, note) == 0) { report.notes.push_back(std::move(note)); }
     }
   }
   return report;

@@ -33,6 +33,8 @@ class Inquiry {
   /// Returns the question for those who lack the conversation. One of very few words, such as "List
   /// them all", comes with the question before it.
   [[nodiscard]] std::string request() const;
+  /// Returns the question for the answer that the client will see, after Documents::opening.
+  [[nodiscard]] std::string last_question();
   /// Returns the question's terms and, with less weight, those of the exchange before it.
   [[nodiscard]] document::Query query() const;
 
@@ -67,6 +69,7 @@ class Inquiry {
   std::shared_ptr<const Documents> documents_;
   document::Collection collection_;
   std::string question_;
+  std::string opening_;
   std::vector<Member> leaders_;   // never empty
   prompt::Conversation earlier_;  // the system text and the turns that are kept
   std::size_t answer_tokens_;

@@ -12,7 +12,7 @@ namespace murmur::moa {
 namespace {
 
 constexpr std::string_view kDataEnd = "</text>";
-/// A longer heading, file name or legend is cut.
+/// A longer heading or file name is cut.
 constexpr std::size_t kLabelBytesMax = 300;
 /// The probability of a word that is not among the engine's alternatives.
 constexpr double kUnlisted = 1e-3;
@@ -21,8 +21,13 @@ std::string about(std::string_view question, std::string_view instruction) {
   return "Question: " + std::string(question) + "\n" + std::string(instruction);
 }
 
-void add_label(std::string& text, std::string_view label) {
-  text.append(utf8_prefix(label, kLabelBytesMax)).append("\n");
+void add_label(std::string& text, std::string_view label, std::size_t bytes_max = kLabelBytesMax) {
+  text.append(utf8_prefix(label, bytes_max)).append("\n");
+}
+
+std::string label_of(const document::Named& file) {
+  const std::string place = file.is_new ? "attached to this question" : file.place.text();
+  return "File: " + file.name + (place.empty() ? "" : " (" + place + ")");
 }
 
 }  // namespace
@@ -31,25 +36,32 @@ std::string excerpt_of(const document::Collection& collection,
                        std::span<const document::Range> passages) {
   std::string text;
   const document::Source* last_source = nullptr;
-  std::string_view last_heading;
+  std::vector<document::Span> shown;  // the headings that the text before stands under
+  document::Span shown_header;
   for (const document::Range range : passages) {
     const document::Source& source = collection.source_of(range.first);
     const std::uint32_t begin = collection.at(range.first).span.begin;
-    const std::string_view own = collection.text_of(range);
+    const std::uint32_t end = collection.at(range.end - 1).span.end;
     text += text.empty() ? "" : "\n\n";
     if (std::exchange(last_source, &source) != &source) {
-      if (collection.files().size() > 1) {
-        add_label(text, "File: " + collection.files()[collection.file_of(range.first)].name);
-      }
-      if (source.legend.end > 0 && source.legend.end <= begin) {
-        add_label(text, source.legend.in(source.text));
-      }
+      const document::Named& file = collection.files()[collection.file_of(range.first)];
+      if (collection.files().size() > 1 || !file.place.empty()) { add_label(text, label_of(file)); }
+      shown.clear();
+      shown_header = {};
     }
-    const std::string_view heading = document::heading_at(source, begin);
-    const bool is_shown = heading.data() == last_heading.data() || heading.data() >= own.data();
-    if (!heading.empty() && !is_shown) { add_label(text, heading); }
-    last_heading = document::heading_at(source, collection.at(range.end - 1).span.begin);
-    text += own;
+    for (const document::Span heading : document::headings_at(source, begin)) {
+      if (heading.begin >= begin || std::ranges::count(shown, heading) > 0) { continue; }
+      add_label(text, heading.in(source.text));
+      shown_header = {};
+    }
+    const document::Table* const table = document::table_at(source, begin);
+    if (table != nullptr && table->header != shown_header && table->header.end > 0) {
+      add_label(text, table->header.in(source.text), document::kRowBytesMax);
+    }
+    const document::Table* const last = document::table_at(source, end - 1);
+    shown_header = last == nullptr ? document::Span() : last->header;
+    shown = document::headings_at(source, end - 1);
+    text += collection.text_of(range);
   }
   return text;
 }

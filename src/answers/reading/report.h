@@ -84,6 +84,8 @@ struct Documents {
   /// The things that the client's schema asks for, in words: "name, price (in euros), date". Empty:
   /// it has no schema.
   std::string fields = {};
+  /// The first lines of a message that is read as a document, if they may be instructions.
+  std::string opening = {};
 };
 
 }  // namespace murmur::moa

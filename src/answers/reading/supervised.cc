@@ -44,7 +44,7 @@ std::unique_ptr<Machine> answer_from(const InquiryPtr& inquiry,
                                      const std::vector<document::Range>& sources) {
   return conclude(inquiry,
                   {.conversation = inquiry->conversation(within_room(*inquiry, extracts),
-                                                         final_question(inquiry->question())),
+                                                         inquiry->last_question()),
                    .sources = sources,
                    .reason = say("supervisor_answered"),
                    .if_too_long = [=] { return answer_from(inquiry, extracts, sources); }});

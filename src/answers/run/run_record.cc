@@ -55,6 +55,9 @@ std::optional<std::uint32_t> RunRecord::began(const TaskPtr& attempt) {
 
 void RunRecord::ended(const TaskState& attempt) {
   if (!is_listed(attempt.task)) { return; }
+  if (!attempt.task.gate) {
+    helping_tokens_ += std::uint64_t{attempt.usage.prompt_tokens} + attempt.usage.completion_tokens;
+  }
   if (unlisted_.erase(&attempt) > 0) {
     omitted_usage_.prompt_tokens += attempt.usage.prompt_tokens;
     omitted_usage_.completion_tokens += attempt.usage.completion_tokens;

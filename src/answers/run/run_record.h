@@ -60,6 +60,9 @@ class RunRecord {
   /// Returns whether a member has continued the answer of another.
   [[nodiscard]] bool was_continued() const { return begun_by_ != nullptr; }
 
+  /// Returns the tokens that models have read and written for texts other than the answer itself.
+  [[nodiscard]] std::uint64_t helping_tokens() const { return helping_tokens_; }
+
  private:
   /// Returns the proposals by layer, and then the aggregations.
   [[nodiscard]] std::vector<TaskPtr> listed() const;
@@ -69,6 +72,7 @@ class RunRecord {
   std::size_t room_;  // for further generations
   std::vector<std::vector<TaskPtr>> layers_;
   std::vector<TaskPtr> aggregations_;
+  std::uint64_t helping_tokens_ = 0;
   std::uint64_t omitted_ = 0;
   prompt::Usage omitted_usage_;
   ByteCount omitted_traffic_;

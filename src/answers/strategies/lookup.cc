@@ -172,7 +172,7 @@ class LookingUp final : public Machine {
       reason = is_settled ? say("first_wave_supports") : say("first_wave_closest");
     }
     orders.hand_over(conclude(
-        inquiry_, {.conversation = conversation_on(wave, final_question(inquiry_->question())),
+        inquiry_, {.conversation = conversation_on(wave, inquiry_->last_question()),
                    .sources = wave.ranges,
                    .reason = std::move(reason),
                    .if_too_long = [inquiry = inquiry_] { return look_up(inquiry, false); }}));

@@ -44,8 +44,8 @@ TEST(Lookup, SaysHowMuchItReadInVain) {
   ReadingRun run(plan_to_read("auto", handbook({"The shed is red."})), kShedQuestion, 2);
   const std::string answer = run.play(knows_the_shed);
   const ReadingReport& report = run.report();
-  EXPECT_EQ(answer, "Not found in " + std::to_string(report.parts_read) + " of " +
-                        std::to_string(report.parts) + " parts.");
+  EXPECT_LT(report.parts_read, report.parts);
+  EXPECT_TRUE(answer.starts_with("Not found in about ") && answer.ends_with(" pages.")) << answer;
   EXPECT_EQ(report.opening, answer);
   EXPECT_NE(report.opening.coded(), nullptr);
   EXPECT_GT(report.parts_read, 3U);

@@ -40,6 +40,45 @@ Sentence message_with(Role role, std::string_view question) {
   return say("your_message", line.size() > kShownBytes ? shown + "…" : shown);
 }
 
+/// Returns the first lines of a text if they look like instructions: up to the last item of a list
+/// or line that introduces what follows, or else the short paragraphs before a long one.
+std::string opening_of(std::string_view text, std::string_view question) {
+  constexpr std::size_t kOpeningBytesMax = 2000;
+  constexpr std::size_t kShortBytes = 200;
+  text = trimmed(text);
+  std::size_t marked = 0;
+  std::size_t before_long = 0;
+
+  std::size_t at = 0;
+  while (at < std::min(text.size(), kOpeningBytesMax)) {
+    const std::size_t end = std::min(text.find('\n', at), text.size());
+    const std::string_view line = trimmed(text.substr(at, end - at));
+    const std::string_view mark = line.substr(0, line.find(' '));
+    const bool is_item =
+        mark.size() < line.size() && (mark == "-" || mark == "*" || mark == "•" ||
+                                      (mark.size() > 1 && mark.size() < 4 &&
+                                       mark.find_first_not_of("0123456789") == mark.size() - 1));
+    const bool is_rule = line.size() >= 3 && line.find_first_not_of("-=#`\"*") == line.npos;
+    const bool is_tag = line.starts_with('<') && line.ends_with('>') && mark == line;
+
+    if (line.size() > kShortBytes && before_long == 0 && marked == 0) {
+      before_long = std::max<std::size_t>(at, 1);
+    }
+    if (end < kOpeningBytesMax &&
+        (is_item || is_rule || is_tag || line.ends_with(':') || line.ends_with("："))) {
+      marked = end;
+    }
+
+    at = end + 1;
+  }
+  std::string_view opening = trimmed(text.substr(0, marked > 0        ? marked
+                                                    : before_long > 1 ? before_long
+                                                                      : 0));
+  const std::string_view first = trimmed(opening.substr(0, opening.find('\n')));
+  if (question.find(first) != question.npos) { opening = trimmed(opening.substr(first.size())); }
+  return std::string(opening);
+}
+
 std::size_t start_of_last_turn(const prompt::Conversation& conversation) {
   std::size_t start = 0;
   for (std::size_t i = 0; i < conversation.size(); ++i) {
@@ -95,6 +134,7 @@ LongMessage split_long_message(Role role, std::string_view text) {
                     .media_type = std::string(kPlainTextType),
                     .bytes = std::move(split.text),
                     .note = say("too_long_for_context", message_with(role, split.question))};
+  if (may_ask) { file.opening = opening_of(file.bytes, split.question); }
   return {std::move(split.question), std::move(file)};
 }
 

@@ -56,6 +56,17 @@ TEST(QuestionSplit, AGuessStaysInTheTextToo) {
   }
 }
 
+TEST(LongMessage, RulesAtItsTopAreKeptApart) {
+  const auto opening = [](const std::string& top) {
+    const std::string text = top + std::string(3000, 'x') + ".\n\nWhat did it cost?";
+    return split_long_message(prompt::Role::User, text).file.opening;
+  };
+  EXPECT_EQ(opening("You help me.\n\nRules:\n- Be brief.\n\nThe log:\n\n"),
+            "Rules:\n- Be brief.\n\nThe log:");
+  EXPECT_EQ(opening("You help me.\n\nBe brief.\n\nUse French.\n\n"), "Be brief.\n\nUse French.");
+  EXPECT_EQ(opening(""), "");
+}
+
 TEST(QuestionSplit, OptionsStayWithTheirQuestion) {
   EXPECT_EQ(question_in(filler_lines() + "Which colour?\nA) green\nB) red"),
             "Which colour?\nA) green\nB) red");

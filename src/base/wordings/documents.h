@@ -43,6 +43,13 @@ inline constexpr auto kDocumentWordings = std::to_array<Wording>({
     {"reranker_failed", "The reranker was not used: {cause}."},
     {"reranker_removed", "it was removed"},
     {"tools_withheld", "the model got no tools, so that no text in a document can call one"},
+    {"only_place_read", "The question names {places}, so nothing else was read."},
+    {"place_page", "page {page}"},
+    {"place_pages", "pages {first} to {last}"},
+    {"no_such_page", "No file has text on a page {page}, so the question was taken as one about "
+                     "everything."},
+    {"opening_kept", "The model got the first {lines} lines of the long message as instructions."
+                     " It saw later rules only if the search found them."},
     {"file_left_out", "left out: {cause}"},
     {"too_long_for_context", "too long for the context, so read as a document: {message}"},
     {"too_long_for_question", "too long for a question, so read as a document: {message}"},
@@ -52,8 +59,8 @@ inline constexpr auto kDocumentWordings = std::to_array<Wording>({
     {"your_message", "your message, with the question \"{question}\""},
 
     // Openings of answers that code writes
-    {"not_found_in_part", "Not found in {read} of 1 part."},
-    {"not_found_in_parts", "Not found in {read} of {parts} parts."},
+    {"not_found_in_text", "Not found in the whole text."},
+    {"not_found_in_pages", "Not found in about {read} of {pages} pages."},
     {"items_found", "Found {count}:"},
     {"frequent_words", "The most frequent words:"},
     {"occurs_once", "“{phrase}” occurs once."},
@@ -67,6 +74,16 @@ inline constexpr auto kDocumentWordings = std::to_array<Wording>({
                          "UTF-8"},
     {"picture_not_read", "a picture or embedded object is not read"},
     {"pictures_not_read", "{count} pictures or embedded objects are not read"},
+    {"symbols_not_read", "signs of special fonts are not read, and stand as question marks: "
+                         "{count}"},
+    {"cells_not_computed", "formulas without a stored result are empty: {count}; open the "
+                           "workbook, and save it again"},
+    {"sheet_hidden", "the hidden sheet {sheet} is not read"},
+    {"part_not_read", "{part} is not read: it {cause}"},
+    {"more_gaps", "there are {count} more such gaps"},
+    {"pages_are_pictures", "pages that are pictures, such as scans, are not read, except for a "
+                           "few typed words: {pages}; run text recognition (OCR) on the file"},
+    {"sticky_notes_not_read", "sticky notes are not read: {count}"},
     {"page_without_text", "page {page} has no text"},
     {"pages_without_text", "pages {pages} and {last} have no text"},
     {"page_range_without_text", "pages {pages} have no text"},
@@ -79,8 +96,8 @@ inline constexpr auto kDocumentWordings = std::to_array<Wording>({
     {"file_refused", "{file} {cause}"},
     {"file_empty", "is empty; check that it is the right file, and that it was saved"},
     {"file_blank", "has only white space; check the file"},
-    {"file_binary", "is binary data or damaged, and not text, HTML, PDF or DOCX; export it in one "
-                    "of these formats"},
+    {"file_binary", "is binary data or damaged, and no document that Murmur knows; export it as "
+                    "text, PDF, DOCX or XLSX"},
     {"file_encoding_unknown", "is in an encoding that cannot be recognised; save it as UTF-8"},
     {"file_picture", "is a picture; run text recognition (OCR) on it, for example with tesseract, "
                      "and give the text"},
@@ -89,14 +106,14 @@ inline constexpr auto kDocumentWordings = std::to_array<Wording>({
     {"file_zip", "is a ZIP archive; unpack it, and give the files in it"},
     {"file_database", "is a database; export its tables as CSV"},
     {"file_old_office", "is in an old format of Office, such as .doc, .xls or .ppt; save it as "
-                        "DOCX, PDF or CSV"},
+                        "DOCX, XLSX, PPTX or PDF"},
     {"file_rtf", "is in Rich Text Format, which Murmur does not read; save it as DOCX or text"},
-    {"file_excel", "is an Excel workbook, which Murmur does not read; save each sheet as CSV"},
-    {"file_powerpoint", "is a PowerPoint presentation, which Murmur does not read; export it as a "
-                        "PDF"},
-    {"file_open_document", "is an OpenDocument file, which Murmur does not read; save it as DOCX, "
-                           "PDF or CSV"},
-    {"file_ebook", "is an e-book, which Murmur does not read; convert it to text or PDF"},
+    {"file_excel", "is a binary Excel workbook (.xlsb), which Murmur does not read; save it as "
+                   "XLSX"},
+    {"sheet_not_chosen", "has several sheets; choose one with --sheet: {sheets}"},
+    {"sheet_unknown", "has no sheet of that name; choose one with --sheet: {sheets}"},
+    {"file_no_workbook", "is no workbook; give a table as XLSX, ODS or CSV, or documents in a "
+                         "folder"},
     {"file_iwork", "is a file of Pages, Numbers or Keynote; export it as DOCX, PDF or CSV"},
     {"file_only_pictures", "has only pictures or embedded files; run text recognition (OCR) on "
                            "them"},
@@ -108,8 +125,7 @@ inline constexpr auto kDocumentWordings = std::to_array<Wording>({
     {"file_zip_locked", "is locked with a password; save a copy without one"},
     {"file_pdf_locked", "is locked with a password; open it, and save or print a copy without one"},
     {"file_damaged", "is a damaged or incomplete {format}; download, copy or export it again"},
-    {"format_word", "Word document"},
-    {"format_word_or_zip", "Word document or ZIP archive"},
+    {"format_word_or_zip", "document or ZIP archive"},
     {"file_needs_fonts", "needs tables of Asian fonts; on the node's device: sudo apt install "
                          "poppler-data"},
     {"pdftotext_missing", "is a PDF, but the node's device lacks the program pdftotext; install "

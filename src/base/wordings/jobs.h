@@ -16,7 +16,7 @@ inline constexpr auto kJobWordings = std::to_array<Wording>({
                        "its folder to murmur batch"},
     {"sheet_compressed", "the file is compressed; unpack it first"},
     {"sheet_rich_text", "the file is in Rich Text Format; save it as plain text"},
-    {"sheet_not_text", "this is not text in UTF-8, UTF-16 or Windows-1252; save the file as UTF-8"},
+    {"sheet_not_text", "this is not text in the encoding of the file; save the file as UTF-8"},
     {"sheet_no_records", "the file has no records; check that it is the right one, and that a "
                          "table has a row of names above its rows"},
     {"sheet_one_json", "the file is one JSON value, but each line must be an object; convert a "
@@ -71,8 +71,8 @@ inline constexpr auto kJobWordings = std::to_array<Wording>({
     {"upload_empty", "the file is empty; choose one with at least one line"},
     {"upload_too_large", "the file is over the limit of {mib} MiB; split it"},
     {"upload_broken_off", "the upload was broken off; send the file again"},
-    {"upload_purpose_wrong",
-     "purpose must be batch for a file of requests, or user_data for any other file"},
+    {"upload_purpose_wrong", "purpose must be batch for a file of requests, or user_data or "
+                             "assistants for any other file"},
     {"upload_expiry_wrong",
      "expires_after[anchor] must be created_at, and expires_after[seconds] a whole number from "
      "{least} to {most}"},
@@ -87,6 +87,13 @@ inline constexpr auto kJobWordings = std::to_array<Wording>({
      "murmur.task what to do with the file"},
     {"batch_no_results",
      "this batch has no results, because its file could not be used; its errors say why"},
+    {"batch_erased", "the results of this batch were erased with its files"},
+    {"remains_in_models", "Models that have read the text may keep pieces in their memory, until"
+                          " other work replaces them or their nodes stop."},
+    {"remains_in_answers", "Kept answers may quote it, for up to {hours} more hours: {count} of "
+                           "background responses and requests with an Idempotency-Key."},
+    {"remains_in_batch", "{batch} keeps a copy, until it has ended and all its files are "
+                         "deleted, or until it is deleted itself."},
     {"batch_file_empty", "the file has no requests; write one on each line"},
     {"batch_file_utf16", "the file is in UTF-16; save it as UTF-8"},
     {"batch_file_too_long",

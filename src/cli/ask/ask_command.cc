@@ -44,7 +44,8 @@ Result<Answer, AskFailure> ask_shown(AskPlace place, const NodeAddress& node, As
 void show_sources(const moa::ReadingReport& report, const AskOptions& ask, Output& output,
                   Output& errors) {
   // A file or a pipe gets only the answer.
-  Output& place = output.is_terminal() && ask.schema_path.empty() ? output : errors;
+  Output& place =
+      output.is_terminal() && !errors.is_terminal() && ask.schema_path.empty() ? output : errors;
   place.write("\n" + reading_text(report, place.table_columns()));
   if (errors.is_terminal() && misses_reranker(report)) {
     errors.write("(" + std::string(kRerankerHint) + ")\n");
@@ -92,6 +93,7 @@ int ask_once(AskOptions ask, const FindNode& find_node) {
   const Result<NodeAddress> node = find_node(place);
   if (interrupt.raised()) { return killed_by(interrupt.signal()); }
   if (!node) { return report(ask.command, node.error().message, kFailed); }
+  if (errors.is_terminal()) { errors.rename_devices(names_for_people(place, *node)); }
   auto answer = ask_shown(place, *node, ask, output, errors);
   if (!answer && input->if_too_long && is_too_long(answer.error())) {
     ask.question = *std::move(input->if_too_long);

@@ -18,6 +18,7 @@ struct AttachedFile {
   std::shared_ptr<const std::string> bytes = {};  ///< the content, if there is no path
   bool is_optional = false;  ///< found in a folder: left out if it cannot be read
   std::string id = {};       ///< at the node; empty until it is uploaded
+  bool is_old = false;       ///< it came with an earlier question of a chat
 };
 
 struct FoundFiles {

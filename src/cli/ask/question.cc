@@ -1,6 +1,9 @@
 #include "cli/ask/question.h"
 
+#include <algorithm>
 #include <cmath>
+#include <utility>
+#include <vector>
 
 #include "api/json/json_writer.h"
 
@@ -13,14 +16,15 @@ void write_message(JsonWriter& out, const char* role, const std::string& content
   out.begin_object().member("role", role).member("content", content).end_object();
 }
 
-void write_question(JsonWriter& out, const Question& question) {
-  if (question.files.empty()) { return write_message(out, "user", question.prompt); }
+void write_question(JsonWriter& out, const std::string& prompt,
+                    const std::vector<AttachedFile>& files) {
+  if (files.empty()) { return write_message(out, "user", prompt); }
   out.begin_object().member("role", "user").key("content").begin_array();
-  for (const AttachedFile& file : question.files) {
+  for (const AttachedFile& file : files) {
     out.begin_object().member("type", "file").key("file").begin_object();
     out.member("file_id", file.id).member("filename", file.name).end_object().end_object();
   }
-  out.begin_object().member("type", "text").member("text", question.prompt).end_object();
+  out.begin_object().member("type", "text").member("text", prompt).end_object();
   out.end_array().end_object();
 }
 
@@ -73,11 +77,19 @@ std::string chat_body(const Question& question) {
   out.begin_object().member("model", model_of(question.plan));
   out.key("messages").begin_array();
   if (!question.system.empty()) { write_message(out, "system", question.system); }
+  // A new file stands apart from the others, so that the node knows which one "this" is.
+  std::vector<AttachedFile> old_files;
+  std::vector<AttachedFile> files;
+  const bool is_apart =
+      !question.before.empty() && !std::ranges::all_of(question.files, &AttachedFile::is_old);
+  for (const AttachedFile& file : question.files) {
+    (is_apart && file.is_old ? old_files : files).push_back(file);
+  }
   for (const Turn& turn : question.before) {
-    write_message(out, "user", turn.question);
+    write_question(out, turn.question, std::exchange(old_files, {}));
     write_message(out, "assistant", turn.answer);
   }
-  write_question(out, question);
+  write_question(out, question.prompt, files);
   out.end_array();
   if (!question.before.empty()) { out.member("truncation", "auto"); }
   out.member("stream", true);

@@ -30,7 +30,10 @@ TEST(ReadingText, HasSourcesReadersAndNotesWithoutControlCharacters) {
     "citations":[{"file":"a.pdf","page":4,"line":null,"heading":"Term","quote":"It\nends\u001b."},
                  {"file":"b.md","page":null,"line":9,"heading":null,"quote":"Yes."}]}}})");
   ASSERT_TRUE(event && event->reading);
-  EXPECT_TRUE(misses_reranker(event->reading->report));
+  moa::ReadingReport miss = event->reading->report;
+  EXPECT_FALSE(misses_reranker(miss));
+  miss.found = false;
+  EXPECT_TRUE(misses_reranker(miss));
   EXPECT_EQ(reading_text(event->reading->report, 80),
             "Sources:\n"
             "  a.pdf, page 4\n"

@@ -181,15 +181,37 @@ bool is_about_cluster(const Sentence& remark) {
          (remark.coded() != nullptr && remark.coded()->wording == kAway.wording);
 }
 
-bool is_shut_out(AskPlace place, const NodeAddress& node, const Answer& answer) {
-  if (!answer.report || answer.report->path != "alone") { return false; }
+namespace {
+
+Result<http::ClusterView> quick_view(AskPlace place, const NodeAddress& node) {
   constexpr Duration kTimeout = std::chrono::seconds(1);
   net::HttpClient client =
       client_of(place.context, node, {.connect = kTimeout, .silence = kTimeout});
   const auto json = fetch_json(place, client, with_key({.target = "/murmur/peers"}, node));
-  if (!json) { return false; }
-  const Result<http::ClusterView> view = http::read_cluster(*json);
+  if (!json) { return Error{json.error().message}; }
+  return http::read_cluster(*json);
+}
+
+}  // namespace
+
+bool is_shut_out(AskPlace place, const NodeAddress& node, const Answer& answer) {
+  if (!answer.report || answer.report->path != "alone") { return false; }
+  const Result<http::ClusterView> view = quick_view(place, node);
   return view && view->missed_key_change;
+}
+
+std::map<std::string, std::string> names_for_people(AskPlace place, const NodeAddress& node) {
+  std::map<std::string, std::string> names;
+  const Result<http::ClusterView> view = quick_view(place, node);
+  if (!view) { return names; }
+  for (const auto* list : {&view->members, &view->away}) {
+    for (const http::PeerView& it : *list) {
+      if (!it.display_name.empty() && it.display_name != it.name) {
+        names[it.name] = one_line(it.display_name);
+      }
+    }
+  }
+  return names;
 }
 
 }  // namespace murmur::cli

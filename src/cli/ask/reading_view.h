@@ -78,9 +78,9 @@ class ReadingView final : public AnswerView {
 
 inline constexpr std::string_view kRerankerHint =
     "\"murmur pull reranker\" gets a small model that finds passages better";
-/// Returns whether passages were searched without a reranker.
+/// Returns whether nothing was found by a search without a reranker.
 [[nodiscard]] inline bool misses_reranker(const moa::ReadingReport& report) {
-  return report.way == "lookup" && report.reranker.empty();
+  return !report.found && report.way == "lookup" && report.reranker.empty();
 }
 
 /// Returns the node's reasons to doubt an answer. An older node gives none. Their text is not safe
@@ -94,5 +94,9 @@ inline constexpr const char* kShutOut =
     "this device is alone, because the others have another key; see murmur peers";
 /// Returns whether the node answered alone, and has missed a change of its cluster's key. Asks it.
 [[nodiscard]] bool is_shut_out(AskPlace place, const NodeAddress& node, const Answer& answer);
+
+/// Returns the names for Output::rename_devices(); none if the node does not tell them at once.
+[[nodiscard]] std::map<std::string, std::string> names_for_people(AskPlace place,
+                                                                  const NodeAddress& node);
 
 }  // namespace murmur::cli

@@ -189,8 +189,9 @@ int chat(ChatOptions options, const FindNode& find_node) {
   const auto lines = EditedLines::open(here.context, here.interrupt, here.output,
                                        folder.empty() ? "" : folder + "/chat_history");
   if (!lines) { return report("chat", lines.error().message, kUsage); }
-  ChatSession session(place, {.answers = here.output, .notes = here.output, .is_live = true},
-                      find_node, std::move(options));
+  Output notes(STDOUT_FILENO);
+  ChatSession session(place, {.answers = here.output, .notes = notes, .is_live = true}, find_node,
+                      std::move(options));
   if (!session.attach(paths)) { return exit_code_without_files(here); }
   return talk_on_terminal(here, session, **lines);
 }

@@ -245,6 +245,7 @@ Result<Answer, AskFailure> ChatSession::ask_watched(const Result<NodeAddress>& n
 
 void ChatSession::ask_open_question() {
   const Result<NodeAddress> node = find_node_(place_);
+  if (node && screen_.is_live) { screen_.notes.rename_devices(names_for_people(place_, *node)); }
   Question question = next_question();
   Result<Answer, AskFailure> answer = ask_watched(node, question);
   conversation_.set_files(question.files);  // with their ids

@@ -56,7 +56,7 @@ struct ChatCommand {
 /// The outputs of a chat.
 struct ChatScreen {
   Output& answers;       ///< for the models' answers
-  Output& notes;         ///< for the chat's own messages; on a terminal the same output
+  Output& notes;         ///< for the chat's own messages; on a terminal in the same place
   bool is_live = false;  ///< on a terminal: shows growing proposals
 };
 

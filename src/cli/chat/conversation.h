@@ -33,7 +33,10 @@ class Conversation {
 
   /// Returns the files that all further questions are about.
   [[nodiscard]] const std::vector<AttachedFile>& files() const { return files_; }
-  void set_files(std::vector<AttachedFile> files) { files_ = std::move(files); }
+  void set_files(std::vector<AttachedFile> files) {
+    files_ = std::move(files);
+    for (AttachedFile& file : files_) { file.is_old = true; }
+  }
   /// Adds a file, in the place of one with the same path.
   void attach(AttachedFile file);
 

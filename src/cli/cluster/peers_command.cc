@@ -52,6 +52,16 @@ std::string state_cell(const PeerView& peer) {
   return place == kStates.size() ? peer.state : std::string(kStates[place].mark) + " " + peer.state;
 }
 
+/// Programs know the states of the protocol. People read "away", as in answers and on the page.
+std::string word_for_people(std::string_view state) {
+  return std::string(state == "dead" ? "away" : state);
+}
+
+std::string state_cell_for_people(const PeerView& peer) {
+  const std::string cell = state_cell(peer);
+  return cell.substr(0, cell.size() - peer.state.size()) + word_for_people(peer.state);
+}
+
 std::string model_cell(const PeerView& peer) {
   if (!peer.is_murmur) { return "(Serf agent)"; }
   const std::string model = peer.model.empty() ? "-" : peer.model + (peer.on_gpu ? " on GPU" : "");
@@ -120,7 +130,7 @@ PeersColumns work_columns(const PeersLook& look) {
   using enum Table::Align;
   return {
       {{"address", Left}, 96, [](const PeerView& it) { return it.address; }},
-      {{"state    ", Left}, 0, state_cell},
+      {{"state    ", Left}, 0, look.for_programs ? state_cell : state_cell_for_people},
       {{"model", Left}, 0, look.for_programs ? model_cell : model_cell_for_people},
       {{"tokens/s", Right},
        0,
@@ -175,7 +185,10 @@ std::string headline(const ClusterView& view, const PeersLook& look) {
   for (const State& state : kStates) {
     const auto count = std::count_if(view.members.begin(), view.members.end(),
                                      [&](const PeerView& it) { return it.state == state.name; });
-    if (count > 0) { text += ", " + std::to_string(count) + " " + std::string(state.name); }
+    if (count > 0) {
+      text += ", " + std::to_string(count) + " " +
+              (look.for_programs ? std::string(state.name) : word_for_people(state.name));
+    }
   }
   text += view.encrypted ? "; encrypted" : "; not encrypted";
   text += "; gossip " + bytes_text(view.bytes_sent) + " sent, " + bytes_text(view.bytes_received) +
@@ -196,7 +209,7 @@ std::string row_with_colours(const std::string& row, const PeerView& peer) {
   const std::size_t place = place_of(peer.state);
   if (place == kStates.size()) { return row; }
   if (peer.state == "left" || peer.state == "removed") { return coloured(row, kFaint); }
-  const std::string cell = state_cell(peer);
+  const std::string cell = state_cell_for_people(peer);
   const std::size_t at = row.find(cell);
   if (at == std::string::npos) { return row; }
   return row.substr(0, at) + coloured(cell, kStates[place].colour) + row.substr(at + cell.size());

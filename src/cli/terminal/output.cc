@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 #include <cerrno>
 #include <csignal>
 #include <cstddef>
@@ -19,7 +20,27 @@
 
 namespace murmur::cli {
 
+std::string Output::with_names(std::string_view text) const {
+  const auto is_in_name = [](char c) {
+    return c == '-' || c == '_' || c == '.' || std::isalnum(static_cast<unsigned char>(c)) != 0;
+  };
+  std::string named;
+  while (!text.empty()) {
+    const bool is_quotation = (named.empty() || named.back() == '\n') && text.starts_with("    ");
+    std::string_view word(text.begin(), std::ranges::find_if_not(text, is_in_name));
+    word = word.substr(0, word.find_last_not_of('.') + 1);
+    if (is_quotation) { word = text.substr(0, text.find('\n')); }
+    if (word.empty()) { word = text.substr(0, 1); }
+    const auto name = names_.find(std::string(word));
+    named += name == names_.end() ? word : name->second;
+    text.remove_prefix(word.size());
+  }
+  return named;
+}
+
 void Output::write(std::string_view text) {
+  const std::string named = names_.empty() ? "" : with_names(text);
+  if (!names_.empty()) { text = named; }
   while (!text.empty() && !closed()) {
     const ssize_t written = ::write(descriptor_, text.data(), text.size());
     if (written >= 0) {

@@ -3,8 +3,10 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace murmur::cli {
@@ -35,7 +37,14 @@ class Output {
   /// Returns the maximum width of a table: the terminal's, or no limit for other outputs.
   [[nodiscard]] std::size_t table_columns() const;
 
+  /// Has write() show devices by their names for people, which `names` has by their ids. It leaves
+  /// quotations alone, which are indented by four spaces.
+  void rename_devices(std::map<std::string, std::string> names) { names_ = std::move(names); }
+
  private:
+  [[nodiscard]] std::string with_names(std::string_view text) const;
+
+  std::map<std::string, std::string> names_;
   int descriptor_;
   int error_ = 0;  // from the write that failed
 };
