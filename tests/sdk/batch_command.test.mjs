@@ -1,6 +1,6 @@
 // `murmur batch` with real nodes, whose model is a mock that answers by the prompt.
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -92,6 +92,31 @@ test('each kind of input gets its results in its own form', async (t) => {
     assert.equal(rows[3], '3\t"太鹹\n又冷"\t負面\tshouter\t');
     assert.doesNotMatch(model.asked.at(-1).messages.at(-1).content, /[a-z]/i);
     assert.equal(model.asked.at(-1).temperature, 0);
+  });
+
+  await t.test('a workbook, of which one sheet must be chosen', async () => {
+    const sheet = (name, text) =>
+      `<table:table table:name="${name}">${['text', text]
+        .map((it) => `<table:table-row><table:table-cell><text:p>${it}</text:p>`)
+        .join('</table:table-cell></table:table-row>')}</table:table-cell></table:table-row>
+      </table:table>`;
+    const spaces = ['office', 'table', 'text']
+      .map((it) => `xmlns:${it}="urn:oasis:names:tc:opendocument:xmlns:${it}:1.0"`)
+      .join(' ');
+    const content = `<office:document-content ${spaces}><office:body><office:spreadsheet>
+      ${sheet('Mai', 'eins')}${sheet('Juni', 'zwei')}
+      </office:spreadsheet></office:body></office:document-content>`;
+    const input = join(scratch(t), 'book.ods');
+    const parts = [
+      fileWith(t, 'mimetype', 'application/vnd.oasis.opendocument.spreadsheet'),
+      fileWith(t, 'content.xml', content),
+    ];
+    execFileSync('python3', ['-m', 'zipfile', '-c', input, ...parts]);
+    const open = await batchAt(node, ['Shout:\n\n{text}', input]);
+    assert.equal(open.code, 2);
+    assert.match(open.stderr, /--sheet: .*Mai.*Juni/);
+    const done = await batchAt(node, ['Shout:\n\n{text}', input, '--sheet', 'Juni']);
+    assert.match(done.stdout, /^.?text,result,model,error\r?\nzwei,ZWEI,shouter,\r?\n$/);
   });
 
   await t.test('JSON lines with a schema', async () => {
@@ -222,7 +247,7 @@ test('wrong usage is refused with its cure before anything is sent', async (t) =
     [['P', table, '--out', join(link, '../missing/out.csv')], /cannot be written/],
     [['P', table, '--column', 'review'], /no column "review".*id, text/],
     [['P', table, '--labels', 'yes'], /--labels: must name at least two/],
-    [['P', fileWith(t, 'in.xlsx', 'PK\x03\x04 xl/workbook.xml')], /save the sheet as CSV/],
+    [['P', fileWith(t, 'in.xlsx', 'PK\x03\x04 xl/workbook.xml')], /is a damaged or incomplete/],
     [['P {b}', fileWith(t, 'in.jsonl', '{"a": 1}')], /line 1: the field "b" is missing/],
     [['P', fileWith(t, 'long.txt', 'x\n'.repeat(50_001))], /50001 records.*split it/],
     [[table, 'My prompt'], /the prompt comes first/],

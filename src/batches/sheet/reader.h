@@ -48,9 +48,13 @@ struct Layout {
   bool has_mark = false;    ///< results begin with a byte order mark
   std::string line_end = "\n";
   std::vector<std::string> columns = {};
+  std::size_t titles = 0;  ///< lines with text above the header
   /// The properties of the task's schema. A table gets a column for each, instead of "result".
   std::vector<std::string> properties = {};
 };
+
+/// Returns the encoding that a reader assumes for lines that are not Unicode, if its task has none.
+[[nodiscard]] std::string encoding_by_start(std::string_view bytes);
 
 inline constexpr std::size_t kRecordBytesMax = std::size_t{1} << 20;
 

@@ -201,6 +201,10 @@ Answer checked_answer(const Task& task, Answer answer) {
   if (has_form) {
     auto valid = task.labels.empty() ? json_value(answer.text, false) : label_of(task, answer.text);
     if (valid) {
+      // A model may fill its tokens with spaces after a value that is closed, and so whole.
+      if (answer.text.find_last_of("\"]}") + 1 == answer.text.size()) {
+        answer.state = Answer::State::Done;
+      }
       answer.text = *std::move(valid);
       return answer;
     }

@@ -144,6 +144,16 @@ TEST(SheetTable, FilesAsPeopleSaveThemGiveTheSameRequests) {
   }
 }
 
+TEST(SheetTable, AnOldEncodingIsGuessedUnlessTheTaskNamesIt) {
+  const std::string polish =
+      "text\nZa\xBF\xF3\xB3\xE6 g\xEA\x9Cl\xB9 ja\x9F\xF1, poniewa\xBF jest ju\xBF p\xF3\x9Fno\n"
+      "Ksi\xB9\xBFka le\xBFy na stole, a \x9Cwie\xBFy chleb mo\xBFna kupi\xE6 w sklepie\n";
+  EXPECT_TRUE(asked(table_task(), polish).at(0).starts_with("Zażółć gęślą jaźń"));
+  Task task = table_task();
+  task.encoding = "koi8-r";
+  EXPECT_EQ(asked(task, "text\n\xC4\xC1\n"), Texts{"да"});
+}
+
 TEST(SheetTable, TitlesAreToldFromAHeaderWithoutANamedColumn) {
   for (const char* title : {"Sales,\n", "Sales\n\n", "Sales,\nMay,\n,\n", ""}) {
     EXPECT_EQ(asked(table_task(""), title + "a,b\n1,2\n"s), Texts{"a: 1\nb: 2"}) << title;
@@ -270,6 +280,7 @@ TEST(SheetResults, LabelsComeOutBare) {
   const Task task{.prompt = "P", .labels = {"Ja", "Nö"}};
   EXPECT_EQ(answered(task, "a", "\"N\\u00f6\"\n").results, "Nö\n");
   EXPECT_EQ(answered(task, "a", "ja").results, "Ja\n");
+  EXPECT_EQ(answered(task, "a", Answer{State::CutOff, "\"Ja\"\n \n ", "m"}).results, "Ja\n");
   EXPECT_EQ(answered(task, "a", "Jein").results,
             "[error: the answer is none of the labels: Jein]\n");
 }

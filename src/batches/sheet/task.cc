@@ -5,6 +5,7 @@
 
 #include "api/json/json_writer.h"
 #include "base/text.h"
+#include "platform/text_decoder.h"
 
 namespace murmur::sheet {
 namespace {
@@ -12,9 +13,9 @@ namespace {
 using openai::Field;
 
 constexpr std::array<std::string_view, 3> kFormatNames{"lines", "csv", "jsonl"};
-constexpr std::array<std::string_view, 9> kTaskFields{"prompt", "format",     "column",
-                                                      "system", "labels",     "schema",
-                                                      "model",  "max_tokens", "temperature"};
+constexpr std::array<std::string_view, 10> kTaskFields{
+    "prompt", "format", "column",     "system",      "labels",
+    "schema", "model",  "max_tokens", "temperature", "encoding"};
 // Each request repeats these texts.
 constexpr std::size_t kTaskTextBytesMax = 64U << 10U;
 constexpr std::size_t kNameBytesMax = 200;
@@ -97,7 +98,13 @@ Task read_task(const Field& object) {
             .labels = read_labels(object["labels"]),
             .schema = read_schema(object["schema"]),
             .model = bounded_text(object["model"], kNameBytesMax),
-            .temperature = object["temperature"].number(0, 2)};
+            .temperature = object["temperature"].number(0, 2),
+            .encoding = encoding_named(bounded_text(object["encoding"], kNameBytesMax))};
+  if (task.encoding.starts_with("utf")) {
+    object["encoding"].complain("is only for old encodings; Unicode is recognised without it");
+  } else if (!task.encoding.empty() && !is_known_encoding(task.encoding)) {
+    object["encoding"].complain("must be a name such as windows-1250, gb18030 or shift_jis");
+  }
   if (const auto tokens = object["max_tokens"].whole_number(1, 1U << 20U)) {
     task.max_tokens = static_cast<std::uint32_t>(*tokens);
   }
@@ -125,6 +132,7 @@ std::string task_json(const Task& task) {
   }
   if (!task.schema.empty()) { out.key("schema").raw(task.schema); }
   if (!task.model.empty()) { out.member("model", task.model); }
+  if (!task.encoding.empty()) { out.member("encoding", task.encoding); }
   if (task.max_tokens) { out.member("max_tokens", *task.max_tokens); }
   if (task.temperature) { out.member("temperature", *task.temperature); }
   return out.end_object().take();

@@ -27,6 +27,7 @@ struct Task {
   std::string model = {};                ///< empty: the node's default
   std::optional<std::uint32_t> max_tokens = {};
   std::optional<double> temperature = {};
+  std::string encoding = {};  ///< of lines that are not Unicode; empty: the first bytes show it
 };
 
 /// Reads and checks the object `task` of a batch. Reports what is wrong to the reader of `object`;

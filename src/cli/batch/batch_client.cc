@@ -79,6 +79,7 @@ BatchStatus read_batch_status(const openai::Field& object) {
   const openai::MemberReader field{object};
   field("id", batch.id);
   field("status", batch.status);
+  field("input_file_id", batch.input_file_id);
   field("output_file_id", batch.output_file_id);
   field("error_file_id", batch.error_file_id);
   batch.created_at =
@@ -343,10 +344,22 @@ BatchReply<BatchStatus> BatchClient::cancel(const std::string& id) {
   return status_in(call_once(owner_post(batch_target(id) + "/cancel")));
 }
 
-BatchReply<void> BatchClient::remove(const std::string& id) {
+BatchReply<std::vector<std::string>> BatchClient::remove(const std::string& id) {
+  const Reply<BatchStatus> batch = get(id);
   const Reply<std::string> reply = call_once({.method = "DELETE", .target = batch_target(id)});
   if (!reply) { return reply.error(); }
-  return {};
+  // The node keeps a file of request lines, because programs use theirs again. This command does
+  // not.
+  if (batch && batch->task.empty() && !batch->fingerprint.empty()) {
+    (void)call_once({.method = "DELETE", .target = "/v1/files/" + in_target(batch->input_file_id)});
+  }
+  openai::JsonReader json(*reply, kBatchReplyLimits);
+  const openai::Field listed = json.root()["murmur"].child("remains");
+  std::vector<std::string> remains;
+  for (const openai::Field& it : listed.items(listed.size())) {
+    remains.emplace_back(it.text().value_or(""));
+  }
+  return remains;
 }
 
 BatchReply<LargeFile> BatchClient::download(const std::string& target) {

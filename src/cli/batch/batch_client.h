@@ -57,7 +57,8 @@ class BatchClient {
   /// Uploads the input, and creates its batch.
   [[nodiscard]] Reply<BatchStatus> create(const BatchInput& input, const std::string& models);
   [[nodiscard]] Reply<BatchStatus> cancel(const std::string& id);
-  [[nodiscard]] Reply<void> remove(const std::string& id);
+  /// Returns the node's sentences about text that remains.
+  [[nodiscard]] Reply<std::vector<std::string>> remove(const std::string& id);
 
   /// Returns the results so far, in the input's order and format.
   [[nodiscard]] Reply<LargeFile> results(const std::string& id);

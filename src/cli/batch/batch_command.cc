@@ -110,6 +110,7 @@ class BatchRun {
   int start(BatchInput input) {
     folder_ = std::move(input.folder);
     view_.say(input_summary(input));
+    for (const std::string& remark : input.remarks) { view_.say(input.name + ": " + remark); }
     show_faults(input.bad);
     const BatchClient::Reply<BatchStatus> batch = find_or_create(input);
     return batch ? wait_and_write(*batch) : failed(batch.error());
@@ -148,9 +149,10 @@ class BatchRun {
   }
 
   int remove() {
-    const BatchClient::Reply<void> removed = client_.remove(options_.id);
-    if (!removed) { return failed(removed.error()); }
+    const BatchClient::Reply<std::vector<std::string>> remains = client_.remove(options_.id);
+    if (!remains) { return failed(remains.error()); }
     view_.say(options_.id + " is deleted");
+    for (const std::string& line : *remains) { view_.say(line); }
     return kDone;
   }
 

@@ -150,10 +150,7 @@ Result<void> LargeFile::append(std::string_view bytes) {
   return written;
 }
 
-Result<void> LargeFile::copy_to(const std::string& path) const {
-  constexpr mode_t kAsUmaskAllows = 0666;
-  LargeFile copy(-1, path);
-  copy.descriptor_ = ::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, kAsUmaskAllows);
+Result<void> LargeFile::write_to(const LargeFile& copy) const {
   if (copy.descriptor_ < 0) { return copy.cannot_be("written"); }
   Result<void> written;
   const Result<void> read = each_piece([&](std::string_view piece) {
@@ -162,30 +159,55 @@ Result<void> LargeFile::copy_to(const std::string& path) const {
   return read ? written : read;
 }
 
+Result<void> LargeFile::copy_to(const std::string& path) const {
+  constexpr mode_t kAsUmaskAllows = 0666;
+  LargeFile copy(-1, path);
+  struct stat older {};
+  const bool exists = ::stat(path.c_str(), &older) == 0;
+  if (exists && !S_ISREG(older.st_mode)) {  // a pipe or a device
+    copy.descriptor_ = ::open(path.c_str(), O_WRONLY | O_CLOEXEC);
+    return write_to(copy);
+  }
+  std::error_code error;
+  const std::string target = exists ? std::filesystem::canonical(path, error).string() : path;
+  const std::string beside = target + ".part" + std::to_string(::getpid());
+  copy.descriptor_ = ::open(beside.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC,
+                            exists ? S_IRUSR : kAsUmaskAllows);
+  Result<void> written = write_to(copy);
+  if (written && exists) { (void)::fchmod(copy.descriptor_, older.st_mode); }
+  if (written &&
+      (::fsync(copy.descriptor_) != 0 || ::rename(beside.c_str(), target.c_str()) != 0)) {
+    written = copy.cannot_be("written");
+  }
+  if (!written && copy.descriptor_ >= 0) { ::unlink(beside.c_str()); }
+  return written;
+}
+
 namespace {
 
-Result<document::Source> extracted_source(boost::asio::io_context& context,
-                                          const AttachedFile& file) {
-  Result<std::string> bytes = read_attached(file.path);
-  if (!bytes) { return bytes.error(); }
+Result<document::Source> extracted_source(boost::asio::io_context& context, const std::string& name,
+                                          std::string bytes, const extract::Hint& hint) {
   const engine::ChildCommand command{
       .program = "/proc/self/exe",
-      .arguments = {std::string(extract::kChildCommand), to_word(extract::hint_of(file.name, ""))},
+      .arguments = {std::string(extract::kChildCommand), to_word(hint)},
       .starts_at_once = true};
   std::optional<Result<document::Document>> outcome;
   context.restart();
   const auto child = daemon::Extraction::start(
-      context.get_executor(), command, *std::move(bytes), extract::kTimeMax,
+      context.get_executor(), command, std::move(bytes), extract::kTimeMax,
       [&outcome](Result<document::Document> ended) { outcome = std::move(ended); });
-  if (!child) { return Error{file.name + " cannot be read now: " + child.error().message}; }
+  if (!child) { return Error{name + " cannot be read now: " + child.error().message}; }
   while (!outcome) { context.run_one(); }
-  if (!*outcome) { return Error{file.name + " " + outcome->error().message}; }
+  if (!*outcome) { return Error{name + " " + outcome->error().message}; }
   return std::move((*outcome)->source);
 }
 
 Result<std::string> record_of_file(boost::asio::io_context& context, const AttachedFile& file,
                                    ProgressLine& progress) {
-  const Result<document::Source> source = extracted_source(context, file);
+  Result<std::string> bytes = read_attached(file.path);
+  if (!bytes) { return bytes.error(); }
+  const Result<document::Source> source =
+      extracted_source(context, file.name, *std::move(bytes), extract::hint_of(file.name, ""));
   if (!source) { return source.error(); }
   openai::JsonWriter out;
   std::string line =
@@ -310,17 +332,67 @@ Result<BatchInput> open_folder_input(const BatchOptions& options, Output& notes)
       .file = *std::move(file), .task = *std::move(task), .folder = *std::move(entries)};
 }
 
-Result<BatchInput> open_file_input(const BatchOptions& options) {
+/// Replaces a workbook by its sheet as CSV.
+Result<void> take_sheet(BatchInput& input, const std::string& sheet) {
+  if (input.file.size() > document::kTextBytesMax) {
+    return Error{input.name + " is too large as a workbook; save its sheet as CSV"};
+  }
+  std::string bytes;
+  Result<void> read = input.file.each_piece([&](std::string_view piece) { bytes += piece; });
+  if (!read) { return read; }
+  boost::asio::io_context context;
+  const Result<document::Source> table = extracted_source(
+      context, input.name, std::move(bytes), {extract::Hint::Format::Sheet, false, sheet});
+  if (!table) { return table.error(); }
+  Result<LargeFile> file = LargeFile::temporary();
+  if (!file) { return file.error(); }
+  input.file = *std::move(file);
+  input.remarks.assign(table->gaps.begin(), table->gaps.end());
+  return input.file.append("\xEF\xBB\xBF" + table->text);  // Excel needs the mark for the results
+}
+
+/// A node sees only the start of a file before it has to choose, but this sees all.
+Result<void> choose_encoding(BatchInput& input, std::string_view start) {
+  if (!input.task->encoding.empty() || wide_encoding_of(start) ||
+      start.starts_with("\xEF\xBB\xBF")) {
+    return {};
+  }
+  std::string sample;
+  Result<void> read =
+      input.file.each_line([&](std::string_view line) { add_telling_sample(line, sample); });
+  const std::string guess = guess_encoding(sample);
+  if (guess.empty()) { return read; }
+  // Nodes of earlier releases know no such field.
+  if (guess != kWesternEncoding || guess != sheet::encoding_by_start(start)) {
+    input.task->encoding = guess;
+  }
+  input.remarks.push_back("its encoding is a guess (" + guess +
+                          "); if letters are wrong, give the right one with --encoding");
+  return read;
+}
+
+Result<BatchInput> open_file_input(const BatchOptions& options, const std::string& name) {
   if (is_destination(options.out, options.input == "-" ? "/dev/stdin" : options.input)) {
     return Error{"the results would overwrite the input; choose another file with --out"};
   }
   Result<LargeFile> file = LargeFile::open(options.input, openai::kBatchFileBytesMax);
   if (!file) { return file.error(); }
-  BatchInput input{.file = *std::move(file)};
+  BatchInput input{.file = *std::move(file), .name = name};
   if (options.task.prompt.empty()) { return input; }
-  Result<sheet::Task> task = whole_task(options, format_of_input(options, input.file));
+  const Result<std::string> start =
+      input.file.size() > 0 ? input.file.piece_at(0) : Result<std::string>();
+  if (!start) { return start.error(); }
+  const bool is_workbook = extract::is_zip(*start);
+  if (!is_workbook && !options.sheet.empty()) {
+    return Error{"--sheet is only for XLSX and ODS workbooks"};
+  }
+  Result<sheet::Task> task =
+      whole_task(options, is_workbook ? Format::Csv : format_of_input(options, input.file));
   if (!task) { return task.error(); }
   input.task = *std::move(task);
+  const Result<void> ready =
+      is_workbook ? take_sheet(input, options.sheet) : choose_encoding(input, *start);
+  if (!ready) { return ready.error(); }
   return input;
 }
 
@@ -343,6 +415,15 @@ Result<void> check_records(BatchInput& input) {
   if (read && reader.failure()) { return Error{input.name + ": " + reader.failure()->message}; }
   if (input.task->column.empty() && sheet::prompt_parts(input.task->prompt).size() == 1) {
     input.columns = reader.layout().columns;
+    const sheet::Layout& layout = reader.layout();
+    std::string guesses = layout.titles == 0 ? "" : "the header is taken to stand below a title, ";
+    if (layout.separator == ';' || layout.separator == '\t') {
+      guesses += layout.separator == ';' ? "the separator is taken to be a semicolon, "
+                                         : "the separator is taken to be a tab, ";
+    }
+    if (!guesses.empty()) {
+      input.remarks.push_back(guesses + "which --column NAME settles if it is wrong");
+    }
   }
   return read;
 }
@@ -410,10 +491,11 @@ Result<BatchInput> read_batch_input(const BatchOptions& options, Output& notes) 
   std::error_code error;
   const bool is_folder =
       options.input != "-" && std::filesystem::is_directory(options.input, error);
+  const std::string name = options.input == "-" ? "standard input" : options.input;
   Result<BatchInput> input =
-      is_folder ? open_folder_input(options, notes) : open_file_input(options);
+      is_folder ? open_folder_input(options, notes) : open_file_input(options, name);
   if (!input) { return input; }
-  input->name = options.input == "-" ? "standard input" : options.input;
+  input->name = name;
   if (const Result<void> good = check_batch_input(*input); !good) { return good.error(); }
   crypto::Sha256 hash;
   hash.add(options.models + "\n" + (input->task ? task_json(*input->task) : "") + "\n");

@@ -40,13 +40,14 @@ class LargeFile {
   [[nodiscard]] Result<void> append(std::string_view bytes);
   /// Requires a temporary file. The next append() overwrites its content.
   void clear() { size_ = 0; }
-  /// Replaces the content of the file at `path` by this one's.
+  /// Replaces the file at `path` by a copy of this one, once that is whole.
   [[nodiscard]] Result<void> copy_to(const std::string& path) const;
 
  private:
   LargeFile(int descriptor, std::string name) : descriptor_(descriptor), name_(std::move(name)) {}
   [[nodiscard]] Result<LargeFile> temporary_copy(std::size_t bytes_max) const;
   [[nodiscard]] Result<void> write(std::string_view bytes) const;
+  [[nodiscard]] Result<void> write_to(const LargeFile& copy) const;
   /// Returns the error for `errno`; `verb` is "read" or "written".
   [[nodiscard]] Error cannot_be(const char* verb) const;
 
@@ -90,6 +91,9 @@ struct BatchInput {
   std::uint64_t requests = 0;
   BatchFaults bad = {};
   std::vector<std::string> columns = {};  ///< of a table, if the model gets all of them
+  /// Guesses about the file, each with the flag that settles it, and things in it that are not
+  /// read.
+  std::vector<std::string> remarks = {};
 };
 
 /// Reads the input as the node will. Fails if the node would refuse it, if no record is good, or if

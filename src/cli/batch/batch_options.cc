@@ -16,7 +16,7 @@ namespace {
 using BatchAction = BatchOptions::Action;
 
 constexpr const char* kBatchSummary =
-    "Applies a prompt to each line of a file, each row of a CSV file, each JSON line or\n"
+    "Applies a prompt to each line of a file, each row of a table, each JSON line or\n"
     "each file of a folder, and writes the results in the same order. The node keeps the\n"
     "batch: after Ctrl-C it goes on, and the same command picks it up again. Without a\n"
     "prompt, FILE has the request lines of OpenAI's Batch API.";
@@ -63,6 +63,11 @@ void add_task_flags(Options& options, BatchOptions& batch) {
               choice_into(batch.models, {"agreeing", "any", "best"}));
   options.add({"--format", "NAME", "lines, csv or jsonl; default: by the file's name and content"},
               choice_into(batch.format, {"lines", "csv", "jsonl"}));
+  options.add({"--sheet", "NAME", "Sheet of an XLSX or ODS workbook that has several"},
+              text_into(batch.sheet));
+  options.add({"--encoding", "NAME",
+               "Encoding of a file that is not Unicode, such as windows-1250; default: a guess"},
+              text_into(batch.task.encoding));
   options.add({"--system", "TEXT", "System prompt"}, text_into(batch.task.system));
   options.add({"--max-tokens", "N",
                "Maximum length of each answer; default: 1024 to 4096, by the record's length"},

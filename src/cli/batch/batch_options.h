@@ -20,6 +20,7 @@ struct BatchOptions {
   /// Lacks its format and schema. Without a prompt, the input has OpenAI's request lines.
   sheet::Task task;
   std::string format;  ///< empty: the input shows it
+  std::string sheet;   ///< of a workbook; empty: it must have only one
   std::string schema;  ///< JSON, or the path of a file with it
   std::string models = "agreeing";
   std::string out;  ///< empty: standard output

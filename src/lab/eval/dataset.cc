@@ -1,6 +1,7 @@
 #include "lab/eval/dataset.h"
 
 #include <boost/json/object.hpp>
+#include <filesystem>
 #include <optional>
 #include <set>
 #include <string>
@@ -10,6 +11,7 @@
 #include "lab/eval/composed.h"
 #include "lab/eval/json_lines.h"
 #include "lab/eval/question_table.h"
+#include "platform/files.h"
 #include "platform/key_spelling.h"
 #include "platform/text_decoder.h"
 
@@ -74,8 +76,20 @@ Result<std::vector<Question>> parse_dataset(std::string_view text) {
   return questions;
 }
 
+std::string guessed_encoding(const std::string& path) {
+  std::error_code error;  // a pipe can be read only once
+  if (!std::filesystem::is_regular_file(path, error)) { return {}; }
+  const Result<std::string> bytes = read_file(path, kBytesMax);
+  if (!bytes || wide_encoding_of(*bytes)) { return {}; }
+  std::string sample;
+  add_telling_sample(*bytes, sample);
+  return guess_encoding(sample);
+}
+
 Result<std::vector<Question>> load_dataset(const std::string& path) {
-  const auto text = read_text_file(path, kBytesMax);
+  const std::string guess = guessed_encoding(path);
+  const auto text =
+      read_text_file(path, kBytesMax, Alphabet::Unicode, guess.empty() ? kWesternEncoding : guess);
   if (!text) { return text.error(); }
   auto questions = parse_dataset(*text);
   if (!questions) { return Error{path + ": " + questions.error().message}; }

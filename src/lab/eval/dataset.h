@@ -53,4 +53,7 @@ struct Ungraded {
 /// Reads a question as parse_dataset() describes it, from this line of its file.
 [[nodiscard]] Result<Question> question_from(const boost::json::object& object, std::size_t line);
 
+/// Returns the encoding in which load_dataset() reads a file that is not Unicode; else nothing.
+[[nodiscard]] std::string guessed_encoding(const std::string& path);
+
 }  // namespace murmur::eval

@@ -22,7 +22,7 @@ constexpr std::size_t kPromptColumns = 3;  // the first of them
 constexpr std::size_t kTitleRowsMax = 20;
 
 /// The row with the names of the columns.
-struct TableHead {
+struct KnownHead {
   char separator = ',';
   CsvRow row;
   std::size_t known = 0;  ///< cells that are in kColumnNames
@@ -39,7 +39,7 @@ std::size_t columns_among_first(const CsvRow& row, std::size_t names) {
       row.cells, [names](const std::string& cell) { return column_named(cell) < names; }));
 }
 
-std::optional<TableHead> head_with(std::string_view text, char separator) {
+std::optional<KnownHead> head_with(std::string_view text, char separator) {
   CsvReader reader(text, separator);
   std::size_t widest_above = 0;
   for (std::size_t titles = 0; titles <= kTitleRowsMax && !reader.at_end();) {
@@ -50,7 +50,7 @@ std::optional<TableHead> head_with(std::string_view text, char separator) {
     // One known word below rows that are as wide is rather a value in a table without names.
     const bool is_head = known > 1 || used > widest_above;
     if (is_head && columns_among_first(row, kPromptColumns) > 0) {
-      return TableHead{separator, std::move(row), known};
+      return KnownHead{separator, std::move(row), known};
     }
     widest_above = std::max(widest_above, used);
     titles += used > 0 ? 1 : 0;
@@ -59,22 +59,22 @@ std::optional<TableHead> head_with(std::string_view text, char separator) {
 }
 
 /// Tries each separator. A line feed stands for a table of one column, and wins a tie.
-std::optional<TableHead> find_head(std::string_view text) {
+std::optional<KnownHead> find_head(std::string_view text) {
   std::string separators = "\n,;\t";
   const std::string_view first = text.substr(0, text.find('\n'));
   if (const char named = named_separator(first); named != '\0') {
     separators = named;
     text.remove_prefix(first.size());  // its line feed stays, so the lines keep their numbers
   }
-  std::optional<TableHead> best;
+  std::optional<KnownHead> best;
   for (const char separator : separators) {
-    std::optional<TableHead> head = head_with(text, separator);
+    std::optional<KnownHead> head = head_with(text, separator);
     if (head && (!best || head->known > best->known)) { best = std::move(head); }
   }
   return best;
 }
 
-Result<boost::json::object> object_of(const CsvRow& row, const TableHead& head) {
+Result<boost::json::object> object_of(const CsvRow& row, const KnownHead& head) {
   const std::vector<std::string>& names = head.row.cells;
   if (used_cells(row) > names.size()) {
     return Error{"has " + std::to_string(used_cells(row)) + " cells, but there are only " +
@@ -109,7 +109,7 @@ void read_decimal_comma(Question& question) {
   }
 }
 
-Result<Question> question_in(const CsvRow& row, const TableHead& head, std::size_t number) {
+Result<Question> question_in(const CsvRow& row, const KnownHead& head, std::size_t number) {
   Result<boost::json::object> object = object_of(row, head);
   if (!object) { return object.error(); }
   object->emplace("id", number);  // unless the row has one
@@ -121,7 +121,7 @@ Result<Question> question_in(const CsvRow& row, const TableHead& head, std::size
 }  // namespace
 
 Result<std::vector<Question>> parse_question_table(std::string_view text) {
-  const std::optional<TableHead> head = find_head(text);
+  const std::optional<KnownHead> head = find_head(text);
   if (!head) {
     return Error{
         "it has neither JSON lines, which begin with {, nor a table with a column named prompt, "

@@ -314,6 +314,15 @@ std::string recorded_answers(const EvalOptions& options, const eval::Journal& jo
 void warn_before_trials(cli::Output& errors, const EvalOptions& options, const Preparation& ready) {
   const std::vector<eval::Ungraded> ungraded = eval::ungraded_among(ready.questions);
   errors.write(ungraded_text(ungraded, ready.questions.size() - ungraded.size()));
+  if (const std::string guess = eval::guessed_encoding(options.dataset); !guess.empty()) {
+    errors.write("the questions are read as " + guess +
+                 ", which is a guess; if letters are wrong, save the file as UTF-8\n");
+  }
+  for (const moa::Strategy& plan : options.sweep.plans) {
+    if (!plan.reads_documents) { continue; }
+    errors.write("the plan " + std::string(plan.name) +
+                 " reads documents; auto answers each question without a long text\n");
+  }
   if (options.stored && options.stored->version != build_version()) {
     errors.write("murmur " + cli::one_line(options.stored->version) +
                  " began this evaluation; for the answers of one version, choose another folder\n");

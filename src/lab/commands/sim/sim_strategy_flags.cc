@@ -1,5 +1,7 @@
 #include "lab/commands/sim/sim_strategy_flags.h"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <array>
 #include <string_view>
@@ -7,6 +9,7 @@
 
 #include "answers/run/strategy.h"
 #include "cli/options/flag_value.h"
+#include "cli/terminal/output.h"
 
 namespace murmur::study {
 namespace {
@@ -54,6 +57,11 @@ void add_strategy_flags(cli::Options& options, StrategyFlags& given) {
 Result<void> set_strategy(const StrategyFlags& given, sim::ExperimentOptions& asked) {
   moa::Plan& plan = asked.plan;
   plan.strategy = *moa::strategy_from(given.plan);
+  if (plan.strategy.reads_documents) {
+    cli::Output(STDERR_FILENO)
+        .write("the plan " + given.plan +
+               " reads documents; simulated prompts have none, so auto answers them\n");
+  }
   plan.samples = given.samples.value_or(plan.samples);
   plan.aggregator = *moa::aggregator_from(given.aggregator);
   if (given.samples && !plan.strategy.takes_samples) {
