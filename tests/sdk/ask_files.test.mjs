@@ -112,7 +112,7 @@ test('with a schema, standard output is JSON', async (t) => {
   assert.match((await ask('a.txt')).stderr, /a.txt: is not a JSON object/);
 });
 
-test('a terminal shows who reads what, then the answer, its sources and a hint', async (t) => {
+test('a terminal shows who reads what, then the answer and its sources', async (t) => {
   const node = await readingMock(t);
   let release;
   const held = new Promise((resolve) => (release = resolve));
@@ -122,10 +122,11 @@ test('a terminal shows who reads what, then the answer, its sources and a hint',
   await terminal.sees(' left');
   await terminal.sees('attic reads parts 4-6');
   release('In May.');
-  for (const text of ['May.', 'Sources:', 'line 7', 'attic 3', 'murmur pull reranker']) {
+  for (const text of ['May.', 'Sources:', 'line 7', 'attic 3', 'has no text']) {
     await terminal.sees(text);
   }
   assert.ok(!terminal.shown.includes('\x1b]'));
+  assert.doesNotMatch(terminal.shown, /reranker/, 'hints come only after a miss');
 });
 
 test('a chat keeps its files, and uploads again what the node has dropped', async (t) => {

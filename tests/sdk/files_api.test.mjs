@@ -68,7 +68,8 @@ test('a file is uploaded, listed in pages, read and deleted', async (t) => {
   assert.deepEqual(await listed({ limit: 3, purpose: 'batch' }), ids.slice(1).reverse());
   await assert.rejects(client.files.list({ limit: 0 }), { status: 400, param: 'limit' });
 
-  assert.deepEqual(await client.files.del(file.id), { id: file.id, object: 'file', deleted: true });
+  const { id, object, deleted } = await client.files.del(file.id);
+  assert.deepEqual([id, object, deleted], [file.id, 'file', true]);
   for (const gone of ['retrieve', 'content', 'del']) {
     await assert.rejects(client.files[gone](file.id), { status: 404, code: 'file_not_found' });
   }

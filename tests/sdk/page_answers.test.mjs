@@ -76,11 +76,11 @@ test('the greeting promises nothing that the dial overrules', { skip }, async (t
 
 test('an answer about documents takes no verdict', { skip }, async (t) => {
   const home = await household(t, [desk()]);
-  const opening_coded = coded('not_found_in_part', { read: 1 });
+  const opening_coded = coded('not_found_in_text');
   const lists = { readers: [{ node: 'desk-0381', parts: 1 }], citations: [], notes: [] };
   const reading = { way: 'lookup', found: false, parts: 1, parts_read: 1, opening_coded, ...lists };
   await exchange(home, 'Who signed it?', opening_coded.text, { reading });
-  await home.page.getByText('Not found in the text that was read.').waitFor();
+  await home.page.getByText('Not found in the whole text.').waitFor();
   assert.equal(await home.page.locator('.verdict').count(), 0);
 });
 

@@ -98,6 +98,21 @@ test('"not found" is an answer, with the closest passages and the notes', { skip
   assert.equal(await page.getByRole('alert').count(), 0);
 });
 
+test('after a search in vain, a button reads the rest', { skip }, async (t) => {
+  const { node, page } = await start(t);
+  await attach(page, lease);
+  const report = { way: 'lookup', found: false, citations: [], tokens: 9000, tokens_read: 900 };
+  await exchange({ node, page }, 'Who?', 'Not found in about 2 of 20 pages.', report);
+  const button = page.getByRole('button', { name: 'Read the rest' });
+  await button.click();
+  const call = await node.asked();
+  assert.equal(call.body.model, 'murmur:read-all');
+  assert.deepEqual(namesIn(call), ['lease.pdf']);
+  call.end('Ada.', { citations: [rent] });
+  await page.getByText('Ada.').waitFor();
+  assert.equal(await button.count(), 0);
+});
+
 test('files and folders are dropped in any view, and pasted', { skip }, async (t) => {
   const { node, page } = await start(t);
   const folder = scratch(t);

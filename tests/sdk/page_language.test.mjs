@@ -27,7 +27,7 @@ const placesOf = (template) => [...template.matchAll(/\{(\w+)\}/g)].map((it) => 
 
 test('every code of the node has every language, with its values', { skip }, async () => {
   const { en, ...others } = (await pageModule('words/wordings.ts')).wordings;
-  const leftOut = { in_api_words: 'words', peer_refused: 'failure', not_found_in_part: 'read' };
+  const leftOut = { in_api_words: 'words', peer_refused: 'failure' };
   for (const [language, { templates }] of Object.entries(others)) {
     assert.deepEqual(
       [...wordings.keys()].filter((code) => !templates[code]),
@@ -174,7 +174,7 @@ async function walkThroughAsk(home) {
   await page.locator('.map').waitFor();
   await assertChinese(page);
   const note = coded('parts_not_read', { cause: coded('deadline_came_first') });
-  const opening = coded('not_found_in_parts', { read: 3, parts: 9 });
+  const opening = coded('not_found_in_pages', { read: 3, pages: 9 });
   call.end(opening.text, {
     opening_coded: opening,
     readers: [{ node: 'pi-0381', parts: 3 }],

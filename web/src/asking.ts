@@ -103,13 +103,14 @@ function messages(turns: Turn[]): ChatMessage[] {
 /** Returns the model and the options for the last of the turns. */
 function addressOf(turns: Turn[]): Omit<Question, 'messages'> {
   const murmur = { trace: 'stream', sources: 'apart' } as const;
+  const name = turns.at(-1)?.readsAll ? 'read-all' : plan.value;
   // A question with pictures is for this node's own model, which can see them.
   if (turns.at(-1)?.staysHere || turns.some((it) => it.pictures.length > 0)) {
     return filesOf(turns).length ? { model: 'local', murmur } : { model: 'local' };
   }
   return {
-    model: plan.value ? `murmur:${plan.value}` : 'murmur',
-    murmur: { ...murmur, ...planOptions(), kind: statedKind.value || undefined },
+    model: name ? `murmur:${name}` : 'murmur',
+    murmur: { ...murmur, ...(name === plan.value && planOptions()), kind: statedKind.value || undefined },
   };
 }
 
@@ -163,7 +164,7 @@ export function drop(id: string) {
  */
 async function putAfter(
   before: Turn[],
-  { question, pictures, files, refused }: Asked,
+  { question, pictures, files, refused, readsAll }: Asked,
   added: Accepted[],
 ) {
   const turn = {
@@ -171,6 +172,7 @@ async function putAfter(
     pictures,
     files,
     refused,
+    readsAll,
     staysHere: staysHere.value,
     answer: nothingYet,
   };

@@ -5,6 +5,7 @@ import type { Answer } from './answer.ts';
 import type { Failure } from './coded.ts';
 import { type ChatFile, filesOf } from './documents/files.ts';
 import { sweep } from './documents/kept.ts';
+import { forgetDocument } from './node.ts';
 
 /** A question with all that the user gave with it. */
 export interface Asked {
@@ -13,6 +14,8 @@ export interface Asked {
   files?: ChatFile[];
   /** The names of files that were attached, but that the node refused. */
   refused?: string[];
+  /** Whether the user wants all of the documents read, whatever the plan. */
+  readsAll?: boolean;
 }
 
 export interface Turn extends Asked {
@@ -70,7 +73,7 @@ const shown = 'murmur.chat';
 const ended = (turn: Turn): Turn =>
   turn.seconds === undefined ? { ...turn, seconds: 0, stopped: true } : turn;
 
-/** Deletes the bytes of the files that no chat names any more. */
+/** Deletes the files that no chat names any more, here and on the node. */
 export async function sweepFiles() {
   const named = async () => {
     const stored = (await entries<string, Chat>(store)).map(([, chat]) => chat);
@@ -78,15 +81,20 @@ export async function sweepFiles() {
       [...stored, ...chats.value].flatMap((chat) => filesOf(chat.turns)).map((it) => it.id),
     );
   };
-  await sweep(named).catch(() => undefined);
+  for (const id of await sweep(named).catch(() => [])) await forgetDocument(id);
 }
 
 export async function load() {
+  const { id: first } = current.value;
   const all = await entries<string, Chat>(store).catch(() => []);
-  chats.value = all
-    .map(([, chat]) => ({ ...chat, turns: chat.turns.map(ended) }))
-    .sort((a, b) => b.changed - a.changed);
-  open(sessionStorage.getItem(shown) ?? '');
+  // The user may have been quicker than the store.
+  const begun = chats.value;
+  const stored = all
+    .filter(([id]) => !begun.some((it) => it.id === id))
+    .map(([, chat]) => ({ ...chat, turns: chat.turns.map(ended) }));
+  chats.value = [...begun, ...stored].sort((a, b) => b.changed - a.changed);
+  const isUntouched = current.value.id === first && current.value.turns.length === 0;
+  if (isUntouched) open(sessionStorage.getItem(shown) ?? '');
   effect(() => sessionStorage.setItem(shown, current.value.id));
   await sweepFiles();
 }

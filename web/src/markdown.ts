@@ -100,7 +100,9 @@ function showTarget(link: HTMLAnchorElement) {
   link.target = '_blank';
   link.rel = 'noopener noreferrer';
   const host = link.protocol.startsWith('http') ? link.host : link.href;
-  if (!link.textContent?.includes(host)) link.after(` (${host})`);
+  // The text must begin with the whole host: "mybank.example" only contains "bank.example".
+  const shown = link.textContent?.trim().replace(/^(https?:\/\/|mailto:)/i, '') ?? '';
+  if (shown.split(/[/?#]/)[0] !== host.replace(/^mailto:/, '')) link.after(` (${host})`);
 }
 
 function highlight(page: DocumentFragment) {

@@ -203,7 +203,9 @@ export async function startBatch(file: File, order: Order, options: UploadOption
   form.set('file', file);
   const { id } = await send<{ id: string }>('/v1/files', form, options);
   try {
-    const batch = { ...order, input_file_id: id, completion_window: '24h' };
+    const metadata = { murmur_upload: 'page' };
+    // A household may need more than a day.
+    const batch = { ...order, input_file_id: id, completion_window: '720h', metadata };
     return (await post('/v1/batches', batch)) as Batch;
   } catch (error) {
     // Without a reply, the batch may exist and need its file.
@@ -231,7 +233,19 @@ export async function storageTrouble(): Promise<Failure | undefined> {
 }
 
 export const cancelBatch = (id: string) => post(`${batchPath(id)}/cancel`, {}) as Promise<Batch>;
-export const deleteBatch = (id: string) => request(batchPath(id), { method: 'DELETE' });
+
+/** Deletes a batch, and its file of request lines if the page or the command has uploaded that. */
+export async function deleteBatch({ id, input_file_id: file, metadata, murmur }: Batch) {
+  await request(batchPath(id), { method: 'DELETE' });
+  if (!murmur.task && Object.keys(metadata ?? {}).some((key) => key.startsWith('murmur')))
+    await request(filePath(file), { method: 'DELETE' }).catch(() => undefined); // it may be gone
+}
+
+/** Has the node drop a document from its memory, if it is still there. */
+export const forgetDocument = (id: string) =>
+  request(`/murmur/documents?${new URLSearchParams({ id })}`, { method: 'DELETE' }).catch(
+    () => undefined,
+  );
 
 /** Requests a batch's results so far, in the order and format of its input. */
 export const batchResults = (id: string) => request(`${batchPath(id)}/results`);

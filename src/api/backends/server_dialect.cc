@@ -518,6 +518,10 @@ Result<PlainRequest, Failure> ServerAdapter::adapt(PlainRequest request,
                                                    const ServerDialect& dialect,
                                                    const Stamp& stamp) {
   *this = {};
+  if (request.needs_thoughts && !dialect.may_think) {
+    return Failure{FailureKind::BadRequest,
+                   "think: this model does not support thinking; leave the field out"};
+  }
   const ApiFormat format = request.api_format;
   auto body = in_dialect(std::move(request.body), format, dialect);
   if (!body) { return body.error(); }

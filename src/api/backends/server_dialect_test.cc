@@ -236,6 +236,7 @@ TEST(Thinking, LeavesRoomForTheAnswer) {
   };
   EXPECT_EQ(budget(R"("max_tokens":200)"), 90);
   EXPECT_EQ(budget(R"("max_tokens":3000)"), 1956);
+  EXPECT_EQ(budget(R"("max_tokens":1)"), 8) << "a template's empty thoughts must fit";
   EXPECT_TRUE(settled("").at("reasoning_budget_message").as_string().ends_with("now.\n"));
   EXPECT_EQ(budget(R"("max_tokens":200,"thinking_budget_tokens":120)"), 120);
   EXPECT_EQ(budget(R"("max_tokens":200,"thinking_budget_tokens":5000)"), 135);

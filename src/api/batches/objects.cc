@@ -1,6 +1,11 @@
 #include "api/batches/objects.h"
 
+#include <array>
 #include <cmath>
+#include <ctime>
+#include <utility>
+
+#include "base/mime.h"
 
 namespace murmur::openai {
 namespace {
@@ -11,6 +16,29 @@ void write_listed(JsonWriter& out, const FileObject& file) {
   NullableWriter{out}.number("expires_at", file.expires_at);
   out.member("filename", file.filename).member("purpose", file.purpose);
   out.member("status", "processed").key("status_details").null().end_object();
+}
+
+std::string rfc3339(std::int64_t unix_time_s) {
+  const std::time_t time = unix_time_s;
+  std::tm parts{};
+  std::array<char, 32> text{};
+  return {text.data(),
+          std::strftime(text.data(), text.size(), "%FT%TZ", ::gmtime_r(&time, &parts))};
+}
+
+std::string_view media_type_of(std::string_view name) {
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 6> kTypes{
+      {{"pdf", "application/pdf"},
+       {"txt", "text/plain"},
+       {"md", "text/markdown"},
+       {"csv", "text/csv"},
+       {"html", "text/html"},
+       {"json", "application/json"}}};
+  const std::string ending = header_token(name.substr(name.rfind('.') + 1));
+  for (const auto& [its, type] : kTypes) {
+    if (its == ending) { return type; }
+  }
+  return "application/octet-stream";
 }
 
 void write_batch_errors(JsonWriter& out, const std::vector<BatchError>& errors) {
@@ -117,9 +145,29 @@ std::string to_json(const std::vector<BatchObject>& batches, bool has_more) {
   return page_of_list(batches, has_more);
 }
 
+std::string to_anthropic_json(const FileObject& file) {
+  JsonWriter out;
+  out.begin_object().member("id", file.id).member("type", "file").member("filename", file.filename);
+  out.member("mime_type", media_type_of(file.filename)).member("size_bytes", file.bytes);
+  out.member("created_at", rfc3339(file.created_at)).member("expires_at", rfc3339(file.expires_at));
+  return out.member("downloadable", true).end_object().take();
+}
+
+std::string to_anthropic_json(const std::vector<FileObject>& files, bool has_more) {
+  JsonWriter out;
+  out.begin_object().key("data").begin_array();
+  for (const FileObject& file : files) { out.raw(to_anthropic_json(file)); }
+  const NullableWriter nullable{out.end_array().member("has_more", has_more)};
+  nullable.text("first_id", files.empty() ? "" : files.front().id);
+  nullable.text("last_id", files.empty() ? "" : files.back().id);
+  nullable.text("next_page", has_more ? files.back().id : "");
+  return out.end_object().take();
+}
+
 std::string deleted_json(std::string_view object, std::string_view id) {
   JsonWriter out;
   out.begin_object().member("id", id).member("object", object).member("deleted", true);
+  if (object == "file") { out.member("type", "file_deleted"); }  // for Anthropic's clients
   return out.end_object().take();
 }
 

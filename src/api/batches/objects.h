@@ -85,6 +85,9 @@ struct BatchObject {
 /// Returns one page of a list.
 [[nodiscard]] std::string to_json(const std::vector<FileObject>& files, bool has_more);
 [[nodiscard]] std::string to_json(const std::vector<BatchObject>& batches, bool has_more);
+/// These do the same in the form of Anthropic's Files API.
+[[nodiscard]] std::string to_anthropic_json(const FileObject& file);
+[[nodiscard]] std::string to_anthropic_json(const std::vector<FileObject>& files, bool has_more);
 /// Returns the answer to a DELETE. `object` is "file" or "batch".
 [[nodiscard]] std::string deleted_json(std::string_view object, std::string_view id);
 

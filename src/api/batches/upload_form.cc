@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "base/mime.h"
 #include "base/numbers.h"
 #include "base/percent.h"
 #include "base/say.h"
@@ -15,47 +16,6 @@ namespace {
 constexpr std::string_view kCrLf = "\r\n";
 constexpr std::string_view kHeadEnd = "\r\n\r\n";
 constexpr std::size_t kBoundaryBytesMax = 200;  // RFC 2046 allows 70
-
-/// Returns a header's word in lower case, without the space around it.
-std::string header_token(std::string_view text) {
-  std::string token(trimmed(text));
-  for (char& c : token) {
-    if (c >= 'A' && c <= 'Z') { c = static_cast<char>(c - 'A' + 'a'); }
-  }
-  return token;
-}
-
-/// Returns the text before the first `end`, and removes both from `rest`.
-std::string_view take_before(std::string_view& rest, std::string_view end) {
-  const std::string_view text = rest.substr(0, rest.find(end));
-  rest.remove_prefix(std::min(rest.size(), text.size() + end.size()));
-  return text;
-}
-
-/// Does the same for a parameter's value, which may be in quotes, and the semicolon after it.
-std::string take_parameter_value(std::string_view& rest) {
-  rest = trimmed(rest);
-  if (!rest.starts_with('"')) { return std::string(trimmed(take_before(rest, ";"))); }
-  std::string value;
-  for (rest.remove_prefix(1); !rest.empty() && rest.front() != '"'; rest.remove_prefix(1)) {
-    // Browsers send any other backslash as it is.
-    if (rest.starts_with(R"(\")") || rest.starts_with(R"(\\)")) { rest.remove_prefix(1); }
-    value += rest.front();
-  }
-  take_before(rest, ";");
-  return value;
-}
-
-/// Returns the parameters of `type; name=value; ...` by their names in lower case.
-std::map<std::string, std::string> header_parameters(std::string_view rest) {
-  std::map<std::string, std::string> parameters;
-  take_before(rest, ";");
-  while (!rest.empty()) {
-    std::string name = header_token(take_before(rest, "="));
-    parameters.emplace(std::move(name), take_parameter_value(rest));
-  }
-  return parameters;
-}
 
 /// Decodes UTF-8'language'percent-encoded (RFC 8187), which .NET sends.
 std::string extended_value(std::string_view text) {
@@ -152,9 +112,11 @@ std::optional<std::int64_t> expiry_seconds(std::string_view digits) {
 
 }  // namespace
 
-UploadForm::UploadForm(std::string_view boundary, std::uint64_t file_bytes_max)
+UploadForm::UploadForm(std::string_view boundary, std::uint64_t file_bytes_max, std::string purpose)
     : reader_(boundary, *this),
-      file_bytes_max_(file_bytes_max) {}
+      file_bytes_max_(file_bytes_max) {
+  fields_.purpose = std::move(purpose);
+}
 
 std::string UploadForm::add(std::string_view bytes) {
   reader_.add(bytes);
@@ -199,10 +161,10 @@ void UploadForm::on_part_end() {
   };
   if (name_ == "purpose") {
     fields_.purpose = value_;
-    if (value_ != "batch" && value_ != "user_data") {
+    if (value_ != "batch" && value_ != "user_data" && value_ != "assistants") {
       refuse(say("upload_purpose_wrong"), "purpose");
     }
-  } else if (name_ == "expires_after[seconds]") {
+  } else if (name_ == "expires_after[seconds]" || name_ == "expires_in_seconds") {
     const std::optional<std::int64_t> seconds = expiry_seconds(value_);
     if (!seconds) { return refuse_expiry(); }
     fields_.keep_seconds = *seconds;

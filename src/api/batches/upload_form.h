@@ -60,7 +60,7 @@ inline constexpr std::int64_t kExpirySecondsMax = std::int64_t{30} * 24 * 3600;
 /// The fields of an upload.
 struct UploadFields {
   std::string filename;  ///< valid UTF-8 on one line
-  std::string purpose;   ///< "batch" or "user_data"
+  std::string purpose;   ///< "batch", "user_data" or "assistants"
   std::uint64_t bytes = 0;
   std::int64_t keep_seconds = kExpirySecondsMax;
 };
@@ -69,7 +69,8 @@ struct UploadFields {
 /// are ignored.
 class UploadForm final : private FormSink {
  public:
-  UploadForm(std::string_view boundary, std::uint64_t file_bytes_max);
+  /// With a `purpose`, the form needs none.
+  UploadForm(std::string_view boundary, std::uint64_t file_bytes_max, std::string purpose = "");
   UploadForm(const UploadForm&) = delete;
   UploadForm& operator=(const UploadForm&) = delete;
   ~UploadForm() override = default;

@@ -36,6 +36,7 @@ struct PlainRequest {
   std::string body;
   ApiFormat api_format = ApiFormat::Chat;
   std::string path = "/v1/chat/completions";
+  bool needs_thoughts = false;  ///< as at Ollama, it is refused if the model cannot think
 };
 
 /// Wraps the request for the node's core, which sees only its size and how many `generations` it

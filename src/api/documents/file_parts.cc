@@ -1,13 +1,13 @@
 #include "api/documents/file_parts.h"
 
 #include <algorithm>
-#include <array>
 #include <optional>
 #include <utility>
 
 #include "api/chat/chat_translation.h"
 #include "api/documents/long_input.h"
 #include "api/json/json_writer.h"
+#include "base/mime.h"
 #include "base/say.h"
 #include "base/text.h"
 
@@ -31,47 +31,6 @@ ApiError url_refusal(const std::string& param) {
                        "bytes in base64");
 }
 
-constexpr signed char kNoDigit = -1;
-constexpr signed char kSkipped = -2;
-/// The value of each byte in base64, in the standard alphabet and in that for URLs.
-constexpr auto kDigitValues = [] {
-  constexpr std::string_view kShared =
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
-  std::array<signed char, 256> values{};
-  values.fill(kNoDigit);
-  for (std::size_t i = 0; i < kShared.size(); ++i) {
-    values.at(static_cast<unsigned char>(kShared[i])) = static_cast<signed char>(i);
-  }
-  values['+'] = values['-'] = 62;
-  values['/'] = values['_'] = 63;
-  values[' '] = values['\r'] = values['\n'] = kSkipped;
-  return values;
-}();
-
-/// Unlike from_base64(), it accepts what clients' encoders write (line breaks, no padding, either
-/// alphabet), and reads a large file in one pass.
-std::optional<std::string> decode_file(std::string_view text) {
-  text = text.substr(0, text.find_last_not_of("= \r\n") + 1);
-  std::string bytes(text.size() / 4 * 3 + 2, '\0');
-  char* out = bytes.data();
-  const signed char* const values = kDigitValues.data();
-  unsigned group = 0;
-  unsigned bits = 0;
-  for (const char digit : text) {
-    const signed char value = values[static_cast<unsigned char>(digit)];
-    if (value == kSkipped) { continue; }
-    if (value == kNoDigit) { return std::nullopt; }
-    group = group << 6U | static_cast<unsigned char>(value);
-    bits += 6;
-    if (bits < 8) { continue; }
-    bits -= 8;
-    *out++ = static_cast<char>(group >> bits);
-  }
-  if (bits == 6) { return std::nullopt; }  // a digit without a byte
-  bytes.resize(static_cast<std::size_t>(out - bytes.data()));
-  return bytes;
-}
-
 /// `data` is base64, alone or in a data URL (RFC 2397).
 FileOrError with_data(AttachedFile file, std::string_view data, const std::string& param) {
   constexpr std::string_view kScheme = "data:";
@@ -84,7 +43,7 @@ FileOrError with_data(AttachedFile file, std::string_view data, const std::strin
     file.media_type = head.substr(kScheme.size(), head.find(';') - kScheme.size());
     data.remove_prefix(head.size() + 1);
   }
-  std::optional<std::string> bytes = decode_file(data);
+  std::optional<std::string> bytes = from_loose_base64(data);
   if (!bytes || bytes->empty()) { return bad_file_part(param, "must be a file's bytes in base64"); }
   file.bytes = *std::move(bytes);
   return file;
@@ -123,7 +82,15 @@ FileOrError read_anthropic_document(const Field& block, const std::string& param
   const Field source = block.child("source");
   const std::string_view type = string_at(source, "type");
   AttachedFile file{.name = std::string(string_at(block, "title")), .param = param};
+  file.may_be_cited = block.child("citations").child("enabled").json() != "false";
   if (std::optional<std::string> text = text_of_document(block)) {
+    const Field blocks = source.child("content");
+    std::size_t at = 0;
+    for (const Field& it : blocks.is_list() ? blocks.items(blocks.size()) : std::vector<Field>()) {
+      file.blocks.push_back(at);
+      at += string_at(it, "text").size();
+      at += at > 0 ? 2 : 0;
+    }
     file.media_type = kPlainTextType;
     file.bytes = *std::move(text);
     return file;
@@ -284,7 +251,7 @@ class FileTaker {
       if (!is_old) { error_ = file.error(); }
       return !is_old;
     }
-    file->is_old = is_old && file->id.empty();
+    file->is_old = is_old;
     files_.push_back(*std::move(file));
     return true;
   }

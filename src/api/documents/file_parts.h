@@ -23,11 +23,16 @@ struct AttachedFile {
   std::string name;        ///< for citations and errors; may be empty
   std::string media_type;  ///< may be empty
   std::string bytes;
-  std::string id = {};     ///< set instead of the bytes if it was uploaded before
+  /// Set if it was uploaded before. It then has bytes only if they came from the node's store.
+  std::string id = {};
   std::string param = {};  ///< its path in the request
-  /// It is in an earlier turn, so the request does not fail if it cannot be read.
+  /// It is in an earlier turn. If it has no id, the request does not fail if it cannot be read.
   bool is_old = false;
-  Sentence note = {};  ///< for the report; may be empty
+  Sentence note = {};        ///< for the report; may be empty
+  std::string opening = {};  ///< of a message; see moa::Documents
+  bool may_be_cited = true;  ///< in the API's own form
+  /// Where each of its blocks begins in `bytes`, if it is a list of Anthropic's text blocks.
+  std::vector<std::size_t> blocks = {};
 };
 
 /// The question for a document that comes without one.

@@ -8,6 +8,7 @@
 #include "api/documents/markup_filter.h"
 #include "api/json/json_members.h"
 #include "api/json/json_writer.h"
+#include "base/text.h"
 
 namespace murmur::openai {
 namespace {
@@ -197,34 +198,70 @@ std::string_view without_sources(std::string_view answer) {
   return has_sources ? answer.substr(0, start) : answer;
 }
 
-namespace {
-
 std::uint64_t count_code_points(std::string_view text) {
   const auto begins_one = [](char byte) { return (static_cast<unsigned char>(byte) >> 6U) != 2; };
   return static_cast<std::uint64_t>(std::ranges::count_if(text, begins_one));
 }
 
+namespace {
+
+/// Returns the byte of `sent` that has become the one at `place` of `text`. The two differ only in
+/// white space, and in characters that `text` lacks.
+std::size_t place_in_sent(std::string_view text, std::size_t place, std::string_view sent) {
+  std::size_t at = 0;
+  for (std::size_t from = 0; from <= place && from < text.size();) {
+    const std::string_view sign = text.substr(from, first_code_point(text.substr(from)).size);
+    from += sign.size();
+    if (trimmed(sign).empty()) { continue; }
+    at = std::min(sent.find(sign, at), sent.size());
+    if (from <= place) { at = std::min(at + sign.size(), sent.size()); }
+  }
+  return at;
+}
+
 }  // namespace
 
-std::size_t characters_before(const moa::Citation& citation, std::string_view text) {
+void place_quotation(NativeCitation& citation, std::string_view text, std::string_view sent,
+                     std::span<const std::size_t> blocks) {
+  moa::Citation& cited = citation.cited;
   // The text around it tells a quotation from its repetitions.
-  std::size_t at = text.find(citation.before + citation.quote + citation.after);
-  at = at == std::string_view::npos ? text.find(citation.quote) : at + citation.before.size();
-  return at == std::string_view::npos ? 0 : count_code_points(text.substr(0, at));
+  std::size_t begin = text.find(cited.before + cited.quote + cited.after);
+  begin = begin == text.npos ? text.find(cited.quote) : begin + cited.before.size();
+  if (begin == text.npos || cited.quote.empty()) { return; }
+  std::size_t end = begin + cited.quote.size();
+  if (!sent.empty()) {
+    end = place_in_sent(text, end - 1, sent);
+    end += first_code_point(sent.substr(end)).size;
+    begin = place_in_sent(text, begin, sent);
+    text = sent;
+  }
+  citation.counts_blocks = !blocks.empty();
+  if (blocks.empty()) {
+    citation.begin = count_code_points(text.substr(0, begin));
+    citation.end = count_code_points(text.substr(0, end));
+  } else {
+    citation.begin =
+        static_cast<std::size_t>(std::ranges::upper_bound(blocks, begin) - blocks.begin()) - 1;
+    citation.end = static_cast<std::size_t>(std::ranges::lower_bound(blocks, end) - blocks.begin());
+    begin = blocks[citation.begin];
+    end = citation.end < blocks.size() ? blocks[citation.end] - 2 : text.size();
+  }
+  cited.quote = text.substr(begin, end - begin);
 }
 
 void write_location(JsonWriter& out, const NativeCitation& citation) {
   const moa::Citation& cited = citation.cited;
-  out.begin_object().member("type", cited.page > 0 ? "page_location" : "char_location");
+  const std::string unit = citation.counts_blocks ? "block" : "char";
+  const char* const type = citation.counts_blocks ? "content_block_location" : "char_location";
+  out.begin_object().member("type", cited.page > 0 ? "page_location" : type);
   out.member("cited_text", cited.quote).member("file_id", citation.file_id);
   out.member("document_index", std::uint64_t{citation.file_index});
   out.member("document_title", cited.file);
   if (cited.page > 0) {
     out.member("start_page_number", cited.page).member("end_page_number", cited.page + 1);
   } else {
-    const std::uint64_t begin = citation.begin;
-    out.member("start_char_index", begin);
-    out.member("end_char_index", begin + count_code_points(cited.quote));
+    out.member("start_" + unit + "_index", std::uint64_t{citation.begin});
+    out.member("end_" + unit + "_index", std::uint64_t{citation.end});
   }
   out.end_object();
 }
@@ -232,7 +269,7 @@ void write_location(JsonWriter& out, const NativeCitation& citation) {
 void write_annotation(JsonWriter& out, const NativeCitation& citation) {
   out.begin_object().member("type", "file_citation").member("file_id", citation.file_id);
   out.member("filename", citation.cited.file);
-  out.member("index", std::uint64_t{citation.file_index}).end_object();
+  out.member("index", std::uint64_t{citation.answer_end}).end_object();
 }
 
 }  // namespace murmur::openai

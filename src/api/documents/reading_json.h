@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -50,11 +51,20 @@ struct NativeCitation {
   moa::Citation cited;
   std::string file_id;
   std::size_t file_index = 0;  ///< among the files of the request
-  std::size_t begin = 0;       ///< the quotation's first character in the file's text
+  /// The quotation's characters in the text that the client sent, or else in the file's text. If it
+  /// `counts_blocks`, they are the blocks that it stands in.
+  std::size_t begin = 0;
+  std::size_t end = 0;
+  bool counts_blocks = false;
+  std::size_t answer_end = 0;  ///< the number of characters of the answer that it supports
 };
 
-/// Returns the number of characters before the quotation in a file's text; 0 if it is not there.
-[[nodiscard]] std::size_t characters_before(const moa::Citation& citation, std::string_view text);
+/// Finds the quotation in a document's `text`, and sets its place. `sent` is the same text as the
+/// client sent it, with all line ends and control characters, or empty. See AttachedFile::blocks.
+void place_quotation(NativeCitation& citation, std::string_view text, std::string_view sent,
+                     std::span<const std::size_t> blocks);
+
+[[nodiscard]] std::uint64_t count_code_points(std::string_view text);
 
 /// Writes Anthropic's `page_location`, or `char_location` for a file without pages.
 void write_location(JsonWriter& out, const NativeCitation& citation);

@@ -398,6 +398,13 @@ class ResponsesWriter final : public AnswerWriter {
   }
 
   void close(const Block& block) override {
+    for (std::size_t i = 0; i < block.citations.size(); ++i) {
+      constexpr std::string_view kAdded = "response.output_text.annotation.added";
+      JsonWriter out = event_in(kAdded, block);
+      write_annotation(out.member("annotation_index", std::uint64_t{i}).key("annotation"),
+                       block.citations[i]);
+      send(kAdded, out);
+    }
     if (takes_text(block)) {
       send_text_call(block);
     } else {

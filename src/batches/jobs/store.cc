@@ -58,6 +58,7 @@ class Store::Thread {
 
   [[nodiscard]] const std::optional<Fault>& trouble() const { return trouble_; }
   [[nodiscard]] std::int64_t bytes() const { return bytes_; }
+  [[nodiscard]] const StoreConfig& config() const { return config_; }
 
  private:
   struct Piece {
@@ -131,6 +132,12 @@ void Store::submit(Access access, std::function<void(Database&)> work,
 }
 
 const std::optional<Fault>& Store::trouble() const { return thread_->trouble(); }
+
+std::optional<Fault> Store::obstacle() const {
+  const StoreConfig& config = thread_->config();
+  if (trouble() || bytes() <= config.bytes_max) { return trouble(); }
+  return fault_of(Fault::Kind::OverLimit, config.folder, std::to_string(config.bytes_max >> 20));
+}
 
 std::int64_t Store::bytes() const { return thread_->bytes(); }
 

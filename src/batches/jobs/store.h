@@ -81,6 +81,8 @@ class Store {
   /// Returns why nothing can be stored now; nothing if all is well. It ends when work other than
   /// a Read finds that the disk takes writes again.
   [[nodiscard]] const std::optional<Fault>& trouble() const;
+  /// Returns the same, or else that the store is over its limit: why nothing new is accepted.
+  [[nodiscard]] std::optional<Fault> obstacle() const;
   /// Returns the bytes on the disk after the last piece of work.
   [[nodiscard]] std::int64_t bytes() const;
 

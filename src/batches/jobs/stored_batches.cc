@@ -103,6 +103,45 @@ void erase_batch(Database& database, std::int64_t key) {
   database.note_erasure();
 }
 
+namespace {
+
+std::vector<std::int64_t> batches_of_file(Database& database, const std::string& file_id) {
+  std::vector<std::int64_t> keys;
+  Rows rows = database.query(
+      "SELECT key FROM batches WHERE ? IN (input_file_id, output_file_id, error_file_id)", file_id);
+  while (rows.next()) { keys.push_back(rows.number(0)); }
+  return keys;
+}
+
+}  // namespace
+
+bool is_emptied(Database& database, const BatchRecord& batch) {
+  return batch.ended_at != 0 &&
+         database.number("SELECT count(*) FROM files WHERE id IN (?, ?, ?)", batch.input_file_id,
+                         batch.output_file_id, batch.error_file_id) == 0;
+}
+
+void erase_emptied_batches(Database& database, const std::string& file_id) {
+  for (const std::int64_t key : batches_of_file(database, file_id)) {
+    const std::optional<BatchRecord> batch = batch_with_key(database, key);
+    if (!batch || !is_emptied(database, *batch)) { continue; }
+    database.run("UPDATE batches SET task = '' WHERE key = ?", key);
+    database.run("INSERT OR IGNORE INTO erasures VALUES (?)", key);
+    release_content(database, batch->input_file_id);
+  }
+}
+
+std::vector<std::string> batches_with_copy(Database& database, const std::string& file_id) {
+  constexpr std::size_t kNamedMax = 10;
+  std::vector<std::string> ids;
+  for (const std::int64_t key : batches_of_file(database, file_id)) {
+    const std::optional<BatchRecord> batch = batch_with_key(database, key);
+    if (batch && !is_emptied(database, *batch)) { ids.push_back(batch->id); }
+    if (ids.size() == kNamedMax) { break; }
+  }
+  return ids;
+}
+
 void add_batch(Database& database, const BatchRecord& batch) {
   // A node that was off for longer than the window still gets the time to write the results.
   const std::int64_t kept_until = batch.expires_at + std::max(batch.keep_seconds, kKeepSeconds);

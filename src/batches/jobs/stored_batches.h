@@ -124,4 +124,12 @@ bool delete_batch(Database& database, const std::string& owner, const std::strin
 [[nodiscard]] std::vector<LineRecord> read_lines(Database& database, const std::string& id,
                                                  std::int64_t from, std::size_t bytes_max);
 
+/// Returns whether a batch has ended and has no file left. Its lines and results are then erased.
+[[nodiscard]] bool is_emptied(Database& database, const BatchRecord& batch);
+/// Erases the text of the batches that the loss of this file has emptied.
+void erase_emptied_batches(Database& database, const std::string& file_id);
+/// Returns the ids of a few batches that hold what this file held.
+[[nodiscard]] std::vector<std::string> batches_with_copy(Database& database,
+                                                         const std::string& file_id);
+
 }  // namespace murmur::jobs

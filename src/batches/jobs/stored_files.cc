@@ -2,6 +2,7 @@
 
 #include "batches/jobs/contents.h"
 #include "batches/jobs/paging.h"
+#include "batches/jobs/stored_batches.h"
 
 namespace murmur::jobs {
 namespace {
@@ -20,6 +21,7 @@ void erase_file(Database& database, const std::string& id) {
   keep_place(database, "files", id);
   database.run("DELETE FROM files WHERE id = ?", id);
   database.note_erasure();
+  erase_emptied_batches(database, id);
   release_content(database, id);
 }
 

@@ -60,7 +60,7 @@ void add_file(Database& database, const FileRecord& file);
 [[nodiscard]] std::string read_content(Database& database, const std::string& id,
                                        std::int64_t offset, std::size_t bytes_max);
 /// Returns false if find_file() would not find it. The content stays for as long as a batch needs
-/// it: until the batch is validated, or, if it has a task, until the batch is deleted.
+/// it: until the batch is validated, or, if it has a task, until the batch is deleted or emptied.
 bool delete_file(Database& database, const std::string& owner, const std::string& id,
                  std::int64_t now);
 

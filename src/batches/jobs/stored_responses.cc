@@ -206,6 +206,16 @@ void delete_key(Database& database, const std::string& owner, const std::string&
   }
 }
 
+KeptAnswers kept_answers(Database& database, const std::string& owner, std::int64_t now) {
+  Rows row = database.query(
+      "SELECT count(*), ifnull(max(seconds), 0) FROM ("
+      "SELECT ifnull(expires_at - ?2, keep_seconds) AS seconds FROM responses WHERE owner = ?1 "
+      "UNION ALL SELECT expires_at - ?2 FROM idempotency_keys WHERE owner = ?1 AND bytes > 0"
+      ") WHERE seconds > 0",
+      owner, now);
+  return row.next() ? KeptAnswers{row.number(0), row.number(1)} : KeptAnswers{};
+}
+
 bool expire_keys(Database& database, std::int64_t now) {
   const std::int64_t deleted = database.run(
       "DELETE FROM idempotency_keys WHERE key IN "

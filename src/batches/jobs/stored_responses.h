@@ -113,6 +113,13 @@ void add_key(Database& database, const KeyRecord& record, const KeyLimits& limit
 [[nodiscard]] std::optional<KeyRecord> find_key(Database& database, const std::string& owner,
                                                 const std::string& name, std::int64_t now);
 void delete_key(Database& database, const std::string& owner, const std::string& name);
+struct KeptAnswers {
+  std::int64_t count = 0;
+  std::int64_t seconds = 0;  ///< until the last has expired
+};
+/// Counts an owner's background responses, and the answers that are kept for keys.
+[[nodiscard]] KeptAnswers kept_answers(Database& database, const std::string& owner,
+                                       std::int64_t now);
 /// Deletes a few expired keys. Returns whether there were any.
 bool expire_keys(Database& database, std::int64_t now);
 

@@ -36,11 +36,23 @@ document::DocumentPtr DocumentCache::find(std::string_view id) {
   return found->second->document;
 }
 
+bool DocumentCache::erase(std::string_view prefix) {
+  const std::size_t before = entries_.size();
+  for (auto it = by_id_.lower_bound(prefix); it != by_id_.end() && it->first.starts_with(prefix);) {
+    const auto entry = it->second;
+    bytes_ -= bytes_of(*entry->document);
+    it = by_id_.erase(it);
+    entries_.erase(entry);
+  }
+  return entries_.size() < before;
+}
+
 std::size_t DocumentCache::bytes_of(const document::Document& document) {
   constexpr std::size_t kEntryBytes = 1024;
   const auto size = [](const auto&... all) { return (std::span(all).size_bytes() + ...); };
   return kEntryBytes + size(document.source.text, document.source.pages, document.source.headings,
-                            document.passages, document.parts, document.postings);
+                            document.source.rows, document.passages, document.parts,
+                            document.postings);
 }
 
 namespace {
@@ -50,10 +62,17 @@ constexpr std::size_t kDocumentIdBytes = 16;
 
 static_assert(2 * extract::kTimeMax <= DocumentStore::kAddTimeMax);
 
+/// A stored file has a document for each format that its names have suggested, so a hash follows.
+std::string cache_key(const std::string& owner, const std::string& id) {
+  return owner + " " + id + " ";
+}
+
 }  // namespace
 
 /// One call of add(). Its Ticket owns it.
 struct DocumentStore::Upload {
+  std::string owner;
+  std::string stored_id;
   std::string name;
   std::string hint;
   std::string bytes;
@@ -70,6 +89,7 @@ struct DocumentStore::Job {
   explicit Job(const net::asio::any_io_executor& executor) : wait(executor) {}
 
   std::string id;
+  std::string key;  ///< in the cache; empty: the document is not to be kept
   std::string hint;
   std::string bytes;
   std::vector<std::shared_ptr<Upload>> uploads;
@@ -98,25 +118,26 @@ DocumentStore::DocumentStore(net::asio::any_io_executor executor, DocumentStoreC
 
 DocumentStore::~DocumentStore() = default;
 
-std::unique_ptr<DocumentStore::Pending> DocumentStore::add(std::string name, std::string media_type,
-                                                           std::string bytes, Done done) {
-  return admit(std::make_shared<Upload>(), name, media_type, std::move(bytes), std::move(done));
+document::DocumentPtr DocumentStore::find(const std::string& owner, const std::string& id) {
+  return cache_.find(cache_key(owner, id));
 }
 
-std::unique_ptr<DocumentStore::Pending> DocumentStore::add_again(std::string name,
-                                                                 std::string media_type,
-                                                                 std::string bytes, Done done) {
+bool DocumentStore::forget(const std::string& owner, const std::string& id) {
+  const std::string prefix = cache_key(owner, id);
+  for (const auto& job : jobs_) {
+    if (job->key.starts_with(prefix)) { job->key.clear(); }
+  }
+  return cache_.erase(prefix);
+}
+
+std::unique_ptr<DocumentStore::Pending> DocumentStore::add(File file, Done done) {
   const auto upload = std::make_shared<Upload>();
-  upload->is_repeated = true;
-  return admit(upload, name, media_type, std::move(bytes), std::move(done));
-}
-
-std::unique_ptr<DocumentStore::Pending> DocumentStore::admit(const std::shared_ptr<Upload>& upload,
-                                                             const std::string& name,
-                                                             const std::string& media_type,
-                                                             std::string bytes, Done done) {
-  upload->hint = extract::to_word(extract::hint_of(name, media_type));
-  upload->name = name.empty() ? "the file" : printable(name);
+  std::string& bytes = file.bytes;
+  upload->owner = std::move(file.owner);
+  upload->stored_id = std::move(file.stored_id);
+  upload->is_repeated = file.is_repeated;
+  upload->hint = extract::to_word(extract::hint_of(file.name, file.media_type));
+  upload->name = file.name.empty() ? "the file" : printable(file.name);
   upload->done = std::move(done);
   upload->hash.add(upload->hint + "\n");
   std::optional<Error> refusal;
@@ -149,20 +170,24 @@ void DocumentStore::hash_next(const std::shared_ptr<Upload>& upload) {
 }
 
 void DocumentStore::enqueue(const std::shared_ptr<Upload>& upload) {
-  const std::string id = "doc-" + to_hex(upload->hash.finish().substr(0, kDocumentIdBytes));
+  const std::string hash = to_hex(upload->hash.finish().substr(0, kDocumentIdBytes));
+  const bool is_stored = !upload->stored_id.empty();
+  const std::string id = is_stored ? upload->stored_id : "doc-" + hash;
+  const std::string key = cache_key(upload->owner, id) + (is_stored ? hash : "");
   std::string bytes = std::move(upload->bytes);
-  if (auto known = cache_.find(id)) { return answer(*upload, Stored{id, std::move(known)}); }
+  if (auto known = cache_.find(key)) { return answer(*upload, Stored{id, std::move(known)}); }
   // A new attempt may succeed: the device may be less busy, or a missing program installed.
-  const auto refused = std::ranges::find(refusals_, id, &Refused::first);
+  const auto refused = std::ranges::find(refusals_, key, &Refused::first);
   if (refused != refusals_.end()) {
     if (upload->is_repeated) { return answer(*upload, refused->second); }
     refusals_.erase(refused);
   }
-  auto found = std::ranges::find(jobs_, id, [](const auto& job) { return job->id; });
+  auto found = std::ranges::find(jobs_, key, [](const auto& job) { return job->key; });
   if (found == jobs_.end()) {
     found = jobs_.insert(found, std::make_shared<Job>(executor_));
     Job& job = **found;
     job.id = id;
+    job.key = key;
     job.hint = upload->hint;
     job.bytes = std::move(bytes);
     job.wait.expires_after(config_.wait_max);
@@ -202,12 +227,12 @@ void DocumentStore::start_jobs() {
 
 void DocumentStore::on_extracted(const std::shared_ptr<Job>& job, Outcome outcome) {
   if (!outcome) {
-    refusals_.emplace_back(job->id, outcome.error());
+    refusals_.emplace_back(job->key, outcome.error());
     if (refusals_.size() > config_.refusals_max) { refusals_.pop_front(); }
     return end(job, outcome.error());
   }
   const auto document = std::make_shared<const document::Document>(*std::move(outcome));
-  cache_.add(job->id, document);
+  if (!job->key.empty()) { cache_.add(job->key, document); }  // else it was deleted meanwhile
   end(job, Stored{job->id, document});
 }
 

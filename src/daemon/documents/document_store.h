@@ -29,6 +29,9 @@ class DocumentCache {
   /// Returns null for an unknown id. A hit counts as a use.
   [[nodiscard]] document::DocumentPtr find(std::string_view id);
 
+  /// Drops the documents whose ids begin like this. Returns whether there was one.
+  bool erase(std::string_view prefix);
+
   /// Returns about how much memory a document takes.
   [[nodiscard]] static std::size_t bytes_of(const document::Document& document);
 
@@ -55,7 +58,7 @@ struct DocumentStoreConfig {
   std::size_t pending_max = 1024;
   std::size_t pending_bytes_max = 256U << 20U;
   std::size_t kept_bytes_max = 256U << 20U;
-  std::size_t refusals_max = 1024;  ///< the latest ones are kept for add_again()
+  std::size_t refusals_max = 1024;  ///< the latest ones are kept for repeated files
 };
 
 /// The node's documents. It hashes each file in small steps, and has a child process read it unless
@@ -65,11 +68,10 @@ class DocumentStore final : public http::DocumentService {
   explicit DocumentStore(boost::asio::any_io_executor executor, DocumentStoreConfig config = {});
   ~DocumentStore() override;
 
-  [[nodiscard]] std::unique_ptr<Pending> add(std::string name, std::string media_type,
-                                             std::string bytes, Done done) override;
-  [[nodiscard]] std::unique_ptr<Pending> add_again(std::string name, std::string media_type,
-                                                   std::string bytes, Done done) override;
-  [[nodiscard]] document::DocumentPtr find(std::string_view id) override { return cache_.find(id); }
+  [[nodiscard]] std::unique_ptr<Pending> add(File file, Done done) override;
+  [[nodiscard]] document::DocumentPtr find(const std::string& owner,
+                                           const std::string& id) override;
+  bool forget(const std::string& owner, const std::string& id) override;
 
  private:
   struct Upload;
@@ -77,8 +79,6 @@ class DocumentStore final : public http::DocumentService {
   class Ticket;
   using Outcome = Result<document::Document>;
 
-  std::unique_ptr<Pending> admit(const std::shared_ptr<Upload>& upload, const std::string& name,
-                                 const std::string& media_type, std::string bytes, Done done);
   void hash_next(const std::shared_ptr<Upload>& upload);
   void enqueue(const std::shared_ptr<Upload>& upload);
   void start_jobs();

@@ -43,10 +43,11 @@ class DocumentStoreTest : public testing::Test {
 
   Call& add(std::string bytes, std::string name = "a.txt") {
     Call& call = calls_.emplace_back();
-    call.pending = store_->add(std::move(name), "", std::move(bytes), [&call](auto result) {
-      call.result = std::move(result);
-      call.pending.reset();
-    });
+    call.pending =
+        store_->add({"anna", std::move(name), "", std::move(bytes)}, [&call](auto result) {
+          call.result = std::move(result);
+          call.pending.reset();
+        });
     EXPECT_FALSE(call.result);
     return call;
   }
@@ -79,20 +80,24 @@ TEST_F(DocumentStoreTest, ReadsEqualFilesOnce) {
   EXPECT_TRUE(stored.id.starts_with("doc-"));
   EXPECT_EQ(first.stored().document, stored.document);
   EXPECT_EQ(ended(add(bytes)).stored().document, stored.document);
-  EXPECT_EQ(store_->find(stored.id), stored.document);
+  EXPECT_EQ(store_->find("anna", stored.id), stored.document);
   EXPECT_NE(ended(add(bytes, "a.html")).stored().id, stored.id);
-  EXPECT_EQ(store_->find("doc-0"), nullptr);
+  EXPECT_EQ(store_->find("anna", "doc-0"), nullptr);
+  EXPECT_EQ(store_->find("ben", stored.id), nullptr);
+  EXPECT_FALSE(store_->forget("ben", stored.id));
+  EXPECT_TRUE(store_->forget("anna", stored.id));
+  EXPECT_EQ(store_->find("anna", stored.id), nullptr);
 }
 
 TEST_F(DocumentStoreTest, TheLeastRecentlyUsedDocumentMakesRoom) {
   open("cat", {.kept_bytes_max = 2 * DocumentCache::bytes_of(document::index({.text = "One."}))});
   const std::string one = ended(add(packed("One."))).stored().id;
   const std::string two = ended(add(packed("Two."))).stored().id;
-  EXPECT_TRUE(store_->find(one));
+  EXPECT_TRUE(store_->find("anna", one));
   const std::string six = ended(add(packed("Six."))).stored().id;
-  EXPECT_TRUE(store_->find(one));
-  EXPECT_FALSE(store_->find(two));
-  EXPECT_TRUE(store_->find(six));
+  EXPECT_TRUE(store_->find("anna", one));
+  EXPECT_FALSE(store_->find("anna", two));
+  EXPECT_TRUE(store_->find("anna", six));
 }
 
 TEST_F(DocumentStoreTest, ARefusalNamesEachFile) {
@@ -110,8 +115,8 @@ TEST_F(DocumentStoreTest, TheLatestRefusalsAreRepeatedForFilesOfEarlierTurns) {
   const auto reason = [&](const Call& call) { return ended(call).result.value().error().message; };
   const auto again = [&](std::string bytes) {
     Call& call = calls_.emplace_back();
-    call.pending = store_->add_again("a.txt", "", std::move(bytes),
-                                     [&call](auto result) { call.result = std::move(result); });
+    call.pending = store_->add({"anna", "a.txt", "", std::move(bytes), "", true},
+                               [&call](auto result) { call.result = std::move(result); });
     return reason(call);
   };
   const std::string first = reason(add("x"));

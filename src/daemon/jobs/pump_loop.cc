@@ -80,7 +80,8 @@ void PumpLoop::open(const jobs::OpenBatch& stored, moa::Topic topic) {
   const jobs::BatchRecord& record = stored.record;
   const ClientId client = http::client_of_owner(record.owner);
   const batch::BatchId id = batch_ids_.next();
-  batches_.emplace(id, RunningBatch{record.id, record.endpoint, labels_of(record), topic, client});
+  batches_.emplace(
+      id, RunningBatch{record.id, record.endpoint, labels_of(record), topic, client, record.owner});
   // A clock that was set wrongly must not overflow the duration.
   const std::int64_t seconds_left =
       std::clamp<std::int64_t>(record.expires_at - http::unix_time_s(), 0, jobs::kKeepSeconds);
@@ -211,7 +212,8 @@ void PumpLoop::perform(const batch::ForgetLine& order) {
 
 void PumpLoop::perform(const batch::StartLine& order) {
   const RunningBatch& running = batches_.at(order.batch);
-  http::AnswerOrder request{.path = running.endpoint,
+  http::AnswerOrder request{.owner = running.owner,
+                            .path = running.endpoint,
                             .body = running.lines.at(order.line).record.input,
                             .id = jobs::new_id(""),
                             .background = moa::Background{order.members},

@@ -106,6 +106,7 @@ class PumpLoop {
     std::vector<std::string> labels;
     moa::Topic topic;
     ClientId client;
+    std::string owner;
     std::map<batch::LineNumber, HeldLine> lines = {};
   };
   struct OpenAttempt {

@@ -57,7 +57,9 @@ openai::BatchError batch_error_of(const char* code, const sheet::Problem& proble
 
 class TaskLines final : public InputLines {
  public:
-  explicit TaskLines(const Result<sheet::Task>& task) : reader_(task ? *task : sheet::Task()) {
+  /// Without `makes_bodies` it is quick, and counts only the least that each request has.
+  TaskLines(const Result<sheet::Task>& task, bool makes_bodies)
+      : reader_(task ? *task : sheet::Task(), makes_bodies) {
     if (!task) { failure_ = {"invalid_task", task.error().message, "murmur.task"}; }
   }
 
@@ -88,7 +90,11 @@ class TaskLines final : public InputLines {
 
  private:
   void count(const sheet::Record& record) {
-    bytes_ += record.body.size();
+    const sheet::Task& task = reader_.task();
+    const bool is_request = record.kind == sheet::Record::Kind::Request;
+    bytes_ += record.body.empty() && is_request
+                  ? task.prompt.size() + task.system.size() + task.schema.size()
+                  : record.body.size();
     if (++records_ > openai::kBatchRequestsMax) {
       failure_ = {"too_many_requests", say("task_too_many_records", openai::kBatchRequestsMax), "",
                   record.line};
@@ -103,9 +109,9 @@ class TaskLines final : public InputLines {
   std::optional<openai::BatchError> failure_;
 };
 
-std::unique_ptr<InputLines> input_lines(const jobs::BatchRecord& batch) {
+std::unique_ptr<InputLines> input_lines(const jobs::BatchRecord& batch, bool makes_bodies) {
   if (batch.task.empty()) { return std::make_unique<RequestLines>(batch.endpoint); }
-  return std::make_unique<TaskLines>(sheet::parse_task(batch.task));
+  return std::make_unique<TaskLines>(sheet::parse_task(batch.task), makes_bodies);
 }
 
 constexpr std::size_t kInputPieceBytes = 64 << 10;
@@ -123,7 +129,11 @@ class Validation final : public Stage {
   explicit Validation(const jobs::BatchRecord& batch)
       : id_(batch.id),
         file_id_(batch.input_file_id),
-        input_(input_lines(batch)) {}
+        input_(input_lines(batch, true)) {
+    if (batch.task.size() * openai::kBatchRequestsMax > (kTaskMebibytesMax << 20U) / 2) {
+      after_count_ = std::exchange(input_, input_lines(batch, false));
+    }
+  }
 
   bool step(jobs::Database& database, std::int64_t now) override {
     const std::optional<jobs::OpenBatch> batch = jobs::open_batch(database, id_);
@@ -141,6 +151,11 @@ class Validation final : public Stage {
                             now);
       return true;
     }
+    if (after_count_) {
+      unstored_.clear();
+      if (has_all_) { start_over(); }
+      return false;
+    }
     jobs::add_lines(database, id_, unstored_);
     if (has_all_) { jobs::finish_validation(database, id_, problems_, now); }
     return has_all_;
@@ -153,6 +168,13 @@ class Validation final : public Stage {
   }
 
  private:
+  void start_over() {
+    input_ = std::move(after_count_);
+    offset_ = lines_ = 0;
+    is_at_end_ = has_all_ = false;
+    problems_.clear();
+  }
+
   void read_on(jobs::Database& database) {
     for (std::size_t bytes = 0; bytes < kValidationStepBytes && !has_all_ && !failure_;) {
       if (std::optional<openai::BatchLine> line = input_->next()) {
@@ -191,6 +213,9 @@ class Validation final : public Stage {
   std::string id_;
   std::string file_id_;
   std::unique_ptr<InputLines> input_;
+  /// Set while `input_` only counts, so that a task with a long prompt is refused before it is
+  /// stored.
+  std::unique_ptr<InputLines> after_count_;
   bool has_begun_ = false;  // the lines of an interrupted validation are gone
   std::int64_t offset_ = 0;
   bool is_at_end_ = false;  // of the file

@@ -124,7 +124,8 @@ void submit_run(openai::ChatRequest asked, const moa::Plan& plan, bool reads_lon
                          .reads_long_input = reads_long_input,
                          .appends_sources = asked.murmur.appends_sources,
                          .supervisor = std::move(asked.murmur.supervisor),
-                         .on_files_read = place.on_files_read});
+                         .on_files_read = place.on_files_read,
+                         .owner = place.owner});
   active.run->start(std::move(place.files));
 }
 
@@ -313,6 +314,8 @@ std::optional<Result<ActiveChat, Response>> start_translated(const Request& requ
   active.reply = reply_to(api, *asked, model, place);
   tell_of_attachments(*active.reply, openai::count_attachment_words(*chat), api);
   openai::PlainRequest plain{std::move(*chat), format};
+  plain.needs_thoughts =
+      api_format == openai::ApiFormat::OllamaChat && sent.root().child("think").json() == "true";
   if (!is_chat) { plain.path = format == openai::ApiFormat::Text ? "/v1/completions" : "/infill"; }
   active.request = submit_for_client(wrapped(std::move(plain)), *active.reply, place);
   return active;

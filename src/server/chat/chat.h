@@ -28,6 +28,7 @@ struct ChatPlace {
   std::vector<openai::AttachedFile> files = {};
   std::function<void()> on_files_read = [] {};
   ClientId client = {};  ///< start_chat() and start_relay() take it from the request
+  std::string owner = {};  ///< see Request::owner
 };
 
 /// A chat completion that the node has accepted. `reply` must live until the outbox has ended or

@@ -3,6 +3,7 @@
 #include <memory>
 #include <utility>
 
+#include "answers/document/focus.h"
 #include "answers/reading/report.h"
 #include "api/documents/long_input.h"
 #include "api/documents/markup_filter.h"
@@ -27,7 +28,7 @@ DocumentRun::DocumentRun(NodeService& service, DocumentService& documents, Reply
     : service_(service),
       reply_(reply),
       order_(std::move(order)),
-      loader_(documents) {}
+      loader_(documents, order_.owner) {}
 
 DocumentRun::~DocumentRun() {
   if (request_) { service_.abandon(*request_); }
@@ -71,11 +72,15 @@ void DocumentRun::submit() {
     chat.form = reading.form;
     is_plain_text_ = reading.form == nullptr;
     withholds_tools_ = reading.withholds_tools;
+    document::Focus focus =
+        document::focus_on(loader_.documents(), prompt::question_of(*chat.prompt.conversation));
+    focus_notes_ = std::move(focus.notes);
     plan.documents =
-        std::make_shared<const moa::Documents>(moa::Documents{.files = loader_.documents(),
+        std::make_shared<const moa::Documents>(moa::Documents{.files = std::move(focus.files),
                                                               .stay_here = plan.layers == 0,
                                                               .supervisor = order_.supervisor,
-                                                              .fields = std::move(reading.fields)});
+                                                              .fields = std::move(reading.fields),
+                                                              .opening = loader_.opening()});
   }
   const std::size_t ended_before = runs_ended_;
   const RequestId request = service_.submit_prompt(std::move(chat), std::move(plan), *this);
@@ -84,10 +89,14 @@ void DocumentRun::submit() {
 
 void DocumentRun::on_piece(const prompt::Delta& delta) {
   has_output_ = has_output_ || delta.has_output();
-  if (!is_plain_text_) { return reply_.on_piece(delta); }
+  if (!is_plain_text_) {
+    answer_characters_ += openai::count_code_points(delta.text);
+    return reply_.on_piece(delta);
+  }
   prompt::Delta disarmed = delta;
   disarmed.text = text_filter_.add(delta.text);
   disarmed.reasoning = reasoning_filter_.add(delta.reasoning);
+  answer_characters_ += openai::count_code_points(disarmed.text);
   reply_.on_piece(disarmed);
 }
 
@@ -144,8 +153,15 @@ void DocumentRun::conclude_reading() {
   if (report_) {
     std::vector<Sentence>& notes = report_->notes;
     notes.insert(notes.end(), loader_.notes().begin(), loader_.notes().end());
+    notes.insert(notes.end(), focus_notes_.begin(), focus_notes_.end());
     if (withholds_tools_) { notes.emplace_back(say("tools_withheld")); }
-    if (report_->found) { reply_.cite(loader_.locate(report_->citations)); }
+    if (report_->found) {
+      std::vector<openai::NativeCitation> citations = loader_.locate(report_->citations);
+      for (openai::NativeCitation& it : citations) {
+        it.answer_end = answer_characters_ + openai::count_code_points(last.text);
+      }
+      reply_.cite(std::move(citations));
+    }
     if (is_plain_text_ && order_.appends_sources) { last.text += openai::sources_text(*report_); }
   }
   if (last.has_output()) { reply_.on_piece(last); }

@@ -27,6 +27,7 @@ class DocumentRun final : public ReplySink {
     std::string supervisor = {};
     /// Called when it holds no file's bytes any more.
     std::function<void()> on_files_read = [] {};
+    std::string owner = {};  ///< see Request::owner
   };
 
   /// The services and the reply must outlive it.
@@ -68,6 +69,8 @@ class DocumentRun final : public ReplySink {
   openai::MarkupFilter text_filter_;
   openai::MarkupFilter reasoning_filter_;
   std::optional<moa::ReadingReport> report_;
+  std::vector<Sentence> focus_notes_;
+  std::size_t answer_characters_ = 0;
 };
 
 }  // namespace murmur::http

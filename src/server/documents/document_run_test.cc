@@ -22,18 +22,22 @@ class FakeDocuments final : public DocumentService {
  public:
   explicit FakeDocuments(asio::io_context& io) : io_(io) {}
 
-  std::unique_ptr<Pending> add(std::string name, std::string media_type, std::string bytes,
-                               Done done) override {
-    last_type = std::move(media_type);
+  std::unique_ptr<Pending> add(File file, Done done) override {
+    last_type = file.media_type;
     auto work = std::make_unique<Work>(std::move(done));
     waiting = work->done;
     if (holds_back) { return work; }
-    asio::post(io_, [weak = waiting, outcome = read(name, std::move(bytes))] {
+    asio::post(io_, [weak = waiting, outcome = read(file.name, std::move(file.bytes))] {
       if (const auto callback = weak.lock()) { (*callback)(outcome); }
     });
     return work;
   }
-  document::DocumentPtr find(std::string_view id) override { return stored_[std::string(id)]; }
+  document::DocumentPtr find(const std::string& /*owner*/, const std::string& id) override {
+    return stored_[id];
+  }
+  bool forget(const std::string& /*owner*/, const std::string& id) override {
+    return stored_.erase(id) > 0;
+  }
 
   bool holds_back = false;
   std::string last_type;

@@ -5,6 +5,7 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <utility>
 
+#include "api/batches/objects.h"
 #include "api/documents/file_parts.h"
 #include "api/json/json_members.h"
 #include "api/json/json_writer.h"
@@ -40,8 +41,9 @@ void FileLoader::load(std::vector<openai::AttachedFile> files, Done done) {
   // All ids first: a missing one is reported at once, and new files cannot push the others out.
   found_.clear();
   for (const openai::AttachedFile& file : files_) {
-    found_.push_back(file.id.empty() ? nullptr : service_.find(file.id));
-    if (!file.id.empty() && !found_.back()) { return end(openai::document_not_found(file)); }
+    const bool is_named = !file.id.empty() && file.bytes.empty();
+    found_.push_back(is_named ? service_.find(owner_, file.id) : nullptr);
+    if (is_named && !found_.back()) { return end(openai::document_not_found(file)); }
   }
   go_on();
 }
@@ -52,9 +54,13 @@ void FileLoader::go_on() {
   }
   if (next_ == files_.size()) { return end(std::nullopt); }
   openai::AttachedFile& file = files_[next_];
-  const auto add = file.is_old ? &DocumentService::add_again : &DocumentService::add;
-  pending_ = (service_.*add)(shown_name(file.name), file.media_type, std::move(file.bytes),
-                             [this](const auto& read) { on_read(read); });
+  // Citations count the characters of a text as it was sent.
+  const bool is_sent_text =
+      file.media_type == openai::kPlainTextType && !file.param.empty() && is_valid_utf8(file.bytes);
+  pending_ = service_.add(
+      {owner_, shown_name(file.name), file.media_type,
+       is_sent_text ? file.bytes : std::exchange(file.bytes, {}), file.id, file.is_old},
+      [this](const auto& read) { on_read(read); });
 }
 
 void FileLoader::on_read(const Result<DocumentService::Stored>& read) {
@@ -63,7 +69,7 @@ void FileLoader::on_read(const Result<DocumentService::Stored>& read) {
     return;
   }
   const openai::AttachedFile& file = files_[next_];
-  if (!file.is_old || read.error().kind == Error::Kind::Busy) {
+  if (!file.is_old || !file.id.empty() || read.error().kind == Error::Kind::Busy) {
     return end(to_api_error(read.error(), file.param));
   }
   notes_.push_back(say("file_left_out", read.error().message));
@@ -74,7 +80,7 @@ void FileLoader::on_read(const Result<DocumentService::Stored>& read) {
 
 bool FileLoader::keep(const DocumentService::Stored& stored) {
   const document::DocumentPtr& document = stored.document;
-  const openai::AttachedFile& file = files_[next_++];
+  openai::AttachedFile& file = files_[next_++];
   const auto is_equal = [&](const document::Named& known) {
     return known.document == document || (known.document->hash == document->hash &&
                                           known.document->source.text == document->source.text);
@@ -90,8 +96,13 @@ bool FileLoader::keep(const DocumentService::Stored& stored) {
   }
   std::string name = given;
   while (origins_.contains(name)) { name += " (" + std::to_string(documents_.size() + 1) + ")"; }
-  origins_[name] = {file.param.empty() ? "" : stored.id, next_ - 1, document};
-  documents_.push_back({std::move(name), document});
+  const bool is_cited = !file.param.empty() && file.may_be_cited;
+  origins_[name] = {is_cited ? stored.id : "", next_ - 1, document, std::move(file.bytes),
+                    file.blocks};
+  const bool is_new = !file.is_old && !file.param.empty() &&
+                      std::ranges::any_of(files_, &openai::AttachedFile::is_old);
+  documents_.push_back({std::move(name), document, is_new});
+  if (!file.opening.empty()) { opening_ += (opening_.empty() ? "" : "\n") + file.opening; }
   if (!file.note.empty()) { notes_.push_back(file.note); }
   return true;
 }
@@ -103,8 +114,9 @@ std::vector<openai::NativeCitation> FileLoader::locate(
     const auto found = origins_.find(citation.file);
     if (found == origins_.end() || found->second.id.empty()) { continue; }
     const Origin& origin = found->second;
-    located.push_back({citation, origin.id, origin.index,
-                       openai::characters_before(citation, origin.document->source.text)});
+    located.push_back({citation, origin.id, origin.index});
+    openai::place_quotation(located.back(), origin.document->source.text, origin.sent,
+                            origin.blocks);
   }
   return located;
 }
@@ -210,6 +222,16 @@ Response upload_response(const DocumentService::Stored& stored, const std::strin
 
 }  // namespace
 
+Response deleted_response(std::string_view object, const std::string& id,
+                          std::vector<Sentence> remain) {
+  remain.push_back(say("remains_in_models"));
+  openai::JsonWriter out;
+  openai::MemberWriter{out.begin_object()}("remains", remain);
+  return {.body = openai::MemberEdit()
+                      .set("murmur", out.end_object().take())
+                      .apply(openai::deleted_json(object, id))};
+}
+
 std::unique_ptr<DocumentService::Pending> start_upload(Request request, DocumentService* documents,
                                                        Outbox& out) {
   const std::string_view content_type = request.content_type;
@@ -217,6 +239,13 @@ std::unique_ptr<DocumentService::Pending> start_upload(Request request, Document
   if (documents == nullptr) {
     out.end(error_response(
         {.status = 404, .message = "this server accepts no files", .code = "not_found"}));
+    return nullptr;
+  }
+  if (request.method == "DELETE") {
+    const std::string id(utf8_prefix(printable(query_value(request.query, "id")), 100));
+    out.end(documents->forget(request.owner, id)
+                ? deleted_response("document", id)
+                : error_response(openai::document_not_found({.id = id, .param = "id"})));
     return nullptr;
   }
   if (media_type.starts_with("multipart/")) {
@@ -231,7 +260,8 @@ std::unique_ptr<DocumentService::Pending> start_upload(Request request, Document
     out.end(read ? upload_response(*read, name, bytes)
                  : retry_if_busy(error_response(to_api_error(read.error()))));
   };
-  return documents->add(name, media_type, std::move(request.body), std::move(done));
+  return documents->add({request.owner, name, media_type, std::move(request.body)},
+                        std::move(done));
 }
 
 }  // namespace murmur::http

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "api/chat/api_error.h"
@@ -36,7 +37,9 @@ class FileLoader {
   using Done = std::function<void(std::optional<openai::ApiError>)>;
 
   /// The service must outlive it.
-  explicit FileLoader(DocumentService& service) : service_(service) {}
+  FileLoader(DocumentService& service, std::string owner)
+      : service_(service),
+        owner_(std::move(owner)) {}
 
   /// Adds files to those of earlier calls, which must have ended. Calls `done` once, now or later.
   void load(std::vector<openai::AttachedFile> files, Done done);
@@ -47,6 +50,8 @@ class FileLoader {
   /// Returns those of the citations that are from the client's files, and not from its messages.
   [[nodiscard]] std::vector<openai::NativeCitation> locate(
       const std::vector<moa::Citation>& citations) const;
+  /// Returns moa::Documents::opening.
+  [[nodiscard]] const std::string& opening() const { return opening_; }
   /// Returns sentences for the report.
   [[nodiscard]] const std::vector<Sentence>& notes() const { return notes_; }
   /// Returns how many files of earlier turns could not be read.
@@ -60,6 +65,7 @@ class FileLoader {
   void end(std::optional<openai::ApiError> error);
 
   DocumentService& service_;
+  std::string owner_;
   std::vector<openai::AttachedFile> files_;
   std::vector<document::DocumentPtr> found_;  // for each file; null unless it has an id
   std::size_t next_ = 0;
@@ -68,12 +74,15 @@ class FileLoader {
 
   std::vector<document::Named> documents_;
   struct Origin {
-    std::string id;  // empty: it was a message
+    std::string id;  // empty: it is not cited
     std::size_t index = 0;
     document::DocumentPtr document;
+    std::string sent;  // its bytes, if the client gave them as a text
+    std::vector<std::size_t> blocks;
   };
   std::map<std::string, Origin> origins_;  // by the document's name
   std::uint64_t tokens_ = 0;
+  std::string opening_;
   std::vector<Sentence> notes_;
   std::uint32_t left_out_ = 0;
 };
@@ -110,8 +119,14 @@ class FileMemory {
 
 inline constexpr std::string_view kUploadPath = "/murmur/documents";
 
-/// Starts POST /murmur/documents?name=NAME, whose body is a file. The response comes in `out`, now
-/// or later; `out` must outlive the result, which may be null. Destroying that abandons the work.
+/// Returns the answer to a DELETE of an `object`, with sentences about copies that `remain` besides
+/// those in the models.
+[[nodiscard]] Response deleted_response(std::string_view object, const std::string& id,
+                                        std::vector<Sentence> remain = {});
+
+/// Starts POST /murmur/documents?name=NAME, whose body is a file, or DELETE with ?id=ID. The
+/// response comes in `out`, now or later; `out` must outlive the result, which may be null.
+/// Destroying that abandons the work.
 [[nodiscard]] std::unique_ptr<DocumentService::Pending> start_upload(Request request,
                                                                      DocumentService* documents,
                                                                      Outbox& out);

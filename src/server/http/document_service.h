@@ -24,7 +24,8 @@ class DocumentService {
   static constexpr std::chrono::seconds kAddTimeMax{360};
 
   struct Stored {
-    std::string id;  ///< "doc-" and a SHA-256 prefix of the bytes and their format
+    std::string
+        id;  ///< File::stored_id, or "doc-" and a SHA-256 prefix of the bytes and their format
     document::DocumentPtr document;
   };
 
@@ -42,22 +43,27 @@ class DocumentService {
 
   virtual ~DocumentService() = default;
 
-  /// Reads a file. `name` and `media_type` may be empty; the content decides first. The media type
-  /// kPlainText says that the bytes are text, whatever they look like. `done` is called once, after
-  /// add() has returned, and never after the Pending is destroyed.
-  [[nodiscard]] virtual std::unique_ptr<Pending> add(std::string name, std::string media_type,
-                                                     std::string bytes, Done done) = 0;
+  struct File {
+    std::string owner;  ///< see Request::owner; no other one gets its document
+    std::string name;   ///< may be empty; the content decides the format first
+    /// May be empty. kPlainText says that the bytes are text, whatever they look like.
+    std::string media_type;
+    std::string bytes;
+    std::string stored_id = {};  ///< under /v1/files, if it is from there; it then gets no other id
+    /// It is in an earlier turn: if it was refused then, that may be repeated without an attempt.
+    bool is_repeated = false;
+  };
   static constexpr std::string_view kPlainText = "text/plain";
 
-  /// Like add(), for a file of an earlier turn: if it was refused then, the refusal may be repeated
-  /// without another attempt.
-  [[nodiscard]] virtual std::unique_ptr<Pending> add_again(std::string name, std::string media_type,
-                                                           std::string bytes, Done done) {
-    return add(std::move(name), std::move(media_type), std::move(bytes), std::move(done));
-  }
+  /// Reads a file. `done` is called once, after add() has returned, and never after the Pending is
+  /// destroyed.
+  [[nodiscard]] virtual std::unique_ptr<Pending> add(File file, Done done) = 0;
 
-  /// Returns the document, or null if the id is unknown or its document had to make room.
-  [[nodiscard]] virtual document::DocumentPtr find(std::string_view id) = 0;
+  /// Returns the document, or null if this owner has none with that id, or it had to make room.
+  [[nodiscard]] virtual document::DocumentPtr find(const std::string& owner,
+                                                   const std::string& id) = 0;
+  /// Drops the documents with this id or stored id. Returns whether there was one.
+  virtual bool forget(const std::string& owner, const std::string& id) = 0;
 };
 
 }  // namespace murmur::http

@@ -134,6 +134,7 @@ Request to_request(const Head& head) {
                      .background = header(head, wire::kBackgroundHeader),
                      .client = header(head, wire::kClientHeader)};
   request.user_agent = text_of(head[bhttp::field::user_agent]);
+  request.is_anthropic = head.count("Anthropic-Version") > 0;
   request.is_proposal =
       head.count(beast::string_view(wire::kRunHeader.data(), wire::kRunHeader.size())) > 0;
   request.http_1_0 = head.version() < 11;

@@ -58,7 +58,7 @@ constexpr std::array kRoutes{
     Route{"/api/ps", Endpoint::Ollama, "GET, HEAD"},
     Route{"/api/show", Endpoint::Ollama, "POST"},
     Route{"/api/pull", Endpoint::Ollama, "POST"},
-    Route{kUploadPath, Endpoint::Upload, "POST"},
+    Route{kUploadPath, Endpoint::Upload, "DELETE, POST"},
     Route{kVerdictPath, Endpoint::Verdict, "POST"},
     Route{"/murmur/peers", Endpoint::Peers, "GET, HEAD"},
     Route{"/murmur/events", Endpoint::Events, "GET, HEAD"},
@@ -104,6 +104,7 @@ Response wrong_method(const Route& route) {
 
 bool allows(const Route& route, std::string_view method) {
   if (method == "POST") { return route.allow.ends_with("POST"); }
+  if (method == "DELETE") { return route.allow.starts_with("DELETE"); }
   return (method == "GET" || method == "HEAD") && route.allow.starts_with("GET");
 }
 

@@ -45,6 +45,7 @@ struct Request {
   /// Hex digits that name what the request makes, and are the same when it is repeated with its
   /// Idempotency-Key. Empty without that header.
   std::string work_id = {};
+  bool is_anthropic = false;  ///< has Anthropic-Version
 };
 
 /// Returns the path of a request target in origin form ("/a?b") or absolute form ("http://host/a"),

@@ -282,7 +282,8 @@ asio::awaitable<bool> Session::converse(Endpoint endpoint, Request request, Fram
                   .now_s = unix_time_s(),
                   .documents = context_->documents,
                   .files = std::move(*files),
-                  .on_files_read = [&memory] { memory.release(); }};
+                  .on_files_read = [&memory] { memory.release(); },
+                  .owner = request.owner};
   auto active = endpoint == Endpoint::Chat ? start_chat(std::move(request), std::move(place))
                                            : start_relay(std::move(request), std::move(place));
   if (!active) { co_return co_await respond(active.error(), std::move(framing)); }

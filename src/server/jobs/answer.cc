@@ -218,7 +218,8 @@ class OpenAnswer final : public PendingAnswer {
                     .id = std::move(order.id),
                     .now_s = unix_time_s(),
                     .documents = place_.documents,
-                    .files = std::move(order.files)};
+                    .files = std::move(order.files),
+                    .owner = std::move(order.owner)};
     return api_format_ == openai::ApiFormat::Chat
                ? start_chat(std::move(request), std::move(place))
                : start_relay(std::move(request), std::move(place));

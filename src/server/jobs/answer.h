@@ -33,7 +33,8 @@ struct AnswerPlace {
 };
 
 struct AnswerOrder {
-  std::string path;  ///< of chat completions, or one that has a relay_format()
+  std::string owner = {};  ///< see Request::owner
+  std::string path;        ///< of chat completions, or one that has a relay_format()
   std::string body;
   std::string id;  ///< follows "chatcmpl-" or "resp_" in the answer's id
   /// Empty: it is interactive work. A request for the local model ignores the members.

@@ -23,6 +23,7 @@
 #include "batches/sheet/reader.h"
 #include "batches/sheet/results.h"
 #include "batches/sheet/task.h"
+#include "server/documents/file_loader.h"
 #include "server/jobs/job_call.h"
 
 namespace murmur::http {
@@ -238,7 +239,7 @@ Response delete_with_input(jobs::Database& database, const std::string& owner,
   if (file && file->purpose == "user_data" && !is_input_of_a_batch(database, *file, now)) {
     jobs::delete_file(database, owner, file->id, now);
   }
-  return {.body = openai::deleted_json("batch", id)};
+  return deleted_response("batch", id);
 }
 
 }  // namespace
@@ -325,6 +326,10 @@ class ResultPieces {
     if (batch->status == jobs::BatchStatus::Failed && batch->total == 0) {
       return {.refusal =
                   error_response({.message = say("batch_no_results"), .code = "batch_failed"})};
+    }
+    if (jobs::is_emptied(database, *batch)) {
+      return {.refusal = error_response(
+                  {.status = 404, .message = say("batch_erased"), .code = "batch_erased"})};
     }
     if (batch->task.empty()) { return next_lines(database); }
     if (!reader_) {

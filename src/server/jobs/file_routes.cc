@@ -9,7 +9,9 @@
 #include "api/batches/upload_form.h"
 #include "base/say.h"
 #include "batches/jobs/paging.h"
+#include "batches/jobs/stored_batches.h"
 #include "batches/jobs/stored_files.h"
+#include "batches/jobs/stored_responses.h"
 #include "server/chat/engine_routes.h"
 #include "server/http/route_family.h"
 #include "server/jobs/job_call.h"
@@ -27,6 +29,29 @@ openai::FileObject object_of_file(const jobs::FileRecord& file) {
           .expires_at = file.expires_at,
           .filename = file.filename,
           .purpose = file.purpose};
+}
+
+Response file_response(const jobs::FileRecord& file, bool is_anthropic) {
+  const openai::FileObject object = object_of_file(file);
+  return {.body = is_anthropic ? to_anthropic_json(object) : to_json(object)};
+}
+
+/// Deletes a file, and says where its text may remain.
+Response delete_and_tell(jobs::Database& database, const std::string& owner,
+                         const std::string& id) {
+  const std::int64_t now = unix_time_s();
+  const auto file = jobs::find_file(database, owner, id, now);
+  if (!file) { return no_such_file(); }
+  jobs::delete_file(database, owner, id, now);
+  std::vector<Sentence> remain;
+  for (const std::string& batch : jobs::batches_with_copy(database, id)) {
+    remain.push_back(say("remains_in_batch", batch));
+  }
+  const jobs::KeptAnswers kept = jobs::kept_answers(database, owner, now);
+  if (kept.count > 0 && !file->purpose.starts_with("batch")) {
+    remain.push_back(say("remains_in_answers", (kept.seconds + 3599) / 3600, kept.count));
+  }
+  return deleted_response("file", id, std::move(remain));
 }
 
 /// Appends the form's file to the content of `id`. The next piece is read only when the last one is
@@ -55,7 +80,8 @@ asio::awaitable<std::optional<Response>> store_content(JobCall& call, openai::Up
 }
 
 asio::awaitable<Response> store_upload(JobCall& call, std::string boundary, std::string id) {
-  openai::UploadForm form(boundary, openai::kBatchFileBytesMax);
+  openai::UploadForm form(boundary, openai::kBatchFileBytesMax,
+                          call.request.is_anthropic ? "user_data" : "");
   std::optional<Response> refusal = co_await store_content(call, form, id);
   if (refusal) { co_return *std::move(refusal); }
   const openai::UploadFields& fields = form.fields();
@@ -67,9 +93,9 @@ asio::awaitable<Response> store_upload(JobCall& call, std::string boundary, std:
                               .bytes = static_cast<std::int64_t>(fields.bytes),
                               .created_at = now,
                               .expires_at = now + fields.keep_seconds};
-  auto add = [file](jobs::Database& database) {
+  auto add = [file, is_anthropic = call.request.is_anthropic](jobs::Database& database) {
     jobs::add_file(database, file);
-    return Response{.body = to_json(object_of_file(file))};
+    return file_response(file, is_anthropic);
   };
   co_return co_await response_of_store(call.connection, jobs::Access::Add, std::move(add));
 }
@@ -101,7 +127,7 @@ asio::awaitable<Response> get_files(JobCall& call) {
   const auto page = page_in_query(call.request, kFilesListedMax, kFilesListedMax);
   if (!page) { co_return page.error(); }
   auto list = [owner = call.request.owner, purpose = query_value(call.request.query, "purpose"),
-               page = *page](jobs::Database& database) {
+               page = *page, is_anthropic = call.request.is_anthropic](jobs::Database& database) {
     const std::int64_t now = unix_time_s();
     if (!page.after.empty() && jobs::place_of(database, "files", owner, page.after) == 0) {
       return no_such_cursor();
@@ -110,25 +136,32 @@ asio::awaitable<Response> get_files(JobCall& call) {
     std::vector<openai::FileObject> files;
     files.reserve(listed.records.size());
     for (const jobs::FileRecord& file : listed.records) { files.push_back(object_of_file(file)); }
-    return Response{.body = openai::to_json(files, listed.has_more)};
+    return Response{.body = is_anthropic ? openai::to_anthropic_json(files, listed.has_more)
+                                         : openai::to_json(files, listed.has_more)};
   };
   co_return co_await response_of_store(call.connection, jobs::Access::Read, std::move(list));
 }
 
 asio::awaitable<Response> get_file(JobCall& call) {
-  auto find = [owner = call.request.owner, id = call.id](jobs::Database& database) {
+  auto find = [owner = call.request.owner, id = call.id,
+               is_anthropic = call.request.is_anthropic](jobs::Database& database) {
     const auto file = jobs::find_file(database, owner, id, unix_time_s());
-    return file ? Response{.body = to_json(object_of_file(*file))} : no_such_file();
+    return file ? file_response(*file, is_anthropic) : no_such_file();
   };
   co_return co_await response_of_store(call.connection, jobs::Access::Read, std::move(find));
 }
 
 asio::awaitable<Response> remove_file(JobCall& call) {
   auto remove = [owner = call.request.owner, id = call.id](jobs::Database& database) {
-    const bool was_there = jobs::delete_file(database, owner, id, unix_time_s());
-    return was_there ? Response{.body = openai::deleted_json("file", id)} : no_such_file();
+    return delete_and_tell(database, owner, id);
   };
-  co_return co_await response_of_store(call.connection, jobs::Access::Change, std::move(remove));
+  auto tell = [&service = call.service, documents = call.connection.context().documents,
+               owner = call.request.owner, id = call.id] {
+    if (documents != nullptr && id.starts_with("file-")) { documents->forget(owner, id); }
+    service.batch_changed(id);  // the lines of a batch may be left to erase
+  };
+  co_return co_await response_of_store(call.connection, jobs::Access::Change, std::move(remove),
+                                       std::move(tell));
 }
 
 asio::awaitable<bool> get_file_content(JobCall& call) {
@@ -188,7 +221,6 @@ asio::awaitable<std::optional<Response>> load_stored_files(std::vector<openai::A
     if (!content) { co_return content.error(); }
     if (content->size() != bytes) { continue; }  // it was deleted meanwhile
     file.bytes = *std::move(content);
-    file.id.clear();
   }
   co_return std::nullopt;
 }

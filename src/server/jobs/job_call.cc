@@ -16,6 +16,11 @@ Response bad_query(const std::string& name, const std::string& rule) {
 Result<jobs::Page, Response> page_in_query(const Request& request, std::size_t limit_default,
                                            std::size_t limit_max) {
   jobs::Page page{.after = query_value(request.query, "after"), .limit = limit_default};
+  for (const char* anthropics : {"page", "after_id"}) {
+    if (page.after.empty() && request.is_anthropic) {
+      page.after = query_value(request.query, anthropics);
+    }
+  }
   if (const std::string digits = query_value(request.query, "limit"); !digits.empty()) {
     page.limit = as_number<decltype(page.limit)>(digits).value_or(0);
     if (page.limit < 1 || page.limit > limit_max) {

@@ -90,7 +90,7 @@ asio::awaitable<bool> JobRoutes::answer(Request request, Connection& connection)
 
 Response with_storage_trouble(Response health, JobService* service) {
   if (service == nullptr) { return health; }
-  const std::optional<jobs::Fault>& trouble = service->store().trouble();
+  const std::optional<jobs::Fault> trouble = service->store().obstacle();
   openai::JsonWriter out;
   out.begin_object().raw_members(std::string_view(health.body).substr(1, health.body.size() - 2));
   if (trouble) {

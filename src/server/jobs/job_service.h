@@ -19,7 +19,7 @@ class JobService {
   virtual ~JobService() = default;
 
   [[nodiscard]] virtual jobs::Store& store() = 0;
-  /// Reports that a batch was added, cancelled or deleted in the store.
+  /// Reports that a batch was added, cancelled or deleted in the store, or a file deleted.
   virtual void batch_changed(const std::string& id) = 0;
   [[nodiscard]] virtual openai::BatchProgress progress(const jobs::BatchRecord& batch) = 0;
   /// Returns whether the node takes no new work, because it is about to stop.

@@ -255,7 +255,8 @@ void BackgroundWork::submit(Job& job, jobs::ResponseRequest request) {
   // The job owns the attempt, so it outlives these calls.
   job.attempt =
       start_answer(place_,
-                   {.path = "/v1/responses",
+                   {.owner = job.record.owner,
+                    .path = "/v1/responses",
                     .body = std::move(request.body),
                     .id = job.record.id,
                     .client = job.client,

@@ -235,7 +235,8 @@ void KeyedAnswers::start(const Answer& answer, Request request,
   const std::weak_ptr<KeyedAnswer> weak = answer;
   answer->pending = start_answer(
       place_,
-      {.path = std::move(request.path),
+      {.owner = request.owner,
+       .path = std::move(request.path),
        .body = std::move(request.body),
        .id = jobs::new_id(""),
        .client = request.client,

@@ -22,7 +22,12 @@ function Chats() {
             >
               {title}
             </button>
-            <button class="quiet" aria-label={`${w.remove}: ${title}`} onClick={() => drop(id)}>
+            <button
+              class="quiet"
+              aria-label={`${w.remove}: ${title}`}
+              title={w.whatRemains}
+              onClick={() => drop(id)}
+            >
               ×
             </button>
           </li>

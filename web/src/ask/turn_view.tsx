@@ -204,6 +204,14 @@ function End({ turn, index }: { turn: Turn; index: number }) {
   );
 }
 
+/** Returns whether a search found nothing, and other devices may read what it has left out. */
+const hasUnread = ({ answer: { report }, readsAll, staysHere }: Turn) =>
+  report?.way === 'lookup' &&
+  !report.found &&
+  report.tokens_read < report.tokens &&
+  !readsAll &&
+  !staysHere;
+
 export function TurnView({ turn, index, earlier }: { turn: Turn; index: number; earlier: Turn[] }) {
   const w = words.value;
   const { answer } = turn;
@@ -261,6 +269,11 @@ export function TurnView({ turn, index, earlier }: { turn: Turn; index: number; 
           {answer.reading && <ProgressView progress={answer.reading} />}
           {!answer.text && <Proposals answer={answer} />}
         </div>
+      )}
+      {isLast && hasEnded && hasUnread(turn) && (
+        <button onClick={() => void putAgain({ ...turn, readsAll: true }, index)}>
+          {w.readTheRest}
+        </button>
       )}
       {isLast && answer.report && <RerankerHint report={answer.report} />}
     </article>

@@ -1,5 +1,5 @@
 // Lets the user tell the node whether an answer was right.
-import { useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 import { useAttempt } from '../attempt.ts';
 import { current, keepVerdict } from '../chats.ts';
 import { Icon } from '../icons.tsx';
@@ -9,7 +9,9 @@ import { Alert } from '../saying.tsx';
 
 export function Verdict({ run, isRight }: { run: string; isRight?: boolean }) {
   const w = words.value;
-  const { attempt, isBusy, failure } = useAttempt();
+  const { attempt, failure } = useAttempt();
+  // A click waits for the one before it, so that none is lost and the last one holds.
+  const queue = useRef(Promise.resolve());
   const [wasSent, setSent] = useState(false);
   const send = async (verdict?: boolean) => {
     const chat = current.value.id;
@@ -23,7 +25,10 @@ export function Verdict({ run, isRight }: { run: string; isRight?: boolean }) {
       class="quiet"
       title={w.verdictHint}
       aria-pressed={isRight === value}
-      onClick={() => isBusy || void attempt(() => send(isRight === value ? undefined : value))}
+      onClick={() => {
+        const verdict = isRight === value ? undefined : value;
+        queue.current = queue.current.then(() => attempt(() => send(verdict)));
+      }}
     >
       <Icon name={name} />
       {w[name]}

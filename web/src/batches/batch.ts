@@ -44,6 +44,8 @@ export interface BadLine {
 export interface Batch {
   id: string;
   status: string;
+  input_file_id: string;
+  metadata?: Record<string, string> | null;
   /** In seconds since 1970. */
   created_at: number;
   request_counts: { total: number; completed: number; failed: number };

@@ -90,7 +90,8 @@ export async function cancel(id: string) {
 }
 
 export async function remove(id: string) {
-  await deleteBatch(id);
+  const batch = batches.value?.find((it) => it.id === id);
+  if (batch) await deleteBatch(batch);
   const at = batches.value?.findIndex((it) => it.id === id) ?? 0;
   change((all) => all.filter((it) => it.id !== id));
   wantsFocus.value = (batches.value?.[at] ?? batches.value?.at(-1))?.id ?? '';

@@ -23,7 +23,7 @@ export async function keep(id: string, bytes: Blob) {
 export const bytesOf = async (id: string) =>
   inMemory.get(id) ?? get<Blob>(id, store).catch(() => undefined);
 
-/** Deletes the bytes of all files but those that `named` returns. */
+/** Deletes the bytes of all files but those that `named` returns. Returns their ids. */
 export async function sweep(named: () => Promise<Set<string>>) {
   // In this order, a file that another tab adds meanwhile is either not listed or already named.
   const kept = [...inMemory.keys(), ...(await keys<string>(store))];
@@ -31,4 +31,5 @@ export async function sweep(named: () => Promise<Set<string>>) {
   const unwanted = kept.filter((id) => !wanted.has(id));
   for (const id of unwanted) inMemory.delete(id);
   await delMany(unwanted, store);
+  return unwanted;
 }

@@ -18,6 +18,8 @@ export interface Report {
   found: boolean;
   parts: number;
   parts_read: number;
+  tokens: number;
+  tokens_read: number;
   readers: { node: string; parts: number }[];
   reranker: string | null;
   supervisor: { node: string; model: string } | null;

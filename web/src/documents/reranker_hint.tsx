@@ -1,4 +1,4 @@
-// Offers the reranker under a look-up that had none.
+// Offers the reranker under a look-up that had none, and found nothing.
 import { signal } from '@preact/signals';
 import { words } from '../language.ts';
 import { models } from '../models/models.ts';
@@ -17,7 +17,8 @@ export function RerankerHint({ report }: { report: Report }) {
   const w = words.value;
   const { rerankers = [] } = models.value;
   const canGet = isLocal && rerankers.length > 0 && rerankers.every((it) => !it.here);
-  if (report.way !== 'lookup' || report.reranker || !canGet || isDismissed.value) return null;
+  const isMiss = report.way === 'lookup' && !report.found;
+  if (!isMiss || report.reranker || !canGet || isDismissed.value) return null;
   return (
     <p class="reranker-hint">
       {w.rerankerHint} <a href="#models">{w.getReranker}</a>

@@ -62,6 +62,9 @@ export const en = {
   supervised: (node: string, model: string) =>
     `${node} led the readers with ${model}, and saw only their extracts.`,
   rerankerHint: 'A reranker also finds passages that use other words than your question.',
+  readTheRest: 'Read the rest',
+  whatRemains:
+    'Also deletes its files on the node. Models may keep pieces until other work replaces them.',
   getReranker: 'Get it in Models',
   hideHint: 'Hide this hint',
   forDocuments: 'For documents',
@@ -121,6 +124,9 @@ export const hant: typeof en = {
   wasRead: (read, all, shares) => `已閱讀 ${all} 個部分中的 ${read} 個${shares && `：${shares}`}。`,
   supervised: (node, model) => `${node} 以 ${model} 主導閱讀，只看到摘錄。`,
   rerankerHint: '重排序模型也能找到用詞和問題不同的段落。',
+  readTheRest: '閱讀其餘部分',
+  whatRemains:
+    '也會從節點刪除它的檔案。模型可能留有片段，直到被其他工作取代。',
   getReranker: '到「模型」下載',
   hideHint: '隱藏這個提示',
   forDocuments: '文件專用',
@@ -179,6 +185,9 @@ export const hans: typeof en = {
   wasRead: (read, all, shares) => `已阅读 ${all} 个部分中的 ${read} 个${shares && `：${shares}`}。`,
   supervised: (node, model) => `${node} 以 ${model} 主导阅读，只看到摘录。`,
   rerankerHint: '重排序模型也能找到用词和问题不同的段落。',
+  readTheRest: '阅读其余部分',
+  whatRemains:
+    '也会从节点删除它的文件。模型可能留有片段，直到被其他工作取代。',
   getReranker: '到“模型”下载',
   hideHint: '隐藏这个提示',
   forDocuments: '文档专用',

@@ -15,7 +15,6 @@ const english = {
   member_said: '{node} said “{answer}”',
   better_member_away: '{node} knows more, but was away, so {writer} answered.',
   better_member_failed: '{node} knows more, but gave no answer, so {writer} answered.',
-  not_found_in_part: 'Not found in the text that was read.',
 };
 
 const chinese = (name: 'hant' | 'hans') => ({

@@ -8,7 +8,7 @@ export const hant = {
   upload_empty: '檔案是空的；請選擇至少有一行的檔案',
   upload_too_large: '檔案超過了 {mib} MiB 的上限；請分割它',
   upload_broken_off: '上傳中斷了；請重新傳送檔案',
-  upload_purpose_wrong: '請求檔案的 purpose 必須是 batch，其他檔案則是 user_data',
+  upload_purpose_wrong: '請求檔案的 purpose 必須是 batch，其他檔案則是 user_data 或 assistants',
   upload_expiry_wrong:
     'expires_after[anchor] 必須是 created_at，expires_after[seconds] 必須是 {least} 到 {most} 的整數',
   stored_file_unknown: '這個節點沒有這個檔案：它已過期、已刪除，或屬於另一把金鑰；請重新上傳',
@@ -16,6 +16,10 @@ export const hant = {
   batch_purpose_wrong:
     '這個檔案的用途是 {purpose}；請以 batch 用途上傳請求，或在 murmur.task 中說明要如何處理它',
   batch_no_results: '這個批次沒有結果，因為它的檔案無法使用；原因請見它的錯誤',
+  batch_erased: '這個批次的結果已經連同它的檔案一起清除',
+  remains_in_models: '讀過這些文字的模型可能在記憶體中留有片段，直到被其他工作取代或節點停止。',
+  remains_in_answers: '保存的答案可能引用它，最多再保留 {hours} 小時：背景回應和帶有 Idempotency-Key 的請求共 {count} 個。',
+  remains_in_batch: '{batch} 留有一份副本，直到它結束且所有檔案都被刪除，或它本身被刪除。',
   batch_file_empty: '檔案中沒有請求；請每行寫一個',
   batch_file_utf16: '檔案是 UTF-16 編碼；請另存為 UTF-8',
   batch_file_too_long: '檔案中的請求超過 {count} 個；請分成幾個批次',
@@ -39,7 +43,7 @@ export const hans: typeof hant = {
   upload_empty: '文件是空的；请选择至少有一行的文件',
   upload_too_large: '文件超过了 {mib} MiB 的上限；请分割它',
   upload_broken_off: '上传中断了；请重新发送文件',
-  upload_purpose_wrong: '请求文件的 purpose 必须是 batch，其他文件则是 user_data',
+  upload_purpose_wrong: '请求文件的 purpose 必须是 batch，其他文件则是 user_data 或 assistants',
   upload_expiry_wrong:
     'expires_after[anchor] 必须是 created_at，expires_after[seconds] 必须是 {least} 到 {most} 的整数',
   stored_file_unknown: '这个节点没有这个文件：它已过期、已删除，或属于另一个密钥；请重新上传',
@@ -47,6 +51,10 @@ export const hans: typeof hant = {
   batch_purpose_wrong:
     '这个文件的用途是 {purpose}；请以 batch 用途上传请求，或在 murmur.task 中说明要如何处理它',
   batch_no_results: '这个批次没有结果，因为它的文件无法使用；原因请见它的错误',
+  batch_erased: '这个批次的结果已经连同它的文件一起清除',
+  remains_in_models: '读过这些文字的模型可能在内存中留有片段，直到被其他工作取代或节点停止。',
+  remains_in_answers: '保存的答案可能引用它，最多再保留 {hours} 小时：后台响应和带有 Idempotency-Key 的请求共 {count} 个。',
+  remains_in_batch: '{batch} 留有一份副本，直到它结束且所有文件都被删除，或它本身被删除。',
   batch_file_empty: '文件中没有请求；请每行写一个',
   batch_file_utf16: '文件是 UTF-16 编码；请另存为 UTF-8',
   batch_file_too_long: '文件中的请求超过 {count} 个；请分成几个批次',
