@@ -20,11 +20,41 @@ import tempfile
 
 from testbed.program import MURMUR
 
-WORDS = (
-    "rent water bread garden window repair ticket school letter market winter engine paper "
-    "Miete Wasser Fenster Straße Gebühr Küche Brücke Größe"
-).split()
-NAMES = "Debit Credit Balance Weight Price Stock Hours Saldo Menge Betrag".split()
+WORDS = [
+    "rent",
+    "water",
+    "bread",
+    "garden",
+    "window",
+    "repair",
+    "ticket",
+    "school",
+    "letter",
+    "market",
+    "winter",
+    "engine",
+    "paper",
+    "Miete",
+    "Wasser",
+    "Fenster",
+    "Straße",
+    "Gebühr",
+    "Küche",
+    "Brücke",
+    "Größe",
+]
+NAMES = [
+    "Debit",
+    "Credit",
+    "Balance",
+    "Weight",
+    "Price",
+    "Stock",
+    "Hours",
+    "Saldo",
+    "Menge",
+    "Betrag",
+]
 FIGURE = re.compile(r"[-−]?\d[\d.,]*\d|\d")
 SPACES = " ".join(
     f'xmlns:{short}="urn:oasis:names:tc:opendocument:xmlns:{name}:1.0"'

@@ -81,13 +81,21 @@ std::string decoded_text(std::string_view bytes, std::string_view charset) {
   return text ? text->text : to_valid_utf8(bytes);
 }
 
+std::size_t next_encoded_word(std::string_view text) {
+  for (std::size_t at = text.find("=?"); at != text.npos; at = text.find("=?", at + 2)) {
+    const std::size_t end = text.find_first_of("? ", at + 2);
+    if (end != text.npos && is_among(lowered(text.substr(end, 3)), "?b? ?q?")) { return at; }
+  }
+  return text.npos;
+}
+
 /// Decodes the words like "=?utf-8?Q?K=C3=B6ln?=" in a field (RFC 2047).
 std::string field_text(std::string_view rest) {
   std::string text;
   std::string bytes;  // of words that follow each other, because a character may be in two
   std::string_view charset;
   while (!rest.empty()) {
-    const std::string_view plain = rest.substr(0, rest.find("=?"));
+    const std::string_view plain = rest.substr(0, next_encoded_word(rest));
     if (bytes.empty() || !trimmed(plain).empty()) {
       text += decoded_text(std::exchange(bytes, {}), charset);
       text += decoded_text(plain, "");
@@ -171,13 +179,17 @@ class MailReader {
     const std::string type = part.kind_in("content-type");
     if (!type.starts_with("multipart/") || depth > kDepthMax) { return read_content(part, type); }
     std::vector<MailPart> parts = parts_of(part);
-    // The last form that is a text is the richest.
-    const auto richest = std::find_if(parts.rbegin(), parts.rend(), [](const MailPart& it) {
-      const std::string kind = it.kind_in("content-type");
-      return kind.starts_with("multipart/") || is_among(kind, "text/html text/plain");
-    });
-    if (type == "multipart/alternative" && richest != parts.rend()) {
-      return read_part(*richest, depth + 1);
+    if (type == "multipart/alternative") {  // the last form with any text is the richest
+      const std::uint32_t size = out_.size();
+      bool has_form = false;
+      for (auto it = parts.rbegin(); it != parts.rend() && out_.size() == size; ++it) {
+        const std::string kind = it->kind_in("content-type");
+        if (kind.starts_with("multipart/") || is_among(kind, " text/html text/plain")) {
+          has_form = true;
+          read_part(*it, depth + 1);
+        }
+      }
+      if (has_form) { return; }
     }
     for (const MailPart& inner : parts) {
       if (!out_.is_full()) { read_part(inner, depth + 1); }

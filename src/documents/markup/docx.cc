@@ -70,6 +70,12 @@ class WordLists {
       List& list = lists_[std::string((*number)["numId"])];
       list.definition = number->child("abstractNumId")["val"];
       for (const Node* const change : number->all("lvlOverride")) {
+        if (const Node& level = change->child("lvl"); level.exists()) {
+          Levels own = definitions_[list.definition];
+          own[index_of(*change)] = level_of(level);
+          list.definition = "of list " + std::string((*number)["numId"]);
+          definitions_[list.definition] = std::move(own);
+        }
         const Node& start = change->child("startOverride");
         if (start.exists()) { list.restarts[index_of(*change)] = number_or(start["val"], 1); }
       }
@@ -178,7 +184,8 @@ class WordReader {
       const bool is_header = path.starts_with("word/header");
       if ((!is_header && !path.starts_with("word/footer")) || !path.ends_with(".xml")) { continue; }
       const std::string text = line_of(main_.archive().tree_of(path));
-      const bool is_page_number = text.find_first_not_of("0123456789 -/") == std::string::npos;
+      const bool is_page_number =
+          text.size() < 8 && text.find_first_not_of("0123456789 -/") == std::string::npos;
       if (is_page_number || !seen.insert(text).second) { continue; }
       out_.add_paragraph((is_header ? "Page header: " : "Page footer: ") + text);
     }

@@ -74,24 +74,40 @@ void read_shape_table(const Node& table, TextBuilder& out) {
 void read_chart(const Node& chart, TextBuilder& out) {
   Grid grid;
   grid.marked_rows = 1;
-  const auto fill = [&grid](std::size_t column, const Node& values) {
+  std::size_t column = 0;
+  const auto fill = [&](const Node& values) {
     const std::string format = values.first("formatCode").content();
-    const Node& innermost = values.first("lvl");
-    for (const Node* const point : (innermost.exists() ? innermost : values).all("pt")) {
-      std::string text = point->content();
-      const auto number =
-          values.first("numCache").exists() ? as_number<double>(text) : std::nullopt;
-      grid.set(number_or<std::uint32_t>((*point)["idx"], 0) + std::size_t{1}, column,
-               number ? shown_number(*number, format, false) : std::move(text));
+    const Node& count = values.first("ptCount");
+    const bool has_numbers = values.first("numCache").exists();
+    std::vector<const Node*> levels = values.all("lvl");  // as quarters, and then their years
+    if (levels.empty()) { levels.push_back(&values); }
+    for (auto level = levels.rbegin(); level != levels.rend(); ++level, ++column) {
+      const std::vector<const Node*> points = (*level)->all("pt");
+      const auto row_of = [&](std::size_t i) {
+        return number_or<std::uint32_t>(i < points.size() ? (*points[i])["idx"] : count["val"], 0) +
+               std::size_t{1};
+      };
+      for (std::size_t i = 0; i < points.size(); ++i) {
+        std::string text = points[i]->content();
+        const auto number = has_numbers ? as_number<double>(text) : std::nullopt;
+        grid.set(row_of(i), column,
+                 number ? shown_number(*number, format, false) : std::move(text));
+        if (*level != levels.front() && row_of(i + 1) > row_of(i)) {
+          grid.merge({row_of(i), column, row_of(i + 1) - row_of(i), 1});
+        }
+      }
     }
   };
-  std::size_t column = 0;
   std::string last_names = "\n";
   for (const Node* const series : chart.all("ser")) {
     const Node& names = series->child(series->child("cat").exists() ? "cat" : "xVal");
-    if (std::exchange(last_names, names.content()) != names.content()) { fill(column++, names); }
+    if (std::exchange(last_names, names.content()) != names.content()) { fill(names); }
     grid.set(0, column, series->child("tx").first("v").content());
-    fill(column++, series->child(series->child("val").exists() ? "val" : "yVal"));
+    fill(series->child(series->child("val").exists() ? "val" : "yVal"));
+    if (series->child("bubbleSize").exists()) {
+      grid.set(0, column, "size");
+      fill(series->child("bubbleSize"));
+    }
   }
   if (grid.rows().size() < 2) { return out.skip_picture(); }
   out.end_paragraph();

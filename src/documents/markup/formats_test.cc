@@ -18,9 +18,14 @@ std::string header_above(const document::Source& source, std::string_view cell) 
 
 TEST(Html, KeepsNumbersApartThatABrowserShowsApart) {
   EXPECT_EQ(page_text("<del>$49</del><span>39</span>"), "[struck out: $49] 39");
-  EXPECT_EQ(
-      page_text("<style>.shop .was{text-decoration:line-through}</style><b class='x was'>9</b>8"),
-      "[struck out: 9] 8");
+  EXPECT_EQ(page_text("<style>.old > .sum{text-decoration:line-through}</style>"
+                      "<i class=old><b class='x sum'>9</b></i><b class=sum>8</b>"),
+            "[struck out: 9] 8");
+  EXPECT_EQ(page_text("250<a href=#n>3</a> <b style='display:flex'><i>1</i><i>2</i></b>"),
+            "250 3 1 2");
+  EXPECT_EQ(page_text("2<sup>n+1</sup> e<sup>kt</sup> 4<sup>th</sup> 1<sup>1</sup>/<sub>2</sub>"),
+            "2^(n+1) e^kt 4th 1 1/2");
+  EXPECT_EQ(page_text("<table><tr><th>A<th>B<tr><td>a<td hidden>7<td>1</table>"), "A | B\na | 1");
   EXPECT_EQ(page_text("<span class=whole>12</span><span class=cents>99</span>"), "12 99");
   EXPECT_EQ(page_text("<style>.up{font-size:.6em;position:relative;top:-.3em}</style>"
                       "<span>10</span><span class=up>3</span>"),
@@ -82,6 +87,14 @@ TEST(NumberFormat, ShowsWhatTheCellShows) {
       {45352, "yyyy\"年\"m\"月\"d\"日\"", "2024年3月1日"},
       {45352.75, "ddd h:mm AM/PM", "Fri 6:00 PM"},
       {1.5, "[h]:mm:ss", "36:00:00"},
+      {1234.5, "#,##0.00 CHF", "1,234.50 CHF"},
+      {1234.5, "Standard", "1234.5"},
+      {1234.5, "G/通用格式", "1234.5"},
+      {-7, "0 \"T-EUR\";[Red]0 \"T-EUR\"", "-7 T-EUR"},
+      {2.5, "# ?/16 \"in\"", "2 8/16 in"},
+      {45352, "[$-411]ggge\"年\"m\"月\"d\"日\"", "2024-03-01"},
+      {45352, "yyyy-mm-ddThh:mm", "2024-03-01T00:00"},
+      {45352, "[$-F800]mmmm d", "March 1"},
       {59, "d/m/yy", "28/2/00"}};
   for (const auto& [value, format, shown] : cases) {
     EXPECT_EQ(shown_number(value, format, false), shown) << format;
@@ -211,6 +224,14 @@ TEST(Epub, ReadsChaptersInTheOrderOfTheSpine) {
               {"z.html", "<html><head><title/></head><body><p>First&nbsp;one.</p></body></html>"},
               {"b/a b.html", "<html><body><del/><p>Second.</p></body></html>"}}));
   EXPECT_EQ(source.text, "First one.\n\nSecond.");
+}
+
+TEST(Mail, KeepsTextThatOnlyLooksEncodedOrHasAnEmptyRicherForm) {
+  const document::Source source = source_of_file(
+      "Subject: is x=?5 EUR\nContent-Type: multipart/alternative; boundary=b\n\n"
+      "--b\n\nPay 500.\n--b\nContent-Type: text/html\n\n<p></p>\n--b--\n",
+      "a.eml");
+  EXPECT_EQ(source.text, "is x=?5 EUR\n\nPay 500.");
 }
 
 TEST(Mail, DecodesItsBodyAndReadsOrNamesEachAttachment) {

@@ -41,6 +41,25 @@ void apply_css(std::string_view css, TextStyle& style) {
   if (contains(css, "font-family:wingdings")) { style.font = "Wingdings"; }
 }
 
+/// Removes the last part of a selector such as "ul > li.old", and returns it.
+std::string_view take_last(std::string_view& selector) {
+  const std::string_view last = selector.substr(selector.find_last_of(" >") + 1);
+  selector.remove_suffix(last.size());
+  selector = selector.substr(0, selector.find_last_not_of(" >") + 1);
+  return last;
+}
+
+/// Returns the simple selectors that match an element.
+std::vector<std::string> selectors_of(const Node& element) {
+  std::vector<std::string> all{element.name, '#' + lowered(element["id"])};
+  const std::string classes = lowered(element["class"]);
+  for (std::string_view rest = classes; !rest.empty();) {
+    all.push_back('.' + std::string(take_until(rest, ' ')));
+    all.push_back(element.name + all.back());
+  }
+  return all;
+}
+
 /// Closes elements such as <a/>, which XHTML allows and HTML would leave open.
 std::string with_end_tags(std::string_view page) {
   std::string closed;
@@ -59,7 +78,7 @@ class PageReader {
  public:
   explicit PageReader(TextBuilder& out) : out_(out) {}
 
-  /// Learns the rules that depend on one class, or on a tag alone. Rules that hide are left out,
+  /// Learns the rules for a tag or a class, perhaps within another. Rules that hide are left out,
   /// because scripts show such text on a click.
   void learn(std::string_view sheet) {
     const std::string css = lowered(sheet);
@@ -68,10 +87,15 @@ class PageReader {
       selectors.remove_prefix(selectors.find_last_of("};/") + 1);
       if (trimmed(selectors).starts_with('@')) { continue; }
       const std::string rule = compact_style(take_until(rest, '}'));
+      TextStyle effect;
+      apply_css(rule, effect);
+      if (!effect.is_struck && effect.height == TextStyle::Height::Level && effect.font.empty()) {
+        continue;
+      }
       while (!selectors.empty()) {
-        const std::string_view selector = trimmed(take_until(selectors, ','));
-        const std::string_view last = selector.substr(selector.find_last_of(" >") + 1);
-        if (last == selector || contains(last, ".")) { rules_[std::string(last)] += rule + ';'; }
+        std::string_view selector = trimmed(take_until(selectors, ','));
+        const std::string last(take_last(selector));
+        rules_[last][std::string(take_last(selector))] = rule;
       }
     }
   }
@@ -95,6 +119,7 @@ class PageReader {
     separate(name, css);
     if (is_list) { lists_.push_back(list_of(node)); }
     if (name == "li") { out_.begin_item(label_of(node)); }
+    if (name == "option" && node.find("selected")) { out_.add("☑ "); }
     read_content(node, style);
     if (name == "li") { out_.begin_item(""); }
     if (is_list) { lists_.pop_back(); }
@@ -121,27 +146,29 @@ class PageReader {
     if (name == "sub") { style.height = TextStyle::Height::Lowered; }
     if (name == "pre") { style.is_verbatim = true; }
     if (name == "font" && element.find("face")) { style.font = element["face"]; }
-    const auto apply = [&](const std::string& selector) {
-      if (const auto rule = rules_.find(selector); rule != rules_.end()) {
-        apply_css(rule->second, style);
+    for (const std::string& selector : selectors_of(element)) {
+      const auto found = rules_.find(selector);
+      if (found == rules_.end()) { continue; }
+      for (const auto& [within, rule] : found->second) {
+        if (within.empty() || open_.contains(within)) { apply_css(rule, style); }
       }
-    };
-    apply(name);
-    const std::string classes = lowered(element["class"]);
-    for (std::string_view rest = classes; !rest.empty();) {
-      const std::string selector = '.' + std::string(take_until(rest, ' '));
-      apply(selector);
-      apply(name + selector);
     }
     apply_css(css, style);
   }
 
   void read_content(const Node& element, const TextStyle& style) {
+    const std::vector<std::string> selectors = selectors_of(element);
+    open_.insert(selectors.begin(), selectors.end());
+    const std::string css = compact_style(element["style"]);
+    const bool has_boxes = contains(css, "flex") || contains(css, "grid");
     const Node* before = nullptr;
     for (const Node& child : element.children) {
-      // Style sheets set such elements apart, as in a price with small cents.
-      if (before != nullptr && before->name == "span" && child.name == "span" &&
-          (*before)["class"] != child["class"] && are_numbers(*before, child)) {
+      // Style sheets set such elements apart, as in a price with small cents, or a note's mark.
+      if (before != nullptr &&
+          (has_boxes || child.name == "a" ||
+           (before->name == "span" && child.name == "span" &&
+            (*before)["class"] != child["class"])) &&
+          are_numbers(*before, child)) {
         TextStyle its = style;
         restyle(child, compact_style(child["style"]), its);
         if (its.height == style.height) { out_.add(" "); }
@@ -149,6 +176,7 @@ class PageReader {
       read(child, style);
       before = &child;
     }
+    for (const std::string& it : selectors) { open_.erase(open_.find(it)); }
   }
 
   static bool are_numbers(const Node& left, const Node& right) {
@@ -221,7 +249,9 @@ class PageReader {
       std::vector<MarkupCell>& row = grid.rows.emplace_back();
       bool has_only_names = true;
       for (const Node* const cell : rows[i]->all("td th")) {
-        if (contains(compact_style((*cell)["style"]), "display:none")) { continue; }
+        if (cell->find("hidden") || contains(compact_style((*cell)["style"]), "display:none")) {
+          continue;
+        }
         const std::size_t left = rows.size() - i;
         const std::size_t down = (*cell)["rowspan"] == "0" ? left : span_in((*cell)["rowspan"]);
         row.push_back({cell, span_in((*cell)["colspan"]), std::min(down, left)});
@@ -234,8 +264,10 @@ class PageReader {
   }
 
   TextBuilder& out_;
-  std::map<std::string, std::string> rules_;  // by their selectors
-  std::vector<List> lists_;                   // the open ones
+  // By a selector's last part, and then the part before it.
+  std::map<std::string, std::map<std::string, std::string>> rules_;
+  std::multiset<std::string> open_;  // the selectors of the elements around this place
+  std::vector<List> lists_;          // the open ones
 };
 
 }  // namespace

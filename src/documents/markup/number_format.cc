@@ -24,6 +24,7 @@ namespace {
 struct FormatToken {
   std::string text;
   bool is_code = false;
+  std::string letters = {};  // as they were written, if they had no quotes
 
   [[nodiscard]] bool is(std::string_view signs) const {
     return is_code && signs.find(text[0]) != std::string_view::npos;
@@ -41,7 +42,8 @@ void add_bracket(std::string_view inner, FormatSection& section) {
   const std::string lower = lowered(inner);
   if (inner.starts_with('$')) {
     section.tokens.push_back({std::string(take_until(inner, '-').substr(1))});
-    section.language = number_or(inner, section.language, 16) & 0xFFFFU;
+    const std::uint32_t language = number_or(inner, section.language, 16) & 0xFFFFU;
+    if (language < 0xF000) { section.language = language; }  // the others mean the reader's own
   } else if (inner.find_first_of("<>=") == 0) {
     section.condition = inner;
   } else if (!lower.empty() && lower.find_first_not_of("hms") == std::string::npos) {
@@ -65,8 +67,10 @@ std::vector<FormatSection> sections_of(std::string_view rest) {
     std::vector<FormatToken>& tokens = sections.back().tokens;
     if (take_word("general") || take_word("@")) {
       tokens.push_back({"@", true});
-    } else if (take_word("am/pm") || take_word("a/p")) {
+    } else if (take_word("am/pm") || take_word("a/p") || take_word("上午/下午")) {
       tokens.push_back({"am", true});
+    } else if (take_word("aaa")) {
+      tokens.push_back({take_word("a") ? "dddd" : "ddd", true});
     } else if (take_word("e+") || take_word("e-")) {
       tokens.push_back({"E", true});
     } else if (take_word("\"")) {
@@ -88,9 +92,35 @@ std::vector<FormatSection> sections_of(std::string_view rest) {
         const bool is_code = contains("ymdhs0#?.,%/", code);
         tokens.push_back({is_code ? code : sign, is_code});
       }
+      if (code >= "a" && code <= "z") { tokens.back().letters += sign; }
     }
   }
   return sections;
+}
+
+/// Letters after a number's places are its unit. A date with unknown letters, such as an era's, is
+/// written by ISO 8601. Other words are a language's name for "General".
+void settle_letters(FormatSection& section) {
+  std::vector<FormatToken>& tokens = section.tokens;
+  const auto first = std::ranges::find_if(tokens, [](auto& it) { return it.is("0#?@ymdhs["); });
+  const bool is_number = first != tokens.end() && first->is("0#?@");
+  std::string codes;
+  std::string unknown;
+  for (FormatToken& token : tokens) {
+    if (is_number && token.is("ymdhs")) { token = {token.letters}; }
+    (token.is_code ? codes : unknown) += lowered(token.letters);
+  }
+  const bool has_western_year =
+      contains(codes, "y") && unknown.find_first_of("geb") == unknown.npos;
+  if (is_number || unknown.empty() || has_western_year) { return; }
+  const char* const date = contains(codes, "h") ? "yyyy-mm-dd hh:mm:ss" : "yyyy-mm-dd";
+  tokens = sections_of(contains(codes, "m") ? date : "@")[0].tokens;
+}
+
+std::ptrdiff_t signs_in(const FormatSection& section) {
+  return std::ranges::count_if(section.tokens, [](const FormatToken& it) {
+    return it.text.find_first_of("-(") != it.text.npos || contains(it.text, "−");
+  });
 }
 
 /// Workbooks keep 15 digits, which hides the faults of binary fractions.
@@ -185,7 +215,7 @@ std::string shown_time(double value, const FormatSection& section, bool from_190
   return text;
 }
 
-std::string shown_fraction(double value, const std::vector<FormatToken>& tokens) {
+std::string bare_fraction(double value, const std::vector<FormatToken>& tokens) {
   const auto bar = std::ranges::find_if(tokens, [](const auto& it) { return it.is("/"); });
   std::string above;
   std::string below;
@@ -209,6 +239,21 @@ std::string shown_fraction(double value, const std::vector<FormatToken>& tokens)
     return general(std::round(value));
   }
   return (whole > 0 ? general(whole) + " " : "") + general(top) + "/" + general(best);
+}
+
+std::string shown_fraction(double value, const std::vector<FormatToken>& tokens) {
+  const auto is_place = [](const FormatToken& it) {
+    return it.is("0#?") || as_number<int>(it.text).has_value();
+  };
+  const auto begin = std::ranges::find_if(tokens, is_place);
+  const auto end = std::find_if(tokens.rbegin(), tokens.rend(), is_place).base();
+  std::string before;
+  std::string after;
+  for (auto it = tokens.begin(); it != tokens.end(); ++it) {
+    if (it < begin || it >= end) { (it < begin ? before : after) += it->text; }
+    if (it->is("%")) { value *= 100; }
+  }
+  return before + bare_fraction(value, {begin, end}) + after;
 }
 
 /// What the places for digits in a format ask for.
@@ -318,13 +363,15 @@ std::string_view built_in_format(unsigned id) {
       {44, "#,##0.00"}, {45, "mm:ss"},      {46, "[h]:mm:ss"},
       {47, "mm:ss.0"},  {48, "##0.0E+0"}};
   if (const auto found = kFormats.find(id); found != kFormats.end()) { return found->second; }
+  // Times in Chinese, and dates in Japanese.
+  if (id == 34 || id == 35 || id == 55 || id == 56) { return "[<1]h:mm:ss;yyyy-mm-dd"; }
   return id == 14 || (id >= 27 && id <= 36) || (id >= 50 && id <= 58) ? "yyyy-mm-dd" : "";
 }
 
 std::string shown_number(double value, std::string_view format, bool from_1904) {
   constexpr double kLastDay = 2'958'466;  // of the year 9999
   if (format.empty() || !std::isfinite(value)) { return general(value); }
-  const std::vector<FormatSection> sections = sections_of(format);
+  std::vector<FormatSection> sections = sections_of(format);
   std::size_t index = value < 0 && sections.size() > 1    ? 1
                       : value == 0 && sections.size() > 2 ? 2
                                                           : 0;
@@ -337,7 +384,8 @@ std::string shown_number(double value, std::string_view format, bool from_1904) 
     }
     needs_minus = value < 0;
   }
-  const FormatSection& section = sections[index];
+  FormatSection& section = sections[index];
+  settle_letters(section);
   const auto has = [&](std::string_view signs) {
     return std::ranges::any_of(section.tokens, [&](const auto& it) { return it.is(signs); });
   };
@@ -347,7 +395,7 @@ std::string shown_number(double value, std::string_view format, bool from_1904) 
                             : has("/") && has("?") ? shown_fraction(size, section.tokens)
                                                    : shown_digits(size, section.tokens));
   // A format may show a loss only by its colour.
-  const bool has_sign = text.find_first_of("-(") != text.npos || contains(text, "−");
+  const bool has_sign = signs_in(section) > (index > 0 ? signs_in(sections[0]) : 0);
   if (value < 0 && !has_sign) { needs_minus = text.find_first_of("123456789") != text.npos; }
   return needs_minus && !text.starts_with('-') ? "-" + text : text;
 }

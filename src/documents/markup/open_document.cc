@@ -52,7 +52,8 @@ class OpenReader {
     std::set<std::string> seen;
     for (const Node* const margin : common.all("header footer")) {
       const std::string text = line_of(*margin, {});
-      const bool is_page_number = text.find_first_not_of("0123456789 -/") == std::string::npos;
+      const bool is_page_number =
+          text.size() < 8 && text.find_first_not_of("0123456789 -/") == std::string::npos;
       if (is_page_number || !seen.insert(text).second) { continue; }
       out_.add_paragraph("Page " + margin->name + ": " + text);
     }

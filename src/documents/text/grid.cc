@@ -80,6 +80,10 @@ void Grid::set(std::size_t row, std::size_t column, std::string text) {
 }
 
 void Grid::merge(const Merge& cells) {
+  if (cells.columns > 1) {
+    std::size_t& width = narrowest_.try_emplace(cells.row, cells.columns).first->second;
+    width = std::min(width, cells.columns);
+  }
   if (cells.rows > 1 || cells.columns > 1) { merges_.push_back(cells); }
 }
 
@@ -92,7 +96,8 @@ Grid::Head Grid::head_in(std::size_t first, std::size_t end, bool is_first) cons
   for (std::size_t i = first; i < sampled; ++i) { most = std::max(most, filled_in(rows_[i])); }
   // A title has few cells. The corner above the names of the rows may be empty.
   const auto is_title = [most](const Row& row) {
-    return 2 * filled_in(row) <= most && !(most == 2 && row.size() == 2 && row[0].empty());
+    const bool has_corner = most == 2 && row.size() == 2 && row[0].empty();
+    return 2 * filled_in(row) <= most && !has_corner;
   };
   Head head{first, first};
   while (is_title(rows_[head.first])) { ++head.first; }
@@ -105,9 +110,8 @@ Grid::Head Grid::head_in(std::size_t first, std::size_t end, bool is_first) cons
   }
   // A cell over some of the columns names their group, and the next row names each.
   const auto groups_columns = [&](std::size_t row) {
-    return std::ranges::any_of(merges_, [&](const Merge& it) {
-      return it.row == row && it.columns > 1 && it.columns < most;
-    });
+    const auto found = narrowest_.find(row);
+    return found != narrowest_.end() && found->second < most;
   };
   if (head.first > first && groups_columns(head.first - 1)) { --head.first; }
   // CSV has no merged cells, but leaves them empty.

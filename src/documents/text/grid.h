@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -49,6 +50,8 @@ class Grid {
 
   std::vector<Row> rows_;
   std::vector<Merge> merges_;
+  std::map<std::size_t, std::size_t>
+      narrowest_;  // by row, the width of its cells over several columns
   std::size_t cells_ = 0;
   std::size_t bytes_ = 0;
 };

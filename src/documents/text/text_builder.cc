@@ -23,11 +23,8 @@ bool is_numeral(char32_t c) { return u_isdigit(static_cast<UChar32>(c)) != 0; }
 
 /// Returns whether a raised text only ends a word, as in 1st, 2e or Mme.
 bool is_raised_ending(std::string_view text) {
-  const std::string_view word = text.substr(0, text.find(' '));
-  for (std::string_view rest = word; !rest.empty();) {
-    if (u_isalpha(static_cast<UChar32>(take_character(rest))) == 0) { return false; }
-  }
-  return word.size() > 1 || is_among(word, "e o a");
+  return is_among(text.substr(0, text.find(' ')),
+                  "st nd rd th e er re ère ème es o a os as me lle de ste");
 }
 
 /// Returns the columns in which any row has text.
@@ -65,7 +62,13 @@ std::string line_of_row(const Grid::Row& row, const std::vector<std::size_t>& co
 void TextBuilder::add(std::string_view text, const TextStyle& style) {
   if (style.is_hidden) { return; }
   const SignFont font = sign_font(style.font);
-  const std::string clean = cleaned(text);
+  std::string clean = cleaned(text);
+  const std::string_view bare = trimmed(clean);
+  if (style.height == TextStyle::Height::Raised && !bare.starts_with('[') &&
+      !bare.starts_with('(') && bare.find_first_of("+-*/", 1) != bare.npos) {
+    clean =
+        "(" + std::string(bare) + (clean.ends_with(' ') ? ") " : ")");  // or it would have no end
+  }
   for (std::string_view rest = clean; !rest.empty();) {
     const std::string_view here = rest;
     char32_t c = take_character(rest);
@@ -99,6 +102,11 @@ void TextBuilder::change_style(const TextStyle& style, std::string_view text) {
     flow_.is_struck = style.is_struck;
   }
   if (std::exchange(flow_.height, style.height) == style.height) { return; }
+  if (style.height == Lowered &&
+      (written.ends_with('/') || written.ends_with("⁄"))) {  // a fraction
+    const std::size_t mark = written.find_last_not_of("0123456789/⁄");
+    if (mark != written.npos && written[mark] == '^') { written[mark] = ' '; }
+  }
   const bool joins_digits =
       is_numeral(last_character(written)) && is_numeral(first_character(text));
   if (style.height == Raised && !is_raised_ending(text) && !text.starts_with('[')) {

@@ -55,6 +55,7 @@ class TextBuilder {
   [[nodiscard]] bool has_pictures() const { return pictures_ > 0; }
   [[nodiscard]] std::vector<Sentence> gaps() const;
 
+  [[nodiscard]] std::uint32_t size() const;  ///< of the text so far
   /// Returns whether the text is over the limit of tokens, so that the caller can stop.
   [[nodiscard]] bool is_full() const;
   [[nodiscard]] Result<document::Source> finish();
@@ -79,7 +80,6 @@ class TextBuilder {
   void change_style(const TextStyle& style, std::string_view text);
   document::Span write_row(const Grid::Row& row, const std::vector<std::size_t>& columns,
                            const Grid::Row& names);
-  [[nodiscard]] std::uint32_t size() const;
 
   Flow flow_;
   std::vector<Sentence> gaps_;
