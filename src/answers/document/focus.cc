@@ -18,13 +18,13 @@ namespace {
 /// The words by which people name a place, in their comparable() forms and between spaces.
 struct PlaceWords {
   std::string_view before;  // its number
-  std::string_view after;   // the Chinese ones count only after 第: without it, "3页" is a length
+  std::string_view after;
 };
 constexpr PlaceWords kPageWords{
-    "page pages p pp slide slides seite seiten folie folien página páginas pagina pagine "
+    "page pages p p. pp pp. slide slides seite seiten folie folien página páginas pagina pagine "
     "diapositive diapositiva bladzijde sida strona stronie strana straně sayfa halaman trang "
-    "страница странице страницы страницу стр слайд слайде сторінка сторінці σελίδα صفحة الصفحة "
-    "पृष्ठ หน้า",
+    "страница странице страницы страницу стр стр. слайд слайде сторінка сторінці σελίδα صفحة "
+    "الصفحة पृष्ठ หน้า",
     "页 頁 ページ 페이지 쪽"};
 constexpr PlaceWords kSectionWords{
     "section sections chapter chapters clause article appendix heading sheet tab § kapitel "
@@ -32,6 +32,9 @@ constexpr PlaceWords kSectionWords{
     "capitolo sezione foglio hoofdstuk rozdział rozdziale глава главе раздел разделе статья лист "
     "工作表",
     "章 节 節 条 條 장 절"};
+/// After a number, these give a length, unless 第 comes before it.
+constexpr std::string_view kLengthWords =
+    "页 頁 章 节 節 条 條 ページにまとめ ページで要約 ページ以内 페이지로 쪽으로";
 constexpr std::string_view kRangeWords = "- – ~ to through bis à a al до по 到 至 から";
 constexpr std::string_view kListWords = ", and und et y e en i и & 、 和 与 與 と";
 
@@ -114,10 +117,9 @@ std::vector<NamedNumbers> numbers_named(std::string_view question, const PlaceWo
       is_range ? void(ranges.back().last = next) : ranges.push_back({next, next});
     }
     std::string_view after = rest;
-    const bool has_word_after =
-        !take_word(after, "页 頁 章 节 節 条 條") || trimmed(before).ends_with("第");
+    const bool has_word_after = !take_word(after, kLengthWords) || trimmed(before).ends_with("第");
     after = rest;
-    if (ends_with_word(before, words.before, " .#") ||
+    if (ends_with_word(before, words.before, " #") ||
         (has_word_after && take_word(after, words.after))) {
       all.push_back({std::move(ranges),
                      {static_cast<std::uint32_t>(before.size()),

@@ -1,6 +1,7 @@
 #include "batches/jobs/batch_work.h"
 
 #include "batches/jobs/contents.h"
+#include "batches/jobs/stored_batches.h"
 
 namespace murmur::jobs {
 namespace {
@@ -112,6 +113,7 @@ void end_unvalidated(Database& database, const std::string& id, BatchStatus stat
                      const std::vector<Problem>& problems, std::int64_t now) {
   MURMUR_ASSERT(has_ended(status));
   const std::int64_t key = open_key(database, id);
+  const std::optional<OpenBatch> batch = open_batch(database, id);
   const std::int64_t changed = database.run(
       "UPDATE batches SET status = iif(status = 'cancelling', 'cancelled', ?2), ended_at = ?3, "
       "kept_until = ?3 + keep_seconds WHERE key = ?1 AND total = 0",
@@ -119,6 +121,7 @@ void end_unvalidated(Database& database, const std::string& id, BatchStatus stat
   if (changed == 0) { return; }
   database.run("INSERT OR IGNORE INTO erasures VALUES (?)", key);
   close_validation(database, key, problems);
+  if (batch) { erase_emptied_batches(database, batch->record.input_file_id); }
 }
 
 std::vector<LineRecord> read_open_lines(Database& database, const std::string& id,
@@ -184,6 +187,7 @@ void end_batch(Database& database, const std::string& id, const ResultFile& outp
       "UPDATE batches SET status = ending, ended_at = ?2, kept_until = ?2 + keep_seconds, "
       "output_file_id = ?3, error_file_id = ?4, memory = '' WHERE id = ?1",
       id, now, output_id, error_id);
+  erase_emptied_batches(database, record.input_file_id);
 }
 
 bool expire_batches(Database& database, std::int64_t now) {
