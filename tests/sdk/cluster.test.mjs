@@ -1,6 +1,6 @@
 // Nodes that find each other by gossip: real processes with keys, identities and TLS.
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, rmSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import {
@@ -194,6 +194,16 @@ test('a key is changed while the nodes go on talking', async (t) => {
   const refused = () => late.log.some((text) => text.includes('cannot join through'));
   await eventually(refused, 'the old token opens nothing any more');
   assert.equal((await view(late)).members.length, 1);
+});
+
+test('a node keeps the address of a member that leaves right after a change of keys', async (t) => {
+  const { a, b } = await house(t, { a: open('a'), b: open('b') });
+  const { address } = await member(a, 'b');
+  assert.equal((await run(['keys', 'rotate', '--url', a.url])).code, 0);
+  assert.equal(await b.stop(), 0);
+  await seesLeave(a, 'b');
+  assert.equal(await a.stop(), 0);
+  assert.ok(readFileSync(join(a.data, 'members'), 'utf8').includes(address));
 });
 
 test('a change of keys that was stopped is finished by the next, and leaves one key', async (t) => {

@@ -293,6 +293,7 @@ void GossipLink::on_call_failed(const membership::CallFailed& failure) {
 void GossipLink::perform(const membership::Action& order) {
   std::visit(Overloaded{
                  [&](const membership::ChangeKeys& change) {
+                   members_came_ = true;  // a removal forgets them, and they may leave soon
                    loop_.tell(node::GossipHeard{cluster_.carry_out(change)});
                  },
                  [&](const auto& sent) { cluster_.transport().perform(sent); },
