@@ -59,9 +59,9 @@ constexpr std::string_view kOneModel =
     "a node runs one model at a time; choose another under Models on its page";
 constexpr std::string_view kWebPage =
     "it is part of llama-server's web page, which a node does not have";
-constexpr std::string_view kAudio = "this node accepts only JSON, not files";
+constexpr std::string_view kAudio = "a node does not transcribe or speak";
 constexpr std::string_view kResumed =
-    "an answer cannot be resumed: the node cancels it when the client's connection closes";
+    "for an answer that can be resumed, send \"background\": true to /v1/responses";
 constexpr std::array kRefused{
     Refused{"POST", "/props", false,
             "only the node's owner can change the engine's settings, when starting the node"},
