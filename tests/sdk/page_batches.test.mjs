@@ -250,6 +250,21 @@ test('a real batch outlasts its node, and comes back in its format', { skip }, a
   assert.equal(await page.getByRole('textbox', { name: 'Labels' }).inputValue(), 'glad\nsad');
 });
 
+test('the node reads an old encoding as the preview shows it', { skip }, async (t) => {
+  const start = await restartable(t);
+  const node = await start({ answer: 'ok' });
+  const page = await open(t, { url: `${node.url}/#key=${key}` });
+  await show(page, 'batches');
+  const bytes = Buffer.from('id;tre\x9c\xe6\n1;\xa3\xf3d\x9f\n', 'latin1');
+  await choose(page, { 'miasta.csv': bytes }, 'Choose a file');
+  await page.getByLabel('choose another encoding').selectOption('windows-1250');
+  await page.getByRole('cell', { name: 'Łódź' }).waitFor();
+  await promptOf(page).fill('Where is this?');
+  await button(page, 'Start').click();
+  const [, results] = await download(cardOf(page, 'miasta.csv'), 'Download the results');
+  assert.match(results, /id;treść;result.*\n1;Łódź;ok;/);
+});
+
 test('the page cancels and deletes a batch that a program began', { skip }, async (t) => {
   const node = await (await restartable(t))({ hang: true });
   const client = clientOf(node, key);

@@ -9,6 +9,7 @@ export interface Task {
   prompt: string;
   format: Format;
   column?: string | null;
+  encoding?: string | null;
   system?: string | null;
   labels?: string[] | null;
   schema?: object | null;

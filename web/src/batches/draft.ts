@@ -45,7 +45,7 @@ export const edit = (changes: Partial<Draft>) => (draft.value = { ...draft.value
 
 interface Chosen {
   file: File;
-  head: string;
+  head: Uint8Array;
   /** Whether its encoding is not Unicode, and so only a guess. */
   isLegacy: boolean;
 }
@@ -60,10 +60,19 @@ export const calls = signal(0);
 
 /** The user's own choices about the present texts. Undefined: the page guesses. */
 export const chosenKind = signal<Kind | undefined>(undefined);
+export const chosenEncoding = signal('windows-1252');
 export const chosenColumn = signal<string | undefined>(undefined);
 
 export const hasTexts = computed(() => !!chosen.value || draft.value.pasted !== undefined);
-const head = computed(() => chosen.value?.head ?? draft.value.pasted?.slice(0, headBytes) ?? '');
+/** Of a file that is not Unicode. The node gets it too, so that it reads what the preview shows. */
+export const legacyEncoding = computed(() =>
+  chosen.value?.isLegacy ? chosenEncoding.value : undefined,
+);
+const head = computed(() =>
+  chosen.value
+    ? decoded(chosen.value.head, legacyEncoding.value)
+    : (draft.value.pasted?.slice(0, headBytes) ?? ''),
+);
 const isWhole = computed(
   () => (chosen.value?.file.size ?? draft.value.pasted?.length ?? 0) <= headBytes,
 );
@@ -119,7 +128,7 @@ export async function choose(files: File[]) {
   } else {
     clearTexts();
     const isLegacy = !encodingOf(found).startsWith('utf');
-    chosen.value = { file: file!, head: decoded(found), isLegacy };
+    chosen.value = { file: file!, head: found, isLegacy };
   }
   ++calls.value;
 }

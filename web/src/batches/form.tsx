@@ -16,6 +16,7 @@ import {
   hasTexts,
   isOpen,
   kind,
+  legacyEncoding,
   preview,
   trouble,
 } from './draft.ts';
@@ -36,7 +37,7 @@ function order(): Order {
   const { models } = draft.value;
   if (kind.value === 'requests')
     return { endpoint: preview.value.endpoint ?? chatEndpoint, murmur: { models } };
-  const task = taskOf(draft.value, kind.value, column.value);
+  const task = { ...taskOf(draft.value, kind.value, column.value), encoding: legacyEncoding.value };
   return { endpoint: chatEndpoint, murmur: { models, task } };
 }
 

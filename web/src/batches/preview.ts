@@ -32,8 +32,8 @@ export function encodingOf(bytes: Uint8Array): string {
 }
 
 /** Returns the text of a file's first bytes, which may end within a character. */
-export const decoded = (bytes: Uint8Array) =>
-  new TextDecoder(encodingOf(bytes)).decode(bytes, { stream: true });
+export const decoded = (bytes: Uint8Array, encoding = encodingOf(bytes)) =>
+  new TextDecoder(encoding).decode(bytes, { stream: true });
 
 /** Returns whether a file begins as a workbook, a document or a picture does. */
 export const isBinary = (bytes: Uint8Array) =>

@@ -10,6 +10,7 @@ import {
   choose,
   chosen,
   chosenColumn,
+  chosenEncoding,
   chosenKind,
   column,
   draft,
@@ -74,6 +75,25 @@ function KindChoice() {
   );
 }
 
+const encodings = [
+  ...[0, 1, 2, 3, 4, 5, 6, 7, 8].map((digit) => `windows-125${digit}`),
+  ...['iso-8859-2', 'koi8-r', 'gb18030', 'big5', 'shift_jis', 'euc-jp', 'euc-kr'],
+];
+
+const EncodingChoice = () => (
+  <label class="kind">
+    {words.value.notUnicode}{' '}
+    <select
+      value={chosenEncoding.value}
+      onChange={(event) => (chosenEncoding.value = event.currentTarget.value)}
+    >
+      {encodings.map((name) => (
+        <option key={name}>{name}</option>
+      ))}
+    </select>
+  </label>
+);
+
 export function Source({ fault }: { fault?: Field }) {
   const w = words.value;
   const file = chosen.value?.file;
@@ -112,7 +132,7 @@ export function Source({ fault }: { fault?: Field }) {
         <TextField name="pasted" label={w.yourLines} example={w.linesExample} fault={fault} />
       )}
       {(file || pastes) && <KindChoice />}
-      {chosen.value?.isLegacy && <p>{w.notUnicode}</p>}
+      {chosen.value?.isLegacy && <EncodingChoice />}
       <FirstRows />
     </div>
   );
