@@ -24,7 +24,7 @@ namespace {
 Sentence why_chosen(const RunView& run, const Member& chosen, std::vector<Member> others) {
   const Wanted kind = kind_of(run);
   std::erase_if(others, [&](const Member& it) { return it.model == chosen.model; });
-  if (others.empty()) { return say("equal_choice", chosen.name); }
+  if (others.empty()) { return say("equal_choice", chosen.name, say_kind(kind)); }
   const auto is_tested = [&](const Member& it) { return it.skills[kind].is_tested(); };
   if (!is_tested(chosen) || !std::ranges::all_of(others, is_tested)) {
     return say("untested_choice", chosen.name, say_kind(kind));

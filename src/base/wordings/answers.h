@@ -43,7 +43,7 @@ inline constexpr auto kAnswerWordings = std::to_array<Wording>({
     {"vote_sure", "sure: {agree} of {answers} reasonings reach this result"},
     {"untested_choice", "{node} is the likeliest choice; the models are not tested yet for {kind} "
                         "in this language"},
-    {"equal_choice", "{node} has the same model as the others"},
+    {"equal_choice", "{node} has the same model as the others, and is as good for {kind}"},
     {"none_proved_better", "no other model has proved better than that of {node} for {kind}"},
     {"thinking_pays", "{node} thought first, because that helps its model with {kind}"},
     {"alone_under_load", "{node} answered alone, because the others have work"},
