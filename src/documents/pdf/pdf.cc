@@ -299,7 +299,9 @@ std::vector<std::size_t> find_pictures(std::string_view pdf, const std::vector<P
     counts[page] += share > kLogoShare && share < 0.9 ? 1 : 0;  // else it is behind the text
     return true;
   };
-  (void)run_poppler({"pdfimages", "-list", "/proc/self/fd/0", nullptr}, pdf, take);
+  if (!run_poppler({"pdfimages", "-list", "/proc/self/fd/0", nullptr}, pdf, take)) {
+    out.note(say("text_may_be_missing"));  // a scanned page would go unnoticed
+  }
   std::vector<std::size_t> scans;
   for (std::size_t i = 0; i < pages.size(); ++i) {
     const std::size_t letters = readable_letters(pages[i]);
