@@ -256,7 +256,7 @@ std::string shown_fraction(double value, const std::vector<FormatToken>& tokens)
   return before + bare_fraction(value, {begin, end}) + after;
 }
 
-/// What the places for digits in a format ask for.
+/// Tells where a format puts the digits of a number, and how it groups and scales them.
 struct DigitPlaces {
   std::vector<std::size_t> whole;     // the tokens before the point
   std::vector<std::size_t> decimals;  // those after it
