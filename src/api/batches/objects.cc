@@ -2,9 +2,9 @@
 
 #include <array>
 #include <cmath>
-#include <ctime>
 #include <utility>
 
+#include "api/ollama/ollama.h"
 #include "base/mime.h"
 
 namespace murmur::openai {
@@ -16,14 +16,6 @@ void write_listed(JsonWriter& out, const FileObject& file) {
   NullableWriter{out}.number("expires_at", file.expires_at);
   out.member("filename", file.filename).member("purpose", file.purpose);
   out.member("status", "processed").key("status_details").null().end_object();
-}
-
-std::string rfc3339(std::int64_t unix_time_s) {
-  const std::time_t time = unix_time_s;
-  std::tm parts{};
-  std::array<char, 32> text{};
-  return {text.data(),
-          std::strftime(text.data(), text.size(), "%FT%TZ", ::gmtime_r(&time, &parts))};
 }
 
 std::string_view media_type_of(std::string_view name) {
@@ -149,7 +141,8 @@ std::string to_anthropic_json(const FileObject& file) {
   JsonWriter out;
   out.begin_object().member("id", file.id).member("type", "file").member("filename", file.filename);
   out.member("mime_type", media_type_of(file.filename)).member("size_bytes", file.bytes);
-  out.member("created_at", rfc3339(file.created_at)).member("expires_at", rfc3339(file.expires_at));
+  out.member("created_at", ollama_time(file.created_at))
+      .member("expires_at", ollama_time(file.expires_at));
   return out.member("downloadable", true).end_object().take();
 }
 
