@@ -30,7 +30,7 @@ readonly BUILD_PACKAGES=(g++ cmake ninja-build ccache git ca-certificates
   libicu-dev libxml2-dev libzip-dev libuchardet-dev libseccomp-dev libzstd-dev zlib1g-dev
   libgumbo-dev poppler-utils poppler-data)
 readonly TEST_PACKAGES=(libgtest-dev librapidcheck-dev curl openssl python3 python3-pip
-  mesa-vulkan-drivers chromium-headless-shell)
+  mesa-vulkan-drivers chromium-headless-shell tesseract-ocr tesseract-ocr-deu)
 readonly ALL_PACKAGES=(clang-14 libclang-rt-14-dev mmdebstrap
   python3-pytest python3-pytest-timeout python3-requests python3-filelock python3-wget)
 readonly CROSS_PACKAGES=(g++-12-aarch64-linux-gnu qemu-user) # not on 64-bit ARM itself

@@ -120,6 +120,7 @@ struct Tuning {
     std::size_t reranked = 32;      ///< the first of them. Each costs a twentieth of reading it.
     double reranker_weight = 0.7;   ///< of its best passage, beside BM25's
     Duration ranking_time = 30s;    ///< the longest wait for the reranker
+    std::size_t code_passages = 3;  ///< a list about a code in so few passages is looked up
     double earlier_weight = 0.3;    ///< of the words of the last question and its answer
     double follow_up_weight = 1.5;  ///< of the words that the leader asks for
 
@@ -137,8 +138,10 @@ struct Tuning {
     double known_tokens = 6000;  ///< the share counts in full for documents of this length
     double settled = 2;          ///< with this support, no further wave is read
     double supported = 1;        ///< with less in every wave, the answer is "not found"
-    double later_margin = 0.5;   ///< by which a later wave must beat an earlier one
-    double rank_cost = 0.3;      ///< of each place in the search's order, beside a judgement
+    std::uint32_t draft_tokens = 48;  ///< of the attempt at an answer after a doubt
+    double draft_in_text = 0.5;       ///< the share of its new words that the passages must have
+    double later_margin = 0.5;        ///< by which a later wave must beat an earlier one
+    double rank_cost = 0.3;           ///< of each place in the search's order, beside a judgement
 
     // Reading everything.
     /// The parts in one job. More: fewer notes to write, but a reader overlooks more.

@@ -34,6 +34,7 @@ constexpr auto kCommands = std::to_array<Command>(
      {"keys", "Show or change the keys of the cluster", keys_command},
      {"ask", "Ask a node one question", ask_command},
      {"chat", "Chat with a node", chat_command},
+     {"library", "Keep a folder of documents on the node, to ask about it", library_command},
      {"batch", "Apply a prompt to each line, row or file, on all devices", batch_command},
      {"demo", "Start a few nodes on this machine and let them answer a prompt together",
       demo_command}});

@@ -12,6 +12,7 @@
 #include "base/say.h"
 #include "documents/extract.h"
 #include "documents/pack.h"
+#include "documents/pdf/pdf.h"
 
 namespace murmur::extract {
 namespace {
@@ -38,14 +39,23 @@ void limit_this_process() {
   std::ofstream("/proc/self/oom_score_adj") << 1000;
 }
 
-Result<document::Source> extract_input(const Hint& hint) {
+std::string packed_result(const Hint& hint) {
   std::string bytes;
   const bool is_whole = read_all(STDIN_FILENO, [&bytes](std::string_view piece) {
     bytes += piece;
-    return bytes.size() <= document::kTextBytesMax;
+    return bytes.size() <= 2 * document::kTextBytesMax;
   });
-  if (!is_whole) { return too_large(say("not_arrived_whole")); }
-  return extract(bytes, hint);
+  if (!is_whole) { return pack(too_large(say("not_arrived_whole"))); }
+  if (hint.format == Hint::Format::Picture) {
+    return pack_bytes(picture_of_page(bytes, hint.charset));
+  }
+  if (hint.format == Hint::Format::Words) { return pack_bytes(recognise(bytes, hint.charset)); }
+  Result<document::Source> source = extract(bytes, hint);
+  std::string().swap(bytes);
+  if (!source) { return pack(source.error()); }
+  Result<document::Document> document = document::index(*std::move(source));
+  if (document->passages.empty()) { document = Error{say("file_blank")}; }
+  return pack(document);
 }
 
 }  // namespace
@@ -55,11 +65,7 @@ int run_child(std::string_view hint_word) {
   // The C libraries between here and an allocation cannot pass an exception on.
   static const std::string kNoMemory = pack(out_of_memory());
   std::set_new_handler([] { ::_exit(write_all(STDOUT_FILENO, kNoMemory) ? 0 : 1); });
-  Result<document::Source> source = extract_input(hint_from_word(hint_word));
-  if (!source) { return write_all(STDOUT_FILENO, pack(source.error())) ? 0 : 1; }
-  Result<document::Document> document = document::index(*std::move(source));
-  if (document->passages.empty()) { document = Error{say("file_blank")}; }
-  return write_all(STDOUT_FILENO, pack(document)) ? 0 : 1;
+  return write_all(STDOUT_FILENO, packed_result(hint_from_word(hint_word))) ? 0 : 1;
 }
 
 }  // namespace murmur::extract

@@ -166,7 +166,18 @@ Result<document::Source> read_any(std::string_view bytes, const Hint& hint, int 
     return hint.format == Format::Sheet ? read_sheet(*archive, hint.charset)
                                         : read_packed(*archive);
   }
-  if (is_pdf(bytes)) { return read_pdf(bytes); }
+  if (hint.format == Format::Recognised) {
+    const Recognised recognised = take_recognised(bytes);
+    Result<document::Source> source =
+        is_pdf(bytes) ? read_pdf(bytes, recognised) : read_picture(recognised);
+    if (source) { mark_unsure(recognised, *source); }
+    return source;
+  }
+  if (is_pdf(bytes) || (is_scannable(bytes) && depth == 0 && hint.format != Format::Sheet)) {
+    Result<document::Source> source = is_pdf(bytes) ? read_pdf(bytes) : read_picture();
+    const bool is_scan = source && !source->scans.empty() && source->text == kOnlyScans;
+    return is_scan && depth > 0 ? Error{say("file_scan")} : std::move(source);
+  }
   if (const auto refusal = unsupported_format(bytes)) { return *refusal; }
   if (hint.format == Format::Mail || (hint.format == Format::Unknown && looks_like_mail(bytes))) {
     if (depth == kAttachedDepthMax) { return Error{say("file_archive")}; }
@@ -256,6 +267,22 @@ bool is_pdf(std::string_view bytes) {
       bytes.substr(bytes.size() - std::min<std::size_t>(bytes.size(), 64));
   return bytes.starts_with("%PDF-") ||
          (contains(bytes.substr(0, 1024), "%PDF-") && trimmed(tail).ends_with("%%EOF"));
+}
+
+bool is_scannable(std::string_view bytes) {
+  return bytes.starts_with("\x89PNG\r\n\x1A\n") || bytes.starts_with("\xFF\xD8\xFF");
+}
+
+std::string with_words(const std::map<std::uint32_t, std::string>& tables, std::string_view file) {
+  std::string all;
+  for (const auto& [page, table] : tables) {
+    all.append(std::to_string(page))
+        .append(" ")
+        .append(std::to_string(table.size()))
+        .append("\n")
+        .append(table);
+  }
+  return all.append("\n").append(file);
 }
 
 bool is_zip(std::string_view bytes) {

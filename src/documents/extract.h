@@ -1,5 +1,7 @@
 #pragma once
 
+#include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -21,6 +23,12 @@ struct Hint {
     Mail = 'e',
     /// The text is to be one sheet of a workbook, as CSV. `charset` is its name, or empty.
     Sheet = 's',
+    // The three steps of text recognition, which a node takes for Source::scans.
+    Picture = 'p',  ///< the result is a picture of the PDF's page whose number is `charset`
+    /// The result is a line with the language that was used, a space, and any that Tesseract
+    /// lacks; then Tesseract's table of the picture's words. `charset` is the likely language.
+    Words = 'w',
+    Recognised = 'r',  ///< the file comes from with_words()
   };
   Format format = Format::Unknown;
   /// The sender says that it is text, so valid UTF-8 is never taken for another kind of file.
@@ -58,7 +66,15 @@ inline constexpr std::size_t kGapsMax = 16;
 /// A hostile file can take any time and memory, so a node calls this only in a child (child.h).
 [[nodiscard]] Result<document::Source> extract(std::string_view bytes, const Hint& hint);
 
+/// The text of a file that has none before its scans are recognised.
+inline constexpr std::string_view kOnlyScans = "[scan]";
+
+/// Returns a file after Tesseract's table for each of its pages.
+[[nodiscard]] std::string with_words(const std::map<std::uint32_t, std::string>& tables,
+                                     std::string_view file);
+
 // The first bytes by which files show their format.
+[[nodiscard]] bool is_scannable(std::string_view bytes);  ///< PNG or JPEG
 
 [[nodiscard]] bool is_pdf(std::string_view bytes);
 [[nodiscard]] bool is_zip(std::string_view bytes);

@@ -91,10 +91,10 @@ struct Unpacker {
 
 /// The bindings fail to compile when a field is added, so that none is forgotten.
 void each_field(auto& document, auto& visit) {
-  auto& [source, hash, tokens, passages, parts, postings] = document;
-  auto& [text, pages, headings, has_lines, levels, tables, rows, gaps] = source;
+  auto& [source, hash, tokens, passages, parts, postings, vectors, scanned] = document;
+  auto& [text, pages, headings, has_lines, levels, tables, rows, gaps, scans, unsure] = source;
   const auto all = [&visit](auto&... fields) { (visit(fields), ...); };
-  all(text, pages, headings, has_lines, levels, tables, rows, gaps);
+  all(text, pages, headings, has_lines, levels, tables, rows, gaps, scans, unsure);
   all(hash, tokens, passages, parts, postings);
 }
 
@@ -139,7 +139,7 @@ bool is_sound(const document::Source& source) {
   return text.size() <= document::kTextBytesMax && is_clean(text) &&
          ascend_in(text, source.pages) && ascend_in(text, source.headings) &&
          ascend_in(text, source.tables) && ascend_in(text, source.rows) &&
-         std::ranges::all_of(source.gaps, is_sentence);
+         ascend_in(text, source.unsure) && std::ranges::all_of(source.gaps, is_sentence);
 }
 
 bool parts_cover_passages(const Document& document) {
@@ -178,6 +178,19 @@ std::string pack(const Result<Document>& outcome) {
     packer(outcome.error().message);
   }
   return std::move(packer.bytes);
+}
+
+std::string pack_bytes(const Result<std::string>& outcome) {
+  return outcome ? '\1' + *outcome : pack(outcome.error());
+}
+
+std::optional<Result<std::string>> unpack_bytes(std::string_view bytes) {
+  if (bytes.starts_with('\1')) {
+    return Result<std::string>(boost::system::in_place_value, bytes.substr(1));
+  }
+  const std::optional<Result<Document>> refusal = unpack(bytes);
+  if (!refusal || refusal->has_value()) { return std::nullopt; }
+  return Result<std::string>(refusal->error());
 }
 
 std::optional<Result<Document>> unpack(std::string_view bytes) {

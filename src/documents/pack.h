@@ -20,4 +20,8 @@ inline constexpr std::size_t kPackedBytesMax = 128U << 20U;
 /// document.h. The child has read a stranger's file, so nothing that it says is trusted.
 [[nodiscard]] std::optional<Result<document::Document>> unpack(std::string_view bytes);
 
+/// The same for the result of a step of text recognition.
+[[nodiscard]] std::string pack_bytes(const Result<std::string>& outcome);
+[[nodiscard]] std::optional<Result<std::string>> unpack_bytes(std::string_view bytes);
+
 }  // namespace murmur::extract

@@ -187,6 +187,28 @@ boost::asio::awaitable<Result<std::vector<double>>> rerank(net::HttpClient& clie
   co_return read_scores(*answer, texts.size());
 }
 
+boost::asio::awaitable<Result<std::vector<double>>> embed(net::HttpClient& client,
+                                                          std::vector<std::string> texts) {
+  const json::value body = {{"input", json::value_from(texts)}, {"encoding_format", "float"}};
+  net::HttpRequest request = post("/v1/embeddings", body);
+  const auto answer = co_await fetch_json(client, std::move(request));
+  if (!answer) { co_return answer.error(); }
+  const Error incomplete{"the engine did not embed every text"};
+  const json::value* const data = at(&*answer, "data");
+  if (data == nullptr || !data->is_array() || data->get_array().size() != texts.size()) {
+    co_return incomplete;
+  }
+  std::vector<double> numbers;
+  for (const json::value& entry : data->get_array()) {
+    const json::value* const vector = at(&entry, "embedding");
+    if (vector == nullptr || !vector->is_array()) { co_return incomplete; }
+    for (const json::value& it : vector->get_array()) {
+      numbers.push_back(it.is_number() ? it.to_number<double>() : 0);
+    }
+  }
+  co_return numbers;
+}
+
 boost::asio::awaitable<Result<std::uint32_t>> count_busy_slots(net::HttpClient& client) {
   net::HttpRequest request{.target = "/slots"};
   const auto answer = co_await fetch_json(client, std::move(request));

@@ -39,6 +39,10 @@ namespace murmur::engine {
 [[nodiscard]] boost::asio::awaitable<Result<std::vector<double>>> rerank(
     net::HttpClient& client, std::string query, std::vector<std::string> texts);
 
+/// Returns the embeddings of the texts, one after the other.
+[[nodiscard]] boost::asio::awaitable<Result<std::vector<double>>> embed(
+    net::HttpClient& client, std::vector<std::string> texts);
+
 /// Returns how many slots are busy.
 [[nodiscard]] boost::asio::awaitable<Result<std::uint32_t>> count_busy_slots(
     net::HttpClient& client);

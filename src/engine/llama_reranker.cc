@@ -34,13 +34,25 @@ std::vector<std::string> texts_from(const Ranking& ranking, std::size_t first) {
   return texts;
 }
 
+/// Shortens texts to embed, so that each surely fits the model. A character is a token at most.
+std::vector<std::string> within_context(std::vector<std::string> texts) {
+  for (std::string& text : texts) {
+    std::size_t end = 0;
+    for (std::size_t count = 0; count < kPairTokensMax - 32; ++count) {
+      end += first_code_point(std::string_view(text).substr(end)).size;
+    }
+    text.resize(end);
+  }
+  return texts;
+}
+
 EngineConfig reranking_engine(const RerankerConfig& config, const std::string& model_path,
                               const ScratchFolder& folder) {
   return {.model_path = model_path,
           .context_tokens = kPairTokensMax,
           .threads = config.threads,
           .prompt_cache_mib = 0,
-          .reranks = true,
+          .reranks = !config.embeds,
           .socket_directory = folder.path(),
           .program = config.program};
 }
@@ -112,9 +124,11 @@ boost::asio::awaitable<Result<std::vector<double>>> LlamaReranker::score(Ranking
   if (!server) { co_return server.error(); }
   const std::string query = rankable(ranking.query);
   std::vector<double> scores;
-  while (scores.size() < ranking.texts.size()) {
-    std::vector<std::string> texts = texts_from(ranking, scores.size());
-    const auto more = co_await rerank((*server)->client, query, std::move(texts));
+  for (std::size_t first = 0; first < ranking.texts.size(); first += kTextsAtOnce) {
+    std::vector<std::string> texts = texts_from(ranking, first);
+    auto call = config_.embeds ? embed((*server)->client, within_context(std::move(texts)))
+                               : rerank((*server)->client, query, std::move(texts));
+    const auto more = co_await std::move(call);
     if (!more && stopping_) { co_return Error{kRerankerStopping}; }
     if (!more) { co_return Error{"its engine failed: " + more.error().message}; }
     scores.insert(scores.end(), more->begin(), more->end());

@@ -24,6 +24,8 @@ struct RerankerConfig {
   std::string program = "/proc/self/exe";       ///< as in EngineConfig
   /// Gets each line of the server's output; may be empty.
   std::function<void(const std::string& line)> on_line = nullptr;
+  /// Its models make embeddings. A ranking needs no query, and gives the vectors in a row.
+  bool embeds = false;
 };
 
 /// Ranks with a llama.cpp server of its own, one ranking after the other. It starts the server when

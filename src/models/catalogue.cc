@@ -83,6 +83,8 @@ constexpr auto kKnown = std::to_array<KnownModel>({
 
 constexpr KnownModel kKnownReranker{"reranker", "cross-encoder/mmarco-mMiniLMv2-L12-H384-v1",
                                     "Q8_0", 488 * kMegabyte};
+constexpr KnownModel kKnownEmbedder{"embedder", "ibm-granite/granite-embedding-107m-multilingual",
+                                    "Q8_0", 231 * kMegabyte};
 
 }  // namespace
 
@@ -92,6 +94,7 @@ const KnownModel& known_reranker() { return kKnownReranker; }
 
 const KnownModel* find_known(std::string_view name) {
   if (is_same_name(kKnownReranker.name, name)) { return &kKnownReranker; }
+  if (is_same_name(kKnownEmbedder.name, name)) { return &kKnownEmbedder; }
   const auto* const found =
       std::find_if(kKnown.begin(), kKnown.end(),
                    [&](const KnownModel& model) { return is_same_name(model.name, name); });

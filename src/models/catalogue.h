@@ -43,7 +43,8 @@ struct KnownModel {
 [[nodiscard]] const KnownModel& known_reranker();
 /// The memory that it takes on top of the node's, measured with texts of 512 tokens.
 inline constexpr std::uint64_t kKnownRerankerBytes = 810'000'000;
-/// Finds either kind, and ignores case. Returns null if there is no such model.
+/// Finds either kind, or the recommended embedding model under the name "embedder",
+/// and ignores case. Returns null if there is no such model.
 [[nodiscard]] const KnownModel* find_known(std::string_view name);
 
 }  // namespace murmur::models

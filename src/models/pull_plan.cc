@@ -183,12 +183,12 @@ Result<Listing> parse_listing(std::string_view json) {
   listing.revision = root["sha"].text().value_or("main");
   if (!is_model_name(listing.revision)) { listing.revision = "main"; }
   Shelf shelf;
-  std::vector<HubFile> checkpoint(kCheckpointFiles.size());
+  std::vector<HubFile> checkpoint(kCheckpointFiles.size() + 1);
   for (const openai::Field& entry : root["siblings"].items(kFilesMax)) {
     std::string path(entry["rfilename"].text().value_or(""));
     const auto place = static_cast<std::size_t>(std::ranges::find(kCheckpointFiles, path) -
                                                 kCheckpointFiles.begin());
-    const bool is_source = place < checkpoint.size();
+    const bool is_source = place < kCheckpointFiles.size() || path == kPoolingFile;
     if (!is_source && !is_model_file(path)) { continue; }
     Result<HubFile> file = read_file_entry(entry, std::move(path));
     if (!file) { return file.error(); }
@@ -198,6 +198,7 @@ Result<Listing> parse_listing(std::string_view json) {
       shelf.add(*std::move(file));
     }
   }
+  if (checkpoint.back().path.empty()) { checkpoint.pop_back(); }
   if (std::ranges::none_of(checkpoint, [](const HubFile& file) { return file.path.empty(); })) {
     listing.checkpoint = std::move(checkpoint);
   }
@@ -280,11 +281,13 @@ PullPlan plan_conversion(const Hub& hub, const std::string& repo, const Listing&
                    .quant = std::string(kConvertedQuant),
                    .revision = listing.revision};
   for (const HubFile& file : listing.checkpoint) {
-    plan.files.push_back({.url = file_url(hub, repo, listing.revision, file.path),
-                          .name = plan.manifest.name + ".gguf." + file.path,
-                          .bytes = file.bytes == 0 ? std::nullopt : std::optional(file.bytes),
-                          .sha256 = file.sha256,
-                          .is_gguf = false});
+    plan.files.push_back(
+        {.url = file_url(hub, repo, listing.revision, file.path),
+         .name = plan.manifest.name + ".gguf." +
+                 (file.path == kPoolingFile ? std::string(kStoredPoolingFile) : file.path),
+         .bytes = file.bytes == 0 ? std::nullopt : std::optional(file.bytes),
+         .sha256 = file.sha256,
+         .is_gguf = false});
   }
   return plan;
 }

@@ -37,6 +37,10 @@ struct HubModel {
 inline constexpr std::array<std::string_view, 3> kCheckpointFiles{"config.json", "tokenizer.json",
                                                                   "model.safetensors"};
 
+/// An embedding model has this one too, after them. In the store, a folder cannot be in its name.
+inline constexpr std::string_view kPoolingFile = "1_Pooling/config.json";
+inline constexpr std::string_view kStoredPoolingFile = "pooling.json";
+
 /// The models of a repository.
 struct Listing {
   std::string revision;                  ///< the commit, so that what is pulled cannot change

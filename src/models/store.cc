@@ -103,7 +103,8 @@ bool has_model_name(std::string_view file) { return fs::path(file).extension() =
 
 /// Returns NAME.gguf for a file that it is converted from, such as NAME.gguf.config.json.
 std::string_view without_source(std::string_view file) {
-  for (const std::string_view source : kCheckpointFiles) {
+  for (const std::string_view source :
+       {kCheckpointFiles[0], kCheckpointFiles[1], kCheckpointFiles[2], kStoredPoolingFile}) {
     if (file.ends_with(".gguf." + std::string(source))) { file.remove_suffix(source.size() + 1); }
   }
   return file;

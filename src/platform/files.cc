@@ -15,6 +15,8 @@
 #include <system_error>
 #include <utility>
 
+#include "base/mime.h"
+
 namespace murmur {
 namespace {
 
@@ -128,6 +130,15 @@ Result<void> make_folders(const fs::path& path) {
 }
 
 }  // namespace
+
+bool is_on_path(const std::string& program) {
+  const char* const path = std::getenv("PATH");  // NOLINT(concurrency-mt-unsafe): never changed
+  for (std::string_view rest = path == nullptr ? "/usr/bin" : path; !rest.empty();) {
+    const std::string file = std::string(take_before(rest, ":")).append("/").append(program);
+    if (::access(file.c_str(), X_OK) == 0) { return true; }
+  }
+  return false;
+}
 
 Result<void> make_private_folders(const std::string& path) { return make_folders(path); }
 

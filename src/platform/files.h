@@ -21,6 +21,9 @@ namespace murmur {
 /// missing, is a folder, may not be read, or has more than `bytes_max` bytes.
 [[nodiscard]] Result<std::string> read_file(const std::string& path, std::size_t bytes_max);
 
+/// Returns whether a folder of PATH has a program with this name.
+[[nodiscard]] bool is_on_path(const std::string& program);
+
 /// Creates a folder and its parents with mode 0700 if they are missing. The error names the path
 /// and the cause.
 [[nodiscard]] Result<void> make_private_folders(const std::string& path);

@@ -143,6 +143,30 @@ function send<Reply>(path: string, body: Blob | FormData, { signal, onProgress }
 export const upload = (name: string, bytes: Blob, options: UploadOptions = {}) =>
   send<Uploaded>(`/murmur/documents?name=${encodeURIComponent(name)}`, bytes, options);
 
+export interface Library {
+  id: string;
+  name: string;
+  files: number;
+}
+
+const libraryPath = (query: Record<string, string>) =>
+  `/murmur/library?${new URLSearchParams(query)}`;
+
+export const listLibraries = async () =>
+  ((await (await request('/murmur/library')).json()) as { data: Library[] }).data;
+
+export async function libraryFiles(name: string) {
+  const response = await request(libraryPath({ name }));
+  return ((await response.json()) as { data: { file: string; stamp: string }[] }).data;
+}
+
+export const addToLibrary = (query: Record<string, string>, bytes: Blob) =>
+  send<unknown>(libraryPath(query), bytes, {});
+
+/** Removes one file, or else the whole library. */
+export const removeFromLibrary = (name: string, file = '') =>
+  request(libraryPath({ name, file }), { method: 'DELETE' });
+
 /** Yields what happens in the cluster, from its state now on. */
 export async function* watch(signal: AbortSignal): AsyncGenerator<ServerEvent> {
   yield* eventsOf(await request('/murmur/events', { signal }));

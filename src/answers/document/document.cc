@@ -145,6 +145,36 @@ const Table* table_at(const Source& source, std::uint32_t byte) {
   return table != source.tables.end() && table->rows.begin <= byte ? &*table : nullptr;
 }
 
+std::vector<std::string> cells_in(std::string_view row, std::uint32_t separator) {
+  const auto sign = static_cast<char>(separator);
+  std::vector<std::string> cells;
+  for (std::size_t at = 0; at <= row.size(); ++at) {
+    std::string cell;
+    const std::size_t begin = std::min(row.find_first_not_of(' ', at), row.size());
+    if (sign != '|' && row.substr(begin).starts_with('"')) {
+      std::size_t end = begin + 1;
+      for (; end < row.size() && (row[end] != '"' || row.substr(end).starts_with("\"\"")); ++end) {
+        cell += row[end];
+        end += row[end] == '"' ? 1U : 0U;
+      }
+      const std::size_t next = std::min(row.find_first_not_of(' ', end + 1), row.size());
+      const bool is_enclosed = end < row.size() && (next == row.size() || row[next] == sign);
+      is_enclosed ? void(at = next) : cell.clear();
+    }
+    for (; at < row.size() && row[at] != sign; ++at) {
+      at += sign == '|' && row.substr(at).starts_with("\\|") ? 1U : 0U;
+      cell += row[at];
+    }
+    cells.emplace_back(trimmed(cell));
+  }
+  return cells;
+}
+
+bool is_table_rule(std::string_view line) {
+  return line.find('|') != line.npos && line.find('-') != line.npos &&
+         line.find_first_not_of("|-:+ \t") == line.npos;
+}
+
 std::vector<Span> units_in(const Source& source, Span stretch) {
   std::vector<Span> units;
   const auto add_sentences = [&](Span prose) {
@@ -190,6 +220,13 @@ std::size_t Collection::file_of(std::uint32_t passage) const {
 
 Range Collection::passages_of_file(std::size_t file) const {
   return {first_passage_[file], first_passage_[file + 1]};
+}
+
+std::uint32_t Collection::passage_at(std::size_t file, std::uint32_t byte) const {
+  const std::vector<Passage>& all = files_[file].document->passages;
+  const auto passage = std::ranges::upper_bound(all.begin(), all.end() - 1, byte, {},
+                                                [](const Passage& it) { return it.span.end; });
+  return first_passage_[file] + static_cast<std::uint32_t>(passage - all.begin());
 }
 
 bool Collection::is_named(std::size_t file, Term term) const {

@@ -13,7 +13,7 @@
 namespace murmur::document {
 
 /// The most that one request may have read, in estimated tokens and in bytes of text.
-inline constexpr std::size_t kTokensMax = 2'500'000;
+inline constexpr std::size_t kTokensMax = 5'000'000;
 inline constexpr std::size_t kTextBytesMax = 64U << 20U;
 
 /// A range of bytes in a text.
@@ -35,7 +35,8 @@ struct Table {
   /// The rows that name its columns; may be empty. Models get them with each excerpt. They may be
   /// those of an earlier table, which this one continues.
   Span header;
-  Span rows;  ///< from the first below the header to the last
+  Span rows;                      ///< from the first below the header to the last
+  std::uint32_t separator = '|';  ///< of its cells; any other one follows the rules of CSV
 };
 
 /// A longer row is cut into several passages.
@@ -59,6 +60,9 @@ struct Source {
   /// Sentences for the user about things in the file that are not in the text: "pages 3 and 4 have
   /// no text".
   std::vector<Sentence> gaps = {};
+  /// The pages, from 1, that are pictures and have not been through text recognition; ascending.
+  std::vector<std::uint32_t> scans = {};
+  std::vector<Span> unsure = {};  ///< words that text recognition was unsure of; ascending
 };
 
 /// A few whole sentences: the unit that is searched.
@@ -86,6 +90,15 @@ struct Posting {
   friend auto operator<=>(const Posting&, const Posting&) = default;
 };
 
+struct Vectors;  // vectors.h
+
+/// A file with pages that still need text recognition.
+struct Scanned {
+  std::shared_ptr<const std::string> bytes;
+  std::vector<std::uint32_t> pages;  ///< from 1
+  bool was_tried = false;            ///< then the first of them is one that went wrong
+};
+
 /// A text that is cut and indexed, regardless of any question.
 struct Document {
   Source source;
@@ -94,6 +107,10 @@ struct Document {
   std::vector<Passage> passages;  ///< in order; only white space lies between them
   std::vector<Part> parts;
   std::vector<Posting> postings;  ///< sorted
+  /// The node that holds the document fills these as time passes, so no run reads them. Null: it
+  /// gets none.
+  std::shared_ptr<Vectors> vectors = nullptr;
+  std::shared_ptr<const Scanned> scanned = nullptr;  ///< likewise only for the node
 };
 using DocumentPtr = std::shared_ptr<const Document>;
 
@@ -108,6 +125,8 @@ struct Named {
   /// It came with the question, and others came before.
   bool is_new = false;
   Sentence place = {};  ///< such as "page 17", if the document is only that much of the file
+  /// For each passage, how close its meaning is to the question (vectors.h). May be null.
+  std::shared_ptr<const std::vector<float>> closeness = nullptr;
 };
 
 /// Consecutive passages or parts of a collection, by their numbers.
@@ -139,6 +158,8 @@ class Collection {
   /// Returns the index of the file that has this passage.
   [[nodiscard]] std::size_t file_of(std::uint32_t passage) const;
   [[nodiscard]] Range passages_of_file(std::size_t file) const;
+  /// Returns the file's first passage that ends after this byte, or else its last one.
+  [[nodiscard]] std::uint32_t passage_at(std::size_t file, std::uint32_t byte) const;
   /// Returns whether the file's name has this term. The name of a single file tells nothing.
   [[nodiscard]] bool is_named(std::size_t file, Term term) const;
   [[nodiscard]] const Source& source_of(std::uint32_t passage) const;
@@ -170,6 +191,11 @@ class Collection {
 
 /// Returns the table that has this byte below its header, or null.
 [[nodiscard]] const Table* table_at(const Source& source, std::uint32_t byte);
+/// Returns the cells in a row of a table, without quotes and escapes.
+[[nodiscard]] std::vector<std::string> cells_in(std::string_view row, std::uint32_t separator);
+/// Returns whether a line is like "|---|:--:|".
+[[nodiscard]] bool is_table_rule(std::string_view line);
+
 /// Returns the pieces that belong together in a stretch of text: sentences, and rows of tables.
 [[nodiscard]] std::vector<Span> units_in(const Source& source, Span stretch);
 

@@ -236,6 +236,11 @@ std::vector<Named> slices_of(const std::vector<Named>& files,
     slices.push_back({files[stretch.file].name,
                       std::make_shared<const Document>(slice(whole, passages)), false,
                       stretch.name});
+    if (const auto& all = files[stretch.file].closeness;
+        all && all->size() == whole.passages.size()) {
+      slices.back().closeness = std::make_shared<const std::vector<float>>(
+          all->begin() + passages.first, all->begin() + passages.end);
+    }
   }
   return slices;
 }

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 #include <cmath>
+
+#include <functional>
+#include <iterator>
 #include <utility>
 
 #include "answers/document/words.h"
@@ -10,6 +13,13 @@
 
 namespace murmur::document {
 namespace {
+
+/// The passage with the closest meaning counts this much beside the best one by its words.
+constexpr double kMeaningWeight = 0.8;
+/// The few words that two languages share say little.
+constexpr double kForeignWordsWeight = 0.3;
+/// So many passages at most stand out by their meaning.
+constexpr std::size_t kClosePassages = 40;
 
 // BM25's k1 and b. Passages are of similar length, so length counts less than usual.
 constexpr double kSaturation = 1.2;
@@ -37,8 +47,10 @@ constexpr std::size_t kCompleteTermsMin = 4;  // fewer stand together by chance
 /// Calls `take(passage, times)` for each passage that has the term, in order. A file's name counts
 /// as a part of each of its passages.
 template <class Take>
-void each_passage_with(const Collection& collection, Term term, const Take& take) {
-  for (std::size_t file = 0; file < collection.files().size(); ++file) {
+void each_passage_with(const Collection& collection, Term term, const Take& take,
+                       const std::function<bool()>& is_enough = nullptr) {
+  for (std::size_t file = 0; file < collection.files().size() && !(is_enough && is_enough());
+       ++file) {
     const std::vector<Posting>& postings = collection.files()[file].document->postings;
     const Range all = collection.passages_of_file(file);
     auto next = std::ranges::lower_bound(postings, term, {}, &Posting::term);
@@ -54,12 +66,6 @@ void each_passage_with(const Collection& collection, Term term, const Take& take
     }
     while (next != postings.end() && next->term == term) { take_next(next->passage, 0); }
   }
-}
-
-std::vector<std::uint32_t> passages_with(const Collection& collection, Term term) {
-  std::vector<std::uint32_t> passages;
-  each_passage_with(collection, term, [&](std::uint32_t it, double) { passages.push_back(it); });
-  return passages;
 }
 
 double rarity_of(const Collection& collection, std::size_t passages) {
@@ -103,13 +109,48 @@ std::vector<double> bm25(const Collection& collection, const Query& query) {
   return scores;
 }
 
+/// Returns for each passage how far its meaning stands out: 1 for the closest, 0 for the usual one
+/// and for one without a vector. Empty if there are no vectors.
+std::vector<double> meaning_scores(const Collection& collection) {
+  std::vector<double> scores(collection.passages(), NAN);
+  std::vector<float> known;
+  for (std::size_t file = 0; file < collection.files().size(); ++file) {
+    const auto& closeness = collection.files()[file].closeness;
+    const Range all = collection.passages_of_file(file);
+    if (!closeness || closeness->size() != all.end - all.first) { continue; }
+    std::ranges::copy(*closeness, scores.begin() + all.first);
+    std::ranges::copy_if(*closeness, std::back_inserter(known),
+                         [](float it) { return !std::isnan(it); });
+  }
+  if (known.size() < 2) { return {}; }
+  // Each model has its own scale.
+  const auto usual =
+      known.begin() + static_cast<std::ptrdiff_t>(std::min(known.size() / 2, kClosePassages));
+  std::ranges::nth_element(known, usual, std::ranges::greater());
+  const double span = std::ranges::max(known) - *usual + 1e-6;
+  for (double& score : scores) { score = score > *usual ? (score - *usual) / span : 0; }
+  return scores;
+}
+
+/// Joins the meaning to the scores of the words.
+void add_meaning(const Collection& collection, const Query& query, std::vector<double>& scores) {
+  const std::vector<double> meaning = meaning_scores(collection);
+  if (meaning.empty()) { return; }
+
+  const double words =
+      (query.is_foreign ? kForeignWordsWeight : 1) / (std::ranges::max(scores) + 1e-9);
+  for (std::size_t i = 0; i < scores.size(); ++i) {
+    scores[i] = (words * scores[i]) + (kMeaningWeight * meaning[i]);
+  }
+}
+
 /// If a sentence has every word of the query that the documents have at all, passages without such
 /// a sentence are near misses. In a list of similar entries, a small model would mix them up.
 void prefer_complete_matches(const Collection& collection, const Query& query,
                              std::vector<Hit>& hits) {
   std::vector<Term> known;
   for (const auto& term : query.terms()) {
-    if (term.second > kAsideWeight && !passages_with(collection, term.first).empty()) {
+    if (term.second > kAsideWeight && !passages_with(collection, term.first, 0).empty()) {
       known.push_back(term.first);
     }
   }
@@ -184,7 +225,7 @@ void add_links(const Collection& collection, Hit from, bool names, const Query& 
   const std::set<Term> terms(listed.begin(), listed.end());
   for (const Term term : terms) {
     if (query.terms().contains(term)) { continue; }
-    const std::vector<std::uint32_t> others = passages_with(collection, term);
+    const std::vector<std::uint32_t> others = passages_with(collection, term, kNamePassagesMax);
     if (others.size() > kNamePassagesMax) { continue; }
     for (const std::uint32_t other : others) {
       if (other == from.passage) { continue; }
@@ -197,6 +238,15 @@ void add_links(const Collection& collection, Hit from, bool names, const Query& 
 }
 
 }  // namespace
+
+std::vector<std::uint32_t> passages_with(const Collection& collection, Term term,
+                                         std::size_t most) {
+  std::vector<std::uint32_t> passages;
+  each_passage_with(
+      collection, term, [&](std::uint32_t it, double) { passages.push_back(it); },
+      [&] { return passages.size() > most; });
+  return passages;
+}
 
 Query& Query::add(std::string_view text, double weight) {
   const std::size_t most = terms_.size() + kQueryTermsMax;
@@ -215,14 +265,17 @@ double rarity(const Collection& collection, Term term) {
 
 std::vector<Hit> search(const Collection& collection, const Query& query, std::size_t count,
                         const std::set<std::uint32_t>& seen) {
-  const std::vector<double> scores = bm25(collection, query);
+  std::vector<double> scores = bm25(collection, query);
+  add_meaning(collection, query, scores);
+
   std::vector<Hit> hits;
   for (std::size_t file = 0; file < collection.files().size(); ++file) {
     const Range all = collection.passages_of_file(file);
     const double opening = std::min(kOpeningPassages, (all.end - all.first) / 4.0);
     for (std::uint32_t i = all.first; i < all.end; ++i) {
       if (seen.contains(i)) { continue; }
-      hits.push_back({i, scores[i] * (2 - std::min(1.0, (i - all.first) / opening))});
+      hits.push_back(
+          {i, scores[i] * (query.is_foreign ? 1 : 2 - std::min(1.0, (i - all.first) / opening))});
     }
   }
   const bool has_new = prefer_new_files(collection, hits);
@@ -231,7 +284,7 @@ std::vector<Hit> search(const Collection& collection, const Query& query, std::s
     return std::pair(-a.score, a.passage) < std::pair(-b.score, b.passage);
   });
   hits.erase(last, hits.end());
-  if (!has_new) { prefer_complete_matches(collection, query, hits); }
+  if (!has_new && !query.is_foreign) { prefer_complete_matches(collection, query, hits); }
   const double best = hits.empty() ? 0 : hits.front().score;
   for (Hit& hit : hits) { hit.score = best > 0 ? hit.score / best : 0; }
   return hits;
@@ -266,7 +319,7 @@ double share_known(const Collection& collection, std::string_view text) {
   double known = 0;
   const Query query = Query().add(text);
   for (const auto& [term, weight] : query.terms()) {
-    const std::size_t with = passages_with(collection, term).size();
+    const std::size_t with = passages_with(collection, term, SIZE_MAX).size();
     all += rarity_of(collection, with);
     known += with > 0 ? rarity_of(collection, with) : 0;
   }

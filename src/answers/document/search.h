@@ -22,6 +22,8 @@ class Query {
   Query& add(std::string_view text, double weight = 1);
   [[nodiscard]] const std::map<Term, double>& terms() const { return terms_; }
 
+  bool is_foreign = false;  ///< it is in another language than the documents, which have vectors
+
  private:
   std::map<Term, double> terms_;
 };
@@ -31,10 +33,15 @@ struct Hit {
   double score = 0;  ///< >= 0; the best of a search has 1, unless nothing matches
 };
 
+/// Returns the passages that have a term. It stops after the file with which they exceed `most`.
+[[nodiscard]] std::vector<std::uint32_t> passages_with(const Collection& collection, Term term,
+                                                       std::size_t most);
+
 /// Returns how much a term tells, by the number of passages that have it (BM25's IDF); > 0.
 [[nodiscard]] double rarity(const Collection& collection, Term term);
 
-/// Returns the best `count` passages that are not in `seen`, the best first, by BM25. Words of a
+/// Returns the best `count` passages that are not in `seen`, the best first, by BM25 and by
+/// Named::closeness. Words of a
 /// neighbour in the same paragraph count a little, and the opening of a file counts more. Passages
 /// that match nothing follow in their order.
 [[nodiscard]] std::vector<Hit> search(const Collection& collection, const Query& query,

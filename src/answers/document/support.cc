@@ -56,6 +56,15 @@ double weight_in(const Sentence& sentence, const Weights& weights) {
 
 }  // namespace
 
+std::multiset<std::string> digit_runs_in(std::string_view text) {
+  std::multiset<std::string> runs;
+  while (text.find_first_of("123456789") != text.npos) {
+    text.remove_prefix(text.find_first_of("123456789"));
+    text.remove_prefix(runs.emplace(text.substr(0, text.find_first_not_of("0123456789")))->size());
+  }
+  return runs;
+}
+
 std::vector<Quote> support_for(const Collection& collection, std::span<const Range> passages,
                                std::string_view question, std::string_view answer,
                                std::size_t count) {

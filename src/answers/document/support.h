@@ -29,6 +29,10 @@ struct Quote {
                                              std::string_view question, std::string_view answer,
                                              std::size_t count);
 
+/// Returns the runs of digits without zeros at their start, so that "1,050.5" and "1.050,5" give
+/// the same.
+[[nodiscard]] std::multiset<std::string> digit_runs_in(std::string_view text);
+
 /// The words of a text, for checking that claims were copied from it.
 class Wording {
  public:

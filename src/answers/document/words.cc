@@ -136,6 +136,17 @@ bool ends_with_initial(std::string_view sentence) {
 
 }  // namespace
 
+bool begins_with_day(std::string_view text) {
+  const std::size_t digits = text.find_first_not_of("0123456789");
+  if (digits == 0 || digits > 2 || !text.substr(digits).starts_with(". ")) { return false; }
+  const std::string_view word =
+      text.substr(digits + 2, text.find_first_of(" .,\n", digits + 2) - digits - 2);
+  constexpr auto kMonths = std::to_array<std::string_view>(
+      {"Januar", "Jänner", "Februar", "März", "April", "Mai", "Juni", "Juli", "August", "September",
+       "Oktober", "November", "Dezember"});
+  return std::ranges::count(kMonths, word) > 0;
+}
+
 std::vector<Span> sentences_in(std::string_view text) {
   // ICU ends a sentence at each line break, but text is often wrapped.
   std::string unwrapped(text);
@@ -156,7 +167,8 @@ std::vector<Span> sentences_in(std::string_view text) {
     if (span.begin == span.end) { return; }
     const bool goes_on = !sentences.empty() && sentences.back().end + 1 == span.begin &&
                          unwrapped[span.begin - 1] == ' ' &&
-                         ends_with_initial(sentences.back().in(text));
+                         (ends_with_initial(sentences.back().in(text)) ||
+                          (span.begin >= 3 && begins_with_day(text.substr(span.begin - 3))));
     if (!goes_on) { sentences.push_back(span); }
     sentences.back().end = span.end;
   });

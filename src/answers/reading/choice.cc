@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "answers/reading/computing.h"
 #include "answers/reading/conclusion.h"
 #include "answers/reading/inquiry.h"
 #include "answers/reading/prompts.h"
@@ -19,15 +20,19 @@ namespace {
 // A model names the kind of a request in one token, so the request may be in any language.
 constexpr std::string_view kKindInstruction =
     "Name the function that handles a request about a document: answer, summarize, list_all, "
-    "count_mentions or top_words.";
-constexpr std::array<std::pair<std::string_view, std::string_view>, 9> kKindExamples{{
+    "count_mentions, top_words, translate or rewrite.";
+constexpr std::array<std::pair<std::string_view, std::string_view>, 13> kKindExamples{{
     {"Who signed the lease?", "answer"},
     {"Worum geht es?", "summarize"},
     {"how many rooms does the hotel have", "answer"},
     {"How often is Rome mentioned?", "count_mentions"},
+    {"Put this into Spanish", "translate"},
     {"列出所有日期", "list_all"},
     {"这座桥有多少米长？", "answer"},
+    {"Korrigiere die Fehler im Text", "rewrite"},
     {"Which words occur most often?", "top_words"},
+    {"Write a reply to this letter", "answer"},
+    {"Make it sound more polite", "rewrite"},
     {"What are the codes for Anna and Ben?", "answer"},
     {"Which products are named?", "list_all"},
 }};
@@ -56,10 +61,14 @@ struct Guess {
 /// Returns the most probable kind other than Fact.
 Guess guess_of(const TaskState& reply) {
   const double summary = std::max(odds_of(reply, "summarize"), odds_of(reply, "summary"));
+  const double translation = odds_of(reply, "translate");
+  const double rewriting = odds_of(reply, "rewrite");
   return std::max(
       {Guess{Request::Summary, summary}, Guess{Request::List, odds_of(reply, "list_all")},
        Guess{Request::Mentions, odds_of(reply, "count_mentions")},
-       Guess{Request::Words, odds_of(reply, "top_words")}},
+       Guess{Request::Words, odds_of(reply, "top_words")},
+       Guess{translation > rewriting ? Request::Translation : Request::Rewriting,
+             translation + rewriting}},
       [](Guess a, Guess b) { return a.odds < b.odds; });
 }
 
@@ -74,7 +83,24 @@ class Choosing final : public Machine {
     }
     if (kind_.waits(*inquiry_, run, orders)) { return; }
     if (!kind_.has_reply() && !was_too_long(kind_.reply())) { return orders.end(kind_.failure()); }
-    orders.hand_over(way_for(guess_of(kind_.reply())));
+    Guess guess = guess_of(kind_.reply());
+    const bool is_likely = guess.odds >= kTuning.reading.kind_likely;
+    if (guess.request == Request::Translation || guess.request == Request::Rewriting) {
+      if (is_likely && !run.plan.formed) {
+        return orders.hand_over(rewrite(inquiry_, guess.request == Request::Translation));
+      }
+      guess = {};
+    }
+    // "How many orders" looks like a count of mentions, and "the top three" like one of words.
+    const bool counts_phrase =
+        guess.request == Request::Mentions && !quoted_in(inquiry_->question()).empty();
+    const bool has_tables = std::ranges::any_of(
+        inquiry_->collection().files(),
+        [](const document::Named& it) { return !it.document->source.tables.empty(); });
+    if (reads_all_ || counts_phrase || !has_tables) { return orders.hand_over(way_for(guess)); }
+    const bool is_doubted =
+        is_likely && (guess.request == Request::Summary || guess.request == Request::Words);
+    orders.hand_over(compute(inquiry_, is_doubted, way_for(guess)));
   }
 
  private:
@@ -96,6 +122,11 @@ class Choosing final : public Machine {
       return read_all(inquiry_, has_schema && request == Request::Fact ? Request::List : request);
     }
     const bool fits = collection.tokens() <= inquiry_->room();
+    // A list about a code begins where that stands, and goes on by the links from there.
+    if (request == Request::List && !has_schema && !fits &&
+        inquiry_->names_code(tuning.code_passages)) {
+      return look_up(inquiry_, false, read_all(inquiry_, request));
+    }
     if (is_likely || has_schema) {
       const Request wanted = request == Request::Fact ? Request::List : request;
       return fits ? whole_for(wanted) : read_all(inquiry_, wanted);

@@ -15,7 +15,7 @@ namespace murmur::moa {
 [[nodiscard]] std::unique_ptr<Machine> read_documents();
 
 /// The kinds of request.
-enum class Request { Fact, Summary, List, Mentions, Words };
+enum class Request { Fact, Summary, List, Mentions, Words, Translation, Rewriting };
 
 /// Finds the kind of the request and goes on with its way. With `reads_all` that is never a
 /// look-up, and even a short document is shared among the members.
@@ -36,6 +36,12 @@ enum class Request { Fact, Summary, List, Mentions, Words };
 /// Has code count Mentions or Words. Unless it `is_sure` that the request is about mentions, it
 /// counts only a phrase that is quoted or that labels lines, and else looks the answer up.
 [[nodiscard]] std::unique_ptr<Machine> count(InquiryPtr inquiry, Request request, bool is_sure);
+
+/// Has the members translate, correct or rewrite all text, piece by piece.
+[[nodiscard]] std::unique_ptr<Machine> rewrite(InquiryPtr inquiry, bool translates);
+
+/// Returns the text between the first pair of quotation marks, or an empty one.
+[[nodiscard]] std::string_view quoted_in(std::string_view question);
 
 /// Returns all passages, one range for each file.
 [[nodiscard]] std::vector<document::Range> everything_in(const document::Collection& collection);

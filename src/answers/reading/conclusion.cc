@@ -39,7 +39,35 @@ Citation citation_of(const document::Collection& collection, document::Quote quo
 void cite(Inquiry& inquiry, std::span<const document::Quote> quotes) {
   for (const document::Quote quote : quotes) {
     inquiry.report.citations.push_back(citation_of(inquiry.collection(), quote));
+    const document::Source& source = inquiry.collection().source_of(quote.passage);
+    std::vector<Sentence> words;
+    for (const document::Span word : source.unsure) {
+      if (word.end > quote.span.begin && word.begin < quote.span.end) {
+        words.emplace_back("“" + std::string(word.in(source.text)) + "”");
+      }
+    }
+    inquiry.report.citations.back().is_unsure = !words.empty();
+    if (!words.empty()) { inquiry.note(say("quotation_unsure", words)); }
   }
+}
+
+/// Returns whether an answer from passages with a table has a number that neither they nor the
+/// question have. Single digits may number a list.
+bool has_own_figure(const Inquiry& inquiry, std::span<const document::Range> read,
+                    std::string_view answer) {
+  const document::Collection& collection = inquiry.collection();
+  const bool has_table = std::ranges::any_of(read, [&](document::Range range) {
+    const std::vector<document::Span>& rows = collection.source_of(range.first).rows;
+    const auto row = std::ranges::upper_bound(rows, collection.at(range.first).span.begin, {},
+                                              &document::Span::end);
+    return row != rows.end() && row->begin < collection.at(range.end - 1).span.end;
+  });
+  if (!has_table) { return false; }
+  const std::multiset<std::string> known =
+      document::digit_runs_in(excerpt_of(collection, read) + inquiry.question());
+  return std::ranges::any_of(document::digit_runs_in(answer), [&](const std::string& it) {
+    return it.size() > 1 && !known.contains(it);
+  });
 }
 
 class Concluding final : public Machine {
@@ -72,7 +100,7 @@ class Concluding final : public Machine {
 
  private:
   void start(const RunView& run, Orders& orders) {
-    prompt::Sampling sampling = run.sampling;
+    prompt::Sampling sampling = conclusion_.is_fact ? run.likeliest(run.sampling) : run.sampling;
     sampling.truncates = false;  // the oldest turn may hold the text
     if (!conclusion_.reads.empty()) {
       orders.expect(inquiry_->collection().parts(), inquiry_->time_to_read(conclusion_.reads));
@@ -97,6 +125,9 @@ class Concluding final : public Machine {
     }
     cite(*inquiry_, document::support_for(collection, conclusion_.sources, inquiry_->question(),
                                           text, conclusion_.citations_max));
+    if (conclusion_.citations_max > 0 && has_own_figure(*inquiry_, conclusion_.sources, text)) {
+      inquiry_->note(say("number_not_computed"));
+    }
     if (std::optional<Supervision>& supervisor = inquiry_->report.supervisor) {
       supervisor->usage.prompt_tokens += writer.usage.prompt_tokens;
       supervisor->usage.completion_tokens += writer.usage.completion_tokens;

@@ -23,6 +23,7 @@ struct Conclusion {
   std::vector<document::Range> sources;
   Sentence reason;  ///< for the trace
   std::size_t citations_max = 3;
+  bool is_fact = false;  ///< it is written at temperature 0, unless the client has set one
   /// Returns the machine that goes on if the context is too small, after Inquiry::tighten().
   std::function<std::unique_ptr<Machine>()> if_too_long = nullptr;
 };

@@ -24,20 +24,6 @@ constexpr std::size_t kUsualTopWords = 10;
 constexpr std::size_t kTopWordsMax = 200;
 constexpr std::uint32_t kPhraseTokens = 16;
 
-/// Returns the text between the first pair of quotation marks, or an empty one.
-std::string_view quoted_in(std::string_view question) {
-  constexpr std::array<std::pair<std::string_view, std::string_view>, 6> kMarks{
-      {{"\"", "\""}, {"„", "“"}, {"“", "”"}, {"«", "»"}, {"「", "」"}, {" '", "'"}}};
-  for (const auto& [opening, closing] : kMarks) {
-    const std::size_t begin = question.find(opening);
-    if (begin == std::string_view::npos) { continue; }
-    const std::string_view rest = question.substr(begin + opening.size());
-    const std::size_t end = rest.find(closing);
-    if (end != std::string_view::npos) { return trimmed(rest.substr(0, end)); }
-  }
-  return {};
-}
-
 Task naming_phrase(std::string_view question) {
   using enum prompt::Role;
   return task_for({{System, "Copy the word or name that the question wants counted."},
@@ -129,6 +115,19 @@ class Counting final : public Machine {
 };
 
 }  // namespace
+
+std::string_view quoted_in(std::string_view question) {
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 6> kMarks{
+      {{"\"", "\""}, {"„", "“"}, {"“", "”"}, {"«", "»"}, {"「", "」"}, {" '", "'"}}};
+  for (const auto& [opening, closing] : kMarks) {
+    const std::size_t begin = question.find(opening);
+    if (begin == std::string_view::npos) { continue; }
+    const std::string_view rest = question.substr(begin + opening.size());
+    const std::size_t end = rest.find(closing);
+    if (end != std::string_view::npos) { return trimmed(rest.substr(0, end)); }
+  }
+  return {};
+}
 
 std::unique_ptr<Machine> count(InquiryPtr inquiry, Request request, bool is_sure) {
   return std::make_unique<Counting>(std::move(inquiry), request, is_sure);

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <utility>
 
+#include "answers/document/language.h"
 #include "answers/document/words.h"
 #include "answers/helpers/candidates.h"
 #include "answers/prompt/token_estimate.h"
@@ -82,17 +83,35 @@ std::string Inquiry::last_question() {
          final_question(question_);
 }
 
-std::string Inquiry::request() const {
+std::string_view Inquiry::question_before() const {
   const auto before = std::find_if(earlier_.rbegin(), earlier_.rend(), is_question);
-  if (before == earlier_.rend() || document::words_in(question_).size() > kFewWords) {
-    return question_;
+  const bool continues =
+      before != earlier_.rend() && document::words_in(question_).size() <= kFewWords;
+  return continues ? utf8_prefix(before->content, kRecalledBytes) : "";
+}
+
+std::string Inquiry::request() const {
+  const std::string_view before = question_before();
+  return before.empty() ? question_ : question_ + " (Asked before: " + std::string(before) + ")";
+}
+
+bool Inquiry::is_foreign() const {
+  constexpr std::size_t kFilesSampled = 8;
+  const std::span<const document::Named> files = collection_.files();
+  if (std::ranges::none_of(files,
+                           [](const document::Named& it) { return it.closeness != nullptr; })) {
+    return false;
   }
-  return question_ +
-         " (Asked before: " + std::string(utf8_prefix(before->content, kRecalledBytes)) + ")";
+  const std::string_view asked = document::language_of(question_);
+  for (std::size_t i = 0; i < files.size(); i += 1 + (files.size() / kFilesSampled)) {
+    if (document::language_of(files[i].document->source.text, asked) == asked) { return false; }
+  }
+  return share_known(collection_, question_) < kTuning.reading.known_neutral;
 }
 
 document::Query Inquiry::query() const {
   document::Query query;
+  query.is_foreign = is_foreign();
   // The first line of a long message may stand in both its question and its document.
   const std::string_view opening = collection_.text_of(0);
   const std::string_view first_line = std::string_view(question_).substr(0, question_.find('\n'));
@@ -107,16 +126,25 @@ document::Query Inquiry::query() const {
   return query;
 }
 
+bool Inquiry::names_code(std::size_t passages_max) const {
+  return std::ranges::any_of(document::atoms_in(question_), [&](document::Span at) {
+    const std::string_view word = at.in(question_);
+    if (word.size() < kCodeBytesMin || word.find_first_of("0123456789") == word.npos) {
+      return false;
+    }
+    return std::ranges::all_of(document::terms_in(word), [&](document::Term term) {
+      const std::size_t count = passages_with(collection_, term, passages_max).size();
+      return count > 0 && count <= passages_max;
+    });
+  });
+}
+
 double Inquiry::words_known() const {
   const Tuning::Reading& tuning = kTuning.reading;
-  if (request() != question_) { return tuning.known_neutral; }  // its own words say too little
+  // The words of a follow-up say too little, and those of another language nothing.
+  if (request() != question_ || is_foreign()) { return tuning.known_neutral; }
   // A long number or a code does not stand in both by chance, whatever the other words are.
-  const bool shares_code =
-      std::ranges::any_of(document::atoms_in(question_), [&](document::Span at) {
-        const std::string_view word = at.in(question_);
-        return word.size() >= kCodeBytesMin && word.find_first_of("0123456789") != word.npos &&
-               share_known(collection_, word) == 1;
-      });
+  const bool shares_code = names_code();
   const double trust = static_cast<double>(collection_.tokens()) / tuning.known_tokens;
   const double known =
       std::lerp(tuning.known_neutral, share_known(collection_, question_), std::min(trust, 1.0));
@@ -232,12 +260,23 @@ ReadingReport ReadingLedger::complete(ReadingReport report) const {
       report.tokens_read += is_read_[i] ? collection_.at(i).tokens : 0;
     }
   }
+  // Of a library, the gaps of the cited files are named, and the others counted.
+  constexpr std::size_t kGapsNamed = 20;
+  std::size_t named = 0;
+  std::size_t unnamed = 0;
   for (const document::Named& file : documents_->files) {
     for (const Sentence& gap : file.document->source.gaps) {
-      Sentence note = say("about", file.name, gap);
-      if (std::ranges::count(report.notes, note) == 0) { report.notes.push_back(std::move(note)); }
+      if (named >= kGapsNamed &&
+          std::ranges::count(report.citations, file.name, &Citation::file) == 0) {
+        ++unnamed;
+      } else if (Sentence note = say("about", file.name, gap);
+                 std::ranges::count(report.notes, note) == 0) {
+        report.notes.push_back(std::move(note));
+        ++named;
+      }
     }
   }
+  if (unnamed > 0) { report.notes.push_back(say("more_gaps", unnamed)); }
   return report;
 }
 

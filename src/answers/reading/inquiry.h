@@ -33,6 +33,8 @@ class Inquiry {
   /// Returns the question for those who lack the conversation. One of very few words, such as "List
   /// them all", comes with the question before it.
   [[nodiscard]] std::string request() const;
+  /// Returns that earlier question, or an empty text.
+  [[nodiscard]] std::string_view question_before() const;
   /// Returns the question for the answer that the client will see, after Documents::opening.
   [[nodiscard]] std::string last_question();
   /// Returns the question's terms and, with less weight, those of the exchange before it.
@@ -41,6 +43,9 @@ class Inquiry {
   /// Returns the share of the question's words that the documents have. A short text lacks even
   /// common words, so its share is drawn towards the neutral one.
   [[nodiscard]] double words_known() const;
+  /// Returns whether the question has a long number or a code that stands in at most so many
+  /// passages, but in one.
+  [[nodiscard]] bool names_code(std::size_t passages_max = SIZE_MAX) const;
 
   /// Returns the member that leads and writes the answer: the strongest that has not failed.
   [[nodiscard]] const Member& leader() const { return leaders_.front(); }
@@ -66,6 +71,9 @@ class Inquiry {
   ReadingReport report;
 
  private:
+  /// Returns whether only its meaning ties the question to the documents.
+  [[nodiscard]] bool is_foreign() const;
+
   std::shared_ptr<const Documents> documents_;
   document::Collection collection_;
   std::string question_;

@@ -24,7 +24,8 @@ struct Aptitude {
   /// It also understands a request in another language, and lists nothing if there is nothing. No
   /// model reads a list again, so each mistake would reach the client.
   std::optional<bool> lists;
-  Instant rests_until = {};  ///< it let a probe's time pass, and gets no other until then
+  std::optional<bool> queries;  ///< it writes queries on a table
+  Instant rests_until = {};     ///< it let a probe's time pass, and gets no other until then
 };
 
 /// All that a node keeps from one question about documents to the next. It holds no text.

@@ -171,6 +171,13 @@ Job answering(std::string_view question) {
   return {final_question(question), kExtractTokens};
 }
 
+Job judging_own_reply() {
+  return {
+      "Did your reply state the answer? If it said that the text lacks it, that is a No. Reply Yes "
+      "or No.",
+      1, odds_form()};
+}
+
 Job searching(std::string_view question) {
   constexpr std::uint32_t kSearchTokens = 20;
   return {about(question,

@@ -57,6 +57,8 @@ bool make_plain(Task& task);
 [[nodiscard]] Job noting(std::string_view request);
 /// Asks for a short answer from the text.
 [[nodiscard]] Job answering(std::string_view question);
+/// Follows the reply to that, and asks in one token whether it gave an answer.
+[[nodiscard]] Job judging_own_reply();
 /// Asks what has to be searched for next.
 [[nodiscard]] Job searching(std::string_view question);
 

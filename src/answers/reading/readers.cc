@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "answers/helpers/layer.h"
+#include "answers/reading/computing.h"
 #include "answers/reading/prompts.h"
 #include "answers/tuning.h"
 #include "base/say.h"
@@ -49,6 +50,7 @@ bool extracts_by(const TaskState& reply) {
 
 /// Returns nothing if the model has not been probed for this.
 std::optional<bool> is_able(const Aptitude& aptitude, Craft craft) {
+  if (craft == Craft::Query) { return aptitude.queries; }
   if (craft != Craft::Judge) { return craft == Craft::Note ? aptitude.notes : aptitude.lists; }
   return aptitude.judging ? std::optional(aptitude.judging->is_able) : std::nullopt;
 }
@@ -56,13 +58,14 @@ std::optional<bool> is_able(const Aptitude& aptitude, Craft craft) {
 }  // namespace
 
 void Readers::start(const Member& member, Orders& orders) {
-  const auto ask = [&](std::string_view text, const Job& job) {
-    Task task = task_on(text, job);
+  const auto start = [&](Task task) {
     task.member = member;
     task.purpose = Purpose::Probe;
     task.due = *ends_at_;
     probes_[member.model].push_back(orders.start(std::move(task)));
   };
+  if (craft_ == Craft::Query) { return void(std::ranges::for_each(query_probes(), start)); }
+  const auto ask = [&](std::string_view text, const Job& job) { start(task_on(text, job)); };
   const auto ask_for_list = [&](std::string_view text, std::string_view request) {
     Job job = listing(request, "");
     job.tokens_max = kTuning.reading.probe_tokens;
@@ -107,6 +110,7 @@ bool Readers::waits(const RunView& run, Orders& orders, const std::string& exemp
     Aptitude aptitude = memory.aptitude_of(model);
     if (is_complete && craft_ == Craft::Judge) { aptitude.judging = judging_by(replies); }
     if (is_complete && craft_ == Craft::Note) { aptitude.notes = extracts_by(*replies[0]); }
+    if (is_complete && craft_ == Craft::Query) { aptitude.queries = writes_queries(replies); }
     if (is_complete && craft_ == Craft::List) {
       aptitude.lists = extracts_by(*replies[0]) && extracts_by(*replies[1]) &&
                        items_of(replies[2]->text).empty();

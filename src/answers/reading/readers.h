@@ -16,7 +16,7 @@
 namespace murmur::moa {
 
 /// The things that a model may do for others.
-enum class Craft { Judge, Note, List };
+enum class Craft { Judge, Note, List, Query };
 
 /// Finds the members that can do a job. A model that the node does not know yet gets a few short
 /// texts with planted answers; the node remembers how it did.

@@ -25,6 +25,12 @@ struct Citation {
   std::string quote;
   std::string before;  ///< the text directly before and after it, for showing the passage
   std::string after;
+  bool is_unsure = false;  ///< text recognition was unsure of a word in the quotation
+};
+
+/// A line in the result of a calculation. Numbers have a point and no unit; dates are ISO 8601.
+struct ResultLine {
+  std::vector<std::string> cells;
 };
 
 /// The work of one node.
@@ -43,7 +49,8 @@ struct Supervision {
 
 /// Comes once, directly before the end of an answer.
 struct ReadingReport {
-  std::string way;    ///< "whole", "lookup", "read-all", "count", "minions" or "minion"
+  /// "whole", "lookup", "read-all", "count", "table", "rewrite", "minions" or "minion"
+  std::string way;
   bool found = true;  ///< false: the answer says that it was not found
   /// If nothing was found, these are the passages that came closest.
   std::vector<Citation> citations;
@@ -57,6 +64,8 @@ struct ReadingReport {
   std::optional<Supervision> supervisor;
   std::vector<Sentence> notes;  ///< for the user: gaps in a file, a member left out
   Sentence opening = {};        ///< the first line of the answer if code wrote that; else empty
+  std::vector<ResultLine> result = {};  ///< of a calculation on a table
+  std::string embedder = {};            ///< the model that searched by meaning; empty: none did
 };
 
 /// Comes whenever a node begins or ends some parts, if the client watches (TraceLevel::Stream).
@@ -76,7 +85,7 @@ using ReadingNews = std::variant<ReadingProgress, ReadingReport>;
 /// The documents that a question is about, and the client's wishes for reading them. The run's
 /// conversation does not contain their text.
 struct Documents {
-  /// At least one, each with a passage; at most document::kTokensMax in all.
+  /// At least one, each with a passage.
   std::vector<document::Named> files;
   bool stay_here = false;  ///< no other node gets any of it
   /// The member that leads `minions` and `minion`, by name. Empty: the strongest.

@@ -150,6 +150,9 @@ class Orders {
   RankingPtr rank(std::string query, std::vector<std::string> texts);
   /// Tells a client that watches that so many further parts will be read, in about this time.
   void expect(std::uint32_t parts, std::optional<Duration> time) { expected_ = {parts, time}; }
+  /// Sends the client the next piece of an answer that no single task writes.
+  void show(std::string_view text) { shown_ += text; }
+
   /// Asks for a step at this time, unless another step comes first. The earliest time counts.
   void wake_at(Instant at);
   /// Lets another machine go on with the run. Open tasks stay open.
@@ -169,6 +172,7 @@ class Orders {
   Instant wake_ = Instant::never();
   std::unique_ptr<Machine> successor_;
   std::optional<Ending> ending_;
+  std::string shown_;
   std::shared_ptr<Ranking> ranking_;
   std::optional<std::pair<std::uint32_t, std::optional<Duration>>> expected_;
 };

@@ -3,6 +3,7 @@
 #include <set>
 #include <utility>
 
+#include "answers/document/support.h"
 #include "answers/reading/choice.h"
 #include "answers/reading/conclusion.h"
 #include "answers/reading/inquiry.h"
@@ -131,6 +132,38 @@ class LookingUp final : public Machine {
       if (known_ >= kTuning.reading.words_known) { best_->support = kTuning.reading.settled; }
       return finish(run, orders);
     }
+    if (known_ < kTuning.reading.words_known) { return go_on(&LookingUp::going_further); }
+    Job draft = answering(inquiry_->question());
+    draft.tokens_max = kTuning.reading.draft_tokens;
+    consult(draft, false, orders);
+    return go_on(&LookingUp::drafting);
+  }
+
+  /// A small model says "No" if the answer takes two steps, although it can take them. So it tries,
+  /// and code checks that its words are from the passages.
+  bool drafting(const RunView& run, const Event& /*event*/, Orders& orders) {
+    if (consultation_.waits(*inquiry_, run, orders)) { return false; }
+    const std::string draft = consultation_.reply().text;
+    const document::Wording wording(excerpt_of(inquiry_->collection(), wave_.ranges),
+                                    inquiry_->question());
+    if (!consultation_.has_reply() || wording.share_of(draft) < kTuning.reading.draft_in_text) {
+      return go_on(&LookingUp::going_further);
+    }
+    prompt::Conversation messages = conversation_on(wave_, answering(inquiry_->question()).ask);
+    const Job job = judging_own_reply();
+    messages.push_back({prompt::Role::Assistant, draft});
+    messages.push_back({prompt::Role::User, job.ask});
+    consultation_.start(*inquiry_, task_for(std::move(messages), job), orders);
+    return go_on(&LookingUp::drafted);
+  }
+
+  bool drafted(const RunView& run, const Event& /*event*/, Orders& orders) {
+    if (consultation_.waits(*inquiry_, run, orders)) { return false; }
+    return judgement_of(consultation_.reply()) > 0 ? answer(wave_, orders)
+                                                   : go_on(&LookingUp::going_further);
+  }
+
+  bool going_further(const RunView& run, const Event& /*event*/, Orders& orders) {
     const bool is_in_a_hurry = run.plan.deadline && run.deadline - run.now < *run.plan.deadline / 2;
     if (wave_.number >= waves_for(run.plan.strategy.effort) || is_in_a_hurry ||
         seen_.size() == inquiry_->collection().passages()) {
@@ -175,6 +208,7 @@ class LookingUp final : public Machine {
         inquiry_, {.conversation = conversation_on(wave, inquiry_->last_question()),
                    .sources = wave.ranges,
                    .reason = std::move(reason),
+                   .is_fact = true,
                    .if_too_long = [inquiry = inquiry_] { return look_up(inquiry, false); }}));
     return false;
   }

@@ -61,7 +61,9 @@ bool may_be_stored(std::string_view id) {
 FileOrError with_id(AttachedFile file, std::string_view id) {
   constexpr std::size_t kIdBytesMax = 100;
   file.id = utf8_prefix(id, kIdBytesMax);
-  if (!id.starts_with("doc-") && !may_be_stored(id)) { return document_not_found(file); }
+  if (!id.starts_with("doc-") && !id.starts_with(kLibraryPrefix) && !may_be_stored(id)) {
+    return document_not_found(file);
+  }
   return file;
 }
 

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -12,6 +13,10 @@
 #include "api/json/json_reader.h"
 #include "base/result.h"
 #include "base/say.h"
+
+namespace murmur::document {
+struct Named;
+}
 
 // Each API's own form of a file in a message: `file` in chat completions, `input_file` in OpenAI's
 // responses, and `document` in Anthropic's messages.
@@ -33,7 +38,12 @@ struct AttachedFile {
   bool may_be_cited = true;  ///< in the API's own form
   /// Where each of its blocks begins in `bytes`, if it is a list of Anthropic's text blocks.
   std::vector<std::size_t> blocks = {};
+  /// The documents of the library that its id names, once the server has opened that.
+  std::shared_ptr<const std::vector<document::Named>> library = nullptr;
 };
+
+/// With a name after it, this is the id of a library.
+inline constexpr std::string_view kLibraryPrefix = "library-";
 
 /// The question for a document that comes without one.
 inline constexpr std::string_view kDefaultQuestion = "Summarize the document.";

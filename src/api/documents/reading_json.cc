@@ -38,7 +38,10 @@ constexpr auto kCitationMembers = [](auto& citation, const auto& member) {
   member("quote", citation.quote);
   member("before", citation.before);
   member("after", citation.after);
+  member("unsure", citation.is_unsure);
 };
+constexpr auto kLineMembers = [](auto& line, const auto& member) { member("cells", line.cells); };
+
 constexpr auto kReaderMembers = [](auto& reader, const auto& member) {
   member("node", reader.node);
   member("parts", reader.parts);
@@ -64,6 +67,8 @@ constexpr auto kReadingMembers = [](auto& report, const auto& member) {
   member("citations", report.citations, kCitationMembers);
   member("notes", report.notes);
   member("opening", report.opening);
+  member("result", report.result, kLineMembers);
+  member_or_null(member, "embedder", report.embedder);
 };
 /// All but `state` and `at`.
 constexpr auto kProgressMembers = [](auto& progress, const auto& member) {
@@ -156,9 +161,10 @@ bool is_sources_text(std::string_view text) {
 }  // namespace
 
 std::string place_of(const moa::Citation& citation) {
-  if (citation.page > 0) { return citation.file + ", page " + std::to_string(citation.page); }
-  if (citation.line > 0) { return citation.file + ", line " + std::to_string(citation.line); }
-  return citation.heading.empty() ? citation.file : citation.file + ", under " + citation.heading;
+  std::string place = citation.heading.empty() ? "" : ", under " + citation.heading;
+  if (citation.line > 0) { place = ", line " + std::to_string(citation.line); }
+  if (citation.page > 0) { place = ", page " + std::to_string(citation.page); }
+  return citation.file + place + (citation.is_unsure ? " (recognition unsure)" : "");
 }
 
 std::string coverage_of(const moa::ReadingReport& report) {
@@ -177,6 +183,7 @@ std::string_view title_of_citations(const moa::ReadingReport& report) {
 }
 
 std::string sources_text(const moa::ReadingReport& report) {
+  if (report.way == "rewrite" && report.notes.empty()) { return {}; }
   std::string text = "\n\n";
   if (!report.citations.empty()) { text.append(title_of_citations(report)).append("\n"); }
   std::size_t number = 0;

@@ -153,6 +153,93 @@ inline constexpr auto kDocumentWordings = std::to_array<Wording>({
     {"document_not_found", "this node has no document {id}: it keeps documents only in memory, "
                            "and the oldest make room for new ones; upload the file with POST "
                            "/murmur/documents, or send its bytes"},
+
+    // A calculation on a table, in words
+    {"table_rows", "Rows"},
+    {"table_count", "Number of rows"},
+    {"table_distinct", "Number of different values of {column}"},
+    {"table_sum", "Sum of {column}"},
+    {"table_mean", "Mean of {column}"},
+    {"table_least", "Least {column}"},
+    {"table_most", "Greatest {column}"},
+    {"table_year", "year of {column}"},
+    {"table_month", "month of {column}"},
+    {"table_where", "{what} where {conditions}"},
+    {"table_and", "{first} and {second}"},
+    {"table_or", "({first} or {second})"},
+    {"table_is", "{column} is {value}"},
+    {"table_is_not", "{column} is not {value}"},
+    {"table_compared", "{column} {sign} {value}"},
+    {"table_contains", "{column} contains {value}"},
+    {"table_empty", "empty"},
+    {"table_each", "{what}, for each {column}"},
+    {"table_highest", "{what}, highest first"},
+    {"table_lowest", "{what}, lowest first"},
+    {"table_sorted", "{what}, by {column}"},
+    {"table_first", "{what}, the first {count}"},
+    {"table_one_row", "1 row"},
+    {"table_row_count", "{count} rows"},
+    {"table_result", "{result} ({query}: {rows})"},
+    {"table_listing", "{query}: {rows}"},
+    {"table_computed", "code has run the query; models that agree on its result: {count}"},
+    {"table_not_computed", "no query could be trusted"},
+    {"table_more_lines", "Only the first {shown} of {count} lines are shown."},
+    {"table_cells_unread", "Rows left out because their {column} cannot be read: {count}, such as"
+                           " “{cell}”."},
+    {"table_cells_empty", "Rows left out because their {column} is empty: {count}."},
+    {"table_totals_left_out", "Rows left out because they are totals of other rows: {count}."},
+    {"table_cell_guessed", "In {column}, “{cell}” was read as {value}. Check that."},
+    {"table_name_guessed", "The question does not name “{name}”, so check that this is the "
+                           "calculation that you mean."},
+    {"table_chosen", "Calculated on {tables}. Other tables were not used: {count}."},
+    {"table_joined", "Tables with the same columns count as one: {tables}."},
+    {"table_tie", "Several are equal in the last place, so all of them are shown."},
+    {"table_no_number", "No number: {cause}."},
+    {"table_unfit", "the question does not fit this table or its calculations (filter, group, "
+                    "count, sum, mean, least, most, sort); the columns are {columns}"},
+    {"table_value_unknown", "no row has “{value}” in {column}"},
+    {"table_value_unused", "the model left “{value}” out of its calculation; ask in other words"},
+    {"table_no_rows", "no row fits ({query})"},
+    {"table_disagree", "the models disagree on the calculation ({answers}); ask in other words"},
+    {"table_nobody", "no model has passed a short test of writing calculations; use a larger one"},
+    {"number_not_computed", "The answer has a number that is not in the table and that nothing "
+                            "has calculated. Do not trust it."},
+
+    // Whole texts
+    {"text_rewritten", "the members have rewritten the text piece by piece"},
+    {"pieces_kept", "Pieces that no model could do, and that stand as they were: {count}. The "
+                    "first is “{text}”."},
+    {"pieces_unchanged", "Pieces that came back untranslated: {count}. The first is “{text}”."},
+    {"pieces_numbers_differ", "Pieces whose numbers differ from the original: {count}. The first "
+                              "is “{text}”."},
+    {"writer_too_small", "{node} did not write: its model is much smaller than that of {leader}."},
+
+    // Text recognition
+    {"scans_wait", "pictures whose text is recognised at the first question: {count}"},
+    {"text_recognised", "its text was recognised from pictures, so letters and digits may be "
+                        "wrong; pages for each device: {devices}"},
+    {"quotation_unsure", "Text recognition was unsure of {words} in a quotation. Check the "
+                         "original."},
+    {"pages_not_recognised", "pages that were not recognised: {count}; it {cause}"},
+    {"tesseract_missing", "is a picture or a scan, but no device that may see it has the program "
+                          "tesseract; install it on one: sudo apt install tesseract-ocr"},
+    {"tesseract_lacks_language", "seems to be in a language that tesseract lacks; install it on "
+                                 "one device: sudo apt install {package}"},
+    {"not_recognised", "could not be recognised ({cause}); scan or export it again"},
+    {"scan_blank", "has no text that recognition can find; give a sharper picture, with dark "
+                   "letters on a light ground"},
+
+    // Search by meaning, and libraries
+    {"meaning_partial", "The search by meaning covered {done} of {passages} passages. The rest is"
+                        " being indexed."},
+    {"meaning_failed", "The search by meaning was not used: {cause}."},
+    {"meaning_by", "Indexed for the search by meaning on {devices}."},
+    {"library_used", "The library {name} has {count} files, and was last changed on {date}."},
+    {"library_unknown", "there is no library {name}; murmur library lists those that there are"},
+    {"library_name_invalid", "a library needs a name of 1 to 80 bytes, and each file a name of up"
+                             " to 512, without control characters"},
+    {"library_too_large", "the library {name} would have more than {files} files or {tokens} "
+                          "tokens; keep smaller folders as libraries of their own"},
 });
 // clang-format on
 

@@ -219,7 +219,16 @@ CREATE INDEX idempotency_keys_by_work ON idempotency_keys (work_id);
 )sql";
 
 /// Entry N turns format N into format N + 1. A released entry never changes: append a new one.
-constexpr std::array kMigrations{kFormat1};
+/// `layout` is JSON (server/documents/library.cc). `vectors` has as many bytes for each passage.
+constexpr const char* kFormat2 = R"sql(
+CREATE TABLE library (
+  owner TEXT NOT NULL, name TEXT NOT NULL, file TEXT NOT NULL, stamp TEXT NOT NULL,
+  changed_at INTEGER NOT NULL, tokens INTEGER NOT NULL, embedder TEXT NOT NULL DEFAULT '',
+  layout TEXT NOT NULL, text TEXT NOT NULL, vectors BLOB NOT NULL DEFAULT '',
+  UNIQUE (owner, name, file));
+)sql";
+
+constexpr std::array kMigrations{kFormat1, kFormat2};
 
 }  // namespace
 

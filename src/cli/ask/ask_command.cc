@@ -1,6 +1,7 @@
 #include <unistd.h>
 
 #include <boost/asio/io_context.hpp>
+#include <filesystem>
 #include <memory>
 #include <optional>
 #include <vector>
@@ -13,6 +14,7 @@
 #include "cli/ask/talk.h"
 #include "cli/ask/upload.h"
 #include "cli/ask/views.h"
+#include "cli/batch/batch_input.h"
 #include "cli/command.h"
 #include "cli/options/options.h"
 #include "cli/terminal/layout.h"
@@ -68,6 +70,33 @@ void show(const Answer& answer, const AskOptions& ask, Output& output, Output& e
   place.write("\n" + trace_text(answer, place.table_columns()));
 }
 
+/// Fails before the work, which may take long.
+Result<void> check_out_path(const AskOptions& ask) {
+  if (ask.out_path.empty()) { return {}; }
+  std::error_code missing;
+  const std::filesystem::path path = std::filesystem::absolute(ask.out_path, missing);
+  for (const AttachedFile& file : ask.question.files) {
+    if (std::filesystem::equivalent(file.path, path, missing)) {
+      return Error{"--out " + ask.out_path + " would replace the original; name another file"};
+    }
+  }
+  const std::filesystem::path written =
+      std::filesystem::exists(path, missing) ? path : path.parent_path();
+  if (std::filesystem::is_directory(path, missing) || ::access(written.c_str(), W_OK) != 0) {
+    return Error{"--out " + ask.out_path + " cannot be written; name a file in a folder of yours"};
+  }
+  return {};
+}
+
+Result<void> save_answer(const Answer& answer, const std::string& path) {
+  if (path.empty() || answer.text.empty()) { return {}; }
+  Result<LargeFile> file = LargeFile::temporary();
+  if (!file) { return file.error(); }
+  const Result<void> written =
+      file->append(answer.text + (answer.text.ends_with('\n') ? "" : "\n"));
+  return written ? file->copy_to(path) : written;
+}
+
 }  // namespace
 
 int ask_command(const CommandLine& line) {
@@ -85,6 +114,9 @@ int ask_once(AskOptions ask, const FindNode& find_node) {
   Result<AskInput> input = read_ask_input(ask, errors);
   if (!input) { return report(ask.command, input.error().message, kUsage); }
   ask.question = std::move(input->question);
+  if (const Result<void> fit = check_out_path(ask); !fit) {
+    return report(ask.command, fit.error().message, kUsage);
+  }
 
   boost::asio::io_context context;
   const Interrupt interrupt(context);
@@ -103,6 +135,9 @@ int ask_once(AskOptions ask, const FindNode& find_node) {
   if (output.closed()) { return output.exit_code_of_closed(); }
   if (!answer) { return report(ask.command, answer.error()); }
   show(*answer, ask, output, errors);
+  if (const Result<void> saved = save_answer(*answer, ask.out_path); !saved) {
+    return report(ask.command, saved.error().message, kFailed);
+  }
   const std::string continued = continued_line(*answer);
   if (!continued.empty()) { errors.write("(" + continued + ")\n"); }
   if (const std::string vote = vote_line(*answer); !vote.empty() && errors.is_terminal()) {

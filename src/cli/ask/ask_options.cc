@@ -82,6 +82,12 @@ void add_document_flags(Options& options, Question& question, std::vector<std::s
                     "A document that the devices read for the answer, or a folder of them; "
                     "repeatable"},
                    list_into(paths));
+  FlagValue library = list_into(paths);
+  library.set = [set = std::move(library.set)](const std::string& name) {
+    return set(std::string(kLibraryScheme) + name);
+  };
+  options.add_list({"--library", "NAME", "A folder that murmur library keeps; repeatable"},
+                   std::move(library));
   options.add({"--supervisor", "NAME",
                "Member that leads the plans minions and minion; default: the strongest"},
               text_into(question.supervisor));
@@ -155,6 +161,8 @@ Result<AskOptions, Stop> parse_ask(const CommandLine& line, bool stdin_is_termin
   add_document_flags(options, ask.question, ask.file_paths);
   options.add({"--schema", "FILE", "JSON schema that the answer must follow"},
               text_into(ask.schema_path));
+  options.add({"--out", "FILE", "Save the answer, such as a translation, once it is complete"},
+              text_into(ask.out_path));
   add_question_flags(options, ask.question);
   options.add_switch("--trace", ask.trace,
                      "After the answer, show the proposals and how fast each node was");

@@ -13,10 +13,11 @@ namespace murmur::cli {
 struct AskOptions {
   std::string command = "ask";  ///< the command that the user typed, for errors
   NodeFlags node;
-  Question question;         ///< without the text from standard input
-  bool reads_stdin = false;  ///< append standard input to the prompt
+  Question question;                    ///< without the text from standard input
+  bool reads_stdin = false;             ///< append standard input to the prompt
   std::vector<std::string> file_paths;  ///< "-": standard input
   std::string schema_path;
+  std::string out_path;
   bool trace = false;
   bool json = false;
 };

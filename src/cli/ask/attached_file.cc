@@ -8,6 +8,7 @@
 #include <system_error>
 #include <utility>
 
+#include "api/documents/file_parts.h"
 #include "cli/terminal/layout.h"
 #include "platform/files.h"
 #include "platform/text_decoder.h"
@@ -50,6 +51,11 @@ class FileSearch {
     if (path == "-") { return add_once(standard_input_file()); }
     std::error_code error;
     const fs::file_status status = fs::status(path, error);
+    if (error && path.starts_with(kLibraryScheme)) {
+      const std::string name = one_line(path.substr(kLibraryScheme.size()));
+      return add_once(AttachedFile{
+          .name = name, .path = path, .id = std::string(openai::kLibraryPrefix) + name});
+    }
     if (error) { return Error{path + ": cannot be read: " + error.message()}; }
     if (fs::is_directory(status)) { return add_named_folder(path); }
     if (fs::is_regular_file(status)) {

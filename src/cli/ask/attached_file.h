@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/result.h"
@@ -10,6 +11,9 @@
 namespace murmur::cli {
 
 inline constexpr std::size_t kAttachedFilesMax = 1000;
+
+/// Where a path is expected, this and a name stand for a library.
+inline constexpr std::string_view kLibraryScheme = "library:";
 
 /// A file that questions are about.
 struct AttachedFile {

@@ -80,7 +80,8 @@ inline constexpr std::string_view kRerankerHint =
     "\"murmur pull reranker\" gets a small model that finds passages better";
 /// Returns whether nothing was found by a search without a reranker.
 [[nodiscard]] inline bool misses_reranker(const moa::ReadingReport& report) {
-  return !report.found && report.way == "lookup" && report.reranker.empty();
+  return !report.found && report.way == "lookup" && report.reranker.empty() &&
+         report.embedder.empty();
 }
 
 /// Returns the node's reasons to doubt an answer. An older node gives none. Their text is not safe

@@ -146,7 +146,9 @@ Result<Answer, AskFailure> ask_with_files(AskPlace place, const NodeAddress& nod
     return attempt();
   }
   if (answer.error().code != "document_not_found") { return answer; }
-  for (AttachedFile& file : question.files) { file.id.clear(); }
+  for (AttachedFile& file : question.files) {
+    if (!file.path.starts_with(kLibraryScheme)) { file.id.clear(); }
+  }
   return attempt();
 }
 

@@ -25,7 +25,7 @@
 #include "cli/batch/batch_results.h"
 #include "cli/terminal/output.h"
 #include "daemon/documents/extraction.h"
-#include "documents/child.h"
+
 #include "documents/extract.h"
 #include "net/crypto/sha256.h"
 #include "platform/key_spelling.h"
@@ -187,18 +187,20 @@ namespace {
 
 Result<document::Source> extracted_source(boost::asio::io_context& context, const std::string& name,
                                           std::string bytes, const extract::Hint& hint) {
-  const engine::ChildCommand command{
-      .program = "/proc/self/exe",
-      .arguments = {std::string(extract::kChildCommand), to_word(hint)},
-      .starts_at_once = true};
+  const bool is_picture = extract::is_scannable(bytes);
   std::optional<Result<document::Document>> outcome;
   context.restart();
-  const auto child = daemon::Extraction::start(
-      context.get_executor(), command, std::move(bytes), extract::kTimeMax,
+  const auto child = daemon::Extraction::of_document(
+      context.get_executor(), {}, to_word(hint),
+      std::make_shared<const std::string>(std::move(bytes)),
       [&outcome](Result<document::Document> ended) { outcome = std::move(ended); });
-  if (!child) { return Error{name + " cannot be read now: " + child.error().message}; }
+
   while (!outcome) { context.run_one(); }
   if (!*outcome) { return Error{name + " " + outcome->error().message}; }
+  // Only a node recognises text, for a question.
+  if ((*outcome)->source.text == extract::kOnlyScans) {
+    return Error{name + " " + (is_picture ? say("file_picture") : say("file_scan"))};
+  }
   return std::move((*outcome)->source);
 }
 

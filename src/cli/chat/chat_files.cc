@@ -104,7 +104,9 @@ void ChatSession::check_loaded_files() {
   std::vector<AttachedFile> files;
   for (const AttachedFile& file : conversation_.files()) {
     std::error_code ignored;
-    if (std::filesystem::is_regular_file(file.path, ignored)) {
+    if (file.path.starts_with(kLibraryScheme)) {
+      if (const auto library = find_files({file.path})) { files.push_back(library->files.front()); }
+    } else if (std::filesystem::is_regular_file(file.path, ignored)) {
       files.push_back(file);
     } else {
       fail("the conversation's file " + (file.path.empty() ? file.name : file.path) +

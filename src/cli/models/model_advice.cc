@@ -123,7 +123,8 @@ bool fits_this_device(const std::string& path) {
 std::string first_model(const std::string& data_folder, bool lends) {
   auto models = models::Store(data_folder + "/models").models();
   std::erase_if(models, [](const auto& model) {
-    return models::is_reranker(model.path) || !fits_this_device(model.path);
+    return models::is_reranker(model.path) || models::is_embedder(model.path) ||
+           !fits_this_device(model.path);
   });
   const auto largest = std::ranges::max_element(models, {}, &models::StoredModel::bytes);
   if (largest != models.end()) { return largest->path; }

@@ -170,7 +170,10 @@ std::string catalogue_table(const models::Store& store, const http::ModelsView& 
          "murmur pull NAME gets one of these, and murmur pull OWNER/REPO[:QUANT] any other GGUF\n"
          "of the hub. Memory and speed are predictions for the processor. Languages and strengths\n"
          "are the makers' statements. Each model has its own licence: see its page on the hub.\n" +
-         (store.find(models::known_reranker().name) ? "" : "\n" + reranker_offer());
+         (store.find(models::known_reranker().name) ? "" : "\n" + reranker_offer()) +
+         (store.find("embedder") ? ""
+                                 : "\nmurmur pull embedder gets one that searches documents by "
+                                   "meaning, also across languages.\n");
 }
 
 std::string models_table(const models::Store& store, const http::ModelsView& view,

@@ -91,6 +91,7 @@ constexpr unsigned kRetriesMax = 1000;
 const char* const kPullExample =
     "murmur pull\n"
     "murmur pull qwen2.5-1.5b-instruct\n"
+    "murmur pull embedder\n"
     "murmur pull reranker\n"
     "murmur pull Qwen/Qwen3-0.6B-GGUF:Q8_0\n"
     "murmur pull https://example.org/models/small-q4_k_m.gguf --name small";
@@ -129,9 +130,12 @@ void tell(Output& output, const models::Pulled& pulled, const models::Store& sto
                  summary->accessory + ", not a language model\n");
     return;
   }
-  const std::string use = summary && summary->is_reranker
-                              ? "it is a reranker, which nodes use for questions on documents"
-                              : "run it with: murmur run " + model.name;
+  std::string use = summary && summary->is_reranker
+                        ? "it is a reranker, which nodes use for questions on documents"
+                        : "run it with: murmur run " + model.name;
+  if (summary && !summary->is_reranker && summary->pooling != engine::Pooling::None) {
+    use = "it makes embeddings, with which nodes search documents by meaning";
+  }
   output.write(model.name + " (" + bytes_text(model.bytes()) + ") is " +
                (pulled.was_there ? "already here" : "ready") + "; " + use + "\n");
 }

@@ -68,6 +68,11 @@ std::string DeviceModels::reranker_path() {
   return newest ? newest->path : "";
 }
 
+std::string DeviceModels::embedder_path() {
+  const auto newest = list_.rerankers().newest_in(models::Store(folder_), true);
+  return newest ? newest->path : "";
+}
+
 Result<std::string> DeviceModels::path_of(const std::string& name) const {
   for (const std::string& path : outside_) {
     if (std::filesystem::path(path).stem() == name) {

@@ -33,6 +33,7 @@ class DeviceModels {
   [[nodiscard]] Result<std::string> path_of(const std::string& name) const;
   /// Returns the file of the reranker that the node should use now; empty: none.
   [[nodiscard]] std::string reranker_path();
+  [[nodiscard]] std::string embedder_path();  ///< likewise
 
   [[nodiscard]] Result<void> pull(const std::string& name) { return pulls_.start(name); }
   void stop_pull() { pulls_.stop(); }
@@ -74,6 +75,7 @@ class DeviceControl final : public http::DeviceService {
 
   /// Returns the file of the reranker that the node should use now; empty: none.
   [[nodiscard]] std::string reranker_path() { return models_.reranker_path(); }
+  [[nodiscard]] std::string embedder_path() { return models_.embedder_path(); }
   [[nodiscard]] ModelPull& pulls() { return models_.pulls(); }
   [[nodiscard]] PhoneLink& phone() { return phone_; }
 

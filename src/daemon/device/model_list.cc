@@ -89,7 +89,8 @@ http::ModelsView ModelList::view(const ModelRoom& room, const std::string& used,
   view.room_bytes = room.bytes;
   std::vector<models::StoredModel> files = store.models();
   std::erase_if(files, [&](const models::StoredModel& model) {
-    return !is_same_file(model.path, used) && rerankers_.is_reranker(model);
+    return !is_same_file(model.path, used) &&
+           (rerankers_.is_reranker(model) || rerankers_.is_embedder(model));
   });
   for (const std::string& path : outside) {
     std::error_code ec;

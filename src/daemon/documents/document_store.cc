@@ -7,10 +7,12 @@
 #include <span>
 #include <utility>
 
+#include "answers/document/vectors.h"
 #include "base/encoding.h"
 #include "base/say.h"
 #include "base/text.h"
 #include "daemon/documents/extraction.h"
+#include "daemon/documents/recognition.h"
 #include "documents/extract.h"
 #include "net/asio.h"
 #include "net/crypto/sha256.h"
@@ -47,12 +49,22 @@ bool DocumentCache::erase(std::string_view prefix) {
   return entries_.size() < before;
 }
 
+void DocumentCache::replace(const document::DocumentPtr& old,
+                            const document::DocumentPtr& document) {
+  const auto entry = std::ranges::find(entries_, old, &Entry::document);
+  if (entry == entries_.end()) { return; }
+  bytes_ = bytes_ - bytes_of(*old) + bytes_of(*document);
+  entry->document = document;
+}
+
 std::size_t DocumentCache::bytes_of(const document::Document& document) {
   constexpr std::size_t kEntryBytes = 1024;
   const auto size = [](const auto&... all) { return (std::span(all).size_bytes() + ...); };
-  return kEntryBytes + size(document.source.text, document.source.pages, document.source.headings,
-                            document.source.rows, document.passages, document.parts,
-                            document.postings);
+  constexpr std::size_t kUsualVectorBytes = 384;
+  return kEntryBytes + (kUsualVectorBytes * document.passages.size()) +
+         (document.scanned ? document.scanned->bytes->size() : 0) +
+         size(document.source.text, document.source.pages, document.source.headings,
+              document.source.rows, document.passages, document.parts, document.postings);
 }
 
 namespace {
@@ -91,7 +103,7 @@ struct DocumentStore::Job {
   std::string id;
   std::string key;  ///< in the cache; empty: the document is not to be kept
   std::string hint;
-  std::string bytes;
+  std::shared_ptr<const std::string> bytes;
   std::vector<std::shared_ptr<Upload>> uploads;
   net::asio::steady_timer wait;
   std::unique_ptr<Extraction> extraction;  ///< null while it waits
@@ -128,6 +140,20 @@ bool DocumentStore::forget(const std::string& owner, const std::string& id) {
     if (job->key.starts_with(prefix)) { job->key.clear(); }
   }
   return cache_.erase(prefix);
+}
+
+std::unique_ptr<DocumentStore::Pending> DocumentStore::recognise(
+    document::DocumentPtr document, bool may_share, OnPage on_page,
+    std::function<void(Result<document::DocumentPtr>)> done) {
+  auto keep = [this, old = document, done = std::move(done)](Outcome outcome) {
+    if (!outcome) { return done(outcome.error()); }
+    if (!outcome->vectors) { outcome->vectors = std::make_shared<document::Vectors>(); }
+    const auto recognised = std::make_shared<const document::Document>(*std::move(outcome));
+    cache_.replace(old, recognised);
+    done(recognised);
+  };
+  return start_recognition(executor_, chores_, std::move(document), may_share, std::move(on_page),
+                           std::move(keep));
 }
 
 std::unique_ptr<DocumentStore::Pending> DocumentStore::add(File file, Done done) {
@@ -189,7 +215,7 @@ void DocumentStore::enqueue(const std::shared_ptr<Upload>& upload) {
     job.id = id;
     job.key = key;
     job.hint = upload->hint;
-    job.bytes = std::move(bytes);
+    job.bytes = std::make_shared<const std::string>(std::move(bytes));
     job.wait.expires_after(config_.wait_max);
     job.wait.async_wait([this, weak = std::weak_ptr(*found)](net::error_code error) {
       const std::shared_ptr<Job> late = weak.lock();
@@ -209,27 +235,26 @@ void DocumentStore::start_jobs() {
       std::ranges::find_if(jobs_, [](const auto& job) { return !job->extraction; });
   const auto running = static_cast<std::size_t>(std::distance(jobs_.begin(), waiting));
   if (waiting == jobs_.end() || running >= config_.children_max) { return; }
-  // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): refuse() erases it from jobs_
-  const std::shared_ptr<Job> job = *waiting;
-  engine::ChildCommand command{
-      .program = config_.program, .arguments = config_.arguments, .starts_at_once = true};
-  command.arguments.push_back(job->hint);
-  auto started = Extraction::start(executor_, command, std::move(job->bytes), config_.time_max,
-                                   [this, weak = std::weak_ptr(job)](Outcome outcome) {
-                                     on_extracted(weak.lock(), std::move(outcome));
-                                   });
-  if (!started) {
-    return end(job, Error{say("file_not_now", started.error().message), Error::Kind::Busy});
-  }
-  job->extraction = *std::move(started);
+  const std::shared_ptr<Job>& job = *waiting;
+  job->extraction = Extraction::of_document(executor_, config_.program, job->hint, job->bytes,
+                                            [this, weak = std::weak_ptr(job)](Outcome outcome) {
+                                              on_extracted(weak.lock(), std::move(outcome));
+                                            });
   job->wait.cancel();
 }
 
 void DocumentStore::on_extracted(const std::shared_ptr<Job>& job, Outcome outcome) {
   if (!outcome) {
-    refusals_.emplace_back(job->key, outcome.error());
+    if (outcome.error().kind != Error::Kind::Busy) {
+      refusals_.emplace_back(job->key, outcome.error());
+    }
     if (refusals_.size() > config_.refusals_max) { refusals_.pop_front(); }
     return end(job, outcome.error());
+  }
+  outcome->vectors = std::make_shared<document::Vectors>();
+  if (!outcome->source.scans.empty()) {
+    outcome->scanned = std::make_shared<const document::Scanned>(
+        document::Scanned{job->bytes, outcome->source.scans});
   }
   const auto document = std::make_shared<const document::Document>(*std::move(outcome));
   if (!job->key.empty()) { cache_.add(job->key, document); }  // else it was deleted meanwhile

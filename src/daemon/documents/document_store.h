@@ -14,6 +14,9 @@
 #include "answers/document/document.h"
 #include "base/say.h"
 #include "base/time.h"
+#include "daemon/documents/chores.h"
+#include "daemon/documents/extraction.h"
+#include "daemon/documents/meaning.h"
 #include "documents/child.h"
 #include "server/http/document_service.h"
 
@@ -31,6 +34,8 @@ class DocumentCache {
 
   /// Drops the documents whose ids begin like this. Returns whether there was one.
   bool erase(std::string_view prefix);
+  /// Puts a document in the place of an older one, if that is still there.
+  void replace(const document::DocumentPtr& old, const document::DocumentPtr& document);
 
   /// Returns about how much memory a document takes.
   [[nodiscard]] static std::size_t bytes_of(const document::Document& document);
@@ -48,17 +53,16 @@ class DocumentCache {
 };
 
 struct DocumentStoreConfig {
-  std::string program = "/proc/self/exe";
-  /// The word of the file's hint follows these.
-  std::vector<std::string> arguments = {std::string(extract::kChildCommand)};
+  Extraction::Program program = {};
   std::size_t children_max = 2;
-  Duration time_max = extract::kTimeMax;  ///< for each child
+
   Duration wait_max = extract::kTimeMax;  ///< for a child to become free
   /// The limits on files that have been added, and have neither ended nor been abandoned.
   std::size_t pending_max = 1024;
   std::size_t pending_bytes_max = 256U << 20U;
   std::size_t kept_bytes_max = 256U << 20U;
   std::size_t refusals_max = 1024;  ///< the latest ones are kept for repeated files
+  Chores::Device device = {};
 };
 
 /// The node's documents. It hashes each file in small steps, and has a child process read it unless
@@ -72,6 +76,16 @@ class DocumentStore final : public http::DocumentService {
   [[nodiscard]] document::DocumentPtr find(const std::string& owner,
                                            const std::string& id) override;
   bool forget(const std::string& owner, const std::string& id) override;
+  [[nodiscard]] std::unique_ptr<Pending> recognise(
+      document::DocumentPtr document, bool may_share, OnPage on_page,
+      std::function<void(Result<document::DocumentPtr>)> done) override;
+  [[nodiscard]] std::unique_ptr<Pending> compare(std::vector<document::Named> files,
+                                                 std::string question, bool may_share,
+                                                 std::function<void(Compared)> done) override {
+    return meaning_.compare(std::move(files), std::move(question), may_share, std::move(done));
+  }
+
+  [[nodiscard]] Chores& chores() { return chores_; }
 
  private:
   struct Upload;
@@ -90,6 +104,8 @@ class DocumentStore final : public http::DocumentService {
   boost::asio::any_io_executor executor_;
   DocumentStoreConfig config_;
   DocumentCache cache_;
+  Chores chores_{executor_, config_.device};
+  Meaning meaning_{executor_, chores_};
   std::list<std::shared_ptr<Job>> jobs_;  // running and waiting, oldest first
   using Refused = std::pair<std::string, Error>;
   std::deque<Refused> refusals_;  // with their files' ids, oldest first

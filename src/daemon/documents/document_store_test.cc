@@ -36,8 +36,8 @@ class DocumentStoreTest : public testing::Test {
   }
 
   void open(const std::string& command, DocumentStoreConfig config = {}) {
-    config.program = "/bin/sh";
-    config.arguments = {"-c", command};
+    config.program.path = "/bin/sh";
+    config.program.arguments = {"-c", command};
     store_.emplace(io_.get_executor(), std::move(config));
   }
 
@@ -134,7 +134,7 @@ TEST_F(DocumentStoreTest, SurvivesAChildThatCrashesLiesOrNeverEnds) {
   EXPECT_TRUE(ended(add("nonsense")).is_refused(Kind::Failed, "a.txt could not be read"));
   open("cat /dev/zero");
   EXPECT_TRUE(ended(add("x")).is_refused(Kind::TooLarge, "a.txt has more text"));
-  open("tail -f /dev/null", {.time_max = 0s});
+  open("tail -f /dev/null", {.program = {.time_max = 0s}});
   EXPECT_TRUE(ended(add("x")).is_refused(Kind::TooLarge, "a.txt takes more than"));
   EXPECT_FALSE(leaves_children());
 }

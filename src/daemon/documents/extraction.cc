@@ -5,6 +5,7 @@
 
 #include <array>
 #include <boost/asio/local/stream_protocol.hpp>
+#include <boost/asio/post.hpp>
 #include <boost/asio/read.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/write.hpp>
@@ -23,17 +24,16 @@ namespace murmur::daemon {
 
 /// Shared with the pending operations, so that a late completion finds `done` empty.
 struct Extraction::State : std::enable_shared_from_this<State> {
-  State(const net::asio::any_io_executor& executor, int descriptor)
-      : channel(executor, {}, descriptor),
-        timer(executor) {}
+  explicit State(const net::asio::any_io_executor& executor) : channel(executor), timer(executor) {}
 
   void begin(Duration time_max) {
     const auto self = shared_from_this();
-    net::asio::async_write(channel, net::asio::buffer(input), [self](net::error_code, std::size_t) {
-      std::string().swap(self->input);
-      net::error_code ignored;  // the child's exit says more than an error here
-      self->channel.shutdown(net::asio::socket_base::shutdown_send, ignored);
-    });
+    net::asio::async_write(
+        channel, net::asio::buffer(*input), [self](net::error_code, std::size_t) {
+          self->input.reset();
+          net::error_code ignored;  // the child's exit says more than an error here
+          self->channel.shutdown(net::asio::socket_base::shutdown_send, ignored);
+        });
     net::asio::async_read(channel, net::asio::dynamic_buffer(output, extract::kPackedBytesMax),
                           [self](net::error_code error, std::size_t) {
                             if (!error) { return self->end(extract::too_much_text()); }
@@ -51,18 +51,17 @@ struct Extraction::State : std::enable_shared_from_this<State> {
 
   void end_if_complete() {
     if (!done || !has_read_all || !exit) { return; }
-    const bool has_succeeded = !exit->by_signal && exit->number == 0;
-    auto outcome = has_succeeded ? extract::unpack(output) : std::nullopt;
-    if (outcome) { return end(*std::move(outcome)); }
+    if (!exit->by_signal && exit->number == 0) {
+      return end({boost::system::in_place_value, std::move(output)});
+    }
     if (exit->by_signal && exit->number == SIGKILL) {
       return end(extract::too_large(say("over_device")));
     }
-    const std::string how = has_succeeded ? "an invalid answer" : engine::to_string(*exit);
-    end(Error{say("file_reader_ended", how)});
+    end(Error{say("file_reader_ended", engine::to_string(*exit))});
   }
 
-  void end(Result<document::Document> outcome) {
-    const Done call = std::exchange(done, nullptr);
+  void end(Result<std::string> outcome) {
+    const Done<std::string> call = std::exchange(done, nullptr);
     close();
     if (call) { call(std::move(outcome)); }
   }
@@ -82,23 +81,66 @@ struct Extraction::State : std::enable_shared_from_this<State> {
   net::asio::local::stream_protocol::socket channel;
   net::asio::steady_timer timer;
   std::unique_ptr<engine::ChildProcess> child;
-  std::string input;
+  std::shared_ptr<const std::string> input;
   std::string output;
   bool has_read_all = false;
   std::optional<engine::ChildExit> exit;
-  Done done;
+  Done<std::string> done;
 };
 
-Result<std::unique_ptr<Extraction>> Extraction::start(const net::asio::any_io_executor& executor,
-                                                      engine::ChildCommand command,
-                                                      std::string bytes, Duration time_max,
-                                                      Done done) {
+namespace {
+
+/// Returns a function that unpacks a child's output for `done`.
+template <class Value>
+Extraction::Done<std::string> unpacking(std::optional<Result<Value>> (*unpack)(std::string_view),
+                                        Extraction::Done<Value> done) {
+  return [unpack, done = std::move(done)](const Result<std::string>& output) {
+    if (!output) { return done(output.error()); }
+    done(unpack(*output).value_or(Error{say("file_reader_ended", "an invalid answer")}));
+  };
+}
+
+}  // namespace
+
+std::unique_ptr<Extraction> Extraction::of_document(const net::asio::any_io_executor& executor,
+                                                    const Program& program, const std::string& hint,
+                                                    std::shared_ptr<const std::string> bytes,
+                                                    Done<document::Document> done) {
+  return start(executor, program, hint, std::move(bytes),
+               unpacking(extract::unpack, std::move(done)));
+}
+
+std::unique_ptr<Extraction> Extraction::of_bytes(const net::asio::any_io_executor& executor,
+                                                 const Program& program, const std::string& hint,
+                                                 std::shared_ptr<const std::string> bytes,
+                                                 Done<std::string> done) {
+  return start(executor, program, hint, std::move(bytes),
+               unpacking(extract::unpack_bytes, std::move(done)));
+}
+
+std::unique_ptr<Extraction> Extraction::start(const net::asio::any_io_executor& executor,
+                                              const Program& program, const std::string& hint,
+                                              std::shared_ptr<const std::string> bytes,
+                                              Done<std::string> done) {
+  const auto state = std::make_shared<State>(executor);
+  state->done = std::move(done);
+  std::unique_ptr<Extraction> extraction(new Extraction(state));
+  const auto fail = [&](const Sentence& cause) {
+    net::asio::post(executor, [state, cause] {
+      state->end(Error{say("file_not_now", cause), Error::Kind::Busy});
+    });
+    return std::move(extraction);
+  };
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) {
-    return Error{std::generic_category().message(errno)};
+    return fail(std::generic_category().message(errno));
   }
-  const auto state = std::make_shared<State>(executor, ends[0]);
-  command.channel = ends[1];
+  state->channel.assign({}, ends[0]);
+  engine::ChildCommand command{.program = program.path,
+                               .arguments = program.arguments,
+                               .channel = ends[1],
+                               .starts_at_once = true};
+  command.arguments.push_back(hint);
   const auto on_exit = [weak = std::weak_ptr(state)](const engine::ChildExit& exit) {
     const std::shared_ptr<State> self = weak.lock();
     self->exit = exit;
@@ -106,12 +148,11 @@ Result<std::unique_ptr<Extraction>> Extraction::start(const net::asio::any_io_ex
   };
   auto child = engine::ChildProcess::start(executor, command, {.on_exit = on_exit});
   ::close(ends[1]);
-  if (!child) { return child.error(); }
+  if (!child) { return fail(child.error().message); }
   state->child = *std::move(child);
   state->input = std::move(bytes);
-  state->done = std::move(done);
-  state->begin(time_max);
-  return std::unique_ptr<Extraction>(new Extraction(state));
+  state->begin(program.time_max);
+  return extraction;
 }
 
 Extraction::~Extraction() { state_->close(); }

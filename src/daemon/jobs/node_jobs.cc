@@ -171,6 +171,7 @@ NodeJobs::NodeJobs(const boost::asio::any_io_executor& executor, const NodeConfi
 void NodeJobs::serve_at(http::ServerConfig& server) {
   server.jobs = this;
   server.families = kept_.families();
+  server.families.push_back(&libraries_);
 }
 
 jobs::StoreConfig NodeJobs::with_callbacks(jobs::StoreConfig store) {

@@ -19,6 +19,7 @@
 #include "daemon/jobs/stage.h"
 #include "daemon/process/node_config.h"
 #include "server/admin/cluster_service.h"
+#include "server/documents/library.h"
 #include "server/http/server.h"
 #include "server/jobs/job_service.h"
 #include "server/kept/kept_routes.h"
@@ -117,6 +118,7 @@ class NodeJobs final : public http::JobService {
   StageRunner stages_;
   PumpLoop pump_;
   http::KeptRoutes kept_{place_, *this};
+  http::Libraries libraries_{*this};
   std::map<std::string, Phase> phases_;  // of the batches that have not ended
   std::map<jobs::BatchStatus, std::uint64_t> ended_;
   Clock::time_point swept_at_ = Clock::now();

@@ -102,6 +102,9 @@ class NodeProcess {
         driver_(io_.get_executor(), setup(), config_.plan, cluster),
         device_(io_.get_executor(), models_folder(config_), config_.reranker, model_,
                 device_functions()),
+        embedder_(io_.get_executor(),
+                  {.threads = config_.threads, .on_line = log_reranker, .embeds = true}),
+        documents_(io_.get_executor(), {.device = device_for_chores()}),
         reranker_(io_.get_executor(), {.threads = config_.threads, .on_line = log_reranker}),
         signals_(io_, SIGINT, SIGTERM) {}
 
@@ -150,12 +153,22 @@ class NodeProcess {
     return listen_to_users();
   }
 
+  [[nodiscard]] Chores::Device device_for_chores() {
+    return {.name = config_.name,
+            .threads = config_.threads,
+            .embedder = &embedder_,
+            .embedder_path = [this] { return device_.embedder_path(); },
+            .parameters = [this] { return driver_.engine().info().parameters; },
+            .is_generating = [this] { return driver_.clients().status().queue_running > 0; }};
+  }
+
   void prepare_lending() {
     lending_.emplace(driver_.loop(), *cluster_, config_,
                      NodeLending::Process{.own_use = [this] { return model_.own_use(); },
                                           .speeds = [this] { return model_.speeds().measured(); }});
     model_.borrow_from(*lending_, cluster_->fingerprint(), cluster_->data_folder());
     device_.lend_through(*lending_);
+    documents_.chores().join(*lending_, config_.work_for != kWorkForSelf);
   }
 
   /// Call it last, because it may end another node: that one must survive if this one cannot start.
@@ -456,6 +469,7 @@ class NodeProcess {
     }
     co_await model_.stop();
     co_await reranker_.stop();
+    co_await embedder_.stop();
     io_.stop();
   }
 
@@ -470,7 +484,8 @@ class NodeProcess {
   std::optional<ModelSharing> sharing_;  // set once the node has entered its cluster
   OwnModel model_{io_.get_executor(), config_, plan_, driver_.engine()};
   DeviceControl device_;
-  DocumentStore documents_{io_.get_executor()};
+  engine::LlamaReranker embedder_;
+  DocumentStore documents_;
   engine::LlamaReranker reranker_;
   NodeJobs jobs_{io_.get_executor(), config_, driver_, documents_};
   std::optional<http::Server> server_;

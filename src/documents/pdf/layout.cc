@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "answers/document/document.h"
+#include "answers/document/words.h"
 #include "answers/prompt/token_estimate.h"
 #include "base/numbers.h"
 #include "base/text.h"
@@ -247,7 +248,7 @@ bool continues_sentence(const PdfLine& line, const PdfLine& next) {
 bool is_wrapped(const PdfLine& line, const PdfLine& next, const Box& block) {
   if (begins_item(next)) { return false; }
   const std::string_view word = std::string_view(next.text).substr(0, next.text.find(' '));
-  if (is_list_marker(word) &&
+  if (is_list_marker(word) && !document::begins_with_day(next.text) &&
       (ends_sentence(line.text) || !is_lower(last_character(line.text)) || word.ends_with('.'))) {
     return false;
   }

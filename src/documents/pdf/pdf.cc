@@ -1,25 +1,15 @@
 #include "documents/pdf/pdf.h"
 
-#include <fcntl.h>
-#include <sys/mman.h>
-#include <sys/prctl.h>
-#include <sys/resource.h>
-#include <sys/wait.h>
 #include <unicode/uchar.h>
-#include <unistd.h>
 #include <zlib.h>
 
 #include <algorithm>
-#include <array>
-#include <cerrno>
 #include <cmath>
-#include <csignal>
 #include <functional>
 #include <map>
 #include <sstream>
 #include <string>
 #include <string_view>
-#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -30,47 +20,16 @@
 #include "documents/extract.h"
 #include "documents/pdf/layout.h"
 #include "documents/pdf/tables.h"
+#include "documents/program.h"
 #include "documents/text/characters.h"
 #include "documents/text/text_builder.h"
 
 namespace murmur::extract {
 namespace {
 
-constexpr int kNotFound = 127;
-constexpr rlim_t kComplaintBytesMax = 64U << 10U;
-
-/// A program of Poppler and its arguments, with a null at their end. It reads standard input.
-using PopplerCommand = std::vector<const char*>;
-
-[[noreturn]] void become(const PopplerCommand& command, pid_t parent,
-                         const std::array<int, 3>& streams) {
-  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-  if (::getppid() != parent) { ::_exit(1); }
-  for (std::size_t i = 0; i < streams.size(); ++i) { ::dup2(streams[i], static_cast<int>(i)); }
-  const rlimit memory{kMemoryBytesMax, kMemoryBytesMax};
-  (void)::setrlimit(RLIMIT_AS, &memory);
-  const rlimit complaints{kComplaintBytesMax, kComplaintBytesMax};
-  (void)::setrlimit(RLIMIT_FSIZE, &complaints);
-  ::signal(SIGXFSZ, SIG_IGN);
-  ::execvp(command[0], const_cast<char* const*>(command.data()));  // NOLINT(*-const-cast)
-  ::_exit(kNotFound);
-}
-
-bool read_rows(int descriptor, const std::function<bool(std::string_view)>& take_row) {
-  std::string row;
-  return read_all(descriptor, [&](std::string_view piece) {
-    while (contains(piece, "\n")) {
-      row += take_until(piece, '\n');
-      if (!take_row(row)) { return false; }
-      row.clear();
-    }
-    row += piece;
-    return row.size() <= (1U << 20U);
-  });
-}
-
-Error failure_of(int status, std::string_view complaints) {
-  if (WIFEXITED(status) && WEXITSTATUS(status) == kNotFound) { return {say("pdftotext_missing")}; }
+Error failure_of(const Ran& ran) {
+  const std::string_view complaints = ran.complaints;
+  if (ran.is_missing) { return {say("pdftotext_missing")}; }
   if (contains(complaints, "Usage: pdftotext")) { return {say("pdftotext_too_old")}; }
   if (contains(complaints, "Incorrect password") || contains(complaints, "security handler") ||
       contains(complaints, "Copying of text")) {
@@ -82,39 +41,25 @@ Error failure_of(int status, std::string_view complaints) {
   return damaged("PDF");
 }
 
-Error cannot_start() {
-  return {say("pdftotext_not_started", std::generic_category().message(errno))};
-}
-
 /// Runs Poppler, as a program because of its licence, and passes on each line that it prints. If
 /// `take_row` returns false, the file has too much text. Returns the first complaints of a run that
-/// succeeded. No file on a disk is involved. Requires a single thread.
-Result<std::string> run_poppler(const PopplerCommand& command, std::string_view pdf,
+/// succeeded.
+Result<std::string> run_poppler(const std::vector<std::string>& command, std::string_view pdf,
                                 const std::function<bool(std::string_view)>& take_row) {
-  const Descriptor input(::memfd_create("pdf", MFD_CLOEXEC));
-  const Descriptor errors(::memfd_create("errors", MFD_CLOEXEC));
-  std::array<int, 2> ends{-1, -1};
-  if (errors.number() < 0 || !write_all(input.number(), pdf) ||
-      ::pipe2(ends.data(), O_CLOEXEC) != 0) {
-    return cannot_start();
-  }
-  const Descriptor output(ends[0]);
-  Descriptor its_output(ends[1]);
-  const pid_t parent = ::getpid();
-  const pid_t pid = ::fork();
-  if (pid < 0) { return cannot_start(); }
-  if (pid == 0) { become(command, parent, {input.number(), ends[1], errors.number()}); }
-  its_output.close();
-  const bool is_whole = read_rows(output.number(), take_row);
-  if (!is_whole) { ::kill(pid, SIGKILL); }
-  int status = 0;
-  while (::waitpid(pid, &status, 0) < 0 && errno == EINTR) {}
-  if (!is_whole) { return too_much_text(); }
-  std::string complaints;
-  ::lseek(errors.number(), 0, SEEK_SET);
-  read_all(errors.number(), [&](std::string_view piece) { return !(complaints += piece).empty(); });
-  if (status != 0) { return failure_of(status, complaints); }
-  return Result<std::string>(boost::system::in_place_value, std::move(complaints));
+  std::string row;
+  Result<Ran> ran = run_program(command, pdf, [&](std::string_view piece) {
+    while (contains(piece, "\n")) {
+      row += take_until(piece, '\n');
+      if (!take_row(row)) { return false; }
+      row.clear();
+    }
+    row += piece;
+    return row.size() <= (1U << 20U);
+  });
+  if (!ran) { return Error{say("pdftotext_not_started", ran.error().message)}; }
+  if (ran->was_cut) { return too_much_text(); }
+  if (!ran->has_succeeded) { return failure_of(*ran); }
+  return Result<std::string>(boost::system::in_place_value, std::move(ran->complaints));
 }
 
 using Paragraphs = std::vector<PdfParagraph>;
@@ -299,20 +244,29 @@ std::vector<std::size_t> find_pictures(std::string_view pdf, const std::vector<P
     counts[page] += share > kLogoShare && share < 0.9 ? 1 : 0;  // else it is behind the text
     return true;
   };
-  if (!run_poppler({"pdfimages", "-list", "/proc/self/fd/0", nullptr}, pdf, take)) {
+  if (!run_poppler({"pdfimages", "-list", kInputPath}, pdf, take)) {
     out.note(say("text_may_be_missing"));  // a scanned page would go unnoticed
   }
   std::vector<std::size_t> scans;
   for (std::size_t i = 0; i < pages.size(); ++i) {
     const std::size_t letters = readable_letters(pages[i]);
-    if (letters == 0) { continue; }
-    if (covered[i] > 0.5 && letters < kStampLettersMax) {
+    if (covered[i] > (letters == 0 ? kLogoShare : 0.5) && letters < kStampLettersMax) {
       scans.push_back(i + 1);
     } else {
       for (; counts[i] > 0; --counts[i]) { out.skip_picture(); }
     }
   }
   return scans;
+}
+
+document::Source only_scans(std::size_t pages) {
+  document::Source source{.text = std::string(kOnlyScans),
+                          .pages = std::vector<std::uint32_t>(pages),
+                          .has_lines = false};
+  while (source.scans.size() < pages) {
+    source.scans.push_back(static_cast<std::uint32_t>(source.scans.size() + 1));
+  }
+  return source;
 }
 
 std::size_t count_notes_in(std::string_view objects) {
@@ -344,11 +298,34 @@ std::size_t count_sticky_notes(std::string_view pdf) {
 
 }  // namespace
 
-Result<document::Source> read_pdf(std::string_view bytes) {
+Result<std::string> picture_of_page(std::string_view pdf, const std::string& page) {
+  // The longer side; an A4 page gets 240 dpi.
+  const std::vector<std::string> command{"pdftoppm", "-f",         page,        "-l",   page,
+                                         "-cropbox", "-gray",      "-scale-to", "2800", "-jpeg",
+                                         "-jpegopt", "quality=90", kInputPath};
+  std::string picture;
+  const Result<Ran> ran = run_program(command, pdf, [&](std::string_view piece) {
+    return (picture += piece).size() <= document::kTextBytesMax;
+  });
+  if (!ran) { return Error{say("pdftotext_not_started", ran.error().message)}; }
+  if (!ran->has_succeeded) { return failure_of(*ran); }
+  return Result<std::string>(boost::system::in_place_value, std::move(picture));
+}
+
+Result<document::Source> read_picture(const Recognised& recognised) {
+  if (recognised.empty()) { return only_scans(1); }
+  const PdfPage& page = recognised.begin()->second.page;
+  if (readable_letters(page) == 0) { return Error{say("scan_blank")}; }
+  TextBuilder out;
+  write_pages({page}, out);
+  return out.finish();
+}
+
+Result<document::Source> read_pdf(std::string_view bytes, const Recognised& recognised) {
   PageCollector collector;
-  const Result<std::string> complaints = run_poppler(
-      {"pdftotext", "-tsv", "-cropbox", "-enc", "UTF-8", "/proc/self/fd/0", "-", nullptr}, bytes,
-      [&](std::string_view row) { return collector.add_row(row); });
+  const Result<std::string> complaints =
+      run_poppler({"pdftotext", "-tsv", "-cropbox", "-enc", "UTF-8", kInputPath, "-"}, bytes,
+                  [&](std::string_view row) { return collector.add_row(row); });
   if (!complaints) { return complaints.error(); }
   // Poppler also complains about harmless faults, but these lose text.
   const bool is_damaged =
@@ -356,19 +333,35 @@ Result<document::Source> read_pdf(std::string_view bytes) {
       (contains(*complaints, " stream") || contains(*complaints, "Unknown operator") ||
        !contains(bytes.substr(bytes.size() - std::min<std::size_t>(bytes.size(), 1024)), "%%EOF"));
   std::vector<PdfPage> pages = collector.finish();
+  const auto has_text = [](const PdfPage& page) { return readable_letters(page) > 0; };
+  const bool is_all_pictures = std::ranges::none_of(pages, has_text);
+  if (is_all_pictures && (is_damaged || pages.empty())) { return damaged("PDF"); }
+  if (is_all_pictures && contains(*complaints, "language pack")) {
+    return Error{say("file_needs_fonts")};
+  }
+  if (is_all_pictures && recognised.empty()) { return only_scans(pages.size()); }
+  TextBuilder out;
+  std::vector<std::size_t> scans = find_pictures(bytes, pages, collector.areas(), out);
+  std::vector<std::uint32_t> wanted;
   std::vector<std::size_t> blank;
-  for (std::size_t i = 0; i < pages.size(); ++i) {
-    if (readable_letters(pages[i]) > 0) { continue; }
+  for (std::uint32_t i = 0; i < pages.size(); ++i) {
+    const auto scan = recognised.find(i + 1);
+    const bool is_scan = std::ranges::binary_search(scans, i + 1);
+    if (scan != recognised.end() &&
+        readable_letters(scan->second.page) > readable_letters(pages[i])) {
+      pages[i] = scan->second.page;
+      std::erase(scans, i + 1);
+    }
+    // The letters of a font that does not name them can still be seen.
+    if (recognised.empty() && (is_scan || (!has_text(pages[i]) && !pages[i].empty()))) {
+      wanted.push_back(i + 1);
+    }
+    if (has_text(pages[i])) { continue; }
     pages[i].clear();
     blank.push_back(i + 1);
+    std::erase(scans, i + 1);
   }
-  if (blank.size() == pages.size()) {
-    if (is_damaged || pages.empty()) { return damaged("PDF"); }
-    if (contains(*complaints, "language pack")) { return Error{say("file_needs_fonts")}; }
-    return Error{say("file_scan")};
-  }
-  TextBuilder out;
-  const std::vector<std::size_t> scans = find_pictures(bytes, pages, collector.areas(), out);
+  if (blank.size() == pages.size()) { return Error{say("scan_blank")}; }
   write_pages(std::move(pages), out);
   if (!blank.empty()) { out.note(without_text(blank)); }
   if (!scans.empty()) { out.note(say("pages_are_pictures", ranges_of(scans))); }
@@ -377,7 +370,9 @@ Result<document::Source> read_pdf(std::string_view bytes) {
   if (const std::size_t notes = count_sticky_notes(bytes); notes > 0) {
     out.note(say("sticky_notes_not_read", notes));
   }
-  return out.finish();
+  Result<document::Source> source = out.finish();
+  if (source) { source->scans = std::move(wanted); }
+  return source;
 }
 
 }  // namespace murmur::extract

@@ -223,7 +223,8 @@ void find_csv_tables(document::Source& source, bool is_named) {
   for (const Grid::Head head : grid.heads()) {
     if (!source.tables.empty()) { source.tables.back().rows.end = spans[head.first].begin; }
     source.tables.push_back({{spans[head.first].begin, spans[head.end - 1].end},
-                             {spans[head.end].begin, source.rows.back().end}});
+                             {spans[head.end].begin, source.rows.back().end},
+                             static_cast<std::uint32_t>(separator)});
   }
 }
 

@@ -11,6 +11,8 @@
 namespace murmur::extract {
 namespace {
 
+using document::is_table_rule;
+
 constexpr std::size_t kTitleBytesMax = 300;
 
 /// Returns the beginning of `line` that consists of `mark`.
@@ -55,12 +57,6 @@ bool skip_block(std::string_view line, std::string_view& rest) {
 document::Span span_of(std::string_view part, std::string_view text) {
   const auto begin = static_cast<std::uint32_t>(part.data() - text.data());
   return {begin, begin + static_cast<std::uint32_t>(part.size())};
-}
-
-/// Returns whether a line is like "|---|:--:|".
-bool is_table_rule(std::string_view line) {
-  return contains(line, "|") && contains(line, "-") &&
-         line.find_first_not_of("|-:+ \t") == std::string_view::npos;
 }
 
 }  // namespace

@@ -223,8 +223,8 @@ void TextBuilder::add_file(const std::string& name, const Result<document::Sourc
     all.headings.push_back(moved(file->headings[i]));
     all.levels.push_back(static_cast<std::uint8_t>(file->levels[i] + 1));
   }
-  for (const auto& [header, rows] : file->tables) {
-    all.tables.push_back({moved(header), moved(rows)});
+  for (const auto& [header, rows, separator] : file->tables) {
+    all.tables.push_back({moved(header), moved(rows), separator});
   }
   for (const document::Span row : file->rows) { all.rows.push_back(moved(row)); }
   all.text += file->text;

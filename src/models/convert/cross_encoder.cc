@@ -52,7 +52,8 @@ void add_encoder_layer(std::vector<EncoderTensor>& all, const EncoderConfig& con
 
 /// Returns all tensors; first the embeddings of the tokens, then those of their types.
 std::vector<EncoderTensor> encoder_tensors(const EncoderConfig& config) {
-  const std::string model = config.is_roberta ? "roberta." : "bert.";
+  const bool ranks = config.pooling == engine::Pooling::Rank;
+  const std::string model = !ranks ? "" : (config.is_roberta ? "roberta." : "bert.");
   const std::string input = model + "embeddings.";
   const std::uint64_t width = config.width;
   std::vector<EncoderTensor> all{
@@ -68,6 +69,7 @@ std::vector<EncoderTensor> encoder_tensors(const EncoderConfig& config) {
     add_encoder_layer(all, config, std::string(model).append("encoder.layer.").append(number),
                       "blk." + number);
   }
+  if (!ranks) { return all; }
   // BERT's pooler is the first layer of RoBERTa's classifier.
   const bool roberta = config.is_roberta;
   add_with_bias(all, {roberta ? "classifier.dense" : "bert.pooler.dense", "cls", {width, width}});
@@ -90,11 +92,14 @@ Result<EncoderConfig> parse_encoder_config(std::string_view json) {
   openai::JsonReader reader(json, {});
   const openai::Field root = reader.root();
   const std::string_view kind = root["architectures"].first().text().value_or("unknown");
-  EncoderConfig config{.is_roberta = kind == "XLMRobertaForSequenceClassification"};
-  if (!config.is_roberta && kind != "BertForSequenceClassification") {
+  const bool embeds = kind == "XLMRobertaModel" || kind == "BertModel";
+  EncoderConfig config{.is_roberta = kind.starts_with("XLMRoberta"),
+                       .pooling = embeds ? engine::Pooling::Mean : engine::Pooling::Rank};
+  if (!embeds && kind != "XLMRobertaForSequenceClassification" &&
+      kind != "BertForSequenceClassification") {
     return Error{"its architecture is " + printable(kind.substr(0, 80))};
   }
-  if (root["id2label"].size() != 1) { return Error{"it sorts texts into classes"}; }
+  if (!embeds && root["id2label"].size() != 1) { return Error{"it sorts texts into classes"}; }
   config.layers = encoder_size(root["num_hidden_layers"], 256);
   config.width = encoder_size(root["hidden_size"], 1U << 14U);
   config.inner_width = encoder_size(root["intermediate_size"], 1U << 16U);
@@ -147,7 +152,7 @@ void add_encoder_sizes(const EncoderCheckpoint& checkpoint, GgufHead& head) {
   head.add_number("bert.attention.head_count", config.heads);
   head.add_real("bert.attention.layer_norm_epsilon", config.norm_epsilon);
   head.add_truth("bert.attention.causal", false);
-  head.add_number("bert.pooling_type", static_cast<std::uint32_t>(engine::Pooling::Rank));
+  head.add_number("bert.pooling_type", static_cast<std::uint32_t>(config.pooling));
 }
 
 Result<std::vector<FoundTensor>> find_tensors(Safetensors& weights, const EncoderConfig& config,
@@ -245,6 +250,9 @@ Result<void> Conversion::read_config() {
   const auto config = parse_encoder_config(*text);
   if (!config) { return refuse(config.error()); }
   checkpoint_.config = *config;
+  if (config->pooling != engine::Pooling::Rank && sources_.size() <= kCheckpointFiles.size()) {
+    return refuse({"it has no " + std::string(kPoolingFile)});
+  }
   return {};
 }
 
@@ -252,6 +260,16 @@ Result<ManifestFile> Conversion::convert(const std::function<bool()>& go_on) {
   auto tokenizer = read_file(sources_.at(1) + ".part", kTokenizerBytesMax);
   if (!tokenizer) { return refuse(tokenizer.error()); }
   checkpoint_.tokenizer = *std::move(tokenizer);
+  if (checkpoint_.config.pooling != engine::Pooling::Rank) {
+    const auto text = read_file(sources_.back() + ".part", kEncoderConfigBytesMax);
+    const boost::json::object modes =
+        parse_object(text ? *text : "").value_or(boost::json::object());
+    const bool takes_first = flag_at(modes, "pooling_mode_cls_token");
+    if (takes_first == flag_at(modes, "pooling_mode_mean_tokens")) {
+      return refuse({"it pools neither by the first token nor by the mean"});
+    }
+    checkpoint_.config.pooling = takes_first ? engine::Pooling::First : engine::Pooling::Mean;
+  }
   auto part = PartFile::open(path_);
   if (!part) { return part.error(); }
   if (const auto written = write_into(*part, go_on); !written) {
@@ -279,7 +297,9 @@ Result<void> Conversion::write_into(PartFile& part, const std::function<bool()>&
 
 Error Conversion::refuse(const Error& why) {
   discard_sources();
-  return Error{repo_ + " has no GGUF model, and is not a cross-encoder that can be converted: " +
+  return Error{repo_ +
+               " has no GGUF model, and is not a cross-encoder or an embedding model that can be "
+               "converted: " +
                why.message + "; look for a repository with GGUF in its name"};
 }
 

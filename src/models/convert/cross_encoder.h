@@ -7,15 +7,18 @@
 #include <vector>
 
 #include "base/result.h"
+#include "engine/gguf_check.h"
 #include "models/file_pull.h"
 #include "models/pull_plan.h"
 #include "models/store.h"
 
 namespace murmur::models {
 
-/// The kind and the sizes of a cross-encoder. All sizes are at least 1.
+/// The kind and the sizes of an encoder. All sizes are at least 1.
 struct EncoderConfig {
   bool is_roberta = false;  ///< XLM-RoBERTa; otherwise BERT
+  /// Rank: a cross-encoder. Otherwise it makes embeddings, and has no classifier.
+  engine::Pooling pooling = engine::Pooling::Rank;
   std::uint32_t layers = 0;
   std::uint32_t width = 0;
   std::uint32_t inner_width = 0;  ///< of the feed-forward networks

@@ -162,7 +162,8 @@ Result<SecondText> add_tokenizer(std::string_view json, const EncoderConfig& con
                kControlToken);
   }
   tokens.kinds[unknown] = kUnknownToken;
-  const PairLayout layout = read_pair_layout(root["post_processor"], config);
+  PairLayout layout = read_pair_layout(root["post_processor"], config);
+  if (config.pooling != engine::Pooling::Rank) { layout.second = SecondText::BySeparator; }
   if (const auto& problem = reader.problem()) {
     return Error{"in its tokenizer.json, " + printable(problem->message.substr(0, 200))};
   }

@@ -21,6 +21,13 @@ openai::ApiError unfiltered_answer(const std::string& field) {
           .code = {}};
 }
 
+/// Returns whether any member may get pieces of the documents. A supervisor must not.
+bool may_share(const DocumentRun::Order& order) {
+  const moa::Plan& plan = order.plan;
+  return plan.layers > 0 && plan.fan_out > 0 && order.supervisor.empty() &&
+         !plan.strategy.name.starts_with("minion");
+}
+
 }  // namespace
 
 DocumentRun::DocumentRun(NodeService& service, DocumentService& documents, Reply& reply,
@@ -28,7 +35,10 @@ DocumentRun::DocumentRun(NodeService& service, DocumentService& documents, Reply
     : service_(service),
       reply_(reply),
       order_(std::move(order)),
-      loader_(documents, order_.owner) {}
+      documents_(documents),
+      loader_(documents, order_.owner, may_share(order_), [this](const moa::ReadingProgress& news) {
+        if (order_.plan.trace == moa::TraceLevel::Stream) { reply_.on_reading(news); }
+      }) {}
 
 DocumentRun::~DocumentRun() {
   if (request_) { service_.abandon(*request_); }
@@ -59,7 +69,14 @@ void DocumentRun::load(std::vector<openai::AttachedFile> files) {
     order_.on_files_read();
     if (error) { return reply_.refuse(*error); }
     if (loader_.left_out() > 0) { reply_.leave_out_attachments(loader_.left_out()); }
-    submit();
+    compared_ = {loader_.documents()};
+    const std::string question(prompt::question_of(*order_.chat.prompt.conversation));
+    comparing_ = documents_.compare(compared_.files, question, may_share(order_),
+                                    [this](DocumentService::Compared compared) {
+                                      compared_ = std::move(compared);
+                                      submit();
+                                    });
+    if (!comparing_) { submit(); }
   });
 }
 
@@ -73,7 +90,7 @@ void DocumentRun::submit() {
     is_plain_text_ = reading.form == nullptr;
     withholds_tools_ = reading.withholds_tools;
     document::Focus focus =
-        document::focus_on(loader_.documents(), prompt::question_of(*chat.prompt.conversation));
+        document::focus_on(compared_.files, prompt::question_of(*chat.prompt.conversation));
     focus_notes_ = std::move(focus.notes);
     plan.documents =
         std::make_shared<const moa::Documents>(moa::Documents{.files = std::move(focus.files),
@@ -154,6 +171,10 @@ void DocumentRun::conclude_reading() {
     std::vector<Sentence>& notes = report_->notes;
     notes.insert(notes.end(), loader_.notes().begin(), loader_.notes().end());
     notes.insert(notes.end(), focus_notes_.begin(), focus_notes_.end());
+    if (report_->way == "lookup" || report_->way.starts_with("minion")) {
+      report_->embedder = compared_.model;
+      notes.insert(notes.end(), compared_.notes.begin(), compared_.notes.end());
+    }
     if (withholds_tools_) { notes.emplace_back(say("tools_withheld")); }
     if (report_->found) {
       std::vector<openai::NativeCitation> citations = loader_.locate(report_->citations);

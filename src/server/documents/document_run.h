@@ -57,7 +57,10 @@ class DocumentRun final : public ReplySink {
   NodeService& service_;
   Reply& reply_;
   Order order_;
+  DocumentService& documents_;
   FileLoader loader_;
+  std::unique_ptr<DocumentService::Pending> comparing_;
+  DocumentService::Compared compared_;
 
   std::optional<RequestId> request_;  // set while the node works on it
   std::size_t runs_ended_ = 0;

@@ -39,6 +39,17 @@ class FakeDocuments final : public DocumentService {
     return stored_.erase(id) > 0;
   }
 
+  std::unique_ptr<Pending> recognise(
+      document::DocumentPtr /*document*/, bool /*may_share*/, OnPage /*on_page*/,
+      std::function<void(Result<document::DocumentPtr>)> /*done*/) override {
+    return nullptr;
+  }
+  std::unique_ptr<Pending> compare(std::vector<document::Named> /*files*/, std::string /*question*/,
+                                   bool /*may_share*/,
+                                   std::function<void(Compared)> /*done*/) override {
+    return nullptr;
+  }
+
   bool holds_back = false;
   std::string last_type;
   std::weak_ptr<Done> waiting;

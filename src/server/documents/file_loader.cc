@@ -41,7 +41,7 @@ void FileLoader::load(std::vector<openai::AttachedFile> files, Done done) {
   // All ids first: a missing one is reported at once, and new files cannot push the others out.
   found_.clear();
   for (const openai::AttachedFile& file : files_) {
-    const bool is_named = !file.id.empty() && file.bytes.empty();
+    const bool is_named = !file.id.empty() && file.bytes.empty() && !file.library;
     found_.push_back(is_named ? service_.find(owner_, file.id) : nullptr);
     if (is_named && !found_.back()) { return end(openai::document_not_found(file)); }
   }
@@ -49,7 +49,16 @@ void FileLoader::load(std::vector<openai::AttachedFile> files, Done done) {
 }
 
 void FileLoader::go_on() {
-  while (next_ < files_.size() && found_[next_]) {
+  while (next_ < files_.size() && (found_[next_] || files_[next_].library)) {
+    if (const auto& library = files_[next_].library) {
+      if (std::ranges::count(notes_, files_[next_].note) == 0) {  // each turn may name it
+        documents_.insert(documents_.end(), library->begin(), library->end());
+        notes_.push_back(files_[next_].note);
+      }
+      ++next_;
+      continue;
+    }
+    if (found_[next_]->scanned) { return recognise({files_[next_].id, found_[next_]}); }
     if (!keep({files_[next_].id, found_[next_]})) { return; }
   }
   if (next_ == files_.size()) { return end(std::nullopt); }
@@ -63,7 +72,30 @@ void FileLoader::go_on() {
       [this](const auto& read) { on_read(read); });
 }
 
+void FileLoader::recognise(const DocumentService::Stored& stored) {
+  const auto done = [this, id = stored.id](const Result<document::DocumentPtr>& read) {
+    if (read) {
+      if (keep({id, *read})) { go_on(); }
+      return;
+    }
+    const openai::AttachedFile& file = files_[next_++];
+    const Error refusal{say("file_refused", shown_name(file.name), read.error().message),
+                        read.error().kind};
+    // A folder may have photos among its documents.
+    const bool is_alone =
+        !file.is_old && std::ranges::count(files_, false, &openai::AttachedFile::is_old) == 1;
+    if (is_alone || (!file.is_old && next_ == files_.size() && documents_.empty())) {
+      return end(to_api_error(refusal, file.param));
+    }
+    notes_.push_back(say("file_left_out", refusal.message));
+    ++left_out_;
+    go_on();
+  };
+  pending_ = service_.recognise(stored.document, may_share_, on_page_, done);
+}
+
 void FileLoader::on_read(const Result<DocumentService::Stored>& read) {
+  if (read && read->document->scanned) { return recognise(*read); }
   if (read) {
     if (keep(*read)) { go_on(); }
     return;
@@ -151,7 +183,8 @@ asio::awaitable<DetachedOrError> detach_large(std::string body, openai::DetachOp
 std::size_t body_bytes_max(const Request& request, const ServerContext& context) {
   const Limits& limits = context.limits;
   const std::size_t with_files = std::max(limits.body_bytes, limits.file_body_bytes);
-  if (context.documents != nullptr && request.path == kUploadPath) {
+  if (context.documents != nullptr &&
+      (request.path == kUploadPath || request.path == kLibraryPath)) {
     return std::min(with_files, DocumentService::kFileBytesMax);
   }
   return api_with_files(request, context) ? with_files : limits.body_bytes;
@@ -216,7 +249,10 @@ Response upload_response(const DocumentService::Stored& stored, const std::strin
   }
   member("parts", document.parts.size());
   member("tokens", document.tokens);
-  member("notes", document.source.gaps);
+  // The answer has the notes of a scan.
+  member("notes", document.scanned && !document.scanned->was_tried
+                      ? std::vector{say("scans_wait", document.scanned->pages.size())}
+                      : document.source.gaps);
   return {.body = out.end_object().take()};
 }
 

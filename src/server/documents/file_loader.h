@@ -36,10 +36,13 @@ class FileLoader {
  public:
   using Done = std::function<void(std::optional<openai::ApiError>)>;
 
-  /// The service must outlive it.
-  FileLoader(DocumentService& service, std::string owner)
+  /// The service must outlive it. `may_share` and `on_page` are for DocumentService::recognise().
+  FileLoader(DocumentService& service, std::string owner, bool may_share,
+             DocumentService::OnPage on_page)
       : service_(service),
-        owner_(std::move(owner)) {}
+        owner_(std::move(owner)),
+        may_share_(may_share),
+        on_page_(std::move(on_page)) {}
 
   /// Adds files to those of earlier calls, which must have ended. Calls `done` once, now or later.
   void load(std::vector<openai::AttachedFile> files, Done done);
@@ -60,12 +63,15 @@ class FileLoader {
  private:
   void go_on();
   void on_read(const Result<DocumentService::Stored>& read);
+  void recognise(const DocumentService::Stored& stored);
   /// Ends the current file. Returns false, after `done`, if the documents are too long together.
   bool keep(const DocumentService::Stored& stored);
   void end(std::optional<openai::ApiError> error);
 
   DocumentService& service_;
   std::string owner_;
+  bool may_share_;
+  DocumentService::OnPage on_page_;
   std::vector<openai::AttachedFile> files_;
   std::vector<document::DocumentPtr> found_;  // for each file; null unless it has an id
   std::size_t next_ = 0;
@@ -118,6 +124,7 @@ class FileMemory {
     Request& request, ServerContext& context, FileMemory& memory);
 
 inline constexpr std::string_view kUploadPath = "/murmur/documents";
+inline constexpr std::string_view kLibraryPath = "/murmur/library";
 
 /// Returns the answer to a DELETE of an `object`, with sentences about copies that `remain` besides
 /// those in the models.

@@ -7,8 +7,10 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "answers/document/document.h"
+#include "answers/reading/report.h"
 #include "base/result.h"
 #include "base/say.h"
 
@@ -64,6 +66,27 @@ class DocumentService {
                                                    const std::string& id) = 0;
   /// Drops the documents with this id or stored id. Returns whether there was one.
   virtual bool forget(const std::string& owner, const std::string& id) = 0;
+
+  /// Tells that a member has begun a page, or else ended it.
+  using OnPage = std::function<void(const moa::ReadingProgress&)>;
+  /// Recognises the text of a document that is Document::scanned. `done` is as for add(), but its
+  /// error lacks the file's name. The new document takes the place of the old one. Unless it
+  /// `may_share`, no other device sees a page.
+  [[nodiscard]] virtual std::unique_ptr<Pending> recognise(
+      document::DocumentPtr document, bool may_share, OnPage on_page,
+      std::function<void(Result<document::DocumentPtr>)> done) = 0;
+
+  struct Compared {
+    std::vector<document::Named> files;  ///< with their closeness to the question, as far as known
+    std::string model = {};              ///< empty: no device has an embedding model
+    std::vector<Sentence> notes = {};
+  };
+  /// Compares the meaning of a question with that of each passage. It waits only a few seconds for
+  /// their vectors, which are completed afterwards. Without a question it only begins with those.
+  /// Returns null, and never calls `done`, if there is nothing to compare with.
+  [[nodiscard]] virtual std::unique_ptr<Pending> compare(std::vector<document::Named> files,
+                                                         std::string question, bool may_share,
+                                                         std::function<void(Compared)> done) = 0;
 };
 
 }  // namespace murmur::http

@@ -114,8 +114,9 @@ std::string cross_origin_lines(const Request& request, const AllowedOrigins& all
   std::string lines = "Vary: Origin\r\n";
   if (!allowed.hold(request.origin)) { return lines; }
   lines += "Access-Control-Allow-Origin: " + request.origin + "\r\n";
-  return lines + "Access-Control-Expose-Headers: Retry-After, X-Request-Id, Murmur-Truncated, "
- "Idempotent-Replayed\r\n";
+  return lines +
+         "Access-Control-Expose-Headers: Retry-After, X-Request-Id, Murmur-Truncated, "
+         "Idempotent-Replayed\r\n";
 }
 
 bool is_preflight(const Request& request) {
@@ -235,7 +236,8 @@ std::optional<openai::ApiError> refusal(const Request& request, bool on_loopback
   }
   // A file has its own type. Only a page that names its origin, checked above, may send one.
   const bool is_upload =
-      (request.path == kUploadPath || request.path == kFilesPath) && !request.origin.empty();
+      (request.path == kUploadPath || request.path == kFilesPath || request.path == kLibraryPath) &&
+      !request.origin.empty();
   if (request.method == "POST" && request.is_from_browser && !request.content_type.empty() &&
       !is_json(request.content_type) && !is_upload) {
     return openai::ApiError{.status = 415,

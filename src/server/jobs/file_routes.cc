@@ -13,6 +13,7 @@
 #include "batches/jobs/stored_files.h"
 #include "batches/jobs/stored_responses.h"
 #include "server/chat/engine_routes.h"
+#include "server/documents/library.h"
 #include "server/http/route_family.h"
 #include "server/jobs/job_call.h"
 
@@ -186,6 +187,12 @@ asio::awaitable<std::optional<Response>> load_stored_files(std::vector<openai::A
                                                            Connection& connection,
                                                            FileMemory& memory) {
   using Found = std::optional<jobs::FileRecord>;
+  for (RouteFamily* family : connection.context().families) {
+    auto* const libraries = dynamic_cast<Libraries*>(family);
+    if (libraries == nullptr) { continue; }
+    auto refused = co_await libraries->open_named(files, request, connection);
+    if (refused) { co_return refused; }
+  }
   std::size_t bytes_in_all = 0;
   for (openai::AttachedFile& file : files) {
     if (connection.context().jobs == nullptr || !file.id.starts_with("file-")) { continue; }

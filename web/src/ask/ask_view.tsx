@@ -1,6 +1,7 @@
 import { useEffect, useRef } from 'preact/hooks';
 import { drop } from '../asking.ts';
 import { begin, current, isFull, open, titles } from '../chats.ts';
+import { Libraries } from '../documents/library.tsx';
 import { words } from '../language.ts';
 import { Composer } from './composer.tsx';
 import { TurnView } from './turn_view.tsx';
@@ -33,6 +34,7 @@ function Chats() {
           </li>
         ))}
       </ul>
+      <Libraries />
     </nav>
   );
 }

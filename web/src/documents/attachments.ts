@@ -2,6 +2,7 @@
 import { computed, signal } from '@preact/signals';
 import { current } from '../chats.ts';
 import { NodeError } from '../coded.ts';
+import type { Library } from '../node.ts';
 import { filesOf, freeName } from './files.ts';
 import { type Accepted, type Cause, causeOf, offer } from './uploads.ts';
 
@@ -71,6 +72,14 @@ export function attach(wanted: string, source: Blob, pasted?: string) {
   };
   attachments.value = [...attachments.value, attachment];
   enqueue(attachment);
+}
+
+/** Attaches a library. The node has its files, so there is nothing to upload or to keep. */
+export function attachLibrary({ id, name }: Library) {
+  if (attachments.value.some((it) => it.accepted?.file.id === id)) return;
+  const source = new Blob([]);
+  const accepted = { file: { id, name, bytes: 0, pages: null }, bytes: source, notes: [] };
+  attachments.value = [...attachments.value, { name, source, abort: new AbortController(), accepted }];
 }
 
 /** Removes all attachments. Returns those that were accepted, and the names of the others. */

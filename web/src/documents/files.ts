@@ -9,6 +9,8 @@ export interface ChatFile {
   pages: number | null;
 }
 
+export const isLibrary = ({ id }: ChatFile) => id.startsWith('library-');
+
 /** The largest file that a node takes: DocumentService::kFileBytesMax. */
 export const bytesMax = 52 * 2 ** 20;
 

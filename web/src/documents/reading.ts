@@ -10,6 +10,8 @@ export interface Citation {
   quote: string;
   before: string;
   after: string;
+  /** Text recognition was unsure of a word in it. */
+  unsure?: boolean;
 }
 
 /** `murmur.reading` of an answer; only the fields that the page shows. */
@@ -22,6 +24,7 @@ export interface Report {
   tokens_read: number;
   readers: { node: string; parts: number }[];
   reranker: string | null;
+  embedder?: string | null;
   supervisor: { node: string; model: string } | null;
   citations: Citation[];
   notes: string[];

@@ -18,7 +18,7 @@ export function RerankerHint({ report }: { report: Report }) {
   const { rerankers = [] } = models.value;
   const canGet = isLocal && rerankers.length > 0 && rerankers.every((it) => !it.here);
   const isMiss = report.way === 'lookup' && !report.found;
-  if (!isMiss || report.reranker || !canGet || isDismissed.value) return null;
+  if (!isMiss || report.reranker || report.embedder || !canGet || isDismissed.value) return null;
   return (
     <p class="reranker-hint">
       {w.rerankerHint} <a href="#models">{w.getReranker}</a>

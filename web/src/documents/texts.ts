@@ -4,7 +4,7 @@ import { paired } from '../coded.ts';
 import { nameOf } from '../devices/cluster.ts';
 import { listed, words } from '../language.ts';
 import { say } from '../saying.tsx';
-import type { ChatFile } from './files.ts';
+import { type ChatFile, isLibrary } from './files.ts';
 import type { Citation, Report } from './reading.ts';
 
 export function sizeOf(bytes: number): string {
@@ -13,12 +13,14 @@ export function sizeOf(bytes: number): string {
   return `${Math.ceil((10 * bytes) / 2 ** 20) / 10} MB`;
 }
 
-export const extentOf = ({ pages, bytes }: ChatFile) =>
-  pages ? words.value.pages(pages) : sizeOf(bytes);
+export function extentOf(file: ChatFile): string {
+  if (isLibrary(file)) return words.value.library;
+  return file.pages ? words.value.pages(file.pages) : sizeOf(file.bytes);
+}
 
 /** Returns "lease.pdf, page 3" or "notes.md, line 12". */
-export function placeOf({ file, page, line }: Citation): string {
-  if (page) return words.value.atPage(file, page);
+export function placeOf({ file, page, line, unsure }: Citation): string {
+  if (page) return words.value.atPage(file, page) + (unsure ? words.value.unsure : '');
   return line ? words.value.atLine(file, line) : file;
 }
 
@@ -50,6 +52,7 @@ export const sourcesTitle = ({ found }: Report) =>
 
 /** Returns an answer with its sources and notes, for the clipboard. */
 export function withSources(text: string, report: Report): string {
+  if (report.way === 'rewrite') return text;
   const sources = report.citations.map(
     (it, index) => `${index + 1}. ${placeOf(it)}: “${it.quote.replace(/\s+/g, ' ')}”`,
   );

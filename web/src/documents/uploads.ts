@@ -2,7 +2,7 @@
 import { type Coded, type Failure, failureOf, NodeError, paired } from '../coded.ts';
 import { words } from '../language.ts';
 import { upload, type UploadOptions } from '../node.ts';
-import { bytesMax, type ChatFile } from './files.ts';
+import { bytesMax, type ChatFile, isLibrary } from './files.ts';
 import { bytesOf } from './kept.ts';
 import { sizeOf } from './texts.ts';
 
@@ -48,7 +48,7 @@ export const isForgotten = (error: unknown) =>
 /** Uploads the files again from the browser's bytes. Returns those whose bytes are gone. */
 export async function restore(files: ChatFile[], signal: AbortSignal): Promise<ChatFile[]> {
   const missing: ChatFile[] = [];
-  for (const file of files) {
+  for (const file of files.filter((it) => !isLibrary(it))) {
     const bytes = await bytesOf(file.id);
     if (bytes) newIds.set(file.id, (await upload(file.name, bytes, { signal })).id);
     else missing.push(file);

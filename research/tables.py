@@ -1,0 +1,122 @@
+#!/usr/bin/env python3
+"""Measures answers to questions about tables. research/README.md has the method.
+
+    research/tables.py --models MODEL.gguf --half held-out --rows 30 --out tables.jsonl
+    research/tables.py --models MODEL.gguf --public FOLDER --systems murmur alone --out wtq.jsonl
+
+Each result is appended to --out at once, and the same command resumes and prints the table.
+"""
+
+import argparse
+import collections
+import os
+import pathlib
+import re
+import statistics
+import sys
+import tempfile
+from typing import Any
+
+from documents import read_text, timed
+from documents_sets import digest, holds, read_set
+from documents_systems import Alone, Murmur, Setup, System, Text, cluster
+from tables_sets import Case, cases
+from testbed.records import append, finished_in, read_records
+from testbed.tables import print_table
+
+Json = dict[str, Any]
+
+# Notes that tell the user to check a number.
+WARNINGS = ("table_name_guessed", "table_cell_guessed", "number_not_computed", "passages_doubted")
+MARKS = ("right", "right, warned", "no number", "wrong, warned", "wrong")
+
+
+def public_cases(folder: pathlib.Path) -> list[Case]:
+    """Reads questions.jsonl in the format of documents.py. A right result has all its answers."""
+    read = [(it, read_text(it.document)) for it in read_set(folder, "questions")]
+    return [Case(it.name, "en", csv.name, csv.content, it.text, [*it.answers]) for it, csv in read]
+
+
+def is_equal(cell: str, wanted: str) -> bool:
+    """Compares numbers to a hundredth, and texts by their words."""
+    if all(re.fullmatch(r"-?\d+(\.\d+)?", it) for it in (cell, wanted)):
+        return abs(float(cell) - float(wanted)) < 0.0101
+    return holds(cell, [wanted])
+
+
+def mark_of(record: Json) -> str:
+    """Returns one of MARKS. A question that has no answer is right if it gets no number."""
+    reading = record.get("reading", {})
+    wanted = record["wanted"]
+    if "error" in record or not reading.get("found", True):
+        return "right" if wanted is None and "error" not in record else "no number"
+    lines = [it["cells"] for it in reading.get("result", [])]
+    if wanted is None:
+        is_right = False
+    elif lines:
+        is_right = len(lines) == len(wanted) and all(
+            any(is_equal(cell, it) for cell in line) for line, it in zip(lines, wanted, strict=True)
+        )
+    else:
+        is_right = all(holds(record["answer"], [it]) for it in wanted)
+    is_warned = any(it.get("id") in WARNINGS for it in reading.get("notes_coded", []))
+    return ("right" if is_right else "wrong") + (", warned" if is_warned else "")
+
+
+def print_summary(records: list[Json]) -> None:
+    """Prints the marks for each setting, language and kind of question."""
+    groups: dict[tuple[str, str], list[Json]] = collections.defaultdict(list)
+    for record in records:
+        part = "without an answer" if record["wanted"] is None else record["language"]
+        groups[record["setting"], part].append(record)
+    lines = []
+    for key, group in sorted(groups.items()):
+        marks = collections.Counter(map(mark_of, group))
+        seconds = statistics.median(it["seconds"] for it in group)
+        lines.append([*key, str(len(group)), *(str(marks[it]) for it in MARKS), f"{seconds:.1f}"])
+    print_table(["setting", "questions", "count", *MARKS, "median seconds"], lines)
+
+
+def run(options: argparse.Namespace) -> None:
+    """Asks all questions that --out lacks."""
+    asked = public_cases(options.public) if options.public else cases(options.half, options.rows)
+    kept = {it.name for it in sorted(asked, key=lambda it: digest(it.name))[: options.limit]}
+    source = options.public.name if options.public else f"{options.half}, {options.rows} rows"
+    finished = finished_in(options.out)
+    with cluster(options.models, Setup(4096, 0, [])) as node:
+        for name in options.systems:
+            system: System = Alone(node, 32) if name == "alone" else Murmur(node, "murmur", 4000)
+            setting = f"{name}, {source}"
+            for case in asked:
+                trial = f"{setting}/{case.name}"
+                if trial in finished or case.name not in kept:
+                    continue
+                record = {"trial": trial, "setting": setting, "language": case.language}
+                result = timed(system, Text(case.file_name, case.table), case.question)
+                whole = record | {"question": case.question, "wanted": case.answer} | result
+                append(options.out, whole)
+                print(f"{trial} {whole['seconds']:.1f} s: {mark_of(whole)}", file=sys.stderr)
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
+    add = parser.add_argument
+    add("--models", type=pathlib.Path, nargs="+", help="the strongest first; none: only print")
+    add("--out", type=pathlib.Path, required=True, help="JSON lines; appended to")
+    add("--half", choices=("tune", "held-out"), default="tune")
+    add("--rows", type=int, default=30, help="of each table; at least 30")
+    add("--public", type=pathlib.Path, help="a folder with questions.jsonl and its CSV files")
+    add("--systems", nargs="+", choices=("murmur", "alone"), default=["murmur"])
+    add("--limit", type=int, help="the most questions, in a fixed shuffled order")
+    options = parser.parse_args()
+    with tempfile.TemporaryDirectory() as data:
+        os.environ["XDG_DATA_HOME"] = data
+        if options.models:
+            run(options)
+    print_summary(read_records(options.out))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,39 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+// Numbers and dates as people write them in the cells of a table.
+
+namespace murmur::table {
+
+/// A number with the signs around it: "$1,234.50", "1.234,50 €", "(12)", "7 %".
+struct Amount {
+  double value = 0;
+  unsigned decimals = 0;
+  std::string before;  ///< its currency or unit, with any space
+  std::string after;
+};
+
+/// Returns the number that is the whole cell. `mark` is '.' or ',' and begins the decimals.
+[[nodiscard]] std::optional<Amount> amount_in(std::string_view cell, char mark);
+
+/// A date is the number YYYYMMDD. A year or a day that is not written is 0.
+using Date = std::uint32_t;
+
+/// Returns the date that is the whole cell, but for a time after it. `is_day_first` decides only
+/// among digits.
+[[nodiscard]] std::optional<Date> date_in(std::string_view cell, bool is_day_first);
+
+/// Returns the month, from 1, that a word names in one of many languages; else 0.
+[[nodiscard]] unsigned month_named(std::string_view word);
+
+/// Returns "2024-03-15", or "2024-03" and "03-15" if a part is missing.
+[[nodiscard]] std::string iso_date(Date date);
+
+/// Returns "1234.5": rounded to so many decimals, without zeros at their end.
+[[nodiscard]] std::string plain_number(double value, unsigned decimals);
+
+}  // namespace murmur::table

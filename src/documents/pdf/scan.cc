@@ -1,0 +1,308 @@
+#include "documents/pdf/scan.h"
+
+#include <unicode/uchar.h>
+#include <unicode/unistr.h>
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <span>
+#include <utility>
+
+#include "answers/document/language.h"
+#include "base/numbers.h"
+#include "base/text.h"
+#include "documents/extract.h"
+#include "documents/program.h"
+#include "documents/text/characters.h"
+
+namespace murmur::extract {
+namespace {
+
+// Tesseract's confidence is a percentage. Clean print has over 90.
+constexpr float kSureWord = 70;
+/// The mean of a page. Below the first, it may be turned or in another script; below the second,
+/// its words are noise.
+constexpr float kSurePage = 70;
+constexpr float kNoisePage = 45;
+constexpr std::size_t kWordsBytesMax = 4U << 20U;
+
+/// A row of Tesseract's table: a page (level 1), a block, a paragraph, a line, or a word (5).
+struct ScanRow {
+  int level = 0;
+  Box box;
+  float confidence = 0;
+  std::string text;
+};
+
+std::vector<ScanRow> scan_rows(std::string_view table) {
+  std::vector<ScanRow> rows;
+  while (!table.empty()) {
+    std::string_view row = take_until(table, '\n');
+    std::array<float, 11> fields{};
+    for (float& field : fields) {
+      field = number_or(take_until(row, '\t'), 0.0F);
+      if (!(std::abs(field) < 1e6F)) { field = 0; }
+    }
+    const auto level = static_cast<int>(fields[0]);
+    if (level < 1 || (level == 5 && trimmed(row).empty())) { continue; }
+    rows.push_back({level,
+                    {fields[6], fields[7], fields[6] + fields[8], fields[7] + fields[9]},
+                    fields[10],
+                    cleaned(trimmed(row))});
+  }
+  return rows;
+}
+
+/// One run of Tesseract.
+struct Attempt {
+  std::string language;
+  std::string mode;  ///< its "page segmentation mode": 1 also finds how the page is turned
+  std::string table = {};
+  std::string text = {};
+  float confidence = 0;
+};
+
+/// Returns its standard output.
+Result<std::string> run_tesseract(std::vector<std::string> arguments, std::string_view picture) {
+  arguments.insert(arguments.begin(), "tesseract");
+  std::string output;
+  const Result<Ran> ran = run_program(arguments, picture, [&](std::string_view piece) {
+    return (output += piece).size() <= kWordsBytesMax;
+  });
+  if (ran && ran->is_missing) { return Error{say("tesseract_missing")}; }
+  if (ran && ran->has_succeeded) {
+    return Result<std::string>(boost::system::in_place_value, std::move(output));
+  }
+  std::string_view complaints = ran ? ran->complaints : ran.error().message.text();
+  const std::string cause = printable(take_until(complaints, '\n').substr(0, 200));
+  return Error{say("not_recognised", cause.empty() ? "tesseract failed" : cause)};
+}
+
+Result<Attempt> attempt_on(std::string_view picture, Attempt attempt) {
+  Result<std::string> table = run_tesseract({kInputPath, "stdout", "-l", attempt.language, "--psm",
+                                             attempt.mode, "-c", "tessedit_create_tsv=1"},
+                                            picture);
+  if (!table) { return table.error(); }
+  attempt.table = *std::move(table);
+  for (const ScanRow& row : scan_rows(attempt.table)) {
+    if (row.level != 5) { continue; }
+    attempt.text += row.text + " ";
+    attempt.confidence += row.confidence * static_cast<float>(row.text.size() + 1);
+  }
+  attempt.confidence /= static_cast<float>(std::max<std::size_t>(attempt.text.size(), 1));
+  return attempt;
+}
+
+/// Returns the commonest language of the picture's script; empty if that cannot be told.
+std::string language_by_script(std::string_view picture) {
+  constexpr auto kScripts =
+      std::to_array<std::pair<std::string_view, const char*>>({{"Latin", "eng"},
+                                                               {"Han", "chi_sim"},
+                                                               {"Japanese", "jpn"},
+                                                               {"Katakana", "jpn"},
+                                                               {"Hiragana", "jpn"},
+                                                               {"Korean", "kor"},
+                                                               {"Hangul", "kor"},
+                                                               {"Cyrillic", "rus"},
+                                                               {"Arabic", "ara"},
+                                                               {"Devanagari", "hin"},
+                                                               {"Thai", "tha"},
+                                                               {"Greek", "ell"},
+                                                               {"Hebrew", "heb"}});
+  const auto report = run_tesseract(
+      {kInputPath, "stdout", "--psm", "0", "-c", "min_characters_to_try=10"}, picture);
+  for (const auto& [script, language] : kScripts) {
+    if (report && contains(*report, "Script: " + std::string(script) + "\n")) { return language; }
+  }
+  return {};
+}
+
+/// Passes a line to the layout of PDFs. That expects the boxes of a font, and not those of the ink.
+void add_scanned_line(std::span<const ScanRow> words, Box line, float height, float scale,
+                      PageCollector& collector) {
+  const auto number = [scale](float pixels) { return std::to_string(pixels * scale) + "\t"; };
+  const float top = (line.top + line.bottom - height) / 2;
+  bool is_split = false;
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    const bool has_next = i + 1 < words.size();
+    const bool is_apart = has_next && words[i + 1].box.left - words[i].box.right > 1.2F * height;
+    float right = words[i].box.right;
+    if (has_next && !is_apart) {
+      const bool joins = needs_no_space(last_character(words[i].text)) ||
+                         needs_no_space(first_character(words[i + 1].text));
+      right = words[i + 1].box.left - (joins ? 0 : height / 4);
+    }
+    const float left = std::min(words[i].box.left, right - 1);
+    collector.add_row("5\t\t\t\t\t\t" + number(left) + number(top) + number(right - left) +
+                      number(height) + "\t" + words[i].text);
+    is_split = is_split || is_apart;
+    if (is_apart || !has_next) {
+      collector.add_row(std::string(11, '\t') + (is_split ? "###FLOW###" : "###LINE###"));
+    }
+  }
+}
+
+float median_height(std::span<const ScanRow> rows) {
+  std::vector<float> heights{0};
+  for (const ScanRow& row : rows) {
+    if (row.level == 5) { heights.push_back(row.box.height()); }
+  }
+  std::ranges::sort(heights);
+  return heights[2 * heights.size() / 3];
+}
+
+bool is_right_to_left(const ScanRow& word) {
+  const UCharDirection direction =
+      u_charDirection(static_cast<UChar32>(first_character(word.text)));
+  return direction == U_RIGHT_TO_LEFT || direction == U_RIGHT_TO_LEFT_ARABIC;
+}
+
+/// Tesseract gives the boxes as they lie in the picture. The steps from word to word show how that
+/// is turned.
+void turn_upright(std::vector<ScanRow>& rows) {
+  float across = 0;
+  float down = 0;
+  for (std::size_t i = 1; i < rows.size(); ++i) {
+    if (rows[i - 1].level != 5 || rows[i].level != 5) { continue; }
+    const float sign = is_right_to_left(rows[i]) ? -1 : 1;
+    across += sign * (rows[i].box.left - rows[i - 1].box.left);
+    down += sign * (rows[i].box.top - rows[i - 1].box.top);
+  }
+  const float side = rows.empty() ? 0 : std::max(rows[0].box.right, rows[0].box.bottom);
+  const int turns = std::abs(across) >= std::abs(down) ? (across < 0 ? 2 : 0) : (down > 0 ? 1 : 3);
+  for (ScanRow& row : rows) {
+    for (int i = 0; i < turns; ++i) {
+      row.box = {row.box.top, side - row.box.right, row.box.bottom, side - row.box.left};
+    }
+  }
+}
+
+/// The layout expects words and letters from left to right, as Poppler gives them.
+void put_in_seen_order(std::vector<ScanRow>& words) {
+  if (std::ranges::none_of(words, is_right_to_left)) { return; }
+  std::ranges::sort(words, {}, [](const ScanRow& it) { return it.box.left; });
+  for (ScanRow& word : words) {
+    if (!is_right_to_left(word)) { continue; }
+    icu::UnicodeString::fromUTF8(std::exchange(word.text, {})).reverse().toUTF8String(word.text);
+  }
+}
+
+RecognisedPage page_of_scan(std::string_view table) {
+  constexpr float kPointsOfLine = 12;
+  constexpr float kFontOverInk = 1.3F;
+  constexpr float kHeadingOverBody = 1.35F;
+  std::vector<ScanRow> rows = scan_rows(table);
+  turn_upright(rows);
+  const float usual = std::max(median_height(rows), 1.0F);
+  RecognisedPage result;
+  PageCollector collector;
+  collector.add_row(std::string(11, '\t') + "###PAGE###");
+
+  for (auto row = rows.begin(); row != rows.end(); ++row) {
+    if (row->level == 3) { collector.add_row(std::string(11, '\t') + "###FLOW###"); }
+    if (row->level == 5) { result.words.push_back({row->text, row->confidence >= kSureWord}); }
+    if (row->level != 4) { continue; }
+    std::vector<ScanRow> words(row + 1, std::find_if(row + 1, rows.end(), [](const ScanRow& it) {
+                                 return it.level != 5;
+                               }));
+    put_in_seen_order(words);
+    const float own = median_height(words);
+    const float height = kFontOverInk * (own > kHeadingOverBody * usual ? own : usual);
+    add_scanned_line(words, row->box, height, kPointsOfLine / (kFontOverInk * usual), collector);
+  }
+  result.page = std::move(collector.finish().front());
+  return result;
+}
+
+}  // namespace
+
+Result<std::string> recognise(std::string_view picture, const std::string& language) {
+  // Tesseract would take any other bytes for a list of paths.
+  if (!is_scannable(picture) || picture.size() < 16) {
+    return Error{say("not_recognised", "it is neither PNG nor JPEG")};
+  }
+  const Result<std::string> listed = run_tesseract({"--list-langs"}, {});
+  if (!listed) { return listed.error(); }
+  std::vector<std::string> installed;
+  for (std::string_view rest = *listed; !rest.empty();) {
+    const std::string_view name = take_until(rest, '\n');
+    if (!contains(name, " ") && name != "osd" && name != "equ") { installed.emplace_back(name); }
+  }
+  if (installed.empty()) { return Error{say("tesseract_lacks_language", "tesseract-ocr-eng")}; }
+  const auto has = [&](std::string_view name) { return std::ranges::count(installed, name) > 0; };
+  const std::string usual = has("eng") ? "eng" : installed[0];
+  Result<Attempt> best = attempt_on(picture, {has(language) ? language : usual, "3"});
+  if (!best) { return best.error(); }
+  const auto try_again = [&](const std::string& other, const std::string& mode, float allowance) {
+    Result<Attempt> attempt = attempt_on(picture, {other, mode});
+    if (attempt && attempt->confidence + allowance > best->confidence) {
+      best = std::move(attempt);
+    }
+  };
+  std::string lacking;
+  if (best->confidence < kSurePage) {
+    const std::string of_script = language_by_script(picture);
+    try_again(has(of_script) ? of_script : best->language, "1", 0);
+    // The script of a few lines is often mistaken.
+    for (std::size_t i = 0; installed.size() <= 6 && i < installed.size() &&
+                            best->confidence < kSurePage && !best->text.empty();
+         ++i) {
+      if (installed[i] != best->language) { try_again(installed[i], best->mode, 0); }
+    }
+    if (best->confidence < kSurePage && !has(of_script) && best->text.size() > 50) {
+      lacking = of_script;
+    }
+  }
+  if (best->confidence < kNoisePage || (!lacking.empty() && lacking != "eng")) {
+    best->table.clear();
+  } else if (const std::string found(document::language_of(best->text, best->language));
+             found != best->language) {
+    has(found) ? try_again(found, best->mode, 3) : void(lacking = found);
+  }
+  return Result<std::string>(boost::system::in_place_value,
+                             best->language + " " + lacking + "\n" + best->table);
+}
+
+Recognised take_recognised(std::string_view& bytes) {
+  Recognised recognised;
+  for (std::string_view head = take_until(bytes, '\n'); !head.empty();
+       head = take_until(bytes, '\n')) {
+    const auto page = number_or(take_until(head, ' '), 0U);
+    const std::string_view table = bytes.substr(0, number_or<std::size_t>(head, 0));
+    recognised[page] = page_of_scan(table);
+    bytes.remove_prefix(table.size());
+  }
+  return recognised;
+}
+
+void mark_unsure(const Recognised& recognised, document::Source& source) {
+  for (const auto& [number, page] : recognised) {
+    if (number == 0 || number > source.pages.size()) { continue; }
+    const std::size_t begin = source.pages[number - 1];
+    const std::string_view text =
+        std::string_view(source.text)
+            .substr(0, number < source.pages.size() ? source.pages[number] : source.text.size());
+    // The layout keeps most words in their order.
+    std::size_t next = begin;
+    for (const RecognisedPage::Word& word : page.words) {
+      const std::string_view letters =
+          std::string_view(word.text).substr(0, word.text.find_last_not_of('-') + 1);
+      const std::size_t near = text.find(letters, next);
+      const std::size_t at = near != text.npos ? near : text.find(letters, begin);
+      if (at == text.npos || letters.empty()) { continue; }
+      next = at + letters.size();
+      if (!word.is_sure) {
+        source.unsure.push_back({static_cast<std::uint32_t>(at), static_cast<std::uint32_t>(next)});
+      }
+    }
+  }
+  std::ranges::sort(source.unsure, {}, &document::Span::begin);
+  std::uint32_t end = 0;
+  std::erase_if(source.unsure, [&end](document::Span word) {
+    const bool overlaps = word.begin < end;
+    if (!overlaps) { end = word.end; }
+    return overlaps;
+  });
+}
+
+}  // namespace murmur::extract

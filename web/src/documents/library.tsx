@@ -1,0 +1,89 @@
+// The folders that the node keeps, so that a question needs no upload.
+import { signal } from '@preact/signals';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { NodeError } from '../coded.ts';
+import { words } from '../language.ts';
+import { addToLibrary, type Library, libraryFiles, listLibraries, removeFromLibrary } from '../node.ts';
+import { staysHere } from '../asking.ts';
+import { Alert } from '../saying.tsx';
+import { attachLibrary } from './attachments.ts';
+import { type Cause, causeOf } from './uploads.ts';
+
+const libraries = signal<Library[]>([]);
+const refresh = async () => (libraries.value = await listLibraries().catch(() => []));
+
+/** As `murmur library` makes it, so that either can update what the other one has added. */
+const stampOf = (file: File) => `${file.size}-${Math.floor(file.lastModified)}`;
+
+const isAboutFile = (error: unknown) =>
+  error instanceof NodeError && /^(document_|invalid_value)/.test(error.code ?? '');
+
+/** Makes a library equal to a folder. Returns the causes for the files that were refused. */
+async function update(chosen: File[], onProgress: (done: number, all: number) => void) {
+  const name = chosen[0]!.webkitRelativePath.split('/')[0]!;
+  const files = chosen.filter((it) => !it.webkitRelativePath.includes('/.'));
+  const stale = new Map((await libraryFiles(name)).map((it) => [it.file, it.stamp]));
+  const refusals: Cause[] = [];
+  for (const [index, file] of files.entries()) {
+    onProgress(index, files.length);
+    const path = file.webkitRelativePath.slice(name.length + 1);
+    const stamp = stampOf(file);
+    try {
+      if (stale.get(path) !== stamp) await addToLibrary({ name, file: path, stamp, local: String(staysHere.value) }, file);
+      stale.delete(path);
+    } catch (error) {
+      if (!isAboutFile(error) && (error as NodeError).status !== 413) throw error;
+      refusals.push(causeOf(error));
+    }
+  }
+  for (const file of stale.keys()) await removeFromLibrary(name, file);
+  return refusals;
+}
+
+export function Libraries() {
+  const w = words.value;
+  const input = useRef<HTMLInputElement>(null);
+  const [progress, setProgress] = useState<string>();
+  const [causes, setCauses] = useState<Cause[]>([]);
+  useEffect(() => void refresh(), []);
+  const work = async (task: Promise<Cause[]>) => {
+    setCauses([]);
+    setCauses(await task.catch((error: unknown) => [causeOf(error)]));
+    setProgress(undefined);
+    await refresh();
+  };
+  const take = ({ currentTarget: it }: { currentTarget: HTMLInputElement }) => {
+    const files = [...(it.files ?? [])];
+    it.value = '';
+    if (files.length) void work(update(files, (done, all) => setProgress(w.filesDone(done, all))));
+  };
+  return (
+    <details class="libraries">
+      <summary>{w.libraries}</summary>
+      <ul>
+        {libraries.value.map((it) => (
+          <li key={it.id}>
+            <button class="link" onClick={() => attachLibrary(it)}>
+              {w.askLibrary(it.name, it.files)}
+            </button>
+            <button
+              class="quiet"
+              aria-label={w.detach(it.name)}
+              onClick={() => void work(removeFromLibrary(it.name).then(() => []))}
+            >
+              ×
+            </button>
+          </li>
+        ))}
+      </ul>
+      <button disabled={progress !== undefined} onClick={() => input.current?.click()}>
+        {progress ?? w.keepFolder}
+      </button>
+      <input ref={input} type="file" {...{ webkitdirectory: true }} hidden onChange={take} />
+      <p>{w.aboutLibraries}</p>
+      {causes.map((cause, index) => (
+        <Alert key={index} failure={cause} />
+      ))}
+    </details>
+  );
+}
