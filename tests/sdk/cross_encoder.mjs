@@ -178,3 +178,21 @@ export class CrossEncoder {
     return this.linear(classifier, this.linear(pooler, y).map(Math.tanh))[0];
   }
 }
+
+/** Returns the files of the same encoder as an embedding model: no classifier, and a pooling. */
+export function embedderFiles(kind, pooling = 'mean_tokens') {
+  const { config, weights, files } = new CrossEncoder(kind);
+  const bare = (tensors) =>
+    Object.fromEntries(
+      Object.entries(tensors)
+        .filter(([name]) => name.startsWith(`${kind}.e`))
+        .map(([name, value]) => [name.slice(kind.length + 1), value]),
+    );
+  const architectures = [config.architectures[0].replace('ForSequenceClassification', 'Model')];
+  return {
+    ...files,
+    'config.json': Buffer.from(JSON.stringify({ ...config, architectures, id2label: undefined })),
+    'model.safetensors': safetensors(bare(shapesOf(kind, config)), bare(weights)),
+    '1_Pooling/config.json': Buffer.from(JSON.stringify({ [`pooling_mode_${pooling}`]: true })),
+  };
+}

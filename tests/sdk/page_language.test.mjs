@@ -206,7 +206,7 @@ async function walkThroughAsk(home) {
   const scan = coded('file_refused', { file: '租約', cause: coded('file_scan') });
   node.routes['POST /murmur/documents'] = refusal(400, 'document_unreadable', scan);
   const file = { name: '租約', mimeType: '', buffer: Buffer.from('1') };
-  await fails(page, () => page.locator('input[type=file]').setInputFiles(file));
+  await fails(page, () => page.locator('.composer input[type=file]').setInputFiles(file));
 }
 
 async function walkThroughDevices({ node, page }) {
@@ -288,6 +288,6 @@ test('a real node refuses in Chinese', { skip }, async (t) => {
   await put(page, '你好嗎？');
   await page.locator('.reason').waitFor({ state: 'attached' });
   const file = { name: '空白', mimeType: '', buffer: Buffer.from(' \n') };
-  await fails(page, () => page.locator('input[type=file]').setInputFiles(file));
+  await fails(page, () => page.locator('.composer input[type=file]').setInputFiles(file));
   await page.getByText('是空的').waitFor();
 });

@@ -1,0 +1,156 @@
+// Pictures and scanned PDFs are read with the real Tesseract, by the members that may see them.
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { existsSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'node:test';
+import { askAbout, assertCites, deskAndPi, reader, shed } from './document_nodes.mjs';
+import { eventually, scratch } from './murmur.mjs';
+
+const [width, height] = [600, 100]; // in points; pictures have two pixels for each
+
+/** Makes a PDF. Each page is lines of text, or a JPEG that fills it. */
+function pdfOf(pages, rotate = 0) {
+  const stream = (keys, data) => `<<${keys}/Length ${data.length}>>\nstream\n${data}\nendstream`;
+  const font = '<</Type/Font/Subtype/Type1/BaseFont/Helvetica/Encoding/WinAnsiEncoding>>';
+  const objects = ['<</Type/Catalog/Pages 2 0 R>>', 'the list of pages'];
+  const add = (object) => `${objects.push(object)} 0 R`;
+  const kids = pages.map((page) => {
+    const size = `/Width ${2 * width}/Height ${2 * height}/BitsPerComponent 8`;
+    const image = `/Subtype/Image${size}/ColorSpace/DeviceRGB/Filter/DCTDecode`;
+    const [resource, drawing] = Array.isArray(page)
+      ? [`/Font<</F ${add(font)}>>`, `BT/F 12 Tf 18 TL 30 90 Td(${page.join(")'(")})' ET`]
+      : [
+          `/XObject<</I ${add(stream(image, page.toString('latin1')))}>>`,
+          `${width} 0 0 ${height} 0 0 cm/I Do`,
+        ];
+    const content = `/Resources<<${resource}>>/Contents ${add(stream('', drawing))}`;
+    return add(`<</Type/Page/Parent 2 0 R/Rotate ${rotate}${content}>>`);
+  });
+  const box = `/MediaBox[0 0 ${width} ${height}]`;
+  objects[1] = `<</Type/Pages${box}/Count ${kids.length}/Kids[${kids.join(' ')}]>>`;
+  let pdf = '%PDF-1.4\n';
+  let table = `xref\n0 ${objects.length + 1}\n0000000000 65535 f \n`;
+  for (const [i, object] of objects.entries()) {
+    table += `${String(pdf.length).padStart(10, '0')} 00000 n \n`;
+    pdf += `${i + 1} 0 obj\n${object}\nendobj\n`;
+  }
+  const trailer = `trailer\n<</Size ${objects.length + 1}/Root 1 0 R>>\nstartxref\n${pdf.length}`;
+  return Buffer.from(`${pdf}${table}${trailer}\n%%EOF\n`, 'latin1');
+}
+
+const pictureOf = (lines, format = '-jpeg', rotate = 0) =>
+  execFileSync('pdftoppm', [format, '-r', '144', '-'], { input: pdfOf([lines], rotate) });
+const pathOf = (program) => execFileSync('sh', ['-c', `command -v ${program}`]).toString().trim();
+
+/**
+ * Makes a PATH with Poppler. Given shell `commands`, it also has a tesseract that runs them before
+ * the real one. wasUsed() tells whether that was started.
+ */
+function programs(t, commands) {
+  const folder = scratch(t);
+  for (const name of ['pdftotext', 'pdftoppm', 'pdfimages', 'pdfinfo']) {
+    symlinkSync(pathOf(name), join(folder, name));
+  }
+  const mark = join(folder, 'used');
+  const wrapper = `#!/bin/sh\n: >'${mark}'\n${commands}\nexec ${pathOf('tesseract')} "$@"\n`;
+  if (commands !== undefined) writeFileSync(join(folder, 'tesseract'), wrapper, { mode: 0o755 });
+  return { env: [`PATH=${folder}`], wasUsed: () => existsSync(mark) };
+}
+
+const rent = 'The rent is due on the first day of each month.';
+const roses = 'The tenant waters the roses in the garden behind the house.';
+const lines = [roses, shed, rent];
+const png = { 'note.png': pictureOf(lines, '-png') };
+const noTesseract = { message: /note\.png is a picture or a scan.* apt install tesseract-ocr$/ };
+
+test('a node reads pictures and scans, and says that it recognised them', async (t) => {
+  const desk = await reader(t, 'desk', { facts: [shed, rent] });
+  for (const [name, bytes, page, count] of [
+    ['note.png', png['note.png'], undefined, 1],
+    ['scan.pdf', pdfOf([pictureOf([roses]), pictureOf(lines)]), 2, 2],
+    ['mixed.pdf', pdfOf([[roses, rent], pictureOf([shed])]), 2, 1],
+    ['upside down.pdf', pdfOf([pictureOf(lines, '-jpeg', 180)]), 1, 1],
+  ]) {
+    await t.test(name, async () => {
+      const answer = await askAbout(desk, { [name]: bytes });
+      assertCites(answer, shed, { file: name, ...(page && { page }) });
+      assert.match(answer.notes, new RegExp(`recognised from pictures.*: desk ${count}$`, 'm'));
+    });
+  }
+
+  await t.test('a mixed PDF keeps its pages of text', async () => {
+    const files = { 'mixed.pdf': pdfOf([[rent], pictureOf([roses])]) };
+    assertCites(await askAbout(desk, files, { text: 'When is the rent due?' }), rent, { page: 1 });
+  });
+
+  await t.test('a photo without text is left out, or refused if it is alone', async () => {
+    const photo = { 'photo.jpg': pictureOf([]) };
+    const answer = await askAbout(desk, { ...photo, 'notes.txt': shed });
+    assertCites(answer, shed, { file: 'notes.txt' });
+    assert.match(answer.notes, /left out: photo\.jpg has no text/);
+    const refusal = { code: 'document_unreadable', message: /photo\.jpg has no text/ };
+    await assert.rejects(askAbout(desk, photo), refusal);
+  });
+});
+
+test('without tesseract, the package is named', async (t) => {
+  await assert.rejects(askAbout(await reader(t, 'desk', programs(t)), png), noTesseract);
+});
+
+test('a missing language is named, and is used as soon as it is there', async (t) => {
+  const installed = execFileSync('tesseract', ['--list-langs']).toString().match(/"(.*)"/)[1];
+  const folder = scratch(t);
+  const install = (file) => symlinkSync(join(installed, file), join(folder, file));
+  install('eng.traineddata');
+  const fact = 'Die Gebühr für den Schlüssel ist 40 Euro.';
+  const desk = await reader(t, 'desk', { facts: [fact], env: [`TESSDATA_PREFIX=${folder}`] });
+  const opening = 'Das ist ein Brief von der Stadt, und die Miete ist im Mai fällig.';
+  const letter = { 'brief.jpg': pictureOf([opening, fact]) };
+  const again = () => askAbout(desk, letter, { text: 'Was kostet der Schlüssel?' });
+  assert.match((await again()).notes, /apt install tesseract-ocr-deu/);
+  install('deu.traineddata');
+  const answer = await again();
+  assertCites(answer, fact);
+  assert.doesNotMatch(answer.notes, /apt install/);
+});
+
+test('a member recognises for a node without tesseract, but not for "local"', async (t) => {
+  const ofPi = programs(t, '');
+  const { desk } = await deskAndPi(t, programs(t), ofPi);
+  await assert.rejects(askAbout(desk, png, { model: 'local' }), noTesseract);
+  assert.equal(ofPi.wasUsed(), false);
+  const answer = await askAbout(desk, png);
+  assertCites(answer, shed);
+  assert.match(answer.notes, /pages for each device: pi 1$/m);
+  assert.equal(ofPi.wasUsed(), true);
+});
+
+for (const [deskFlags, piFlags] of [
+  [['--share-with', 'none'], []],
+  [[], ['--work-for', 'self']],
+]) {
+  test(`with ${[...deskFlags, ...piFlags].join(' ')}, no page leaves the device`, async (t) => {
+    const ofPi = { ...programs(t, ''), flags: piFlags };
+    const { desk } = await deskAndPi(t, { ...programs(t), flags: deskFlags }, ofPi);
+    await assert.rejects(askAbout(desk, png), noTesseract);
+    assert.equal(ofPi.wasUsed(), false);
+  });
+}
+
+test('the page of a member that is killed is recognised by another', async (t) => {
+  const stuck = programs(t, `exec ${pathOf('sleep')} 60`);
+  // Desk's first page lasts until pi has one.
+  const go = join(scratch(t), 'go');
+  const held = programs(t, `until [ -e '${go}' ]; do ${pathOf('sleep')} 0.1; done`);
+  const { desk, pi } = await deskAndPi(t, held, stuck);
+  const scan = pdfOf([[roses], [shed], [rent]].map((page) => pictureOf(page)));
+  const asking = askAbout(desk, { 'scan.pdf': scan });
+  await eventually(stuck.wasUsed, 'pi has a page');
+  pi.signal('SIGKILL');
+  writeFileSync(go, '');
+  const answer = await asking;
+  assertCites(answer, shed, { page: 2 });
+  assert.match(answer.notes, /pages for each device: desk 3$/m);
+  assert.doesNotMatch(answer.notes, /not recognised/);
+});
