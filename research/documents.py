@@ -88,6 +88,10 @@ def open_trials(options: argparse.Namespace) -> list[tuple[Json, Question]]:
 def run_questions(options: argparse.Namespace) -> None:
     """Asks the systems in turns, so that a machine that slows down slows all."""
     trials = open_trials(options)
+    if options.embedder:
+        models = pathlib.Path(os.environ["XDG_DATA_HOME"], "murmur", "models")
+        models.mkdir(parents=True)
+        (models / options.embedder.name).symlink_to(options.embedder.resolve())
     systems: dict[str, System] = {}
     with contextlib.ExitStack() as stack:
         for number, (head, question) in enumerate(trials, 1):
@@ -178,6 +182,7 @@ def add_questions_options(parser: argparse.ArgumentParser) -> None:
     add("--models", type=pathlib.Path, nargs="+", required=True, help="the strongest first")
     add("--systems", nargs="+", choices=SYSTEMS, default=SYSTEMS[:3])
     add("--reranker", type=pathlib.Path, help="a GGUF file, for the system murmur-reranker")
+    add("--embedder", type=pathlib.Path, help="a GGUF file, with which Murmur searches by meaning")
     add("--plan", default="murmur", help="the model's name in Murmur's requests")
     add("--threads", type=int, default=0, help="of each engine; 0: one for each core")
     add("--sets", nargs="+", help="default: all")

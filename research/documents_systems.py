@@ -18,6 +18,8 @@ SCRIPT_CHUNKS = 3
 # The model alone leaves this much of its context to the chat template and the question.
 QUESTION_TOKENS = 160
 PROMPT = "{text}\n\nAnswer the question briefly, from the text above.\nQuestion: {question}"
+# Murmur reads without thoughts, so the others do too.
+NO_THOUGHTS = {"chat_template_kwargs": {"enable_thinking": False}}
 
 
 class RefusedError(Exception):
@@ -107,7 +109,7 @@ class Alone:
     def __init__(self, node: Server, answer_tokens: int) -> None:
         context = json.loads(node.get("/health")[1])["context_tokens"]  # may be below --ctx
         self.node = node
-        self.fields = {"model": "local", "max_tokens": answer_tokens}
+        self.fields = {"model": "local", "max_tokens": answer_tokens, **NO_THOUGHTS}
         self.room = context - answer_tokens - QUESTION_TOKENS
         self.beginnings: dict[Text, str] = {}
 
@@ -134,7 +136,7 @@ class Script:
 
     def __init__(self, node: Server, answer_tokens: int) -> None:
         self.node = node
-        self.fields = {"model": "local", "max_tokens": answer_tokens}
+        self.fields = {"model": "local", "max_tokens": answer_tokens, **NO_THOUGHTS}
         self.indexes: dict[Text, Index] = {}
 
     def ask(self, text: Text, question: str) -> Json:

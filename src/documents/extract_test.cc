@@ -85,7 +85,8 @@ TEST(Extract, TheContentDecidesBeforeTheName) {
   EXPECT_EQ(source_of_file("<!-- saved -->\n<HTML><p>Hello", "a.pdf").text, "Hello");
   EXPECT_EQ(source_of_file("GIF8 is how pictures begin", "a.gif").text,
             "GIF8 is how pictures begin");
-  EXPECT_TRUE(is_refused("\x89PNG\r\n\x1a\n", "is a picture", "a.txt"));
+  EXPECT_EQ(source_of_file("\x89PNG\r\n\x1a\n", "a.txt").scans, std::vector{1U});
+  EXPECT_TRUE(is_refused("GIF89a\xFF", "is a picture", "a.txt"));
 }
 
 TEST(Extract, RefusesOtherFilesWithTheirCause) {

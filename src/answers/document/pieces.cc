@@ -20,8 +20,8 @@ constexpr std::size_t kWrappedBytesMin = 55;
 
 /// Returns false for figures, codes and addresses, which stay as they are.
 bool has_words(std::string_view text) {
-  if (text.find(' ') == text.npos &&
-      (text.find("://") != text.npos || text.find('@') != text.npos)) {
+  const bool is_one_token = std::ranges::all_of(text, [](char c) { return c > ' ' && c <= '~'; });
+  if (is_one_token && (text.find("://") != text.npos || text.find('@') != text.npos)) {
     return false;
   }
   std::size_t letters = 0;
@@ -62,8 +62,8 @@ class PieceCutter {
       const std::string_view content = trimmed(line());
       if (row != source_.rows.end() && row->begin < at_ + line().size()) {
         add_row(*row);
-      } else if (content.starts_with("```") || content.starts_with("~~~")) {
-        keep_code(content.substr(0, 3));
+      } else if (opens_code(content)) {
+        keep_code();
       } else {
         add_paragraph();
       }
@@ -93,10 +93,17 @@ class PieceCutter {
     pieces_.push_back(std::move(piece));
   }
 
-  void keep_code(std::string_view fence) {
+  /// Tildes also underline titles and part scenes, so only backticks count, and only if they close.
+  [[nodiscard]] bool opens_code(std::string_view content) const {
+    return source_.has_lines && content.starts_with("```") &&
+           content.find('`', content.find_first_not_of('`')) == content.npos &&
+           source_.text.find("```", at_ + line().size()) < end_;
+  }
+
+  void keep_code() {
     keep(line().size());
     for (bool is_closed = false; !is_closed && at_ < end_;) {
-      is_closed = trimmed(line(at_ + 1)).starts_with(fence);
+      is_closed = line(at_ + 1).find("```") != std::string_view::npos;
       keep(1 + line(at_ + 1).size());
     }
   }
@@ -189,6 +196,17 @@ class PieceCutter {
 
 std::vector<Piece> pieces_to_rewrite(const Document& document) {
   return PieceCutter(document).cut();
+}
+
+std::string text_around(const Source& source, const Piece& piece) {
+  constexpr std::size_t kAroundBytes = 160;
+  const std::string_view text = source.text;
+  const Table* const table = table_at(source, piece.byte);
+  const std::string header(table == nullptr ? ""
+                                            : utf8_prefix(table->header.in(text), kAroundBytes));
+  const std::string_view rest = utf8_prefix(text.substr(piece.byte), kAroundBytes);
+  return (header.empty() ? "" : header + "\n") +
+         std::string(table == nullptr ? rest : rest.substr(0, rest.find('\n')));
 }
 
 std::string in_place_of(const Piece& piece, std::string_view text) {

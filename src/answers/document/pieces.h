@@ -21,6 +21,9 @@ struct Piece {
 /// if its format has no lines. Only lines that were wrapped within a paragraph are joined.
 [[nodiscard]] std::vector<Piece> pieces_to_rewrite(const Document& document);
 
+/// Returns a little of the text around a piece, with the header of its table.
+[[nodiscard]] std::string text_around(const Source& source, const Piece& piece);
+
 /// Returns a new text for a piece, with any quotes or escapes that its table needs.
 [[nodiscard]] std::string in_place_of(const Piece& piece, std::string_view text);
 

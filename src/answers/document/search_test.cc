@@ -5,6 +5,7 @@
 #include "answers/document/document_test_support.h"
 #include "answers/document/support.h"
 #include "answers/document/tally.h"
+#include "answers/document/vectors.h"
 
 namespace murmur::document {
 namespace {
@@ -118,6 +119,24 @@ TEST(Tally, CountsWholeWordsInAnyCase) {
   EXPECT_EQ(city.count(), 2U);
   using Top = std::vector<std::pair<std::string, std::uint64_t>>;
   EXPECT_EQ(words.top(2), (Top{{"about", 200}, {"and", 200}}));
+}
+
+TEST(Search, FindsByMeaningWhatSharesNoWord) {
+  Haystack haystack({"Die Miete beträgt 950 Euro."});
+  std::string vectors;
+  for (std::uint32_t i = 0; i < haystack.collection.passages(); ++i) {
+    const bool is_rent = haystack.collection.text_of(i).find("Miete") != std::string_view::npos;
+    vectors += i == 0 ? std::string(2, '\0') : as_vector(std::array{is_rent ? 0.9 : 0.1, 0.5});
+  }
+  EXPECT_EQ(haystack.chosen_for("rent").find("950"), std::string::npos);
+  haystack.files[0].closeness = std::make_shared<const std::vector<float>>(
+      closeness_of(vectors, as_vector(std::array{1.0, 0.0})));
+  EXPECT_TRUE(haystack.chosen_for("rent").starts_with("Die Miete"));
+}
+
+TEST(Search, QuotesAGermanDateWhole) {
+  EXPECT_EQ(Haystack({"Die Frist endet am 17. April 2027."}).quotes("Frist?", "April 2027").at(0),
+            "Die Frist endet am 17. April 2027.");
 }
 
 }  // namespace

@@ -136,6 +136,11 @@ bool ends_with_initial(std::string_view sentence) {
 
 }  // namespace
 
+bool has_question_mark(std::string_view request) {
+  return std::ranges::any_of(std::array{"?", "？", "؟"},
+                             [&](const char* mark) { return request.find(mark) != request.npos; });
+}
+
 bool begins_with_day(std::string_view text) {
   const std::size_t digits = text.find_first_not_of("0123456789");
   if (digits == 0 || digits > 2 || !text.substr(digits).starts_with(". ")) { return false; }

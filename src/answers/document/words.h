@@ -19,6 +19,8 @@ namespace murmur::document {
 /// writes the month with a capital there.
 [[nodiscard]] bool begins_with_day(std::string_view text);
 
+[[nodiscard]] bool has_question_mark(std::string_view request);
+
 /// Returns the words and numbers. Scripts without spaces are split by a dictionary.
 [[nodiscard]] std::vector<Span> words_in(std::string_view text);
 

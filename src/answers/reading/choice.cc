@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "answers/document/words.h"
 #include "answers/reading/computing.h"
 #include "answers/reading/conclusion.h"
 #include "answers/reading/inquiry.h"
@@ -46,11 +47,6 @@ Task classifying(std::string_view question) {
   }
   messages.push_back({prompt::Role::User, std::string(utf8_prefix(question, kClassifiedBytesMax))});
   return task_for(std::move(messages), {.form = odds_form()});
-}
-
-bool has_question_mark(std::string_view request) {
-  return std::ranges::any_of(std::array{"?", "？", "؟"},
-                             [&](const char* mark) { return request.find(mark) != request.npos; });
 }
 
 struct Guess {
@@ -132,7 +128,9 @@ class Choosing final : public Machine {
       return fits ? whole_for(wanted) : read_all(inquiry_, wanted);
     }
     // A task such as "Write a reply" has no answer that could be found or missed.
-    if (fits && !has_question_mark(inquiry_->question())) { return whole_for(Request::Fact); }
+    if (fits && !document::has_question_mark(inquiry_->question())) {
+      return whole_for(Request::Fact);
+    }
     if (!is_possible) { return look_up(inquiry_, fits); }
     return look_up(inquiry_, fits,
                    fits ? whole_for(guess.request) : read_all(inquiry_, guess.request));

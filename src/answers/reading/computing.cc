@@ -131,6 +131,13 @@ class Computing final : public Machine {
     const auto best = std::ranges::max_element(fits);
     places_ = std::move(tables[static_cast<std::size_t>(best - fits.begin())]);
     other_tables_ = tables.size() - 1;
+    // One without a header may be the next page of this one.
+    const document::Source& source = collection.files()[places_[0].file].document->source;
+    other_tables_ += static_cast<std::size_t>(
+        std::ranges::count_if(source.tables, [&](const document::Table& it) {
+          return it.header.end == 0 && it.rows.begin > places_[0].table->rows.begin &&
+                 it.rows.in(source.text).find('\n') != std::string_view::npos;
+        }));
     if (best->first == 0 && !is_all_tables(collection.files()[places_[0].file])) {
       return leave(orders);
     }
@@ -266,7 +273,9 @@ class Computing final : public Machine {
       report.tokens_read += collection.tokens_of(read.back());
     }
     report.parts_read = static_cast<std::uint32_t>(parts_in(collection, read));
-    if (names.size() > 1) { inquiry_->note(say("table_joined", names)); }
+    if (names.size() > 1 || places_.front().table->header != places_.back().table->header) {
+      inquiry_->note(say("table_joined", names));
+    }
     if (other_tables_ > 0) { inquiry_->note(say("table_chosen", names, other_tables_)); }
   }
 
@@ -285,6 +294,14 @@ class Computing final : public Machine {
     const table::Query& query = verdict.query;
     report_on_tables();
     for (const Sentence& note : outcome.notes) { inquiry_->note(note); }
+    const auto unsure = std::ranges::count_if(outcome.rows, [&](std::uint32_t index) {
+      const table::Sheet::Row& row = sheet.rows[index];
+      const std::vector<document::Span>& words =
+          inquiry_->collection().files()[row.file].document->source.unsure;
+      const auto word = std::ranges::upper_bound(words, row.span.begin, {}, &document::Span::end);
+      return word != words.end() && word->begin < row.span.end;
+    });
+    if (unsure > 0) { inquiry_->note(say("table_rows_unsure", unsure)); }
     std::vector<Sentence> first;
     for (const std::vector<table::Outcome::Value>& line : outcome.lines) {
       ResultLine& plain = inquiry_->report.result.emplace_back();

@@ -22,7 +22,9 @@ constexpr std::size_t kPiecesAhead = 64;
 /// A result of less or more than this share of a piece's tokens has lost or invented something.
 constexpr double kShortestShare = 0.45;
 constexpr double kLongestShare = 3;
+constexpr double kJoinedShare = 0.75;
 constexpr std::size_t kSlackTokens = 8;
+constexpr std::size_t kLabelWords = 3;
 /// Equal cells and headings are done once, so that they stay equal.
 constexpr std::size_t kRememberedBytes = 120;
 
@@ -124,10 +126,22 @@ class Rewriting final : public Machine {
     if (work.attempts > 0) {
       messages = {{prompt::Role::User, as_data(work.piece.text) + request + "\n" + rule}};
     }
+    // Alone, a word or two make a model ask what they mean.
+    const bool is_label = work.attempts == 0 &&
+                          document::words_in(work.piece.text).size() <= kLabelWords &&
+                          work.piece.text.find('"') == std::string::npos;
+    if (is_label) {
+      const std::string quoted = '"' + work.piece.text + '"';
+      messages.back().content =
+          as_data(text_around(inquiry_->collection().source_of(work.passage), work.piece)) +
+          request + "\nDo that only to " + quoted + ".";
+      messages.push_back({prompt::Role::Assistant, quoted + " becomes \""});
+    }
     Task task = task_for(
         std::move(messages),
         {.tokens_max = static_cast<std::uint32_t>((kLongestShare * tokens) + (3 * kSlackTokens))});
     if (work.attempts > 0 && refuses_fields_) { make_plain(task); }
+    if (is_label) { task.sampling.stop = {"\"", "\n"}; }
     task.among = writers_;
     task.reads = {{work.passage, work.passage + 1}};
     return task;
@@ -165,18 +179,23 @@ class Rewriting final : public Machine {
     const std::multiset<std::string> numbers = document::digit_runs_in(text);
     const bool keeps_numbers = std::ranges::includes(document::digit_runs_in(result), numbers);
     const bool is_copy = translates_ && result == text && document::words_in(text).size() > 3;
+    // Sentences may be joined, but then the text is about as long.
+    const bool is_short = tokens < kJoinedShare * given && document::sentences_in(result).size() <
+                                                               document::sentences_in(text).size();
     failures_in_a_row_ = has_replied(reply) ? 0 : failures_in_a_row_ + 1;
     has_reply_ = has_reply_ || has_replied(reply);
     if (!has_replied(reply)) { failure_ = reply.detail; }
     refuses_fields_ = refuses_fields_ || reply.failure == FailureKind::BadRequest;
     work->is_open = false;
-    if ((!is_whole || !keeps_numbers || is_copy) && work->attempts++ == 0) { return; }
+    if ((!is_whole || !keeps_numbers || is_copy || is_short) && work->attempts++ == 0) { return; }
     if (!is_whole) {
       kept_.add(result = text);
     } else if (is_copy) {
       unchanged_.add(text);
     } else if (!keeps_numbers) {
       renumbered_.add(result);
+    } else if (is_short) {
+      shorter_.add(result);
     }
     if (text.size() <= kRememberedBytes) { remembered_[text] = result; }
     work->result = std::move(result);
@@ -203,6 +222,9 @@ class Rewriting final : public Machine {
     if (kept_.count > 0) { inquiry_->note(say("pieces_kept", kept_.count, kept_.first)); }
     if (unchanged_.count > 0) {
       inquiry_->note(say("pieces_unchanged", unchanged_.count, unchanged_.first));
+    }
+    if (shorter_.count > 0) {
+      inquiry_->note(say("pieces_shorter", shorter_.count, shorter_.first));
     }
     if (renumbered_.count > 0) {
       inquiry_->note(say("pieces_numbers_differ", renumbered_.count, renumbered_.first));
@@ -241,6 +263,7 @@ class Rewriting final : public Machine {
   FaultCount kept_;
   FaultCount unchanged_;
   FaultCount renumbered_;
+  FaultCount shorter_;
 };
 
 }  // namespace

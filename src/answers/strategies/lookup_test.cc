@@ -40,6 +40,34 @@ TEST(Lookup, SearchesForWhatTheLeaderMissesAndHasAllReadersJudge) {
   }
 }
 
+TEST(Lookup, LetsTheLeaderTryAnAnswerThatItDoubts) {
+  for (const bool is_in_text : {true, false}) {
+    ReadingRun run(plan_to_read("lookup", handbook({"The code of the shed is that of the gate.",
+                                                    "The gate opens with 7391."})),
+                   kShedQuestion, 1);
+    const std::string answer = run.play([&](const Seen& task) {
+      if (task.is_probe()) { return probe_passed(task); }
+      if (task.judges()) { return yes_if(task.has("Did your reply")); }
+      return Reply{is_in_text ? "The gate opens with 7391." : "Probably 1234."};
+    });
+    EXPECT_EQ(run.report().found, is_in_text) << answer;
+    EXPECT_EQ(run.notes().find("doubted") != std::string::npos, is_in_text);
+  }
+}
+
+TEST(Lookup, FollowsAListAboutACodeFromPassageToPassage) {
+  ReadingRun run(
+      plan_to_read("auto", handbook({"Parcel 48213 went to Orm.", "Orm gave it to Kvist.",
+                                     "Kvist sent it to Ulla."})),
+      "List all who had 48213", 1);
+  run.kind = "list_all";
+  EXPECT_EQ(run.play([](const Seen& task) {
+    return task.judges() ? yes_if(true) : Reply{task.has("Ulla") ? "all" : "some"};
+  }),
+            "all");
+  EXPECT_EQ(run.report().way, "lookup");
+}
+
 TEST(Lookup, SaysHowMuchItReadInVain) {
   ReadingRun run(plan_to_read("auto", handbook({"The shed is red."})), kShedQuestion, 2);
   const std::string answer = run.play(knows_the_shed);

@@ -41,20 +41,6 @@ std::string with_plain_signs(std::string_view text) {
   return plain;
 }
 
-/// Returns whether a text may stand before an amount: "$", "US$" or "EUR ", but not the "A" of a
-/// code.
-bool is_currency(std::string_view text) {
-  if (text.size() == 4 && text.ends_with(' ') &&
-      std::ranges::all_of(text.substr(0, 3), [](char c) { return c >= 'A' && c <= 'Z'; })) {
-    return true;
-  }
-  char32_t last = 0;
-  for (text = trimmed(text); !text.empty(); text.remove_prefix(first_code_point(text).size)) {
-    last = first_code_point(text).code;
-  }
-  return last == 0 || u_charType(static_cast<UChar32>(last)) == U_CURRENCY_SYMBOL;
-}
-
 /// Returns the digits of "1,234,567", or of India's "12,34,567". Empty if the groups are wrong.
 std::string without_groups(std::string_view whole) {
   std::string digits;
@@ -136,6 +122,18 @@ std::optional<Date> date_of(std::string_view year, unsigned month, std::string_v
 }
 
 }  // namespace
+
+bool is_currency(std::string_view text) {
+  if (text.size() == 4 && text.ends_with(' ') &&
+      std::ranges::all_of(text.substr(0, 3), [](char c) { return c >= 'A' && c <= 'Z'; })) {
+    return true;
+  }
+  char32_t last = 0;
+  for (text = trimmed(text); !text.empty(); text.remove_prefix(first_code_point(text).size)) {
+    last = first_code_point(text).code;
+  }
+  return last == 0 || u_charType(static_cast<UChar32>(last)) == U_CURRENCY_SYMBOL;
+}
 
 std::optional<Amount> amount_in(std::string_view cell, char mark) {
   constexpr std::size_t kUnitBytesMax = 12;

@@ -20,6 +20,9 @@ struct Amount {
 /// Returns the number that is the whole cell. `mark` is '.' or ',' and begins the decimals.
 [[nodiscard]] std::optional<Amount> amount_in(std::string_view cell, char mark);
 
+/// Returns whether a text is empty, or like "$", "US$" or "EUR ", but not the "A" of a code.
+[[nodiscard]] bool is_currency(std::string_view text);
+
 /// A date is the number YYYYMMDD. A year or a day that is not written is 0.
 using Date = std::uint32_t;
 

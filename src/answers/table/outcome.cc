@@ -58,6 +58,7 @@ class Calculation {
       outcome_.rows.insert(outcome_.rows.end(), line.rows.begin(), line.rows.end());
     }
     put_extremes_first();
+    if (sheet_.broken > 0) { note(say("table_rows_broken", sheet_.broken, sheet_.first_broken)); }
     if (sheet_.totals > 0) { note(say("table_totals_left_out", sheet_.totals)); }
     return std::move(outcome_);
   }
@@ -103,7 +104,10 @@ class Calculation {
     for (const bool is_late : {false, true}) {
       for (const std::vector<Condition>& list : query_.where) {
         if (needs_values(list) != is_late) { continue; }
-        if (is_late) { keep_readable(list[0].column, rows); }
+        // An empty cell may stand for the text above it.
+        const bool names_text =
+            list.size() == 1 && list[0].test == Condition::Test::Is && !list[0].value.empty();
+        if (is_late || names_text) { keep_readable(list[0].column, rows); }
         std::vector<bool> fits(sheet_.rows.size());
         for (const Condition& condition : list) {
           const std::vector<bool> texts = texts_that_fit(condition, sheet_);

@@ -197,7 +197,8 @@ class QueryParser {
     return lists;
   }
 
-  /// Unlike in SQL, OR binds before AND, as in "in March, and in the North or the South".
+  /// Unlike in SQL, an OR on one column binds before AND, as in "in March, and in the North or the
+  /// South".
   void alternatives() {
     const bool has_brackets = take("(");
     std::vector<std::vector<Condition>> lists = condition();
@@ -207,6 +208,10 @@ class QueryParser {
       lists[0].insert(lists[0].end(), more[0].begin(), more[0].end());
     }
     if (has_brackets) { expect(")"); }
+    const bool mixes_columns = std::ranges::any_of(
+        lists[0], [&](const Condition& it) { return it.column != lists[0][0].column; });
+    has_failed_ = has_failed_ || (mixes_columns && !has_brackets &&
+                                  (!query_.where.empty() || rest_.starts_with("AND")));
     query_.where.insert(query_.where.end(), lists.begin(), lists.end());
   }
 

@@ -136,6 +136,34 @@ bool has_word(const std::vector<std::string_view>& words, std::string_view word)
   return std::ranges::any_of(words, [&](std::string_view it) { return are_one_word(it, word); });
 }
 
+/// Returns whether the query wants another value in the same column as well.
+bool is_contradicted(const std::vector<Condition>& list, const Query& query) {
+  const auto is_one_value = [](const std::vector<Condition>& it) {
+    return it.size() == 1 && it[0].test == Condition::Test::Is;
+  };
+  return is_one_value(list) &&
+         std::ranges::any_of(query.where, [&](const std::vector<Condition>& other) {
+           return is_one_value(other) && other[0].column == list[0].column &&
+                  other[0].value != list[0].value;
+         });
+}
+
+/// Returns whether a condition has this month, or ends a range just beside it.
+bool uses_month(const Query& query, unsigned month, const Sheet& sheet) {
+  return std::ranges::any_of(query.where, [&](const std::vector<Condition>& list) {
+    return std::ranges::any_of(list, [&](const Condition& it) {
+      const Column& column = sheet.columns[it.column];
+      const bool is_date = column.kind == Column::Kind::Day;
+      if (!is_date && !column.sql.starts_with("MONTH")) { return false; }
+      const auto its = static_cast<unsigned>(
+          std::abs(is_date ? std::fmod(it.number / 100, 100) : std::fmod(it.number, 100)));
+      const bool is_beside = (its % 12) + 1 == month || (month % 12) + 1 == its;
+      return its == month ||
+             (is_beside && it.test != Condition::Test::Is && it.test != Condition::Test::IsNot);
+    });
+  });
+}
+
 std::string column_line(const Column& column, const std::vector<std::string>& values) {
   if (column.kind == Column::Kind::Text) {
     std::string list = column.texts.size() - 1 > kShownValues ? "such as " : "";
@@ -197,8 +225,11 @@ void Question::find_mentions() {
       const std::string& key = keys[text];
       if (key.empty() || key.size() > kValueBytesMax) { continue; }
       if (stands_in(key, key_)) {
-        // A short value, such as "A" or "No", may be an ordinary word of the question.
-        mentions_.push_back({i, text, key.size() > 3 && stands_in(key, own)});
+        // A short value, such as "A" or "no", may be an ordinary word of the question.
+        const std::string& written = sheet_.columns[i].texts[text];
+        const bool is_clear = key.size() > 3 || (key.size() > 1 && written != key &&
+                                                 text_.find(written, 1) != text_.npos);
+        mentions_.push_back({i, text, is_clear && stands_in(key, own)});
       } else if (keys.size() <= kStemmedValuesMax) {
         const std::vector<std::string_view> words = words_of_key(key);
         const auto is_asked = [&](std::string_view word) { return has_word(asked, word); };
@@ -266,12 +297,13 @@ prompt::Conversation Question::conversation() const {
 
 std::string Question::unused_by(const Query& query) const {
   std::string used;  // all texts of the query
-  bool has_date = false;
+  std::string used_as_asked;
+
   for (const std::vector<Condition>& list : query.where) {
     for (const Condition& condition : list) {
-      used += document::comparable(condition.value) + "\n";
-      has_date = has_date ||
-                 sheet_.columns[sheet_.columns[condition.column].origin].kind == Column::Kind::Day;
+      const std::string key = document::comparable(condition.value);
+      used += key + "\n";
+      if (stands_in(key, key_)) { used_as_asked += key + "\n"; }
     }
   }
   std::string names;
@@ -279,8 +311,10 @@ std::string Question::unused_by(const Query& query) const {
   for (const Mention& mention : mentions_) {
     const Column& column = sheet_.columns[mention.column];
     const std::string& key = column.keys[mention.text];
-    // It may be a part of a longer value, or of a column's name.
-    if (mention.is_required && used.find(key) == used.npos && !stands_in(key, names)) {
+    // It may be a part of a longer value that the question names, or of a column's name.
+    const bool is_used =
+        ("\n" + used).find("\n" + key + "\n") != used.npos || used_as_asked.find(key) != used.npos;
+    if (mention.is_required && !is_used && !stands_in(key, names)) {
       return column.texts[mention.text];
     }
   }
@@ -290,11 +324,12 @@ std::string Question::unused_by(const Query& query) const {
       return plain_number(number, 6);
     }
   }
-  if (has_date || sheet_.columns.back().origin + 1 == sheet_.columns.size()) { return {}; }
+  if (sheet_.columns.back().origin + 1 == sheet_.columns.size()) { return {}; }
   for (const document::Span span : document::words_in(text_)) {
     const std::string_view word = span.in(text_);
     const bool is_clear = word.size() > 4 || (span.begin > 0 && word[0] >= 'A' && word[0] <= 'Z');
-    if (is_clear && month_named(word) > 0 && !stands_in(document::comparable(word), used + names)) {
+    if (is_clear && month_named(word) > 0 && !uses_month(query, month_named(word), sheet_) &&
+        !stands_in(document::comparable(word), used + names)) {
       return std::string(word);
     }
   }
@@ -346,6 +381,12 @@ Verdict Question::judge(std::string_view reply) const {
     return {say("table_unfit", columns)};
   }
   Verdict verdict{.query = *query};
+  if (std::ranges::any_of(query->where,
+                          [&](const auto& list) { return is_contradicted(list, *query); })) {
+    verdict.fault = say("table_no_rows", in_words(*query, sheet_));
+    verdict.advice = "No row has two values in one column. Use IN. " + text_;
+    return verdict;
+  }
   for (const std::vector<Condition>& list : query->where) {
     for (Condition condition : list) {
       const Column& column = sheet_.columns[condition.column];

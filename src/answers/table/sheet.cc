@@ -135,6 +135,14 @@ void read_numbers(Column& column, const Readings& numbers, char usual_mark) {
     column.values.push_back(fits ? amount->value : kUnread);
     if (fits) { column.style.decimals = std::max(column.style.decimals, amount->decimals); }
   }
+  // "800" beside "5k" may be in another unit.
+  const auto bare = std::ranges::find_if(
+      amounts, [&](const auto& it) { return it && it->value != 0 && unit_of(*it).empty(); });
+  if (bare != amounts.end() && !is_currency(column.style.after)) {
+    column.guess = say("table_cell_guessed", column.name,
+                       column.texts[static_cast<std::size_t>(bare - amounts.begin())],
+                       column.shown((*bare)->value, (*bare)->decimals));
+  }
   if (const auto amount = amount_in(numbers.differing, column.mark); amount && !is_known) {
     column.guess = say("table_cell_guessed", column.name, numbers.differing,
                        plain_number(amount->value, amount->decimals));
@@ -156,9 +164,11 @@ void find_kind(Column& column, Sheet& sheet) {
 
 bool names_total(std::string_view key) {
   constexpr auto kWords = std::to_array<std::string_view>(
-      {"total",     "totals", "subtotal", "sum",  "summe", "gesamt", "gesamtsumme", "zwischensumme",
-       "insgesamt", "totale", "totaal",   "suma", "razem", "toplam", "итого",       "всего",
-       "合计",      "合計",   "总计",     "總計", "小计",  "小計",   "합계"});
+      {"total",         "totals",    "subtotal", "sum",    "summe",   "gesamt",     "gesamtsumme",
+       "zwischensumme", "insgesamt", "totale",   "totaal", "suma",    "razem",      "toplam",
+       "итого",         "всего",     "合计",     "合計",   "总计",    "總計",       "小计",
+       "小計",          "합계",      "average",  "mean",   "avg",     "mittelwert", "durchschnitt",
+       "moyenne",       "promedio",  "平均",     "平均值", "minimum", "maximum"});
   return key.size() < kColumnNameBytesMax &&
          std::ranges::any_of(document::words_in(key), [&](document::Span word) {
            return std::ranges::count(kWords, word.in(key)) > 0;
@@ -221,16 +231,23 @@ class TotalFinder {
   };
 
   /// Only the first cell with text counts.
-  [[nodiscard]] bool is_named(std::size_t row) const {
+  [[nodiscard]] bool is_named(std::size_t row) {
     const auto first =
         std::ranges::find_if(sheet_.columns, [&](const Column& it) { return it.cells[row] != 0; });
-    return first != sheet_.columns.end() && names_total(document::comparable(first->text(row)));
+    if (first == sheet_.columns.end() ||
+        (first->kind != Column::Kind::Text && !std::isnan(first->value(row)))) {
+      return false;
+    }
+    const auto [named, is_new] = named_.try_emplace(first->text(row));
+    if (is_new) { named->second = names_total(document::comparable(named->first)); }
+    return named->second;
   }
 
   const Sheet& sheet_;
   std::vector<Sum> all_;
   std::vector<Sum> part_;  // since the last total
   std::vector<bool> is_usually_filled_;
+  std::map<std::string_view, bool> named_;
 };
 
 void drop_totals(Sheet& sheet) {
@@ -327,8 +344,10 @@ void SheetReader::add_row(const Place& place, document::Span span) {
   if (cells.empty() || document::is_table_rule(span.in(source.text))) { return; }
   // In a row with too many cells, nobody knows which stands under which name.
   if (cells.size() > width_) {
-    cells.assign(width_,
-                 "? " + std::string(utf8_prefix(span.in(source.text), kColumnNameBytesMax)));
+    if (sheet_.broken++ == 0) {
+      sheet_.first_broken = folded(utf8_prefix(span.in(source.text), kColumnNameBytesMax));
+    }
+    return;
   }
   cells.resize(width_);
   cells.push_back(place.name);

@@ -53,6 +53,8 @@ struct Sheet {
   std::vector<Column> columns;
   std::vector<Row> rows;
   std::size_t totals = 0;  ///< rows that were left out, because they add up others
+  std::size_t broken = 0;  ///< likewise, because they have too many cells
+  std::string first_broken;
   bool is_day_first = false;
   char mark = '.';  ///< of most of its numbers
 };

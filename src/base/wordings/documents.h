@@ -186,6 +186,10 @@ inline constexpr auto kDocumentWordings = std::to_array<Wording>({
     {"table_more_lines", "Only the first {shown} of {count} lines are shown."},
     {"table_cells_unread", "Rows left out because their {column} cannot be read: {count}, such as"
                            " “{cell}”."},
+    {"table_rows_broken", "Rows left out because they have more cells than the header: {count}, "
+                          "such as “{row}”."},
+    {"table_rows_unsure", "Rows with a word that text recognition was unsure of: {count}. Check "
+                          "the original."},
     {"table_cells_empty", "Rows left out because their {column} is empty: {count}."},
     {"table_totals_left_out", "Rows left out because they are totals of other rows: {count}."},
     {"table_cell_guessed", "In {column}, “{cell}” was read as {value}. Check that."},
@@ -212,6 +216,8 @@ inline constexpr auto kDocumentWordings = std::to_array<Wording>({
     {"pieces_unchanged", "Pieces that came back untranslated: {count}. The first is “{text}”."},
     {"pieces_numbers_differ", "Pieces whose numbers differ from the original: {count}. The first "
                               "is “{text}”."},
+    {"pieces_shorter", "Pieces that have fewer sentences than the original, and may lack some: "
+                       "{count}. The first is “{text}”."},
     {"writer_too_small", "{node} did not write: its model is much smaller than that of {leader}."},
 
     // Text recognition

@@ -88,6 +88,7 @@ class LibraryUpdate {
       }
       done = update(found.files[i], folder);
     }
+    if (done && sent_ + unchanged_ == 0) { done = AskFailure{"none of the files can be read"}; }
     // A folder that could not be opened is not empty.
     for (auto stale = stamps_.begin(); done && stale != stamps_.end(); ++stale) {
       std::error_code error;
@@ -101,9 +102,7 @@ class LibraryUpdate {
     progress_.end();
     if (interrupt_.raised()) { return killed_by(interrupt_.signal()); }
     if (!done) { return report("library", done.error()); }
-    if (sent_ + unchanged_ == 0) {
-      return report("library", "none of the files can be read", kFailed);
-    }
+
     output_.write(printable(options_.name) + ": " + std::to_string(sent_) + " new or changed, " +
                   std::to_string(unchanged_) + " unchanged, " + std::to_string(removed_) +
                   " removed, " + std::to_string(refused_ + found.skipped.size()) +
@@ -204,7 +203,7 @@ int library_command(const CommandLine& line) {
   add_node_flags(options, library.node);
   options.add({"--name", "NAME", "The library's name; default: the folder's"},
               text_into(library.name));
-  options.add({"--plan", "NAME", "local: no other device helps to recognise and index the files"},
+  options.add({"--plan", "NAME", "local: this command shows the files to no other device"},
               choice_into(library.plan, {"local"}));
   const Result<Arguments, Stop> arguments = options.parse(line);
   if (!arguments) { return report(arguments.error()); }

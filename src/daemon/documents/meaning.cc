@@ -7,6 +7,7 @@
 
 #include "answers/document/search.h"
 #include "answers/document/vectors.h"
+#include "answers/document/words.h"
 #include "base/text.h"
 
 namespace murmur::daemon {
@@ -14,9 +15,12 @@ namespace {
 
 /// A question waits behind one batch at most.
 constexpr std::size_t kBatchPassages = 8;
-/// The longest wait for vectors: if the documents have the question's words, and if they do not.
-constexpr Duration kWaitWithWords = std::chrono::seconds(5);
+/// The longest wait for vectors. The first is for a question whose words the documents lack. The
+/// last is for a request that may need no search, and for more passages than the second would do.
 constexpr Duration kWaitWithoutWords = std::chrono::seconds(20);
+constexpr Duration kWaitWithWords = std::chrono::seconds(5);
+constexpr Duration kWaitBriefly = std::chrono::milliseconds(500);
+constexpr std::size_t kAwaitedPassagesMax = 400;
 constexpr double kKnownWords = 0.5;
 /// So few tokens are read whole.
 constexpr std::uint64_t kSearchedTokensMin = 800;
@@ -57,7 +61,13 @@ std::unique_ptr<http::DocumentService::Pending> Meaning::compare(
     std::vector<document::Named> files, std::string question, bool may_share,
     std::function<void(Compared)> done) {
   std::uint64_t tokens = 0;
-  for (const document::Named& file : files) { tokens += file.document->tokens; }
+  std::set<document::DocumentPtr> named;
+  for (const document::Named& file : files) {
+    tokens += file.document->tokens;
+    named.insert(file.document);
+  }
+  // The newest question decides who may see a document.
+  wanting_.remove_if([&](const Wanting& it) { return named.contains(it.document.lock()); });
   // Most of a large table gets no vectors.
   const bool has_passages = std::ranges::any_of(files, [](const document::Named& it) {
     return 100 * passages_to_embed(*it.document).size() > it.document->passages.size();
@@ -104,15 +114,18 @@ void Meaning::begin(const std::vector<document::Named>& files,
       wanting.push_back({file.document, shared});
     }
   }
-  // The newest question decides who may see a document.
   wanting_.remove_if([&](const Wanting& it) { return named.contains(it.document.lock().get()); });
   wanting_.splice(comparison ? wanting_.begin() : wanting_.end(), wanting);
   if (comparison) {
     comparison->model = model;
     comparison->has_indexed = !named.empty();
-    const bool has_words = named.empty() || share_known(document::Collection(files),
-                                                        comparison->question) >= kKnownWords;
-    comparison->ends_at = net::Clock::now() + (has_words ? kWaitWithWords : kWaitWithoutWords);
+    const bool asks = !named.empty() && document::has_question_mark(comparison->question);
+    Duration wait =
+        asks && comparison->missing() <= kAwaitedPassagesMax ? kWaitWithWords : kWaitBriefly;
+    if (asks && share_known(document::Collection(files), comparison->question) < kKnownWords) {
+      wait = kWaitWithoutWords;
+    }
+    comparison->ends_at = net::Clock::now() + wait;
     waiting_.push_back(comparison);
     std::ranges::stable_partition(workers, [](const Worker& it) { return it.member.has_value(); });
     embed_question(comparison, std::move(workers));

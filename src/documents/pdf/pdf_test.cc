@@ -142,8 +142,8 @@ TEST(Pdf, PutsHebrewInReadingOrderAndResolvesLigatures) {
   EXPECT_EQ(block.lines.at(1).text, "office");
 }
 
-TEST(Pdf, RefusesScansAndLockedAndDamagedFiles) {
-  EXPECT_TRUE(is_refused(pdf_of({"0 0 99 99 re f"}), "probably a scan"));
+TEST(Pdf, ListsScansAndRefusesLockedAndDamagedFiles) {
+  EXPECT_EQ(source_of_file(pdf_of({"0 0 99 99 re f"}), "a.pdf").scans, std::vector{1U});
   const Texts pages{lines_at(50, 50, {"Hello"})};
   const std::string key = "<" + std::string(64, '7') + ">";
   const std::string lock =

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "answers/document/language.h"
+#include "answers/document/words.h"
 #include "base/numbers.h"
 #include "base/text.h"
 #include "documents/extract.h"
@@ -199,7 +200,10 @@ RecognisedPage page_of_scan(std::string_view table) {
   collector.add_row(std::string(11, '\t') + "###PAGE###");
 
   for (auto row = rows.begin(); row != rows.end(); ++row) {
-    if (row->level == 3) { collector.add_row(std::string(11, '\t') + "###FLOW###"); }
+    // Tesseract takes the "17." of a date for the number of a new paragraph.
+    const bool is_date =
+        rows.end() - row > 3 && document::begins_with_day(row[2].text + " " + row[3].text);
+    if (row->level == 3 && !is_date) { collector.add_row(std::string(11, '\t') + "###FLOW###"); }
     if (row->level == 5) { result.words.push_back({row->text, row->confidence >= kSureWord}); }
     if (row->level != 4) { continue; }
     std::vector<ScanRow> words(row + 1, std::find_if(row + 1, rows.end(), [](const ScanRow& it) {

@@ -178,6 +178,9 @@ export const hant = {
   library_unknown: '沒有名為 {name} 的文件庫；murmur library 會列出現有的文件庫',
   library_name_invalid: '文件庫名稱須為 1 到 80 位元組，檔名最多 512 位元組，且不能有控制字元',
   library_too_large: '文件庫 {name} 會超過 {files} 個檔案或 {tokens} 個 token；請把較小的資料夾分別存成文件庫',
+  table_rows_broken: '有 {count} 列的儲存格比標題多，已略過，例如「{row}」。',
+  table_rows_unsure: '有 {count} 列含有文字辨識沒有把握的字，請對照原件。',
+  pieces_shorter: '有 {count} 段的句子比原文少，可能有遺漏。第一段是「{text}」。',
 };
 
 export const hans: typeof hant = {
@@ -358,4 +361,7 @@ export const hans: typeof hant = {
   library_unknown: '没有名为 {name} 的文档库；murmur library 会列出现有的文档库',
   library_name_invalid: '文档库名称须为 1 到 80 字节，文件名最多 512 字节，且不能有控制字符',
   library_too_large: '文档库 {name} 会超过 {files} 个文件或 {tokens} 个 token；请把较小的文件夹分别存成文档库',
+  table_rows_broken: '有 {count} 行的单元格比表头多，已跳过，例如“{row}”。',
+  table_rows_unsure: '有 {count} 行含有文字识别没有把握的字，请对照原件。',
+  pieces_shorter: '有 {count} 段的句子比原文少，可能有遗漏。第一段是“{text}”。',
 };
