@@ -41,7 +41,8 @@ struct KnownModel {
 /// Returns the recommended reranker, which is not among them. It has only a name, a source and the
 /// bytes of its download.
 [[nodiscard]] const KnownModel& known_reranker();
-/// The memory that it takes on top of the node's, measured with texts of 512 tokens.
+/// The memory that it takes on top of the node's, measured with texts of 512 tokens. The
+/// embedding model is of its kind, with half its layers.
 inline constexpr std::uint64_t kKnownRerankerBytes = 810'000'000;
 /// Finds either kind, or the recommended embedding model under the name "embedder",
 /// and ignores case. Returns null if there is no such model.

@@ -35,7 +35,8 @@ http::ModelsView DeviceModels::view(const std::string& used,
                             [&](const auto& model) { return is_same_file(model.path, used); });
     if (!used.empty() && !is_inside) { outside_.insert(used); }
     listed_ = list_.view(room(), used, outside_);
-    listed_.rerankers = list_rerankers();
+    listed_.rerankers = list_helpers(false);
+    listed_.embedders = list_helpers(true);
     listed_for_ = used;
     list_again_at_ = Clock::now() + kListEvery;
   }
@@ -44,13 +45,16 @@ http::ModelsView DeviceModels::view(const std::string& used,
   return now;
 }
 
-std::vector<http::ModelView> DeviceModels::list_rerankers() {
-  const std::string used = reranker_path();
-  const models::KnownModel& known = models::known_reranker();
+std::vector<http::ModelView> DeviceModels::list_helpers(bool embed) {
+  const std::string used = embed ? embedder_path() : reranker_path();
+  const models::KnownModel& known =
+      embed ? *models::find_known("embedder") : models::known_reranker();
   std::vector<http::ModelView> views;
   bool has_known = false;
   for (const models::StoredModel& model : models::Store(folder_).models()) {
-    if (!list_.rerankers().is_reranker(model)) { continue; }
+    if (!(embed ? list_.rerankers().is_embedder(model) : list_.rerankers().is_reranker(model))) {
+      continue;
+    }
     has_known = has_known || is_known(model, known);
     const std::uint64_t memory =
         is_known(model, known) ? models::kKnownRerankerBytes : model.bytes + kRerankerBufferBytes;

@@ -42,7 +42,7 @@ class DeviceModels {
  private:
   using Clock = std::chrono::steady_clock;
 
-  [[nodiscard]] std::vector<http::ModelView> list_rerankers();
+  [[nodiscard]] std::vector<http::ModelView> list_helpers(bool embed);  ///< or rerank
 
   std::string folder_;
   std::string reranker_;

@@ -81,6 +81,7 @@ struct ModelsView {
   std::vector<ModelView> models;
   std::optional<PullView> pull;
   std::vector<ModelView> rerankers = {};  ///< they cannot chat, so they are not in `models`
+  std::vector<ModelView> embedders = {};  ///< likewise
   std::uint64_t room_bytes = 0;           ///< the most that its own model may take
   bool measuring = false;                 ///< its speed is not known yet; predictions follow
   Sentence waits = {};                    ///< why it has no ready model; empty: it has or loads one

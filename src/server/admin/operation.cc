@@ -221,6 +221,7 @@ constexpr auto kModels = [](auto& view, const auto& member) {
   member("disk_bytes", view.disk_bytes);
   member("models", view.models, kModel);
   member("rerankers", view.rerankers, kModel);
+  member("embedders", view.embedders, kModel);
   member("pull", view.pull, kPull);
   member("room_bytes", view.room_bytes);
   member("measuring", view.measuring);

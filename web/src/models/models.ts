@@ -52,6 +52,7 @@ export interface Models {
   models: Model[];
   /** The node uses one by itself as soon as it is here. */
   rerankers?: Model[];
+  embedders?: Model[];
   pull: {
     model: string;
     running: boolean;

@@ -58,7 +58,7 @@ function Overview() {
 
 export function ModelsView() {
   const w = words.value;
-  const { rerankers = [], lending, memory_bytes } = models.value;
+  const { rerankers = [], embedders = [], lending, memory_bytes } = models.value;
   const isConnected = !isLost.value;
   useEffect(() => void (isConnected && askForSpeeds()), [isConnected]);
   return (
@@ -79,7 +79,7 @@ export function ModelsView() {
           <h2 class="further">{w.forDocuments}</h2>
           <p class="about">{w.aboutReranker}</p>
           <ul class="cards">
-            {rerankers.map((model) => (
+            {[...embedders, ...rerankers].map((model) => (
               <ModelCard key={model.name} model={model} isReranker />
             ))}
           </ul>

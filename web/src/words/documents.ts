@@ -76,8 +76,8 @@ export const en = {
   aboutLibraries: 'The node keeps the text of the folder. Choose a library to ask about it.',
   forDocuments: 'For documents',
   aboutReranker:
-    'A reranker is a small, optional model that orders the passages of a document by ' +
-    'meaning. The node uses it by itself.',
+    'These small models are optional, and the node uses them by itself. An embedding model finds ' +
+    'passages in other words or another language. A reranker improves their order.',
 };
 
 export const hant: typeof en = {
@@ -145,7 +145,7 @@ export const hant: typeof en = {
   aboutLibraries: '節點會保存資料夾的文字。選擇文件庫就能針對它提問。',
   forDocuments: '文件專用',
   aboutReranker:
-    '重排序模型（reranker）是選用的小模型，會依照語意排列文件的段落。節點會自動使用它。',
+    '這些小模型是選用的，節點會自動使用。嵌入模型能找到用詞或語言不同的段落，重排序模型會改善段落的順序。',
 };
 
 export const hans: typeof en = {
@@ -213,5 +213,5 @@ export const hans: typeof en = {
   aboutLibraries: '节点会保存文件夹的文字。选择文档库就能针对它提问。',
   forDocuments: '文档专用',
   aboutReranker:
-    '重排序模型（reranker）是可选的小模型，会依照语义排列文档的段落。节点会自动使用它。',
+    '这些小模型是可选的，节点会自动使用。嵌入模型能找到用词或语言不同的段落，重排序模型会改善段落的顺序。',
 };
