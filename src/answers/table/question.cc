@@ -121,7 +121,9 @@ bool are_one_word(std::string_view a, std::string_view b) {
   constexpr std::size_t kStemBytes = 4;
   const auto shared = static_cast<std::size_t>(std::ranges::mismatch(a, b).in1 - a.begin());
   const bool has_digit = a.find_first_of("0123456789") != a.npos;
-  return a == b ||
+  const bool is_plural = shared > 2 && (a.substr(shared) == "s" || b.substr(shared) == "s") &&
+                         shared == std::min(a.size(), b.size());
+  return a == b || is_plural ||
          (!has_digit && shared >= kStemBytes && is_ascii_letter(a[1]) &&
           std::min(a.size(), b.size()) - shared <= 1 && std::max(a.size(), b.size()) - shared <= 3);
 }
@@ -162,6 +164,29 @@ bool uses_month(const Query& query, unsigned month, const Sheet& sheet) {
              (is_beside && it.test != Condition::Test::Is && it.test != Condition::Test::IsNot);
     });
   });
+}
+
+/// Returns a condition on a date whose year the model has chosen, unless that is the sheet's only
+/// one; else null.
+const Condition* with_unnamed_year(const Query& query, const std::vector<double>& named,
+                                   const Sheet& sheet) {
+  for (const std::vector<Condition>& list : query.where) {
+    for (const Condition& condition : list) {
+      const Column& column = sheet.columns[condition.column];
+      const double year = std::floor(condition.number / 10000);
+      // A range may end on the first day of the next year.
+      const auto is_near = [year](double it) { return std::abs(it - year) <= 1; };
+      if (column.kind != Column::Kind::Day || year == 0 || std::ranges::any_of(named, is_near)) {
+        continue;
+      }
+      if (std::ranges::any_of(column.values, [year](double it) {
+            return !std::isnan(it) && std::floor(it / 10000) != year;
+          })) {
+        return &condition;
+      }
+    }
+  }
+  return nullptr;
 }
 
 std::string column_line(const Column& column, const std::vector<std::string>& values) {
@@ -397,6 +422,11 @@ Verdict Question::judge(std::string_view reply) const {
         return verdict;
       }
     }
+  }
+  if (const Condition* const dated = with_unnamed_year(*query, plain_numbers_in(key_), sheet_)) {
+    verdict.fault = say("table_value_unknown", dated->value, sheet_.columns[dated->column].name);
+    verdict.advice = "The question names no year. Use MONTH(). " + text_;
+    return verdict;
   }
   if (const std::string unused = unused_by(*query); !unused.empty()) {
     verdict.fault = say("table_value_unused", unused);

@@ -91,6 +91,15 @@ TEST(TableQuestion, GivesNoNumberForWhatItCannotCalculate) {
                   .starts_with("! no row fits"));
 }
 
+TEST(TableQuestion, RefusesAYearThatTheModelHasMadeUp) {
+  const auto count_from = [](const std::string& year) {
+    return judged(kOrders, "how many since March?",
+                  R"(SELECT COUNT(*) FROM t WHERE "date" >= ')" + year + "-03-01';");
+  };
+  EXPECT_EQ(count_from("2024"), "3");
+  EXPECT_TRUE(count_from("2021").starts_with("! no row has"));
+}
+
 TEST(TableQuestion, WarnsOfWhatTheQuestionDoesNotName) {
   EXPECT_TRUE(judged(kOrders, "total profit", kSumOfAmount)
                   .starts_with("$1275.85 / The question does not name “amount”"));
