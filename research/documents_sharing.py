@@ -157,7 +157,7 @@ def run_library(options: argparse.Namespace) -> None:
         (data / "models" / options.embedder.name).symlink_to(options.embedder.resolve())
     questions = chosen(read_set(options.source, "multihop"), Choice(limit=10))
     with start_node(["serve", "--data", data, *start_stand_in()]) as node:
-        command = [MURMUR, "library", "add", data / "papers", "--node", f"127.0.0.1:{node.port}"]
+        command = [f"{MURMUR}", "library", "add", f"{data}/papers", f"--node=127.0.0.1:{node.port}"]
         for step in "add", "update":
             began = time.monotonic()
             subprocess.run(command, check=True, capture_output=True)

@@ -27,7 +27,8 @@ test('a library follows its folder, and lasts until it is removed', async (t) =>
   const folder = folderOf(t, 'house', files);
   const facts = [shed, changed];
   const first = await reader(t, 'desk', { facts });
-  let { ends, murmur, asking, answer } = commandsFor(first);
+  const { asking } = commandsFor(first);
+  let { ends, murmur, answer } = commandsFor(first);
   const add = () => murmur('library', 'add', folder);
   assert.match(await murmur('library'), /^no libraries/);
   assert.match(await add(), /^house: 3 new or changed, 0 unchanged, 0 removed, 0 skipped/);

@@ -40,7 +40,8 @@ for (const [kind, pooling] of [
 }
 
 test('a checkpoint without a usable pooling is refused, and leaves nothing', async (t) => {
-  const { '1_Pooling/config.json': _, ...without } = embedderFiles('bert');
+  const without = embedderFiles('bert');
+  delete without['1_Pooling/config.json'];
   for (const [files, cause] of [
     [without, /has no 1_Pooling\/config\.json/],
     [embedderFiles('bert', 'max_tokens'), /pools neither by the first token nor by the mean/],

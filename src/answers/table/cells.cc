@@ -23,7 +23,7 @@ constexpr std::size_t kExactDigits = 15;
 
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
 
-/// Returns the text with ASCII's digits, spaces and minus in place of their other forms.
+/// Returns the text with ASCII's digits, spaces and signs in place of their other forms.
 std::string with_plain_signs(std::string_view text) {
   std::string plain;
   while (!text.empty()) {
@@ -31,6 +31,8 @@ std::string with_plain_signs(std::string_view text) {
     const auto sign = static_cast<UChar32>(code);
     if (size > 1 && u_isdigit(sign) != 0) {
       plain += static_cast<char>('0' + u_charDigitValue(sign));
+    } else if (code >= U'！' && code <= U'～') {
+      plain += static_cast<char>(code - U'！' + '!');
     } else if (size > 1 && (u_isspace(sign) != 0 || code == U'’')) {
       plain += ' ';
     } else {
@@ -174,10 +176,9 @@ unsigned month_named(std::string_view word) {
   return month == kMonths.end() ? 0 : month->second;
 }
 
-std::optional<Date> date_in(std::string_view cell, bool is_day_first) {
-  if (cell.size() > kCellBytesMax || cell.find_first_of(kDigits) == cell.npos) {
-    return std::nullopt;
-  }
+std::optional<Date> date_in(std::string_view written, bool is_day_first) {
+  const std::string cell = with_plain_signs(written.size() > kCellBytesMax ? "" : written);
+  if (cell.find_first_of(kDigits) == cell.npos) { return std::nullopt; }
   const std::optional<DateParts> parts = date_parts(cell);
   if (!parts || parts->numbers.empty() || parts->numbers.size() > 3) { return std::nullopt; }
   const std::vector<std::string_view>& all = parts->numbers;

@@ -28,7 +28,7 @@ using Date = std::uint32_t;
 
 /// Returns the date that is the whole cell, but for a time after it. `is_day_first` decides only
 /// among digits.
-[[nodiscard]] std::optional<Date> date_in(std::string_view cell, bool is_day_first);
+[[nodiscard]] std::optional<Date> date_in(std::string_view written, bool is_day_first);
 
 /// Returns the month, from 1, that a word names in one of many languages; else 0.
 [[nodiscard]] unsigned month_named(std::string_view word);

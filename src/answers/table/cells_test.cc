@@ -17,7 +17,7 @@ std::string day_read(std::string_view cell, bool is_day_first = true) {
 
 TEST(TableCells, ReadsNumbersAsPeopleWriteThem) {
   for (const char* cell : {"$1,234.50", "1234.5", "1 234.50", "1'234.50", "EUR 1,234.50",
-                           "1234.50元", "１２３４.５"}) {
+                           "1234.50元", "１，２３４．５"}) {
     EXPECT_EQ(number_read(cell, '.'), "1234.5") << cell;
   }
   for (const char* cell : {"-12", "−12", "(12)", "12-", "-$12", "$-12"}) {
@@ -39,7 +39,7 @@ TEST(TableCells, ReadsNoNumberThatItWouldHaveToGuess) {
 TEST(TableCells, ReadsDatesAsPeopleWriteThem) {
   for (const char* cell :
        {"2024-03-05", "5.3.2024", "05/03/24", "5 Mar 2024", "March 5th, 2024", "5. März 2024",
-        "2024年3月5日", "2024-03-05T10:30:00", "5 de marzo de 2024"}) {
+        "2024年3月5日", "２０２４／３／５", "2024-03-05T10:30:00", "5 de marzo de 2024"}) {
     EXPECT_EQ(day_read(cell), "2024-03-05") << cell;
   }
   EXPECT_EQ(day_read("05/03/2024", false), "2024-05-03");

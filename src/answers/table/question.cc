@@ -108,10 +108,9 @@ bool stands_in(std::string_view part, std::string_view text) {
   for (std::size_t at = text.find(part); at != text.npos && !part.empty();
        at = text.find(part, at + 1)) {
     const std::size_t end = at + part.size();
-    if (!(at > 0 && joins(text[at - 1]) && joins(part.front())) &&
-        !(end < text.size() && joins(text[end]) && joins(part.back()))) {
-      return true;
-    }
+    const bool goes_back = at > 0 && joins(text[at - 1]) && joins(part.front());
+    const bool goes_on = end < text.size() && joins(text[end]) && joins(part.back());
+    if (!goes_back && !goes_on) { return true; }
   }
   return false;
 }
