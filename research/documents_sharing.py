@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """Measures scans, whole texts and libraries. research/README.md has the method.
 
-    research/documents_sharing.py scan TEXT --model MODEL.gguf        1 device against 2
+    research/documents_sharing.py scan TEXT                           1 device against 2
     research/documents_sharing.py translate TEXT --model MODEL.gguf   likewise
-    research/documents_sharing.py answers FOLDER --model MODEL.gguf   a scan against its text
+    research/documents_sharing.py answers FOLDER [--model MODEL.gguf] a scan against its text
     research/documents_sharing.py library FOLDER --embedder FILE      a look-up in 2,000 files
 """
 
@@ -94,10 +94,11 @@ def ask(node: Server, file_id: str, question: str, **fields: object) -> Json:
 def seconds_on(devices: int, options: argparse.Namespace, content: bytes) -> float:
     """Times the work on new nodes, each with a share of the processor."""
     translates = options.command == "translate"
-    question = "Translate this into French." if translates else 'How often does "Luther" occur?'
+    question = "Translate this into French." if translates else "What is the subject?"
     with contextlib.ExitStack() as stack:
         shares = [stack.enter_context(share_of_processor()) for _ in range(devices)]
-        flags = ["--model", options.model, "--threads", 1, "--gpu", "off"]
+        engine = ["--model", options.model, "--gpu", "off"] if translates else start_stand_in()
+        flags = [*engine, "--threads", 1]
         node = stack.enter_context(household([flags] * devices, shares))[0]
         ask(node, upload(node, b"The ferry leaves at nine. It takes no cars.\n"), question)
         file_id = upload(node, content)
