@@ -22,7 +22,7 @@ namespace {
 constexpr std::string_view kKindInstruction =
     "Name the function that handles a request about a document: answer, summarize, list_all, "
     "count_mentions, top_words, translate or rewrite.";
-constexpr std::array<std::pair<std::string_view, std::string_view>, 13> kKindExamples{{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 14> kKindExamples{{
     {"Who signed the lease?", "answer"},
     {"Worum geht es?", "summarize"},
     {"how many rooms does the hotel have", "answer"},
@@ -34,6 +34,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 13> kKindExa
     {"Which words occur most often?", "top_words"},
     {"Write a reply to this letter", "answer"},
     {"Make it sound more polite", "rewrite"},
+    {"what are the top five teams?", "answer"},
     {"What are the codes for Anna and Ben?", "answer"},
     {"Which products are named?", "list_all"},
 }};
