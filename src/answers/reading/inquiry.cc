@@ -260,7 +260,7 @@ ReadingReport ReadingLedger::complete(ReadingReport report) const {
       report.tokens_read += is_read_[i] ? collection_.at(i).tokens : 0;
     }
   }
-  // Of a library, the gaps of the cited files are named, and the others counted.
+  // A library may have many gaps. Beyond the first few, only those of cited files get a note.
   constexpr std::size_t kGapsNamed = 20;
   std::size_t named = 0;
   std::size_t unnamed = 0;
