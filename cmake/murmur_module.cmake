@@ -128,8 +128,8 @@ add_custom_target(net_tests)  # the test programs with the label `net`
 
 function(murmur_module name)
   cmake_parse_arguments(ARG "MOSTLY_WAITS" "" "DEPENDS;LIBRARIES;TEST_DEPENDS;TEST_LABELS" ${ARGN})
-  file(GLOB sources CONFIGURE_DEPENDS *.cc */*.cc)
-  file(GLOB inner_libraries */CMakeLists.txt)
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cc)
+  file(GLOB inner_libraries */CMakeLists.txt */*/CMakeLists.txt)
   foreach(inner IN LISTS inner_libraries)
     cmake_path(GET inner PARENT_PATH folder)
     file(GLOB its_sources ${folder}/*.cc)

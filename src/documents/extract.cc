@@ -4,8 +4,8 @@
 #include <array>
 #include <utility>
 
-#include "answers/document/document.h"
 #include "answers/prompt/token_estimate.h"
+#include "answers/reading/text/document.h"
 #include "base/say.h"
 #include "base/text.h"
 #include "documents/mail.h"

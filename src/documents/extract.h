@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "answers/document/document.h"
+#include "answers/reading/text/document.h"
 #include "base/result.h"
 #include "base/say.h"
 

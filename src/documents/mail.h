@@ -3,7 +3,7 @@
 #include <functional>
 #include <string_view>
 
-#include "answers/document/document.h"
+#include "answers/reading/text/document.h"
 #include "documents/extract.h"
 #include "documents/text/text_builder.h"
 

@@ -7,9 +7,9 @@
 #include <iterator>
 #include <set>
 
-#include "answers/document/document_test_support.h"
 #include "answers/helpers/synthesis.h"
 #include "answers/reading/report.h"
+#include "answers/reading/text/document_test_support.h"
 #include "base/rng.h"
 #include "node/cluster_test_support.h"
 #include "node/node_core.h"

@@ -25,7 +25,7 @@ add_custom_command(TARGET gossip_fuzzer POST_BUILD VERBATIM
 
 murmur_fuzzer(pairing_fuzzer DEPENDS pairing crypto gossip base)
 
-murmur_fuzzer(document_fuzzer DEPENDS documents document base)
+murmur_fuzzer(document_fuzzer DEPENDS documents text base)
 
 murmur_fuzzer(sheet_fuzzer DEPENDS sheet platform base)
 target_link_libraries(sheet_fuzzer PRIVATE Boost::json)

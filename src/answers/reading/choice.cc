@@ -5,12 +5,12 @@
 #include <string_view>
 #include <utility>
 
-#include "answers/document/words.h"
 #include "answers/reading/computing.h"
 #include "answers/reading/conclusion.h"
 #include "answers/reading/inquiry.h"
 #include "answers/reading/prompts.h"
 #include "answers/reading/readers.h"
+#include "answers/reading/text/words.h"
 #include "answers/tuning.h"
 #include "base/say.h"
 #include "base/text.h"

@@ -6,11 +6,11 @@
 #include <set>
 #include <utility>
 
-#include "answers/document/words.h"
 #include "answers/reading/conclusion.h"
 #include "answers/reading/prompts.h"
 #include "answers/reading/readers.h"
-#include "answers/table/question.h"
+#include "answers/reading/table/question.h"
+#include "answers/reading/text/words.h"
 #include "answers/tuning.h"
 #include "base/text.h"
 

@@ -5,11 +5,11 @@
 #include <set>
 #include <utility>
 
-#include "answers/document/focus.h"
 #include "answers/helpers/relay.h"
 #include "answers/prompt/token_estimate.h"
 #include "answers/reading/not_found.h"
 #include "answers/reading/prompts.h"
+#include "answers/reading/text/focus.h"
 #include "answers/tuning.h"
 #include "base/say.h"
 #include "base/text.h"

@@ -4,11 +4,11 @@
 #include <cmath>
 #include <utility>
 
-#include "answers/document/language.h"
-#include "answers/document/words.h"
 #include "answers/helpers/candidates.h"
 #include "answers/prompt/token_estimate.h"
 #include "answers/reading/prompts.h"
+#include "answers/reading/text/language.h"
+#include "answers/reading/text/words.h"
 #include "answers/tuning.h"
 #include "base/say.h"
 #include "base/text.h"

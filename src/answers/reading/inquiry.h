@@ -11,9 +11,9 @@
 #include <string_view>
 #include <vector>
 
-#include "answers/document/document.h"
-#include "answers/document/search.h"
 #include "answers/reading/report.h"
+#include "answers/reading/text/document.h"
+#include "answers/reading/text/search.h"
 #include "answers/run/machine.h"
 #include "answers/run/task.h"
 #include "base/say.h"

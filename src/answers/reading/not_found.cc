@@ -4,7 +4,7 @@
 #include <array>
 #include <string>
 
-#include "answers/document/language.h"
+#include "answers/reading/text/language.h"
 
 namespace murmur::moa {
 namespace {

@@ -5,7 +5,7 @@
 #include <memory>
 #include <utility>
 
-#include "answers/document/words.h"
+#include "answers/reading/text/words.h"
 #include "base/text.h"
 
 namespace murmur::moa {

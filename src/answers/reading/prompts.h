@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "answers/document/document.h"
+#include "answers/reading/text/document.h"
 #include "answers/run/task.h"
 
 // The words with which models are asked about a text, and the reading of their replies. The text

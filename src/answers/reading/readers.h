@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "answers/document/search.h"
 #include "answers/reading/inquiry.h"
 #include "answers/reading/memory.h"
+#include "answers/reading/text/search.h"
 #include "answers/run/machine.h"
 
 namespace murmur::moa {

@@ -4,13 +4,13 @@
 #include <optional>
 #include <utility>
 
-#include "answers/document/pieces.h"
-#include "answers/document/support.h"
-#include "answers/document/words.h"
 #include "answers/prompt/token_estimate.h"
 #include "answers/reading/choice.h"
 #include "answers/reading/prompts.h"
 #include "answers/reading/readers.h"
+#include "answers/reading/text/pieces.h"
+#include "answers/reading/text/support.h"
+#include "answers/reading/text/words.h"
 #include "answers/tuning.h"
 #include "base/text.h"
 

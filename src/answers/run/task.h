@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "answers/document/document.h"
 #include "answers/prompt/generation.h"
+#include "answers/reading/text/document.h"
 #include "answers/run/answer_gate.h"
 #include "answers/run/trace.h"
 #include "answers/trust/panel.h"

@@ -3,12 +3,12 @@
 #include <set>
 #include <utility>
 
-#include "answers/document/support.h"
 #include "answers/reading/choice.h"
 #include "answers/reading/conclusion.h"
 #include "answers/reading/inquiry.h"
 #include "answers/reading/readers.h"
 #include "answers/reading/sweep.h"
+#include "answers/reading/text/support.h"
 #include "answers/tuning.h"
 #include "base/say.h"
 #include "base/text.h"

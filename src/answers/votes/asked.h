@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "answers/document/words.h"
+#include "answers/reading/text/words.h"
 
 namespace murmur::moa {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "api/documents/reading_json.h"
+#include "api/attachments/reading_json.h"
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
 #include "api/ollama/ollama.h"

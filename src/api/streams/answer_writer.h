@@ -9,10 +9,10 @@
 
 #include "answers/prompt/generation.h"
 #include "answers/reading/report.h"
+#include "api/attachments/reading_json.h"
 #include "api/chat/api_error.h"
 #include "api/chat/chat_chunk.h"
 #include "api/chat/chat_request.h"
-#include "api/documents/reading_json.h"
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
 

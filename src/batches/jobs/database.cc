@@ -224,7 +224,7 @@ CREATE INDEX idempotency_keys_by_work ON idempotency_keys (work_id);
 )sql";
 
 /// Entry N turns format N into format N + 1. A released entry never changes: append a new one.
-/// `layout` is JSON (server/documents/library.cc). `vectors` has as many bytes for each passage.
+/// `layout` is JSON (server/attachments/library.cc). `vectors` has as many bytes for each passage.
 constexpr const char* kFormat2 = R"sql(
 CREATE TABLE library (
   owner TEXT NOT NULL, name TEXT NOT NULL, file TEXT NOT NULL, stamp TEXT NOT NULL,

@@ -2,8 +2,8 @@
 
 #include <utility>
 
+#include "api/attachments/reading_json.h"
 #include "api/chat/truncation.h"
-#include "api/documents/reading_json.h"
 #include "api/json/json_members.h"
 #include "base/text.h"
 #include "cli/terminal/layout.h"

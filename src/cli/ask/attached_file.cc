@@ -6,7 +6,7 @@
 #include <system_error>
 #include <utility>
 
-#include "api/documents/file_parts.h"
+#include "api/attachments/file_parts.h"
 #include "cli/terminal/layout.h"
 #include "platform/file.h"
 #include "platform/files.h"

@@ -19,7 +19,7 @@
 #include "cli/terminal/layout.h"
 #include "cli/terminal/output.h"
 #include "platform/file.h"
-#include "server/documents/library.h"
+#include "server/attachments/library.h"
 
 namespace murmur::cli {
 namespace {

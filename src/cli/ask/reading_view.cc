@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
-#include "api/documents/reading_json.h"
+#include "api/attachments/reading_json.h"
 #include "base/say.h"
 #include "cli/ask/node_request.h"
 #include "cli/ask/proposal_board.h"

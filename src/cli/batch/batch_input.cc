@@ -19,7 +19,7 @@
 #include "cli/ask/upload.h"
 #include "cli/batch/batch_results.h"
 #include "cli/terminal/output.h"
-#include "daemon/documents/extraction.h"
+#include "daemon/indexing/extraction.h"
 
 #include "documents/extract.h"
 #include "net/crypto/sha256.h"

@@ -19,7 +19,7 @@
 #include "daemon/jobs/stage.h"
 #include "daemon/process/node_config.h"
 #include "server/admin/cluster_service.h"
-#include "server/documents/library.h"
+#include "server/attachments/library.h"
 #include "server/http/server.h"
 #include "server/jobs/job_service.h"
 #include "server/kept/kept_routes.h"

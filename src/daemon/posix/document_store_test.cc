@@ -1,4 +1,4 @@
-#include "daemon/documents/document_store.h"
+#include "daemon/indexing/document_store.h"
 
 #include <gtest/gtest.h>
 #include <sys/wait.h>

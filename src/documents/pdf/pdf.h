@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-#include "answers/document/document.h"
+#include "answers/reading/text/document.h"
 #include "documents/extract.h"
 #include "documents/pdf/scan.h"
 

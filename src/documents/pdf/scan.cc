@@ -8,8 +8,8 @@
 #include <span>
 #include <utility>
 
-#include "answers/document/language.h"
-#include "answers/document/words.h"
+#include "answers/reading/text/language.h"
+#include "answers/reading/text/words.h"
 #include "base/numbers.h"
 #include "base/text.h"
 #include "documents/extract.h"

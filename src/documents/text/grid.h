@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "answers/document/document.h"
+#include "answers/reading/text/document.h"
 
 namespace murmur::extract {
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "answers/document/document.h"
+#include "answers/reading/text/document.h"
 
 namespace murmur::extract {
 

@@ -1,1 +1,1 @@
-murmur_module(batch DEPENDS base document answers)
+murmur_module(batch DEPENDS base text answers)

@@ -6,12 +6,12 @@
 #include <utility>
 
 #include "api/anthropic/messages_blocks.h"
+#include "api/attachments/long_input.h"
+#include "api/attachments/reading_json.h"
 #include "api/chat/chat_request.h"
 #include "api/chat/chat_translation.h"
 #include "api/chat/plan_options.h"
 #include "api/chat/request_fields.h"
-#include "api/documents/long_input.h"
-#include "api/documents/reading_json.h"
 #include "api/json/json_writer.h"
 #include "api/ollama/ollama.h"
 #include "api/streams/answer_assembler.h"

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "base/result.h"
+#include "server/attachments/document_run.h"
 #include "server/chat/reply.h"
-#include "server/documents/document_run.h"
 #include "server/http/routes.h"
 #include "server/http/service.h"
 

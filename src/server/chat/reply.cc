@@ -3,9 +3,9 @@
 #include <optional>
 #include <utility>
 
+#include "api/attachments/reading_json.h"
 #include "api/chat/overflow.h"
 #include "api/chat/truncation.h"
-#include "api/documents/reading_json.h"
 #include "api/json/json_writer.h"
 #include "api/ollama/ollama.h"
 #include "api/streams/answer_assembler.h"

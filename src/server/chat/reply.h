@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "api/attachments/reading_json.h"
 #include "api/chat/chat_chunk.h"
-#include "api/documents/reading_json.h"
 #include "api/streams/sse.h"
 #include "server/http/send.h"
 #include "server/http/server_context.h"

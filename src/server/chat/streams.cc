@@ -1,7 +1,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "api/documents/reading_json.h"
+#include "api/attachments/reading_json.h"
 #include "api/streams/answer_assembler.h"
 #include "api/streams/sse.h"
 #include "base/result.h"

@@ -10,8 +10,8 @@
 #include "base/text.h"
 #include "net/crypto/sha256.h"
 #include "server/admin/page.h"
+#include "server/attachments/file_loader.h"
 #include "server/chat/verdict.h"
-#include "server/documents/file_loader.h"
 
 namespace murmur::http {
 namespace {

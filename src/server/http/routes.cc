@@ -9,10 +9,10 @@
 #include "base/percent.h"
 #include "base/text.h"
 #include "server/admin/page.h"
+#include "server/attachments/file_loader.h"
 #include "server/chat/engine_routes.h"
 #include "server/chat/info.h"
 #include "server/chat/verdict.h"
-#include "server/documents/file_loader.h"
 
 namespace murmur::http {
 

@@ -6,24 +6,24 @@
 #include <utility>
 
 #include "base/result.h"
+#include "node/wire/headers.h"
+#include "node/wire/load.h"
 #include "server/admin/cluster_json.h"
 #include "server/admin/operation.h"
 #include "server/admin/page.h"
 #include "server/admin/rename_operation.h"
+#include "server/attachments/file_loader.h"
 #include "server/chat/chat.h"
 #include "server/chat/engine_routes.h"
 #include "server/chat/info.h"
 #include "server/chat/verdict.h"
-#include "server/documents/file_loader.h"
-#include "server/jobs/job_routes.h"
-#include "server/jobs/file_routes.h"
-#include "server/http/route_family.h"
 #include "server/http/client_identity.h"
 #include "server/http/gate.h"
 #include "server/http/receive.h"
+#include "server/http/route_family.h"
 #include "server/http/send.h"
-#include "node/wire/headers.h"
-#include "node/wire/load.h"
+#include "server/jobs/file_routes.h"
+#include "server/jobs/job_routes.h"
 
 namespace murmur::http {
 namespace {

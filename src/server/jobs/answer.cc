@@ -8,9 +8,9 @@
 #include <variant>
 #include <vector>
 
+#include "api/attachments/file_parts.h"
 #include "api/batches/batch_line.h"
 #include "api/chat/chat_request.h"
-#include "api/documents/file_parts.h"
 #include "api/json/json_writer.h"
 #include "base/numbers.h"
 #include "base/result.h"

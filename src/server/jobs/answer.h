@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "answers/run/strategy.h"
-#include "api/documents/file_parts.h"
+#include "api/attachments/file_parts.h"
 #include "base/failure.h"
 #include "base/ids.h"
 #include "server/http/document_service.h"

@@ -23,7 +23,7 @@
 #include "batches/sheet/reader.h"
 #include "batches/sheet/results.h"
 #include "batches/sheet/task.h"
-#include "server/documents/file_loader.h"
+#include "server/attachments/file_loader.h"
 #include "server/jobs/job_call.h"
 
 namespace murmur::http {

@@ -12,8 +12,8 @@
 #include "batches/jobs/stored_batches.h"
 #include "batches/jobs/stored_files.h"
 #include "batches/jobs/stored_responses.h"
+#include "server/attachments/library.h"
 #include "server/chat/engine_routes.h"
-#include "server/documents/library.h"
 #include "server/http/route_family.h"
 #include "server/jobs/job_call.h"
 

@@ -3,8 +3,8 @@
 #include <optional>
 #include <vector>
 
-#include "api/documents/file_parts.h"
-#include "server/documents/file_loader.h"
+#include "api/attachments/file_parts.h"
+#include "server/attachments/file_loader.h"
 #include "server/http/route_family.h"
 #include "server/jobs/job_call.h"
 

@@ -3,11 +3,11 @@
 #include <optional>
 #include <utility>
 
+#include "api/attachments/file_parts.h"
 #include "api/batches/batch_line.h"
 #include "api/chat/chat_request.h"
 #include "api/chat/chat_translation.h"
 #include "api/chat/plan_options.h"
-#include "api/documents/file_parts.h"
 #include "server/chat/chat.h"
 
 namespace murmur::http {

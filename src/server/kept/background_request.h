@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "api/documents/file_parts.h"
+#include "api/attachments/file_parts.h"
 #include "base/result.h"
 #include "batches/jobs/stored_responses.h"
 #include "server/http/asio.h"

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "api/documents/file_parts.h"
+#include "api/attachments/file_parts.h"
 #include "batches/jobs/stored_responses.h"
 #include "server/http/route_family.h"
 #include "server/http/routes.h"

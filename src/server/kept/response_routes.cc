@@ -11,7 +11,7 @@
 #include "api/json/json_writer.h"
 #include "base/numbers.h"
 #include "base/say.h"
-#include "server/documents/file_loader.h"
+#include "server/attachments/file_loader.h"
 #include "server/http/route_family.h"
 #include "server/jobs/file_routes.h"
 #include "server/jobs/job_call.h"

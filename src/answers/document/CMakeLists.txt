@@ -1,1 +1,0 @@
-murmur_module(document DEPENDS base prompt LIBRARIES ICU::uc)

@@ -1,0 +1,222 @@
+#include "answers/reading/table/cells.h"
+
+#include <unicode/dtfmtsym.h>
+#include <unicode/uchar.h>
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <map>
+#include <vector>
+
+#include "answers/reading/text/words.h"
+#include "base/numbers.h"
+#include "base/text.h"
+
+namespace murmur::table {
+namespace {
+
+constexpr std::string_view kDigits = "0123456789";
+constexpr std::size_t kCellBytesMax = 48;
+/// A double holds so many exactly.
+constexpr std::size_t kExactDigits = 15;
+
+bool is_digit(char c) { return c >= '0' && c <= '9'; }
+
+/// Returns the text with ASCII's digits, spaces and signs in place of their other forms.
+std::string with_plain_signs(std::string_view text) {
+  std::string plain;
+  while (!text.empty()) {
+    const auto [code, size] = first_code_point(text);
+    const auto sign = static_cast<UChar32>(code);
+    if (size > 1 && u_isdigit(sign) != 0) {
+      plain += static_cast<char>('0' + u_charDigitValue(sign));
+    } else if (code >= U'！' && code <= U'～') {
+      plain += static_cast<char>(code - U'！' + '!');
+    } else if (size > 1 && (u_isspace(sign) != 0 || code == U'’')) {
+      plain += ' ';
+    } else {
+      plain += code == U'−' || code == U'–' ? "-" : text.substr(0, size);
+    }
+    text.remove_prefix(size);
+  }
+  return plain;
+}
+
+/// Returns the digits of "1,234,567", or of India's "12,34,567". Empty if the groups are wrong.
+std::string without_groups(std::string_view whole) {
+  std::string digits;
+  for (bool is_first = true;; is_first = false) {
+    const std::size_t size = std::min(whole.find_first_not_of(kDigits), whole.size());
+    const bool is_last = size == whole.size();
+    if (is_first && is_last) { return std::string(whole); }
+    const std::size_t least = is_last ? 3 : (is_first ? 1 : 2);
+    if (size < least || size > 3 || (is_first && whole[0] == '0')) { return {}; }
+    digits += whole.substr(0, size);
+    if (is_last) { return digits; }
+    whole.remove_prefix(size + 1);
+  }
+}
+
+std::map<std::string, unsigned, std::less<>> month_names() {
+  using Symbols = icu::DateFormatSymbols;
+  std::map<std::string, unsigned, std::less<>> months{{"sept", 9}, {"mrz", 3}};
+  for (const char* language :
+       {"en", "de", "fr", "es", "it", "pt", "nl", "sv", "da", "pl", "tr", "id", "ru", "uk"}) {
+    UErrorCode error = U_ZERO_ERROR;
+    const Symbols symbols(icu::Locale(language), error);
+    for (const auto context : {Symbols::FORMAT, Symbols::STANDALONE}) {
+      for (const auto width : {Symbols::WIDE, Symbols::ABBREVIATED}) {
+        std::int32_t count = 0;
+        const icu::UnicodeString* names = symbols.getMonths(count, context, width);
+        for (std::int32_t i = 0; i < count; ++i) {
+          std::string name;
+          std::erase(names[i].toUTF8String(name), '.');
+          months.emplace(document::comparable(name), static_cast<unsigned>(i + 1));
+        }
+      }
+    }
+  }
+  return months;
+}
+
+/// The pieces of a date as they are written.
+struct DateParts {
+  std::vector<std::string_view> numbers;
+  unsigned month = 0;  ///< by its name
+  bool has_month_sign = false;
+};
+
+std::optional<DateParts> date_parts(std::string_view rest) {
+  constexpr std::string_view kSeparators = " ./-,";
+  constexpr std::array<std::string_view, 13> kFillers{"st", "nd", "rd", "th", "of", "de", "T",
+                                                      "年", "日", "号", "號", "년", "일"};
+  DateParts parts;
+  while (rest.find_first_not_of(kSeparators) != rest.npos) {
+    rest.remove_prefix(rest.find_first_not_of(kSeparators));
+    const std::string_view piece =
+        rest.substr(0, is_digit(rest[0]) ? rest.find_first_not_of(kDigits)
+                                         : rest.find_first_of(" ./-,0123456789"));
+    rest.remove_prefix(piece.size());
+    if (is_digit(piece[0])) {
+      if (rest.starts_with(':')) { break; }  // the time
+      parts.numbers.push_back(piece);
+    } else if (piece == "月" || piece == "월") {
+      parts.has_month_sign = true;
+    } else if (std::ranges::count(kFillers, piece) == 0) {
+      if (parts.month != 0) { return std::nullopt; }
+      parts.month = month_named(piece);
+      if (parts.month == 0) { return std::nullopt; }
+    }
+  }
+  return parts;
+}
+
+std::optional<Date> date_of(std::string_view year, unsigned month, std::string_view day) {
+  constexpr std::array<unsigned, 12> kDays{31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31};
+  constexpr unsigned kFirstOfLastCentury = 69;  // as in POSIX
+  unsigned y = number_or(year, 0U);
+  const unsigned d = number_or(day, 0U);
+  if (year.size() == 2) { y += y < kFirstOfLastCentury ? 2000 : 1900; }
+  const bool is_valid = month >= 1 && month <= 12 && (year.empty() || (y >= 1000 && y < 3000)) &&
+                        (day.empty() || (day.size() <= 2 && d >= 1 && d <= kDays.at(month - 1)));
+  return is_valid ? std::optional((y * 10000) + (month * 100) + d) : std::nullopt;
+}
+
+}  // namespace
+
+bool is_currency(std::string_view text) {
+  if (text.size() == 4 && text.ends_with(' ') &&
+      std::ranges::all_of(text.substr(0, 3), [](char c) { return c >= 'A' && c <= 'Z'; })) {
+    return true;
+  }
+  char32_t last = 0;
+  for (text = trimmed(text); !text.empty(); text.remove_prefix(first_code_point(text).size)) {
+    last = first_code_point(text).code;
+  }
+  return last == 0 || u_charType(static_cast<UChar32>(last)) == U_CURRENCY_SYMBOL;
+}
+
+std::optional<Amount> amount_in(std::string_view cell, char mark) {
+  constexpr std::size_t kUnitBytesMax = 12;
+  if (cell.size() > kCellBytesMax) { return std::nullopt; }
+  std::string text = with_plain_signs(cell);
+  const bool in_brackets = text.starts_with('(') && text.ends_with(')');
+  if (in_brackets) { text = text.substr(1, text.size() - 2); }
+  const std::size_t begin = text.find_first_of(kDigits);
+  if (begin == text.npos) { return std::nullopt; }
+  const std::size_t end = text.find_last_of(kDigits) + 1;
+  if (begin > 0 && text[begin - 1] == mark) {  // ".5"
+    return amount_in(std::string(in_brackets ? "-" : "") + text.insert(begin - 1, "0"), mark);
+  }
+  Amount amount{.before = text.substr(0, begin), .after = text.substr(end)};
+  if (amount.after.starts_with(std::string{mark, '-'})) { amount.after.erase(0, 2); }  // "12,- €"
+  std::erase(amount.before, '+');
+  std::size_t minuses = std::erase(amount.before, '-') + (in_brackets ? 1 : 0);
+  if (amount.after == "-") { minuses += std::erase(amount.after, '-'); }
+  const std::string_view body = std::string_view(text).substr(begin, end - begin);
+  const std::string_view whole = body.substr(0, body.find(mark));
+  const std::string_view fraction = body.substr(std::min(whole.size() + 1, body.size()));
+  const std::string digits = without_groups(whole);
+  if (minuses > 1 || digits.empty() || digits.size() > kExactDigits ||
+      whole.find_first_not_of("0123456789.,' ") != whole.npos ||
+      fraction.find_first_not_of(kDigits) != fraction.npos || amount.after.size() > kUnitBytesMax ||
+      amount.before.size() > kUnitBytesMax || !is_currency(amount.before)) {
+    return std::nullopt;
+  }
+  amount.value =
+      number_or(digits + "." + std::string(fraction) + "0", 0.0) * (minuses > 0 ? -1 : 1);
+  amount.decimals = static_cast<unsigned>(std::min(fraction.size(), kExactDigits - digits.size()));
+  return amount;
+}
+
+unsigned month_named(std::string_view word) {
+  static const auto kMonths = month_names();
+  const auto month = kMonths.find(document::comparable(word));
+  return month == kMonths.end() ? 0 : month->second;
+}
+
+std::optional<Date> date_in(std::string_view written, bool is_day_first) {
+  const std::string cell = with_plain_signs(written.size() > kCellBytesMax ? "" : written);
+  if (cell.find_first_of(kDigits) == cell.npos) { return std::nullopt; }
+  const std::optional<DateParts> parts = date_parts(cell);
+  if (!parts || parts->numbers.empty() || parts->numbers.size() > 3) { return std::nullopt; }
+  const std::vector<std::string_view>& all = parts->numbers;
+  const auto number = [&](std::size_t i) { return number_or(all[i], 0U); };
+  const bool year_leads = all[0].size() == 4;
+  if (parts->month != 0) {
+    if (all.size() == 3) { return std::nullopt; }
+    const std::string_view second = all.size() == 2 ? all[1] : "";
+    return year_leads ? date_of(all[0], parts->month, second)
+                      : date_of(second, parts->month, all[0]);
+  }
+  if (all.size() == 3) {
+    if (year_leads) { return date_of(all[0], number(1), all[2]); }
+    return is_day_first ? date_of(all[2], number(1), all[0]) : date_of(all[2], number(0), all[1]);
+  }
+  // Two numbers with a point, a comma or a space between them are one number.
+  const bool is_month = parts->has_month_sign || cell.find_first_of("-/", 1) != cell.npos;
+  if (all.size() != 2 || !is_month) { return std::nullopt; }
+  if (year_leads) { return date_of(all[0], number(1), ""); }
+  if (parts->has_month_sign) { return date_of("", number(0), all[1]); }
+  return all[1].size() == 4 ? date_of(all[1], number(0), "") : std::nullopt;
+}
+
+std::string iso_date(Date date) {
+  std::string text = std::to_string(100'000'000 + date).substr(1);
+  text.insert(6, "-").insert(4, "-");
+  if (date % 100 == 0) { text.resize(7); }
+  return date < 10000 ? text.substr(5) : text;
+}
+
+std::string plain_number(double value, unsigned decimals) {
+  std::array<char, 64> buffer{};
+  const auto written = std::to_chars(buffer.data(), buffer.data() + buffer.size(), value,
+                                     std::chars_format::fixed, static_cast<int>(decimals));
+  std::string text(buffer.data(), written.ptr);
+  if (decimals > 0) { text.resize(text.find_last_not_of('0') + 1); }
+  if (text.ends_with('.')) { text.pop_back(); }
+  return text == "-0" ? "0" : text;
+}
+
+}  // namespace murmur::table

@@ -1,0 +1,308 @@
+#include "answers/reading/table/outcome.h"
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "answers/reading/text/words.h"
+#include "base/text.h"
+
+namespace murmur::table {
+namespace {
+
+using Rows = std::vector<std::uint32_t>;
+
+/// A value by which lines are grouped or sorted.
+using SortKey = std::pair<double, std::string_view>;
+
+SortKey key_at(const Column& column, std::size_t row) {
+  if (column.kind == Column::Kind::Text) { return {0, column.keys[column.cells[row]]}; }
+  return std::isnan(column.value(row)) ? SortKey{HUGE_VAL, column.text(row)}
+                                       : SortKey{column.value(row), ""};
+}
+
+std::string cell_text(const Column& column, std::size_t row) {
+  const std::string_view text = column.text(row);
+  return folded(text.substr(text.starts_with(document::kDitto) ? document::kDitto.size() : 0));
+}
+
+std::string plain_of(const Column& column, double value, unsigned decimals) {
+  return column.kind == Column::Kind::Day ? iso_date(static_cast<Date>(value))
+                                          : plain_number(value, decimals);
+}
+
+bool adds_or_compares(Item item) {
+  return item.is_measure() && item.function != Item::Function::Count;
+}
+
+class Calculation {
+ public:
+  Calculation(const Query& query, const Sheet& sheet) : query_(query), sheet_(sheet) {}
+
+  Outcome run() {
+    Rows rows = matching_rows();
+    for (const Item item : query_.items) {
+      if (adds_or_compares(item)) { keep_readable(item.column, rows); }
+    }
+    if (query_.order && !query_.order->is_measure()) { keep_readable(query_.order->column, rows); }
+    std::vector<Line> lines = lines_of(rows);
+    if (query_.order) { sort(lines); }
+    cut(lines);
+    outcome_.line_count = lines.size();
+    for (const Line& line : lines) {
+      if (outcome_.lines.size() < Outcome::kLinesMax) {
+        outcome_.lines.push_back(values_of(line.rows));
+      }
+      outcome_.rows.insert(outcome_.rows.end(), line.rows.begin(), line.rows.end());
+    }
+    put_extremes_first();
+    if (sheet_.broken > 0) { note(say("table_rows_broken", sheet_.broken, sheet_.first_broken)); }
+    if (sheet_.totals > 0) { note(say("table_totals_left_out", sheet_.totals)); }
+    return std::move(outcome_);
+  }
+
+ private:
+  struct Line {
+    Rows rows;
+    SortKey key = {};
+  };
+
+  void note(const Sentence& sentence) {
+    if (!sentence.empty() && std::ranges::count(outcome_.notes, sentence) == 0) {
+      outcome_.notes.push_back(sentence);
+    }
+  }
+
+  /// Takes out the rows that have no value in a column, and says so.
+  void keep_readable(std::size_t index, Rows& rows) {
+    const Column& column = sheet_.columns[index];
+    note(column.guess);
+    std::string example;
+    const std::size_t empty =
+        std::erase_if(rows, [&](std::uint32_t row) { return column.cells[row] == 0; });
+    const std::size_t unread = std::erase_if(rows, [&](std::uint32_t row) {
+      const bool is_unread = column.kind != Column::Kind::Text && std::isnan(column.value(row));
+      if (is_unread && example.empty()) { example = folded(utf8_prefix(column.text(row), 60)); }
+      return is_unread;
+    });
+    const Sentence& name = sheet_.columns[column.origin].name;
+    if (empty > 0) { note(say("table_cells_empty", name, empty)); }
+    if (unread > 0) { note(say("table_cells_unread", name, unread, example)); }
+  }
+
+  /// Texts are tested first, so that only those unread cells are counted which may matter.
+  Rows matching_rows() {
+    Rows rows(sheet_.rows.size());
+    for (std::uint32_t row = 0; row < rows.size(); ++row) { rows[row] = row; }
+    const auto needs_values = [&](const std::vector<Condition>& list) {
+      return sheet_.columns[list[0].column].kind != Column::Kind::Text && !list[0].value.empty() &&
+             std::ranges::all_of(list,
+                                 [&](const Condition& it) { return it.column == list[0].column; });
+    };
+    for (const bool is_late : {false, true}) {
+      for (const std::vector<Condition>& list : query_.where) {
+        if (needs_values(list) != is_late) { continue; }
+        // An empty cell may stand for the text above it.
+        const bool names_text =
+            list.size() == 1 && list[0].test == Condition::Test::Is && !list[0].value.empty();
+        if (is_late || names_text) { keep_readable(list[0].column, rows); }
+        std::vector<bool> fits(sheet_.rows.size());
+        for (const Condition& condition : list) {
+          const std::vector<bool> texts = texts_that_fit(condition, sheet_);
+          for (const std::uint32_t row : rows) {
+            fits[row] = fits[row] || texts[sheet_.columns[condition.column].cells[row]];
+          }
+        }
+        std::erase_if(rows, [&](std::uint32_t row) { return !fits[row]; });
+      }
+    }
+    return rows;
+  }
+
+  [[nodiscard]] std::vector<Line> lines_of(const Rows& rows) const {
+    std::vector<Line> lines;
+    const bool is_grouped = query_.measures() || !query_.groups.empty();
+    std::map<std::vector<SortKey>, std::size_t> groups;
+    std::vector<SortKey> keys;
+    for (const std::uint32_t row : rows) {
+      keys.clear();
+      for (const std::size_t column : query_.groups) {
+        keys.push_back(key_at(sheet_.columns[column], row));
+      }
+      const std::size_t line =
+          is_grouped ? groups.try_emplace(keys, lines.size()).first->second : lines.size();
+      if (line == lines.size()) { lines.emplace_back(); }
+      lines[line].rows.push_back(row);
+    }
+    // To count nothing gives 0. Other measures of nothing have no value.
+    if (rows.empty() && query_.items == std::vector{Item{Item::Function::Count}}) {
+      lines.emplace_back();
+    }
+    return lines;
+  }
+
+  [[nodiscard]] unsigned decimals_of(Item item) const {
+    const unsigned own = sheet_.columns[item.column].style.decimals;
+    return item.function == Item::Function::Mean ? std::max(own, 2U) : own;
+  }
+
+  [[nodiscard]] double measure(Item item, const Rows& rows) const {
+    using enum Item::Function;
+    const Column& column = sheet_.columns[item.column];
+    const auto value = [&](std::uint32_t row) { return column.value(row); };
+    if (item.function == Count) { return static_cast<double>(rows.size()); }
+    if (item.function == Least) { return value(std::ranges::min(rows, {}, value)); }
+    if (item.function == Most) { return value(std::ranges::max(rows, {}, value)); }
+    if (item.function == Distinct) {
+      std::set<SortKey> keys;
+      for (const std::uint32_t row : rows) { keys.insert(key_at(column, row)); }
+      return static_cast<double>(keys.size());
+    }
+    // In units of the last decimal, each term and each sum of up to 15 digits is exact.
+    const double scale = std::pow(10.0, column.style.decimals);
+    double sum = 0;
+    for (const std::uint32_t row : rows) { sum += std::round(value(row) * scale); }
+    return sum / scale / (item.function == Mean ? static_cast<double>(rows.size()) : 1);
+  }
+
+  void sort(std::vector<Line>& lines) const {
+    const Item order = *query_.order;
+    for (Line& line : lines) {
+      line.key = order.is_measure() ? SortKey{measure(order, line.rows), ""}
+                                    : key_at(sheet_.columns[order.column], line.rows[0]);
+    }
+    std::ranges::stable_sort(lines, [&](const Line& a, const Line& b) {
+      return query_.descends ? b.key < a.key : a.key < b.key;
+    });
+  }
+
+  void cut(std::vector<Line>& lines) {
+    if (query_.limit == 0 || lines.size() <= query_.limit) { return; }
+    std::size_t end = query_.limit;
+    while (query_.order && end < lines.size() && lines[end].key == lines[end - 1].key) { ++end; }
+    if (end > query_.limit) { note(say("table_tie")); }
+    if (!query_.order) { note(say("table_more_lines", end, lines.size())); }
+    lines.resize(end);
+  }
+
+  [[nodiscard]] Outcome::Value value_of(Item item, const Rows& rows) const {
+    const Column& column = sheet_.columns[item.column];
+    if (!item.is_measure()) {
+      const std::string text = cell_text(column, rows[0]);
+      if (column.kind == Column::Kind::Text || std::isnan(column.value(rows[0]))) {
+        return {text, text};
+      }
+      const std::string plain = plain_of(column, column.value(rows[0]), column.style.decimals);
+      return {column.origin == item.column ? text : plain, plain};
+    }
+    const double value = measure(item, rows);
+    if (item.function == Item::Function::Count || item.function == Item::Function::Distinct) {
+      return {plain_number(value, 0), plain_number(value, 0)};
+    }
+    return {column.shown(value, decimals_of(item)), plain_of(column, value, decimals_of(item))};
+  }
+
+  [[nodiscard]] std::vector<Outcome::Value> values_of(const Rows& rows) const {
+    std::vector<Outcome::Value> values;
+    values.reserve(query_.items.size());
+    for (const Item item : query_.items) { values.push_back(value_of(item, rows)); }
+    for (std::size_t i = 0; query_.items.empty() && i < sheet_.columns.size(); ++i) {
+      if (sheet_.columns[i].origin == i) { values.push_back(value_of({.column = i}, rows)); }
+    }
+    return values;
+  }
+
+  void put_extremes_first() {
+    if (query_.items.size() != 1 || outcome_.rows.empty()) { return; }
+    const Item item = query_.items[0];
+    if (item.function != Item::Function::Least && item.function != Item::Function::Most) { return; }
+    const double extreme = measure(item, outcome_.rows);
+    std::ranges::stable_partition(outcome_.rows, [&](std::uint32_t row) {
+      return sheet_.columns[item.column].value(row) == extreme;
+    });
+  }
+
+  const Query& query_;
+  const Sheet& sheet_;
+  Outcome outcome_;
+};
+
+/// Requires a header.
+std::string markdown_table(std::vector<std::vector<std::string>> lines) {
+  constexpr std::size_t kShownCellBytes = 400;
+  lines.insert(lines.begin() + 1, std::vector<std::string>(lines[0].size(), "---"));
+  std::string text = "\n";
+  for (const std::vector<std::string>& line : lines) {
+    text += "\n|";
+    for (const std::string& cell : line) {
+      text += ' ';
+      for (const char c : utf8_prefix(cell, kShownCellBytes)) {
+        text.append(c == '|' ? "\\" : "") += c;
+      }
+      text += cell.size() > kShownCellBytes ? "… |" : " |";
+    }
+  }
+  return text;
+}
+
+}  // namespace
+
+std::vector<bool> texts_that_fit(const Condition& condition, const Sheet& sheet) {
+  const Column& column = sheet.columns[condition.column];
+  const std::string key = document::comparable(condition.value);
+  const auto fits = [&](std::size_t text) {
+    using enum Condition::Test;
+    if (key.empty()) { return (text == 0) == (condition.test == Is); }
+    if (column.kind == Column::Kind::Text) {
+      if (condition.test == Contains) { return column.keys[text].find(key) != std::string::npos; }
+      return (column.keys[text] == key) == (condition.test == Is);
+    }
+    const double value = column.values[text];
+    // A month without a day is its first.
+    const bool lacks_day = column.kind == Column::Kind::Day && std::fmod(value, 100) == 0;
+    const auto order = value + (lacks_day ? 1 : 0) <=> condition.number;
+    switch (condition.test) {
+      case Below: return std::is_lt(order);
+      case AtMost: return std::is_lteq(order);
+      case Above: return std::is_gt(order);
+      case AtLeast: return std::is_gteq(order);
+      case IsNot: return std::is_lt(order) || std::is_gt(order);
+      case Is:
+      case Contains: break;
+    }
+    return std::is_eq(order);
+  };
+  std::vector<bool> all(column.texts.size());
+  for (std::size_t text = 0; text < all.size(); ++text) { all[text] = fits(text); }
+  return all;
+}
+
+Outcome outcome_of(const Query& query, const Sheet& sheet) {
+  return Calculation(query, sheet).run();
+}
+
+std::string lines_text(const Outcome& outcome, const Query& query, const Sheet& sheet) {
+  if (query.items.empty()) { return rows_text(outcome, Outcome::kLinesMax, sheet); }
+  std::vector<std::vector<std::string>> lines(1);
+  for (const Item item : query.items) { lines[0].push_back(in_words(item, sheet)); }
+  for (const std::vector<Outcome::Value>& line : outcome.lines) {
+    lines.emplace_back();
+    for (const Outcome::Value& value : line) { lines.back().push_back(value.shown); }
+  }
+  return markdown_table(std::move(lines));
+}
+
+std::string rows_text(const Outcome& outcome, std::size_t count, const Sheet& sheet) {
+  std::vector<std::vector<std::string>> lines(1 + std::min(count, outcome.rows.size()));
+  for (std::size_t i = 0; i < sheet.columns.size() && sheet.columns[i].origin == i; ++i) {
+    lines[0].push_back(sheet.columns[i].name);
+    for (std::size_t line = 1; line < lines.size(); ++line) {
+      lines[line].push_back(cell_text(sheet.columns[i], outcome.rows[line - 1]));
+    }
+  }
+  return outcome.rows.empty() ? "" : markdown_table(std::move(lines));
+}
+
+}  // namespace murmur::table

@@ -1,0 +1,445 @@
+#include "answers/reading/table/question.h"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <set>
+#include <utility>
+
+#include "answers/reading/text/words.h"
+#include "base/numbers.h"
+#include "base/text.h"
+
+namespace murmur::table {
+namespace {
+
+constexpr std::size_t kQuestionBytesMax = 1000;
+constexpr std::size_t kValueBytesMax = 80;
+/// A column with at most so many different texts offers them all. The model is shown fewer.
+constexpr std::size_t kOfferedValues = 40;
+constexpr std::size_t kShownValues = 10;
+constexpr std::size_t kMentionsMax = 12;
+/// In a column with more texts, only those are found that the question has letter by letter.
+constexpr std::size_t kStemmedValuesMax = 2000;
+
+constexpr std::string_view kQueryInstruction =
+    "Write one SQL query that answers the question about the table t. Use only the conditions "
+    "that the question names. Write NONE if the table lacks the column that the question needs, "
+    "or if it needs a median, a percentage or a difference.";
+constexpr std::string_view kExampleTable = R"x(CREATE TABLE t (
+"title" TEXT, -- such as 'Dune', 'Emma'
+"branch" TEXT, -- 'Oak Street', 'Harbour', 'Mill Lane'
+"genre" TEXT, -- 'Novel', 'Comic', 'Poetry'
+"lent" DATE, -- 2021-01-04 to 2021-12-20
+"copies" NUMBER, -- 1 to 12
+"fee" NUMBER -- $0.50 to $9
+);
+)x";
+// clang-format off
+constexpr auto kQueryExamples = std::to_array<std::pair<std::string_view, std::string_view>>({
+    {"how much did the harbour branch take for comics?",
+     R"x(SELECT SUM("fee") FROM t WHERE "branch" = 'Harbour' AND "genre" = 'Comic';)x"},
+    {"Wie viele Ausleihen gab es im Juli?",
+     R"x(SELECT COUNT(*) FROM t WHERE MONTH("lent") = 7;)x"},
+    {"How many copies were lent outside Mill Lane?",
+     R"x(SELECT SUM("copies") FROM t WHERE "branch" <> 'Mill Lane';)x"},
+    {"哪个分馆的费用总额最高？",
+     R"x(SELECT "branch", SUM("fee") FROM t GROUP BY "branch" ORDER BY SUM("fee") DESC LIMIT 1;)x"},
+    {"What is the mean age of the readers?", "NONE"},
+    {"Was ist die niedrigste Gebühr bei mindestens 4 Exemplaren?",
+     R"x(SELECT MIN("fee") FROM t WHERE "copies" >= 4;)x"},
+    {"Which 2 titles had the highest fee?",
+     R"x(SELECT "title", "fee" FROM t ORDER BY "fee" DESC LIMIT 2;)x"},
+    {"2021年2月1日到2021年4月15日有多少种不同的书？",
+     R"x(SELECT COUNT(DISTINCT "title") FROM t WHERE "lent" BETWEEN '2021-02-01' AND '2021-04-15';)x"},
+});
+// clang-format on
+
+bool is_ascii_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
+
+/// Writes "1.234,5" as 1234.5 and "15.3.2024" as 2024-03-15, which a model then only copies.
+std::string with_plain_figures(std::string_view given, const Sheet& sheet) {
+  const std::string whole = folded(utf8_prefix(given, kQuestionBytesMax));
+  std::string text;
+  for (std::string_view rest = whole; !rest.empty();) {
+    const std::size_t begin = std::min(rest.find_first_of("0123456789"), rest.size());
+    text += rest.substr(0, begin);
+    rest.remove_prefix(begin);
+    std::string_view figure = rest.substr(0, rest.find_first_not_of("0123456789.,/"));
+    figure = figure.substr(0, figure.find_last_of("0123456789") + 1);
+    rest.remove_prefix(figure.size());
+    std::optional<Amount> amount = amount_in(figure, sheet.mark);
+    if (!amount) { amount = amount_in(figure, sheet.mark == '.' ? ',' : '.'); }
+    const auto date = date_in(figure, sheet.is_day_first || figure.find('.') != figure.npos);
+    const bool is_code = !text.empty() && (is_ascii_letter(text.back()) || text.back() == '-');
+    if (is_code || figure.find_first_of(".,/") == figure.npos || !(date || amount)) {
+      text += figure;
+    } else {
+      text += date ? iso_date(*date) : plain_number(amount->value, amount->decimals);
+    }
+  }
+  return text;
+}
+
+/// Returns the numbers of a text, but not those of codes such as "Q2".
+std::vector<double> plain_numbers_in(std::string_view text) {
+  std::vector<double> numbers;
+  for (std::size_t at = text.find_first_of("0123456789"); at != text.npos;
+       at = text.find_first_of("0123456789", at)) {
+    const std::size_t end = std::min(text.find_first_not_of("0123456789.", at), text.size());
+    if (at == 0 || !is_ascii_letter(text[at - 1])) {
+      numbers.push_back(number_or(text.substr(at, end - at), 0.0));
+    }
+    at = end;
+  }
+  return numbers;
+}
+
+/// "5" may be followed by a word for thousands or millions.
+bool may_stand_for(double written, double meant) {
+  return std::ranges::any_of(std::array{1.0, 1e3, 1e4, 1e6, 1e8, 1e9}, [&](double factor) {
+    return std::abs((written * factor) - std::abs(meant)) < 1e-6;
+  });
+}
+
+/// Returns whether a text stands in another, and not within a word of Latin letters or a number.
+bool stands_in(std::string_view part, std::string_view text) {
+  const auto joins = [](char c) { return is_ascii_letter(c) || (c >= '0' && c <= '9'); };
+  for (std::size_t at = text.find(part); at != text.npos && !part.empty();
+       at = text.find(part, at + 1)) {
+    const std::size_t end = at + part.size();
+    const bool goes_back = at > 0 && joins(text[at - 1]) && joins(part.front());
+    const bool goes_on = end < text.size() && joins(text[end]) && joins(part.back());
+    if (!goes_back && !goes_on) { return true; }
+  }
+  return false;
+}
+
+/// Returns whether two words differ at most in a short ending: "laptops", "Norden".
+bool are_one_word(std::string_view a, std::string_view b) {
+  constexpr std::size_t kStemBytes = 4;
+  const auto shared = static_cast<std::size_t>(std::ranges::mismatch(a, b).in1 - a.begin());
+  const bool has_digit = a.find_first_of("0123456789") != a.npos;
+  const bool is_plural = shared > 2 && (a.substr(shared) == "s" || b.substr(shared) == "s") &&
+                         shared == std::min(a.size(), b.size());
+  return a == b || is_plural ||
+         (!has_digit && shared >= kStemBytes && is_ascii_letter(a[1]) &&
+          std::min(a.size(), b.size()) - shared <= 1 && std::max(a.size(), b.size()) - shared <= 3);
+}
+
+std::vector<std::string_view> words_of_key(std::string_view key) {
+  std::vector<std::string_view> words;
+  for (const document::Span word : document::atoms_in(key)) { words.push_back(word.in(key)); }
+  return words;
+}
+
+bool has_word(const std::vector<std::string_view>& words, std::string_view word) {
+  return std::ranges::any_of(words, [&](std::string_view it) { return are_one_word(it, word); });
+}
+
+/// Returns whether the query wants another value in the same column as well.
+bool is_contradicted(const std::vector<Condition>& list, const Query& query) {
+  const auto is_one_value = [](const std::vector<Condition>& it) {
+    return it.size() == 1 && it[0].test == Condition::Test::Is;
+  };
+  return is_one_value(list) &&
+         std::ranges::any_of(query.where, [&](const std::vector<Condition>& other) {
+           return is_one_value(other) && other[0].column == list[0].column &&
+                  other[0].value != list[0].value;
+         });
+}
+
+/// Returns whether a condition has this month, or ends a range just beside it.
+bool uses_month(const Query& query, unsigned month, const Sheet& sheet) {
+  return std::ranges::any_of(query.where, [&](const std::vector<Condition>& list) {
+    return std::ranges::any_of(list, [&](const Condition& it) {
+      const Column& column = sheet.columns[it.column];
+      const bool is_date = column.kind == Column::Kind::Day;
+      if (!is_date && !column.sql.starts_with("MONTH")) { return false; }
+      const auto its = static_cast<unsigned>(
+          std::abs(is_date ? std::fmod(it.number / 100, 100) : std::fmod(it.number, 100)));
+      const bool is_beside = (its % 12) + 1 == month || (month % 12) + 1 == its;
+      return its == month ||
+             (is_beside && it.test != Condition::Test::Is && it.test != Condition::Test::IsNot);
+    });
+  });
+}
+
+/// Returns a condition on a date whose year the model has chosen, unless that is the sheet's only
+/// one; else null.
+const Condition* with_unnamed_year(const Query& query, const std::vector<double>& named,
+                                   const Sheet& sheet) {
+  for (const std::vector<Condition>& list : query.where) {
+    for (const Condition& condition : list) {
+      const Column& column = sheet.columns[condition.column];
+      const double year = std::floor(condition.number / 10000);
+      // A range may end on the first day of the next year.
+      const auto is_near = [year](double it) { return std::abs(it - year) <= 1; };
+      if (column.kind != Column::Kind::Day || year == 0 || std::ranges::any_of(named, is_near)) {
+        continue;
+      }
+      if (std::ranges::any_of(column.values, [year](double it) {
+            return !std::isnan(it) && std::floor(it / 10000) != year;
+          })) {
+        return &condition;
+      }
+    }
+  }
+  return nullptr;
+}
+
+std::string column_line(const Column& column, const std::vector<std::string>& values) {
+  if (column.kind == Column::Kind::Text) {
+    std::string list = column.texts.size() - 1 > kShownValues ? "such as " : "";
+    const std::size_t count =
+        list.empty() ? values.size() : std::min(values.size(), kShownValues / 2);
+    for (std::size_t i = 0; i < count; ++i) { list += (i > 0 ? ", '" : "'") + values[i] + "'"; }
+    return column.sql + " TEXT, -- " + list;
+  }
+  double least = HUGE_VAL;
+  double most = -HUGE_VAL;
+  for (const double value : column.values) {
+    least = std::fmin(least, value);
+    most = std::fmax(most, value);
+  }
+  const auto shown = [&](double value) {
+    return column.kind == Column::Kind::Day
+               ? column.shown(value, 0)
+               : column.style.before + plain_number(value, 2) + column.style.after;
+  };
+  return column.sql + (column.kind == Column::Kind::Day ? " DATE" : " NUMBER") +
+         (least <= most ? ", -- " + shown(least) + " to " + shown(most) : ",");
+}
+
+}  // namespace
+
+bool Verdict::agrees_with(const Verdict& other) const {
+  // One may show more of the same rows, such as the sum beside the name of the best group.
+  const bool picks = !query.measures() || query.limit > 0;
+  const bool other_picks = !other.query.measures() || other.query.limit > 0;
+  return outcome.lines == other.outcome.lines ||
+         (picks && other_picks && outcome.rows == other.outcome.rows);
+}
+
+Question::Question(std::string_view text, std::string_view earlier, const Sheet& sheet)
+    : sheet_(sheet),
+      text_(with_plain_figures(text, sheet)),
+      earlier_(with_plain_figures(earlier, sheet)),
+      key_(document::comparable(text_ + "\n" + earlier_)) {
+  find_mentions();
+  fill_vocabulary();
+}
+
+bool Question::names(std::string_view text) const {
+  const std::string key = document::comparable(text);
+  const std::vector<std::string_view> asked = words_of_key(key_);
+  return stands_in(key, key_) || std::ranges::any_of(words_of_key(key), [&](std::string_view word) {
+           return word.size() > 2 &&
+                  (has_word(asked, word) || (word.size() > 3 && key_.find(word) != key_.npos));
+         });
+}
+
+void Question::find_mentions() {
+  const std::string own = document::comparable(text_);
+  const std::vector<std::string_view> asked = words_of_key(key_);
+  for (std::size_t i = 0; i < sheet_.columns.size(); ++i) {
+    const std::vector<std::string>& keys = sheet_.columns[i].keys;
+    for (std::size_t text = 1; text < keys.size() && mentions_.size() < kMentionsMax * (i + 1);
+         ++text) {
+      const std::string& key = keys[text];
+      if (key.empty() || key.size() > kValueBytesMax) { continue; }
+      if (stands_in(key, key_)) {
+        // A short value, such as "A" or "no", may be an ordinary word of the question.
+        const std::string& written = sheet_.columns[i].texts[text];
+        const bool is_clear = key.size() > 3 || (key.size() > 1 && written != key &&
+                                                 text_.find(written, 1) != text_.npos);
+        mentions_.push_back({i, text, is_clear && stands_in(key, own)});
+      } else if (keys.size() <= kStemmedValuesMax) {
+        const std::vector<std::string_view> words = words_of_key(key);
+        const auto is_asked = [&](std::string_view word) { return has_word(asked, word); };
+        if (!words.empty() && std::ranges::all_of(words, is_asked)) {
+          mentions_.push_back(
+              {i, text,
+               words.size() == 1 && key.size() > 3 && has_word(words_of_key(own), words[0])});
+        }
+      }
+    }
+  }
+}
+
+void Question::fill_vocabulary() {
+  vocabulary_.values.resize(sheet_.columns.size());
+  std::string known;
+  const auto offer = [&](std::size_t column, std::size_t text) {
+    std::string value = folded(sheet_.columns[column].texts[text]);
+    if (value.starts_with(document::kDitto)) { value.erase(0, document::kDitto.size()); }
+    std::vector<std::string>& values = vocabulary_.values[column];
+    if (value.size() <= kValueBytesMax && std::ranges::count(values, value) == 0) {
+      values.push_back(std::move(value));
+    }
+  };
+  for (const Mention& mention : mentions_) {
+    // A short list keeps its order, so that an engine has it cached.
+    if (sheet_.columns[mention.column].keys.size() > kShownValues + 1) {
+      offer(mention.column, mention.text);
+    }
+    known += sheet_.columns[mention.column].keys[mention.text] + " ";
+  }
+  for (std::size_t i = 0; i < sheet_.columns.size(); ++i) {
+    known += document::comparable(sheet_.columns[i].name) + " ";
+    for (std::size_t text = 1; text < std::min(sheet_.columns[i].keys.size(), kOfferedValues + 1);
+         ++text) {
+      offer(i, text);
+    }
+  }
+  const std::vector<std::string_view> known_words = words_of_key(known);
+  for (const document::Span span : document::words_in(text_)) {
+    const std::string_view word = span.in(text_);
+    const std::string key = document::comparable(word);
+    const bool is_part = std::ranges::count(known_words, key) > 0;
+    if (word.find_first_of("'\"") == word.npos && (is_part || !has_word(known_words, key))) {
+      vocabulary_.words.emplace_back(word);
+    }
+  }
+}
+
+prompt::Conversation Question::conversation() const {
+  using enum prompt::Role;
+  prompt::Conversation messages{{System, std::string(kQueryInstruction)}};
+  for (const auto& [question, query] : kQueryExamples) {
+    messages.push_back(
+        {User, std::string(messages.size() == 1 ? kExampleTable : "") + std::string(question)});
+    messages.push_back({Assistant, std::string(query)});
+  }
+  std::string table = "A new table:\nCREATE TABLE t (\n";
+  for (std::size_t i = 0; i < sheet_.columns.size() && sheet_.columns[i].origin == i; ++i) {
+    table += column_line(sheet_.columns[i], vocabulary_.values[i]) + "\n";
+  }
+  messages.push_back({User, table + ");\n" + (earlier_.empty() ? "" : earlier_ + " ") + text_});
+  return messages;
+}
+
+std::string Question::unused_by(const Query& query) const {
+  std::string used;  // all texts of the query
+  std::string used_as_asked;
+
+  for (const std::vector<Condition>& list : query.where) {
+    for (const Condition& condition : list) {
+      const std::string key = document::comparable(condition.value);
+      used += key + "\n";
+      if (stands_in(key, key_)) { used_as_asked += key + "\n"; }
+    }
+  }
+  std::string names;
+  for (const Column& column : sheet_.columns) { names += document::comparable(column.name) + "\n"; }
+  for (const Mention& mention : mentions_) {
+    const Column& column = sheet_.columns[mention.column];
+    const std::string& key = column.keys[mention.text];
+    // It may be a part of a longer value that the question names, or of a column's name.
+    const bool is_used =
+        ("\n" + used).find("\n" + key + "\n") != used.npos || used_as_asked.find(key) != used.npos;
+    if (mention.is_required && !is_used && !stands_in(key, names)) {
+      return column.texts[mention.text];
+    }
+  }
+  const std::vector<double> has = plain_numbers_in(used + names + std::to_string(query.limit));
+  for (const double number : plain_numbers_in(text_)) {
+    if (std::ranges::none_of(has, [&](double it) { return may_stand_for(number, it); })) {
+      return plain_number(number, 6);
+    }
+  }
+  if (sheet_.columns.back().origin + 1 == sheet_.columns.size()) { return {}; }
+  for (const document::Span span : document::words_in(text_)) {
+    const std::string_view word = span.in(text_);
+    const bool is_clear = word.size() > 4 || (span.begin > 0 && word[0] >= 'A' && word[0] <= 'Z');
+    if (is_clear && month_named(word) > 0 && !uses_month(query, month_named(word), sheet_) &&
+        !stands_in(document::comparable(word), used + names)) {
+      return std::string(word);
+    }
+  }
+  return {};
+}
+
+std::vector<std::string> Question::guessed_by(const Query& query) const {
+  std::vector<std::string> guessed;
+  const std::vector<double> numbers = plain_numbers_in(key_);
+  for (const std::vector<Condition>& list : query.where) {
+    for (const Condition& condition : list) {
+      const Column& column = sheet_.columns[condition.column];
+      const bool is_date = sheet_.columns[column.origin].kind == Column::Kind::Day;
+      bool is_named = condition.value.empty() ? names(column.name) : names(condition.value);
+      if (is_date && !condition.value.empty()) {
+        is_named = !numbers.empty() || std::ranges::any_of(words_of_key(key_), month_named);
+      } else if (column.kind == Column::Kind::Number) {
+        is_named = std::ranges::any_of(
+            numbers, [&](double it) { return may_stand_for(it, condition.number); });
+      }
+      if (!is_named) {
+        guessed.push_back(condition.value.empty() ? column.name.text() : condition.value);
+      }
+    }
+  }
+  std::vector<Item> items = query.items;
+  if (query.order) { items.push_back(*query.order); }
+  for (const Item item : items) {
+    const Column& column = sheet_.columns[item.column];
+    const bool is_measured =
+        item.function != Item::Function::Count && (item.is_measure() || item == query.order);
+    if (is_measured && column.kind == Column::Kind::Number && !names(column.name) &&
+        std::ranges::count(guessed, column.name.text()) == 0) {
+      guessed.push_back(column.name);
+    }
+  }
+  return guessed;
+}
+
+Verdict Question::judge(std::string_view reply) const {
+  const std::optional<Query> query = parse_query(reply, sheet_);
+  if (!query) {
+    std::vector<Sentence> columns;
+    for (std::size_t i = 0;
+         i < std::min(sheet_.columns.size(), kOfferedValues) && sheet_.columns[i].origin == i;
+         ++i) {
+      columns.push_back(sheet_.columns[i].name);
+    }
+    return {say("table_unfit", columns)};
+  }
+  Verdict verdict{.query = *query};
+  if (std::ranges::any_of(query->where,
+                          [&](const auto& list) { return is_contradicted(list, *query); })) {
+    verdict.fault = say("table_no_rows", in_words(*query, sheet_));
+    verdict.advice = "No row has two values in one column. Use IN. " + text_;
+    return verdict;
+  }
+  for (const std::vector<Condition>& list : query->where) {
+    for (Condition condition : list) {
+      const Column& column = sheet_.columns[condition.column];
+      if (column.kind != Column::Kind::Text || condition.value.empty()) { continue; }
+      if (condition.test == Condition::Test::IsNot) { condition.test = Condition::Test::Is; }
+      if (std::ranges::count(texts_that_fit(condition, sheet_), true) == 0) {
+        verdict.fault = say("table_value_unknown", condition.value, column.name);
+        return verdict;
+      }
+    }
+  }
+  if (const Condition* const dated = with_unnamed_year(*query, plain_numbers_in(key_), sheet_)) {
+    verdict.fault = say("table_value_unknown", dated->value, sheet_.columns[dated->column].name);
+    verdict.advice = "The question names no year. Use MONTH(). " + text_;
+    return verdict;
+  }
+  if (const std::string unused = unused_by(*query); !unused.empty()) {
+    verdict.fault = say("table_value_unused", unused);
+    verdict.advice = "The query must also use " + unused + ". Write it again. " + text_;
+    return verdict;
+  }
+  verdict.outcome = outcome_of(*query, sheet_);
+  if (verdict.outcome.lines.empty()) {
+    verdict.fault = say("table_no_rows", in_words(*query, sheet_));
+  }
+  for (const std::string& name : guessed_by(*query)) {
+    verdict.outcome.notes.push_back(say("table_name_guessed", name));
+  }
+  return verdict;
+}
+
+}  // namespace murmur::table

@@ -1,0 +1,148 @@
+#include "answers/reading/table/question.h"
+
+#include <gtest/gtest.h>
+
+#include "answers/reading/text/document_test_support.h"
+
+namespace murmur::table {
+namespace {
+
+constexpr const char* kOrders =
+    "date,region,product,amount\n"
+    "3 Jan 2024,North,Chair,\"$1,200.50\"\n"
+    "9 Mar 2024,North,Lamp,$30\n"
+    "12 Mar 2024,North West,Lamp,$45.25\n"
+    "2 Apr 2024,USA,Chair,$0.10\n";
+
+Sheet sheet_from(const std::vector<document::Named>& files) {
+  SheetReader reader(files, tables_of(document::Collection(files)).at(0));
+  while (!reader.step()) {}
+  return reader.sheet();
+}
+
+/// Returns the fault, or the lines and then the notes.
+std::string judged(const std::string& csv, std::string_view question, std::string_view query,
+                   char separator = ',') {
+  const Sheet sheet =
+      sheet_from({document::test::named("a.csv", document::test::table_of(csv, separator))});
+  const Verdict verdict = Question(question, "", sheet).judge(query);
+  if (!verdict.fault.empty()) { return "! " + verdict.fault; }
+  std::string text;
+  for (const auto& line : verdict.outcome.lines) {
+    for (const Outcome::Value& value : line) { text += (text.empty() ? "" : " ") + value.shown; }
+  }
+  for (const Sentence& note : verdict.outcome.notes) { text += " / " + note; }
+  return text;
+}
+
+constexpr const char* kSumOfAmount = R"(SELECT SUM("amount") FROM t;)";
+constexpr const char* kSumForNorth = R"(SELECT SUM("amount") FROM t WHERE "region" = 'North';)";
+
+TEST(TableQuestion, Calculates) {
+  EXPECT_EQ(judged(kOrders, "amount for North", kSumForNorth), "$1230.50");
+  EXPECT_EQ(judged(kOrders, "mean amount in March",
+                   R"(SELECT AVG("amount") FROM t WHERE MONTH("date") = 3;)"),
+            "$37.62");
+  EXPECT_EQ(
+      judged(kOrders, "how many above 1,000?", R"(SELECT COUNT(*) FROM t WHERE "amount" > 1000;)"),
+      "1");
+  EXPECT_EQ(judged(kOrders, "how many products?", R"(SELECT COUNT(DISTINCT "product") FROM t;)"),
+            "2");
+  EXPECT_EQ(judged(kOrders, "first lamp", R"(SELECT MIN("date") FROM t WHERE "product" = 'Lamp';)"),
+            "2024-03-09");
+  EXPECT_EQ(
+      judged(kOrders, "best by amount",
+             R"(SELECT "product" FROM t GROUP BY "product" ORDER BY SUM("amount") DESC LIMIT 1;)"),
+      "Chair $1200.60");
+  EXPECT_EQ(judged(kOrders, "least amount", R"(SELECT "region", MIN("amount") FROM t;)"),
+            "USA $0.10");
+  EXPECT_EQ(judged("Ort;Betrag\nA;1.234,50 €\nB;1.000 €\n", "Betrag",
+                   R"(SELECT SUM("Betrag") FROM t;)", ';'),
+            "2234,50 €");
+}
+
+TEST(TableQuestion, GivesNoNumberIfTheQueryMissesAPartOfTheQuestion) {
+  for (const char* question :
+       {"amount for lamps", "amount for USA", "amount in March", "amount over 40"}) {
+    EXPECT_TRUE(judged(kOrders, question, kSumOfAmount).starts_with("! the model left"))
+        << question;
+  }
+  EXPECT_TRUE(judged(kOrders, "amount in March 2024",
+                     R"(SELECT SUM("amount") FROM t WHERE YEAR("date") = 2024;)")
+                  .starts_with("! the model left “March”"));
+  EXPECT_TRUE(judged(kOrders, "amount for North",
+                     R"(SELECT SUM("amount") FROM t WHERE "region" = 'North West';)")
+                  .starts_with("! the model left “North”"));
+  EXPECT_EQ(judged(kOrders, "amount for North West",
+                   R"(SELECT SUM("amount") FROM t WHERE "region" = 'North West';)"),
+            "$45.25");
+}
+
+TEST(TableQuestion, GivesNoNumberForWhatItCannotCalculate) {
+  for (const char* query :
+       {"NONE", "SELECT MEDIAN", R"(SELECT SUM("amount") /)", R"(SELECT SUM("region") FROM t;)",
+        R"(SELECT SUM("amount") FROM t ORDER BY "amount" DESC LIMIT 2;)", "DROP TABLE t;"}) {
+    EXPECT_TRUE(judged(kOrders, "?", query).starts_with("! the question does not fit")) << query;
+  }
+  EXPECT_EQ(judged(kOrders, "in Mars", R"(SELECT COUNT(*) FROM t WHERE "region" = 'Mars';)"),
+            "! no row has “Mars” in region");
+  EXPECT_TRUE(judged(kOrders, "North and USA",
+                     R"(SELECT COUNT(*) FROM t WHERE "region" = 'North' AND "region" = 'USA';)")
+                  .starts_with("! no row fits"));
+}
+
+TEST(TableQuestion, RefusesAYearThatTheModelHasMadeUp) {
+  const auto count_from = [](const std::string& year) {
+    return judged(kOrders, "how many since March?",
+                  R"(SELECT COUNT(*) FROM t WHERE "date" >= ')" + year + "-03-01';");
+  };
+  EXPECT_EQ(count_from("2024"), "3");
+  EXPECT_TRUE(count_from("2021").starts_with("! no row has"));
+}
+
+TEST(TableQuestion, WarnsOfWhatTheQuestionDoesNotName) {
+  EXPECT_TRUE(judged(kOrders, "total profit", kSumOfAmount)
+                  .starts_with("$1275.85 / The question does not name “amount”"));
+  EXPECT_TRUE(judged(kOrders, "total amount", kSumForNorth)
+                  .starts_with("$1230.50 / The question does not name “North”"));
+}
+
+TEST(TableQuestion, CountsTheRowsThatItLeavesOut) {
+  const auto sum = [](const std::string& rows, const char* query = kSumOfAmount) {
+    return judged("region,kind,amount\nNorth,a,5\nSouth,b,7\nNorth,c,9\n" + rows,
+                  query == kSumOfAmount ? "amount" : "amount North", query);
+  };
+  EXPECT_EQ(sum("East,d,ask Jo\n"),
+            "21 / Rows left out because their amount cannot be read: 1, such as “ask Jo”.");
+  EXPECT_EQ(sum("East,d,\n"), "21 / Rows left out because their amount is empty: 1.");
+  EXPECT_EQ(sum(",d,4\n", kSumForNorth), "14 / Rows left out because their region is empty: 1.");
+  EXPECT_TRUE(sum("North,d,1,234\n", kSumForNorth)
+                  .starts_with("14 / Rows left out because they have more cells"));
+  for (const char* total : {"Total,,21\n", ",,21\n", "Summe,alle,21\n", "Average,,7\n"}) {
+    EXPECT_EQ(sum(total), "21 / Rows left out because they are totals of other rows: 1.") << total;
+  }
+  EXPECT_EQ(sum("East,d,21\n"), "42");
+  EXPECT_TRUE(judged("a,amount\nx,$5\ny,$6\nz,7 €\n", "amount", kSumOfAmount)
+                  .starts_with("$11 / Rows left out"));
+}
+
+TEST(TableQuestion, SaysHowItReadACellThatHasTwoReadings) {
+  EXPECT_EQ(judged("a,amount\nx,1.234\ny,2.5\n", "amount", kSumOfAmount), "3.734");
+  EXPECT_EQ(judged("a,amount\nx,1.234\ny,2\n", "amount", kSumOfAmount),
+            "3.234 / In amount, “1.234” was read as 1.234. Check that.");
+}
+
+TEST(TableQuestion, JoinsTablesWithEqualHeadersAndReadsManyRowsInSteps) {
+  std::string many = "region,amount\n";
+  for (int i = 0; i < 40'000; ++i) { many += "North,0.10\n"; }
+  const Sheet sheet = sheet_from(
+      {document::test::named("a.csv", document::test::table_of(many)),
+       document::test::named("b.csv", document::test::table_of("region,amount\nNorth,1\n"))});
+  const Verdict verdict = Question("amount", "", sheet)
+                              .judge(R"(SELECT "sheet", SUM("amount") FROM t GROUP BY "sheet";)");
+  EXPECT_EQ(lines_text(verdict.outcome, verdict.query, sheet),
+            "\n\n| sheet | Sum of amount |\n| --- | --- |\n| a.csv | 4000 |\n| b.csv | 1 |");
+}
+
+}  // namespace
+}  // namespace murmur::table

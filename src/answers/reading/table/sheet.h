@@ -1,0 +1,91 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "answers/reading/table/cells.h"
+#include "answers/reading/text/document.h"
+#include "base/say.h"
+
+namespace murmur::table {
+
+/// A column that holds each different text once.
+struct Column {
+  enum class Kind { Text, Number, Day };
+
+  Sentence name;
+  std::string sql;  ///< as a query names it: "price" with its quotes, or YEAR("date")
+  Kind kind = Kind::Text;
+  std::vector<std::string> texts{""};
+  std::vector<std::string> keys = {};  ///< of a Text column: the comparable() form of each text
+  std::vector<double> values = {};     ///< of the others: for each text; NaN if it cannot be read
+  std::vector<std::uint32_t> cells = {};  ///< for each row, an index into `texts`; 0: empty
+  Amount style = {};                      ///< of its numbers
+  char mark = '.';
+  Sentence guess = {};  ///< says how its cells were read, if they can be read in two ways
+  /// The column whose cells it shows: itself, or the date of which it is the year or the month.
+  std::size_t origin = 0;
+
+  [[nodiscard]] double value(std::size_t row) const { return values[cells[row]]; }
+  [[nodiscard]] const std::string& text(std::size_t row) const { return texts[cells[row]]; }
+  /// Returns a number as the column writes its own, with at least so many decimals.
+  [[nodiscard]] std::string shown(double number, unsigned decimals) const;
+};
+
+/// One of the tables in a collection.
+struct Place {
+  std::size_t file = 0;
+  const document::Table* table = nullptr;
+  std::string name;  ///< its heading, or else its file's name
+};
+
+/// Tables with equal headers, as one table with typed columns.
+struct Sheet {
+  struct Row {
+    std::size_t file = 0;
+    document::Span span;
+  };
+
+  std::vector<Column> columns;
+  std::vector<Row> rows;
+  std::size_t totals = 0;  ///< rows that were left out, because they add up others
+  std::size_t broken = 0;  ///< likewise, because they have too many cells
+  std::string first_broken;
+  bool is_day_first = false;
+  char mark = '.';  ///< of most of its numbers
+};
+
+/// Returns the tables of a collection that have a header. Those with equal headers are together.
+[[nodiscard]] std::vector<std::vector<Place>> tables_of(const document::Collection& collection);
+
+/// Makes a sheet in steps, so that its caller can pause.
+class SheetReader {
+ public:
+  /// The files must outlive it. Requires a place.
+  SheetReader(std::span<const document::Named> files, std::vector<Place> places);
+
+  /// Does some milliseconds of work. Returns true, and must not be called again, once the sheet is
+  /// complete.
+  bool step();
+  [[nodiscard]] const Sheet& sheet() const { return sheet_; }
+
+ private:
+  void read_rows();
+  void add_row(const Place& place, document::Span span);
+  void finish();
+
+  std::span<const document::Named> files_;
+  std::vector<Place> places_;
+  std::size_t place_ = 0;
+  std::uint32_t byte_ = 0;                                   // in the file of that place
+  std::size_t width_ = 0;                                    // of the header
+  std::size_t typed_ = 0;                                    // columns
+  std::vector<std::map<std::string, std::uint32_t>> known_;  // the texts of each column
+  Sheet sheet_;
+};
+
+}  // namespace murmur::table

@@ -1,0 +1,1 @@
+murmur_module(text DEPENDS base prompt LIBRARIES ICU::uc)

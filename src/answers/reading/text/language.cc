@@ -1,0 +1,75 @@
+#include "answers/reading/text/language.h"
+
+#include <algorithm>
+#include <array>
+#include <string>
+#include <vector>
+
+#include "answers/reading/text/words.h"
+#include "base/text.h"
+
+namespace murmur::document {
+namespace {
+
+struct Language {
+  std::string_view code;
+  Script script;
+  std::string_view words;  ///< frequent ones, each between spaces
+};
+
+// clang-format off
+constexpr auto kLanguages = std::to_array<Language>({
+    {"eng", Script::Latin, " the is are was were what who when where which why how does do"
+        " did of to a in for and has have i my "},
+    {"deu", Script::Latin, " der die das den dem ein eine ist sind war was wer wann wo wie"
+        " warum welche welcher welches wird hat gibt ich und im von für"
+        " viel viele "},
+    {"fra", Script::Latin, " le la les un une est sont quel quelle quels qui quand où "
+        "comment combien pourquoi que de du des dans et pour "},
+    {"spa", Script::Latin, " el la los las un una es son qué quién cuál cuándo dónde cómo "
+        "cuánto cuántos cuántas de del en y por para "},
+    {"por", Script::Latin, " o a os as um uma é são que quem qual quando onde como quanto "
+        "quantos de do da em no na para "},
+    {"ita", Script::Latin, " il lo la le gli un una è sono che chi cosa qual quale quando "
+        "dove come quanto quanti di del della nel per "},
+    {"nld", Script::Latin, " de het een is zijn wat wie wanneer waar hoe hoeveel welke "
+        "waarom van voor ik "},
+    {"pol", Script::Latin, " jest są co kto kiedy gdzie jak jaki jaka jakie ile czy "
+        "dlaczego się w na z "},
+    {"tur", Script::Latin, " ne nedir kim kimdir nerede nasıl kaç hangi neden zaman mi mı "
+        "bir ve "},
+    {"ind", Script::Latin, " apa siapa kapan mana berapa bagaimana mengapa yang adalah di "
+        "dan "},
+    {"vie", Script::Latin, " là gì ai nào đâu bao nhiêu của có không khi "},
+    {"rus", Script::Cyrillic, " что кто когда где как сколько какой какая почему это "},
+    {"ukr", Script::Cyrillic, " що хто коли де як скільки який яка чому це є "},
+    {"chi_sim", Script::Chinese, " 么 吗 这 个 谁 时 为 几 里 请 说 码 钱 号 "},
+    {"chi_tra", Script::Chinese, " 麼 嗎 這 個 誰 時 為 幾 裡 請 說 碼 錢 號 "},
+    {"jpn", Script::Japanese, ""},
+    {"kor", Script::Korean, ""},
+    {"ara", Script::Arabic, ""},
+    {"hin", Script::Devanagari, ""},
+    {"tha", Script::Thai, ""},
+});
+// clang-format on
+
+}  // namespace
+
+std::string_view language_of(std::string_view text, std::string_view likely) {
+  constexpr std::size_t kSampleBytes = 4096;
+  const Script script = script_of(text);
+  const std::string plain = comparable(utf8_prefix(text, kSampleBytes));
+  const std::vector<Span> words = atoms_in(plain);
+  return std::ranges::max_element(kLanguages, {},
+                                  [&](const Language& language) -> std::ptrdiff_t {
+                                    if (language.script != script) { return -1; }
+                                    const auto count = std::ranges::count_if(words, [&](Span word) {
+                                      return language.words.find(" " + std::string(word.in(plain)) +
+                                                                 " ") != std::string_view::npos;
+                                    });
+                                    return language.code == likely ? (3 * count / 2) + 2 : count;
+                                  })
+      ->code;
+}
+
+}  // namespace murmur::document

@@ -1,0 +1,105 @@
+#include "api/attachments/file_parts.h"
+
+#include <gtest/gtest.h>
+
+#include "base/encoding.h"
+
+namespace murmur::openai {
+namespace {
+
+Result<Detached, ApiError> detached(ApiFormat api_format, std::string body) {
+  return detach_files(std::move(body),
+                      {.api_format = api_format,
+                       .names_plan = [](const std::string& model) { return model == "murmur"; },
+                       .body_bytes_max = 2000});
+}
+std::string user_with(const std::string& parts) {
+  return R"({"role":"user","content":[)" + parts + "]}";
+}
+std::string body_with(const std::string& messages, const std::string& more = "") {
+  return R"({"messages":[)" + messages + "]" + more + "}";
+}
+std::string part_with_data(const std::string& data) {
+  return R"({"type":"file","file":{"file_data":")" + data + R"("}})";
+}
+
+constexpr const char* kTextDocument =
+    R"({"type":"document","title":"Log","source":{"type":"text","data":"March"}})";
+constexpr const char* kPdfDocument =
+    R"({"type":"document","source":{"type":"base64","data":"JVBERg=="}})";
+
+TEST(DetachFiles, ItReadsBase64AsClientsWriteIt) {
+  const std::string large(100'001, '\xfb');
+  for (const auto& [data, bytes] :
+       {std::pair<std::string, std::string>("data:text/csv;charset=utf-8;base64,YQ==", "a"),
+        {"YW\\r\\nJj\\nZA", "abcd"},
+        {"-_8", "\xfb\xff"},
+        {to_base64(large), large}}) {
+    const auto request = detached(ApiFormat::Chat, body_with(user_with(part_with_data(data))));
+    ASSERT_TRUE(request) << request.error().message;
+    EXPECT_EQ(request->files.at(0).bytes, bytes);
+  }
+}
+
+TEST(DetachFiles, ABadPartIsRefusedInTheNewestTurnAndStaysInOlderOnes) {
+  for (const auto& [part, words] :
+       {std::pair(part_with_data("https://a.example/b.pdf"), "fetches nothing"),
+        std::pair(part_with_data("not base64!"), "base64"),
+        std::pair(part_with_data("data:,a"), "data:TYPE"),
+        std::pair(std::string(R"({"type":"file","file":{"file_id":"file-1"}})"), "upload"),
+        std::pair(std::string(R"({"type":"file"})"), "file_data")}) {
+    const auto newest = detached(ApiFormat::Chat, body_with(user_with(part)));
+    ASSERT_FALSE(newest) << part;
+    EXPECT_NE(newest.error().message.find(words), std::string::npos) << newest.error().message;
+    EXPECT_TRUE(newest.error().param.starts_with("messages[0].content[0].file"));
+    const std::string later =
+        body_with(user_with(part) + R"(,{"role":"assistant"},{"role":"user"})");
+    EXPECT_EQ(detached(ApiFormat::Chat, later)->body, later);
+  }
+}
+
+TEST(DetachFiles, OnlyATurnWithoutAQuestionGetsOne) {
+  const std::string file = user_with(part_with_data("YQ=="));
+  const std::string question = R"({"role":"user","content":"Who?"})";
+  EXPECT_EQ(detached(ApiFormat::Chat, body_with(file + "," + question))->body, body_with(question));
+  EXPECT_EQ(detached(ApiFormat::Chat, body_with(question + "," + file))->body, body_with(question));
+  EXPECT_EQ(detached(ApiFormat::Chat, body_with(file + "," + file))->body,
+            body_with(user_with(R"({"type":"text","text":"Summarize the document."})")));
+}
+
+TEST(DetachFiles, AnthropicsTextStaysInItsMessageForTheLocalModelAndForAgents) {
+  const auto count = [](const std::string& parts, const std::string& more) {
+    return detached(ApiFormat::Messages, body_with(user_with(parts), more))->files.size();
+  };
+  EXPECT_EQ(count(kTextDocument, R"(,"model":"local")"), 0U);
+  EXPECT_EQ(count(kTextDocument, R"(,"model":"murmur","tools":[{}])"), 0U);
+  EXPECT_EQ(count(kTextDocument, R"(,"model":"murmur")"), 1U);
+}
+
+TEST(DetachFiles, BesideAPdfATextIsAFileInItsPlace) {
+  const auto request = detached(
+      ApiFormat::Messages, body_with(user_with(std::string(kTextDocument) + "," + kPdfDocument)));
+  ASSERT_EQ(request->files.size(), 2U);
+  EXPECT_EQ(request->files[0].name, "Log");
+  EXPECT_EQ(request->files[1].bytes, "%PDF");
+  EXPECT_EQ(request->body,
+            body_with(user_with(R"({"type":"text","text":"Summarize the document."})")));
+}
+
+TEST(DetachFiles, ABodyThatIsTooLargeLosesItsLongTextsOrIsRefused) {
+  const std::string text(3000, 'x');
+  const std::string messages = user_with(R"({"type":"text","text":")" + text + R"(\nWho?"})");
+  const auto request = detached(
+      ApiFormat::Messages, body_with(messages, R"(,"model":"murmur","system":")" + text + "\""));
+  ASSERT_EQ(request->files.size(), 2U);
+  EXPECT_EQ(request->files[0].name, "the system message");
+  EXPECT_EQ(request->files[1].bytes, text + "\n");
+  for (const std::string& body :
+       {body_with(messages), text,
+        body_with(messages, R"(,"model":"murmur","murmur":{"long_input":"refuse"})")}) {
+    EXPECT_EQ(detached(ApiFormat::Chat, body).error().status, 413U);
+  }
+}
+
+}  // namespace
+}  // namespace murmur::openai
