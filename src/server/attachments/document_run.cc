@@ -1,15 +1,12 @@
 #include "server/attachments/document_run.h"
 
 #include <algorithm>
-#include <iterator>
 #include <memory>
 #include <utility>
 
-#include "answers/prompt/token_estimate.h"
 #include "answers/reading/report.h"
 #include "answers/reading/text/focus.h"
 #include "answers/tuning.h"
-#include "api/attachments/long_input.h"
 #include "api/attachments/markup_filter.h"
 #include "api/attachments/reading_json.h"
 #include "base/say.h"
@@ -18,18 +15,8 @@
 namespace murmur::http {
 namespace {
 
-constexpr std::size_t kUsualContext = moa::kTuning.reading.usual_context;
-
-openai::ApiError unfiltered_answer(const std::string& field) {
-  return {.message = field +
-                     ": cannot be used with documents, because links and images that a document "
-                     "puts into such an answer would stay active; leave it out, or ask for JSON",
-          .param = field,
-          .code = {}};
-}
-
 /// Returns whether any member may get pieces of the documents. A supervisor must not.
-bool may_share(const DocumentRun::Order& order) {
+bool may_share(const ChatRun::Order& order) {
   const moa::Plan& plan = order.plan;
   return plan.layers > 0 && plan.fan_out > 0 && order.supervisor.empty() &&
          !plan.strategy.name.starts_with("minion");
@@ -38,18 +25,15 @@ bool may_share(const DocumentRun::Order& order) {
 }  // namespace
 
 DocumentRun::DocumentRun(NodeService& service, DocumentService& documents, Reply& reply,
-                         Order order)
+                         ChatRun::Order& order, std::function<void()> submit)
     : service_(service),
       reply_(reply),
-      order_(std::move(order)),
+      order_(order),
+      submit_(std::move(submit)),
       documents_(documents),
       loader_(documents, order_.owner, may_share(order_), [this](const moa::ReadingProgress& news) {
         if (order_.plan.trace == moa::TraceLevel::Stream) { reply_.on_reading(news); }
       }) {}
-
-DocumentRun::~DocumentRun() {
-  if (request_) { service_.abandon(*request_); }
-}
 
 bool DocumentRun::show_pictures(std::vector<openai::AttachedFile>& files) {
   const NodeService::Status status = service_.status();
@@ -88,45 +72,8 @@ bool DocumentRun::show_pictures(std::vector<openai::AttachedFile>& files) {
   plan.kind = moa::Wanted::Anything;
   plan.needs_sight = true;
   is_plain_text_ = order_.chat.form == nullptr;
-  submit();
+  submit_();
   return true;
-}
-
-void DocumentRun::take_long_messages(std::vector<openai::AttachedFile>& files) {
-  prompt::ConversationPtr& conversation = order_.chat.prompt.conversation;
-  const openai::Overflow sizes{prompt::estimated_tokens(*conversation), kUsualContext};
-  if (sizes.prompt_tokens <= sizes.context_tokens) { return; }
-  auto shortened = openai::without_long_messages(
-      *conversation, sizes,
-      order_.chat.sampling.truncates ? openai::OldTurns::MayBeDropped : openai::OldTurns::Stay);
-  if (!shortened) { return; }
-  order_.reads_long_input = false;
-  conversation = std::make_shared<const prompt::Conversation>(std::move(shortened->conversation));
-  std::ranges::move(shortened->files, std::back_inserter(files));
-}
-
-void DocumentRun::start(std::vector<openai::AttachedFile> files) {
-  if (!files.empty() && show_pictures(files)) { return; }
-  // An ordinary prompt would show the whole text to a supervisor.
-  if (files.empty() && order_.plan.strategy.reads_documents) {
-    if (auto shortened = openai::without_pasted_texts(*order_.chat.prompt.conversation)) {
-      order_.chat.prompt.conversation =
-          std::make_shared<const prompt::Conversation>(std::move(shortened->conversation));
-      files = std::move(shortened->files);
-    }
-  }
-  if (const std::string field(openai::field_against_filter(order_.chat.form)); !field.empty()) {
-    if (!files.empty()) { return reply_.refuse(unfiltered_answer(field)); }
-    order_.reads_long_input = false;
-  }
-  if (order_.reads_long_input && service_.status().context_is_automatic) {
-    take_long_messages(files);
-  }
-  // Truncation would drop the document of an earlier turn without an error to react to.
-  keeps_old_turns_ = order_.reads_long_input && order_.chat.sampling.truncates &&
-                     openai::may_forget_long_message(*order_.chat.prompt.conversation,
-                                                     service_.status().plan_context_tokens());
-  load(std::move(files));
 }
 
 void DocumentRun::load(std::vector<openai::AttachedFile> files) {
@@ -139,42 +86,36 @@ void DocumentRun::load(std::vector<openai::AttachedFile> files) {
     comparing_ = documents_.compare(compared_.files, question, may_share(order_),
                                     [this](DocumentService::Compared compared) {
                                       compared_ = std::move(compared);
-                                      submit();
+                                      submit_();
                                     });
-    if (!comparing_) { submit(); }
+    if (!comparing_) { submit_(); }
   });
 }
 
-void DocumentRun::submit() {
-  prompt::ChatGeneration chat = order_.chat;
-  moa::Plan plan = order_.plan;
-  if (keeps_old_turns_) { chat.sampling.truncates = false; }
-  if (!loader_.documents().empty()) {
-    openai::ReadingForm reading = openai::reading_form(chat.form);
-    chat.form = reading.form;
-    is_plain_text_ = reading.form == nullptr;
-    withholds_tools_ = reading.withholds_tools;
-    document::Focus focus =
-        document::focus_on(compared_.files, prompt::question_of(*chat.prompt.conversation));
-    focus_notes_ = std::move(focus.notes);
-    const NodeService::Status status = service_.status();
-    const std::size_t context_max = std::max<std::size_t>(
-        kUsualContext, status.context_is_automatic ? 0 : status.plan_context_tokens());
-    plan.documents =
-        std::make_shared<const moa::Documents>(moa::Documents{.files = std::move(focus.files),
-                                                              .stay_here = plan.layers == 0,
-                                                              .supervisor = order_.supervisor,
-                                                              .fields = std::move(reading.fields),
-                                                              .opening = loader_.opening(),
-                                                              .context_max = context_max});
-  }
-  const std::size_t ended_before = runs_ended_;
-  const RequestId request = service_.submit_prompt(std::move(chat), std::move(plan), *this);
-  if (runs_ended_ == ended_before) { request_ = request; }
+void DocumentRun::attach_to(prompt::ChatGeneration& chat, moa::Plan& plan) {
+  if (loader_.documents().empty()) { return; }
+  openai::ReadingForm reading = openai::reading_form(chat.form);
+  chat.form = reading.form;
+  is_plain_text_ = reading.form == nullptr;
+  withholds_tools_ = reading.withholds_tools;
+  document::Focus focus =
+      document::focus_on(compared_.files, prompt::question_of(*chat.prompt.conversation));
+  focus_notes_ = std::move(focus.notes);
+  const NodeService::Status status = service_.status();
+  const std::size_t context_max =
+      std::max<std::size_t>(moa::kTuning.reading.usual_context,
+                            status.context_is_automatic ? 0 : status.plan_context_tokens());
+  plan.documents =
+      std::make_shared<const moa::Documents>(moa::Documents{.files = std::move(focus.files),
+                                                            .stay_here = plan.layers == 0,
+                                                            .supervisor = order_.supervisor,
+                                                            .fields = std::move(reading.fields),
+                                                            .opening = loader_.opening(),
+                                                            .context_max = context_max});
 }
 
 void DocumentRun::on_piece(const prompt::Delta& delta) {
-  has_output_ = has_output_ || delta.has_output();
+  if (delta.has_output()) { reading_instead_.reset(); }
   if (!is_plain_text_) {
     answer_characters_ += openai::count_code_points(delta.text);
     return reply_.on_piece(delta);
@@ -186,12 +127,6 @@ void DocumentRun::on_piece(const prompt::Delta& delta) {
   reply_.on_piece(disarmed);
 }
 
-void DocumentRun::on_proposal_piece(const moa::ProposalPiece& piece) {
-  reply_.on_proposal_piece(piece);
-}
-
-void DocumentRun::on_progress(const moa::Progress& progress) { reply_.on_progress(progress); }
-
 void DocumentRun::on_reading(const moa::ReadingNews& news) {
   if (const auto* const report = std::get_if<moa::ReadingReport>(&news)) {
     report_ = *report;
@@ -202,14 +137,10 @@ void DocumentRun::on_reading(const moa::ReadingNews& news) {
 
 void DocumentRun::on_end(const std::variant<prompt::GenerationEnd, Failure>& end,
                          const moa::RunTrace* trace) {
-  ++runs_ended_;
-  request_.reset();
   const auto* const failure = std::get_if<Failure>(&end);
   if (failure == nullptr) {
     conclude_reading();
-  } else if (failure->kind == FailureKind::ContextExceeded && retry_after(*failure)) {
-    return;
-  } else if (failure->kind == FailureKind::NoProposals && reading_instead_ && !has_output_) {
+  } else if (failure->kind == FailureKind::NoProposals && reading_instead_) {
     auto [order, files] = *std::move(reading_instead_);
     reading_instead_.reset();
     order_ = std::move(order);
@@ -220,27 +151,6 @@ void DocumentRun::on_end(const std::variant<prompt::GenerationEnd, Failure>& end
   moa::RunTrace remarked = *trace;
   remarked.remarks.push_back(say("files_unseen", unseen_));
   reply_.on_end(end, &remarked);
-}
-
-bool DocumentRun::retry_after(const Failure& overflow) {
-  using enum openai::OldTurns;
-  if (has_output_ || !order_.reads_long_input) { return false; }
-  const bool kept_old_turns = std::exchange(keeps_old_turns_, false);
-  const bool truncates = order_.chat.sampling.truncates;
-  auto shortened = openai::without_long_messages(
-      *order_.chat.prompt.conversation,
-      openai::overflow_in(overflow.message)
-          .value_or(openai::Overflow{.context_tokens = service_.status().plan_context_tokens()}),
-      kept_old_turns ? MayBeDropped : (truncates ? WereDropped : Stay));
-  if (!shortened) {
-    if (kept_old_turns) { submit(); }
-    return kept_old_turns;
-  }
-  order_.reads_long_input = false;
-  order_.chat.prompt.conversation =
-      std::make_shared<const prompt::Conversation>(std::move(shortened->conversation));
-  load(std::move(shortened->files));
-  return true;
 }
 
 void DocumentRun::conclude_reading() {

@@ -117,15 +117,15 @@ void submit_run(openai::ChatRequest asked, const moa::Plan& plan, bool reads_lon
     active.request = place.service.submit_prompt(std::move(asked.chat), plan, *active.reply);
     return;
   }
-  active.run = std::make_unique<DocumentRun>(
+  active.run = std::make_unique<ChatRun>(
       place.service, *place.documents, *active.reply,
-      DocumentRun::Order{.chat = std::move(asked.chat),
-                         .plan = plan,
-                         .reads_long_input = reads_long_input,
-                         .appends_sources = asked.murmur.appends_sources,
-                         .supervisor = std::move(asked.murmur.supervisor),
-                         .on_files_read = place.on_files_read,
-                         .owner = place.owner});
+      ChatRun::Order{.chat = std::move(asked.chat),
+                     .plan = plan,
+                     .reads_long_input = reads_long_input,
+                     .appends_sources = asked.murmur.appends_sources,
+                     .supervisor = std::move(asked.murmur.supervisor),
+                     .on_files_read = place.on_files_read,
+                     .owner = place.owner});
   active.run->start(std::move(place.files));
 }
 

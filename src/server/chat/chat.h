@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "server/attachments/document_run.h"
+#include "server/chat/chat_run.h"
 #include "server/chat/reply.h"
 #include "server/http/routes.h"
 #include "server/http/service.h"
@@ -37,7 +37,7 @@ struct ActiveChat {
   std::unique_ptr<Reply> reply;
   RequestId request;
   /// If set, it submits the request and abandons it, and `request` has no meaning.
-  std::unique_ptr<DocumentRun> run;
+  std::unique_ptr<ChatRun> run;
 };
 
 /// Returns whether this API of start_relay() can name a plan and demand tool calls.
