@@ -348,3 +348,41 @@ test('documents work on a phone, in the dark, and for screen readers', { skip },
       assert.equal(await page.locator(part).evaluate(isWide), false, part);
   }
 });
+
+test('passages and progress are shown until the text comes', { skip }, async (t) => {
+  const { node, page } = await start(t);
+  await attach(page, lease);
+  await put(page, 'Any advice?');
+  const call = await node.asked();
+  const counts = { parts: 60, parts_read: 0, parts_planned: 1, left_ms: 600_000 };
+  const passages = [{ ...rent, quote: '<b>900</b>' }];
+  call.progress({ node: 'desk', state: 'reading', at: [7], passages, ...counts });
+  const writer = { layer: 0, seat: 0, node: 'desk', state: 'pending' };
+  call.send({ murmur: { progress: { ...writer, prompt_progress: { processed: 1, total: 4 } } } });
+  await page.locator('summary').getByText('<b>900</b>').waitFor();
+  await page.getByText('desk is reading (25%)').waitFor();
+  await page.getByText('about 10 min left').waitFor();
+  call.write('Pay on time.');
+  await page.getByText('Pay on time.').waitFor();
+  assert.equal(await page.locator('.sources, .parts').count(), 0);
+  call.end('', { parts_read: 0, readers: [] });
+  await page.locator('.end').waitFor();
+  assert.equal(await page.locator('.sources').count(), 0);
+});
+
+test('a short file is read until it is removed or asked about', { skip }, async (t) => {
+  const { node, page } = await start(t);
+  const readAhead = async () => {
+    await attach(page, lease);
+    await eventually(() => node.ahead.some((it) => !it.isClosed), 'the page reads ahead');
+  };
+  const ended = () => eventually(() => node.ahead.every((it) => it.isClosed), 'it is cancelled');
+  await readAhead();
+  await page.getByRole('button', { name: 'Remove lease.pdf' }).click();
+  await ended();
+  await readAhead();
+  await put(page, '…');
+  const { body } = await node.asked();
+  assert.deepEqual(node.ahead.at(-1).body, { ...body, max_tokens: 1 });
+  await ended();
+});

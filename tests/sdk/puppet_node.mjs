@@ -79,6 +79,8 @@ export class PuppetNode {
   onUpload = () => undefined;
   /** Played routes by "METHOD /path". Each gets body and query, and returns `[status, body]`. */
   routes = {};
+  /** The requests that only read attached files ahead. */
+  ahead = [];
   #calls = [];
   /** The newest data of the played events, by name. Without any, the real node sends its own. */
   #events = new Map();
@@ -145,7 +147,8 @@ export class PuppetNode {
 
   #answer(body, response) {
     const ids = filesIn(body).map((file) => file.file_id);
-    if (ids.every((id) => this.documents.has(id))) this.#calls.push(new Call(body, response));
+    const calls = body.max_tokens === 1 ? this.ahead : this.#calls;
+    if (ids.every((id) => this.documents.has(id))) calls.push(new Call(body, response));
     else sendJson(response, 404, { error: { message: 'unknown id', code: 'document_not_found' } });
   }
 }

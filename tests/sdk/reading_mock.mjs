@@ -34,7 +34,7 @@ class ReadingMock {
     const id = `doc-${createHash('sha256').update(bytes).digest('hex').slice(0, 8)}`;
     this.stored.add(id);
     this.uploads.push({ id, name, bytes, type });
-    return { json: { id, name, pages: null, parts: 60, notes: [] } };
+    return { json: { id, name, pages: null, parts: 60, tokens: 60_000, notes: [] } };
   }
 
   chat(body) {

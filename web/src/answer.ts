@@ -154,6 +154,8 @@ export function grown(answer: Answer, json: string): Answer {
   }
   const { reading_progress: news, reading: report } = piece.murmur ?? {};
   if (news) next = { ...next, reading: advanced(next.reading, news) };
+  // A further call has its own prompt.
+  if (news?.state === 'reading') next = { ...next, delay: undefined };
   if (report) next = { ...next, reading: undefined, report };
   if (!layers) return next;
   const { run, path, reason, reason_coded: reasonCoded, remarks, omitted } = piece.murmur ?? {};

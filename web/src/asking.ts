@@ -12,8 +12,9 @@ import {
   type Turn,
 } from './chats.ts';
 import { failureOf } from './coded.ts';
-import { attachments } from './documents/attachments.ts';
-import { type ChatFile, filesOf, substitute } from './documents/files.ts';
+import { devices } from './devices/cluster.ts';
+import { attachments, isUploading } from './documents/attachments.ts';
+import { areShort, type ChatFile, filesOf, substitute } from './documents/files.ts';
 import { keep } from './documents/kept.ts';
 import { type Accepted, idAtNode, isForgotten, restore } from './documents/uploads.ts';
 import {
@@ -89,9 +90,9 @@ function note(chat: string, abort?: AbortController) {
   running.value = next;
 }
 
-function messages(turns: Turn[]): ChatMessage[] {
+function messages(turns: Turn[], system?: string): ChatMessage[] {
   const distinct = filesOf(turns);
-  return turns.flatMap(({ question, pictures, files = [], answer }) => {
+  const all = turns.flatMap(({ question, pictures, files = [], answer }): ChatMessage[] => {
     const documents = files
       .filter((it) => distinct.includes(it))
       .map((it): ContentPart => ({
@@ -103,6 +104,7 @@ function messages(turns: Turn[]): ChatMessage[] {
     const asked: ChatMessage = { role: 'user', content: parts.length > 1 ? parts : question };
     return answer.text ? [asked, { role: 'assistant', content: answer.text }] : [asked];
   });
+  return system ? [{ role: 'system', content: system }, ...all] : all;
 }
 
 /** Returns the model and the options for the last of the turns. */
@@ -116,6 +118,20 @@ function addressOf(turns: Turn[]): Omit<Question, 'messages'> {
     model: name ? `murmur:${name}` : 'murmur',
     murmur: { ...murmur, ...(name === plan.value && planOptions()), kind: statedKind.value || undefined },
   };
+}
+
+/** Returns the request that puts short attachments into a model's cache, if one is of use now. */
+export function questionAhead(pictures: string[]): Question | undefined {
+  const { turns: before, system } = current.value;
+  const files = attachments.value.flatMap((it) => it.accepted?.file ?? []);
+  if (!files.length || isUploading.value || running.value.size) return undefined;
+  if (!staysHere.value && !['', 'auto', 'fast', 'best'].includes(plan.value)) return undefined;
+  // "This device only" is offered after a chat's first file is attached, so that must not leave yet.
+  const isUndecided = devices.value.length !== 1 && !filesOf(before).length;
+  const next = { question: '…', pictures, files, staysHere: staysHere.value || isUndecided };
+  const turns = [...before, { ...next, answer: nothingYet }];
+  if (turns.some((it) => it.pictures.length) || !areShort(filesOf(turns))) return undefined;
+  return { ...addressOf(turns), messages: messages(turns, system?.trim()), max_tokens: 1 };
 }
 
 /** The node has forgotten files of which the browser has no copy. */
@@ -140,8 +156,7 @@ async function* piecesFor(
   { system, kept }: Given,
 ): AsyncGenerator<string> {
   const to = addressOf(turns);
-  const first: ChatMessage[] = system ? [{ role: 'system', content: system }] : [];
-  const attempt = () => ask({ ...to, messages: [...first, ...messages(turns)] }, signal);
+  const attempt = () => ask({ ...to, messages: messages(turns, system) }, signal);
   try {
     return yield* attempt();
   } catch (cause) {

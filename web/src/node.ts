@@ -86,6 +86,7 @@ export type Kind = 'number' | 'fact' | 'choice' | 'open';
 export interface Question {
   model: string;
   messages: ChatMessage[];
+  max_tokens?: number;
   murmur?: PlanOptions & { trace: 'stream'; sources: 'apart'; kind?: Kind };
 }
 
@@ -107,6 +108,7 @@ export async function* ask(question: Question, signal: AbortSignal): AsyncGenera
 export interface Uploaded {
   id: string;
   pages: number | null;
+  tokens?: number;
   notes: string[];
   notes_coded?: Coded[];
 }

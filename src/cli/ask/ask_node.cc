@@ -91,4 +91,16 @@ Result<Answer, AskFailure> ask_node(AskPlace place, const NodeAddress& node,
   return conclude(*response, reader);
 }
 
+net::HttpClient ask_in_background(AskPlace place, const NodeAddress& node,
+                                  const Question& question) {
+  net::HttpClient client = client_of(place.context, node, {.silence = kNodeSilenceMax});
+  boost::asio::co_spawn(
+      place.context,
+      client.stream(with_key(chat_request(question), node), [](std::string_view) { return true; }),
+      [](const std::exception_ptr& escaped, const Response&) {
+        if (escaped) { std::rethrow_exception(escaped); }
+      });
+  return client;
+}
+
 }  // namespace murmur::cli

@@ -36,4 +36,9 @@ struct AskFailure {
 [[nodiscard]] Result<Answer, AskFailure> ask_node(AskPlace place, const NodeAddress& node,
                                                   const Question& question, AnswerView& view);
 
+/// Sends a question whenever the context runs, and ignores its answer and errors. Destroying the
+/// returned client cancels it.
+[[nodiscard]] net::HttpClient ask_in_background(AskPlace place, const NodeAddress& node,
+                                                const Question& question);
+
 }  // namespace murmur::cli

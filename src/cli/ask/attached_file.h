@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -23,6 +24,7 @@ struct AttachedFile {
   bool is_optional = false;  ///< found in a folder: left out if it cannot be read
   std::string id = {};       ///< at the node; empty until it is uploaded
   bool is_old = false;       ///< it came with an earlier question of a chat
+  std::uint64_t tokens = 0;  ///< the node's estimate; 0: unknown
 };
 
 struct FoundFiles {

@@ -78,6 +78,34 @@ bool may_be_read(const Question& question) {
   return !question.files.empty() || question.prompt.size() > kFitsAnyContextBytes;
 }
 
+void prepare_reading(Question& question) {
+  question.sources_apart = may_be_read(question);
+  if (!question.files.empty() && question.plan.empty() && question.layers == 0U) {
+    question.plan = "local";  // the node's own model alone
+    question.layers.reset();
+  }
+}
+
+std::optional<Question> question_ahead(Question next) {
+  constexpr std::uint64_t kShortTokensMax = 3000;
+  constexpr std::array<std::string_view, 5> kPlansOfOneCall{"", "auto", "fast", "best", "local"};
+  if (std::ranges::count(kPlansOfOneCall, next.plan) == 0 || !next.supervisor.empty()) {
+    return {};
+  }
+  std::uint64_t tokens = 0;
+  for (const AttachedFile& file : next.files) {
+    if (file.id.empty() || file.path.starts_with(kLibraryScheme) || is_named_as_picture(file)) {
+      return {};
+    }
+    tokens += file.tokens;
+  }
+  if (next.files.empty() || tokens > kShortTokensMax) { return {}; }
+  next.prompt = "…";
+  next.max_tokens = 1;
+  prepare_reading(next);
+  return next;
+}
+
 std::string chat_body(const Question& question) {
   JsonWriter out;
   out.begin_object().member("model", model_of(question.plan));

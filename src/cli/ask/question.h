@@ -47,6 +47,12 @@ struct Question {
   return question.plan == "local" ? !question.files.empty() : may_be_read(question);
 }
 
+/// Sets the options that a question needs if a node may read documents for it.
+void prepare_reading(Question& question);
+/// Returns the question that puts the files of `next` into a model's cache. Returns nothing unless
+/// they are short texts, uploaded, and the plan reads them in one call.
+[[nodiscard]] std::optional<Question> question_ahead(Question next);
+
 /// Returns the body of `POST /v1/chat/completions`; requests a stream. Requires valid UTF-8,
 /// and uploaded files.
 [[nodiscard]] std::string chat_body(const Question& question);

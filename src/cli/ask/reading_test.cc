@@ -23,6 +23,40 @@ TEST(ReadingBoard, ShowsEachNodesPartsAndCountsDownTheTimeLeft) {
   EXPECT_LT(display_width(board.lines(10, 3, seconds(8))[0]), 10);
 }
 
+TEST(ReadingBoard, ShowsTheLatestPassagesAndThePromptsProgress) {
+  ReadingBoard board;
+  moa::ReadingProgress progress{"a", PartState::Reading, {4}, 60, 0, 1, seconds(20)};
+  for (const char* quote : {"Replaced.", "It\nends\x1b."}) {
+    progress.passages = {{.file = "a.pdf", .page = 4, .quote = quote}};
+    board.note(progress, seconds(0));
+  }
+  progress.passages.clear();
+  board.note(progress, seconds(0));
+  board.note_writer({.layer = 0, .node = "a", .state = "pending", .prefill = {{100, 400}}});
+  const std::vector<std::string> lines = board.lines(80, 24, seconds(5));
+  ASSERT_EQ(lines.size(), 6);
+  EXPECT_TRUE(lines[0].ends_with("reading 1 part (60 in all), about 15 s left")) << lines[0];
+  EXPECT_EQ(lines[2], "  a reads the prompt: 100 of 400 tokens");
+  EXPECT_EQ(lines[4], "  a.pdf, page 4");
+  EXPECT_EQ(lines[5], "    \"It ends .\"");
+}
+
+TEST(QuestionAhead, IsOnlyForShortTextsAndPlansOfOneCall) {
+  const AttachedFile file{.name = "a.txt", .id = "doc-1", .tokens = 2000};
+  const std::optional<Question> ahead = question_ahead({.system = "Be brief.", .files = {file}});
+  ASSERT_TRUE(ahead);
+  EXPECT_EQ(ahead->system, "Be brief.");
+  EXPECT_EQ(ahead->prompt, "…");
+  EXPECT_EQ(ahead->max_tokens, 1U);
+  EXPECT_FALSE(question_ahead({.files = {file, file}}));
+  EXPECT_FALSE(question_ahead({.plan = "read-all", .files = {file}}));
+  EXPECT_FALSE(question_ahead({.files = {file}, .supervisor = "desk"}));
+  EXPECT_FALSE(question_ahead({.files = {{.name = "a.png", .id = "doc-2"}}}));
+  EXPECT_FALSE(question_ahead({.files = {{.path = "library:home", .id = "library-1"}}}));
+}
+
+TEST(ReadingText, IsEmptyIfNothingWasRead) { EXPECT_EQ(reading_text({.parts = 60}, 80), ""); }
+
 TEST(ReadingText, HasSourcesReadersAndNotesWithoutControlCharacters) {
   const Result<AnswerEvent> event = parse_answer_event(R"({"murmur":{"reading":{
     "way":"lookup","found":true,"parts":60,"parts_read":3,"reranker":null,"supervisor":null,

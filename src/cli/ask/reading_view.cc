@@ -36,6 +36,7 @@ void ReadingBoard::note(const moa::ReadingProgress& progress, Duration elapsed) 
   using enum moa::ReadingProgress::State;
   last_ = progress;
   last_at_ = elapsed;
+  if (!progress.passages.empty()) { passages_ = progress.passages; }
   if (progress.state == Reading) { writer_.clear(); }
   if (readers_.size() >= kReadersShownMax && !readers_.contains(progress.node)) { return; }
   Reader& reader = readers_[progress.node];
@@ -57,9 +58,9 @@ void ReadingBoard::note_writer(const ProposalProgress& progress) {
 }
 
 std::string ReadingBoard::headline(Duration elapsed) const {
-  std::string line = spinner_frame(to_seconds(elapsed)) + " read " +
-                     std::to_string(last_.parts_read) + " of " +
-                     std::to_string(last_.parts_planned) + " parts";
+  std::string line = spinner_frame(to_seconds(elapsed));
+  line += last_.parts_read > 0 ? " read " + std::to_string(last_.parts_read) + " of " : " reading ";
+  line += std::to_string(last_.parts_planned) + (last_.parts_planned == 1 ? " part" : " parts");
   if (last_.parts_planned < last_.parts) {
     line += " (" + std::to_string(last_.parts) + " in all)";
   }
@@ -80,6 +81,11 @@ std::vector<std::string> ReadingBoard::lines(std::size_t columns, std::size_t ro
     lines.push_back("  " + one_line(node) + work);
   }
   if (!writer_.empty()) { lines.push_back("  " + writer_); }
+  if (!passages_.empty()) { lines.emplace_back("Passages found:"); }
+  for (const moa::Citation& passage : passages_) {
+    lines.push_back("  " + one_line(openai::place_of(passage)));
+    lines.push_back("    \"" + one_line(passage.quote) + "\"");
+  }
   lines.resize(std::min(lines.size(), std::max<std::size_t>(rows, 2) - 1));
   for (std::string& line : lines) { line = cut_end(line, std::max<std::size_t>(columns, 2) - 1); }
   return lines;
@@ -163,7 +169,7 @@ std::string reading_text(const moa::ReadingReport& report, std::size_t columns) 
     text += "  " + one_line(openai::place_of(citation)) + "\n";
     text += indented("\"" + citation.quote + "\"", columns);
   }
-  text += one_line(openai::coverage_of(report)) + "\n";
+  if (report.parts_read > 0) { text += one_line(openai::coverage_of(report)) + "\n"; }
   if (report.supervisor) { text += supervisor_line(*report.supervisor); }
   for (const Sentence& note : report.notes) { text += "Note: " + one_line(note) + "\n"; }
   return text;

@@ -39,6 +39,7 @@ class ReadingBoard {
 
   std::map<std::string, Reader> readers_;
   moa::ReadingProgress last_;
+  std::vector<moa::Citation> passages_;  // of the latest search
   Duration last_at_{0};
   std::string writer_;  // its line; empty: nobody writes
 };

@@ -24,6 +24,7 @@ struct Receipt {
   std::string id;
   std::uint32_t pages = 0;
   std::uint32_t parts = 0;
+  std::uint64_t tokens = 0;
   std::vector<std::string> notes;
 };
 
@@ -51,6 +52,7 @@ Result<Receipt, UploadFailure> read_receipt(const std::string& body) {
   member("id", receipt.id);
   member("pages", receipt.pages);
   member("parts", receipt.parts);
+  member("tokens", receipt.tokens);
   member("notes", receipt.notes);
   if (receipt.id.empty()) { return UploadFailure{{"the node's reply to a file has no id"}}; }
   return receipt;
@@ -115,6 +117,7 @@ Result<std::vector<std::string>, AskFailure> upload_files(AskPlace place, const 
     progress.end();
     if (receipt) {
       file->id = receipt->id;
+      file->tokens = receipt->tokens;
       lines.push_back(receipt_line(*file, *receipt));
       continue;
     }
@@ -128,11 +131,7 @@ Result<std::vector<std::string>, AskFailure> upload_files(AskPlace place, const 
 
 Result<Answer, AskFailure> ask_with_files(AskPlace place, const NodeAddress& node,
                                           Question& question, AnswerView& view, Output& notes) {
-  question.sources_apart = may_be_read(question);
-  if (!question.files.empty() && question.plan.empty() && question.layers == 0U) {
-    question.plan = "local";  // the node's own model alone
-    question.layers.reset();
-  }
+  prepare_reading(question);
   const auto attempt = [&]() -> Result<Answer, AskFailure> {
     const auto uploaded = upload_files(place, node, question.files, notes);
     if (!uploaded) { return uploaded.error(); }

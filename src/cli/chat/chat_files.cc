@@ -62,6 +62,7 @@ Result<std::vector<std::string>> typed_paths(const std::string& line) {
 void ChatSession::change_files(const std::string& argument) {
   if (argument == "none") {
     conversation_.set_files({});
+    reading_ahead_.reset();
   } else if (!argument.empty()) {
     const Result<std::vector<std::string>> paths = typed_paths(argument);
     if (!paths) { return fail("/file: " + paths.error().message); }
@@ -98,7 +99,16 @@ bool ChatSession::attach(const std::vector<std::string>& paths) {
   }
   for (const std::string& line : *lines) { note(line); }
   for (AttachedFile& file : found->files) { conversation_.attach(std::move(file)); }
+  if (screen_.is_live) { read_ahead(*node); }
   return true;
+}
+
+/// Lets the node read short files while the user types the question.
+void ChatSession::read_ahead(const NodeAddress& node) {
+  reading_ahead_.reset();
+  if (const auto question = question_ahead(question_after(conversation_.turns()))) {
+    reading_ahead_ = ask_in_background(place_, node, *question);
+  }
 }
 
 /// Removes the files of a loaded conversation that are gone, and names all.
@@ -120,7 +130,8 @@ void ChatSession::check_loaded_files() {
 }
 
 void ChatSession::show_reading(const moa::ReadingReport& report) {
-  screen_.notes.write("\n" + reading_text(report, screen_.notes.table_columns()));
+  const std::string text = reading_text(report, screen_.notes.table_columns());
+  if (!text.empty()) { screen_.notes.write("\n" + text); }
   if (screen_.is_live && misses_reranker(report) && !std::exchange(has_hinted_, true)) {
     note(std::string(kRerankerHint));
   }

@@ -190,11 +190,11 @@ void ChatSession::ask(const std::string& question) {
   ask_open_question();
 }
 
-Question ChatSession::next_question() const {
+Question ChatSession::question_after(std::vector<Turn> turns) const {
   Question question = settings_;
   question.system = conversation_.system();
-  question.before = newest_turns(conversation_.before_question());
-  question.prompt = *conversation_.open_question();
+  question.before = newest_turns(std::move(turns));
+  question.prompt = conversation_.open_question().value_or("");
   question.files = conversation_.files();
   // The trace may be requested later; the local model alone has no run to report.
   if (question.plan != "local" || shows_reading(question)) {
@@ -221,9 +221,10 @@ Result<Answer, AskFailure> ChatSession::ask_watched(const Result<NodeAddress>& n
 }
 
 void ChatSession::ask_open_question() {
+  reading_ahead_.reset();
   const Result<NodeAddress> node = find_node_(place_);
   if (node && screen_.is_live) { screen_.notes.rename_devices(names_for_people(place_, *node)); }
-  Question question = next_question();
+  Question question = question_after(conversation_.before_question());
   Result<Answer, AskFailure> answer = ask_watched(node, question);
   conversation_.set_files(question.files);  // with their ids
   if (place_.output.closed()) { return; }
@@ -384,6 +385,7 @@ void ChatSession::undo() {
 
 void ChatSession::clear() {
   conversation_.clear();
+  reading_ahead_.reset();
   turns_not_read_ = 0;
   last_answer_.reset();
   note("new conversation");
@@ -405,6 +407,7 @@ void ChatSession::load(const std::string& path) {
     return;
   }
   conversation_ = std::move(*loaded);
+  reading_ahead_.reset();
   turns_not_read_ = 0;
   last_answer_.reset();
   note("loaded " + turns_text(conversation_.turns().size()) + " from " + path);

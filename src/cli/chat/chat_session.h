@@ -97,6 +97,7 @@ class ChatSession {
   void judge(bool is_right);
   void change_files(const std::string& argument);
   void note_files();
+  void read_ahead(const NodeAddress& node);
   void check_loaded_files();
   void show_reading(const moa::ReadingReport& report);
   void retry();
@@ -104,7 +105,7 @@ class ChatSession {
   void clear();
   void save(const std::string& path, bool replaces);
   void load(const std::string& path);
-  [[nodiscard]] Question next_question() const;
+  [[nodiscard]] Question question_after(std::vector<Turn> turns) const;
   void note(const std::string& text);
   void fail(const std::string& message);
 
@@ -114,6 +115,7 @@ class ChatSession {
   Question settings_;
   bool traces_;
   Conversation conversation_;
+  std::optional<net::HttpClient> reading_ahead_;
   std::optional<Answer> last_answer_;
   std::size_t turns_not_read_ = 0;  // by the model of the last answer
   std::vector<Sentence> remarks_;   // on the last answer

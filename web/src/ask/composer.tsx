@@ -1,6 +1,6 @@
 // Where a question is written, with the settings for its answer.
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { isBusy, put, stop } from '../asking.ts';
+import { isBusy, put, questionAhead, stop } from '../asking.ts';
 import { current } from '../chats.ts';
 import { devices } from '../devices/cluster.ts';
 import { attachments, isUploading, takeAttachments } from '../documents/attachments.ts';
@@ -8,7 +8,7 @@ import { Attachments } from '../documents/chips.tsx';
 import { FileButton } from '../documents/file_button.tsx';
 import { isLong } from '../documents/files.ts';
 import { words } from '../language.ts';
-import { seesPictures } from '../node.ts';
+import { ask, seesPictures } from '../node.ts';
 import { Dial } from './dial.tsx';
 import { addFiles, addPasted, addPictures, canSee, draft, pictures, trouble } from './draft.ts';
 import { pastesFiles } from './drop_zone.tsx';
@@ -47,6 +47,27 @@ function useSending(): [(event: Event) => void, boolean] {
   return [send, awaited !== undefined];
 }
 
+/** Milliseconds for which a request must stay the same: typing a system prompt changes it. */
+const settleTime = 200;
+
+/** Lets the node read short attachments while the user writes the question. */
+function useReadingAhead() {
+  const question = questionAhead(pictures.value);
+  useLayoutEffect(() => {
+    if (!question) return undefined;
+    const abort = new AbortController();
+    const read = async () => {
+      for await (const _ of ask(question, abort.signal));
+    };
+    // The real question reports any error.
+    const timer = setTimeout(() => read().catch(() => undefined), settleTime);
+    return () => {
+      clearTimeout(timer);
+      abort.abort();
+    };
+  }, [JSON.stringify(question)]);
+}
+
 function paste(event: ClipboardEvent) {
   const text = event.clipboardData?.getData('text/plain') ?? '';
   if (pastesFiles(event.clipboardData) || !isLong(text)) return;
@@ -66,6 +87,7 @@ export function Composer() {
   const w = words.value;
   const text = draft.value;
   const [send, isWaiting] = useSending();
+  useReadingAhead();
   const area = useRef<HTMLTextAreaElement>(null);
   const models = devices.value.map((it) => `${it.model} ${it.state}`).join();
   useEffect(() => void seesPictures().then((sees) => (canSee.value = sees)), [models]);

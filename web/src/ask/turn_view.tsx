@@ -7,8 +7,9 @@ import { nameOf, ownName } from '../devices/cluster.ts';
 import { filesOf, isLong } from '../documents/files.ts';
 import { Missing } from '../documents/missing.tsx';
 import { ProgressView } from '../documents/progress_view.tsx';
+import { hasPartsAhead } from '../documents/reading.ts';
 import { RerankerHint } from '../documents/reranker_hint.tsx';
-import { Sources } from '../documents/sources.tsx';
+import { Passages, Sources } from '../documents/sources.tsx';
 import { textOf, withSources } from '../documents/texts.ts';
 import { listed, words } from '../language.ts';
 import { rendered, renderedInert } from '../markdown.ts';
@@ -49,6 +50,10 @@ function doing(answer: Answer): string {
   if (answer.thoughts) return w.thinks(joins ?? ownName.value, true);
   const readers =
     answer.reading?.readers.filter((it) => it.now.length).map((it) => nameOf(it.node)) ?? [];
+  if (joins && readers.length === 1 && readers[0] === joins) {
+    if (answer.delay === 'busy') return w.hasOtherWork(joins);
+    if (answer.delay !== undefined) return w.reads(joins, Math.floor(100 * answer.delay));
+  }
   if (readers.length) return w.areReading(listed(readers), readers.length === 1);
   if (joins && answer.proposals.length) return w.joins(joins);
   if (joins && answer.delay === 'busy') return w.hasOtherWork(joins);
@@ -179,7 +184,9 @@ function End({ turn, index }: { turn: Turn; index: number }) {
     );
   }
   const { reading, report } = answer;
-  const stopped = reading ? w.stoppedReading(reading.partsRead, reading.parts) : w.stopped;
+  const stopped = reading?.partsRead
+    ? w.stoppedReading(reading.partsRead, reading.parts)
+    : w.stopped;
   const reason = answer.reasonCoded ? say(answer.reasonCoded) : answer.reason;
   const sure = reason && answer.reasonCoded?.id === 'vote_sure' ? [reason] : [];
   const summary = w.clauses([turn.stopped ? stopped : credit(answer), ...sure, secondsOf(seconds)]);
@@ -220,6 +227,10 @@ export function TurnView({ turn, index, earlier }: { turn: Turn; index: number; 
   const hasEnded = isOver && !turn.stopped && turn.failure === undefined;
   const onlyThought = hasEnded && !answer.text && answer.thoughts !== '';
   const isLast = index === current.value.turns.length - 1;
+  const files = filesOf([...earlier, turn]);
+  const isWriting = answer.text !== '' || answer.thoughts !== '';
+  // A rewrite goes on to further parts while its text grows.
+  const reading = isWriting && !hasPartsAhead(answer.reading) ? undefined : answer.reading;
   return (
     <article class="turn">
       <Question turn={turn} index={index} />
@@ -254,7 +265,8 @@ export function TurnView({ turn, index, earlier }: { turn: Turn; index: number; 
           ))}
         </div>
       ) : null}
-      {answer.report && <Sources report={answer.report} files={filesOf([...earlier, turn])} />}
+      {answer.report && <Sources report={answer.report} files={files} />}
+      {!isOver && !answer.text && <Passages found={answer.reading?.passages} files={files} />}
       {isOver ? (
         <End turn={turn} index={index} />
       ) : (
@@ -267,7 +279,7 @@ export function TurnView({ turn, index, earlier }: { turn: Turn; index: number; 
           <button class="quiet" onClick={stop}>
             {w.stop}
           </button>
-          {answer.reading && <ProgressView progress={answer.reading} />}
+          {reading && <ProgressView progress={reading} />}
           {!answer.text && <Proposals answer={answer} />}
         </div>
       )}

@@ -7,6 +7,8 @@ export interface ChatFile {
   name: string;
   bytes: number;
   pages: number | null;
+  /** The node's estimate. */
+  tokens?: number;
 }
 
 export const isLibrary = ({ id }: ChatFile) => id.startsWith('library-');
@@ -18,6 +20,12 @@ export const bytesMax = 52 * 2 ** 20;
 const longBytes = 8000;
 /** Returns whether a text is a document rather than a question. */
 export const isLong = (text: string) => new TextEncoder().encode(text).length > longBytes;
+
+const shortTokens = 3000;
+/** Returns whether the files are texts that a model is likely to read whole. */
+export const areShort = (files: ChatFile[]) =>
+  !files.some((it) => isLibrary(it) || /\.(jpe?g|png)$/i.test(it.name)) &&
+  files.reduce((sum, it) => sum + (it.tokens ?? 0), 0) <= shortTokens;
 
 /** Returns the files of the turns, each once. */
 export function filesOf(turns: { files?: ChatFile[] }[]): ChatFile[] {

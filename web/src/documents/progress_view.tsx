@@ -43,7 +43,7 @@ export function ProgressView({ progress }: { progress: Progress }) {
         ))}
       </div>
       <p>
-        <span>{amount}</span>
+        {partsRead > 0 && <span>{amount}</span>}
         {goesOn && partsPlanned < parts && <span>{w.planned(partsPlanned)}</span>}
         {goesOn && secondsLeft !== undefined && (
           <TimeLeft key={secondsLeft} seconds={secondsLeft} />

@@ -42,6 +42,7 @@ export interface News {
   parts_read: number;
   parts_planned: number;
   left_ms: number | null;
+  passages?: Citation[];
 }
 
 export interface Reader {
@@ -55,6 +56,8 @@ export interface Progress {
   partsRead: number;
   partsPlanned: number;
   secondsLeft?: number;
+  /** The best passages of the latest search. */
+  passages?: Citation[];
   /** In the order in which they began, so that each keeps its colour. */
   readers: Reader[];
 }
@@ -78,8 +81,16 @@ export function advanced(progress: Progress | undefined, news: News): Progress {
     partsRead: news.parts_read,
     partsPlanned: news.parts_planned,
     secondsLeft: news.left_ms === null ? undefined : news.left_ms / 1000,
+    passages: news.passages?.length ? news.passages : progress?.passages,
     readers: readers.map((it) => (it.node === news.node ? moved(it, news) : it)),
   };
+}
+
+/** Returns whether parts are planned that no device has begun. */
+export function hasPartsAhead(progress?: Progress): boolean {
+  if (!progress) return false;
+  const { partsRead, partsPlanned, readers } = progress;
+  return partsRead + readers.flatMap((it) => it.now).length < partsPlanned;
 }
 
 /** A square of the map, which stands for one part or for several in a row. */

@@ -54,24 +54,43 @@ function Source({ citation, file }: { citation: Citation; file?: ChatFile }) {
   );
 }
 
+function List({ citations, files }: { citations: Citation[]; files: ChatFile[] }) {
+  return (
+    <ol>
+      {citations.map((it, index) => (
+        <li key={index}>
+          <Source citation={it} file={files.find((file) => file.name === it.file)} />
+        </li>
+      ))}
+    </ol>
+  );
+}
+
+/** Shows the passages that a search has found, while the model reads them. */
+export function Passages({ found, files }: { found?: Citation[]; files: ChatFile[] }) {
+  if (!found?.length) return null;
+  return (
+    <div class="sources">
+      <h2>{words.value.passagesFound}</h2>
+      <List citations={found} files={files} />
+    </div>
+  );
+}
+
 const shownAtFirst = 5;
 
 export function Sources({ report, files }: { report: Report; files: ChatFile[] }) {
   const w = words.value;
   const [showsAll, setShowsAll] = useState(false);
   const { citations } = report;
+  const read = account(report);
+  if (!citations.length && !read && !report.notes.length) return null;
   return (
     <div class="sources">
       {citations.length > 0 && (
         <>
           <h2>{sourcesTitle(report)}</h2>
-          <ol>
-            {citations.slice(0, showsAll ? undefined : shownAtFirst).map((it, index) => (
-              <li key={index}>
-                <Source citation={it} file={files.find((file) => file.name === it.file)} />
-              </li>
-            ))}
-          </ol>
+          <List citations={citations.slice(0, showsAll ? undefined : shownAtFirst)} files={files} />
         </>
       )}
       {citations.length > shownAtFirst && (
@@ -79,7 +98,7 @@ export function Sources({ report, files }: { report: Report; files: ChatFile[] }
           {showsAll ? w.showFewer : w.showAll(citations.length)}
         </button>
       )}
-      <p>{account(report)}</p>
+      {read && <p>{read}</p>}
       {notesOf(report).map((note) => (
         <p key={note} class="left-out" role="note">
           {note}

@@ -29,12 +29,13 @@ export const timeLeft = (seconds: number) =>
     ? words.value.secondsLeft(Math.max(5, 5 * Math.round(seconds / 5)))
     : words.value.minutesLeft(Math.round(seconds / 60));
 
-/** Returns the sentences that say how much was read, and by which devices. */
+/** Returns the sentences that say how much was read, and by which devices; may be empty. */
 export function account({ parts, parts_read, readers, supervisor }: Report): string {
   const w = words.value;
   const shares = listed(readers.map(({ node, parts }) => w.share(nameOf(node), parts)));
   const led = supervisor ? [w.supervised(nameOf(supervisor.node), supervisor.model)] : [];
-  return w.sentences([w.wasRead(parts_read, parts, shares), ...led]);
+  const read = parts_read ? [w.wasRead(parts_read, parts, shares)] : [];
+  return w.sentences([...read, ...led]);
 }
 
 export const notesOf = ({ notes, notes_coded }: Report) => paired(notes, notes_coded).map(say);
@@ -42,7 +43,7 @@ export const notesOf = ({ notes, notes_coded }: Report) => paired(notes, notes_c
 /** Returns the text of an answer, with the node's own first line in the user's language. */
 export function textOf({ text, report }: Answer): string {
   const opening = report?.opening_coded;
-  return opening && text.startsWith(opening.text)
+  return opening?.text && text.startsWith(opening.text)
     ? say(opening) + text.slice(opening.text.length)
     : text;
 }
@@ -57,5 +58,6 @@ export function withSources(text: string, report: Report): string {
     (it, index) => `${index + 1}. ${placeOf(it)}: “${it.quote.replace(/\s+/g, ' ')}”`,
   );
   const list = sources.length ? [[sourcesTitle(report), ...sources].join('\n')] : [];
-  return [text.trimEnd(), ...list, [account(report), ...notesOf(report)].join('\n')].join('\n\n');
+  const end = [account(report), ...notesOf(report)].filter(Boolean).join('\n');
+  return [text.trimEnd(), ...list, end].filter(Boolean).join('\n\n');
 }

@@ -34,8 +34,9 @@ export async function offer(
   const content = await source.arrayBuffer().catch(() => undefined);
   if (!content) throw new Unusable(w.notOpened);
   const bytes = new Blob([content]);
-  const { id, pages, notes, notes_coded } = await upload(name, bytes, options);
-  return { file: { id, name, bytes: bytes.size, pages }, bytes, notes: paired(notes, notes_coded) };
+  const { id, pages, tokens, notes, notes_coded } = await upload(name, bytes, options);
+  const file = { id, name, bytes: bytes.size, pages, tokens };
+  return { file, bytes, notes: paired(notes, notes_coded) };
 }
 
 /** The ids of files that were uploaded again. A node of another version may choose other ids. */

@@ -49,6 +49,7 @@ export const en = {
     `Stopped after ${read} of ${all} ${all === 1 ? 'part' : 'parts'}`,
   finished: 'Done',
 
+  passagesFound: 'Passages found',
   sources: 'Sources',
   closest: 'The closest passages',
   atPage: (file: string, page: number) => `${file}, page ${page}`,
@@ -120,6 +121,7 @@ export const hant: typeof en = {
   stoppedReading: (read, all) => `已停止，讀了 ${all} 個部分中的 ${read} 個`,
   finished: '完成',
 
+  passagesFound: '找到的段落',
   sources: '出處',
   closest: '最接近的段落',
   atPage: (file, page) => `${file}，第 ${page} 頁`,
@@ -188,6 +190,7 @@ export const hans: typeof en = {
   stoppedReading: (read, all) => `已停止，读了 ${all} 个部分中的 ${read} 个`,
   finished: '完成',
 
+  passagesFound: '找到的段落',
   sources: '出处',
   closest: '最接近的段落',
   atPage: (file, page) => `${file}，第 ${page} 页`,
