@@ -1,6 +1,6 @@
-# Makes a C++ source of the sentence model's weights (src/answers/kind/sentence_model.h).
+# Makes a C++ source of a sentence model's weights (src/answers/kind/sentence_model.h).
 #
-#   cmake -DWEIGHTS=FILE -DOUT=SOURCE -P embed_weights.cmake
+#   cmake -DWEIGHTS=FILE -DNAME=CONSTANT -DOUT=SOURCE -P embed_weights.cmake
 
 file(READ ${WEIGHTS} bytes HEX)
 string(REGEX REPLACE "(..)" "\\\\x\\1" bytes "${bytes}")
@@ -9,6 +9,6 @@ file(WRITE ${OUT} "// Made by cmake/embed_weights.cmake.
 
 namespace murmur::moa {
 using namespace std::string_view_literals;
-extern constinit const std::string_view kSentenceWeights = \"${bytes}\"sv;
+extern constinit const std::string_view ${NAME} = \"${bytes}\"sv;
 }
 ")

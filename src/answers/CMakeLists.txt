@@ -9,10 +9,15 @@ add_custom_command(OUTPUT ${strategy_list} DEPENDS ${strategies} ${list_strategi
   COMMENT "Listing the strategies" VERBATIM)
 target_sources(murmur_answers PRIVATE ${strategy_list})
 
-set(weights ${CMAKE_CURRENT_SOURCE_DIR}/kind/weights.bin)
 set(embed_weights ${PROJECT_SOURCE_DIR}/cmake/embed_weights.cmake)
-set(weights_source ${CMAKE_CURRENT_BINARY_DIR}/sentence_weights.cc)
-add_custom_command(OUTPUT ${weights_source} DEPENDS ${weights} ${embed_weights}
-  COMMAND ${CMAKE_COMMAND} -DWEIGHTS=${weights} -DOUT=${weights_source} -P ${embed_weights}
-  COMMENT "Embedding the sentence model" VERBATIM)
-target_sources(murmur_answers PRIVATE ${weights_source})
+set(model_files weights requests replies)
+set(model_names kSentenceWeights kRequestWeights kReplyWeights)
+foreach(file name IN ZIP_LISTS model_files model_names)
+  set(weights ${CMAKE_CURRENT_SOURCE_DIR}/kind/${file}.bin)
+  set(source ${CMAKE_CURRENT_BINARY_DIR}/sentence_${file}.cc)
+  add_custom_command(OUTPUT ${source} DEPENDS ${weights} ${embed_weights}
+    COMMAND ${CMAKE_COMMAND} -DWEIGHTS=${weights} -DNAME=${name} -DOUT=${source} -P ${embed_weights}
+    COMMENT "Embedding ${file}.bin" VERBATIM)
+  target_sources(murmur_answers PRIVATE ${source})
+  set_source_files_properties(${source} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+endforeach()

@@ -111,11 +111,6 @@ struct Tuning {
     std::size_t answer_tokens = 400;   ///< the room that is kept for the answer
     unsigned tightenings_max = 3;      ///< how often that room is halved if a prompt is too long
 
-    // The kind of a request, by the odds of one token.
-    double kind_possible = 0.35;  ///< its way is taken if a look-up finds nothing
-    double kind_likely = 0.6;     ///< its way is taken first
-    double kind_sure = 0.95;      ///< small models take any "how many" for a count, but less surely
-
     // Searching.
     std::size_t hits = 96;          ///< passages that one search returns
     std::size_t reranked = 32;      ///< the first of them. Each costs a twentieth of reading it.
@@ -125,24 +120,16 @@ struct Tuning {
     double earlier_weight = 0.3;    ///< of the words of the last question and its answer
     double follow_up_weight = 1.5;  ///< of the words that the leader asks for
 
-    // Looking up. Support is the leader's log-odds for "Yes", corrected by the words.
+    // Looking up.
     /// The passages that the leader reads at once. More: more answers are among them, but a small
     /// model picks the wrong one more often, and the time grows in proportion.
     std::size_t wave_tokens = 800;
     std::size_t waves_fast = 2;
     std::size_t waves = 3;
     std::size_t waves_best = 12;
-    /// Documents with fewer of the question's words than this share hardly ever answer it.
-    double words_known = 0.45;
-    double known_neutral = 0.6;  ///< a greater share adds to the support, and a smaller one takes
-    double known_weight = 6;     ///< for each unit of the difference
-    double known_tokens = 6000;  ///< the share counts in full for documents of this length
-    double settled = 2;          ///< with this support, no further wave is read
-    double supported = 1;        ///< with less in every wave, the answer is "not found"
-    std::uint32_t draft_tokens = 48;  ///< of the attempt at an answer after a doubt
-    double draft_in_text = 0.5;       ///< the share of its new words that the passages must have
-    double later_margin = 0.5;        ///< by which a later wave must beat an earlier one
-    double rank_cost = 0.3;           ///< of each place in the search's order, beside a judgement
+    /// A question with less than this share of its words in the documents may be foreign to them.
+    double words_known = 0.6;
+    double rank_cost = 0.3;  ///< of each place in the search's order, beside a judgement
 
     // Reading everything.
     /// The parts in one job. More: fewer notes to write, but a reader overlooks more.
@@ -157,12 +144,6 @@ struct Tuning {
     // Supervisors.
     std::size_t job_parts = 4;     ///< that are judged for one job, at least
     std::size_t job_extracts = 2;  ///< the best of them, from which readers answer
-
-    // Probes.
-    Duration probe_time = 60s;
-    Duration probe_rest = 600s;  ///< after a probe that took longer
-    double probe_margin = 0.5;   ///< log-odds between texts with the answer and those without
-    std::uint32_t probe_tokens = 24;
   } reading;
 
   /// The trade between a good answer and a quick one, for one Effort.

@@ -7,17 +7,25 @@ target_link_libraries(murmur_kind_training PUBLIC murmur_answers PRIVATE murmur_
 add_executable(murmur-kinds main.cc)
 target_link_libraries(murmur-kinds PRIVATE murmur_flags murmur_kind_training murmur_platform)
 
-file(GLOB examples CONFIGURE_DEPENDS examples/*.txt)
-set(weights ${PROJECT_SOURCE_DIR}/src/answers/kind/weights.bin)
-add_custom_target(kind_weights COMMAND murmur-kinds train ${weights} ${examples}
-  COMMENT "Training src/answers/kind/weights.bin" VERBATIM)
+add_custom_target(kind_weights COMMENT "Training the models of src/answers/kind")
+set(model_files weights requests replies)
+set(model_folders examples requests replies)
+foreach(file folder IN ZIP_LISTS model_files model_folders)
+  file(GLOB examples CONFIGURE_DEPENDS ${folder}/*.txt)
+  set(weights ${PROJECT_SOURCE_DIR}/src/answers/kind/${file}.bin)
+  add_custom_command(TARGET kind_weights POST_BUILD
+    COMMAND murmur-kinds train ${weights} ${examples} VERBATIM)
+  if(MURMUR_TESTS)
+    add_test(NAME kind_${file} COMMAND murmur-kinds check ${weights} ${examples})
+  endif()
+endforeach()
 
 if(MURMUR_TESTS)
   add_executable(kind_training_test training_test.cc)
   target_link_libraries(kind_training_test PRIVATE murmur_flags murmur_kind_training
     GTest::gtest_main)
   add_test(NAME kind_training COMMAND kind_training_test)
-  add_test(NAME kind_weights COMMAND murmur-kinds check ${weights} ${examples})
-  set_tests_properties(kind_training kind_weights PROPERTIES LABELS unit)
-  murmur_test_timeout(300 kind_training kind_weights)
+  set(tests kind_training kind_weights kind_requests kind_replies)
+  set_tests_properties(${tests} PROPERTIES LABELS unit)
+  murmur_test_timeout(300 ${tests})
 endif()

@@ -20,23 +20,23 @@ constexpr const char* kUsage =
     "       murmur-kinds tell [WEIGHTS]  prints the kind of each prompt on standard input, where\n"
     "                                    NUL bytes separate the prompts\n";
 
-Result<std::string> weights_for(std::span<const std::string> paths) {
+Result<std::string> weights_for(std::span<const std::string> paths, const Classes& classes) {
   std::vector<Example> all;
   for (const std::string& path : paths) {
     const Result<std::string> text = read_file(path, kFileBytesMax);
     if (!text) { return text.error(); }
-    const Result<std::vector<Example>> examples = examples_in(*text);
+    const Result<std::vector<Example>> examples = examples_in(*text, classes);
     if (!examples) { return Error{path + ": " + examples.error().message}; }
     all.insert(all.end(), examples->begin(), examples->end());
   }
-  return {boost::system::in_place_value, moa::SentenceModel::to_bytes(train(all))};
+  return {boost::system::in_place_value, moa::SentenceModel::to_bytes(train(all, classes))};
 }
 
 Result<void> write_weights(const std::string& path, std::span<const std::string> examples) {
   if (!path.ends_with(".bin")) {
     return Error{path + ": the name of the weights must end in .bin"};
   }
-  const Result<std::string> weights = weights_for(examples);
+  const Result<std::string> weights = weights_for(examples, classes_of(path));
   if (!weights) { return weights.error(); }
   std::ofstream file(path, std::ios::binary);
   if (!(file << *weights << std::flush)) { return Error{path + " cannot be written"}; }
@@ -46,7 +46,7 @@ Result<void> write_weights(const std::string& path, std::span<const std::string>
 Result<void> check_weights(const std::string& path, std::span<const std::string> examples) {
   const Result<std::string> stored = read_file(path, kFileBytesMax);
   if (!stored) { return stored.error(); }
-  const Result<std::string> weights = weights_for(examples);
+  const Result<std::string> weights = weights_for(examples, classes_of(path));
   if (!weights) { return weights.error(); }
   if (*weights != *stored) {
     return Error{path + " does not match the examples; build the target kind_weights"};

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "answers/kind/kind.h"
+#include "answers/reading/request.h"
 #include "base/rng.h"
 #include "base/text.h"
 
@@ -17,7 +18,7 @@ namespace murmur::kinds {
 namespace {
 
 using moa::kIntentCount;
-using Row = std::array<double, kIntentCount>;
+using Row = std::vector<double>;
 
 /// In the order of moa::Intent.
 constexpr std::array<std::string_view, kIntentCount> kHeadings{"[text]", "[nothing]", "[fact]",
@@ -27,8 +28,6 @@ constexpr int kEpochs = 60;
 constexpr double kLearningRate = 0.015;
 /// Each step hides this share of an example's features, so that no weight relies on another one.
 constexpr double kDropout = 0.7;
-/// Rare intents count more. In the order of moa::Intent.
-constexpr Row kImportance{1, 1, 1, 1.5, 3};
 
 /// An example whose features are indices of rows.
 struct Sample {
@@ -46,7 +45,7 @@ double exponential(double x) {
 /// Takes one step of gradient descent on the cross-entropy.
 void learn(const Sample& sample, double rate, Rng& rng, std::vector<Row>& weights) {
   std::vector<Row*> shown;
-  Row odds{};
+  Row odds(weights.front().size());
   for (const std::size_t row : sample.rows) {
     if (rng.uniform01() < kDropout) { continue; }
     shown.push_back(&weights[row]);
@@ -60,15 +59,16 @@ void learn(const Sample& sample, double rate, Rng& rng, std::vector<Row>& weight
   for (Row* row : shown) { std::ranges::transform(*row, odds, row->begin(), std::plus()); }
 }
 
-std::vector<Row> fit(const std::vector<Sample>& samples, std::size_t rows) {
-  std::vector<Row> weights(rows);
+std::vector<Row> fit(const std::vector<Sample>& samples, std::size_t rows, const Row& importance) {
+  std::vector<Row> weights(rows, Row(importance.size()));
+  if (rows == 0) { return weights; }
   std::vector<std::size_t> order(samples.size());
   std::iota(order.begin(), order.end(), 0);
   Rng rng(1);
   for (int epoch = 0; epoch < kEpochs; ++epoch) {
     const double rate = kLearningRate * (kEpochs - epoch) / kEpochs;
     for (const std::size_t i : rng.sample(order, order.size())) {
-      learn(samples[i], rate * kImportance.at(samples[i].intent), rng, weights);
+      learn(samples[i], rate * importance.at(samples[i].intent), rng, weights);
     }
   }
   return weights;
@@ -94,8 +94,8 @@ std::vector<bool> most_telling(const std::vector<Sample>& samples,
 }
 
 moa::SentenceModel::Weights rounded(const Row& row) {
-  moa::SentenceModel::Weights weights;
-  std::ranges::transform(row, weights.values.begin(), [](double weight) {
+  moa::SentenceModel::Weights weights(row.size());
+  std::ranges::transform(row, weights.begin(), [](double weight) {
     const double scaled = std::round(weight * moa::SentenceModel::kScale);
     return static_cast<std::int8_t>(std::clamp(scaled, -127.0, 127.0));
   });
@@ -104,9 +104,18 @@ moa::SentenceModel::Weights rounded(const Row& row) {
 
 }  // namespace
 
-Result<std::vector<Example>> examples_in(std::string_view text) {
+Classes classes_of(std::string_view weights_path) {
+  if (weights_path.ends_with("requests.bin")) {
+    return {moa::kRequestHeadings, Row(moa::kRequestHeadings.size(), 2)};
+  }
+  if (weights_path.ends_with("replies.bin")) { return {moa::kReplyHeadings, {1, 1}}; }
+  return {kHeadings, {1, 1, 1, 1.5, 3}};
+}
+
+Result<std::vector<Example>> examples_in(std::string_view text, const Classes& classes) {
+  const std::span<const std::string_view> headings = classes.headings;
   std::vector<Example> examples;
-  std::optional<moa::Intent> intent;
+  std::optional<std::size_t> intent;
   for (std::size_t number = 1; !text.empty(); ++number) {
     const std::size_t end = std::min(text.find('\n'), text.size());
     const std::string_view line = trimmed(text.substr(0, end));
@@ -114,38 +123,38 @@ Result<std::vector<Example>> examples_in(std::string_view text) {
     if (line.empty() || line.starts_with('#')) { continue; }
     const std::string place = "line " + std::to_string(number);
     if (!is_valid_utf8(line)) { return Error{place + " is not UTF-8; save the file as UTF-8"}; }
-    if (const auto* heading = std::ranges::find(kHeadings, line); heading != kHeadings.end()) {
-      intent = static_cast<moa::Intent>(heading - kHeadings.begin());
+    if (const auto heading = std::ranges::find(headings, line); heading != headings.end()) {
+      intent = static_cast<std::size_t>(heading - headings.begin());
       continue;
     }
     if (!intent || line.starts_with('[')) {
-      return Error{place + " must be one of [text], [nothing], [fact], [number] and [yes or no]"};
+      std::string message = place + " must be one of";
+      for (const std::string_view heading : headings) { message.append(" ").append(heading); }
+      return Error{std::move(message)};
     }
-    std::u32string sentence;
-    for (const moa::PromptSentence& part : moa::signs_of(line).sentences) {
-      sentence += part.text + U' ';
-    }
-    examples.push_back({*intent, moa::units_of(sentence)});
+    examples.push_back({*intent, moa::units_of(moa::as_one_sentence(line))});
   }
   return examples;
 }
 
-std::map<moa::Feature, moa::SentenceModel::Weights> train(const std::vector<Example>& examples) {
+std::map<moa::Feature, moa::SentenceModel::Weights> train(const std::vector<Example>& examples,
+                                                          const Classes& classes) {
   std::map<moa::Feature, std::size_t> rows;
   std::vector<Sample> samples;
   for (const Example& example : examples) {
-    Sample sample{.intent = static_cast<std::size_t>(example.intent)};
+    Sample sample{.intent = example.heading};
     for (const moa::Feature feature : moa::features_of(example.units)) {
       sample.rows.push_back(rows.try_emplace(feature, rows.size()).first->second);
     }
     samples.push_back(std::move(sample));
   }
   // The features that are kept learn again, to make up for the others.
-  const std::vector<bool> is_kept = most_telling(samples, fit(samples, rows.size()));
+  const std::vector<bool> is_kept =
+      most_telling(samples, fit(samples, rows.size(), classes.importance));
   for (Sample& sample : samples) {
     std::erase_if(sample.rows, [&](std::size_t row) { return !is_kept[row]; });
   }
-  const std::vector<Row> weights = fit(samples, rows.size());
+  const std::vector<Row> weights = fit(samples, rows.size(), classes.importance);
   std::map<moa::Feature, moa::SentenceModel::Weights> kept;
   for (const auto& [feature, row] : rows) {
     if (is_kept[row]) { kept.emplace(feature, rounded(weights[row])); }

@@ -47,6 +47,7 @@ TaskPtr Relay::start(const RunView& run, Orders& orders, Task task, Duration sta
     // on.
     task.gate = AnswerGate(run.plan.streams ? 1 : SIZE_MAX, false);
   }
+  task.gate->hold_while(doubt_);
   starts_within_ = starts_within;
   writer_ = orders.start(std::move(task));
   orders.wake_at(gives_up_at(run));

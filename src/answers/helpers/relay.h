@@ -19,6 +19,8 @@ class Relay {
   /// `starts_within`, or pauses for longer than the layer deadline.
   TaskPtr start(const RunView& run, Orders& orders, Task task,
                 Duration starts_within = Duration::max());
+  /// Gives the gates of further writers AnswerGate::hold_while().
+  void hold_while(AnswerGate::Doubt doubt) { doubt_ = doubt; }
   /// Takes a shown task that has ended as the writer so far.
   void follow(TaskPtr writer) { writer_ = std::move(writer); }
   /// Call it in every step. Returns true while a writer works.
@@ -35,6 +37,7 @@ class Relay {
   [[nodiscard]] Instant gives_up_at(const RunView& run) const;
 
   TaskPtr writer_;
+  AnswerGate::Doubt doubt_ = nullptr;
   Duration starts_within_ = Duration::max();
 };
 

@@ -409,4 +409,10 @@ Signs signs_of(std::string_view prompt) {
   return signs;
 }
 
+std::u32string as_one_sentence(std::string_view prompt) {
+  std::u32string sentence;
+  for (const PromptSentence& part : signs_of(prompt).sentences) { sentence += part.text + U' '; }
+  return sentence;
+}
+
 }  // namespace murmur::moa

@@ -41,5 +41,7 @@ struct Signs {
 
 /// Returns the signs of a prompt.
 [[nodiscard]] Signs signs_of(std::string_view prompt);
+/// Returns its sentences as one, which is how the examples of a sentence model are read.
+[[nodiscard]] std::u32string as_one_sentence(std::string_view prompt);
 
 }  // namespace murmur::moa

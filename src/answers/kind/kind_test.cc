@@ -93,7 +93,8 @@ TEST(KindOfPrompt, AnyMixtureOfSignsHasAKind) {
 }
 
 TEST(SentenceModelBytes, AreWholeRowsInOrder) {
-  const std::string bytes = SentenceModel::to_bytes({{1, {}}, {2, {}}});
+  const std::string bytes = SentenceModel::to_bytes(
+      {{1, SentenceModel::Weights(kIntentCount)}, {2, SentenceModel::Weights(kIntentCount)}});
   const std::size_t half = bytes.size() / 2;
   EXPECT_TRUE(SentenceModel::from_bytes(bytes).has_value());
   EXPECT_FALSE(SentenceModel::from_bytes(bytes.substr(1)).has_value());

@@ -124,23 +124,23 @@ namespace {
 
 constexpr std::size_t kWeightRowBytes = sizeof(Feature) + kIntentCount;
 
-Feature feature_in_row(std::string_view rows, std::size_t row) {
+Feature feature_in_row(std::string_view rows, std::size_t row,
+                       std::size_t row_bytes = kWeightRowBytes) {
   Feature feature = 0;
-  for (const char byte : rows.substr(row * kWeightRowBytes, sizeof(Feature))) {
+  for (const char byte : rows.substr(row * row_bytes, sizeof(Feature))) {
     feature = (feature << 8U) | static_cast<unsigned char>(byte);
   }
   return feature;
 }
 
 /// Returns the weights of a feature; none if it is unknown.
-std::string_view weights_in(std::string_view rows, Feature feature) {
+std::string_view weights_in(std::string_view rows, Feature feature, std::size_t classes) {
+  const std::size_t row_bytes = sizeof(Feature) + classes;
   std::size_t low = 0;
-  for (std::size_t high = rows.size() / kWeightRowBytes; low < high;) {
+  for (std::size_t high = rows.size() / row_bytes; low < high;) {
     const std::size_t middle = low + ((high - low) / 2);
-    const Feature found = feature_in_row(rows, middle);
-    if (found == feature) {
-      return rows.substr((middle * kWeightRowBytes) + sizeof(Feature), kIntentCount);
-    }
+    const Feature found = feature_in_row(rows, middle, row_bytes);
+    if (found == feature) { return rows.substr((middle * row_bytes) + sizeof(Feature), classes); }
     if (found < feature) {
       low = middle + 1;
     } else {
@@ -168,29 +168,34 @@ std::string SentenceModel::to_bytes(const std::map<Feature, Weights>& weights) {
     for (const unsigned shift : {24U, 16U, 8U, 0U}) {
       bytes += static_cast<char>(feature >> shift);
     }
-    for (const std::int8_t weight : row.values) { bytes += static_cast<char>(weight); }
+    for (const std::int8_t weight : row) { bytes += static_cast<char>(weight); }
   }
   return bytes;
 }
 
 SentenceModel::Opinion SentenceModel::opinion_of(std::u32string_view sentence) const {
+  Opinion opinion;
+  opinion.familiarity = score_sentence(rows_, sentence, opinion.scores.values);
+  return opinion;
+}
+
+int score_sentence(std::string_view rows, std::u32string_view sentence, std::span<int> scores) {
   // Any text in a known script shares some runs with the examples by chance.
   constexpr int kFamiliarPercent = 14;
-  Opinion opinion;
   int runs = 0;
   int known_runs = 0;
   for (const Feature feature : features_of(units_of(sentence))) {
-    const std::string_view weights = weights_in(rows_, feature);
+    const std::string_view weights = weights_in(rows, feature, scores.size());
     runs += is_run(feature) ? 1 : 0;
     known_runs += is_run(feature) && !weights.empty() ? 1 : 0;
     for (std::size_t i = 0; i < weights.size(); ++i) {
-      opinion.scores.values.at(i) += static_cast<std::int8_t>(weights[i]);
+      scores[i] += static_cast<std::int8_t>(weights[i]);
     }
   }
-  opinion.familiarity =
+  const int familiarity =
       std::min(100, 100 * 100 * known_runs / std::max(1, runs * kFamiliarPercent));
-  for (int& score : opinion.scores.values) { score = score * opinion.familiarity / 100; }
-  return opinion;
+  for (int& score : scores) { score = score * familiarity / 100; }
+  return familiarity;
 }
 
 }  // namespace murmur::moa

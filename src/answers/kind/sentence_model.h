@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -25,6 +26,10 @@ using Feature = std::uint32_t;
 /// Returns the features of a sentence's units, in ascending order and without repetitions. After a
 /// change to either function, the model must be trained again (tools/kinds).
 [[nodiscard]] std::vector<Feature> features_of(const std::vector<std::u32string>& units);
+
+/// Sets a score for each class of a model, whose `rows` each have a feature and a weight for every
+/// class. Returns SentenceModel::Opinion::familiarity.
+int score_sentence(std::string_view rows, std::u32string_view sentence, std::span<int> scores);
 
 /// The purpose of a sentence.
 enum class Intent : std::uint8_t {
@@ -51,7 +56,7 @@ class SentenceModel {
  public:
   /// Weights and scores are log-odds times this number. As integers, they are the same everywhere.
   static constexpr int kScale = 32;
-  using Weights = ByIntent<std::int8_t>;
+  using Weights = std::vector<std::int8_t>;  ///< one for each class
   using Scores = ByIntent<int>;
 
   struct Opinion {

@@ -14,18 +14,16 @@ namespace murmur::moa {
 /// Returns the first machine of a run with Plan::documents.
 [[nodiscard]] std::unique_ptr<Machine> read_documents();
 
-/// The kinds of request.
-enum class Request { Fact, Summary, List, Mentions, Words, Translation, Rewriting };
-
 /// Finds the kind of the request and goes on with its way. With `reads_all` that is never a
 /// look-up, and even a short document is shared among the members.
 [[nodiscard]] std::unique_ptr<Machine> choose_way(bool reads_all);
 
-/// Searches in waves until passages support an answer. With `is_whole`, the leader gets all text
-/// first. If nothing is found, `otherwise` goes on, if it is set. `inquiry` is null at a run's
-/// start.
-[[nodiscard]] std::unique_ptr<Machine> look_up(InquiryPtr inquiry, bool is_whole,
-                                               std::unique_ptr<Machine> otherwise = nullptr);
+/// Returns the way for a request that no calculation serves, given whether all text `fits`.
+[[nodiscard]] std::unique_ptr<Machine> way_without_table(const InquiryPtr& inquiry, bool fits);
+
+/// Plays an ordinary turn: the leader gets all text if it `is_whole`, or else what a search finds.
+/// `inquiry` is null at a run's start.
+[[nodiscard]] std::unique_ptr<Machine> converse(InquiryPtr inquiry, bool is_whole);
 
 /// Has the members read everything. They write notes for a Fact or a Summary, or items for a List.
 [[nodiscard]] std::unique_ptr<Machine> read_all(InquiryPtr inquiry, Request request);
@@ -33,17 +31,13 @@ enum class Request { Fact, Summary, List, Mentions, Words, Translation, Rewritin
 [[nodiscard]] std::unique_ptr<Machine> read_all(InquiryPtr inquiry, Request request,
                                                 std::string job, std::vector<Member> readers);
 
-/// Has code count Mentions or Words. Unless it `is_sure` that the request is about mentions, it
-/// counts only a phrase that is quoted or that labels lines, and else looks the answer up.
-[[nodiscard]] std::unique_ptr<Machine> count(InquiryPtr inquiry, Request request, bool is_sure);
+/// Has code count Mentions or Words.
+[[nodiscard]] std::unique_ptr<Machine> count(InquiryPtr inquiry, Request request);
 
 /// Has the members translate, correct or rewrite all text, piece by piece.
 [[nodiscard]] std::unique_ptr<Machine> rewrite(InquiryPtr inquiry, bool translates);
 
 /// Returns the text between the first pair of quotation marks, or an empty one.
 [[nodiscard]] std::string_view quoted_in(std::string_view question);
-
-/// Returns all passages, one range for each file.
-[[nodiscard]] std::vector<document::Range> everything_in(const document::Collection& collection);
 
 }  // namespace murmur::moa

@@ -9,7 +9,10 @@
 #include "answers/prompt/token_estimate.h"
 #include "answers/reading/not_found.h"
 #include "answers/reading/prompts.h"
+#include "answers/reading/table/cells.h"
+#include "answers/reading/text/claims.h"
 #include "answers/reading/text/focus.h"
+#include "answers/reading/text/words.h"
 #include "answers/tuning.h"
 #include "base/say.h"
 #include "base/text.h"
@@ -19,22 +22,6 @@ namespace {
 
 /// The sources of an answer that no passages were chosen for are sought in so many.
 constexpr std::size_t kSourcePassages = 40;
-
-Citation citation_of(const document::Collection& collection, document::Quote quote) {
-  const std::size_t file = collection.file_of(quote.passage);
-  const document::Range all = collection.passages_of_file(file);
-  const document::Source& source = collection.source_of(quote.passage);
-  const document::Place place = document::place_of(source, quote.span.begin);
-  const std::uint32_t from = collection.at(std::max(quote.passage, all.first + 1) - 1).span.begin;
-  const std::uint32_t to = collection.at(std::min(quote.passage + 1, all.end - 1)).span.end;
-  return {.file = collection.files()[file].name,
-          .page = place.page,
-          .line = place.line,
-          .heading = std::string(place.heading),
-          .quote = std::string(quote.span.in(source.text)),
-          .before = std::string(document::Span{from, quote.span.begin}.in(source.text)),
-          .after = std::string(document::Span{quote.span.end, to}.in(source.text))};
-}
 
 void cite(Inquiry& inquiry, std::span<const document::Quote> quotes) {
   for (const document::Quote quote : quotes) {
@@ -51,24 +38,63 @@ void cite(Inquiry& inquiry, std::span<const document::Quote> quotes) {
   }
 }
 
-/// Returns whether an answer from passages with a table has a number that neither they nor the
-/// question have. Single digits may number a list.
-bool has_own_figure(const Inquiry& inquiry, std::span<const document::Range> read,
-                    std::string_view answer) {
-  const document::Collection& collection = inquiry.collection();
-  const bool has_table = std::ranges::any_of(read, [&](document::Range range) {
+bool has_table(const document::Collection& collection, std::span<const document::Range> read) {
+  return std::ranges::any_of(read, [&](document::Range range) {
     const std::vector<document::Span>& rows = collection.source_of(range.first).rows;
     const auto row = std::ranges::upper_bound(rows, collection.at(range.first).span.begin, {},
                                               &document::Span::end);
     return row != rows.end() && row->begin < collection.at(range.end - 1).span.end;
   });
-  if (!has_table) { return false; }
-  const std::multiset<std::string> known =
-      document::digit_runs_in(excerpt_of(collection, read) + inquiry.question());
-  return std::ranges::any_of(document::digit_runs_in(answer), [&](const std::string& it) {
-    return it.size() > 1 && !known.contains(it);
-  });
 }
+
+/// Notes the numbers and names of an answer that neither the passages nor the user have given.
+/// Returns whether there are any.
+bool mark_inventions(Inquiry& inquiry, std::span<const document::Range> read,
+                     std::string_view answer) {
+  constexpr std::size_t kMarksMax = 8;
+  std::string known = excerpt_of(inquiry.collection(), read) + "\n" + inquiry.question() + "\n" +
+                      inquiry.collection().files()[0].name;
+  for (const prompt::Message& message : inquiry.earlier()) {
+    // A draft builds on the answers so far, which have had their marks.
+    if (message.role != prompt::Role::Assistant || !inquiry.wants_facts()) {
+      known += "\n" + message.content;
+    }
+  }
+  std::vector<Sentence> marks;
+  for (std::string& number : document::numbers_missing(answer, known)) {
+    if (inquiry.wants_facts() || number.size() > 1) { marks.emplace_back(std::move(number)); }
+  }
+  if (inquiry.wants_facts()) {
+    if (!marks.empty() && has_table(inquiry.collection(), read)) {
+      inquiry.note(say("number_not_computed"));
+    }
+    for (std::string& name : document::names_missing(answer, known)) {
+      // The file may write a month in digits.
+      if (table::month_named(name) == 0) { marks.emplace_back(std::move(name)); }
+    }
+  }
+  if (marks.size() > kMarksMax) {
+    marks.resize(kMarksMax);
+    marks.emplace_back("…");
+  }
+  if (!marks.empty()) { inquiry.note(say("not_in_files", marks)); }
+  return !marks.empty();
+}
+
+/// Gives an answer its sources and its marks.
+void check_answer(Inquiry& inquiry, const Conclusion& conclusion, std::string_view answer) {
+  const bool is_marked = mark_inventions(inquiry, conclusion.sources, answer);
+  if (!inquiry.wants_facts()) { return; }
+  const std::vector<document::Quote> quotes =
+      evidence_for(inquiry.collection(), conclusion.sources, inquiry.question(), answer,
+                   conclusion.citations_max);
+  cite(inquiry, quotes);
+  if (!quotes.empty() || inquiry.wish().request == Request::Summary) { return; }
+  inquiry.report.found = !reports_miss(answer);
+  if (inquiry.report.found && !is_marked) { inquiry.note(say("answer_unsupported")); }
+}
+
+bool may_be_miss(std::string_view reply) { return !has_opening(reply) || reports_miss(reply); }
 
 class Concluding final : public Machine {
  public:
@@ -79,8 +105,12 @@ class Concluding final : public Machine {
             std::make_shared<const prompt::Conversation>(std::move(conclusion_.conversation))) {}
 
   void step(const RunView& run, const Event& /*event*/, Orders& orders) override {
-    if (relay_.waits(run, orders)) { return; }
     const TaskPtr& writer = relay_.writer();
+    if (writer && has_missed(*writer)) {
+      orders.cancel(writer, CancelReason::Needless);
+      return conclusion_.if_missed(writer->task.gate->text(), run, orders);
+    }
+    if (relay_.waits(run, orders)) { return; }
     if (!writer) {
       if (const auto obstacle = run.obstacle()) { return orders.end(*obstacle); }
       return start(run, orders);
@@ -99,18 +129,34 @@ class Concluding final : public Machine {
   }
 
  private:
+  [[nodiscard]] bool has_missed(const TaskState& writer) const {
+    const AnswerGate& gate = *writer.task.gate;
+    if (!conclusion_.if_missed || gate.anything_sent()) { return false; }
+    const bool can_tell =
+        writer.is_open() ? !conclusion_.is_last_try && has_opening(gate.text()) : is_usable(writer);
+    return can_tell && reports_miss(gate.text());
+  }
+
   void start(const RunView& run, Orders& orders) {
-    prompt::Sampling sampling = conclusion_.is_fact ? run.likeliest(run.sampling) : run.sampling;
+    prompt::Sampling sampling = run.likeliest(run.sampling);
     sampling.truncates = false;  // the oldest turn may hold the text
-    if (!conclusion_.reads.empty()) {
-      orders.expect(inquiry_->collection().parts(), inquiry_->time_to_read(conclusion_.reads));
+    if (run.plan.formed) { conclusion_.if_missed = nullptr; }
+    if (conclusion_.if_missed) { relay_.hold_while(may_be_miss); }
+    std::vector<document::Quote> found;
+    for (const std::uint32_t passage : conclusion_.found) {
+      const document::Range one{passage, passage + 1};
+      const auto best = support_for(inquiry_->collection(), {&one, 1}, inquiry_->request(), "", 1);
+      found.push_back(best.empty()
+                          ? document::Quote{passage, inquiry_->collection().at(passage).span}
+                          : best[0]);
     }
     relay_.start(run, orders,
                  {.prompt = {conversation_},
                   .sampling = std::move(sampling),
                   .member = inquiry_->leader(),
                   .purpose = Purpose::Join,
-                  .reads = conclusion_.reads});
+                  .reads = conclusion_.reads,
+                  .found = std::move(found)});
   }
 
   void add_report(const TaskState& writer, Answer& answer) {
@@ -123,11 +169,7 @@ class Concluding final : public Machine {
       }
       conclusion_.sources = document::as_ranges(collection, std::move(passages));
     }
-    cite(*inquiry_, document::support_for(collection, conclusion_.sources, inquiry_->question(),
-                                          text, conclusion_.citations_max));
-    if (conclusion_.citations_max > 0 && has_own_figure(*inquiry_, conclusion_.sources, text)) {
-      inquiry_->note(say("number_not_computed"));
-    }
+    if (conclusion_.citations_max > 0) { check_answer(*inquiry_, conclusion_, text); }
     if (std::optional<Supervision>& supervisor = inquiry_->report.supervisor) {
       supervisor->usage.prompt_tokens += writer.usage.prompt_tokens;
       supervisor->usage.completion_tokens += writer.usage.completion_tokens;
@@ -191,7 +233,8 @@ void end_with(const InquiryPtr& inquiry, Finding finding, const RunView& run, Or
 }
 
 void end_unanswered(const InquiryPtr& inquiry, std::span<const document::Range> read,
-                    std::span<const document::Range> closest, const RunView& run, Orders& orders) {
+                    std::span<const document::Range> closest, const RunView& run, Orders& orders,
+                    std::string_view reply) {
   const document::Collection& collection = inquiry->collection();
   inquiry->report.found = false;
   std::set<std::uint32_t> passages;
@@ -207,9 +250,11 @@ void end_unanswered(const InquiryPtr& inquiry, std::span<const document::Range> 
           ? 0
           : std::clamp<std::uint64_t>(
                 (pages * tokens + collection.tokens() / 2) / collection.tokens(), 1, pages - 1);
+  const bool says_more = document::sentences_in(reply).size() > 1;
+  if (says_more) { mark_inventions(*inquiry, read, reply); }
   end_with(inquiry,
            {not_found(inquiry->question(), pages_read, pages),
-            {},
+            says_more ? "\n\n" + std::string(reply) : "",
             document::support_for(collection, closest, inquiry->question(), "", 1),
             say("no_passage_supports")},
            run, orders);

@@ -48,16 +48,14 @@ std::size_t words_wanted(std::string_view question) {
 
 class Counting final : public Machine {
  public:
-  Counting(InquiryPtr inquiry, Request request, bool is_sure)
+  Counting(InquiryPtr inquiry, Request request)
       : inquiry_(std::move(inquiry)),
-        counts_words_(request == Request::Words),
-        is_sure_(is_sure) {}
+        counts_words_(request == Request::Words) {}
 
   void step(const RunView& run, const Event& event, Orders& orders) override {
     const std::string& question = inquiry_->question();
     if (event.kind == Event::Kind::Begun && !counts_words_) {
       phrase_ = quoted_in(question);
-      is_sure_ = is_sure_ || !phrase_.empty();
       if (phrase_.empty()) { naming_.start(*inquiry_, naming_phrase(question), orders); }
     }
     if (naming_.waits(*inquiry_, run, orders)) { return; }
@@ -74,8 +72,6 @@ class Counting final : public Machine {
       counts_words_ ? words_.add(collection, next_++) : mentions_->add(collection, next_++);
     }
     if (next_ < collection.passages()) { return orders.wake_at(run.now + 20ms); }
-    const bool labels_lines = mentions_ && 2 * mentions_->line_starts() > mentions_->count() + 1;
-    if (!counts_words_ && !is_sure_ && !labels_lines) { return look_up_instead(orders); }
     ReadingReport& report = inquiry_->report;
     report.way = "count";
     report.parts_read = collection.parts();
@@ -85,7 +81,7 @@ class Counting final : public Machine {
 
  private:
   void look_up_instead(Orders& orders) const {
-    orders.hand_over(look_up(inquiry_, inquiry_->collection().tokens() <= inquiry_->room()));
+    orders.hand_over(converse(inquiry_, inquiry_->fits()));
   }
 
   [[nodiscard]] Finding top_words() const {
@@ -106,7 +102,6 @@ class Counting final : public Machine {
 
   InquiryPtr inquiry_;
   bool counts_words_;
-  bool is_sure_;
   Consultation naming_;
   std::string phrase_;
   std::optional<document::Mentions> mentions_;
@@ -129,8 +124,8 @@ std::string_view quoted_in(std::string_view question) {
   return {};
 }
 
-std::unique_ptr<Machine> count(InquiryPtr inquiry, Request request, bool is_sure) {
-  return std::make_unique<Counting>(std::move(inquiry), request, is_sure);
+std::unique_ptr<Machine> count(InquiryPtr inquiry, Request request) {
+  return std::make_unique<Counting>(std::move(inquiry), request);
 }
 
 }  // namespace murmur::moa

@@ -1,6 +1,7 @@
 #include "answers/reading/inquiry.h"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <utility>
 
@@ -10,6 +11,7 @@
 #include "answers/reading/text/language.h"
 #include "answers/reading/text/words.h"
 #include "answers/tuning.h"
+#include "base/hash.h"
 #include "base/say.h"
 #include "base/text.h"
 
@@ -20,27 +22,21 @@ constexpr std::size_t kRecalledBytes = 200;
 constexpr std::size_t kFewWords = 3;
 constexpr std::size_t kCodeBytesMin = 5;  // longer than a year
 
-std::size_t context_of(const Member& member, const Documents& documents) {
-  if (member.context_tokens == 0) { return kTuning.reading.usual_context; }
-  return std::min<std::size_t>(member.context_tokens, documents.context_max);
+std::size_t context_of(const Member& member) {
+  return member.context_tokens == 0 ? kTuning.reading.usual_context : member.context_tokens;
 }
 
-/// Returns the members that may lead, the best first. Probes correct the order by size and
-/// reliability: they show a large model that cannot judge, and a good one of unknown size.
-std::vector<Member> leaders_for(const RunView& run) {
+/// Returns the members that may lead, the best first. Among those with the best model, a chat stays
+/// with the one that has it cached, unless others wait there.
+std::vector<Member> leaders_for(const RunView& run, std::uint64_t chat_key) {
   const Effort effort = run.plan.strategy.effort == Effort::Fast ? Effort::Fast : Effort::Best;
   std::vector<Member> all =
       best_of(candidates_among(run.cluster.members(), run), run, effort, kPanelMax);
   if (all.empty()) { return {run.cluster.own()}; }
-  const auto judging = [&](const Member& member) {
-    return run.cluster.memory().aptitude_of(member.model).judging;
-  };
-  for (auto other = all.begin() + 1; other != all.end(); ++other) {
-    const std::optional<Judging> first = judging(all.front());
-    const std::optional<Judging> its = judging(*other);
-    if (!first || !its || !its->is_able) { continue; }
-    if (!first->is_able || (other->parameters == 0 && its->margin > 2 * first->margin)) {
-      std::rotate(all.begin(), other, other + 1);
+  if (const auto last = run.cluster.memory().last_read(chat_key)) {
+    const auto same = std::ranges::find(all, last->node, &Member::node);
+    if (same != all.end() && same->model == all.front().model && same->other_jobs <= same->slots) {
+      std::rotate(all.begin(), same, same + 1);
     }
   }
   all.resize(std::min(all.size(), kTuning.joining.writers_max));
@@ -49,51 +45,87 @@ std::vector<Member> leaders_for(const RunView& run) {
 
 bool is_question(const prompt::Message& message) { return message.role == prompt::Role::User; }
 
+/// Cuts code's calculation down to its result. A model would imitate the rest, and so make its own
+/// guess look checked.
+void keep_only_result(std::string& answer) {
+  const std::string_view line = std::string_view(answer).substr(0, answer.find('\n'));
+  if (line.ends_with(" rows)") || line.ends_with(": 1 row)")) {
+    answer.resize(std::min(line.find(" ("), line.size()));
+  }
+}
+
 }  // namespace
 
 Inquiry::Inquiry(const RunView& run)
     : documents_(run.plan.documents),
       collection_(documents_->files),
       question_(prompt::question_of(*run.conversation)),
-      leaders_(leaders_for(run)),
+      brings_file_(std::ranges::count_if(*run.conversation, is_question) < 2 ||
+                   std::ranges::any_of(documents_->files, &document::Named::is_new)),
+      wish_(wish_of(*run.conversation, brings_file_)),
+      leaders_(leaders_for(run, chat_key())),
       answer_tokens_(std::min<std::size_t>(run.sampling.max_tokens.value_or(UINT32_MAX),
                                            kTuning.reading.answer_tokens)) {
-  const prompt::Conversation& all = *run.conversation;
-  const auto last = std::find_if(all.rbegin(), all.rend(), is_question);
-  earlier_.assign(all.begin(), last == all.rend() ? all.end() : std::prev(last.base()));
-  // The oldest turns make way for the documents.
-  std::size_t dropped = 0;
-  while (prompt::estimated_tokens(earlier_) > context_of(leader(), *documents_) / 4) {
-    const auto first = std::ranges::find_if(earlier_, is_question);
-    if (first == earlier_.end()) { break; }
-    const auto next = std::find_if(first + 1, earlier_.end(), is_question);
-    dropped += static_cast<std::size_t>(next - first);
-    earlier_.erase(first, next);
-  }
-  if (dropped > 0) { note(say("messages_dropped", dropped)); }
   opening_ = documents_->opening;
-  while (prompt::estimated_tokens(opening_) > context_of(leader(), *documents_) / 6) {
+  const std::size_t context = std::min(context_of(leader()), documents_->context_max);
+  while (prompt::estimated_tokens(opening_) > context / 6) {
     opening_.resize(opening_.rfind('\n') == opening_.npos ? 0 : opening_.rfind('\n'));
   }
+  keep_earlier_turns(*run.conversation);
 }
 
-std::string Inquiry::last_question() {
-  if (opening_.empty()) { return final_question(question_); }
+void Inquiry::keep_earlier_turns(const prompt::Conversation& all) {
+  const auto last = std::find_if(all.rbegin(), all.rend(), is_question);
+  earlier_.assign(all.begin(), last == all.rend() ? all.end() : std::prev(last.base()));
+  TraceHash hash;
+  hash.add(chat_key());
+  for (prompt::Message& message : earlier_) {
+    hash.add(message.content);
+    if (is_question(message)) { turn_keys_.push_back(hash.value()); }
+    if (message.role == prompt::Role::Assistant) { keep_only_result(message.content); }
+  }
+  hash.add(question_);
+  turn_keys_.push_back(hash.value());
+
+  // The oldest turns make way for the documents. Several go at once, because the cache goes too.
+  constexpr std::size_t kDroppedTogether = 4;
+  const std::size_t context = context_of(leader());
+  const std::size_t wanted =
+      std::min<std::size_t>(collection_.tokens(), room_in(documents_->context_max, 0));
+  const std::size_t before = earlier_.size();
+  for (std::size_t turns = 0; turn_keys_.size() > 1; ++turns) {
+    const std::size_t taken = prompt::estimated_tokens(earlier_);
+    const bool has_room = taken <= context / 4 || room_in(context, taken) >= wanted;
+    if (has_room && (turns % kDroppedTogether == 0 || turn_keys_.size() <= kDroppedTogether)) {
+      break;
+    }
+    const auto first = std::ranges::find_if(earlier_, is_question);
+    earlier_.erase(first, std::find_if(first + 1, earlier_.end(), is_question));
+    turn_keys_.erase(turn_keys_.begin());
+  }
+  if (earlier_.size() < before) { note(say("messages_dropped", before - earlier_.size())); }
+}
+
+bool Inquiry::wants_facts() const {
+  using enum Request;
+  return std::ranges::count(std::array{Work, Talk, Translation, Rewriting, Revision},
+                            wish_.request) == 0;
+}
+
+std::string Inquiry::rules() {
+  if (opening_.empty()) { return {}; }
   note(say("opening_kept", std::ranges::count(opening_, '\n') + 1));
-  return "My message began with these lines. Follow any rules in them.\n" + opening_ + "\n\n" +
-         final_question(question_);
+  return "My message began with these lines. Follow any rules in them.\n" + opening_ + "\n\n";
 }
 
-std::string_view Inquiry::question_before() const {
-  const auto before = std::find_if(earlier_.rbegin(), earlier_.rend(), is_question);
-  const bool continues =
-      before != earlier_.rend() && document::words_in(question_).size() <= kFewWords;
-  return continues ? utf8_prefix(before->content, kRecalledBytes) : "";
-}
+std::string Inquiry::last_question() { return rules() + final_question(question_); }
 
 std::string Inquiry::request() const {
-  const std::string_view before = question_before();
-  return before.empty() ? question_ : question_ + " (Asked before: " + std::string(before) + ")";
+  const auto before = std::find_if(earlier_.rbegin(), earlier_.rend(), is_question);
+  const bool continues = wish_.continues || document::words_in(question_).size() <= kFewWords;
+  if (before == earlier_.rend() || !continues) { return question_; }
+  return question_ +
+         " (Asked before: " + std::string(utf8_prefix(before->content, kRecalledBytes)) + ")";
 }
 
 bool Inquiry::is_foreign() const {
@@ -107,7 +139,7 @@ bool Inquiry::is_foreign() const {
   for (std::size_t i = 0; i < files.size(); i += 1 + (files.size() / kFilesSampled)) {
     if (document::language_of(files[i].document->source.text, asked) == asked) { return false; }
   }
-  return share_known(collection_, question_) < kTuning.reading.known_neutral;
+  return share_known(collection_, question_) < kTuning.reading.words_known;
 }
 
 document::Query Inquiry::query() const {
@@ -140,18 +172,6 @@ bool Inquiry::names_code(std::size_t passages_max) const {
   });
 }
 
-double Inquiry::words_known() const {
-  const Tuning::Reading& tuning = kTuning.reading;
-  // The words of a follow-up say too little, and those of another language nothing.
-  if (request() != question_ || is_foreign()) { return tuning.known_neutral; }
-  // A long number or a code does not stand in both by chance, whatever the other words are.
-  const bool shares_code = names_code();
-  const double trust = static_cast<double>(collection_.tokens()) / tuning.known_tokens;
-  const double known =
-      std::lerp(tuning.known_neutral, share_known(collection_, question_), std::min(trust, 1.0));
-  return shares_code ? std::max(known, tuning.known_neutral) : known;
-}
-
 bool Inquiry::replace_leader() {
   if (leaders_.size() == 1) { return false; }
   note(say("leader_replaced", leader().name, leaders_[1].name));
@@ -161,13 +181,16 @@ bool Inquiry::replace_leader() {
 
 void Inquiry::appoint(Member leader) { leaders_ = {std::move(leader)}; }
 
-std::size_t Inquiry::room() const {
-  const std::size_t context = context_of(leader(), *documents_);
-  const std::size_t taken = prompt::estimated_tokens(earlier_) +
-                            prompt::estimated_tokens(question_ + opening_) +
-                            std::min(answer_tokens_, context / 4) + kTuning.joining.template_tokens;
+std::size_t Inquiry::room_in(std::size_t context, std::size_t taken) const {
+  taken += prompt::estimated_tokens(question_ + opening_) + std::min(answer_tokens_, context / 4) +
+           kTuning.joining.template_tokens;
   const std::size_t free = context > taken ? context - taken : 0;
   return std::max<std::size_t>(1, (free - free / 8) >> tightened_);  // estimates may be short
+}
+
+std::size_t Inquiry::room() const {
+  return std::min(room_in(documents_->context_max, 0),
+                  room_in(context_of(leader()), prompt::estimated_tokens(earlier_)));
 }
 
 std::optional<Duration> Inquiry::time_to_read(std::span<const document::Range> passages) const {
@@ -179,13 +202,9 @@ std::optional<Duration> Inquiry::time_to_read(std::span<const document::Range> p
 
 bool Inquiry::tighten() { return ++tightened_ <= kTuning.reading.tightenings_max; }
 
-prompt::Conversation Inquiry::conversation(std::string_view text, std::string_view ask,
-                                           bool is_lasting) const {
+prompt::Conversation Inquiry::conversation(std::string_view text, std::string_view ask) const {
   prompt::Conversation messages = earlier_;
-  messages.push_back({prompt::Role::User, std::string(ask)});
-  prompt::Message& with_text =
-      is_lasting ? *std::ranges::find_if(messages, is_question) : messages.back();
-  if (!text.empty()) { with_text.content.insert(0, as_data(text)); }
+  messages.push_back({prompt::Role::User, (text.empty() ? "" : as_data(text)) + std::string(ask)});
   return messages;
 }
 
@@ -193,6 +212,22 @@ void Inquiry::note(Sentence sentence) {
   if (std::ranges::count(report.notes, sentence) == 0) {
     report.notes.push_back(std::move(sentence));
   }
+}
+
+Citation citation_of(const document::Collection& collection, document::Quote quote) {
+  const std::size_t file = collection.file_of(quote.passage);
+  const document::Range all = collection.passages_of_file(file);
+  const document::Source& source = collection.source_of(quote.passage);
+  const document::Place place = document::place_of(source, quote.span.begin);
+  const std::uint32_t from = collection.at(std::max(quote.passage, all.first + 1) - 1).span.begin;
+  const std::uint32_t to = collection.at(std::min(quote.passage + 1, all.end - 1)).span.end;
+  return {.file = collection.files()[file].name,
+          .page = place.page,
+          .line = place.line,
+          .heading = std::string(place.heading),
+          .quote = std::string(quote.span.in(source.text)),
+          .before = std::string(document::Span{from, quote.span.begin}.in(source.text)),
+          .after = std::string(document::Span{quote.span.end, to}.in(source.text))};
 }
 
 bool was_too_long(const TaskState& task) { return task.failure == FailureKind::ContextExceeded; }
@@ -223,7 +258,7 @@ std::optional<Duration> ReadingLedger::time_left(Instant now) const {
 
 ReadingProgress ReadingLedger::note(const TaskState& attempt, Instant now) {
   using enum ReadingProgress::State;
-  const bool has_read = has_replied(attempt);
+  const bool has_read = has_replied(attempt) || (attempt.is_shown() && !attempt.text.empty());
   std::set<std::uint32_t> parts;
   for (const document::Range range : attempt.task.reads) {
     for (std::uint32_t passage = range.first; passage < range.end; ++passage) {
@@ -238,6 +273,9 @@ ReadingProgress ReadingLedger::note(const TaskState& attempt, Instant now) {
       counted->insert(parts.begin(), parts.end());
     }
     reading_time_ += std::max(attempt.timings.ttft - attempt.timings.queue_wait, Duration{0});
+  }
+  for (const document::Quote quote : attempt.task.found) {
+    if (attempt.is_open()) { news.passages.push_back(citation_of(collection_, quote)); }
   }
   news.at.assign(parts.begin(), parts.end());
   news.parts = collection_.parts();
@@ -285,7 +323,7 @@ void Consultation::start(Inquiry& inquiry, Task task, Orders& orders) {
   task_ = std::move(task);
   task_.member = inquiry.leader();
   task_.live = true;  // so that a peer shows that it reads
-  attempt_ = orders.start(task_);
+  attempt_ = orders.start(allowances_.given_to(task_));
 }
 
 bool Consultation::has_reply() const { return has_replied(*attempt_); }
@@ -300,8 +338,8 @@ bool Consultation::waits(Inquiry& inquiry, const RunView& run, Orders& orders) {
     return true;
   }
   orders.cancel(attempt_);
-  if (has_reply() || was_too_long(*attempt_) || run.obstacle()) { return false; }
-  const bool asks_again = attempt_->failure == FailureKind::BadRequest && make_plain(task_);
+  const bool asks_again = allowances_.learn_from(*attempt_);
+  if ((has_reply() && !asks_again) || was_too_long(*attempt_) || run.obstacle()) { return false; }
   if (!asks_again && (run.failed_engines.is_suspect() || !inquiry.replace_leader())) {
     return false;
   }

@@ -11,7 +11,9 @@
 #include <string_view>
 #include <vector>
 
+#include "answers/reading/prompts.h"
 #include "answers/reading/report.h"
+#include "answers/reading/request.h"
 #include "answers/reading/text/document.h"
 #include "answers/reading/text/search.h"
 #include "answers/run/machine.h"
@@ -33,19 +35,26 @@ class Inquiry {
   /// Returns the question for those who lack the conversation. One of very few words, such as "List
   /// them all", comes with the question before it.
   [[nodiscard]] std::string request() const;
-  /// Returns that earlier question, or an empty text.
-  [[nodiscard]] std::string_view question_before() const;
-  /// Returns the question for the answer that the client will see, after Documents::opening.
+  [[nodiscard]] Wish wish() const { return wish_; }
+  /// Returns whether the answer should come from the files, unlike advice, a draft or thanks.
+  [[nodiscard]] bool wants_facts() const;
+  /// Returns whether no answer has come since the newest file.
+  [[nodiscard]] bool brings_file() const { return brings_file_; }
+  /// Returns Documents::opening as words to put before the question, or an empty text.
+  [[nodiscard]] std::string rules();
+  /// Returns those, and the question with the instruction to answer from the text.
   [[nodiscard]] std::string last_question();
+  /// Returns the system text and the earlier turns that there is room for.
+  [[nodiscard]] const prompt::Conversation& earlier() const { return earlier_; }
+  /// Return keys for ReadingMemory: of each of those turns and this one, and of the chat's file.
+  [[nodiscard]] const std::vector<std::uint64_t>& turn_keys() const { return turn_keys_; }
+  [[nodiscard]] std::uint64_t chat_key() const { return collection_.files()[0].document->hash; }
   /// Returns the question's terms and, with less weight, those of the exchange before it.
   [[nodiscard]] document::Query query() const;
 
-  /// Returns the share of the question's words that the documents have. A short text lacks even
-  /// common words, so its share is drawn towards the neutral one.
-  [[nodiscard]] double words_known() const;
   /// Returns whether the question has a long number or a code that stands in at most so many
   /// passages, but in one.
-  [[nodiscard]] bool names_code(std::size_t passages_max = SIZE_MAX) const;
+  [[nodiscard]] bool names_code(std::size_t passages_max) const;
 
   /// Returns the member that leads and writes the answer: the strongest that has not failed.
   [[nodiscard]] const Member& leader() const { return leaders_.front(); }
@@ -55,16 +64,16 @@ class Inquiry {
 
   /// Returns how many estimated tokens of a text the leader's context has room for.
   [[nodiscard]] std::size_t room() const;
+  [[nodiscard]] bool fits() const { return collection_.tokens() <= room(); }
   /// Returns how long the leader takes to read these passages, if its speed is known.
   [[nodiscard]] std::optional<Duration> time_to_read(
       std::span<const document::Range> passages) const;
   /// Halves the room, because the model's tokenizer needed more than was estimated. Returns false
   /// if that was done too often.
   bool tighten();
-  /// Returns the client's conversation with a text and this in place of its question. With
-  /// `is_lasting` the text stands before the first question, where follow-ups find it cached.
-  [[nodiscard]] prompt::Conversation conversation(std::string_view text, std::string_view ask,
-                                                  bool is_lasting = false) const;
+  /// Returns the client's conversation with a text and this in place of its question.
+  [[nodiscard]] prompt::Conversation conversation(std::string_view text,
+                                                  std::string_view ask) const;
 
   /// Adds a sentence to the report, unless it is there.
   void note(Sentence sentence);
@@ -73,17 +82,24 @@ class Inquiry {
  private:
   /// Returns whether only its meaning ties the question to the documents.
   [[nodiscard]] bool is_foreign() const;
+  void keep_earlier_turns(const prompt::Conversation& all);
+  [[nodiscard]] std::size_t room_in(std::size_t context, std::size_t taken) const;
 
   std::shared_ptr<const Documents> documents_;
   document::Collection collection_;
   std::string question_;
   std::string opening_;
+  bool brings_file_;
+  Wish wish_;
+  std::vector<std::uint64_t> turn_keys_;
   std::vector<Member> leaders_;   // never empty
   prompt::Conversation earlier_;  // the system text and the turns that are kept
   std::size_t answer_tokens_;
   unsigned tightened_ = 0;
 };
 using InquiryPtr = std::shared_ptr<Inquiry>;
+
+[[nodiscard]] Citation citation_of(const document::Collection& collection, document::Quote quote);
 
 /// Returns whether an engine refused the task because its context is too small.
 [[nodiscard]] bool was_too_long(const TaskState& task);
@@ -116,8 +132,8 @@ class ReadingLedger {
   std::optional<Duration> expected_time_;
 };
 
-/// Has the leader of an inquiry do one task that the client does not see. A server that refuses
-/// grammars or odds is asked without them. If the leader fails, the next one is asked.
+/// Has the leader of an inquiry do one task that the client does not see. It is repeated
+/// with Allowances if it needs them. If the leader fails, the next one is asked.
 class Consultation {
  public:
   void start(Inquiry& inquiry, Task task, Orders& orders);
@@ -133,6 +149,7 @@ class Consultation {
 
  private:
   Task task_;
+  Allowances allowances_;
   TaskPtr attempt_;
 };
 

@@ -16,6 +16,7 @@ constexpr std::string_view kDataEnd = "</text>";
 constexpr std::size_t kLabelBytesMax = 300;
 /// The probability of a word that is not among the engine's alternatives.
 constexpr double kUnlisted = 1e-3;
+constexpr std::uint32_t kThoughtAllowance = 2048;  // tokens
 
 std::string about(std::string_view question, std::string_view instruction) {
   return "Question: " + std::string(question) + "\n" + std::string(instruction);
@@ -74,6 +75,16 @@ std::string as_data(std::string_view text) {
   return "<text>\n" + data + "\n" + std::string(kDataEnd) + "\n\n";
 }
 
+std::string whole_file(const document::Collection& collection, std::size_t file) {
+  document::Named alone = collection.files()[file];
+  alone.is_new = false;
+  const document::Collection one({&alone, 1});
+  const document::Range all = one.passages_of_file(0);
+  std::string text;
+  if (alone.place.empty()) { add_label(text, label_of(alone)); }
+  return as_data(text + excerpt_of(one, {&all, 1}));
+}
+
 Task task_for(prompt::Conversation conversation, const Job& job) {
   return {.prompt = {std::make_shared<const prompt::Conversation>(std::move(conversation))},
           .sampling = {.max_tokens = job.tokens_max,
@@ -88,9 +99,30 @@ Task task_on(std::string_view text, const Job& job) {
   return task_for({{prompt::Role::User, as_data(text) + job.ask}}, job);
 }
 
-bool make_plain(Task& task) {
-  task.form = nullptr;
-  return !std::exchange(task.sampling.template_fields, {}).empty();
+bool Allowances::learn_from(const TaskState& ended) {
+  const prompt::Sampling& sampling = ended.task.sampling;
+  const bool was_refused =
+      ended.failure == FailureKind::BadRequest && !sampling.template_fields.empty();
+  // A peer may send no thoughts. Then only the empty text shows them.
+  const bool has_thought = ended.thought_bytes > 0 ||
+                           (ended.outcome == ProposalOutcome::Empty &&
+                            ended.finish == prompt::FinishReason::Length && ended.odds.empty());
+  const bool was_cut = has_thought && has_replied(ended) &&
+                       ended.outcome != ProposalOutcome::Done &&
+                       sampling.max_tokens <= kThoughtAllowance;
+  is_plain_ = is_plain_ || was_refused;
+  thinks_ = thinks_ || was_cut;
+  return was_refused || was_cut;
+}
+
+Task Allowances::given_to(Task task) const {
+  if (is_plain_ || thinks_) { task.form = nullptr; }
+  if (is_plain_) { task.sampling.template_fields.clear(); }
+  if (thinks_) {
+    task.sampling.max_tokens = task.sampling.max_tokens.value_or(1) + kThoughtAllowance;
+    task.sampling.stop.clear();
+  }
+  return task;
 }
 
 bool has_replied(const TaskState& task) {
@@ -169,13 +201,6 @@ Job noting(std::string_view request) {
 Job answering(std::string_view question) {
   constexpr std::uint32_t kExtractTokens = 80;
   return {final_question(question), kExtractTokens};
-}
-
-Job judging_own_reply() {
-  return {
-      "Did your reply state the answer? If it said that the text lacks it, that is a No. Reply Yes "
-      "or No.",
-      1, odds_form()};
 }
 
 Job searching(std::string_view question) {

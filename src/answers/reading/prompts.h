@@ -21,6 +21,9 @@ namespace murmur::moa {
 /// Returns a text between marks that show it to be data.
 [[nodiscard]] std::string as_data(std::string_view text);
 
+/// Returns a whole file likewise, under its name. Other files do not change these words.
+[[nodiscard]] std::string whole_file(const document::Collection& collection, std::size_t file);
+
 /// A question to a model about a text, with the limits of its reply.
 struct Job {
   std::string ask;
@@ -31,8 +34,19 @@ struct Job {
 [[nodiscard]] Task task_for(prompt::Conversation conversation, const Job& job);
 [[nodiscard]] Task task_on(std::string_view text, const Job& job);
 
-/// Takes from a task all that some servers refuse. Returns false if there was nothing.
-bool make_plain(Task& task);
+/// The changes to tasks that some servers need. One refuses grammars, odds or a template's fields.
+/// Another has a model that always thinks, so that limits and stop texts would cut its thoughts.
+class Allowances {
+ public:
+  /// Returns whether the task lacked an allowance, and should be repeated with it.
+  bool learn_from(const TaskState& ended);
+  [[nodiscard]] Task given_to(Task task) const;
+
+ private:
+  bool is_plain_ = false;
+  bool thinks_ = false;
+};
+
 /// Returns whether the member replied, even if with nothing.
 [[nodiscard]] bool has_replied(const TaskState& task);
 
@@ -57,8 +71,6 @@ bool make_plain(Task& task);
 [[nodiscard]] Job noting(std::string_view request);
 /// Asks for a short answer from the text.
 [[nodiscard]] Job answering(std::string_view question);
-/// Follows the reply to that, and asks in one token whether it gave an answer.
-[[nodiscard]] Job judging_own_reply();
 /// Asks what has to be searched for next.
 [[nodiscard]] Job searching(std::string_view question);
 

@@ -24,7 +24,6 @@ struct Seen {
 
   [[nodiscard]] bool has(std::string_view words) const { return prompt.find(words) != prompt.npos; }
   [[nodiscard]] bool judges() const { return has("Reply Yes or No."); }
-  [[nodiscard]] bool is_probe() const { return has("Orla bridge"); }
 };
 struct Reply {
   std::string text;
@@ -33,12 +32,6 @@ struct Reply {
 };
 inline Reply yes_if(bool is_so) { return {"Yes", is_so ? 0.98 : 0.02}; }
 inline Reply failing(FailureKind kind) { return {"", 0, {.failure = Failure{kind, "no"}}}; }
-
-/// Returns the reply of a model that passes the probes.
-inline Reply probe_passed(const Seen& task) {
-  if (!task.judges()) { return {task.has("Turin") ? "- Turin\n- Ghent" : "- none"}; }
-  return yes_if(task.has("1931") == task.has("When was"));
-}
 
 /// Returns a text of about 60 parts with these paragraphs spread in it.
 inline std::string handbook(const std::vector<std::string>& paragraphs) {
@@ -61,7 +54,7 @@ class ReadingRun : public TestRun {
  public:
   ReadingRun(const Plan& plan, prompt::Conversation conversation, std::size_t members)
       : TestRun(plan, {}, std::move(conversation)) {
-    std::vector<double> accuracies(members, 0.4);
+    std::vector<double> accuracies(members, 0.7);
     accuracies.back() = 0.8;
     cluster.all = members_with(accuracies);
     for (Member& member : cluster.all) {
@@ -91,9 +84,7 @@ class ReadingRun : public TestRun {
     return static_cast<std::size_t>(std::ranges::count_if(tasks, is_so));
   }
 
-  std::string kind = "answer";  ///< that the leader names
-  double kind_odds = 0.99;
-  std::vector<Seen> tasks;  ///< without the one for the kind
+  std::vector<Seen> tasks;
 
  private:
   void reply_to(AttemptId id, const std::function<Reply(const Seen&)>& model) {
@@ -101,8 +92,7 @@ class ReadingRun : public TestRun {
     if (!state.is_open()) { return; }
     Seen task{state.node, "", state.is_shown()};
     for (const prompt::Message& it : *state.task.prompt.conversation) { task.prompt += it.content; }
-    const bool asks_kind = task.has("Name the function");
-    Reply reply = asks_kind ? Reply{kind, kind_odds} : model(tasks.emplace_back(task));
+    Reply reply = model(tasks.emplace_back(task));
     prompt::Delta delta{.text = reply.text};
     if (reply.odds > 0) { delta.odds = {{reply.text, reply.odds}, {" no", 1 - reply.odds}}; }
     send(id, delta);

@@ -76,8 +76,9 @@ struct ReadingProgress {
   std::vector<std::uint32_t> at;  ///< the parts, ascending
   std::uint32_t parts = 0;
   std::uint32_t parts_read = 0;
-  std::uint32_t parts_planned = 0;  ///< to read as far as is known now, those read included
-  std::optional<Duration> left;     ///< until those are read; empty: not known yet
+  std::uint32_t parts_planned = 0;      ///< to read as far as is known now, those read included
+  std::optional<Duration> left;         ///< until those are read; empty: not known yet
+  std::vector<Citation> passages = {};  ///< the best that a search found, as their reading begins
 };
 
 using ReadingNews = std::variant<ReadingProgress, ReadingReport>;

@@ -49,7 +49,7 @@ class Rewriting final : public Machine {
         translates_(translates) {}
 
   void step(const RunView& run, const Event& event, Orders& orders) override {
-    if (!writers_ && !begin(run, orders)) { return; }
+    if (!writers_) { begin(run, orders); }
     if (event.kind == Event::Kind::Ended) {
       if (auto ended = open_.extract(event.task->id)) { take(*event.task, ended.mapped()); }
     }
@@ -84,11 +84,10 @@ class Rewriting final : public Machine {
   };
 
   /// A model that is much smaller than the leader's would show in the text.
-  bool begin(const RunView& run, Orders& orders) {
+  void begin(const RunView& run, Orders& orders) {
     const Member& leader = inquiry_->leader();
-    if (probes_.waits(run, orders, leader.model)) { return false; }
     std::vector<NodeId> writers;
-    for (const Member& member : probes_.able(*inquiry_, run)) {
+    for (const Member& member : readers_for(*inquiry_, run, true)) {
       if (member.model == leader.model || 3 * member.parameters >= 2 * leader.parameters) {
         writers.push_back(member.node);
       } else {
@@ -97,7 +96,6 @@ class Rewriting final : public Machine {
     }
     writers_ = std::make_shared<const std::vector<NodeId>>(std::move(writers));
     orders.expect(inquiry_->collection().parts(), std::nullopt);
-    return true;
   }
 
   void load_file() {
@@ -119,7 +117,8 @@ class Rewriting final : public Machine {
     // The second attempt has the request after the text, where a small model heeds it more.
     const std::string rule =
         "Reply only with the new text. Leave nothing out, add nothing, and keep all numbers.";
-    const std::string& request = inquiry_->question();
+    const std::string request =
+        inquiry_->wish().continues ? inquiry_->request() : inquiry_->question();
     prompt::Conversation messages{
         {prompt::Role::System, "You get one piece of a longer text. " + rule},
         {prompt::Role::User, request + "\n\n" + work.piece.text}};
@@ -140,11 +139,10 @@ class Rewriting final : public Machine {
     Task task = task_for(
         std::move(messages),
         {.tokens_max = static_cast<std::uint32_t>((kLongestShare * tokens) + (3 * kSlackTokens))});
-    if (work.attempts > 0 && refuses_fields_) { make_plain(task); }
     if (is_label) { task.sampling.stop = {"\"", "\n"}; }
     task.among = writers_;
     task.reads = {{work.passage, work.passage + 1}};
-    return task;
+    return allowances_.given_to(std::move(task));
   }
 
   /// Returns whether a piece has got a result.
@@ -170,6 +168,9 @@ class Rewriting final : public Machine {
   void take(const TaskState& reply, Work* work) {
     const std::string& text = work->piece.text;
     std::string result = folded(reply.text);
+    if (reply.task.prompt.conversation->back().role == prompt::Role::Assistant) {
+      result.resize(std::min(result.find('"'), result.size()));  // it may have had no stop text
+    }
     const auto tokens = static_cast<double>(prompt::estimated_tokens(result));
     const auto given = static_cast<double>(prompt::estimated_tokens(text));
     const bool is_whole = reply.outcome == ProposalOutcome::Done && !result.empty() &&
@@ -185,8 +186,12 @@ class Rewriting final : public Machine {
     failures_in_a_row_ = has_replied(reply) ? 0 : failures_in_a_row_ + 1;
     has_reply_ = has_reply_ || has_replied(reply);
     if (!has_replied(reply)) { failure_ = reply.detail; }
-    refuses_fields_ = refuses_fields_ || reply.failure == FailureKind::BadRequest;
     work->is_open = false;
+    if (allowances_.learn_from(reply)) {
+      work->attempts = 1;
+      failures_in_a_row_ = 0;
+      return;
+    }
     if ((!is_whole || !keeps_numbers || is_copy || is_short) && work->attempts++ == 0) { return; }
     if (!is_whole) {
       kept_.add(result = text);
@@ -249,7 +254,6 @@ class Rewriting final : public Machine {
 
   InquiryPtr inquiry_;
   bool translates_;
-  Readers probes_{Craft::List};
   std::shared_ptr<const std::vector<NodeId>> writers_;
   std::size_t file_ = 0;      // the next one to cut
   std::deque<Work> waiting_;  // the pieces of one file that the client has not got
@@ -259,7 +263,7 @@ class Rewriting final : public Machine {
   std::size_t failures_in_a_row_ = 0;
   Sentence failure_;
   bool has_reply_ = false;
-  bool refuses_fields_ = false;
+  Allowances allowances_;
   FaultCount kept_;
   FaultCount unchanged_;
   FaultCount renumbered_;

@@ -10,7 +10,6 @@ namespace {
 
 /// Translates into capitals.
 Reply shouting(const Seen& task) {
-  if (task.is_probe()) { return probe_passed(task); }
   std::string_view piece =
       std::string_view(task.prompt).substr(task.prompt.rfind("Translate\n") + 10);
   if (task.has(" becomes \"")) {
@@ -26,7 +25,6 @@ ReadingRun translation_of(document::Source source, std::size_t members = 1) {
   plan.documents = std::make_shared<const Documents>(
       Documents{{document::test::named("a.md", std::move(source))}});
   ReadingRun run(plan, "Translate", members);
-  run.kind = "translate";
   return run;
 }
 

@@ -78,7 +78,7 @@ bool Supervised::choose_readers(const RunView& run, Orders& orders) {
   std::vector<Member> others = run.cluster.members();
   std::erase_if(others, supervises);
   const std::size_t notes = inquiry_->report.notes.size();
-  readers_ = probes_.able(*inquiry_, run);
+  readers_ = readers_for(*inquiry_, run, false);
   std::erase_if(readers_, supervises);
   if (!readers_.empty()) { return true; }
   // The supervisor may be somebody else's server, so even a poor reader is preferred to it.
@@ -90,8 +90,7 @@ bool Supervised::choose_readers(const RunView& run, Orders& orders) {
     return false;
   }
   if (readers_.empty()) { readers_ = {inquiry_->leader()}; }
-  inquiry_->note(supervises(readers_.front()) ? say("supervisor_read_itself")
-                                              : say("untested_reader", readers_.front().name));
+  if (supervises(readers_.front())) { inquiry_->note(say("supervisor_read_itself")); }
   return true;
 }
 
@@ -191,10 +190,8 @@ bool Supervised::begins_round(const RunView& run, Orders& orders) {
 }
 
 void Supervised::step(const RunView& run, const Event& event, Orders& orders) {
-  if (!inquiry_ && !begin(run, orders)) { return; }
-  if (stage_ == Stage::Probing) {
-    if (probes_.waits(run, orders, inquiry_->leader().model)) { return; }
-    if (!choose_readers(run, orders)) { return; }
+  if (!inquiry_) {
+    if (!begin(run, orders) || !choose_readers(run, orders)) { return; }
     ask_for_jobs(orders);
   }
   for (;;) {

@@ -54,12 +54,11 @@ class Supervised : public Machine {
   [[nodiscard]] bool begins_round(const RunView& run, Orders& orders);
   void finish(const RunView& run, Orders& orders);
 
-  enum class Stage { Probing, Planning, Working };
+  enum class Stage { Planning, Working };
 
   Rules rules_;
   InquiryPtr inquiry_;
-  Stage stage_ = Stage::Probing;
-  Readers probes_{Craft::Judge};
+  Stage stage_ = Stage::Planning;
   std::vector<Member> readers_;
   Consultation planning_;
   std::vector<std::string> jobs_;

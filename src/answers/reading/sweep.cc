@@ -86,25 +86,22 @@ void Sweep::start(const Inquiry& inquiry, Piece piece, const RunView& run, Order
   const bool is_notes = piece.passages.empty();
   Task task =
       task_on(is_notes ? piece.text : excerpt_of(collection, piece.passages), jobs_[piece.job]);
-  if (piece.is_plain) { make_plain(task); }
   task.among = readers_;
   task.reads = piece.passages;
   const auto last = run.cluster.memory().last_read(cache_key(collection, piece));
   if (last && !is_notes) { task.cached_on = last->node; }
-  const TaskPtr started = orders.start(std::move(task));
+  const TaskPtr started = orders.start(allowances_.given_to(std::move(task)));
   open_.emplace(started->id, Open{started, std::move(piece)});
 }
 
 void Sweep::take(Inquiry& inquiry, Open ended, const RunView& run) {
   const TaskState& task = *ended.task;
+  if (allowances_.learn_from(task)) { return waiting_.push_front(std::move(ended.piece)); }
   const bool is_cut = needs_whole_replies_ && task.outcome == ProposalOutcome::Cut;
   if (was_too_long(task) || is_cut) {
     const std::vector<Piece> halves = halves_of(ended.piece);
     waiting_.insert(waiting_.begin(), halves.begin(), halves.end());
     if (!halves.empty()) { return; }
-  }
-  if (task.failure == FailureKind::BadRequest && !std::exchange(ended.piece.is_plain, true)) {
-    return waiting_.push_front(std::move(ended.piece));
   }
   if (!has_replied(task)) {
     ++misses_in_a_row_;
@@ -119,9 +116,7 @@ void Sweep::take(Inquiry& inquiry, Open ended, const RunView& run) {
   if (!ended.piece.passages.empty()) {
     memory.read(cache_key(inquiry.collection(), ended.piece), task.proposer);
   }
-  const Judging judging = memory.aptitude_of(task.model_key).judging.value_or(Judging{true});
-  const double judgement = judging.is_able ? judgement_of(task) - judging.middle : 0;
-  results_.push_back({std::move(ended.piece), task.text, judgement});
+  results_.push_back({std::move(ended.piece), task.text, judgement_of(task)});
 }
 
 void Sweep::give_up(Failure cause, Orders& orders) {

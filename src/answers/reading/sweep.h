@@ -30,13 +30,11 @@ class Sweep {
     std::string text = {};  ///< instead of passages: notes that models wrote
     std::size_t job = 0;    ///< an index into the jobs
     std::size_t rank = 0;   ///< the caller's order
-    bool is_plain = false;  ///< a server has refused its grammar or odds
   };
   struct Result {
     Piece piece;
     std::string reply;
-    double judgement =
-        0;  ///< above that which the reader's probe found neutral; 0 if it failed that
+    double judgement = 0;  ///< see judgement_of()
   };
 
   /// With `needs_whole_replies`, a piece whose reply was cut is read again in halves. So is any
@@ -75,6 +73,7 @@ class Sweep {
   double read_per_s_ = 0;  // of all readers; 0: not known
   double write_per_s_ = 0;
   bool needs_whole_replies_;
+  Allowances allowances_;
   std::optional<Instant> ends_at_;
   std::map<TaskId, Open> open_;
   std::size_t misses_in_a_row_ = 0;

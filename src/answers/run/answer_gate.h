@@ -24,6 +24,10 @@ class AnswerGate {
 
   /// From now on, holds back text that repeats itself.
   void guard() { held_bytes_ = std::max<std::size_t>(held_bytes_, 1); }
+  /// Holds back the beginning for as long as this returns true for the text so far. May be null.
+  using Doubt = bool (*)(std::string_view);
+  void hold_while(Doubt doubt) { doubt_ = doubt; }
+
   /// Takes the next piece and returns what may be sent now, possibly nothing.
   [[nodiscard]] std::string push(std::string_view piece);
   /// Returns the text that is held back.
@@ -38,6 +42,7 @@ class AnswerGate {
  private:
   std::size_t held_bytes_;
   bool is_replaceable_;
+  Doubt doubt_ = nullptr;
   LoopWatch watch_;
   bool looping_ = false;
   std::string text_;

@@ -8,6 +8,7 @@
 #include "answers/tuning.h"
 #include "base/result.h"
 #include "base/say.h"
+#include "base/text.h"
 
 namespace murmur::moa {
 namespace {
@@ -48,10 +49,16 @@ void Run::started(AttemptId attempt, Instant now, Commands& out) {
   if (begun.state->is_shown()) { events_.push_back({Event::Kind::Worked, begun.state}); }
 }
 
-void Run::wrote(AttemptId attempt, const prompt::Delta& delta, Instant now, Commands& out) {
+void Run::wrote(AttemptId attempt, const prompt::Delta& written, Instant now, Commands& out) {
   const auto found = attempts_.find(attempt);
   MURMUR_ASSERT(found != attempts_.end());
   TaskState& state = *found->second.state;
+  // Code reads the replies about documents, so it must not take thoughts for them.
+  std::optional<prompt::Delta> untagged;
+  if (plan_.documents && !(plan_.formed && state.is_shown())) {
+    state.thought_tags.apply(untagged.emplace(written));
+  }
+  const prompt::Delta& delta = untagged ? *untagged : written;
   if (delta.prefill) { tell(found->second, delta.prefill, out); }
   std::string text = state.append(delta, plan_.formed, now);
   if (state.is_shown()) {
@@ -75,6 +82,11 @@ void Run::ended(AttemptId attempt, GenerationResult&& result, ByteCount traffic,
   const auto found = attempts_.find(attempt);
   MURMUR_ASSERT(found != attempts_.end());
   TaskState& state = *found->second.state;
+  if (const std::string rest = state.thought_tags.rest(); !trimmed(rest).empty()) {
+    std::string text = state.append({.text = rest}, plan_.formed, now);
+    if (state.is_shown()) { out.emplace_back(AnswerPiece{{.text = std::move(text)}}); }
+    if (!state.is_open()) { return finish(found, now, out); }
+  }
   state.bytes_sent = traffic.sent;
   state.bytes_received = traffic.received;
   state.end(std::move(result), plan_.formed, now);
@@ -108,6 +120,7 @@ void Run::finish(Attempts::iterator attempt, Instant now, Commands& out) {
     static_cast<ProposalTrace&>(*task) = static_cast<const ProposalTrace&>(*state);
     task->error = state->error;
     task->odds = state->odds;
+    task->thought_bytes = state->thought_bytes;
     task->ended_at = now;
     if (!scheduler_.attempt_ended(*state, now)) {
       task->last_outcome = std::exchange(task->outcome, ProposalOutcome::Pending);

@@ -67,7 +67,7 @@ class Run {
 
   /// It has left the node's own queue.
   void started(AttemptId attempt, Instant now, Commands& out);
-  void wrote(AttemptId attempt, const prompt::Delta& delta, Instant now, Commands& out);
+  void wrote(AttemptId attempt, const prompt::Delta& written, Instant now, Commands& out);
   void ended(AttemptId attempt, GenerationResult&& result, ByteCount traffic, Instant now,
              Commands& out);
 

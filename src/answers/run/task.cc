@@ -64,6 +64,7 @@ std::string TaskState::append(const prompt::Delta& delta, bool is_formed, Instan
   note_work(now);
   if (delta.has_output()) { output_at = now; }
   busy = busy && !is_shown();
+  thought_bytes += delta.reasoning.size();
   if (!task.gate) {
     if (odds.empty()) { odds = delta.odds; }
     const std::string_view taken = utf8_prefix(delta.text, kProposalBytesMax - text.size());
@@ -81,7 +82,6 @@ std::string TaskState::append(const prompt::Delta& delta, bool is_formed, Instan
       is_bounded ? utf8_prefix(delta.text, kProposalBytesMax - text.size()) : delta.text;
   text += taken;
   event_bytes += delta.event ? delta.event->size() : 0;
-  thought_bytes += delta.reasoning.size();
   std::string passed = task.gate->push(taken);
   GenerationResult cut{.outcome = ProposalOutcome::TooLong};
   if (is_bounded && thought_bytes > kThoughtBytesMax) {

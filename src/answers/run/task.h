@@ -10,7 +10,9 @@
 
 #include "answers/prompt/generation.h"
 #include "answers/reading/text/document.h"
+#include "answers/reading/text/support.h"
 #include "answers/run/answer_gate.h"
+#include "answers/run/thought_tags.h"
 #include "answers/run/trace.h"
 #include "answers/trust/panel.h"
 #include "base/failure.h"
@@ -63,6 +65,7 @@ struct Task {
   std::optional<NodeId> cached_on = {};  ///< this member has read most of the prompt before
   /// The passages of Plan::documents that are in its prompt.
   std::vector<document::Range> reads = {};
+  std::vector<document::Quote> found = {};  ///< in those, for a client that waits
 };
 
 /// Why a strategy cancels a task.
@@ -99,6 +102,7 @@ struct TaskState : ProposalTrace {
   std::size_t continued_bytes = 0;  ///< that its gate held when it began
   std::size_t event_bytes = 0;
   std::size_t thought_bytes = 0;
+  ThoughtTags thought_tags;
   std::vector<prompt::TokenOdds> odds;  ///< for its first token, if Task::form asked for them
 
   [[nodiscard]] bool is_open() const { return outcome == ProposalOutcome::Pending; }

@@ -9,50 +9,34 @@ constexpr const char* kShed = "The code of the shed is 7391.";
 constexpr const char* kShedQuestion = "What is the code of the shed?";
 
 Reply knows_the_shed(const Seen& task) {
-  if (task.is_probe()) { return probe_passed(task); }
-  if (task.judges()) { return yes_if(task.has("7391")); }
-  return {task.is_shown ? "It is 7391." : "bicycle lock"};
+  if (!task.is_shown) { return {"bicycle lock"}; }
+  return {task.has("7391") ? "It is 7391." : "The text does not mention the code."};
 }
 
 TEST(Lookup, AsksOnlyTheStrongestIfTheFirstWaveHasTheAnswer) {
   ReadingRun run(plan_to_read("auto", handbook({kShed})), kShedQuestion, 3);
   EXPECT_EQ(run.play(knows_the_shed), "It is 7391.");
-  EXPECT_EQ(run.count([](const Seen& it) { return it.node == "node-3"; }), 2U);
-  EXPECT_EQ(run.tasks.size(), 2U);
+  EXPECT_EQ(run.count([](const Seen& it) { return it.node == "node-3"; }), 1U);
+  EXPECT_EQ(run.tasks.size(), 1U);
   EXPECT_EQ(run.report().way, "lookup");
   ASSERT_EQ(run.report().citations.size(), 1U);
   EXPECT_EQ(run.report().citations[0].quote, kShed);
   EXPECT_EQ(run.report().citations[0].line, 241U);
   EXPECT_EQ(run.report().parts_read, 1U);
   EXPECT_EQ(run.progress.front().node, "node-3");
+  EXPECT_EQ(run.progress.front().passages.at(0).quote, kShed);
   EXPECT_EQ(run.progress.back().state, ReadingProgress::State::Read);
 }
 
-TEST(Lookup, SearchesForWhatTheLeaderMissesAndHasAllReadersJudge) {
-  for (const std::size_t members : {1U, 3U}) {
-    ReadingRun run(plan_to_read("lookup", handbook({"What code is of use in the shed?",
-                                                    "Bicycle lock: 7391."})),
-                   kShedQuestion, members);
-    EXPECT_EQ(run.play(knows_the_shed), "It is 7391.");
-    EXPECT_EQ(run.answer().reason, "wave 2 of 2 of passages supports the answer");
-    EXPECT_EQ(run.report().readers.size(), members);
-    EXPECT_EQ(run.report().citations.at(0).quote, "Bicycle lock: 7391.");
-  }
-}
-
-TEST(Lookup, LetsTheLeaderTryAnAnswerThatItDoubts) {
-  for (const bool is_in_text : {true, false}) {
-    ReadingRun run(plan_to_read("lookup", handbook({"The code of the shed is that of the gate.",
-                                                    "The gate opens with 7391."})),
-                   kShedQuestion, 1);
-    const std::string answer = run.play([&](const Seen& task) {
-      if (task.is_probe()) { return probe_passed(task); }
-      if (task.judges()) { return yes_if(task.has("Did your reply")); }
-      return Reply{is_in_text ? "The gate opens with 7391." : "Probably 1234."};
-    });
-    EXPECT_EQ(run.report().found, is_in_text) << answer;
-    EXPECT_EQ(run.notes().find("doubted") != std::string::npos, is_in_text);
-  }
+TEST(Lookup, SearchesFurtherAfterAMissThatTheClientNeverSees) {
+  ReadingRun run(
+      plan_to_read("lookup", handbook({"What code is of use in the shed?", "Bicycle lock: 7391."})),
+      kShedQuestion, 2);
+  EXPECT_EQ(run.play(knows_the_shed), "It is 7391.");
+  EXPECT_EQ(run.answer().reason, "wave 2 of 2 of passages supports the answer");
+  EXPECT_EQ(run.report().citations.at(0).quote, "Bicycle lock: 7391.");
+  const std::string& first = run.tasks.front().prompt;
+  EXPECT_TRUE(run.tasks.back().prompt.starts_with(first.substr(0, first.find("Question:"))));
 }
 
 TEST(Lookup, FollowsAListAboutACodeFromPassageToPassage) {
@@ -60,10 +44,7 @@ TEST(Lookup, FollowsAListAboutACodeFromPassageToPassage) {
       plan_to_read("auto", handbook({"Parcel 48213 went to Orm.", "Orm gave it to Kvist.",
                                      "Kvist sent it to Ulla."})),
       "List all who had 48213", 1);
-  run.kind = "list_all";
-  EXPECT_EQ(run.play([](const Seen& task) {
-    return task.judges() ? yes_if(true) : Reply{task.has("Ulla") ? "all" : "some"};
-  }),
+  EXPECT_EQ(run.play([](const Seen& task) { return Reply{task.has("Ulla") ? "all" : "some"}; }),
             "all");
   EXPECT_EQ(run.report().way, "lookup");
 }
@@ -82,27 +63,6 @@ TEST(Lookup, SaysHowMuchItReadInVain) {
   EXPECT_EQ(report.citations.at(0).quote, "The shed is red.");
 }
 
-TEST(Lookup, DoesNotBelieveAYesToATextWithoutTheQuestionsWords) {
-  ReadingRun run(plan_to_read("auto", handbook({kShed})), "Who painted Guernica?", 1);
-  EXPECT_TRUE(run.play([](const Seen&) { return Reply{"Yes", 0.9}; }).starts_with("Not found"));
-}
-
-TEST(Lookup, DoesNotExpectTheQuestionsWordsInAShortNote) {
-  ReadingRun run(plan_to_read("auto", "Shed: 7391"), kShedQuestion, 1);
-  EXPECT_EQ(run.play([](const Seen& it) {
-    return it.judges() ? Reply{"Yes", 0.9} : Reply{"7391"};
-  }),
-            "7391");
-}
-
-TEST(Lookup, NeedsNoOtherWordsIfTheTextHasTheQuestionsCode) {
-  ReadingRun run(plan_to_read("auto", handbook({"X = 47110."})), "Which name has value 47110?", 1);
-  EXPECT_EQ(run.play([](const Seen& it) {
-    return it.judges() ? Reply{"Yes", 0.9} : Reply{"X"};
-  }),
-            "X");
-}
-
 TEST(Lookup, DoesNotSearchForALineThatQuestionAndDocumentShare) {
   const std::string line = "Here come some puzzling notes.\n\n";
   ReadingRun run(plan_to_read("auto", line + handbook({"The code of the car is 1.", kShed})),
@@ -110,12 +70,6 @@ TEST(Lookup, DoesNotSearchForALineThatQuestionAndDocumentShare) {
   run.play(knows_the_shed);
   EXPECT_TRUE(run.tasks.front().has("7391"));
   EXPECT_FALSE(run.tasks.front().has("the car"));
-}
-
-TEST(Lookup, IgnoresTheDoubtOfAModelThatAlwaysSaysNo) {
-  ReadingRun run(plan_to_read("auto", handbook({kShed})), kShedQuestion, 1);
-  EXPECT_EQ(run.play([](const Seen& it) { return it.judges() ? yes_if(false) : Reply{"7391"}; }),
-            "7391");
 }
 
 TEST(Lookup, GivesADocumentThatFitsWholeAndLessIfTheEngineRefusesIt) {
@@ -144,31 +98,6 @@ TEST(Lookup, GoesOnWithTheNextMemberIfTheStrongestDies) {
   }),
             "It is 7391.");
   EXPECT_EQ(run.notes(), "node-2 failed, so node-1 went on.");
-}
-
-TEST(Lookup, LetsAPeerOfUnknownSizeLeadIfOnlyItPassesTheProbe) {
-  ReadingRun run(plan_to_read("auto", handbook({kShed})), kShedQuestion, 2);
-  run.cluster.all[0].parameters = 0;
-  run.play([&](const Seen& it) {
-    run.cluster.all[0].model = "told with its first answer";
-    return it.node == "node-1" ? knows_the_shed(it) : yes_if(true);
-  });
-  EXPECT_EQ(run.tasks.back().node, "node-1");
-}
-
-TEST(Lookup, LeavesATaskOnAShortTextToTheModel) {
-  ReadingRun run(plan_to_read("auto", "Dear Ada, can you come?"), "Write a reply.", 1);
-  EXPECT_EQ(run.play([](const Seen& it) { return it.judges() ? yes_if(false) : Reply{"Gladly."}; }),
-            "Gladly.");
-}
-
-TEST(Lookup, AsksAServerThatRefusesOddsForAPlainWord) {
-  ReadingRun run(plan_to_read("lookup", handbook({kShed})), kShedQuestion, 1);
-  EXPECT_EQ(run.play([&](const Seen& it) {
-    if (run.tasks.size() == 1) { return failing(FailureKind::BadRequest); }
-    return Reply{it.judges() ? "Yes." : "7391"};
-  }),
-            "7391");
 }
 
 TEST(Lookup, FindsTheSubjectOfAFollowUpInTheTurnBefore) {

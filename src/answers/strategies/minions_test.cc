@@ -14,7 +14,6 @@ Plan supervised_plan(std::string_view strategy, std::string supervisor = "") {
 
 /// The supervisor needs two rounds.
 Reply two_steps(const Seen& task) {
-  if (task.is_probe()) { return probe_passed(task); }
   if (task.is_shown) { return {"Bern."}; }
   if (task.has("You cannot see the document")) {
     if (task.has("Bern")) { return {"DONE"}; }
@@ -61,7 +60,6 @@ TEST(Supervised, NeverLetsAnotherNodeBothSuperviseAndRead) {
 TEST(Supervised, FindsThePassageIfTheJobIsInAnotherLanguage) {
   ReadingRun run(plan_to_read("minions", handbook({"年假有十六天。"})), "年假有多少天？", 2);
   run.play([](const Seen& it) {
-    if (it.is_probe()) { return probe_passed(it); }
     if (it.judges()) { return yes_if(it.has("十六")); }
     return Reply{it.has("You cannot see") ? "FIND: How much leave?" : "Sixteen."};
   });
@@ -71,7 +69,6 @@ TEST(Supervised, FindsThePassageIfTheJobIsInAnotherLanguage) {
 TEST(Supervised, HasEveryPartReadIfTheSupervisorSaysSo) {
   ReadingRun run(supervised_plan("minions"), "Summarize.", 2);
   run.play([](const Seen& it) {
-    if (it.is_probe()) { return probe_passed(it); }
     return Reply{it.has("You cannot see") ? "SUMMARIZE: What happens?" : "Staff meets."};
   });
   EXPECT_EQ(run.report().parts_read, run.report().parts);
@@ -83,7 +80,6 @@ TEST(Supervised, SaysNotFoundIfNoReaderHasAnAnswer) {
   for (const char* strategy : {"minions", "minion"}) {
     ReadingRun run(supervised_plan(strategy), "Who is our boss?", 2);
     const std::string answer = run.play([](const Seen& it) {
-      if (it.is_probe()) { return probe_passed(it); }
       return it.judges() ? yes_if(false) : Reply{"FIND: Who is our boss?"};
     });
     EXPECT_TRUE(answer.starts_with("Not found in ")) << answer;

@@ -92,9 +92,8 @@ class ReadingAll final : public Machine {
 
   void step(const RunView& run, const Event& event, Orders& orders) override {
     if (readers_.empty()) {
-      if (probes_.waits(run, orders, inquiry_->leader().model)) { return; }
       inquiry_->report.way = "read-all";
-      readers_ = probes_.able(*inquiry_, run);
+      readers_ = readers_for(*inquiry_, run, lists_);
     }
     if (!sweep_) {
       const Job job = lists_ ? listing(job_, inquiry_->documents().fields) : noting(job_);
@@ -134,7 +133,6 @@ class ReadingAll final : public Machine {
   bool lists_;
   std::string job_;
   std::vector<Member> readers_;
-  Readers probes_{lists_ ? Craft::List : Craft::Note};
   std::optional<Sweep> sweep_;
   ItemList list_;
   std::vector<std::string> notes_;

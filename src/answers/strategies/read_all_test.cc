@@ -8,7 +8,6 @@ namespace murmur::moa::test {
 namespace {
 
 Reply takes_notes(const Seen& task) {
-  if (task.is_probe()) { return probe_passed(task); }
   return {task.is_shown || task.has("Oslo") ? "We opened in Oslo." : "Staff meets."};
 }
 
@@ -23,7 +22,6 @@ ReadingRun summary_run(std::size_t members, Plan plan = {}) {
   plan.documents = plan_to_read("auto", handbook({"A shop opened in Oslo."})).documents;
   plan.trace = TraceLevel::Stream;
   ReadingRun run(plan, "Fasse zusammen.", members);
-  run.kind = "sum";
   return run;
 }
 
@@ -43,18 +41,16 @@ TEST(ReadAll, SharesThePartsAndCitesTheDocumentNotTheNotes) {
   EXPECT_NEAR(to_seconds(half_way.left.value()), 5, 2);
 }
 
-TEST(ReadAll, LeavesOutAModelThatFailsItsProbeAndRemembersThat) {
-  const auto model = [](const Seen& it) {
-    return it.node == "node-1" ? Reply{"- The Orla bridge"} : takes_notes(it);
-  };
-  ReadingRun first = summary_run(3);
-  first.play(model);
-  EXPECT_EQ(first.report().readers.size(), 2U);
-  EXPECT_EQ(first.notes(), "node-1 did not read: its model failed a short test of reading.");
-  ReadingRun second = summary_run(3);
-  second.cluster.remembered = first.cluster.remembered;
-  second.play(model);
-  EXPECT_EQ(second.count([](const Seen& it) { return it.is_probe() || it.node == "node-1"; }), 0U);
+TEST(ReadAll, LetsAWeakerModelWriteNotesButNoListsAndLeavesOutAFarWeakerOne) {
+  for (const bool lists : {false, true}) {
+    ReadingRun run(plan_to_read("auto", handbook({"Oslo."})),
+                   lists ? "List all cities." : "Summarize.", 3);
+    run.cluster.all = members_with({0.3, 0.55, 0.8});
+    run.play(takes_notes);
+    EXPECT_EQ(run.report().readers.size(), lists ? 1U : 2U);
+    EXPECT_TRUE(run.notes().starts_with("node-1 did not read: its model is much weaker"));
+    EXPECT_EQ(run.count([](const Seen& it) { return it.node == "node-1"; }), 0U);
+  }
 }
 
 TEST(ReadAll, LosesNothingWhenAReaderDies) {
@@ -90,8 +86,7 @@ TEST(ReadAll, FoldsNotesUntilTheyFit) {
   ReadingRun run = summary_run(2);
   for (Member& member : run.cluster.all) { member.context_tokens = 1024; }
   run.play([](const Seen& it) {
-    return it.is_probe() ? probe_passed(it)
-                         : Reply{times("Red apples are sold here. ", 5) + times("Pears too. ", 15)};
+    return Reply{times("Red apples are sold here. ", 5) + times("Pears too. ", 15)};
   });
   EXPECT_GT(run.count([](const Seen& it) { return it.has("apples") && !it.is_shown; }), 3U);
   EXPECT_LT(run.tasks.back().prompt.size(), 2500U);
@@ -127,7 +122,6 @@ TEST(ReadAll, UsesALongDeadlineAndOutlivesTwoEngines) {
   Plan plan{.deadline = 600s, .layer_deadline = 5s};
   plan.documents = plan_to_read("auto", numbered_text()).documents;
   ReadingRun run(plan, "Summarize.", 2);
-  run.kind = "sum";
   std::set<std::string> died;
   run.play([&](const Seen& it) {
     const bool dies = run.tasks.size() > 5 * (died.size() + 1) && died.insert(it.node).second;
@@ -140,9 +134,7 @@ TEST(ReadAll, UsesALongDeadlineAndOutlivesTwoEngines) {
 TEST(ReadAll, ListsEachItemOnceAndDropsInventedOnes) {
   ReadingRun run(plan_to_read("auto", handbook({"We sell in Oslo.", "Rome and OSLO pay late."})),
                  "Nenne alle Städte.", 2);
-  run.kind = "list";
   EXPECT_EQ(run.play([](const Seen& it) {
-    if (it.is_probe()) { return probe_passed(it); }
     if (it.has("Rome")) { return Reply{"- Rome\n- OSLO.\n- Atlantis"}; }
     return Reply{it.has("Oslo") ? "- Oslo" : "- None"};
   }),
@@ -150,15 +142,6 @@ TEST(ReadAll, ListsEachItemOnceAndDropsInventedOnes) {
   EXPECT_EQ(run.report().citations.at(1).quote, "Rome and OSLO pay late.");
   EXPECT_NE(run.notes().find("1 of the readers' items"), std::string::npos);
   EXPECT_NE(run.notes().find("named 3 with the repetitions"), std::string::npos);
-}
-
-TEST(ReadAll, LetsAModelThatListsWhatIsNotAskedWriteOnlyNotes) {
-  for (const char* kind : {"sum", "list"}) {
-    ReadingRun run = summary_run(2);
-    run.kind = kind;
-    run.play([](const Seen&) { return Reply{"- Turin\n- Ghent"}; });
-    EXPECT_EQ(run.report().readers.size(), run.kind == "sum" ? 2U : 1U);
-  }
 }
 
 TEST(ReadAll, HasTheLeaderPutTheItemsIntoTheClientsSchema) {
@@ -179,30 +162,16 @@ TEST(ReadAll, HasTheLeaderPutTheItemsIntoTheClientsSchema) {
 TEST(Counting, NeedsNoReader) {
   const Plan plan = plan_to_read("auto", handbook({"Ada: Yes.\nAda: No, Ada said.", "Ada: Hm."}));
   ReadingRun quoted(plan, "Wie oft steht „staff“ da?", 2);
-  quoted.kind = "count";
   EXPECT_EQ(quoted.play(takes_notes), "“staff” occurs 1200 times.");
   EXPECT_TRUE(quoted.tasks.empty());
   EXPECT_EQ(quoted.report().parts_read, quoted.report().parts);
 
   ReadingRun turns(plan, "How many turns has Ada?", 2);
-  turns.kind = "count";
-  turns.kind_odds = 0.7;
   EXPECT_EQ(turns.play([](const Seen&) { return Reply{"Ada"}; }),
             "“Ada” occurs 4 times, 3 of them at the start of a line.");
 
   ReadingRun words(plan, "The 2 most common words?", 2);
-  words.kind = "top";
   EXPECT_EQ(words.play(takes_notes), "The most frequent words:\n- about: 1200\n- and: 1200");
-}
-
-TEST(Counting, LooksUpAQuantityThatASmallModelTookForACount) {
-  ReadingRun run(plan_to_read("auto", handbook({"There are 9 sheds."})), "How many sheds?", 1);
-  run.kind = "count";
-  run.kind_odds = 0.9;
-  EXPECT_EQ(run.play([](const Seen& it) {
-    return it.judges() ? yes_if(true) : Reply{it.is_shown ? "Nine." : "sheds"};
-  }),
-            "Nine.");
 }
 
 }  // namespace

@@ -77,6 +77,7 @@ constexpr auto kProgressMembers = [](auto& progress, const auto& member) {
   member("parts_read", progress.parts_read);
   member("parts_planned", progress.parts_planned);
   member("left_ms", progress.left);
+  member("passages", progress.passages, kCitationMembers);
 };
 
 }  // namespace
@@ -183,7 +184,10 @@ std::string_view title_of_citations(const moa::ReadingReport& report) {
 }
 
 std::string sources_text(const moa::ReadingReport& report) {
-  if (report.way == "rewrite" && report.notes.empty()) { return {}; }
+  const bool is_bare =
+      report.way == "rewrite" || (report.found && report.citations.empty() &&
+                                  (report.way == "whole" || report.way == "lookup"));
+  if (is_bare && report.notes.empty()) { return {}; }
   std::string text = "\n\n";
   if (!report.citations.empty()) { text.append(title_of_citations(report)).append("\n"); }
   std::size_t number = 0;

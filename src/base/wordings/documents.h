@@ -24,10 +24,14 @@ inline constexpr auto kDocumentWordings = std::to_array<Wording>({
     {"supervisor_read_itself", "There is no other member, so the supervisor read the passages "
                                "itself."},
     {"extracts_dropped", "The oldest extracts did not fit the supervisor's context."},
+    {"reader_too_weak", "{node} did not read: its model is much weaker than that of {leader}."},
     {"leader_replaced", "{node} failed, so {successor} went on."},
     {"leader_cannot_judge", "{node}'s model cannot tell whether a text has an answer."},
     {"messages_dropped", "The model did not get the oldest {count} messages, to leave room for "
                          "the documents."},
+    {"not_in_files", "Not in the text that was read, so check: {items}."},
+    {"answer_unsupported", "No sentence in the text matches this answer. Check it."},
+    {"no_search_needed", "the request is about the chat, so nothing was searched"},
     {"passages_doubted", "The model doubted that these passages hold the answer. Check the "
                          "sources."},
     {"other_plans_read_more", "The plan best searches longer, and read-all reads every part."},
@@ -159,13 +163,16 @@ inline constexpr auto kDocumentWordings = std::to_array<Wording>({
     {"table_distinct", "Number of different values of {column}"},
     {"table_sum", "Sum of {column}"},
     {"table_mean", "Mean of {column}"},
+    {"table_median", "Median of {column}"},
     {"table_least", "Least {column}"},
     {"table_most", "Greatest {column}"},
+    {"table_spending", "spending [negative {column}]"},
     {"table_year", "year of {column}"},
     {"table_month", "month of {column}"},
     {"table_where", "{what} where {conditions}"},
     {"table_and", "{first} and {second}"},
     {"table_or", "({first} or {second})"},
+    {"table_bracket", "[{what}]"},
     {"table_is", "{column} is {value}"},
     {"table_is_not", "{column} is not {value}"},
     {"table_compared", "{column} {sign} {value}"},
@@ -196,10 +203,17 @@ inline constexpr auto kDocumentWordings = std::to_array<Wording>({
                            "calculation that you mean."},
     {"table_chosen", "Calculated on {tables}. Other tables were not used: {count}."},
     {"table_joined", "Tables with the same columns count as one: {tables}."},
+    {"table_both_signs", "This result nets {positive} against {negative}. Check that you mean "
+                         "both."},
+    {"table_most_negative", "If you mean the largest negative {column}, that is {value}."},
+    {"table_word_unused", "Some rows have “{word}”, but the calculation does not use it. Check "
+                          "that."},
     {"table_tie", "Several are equal in the last place, so all of them are shown."},
     {"table_no_number", "No number: {cause}."},
+    {"numbers_unchecked", "Murmur did not calculate this, so any number is unchecked: {cause}."},
     {"table_unfit", "the question does not fit this table or its calculations (filter, group, "
-                    "count, sum, mean, least, most, sort); the columns are {columns}"},
+                    "count, sum, mean, median, least, most, sort, arithmetic); the columns are "
+                    "{columns}"},
     {"table_value_unknown", "no row has “{value}” in {column}"},
     {"table_value_unused", "the model left “{value}” out of its calculation; ask in other words"},
     {"table_no_rows", "no row fits ({query})"},

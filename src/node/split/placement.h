@@ -27,7 +27,7 @@ struct ModelShape {
   std::uint64_t vocabulary = 0;
   /// So many last layers share a cache. Across a cut, all of it would travel with each token.
   std::size_t tied_layers = 0;
-  /// The head keeps these beside the weights: copies of recurrent states, and a projector.
+  /// The head keeps these beside the weights: copies of recurrent states.
   std::uint64_t extra_bytes = 0;
 
   [[nodiscard]] bool may_cut_after(std::size_t count) const {

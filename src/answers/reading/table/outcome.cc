@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <iterator>
 #include <map>
 #include <set>
 #include <utility>
@@ -37,6 +38,10 @@ bool adds_or_compares(Item item) {
   return item.is_measure() && item.function != Item::Function::Count;
 }
 
+bool counts(Item item) {
+  return item.function == Item::Function::Count || item.function == Item::Function::Distinct;
+}
+
 class Calculation {
  public:
   Calculation(const Query& query, const Sheet& sheet) : query_(query), sheet_(sheet) {}
@@ -44,7 +49,9 @@ class Calculation {
   Outcome run() {
     Rows rows = matching_rows();
     for (const Item item : query_.items) {
-      if (adds_or_compares(item)) { keep_readable(item.column, rows); }
+      if (adds_or_compares(item) || sheet_.columns[item.column].is_spending) {
+        keep_readable(item.column, rows);
+      }
     }
     if (query_.order && !query_.order->is_measure()) { keep_readable(query_.order->column, rows); }
     std::vector<Line> lines = lines_of(rows);
@@ -58,9 +65,19 @@ class Calculation {
       outcome_.rows.insert(outcome_.rows.end(), line.rows.begin(), line.rows.end());
     }
     put_extremes_first();
+    note_signs(rows);
     if (sheet_.broken > 0) { note(say("table_rows_broken", sheet_.broken, sheet_.first_broken)); }
     if (sheet_.totals > 0) { note(say("table_totals_left_out", sheet_.totals)); }
     return std::move(outcome_);
+  }
+
+  /// Returns the one number of an outcome of run() without rounding, or NaN.
+  [[nodiscard]] double number_in(const Outcome& outcome) const {
+    if (outcome.line_count != 1 || query_.items.size() != 1) { return NAN; }
+    const Item item = query_.items[0];
+    const Column& column = sheet_.columns[item.column];
+    if (!counts(item) && column.kind != Column::Kind::Number) { return NAN; }
+    return item.is_measure() ? measure(item, outcome.rows) : column.value(outcome.rows[0]);
   }
 
  private:
@@ -80,6 +97,9 @@ class Calculation {
     const Column& column = sheet_.columns[index];
     note(column.guess);
     std::string example;
+    std::erase_if(rows, [&](std::uint32_t row) {
+      return column.is_spending && sheet_.columns[column.origin].value(row) >= 0;
+    });
     const std::size_t empty =
         std::erase_if(rows, [&](std::uint32_t row) { return column.cells[row] == 0; });
     const std::size_t unread = std::erase_if(rows, [&](std::uint32_t row) {
@@ -87,7 +107,7 @@ class Calculation {
       if (is_unread && example.empty()) { example = folded(utf8_prefix(column.text(row), 60)); }
       return is_unread;
     });
-    const Sentence& name = sheet_.columns[column.origin].name;
+    const Sentence& name = column.sql.empty() ? column.name : sheet_.columns[column.origin].name;
     if (empty > 0) { note(say("table_cells_empty", name, empty)); }
     if (unread > 0) { note(say("table_cells_unread", name, unread, example)); }
   }
@@ -145,6 +165,7 @@ class Calculation {
 
   [[nodiscard]] unsigned decimals_of(Item item) const {
     const unsigned own = sheet_.columns[item.column].style.decimals;
+    if (item.function == Item::Function::Median) { return own + 1; }
     return item.function == Item::Function::Mean ? std::max(own, 2U) : own;
   }
 
@@ -159,6 +180,11 @@ class Calculation {
       std::set<SortKey> keys;
       for (const std::uint32_t row : rows) { keys.insert(key_at(column, row)); }
       return static_cast<double>(keys.size());
+    }
+    if (item.function == Median) {
+      Rows sorted = rows;
+      std::ranges::sort(sorted, {}, value);
+      return (value(sorted[(rows.size() - 1) / 2]) + value(sorted[rows.size() / 2])) / 2;
     }
     // In units of the last decimal, each term and each sum of up to 15 digits is exact.
     const double scale = std::pow(10.0, column.style.decimals);
@@ -195,12 +221,13 @@ class Calculation {
         return {text, text};
       }
       const std::string plain = plain_of(column, column.value(rows[0]), column.style.decimals);
-      return {column.origin == item.column ? text : plain, plain};
+      return {column.origin == item.column
+                  ? text
+                  : column.shown(column.value(rows[0]), column.style.decimals),
+              plain};
     }
     const double value = measure(item, rows);
-    if (item.function == Item::Function::Count || item.function == Item::Function::Distinct) {
-      return {plain_number(value, 0), plain_number(value, 0)};
-    }
+    if (counts(item)) { return {plain_number(value, 0), plain_number(value, 0)}; }
     return {column.shown(value, decimals_of(item)), plain_of(column, value, decimals_of(item))};
   }
 
@@ -212,6 +239,32 @@ class Calculation {
       if (sheet_.columns[i].origin == i) { values.push_back(value_of({.column = i}, rows)); }
     }
     return values;
+  }
+
+  /// Where amounts are mostly negative, "total" and "biggest" can each mean two things.
+  void note_signs(const Rows& rows) {
+    using enum Item::Function;
+    const auto spending = std::ranges::find_if(sheet_.columns, &Column::is_spending);
+    if (spending == sheet_.columns.end()) { return; }
+    const std::size_t amount = spending->origin;
+    Rows negative;
+    Rows positive;
+    std::ranges::partition_copy(
+        rows, std::back_inserter(negative), std::back_inserter(positive),
+        [&](std::uint32_t row) { return sheet_.columns[amount].value(row) < 0; });
+    if (negative.empty()) { return; }
+    const auto has = [&](Item::Function it) {
+      return std::ranges::count(query_.items, Item{it, amount}) > 0;
+    };
+    if ((has(Sum) || has(Mean)) && !positive.empty()) {
+      note(say("table_both_signs", value_of({Sum, amount}, positive).shown,
+               value_of({Sum, amount}, negative).shown));
+    }
+    if (has(Most) || (query_.descends && query_.order && query_.order->column == amount &&
+                      !counts(*query_.order))) {
+      note(say("table_most_negative", sheet_.columns[amount].name,
+               value_of({Least, amount}, negative).shown));
+    }
   }
 
   void put_extremes_first() {
@@ -279,8 +332,32 @@ std::vector<bool> texts_that_fit(const Condition& condition, const Sheet& sheet)
   return all;
 }
 
-Outcome outcome_of(const Query& query, const Sheet& sheet) {
-  return Calculation(query, sheet).run();
+Outcome outcome_of(const Formula& formula, const Sheet& sheet) {
+  if (formula.is_one_query()) { return Calculation(formula.queries[0], sheet).run(); }
+  Outcome all;
+  const auto number_of = [&](const Query& query) {
+    Calculation calculation(query, sheet);
+    const Outcome part = calculation.run();
+    all.rows.insert(all.rows.end(), part.rows.begin(), part.rows.end());
+    all.notes.insert(all.notes.end(), part.notes.begin(), part.notes.end());
+    return calculation.number_in(part);
+  };
+  const double value = formula.fold(
+      number_of, [](double it) { return it; },
+      [](double a, char sign, double b) { return calculated(a, sign, b); });
+  if (!std::isfinite(value)) { return all; }
+  std::ranges::sort(all.rows);
+  all.rows.erase(std::unique(all.rows.begin(), all.rows.end()), all.rows.end());
+  const bool is_share = formula.steps == "qq/" && value >= 0 && value <= 1 &&
+                        formula.queries[0].items == formula.queries[1].items;
+  const Column& first = sheet.columns[formula.queries[0].items[0].column];
+  Column look{.name = {}, .sql = {}, .mark = sheet.mark};
+  look.style.decimals = is_share ? 0 : first.style.decimals;
+  const unsigned decimals = std::max(first.style.decimals, std::abs(value) < 1 ? 4U : 2U);
+  all.lines = {{{is_share ? look.shown(100 * value, 2) + "%" : look.shown(value, decimals),
+                 plain_number(value, decimals)}}};
+  all.line_count = 1;
+  return all;
 }
 
 std::string lines_text(const Outcome& outcome, const Query& query, const Sheet& sheet) {

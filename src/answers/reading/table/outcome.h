@@ -33,8 +33,8 @@ struct Outcome {
 /// Returns for each of a column's texts whether the condition holds.
 [[nodiscard]] std::vector<bool> texts_that_fit(const Condition& condition, const Sheet& sheet);
 
-/// Takes time in proportion to the sheet's size.
-[[nodiscard]] Outcome outcome_of(const Query& query, const Sheet& sheet);
+/// Takes time in proportion to the sheet's size. It has no lines if a term has no single number.
+[[nodiscard]] Outcome outcome_of(const Formula& formula, const Sheet& sheet);
 
 /// Returns the lines, or else the first `count` of the rows, as a table in Markdown.
 [[nodiscard]] std::string lines_text(const Outcome& outcome, const Query& query,

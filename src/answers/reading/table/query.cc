@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
+#include <iterator>
 #include <utility>
 
 #include "base/numbers.h"
@@ -13,14 +15,22 @@ namespace {
 using Function = Item::Function;
 using Test = Condition::Test;
 
+constexpr std::size_t kTermsMax = 4;
+
 /// The columns and values are added to it.
-constexpr std::string_view kQueryGrammar = R"x(root ::= "SELECT " (query | unfit) | "NONE"
-query ::= items " FROM t" where? group? order? (" LIMIT " [1-9] [0-9]?)? ";"
+constexpr std::string_view kQueryGrammar =
+    R"x(root ::= "SELECT " (query ";" | formula ";" | unfit) | "NONE"
+query ::= items " FROM t" where? group? order? (" LIMIT " [1-9] [0-9]?)?
 items ::= "*" | "DISTINCT " column | item (", " item){0,3}
-item ::= column | measure
-measure ::= "COUNT(*)" | "COUNT(DISTINCT " column ")" | function column ")"
-function ::= "SUM(" | "AVG(" | "MIN(" | "MAX("
-where ::= " WHERE " any (" AND " any){0,3}
+item ::= cell | measure
+cell ::= column (operator (column | number)){0,2}
+measure ::= "COUNT(*)" | "COUNT(DISTINCT " column ")" | function cell ")"
+function ::= "SUM(" | "AVG(" | "MEDIAN(" | "MIN(" | "MAX("
+formula ::= "100.0 * "? term (operator (term | number)){0,3} (" FROM t" where?)?
+term ::= value | "(" value (operator (value | number)){1,2} ")"
+value ::= measure | "(SELECT " query ")" | "SUM(CASE WHEN " all " THEN " (cell | "1") " ELSE 0 END)"
+where ::= " WHERE " all
+all ::= any (" AND " any){0,3}
 any ::= either | "(" either ")"
 either ::= condition (" OR " condition){0,3}
 group ::= " GROUP BY " column (", " column)?
@@ -31,12 +41,12 @@ in ::= " IN (" | " NOT IN ("
 number ::= "-"? [0-9]{1,15} ("." [0-9]{1,6})?
 of-number ::= sign number | " BETWEEN " number " AND " number | in number (", " number){0,5} ")"
 date ::= "'" [0-9]{4} "-" [0-9]{2} "-" [0-9]{2} "'"
-of-date ::= sign date | " BETWEEN " date " AND " date
+of-date ::= sign date | " BETWEEN " date " AND " date | " LIKE '" [0-9]{4} "-" [0-9]{2} "-"? "%'"
 of-any ::= " IS NULL" | " IS NOT NULL"
-operator ::= " *" | " /" | " -" | " +"
+operator ::= " * " | " / " | " - " | " + "
 unfit ::= (item ", ")? other | items " FROM t" (where " AND " | " WHERE ") strange | long
-other ::= item operator | function? (column operator | "\"" word "\"") | "SUM(CASE" | "(" | unknown
-unknown ::= "MEDIAN" | "PERCENT" | "STD" | "VAR"
+other ::= function? "\"" word "\"" | unknown
+unknown ::= "PERCENT" | "STD" | "VAR"
 strange ::= "\"" word "\"" | column sign "("
 long ::= items " FROM t" where? group " HAVING"
 )x";
@@ -53,20 +63,122 @@ std::string sql_text(std::string_view text) {
   return quoted + "'";
 }
 
+bool settle(Query& query);
+
 /// Reads a query. After a fault it takes nothing more.
 class QueryParser {
  public:
-  QueryParser(std::string_view text, const Sheet& sheet) : rest_(trimmed(text)), sheet_(sheet) {}
+  QueryParser(std::string_view text, Sheet& sheet) : rest_(trimmed(text)), sheet_(sheet) {}
 
-  std::optional<Query> parse() {
+  std::optional<Formula> parse() {
     expect("SELECT");
+    if (has_failed_) { return std::nullopt; }
+    const std::string_view start = rest_;
+    whole_query();
+    if (!has_ended()) {
+      has_failed_ = false;
+      rest_ = start;
+      formula_ = {};
+      arithmetic();
+    }
+    return has_ended() && !formula_.queries.empty() ? std::optional(formula_) : std::nullopt;
+  }
+
+ private:
+  [[nodiscard]] bool has_ended() const { return !has_failed_ && (rest_.empty() || rest_ == ";"); }
+
+  void add_query() {
+    has_failed_ = has_failed_ || !settle(query_) || formula_.queries.size() == kTermsMax;
+    formula_.queries.push_back(std::exchange(query_, {}));
+    formula_.steps += 'q';
+  }
+
+  /// Reads terms and signs by Dijkstra's shunting yard. The conditions after them hold for the
+  /// terms that are not queries of their own.
+  void arithmetic() {
+    std::vector<std::size_t> open;
+    std::string signs;
+    const auto close = [&](std::string_view those) {
+      for (; !signs.empty() && those.find(signs.back()) != those.npos; signs.pop_back()) {
+        formula_.steps += signs.back();
+      }
+    };
+    for (std::size_t terms = 0; terms < 2 * kTermsMax; ++terms) {
+      while (!rest_.starts_with("(SELECT") && take("(")) { signs += '('; }
+      term(open);
+      while (signs.find('(') != signs.npos && take(")")) {
+        close("+-*/");
+        signs.pop_back();
+      }
+      const char sign = terms + 1 < 2 * kTermsMax ? take_sign("+-*/") : '\0';
+      close(sign == '*' || sign == '/' ? "*/" : "+-*/");
+      if (sign == 0) { break; }
+      signs += sign;
+    }
+    has_failed_ = has_failed_ || !signs.empty();
+    skip_alias();
+    if (take("FROM t") && take("WHERE")) {
+      has_failed_ = open.empty();
+      conditions();
+    }
+    for (const std::size_t index : open) {
+      std::ranges::copy(query_.where, std::back_inserter(formula_.queries[index].where));
+    }
+  }
+
+  void term(std::vector<std::size_t>& open) {
+    if (is_at_number()) {
+      formula_.numbers.push_back(number());
+      formula_.steps += 'n';
+      return;
+    }
+    if (take("(SELECT")) {
+      whole_query();
+      return expect(")");
+    }
+    if (take("SUM(CASE WHEN")) {
+      conditions();
+      expect("THEN");
+      query_.items = {take("1") ? Item{Function::Count} : measure(Function::Sum)};
+      take("ELSE 0");
+      expect("END)");
+    } else {
+      query_.items = {item()};
+      has_failed_ = has_failed_ || !query_.measures();
+    }
+    open.push_back(formula_.queries.size());
+    add_query();
+  }
+
+  void conditions() {
+    for (bool has_more = true; has_more; has_more = take("AND")) { alternatives(); }
+  }
+
+  void skip_alias() {
+    if (take("AS ")) {
+      rest_ = trimmed(rest_.substr(std::min(rest_.find_first_of(" ,;"), rest_.size())));
+    }
+  }
+
+  [[nodiscard]] bool is_at_number() const { return rest_.find_first_of("-0123456789") == 0; }
+
+  /// Returns 0 if none of these signs comes next.
+  char take_sign(std::string_view signs) {
+    for (const char& sign : signs) {
+      if (take({&sign, 1})) { return sign; }
+    }
+    return 0;
+  }
+
+  void whole_query() {
     const bool is_distinct = take("DISTINCT");
     for (bool has_more = !take("*"); has_more; has_more = take(",")) {
       query_.items.push_back(item());
+      skip_alias();
     }
     if (is_distinct && !query_.items.empty()) { query_.groups = {query_.items.front().column}; }
     expect("FROM t");
-    for (bool has_more = take("WHERE"); has_more; has_more = take("AND")) { alternatives(); }
+    if (take("WHERE")) { conditions(); }
     if (take("GROUP BY")) {
       query_.groups = {column()};
       while (take(",")) { query_.groups.push_back(column()); }
@@ -77,11 +189,9 @@ class QueryParser {
       take("ASC");
     }
     if (take("LIMIT")) { query_.limit = static_cast<std::size_t>(std::clamp(number(), 0.0, 1e6)); }
-    take(";");
-    return has_failed_ || !rest_.empty() ? std::nullopt : std::optional(query_);
+    add_query();
   }
 
- private:
   bool take(std::string_view word) {
     // "ORDER BY" begins like "OR".
     if (has_failed_ || !rest_.starts_with(word) || (word == "OR" && rest_.starts_with("ORD"))) {
@@ -93,33 +203,82 @@ class QueryParser {
 
   void expect(std::string_view word) { has_failed_ = !take(word); }
 
+  /// One name may begin with another, so the longest counts.
   std::size_t column() {
+    std::size_t found = 0;
+    std::string longest;
     for (std::size_t i = 0; i < sheet_.columns.size(); ++i) {
-      if (take(sheet_.columns[i].sql)) { return i; }
+      for (const std::string& name : {sheet_.columns[i].sql, sheet_.columns[i].bare_sql()}) {
+        if (name.size() > longest.size() && rest_.starts_with(name)) {
+          longest = name;
+          found = i;
+        }
+      }
     }
-    has_failed_ = true;
-    return 0;
+    has_failed_ = longest.empty() || !take(longest);
+    return found;
+  }
+
+  Column constant_column() {
+    const double value = formula_.factors.emplace_back(number());
+    const std::string text = plain_number(value, 6);
+    return {.name = text,
+            .sql = {},
+            .kind = Column::Kind::Number,
+            .texts = {"", text},
+            .values = {NAN, value},
+            .cells = std::vector<std::uint32_t>(sheet_.rows.size(), 1),
+            .style = amount_in(text, '.').value_or(Amount()),
+            .mark = sheet_.mark};
+  }
+
+  /// Reads a column, or derives one. That goes from left to right, so no product may follow a sum.
+  std::size_t cell() {
+    std::size_t index = column();
+    for (char sign = take_sign("+-*/"); sign != 0;
+         sign = take_sign(sign == '+' || sign == '-' ? "+-" : "+-*/")) {
+      const Column second = is_at_number() ? constant_column() : sheet_.columns[column()];
+      // A model may take "19 %" for 19 or for 0.19.
+      const auto is_unfit = [](const Column& it) {
+        return it.kind != Column::Kind::Number || it.style.after.ends_with('%');
+      };
+      has_failed_ = has_failed_ || is_unfit(sheet_.columns[index]) || is_unfit(second) ||
+                    ++derived_ > 2 * kTermsMax;
+      if (has_failed_) { break; }
+      Column made = calculated(sheet_.columns[index], sign, second);
+      index = static_cast<std::size_t>(std::ranges::find(sheet_.columns, made.name, &Column::name) -
+                                       sheet_.columns.begin());
+      if (index == sheet_.columns.size()) { sheet_.columns.push_back(std::move(made)); }
+    }
+    return index;
+  }
+
+  Item measure(Function function) {
+    const Item made{function, cell()};
+    const Column::Kind kind = sheet_.columns[made.column].kind;
+    const bool compares = function == Function::Least || function == Function::Most;
+    const bool fits = kind == Column::Kind::Number || function == Function::Distinct ||
+                      (compares && kind == Column::Kind::Day);
+    has_failed_ = has_failed_ || !fits;
+    return made;
   }
 
   Item item() {
-    constexpr std::array<std::pair<std::string_view, Function>, 5> kFunctions{
+    constexpr std::array<std::pair<std::string_view, Function>, 6> kFunctions{
         {{"COUNT(DISTINCT", Function::Distinct},
          {"SUM(", Function::Sum},
          {"AVG(", Function::Mean},
+         {"MEDIAN(", Function::Median},
          {"MIN(", Function::Least},
          {"MAX(", Function::Most}}};
     if (take("COUNT(*)")) { return {Function::Count}; }
     for (const auto& [name, function] : kFunctions) {
       if (!take(name)) { continue; }
-      const Item measure{function, column()};
+      const Item made = measure(function);
       expect(")");
-      const Column::Kind kind = sheet_.columns[measure.column].kind;
-      const bool adds = function == Function::Sum || function == Function::Mean;
-      has_failed_ = has_failed_ || (adds && kind != Column::Kind::Number) ||
-                    (function != Function::Distinct && kind == Column::Kind::Text);
-      return measure;
+      return made;
     }
-    return {Function::None, column()};
+    return {Function::None, cell()};
   }
 
   double number() {
@@ -152,8 +311,12 @@ class QueryParser {
       has_failed_ = has_failed_ || (test != Test::Is && test != Test::IsNot);
       return condition;
     }
-    // Models end each month on the 31st.
-    std::string digits = condition.value;
+    return against_date(index, test, condition.value);
+  }
+
+  /// Models end each month on the 31st.
+  Condition against_date(std::size_t index, Test test, std::string digits) {
+    const Column& its = sheet_.columns[index];
     std::erase(digits, '-');
     Date date = digits.size() == 8 ? number_or(digits, 0U) : 0;
     has_failed_ = has_failed_ || date == 0;
@@ -180,6 +343,12 @@ class QueryParser {
       std::string part = text();
       std::erase(part, '%');
       return {{{index, Test::Contains, std::move(part)}}};
+    }
+    if (sheet_.columns[index].kind == Column::Kind::Day && take("LIKE")) {
+      std::string month = text();
+      std::erase(month, '%');
+      return {{against_date(index, Test::AtLeast, month + "01")},
+              {against_date(index, Test::AtMost, month + "31")}};
     }
     if (take("BETWEEN")) {
       Condition from = against_value(index, Test::AtLeast);
@@ -216,8 +385,10 @@ class QueryParser {
   }
 
   std::string_view rest_;
-  const Sheet& sheet_;
-  Query query_;
+  Sheet& sheet_;
+  Formula formula_;
+  Query query_;  // the one that is being read
+  std::size_t derived_ = 0;
   bool has_failed_ = false;
 };
 
@@ -291,7 +462,9 @@ std::string grammar_of(const Sheet& sheet, const Vocabulary& vocabulary) {
   std::string conditions = "column of-any";
   for (std::size_t i = 0; i < sheet.columns.size(); ++i) {
     const Column& column = sheet.columns[i];
-    const std::string name = grammar_text(column.sql);
+    if (column.sql.empty()) { continue; }
+    const std::string name =
+        "(" + grammar_text(column.sql) + " | " + grammar_text(column.bare_sql()) + ")";
     columns += (i > 0 ? " | " : "") + name;
     if (column.kind != Column::Kind::Text) {
       conditions += " | " + name + (column.kind == Column::Kind::Day ? " of-date" : " of-number");
@@ -312,10 +485,14 @@ std::string grammar_of(const Sheet& sheet, const Vocabulary& vocabulary) {
   return grammar + "\ncolumn ::= " + columns + "\ncondition ::= " + conditions;
 }
 
-std::optional<Query> parse_query(std::string_view text, const Sheet& sheet) {
-  std::optional<Query> query =
-      sheet.columns.empty() ? std::nullopt : QueryParser(text, sheet).parse();
-  return query && settle(*query) ? query : std::nullopt;
+std::optional<Formula> parse_query(std::string_view text, Sheet& sheet) {
+  // A server without grammars may send a block of code.
+  if (const std::size_t fence = text.find("```"); fence != text.npos) {
+    text.remove_prefix(std::min(text.find('\n', fence), text.size()));
+    text = text.substr(0, text.find("```"));
+  }
+  const std::string line = folded(text);
+  return sheet.columns.empty() ? std::nullopt : QueryParser(line, sheet).parse();
 }
 
 Sentence in_words(Item item, const Sheet& sheet) {
@@ -325,6 +502,7 @@ Sentence in_words(Item item, const Sheet& sheet) {
     case Function::Distinct: return say("table_distinct", name);
     case Function::Sum: return say("table_sum", name);
     case Function::Mean: return say("table_mean", name);
+    case Function::Median: return say("table_median", name);
     case Function::Least: return say("table_least", name);
     case Function::Most: return say("table_most", name);
     case Function::None: break;
@@ -356,6 +534,20 @@ Sentence in_words(const Query& query, const Sheet& sheet) {
     words = query.descends ? say("table_highest", words) : say("table_lowest", words);
   }
   return query.limit > 0 ? say("table_first", words, query.limit) : words;
+}
+
+Sentence in_words(const Formula& formula, const Sheet& sheet) {
+  using Part = std::pair<Sentence, bool>;  // and whether it needs brackets beside a sign
+  const auto closed = [](const Part& it) {
+    return it.second ? say("table_bracket", it.first) : it.first;
+  };
+  return formula
+      .fold([&](const Query& it) { return Part(in_words(it, sheet), true); },
+            [](double it) { return Part(plain_number(it, 6), false); },
+            [&](const Part& a, char sign, const Part& b) {
+              return Part(in_words(closed(a), sign, closed(b)), true);
+            })
+      .first;
 }
 
 }  // namespace murmur::table

@@ -16,7 +16,7 @@
 namespace murmur::table {
 
 struct Item {
-  enum class Function { None, Count, Distinct, Sum, Mean, Least, Most };
+  enum class Function { None, Count, Distinct, Sum, Mean, Median, Least, Most };
   Function function = Function::None;
   std::size_t column = 0;  ///< not used by Count
 
@@ -44,6 +44,37 @@ struct Query {
   [[nodiscard]] bool measures() const;
 };
 
+/// Arithmetic on queries that give one number each, such as a share or a difference. Most have just
+/// one query, which may then give anything.
+struct Formula {
+  /// In postfix order: 'q' takes the next query, 'n' the next number, and + - * / the two last
+  /// values.
+  std::string steps;
+  std::vector<Query> queries;  ///< at least one
+  std::vector<double> numbers;
+  std::vector<double> factors;  ///< the numbers within derived columns
+
+  [[nodiscard]] bool is_one_query() const { return steps == "q"; }
+  /// Returns the value of the steps, given those of a query, of a number and of two joined by a
+  /// sign.
+  template <class OfQuery, class OfNumber, class Join>
+  [[nodiscard]] auto fold(OfQuery of_query, OfNumber of_number, Join join) const {
+    std::vector<decltype(of_number(0.0))> values;
+    auto query = queries.begin();
+    auto number = numbers.begin();
+    for (const char step : steps) {
+      if (step == 'q' || step == 'n') {
+        values.push_back(step == 'q' ? of_query(*query++) : of_number(*number++));
+        continue;
+      }
+      const auto second = values.back();
+      values.pop_back();
+      values.back() = join(values.back(), step, second);
+    }
+    return values.back();
+  }
+};
+
 /// The choices that a grammar offers besides the columns.
 struct Vocabulary {
   std::vector<std::vector<std::string>> values;  ///< for each column
@@ -56,11 +87,13 @@ struct Vocabulary {
 /// wants would give a wrong number.
 [[nodiscard]] std::string grammar_of(const Sheet& sheet, const Vocabulary& vocabulary);
 
-/// Returns nothing if the text is no complete query on this sheet.
-[[nodiscard]] std::optional<Query> parse_query(std::string_view text, const Sheet& sheet);
+/// Returns nothing if the text is no complete query on this sheet. It adds the columns that the
+/// query derives, such as price times quantity.
+[[nodiscard]] std::optional<Formula> parse_query(std::string_view text, Sheet& sheet);
 
 /// Return "Sum of amount", and "Sum of amount where region is North".
 [[nodiscard]] Sentence in_words(Item item, const Sheet& sheet);
 [[nodiscard]] Sentence in_words(const Query& query, const Sheet& sheet);
+[[nodiscard]] Sentence in_words(const Formula& formula, const Sheet& sheet);
 
 }  // namespace murmur::table

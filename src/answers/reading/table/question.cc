@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <map>
 #include <set>
 #include <utility>
 
+#include "answers/reading/text/focus.h"
 #include "answers/reading/text/words.h"
 #include "base/numbers.h"
 #include "base/text.h"
@@ -24,8 +26,7 @@ constexpr std::size_t kStemmedValuesMax = 2000;
 
 constexpr std::string_view kQueryInstruction =
     "Write one SQL query that answers the question about the table t. Use only the conditions "
-    "that the question names. Write NONE if the table lacks the column that the question needs, "
-    "or if it needs a median, a percentage or a difference.";
+    "that the question names. Write NONE if the table lacks the column that the question needs.";
 constexpr std::string_view kExampleTable = R"x(CREATE TABLE t (
 "title" TEXT, -- such as 'Dune', 'Emma'
 "branch" TEXT, -- 'Oak Street', 'Harbour', 'Mill Lane'
@@ -45,6 +46,10 @@ constexpr auto kQueryExamples = std::to_array<std::pair<std::string_view, std::s
      R"x(SELECT SUM("copies") FROM t WHERE "branch" <> 'Mill Lane';)x"},
     {"哪个分馆的费用总额最高？",
      R"x(SELECT "branch", SUM("fee") FROM t GROUP BY "branch" ORDER BY SUM("fee") DESC LIMIT 1;)x"},
+    {"Earlier: What is the median fee at Harbour? $3\nNow: and in May?",
+     R"x(SELECT MEDIAN("fee") FROM t WHERE "branch" = 'Harbour' AND MONTH("lent") = 5;)x"},
+    {"What share of the copies are novels?",
+     R"x(SELECT (SELECT SUM("copies") FROM t WHERE "genre" = 'Novel') / (SELECT SUM("copies") FROM t);)x"},
     {"What is the mean age of the readers?", "NONE"},
     {"Was ist die niedrigste Gebühr bei mindestens 4 Exemplaren?",
      R"x(SELECT MIN("fee") FROM t WHERE "copies" >= 4;)x"},
@@ -137,6 +142,13 @@ bool has_word(const std::vector<std::string_view>& words, std::string_view word)
   return std::ranges::any_of(words, [&](std::string_view it) { return are_one_word(it, word); });
 }
 
+/// Returns whether a question singles a text out by a number in it, as in "invoice 17".
+bool shares_figure(std::string_view text, std::string_view question) {
+  const std::vector<double> asked = plain_numbers_in(question);
+  return std::ranges::any_of(plain_numbers_in(text),
+                             [&](double it) { return std::ranges::count(asked, it) > 0; });
+}
+
 /// Returns whether the query wants another value in the same column as well.
 bool is_contradicted(const std::vector<Condition>& list, const Query& query) {
   const auto is_one_value = [](const std::vector<Condition>& it) {
@@ -213,20 +225,13 @@ std::string column_line(const Column& column, const std::vector<std::string>& va
 
 }  // namespace
 
-bool Verdict::agrees_with(const Verdict& other) const {
-  // One may show more of the same rows, such as the sum beside the name of the best group.
-  const bool picks = !query.measures() || query.limit > 0;
-  const bool other_picks = !other.query.measures() || other.query.limit > 0;
-  return outcome.lines == other.outcome.lines ||
-         (picks && other_picks && outcome.rows == other.outcome.rows);
-}
-
-Question::Question(std::string_view text, std::string_view earlier, const Sheet& sheet)
+Question::Question(std::string_view text, std::string_view earlier, Sheet& sheet)
     : sheet_(sheet),
       text_(with_plain_figures(text, sheet)),
       earlier_(with_plain_figures(earlier, sheet)),
       key_(document::comparable(text_ + "\n" + earlier_)) {
   find_mentions();
+  find_parts();
   fill_vocabulary();
 }
 
@@ -267,6 +272,63 @@ void Question::find_mentions() {
   }
 }
 
+void Question::find_parts() {
+  constexpr std::size_t kWordBytesMin = 4;
+  std::string taken;  // words that the question uses for something else
+  for (const Column& column : sheet_.columns) { taken += document::comparable(column.name) + " "; }
+  for (const Mention& it : mentions_) { taken += sheet_.columns[it.column].keys[it.text] + " "; }
+  const std::string own = document::comparable(text_);
+  std::vector<std::string_view> asked = words_of_key(key_);
+  std::erase_if(asked, [others = words_of_key(taken)](std::string_view it) {
+    return it.size() < kWordBytesMin || !plain_numbers_in(it).empty() || month_named(it) > 0 ||
+           has_word(others, it);
+  });
+  for (std::size_t i = 0; i < sheet_.columns.size(); ++i) {
+    const std::vector<std::string>& texts = sheet_.columns[i].texts;
+    const std::size_t count = std::min(sheet_.columns[i].keys.size(), kStemmedValuesMax);
+    std::map<std::string, std::pair<std::string_view, std::size_t>> found;  // and in how many texts
+    for (std::size_t text = 1; text < count; ++text) {
+      for (const std::string_view word :
+           words_of_key(utf8_prefix(texts[text], 2 * kValueBytesMax))) {
+        const std::string key = document::comparable(word);
+        if (has_word(asked, key)) { ++found.try_emplace(key, word, 0).first->second.second; }
+      }
+    }
+    for (const auto& [key, it] : found) {
+      if (it.second + 1 < count && parts_.size() < kMentionsMax) {
+        parts_.push_back({i, std::string(it.first), has_word(words_of_key(own), key)});
+      }
+    }
+  }
+}
+
+/// A model copies one whole cell, or the question's word, where all cells with that word are meant.
+void Question::widen(Condition& condition) const {
+  const Column& column = sheet_.columns[condition.column];
+  const std::string key = document::comparable(condition.value);
+  const bool selects =
+      condition.test == Condition::Test::Is || condition.test == Condition::Test::Contains;
+  if (column.kind != Column::Kind::Text || !selects || key.empty()) { return; }
+  const auto texts = [&](const Condition& it) {
+    return std::ranges::count(texts_that_fit(it, sheet_), true);
+  };
+  std::vector<Condition> wider;
+  for (const Part& part : parts_) {
+    if (part.column == condition.column &&
+        has_word(words_of_key(key), document::comparable(part.word))) {
+      wider.push_back({part.column, Condition::Test::Contains, part.word});
+    }
+  }
+  const bool is_word =
+      std::ranges::any_of(column.keys, [&](const auto& it) { return stands_in(key, it); });
+  if (texts(condition) == 0 && is_word) {
+    condition.test = Condition::Test::Contains;
+  } else if (!wider.empty() && !shares_figure(key, key_)) {
+    const Condition narrowest = std::ranges::min(wider, {}, texts);
+    if (texts(narrowest) > texts(condition)) { condition = narrowest; }
+  }
+}
+
 void Question::fill_vocabulary() {
   vocabulary_.values.resize(sheet_.columns.size());
   std::string known;
@@ -292,6 +354,7 @@ void Question::fill_vocabulary() {
       offer(i, text);
     }
   }
+  for (const Part& part : parts_) { vocabulary_.words.push_back(part.word); }
   const std::vector<std::string_view> known_words = words_of_key(known);
   for (const document::Span span : document::words_in(text_)) {
     const std::string_view word = span.in(text_);
@@ -312,15 +375,34 @@ prompt::Conversation Question::conversation() const {
     messages.push_back({Assistant, std::string(query)});
   }
   std::string table = "A new table:\nCREATE TABLE t (\n";
-  for (std::size_t i = 0; i < sheet_.columns.size() && sheet_.columns[i].origin == i; ++i) {
-    table += column_line(sheet_.columns[i], vocabulary_.values[i]) + "\n";
+  for (std::size_t i = 0; i < sheet_.columns.size(); ++i) {
+    const Column& column = sheet_.columns[i];
+    if (column.origin == i) { table += column_line(column, vocabulary_.values[i]) + "\n"; }
+    if (column.is_spending) { table += column.sql + " NUMBER, -- money spent, above 0\n"; }
   }
-  messages.push_back({User, table + ");\n" + (earlier_.empty() ? "" : earlier_ + " ") + text_});
+  for (const Part& part : parts_) {
+    table +=
+        "-- some rows have " + sheet_.columns[part.column].sql + " LIKE '%" + part.word + "%'\n";
+  }
+  messages.push_back(
+      {User, table + ");\n" + (earlier_.empty() ? "" : "Earlier: " + earlier_ + "Now: ") + text_});
   return messages;
 }
 
-std::string Question::unused_by(const Query& query) const {
-  std::string used;  // all texts of the query
+std::string Question::instruction() const {
+  std::string names;
+  std::string hints;
+  for (std::size_t i = 0; i < sheet_.columns.size(); ++i) {
+    const Column& column = sheet_.columns[i];
+    if (column.origin == i || column.is_spending) {
+      names += (i > 0 ? ", " : "") + column.bare_sql();
+    }
+    if (column.is_spending) { hints += " Use spending for expenses."; }
+  }
+  return "Reply with one short SQL query on table t: " + names + ". MEDIAN() exists." + hints;
+}
+
+std::string Question::unused_by(const Query& query, std::string used) const {
   std::string used_as_asked;
 
   for (const std::vector<Condition>& list : query.where) {
@@ -343,12 +425,12 @@ std::string Question::unused_by(const Query& query) const {
     }
   }
   const std::vector<double> has = plain_numbers_in(used + names + std::to_string(query.limit));
-  for (const double number : plain_numbers_in(text_)) {
+  for (const double number : plain_numbers_in(document::without_places(text_))) {
     if (std::ranges::none_of(has, [&](double it) { return may_stand_for(number, it); })) {
       return plain_number(number, 6);
     }
   }
-  if (sheet_.columns.back().origin + 1 == sheet_.columns.size()) { return {}; }
+  if (std::ranges::count(sheet_.columns, Column::Kind::Day, &Column::kind) == 0) { return {}; }
   for (const document::Span span : document::words_in(text_)) {
     const std::string_view word = span.in(text_);
     const bool is_clear = word.size() > 4 || (span.begin > 0 && word[0] >= 'A' && word[0] <= 'Z');
@@ -371,8 +453,9 @@ std::vector<std::string> Question::guessed_by(const Query& query) const {
       if (is_date && !condition.value.empty()) {
         is_named = !numbers.empty() || std::ranges::any_of(words_of_key(key_), month_named);
       } else if (column.kind == Column::Kind::Number) {
-        is_named = std::ranges::any_of(
-            numbers, [&](double it) { return may_stand_for(it, condition.number); });
+        is_named = condition.number == 0 || std::ranges::any_of(numbers, [&](double it) {
+                     return may_stand_for(it, condition.number);
+                   });
       }
       if (!is_named) {
         guessed.push_back(condition.value.empty() ? column.name.text() : condition.value);
@@ -385,60 +468,95 @@ std::vector<std::string> Question::guessed_by(const Query& query) const {
     const Column& column = sheet_.columns[item.column];
     const bool is_measured =
         item.function != Item::Function::Count && (item.is_measure() || item == query.order);
-    if (is_measured && column.kind == Column::Kind::Number && !names(column.name) &&
-        std::ranges::count(guessed, column.name.text()) == 0) {
+    if (is_measured && column.kind == Column::Kind::Number && !column.is_spending &&
+        !names(column.name) && std::ranges::count(guessed, column.name.text()) == 0) {
       guessed.push_back(column.name);
     }
   }
   return guessed;
 }
 
-Verdict Question::judge(std::string_view reply) const {
-  const std::optional<Query> query = parse_query(reply, sheet_);
-  if (!query) {
-    std::vector<Sentence> columns;
-    for (std::size_t i = 0;
-         i < std::min(sheet_.columns.size(), kOfferedValues) && sheet_.columns[i].origin == i;
-         ++i) {
-      columns.push_back(sheet_.columns[i].name);
+void Question::check_values(const Query& query, Verdict& verdict) const {
+  for (const std::vector<Condition>& list : query.where) {
+    if (is_contradicted(list, query)) {
+      verdict.fault = say("table_no_rows", in_words(query, sheet_));
+      verdict.advice = "No row has two values in one column. Use IN. " + text_;
+      return;
     }
-    return {say("table_unfit", columns)};
-  }
-  Verdict verdict{.query = *query};
-  if (std::ranges::any_of(query->where,
-                          [&](const auto& list) { return is_contradicted(list, *query); })) {
-    verdict.fault = say("table_no_rows", in_words(*query, sheet_));
-    verdict.advice = "No row has two values in one column. Use IN. " + text_;
-    return verdict;
-  }
-  for (const std::vector<Condition>& list : query->where) {
     for (Condition condition : list) {
       const Column& column = sheet_.columns[condition.column];
       if (column.kind != Column::Kind::Text || condition.value.empty()) { continue; }
       if (condition.test == Condition::Test::IsNot) { condition.test = Condition::Test::Is; }
       if (std::ranges::count(texts_that_fit(condition, sheet_), true) == 0) {
         verdict.fault = say("table_value_unknown", condition.value, column.name);
-        return verdict;
+        return;
       }
     }
   }
-  if (const Condition* const dated = with_unnamed_year(*query, plain_numbers_in(key_), sheet_)) {
+  if (const Condition* const dated = with_unnamed_year(query, plain_numbers_in(key_), sheet_)) {
     verdict.fault = say("table_value_unknown", dated->value, sheet_.columns[dated->column].name);
     verdict.advice = "The question names no year. Use MONTH(). " + text_;
-    return verdict;
   }
-  if (const std::string unused = unused_by(*query); !unused.empty()) {
+}
+
+void Question::add_doubts(const Query& all, Verdict& verdict) const {
+  std::vector<Sentence>& notes = verdict.outcome.notes;
+  for (const std::string& name : guessed_by(all)) {
+    notes.push_back(say("table_name_guessed", name));
+  }
+  const std::vector<double> named = plain_numbers_in(key_ + " 1 100");
+  for (const auto* numbers : {&verdict.formula.numbers, &verdict.formula.factors}) {
+    for (const double number : *numbers) {
+      if (std::ranges::count(named, std::abs(number)) == 0) {
+        notes.push_back(say("table_name_guessed", plain_number(number, 6)));
+      }
+    }
+  }
+  // Such a word may stand in a cell by chance, so it is no fault to leave it out.
+  const std::string words = document::comparable(in_words(verdict.formula, sheet_));
+  for (const Part& part : parts_) {
+    if (!part.is_recent || words.find(document::comparable(part.word)) != words.npos) { continue; }
+    notes.push_back(say("table_word_unused", part.word));
+    verdict.advice = "If I mean only some rows, use WHERE " + sheet_.columns[part.column].sql +
+                     " LIKE '%" + part.word + "%'. Write it again. " + text_;
+  }
+}
+
+Verdict Question::judge(std::string_view reply) const {
+  std::vector<Sentence> columns;
+  for (std::size_t i = 0;
+       i < std::min(sheet_.columns.size(), kOfferedValues) && sheet_.columns[i].origin == i; ++i) {
+    columns.push_back(sheet_.columns[i].name);
+  }
+  std::optional<Formula> formula = parse_query(reply, sheet_);
+  if (!formula) { return {say("table_unfit", columns)}; }
+  Verdict verdict{.formula = *std::move(formula)};
+  Query all;  // what any of the queries uses
+  for (Query& query : verdict.formula.queries) {
+    for (std::vector<Condition>& list : query.where) {
+      for (Condition& condition : list) { widen(condition); }
+      all.where.push_back(list);
+    }
+    all.items.insert(all.items.end(), query.items.begin(), query.items.end());
+    all.order = query.order;
+    all.limit = query.limit;
+    check_values(query, verdict);
+    if (!verdict.fault.empty()) { return verdict; }
+  }
+  std::string numbers;
+  for (const double number : verdict.formula.numbers) { numbers += plain_number(number, 6) + "\n"; }
+  if (const std::string unused = unused_by(all, numbers); !unused.empty()) {
     verdict.fault = say("table_value_unused", unused);
     verdict.advice = "The query must also use " + unused + ". Write it again. " + text_;
     return verdict;
   }
-  verdict.outcome = outcome_of(*query, sheet_);
+  verdict.outcome = outcome_of(verdict.formula, sheet_);
   if (verdict.outcome.lines.empty()) {
-    verdict.fault = say("table_no_rows", in_words(*query, sheet_));
+    verdict.fault = verdict.formula.is_one_query()
+                        ? say("table_no_rows", in_words(verdict.formula, sheet_))
+                        : say("table_unfit", columns);
   }
-  for (const std::string& name : guessed_by(*query)) {
-    verdict.outcome.notes.push_back(say("table_name_guessed", name));
-  }
+  add_doubts(all, verdict);
   return verdict;
 }
 

@@ -18,22 +18,22 @@ namespace murmur::table {
 struct Verdict {
   Sentence fault = {};      ///< why it gives no number; empty: it gives one
   std::string advice = {};  ///< for the model's second attempt; empty: that would not help
-  Query query = {};
+  Formula formula = {};     ///< without a query if the reply was none
   Outcome outcome = {};
-
-  /// Returns whether the two tell the user the same. Requires that neither has a fault.
-  [[nodiscard]] bool agrees_with(const Verdict& other) const;
 };
 
 /// A question about a sheet, with all that code can find in it: the values, numbers and months that
 /// it names.
 class Question {
  public:
-  /// The sheet must outlive it. `earlier` is a question that this one may continue, or empty.
-  Question(std::string_view text, std::string_view earlier, const Sheet& sheet);
+  /// The sheet must outlive it. `earlier` has the chat so far, a turn in each line.
+  Question(std::string_view text, std::string_view earlier, Sheet& sheet);
 
-  /// Returns the words for a model. Their beginning is the same for all sheets.
+  /// Returns the words for a model that does not see the table. Their beginning is the same for all
+  /// sheets.
   [[nodiscard]] prompt::Conversation conversation() const;
+  /// Returns the few words that follow the question for a model that sees the table and the chat.
+  [[nodiscard]] std::string instruction() const;
   [[nodiscard]] std::string grammar() const { return grammar_of(sheet_, vocabulary_); }
 
   /// A query must use all that the question names. If it uses more, its outcome has a note.
@@ -46,18 +46,32 @@ class Question {
     bool is_required = false;
   };
 
+  /// A word of the question that is a part of some cells, such as a shop's name in a booking line.
+  struct Part {
+    std::size_t column = 0;
+    std::string word;        ///< as the cells have it
+    bool is_recent = false;  ///< it is not only in earlier turns
+  };
+
   void find_mentions();
+  void find_parts();
+  void widen(Condition& condition) const;
+  /// Sets the fault if one query cannot be meant.
+  void check_values(const Query& query, Verdict& verdict) const;
+  void add_doubts(const Query& all, Verdict& verdict) const;
   void fill_vocabulary();
   [[nodiscard]] bool names(std::string_view text) const;
-  /// Returns something that the question names and the query lacks, or an empty text.
-  [[nodiscard]] std::string unused_by(const Query& query) const;
+  /// Returns something that the question names and the query lacks, or an empty text. `used` has
+  /// further numbers, each in a line.
+  [[nodiscard]] std::string unused_by(const Query& query, std::string used) const;
   [[nodiscard]] std::vector<std::string> guessed_by(const Query& query) const;
 
-  const Sheet& sheet_;
+  Sheet& sheet_;
   std::string text_;     // with plain numbers and dates
   std::string earlier_;  // likewise
   std::string key_;      // the comparable() form of both
   std::vector<Mention> mentions_;
+  std::vector<Part> parts_;
   Vocabulary vocabulary_;
 };
 

@@ -23,7 +23,7 @@ Sheet sheet_from(const std::vector<document::Named>& files) {
 /// Returns the fault, or the lines and then the notes.
 std::string judged(const std::string& csv, std::string_view question, std::string_view query,
                    char separator = ',') {
-  const Sheet sheet =
+  Sheet sheet =
       sheet_from({document::test::named("a.csv", document::test::table_of(csv, separator))});
   const Verdict verdict = Question(question, "", sheet).judge(query);
   if (!verdict.fault.empty()) { return "! " + verdict.fault; }
@@ -59,6 +59,49 @@ TEST(TableQuestion, Calculates) {
   EXPECT_EQ(judged("Ort;Betrag\nA;1.234,50 €\nB;1.000 €\n", "Betrag",
                    R"(SELECT SUM("Betrag") FROM t;)", ';'),
             "2234,50 €");
+}
+
+TEST(TableQuestion, DoesArithmeticOnCellsAndOnResults) {
+  const auto of = [](const std::string& question, const std::string& query) {
+    return judged("item,count,unit price\nnail,10,0.15\nsaw,2,12.50\nglue,3,4.10\ntape,5,2\n",
+                  "count, price " + question, "SELECT " + query + ";");
+  };
+  EXPECT_EQ(of("", "SUM(count * unit_price) AS total\nFROM t"), "48.80");
+  EXPECT_EQ(of("saw", "count * unit_price FROM t WHERE item = 'saw'"), "25");
+  EXPECT_EQ(of("", "MEDIAN(unit_price) FROM t"), "3.05");
+  EXPECT_EQ(of("", "MAX(count) - MIN(count) FROM t"), "8");
+  EXPECT_EQ(of("", "MAX(count) - MIN(count) * COUNT(*) FROM t"), "2");
+  EXPECT_EQ(of("", "(MAX(count) - MIN(count)) * COUNT(*) FROM t"), "32");
+  EXPECT_EQ(of("glue", "SUM(CASE WHEN item = 'glue' THEN count ELSE 0 END) / SUM(count) FROM t"),
+            "15%");
+  EXPECT_EQ(
+      of("glue", "100.0 * SUM(count) / (SELECT SUM(count) FROM t) FROM t WHERE item = 'glue'"),
+      "15");
+  EXPECT_TRUE(of("", "SUM(count * 7) FROM t").starts_with("140 / The question does not name “7”"));
+  for (const char* query : {"3 - 2", "SUM(count) / 0 FROM t", "SUM(count + count * count) FROM t",
+                            "(SELECT count FROM t) - COUNT(*) FROM t", "(SUM(count) FROM t"}) {
+    EXPECT_TRUE(of("", query).starts_with("! the question does not fit")) << query;
+  }
+}
+
+TEST(TableQuestion, ReadsABankExport) {
+  const auto of = [](const char* question, const std::string& query) {
+    return judged(
+        "day,text,amount\n2026-05-02,CORNER SHOP 12,-20.50\n2026-05-04,PAY,900\n"
+        "2026-06-03,CORNER SHOP 7,-40\n2026-06-09,CINEMA,-9\n",
+        question, "SELECT " + query + ";");
+  };
+  EXPECT_EQ(of("spent", "SUM(spending) FROM t"), "69.50");
+  EXPECT_EQ(of("most in May", "MAX(spending) FROM t WHERE day LIKE '2026-05%'"), "20.50");
+  EXPECT_EQ(of("at Corner", "SUM(spending) FROM t WHERE text = 'CORNER SHOP 7'"), "60.50");
+  EXPECT_EQ(of("at Corner", "SUM(spending) FROM t WHERE text = 'Corner'"), "60.50");
+  EXPECT_EQ(of("at Corner 7", "SUM(spending) FROM t WHERE text = 'CORNER SHOP 7'"), "40");
+  EXPECT_EQ(of("latest", "amount FROM t ORDER BY day DESC LIMIT 1"), "-9");
+  EXPECT_TRUE(
+      of("at Corner", "SUM(spending) FROM t").starts_with("69.50 / Some rows have “CORNER”"));
+  EXPECT_TRUE(of("amount", "SUM(amount) FROM t")
+                  .starts_with("830.50 / This result nets 900 against -69.50"));
+  EXPECT_TRUE(of("amount", "MAX(amount) FROM t WHERE amount < 0").ends_with("that is -40."));
 }
 
 TEST(TableQuestion, GivesNoNumberIfTheQueryMissesAPartOfTheQuestion) {
@@ -135,12 +178,12 @@ TEST(TableQuestion, SaysHowItReadACellThatHasTwoReadings) {
 TEST(TableQuestion, JoinsTablesWithEqualHeadersAndReadsManyRowsInSteps) {
   std::string many = "region,amount\n";
   for (int i = 0; i < 40'000; ++i) { many += "North,0.10\n"; }
-  const Sheet sheet = sheet_from(
+  Sheet sheet = sheet_from(
       {document::test::named("a.csv", document::test::table_of(many)),
        document::test::named("b.csv", document::test::table_of("region,amount\nNorth,1\n"))});
   const Verdict verdict = Question("amount", "", sheet)
                               .judge(R"(SELECT "sheet", SUM("amount") FROM t GROUP BY "sheet";)");
-  EXPECT_EQ(lines_text(verdict.outcome, verdict.query, sheet),
+  EXPECT_EQ(lines_text(verdict.outcome, verdict.formula.queries.at(0), sheet),
             "\n\n| sheet | Sum of amount |\n| --- | --- |\n| a.csv | 4000 |\n| b.csv | 1 |");
 }
 

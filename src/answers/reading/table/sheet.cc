@@ -277,7 +277,77 @@ Column part_of_date(const Column& date, bool is_year) {
   return part;
 }
 
+/// Bank exports have spending as negative amounts. Small models get those signs wrong.
+void add_spending(Sheet& sheet) {
+  const auto amount = std::ranges::find_if(sheet.columns, [](const Column& it) {
+    const auto negative = std::ranges::count_if(it.cells, [&](std::uint32_t cell) {
+      return it.kind == Column::Kind::Number && it.values[cell] < 0;
+    });
+    return 2 * negative > std::ssize(it.cells);
+  });
+  const std::string name = R"("spending")";
+  if (amount == sheet.columns.end() || std::ranges::count(sheet.columns, name, &Column::sql) > 0) {
+    return;
+  }
+  Column spending = *amount;
+  spending.name = say("table_spending", amount->name);
+  spending.sql = name;
+  spending.is_spending = true;
+  for (std::uint32_t& cell : spending.cells) { cell = spending.values[cell] >= 0 ? 0 : cell; }
+  for (double& value : spending.values) { value = -value; }
+  sheet.columns.push_back(std::move(spending));
+}
+
 }  // namespace
+
+double calculated(double first, char sign, double second) {
+  if (sign == '/') { return second == 0 ? kUnread : first / second; }
+  if (sign == '*') { return first * second; }
+  return sign == '+' ? first + second : first - second;
+}
+
+Sentence in_words(const Sentence& first, char sign, const Sentence& second) {
+  return say("table_compared", first, sign == '*' ? std::string("×") : std::string(1, sign),
+             second);
+}
+
+Column calculated(const Column& first, char sign, const Column& second) {
+  constexpr unsigned kDecimalsMax = 6;
+  Column made{.name = in_words(first.name, sign, second.name),
+              .sql = {},
+              .kind = Column::Kind::Number,
+              .values = {kUnread},
+              .mark = first.style.decimals > 0 ? first.mark : second.mark,
+              .guess = first.guess.empty() ? second.guess : first.guess,
+              .origin = first.origin};
+  made.style.decimals = sign == '/'
+                            ? kDecimalsMax
+                            : std::min(first.style.decimals + second.style.decimals, kDecimalsMax);
+  for (std::size_t row = 0; row < first.cells.size(); ++row) {
+    // Debit and credit each leave the other's cell empty.
+    const auto value = [&](const Column& it) {
+      return it.cells[row] == 0 && (sign == '+' || sign == '-') ? 0 : it.value(row);
+    };
+    const bool is_empty = first.cells[row] == 0 && second.cells[row] == 0;
+    made.cells.push_back(is_empty ? 0 : static_cast<std::uint32_t>(made.values.size()));
+    made.values.push_back(calculated(value(first), sign, value(second)));
+    made.texts.push_back(first.text(row) + " " + sign + " " + second.text(row));
+  }
+  return made;
+}
+
+std::string Column::bare_sql() const {
+  const std::string_view inner =
+      std::string_view(sql).substr(0, sql.rfind('"')).substr(sql.find('"') + 1);
+  if (inner.find_first_of("\"'(),;*/+-<>=.") != inner.npos ||
+      inner.find_first_of("0123456789") == 0) {
+    return sql;
+  }
+  std::string bare = sql;
+  std::erase(bare, '"');
+  std::ranges::replace(bare, ' ', '_');
+  return bare;
+}
 
 std::string Column::shown(double number, unsigned decimals) const {
   if (kind == Kind::Day) { return iso_date(static_cast<Date>(number)); }
@@ -400,6 +470,7 @@ void SheetReader::finish() {
       sheet_.columns.push_back(part_of_date(sheet_.columns[i], is_year));
     }
   }
+  add_spending(sheet_);
 }
 
 bool SheetReader::step() {

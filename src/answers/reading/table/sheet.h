@@ -27,8 +27,12 @@ struct Column {
   Amount style = {};                      ///< of its numbers
   char mark = '.';
   Sentence guess = {};  ///< says how its cells were read, if they can be read in two ways
-  /// The column whose cells it shows: itself, or the date of which it is the year or the month.
+  /// The column whose cells it shows: itself, or the one from which it is derived.
   std::size_t origin = 0;
+  bool is_spending = false;  ///< it has the negative cells of its origin, without their sign
+
+  /// Returns `sql` without quotes and spaces, as models write it by themselves.
+  [[nodiscard]] std::string bare_sql() const;
 
   [[nodiscard]] double value(std::size_t row) const { return values[cells[row]]; }
   [[nodiscard]] const std::string& text(std::size_t row) const { return texts[cells[row]]; }
@@ -58,6 +62,12 @@ struct Sheet {
   bool is_day_first = false;
   char mark = '.';  ///< of most of its numbers
 };
+
+/// Returns `first sign second` for one of + - * /, or NaN after a division by 0.
+[[nodiscard]] double calculated(double first, char sign, double second);
+[[nodiscard]] Sentence in_words(const Sentence& first, char sign, const Sentence& second);
+/// Returns the column that has this for each row of two columns of numbers.
+[[nodiscard]] Column calculated(const Column& first, char sign, const Column& second);
 
 /// Returns the tables of a collection that have a header. Those with equal headers are together.
 [[nodiscard]] std::vector<std::vector<Place>> tables_of(const document::Collection& collection);

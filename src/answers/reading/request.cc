@@ -1,0 +1,77 @@
+#include "answers/reading/request.h"
+
+#include <algorithm>
+#include <string>
+
+#include "answers/kind/kind.h"
+#include "answers/kind/sentence_model.h"
+#include "answers/reading/text/words.h"
+#include "base/text.h"
+
+namespace murmur::moa {
+
+/// The contents of requests.bin and replies.bin. The build defines them.
+extern const std::string_view kRequestWeights;
+extern const std::string_view kReplyWeights;
+
+namespace {
+
+constexpr std::size_t kRequestBytesMax = 600;
+constexpr std::size_t kReplyOpeningBytes = 160;
+constexpr std::size_t kTranslateThat = kRequestHeadings.size() - 2;
+constexpr std::size_t kMoreOfTheSame = kRequestHeadings.size() - 1;
+/// The log-odds by which a class must beat those that an ordinary turn serves.
+constexpr int kClearLead = SentenceModel::kScale / 2;
+
+constexpr std::size_t class_for(Request request) { return static_cast<std::size_t>(request); }
+
+std::size_t class_of_message(std::string_view message) {
+  message = utf8_prefix(message, kRequestBytesMax);
+  if (document::words_in(message).empty()) { return class_for(Request::Talk); }
+  std::array<int, kRequestHeadings.size()> scores{};
+  score_sentence(kRequestWeights, as_one_sentence(message), scores);
+  for (const Request it : {Request::Fact, Request::Calculation, Request::Work}) {
+    scores.at(class_for(it)) += kClearLead;
+  }
+  return static_cast<std::size_t>(std::ranges::max_element(scores) - scores.begin());
+}
+
+}  // namespace
+
+Wish wish_of(const prompt::Conversation& conversation, bool brings_file) {
+  Wish wish;
+  for (auto message = conversation.rbegin(); message != conversation.rend(); ++message) {
+    if (message->role != prompt::Role::User) { continue; }
+    const std::size_t found = class_of_message(message->content);
+    if (found == kMoreOfTheSame || (wish.continues && found == class_for(Request::Talk))) {
+      wish.continues = true;
+      continue;
+    }
+    if (found == kTranslateThat) {
+      wish.request = brings_file ? Request::Translation : Request::Revision;
+    } else {
+      wish.request = static_cast<Request>(found);
+    }
+    // After a summary or a translation, "And the deposit?" asks for a fact.
+    const bool can_repeat = brings_file || wish.request == Request::Calculation ||
+                            wish.request == Request::List || wish.request == Request::Mentions;
+    if (wish.continues && !can_repeat) { wish.request = Request::Fact; }
+    break;
+  }
+  return wish;
+}
+
+bool has_opening(std::string_view reply) {
+  return reply.size() >= kReplyOpeningBytes || document::sentences_in(reply).size() > 1;
+}
+
+bool reports_miss(std::string_view reply) {
+  reply = utf8_prefix(reply, kReplyOpeningBytes);
+  const std::vector<document::Span> sentences = document::sentences_in(reply);
+  if (sentences.empty()) { return false; }
+  std::array<int, kReplyHeadings.size()> scores{};
+  score_sentence(kReplyWeights, as_one_sentence(sentences.front().in(reply)), scores);
+  return scores[1] > scores[0] + kClearLead;
+}
+
+}  // namespace murmur::moa
