@@ -31,8 +31,6 @@ Json = dict[str, Any]
 SYSTEMS = ("alone", "script", "murmur", "murmur-reranker")
 WARM_UP = Text("ferry.txt", "The ferry leaves at nine. It takes bicycles, but no cars.\n")
 WARM_UP_QUESTION = "When does the ferry leave?"
-# Members are probed as judges only when a look-up is in doubt.
-WARM_UP_UNANSWERED = "Who built the lighthouse?"
 WARM_UP_TOKENS = 8
 
 
@@ -61,8 +59,7 @@ def start_system(name: str, options: argparse.Namespace, stack: contextlib.ExitS
         return Script(node, options.answer_tokens)
     reranker = options.reranker if name == "murmur-reranker" else None
     node = stack.enter_context(cluster(options.models, setup, reranker))
-    for question in WARM_UP_QUESTION, WARM_UP_UNANSWERED:
-        Murmur(node, "murmur:lookup", WARM_UP_TOKENS).ask(WARM_UP, question)
+    Murmur(node, "murmur:lookup", WARM_UP_TOKENS).ask(WARM_UP, WARM_UP_QUESTION)
     return Murmur(node, options.plan, options.answer_tokens)
 
 

@@ -18,7 +18,7 @@ import sys
 import time
 from collections.abc import Sequence
 
-from ordinary_chats import DECLINES, PARTS, Chat, Turn, read_chats
+from ordinary_chats import DECLINES, PARTS, WARNINGS, Chat, Turn, read_chats
 from testbed import program
 from testbed.api import Api, Json, text_in
 from testbed.clusters import household
@@ -38,14 +38,6 @@ SYSTEMS: dict[str, Json] = {
     },
 }
 ANSWER_TOKENS = 200
-# The notes and remarks that tell the user to check an answer.
-WARNINGS = {
-    "table_name_guessed",
-    "table_cell_guessed",
-    "number_not_computed",
-    "passages_doubted",
-    "others_disagreed",
-}
 
 Played = Sequence[tuple[Turn, Json]]
 

@@ -20,6 +20,7 @@ from typing import Any
 from documents import read_text, timed
 from documents_sets import digest, holds, read_set
 from documents_systems import Alone, Murmur, Setup, System, Text, cluster
+from ordinary_chats import WARNINGS
 from tables_sets import Case, cases
 from testbed.records import append, finished_in, read_records
 from testbed.tables import print_table
@@ -27,7 +28,6 @@ from testbed.tables import print_table
 Json = dict[str, Any]
 
 # Notes that tell the user to check a number.
-WARNINGS = ("table_name_guessed", "table_cell_guessed", "number_not_computed", "passages_doubted")
 MARKS = ("right", "right, warned", "no number", "wrong, warned", "wrong")
 
 

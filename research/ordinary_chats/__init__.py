@@ -9,6 +9,20 @@ from collections.abc import Sequence
 FOLDER = pathlib.Path(__file__).parent
 PARTS = ("tune", "held-out")
 
+# The notes and remarks that tell the user to check an answer.
+WARNINGS = {
+    "table_name_guessed",
+    "table_cell_guessed",
+    "number_not_computed",
+    "passages_doubted",
+    "not_in_files",
+    "answer_unsupported",
+    "numbers_unchecked",
+    "table_both_signs",
+    "table_most_negative",
+    "table_word_unused",
+    "others_disagreed",
+}
 # An answer that says that the file or the model lacks the fact.
 DECLINES = re.compile(
     r"(\bnot|n['’]t|\bno|\bcannot)\b[^.]{0,40}\b(mention|specif|stat(e|ed)\b|provid|includ|list|"

@@ -10,8 +10,8 @@ add_custom_command(OUTPUT ${strategy_list} DEPENDS ${strategies} ${list_strategi
 target_sources(murmur_answers PRIVATE ${strategy_list})
 
 set(embed_weights ${PROJECT_SOURCE_DIR}/cmake/embed_weights.cmake)
-set(model_files weights requests replies)
-set(model_names kSentenceWeights kRequestWeights kReplyWeights)
+set(model_files weights requests replies cues)
+set(model_names kSentenceWeights kRequestWeights kReplyWeights kCueWeights)
 foreach(file name IN ZIP_LISTS model_files model_names)
   set(weights ${CMAKE_CURRENT_SOURCE_DIR}/kind/${file}.bin)
   set(source ${CMAKE_CURRENT_BINARY_DIR}/sentence_${file}.cc)

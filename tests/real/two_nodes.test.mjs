@@ -112,24 +112,25 @@ test('SmolLM2-360M on two nodes', { timeout: 300_000 }, async (t) => {
     const chat = [];
     const pdf = pdfOf([lease.slice(0, 2), lease.slice(2)]);
     const first = await turn(chat, attached('lease.pdf', pdf, 'How much is the monthly rent?'), {
-      calls: 9,
-      tokens: 850,
+      calls: 1,
+      tokens: 150,
     });
     assert.match(first.text, /940/);
     assert.match(first.murmur.reading.citations[0].quote, /940 pounds/);
-    const second = await turn(chat, 'And how much is the deposit?', { calls: 5, tokens: 200 });
-    // This model may take the wrong sentence, but the quotation then shows which.
-    const [amount] = second.text.replace(',', '').match(/940|1315/);
-    assert.match(second.murmur.reading.citations[0].quote, new RegExp(`${amount} pounds`));
+    const second = await turn(chat, 'And how much is the deposit?', { calls: 1, tokens: 35 });
+    assert.match(second.text, /1,?315/);
+    assert.match(second.murmur.reading.citations[0].quote, /1315 pounds/);
+    const thanks = await turn(chat, 'Thank you!', { calls: 1, tokens: 25 });
+    assert.deepEqual(thanks.murmur.reading.citations, []);
   });
 
   await t.test('the sum of a table is right, or comes with a warning', async () => {
     const table = 'item,amount\nrent,940.00\nfood,212.35\nbus,49.90\nphone,17.99\n';
     const question = attached('may.csv', table, 'What is the total amount?');
-    const { text, murmur } = await turn([], question, { calls: 10, tokens: 1250 });
+    const { text, murmur } = await turn([], question, { calls: 3, tokens: 200 });
     const isWarned =
       !murmur.reading.found ||
-      murmur.reading.notes_coded.some((it) => it.id === 'number_not_computed');
+      murmur.reading.notes_coded.some((it) => /unchecked|guessed/.test(it.id));
     assert.ok(/1,?220\.24/.test(text) || isWarned, text);
   });
 

@@ -11,6 +11,7 @@
 
 #include "answers/kind/kind.h"
 #include "answers/reading/request.h"
+#include "answers/reading/table/cues.h"
 #include "base/rng.h"
 #include "base/text.h"
 
@@ -109,6 +110,9 @@ Classes classes_of(std::string_view weights_path) {
     return {moa::kRequestHeadings, Row(moa::kRequestHeadings.size(), 2)};
   }
   if (weights_path.ends_with("replies.bin")) { return {moa::kReplyHeadings, {1, 1}}; }
+  if (weights_path.ends_with("cues.bin")) {
+    return {table::kCueHeadings, Row(table::kCueHeadings.size(), 2)};
+  }
   return {kHeadings, {1, 1, 1, 1.5, 3}};
 }
 

@@ -18,7 +18,7 @@ struct Classes {
   std::vector<double> importance;  ///< for each heading; rare ones count more
 };
 
-/// Returns the classes of requests.bin, of replies.bin, or else moa::Intent.
+/// Returns the classes of requests.bin, replies.bin or cues.bin, or else moa::Intent.
 [[nodiscard]] Classes classes_of(std::string_view weights_path);
 
 /// A labelled sentence.

@@ -34,12 +34,18 @@ class Choosing final : public Machine {
     if (!is_formed && (request == Translation || request == Rewriting || revises_file)) {
       return rewrite(inquiry, request == Translation);
     }
-    if (request == Mentions || request == Words) { return count(inquiry, request); }
+    // Code's count of a word in a table would miss the conditions of the question.
+    const bool counts_rows = request == Mentions && !reads_all_ && has_only_tables(*inquiry) &&
+                             quoted_in(inquiry->question()).empty();
+    if ((request == Mentions && !counts_rows) || request == Words) {
+      return count(inquiry, request);
+    }
     if (reads_all_) { return read_all(inquiry, request_to_readers(*inquiry)); }
-    // In a long table, a query also finds a row sooner than a model reads it.
-    const bool finds_rows = (request == Fact || request == List) && !is_quick_to_read(*inquiry);
-    return request == Calculation || finds_rows ? compute(inquiry)
-                                                : way_without_table(inquiry, inquiry->fits());
+    const bool finds_rows = (request == Fact || request == List) && has_only_tables(*inquiry) &&
+                            (inquiry->wish().may_calculate || !inquiry->fits());
+    return request == Calculation || counts_rows || finds_rows
+               ? compute(inquiry)
+               : way_without_table(inquiry, inquiry->fits());
   }
 
   bool reads_all_;

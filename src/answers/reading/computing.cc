@@ -97,8 +97,7 @@ class Computing final : public Machine {
     std::vector<std::vector<table::Place>> tables = table::tables_of(collection);
     if (tables.empty()) { return leave(orders); }
     const document::Query query = inquiry_->query();
-    const bool has_choice =
-        tables.size() > 1 || !std::ranges::all_of(collection.files(), is_all_tables);
+    const bool has_choice = tables.size() > 1 || !has_only_tables(*inquiry_);
     const auto hits = has_choice ? search(collection, query, kTuning.reading.reranked)
                                  : std::vector<document::Hit>();
     std::vector<std::pair<double, std::size_t>> fits;  // the larger of two that fit equally
@@ -118,14 +117,16 @@ class Computing final : public Machine {
         }));
     has_prose_ = !is_all_tables(collection.files()[places_[0].file]);
     // Beside prose, the answer may stand in the text.
-    const bool needs_rows = is_calculation()
-                                ? !has_prose_ || best->first > 0
-                                : std::ranges::all_of(collection.files(), is_all_tables);
+    const bool needs_rows = !has_prose_ || best->first > 0 || is_too_long();
     return needs_rows ? go_on(&Computing::loading) : leave(orders);
   }
 
-  [[nodiscard]] bool is_calculation() const {
-    return inquiry_->wish().request == Request::Calculation;
+  /// Returns whether a model would see only some of the rows.
+  [[nodiscard]] bool is_too_long() const {
+    std::size_t bytes = 0;
+    for (const table::Place& it : places_) { bytes += it.table->rows.end - it.table->rows.begin; }
+    return !inquiry_->fits() &&
+           (!has_prose_ || prompt::tokens_in(bytes) > kTuning.reading.wave_tokens);
   }
 
   bool loading(const RunView& run, Orders& orders) {
@@ -135,11 +136,15 @@ class Computing final : public Machine {
       return false;
     }
     if (reader_->sheet().rows.empty()) { return leave(orders); }
-    sheet_ = reader_->sheet();
+    sheet_ = std::move(reader_->sheet());
     reader_.reset();
-    question_.emplace(inquiry_->question(), chat_so_far(*inquiry_), sheet_);
+    const bool continues = inquiry_->wish().continues;
+    table::Cues cues = table::cues_in(inquiry_->question());
+    cues.refers_back = cues.refers_back || continues;
+    question_.emplace(inquiry_->question(), chat_so_far(*inquiry_), sheet_, cues);
     Transcript transcript(*inquiry_, run.cluster.memory());
-    if (is_quick_to_read(*inquiry_)) {
+    // A longer table would take more time to read than its columns and the examples.
+    if (inquiry_->fits() && inquiry_->collection().tokens() <= kTuning.reading.wave_tokens) {
       transcript.show_all();
       messages_ = transcript.conversation(inquiry_->question() + "\n" + question_->instruction());
       orders.expect(inquiry_->collection().parts(), inquiry_->time_to_read(transcript.unread()));
@@ -164,24 +169,22 @@ class Computing final : public Machine {
     table::Verdict verdict = writing_.has_reply()
                                  ? question_->judge(reply.text)
                                  : table::Verdict{say("nobody_could_read", reply.detail)};
-    if (!verdict.advice.empty() && !first_ && !run.obstacle()) {
+    if (verdict.fault.empty() || !best_) { best_ = verdict; }
+    if (!run.obstacle() && !verdict.advice.empty() && !std::exchange(was_advised_, true)) {
       messages_.push_back({prompt::Role::Assistant, reply.text});
       messages_.push_back({prompt::Role::User, verdict.advice});
-      first_ = std::move(verdict);
       return ask({}, orders);
     }
-    if (!verdict.fault.empty() && first_) { verdict = *first_; }
+    return finish(*best_, run, orders);
+  }
+
+  bool finish(const table::Verdict& verdict, const RunView& run, Orders& orders) {
     if (verdict.fault.empty()) { return answer(verdict, run, orders); }
-    if (!is_calculation() &&
-        std::ranges::none_of(verdict.formula.queries, &table::Query::measures)) {
-      return leave(orders);
-    }
-    const bool is_too_long = std::ranges::any_of(places_, [&](const table::Place& it) {
-      return !has_prose_ || prompt::tokens_in(it.table->rows.end - it.table->rows.begin) >
-                                kTuning.reading.wave_tokens;
-    });
-    if (!inquiry_->fits() && is_too_long) { return refuse(verdict.fault, run, orders); }
-    inquiry_->note(say("numbers_unchecked", verdict.fault));
+    const Wish wish = inquiry_->wish();
+    const bool measures = std::ranges::any_of(verdict.formula.queries, &table::Query::measures) ||
+                          (!has_prose_ && wish.request == Request::Calculation);
+    if (measures && is_too_long()) { return refuse(verdict.fault, run, orders); }
+    if (measures || wish.may_calculate) { inquiry_->note(say("numbers_unchecked", verdict.fault)); }
     return leave(orders);
   }
 
@@ -276,7 +279,8 @@ class Computing final : public Machine {
   std::optional<table::Question> question_;
   prompt::Conversation messages_;
   Consultation writing_;
-  std::optional<table::Verdict> first_;  // set once the model has been advised
+  bool was_advised_ = false;
+  std::optional<table::Verdict> best_;  // the last one with a number, or else the first
 };
 
 }  // namespace
@@ -285,8 +289,8 @@ std::unique_ptr<Machine> compute(InquiryPtr inquiry) {
   return std::make_unique<Computing>(std::move(inquiry));
 }
 
-bool is_quick_to_read(const Inquiry& inquiry) {
-  return inquiry.fits() && inquiry.collection().tokens() <= kTuning.reading.wave_tokens;
+bool has_only_tables(const Inquiry& inquiry) {
+  return std::ranges::all_of(inquiry.collection().files(), is_all_tables);
 }
 
 }  // namespace murmur::moa

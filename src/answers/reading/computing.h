@@ -11,7 +11,7 @@ namespace murmur::moa {
 /// itself, unless it would have to guess the total of rows that it cannot see.
 [[nodiscard]] std::unique_ptr<Machine> compute(InquiryPtr inquiry);
 
-/// Returns whether a model reads the files about as soon as the examples of queries.
-[[nodiscard]] bool is_quick_to_read(const Inquiry& inquiry);
+/// Returns whether the files are hardly more than their tables.
+[[nodiscard]] bool has_only_tables(const Inquiry& inquiry);
 
 }  // namespace murmur::moa

@@ -85,9 +85,11 @@ bool mark_inventions(Inquiry& inquiry, std::span<const document::Range> read,
 void check_answer(Inquiry& inquiry, const Conclusion& conclusion, std::string_view answer) {
   const bool is_marked = mark_inventions(inquiry, conclusion.sources, answer);
   if (!inquiry.wants_facts()) { return; }
+  // A supervisor saw only quotations, so the closest are its sources in any language.
+  const auto find = inquiry.report.supervisor ? document::support_for : document::evidence_for;
   const std::vector<document::Quote> quotes =
-      evidence_for(inquiry.collection(), conclusion.sources, inquiry.question(), answer,
-                   conclusion.citations_max);
+      find(inquiry.collection(), conclusion.sources, inquiry.question(), answer,
+           conclusion.citations_max);
   cite(inquiry, quotes);
   if (!quotes.empty() || inquiry.wish().request == Request::Summary) { return; }
   inquiry.report.found = !reports_miss(answer);
@@ -138,7 +140,7 @@ class Concluding final : public Machine {
   }
 
   void start(const RunView& run, Orders& orders) {
-    prompt::Sampling sampling = run.likeliest(run.sampling);
+    prompt::Sampling sampling = conclusion_.varies ? run.sampling : run.likeliest(run.sampling);
     sampling.truncates = false;  // the oldest turn may hold the text
     if (run.plan.formed) { conclusion_.if_missed = nullptr; }
     if (conclusion_.if_missed) { relay_.hold_while(may_be_miss); }
@@ -250,7 +252,9 @@ void end_unanswered(const InquiryPtr& inquiry, std::span<const document::Range> 
           ? 0
           : std::clamp<std::uint64_t>(
                 (pages * tokens + collection.tokens() / 2) / collection.tokens(), 1, pages - 1);
-  const bool says_more = document::sentences_in(reply).size() > 1;
+  const bool says_more =
+      document::sentences_in(reply).size() > 1 ||
+      (!reply.empty() && !evidence_for(collection, read, inquiry->question(), reply, 1).empty());
   if (says_more) { mark_inventions(*inquiry, read, reply); }
   end_with(inquiry,
            {not_found(inquiry->question(), pages_read, pages),

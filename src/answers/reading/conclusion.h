@@ -23,6 +23,7 @@ struct Conclusion {
   std::vector<document::Range> sources;
   Sentence reason;  ///< for the trace
   std::size_t citations_max = 3;
+  bool varies = false;  ///< else it is written at temperature 0, unless the client has set one
   std::vector<std::uint32_t> found = {};  ///< the best passages of a search
   /// Returns the machine that goes on if the context is too small, after Inquiry::tighten().
   std::function<std::unique_ptr<Machine>()> if_too_long = nullptr;

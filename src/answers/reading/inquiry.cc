@@ -49,8 +49,11 @@ bool is_question(const prompt::Message& message) { return message.role == prompt
 /// guess look checked.
 void keep_only_result(std::string& answer) {
   const std::string_view line = std::string_view(answer).substr(0, answer.find('\n'));
-  if (line.ends_with(" rows)") || line.ends_with(": 1 row)")) {
-    answer.resize(std::min(line.find(" ("), line.size()));
+  if (!line.ends_with(" rows)") && !line.ends_with(": 1 row)")) { return; }
+  int depth = 0;
+  for (std::size_t at = line.size() - 1; at > 0; --at) {
+    depth += static_cast<int>(line[at] == ')') - static_cast<int>(line[at] == '(');
+    if (depth == 0) { return answer.resize(at - 1); }
   }
 }
 

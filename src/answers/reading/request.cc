@@ -1,6 +1,7 @@
 #include "answers/reading/request.h"
 
 #include <algorithm>
+#include <climits>
 #include <string>
 
 #include "answers/kind/kind.h"
@@ -25,15 +26,20 @@ constexpr int kClearLead = SentenceModel::kScale / 2;
 
 constexpr std::size_t class_for(Request request) { return static_cast<std::size_t>(request); }
 
-std::size_t class_of_message(std::string_view message) {
+using RequestScores = std::array<int, kRequestHeadings.size()>;
+
+RequestScores scores_of_message(std::string_view message) {
   message = utf8_prefix(message, kRequestBytesMax);
-  if (document::words_in(message).empty()) { return class_for(Request::Talk); }
-  std::array<int, kRequestHeadings.size()> scores{};
+  RequestScores scores{};
+  if (document::words_in(message).empty()) {
+    scores.at(class_for(Request::Talk)) = INT_MAX;
+    return scores;
+  }
   score_sentence(kRequestWeights, as_one_sentence(message), scores);
   for (const Request it : {Request::Fact, Request::Calculation, Request::Work}) {
     scores.at(class_for(it)) += kClearLead;
   }
-  return static_cast<std::size_t>(std::ranges::max_element(scores) - scores.begin());
+  return scores;
 }
 
 }  // namespace
@@ -42,7 +48,10 @@ Wish wish_of(const prompt::Conversation& conversation, bool brings_file) {
   Wish wish;
   for (auto message = conversation.rbegin(); message != conversation.rend(); ++message) {
     if (message->role != prompt::Role::User) { continue; }
-    const std::size_t found = class_of_message(message->content);
+    const RequestScores scores = scores_of_message(message->content);
+    const auto found = static_cast<std::size_t>(std::ranges::max_element(scores) - scores.begin());
+    wish.may_calculate =
+        scores.at(class_for(Request::Calculation)) + (3 * kClearLead) > scores.at(found);
     if (found == kMoreOfTheSame || (wish.continues && found == class_for(Request::Talk))) {
       wish.continues = true;
       continue;
@@ -71,7 +80,7 @@ bool reports_miss(std::string_view reply) {
   if (sentences.empty()) { return false; }
   std::array<int, kReplyHeadings.size()> scores{};
   score_sentence(kReplyWeights, as_one_sentence(sentences.front().in(reply)), scores);
-  return scores[1] > scores[0] + kClearLead;
+  return scores[1] > scores[0] + (2 * kClearLead);
 }
 
 }  // namespace murmur::moa

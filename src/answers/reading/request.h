@@ -32,7 +32,8 @@ inline constexpr auto kReplyHeadings = std::to_array<std::string_view>({"[states
 
 struct Wish {
   Request request = Request::Fact;
-  bool continues = false;  ///< it repeats the request before it, as "And in May?" does
+  bool continues = false;      ///< it repeats the request before it, as "And in May?" does
+  bool may_calculate = false;  ///< a Calculation is almost as likely
 };
 
 /// Returns what the last message of the user wants; a Fact in doubt. If it `brings_file`, then

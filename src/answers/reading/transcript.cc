@@ -63,6 +63,7 @@ void Transcript::show_all() {
                   [&](const Block& it) { return !is_whole_file(it) || !shown.insert(it).second; });
   }
   unread_.clear();
+  shows_all_ = true;
   for (std::size_t i = 0; i < collection.files().size(); ++i) {
     const Block file{collection.passages_of_file(i)};
     if (shown.contains(file)) { continue; }
@@ -118,7 +119,11 @@ prompt::Conversation Transcript::conversation(std::string_view ask) const {
       text += is_whole_file(block) ? whole_file(collection, collection.file_of(block[0].first))
                                    : as_data(excerpt_of(collection, block));
     }
-    if (turn->asks_fact) { message.content = final_question(message.content); }
+    if (turn->asks_fact) {
+      // Beside the question, two words do more against inventions than a rule before the chat.
+      message.content =
+          shows_all_ ? message.content + " (if stated)" : final_question(message.content);
+    }
     if (++turn == turns_.end()) {
       message.content = ask.empty() ? inquiry_->rules() + message.content : std::string(ask);
     }

@@ -21,7 +21,7 @@ class Transcript {
   void show_all();
   /// Shows those of these passages that it lacks. Without room for them, they replace all others.
   void show(const std::vector<std::uint32_t>& passages);
-  /// Tells the model in this turn to answer from the passages.
+  /// Tells the model in this turn to keep to the text.
   void ask_for_fact() { turns_.back().asks_fact = true; }
 
   [[nodiscard]] std::set<std::uint32_t> passages() const;
@@ -48,6 +48,7 @@ class Transcript {
   Inquiry* inquiry_;
   std::vector<Turn> turns_;  // for each of Inquiry::turn_keys()
   Block unread_;
+  bool shows_all_ = false;
 };
 
 }  // namespace murmur::moa

@@ -85,8 +85,8 @@ TEST(CheckAfter, CitesOnlyWhatSupportsAFact) {
 
 TEST(CheckAfter, MarksWhatTheFileLacksAndKeepsTheModelsWords) {
   FileChat chat{plan_to_read("auto", kHouseRules)};
-  chat.turn("Who gets the deposit?", "1. You pay 2,500 euros to Peter Lund, not to Marta Quist.");
-  EXPECT_EQ(chat.notes, "Not in the text that was read, so check: 2,500, Peter Lund.");
+  chat.turn("Who gets the deposit?", "1. You pay 250.50 euros to Peter Lund, not to Marta Quist.");
+  EXPECT_EQ(chat.notes, "Not in the text that was read, so check: 250.50, Peter Lund.");
   EXPECT_TRUE(chat.turn("Where can I park?", "Behind the garden.").citations.empty());
   EXPECT_TRUE(chat.notes.starts_with("No sentence in the text matches"));
   EXPECT_FALSE(chat.turn("Gibt es einen Aufzug?", "Dazu steht nichts im Text.").found);

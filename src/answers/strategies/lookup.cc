@@ -77,6 +77,9 @@ class Conversing final : public Machine {
     waves_.transcript.emplace(*inquiry_, run.cluster.memory());
     if (shows_all()) { waves_.transcript->show_all(); }
     const Request request = inquiry_->wish().request;
+    if (shows_all() && request == Request::Fact && !run.plan.formed) {
+      waves_.transcript->ask_for_fact();
+    }
     const bool is_about_chat = request == Request::Talk || request == Request::Revision;
     return !shows_all() &&
            (!is_about_chat || (inquiry_->brings_file() && !inquiry_->query().terms().empty()));
@@ -84,8 +87,10 @@ class Conversing final : public Machine {
 
   Conclusion with_next_wave(const RunView& run) {
     const document::Collection& collection = inquiry_->collection();
+    // Most misses are right, and the user waits for each further wave.
+    const bool is_brief = waves_.number > 1 && run.plan.strategy.effort != Effort::Best;
     const std::vector<std::uint32_t> passages =
-        choose(collection, finder_->hits(), finder_->query(), wave_tokens());
+        choose(collection, finder_->hits(), finder_->query(), wave_tokens() / (is_brief ? 2 : 1));
     waves_.transcript->show(passages);
     waves_.seen.merge(waves_.transcript->passages());
     if (waves_.number == 1) { waves_.closest = as_ranges(collection, passages); }
@@ -116,6 +121,9 @@ class Conversing final : public Machine {
 
   void answer(Conclusion conclusion, const RunView& run, Orders& orders) {
     const Transcript& transcript = *waves_.transcript;
+    // Whoever asks for the same draft again wants another one.
+    conclusion.varies = !inquiry_->wants_facts() && !run.sampling.seed &&
+                        run.cluster.memory().last_read(inquiry_->turn_keys().back());
     transcript.remember(run.cluster.memory());
     conclusion.conversation = transcript.conversation();
     conclusion.reads = conclusion.sources = transcript.ranges();

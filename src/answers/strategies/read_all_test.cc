@@ -85,7 +85,7 @@ TEST(ReadAll, GivesEachPartToTheMemberThatReadItBefore) {
 TEST(ReadAll, FoldsNotesUntilTheyFit) {
   ReadingRun run = summary_run(2);
   for (Member& member : run.cluster.all) { member.context_tokens = 1024; }
-  run.play([](const Seen& it) {
+  run.play([](const Seen&) {
     return Reply{times("Red apples are sold here. ", 5) + times("Pears too. ", 15)};
   });
   EXPECT_GT(run.count([](const Seen& it) { return it.has("apples") && !it.is_shown; }), 3U);

@@ -102,6 +102,7 @@ std::optional<Question> question_ahead(Question next) {
   if (next.files.empty() || tokens > kShortTokensMax) { return {}; }
   next.prompt = "…";
   next.max_tokens = 1;
+  next.plan = "local";  // the user may still choose to keep the file here
   prepare_reading(next);
   return next;
 }

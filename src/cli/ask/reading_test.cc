@@ -48,6 +48,7 @@ TEST(QuestionAhead, IsOnlyForShortTextsAndPlansOfOneCall) {
   EXPECT_EQ(ahead->system, "Be brief.");
   EXPECT_EQ(ahead->prompt, "…");
   EXPECT_EQ(ahead->max_tokens, 1U);
+  EXPECT_EQ(ahead->plan, "local");
   EXPECT_FALSE(question_ahead({.files = {file, file}}));
   EXPECT_FALSE(question_ahead({.plan = "read-all", .files = {file}}));
   EXPECT_FALSE(question_ahead({.files = {file}, .supervisor = "desk"}));

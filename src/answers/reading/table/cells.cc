@@ -58,11 +58,11 @@ std::string without_groups(std::string_view whole) {
   }
 }
 
-std::map<std::string, unsigned, std::less<>> month_names() {
+std::map<std::string, unsigned, std::less<>> month_names(
+    std::initializer_list<const char*> languages) {
   using Symbols = icu::DateFormatSymbols;
   std::map<std::string, unsigned, std::less<>> months{{"sept", 9}, {"mrz", 3}};
-  for (const char* language :
-       {"en", "de", "fr", "es", "it", "pt", "nl", "sv", "da", "pl", "tr", "id", "ru", "uk"}) {
+  for (const char* language : languages) {
     UErrorCode error = U_ZERO_ERROR;
     const Symbols symbols(icu::Locale(language), error);
     for (const auto context : {Symbols::FORMAT, Symbols::STANDALONE}) {
@@ -171,9 +171,18 @@ std::optional<Amount> amount_in(std::string_view cell, char mark) {
 }
 
 unsigned month_named(std::string_view word) {
-  static const auto kMonths = month_names();
+  static const auto kMonths = month_names(
+      {"en", "de", "fr", "es", "it", "pt", "nl", "sv", "da", "pl", "tr", "id", "ru", "uk"});
   const auto month = kMonths.find(document::comparable(word));
   return month == kMonths.end() ? 0 : month->second;
+}
+
+unsigned month_named(std::string_view word, std::string_view language) {
+  const unsigned month = month_named(word);
+  if (month == 0 || word.size() > 3) { return month; }
+  // A question may be too short to show its language.
+  const auto its = month_names({std::string(language).c_str(), "en", "de"});
+  return its.contains(document::comparable(word)) ? month : 0;
 }
 
 std::optional<Date> date_in(std::string_view written, bool is_day_first) {

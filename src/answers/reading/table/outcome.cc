@@ -65,7 +65,10 @@ class Calculation {
       outcome_.rows.insert(outcome_.rows.end(), line.rows.begin(), line.rows.end());
     }
     put_extremes_first();
-    note_signs(rows);
+    for (const Item item : query_.items) { note_signs(item, rows); }
+    if (query_.order && query_.descends && !counts(*query_.order)) {
+      note_signs({Item::Function::Most, query_.order->column}, rows);
+    }
     if (sheet_.broken > 0) { note(say("table_rows_broken", sheet_.broken, sheet_.first_broken)); }
     if (sheet_.totals > 0) { note(say("table_totals_left_out", sheet_.totals)); }
     return std::move(outcome_);
@@ -241,27 +244,22 @@ class Calculation {
     return values;
   }
 
-  /// Where amounts are mostly negative, "total" and "biggest" can each mean two things.
-  void note_signs(const Rows& rows) {
+  /// With negative amounts, "total" and "biggest" can each mean two things.
+  void note_signs(Item item, const Rows& rows) {
     using enum Item::Function;
-    const auto spending = std::ranges::find_if(sheet_.columns, &Column::is_spending);
-    if (spending == sheet_.columns.end()) { return; }
-    const std::size_t amount = spending->origin;
+    const std::size_t amount = item.column;
+    if (sheet_.columns[amount].kind != Column::Kind::Number) { return; }
     Rows negative;
     Rows positive;
     std::ranges::partition_copy(
         rows, std::back_inserter(negative), std::back_inserter(positive),
         [&](std::uint32_t row) { return sheet_.columns[amount].value(row) < 0; });
     if (negative.empty()) { return; }
-    const auto has = [&](Item::Function it) {
-      return std::ranges::count(query_.items, Item{it, amount}) > 0;
-    };
-    if ((has(Sum) || has(Mean)) && !positive.empty()) {
+    if ((item.function == Sum || item.function == Mean) && !positive.empty()) {
       note(say("table_both_signs", value_of({Sum, amount}, positive).shown,
                value_of({Sum, amount}, negative).shown));
     }
-    if (has(Most) || (query_.descends && query_.order && query_.order->column == amount &&
-                      !counts(*query_.order))) {
+    if (item.function == Most && negative.size() >= positive.size()) {
       note(say("table_most_negative", sheet_.columns[amount].name,
                value_of({Least, amount}, negative).shown));
     }

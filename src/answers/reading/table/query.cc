@@ -19,7 +19,11 @@ constexpr std::size_t kTermsMax = 4;
 
 /// The columns and values are added to it.
 constexpr std::string_view kQueryGrammar =
-    R"x(root ::= "SELECT " (query ";" | formula ";" | unfit) | "NONE"
+    R"x(free ::= query ";" | formula ";" | unfit
+share ::= "SUM(CASE WHEN " all " THEN " (cell " ELSE 0 END) / SUM(" cell ")" | "1 ELSE 0 END) / COUNT(*)") whole
+whole ::= " FROM t" where? ";"
+difference ::= "(SELECT " single ") - (SELECT " single ");"
+single ::= item " FROM t" (" WHERE " condition (" AND " condition)?)? (order " LIMIT 1")?
 query ::= items " FROM t" where? group? order? (" LIMIT " [1-9] [0-9]?)?
 items ::= "*" | "DISTINCT " column | item (", " item){0,3}
 item ::= cell | measure
@@ -89,6 +93,12 @@ class QueryParser {
 
   void add_query() {
     has_failed_ = has_failed_ || !settle(query_) || formula_.queries.size() == kTermsMax;
+    // Spending leaves out the rows of income, which another measure would then lack.
+    const auto is_spending = [&](Item it) { return sheet_.columns[it.column].is_spending; };
+    has_failed_ = has_failed_ || (std::ranges::any_of(query_.items, is_spending) &&
+                                  std::ranges::any_of(query_.items, [&](Item it) {
+                                    return it.is_measure() && !is_spending(it);
+                                  }));
     formula_.queries.push_back(std::exchange(query_, {}));
     formula_.steps += 'q';
   }
@@ -456,16 +466,27 @@ Sentence joined_by(SentenceCode<2> code, std::span<const Sentence> all) {
 
 bool Query::measures() const { return std::ranges::any_of(items, &Item::is_measure); }
 
+bool is_offered(std::size_t column, const Sheet& sheet, Cues cues) {
+  const auto spending = std::ranges::find_if(sheet.columns, &Column::is_spending);
+  const bool is_replaced =
+      cues.spending && spending != sheet.columns.end() && spending->origin == column;
+  return !is_replaced && !sheet.columns[column].sql.empty();
+}
+
 std::string grammar_of(const Sheet& sheet, const Vocabulary& vocabulary) {
   std::string grammar(kQueryGrammar);
+  const Cues cues = vocabulary.cues;
+  const char* const unless_share = cues.difference ? "difference" : "free";
+  grammar.append(R"(root ::= "NONE" | "SELECT " )").append(cues.share ? "share" : unless_share) +=
+      '\n';
   std::string columns;
   std::string conditions = "column of-any";
   for (std::size_t i = 0; i < sheet.columns.size(); ++i) {
     const Column& column = sheet.columns[i];
-    if (column.sql.empty()) { continue; }
+    if (!is_offered(i, sheet, cues)) { continue; }
     const std::string name =
         "(" + grammar_text(column.sql) + " | " + grammar_text(column.bare_sql()) + ")";
-    columns += (i > 0 ? " | " : "") + name;
+    columns += (columns.empty() ? "" : " | ") + name;
     if (column.kind != Column::Kind::Text) {
       conditions += " | " + name + (column.kind == Column::Kind::Day ? " of-date" : " of-number");
       continue;

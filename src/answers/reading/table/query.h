@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "answers/reading/table/cues.h"
 #include "answers/reading/table/sheet.h"
 #include "base/result.h"
 #include "base/say.h"
@@ -80,7 +81,12 @@ struct Vocabulary {
   std::vector<std::vector<std::string>> values;  ///< for each column
   /// Words of the question. With them, a model can name what the sheet lacks.
   std::vector<std::string> words;
+  Cues cues;
 };
+
+/// Returns whether a query may name this column. A question about spending gets that in place of
+/// the amounts.
+[[nodiscard]] bool is_offered(std::size_t column, const Sheet& sheet, Cues cues);
 
 /// Returns the grammar of queries, in llama.cpp's notation. It also allows the beginnings of other
 /// calculations, which parse_query() refuses: a model that was forced away from the one that it

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "answers/reading/text/focus.h"
+#include "answers/reading/text/language.h"
 #include "answers/reading/text/words.h"
 #include "base/numbers.h"
 #include "base/text.h"
@@ -46,10 +47,8 @@ constexpr auto kQueryExamples = std::to_array<std::pair<std::string_view, std::s
      R"x(SELECT SUM("copies") FROM t WHERE "branch" <> 'Mill Lane';)x"},
     {"哪个分馆的费用总额最高？",
      R"x(SELECT "branch", SUM("fee") FROM t GROUP BY "branch" ORDER BY SUM("fee") DESC LIMIT 1;)x"},
-    {"Earlier: What is the median fee at Harbour? $3\nNow: and in May?",
-     R"x(SELECT MEDIAN("fee") FROM t WHERE "branch" = 'Harbour' AND MONTH("lent") = 5;)x"},
-    {"What share of the copies are novels?",
-     R"x(SELECT (SELECT SUM("copies") FROM t WHERE "genre" = 'Novel') / (SELECT SUM("copies") FROM t);)x"},
+    {"Earlier: What is the median fee for comics in May? $3\nNow: and poetry?",
+     R"x(SELECT MEDIAN("fee") FROM t WHERE "genre" = 'Poetry' AND MONTH("lent") = 5;)x"},
     {"What is the mean age of the readers?", "NONE"},
     {"Was ist die niedrigste Gebühr bei mindestens 4 Exemplaren?",
      R"x(SELECT MIN("fee") FROM t WHERE "copies" >= 4;)x"},
@@ -142,6 +141,23 @@ bool has_word(const std::vector<std::string_view>& words, std::string_view word)
   return std::ranges::any_of(words, [&](std::string_view it) { return are_one_word(it, word); });
 }
 
+bool is_named_in(std::string_view question, std::string_view text) {
+  const std::string key = document::comparable(text);
+  const std::vector<std::string_view> asked = words_of_key(question);
+  return stands_in(key, question) ||
+         std::ranges::any_of(words_of_key(key), [&](std::string_view word) {
+           return word.size() > 2 && (has_word(asked, word) ||
+                                      (word.size() > 3 && question.find(word) != question.npos));
+         });
+}
+
+/// SQL usually lacks a median, so a model takes the mean unless it is told. Most languages share
+/// the word.
+bool names_median(std::string_view key) {
+  return std::ranges::any_of(std::array{"median", "médian", "mediaan", "медиан", "中位", "中央値"},
+                             [&](const char* word) { return key.find(word) != key.npos; });
+}
+
 /// Returns whether a question singles a text out by a number in it, as in "invoice 17".
 bool shares_figure(std::string_view text, std::string_view question) {
   const std::vector<double> asked = plain_numbers_in(question);
@@ -161,8 +177,10 @@ bool is_contradicted(const std::vector<Condition>& list, const Query& query) {
          });
 }
 
-/// Returns whether a condition has this month, or ends a range just beside it.
-bool uses_month(const Query& query, unsigned month, const Sheet& sheet) {
+/// Returns whether a condition has this month, or ends a range just beside it in a month that is
+/// not `named` itself.
+bool uses_month(const Query& query, unsigned month, const std::set<unsigned>& named,
+                const Sheet& sheet) {
   return std::ranges::any_of(query.where, [&](const std::vector<Condition>& list) {
     return std::ranges::any_of(list, [&](const Condition& it) {
       const Column& column = sheet.columns[it.column];
@@ -171,8 +189,8 @@ bool uses_month(const Query& query, unsigned month, const Sheet& sheet) {
       const auto its = static_cast<unsigned>(
           std::abs(is_date ? std::fmod(it.number / 100, 100) : std::fmod(it.number, 100)));
       const bool is_beside = (its % 12) + 1 == month || (month % 12) + 1 == its;
-      return its == month ||
-             (is_beside && it.test != Condition::Test::Is && it.test != Condition::Test::IsNot);
+      return its == month || (is_beside && !named.contains(its) && it.test != Condition::Test::Is &&
+                              it.test != Condition::Test::IsNot);
     });
   });
 }
@@ -225,23 +243,21 @@ std::string column_line(const Column& column, const std::vector<std::string>& va
 
 }  // namespace
 
-Question::Question(std::string_view text, std::string_view earlier, Sheet& sheet)
+Question::Question(std::string_view text, std::string_view earlier, Sheet& sheet, Cues cues)
     : sheet_(sheet),
       text_(with_plain_figures(text, sheet)),
       earlier_(with_plain_figures(earlier, sheet)),
-      key_(document::comparable(text_ + "\n" + earlier_)) {
+      key_(document::comparable(text_ + "\n" + earlier_)),
+      meant_(cues.refers_back ? key_ : document::comparable(text_)) {
+  vocabulary_.cues = cues;
+  // The share may stand in the table.
+  vocabulary_.cues.share =
+      cues.share && std::ranges::none_of(sheet.columns, [](const Column& it) {
+        return it.style.after.ends_with('%') || it.sql.find('%') != it.sql.npos;
+      });
   find_mentions();
   find_parts();
   fill_vocabulary();
-}
-
-bool Question::names(std::string_view text) const {
-  const std::string key = document::comparable(text);
-  const std::vector<std::string_view> asked = words_of_key(key_);
-  return stands_in(key, key_) || std::ranges::any_of(words_of_key(key), [&](std::string_view word) {
-           return word.size() > 2 &&
-                  (has_word(asked, word) || (word.size() > 3 && key_.find(word) != key_.npos));
-         });
 }
 
 void Question::find_mentions() {
@@ -323,7 +339,7 @@ void Question::widen(Condition& condition) const {
       std::ranges::any_of(column.keys, [&](const auto& it) { return stands_in(key, it); });
   if (texts(condition) == 0 && is_word) {
     condition.test = Condition::Test::Contains;
-  } else if (!wider.empty() && !shares_figure(key, key_)) {
+  } else if (!wider.empty() && !shares_figure(key, text_)) {
     const Condition narrowest = std::ranges::min(wider, {}, texts);
     if (texts(narrowest) > texts(condition)) { condition = narrowest; }
   }
@@ -377,8 +393,13 @@ prompt::Conversation Question::conversation() const {
   std::string table = "A new table:\nCREATE TABLE t (\n";
   for (std::size_t i = 0; i < sheet_.columns.size(); ++i) {
     const Column& column = sheet_.columns[i];
+    if (!is_offered(i, sheet_, vocabulary_.cues)) { continue; }
     if (column.origin == i) { table += column_line(column, vocabulary_.values[i]) + "\n"; }
-    if (column.is_spending) { table += column.sql + " NUMBER, -- money spent, above 0\n"; }
+    if (column.is_spending) {
+      table +=
+          column.sql +
+          " NUMBER, -- expenses and costs; use this for them, without a condition on the sign\n";
+    }
   }
   for (const Part& part : parts_) {
     table +=
@@ -390,16 +411,17 @@ prompt::Conversation Question::conversation() const {
 }
 
 std::string Question::instruction() const {
+  const char* const hints = names_median(meant_) ? " Use MEDIAN()." : "";
   std::string names;
-  std::string hints;
   for (std::size_t i = 0; i < sheet_.columns.size(); ++i) {
     const Column& column = sheet_.columns[i];
-    if (column.origin == i || column.is_spending) {
-      names += (i > 0 ? ", " : "") + column.bare_sql();
+    const bool is_listed = column.is_spending || column.origin == i;
+    if (is_listed && is_offered(i, sheet_, vocabulary_.cues)) {
+      names += (names.empty() ? "" : ", ") + column.bare_sql() +
+               (column.is_spending ? " (positive)" : "");
     }
-    if (column.is_spending) { hints += " Use spending for expenses."; }
   }
-  return "Reply with one short SQL query on table t: " + names + ". MEDIAN() exists." + hints;
+  return "Reply in short SQL. Table t has " + names + "." + hints;
 }
 
 std::string Question::unused_by(const Query& query, std::string used) const {
@@ -413,7 +435,9 @@ std::string Question::unused_by(const Query& query, std::string used) const {
     }
   }
   std::string names;
-  for (const Column& column : sheet_.columns) { names += document::comparable(column.name) + "\n"; }
+  for (const Column& column : sheet_.columns) {
+    if (!column.sql.empty()) { names += document::comparable(column.name) + "\n"; }
+  }
   for (const Mention& mention : mentions_) {
     const Column& column = sheet_.columns[mention.column];
     const std::string& key = column.keys[mention.text];
@@ -431,10 +455,13 @@ std::string Question::unused_by(const Query& query, std::string used) const {
     }
   }
   if (std::ranges::count(sheet_.columns, Column::Kind::Day, &Column::kind) == 0) { return {}; }
+  std::set<unsigned> months;
+  for (const std::string_view word : words_of_key(text_)) { months.insert(month_named(word)); }
   for (const document::Span span : document::words_in(text_)) {
     const std::string_view word = span.in(text_);
     const bool is_clear = word.size() > 4 || (span.begin > 0 && word[0] >= 'A' && word[0] <= 'Z');
-    if (is_clear && month_named(word) > 0 && !uses_month(query, month_named(word), sheet_) &&
+    if (is_clear && month_named(word, document::language_of(text_)) > 0 &&
+        !uses_month(query, month_named(word), months, sheet_) &&
         !stands_in(document::comparable(word), used + names)) {
       return std::string(word);
     }
@@ -444,20 +471,24 @@ std::string Question::unused_by(const Query& query, std::string used) const {
 
 std::vector<std::string> Question::guessed_by(const Query& query) const {
   std::vector<std::string> guessed;
-  const std::vector<double> numbers = plain_numbers_in(key_);
+  const std::vector<double> numbers = plain_numbers_in(meant_);
   for (const std::vector<Condition>& list : query.where) {
     for (const Condition& condition : list) {
       const Column& column = sheet_.columns[condition.column];
       const bool is_date = sheet_.columns[column.origin].kind == Column::Kind::Day;
-      bool is_named = condition.value.empty() ? names(column.name) : names(condition.value);
+      bool is_named =
+          is_named_in(meant_, condition.value.empty() ? column.name.text() : condition.value);
       if (is_date && !condition.value.empty()) {
-        is_named = !numbers.empty() || std::ranges::any_of(words_of_key(key_), month_named);
+        is_named = !numbers.empty() || std::ranges::any_of(words_of_key(meant_), [](auto it) {
+          return month_named(it) > 0;
+        });
       } else if (column.kind == Column::Kind::Number) {
         is_named = condition.number == 0 || std::ranges::any_of(numbers, [&](double it) {
                      return may_stand_for(it, condition.number);
                    });
       }
-      if (!is_named) {
+      // "How many are paid?" names the "yes" of a column with two values.
+      if (!is_named && (column.keys.size() != 3 || !is_named_in(meant_, column.name))) {
         guessed.push_back(condition.value.empty() ? column.name.text() : condition.value);
       }
     }
@@ -468,8 +499,9 @@ std::vector<std::string> Question::guessed_by(const Query& query) const {
     const Column& column = sheet_.columns[item.column];
     const bool is_measured =
         item.function != Item::Function::Count && (item.is_measure() || item == query.order);
-    if (is_measured && column.kind == Column::Kind::Number && !column.is_spending &&
-        !names(column.name) && std::ranges::count(guessed, column.name.text()) == 0) {
+    if (column.is_spending && vocabulary_.cues.spending) { continue; }
+    if (is_measured && column.kind == Column::Kind::Number && !is_named_in(key_, column.name) &&
+        std::ranges::count(guessed, column.name.text()) == 0) {
       guessed.push_back(column.name);
     }
   }
@@ -480,7 +512,10 @@ void Question::check_values(const Query& query, Verdict& verdict) const {
   for (const std::vector<Condition>& list : query.where) {
     if (is_contradicted(list, query)) {
       verdict.fault = say("table_no_rows", in_words(query, sheet_));
-      verdict.advice = "No row has two values in one column. Use IN. " + text_;
+      verdict.advice =
+          "No row has two values in one column. Use only the one that I ask for now, or IN for "
+          "both. " +
+          text_;
       return;
     }
     for (Condition condition : list) {
@@ -499,6 +534,17 @@ void Question::check_values(const Query& query, Verdict& verdict) const {
   }
 }
 
+void Question::drop_stale(Query& query, std::vector<Sentence>& notes) const {
+  std::erase_if(query.where, [&](const std::vector<Condition>& list) {
+    const bool is_stale = std::ranges::all_of(list, [&](const Condition& it) {
+      return sheet_.columns[it.column].kind == Column::Kind::Text && is_named_in(key_, it.value) &&
+             !is_named_in(meant_, it.value);
+    });
+    if (is_stale) { notes.push_back(say("table_word_unused", list[0].value)); }
+    return is_stale;
+  });
+}
+
 void Question::add_doubts(const Query& all, Verdict& verdict) const {
   std::vector<Sentence>& notes = verdict.outcome.notes;
   for (const std::string& name : guessed_by(all)) {
@@ -510,6 +556,17 @@ void Question::add_doubts(const Query& all, Verdict& verdict) const {
       if (std::ranges::count(named, std::abs(number)) == 0) {
         notes.push_back(say("table_name_guessed", plain_number(number, 6)));
       }
+    }
+  }
+  // "Lidl" may or may not mean "Lidl City" too.
+  for (const std::vector<Condition>& list : all.where) {
+    const Column& column = sheet_.columns[list[0].column];
+    const std::string key = document::comparable(list[0].value);
+    const auto longer = std::ranges::find_if(
+        column.keys, [&](const std::string& it) { return it != key && stands_in(key, it); });
+    if (list.size() == 1 && list[0].test == Condition::Test::Is && longer != column.keys.end()) {
+      notes.push_back(say("table_word_unused",
+                          column.texts[static_cast<std::size_t>(longer - column.keys.begin())]));
     }
   }
   // Such a word may stand in a cell by chance, so it is no fault to leave it out.
@@ -532,7 +589,9 @@ Verdict Question::judge(std::string_view reply) const {
   if (!formula) { return {say("table_unfit", columns)}; }
   Verdict verdict{.formula = *std::move(formula)};
   Query all;  // what any of the queries uses
+  std::vector<Sentence> dropped;
   for (Query& query : verdict.formula.queries) {
+    if (verdict.formula.is_one_query()) { drop_stale(query, dropped); }
     for (std::vector<Condition>& list : query.where) {
       for (Condition& condition : list) { widen(condition); }
       all.where.push_back(list);
@@ -545,6 +604,7 @@ Verdict Question::judge(std::string_view reply) const {
   }
   std::string numbers;
   for (const double number : verdict.formula.numbers) { numbers += plain_number(number, 6) + "\n"; }
+  for (const double number : verdict.formula.factors) { numbers += plain_number(number, 6) + "\n"; }
   if (const std::string unused = unused_by(all, numbers); !unused.empty()) {
     verdict.fault = say("table_value_unused", unused);
     verdict.advice = "The query must also use " + unused + ". Write it again. " + text_;
@@ -556,6 +616,7 @@ Verdict Question::judge(std::string_view reply) const {
                         ? say("table_no_rows", in_words(verdict.formula, sheet_))
                         : say("table_unfit", columns);
   }
+  verdict.outcome.notes.insert(verdict.outcome.notes.end(), dropped.begin(), dropped.end());
   add_doubts(all, verdict);
   return verdict;
 }

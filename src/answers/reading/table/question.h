@@ -27,7 +27,7 @@ struct Verdict {
 class Question {
  public:
   /// The sheet must outlive it. `earlier` has the chat so far, a turn in each line.
-  Question(std::string_view text, std::string_view earlier, Sheet& sheet);
+  Question(std::string_view text, std::string_view earlier, Sheet& sheet, Cues cues = {});
 
   /// Returns the words for a model that does not see the table. Their beginning is the same for all
   /// sheets.
@@ -58,9 +58,10 @@ class Question {
   void widen(Condition& condition) const;
   /// Sets the fault if one query cannot be meant.
   void check_values(const Query& query, Verdict& verdict) const;
+  /// Removes the conditions on texts that only earlier turns name, with a note for each.
+  void drop_stale(Query& query, std::vector<Sentence>& notes) const;
   void add_doubts(const Query& all, Verdict& verdict) const;
   void fill_vocabulary();
-  [[nodiscard]] bool names(std::string_view text) const;
   /// Returns something that the question names and the query lacks, or an empty text. `used` has
   /// further numbers, each in a line.
   [[nodiscard]] std::string unused_by(const Query& query, std::string used) const;
@@ -70,6 +71,7 @@ class Question {
   std::string text_;     // with plain numbers and dates
   std::string earlier_;  // likewise
   std::string key_;      // the comparable() form of both
+  std::string meant_;    // the part of that whose conditions hold
   std::vector<Mention> mentions_;
   std::vector<Part> parts_;
   Vocabulary vocabulary_;

@@ -39,7 +39,9 @@ constexpr const char* kSumOfAmount = R"(SELECT SUM("amount") FROM t;)";
 constexpr const char* kSumForNorth = R"(SELECT SUM("amount") FROM t WHERE "region" = 'North';)";
 
 TEST(TableQuestion, Calculates) {
-  EXPECT_EQ(judged(kOrders, "amount for North", kSumForNorth), "$1230.50");
+  EXPECT_EQ(
+      judged(kOrders, "amount for North", kSumForNorth),
+      "$1230.50 / Some rows have “North West”, but the calculation does not use it. Check that.");
   EXPECT_EQ(judged(kOrders, "mean amount in March",
                    R"(SELECT AVG("amount") FROM t WHERE MONTH("date") = 3;)"),
             "$37.62");
@@ -78,24 +80,40 @@ TEST(TableQuestion, DoesArithmeticOnCellsAndOnResults) {
       of("glue", "100.0 * SUM(count) / (SELECT SUM(count) FROM t) FROM t WHERE item = 'glue'"),
       "15");
   EXPECT_TRUE(of("", "SUM(count * 7) FROM t").starts_with("140 / The question does not name “7”"));
+  EXPECT_TRUE(judged("start,end\n100,150\n170,\n", "start, end", "SELECT SUM(end - start) FROM t;")
+                  .starts_with("50 / Rows left out"));
   for (const char* query : {"3 - 2", "SUM(count) / 0 FROM t", "SUM(count + count * count) FROM t",
                             "(SELECT count FROM t) - COUNT(*) FROM t", "(SUM(count) FROM t"}) {
     EXPECT_TRUE(of("", query).starts_with("! the question does not fit")) << query;
   }
 }
 
+TEST(TableQuestion, KeepsAnEarlierConditionOnlyIfTheQuestionRefersBack) {
+  Sheet sheet = sheet_from({document::test::named("a.csv", document::test::table_of(kOrders))});
+  const auto outcome = [&](const char* question) {
+    return Question(question, "How many lamps? 2\n", sheet, cues_in(question))
+        .judge("SELECT SUM(amount) FROM t WHERE product = 'Lamp';")
+        .outcome;
+  };
+  EXPECT_EQ(outcome("What is the amount of those?").lines.at(0)[0].plain, "75.25");
+  const Outcome fresh = outcome("What is the total amount of all orders?");
+  EXPECT_EQ(fresh.lines.at(0)[0].plain, "1275.85");
+  EXPECT_TRUE(fresh.notes.at(0).starts_with("Some rows have “Lamp”"));
+}
+
 TEST(TableQuestion, ReadsABankExport) {
-  const auto of = [](const char* question, const std::string& query) {
+  const auto of = [](const std::string& question, const std::string& query) {
     return judged(
         "day,text,amount\n2026-05-02,CORNER SHOP 12,-20.50\n2026-05-04,PAY,900\n"
         "2026-06-03,CORNER SHOP 7,-40\n2026-06-09,CINEMA,-9\n",
-        question, "SELECT " + query + ";");
+        "spend " + question, "SELECT " + query + ";");
   };
-  EXPECT_EQ(of("spent", "SUM(spending) FROM t"), "69.50");
+  EXPECT_EQ(of("", "SUM(spending) FROM t"), "69.50");
   EXPECT_EQ(of("most in May", "MAX(spending) FROM t WHERE day LIKE '2026-05%'"), "20.50");
   EXPECT_EQ(of("at Corner", "SUM(spending) FROM t WHERE text = 'CORNER SHOP 7'"), "60.50");
   EXPECT_EQ(of("at Corner", "SUM(spending) FROM t WHERE text = 'Corner'"), "60.50");
   EXPECT_EQ(of("at Corner 7", "SUM(spending) FROM t WHERE text = 'CORNER SHOP 7'"), "40");
+  EXPECT_TRUE(of("amount", "SUM(amount), SUM(spending) FROM t").starts_with("! the question"));
   EXPECT_EQ(of("latest", "amount FROM t ORDER BY day DESC LIMIT 1"), "-9");
   EXPECT_TRUE(
       of("at Corner", "SUM(spending) FROM t").starts_with("69.50 / Some rows have “CORNER”"));

@@ -279,16 +279,17 @@ Column part_of_date(const Column& date, bool is_year) {
 
 /// Bank exports have spending as negative amounts. Small models get those signs wrong.
 void add_spending(Sheet& sheet) {
-  const auto amount = std::ranges::find_if(sheet.columns, [](const Column& it) {
+  const auto is_mostly_negative = [](const Column& it) {
     const auto negative = std::ranges::count_if(it.cells, [&](std::uint32_t cell) {
       return it.kind == Column::Kind::Number && it.values[cell] < 0;
     });
-    return 2 * negative > std::ssize(it.cells);
-  });
+    return 2 * negative >= std::ssize(it.cells) && negative > 0;
+  };
+  // Of two such columns, one may be the balance of an overdrawn account.
+  if (std::ranges::count_if(sheet.columns, is_mostly_negative) != 1) { return; }
+  const auto amount = std::ranges::find_if(sheet.columns, is_mostly_negative);
   const std::string name = R"("spending")";
-  if (amount == sheet.columns.end() || std::ranges::count(sheet.columns, name, &Column::sql) > 0) {
-    return;
-  }
+  if (std::ranges::count(sheet.columns, name, &Column::sql) > 0) { return; }
   Column spending = *amount;
   spending.name = say("table_spending", amount->name);
   spending.sql = name;
@@ -323,15 +324,20 @@ Column calculated(const Column& first, char sign, const Column& second) {
   made.style.decimals = sign == '/'
                             ? kDecimalsMax
                             : std::min(first.style.decimals + second.style.decimals, kDecimalsMax);
+  // Debit and credit each leave the other's cell empty. Elsewhere, an empty cell is not 0.
+  const bool takes_turns = (sign == '+' || sign == '-') &&
+                           std::ranges::equal(first.cells, second.cells,
+                                              [](auto a, auto b) { return a == 0 || b == 0; });
   for (std::size_t row = 0; row < first.cells.size(); ++row) {
-    // Debit and credit each leave the other's cell empty.
     const auto value = [&](const Column& it) {
-      return it.cells[row] == 0 && (sign == '+' || sign == '-') ? 0 : it.value(row);
+      return takes_turns && it.cells[row] == 0 ? 0 : it.value(row);
     };
     const bool is_empty = first.cells[row] == 0 && second.cells[row] == 0;
     made.cells.push_back(is_empty ? 0 : static_cast<std::uint32_t>(made.values.size()));
     made.values.push_back(calculated(value(first), sign, value(second)));
-    made.texts.push_back(first.text(row) + " " + sign + " " + second.text(row));
+    made.texts.push_back(std::isnan(made.values.back())
+                             ? first.text(row) + " " + sign + " " + second.text(row)
+                             : "");
   }
   return made;
 }

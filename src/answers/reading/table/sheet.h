@@ -81,7 +81,7 @@ class SheetReader {
   /// Does some milliseconds of work. Returns true, and must not be called again, once the sheet is
   /// complete.
   bool step();
-  [[nodiscard]] const Sheet& sheet() const { return sheet_; }
+  [[nodiscard]] Sheet& sheet() { return sheet_; }
 
  private:
   void read_rows();

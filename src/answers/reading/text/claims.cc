@@ -17,8 +17,8 @@ constexpr std::string_view kNumerals = "0123456789";
 constexpr std::size_t kClaimsMax = 40;
 /// A sentence supports a claim if they share this much of the lighter one, by weight.
 constexpr double kSharedMin = 0.3;
-/// A further source must add this weight: more than one ordinary word.
-constexpr double kFurtherWeight = 1.5;
+/// A further source must add this weight: that of two ordinary words.
+constexpr double kFurtherWeight = 2;
 /// The question's words count this much in the choice among sentences.
 constexpr double kAskedWeight = 0.5;
 
@@ -37,13 +37,22 @@ std::vector<Span> figures_in(std::string_view text) {
 /// Returns "1050.5" for "1,050.50" and "1.050,5". Three digits after a mark are thousands.
 std::string value_of_figure(std::string_view figure) {
   const std::size_t mark = figure.find_last_of(".,");
-  const bool has_decimals = mark != figure.npos && figure.size() - mark != 4;
+  const bool has_decimals =
+      mark != figure.npos && (figure.size() - mark != 4 || figure.substr(0, mark) == "0");
   std::string whole(figure.substr(0, has_decimals ? mark : figure.size()));
   std::erase_if(whole, [](char it) { return it == '.' || it == ','; });
   whole.erase(0, whole.find_first_not_of('0'));
   std::string decimals(has_decimals ? figure.substr(mark + 1) : "");
   decimals.erase(decimals.find_last_not_of('0') + 1);
   return (whole.empty() ? "0" : whole) + (decimals.empty() ? "" : "." + decimals);
+}
+
+/// Returns whether the commas of a figure mark its decimals or its thousands.
+bool is_one_number(std::string_view figure) {
+  const std::size_t comma = figure.rfind(',');
+  const std::size_t digits = figure.substr(comma + 1, figure.find('.', comma) - comma - 1).size();
+  return figure.find_first_of(".,") <= 3 &&
+         (digits == 3 || (figure.find(',') == comma && figure.rfind('.') + 1 <= comma));
 }
 
 /// Returns all values that a text's figures may have. A mark may also separate cells, or the parts
@@ -61,7 +70,13 @@ std::set<std::string> values_in(std::string_view text) {
     const char cut =
         std::ranges::count(figure, '.') > 1 && figure.find(',') == figure.npos ? '.' : ',';
     values.insert(value_of_figure(figure));
-    for (std::size_t at = 0; at < figure.size();) {
+    const bool is_among_cells =
+        gap.ends_with(',') ||
+        (text.substr(span.end).starts_with(',') && !text.substr(span.end).starts_with(", ")) ||
+        gap == "-" || gap == ":";
+    const bool is_one =
+        figure.find(cut) == figure.npos || (cut == ',' && !is_among_cells && is_one_number(figure));
+    for (std::size_t at = 0; !is_one && at < figure.size();) {
       const std::size_t end = std::min(figure.find(cut, at), figure.size());
       values.insert(value_of_figure(figure.substr(at, end - at)));
       at = end + 1;
@@ -178,6 +193,7 @@ std::vector<std::string> numbers_missing(std::string_view answer, std::string_vi
 
 std::vector<std::string> names_missing(std::string_view answer, std::string_view known) {
   const Wording wording(known);
+  const std::string plain = folded(comparable(known));
   const std::string prose = without_code(answer);
   // German gives every noun a capital.
   const std::size_t words_min = language_of(prose) == "deu" ? 2 : 1;
@@ -200,9 +216,9 @@ std::vector<std::string> names_missing(std::string_view answer, std::string_view
       const bool is_quoted = gap_before(first).ends_with('"') || gap_before(first).ends_with("„");
       const bool is_label = gap_before(first).find_first_of(":.|[\n") != sentence.npos ||
                             (end < words.size() && gap_before(end).find(':') != sentence.npos);
-      if ((is_quoted || end - first >= words_min) && !is_label && wording.share_of(name) < 1) {
-        add_once(missing, name);
-      }
+      const bool is_missing = is_quoted ? plain.find(comparable(name)) == plain.npos
+                                        : end - first >= words_min && wording.share_of(name) < 1;
+      if (is_missing && !is_label) { add_once(missing, name); }
     }
   }
   return missing;

@@ -1,0 +1,22 @@
+#pragma once
+
+#include <array>
+#include <string_view>
+
+namespace murmur::table {
+
+/// The things in a question that small models leave out of their queries. Code enforces them.
+struct Cues {
+  bool share = false;
+  bool difference = false;
+  bool spending = false;
+  bool refers_back = false;  ///< the conditions of earlier questions may still hold
+};
+
+/// The classes of the sentence model that finds them (tools/kinds).
+inline constexpr auto kCueHeadings = std::to_array<std::string_view>(
+    {"[none]", "[share]", "[difference]", "[spending]", "[refers back]"});
+
+[[nodiscard]] Cues cues_in(std::string_view question);
+
+}  // namespace murmur::table
