@@ -34,6 +34,7 @@ constexpr double kDropout = 0.7;
 struct Sample {
   std::size_t intent;
   std::vector<std::size_t> rows;
+  Row truths = {};  ///< 1 or 0 for each class, if the classes overlap
 };
 
 /// Returns about e^x for x <= 0. Libraries differ in the last bits of std::exp().
@@ -52,11 +53,19 @@ void learn(const Sample& sample, double rate, Rng& rng, std::vector<Row>& weight
     shown.push_back(&weights[row]);
     std::ranges::transform(odds, weights[row], odds.begin(), std::plus());
   }
-  const double highest = std::ranges::max(odds);
-  for (double& it : odds) { it = exponential((it - highest) / (1 - kDropout)); }
-  const double sum = std::accumulate(odds.begin(), odds.end(), 0.0);
-  for (double& it : odds) { it *= -rate / sum; }
-  odds.at(sample.intent) += rate;
+  if (sample.truths.empty()) {
+    const double highest = std::ranges::max(odds);
+    for (double& it : odds) { it = exponential((it - highest) / (1 - kDropout)); }
+    const double sum = std::accumulate(odds.begin(), odds.end(), 0.0);
+    for (double& it : odds) { it *= -rate / sum; }
+    odds.at(sample.intent) += rate;
+  }
+  for (std::size_t i = 0; i < sample.truths.size(); ++i) {
+    const double likelier = 1 / (1 + exponential(-std::abs(odds[i]) / (1 - kDropout)));
+    // Each class is rare, so its own examples count more.
+    odds[i] = rate * (1 + sample.truths[i]) *
+              (sample.truths[i] - (odds[i] > 0 ? likelier : 1 - likelier));
+  }
   for (Row* row : shown) { std::ranges::transform(*row, odds, row->begin(), std::plus()); }
 }
 
@@ -111,7 +120,7 @@ Classes classes_of(std::string_view weights_path) {
   }
   if (weights_path.ends_with("replies.bin")) { return {moa::kReplyHeadings, {1, 1}}; }
   if (weights_path.ends_with("cues.bin")) {
-    return {table::kCueHeadings, Row(table::kCueHeadings.size(), 2)};
+    return {table::kCueHeadings, Row(table::kCueHeadings.size(), 4), true};
   }
   return {kHeadings, {1, 1, 1, 1.5, 3}};
 }
@@ -149,6 +158,12 @@ std::map<moa::Feature, moa::SentenceModel::Weights> train(const std::vector<Exam
     Sample sample{.intent = example.heading};
     for (const moa::Feature feature : moa::features_of(example.units)) {
       sample.rows.push_back(rows.try_emplace(feature, rows.size()).first->second);
+    }
+    if (classes.overlap) {
+      sample.truths.resize(classes.headings.size());
+      for (const Example& other : examples) {
+        if (other.units == example.units) { sample.truths[other.heading] = 1; }
+      }
     }
     samples.push_back(std::move(sample));
   }

@@ -16,6 +16,7 @@ namespace murmur::kinds {
 struct Classes {
   std::span<const std::string_view> headings;
   std::vector<double> importance;  ///< for each heading; rare ones count more
+  bool overlap = false;  ///< a sentence may stand under several headings, and each has its own odds
 };
 
 /// Returns the classes of requests.bin, replies.bin or cues.bin, or else moa::Intent.

@@ -57,7 +57,7 @@ TEST(Lookup, SaysHowMuchItReadInVain) {
   EXPECT_TRUE(answer.starts_with("Not found in about ") && answer.ends_with(" pages.")) << answer;
   EXPECT_EQ(report.opening, answer);
   EXPECT_NE(report.opening.coded(), nullptr);
-  EXPECT_GT(report.parts_read, 3U);
+  EXPECT_EQ(run.count([](const Seen& it) { return it.is_shown; }), 3U);
   EXPECT_LT(report.parts_read, report.parts);
   EXPECT_FALSE(report.found);
   EXPECT_EQ(report.citations.at(0).quote, "The shed is red.");

@@ -17,13 +17,12 @@ Cues cues_in(std::string_view question) {
   std::array<int, kCueHeadings.size()> scores{};
   moa::score_sentence(moa::kCueWeights, moa::as_one_sentence(question), scores);
   const auto [none, share, difference, spending, back] = scores;
-  // Several cues can hold at once. In doubt, the model stays free.
-  const int best = std::ranges::max(scores);
-  const int least = std::max(none + kUnit, best - (3 * kUnit / 2));
-  return {.share = share > std::max(least, difference),
-          .difference = difference > std::max(least, share),
-          .spending = spending > std::max(none, best - (2 * kUnit)),
-          .refers_back = back > std::max(none, best - (3 * kUnit / 2))};
+  // These are the log-odds of each cue by itself. In doubt, the model stays free.
+  return {.share = share > std::max(kUnit / 2, difference),
+          .difference = difference > std::max(kUnit / 2, share),
+          .spending = spending > 0,
+          .refers_back = back > 0,
+          .stands_alone = back < -3 * kUnit / 2};
 }
 
 }  // namespace murmur::table

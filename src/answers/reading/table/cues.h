@@ -10,7 +10,8 @@ struct Cues {
   bool share = false;
   bool difference = false;
   bool spending = false;
-  bool refers_back = false;  ///< the conditions of earlier questions may still hold
+  bool refers_back = false;   ///< the conditions of earlier questions still hold
+  bool stands_alone = false;  ///< they clearly do not
 };
 
 /// The classes of the sentence model that finds them (tools/kinds).

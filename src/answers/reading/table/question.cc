@@ -591,7 +591,9 @@ Verdict Question::judge(std::string_view reply) const {
   Query all;  // what any of the queries uses
   std::vector<Sentence> dropped;
   for (Query& query : verdict.formula.queries) {
-    if (verdict.formula.is_one_query()) { drop_stale(query, dropped); }
+    if (vocabulary_.cues.stands_alone && verdict.formula.is_one_query()) {
+      drop_stale(query, dropped);
+    }
     for (std::vector<Condition>& list : query.where) {
       for (Condition& condition : list) { widen(condition); }
       all.where.push_back(list);
