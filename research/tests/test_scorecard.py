@@ -9,10 +9,10 @@ def said(text, **more):
 
 
 class ScorecardTest(unittest.TestCase):
-    def test_a_third_of_at_least_sixty_turns_is_kept_aside_with_every_kind(self):
+    def test_a_third_of_at_least_ninety_turns_is_kept_aside_with_every_kind(self):
         turns = [(chat.part, turn.kind) for chat in read_chats() for turn in chat.turns]
         aside = [kind for part, kind in turns if part == "held-out"]
-        self.assertGreaterEqual(len(turns), 60)
+        self.assertGreaterEqual(len(turns), 90)
         self.assertGreaterEqual(3 * len(aside), len(turns))
         self.assertEqual(set(aside), {kind for _, kind in turns})
 
