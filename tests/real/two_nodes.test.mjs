@@ -130,7 +130,7 @@ test('SmolLM2-360M on two nodes', { timeout: 300_000 }, async (t) => {
     const { text, murmur } = await turn([], question, { calls: 3, tokens: 200 });
     const isWarned =
       !murmur.reading.found ||
-      murmur.reading.notes_coded.some((it) => /unchecked|guessed/.test(it.id));
+      murmur.reading.notes_coded?.some((it) => /unchecked|guessed/.test(it.id));
     assert.ok(/1,?220\.24/.test(text) || isWarned, text);
   });
 

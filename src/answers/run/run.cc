@@ -360,7 +360,7 @@ void Run::start(const StatePtr& state, bool is_scheduled, Instant now, Commands&
     out.emplace_back(WriterChosen{});
     // The first event names a writer among several; a node that answers alone sends only the
     // second.
-    if (is_watched() && record_.has_layers()) {
+    if (is_watched() && (record_.has_layers() || plan_.documents)) {
       out.emplace_back(Progress{.layer = 0, .node = state->node});
     }
     if (is_watched() && state->busy) {

@@ -16,7 +16,7 @@ Result<Detached, ApiError> detached(ApiFormat api_format, std::string body) {
 std::string user_with(const std::string& parts) {
   return R"({"role":"user","content":[)" + parts + "]}";
 }
-std::string body_with(const std::string& messages, const std::string& more = "") {
+std::string body_of_messages(const std::string& messages, const std::string& more = "") {
   return R"({"messages":[)" + messages + "]" + more + "}";
 }
 std::string part_with_data(const std::string& data) {
@@ -35,7 +35,8 @@ TEST(DetachFiles, ItReadsBase64AsClientsWriteIt) {
         {"YW\\r\\nJj\\nZA", "abcd"},
         {"-_8", "\xfb\xff"},
         {to_base64(large), large}}) {
-    const auto request = detached(ApiFormat::Chat, body_with(user_with(part_with_data(data))));
+    const auto request =
+        detached(ApiFormat::Chat, body_of_messages(user_with(part_with_data(data))));
     ASSERT_TRUE(request) << request.error().message;
     EXPECT_EQ(request->files.at(0).bytes, bytes);
   }
@@ -48,12 +49,12 @@ TEST(DetachFiles, ABadPartIsRefusedInTheNewestTurnAndStaysInOlderOnes) {
         std::pair(part_with_data("data:,a"), "data:TYPE"),
         std::pair(std::string(R"({"type":"file","file":{"file_id":"file-1"}})"), "upload"),
         std::pair(std::string(R"({"type":"file"})"), "file_data")}) {
-    const auto newest = detached(ApiFormat::Chat, body_with(user_with(part)));
+    const auto newest = detached(ApiFormat::Chat, body_of_messages(user_with(part)));
     ASSERT_FALSE(newest) << part;
     EXPECT_NE(newest.error().message.find(words), std::string::npos) << newest.error().message;
     EXPECT_TRUE(newest.error().param.starts_with("messages[0].content[0].file"));
     const std::string later =
-        body_with(user_with(part) + R"(,{"role":"assistant"},{"role":"user"})");
+        body_of_messages(user_with(part) + R"(,{"role":"assistant"},{"role":"user"})");
     EXPECT_EQ(detached(ApiFormat::Chat, later)->body, later);
   }
 }
@@ -61,15 +62,17 @@ TEST(DetachFiles, ABadPartIsRefusedInTheNewestTurnAndStaysInOlderOnes) {
 TEST(DetachFiles, OnlyATurnWithoutAQuestionGetsOne) {
   const std::string file = user_with(part_with_data("YQ=="));
   const std::string question = R"({"role":"user","content":"Who?"})";
-  EXPECT_EQ(detached(ApiFormat::Chat, body_with(file + "," + question))->body, body_with(question));
-  EXPECT_EQ(detached(ApiFormat::Chat, body_with(question + "," + file))->body, body_with(question));
-  EXPECT_EQ(detached(ApiFormat::Chat, body_with(file + "," + file))->body,
-            body_with(user_with(R"({"type":"text","text":"Summarize the document."})")));
+  EXPECT_EQ(detached(ApiFormat::Chat, body_of_messages(file + "," + question))->body,
+            body_of_messages(question));
+  EXPECT_EQ(detached(ApiFormat::Chat, body_of_messages(question + "," + file))->body,
+            body_of_messages(question));
+  EXPECT_EQ(detached(ApiFormat::Chat, body_of_messages(file + "," + file))->body,
+            body_of_messages(user_with(R"({"type":"text","text":"Summarize the document."})")));
 }
 
 TEST(DetachFiles, AnthropicsTextStaysInItsMessageForTheLocalModelAndForAgents) {
   const auto count = [](const std::string& parts, const std::string& more) {
-    return detached(ApiFormat::Messages, body_with(user_with(parts), more))->files.size();
+    return detached(ApiFormat::Messages, body_of_messages(user_with(parts), more))->files.size();
   };
   EXPECT_EQ(count(kTextDocument, R"(,"model":"local")"), 0U);
   EXPECT_EQ(count(kTextDocument, R"(,"model":"murmur","tools":[{}])"), 0U);
@@ -77,26 +80,28 @@ TEST(DetachFiles, AnthropicsTextStaysInItsMessageForTheLocalModelAndForAgents) {
 }
 
 TEST(DetachFiles, BesideAPdfATextIsAFileInItsPlace) {
-  const auto request = detached(
-      ApiFormat::Messages, body_with(user_with(std::string(kTextDocument) + "," + kPdfDocument)));
+  const auto request =
+      detached(ApiFormat::Messages,
+               body_of_messages(user_with(std::string(kTextDocument) + "," + kPdfDocument)));
   ASSERT_EQ(request->files.size(), 2U);
   EXPECT_EQ(request->files[0].name, "Log");
   EXPECT_EQ(request->files[1].bytes, "%PDF");
   EXPECT_EQ(request->body,
-            body_with(user_with(R"({"type":"text","text":"Summarize the document."})")));
+            body_of_messages(user_with(R"({"type":"text","text":"Summarize the document."})")));
 }
 
 TEST(DetachFiles, ABodyThatIsTooLargeLosesItsLongTextsOrIsRefused) {
   const std::string text(3000, 'x');
   const std::string messages = user_with(R"({"type":"text","text":")" + text + R"(\nWho?"})");
-  const auto request = detached(
-      ApiFormat::Messages, body_with(messages, R"(,"model":"murmur","system":")" + text + "\""));
+  const auto request =
+      detached(ApiFormat::Messages,
+               body_of_messages(messages, R"(,"model":"murmur","system":")" + text + "\""));
   ASSERT_EQ(request->files.size(), 2U);
   EXPECT_EQ(request->files[0].name, "the system message");
   EXPECT_EQ(request->files[1].bytes, text + "\n");
   for (const std::string& body :
-       {body_with(messages), text,
-        body_with(messages, R"(,"model":"murmur","murmur":{"long_input":"refuse"})")}) {
+       {body_of_messages(messages), text,
+        body_of_messages(messages, R"(,"model":"murmur","murmur":{"long_input":"refuse"})")}) {
     EXPECT_EQ(detached(ApiFormat::Chat, body).error().status, 413U);
   }
 }

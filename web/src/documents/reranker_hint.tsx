@@ -1,10 +1,11 @@
-// Offers the reranker under a look-up that had none, and found nothing.
+// Offers the reranker under a look-up that had none, and found nothing to support an answer.
 import { signal } from '@preact/signals';
 import { words } from '../language.ts';
 import { models } from '../models/models.ts';
 import { isLocal } from '../node.ts';
 import type { Report } from './reading.ts';
 
+const doubts = ['answer_unsupported', 'not_in_files'];
 const kept = 'murmur.reranker-hint';
 const isDismissed = signal(localStorage.getItem(kept) !== null);
 
@@ -17,7 +18,8 @@ export function RerankerHint({ report }: { report: Report }) {
   const w = words.value;
   const { rerankers = [] } = models.value;
   const canGet = isLocal && rerankers.length > 0 && rerankers.every((it) => !it.here);
-  const isMiss = report.way === 'lookup' && !report.found;
+  const isDoubted = report.notes_coded?.some((it) => doubts.includes(it?.id ?? ''));
+  const isMiss = report.way === 'lookup' && (!report.found || isDoubted);
   if (!isMiss || report.reranker || report.embedder || !canGet || isDismissed.value) return null;
   return (
     <p class="reranker-hint">
