@@ -54,9 +54,9 @@ def first_message(chat: Chat, system: str) -> str | list[Json]:
     return [{"type": "file", "file": file}, {"type": "text", "text": question}]
 
 
-def ask(node: Api, system: str, messages: list[Json]) -> Json:
+def ask(node: Api, system: str, messages: list[Json], tokens: int = ANSWER_TOKENS) -> Json:
     """Returns one answer. A refusal is a result too: the user would have seen it."""
-    body = SYSTEMS[system] | {"messages": messages, "stream": True, "max_tokens": ANSWER_TOKENS}
+    body = SYSTEMS[system] | {"messages": messages, "stream": True, "max_tokens": tokens}
     answer: Json = {"text": ""}
     report: Json = {}
     began = time.monotonic()
@@ -73,6 +73,7 @@ def ask(node: Api, system: str, messages: list[Json]) -> Json:
     reading = report.get("reading", {})
     notes = [*reading.get("notes_coded", []), *report.get("remarks", [])]
     answer |= {"found": reading.get("found", True), "notes": [it["id"] for it in notes if it]}
+    answer["checks"] = [it["id"] for it in report.get("checks", [])]
     return answer | {"whole_s": time.monotonic() - began}
 
 

@@ -22,6 +22,10 @@ WARNINGS = {
     "table_most_negative",
     "table_word_unused",
     "others_disagreed",
+    "second_differs",
+    "second_result_differs",
+    "writer_unsure",
+    "number_was_wrong",
 }
 # An answer that says that the file or the model lacks the fact.
 DECLINES = re.compile(

@@ -93,6 +93,16 @@ struct Tuning {
     double good_enough = 0.4;   ///< log-odds behind the best model: 10 points at an accuracy of 50%
   } poll;
 
+  /// The check of a streamed answer (helpers/second_opinion.h).
+  struct Checking {
+    double good_enough = 0.8;  ///< log-odds behind the writer. More: more false alarms.
+    double temperature = 1;    ///< of a member with the writer's model. Less: it repeats mistakes.
+    std::uint32_t fact_tokens = 64;  ///< enough for a first sentence
+    double wait_share = 0.3;         ///< of the writer's time, which the verdict may take after it
+    Duration wait_min = 1s;
+    double guess_odds = 0.5;  ///< a less probable name is called a guess
+  } checking;
+
   /// How samples and proposals are joined.
   struct Joining {
     /// The most texts in one step of `self-moa-seq`: the synthesis so far and three new samples, as

@@ -367,7 +367,8 @@ void ActiveRuns::ask_own_model(Instant now, ActiveRun& active, const moa::StartA
   }
   const moa::Task& task = start.state->task;
   const AttemptOfRun owner{active.id, start.attempt};
-  prompt::ChatGeneration chat{task.prompt, task.sampling, task.gate ? active.form : task.form};
+  prompt::ChatGeneration chat{task.prompt, task.sampling,
+                              task.gate && active.form ? active.form : task.form};
   queueing::Demand demand = active.reserved;
   demand.client = client_for_turns(active.run.plan());
   auto offered =
@@ -402,7 +403,12 @@ void ActiveRuns::ask_peer(Instant now, ActiveRun& active, const moa::StartAttemp
   const bool is_shown = start.state->is_shown();
   const CallId call = node_.call_ids.next();
   const bool is_background = active.run.plan().background.has_value();
-  calls_.emplace(call, Call{{active.id, start.attempt}, start.state->proposer, now, is_background});
+  const auto& abilities = node_.peers.traits(start.state->proposer).abilities;
+  const bool gives_way =
+      task.is_opinion && abilities && abilities->covers({wire::Abilities::kBackground});
+  calls_.emplace(
+      call,
+      Call{{active.id, start.attempt}, start.state->proposer, now, is_background || gives_way});
   active.attempts.emplace(start.attempt, call);
   out.actions.emplace_back(
       AskPeer{call,
@@ -414,8 +420,8 @@ void ActiveRuns::ask_peer(Instant now, ActiveRun& active, const moa::StartAttemp
                .time_left = start.time_left,
                .live = is_shown || task.live || active.run.plan().trace == moa::TraceLevel::Stream,
                .is_answer = is_shown,
-               .form = is_shown ? active.form : task.form,
-               .is_background = is_background,
+               .form = is_shown && active.form ? active.form : task.form,
+               .is_background = is_background || gives_way,
                .client = client_for_turns(active.run.plan())}});
 }
 

@@ -169,12 +169,15 @@ moa::Member KnownMembers::describe(Instant now, const Candidate& node, std::size
   if (member.own) {
     member.model_name = engine_.model;
     member.can_think = engine_.can_think;
+    member.runs_own_engine = !engine_.model_hash.empty();  // a file that Murmur runs itself
   } else {
     member.name = peers_.name(node.id);
     const PeerInfo* info = cluster_ ? cluster_->peer_info(member.name) : nullptr;
     if (info != nullptr && info->meta) {
       member.model_name = info->meta->model;
       slots = info->meta->slots;
+      member.runs_own_engine = !info->meta->model_hash.empty() && node.traits.abilities &&
+                               node.traits.abilities->covers({wire::Abilities::kForm});
       member.can_think = info->meta->has_feature(membership::kCanThink);
     }
     const std::optional<wire::Load> load = info != nullptr ? info->load : std::nullopt;

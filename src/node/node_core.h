@@ -160,6 +160,7 @@ class NodeCore {
   membership::MemoryFacts memory_;
   std::string reranker_;
   moa::ReadingMemory reading_memory_;
+  std::vector<moa::Dispute> disputes_;
   IdSequence<CallId> call_ids_;
   KnownMembers members_;
   ActiveRuns runs_;

@@ -12,7 +12,8 @@ moa::Member RunCluster::own() {
           .name = node_.self.name,
           .own = true,
           .busy = node_.dispatcher.queue().is_busy(),
-          .model_name = node_.engine.model};
+          .model_name = node_.engine.model,
+          .runs_own_engine = !node_.engine.model_hash.empty()};
 }
 
 moa::OwnModel RunCluster::own_model() {

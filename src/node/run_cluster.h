@@ -28,6 +28,7 @@ struct NodeParts {
   Rng& rng;
   const std::string& reranker;  ///< empty: there is none
   moa::ReadingMemory& memory;
+  std::vector<moa::Dispute>& disputes;
   IdSequence<CallId>& call_ids;
 };
 
@@ -55,6 +56,7 @@ class RunCluster final : public moa::Cluster {
   std::vector<moa::Member> members() override;
   std::vector<moa::Member> draw(std::optional<std::uint64_t> seed) override;
   moa::ReadingMemory& memory() override { return node_.memory; }
+  std::vector<moa::Dispute>& disputes() override { return node_.disputes; }
   std::size_t runs_at_once() override { return asker_.runs_at_once; }
 
  private:

@@ -35,6 +35,7 @@ export interface Answer {
   reasonCoded?: Coded;
   /** Warnings that the user should see at once. */
   remarks?: Coded[];
+  checks?: Coded[];
   /** The id under which the node takes a verdict. */
   run?: string;
   /** How many texts of a long run the node has left out of its trace. */
@@ -86,6 +87,7 @@ interface Piece {
     reason?: string;
     reason_coded?: Coded;
     remarks?: Coded[];
+    checks?: Coded[];
     layers?: { proposals: TracedProposal[] }[];
     omitted?: number;
     reading_progress?: News;
@@ -159,7 +161,8 @@ export function grown(answer: Answer, json: string): Answer {
   if (report) next = { ...next, reading: undefined, report };
   if (!layers) return next;
   const { run, path, reason, reason_coded: reasonCoded, remarks, omitted } = piece.murmur ?? {};
-  return { ...next, run, path, reason, reasonCoded, remarks, omitted, proposals: traced(layers) };
+  const told = { run, path, reason, reasonCoded, remarks, checks: piece.murmur?.checks, omitted };
+  return { ...next, ...told, proposals: traced(layers) };
 }
 
 /**

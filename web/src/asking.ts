@@ -110,7 +110,8 @@ function messages(turns: Turn[], system?: string): ChatMessage[] {
 /** Returns the model and the options for the last of the turns. */
 function addressOf(turns: Turn[]): Omit<Question, 'messages'> {
   const murmur = { trace: 'stream', sources: 'apart' } as const;
-  const name = turns.at(-1)?.readsAll ? 'read-all' : plan.value;
+  const usual = turns.at(-1)?.settles ? 'best' : plan.value;
+  const name = turns.at(-1)?.readsAll ? 'read-all' : usual;
   if (turns.at(-1)?.staysHere) {
     return filesOf(turns).length ? { model: 'local', murmur } : { model: 'local' };
   }
@@ -183,7 +184,7 @@ export function drop(id: string) {
  */
 async function putAfter(
   before: Turn[],
-  { question, pictures, files, refused, readsAll }: Asked,
+  { question, pictures, files, refused, readsAll, settles }: Asked,
   added: Accepted[],
 ) {
   const turn = {
@@ -192,6 +193,7 @@ async function putAfter(
     files,
     refused,
     readsAll,
+    settles,
     staysHere: staysHere.value,
     answer: nothingYet,
   };

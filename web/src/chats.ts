@@ -16,6 +16,8 @@ export interface Asked {
   refused?: string[];
   /** Whether the user wants all of the documents read, whatever the plan. */
   readsAll?: boolean;
+  /** Whether the devices vote on it, whatever the plan. */
+  settles?: boolean;
 }
 
 export interface Turn extends Asked {

@@ -115,9 +115,10 @@ bool has_time_for_rounds(const RunView& run, const Member& member) {
 }
 
 const std::vector<TaskPtr>& Poll::open(const RunView& run, Orders& orders, std::uint32_t layer) {
-  const bool is_first = tasks_.empty();
+  const bool is_first = !round_;
   std::vector<Task> tasks;
   std::set<std::string> models;
+  for (const TaskPtr& text : order_.earlier) { models.insert(text->model_key); }
   std::set<NodeId> members;
   for (Member& member : is_first ? order_.seats : seats_left(run)) {
     Task task{.prompt = {run.conversation},
@@ -154,7 +155,10 @@ bool Poll::waits(const RunView& run, const Event& event, Orders& orders) {
 }
 
 const TaskState& Poll::first_of(NodeId member) const {
-  return **std::ranges::find(tasks_, member, &ProposalTrace::proposer);
+  const auto own = std::span(tasks_).subspan(order_.earlier.size());
+  const auto found = std::ranges::find(own, member, &ProposalTrace::proposer);
+  return found != own.end() ? **found
+                            : **std::ranges::find(tasks_, member, &ProposalTrace::proposer);
 }
 
 /// Returns false once the member's first text shows that it answers this question in a few words.
@@ -220,7 +224,8 @@ bool Poll::needs_round(const RunView& run) const {
   if (readable == 0 || seats_left(run).empty()) { return false; }
   const VoteCount vote = result(run.asked).vote;
   if (!wants_best(run)) { return readable > 1 && vote.agree < 2; }
-  const std::size_t left = kTuning.poll.ballots_best - tasks_.size();
+  const std::size_t left =
+      kTuning.poll.ballots_best - std::min(kTuning.poll.ballots_best, tasks_.size());
   const bool can_change = 2 * vote.agree <= vote.answers + left;
   return vote.sureness != Sureness::Sure && can_change;
 }

@@ -24,13 +24,14 @@ class Poll {
     std::vector<Member> seats;
     std::vector<NodeId> learners = {};  ///< they are asked only to learn how reliable they are
     bool decides_early = true;          ///< a round closes once the vote is settled
+    std::vector<TaskPtr> earlier = {};  ///< texts of another run, which count too
   };
   struct Outcome {
     TaskPtr winner;
     VoteCount vote;
   };
 
-  explicit Poll(Order order) : order_(std::move(order)) {}
+  explicit Poll(Order order) : order_(std::move(order)), tasks_(order_.earlier) {}
 
   /// Starts a round as this layer of the trace, and returns its tasks. After the first one,
   /// requires needs_round().

@@ -141,6 +141,7 @@ class Computing final : public Machine {
     const bool continues = inquiry_->wish().continues;
     table::Cues cues = table::cues_in(inquiry_->question());
     cues.refers_back = cues.refers_back || continues;
+    cues.calculates = inquiry_->wish().may_calculate;
     question_.emplace(inquiry_->question(), chat_so_far(*inquiry_), sheet_, cues);
     Transcript transcript(*inquiry_, run.cluster.memory());
     // A longer table would take more time to read than its columns and the examples.

@@ -50,7 +50,7 @@ bool has_table(const document::Collection& collection, std::span<const document:
 /// Notes the numbers and names of an answer that neither the passages nor the user have given.
 /// Returns whether there are any.
 bool mark_inventions(Inquiry& inquiry, std::span<const document::Range> read,
-                     std::string_view answer) {
+                     std::string_view answer, std::span<const sums::Equation> equations = {}) {
   constexpr std::size_t kMarksMax = 8;
   std::string known = excerpt_of(inquiry.collection(), read) + "\n" + inquiry.question() + "\n" +
                       inquiry.collection().files()[0].name;
@@ -60,14 +60,17 @@ bool mark_inventions(Inquiry& inquiry, std::span<const document::Range> read,
       known += "\n" + message.content;
     }
   }
+  // Code has done the arithmetic, but the model has chosen the rows.
+  if (inquiry.wants_facts() && has_table(inquiry.collection(), read) &&
+      !document::numbers_missing(answer, known).empty()) {
+    inquiry.note(say("number_not_computed"));
+  }
+  for (const sums::Equation& equation : equations) { known += "\n" + equation.result; }
   std::vector<Sentence> marks;
   for (std::string& number : document::numbers_missing(answer, known)) {
     if (inquiry.wants_facts() || number.size() > 1) { marks.emplace_back(std::move(number)); }
   }
   if (inquiry.wants_facts()) {
-    if (!marks.empty() && has_table(inquiry.collection(), read)) {
-      inquiry.note(say("number_not_computed"));
-    }
     for (std::string& name : document::names_missing(answer, known)) {
       // The file may write a month in digits.
       if (table::month_named(name) == 0) { marks.emplace_back(std::move(name)); }
@@ -82,8 +85,9 @@ bool mark_inventions(Inquiry& inquiry, std::span<const document::Range> read,
 }
 
 /// Gives an answer its sources and its marks.
-void check_answer(Inquiry& inquiry, const Conclusion& conclusion, std::string_view answer) {
-  const bool is_marked = mark_inventions(inquiry, conclusion.sources, answer);
+void check_answer(Inquiry& inquiry, const Conclusion& conclusion, const TaskState& writer) {
+  const std::string_view answer = writer.task.gate->text();
+  const bool is_marked = mark_inventions(inquiry, conclusion.sources, answer, writer.equations);
   if (!inquiry.wants_facts()) { return; }
   // A supervisor saw only quotations, so the closest are its sources in any language.
   const auto find = inquiry.report.supervisor ? document::support_for : document::evidence_for;
@@ -91,9 +95,12 @@ void check_answer(Inquiry& inquiry, const Conclusion& conclusion, std::string_vi
       find(inquiry.collection(), conclusion.sources, inquiry.question(), answer,
            conclusion.citations_max);
   cite(inquiry, quotes);
-  if (!quotes.empty() || inquiry.wish().request == Request::Summary) { return; }
+  const bool may_say_more = !quotes.empty() && document::sentences_in(answer).size() > 1;
+  if (may_say_more || inquiry.wish().request == Request::Summary) { return; }
   inquiry.report.found = !reports_miss(answer);
-  if (inquiry.report.found && !is_marked) { inquiry.note(say("answer_unsupported")); }
+  if (inquiry.report.found && quotes.empty() && !is_marked) {
+    inquiry.note(say("answer_unsupported"));
+  }
 }
 
 bool may_be_miss(std::string_view reply) { return !has_opening(reply) || reports_miss(reply); }
@@ -171,7 +178,7 @@ class Concluding final : public Machine {
       }
       conclusion_.sources = document::as_ranges(collection, std::move(passages));
     }
-    if (conclusion_.citations_max > 0) { check_answer(*inquiry_, conclusion_, text); }
+    if (conclusion_.citations_max > 0) { check_answer(*inquiry_, conclusion_, writer); }
     if (std::optional<Supervision>& supervisor = inquiry_->report.supervisor) {
       supervisor->usage.prompt_tokens += writer.usage.prompt_tokens;
       supervisor->usage.completion_tokens += writer.usage.completion_tokens;

@@ -70,6 +70,20 @@ Wish wish_of(const prompt::Conversation& conversation, bool brings_file) {
   return wish;
 }
 
+std::string_view question_repeated_in(const prompt::Conversation& conversation) {
+  bool is_repeated = false;
+  for (auto it = conversation.rbegin(); conversation.size() > 2 && it != conversation.rend();
+       ++it) {
+    if (it->role != prompt::Role::User) { continue; }
+    const RequestScores scores = scores_of_message(it->content);
+    if (scores.at(kMoreOfTheSame) < std::ranges::max(scores)) {
+      return is_repeated ? std::string_view(it->content) : "";
+    }
+    is_repeated = true;
+  }
+  return {};
+}
+
 bool has_opening(std::string_view reply) {
   return reply.size() >= kReplyOpeningBytes || document::sentences_in(reply).size() > 1;
 }

@@ -40,6 +40,9 @@ struct Wish {
 /// "this" means that file and not the last answer.
 [[nodiscard]] Wish wish_of(const prompt::Conversation& conversation, bool brings_file);
 
+/// Returns the question that the last one repeats with another subject; empty if there is none.
+[[nodiscard]] std::string_view question_repeated_in(const prompt::Conversation& conversation);
+
 /// Returns whether a reply that is being written is long enough for reports_miss().
 [[nodiscard]] bool has_opening(std::string_view reply);
 /// Returns whether a reply begins by saying that the text lacks the answer.

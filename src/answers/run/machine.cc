@@ -49,14 +49,38 @@ Duration time_believed(const Plan& plan) {
   return deadlines * std::min(plan.layer_deadline, Duration::max() / deadlines);
 }
 
+namespace {
+
+void report_sums(const std::vector<sums::Equation>& equations, Answer& answer) {
+  constexpr std::size_t kListedMax = 6;
+  std::vector<Sentence> listed;
+  for (const sums::Equation& it : equations) {
+    const Sentence line = it.text;
+    if (std::ranges::count(listed, line) > 0) { continue; }
+    listed.push_back(line);
+    if (it.slip_was_shown) { answer.remarks.push_back(say("number_was_wrong", it.slip, line)); }
+  }
+  // The answer would look checked, although one of its steps is not.
+  if (std::ranges::any_of(listed, &Sentence::empty)) { return; }
+  if (listed.size() > kListedMax) {
+    listed.erase(listed.begin(), listed.end() - kListedMax);
+    listed.front() = std::string("…");
+  }
+  if (!listed.empty()) { answer.checks.push_back(say("sums_computed", listed)); }
+}
+
+}  // namespace
+
 Answer as_answer(const TaskState& task, AnswerPath path, Sentence reason) {
   const bool is_complete = task.outcome == ProposalOutcome::Done;
-  return {task.is_shown() ? task.task.gate->held() : task.text,
-          path,
-          std::move(reason),
-          is_complete ? prompt::FinishReason::Stop : prompt::FinishReason::Length,
-          static_cast<const GenerationTrace&>(task),
-          task.id};
+  Answer answer{task.is_shown() ? task.task.gate->held() : task.text,
+                path,
+                std::move(reason),
+                is_complete ? prompt::FinishReason::Stop : prompt::FinishReason::Length,
+                static_cast<const GenerationTrace&>(task),
+                task.id};
+  report_sums(task.equations, answer);
+  return answer;
 }
 
 TaskPtr Orders::start(Task&& task) {

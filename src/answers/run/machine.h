@@ -33,6 +33,12 @@ struct OwnModel {
   bool is_gone = false;         ///< it refuses every task, until further notice
 };
 
+/// Texts with different answers to one question (helpers/second_opinion.h).
+struct Dispute {
+  std::uint64_t key = 0;
+  std::vector<TaskPtr> texts = {};
+};
+
 /// The nodes that a run may ask. Each call describes them as they are now.
 class Cluster {
  public:
@@ -47,6 +53,8 @@ class Cluster {
   /// same seed draws the same peers. A node whose model is gone is left out, unless it is alone.
   [[nodiscard]] virtual std::vector<Member> draw(std::optional<std::uint64_t> seed) = 0;
   [[nodiscard]] virtual ReadingMemory& memory() = 0;
+  /// Returns the newest ones of this node.
+  [[nodiscard]] virtual std::vector<Dispute>& disputes() = 0;
   /// Returns how many runs this node has had open at once just now, this one included.
   [[nodiscard]] virtual std::size_t runs_at_once() { return 1; }
 };
@@ -118,6 +126,8 @@ struct Answer {
   /// Set if the run has documents. The run adds who has read how much.
   std::shared_ptr<const ReadingReport> reading = nullptr;
   std::optional<VoteCount> vote = {};
+  std::vector<Sentence> remarks = {};  ///< see RunTrace
+  std::vector<Sentence> checks = {};
 };
 using Ending = std::variant<Answer, Failure>;
 

@@ -5,6 +5,7 @@
 
 #include "answers/helpers/synthesis.h"
 #include "answers/reading/choice.h"
+#include "answers/reading/request.h"
 #include "answers/tuning.h"
 #include "base/result.h"
 #include "base/say.h"
@@ -19,6 +20,22 @@ std::unique_ptr<Machine> first_machine(const Plan& plan) {
   return (plan.strategy.reads_documents ? Strategy::kAuto : plan.strategy).make();
 }
 
+/// Returns what the last question asks for. "And of Peru?" asks for the same as the one before.
+Asked asked_in(const prompt::Conversation& conversation, const Plan& plan) {
+  Asked asked = asked_by(prompt::question_of(conversation), plan.kind);
+  if (plan.kind || plan.documents || asked.wanted != Wanted::Anything) { return asked; }
+  const std::string_view first = question_repeated_in(conversation);
+  const Wanted before = first.empty() ? Wanted::Anything : asked_by(first).wanted;
+  if (before != Wanted::Option) { asked.wanted = before; }
+  return asked;
+}
+
+/// `local`, a client's form and the paper's plan get the model's own text.
+bool checks_sums(const Plan& plan, const Task& task) {
+  const bool is_prose = task.gate || task.purpose == Purpose::Propose;
+  return is_prose && plan.layers > 0 && !plan.formed && !plan.strategy.as_in_paper;
+}
+
 }  // namespace
 
 Run::Run(RunId id, const Plan& plan, prompt::ConversationPtr conversation,
@@ -26,7 +43,7 @@ Run::Run(RunId id, const Plan& plan, prompt::ConversationPtr conversation,
     : id_(id),
       plan_(plan),
       conversation_(std::move(conversation)),
-      asked_(asked_by(prompt::question_of(*conversation_), plan.kind)),
+      asked_(asked_in(*conversation_, plan)),
       sampling_(std::move(sampling)),
       machine_(first_machine(plan)),
       events_{Event{}},
@@ -45,34 +62,80 @@ Run::Run(RunId id, const Plan& plan, prompt::ConversationPtr conversation,
 void Run::started(AttemptId attempt, Instant now, Commands& out) {
   const Attempt& begun = attempts_.at(attempt);
   begun.state->note_work(now);
-  tell(begun, prompt::Prefill{}, out);
+  if (begun.tokens_before == 0) { tell(begun, prompt::Prefill{}, out); }
   if (begun.state->is_shown()) { events_.push_back({Event::Kind::Worked, begun.state}); }
+}
+
+/// Returns a piece with its sums checked, and without what only this node has asked for.
+prompt::Delta Run::checked(Attempt& attempt, prompt::Delta delta, Instant now) const {
+  constexpr std::size_t kOpeningPiecesMax = 100;
+  TaskState& state = *attempt.state;
+  if (plan_.formed && state.is_shown()) { return delta; }
+  // Code reads the replies about documents, so it must not take thoughts for them.
+  if (plan_.documents) { state.thought_tags.apply(delta); }
+  if (state.is_shown() && state.task.form) {
+    if (state.opening.size() < kOpeningPiecesMax && !delta.text.empty()) {
+      state.opening.push_back({delta.text, delta.odds.empty() ? 1 : delta.odds[0].probability});
+    }
+    delta.event = nullptr;
+    delta.odds.clear();
+    if (!delta.has_output()) { delta.tokens = 0; }
+  }
+  if (attempt.tokens_before > 0) { delta.prefill.reset(); }
+  attempt.tokens += delta.tokens;
+  if (delta.tokens > 0 && !attempt.first_token_at) { attempt.first_token_at = now; }
+  if (attempt.sums) { delta.text = attempt.sums->push(delta.text); }
+  return delta;
+}
+
+void Run::pass_on(const Attempt& attempt, prompt::Delta delta, Instant now, Commands& out) const {
+  TaskState& state = *attempt.state;
+  if (delta.prefill) { tell(attempt, delta.prefill, out); }
+  delta.text = state.append(delta, plan_.formed, now);
+  if (state.is_shown()) {
+    if (delta.has_output() || delta.truncated.any()) {
+      out.emplace_back(AnswerPiece{std::move(delta)});
+    }
+  } else if (is_watched() && attempt.seat && !delta.text.empty()) {
+    out.emplace_back(
+        ProposalPiece{state.task.layer, *attempt.seat, state.node, std::move(delta.text)});
+  }
+}
+
+/// Lets the model go on from a corrected result. Where that would lose its thoughts or its place in
+/// a queue, the checker alone carries the result on.
+void Run::restart(AttemptId id, Attempt& attempt, Instant now, Commands& out) const {
+  Task& task = attempt.state->task;
+  const std::uint32_t used = attempt.tokens - attempt.tokens_before;
+  const bool is_contested =
+      !is_only_run_ || plan_.background || !task.member || task.member->jobs > 0;
+  const bool is_live = attempt.state->own || task.gate || task.live;  // or it may be done already
+  if (is_contested || !task.member->runs_own_engine || !is_live ||
+      attempt.state->thought_bytes > 0 || task.sampling.siblings > 1 ||
+      task.sampling.max_tokens.value_or(UINT32_MAX) <= used) {
+    return;
+  }
+  task.prompt.conversation = attempt.sums->restart();
+  if (task.sampling.max_tokens) { *task.sampling.max_tokens -= used; }
+  attempt.tokens_before = attempt.tokens;
+  const Instant due = std::min(deadline_, now + plan_.layer_deadline);
+  out.emplace_back(StopAttempt{id});
+  out.emplace_back(StartAttempt{id, attempt.state, std::max<Duration>(due - now, 1ms)});
 }
 
 void Run::wrote(AttemptId attempt, const prompt::Delta& written, Instant now, Commands& out) {
   const auto found = attempts_.find(attempt);
   MURMUR_ASSERT(found != attempts_.end());
-  TaskState& state = *found->second.state;
-  // Code reads the replies about documents, so it must not take thoughts for them.
-  std::optional<prompt::Delta> untagged;
-  if (plan_.documents && !(plan_.formed && state.is_shown())) {
-    state.thought_tags.apply(untagged.emplace(written));
-  }
-  const prompt::Delta& delta = untagged ? *untagged : written;
-  if (delta.prefill) { tell(found->second, delta.prefill, out); }
-  std::string text = state.append(delta, plan_.formed, now);
-  if (state.is_shown()) {
-    AnswerPiece piece{delta};
-    piece.delta.text = std::move(text);
-    if (piece.delta.has_output() || delta.truncated.any()) { out.emplace_back(std::move(piece)); }
-  } else if (is_watched() && found->second.seat && !text.empty()) {
-    out.emplace_back(
-        ProposalPiece{state.task.layer, *found->second.seat, state.node, std::move(text)});
-  }
+  const TaskState& state = *found->second.state;
+  pass_on(found->second, checked(found->second, written, now), now, out);
   if (!state.is_open()) {
     out.emplace_back(StopAttempt{attempt});
-    finish(found, now, out);
-  } else if (!found->second.is_scheduled) {
+    return finish(found, now, out);
+  }
+  if (found->second.sums && found->second.sums->wants_restart()) {
+    restart(attempt, found->second, now, out);
+  }
+  if (!found->second.is_scheduled) {
     events_.push_back({Event::Kind::Worked, found->second.state});
   }
 }
@@ -82,10 +145,26 @@ void Run::ended(AttemptId attempt, GenerationResult&& result, ByteCount traffic,
   const auto found = attempts_.find(attempt);
   MURMUR_ASSERT(found != attempts_.end());
   TaskState& state = *found->second.state;
-  if (const std::string rest = state.thought_tags.rest(); !trimmed(rest).empty()) {
-    std::string text = state.append({.text = rest}, plan_.formed, now);
-    if (state.is_shown()) { out.emplace_back(AnswerPiece{{.text = std::move(text)}}); }
+  const Attempt& last = found->second;
+  std::string rest = state.thought_tags.rest();
+  if (trimmed(rest).empty()) { rest.clear(); }
+  if (last.sums && result.outcome == ProposalOutcome::Done && !result.failure) {
+    rest = last.sums->push(rest);
+    rest += last.sums->finish(result.end.finish == prompt::FinishReason::Stop);
+    state.equations = last.sums->equations();
+  }
+  if (!rest.empty()) {
+    pass_on(last, {.text = std::move(rest)}, now, out);
     if (!state.is_open()) { return finish(found, now, out); }
+  }
+  if (last.tokens_before > 0) {  // the engine has measured only the last part
+    prompt::Usage& usage = result.end.usage;
+    usage.completion_tokens += last.tokens_before;
+    usage.prompt_tokens -= std::min(usage.prompt_tokens, last.tokens_before);
+    const Instant first = last.first_token_at.value_or(now);
+    result.end.timings = {.ttft = first - state.asked_at,
+                          .service_time = now - state.asked_at,
+                          .decode_time = now - first};
   }
   state.bytes_sent = traffic.sent;
   state.bytes_received = traffic.received;
@@ -120,6 +199,7 @@ void Run::finish(Attempts::iterator attempt, Instant now, Commands& out) {
     static_cast<ProposalTrace&>(*task) = static_cast<const ProposalTrace&>(*state);
     task->error = state->error;
     task->odds = state->odds;
+    task->equations = state->equations;
     task->thought_bytes = state->thought_bytes;
     task->ended_at = now;
     if (!scheduler_.attempt_ended(*state, now)) {
@@ -216,6 +296,7 @@ void Run::step(const Event& event, Instant now, Cluster& cluster, Commands& out)
                      room,
                      record_.failed_engines(),
                      client_set_temperature_};
+  is_only_run_ = cluster.runs_at_once() <= 1;
   Orders orders(task_ids_, asked_.wanted, now);
   machine_->step(view, event, orders);
   const bool is_overdue = event.kind == Event::Kind::Woken && view.is_out_of_time();
@@ -355,7 +436,10 @@ void Run::start(const StatePtr& state, bool is_scheduled, Instant now, Commands&
   }
   if (state->own) { ++own_jobs_; }
   const AttemptId id = attempt_ids_.next();
-  attempts_.emplace(id, Attempt{state, record_.began(state), is_scheduled});
+  auto checker = checks_sums(plan_, state->task)
+                     ? std::make_shared<sums::Checker>(state->task.prompt.conversation)
+                     : nullptr;
+  attempts_.emplace(id, Attempt{state, record_.began(state), is_scheduled, std::move(checker)});
   if (state->is_shown()) {
     out.emplace_back(WriterChosen{});
     // The first event names a writer among several; a node that answers alone sends only the

@@ -28,7 +28,7 @@ struct StartAttempt {
   TaskPtr state;
   Duration time_left;  ///< for a peer; > 0
 };
-/// Cancels that job or call. The run takes nothing more about it.
+/// Cancels that job or call. The run takes nothing more about it, but may start the attempt again.
 struct StopAttempt {
   AttemptId attempt;
   bool is_silent = false;  ///< see CancelReason::Silent
@@ -100,9 +100,16 @@ class Run {
     StatePtr state;                     // the task's own if that has a member
     std::optional<std::uint32_t> seat;  // in its layer of the trace
     bool is_scheduled;
+    std::shared_ptr<sums::Checker> sums = nullptr;  // null: its text stays as it is
+    std::uint32_t tokens = 0;
+    std::uint32_t tokens_before = 0;  // of those, before its last restart
+    std::optional<Instant> first_token_at = {};
   };
   using Attempts = std::map<AttemptId, Attempt>;
 
+  [[nodiscard]] prompt::Delta checked(Attempt& attempt, prompt::Delta delta, Instant now) const;
+  void pass_on(const Attempt& attempt, prompt::Delta delta, Instant now, Commands& out) const;
+  void restart(AttemptId id, Attempt& attempt, Instant now, Commands& out) const;
   void take_step(Instant now, Cluster& cluster, Commands& out);
   void step(const Event& event, Instant now, Cluster& cluster, Commands& out);
   void carry_out(Orders& orders, Instant now, Commands& out);
@@ -136,6 +143,7 @@ class Run {
   Attempts attempts_;
   std::size_t own_jobs_max_;
   std::size_t own_jobs_ = 0;
+  bool is_only_run_ = true;
   std::vector<Attempt> waiting_for_own_;  // while own_jobs_max_ are running
   RunRecord record_;
   std::unique_ptr<ReadingLedger> ledger_;  // null without documents

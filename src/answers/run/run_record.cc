@@ -88,7 +88,9 @@ RunTrace RunRecord::trace(const Answer& answer, const Asked& asked) const {
                  .omitted = omitted_,
                  .omitted_usage = omitted_usage_,
                  .omitted_traffic = omitted_traffic_,
-                 .vote = answer.vote};
+                 .remarks = answer.remarks,
+                 .vote = answer.vote,
+                 .checks = answer.checks};
   if (answer.vote && answer.vote->sureness == Sureness::Unsettled) {
     trace.remarks.push_back(say("vote_unsettled", answer.vote->agree, answer.vote->answers));
   }
@@ -138,7 +140,10 @@ std::optional<Sentence> RunRecord::dissent(const Answer& answer, const Asked& as
 std::map<std::string, bool> RunRecord::who_answered() const {
   std::map<std::string, bool> has_answered;
   for (const TaskPtr& attempt : listed()) {
-    if (attempt->is_open() || attempt->cancelled == CancelReason::Needless) { continue; }
+    if (attempt->is_open() || attempt->cancelled == CancelReason::Needless ||
+        attempt->task.is_opinion) {
+      continue;
+    }
     has_answered[attempt->node] |= is_usable(*attempt);
   }
   return has_answered;
@@ -201,7 +206,7 @@ std::optional<Sentence> dissent_from(const TaskState& answer, std::span<const Ta
   std::vector<const TaskState*> others;
   std::vector<std::string_view> texts;
   for (const TaskPtr& other : generations) {
-    const bool is_proposal = other->task.purpose == Purpose::Propose;
+    const bool is_proposal = other->task.purpose == Purpose::Propose && !other->task.is_opinion;
     if (is_proposal && other->outcome == ProposalOutcome::Done && other->node != answer.node) {
       others.push_back(other.get());
       texts.push_back(other->text);

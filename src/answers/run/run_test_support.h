@@ -38,7 +38,9 @@ struct TestCluster final : Cluster {
     return all;
   }
   ReadingMemory& memory() override { return remembered; }
+  std::vector<Dispute>& disputes() override { return disputed; }
   ReadingMemory remembered;
+  std::vector<Dispute> disputed;
   std::vector<std::optional<std::uint64_t>> seeds;  ///< of all draws
 };
 
@@ -72,11 +74,16 @@ class TestRun {
     return ending ? in_words(*ending) : did_;
   }
   /// Does the same, but returns the names of the members that it asked for proposals, if it did.
+  /// Neither tells of a second opinion.
   std::string who_is_asked(Instant now = at(0s)) {
     std::string did = act(now);
     if (did != "ask") { return did; }
     std::string names;
-    for (const AttemptId id : seats) { names += (names.empty() ? "" : " ") + states.at(id)->node; }
+    for (const AttemptId id : seats) {
+      if (!states.at(id)->task.is_opinion) {
+        names += (names.empty() ? "" : " ") + states.at(id)->node;
+      }
+    }
     return names;
   }
 
@@ -174,7 +181,7 @@ class TestRun {
                        running.push_back(start.attempt);
                        states.emplace(start.attempt, start.state);
                        time_left = start.time_left;
-                       did_ = in_words(start.state->task);
+                       if (!start.state->task.is_opinion) { did_ = in_words(start.state->task); }
                      },
                      [&](StopAttempt& stop) { std::erase(running, stop.attempt); },
                      [&](AnswerPiece& piece) { seen += piece.delta.text; },

@@ -14,6 +14,7 @@
 #include "answers/run/answer_gate.h"
 #include "answers/run/thought_tags.h"
 #include "answers/run/trace.h"
+#include "answers/sums/checker.h"
 #include "answers/trust/panel.h"
 #include "base/failure.h"
 #include "base/ids.h"
@@ -56,9 +57,10 @@ struct Task {
   std::uint32_t depth = 1;  ///< 1: it reads no other proposals; 2: it reads those of depth 1
   bool votes = true;        ///< see ProposalTrace
   bool teaches = false;     ///< the node compares it with the others, to learn who is reliable
+  bool is_opinion = false;  ///< it only checks the answer, and gives way to a peer's other work
   bool live = false;        ///< a peer sends the text in small pieces
-  /// A grammar or log-probabilities for a task without a gate (reading/prompts.h); null: plain
-  /// text.
+  /// A grammar or log-probabilities (reading/prompts.h); null: plain text. The client never sees
+  /// these, and with a gate, its own form replaces this one.
   prompt::AnswerFormPtr form = nullptr;
   /// The scheduler chooses only among these members, if set.
   std::shared_ptr<const std::vector<NodeId>> among = nullptr;
@@ -103,7 +105,9 @@ struct TaskState : ProposalTrace {
   std::size_t event_bytes = 0;
   std::size_t thought_bytes = 0;
   ThoughtTags thought_tags;
-  std::vector<prompt::TokenOdds> odds;  ///< for its first token, if Task::form asked for them
+  std::vector<prompt::TokenOdds> odds;     ///< for its first token, if Task::form asked for them
+  std::vector<prompt::TokenOdds> opening;  ///< likewise, the first pieces of a shown text
+  std::vector<sums::Equation> equations;   ///< those of its text that code has computed
 
   [[nodiscard]] bool is_open() const { return outcome == ProposalOutcome::Pending; }
   /// Returns whether a piece has come, even one without text, such as a tool call.

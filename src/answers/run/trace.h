@@ -133,6 +133,7 @@ struct RunTrace {
   std::vector<Sentence> remarks = {};  ///< reasons for the user to doubt the answer
   Sentence continued_because = {};     ///< the failure of `begun_by`
   std::optional<VoteCount> vote = {};  ///< if several answers were counted
+  std::vector<Sentence> checks = {};   ///< reasons to trust the answer
 };
 
 /// Returns "open questions", "facts", "numbers" or "multiple choice".

@@ -9,6 +9,7 @@
 #include "answers/helpers/layer.h"
 #include "answers/helpers/poll.h"
 #include "answers/helpers/relay.h"
+#include "answers/helpers/second_opinion.h"
 #include "answers/run/machine.h"
 #include "answers/strategies/trained_auto.h"
 #include "answers/trust/panel.h"
@@ -183,8 +184,10 @@ class Auto final : public Machine {
     }
     if (poll_) { return go_on_polling(run, event, orders); }
     if (relay_.waits(run, orders)) { return; }
+    if (relay_.writer() && second_.waits(run, orders, *relay_.writer())) { return; }
     if (usable_of(asked_).empty()) { return try_others(run, orders); }
-    orders.end(ending_of(*relay_.writer(), AnswerPath::Strongest, why_alone_));
+    const TaskState& writer = *relay_.writer();
+    orders.end(second_.judged(ending_of(writer, AnswerPath::Strongest, why_alone_), run, writer));
   }
 
  private:
@@ -204,7 +207,7 @@ class Auto final : public Machine {
   /// Takes the next step while there is no usable proposal.
   void try_others(const RunView& run, Orders& orders) {
     const bool own_was_last = own_text_ && own_text_ == relay_.writer() && !poll_;
-    if (own_was_last && !may_replace_own_text(run)) { return end_with_own_text(orders); }
+    if (own_was_last && !may_replace_own_text(run)) { return end_with_own_text(run, orders); }
     const std::vector<Member> able = able_members(run);
     // If the own model was tried, the client hears why that failed.
     const bool nobody_is_left = (able.empty() || run.failed_engines.ends_all()) && !own_text_;
@@ -212,7 +215,7 @@ class Auto final : public Machine {
       return orders.end(no_proposals(asked_, last_, run.is_out_of_time()));
     }
     if ((layers_ == 0 || !run.obstacle()) && ask_members(run, orders, able)) { return; }
-    if (own_text_) { return end_with_own_text(orders); }
+    if (own_text_) { return end_with_own_text(run, orders); }
     if (relay_.is_begun(run)) {
       return end(orders, Failure{FailureKind::NoProposals, say("nobody_can_continue")});
     }
@@ -228,8 +231,9 @@ class Auto final : public Machine {
     return is_useless(*own_text_) && !is_final && relay_.can_continue(run);
   }
 
-  void end_with_own_text(Orders& orders) const {
-    end(orders, ending_of(*own_text_, AnswerPath::Alone, why_own_));
+  void end_with_own_text(const RunView& run, Orders& orders) const {
+    end(orders,
+        second_.judged(ending_of(*own_text_, AnswerPath::Alone, why_own_), run, *own_text_));
   }
 
   void end(Orders& orders, Ending ending) const {
@@ -272,6 +276,7 @@ class Auto final : public Machine {
       const bool is_urgent = effort == Effort::Fast || run.plan.deadline;
       order.decides_early = !run.plan.wait_for_all && (!checks || is_urgent);
       if (order.seats.size() > 1 || (may_grow && has_time_for_rounds(run, first))) {
+        if (effort == Effort::Best) { order.earlier = take_dispute(run); }
         rivals_ = members;
         note_round(poll_.emplace(std::move(order)).open(run, orders, ++layers_));
         return true;
@@ -284,23 +289,26 @@ class Auto final : public Machine {
         : slow   ? say("too_slow_to_compare", first.name)
                  : why_under_load(chosen, members).value_or(why_alone(run, first, able, members));
     if (first.own && !relay_.is_begun(run)) {
-      ask_own_model(run, orders, std::move(reason), thinks);
+      ask_own_model(run, orders, std::move(reason), thinks, SecondOpinion::form_for(run, first));
     } else {
       why_alone_ = std::move(reason);
       ask_one(run, orders, first, start_limit(run, first, able, members), thinks);
     }
+    if (!before && !shows_thoughts && !is_crowded_) { second_.start(run, orders, first, members); }
     return true;
   }
 
   /// This node's model answers as if it was alone.
-  void ask_own_model(const RunView& run, Orders& orders, Sentence reason, bool thinks = false) {
+  void ask_own_model(const RunView& run, Orders& orders, Sentence reason, bool thinks = false,
+                     prompt::AnswerFormPtr form = nullptr) {
     poll_.reset();
     why_own_ = std::move(reason);
     own_text_ = relay_.start(run, orders,
                              {.prompt = {run.conversation},
                               .sampling = sampling_alone(run, thinks),
                               .member = run.cluster.own(),
-                              .purpose = Purpose::Alone});
+                              .purpose = Purpose::Alone,
+                              .form = std::move(form)});
   }
 
   void ask_one(const RunView& run, Orders& orders, const Member& member, Duration starts_within,
@@ -312,7 +320,8 @@ class Auto final : public Machine {
               .member = member,
               .due = run.now + share_of_time(run, kNearlyAllTime.parts, kNearlyAllTime.of),
               .layer = layers_,
-              .teaches = layers_ == 1};
+              .teaches = layers_ == 1,
+              .form = SecondOpinion::form_for(run, member)};
     last_ = {relay_.start(run, orders, std::move(task), starts_within)};
     asked_.push_back(last_.front());
   }
@@ -336,6 +345,7 @@ class Auto final : public Machine {
   std::vector<Member> rivals_;  // among which its members were chosen
   bool is_crowded_ = false;  // the own model would have joined proposals, but for the load
   Relay relay_;
+  SecondOpinion second_;
   Sentence why_alone_;
   TaskPtr own_text_;  // the own model's try to answer alone
   Sentence why_own_;

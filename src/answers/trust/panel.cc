@@ -179,7 +179,10 @@ std::vector<std::size_t> choose_panel(std::span<const Member> members, Wanted ki
   std::vector<double> accuracies{members[panel.front()].skills[kind].accuracy};
   double expected = accuracies.front();
   for (std::size_t i = 1; comparable && i < panel.size(); ++i) {
-    accuracies.push_back(members[panel[i]].skills[kind].accuracy);
+    // A lead that is too doubtful for the first place must not count as the gain of a vote either.
+    const Skill& skill = members[panel[i]].skills[kind];
+    const bool is_proven = skill.proven() > members[panel.front()].skills[kind].proven();
+    accuracies.push_back(is_proven ? skill.accuracy : std::min(skill.accuracy, accuracies.front()));
     const double joint = accuracy_of_vote(accuracies, kind);
     if (joint - expected < trade_of(effort).gain_wanted) { continue; }
     expected = joint;

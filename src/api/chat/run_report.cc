@@ -152,9 +152,12 @@ std::vector<GenerationReport> read_aggregations(const Field& murmur) {
 
 }  // namespace
 
-void write_remarks(JsonWriter& out, const std::vector<Sentence>& remarks) {
+void write_remarks(JsonWriter& out, const std::vector<Sentence>& remarks,
+                   const std::vector<Sentence>& checks) {
   out.key("remarks").begin_array();
   for (const Sentence& remark : remarks) { write_sentence(out, remark); }
+  out.end_array().key("checks").begin_array();
+  for (const Sentence& check : checks) { write_sentence(out, check); }
   out.end_array();
 }
 
@@ -168,7 +171,7 @@ std::string trace_json(const moa::RunTrace& trace) {
   out.member("path", to_string(trace.path));
   MemberWriter{out}("reason", trace.reason);
   out.member("kind", to_string(trace.kind));
-  write_remarks(out, trace.remarks);
+  write_remarks(out, trace.remarks, trace.checks);
   if (const auto& vote = trace.vote) {
     write_vote(out, {vote->agree, vote->answers, std::string(to_string(vote->sureness))});
   }
@@ -198,6 +201,9 @@ RunReport read_run_report(const Field& murmur) {
   member("vote", report.vote, kVoteMembers);
   for (const Field& remark : first_items(murmur["remarks"], kRemarksShownMax)) {
     report.remarks.push_back(read_sentence(remark));
+  }
+  for (const Field& check : first_items(murmur["checks"], kRemarksShownMax)) {
+    report.checks.push_back(read_sentence(check));
   }
   member("omitted", report.omitted);
   member("completion_tokens", report.completion_tokens);

@@ -90,6 +90,7 @@ struct RunReport {
   std::string begun_by = {};  ///< as in moa::RunTrace
   std::string kind = {};      ///< of the question; empty: the node is too old to tell
   std::vector<Sentence> remarks = {};
+  std::vector<Sentence> checks = {};
   std::optional<VoteReport> vote = {};
 };
 
@@ -97,8 +98,9 @@ struct RunReport {
 /// aggregations[], aggregation (the last one), omitted, prompt_tokens, completion_tokens,
 /// bytes_sent, bytes_received.
 [[nodiscard]] std::string trace_json(const moa::RunTrace& trace);
-/// Writes the member `remarks` of an open object.
-void write_remarks(JsonWriter& out, const std::vector<Sentence>& remarks);
+/// Writes the members `remarks` and `checks` of an open object.
+void write_remarks(JsonWriter& out, const std::vector<Sentence>& remarks,
+                   const std::vector<Sentence>& checks);
 /// Writes the member `vote` of an open object.
 void write_vote(JsonWriter& out, const VoteReport& vote);
 /// Reads the object of trace_json(). Fields that are missing or have another type stay empty,

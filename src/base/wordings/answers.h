@@ -29,6 +29,12 @@ inline constexpr auto kAnswerWordings = std::to_array<Wording>({
 
     // Remarks on an answer
     {"others_disagreed", "{count} of {members} members answered differently: {answers}"},
+    {"sums_computed", "code has computed {equations}"},
+    {"number_was_wrong", "the {number} in this answer is wrong: {equation}"},
+    {"second_agrees", "{node} got the same answer"},
+    {"second_differs", "{node} answered differently: {answer}"},
+    {"second_result_differs", "{node} got {answer} instead"},
+    {"writer_unsure", "the model was unsure of {words}; check that"},
     {"member_said", "{node} said {answer}"},
     {"plan_unstable",
      "with M = {layers} and k = {peers}, this node gets {percent}% of the work that it can "

@@ -177,6 +177,9 @@ std::string reading_text(const moa::ReadingReport& report, std::size_t columns) 
 
 std::vector<Sentence> remarks_on(const Answer& answer) {
   std::vector<Sentence> remarks = answer.report ? answer.report->remarks : std::vector<Sentence>();
+  if (answer.report) {
+    remarks.insert(remarks.begin(), answer.report->checks.begin(), answer.report->checks.end());
+  }
   std::erase_if(remarks, [](const Sentence& remark) { return remark.empty(); });
   return remarks;
 }

@@ -349,7 +349,7 @@ openai::GenerationReport aggregation_of(const openai::RunReport& report, std::st
 void write_report(JsonWriter& out, const openai::RunReport& report, std::string_view answer) {
   out.member("run", report.run).member("path", report.path).member("reason", report.reason);
   out.member("kind", report.kind);
-  openai::write_remarks(out, report.remarks);
+  openai::write_remarks(out, report.remarks, report.checks);
   if (report.vote) { openai::write_vote(out, *report.vote); }
   out.key("proposals").begin_array();
   for (const openai::GenerationReport& proposal : report.proposals) {

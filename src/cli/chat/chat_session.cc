@@ -28,7 +28,7 @@ struct CommandForm {
   std::string help;
 };
 
-const std::array<CommandForm, 18> kForms{{
+const std::array<CommandForm, 19> kForms{{
     {"/help", ChatVerb::Help, "", "Show this list"},
     {"/trace", ChatVerb::Trace, "[on|off]",
      "Show the proposals behind the last answer; on: after each answer"},
@@ -47,6 +47,7 @@ const std::array<CommandForm, 18> kForms{{
      "Tell the node that the last answer was right; it learns whom to ask"},
     {"/wrong", ChatVerb::Wrong, "", "Tell the node that the last answer was wrong"},
     {"/retry", ChatVerb::Retry, "", "Ask the last question again, and replace its answer"},
+    {"/settle", ChatVerb::Settle, "", "Do that with the plan best, if two devices disagree"},
     {"/undo", ChatVerb::Undo, "", "Remove the last question and its answer"},
     {"/clear", ChatVerb::Clear, "", "Begin a new conversation"},
     {"/save", ChatVerb::Save, "FILE", "Write the conversation to a new file, as JSON lines"},
@@ -170,6 +171,7 @@ void ChatSession::run(const ChatCommand& command) {
     case ChatVerb::Right: judge(true); break;
     case ChatVerb::Wrong: judge(false); break;
     case ChatVerb::Retry: retry(); break;
+    case ChatVerb::Settle: settle(); break;
     case ChatVerb::Undo: undo(); break;
     case ChatVerb::Clear: clear(); break;
     case ChatVerb::Save: save(argument, false); break;
@@ -274,6 +276,10 @@ void ChatSession::note_remarks(const NodeAddress& node, const Answer& answer) {
   for (const Sentence& remark : remarks) {
     const bool is_known = is_about_cluster(remark) && std::ranges::count(remarks_, remark) > 0;
     if (!is_known) { note(one_line(remark)); }
+    constexpr SentenceCode<2> kDispute = "second_result_differs";
+    if (remark.coded() != nullptr && remark.coded()->wording == kDispute.wording) {
+      note("/settle lets the devices vote on it");
+    }
   }
   remarks_ = std::move(remarks);
 }
@@ -285,6 +291,16 @@ void ChatSession::retry() {
   }
   note(one_line("asked again: " + *conversation_.open_question()));
   ask_open_question();
+}
+
+void ChatSession::settle() {
+  const Question before = settings_;
+  settings_.plan = "best";
+  while (const std::optional<UnusedFlag> unused = unused_flag(settings_)) {
+    unused->unset(settings_);
+  }
+  before.plan == "local" ? fail("this chat stays on this device; change its /plan first") : retry();
+  settings_ = before;
 }
 
 // --- Settings ----------------------------------------------------------------------------------

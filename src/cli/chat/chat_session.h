@@ -31,6 +31,7 @@ enum class ChatVerb {
   Right,
   Wrong,
   Retry,
+  Settle,
   Undo,
   Clear,
   Save,
@@ -101,6 +102,7 @@ class ChatSession {
   void check_loaded_files();
   void show_reading(const moa::ReadingReport& report);
   void retry();
+  void settle();
   void undo();
   void clear();
   void save(const std::string& path, bool replaces);

@@ -44,7 +44,7 @@ export function Question({ turn, index }: { turn: Turn; index: number }) {
     event.preventDefault();
     if (!draft?.trim()) return;
     setDraft(undefined);
-    void putAgain({ ...turn, question: draft.trim(), files }, index);
+    void putAgain({ ...turn, question: draft.trim(), files, settles: undefined }, index);
   };
   if (draft !== undefined) {
     return (

@@ -258,6 +258,11 @@ export function TurnView({ turn, index, earlier }: { turn: Turn; index: number; 
           {onlyThought ? w.onlyThought : w.cutOff}
         </p>
       )}
+      {answer.checks?.map((it) => (
+        <p class="checked" key={it.text}>
+          {say(it)}
+        </p>
+      ))}
       {answer.remarks?.length ? (
         <div class="remarks" role="note">
           {answer.remarks.map((it) => (
@@ -287,6 +292,9 @@ export function TurnView({ turn, index, earlier }: { turn: Turn; index: number; 
         <button onClick={() => void putAgain({ ...turn, readsAll: true }, index)}>
           {w.readTheRest}
         </button>
+      )}
+      {isLast && answer.remarks?.some((it) => it.id === 'second_result_differs') && (
+        <button onClick={() => void putAgain({ ...turn, settles: true }, index)}>{w.settle}</button>
       )}
       {isLast && answer.report && <RerankerHint report={answer.report} />}
     </article>

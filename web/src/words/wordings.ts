@@ -12,6 +12,11 @@ import * as storage from './node/storage.ts';
 const english = {
   others_disagreed: '{count} of {members} devices disagreed: {answers}.',
   vote_unsettled: 'The vote is not settled: only {agree} of {answers} answers agree. Check this one.',
+  sums_computed: 'Code has computed {equations}.',
+  number_was_wrong: 'The {number} in this answer is wrong: {equation}.',
+  second_agrees: '{node} got the same answer.',
+  second_result_differs: '{node} got {answer} instead.',
+  writer_unsure: 'The model was unsure of {words}. Check that.',
   member_said: '{node} said “{answer}”',
   better_member_away: '{node} knows more, but was away, so {writer} answered.',
   better_member_failed: '{node} knows more, but gave no answer, so {writer} answered.',

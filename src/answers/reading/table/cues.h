@@ -12,6 +12,7 @@ struct Cues {
   bool spending = false;
   bool refers_back = false;   ///< the conditions of earlier questions still hold
   bool stands_alone = false;  ///< they clearly do not
+  bool calculates = false;    ///< it wants a result, not the cells
 };
 
 /// The classes of the sentence model that finds them (tools/kinds).

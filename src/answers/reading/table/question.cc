@@ -127,7 +127,7 @@ bool are_one_word(std::string_view a, std::string_view b) {
   const bool is_plural = shared > 2 && (a.substr(shared) == "s" || b.substr(shared) == "s") &&
                          shared == std::min(a.size(), b.size());
   return a == b || is_plural ||
-         (!has_digit && shared >= kStemBytes && is_ascii_letter(a[1]) &&
+         (!has_digit && shared >= kStemBytes && (is_ascii_letter(a[0]) || is_ascii_letter(a[2])) &&
           std::min(a.size(), b.size()) - shared <= 1 && std::max(a.size(), b.size()) - shared <= 3);
 }
 
@@ -213,6 +213,34 @@ const Condition* with_unnamed_year(const Query& query, const std::vector<double>
           })) {
         return &condition;
       }
+    }
+  }
+  return nullptr;
+}
+
+/// Numbers alone, without their rows, answer nothing. Their sum is shown with the rows.
+void add_up_bare_numbers(Formula& formula, const Sheet& sheet) {
+  Query& query = formula.queries[0];
+  const bool is_bare = formula.is_one_query() && query.items.size() == 1 && !query.measures() &&
+                       query.groups.empty() && !query.order && query.limit == 0;
+  if (is_bare && sheet.columns[query.items[0].column].kind == Column::Kind::Number &&
+      outcome_of(formula, sheet).line_count > 1) {
+    query.items[0].function = Item::Function::Sum;
+  }
+}
+
+/// Returns a column of numbers that the question names although the query only counts rows, or
+/// null.
+const Column* counted_instead(const Query& query, std::string_view question, const Sheet& sheet) {
+  if (query.items != std::vector{Item{Item::Function::Count}}) { return nullptr; }
+  for (std::size_t i = 0; i < sheet.columns.size(); ++i) {
+    const Column& column = sheet.columns[i];
+    const bool is_tested = std::ranges::any_of(query.where, [&](const std::vector<Condition>& it) {
+      return sheet.columns[it[0].column].origin == i;
+    });
+    if (column.kind == Column::Kind::Number && column.origin == i && !is_tested &&
+        stands_in(document::comparable(column.name), question)) {
+      return &column;
     }
   }
   return nullptr;
@@ -558,6 +586,11 @@ void Question::add_doubts(const Query& all, Verdict& verdict) const {
       }
     }
   }
+  if (const Column* const column = counted_instead(all, meant_, sheet_)) {
+    notes.push_back(say("table_word_unused", column->name));
+    verdict.advice = "Unless I mean the number of rows, use SUM(" + column->bare_sql() +
+                     "). Write it again. " + text_;
+  }
   // "Lidl" may or may not mean "Lidl City" too.
   for (const std::vector<Condition>& list : all.where) {
     const Column& column = sheet_.columns[list[0].column];
@@ -612,6 +645,7 @@ Verdict Question::judge(std::string_view reply) const {
     verdict.advice = "The query must also use " + unused + ". Write it again. " + text_;
     return verdict;
   }
+  if (vocabulary_.cues.calculates) { add_up_bare_numbers(verdict.formula, sheet_); }
   verdict.outcome = outcome_of(verdict.formula, sheet_);
   if (verdict.outcome.lines.empty()) {
     verdict.fault = verdict.formula.is_one_query()

@@ -63,6 +63,17 @@ TEST(TableQuestion, Calculates) {
             "2234,50 €");
 }
 
+TEST(TableQuestion, AQuantityIsAddedUpAndNotListedOrCounted) {
+  Sheet sheet = sheet_from({document::test::named(
+      "a.csv", document::test::table_of("who,hours\nAnn,2.5\nAnn,4\nBob,1\n", ','))});
+  const Question question("How many hours has Ann?", "", sheet, {.calculates = true});
+  EXPECT_EQ(
+      question.judge("SELECT hours FROM t WHERE who = 'Ann';").outcome.lines.at(0).at(0).shown,
+      "6.5");
+  EXPECT_NE(question.judge("SELECT COUNT(*) FROM t WHERE who = 'Ann';").advice.find("SUM(hours)"),
+            std::string::npos);
+}
+
 TEST(TableQuestion, DoesArithmeticOnCellsAndOnResults) {
   const auto of = [](const std::string& question, const std::string& query) {
     return judged("item,count,unit price\nnail,10,0.15\nsaw,2,12.50\nglue,3,4.10\ntape,5,2\n",

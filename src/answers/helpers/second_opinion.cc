@@ -1,0 +1,242 @@
+#include "answers/helpers/second_opinion.h"
+
+#include <unicode/uchar.h>
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <functional>
+#include <numeric>
+#include <set>
+
+#include "answers/helpers/candidates.h"
+#include "answers/reading/text/words.h"
+#include "answers/tuning.h"
+#include "answers/votes/final_answer.h"
+#include "answers/votes/vote.h"
+#include "base/hash.h"
+#include "base/numbers.h"
+#include "base/text.h"
+
+namespace murmur::moa {
+namespace {
+
+constexpr std::size_t kDisputesMax = 8;
+constexpr std::size_t kOpinionBytesShown = 200;
+
+bool wants_verdict(const RunView& run) {
+  return kind_of(run) != Wanted::Anything && run.plan.trace != TraceLevel::Off &&
+         !run.plan.background && !run.plan.wait_for_all;
+}
+
+std::uint64_t key_of_dispute(const RunView& run) {
+  TraceHash hash;
+  hash.add(run.plan.client.value);
+  for (const prompt::Message& message : *run.conversation) {
+    hash.add(message.content);
+    for (const std::string& picture : message.pictures) { hash.add(picture); }
+  }
+  return hash.value();
+}
+
+std::string_view opening_of(std::string_view text) {
+  for (const document::Span span : document::sentences_in(text)) {
+    // The point of an initial ends nothing.
+    if (span.end < 3 || (text[span.end - 3] != ' ' && text[span.end - 3] != '.')) {
+      return text.substr(0, span.end);
+    }
+  }
+  return text;
+}
+
+/// Returns the names and numbers that the first sentence adds to the question.
+std::vector<document::Span> claims_of(std::string_view text, const RunView& run) {
+  const std::string asked = document::comparable(prompt::question_of(*run.conversation));
+  const std::vector<document::Span> words = document::words_in(opening_of(text));
+  const auto is_claim = [&](document::Span word) {
+    return u_islower(static_cast<UChar32>(first_code_point(word.in(text)).code)) == 0 &&
+           asked.find(document::comparable(word.in(text))) == asked.npos;
+  };
+  std::vector<document::Span> claims;
+  std::ranges::copy_if(words, std::back_inserter(claims), is_claim);
+  // Any first word has a capital, and articles and pronouns are short.
+  if (words.size() > 1 && words[0].in(text).size() < 6 && is_claim(words[0]) &&
+      !is_claim(words[1])) {
+    claims.erase(claims.begin());
+  }
+  return claims;
+}
+
+/// Returns the claims that the writer itself found improbable.
+std::vector<Sentence> guesses_of(const TaskState& writer, const RunView& run) {
+  std::string text;
+  std::vector<double> odds;  // of each piece, at its last byte
+  for (const prompt::TokenOdds& piece : writer.opening) {
+    odds.resize(text.append(piece.token).size(), 1);
+    odds.back() = piece.probability;
+  }
+  std::vector<document::Span> names;
+  for (const document::Span word : claims_of(text, run)) {
+    if (names.empty() || word.begin > names.back().end + 1) { names.push_back(word); }
+    names.back().end = word.end;
+  }
+  std::vector<Sentence> guesses;
+  for (const document::Span name : names) {
+    if (std::accumulate(odds.begin() + name.begin, odds.begin() + name.end, 1.0,
+                        std::multiplies()) < kTuning.checking.guess_odds) {
+      guesses.emplace_back(std::string(name.in(text)));
+    }
+  }
+  return guesses;
+}
+
+bool is_rounding_of(std::string_view rounded, std::string_view exact) {
+  const std::optional<double> one = as_number<double>(rounded);
+  const std::optional<double> other = as_number<double>(exact);
+  const std::size_t decimals = rounded.size() - std::min(rounded.find('.'), rounded.size() - 1) - 1;
+  return one && other &&
+         std::abs(*one - *other) < 0.5001 / std::pow(10, std::max<std::size_t>(decimals, 2));
+}
+
+/// Returns whether two texts give the same answer, or nothing if that cannot be told.
+std::optional<bool> say_the_same(std::string_view one, std::string_view other, const RunView& run) {
+  const bool is_fact = kind_of(run) == Wanted::Fact;
+  const std::array texts{is_fact ? opening_of(one) : one, is_fact ? opening_of(other) : other};
+  const std::vector<std::string> finals = final_answers(texts, run.asked);
+  const bool are_read = !finals[0].empty() && !finals[1].empty();
+  if (are_read && finals[0] == finals[1]) { return true; }
+  if (!is_fact) {
+    if (!are_read) { return std::nullopt; }
+    return is_rounding_of(finals[0], finals[1]) || is_rounding_of(finals[1], finals[0]);
+  }
+  if (folded(texts[0]) == folded(texts[1])) { return true; }
+  // Each may add a detail, such as a year, so they differ only if they share no claim.
+  std::array<std::set<std::string_view>, 2> claims;
+  for (const std::size_t i : {0U, 1U}) {
+    for (const document::Span word : claims_of(texts.at(i), run)) {
+      claims.at(i).insert(word.in(texts.at(i)));
+    }
+    if (claims.at(i).empty()) { return std::nullopt; }
+  }
+  if (claims[0] == claims[1]) { return true; }
+  const bool overlap =
+      std::ranges::any_of(claims[0], [&](auto it) { return claims[1].contains(it); });
+  return overlap ? std::nullopt : std::optional(false);
+}
+
+/// Returns a text as a proposal that belongs to no run, and holds no prompt.
+TaskPtr as_ballot(const TaskState& text, const Member& member, Wanted kind) {
+  auto ballot = std::make_shared<TaskState>();
+  static_cast<ProposalTrace&>(*ballot) = static_cast<const ProposalTrace&>(text);
+  ballot->task.member = member;
+  ballot->begin(member, kind, text.asked_at);
+  ballot->equations = text.equations;
+  return ballot;
+}
+
+void remember_dispute(const RunView& run, const TaskState& writer, const TaskState& opinion) {
+  Dispute dispute{key_of_dispute(run)};
+  const std::vector<Member> members = run.cluster.members();
+  for (const TaskState* const text : {&writer, &opinion}) {
+    const auto member = std::ranges::find(members, text->proposer, &Member::node);
+    if (member != members.end()) {
+      dispute.texts.push_back(as_ballot(*text, *member, kind_of(run)));
+    }
+  }
+  std::vector<Dispute>& disputes = run.cluster.disputes();
+  disputes.insert(disputes.begin(), std::move(dispute));
+  disputes.resize(std::min(disputes.size(), kDisputesMax));
+}
+
+}  // namespace
+
+prompt::AnswerFormPtr SecondOpinion::form_for(const RunView& run, const Member& writer) {
+  if (!wants_verdict(run) || kind_of(run) != Wanted::Fact || !writer.runs_own_engine) {
+    return nullptr;
+  }
+  return std::make_shared<const prompt::AnswerForm>(
+      prompt::AnswerForm{R"("logprobs":true,"top_logprobs":1)"});
+}
+
+void SecondOpinion::start(const RunView& run, Orders& orders, const Member& writer,
+                          std::vector<Member> members) {
+  // By Theorem 1 of the paper, queues stay bounded only while each run can have two members.
+  const bool has_room = 2 * run.cluster.runs_at_once() <= members.size();
+  if (!wants_verdict(run) || !has_room || run.plan.strategy.effort == Effort::Fast) { return; }
+  const Wanted kind = kind_of(run);
+  std::erase_if(members, [&](const Member& it) {
+    const double behind =
+        log_odds(writer.skills[kind].expected()) - log_odds(it.skills[kind].expected());
+    const std::uint32_t peers = (writer.own ? 0U : 1U) + (it.own ? 0U : 1U);
+    const bool is_slow = it.write_per_s > 0 && writer.write_per_s > 2 * it.write_per_s;
+    return it.node == writer.node || it.busy || it.jobs > 0 || it.claim == Claim::Refuted ||
+           behind > kTuning.checking.good_enough || peers > run.plan.fan_out || is_slow;
+  });
+  if (members.empty()) { return; }
+  Task task{.prompt = {run.conversation},
+            .sampling = run.sampling_for(1, 1),
+            .member = by_strength(std::move(members), kind).front(),
+            .votes = false,
+            .is_opinion = true,
+            .live = true};
+  // The likeliest text of the same model would only be the same text.
+  task.sampling.temperature = task.member->model == writer.model ? kTuning.checking.temperature : 0;
+  task.sampling.is_default_temperature = false;
+  if (kind == Wanted::Fact) { task.sampling.max_tokens = kTuning.checking.fact_tokens; }
+  opinion_ = orders.start(std::move(task));
+}
+
+bool SecondOpinion::waits(const RunView& run, Orders& orders, const TaskState& writer) const {
+  if (!opinion_ || !opinion_->is_open()) { return false; }
+  const Duration patience = std::max(
+      kTuning.checking.wait_min,
+      from_seconds(kTuning.checking.wait_share * to_seconds(writer.ended_at - writer.asked_at)));
+  const Instant limit = std::min(writer.ended_at + patience, run.deadline);
+  const bool has_enough =
+      kind_of(run) == Wanted::Fact && opening_of(opinion_->text).size() + 1 < opinion_->text.size();
+  if (writer.outcome != ProposalOutcome::Done || run.now >= limit || has_enough) {
+    orders.cancel(opinion_, CancelReason::Needless);
+    return false;
+  }
+  orders.wake_at(limit);
+  return true;
+}
+
+Ending SecondOpinion::judged(Ending ending, const RunView& run, const TaskState& writer) const {
+  auto* const answer = std::get_if<Answer>(&ending);
+  const bool is_fact = kind_of(run) == Wanted::Fact;
+  const auto has_answer = [&](const TaskState& it) {
+    return !declines(it.text) && (it.outcome == ProposalOutcome::Done ||
+                                  (is_fact && opening_of(it.text).size() + 1 < it.text.size()));
+  };
+  if (answer == nullptr || writer.continued_bytes > 0 || !has_answer(writer)) { return ending; }
+  if (const std::vector<Sentence> guesses = guesses_of(writer, run); !guesses.empty()) {
+    answer->remarks.push_back(say("writer_unsure", guesses));
+  }
+  if (!opinion_ || opinion_->proposer == writer.proposer || !has_answer(*opinion_)) {
+    return ending;
+  }
+  const std::optional<bool> agrees = say_the_same(writer.text, opinion_->text, run);
+  if (agrees == true && answer->remarks.empty()) {
+    answer->checks.push_back(say("second_agrees", opinion_->node));
+  }
+  if (agrees != false) { return ending; }
+  const std::string said = is_fact
+                               ? folded(utf8_prefix(opening_of(opinion_->text), kOpinionBytesShown))
+                               : final_answer(opinion_->text, run.asked).value_or("");
+  answer->remarks.push_back(is_fact ? say("second_differs", opinion_->node, said)
+                                    : say("second_result_differs", opinion_->node, said));
+  if (!is_fact) { remember_dispute(run, writer, *opinion_); }
+  return ending;
+}
+
+std::vector<TaskPtr> take_dispute(const RunView& run) {
+  std::vector<Dispute>& disputes = run.cluster.disputes();
+  const auto found = std::ranges::find(disputes, key_of_dispute(run), &Dispute::key);
+  if (found == disputes.end()) { return {}; }
+  std::vector<TaskPtr> texts = std::move(found->texts);
+  disputes.erase(found);
+  return texts;
+}
+
+}  // namespace murmur::moa

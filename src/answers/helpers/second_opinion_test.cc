@@ -1,0 +1,103 @@
+#include "answers/helpers/second_opinion.h"
+
+#include <gtest/gtest.h>
+
+#include "answers/run/run_test_support.h"
+
+namespace murmur::moa {
+namespace {
+
+constexpr const char* kEggs = "How many eggs are in 3 boxes of 12?";
+constexpr const char* kNovel = "Who wrote The Blue Flower?";
+
+test::TestRun run_on_twins(prompt::Conversation chat, const Plan& plan = {}) {
+  test::TestRun run(plan, {}, std::move(chat));
+  run.cluster.all = test::members_with({0.6, 0.6});
+  run.cluster.all[1].model = run.cluster.all[0].model;
+  run.cluster.all[0].runs_own_engine = true;
+  return run;
+}
+
+std::string verdict_in(test::TestRun& run) {
+  run.act(test::at(1s));
+  std::string text;
+  for (const Sentence& it : run.trace().checks) { text += it.text(); }
+  for (const Sentence& it : run.trace().remarks) { text += "! " + it.text(); }
+  return text;
+}
+
+std::string verdict_on(const char* question, const char* first, const char* second) {
+  test::TestRun run = run_on_twins({{.content = question}});
+  run.act({});
+  run.say(0, first);
+  EXPECT_EQ(run.seen, first);
+  run.say(1, second);
+  return verdict_in(run);
+}
+
+TEST(SecondOpinions, AgreeOrSayWhatTheyGot) {
+  EXPECT_EQ(verdict_on(kEggs, "There are 36.", "36 eggs"), "node-2 got the same answer");
+  EXPECT_EQ(verdict_on(kEggs, "0.667", "0.67"), "node-2 got the same answer");
+  EXPECT_EQ(verdict_on(kEggs, "There are 36.", "38 eggs"), "! node-2 got 38 instead");
+  EXPECT_EQ(verdict_on(kEggs, "There are 36.", "I don't know."), "");
+  EXPECT_FALSE(verdict_on(kNovel, "Nabokov wrote it in 1995.", "Fitzgerald wrote it in 1995.")
+                   .ends_with("same answer"));
+  EXPECT_EQ(verdict_on(kNovel, "It is by V. Nabokov. He was Russian.", "It is by Hesse. Read it."),
+            "! node-2 answered differently: It is by Hesse.");
+}
+
+TEST(SecondOpinions, CheckAFollowUp) {
+  test::TestRun run = run_on_twins({{.content = "What is the capital of Chile?"},
+                                    {prompt::Role::Assistant, "Santiago."},
+                                    {.content = "And of Peru?"}});
+  run.act({});
+  EXPECT_EQ(run.running.size(), 2U);
+}
+
+TEST(SecondOpinions, NeedAnIdleMemberAndLittleTime) {
+  test::TestRun loaded = run_on_twins({{.content = kEggs}});
+  loaded.cluster.all[1].jobs = 1;
+  loaded.act({});
+  EXPECT_EQ(loaded.running.size(), 1U);
+
+  test::TestRun run = run_on_twins({{.content = kEggs}});
+  run.act({});
+  run.say(0, "36", test::at(10s));
+  EXPECT_EQ(run.deadline(), test::at(13s));
+  EXPECT_EQ(run.act(test::at(13s)), "alone: ");
+  EXPECT_TRUE(run.trace().checks.empty());
+}
+
+TEST(SecondOpinions, OneDeviceNamesItsGuess) {
+  for (const double odds : {0.2, 0.9}) {
+    test::TestRun run = run_on_twins({{.content = kNovel}});
+    run.cluster.all.resize(1);
+    run.act({});
+    run.send(run.seats[0], {.text = "It is by", .odds = {{"It", 0.1}}});
+    run.send(run.seats[0], {.text = " Nabokov", .odds = {{" Nabokov", odds}}});
+    run.say(0, ".");
+    EXPECT_EQ(verdict_in(run), odds < 0.5 ? "! the model was unsure of Nabokov; check that" : "");
+  }
+}
+
+TEST(SecondOpinions, CountWhenBestSettlesTheQuestion) {
+  const std::string work = test::long_prose() + "\nThe answer is ";
+  test::TestRun first = run_on_twins({{.content = kEggs}});
+  first.act({});
+  first.say(0, work + "38.");
+  first.say(1, work + "36.");
+  first.act({});
+
+  test::TestRun run = run_on_twins({{.content = kEggs}}, {.strategy = Strategy::kBest});
+  run.cluster.disputed = first.cluster.disputed;
+  while (run.act({}) == "ask") {
+    for (const AttemptId id : std::vector(run.running)) { run.say(id, work + "36."); }
+  }
+  const VoteCount vote = run.answer().vote.value_or(VoteCount{});
+  EXPECT_EQ(vote.answers, run.states.size() + 2);
+  EXPECT_EQ(vote.agree, vote.answers - 1);
+  EXPECT_TRUE(run.cluster.disputed.empty());
+}
+
+}  // namespace
+}  // namespace murmur::moa

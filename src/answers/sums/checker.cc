@@ -1,0 +1,471 @@
+#include "answers/sums/checker.h"
+
+#include <algorithm>
+#include <cmath>
+#include <set>
+#include <utility>
+
+#include "answers/sums/terms.h"
+#include "base/text.h"
+
+namespace murmur::sums {
+namespace {
+
+using enum Term::Kind;
+
+constexpr std::size_t kWindowBytes = 600;  // an equation begins within so many before its result
+constexpr std::size_t kLooksMax = 5000;    // at numbers; the rest of such a text stays unchecked
+constexpr std::size_t kRestartsMax = 12;
+/// A reply that repeats so much of the text's beginning does not continue it.
+constexpr std::size_t kRepeatedBytes = 16;
+
+/// A slip is near the right value. A result that is far from it more likely means something else,
+/// above all if there are units.
+constexpr double kSlipShare = 0.25;
+constexpr double kSlipShareWithUnits = 0.05;
+constexpr double kMiscopyShare = 0.01;
+/// Shorter results are rarely slips, and often jokes, exercises or clock times.
+constexpr std::size_t kSlipDigitsMin = 3;
+
+std::string digits_of(std::string_view figure) {
+  std::string digits(figure);
+  std::erase_if(digits, [](char it) { return it < '0' || it > '9'; });
+  return digits;
+}
+
+/// Returns the same for "17.50" and "0,175".
+std::string key_of(std::string_view figure) {
+  std::string digits = digits_of(figure);
+  digits.erase(digits.find_last_not_of('0') + 1);
+  return digits.erase(0, digits.find_first_not_of('0'));
+}
+
+std::optional<Figure> figure_preferring(std::string_view text, char mark) {
+  const std::optional<Figure> figure = read_figure(text, mark);
+  return figure ? figure : read_figure(text, mark == '.' ? ',' : '.');
+}
+
+/// Returns the one decimal mark that the numbers show, or both.
+std::string_view marks_in(Terms terms) {
+  const auto fits = [&](char mark) {
+    return std::ranges::all_of(
+        terms, [&](const Term& it) { return it.kind != Number || read_figure(it.text, mark); });
+  };
+  if (fits('.') == fits(',')) { return ".,"; }
+  return fits('.') ? "." : ",";
+}
+
+/// Returns whether a figure is a fair rounding. Whole things are rounded up or down, and long
+/// decimals may be cut off.
+bool is_fair(const Figure& figure, double value, bool is_rough) {
+  double step = std::pow(10, -figure.decimals);
+  if (is_rough && figure.value > 0) {
+    for (auto digits = std::llround(figure.value / step); digits % 10 == 0; digits /= 10) {
+      step *= 10;
+    }
+  }
+  const bool is_strict = figure.decimals == 1 || figure.decimals == 2;
+  return std::abs(figure.value - value) < step * (is_strict ? 0.50001 : 0.99999);
+}
+
+/// Returns whether a text ends within code or a quotation.
+bool ends_in_quotation(std::string_view text) {
+  const auto count = [](std::string_view in, std::string_view mark) {
+    int found = 0;
+    for (auto at = in.find(mark); at != in.npos; at = in.find(mark, at + mark.size())) { ++found; }
+    return found;
+  };
+  const std::string_view line = text.substr(text.rfind('\n') + 1);
+  int quotes = 0;
+  for (const char* mark : {"\"", "“", "”", "„", "«", "»", "「", "」"}) {
+    quotes += count(line, mark);
+  }
+  return (count(text, "```") + count(text, "~~~")) % 2 == 1 || count(line, "`") % 2 == 1 ||
+         quotes % 2 == 1 || trimmed(line).starts_with('>');
+}
+
+/// Takes the words from the end, and returns them.
+std::string take_label(Terms& terms) {
+  std::string label;
+  for (; !terms.empty() && terms.back().kind == Word; terms = terms.first(terms.size() - 1)) {
+    label += terms.back().text;
+  }
+  return label;
+}
+
+/// Returns the calculation whose result follows. It may stand in the line before, under the same
+/// label: "Pay = 2 × 3", "Pay = 6".
+Terms calculation_for(Terms before) {
+  const auto take = [&](Term::Kind kind) {
+    const bool is_there = !before.empty() && before.back().kind == kind;
+    before = before.first(before.size() - (is_there ? 1 : 0));
+    return is_there;
+  };
+  if (!take(Equals)) { return {}; }
+  if (const Terms direct = calculation_in(before); !direct.empty()) { return direct; }
+  const std::string label = take_label(before);
+  if (!take(Line)) { return {}; }
+  while (take(Line)) {}
+  const Terms above = calculation_in(before);
+  before = before.first(before.size() - above.size());
+  return label.empty() || (take(Equals) && take_label(before) == label) ? above : Terms();
+}
+
+/// Returns whether a number is a whole side of its equation, given what follows it.
+bool stands_alone(const Term& number, Terms after) {
+  if (after.empty()) { return true; }
+  const Term::Kind next = after[0].kind;
+  const Term::Kind second = after.size() > 1 ? after[1].kind : Line;
+  if (next == Open) { return second == Word; }
+  if (next == Stop) { return after[0].text != "?" && (after[0].text != ":" || second != Number); }
+  if (next == Number) { return !number.unit.empty(); }
+  return next != Sign && next != Symbol && (next != Word || second != Sign);
+}
+
+bool multiplies(Terms calculation) {
+  return std::ranges::any_of(calculation, [](const Term& it) {
+    return it.kind == Sign && it.sign != '+' && it.sign != '-';
+  });
+}
+
+/// Returns whether the model may have converted between units or number systems on the way.
+bool may_convert(Terms calculation, const Term& result) {
+  std::set<std::string_view> units;
+  std::set<std::string_view> currencies;
+  std::string digits(result.text);
+  for (const Term& term : calculation) {
+    if (!term.unit.empty()) { units.insert(term.unit[0]); }
+    if (!term.currency.empty()) { currencies.insert(term.currency); }
+    if (term.kind == Number) { digits += term.text; }
+  }
+  return digits.find_first_not_of("01") == digits.npos ||
+         (!multiplies(calculation) && (units.size() > 1 || currencies.size() > 1)) ||
+         (!currencies.empty() && !result.currency.empty() && !currencies.contains(result.currency));
+}
+
+std::string in_plain_text(Terms terms) {
+  std::string text;
+  for (std::size_t i = 0; i < terms.size(); ++i) {
+    const Term& term = terms[i];
+    if (term.kind == Sign) {
+      text += term.sign == '*' ? " × " : std::string{' ', term.sign, ' '};
+    } else if (term.kind == Number) {
+      text.append(term.sign == '-' ? "-" : "").append(term.text).append(term.is_percent ? "%" : "");
+    } else if (term.kind == Open ? terms[i + 2].kind != Close : terms[i - 2].kind != Open) {
+      text += term.kind == Open ? '(' : ')';
+    }
+  }
+  for (auto at = text.find('\\'); at != text.npos; at = text.find('\\')) { text.erase(at, 2); }
+  std::erase_if(text, [](char it) { return it == '{' || it == '}'; });
+  return text;
+}
+
+/// An equation as a text has it.
+struct Claim {
+  Terms calculation;
+  Term result;
+  bool is_rough = false;   ///< the text says so, or a remark in brackets may
+  bool has_words = false;  ///< units or other words that may change its meaning
+  std::string_view marks;  ///< the decimal marks that it may have
+};
+
+/// `terms` has the calculation, and its result at this index.
+Claim claim_in(Terms terms, Terms calculation, std::size_t result) {
+  const auto begin = static_cast<std::size_t>(calculation.data() - terms.data());
+  const Terms whole = terms.subspan(begin, result + 1 - begin);
+  const bool has_remark = result + 1 < terms.size() && terms[result + 1].kind == Open;
+  const bool has_units =
+      std::ranges::any_of(whole, [](const Term& it) { return !it.unit.empty(); });
+  return {calculation, terms[result], terms[result - 1].sign == '~' || has_remark,
+          has_units || (begin > 0 && terms[begin - 1].kind == Word), marks_in(whole)};
+}
+
+/// What one decimal mark makes of an equation.
+struct Judgement {
+  bool is_fair = false;
+  double value = 0;
+  std::string correction = {};  ///< empty: it is fair, or ambiguous
+  Figure written = {};
+};
+
+}  // namespace
+
+class Checker::State {
+ public:
+  explicit State(prompt::ConversationPtr conversation) : conversation_(std::move(conversation)) {
+    if (is_begun()) { text_ = conversation_->back().content; }
+    sent_ = text_.size();
+  }
+
+  std::string push(std::string_view piece) {
+    has_corrected_ = false;
+    const std::string taken = reply_ ? without_repetition(piece) : std::string(piece);
+    if (restarts_ == 0) { first_reply_ += taken; }
+    text_ += taken;
+    return pass(check(false));
+  }
+
+  std::string finish(bool is_complete) {
+    if (reply_ && reply_->size() < kRepeatedBytes) { text_ += *reply_; }
+    return pass(is_complete ? check(true) : text_.size());
+  }
+
+  [[nodiscard]] bool wants_restart() const { return has_corrected_ && restarts_ < kRestartsMax; }
+
+  prompt::ConversationPtr restart() {
+    if (++restarts_ == 1) { reply_.emplace(); }
+    auto continued = std::make_shared<prompt::Conversation>(*conversation_);
+    if (!is_begun()) { continued->push_back({prompt::Role::Assistant, ""}); }
+    continued->back().content = text_;
+    return continued;
+  }
+
+  [[nodiscard]] const std::vector<Equation>& equations() const { return equations_; }
+
+ private:
+  [[nodiscard]] bool is_begun() const {
+    return !conversation_->empty() && conversation_->back().role == prompt::Role::Assistant;
+  }
+
+  /// Some servers begin a new answer instead of continuing one. They are not restarted again.
+  std::string without_repetition(std::string_view piece) {
+    std::string reply = reply_.value_or("") + std::string(piece);
+    const auto same =
+        static_cast<std::size_t>(std::ranges::mismatch(reply, first_reply_).in1 - reply.begin());
+    reply_.reset();
+    if (same == reply.size() && same < first_reply_.size()) {
+      reply_ = reply;
+      return {};
+    }
+    if (same < std::min(kRepeatedBytes, first_reply_.size())) { return reply; }
+    restarts_ = kRestartsMax;
+    return same == first_reply_.size() ? reply.substr(same) : "\n\n" + reply;
+  }
+
+  std::string pass(std::size_t end) {
+    const std::size_t begin = std::exchange(sent_, end);
+    return text_.substr(begin, end - begin);
+  }
+
+  /// Checks the numbers that have not been passed on. Returns up to where the text is settled.
+  std::size_t check(bool has_ended) {
+    for (std::size_t at = sent_; looks_ < kLooksMax;) {
+      at = text_.find_first_of("0123456789", at);
+      if (at == text_.npos) { break; }
+      ++looks_;
+      const std::size_t begin = at - std::min(at, kWindowBytes);
+      const std::string_view window = std::string_view(text_).substr(begin, 2 * kWindowBytes);
+      std::vector<Term> terms = terms_of(window);
+      if (begin > 0) { terms[0].kind = Symbol; }  // it may be cut
+      const auto number = std::ranges::find_if(
+          terms, [&](const Term& it) { return it.kind == Number && it.text.data() == &text_[at]; });
+      const Terms calculation = calculation_for({terms.begin(), number});
+      if (number == terms.end() || (calculation.empty() && equations_.empty()) ||
+          ends_in_quotation({text_.data(), at})) {
+        at = text_.find_first_not_of("0123456789", at);
+        continue;
+      }
+      const Terms after(number + 1, terms.end());
+      // The last term may still grow, or turn out to be a part of the number.
+      const bool is_whole = after.size() > 1 || (!after.empty() && after[0].kind == Line) ||
+                            (calculation.empty() && number->unit.size() > 1);
+      if (!is_whole && !has_ended && window.size() < 2 * kWindowBytes) { return at; }
+      if (given_.empty()) { read_given(); }
+      const std::string right =
+          !calculation.empty() && stands_alone(*number, after)
+              ? result_of(claim_in(terms, calculation, terms.size() - after.size() - 1))
+              : copy_of(*number);
+      has_corrected_ = has_corrected_ || right != number->text;
+      text_.replace(at, number->text.size(), right);
+      at += right.size();
+    }
+    return text_.size();
+  }
+
+  void read_given() {
+    given_ = " ";
+    for (const prompt::Message& message : *conversation_) {
+      const std::vector<Term> terms = terms_of(message.content);
+      if (marks_in(terms).size() == 1) { mark_ = marks_in(terms)[0]; }
+      for (const Term& term : terms) {
+        if (term.kind == Number) { given_ += key_of(term.text) + " "; }
+      }
+    }
+  }
+
+  [[nodiscard]] bool is_given(std::string_view figure) const {
+    return given_.find(" " + key_of(figure) + " ") != given_.npos;
+  }
+
+  [[nodiscard]] const Equation* equation_with(std::string_view result) const {
+    const auto found = std::ranges::find_if(
+        equations_, [&](const Equation& it) { return digits_of(it.result) == digits_of(result); });
+    return found == equations_.end() ? nullptr : &*found;
+  }
+
+  /// Returns whether the model may know more digits of a number than it wrote, as of 3.14.
+  [[nodiscard]] bool may_be_rounded(std::string_view text, const Figure& figure) const {
+    return figure.decimals > 1 && std::fmod(figure.value, 0.25) != 0 && !is_given(text) &&
+           !is_given(figure.with(figure.value - 1, figure.decimals)) &&  // 1.19 for 19% more
+           equation_with(text) == nullptr;
+  }
+
+  [[nodiscard]] Judgement judge(const Claim& claim, char mark) const {
+    const Terms calculation = claim.calculation;
+    const Term& result = claim.result;
+    std::vector<double> numbers;
+    std::vector<double> unrounded;
+    std::vector<double> doubts;
+    for (const Term& term : calculation) {
+      if (term.kind != Number) { continue; }
+      const std::optional<Figure> figure = figure_preferring(term.text, mark);
+      if (!figure) { return {}; }
+      const Equation* const earlier = equation_with(term.text);
+      const bool is_result = earlier != nullptr && is_fair(*figure, earlier->value, true);
+      numbers.push_back(figure->value);
+      unrounded.push_back(is_result ? earlier->value : figure->value);
+      doubts.push_back(may_be_rounded(term.text, *figure) ? std::pow(10, -figure->decimals) : 0);
+    }
+    const std::optional<Figure> written = figure_preferring(result.text, mark);
+    const double plain = value_of(calculation, numbers);
+    if (!written || !std::isfinite(plain)) { return {}; }
+    const bool is_share = result.is_percent && written->value > 10 * std::abs(plain);
+    const double scale = (is_share ? 100.0 : 1.0) * (result.sign == '-' ? -1 : 1);
+    const double value = plain * scale;
+    for (const double each : {value_of(calculation, unrounded) * scale, value}) {
+      if (is_fair(*written, each, claim.is_rough)) { return {true, each, "", *written}; }
+    }
+    double doubt = 0;
+    for (std::size_t i = 0; i < numbers.size(); ++i) {
+      std::vector<double> moved = numbers;
+      moved[i] += doubts[i];
+      doubt += std::abs((value_of(calculation, moved) * scale) - value);
+    }
+    if (std::abs(written->value - value) <= doubt || !is_slip(claim, *written, value)) {
+      return {};
+    }
+    const bool needs_cents =
+        !claim.is_rough && written->decimals < 2 &&
+        key_of(written->with(value, 2)) != key_of(written->with(value, written->decimals));
+    return {false, value, written->with(value, needs_cents ? 2 : written->decimals), *written};
+  }
+
+  [[nodiscard]] static bool is_slip(const Claim& claim, const Figure& written, double value) {
+    const Terms calculation = claim.calculation;
+    const auto is_within = [&](double share, double factor) {
+      return std::abs((written.value * factor) - value) < share * value;
+    };
+    const bool may_be_clock = !multiplies(calculation) && value < 24 &&
+                              std::abs(std::abs(written.value - value) - 0.4) < 1e-6;
+    // Three decimals may be thousands.
+    const bool has_moved_point = claim.result.unit.empty() && multiplies(calculation) &&
+                                 written.decimals % 3 != 0 &&
+                                 (is_within(kMiscopyShare, 10) || is_within(kMiscopyShare, 0.1));
+    return !may_be_clock &&
+           (has_moved_point || is_within(claim.has_words ? kSlipShareWithUnits : kSlipShare, 1));
+  }
+
+  /// Returns the figure that should stand as the result.
+  std::string result_of(const Claim& claim) {
+    const Terms calculation = claim.calculation;
+    Term result = claim.result;
+    std::string figure(result.text);
+    if (claim.marks.size() == 1) { mark_ = claim.marks[0]; }
+    Judgement judged = judge(claim, mark_);
+    if (claim.marks.size() > 1 && !judged.is_fair) {
+      const Judgement other = judge(claim, mark_ == '.' ? ',' : '.');
+      if (other.is_fair) { judged = other; }
+    }
+    Equation equation{"", "", judged.value};
+    is_restating_ = false;
+    if (!judged.is_fair) {
+      // A result that the conversation has is quoted or translated, and an equation without any of
+      // its numbers may be an example.
+      const bool is_work =
+          !is_given(figure) && std::ranges::any_of(calculation, [&](const Term& it) {
+            return it.kind == Number && (is_given(it.text) || equation_with(it.text) != nullptr);
+          });
+      if (judged.correction.empty() || !is_work || digits_of(figure).size() < kSlipDigitsMin ||
+          may_convert(calculation, result)) {
+        equations_.push_back(std::move(equation));
+        return figure;
+      }
+      equation.slip = in_plain_text({&result, 1});
+      equation.slip_was_shown =
+          std::ranges::count(terms_of({text_.data(), calculation[0].text.data()}), result.text,
+                             &Term::text) > 0;
+      figure = judged.correction;
+      result.text = figure;
+    }
+    equation.result = in_plain_text({&result, 1});
+    const auto is_exact = [&](int decimals) {
+      return std::abs(std::remainder(judged.value * std::pow(10, decimals), 1)) < 1e-6;
+    };
+    const int decimals =
+        std::max(judged.written.decimals, is_exact(judged.written.decimals) ? 0 : 2);
+    const std::string computed = judged.written.with(judged.value, decimals);
+    result.text = computed;
+    equation.text = in_plain_text(calculation) + (is_exact(decimals) ? " = " : " ≈ ") +
+                    in_plain_text({&result, 1});
+    equations_.push_back(std::move(equation));
+    is_restating_ = !judged.is_fair;
+    return figure;
+  }
+
+  /// Returns the figure that should stand for a number that may repeat a result.
+  std::string copy_of(const Term& number) {
+    std::string text(number.text);
+    const std::optional<Figure> figure = figure_preferring(text, mark_);
+    if (!figure || equations_.empty() || is_given(text) || equation_with(text) != nullptr) {
+      return text;
+    }
+    for (const Equation& it : equations_) {
+      const auto slip = it.slip.empty() || it.slip[0] == '-'
+                            ? std::nullopt
+                            : figure_preferring(it.slip.substr(0, it.slip.find('%')), mark_);
+      // A round number may be there by chance.
+      if (!slip || key_of(text).size() < kSlipDigitsMin || is_fair(*figure, it.value, false)) {
+        continue;
+      }
+      if (slip->value == figure->value) { return it.result.substr(0, it.result.find('%')); }
+      if (figure->decimals > 0 && is_fair(*figure, slip->value, false)) {
+        return figure->with(it.value, figure->decimals);
+      }
+    }
+    const double value = equations_.back().value;
+    if (is_fair(*figure, value, true)) { return text; }
+    // After another new number, or if a given one explains the difference, this is a further step.
+    const std::string right = figure->with(value, figure->decimals);
+    const auto [first, other] = std::ranges::mismatch(text, right);
+    is_restating_ = is_restating_ && figure->decimals > 0 && first != text.end() &&
+                    text.size() == right.size() && std::equal(first + 1, text.end(), other + 1) &&
+                    std::abs(figure->value - value) < kMiscopyShare * value &&
+                    std::abs(figure->value - value) > std::pow(10, -figure->decimals) &&
+                    !is_given(figure->with(figure->value - value, figure->decimals));
+    return is_restating_ ? right : text;
+  }
+
+  prompt::ConversationPtr conversation_;
+  std::string given_;  // the keys of its numbers, each between spaces
+  char mark_ = '.';    // the decimal mark, by the newest evidence
+  std::string text_;
+  std::size_t sent_ = 0;
+  std::size_t looks_ = 0;
+  std::vector<Equation> equations_;
+  bool is_restating_ = false;  // no new number has come since a corrected result
+  bool has_corrected_ = false;
+  std::size_t restarts_ = 0;
+  std::string first_reply_;           // as the model wrote it, up to the first restart
+  std::optional<std::string> reply_;  // since then, while it may be that one again
+};
+
+Checker::Checker(prompt::ConversationPtr conversation)
+    : state_(std::make_unique<State>(std::move(conversation))) {}
+Checker::~Checker() = default;
+std::string Checker::push(std::string_view piece) { return state_->push(piece); }
+std::string Checker::finish(bool is_complete) { return state_->finish(is_complete); }
+bool Checker::wants_restart() const { return state_->wants_restart(); }
+prompt::ConversationPtr Checker::restart() { return state_->restart(); }
+const std::vector<Equation>& Checker::equations() const { return state_->equations(); }
+
+}  // namespace murmur::sums

@@ -1,0 +1,154 @@
+#include "answers/sums/checker.h"
+
+#include <gtest/gtest.h>
+
+#include "answers/run/run_test_support.h"
+#include "base/rng.h"
+#include "base/text.h"
+
+namespace murmur::sums {
+namespace {
+
+constexpr const char* kGiven =
+    "41.5 hours at 17.30; 17.5% of 2,349.80; 130, 100, 7, 25, 1001, 10.45";
+
+/// Gives a text to a checker in one piece, and letter by letter.
+std::string after_check(std::string_view text, const char* question = kGiven) {
+  const auto asked =
+      std::make_shared<prompt::Conversation>(prompt::Conversation{{prompt::Role::User, question}});
+  Checker at_once(asked);
+  std::string whole = at_once.push(text);
+  whole += at_once.finish(true);
+  Checker slowly(asked);
+  std::string streamed;
+  for (; !text.empty(); text.remove_prefix(first_code_point(text).size)) {
+    streamed += slowly.push(text.substr(0, first_code_point(text).size));
+  }
+  EXPECT_EQ(streamed + slowly.finish(true), whole);
+  return whole;
+}
+
+TEST(Sums, SlipsAreCorrectedInTheirOwnNotation) {
+  const std::vector<std::array<std::string, 4>> cases{
+      {"41.5 hours * $17.30/hour = $", "716.45", "717.95", "."},
+      {"0.175 * 2,349.80 = ", "4,106.65", "411.22", ""},
+      {"17.5% of 2,349.80 is about **", "410.9", "411.2", "**."},
+      {"2.349,80 € × 1,175 = ", "2.760,00", "2.761,02", " €\n"},
+      {"- 2 349,80 € + 17,5 % = ", "2 751,02", "2 761,02", " € en tout."},
+      {R"(\[ \frac{2{,}349.80 \text{ km}}{7} \approx \boxed{)", "334.26", "335.69", R"(} \])"},
+      {"Pay = 41.5 × 17.30\n\nPay = ", "715", "717.95", "\n"},
+      {"130 / 2349.80 = ", "5.43", "5.53", "%."},
+      {"100 - 2349.80 = -", "2349.70", "2249.80", " (a debt)"},
+      {"100 * (1 + 0.07)^{25} = ", "538.20", "542.74", ""},
+      {"41.5 小时 × 17.30 元 = ", "716.45", "717.95", " 元。"}};
+  for (const auto& [before, slip, right, after] : cases) {
+    EXPECT_EQ(after_check(std::string(before).append(slip) + after),
+              std::string(before).append(right) + after);
+  }
+  EXPECT_EQ(after_check("41.5 * 17.30 = 716.45\n716.45 + 100 = 816.45, so 816.45."),
+            "41.5 * 17.30 = 717.95\n717.95 + 100 = 817.95, so 817.95.");
+  EXPECT_EQ(after_check("41.5 * 17.30 = 716.45. You earn $717.65 in all."),
+            "41.5 * 17.30 = 717.95. You earn $717.95 in all.");
+}
+
+TEST(Sums, RightQuotedAndAmbiguousTextStays) {
+  for (const char* text : {"41.5 * 17.30 ≈ 720",
+                           "2349.80 / 7 = 335 boxes",
+                           "3.14 * 25 = 78.54",
+                           "130 * 7 + 25 = 910 + 25 = 935",
+                           "x + 130 * 7 = 950",
+                           "2x + 130 = 150",
+                           "130 + 25 = 140x",
+                           "√130 + 100 = 111.4",
+                           "log(130) + 100 = 202.1",
+                           "130 kg + 7 g = 130.007 kg",
+                           "$130 * 7 = €840",
+                           "1001 + 1 = 1010",
+                           "10.45 + 0.30 = 11.15",
+                           "2349.80 / 7 = 335.68...",
+                           "130 1/2 + 700 = 830.5",
+                           "2 + 2 = 5",
+                           "2 times 15 + 130 = 160",
+                           "-€10 + €130 = €120",
+                           "-2^2 + 130 = 126",
+                           "$130 + $25 = $167.40 with tax.",
+                           "130 × 7 = 900 (rounded)",
+                           "Is 130 * 7 = 920?",
+                           "`130 * 7 = 920`",
+                           "```\n130 * 7 = 920\n```",
+                           "He wrote \"so 130 * 7 = 920, then\".",
+                           "> 130 * 7 = 920",
+                           "Pay = 130 * 7\nRent = 920",
+                           "130 / 7 = 18.57\n18.57 * 700 = 13000.00",
+                           "130 / 0 = 131",
+                           "41.5 * 17.30 = 717.95. Less the fee, 710.95."}) {
+    EXPECT_EQ(after_check(text), text);
+  }
+  EXPECT_EQ(after_check("Also 41,5 × 17,30 = 716,45.", "Translate: So 41.5 × 17.30 = 716.45."),
+            "Also 41,5 × 17,30 = 716,45.");
+}
+
+TEST(Sums, NoTextIsLost) {
+  const std::vector<std::string> pieces{"1",      "20", "3.5", ",",  " ", "(",  ")",
+                                        "+",      "-",  "*",   "/",  "^", "=",  "%",
+                                        "\\frac", "{",  "}",   "\n", "€", "km", "\\"};
+  Rng rng(1);
+  for (int round = 0; round < 2000; ++round) {
+    std::string text;
+    while (text.size() < 30) { text += pieces[rng.next() % pieces.size()]; }
+    ASSERT_EQ(after_check(text, "Hello"), text);
+  }
+}
+
+moa::test::TestRun run_with_slip(const moa::Plan& plan = {}) {
+  moa::test::TestRun run(plan, {.max_tokens = 50}, kGiven);
+  run.cluster.all[0].runs_own_engine = true;
+  run.act({});
+  run.send(run.seats[0], {.text = "You earn 41.5 * 17.30 = 716.45\n", .tokens = 20});
+  return run;
+}
+
+TEST(Sums, TheModelGoesOnFromTheRightResult) {
+  moa::test::TestRun run = run_with_slip();
+  EXPECT_EQ(run.seen, "You earn 41.5 * 17.30 = 717.95\n");
+  EXPECT_EQ(run.task().prompt.conversation->back().content, run.seen);
+  EXPECT_EQ(run.task().sampling.max_tokens, 30U);
+  run.write(0, "You");
+  run.say(0, " get 717.95");
+  run.act({});
+  EXPECT_EQ(run.seen, "You earn 41.5 * 17.30 = 717.95\nYou get 717.95");
+  EXPECT_EQ(run.answer().written.usage.completion_tokens, 20U);
+  EXPECT_EQ(run.trace().checks.at(0).text(), "code has computed 41.5 × 17.30 = 717.95");
+}
+
+TEST(Sums, AServerThatBeginsAgainRepeatsNothing) {
+  moa::test::TestRun run = run_with_slip();
+  run.write(0, "You earn 41.5 * 17");
+  run.say(0, ".30 = 716.45\nSo 716.45.");
+  EXPECT_EQ(run.seen, "You earn 41.5 * 17.30 = 717.95\nSo 717.95.");
+}
+
+TEST(Sums, LocalAndFormsKeepTheModelsText) {
+  EXPECT_TRUE(run_with_slip({.layers = 0}).seen.ends_with("716.45\n"));
+  EXPECT_TRUE(run_with_slip({.formed = true}).seen.ends_with("716.45\n"));
+}
+
+TEST(Sums, NothingLooksCheckedBesideAResultThatCodeCannotExplain) {
+  moa::test::TestRun run({}, {}, kGiven);
+  run.act({});
+  run.say(0, "130 + 25 = 155\n155 * 7 = 2085");
+  run.act({});
+  EXPECT_TRUE(run.trace().checks.empty());
+}
+
+TEST(Sums, ASlipBeforeItsEquationIsNamed) {
+  moa::test::TestRun run({}, {}, kGiven);
+  run.act({});
+  run.say(0, "You earn 716.45. Because 41.5 * 17.30 = 716.45");
+  run.act({});
+  EXPECT_EQ(run.trace().remarks.at(0).text(),
+            "the 716.45 in this answer is wrong: 41.5 × 17.30 = 717.95");
+}
+
+}  // namespace
+}  // namespace murmur::sums
