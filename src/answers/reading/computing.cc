@@ -141,11 +141,12 @@ class Computing final : public Machine {
     const bool continues = inquiry_->wish().continues;
     table::Cues cues = table::cues_in(inquiry_->question());
     cues.refers_back = cues.refers_back || continues;
+    cues.stands_alone = cues.stands_alone && !continues;
     cues.calculates = inquiry_->wish().may_calculate;
+    cues_ = cues;
     question_.emplace(inquiry_->question(), chat_so_far(*inquiry_), sheet_, cues);
     Transcript transcript(*inquiry_, run.cluster.memory());
-    // A longer table would take more time to read than its columns and the examples.
-    if (inquiry_->fits() && inquiry_->collection().tokens() <= kTuning.reading.wave_tokens) {
+    if (shows_table()) {
       transcript.show_all();
       messages_ = transcript.conversation(inquiry_->question() + "\n" + question_->instruction());
       orders.expect(inquiry_->collection().parts(), inquiry_->time_to_read(transcript.unread()));
@@ -154,6 +155,21 @@ class Computing final : public Machine {
     }
     transcript.remember(run.cluster.memory());
     return ask(transcript.unread(), orders);
+  }
+
+  /// A longer table would take more time to read than its columns and the examples.
+  [[nodiscard]] bool shows_table() const {
+    return inquiry_->fits() && inquiry_->collection().tokens() <= kTuning.reading.wave_tokens;
+  }
+
+  bool ask_without_chat(Orders& orders) {
+    const table::Question& alone = question_.emplace(inquiry_->question(), "", sheet_, cues_);
+    messages_ = alone.conversation();
+    if (shows_table()) {
+      messages_ = {{prompt::Role::User, whole_file(inquiry_->collection(), places_[0].file) +
+                                            inquiry_->question() + "\n" + alone.instruction()}};
+    }
+    return ask({}, orders);
   }
 
   bool ask(std::vector<document::Range> reads, Orders& orders) {
@@ -171,6 +187,7 @@ class Computing final : public Machine {
                                  ? question_->judge(reply.text)
                                  : table::Verdict{say("nobody_could_read", reply.detail)};
     if (verdict.fault.empty() || !best_) { best_ = verdict; }
+    if (!run.obstacle() && verdict.may_be_stale) { return ask_without_chat(orders); }
     if (!run.obstacle() && !verdict.advice.empty() && !std::exchange(was_advised_, true)) {
       messages_.push_back({prompt::Role::Assistant, reply.text});
       messages_.push_back({prompt::Role::User, verdict.advice});
@@ -277,6 +294,7 @@ class Computing final : public Machine {
   bool has_prose_ = false;
   std::optional<table::SheetReader> reader_;
   table::Sheet sheet_;
+  table::Cues cues_;
   std::optional<table::Question> question_;
   prompt::Conversation messages_;
   Consultation writing_;

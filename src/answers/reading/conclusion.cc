@@ -62,7 +62,7 @@ bool mark_inventions(Inquiry& inquiry, std::span<const document::Range> read,
   }
   // Code has done the arithmetic, but the model has chosen the rows.
   if (inquiry.wants_facts() && has_table(inquiry.collection(), read) &&
-      !document::numbers_missing(answer, known).empty()) {
+      (!equations.empty() || !document::numbers_missing(answer, known).empty())) {
     inquiry.note(say("number_not_computed"));
   }
   for (const sums::Equation& equation : equations) { known += "\n" + equation.result; }

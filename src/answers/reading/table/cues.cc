@@ -22,7 +22,7 @@ Cues cues_in(std::string_view question) {
           .difference = difference > std::max(kUnit / 2, share),
           .spending = spending > 0,
           .refers_back = back > 0,
-          .stands_alone = back < -3 * kUnit / 2};
+          .stands_alone = back < -kUnit / 2};
 }
 
 }  // namespace murmur::table

@@ -30,9 +30,9 @@ item ::= cell | measure
 cell ::= column (operator (column | number)){0,2}
 measure ::= "COUNT(*)" | "COUNT(DISTINCT " column ")" | function cell ")"
 function ::= "SUM(" | "AVG(" | "MEDIAN(" | "MIN(" | "MAX("
-formula ::= "100.0 * "? term (operator (term | number)){0,3} (" FROM t" where?)?
+formula ::= ([0-9]{1,9} ("." [0-9]{1,6})? operator)? term (operator (term | number)){0,3} (" FROM t" where?)?
 term ::= value | "(" value (operator (value | number)){1,2} ")"
-value ::= measure | "(SELECT " query ")" | "SUM(CASE WHEN " all " THEN " (cell | "1") " ELSE 0 END)"
+value ::= measure | "(SELECT " query ")" | "SUM(CASE WHEN " all " THEN " summand " ELSE 0 END)"
 where ::= " WHERE " all
 all ::= any (" AND " any){0,3}
 any ::= either | "(" either ")"
@@ -479,6 +479,8 @@ std::string grammar_of(const Sheet& sheet, const Vocabulary& vocabulary) {
   const char* const unless_share = cues.difference ? "difference" : "free";
   grammar.append(R"(root ::= "NONE" | "SELECT " )").append(cues.share ? "share" : unless_share) +=
       '\n';
+  // A model that wants the amounts, which are not offered, must not be left with counting.
+  grammar += cues.spending ? "summand ::= cell\n" : "summand ::= cell | \"1\"\n";
   std::string columns;
   std::string conditions = "column of-any";
   for (std::size_t i = 0; i < sheet.columns.size(); ++i) {

@@ -151,6 +151,14 @@ bool is_named_in(std::string_view question, std::string_view text) {
          });
 }
 
+/// Returns the first name of a month, or an empty text.
+std::string_view month_in(std::string_view text) {
+  for (const std::string_view word : words_of_key(text)) {
+    if (month_named(word) > 0) { return word; }
+  }
+  return {};
+}
+
 /// SQL usually lacks a median, so a model takes the mean unless it is told. Most languages share
 /// the word.
 bool names_median(std::string_view key) {
@@ -227,6 +235,25 @@ void add_up_bare_numbers(Formula& formula, const Sheet& sheet) {
       outcome_of(formula, sheet).line_count > 1) {
     query.items[0].function = Item::Function::Sum;
   }
+}
+
+/// The product of two sums over the same rows means nothing. Models write it for that of each row.
+void multiply_by_row(Formula& formula, Sheet& sheet) {
+  if (formula.steps != "qq*") { return; }
+  Query first = formula.queries[0];
+  const Query second = formula.queries[1];
+  const auto is_sum = [](const Query& it) {
+    return it.items.size() == 1 && it.items[0].function == Item::Function::Sum;
+  };
+  if (!is_sum(first) || !is_sum(second) ||
+      outcome_of({"q", {first}}, sheet).rows != outcome_of({"q", {second}}, sheet).rows) {
+    return;
+  }
+  sheet.columns.push_back(
+      calculated(sheet.columns[first.items[0].column], '*', sheet.columns[second.items[0].column]));
+  first.items[0].column = sheet.columns.size() - 1;
+  formula.queries = {first};
+  formula.steps.resize(1);
 }
 
 /// Returns a column of numbers that the question names although the query only counts rows, or
@@ -406,6 +433,10 @@ void Question::fill_vocabulary() {
     const bool is_part = std::ranges::count(known_words, key) > 0;
     if (word.find_first_of("'\"") == word.npos && (is_part || !has_word(known_words, key))) {
       vocabulary_.words.emplace_back(word);
+      // Or a model that begins 'Food' would have to end it as 'Fuel'.
+      if (word[0] >= 'a' && word[0] <= 'z') {
+        vocabulary_.words.emplace_back(word)[0] -= 'a' - 'A';
+      }
     }
   }
 }
@@ -507,9 +538,7 @@ std::vector<std::string> Question::guessed_by(const Query& query) const {
       bool is_named =
           is_named_in(meant_, condition.value.empty() ? column.name.text() : condition.value);
       if (is_date && !condition.value.empty()) {
-        is_named = !numbers.empty() || std::ranges::any_of(words_of_key(meant_), [](auto it) {
-          return month_named(it) > 0;
-        });
+        is_named = !numbers.empty() || !month_in(meant_).empty();
       } else if (column.kind == Column::Kind::Number) {
         is_named = condition.number == 0 || std::ranges::any_of(numbers, [&](double it) {
                      return may_stand_for(it, condition.number);
@@ -552,6 +581,11 @@ void Question::check_values(const Query& query, Verdict& verdict) const {
       if (condition.test == Condition::Test::IsNot) { condition.test = Condition::Test::Is; }
       if (std::ranges::count(texts_that_fit(condition, sheet_), true) == 0) {
         verdict.fault = say("table_value_unknown", condition.value, column.name);
+        if (column.keys.size() <= kShownValues + 1) {
+          verdict.advice = column_line(column, vocabulary_.values[condition.column]) +
+                           "\nWrite it again if one of these means '" + condition.value +
+                           "', or else NONE.";
+        }
         return;
       }
     }
@@ -564,12 +598,17 @@ void Question::check_values(const Query& query, Verdict& verdict) const {
 
 void Question::drop_stale(Query& query, std::vector<Sentence>& notes) const {
   std::erase_if(query.where, [&](const std::vector<Condition>& list) {
-    const bool is_stale = std::ranges::all_of(list, [&](const Condition& it) {
-      return sheet_.columns[it.column].kind == Column::Kind::Text && is_named_in(key_, it.value) &&
-             !is_named_in(meant_, it.value);
-    });
-    if (is_stale) { notes.push_back(say("table_word_unused", list[0].value)); }
-    return is_stale;
+    const Column::Kind kind = sheet_.columns[sheet_.columns[list[0].column].origin].kind;
+    std::string_view stale;
+    if (kind == Column::Kind::Day && month_in(text_).empty() && plain_numbers_in(text_).empty()) {
+      stale = month_in(earlier_);
+    }
+    for (const Condition& it : list) {
+      if (is_named_in(meant_, it.value)) { return false; }
+      if (kind == Column::Kind::Text && is_named_in(key_, it.value)) { stale = it.value; }
+    }
+    if (!stale.empty()) { notes.push_back(say("table_word_unused", stale)); }
+    return !stale.empty();
   });
 }
 
@@ -578,7 +617,8 @@ void Question::add_doubts(const Query& all, Verdict& verdict) const {
   for (const std::string& name : guessed_by(all)) {
     notes.push_back(say("table_name_guessed", name));
   }
-  const std::vector<double> named = plain_numbers_in(key_ + " 1 100");
+  const std::vector<double> named =
+      plain_numbers_in(key_ + (verdict.formula.steps.find('/') == key_.npos ? " 1" : " 1 100"));
   for (const auto* numbers : {&verdict.formula.numbers, &verdict.formula.factors}) {
     for (const double number : *numbers) {
       if (std::ranges::count(named, std::abs(number)) == 0) {
@@ -591,6 +631,8 @@ void Question::add_doubts(const Query& all, Verdict& verdict) const {
     verdict.advice = "Unless I mean the number of rows, use SUM(" + column->bare_sql() +
                      "). Write it again. " + text_;
   }
+  verdict.may_be_stale = vocabulary_.cues.stands_alone && !earlier_.empty() &&
+                         !guessed_by({.items = {}, .where = all.where}).empty();
   // "Lidl" may or may not mean "Lidl City" too.
   for (const std::vector<Condition>& list : all.where) {
     const Column& column = sheet_.columns[list[0].column];
@@ -645,6 +687,7 @@ Verdict Question::judge(std::string_view reply) const {
     verdict.advice = "The query must also use " + unused + ". Write it again. " + text_;
     return verdict;
   }
+  multiply_by_row(verdict.formula, sheet_);
   if (vocabulary_.cues.calculates) { add_up_bare_numbers(verdict.formula, sheet_); }
   verdict.outcome = outcome_of(verdict.formula, sheet_);
   if (verdict.outcome.lines.empty()) {

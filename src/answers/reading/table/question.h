@@ -20,6 +20,7 @@ struct Verdict {
   std::string advice = {};  ///< for the model's second attempt; empty: that would not help
   Formula formula = {};     ///< without a query if the reply was none
   Outcome outcome = {};
+  bool may_be_stale = false;  ///< a condition may come from an earlier question
 };
 
 /// A question about a sheet, with all that code can find in it: the values, numbers and months that

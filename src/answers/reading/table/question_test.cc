@@ -81,6 +81,7 @@ TEST(TableQuestion, DoesArithmeticOnCellsAndOnResults) {
   };
   EXPECT_EQ(of("", "SUM(count * unit_price) AS total\nFROM t"), "48.80");
   EXPECT_EQ(of("saw", "count * unit_price FROM t WHERE item = 'saw'"), "25");
+  EXPECT_EQ(of("", "SUM(count) * SUM(unit_price) FROM t"), "48.80");
   EXPECT_EQ(of("", "MEDIAN(unit_price) FROM t"), "3.05");
   EXPECT_EQ(of("", "MAX(count) - MIN(count) FROM t"), "8");
   EXPECT_EQ(of("", "MAX(count) - MIN(count) * COUNT(*) FROM t"), "2");
