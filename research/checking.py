@@ -87,7 +87,8 @@ def main() -> None:
                     continue
                 say(trial)
                 messages = [{"role": "user", "content": question["question"]}]
-                answer = ask(alone if system == "alone" else nodes[0], system, messages, args.tokens)
+                node = alone if system == "alone" else nodes[0]
+                answer = ask(node, system, messages, args.tokens)
                 append(args.out, answer | {"trial": trial, "system": system, "asked": question})
     print_results(read_records(args.out))
 

@@ -136,7 +136,14 @@ const stories = {
       await device.setAddress('eth0', `192.168.1.${i + 2}/24`);
     }
     const hasMoved = ({ log }) => /now reach this one/.test(log);
-    const moved = eventually(() => devices.every(hasMoved), 'all notice it');
+    // The old addresses have the same prefix, and a question to one of them reaches another device.
+    const knowsAll = async (device) => {
+      const hosts = (await device.members()).map(({ address }) => address.split(':')[0]);
+      return [2, 3, 4].every((last) => hosts.includes(`192.168.1.${last}`));
+    };
+    const allKnow = async () =>
+      devices.every(hasMoved) && (await Promise.all(devices.map(knowsAll))).every(Boolean);
+    const moved = eventually(allKnow, 'all notice it', 60_000);
     await timed(t, moved.then(() => meet(devices, '192.168.1.')));
     for (const { log } of devices) assert.doesNotMatch(log, mistaken);
   },

@@ -110,6 +110,11 @@ test('a message that is too long gets sources like a file', { skip }, async (t) 
     t,
     await startNode(t, 'desk', ['--model', tinyModel(1), '--ctx', '4096']),
   );
+  // The toy's own words would match a sentence only by chance.
+  await page.route('**/v1/chat/completions', (route) => {
+    const postData = { ...route.request().postDataJSON(), grammar: `root ::= "${fact}"` };
+    return route.continue({ postData });
+  });
   await put(page, `${notes['notes.txt']}\n\n${question}`);
   await page
     .getByText(/^your message, line \d+$/)

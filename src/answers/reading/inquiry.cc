@@ -69,6 +69,13 @@ Inquiry::Inquiry(const RunView& run)
       leaders_(leaders_for(run, chat_key())),
       answer_tokens_(std::min<std::size_t>(run.sampling.max_tokens.value_or(UINT32_MAX),
                                            kTuning.reading.answer_tokens)) {
+  // "Sum it up" means one thing for a table, and another for prose.
+  const auto is_prose = [](const document::Named& it) {
+    return it.document->source.tables.empty();
+  };
+  if (wish_.may_summarise && !wish_.continues && std::ranges::all_of(documents_->files, is_prose)) {
+    wish_.request = Request::Summary;
+  }
   opening_ = documents_->opening;
   const std::size_t context = std::min(context_of(leader()), documents_->context_max);
   while (prompt::estimated_tokens(opening_) > context / 6) {

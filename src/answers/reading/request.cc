@@ -52,6 +52,9 @@ Wish wish_of(const prompt::Conversation& conversation, bool brings_file) {
     const auto found = static_cast<std::size_t>(std::ranges::max_element(scores) - scores.begin());
     wish.may_calculate =
         scores.at(class_for(Request::Calculation)) + (3 * kClearLead) > scores.at(found);
+    wish.may_summarise =
+        found == class_for(Request::Calculation) &&
+        scores.at(class_for(Request::Summary)) + (3 * kClearLead) > scores.at(found);
     if (found == kMoreOfTheSame || (wish.continues && found == class_for(Request::Talk))) {
       wish.continues = true;
       continue;

@@ -34,6 +34,7 @@ struct Wish {
   Request request = Request::Fact;
   bool continues = false;      ///< it repeats the request before it, as "And in May?" does
   bool may_calculate = false;  ///< a Calculation is almost as likely
+  bool may_summarise = false;  ///< it is a Calculation, and a Summary is almost as likely
 };
 
 /// Returns what the last message of the user wants; a Fact in doubt. If it `brings_file`, then

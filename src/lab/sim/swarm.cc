@@ -277,7 +277,8 @@ SwarmLife live_checked(const ExperimentOptions& options) {
   life.events = watched.world().events();
   life.trace_hash = watched.world().trace_hash();
   if (life.violation) { return life; }
-  Experiment again(options);
+  // A trace changes nothing, except that it asks `auto` and its kin for a second opinion.
+  Experiment again(options.plan.strategy.chooses_members ? with_traces(options) : options);
   again.run();
   // Runs for as many events as the first one.
   while (again.world().events() < life.events && again.world().step()) {}
