@@ -10,6 +10,7 @@ Lines whose `part` is "tune" are left out. The same command resumes.
 
 import argparse
 import collections
+import json
 import pathlib
 import re
 import statistics
@@ -71,7 +72,8 @@ def main() -> None:
     parser.add_argument("--every", type=int, default=1, help="ask only every Nth question")
     parser.add_argument("--tokens", type=int, default=400, help="of an answer; default: 400")
     args = parser.parse_args()
-    questions = [it for it in read_records(args.questions) if it.get("part") != "tune"]
+    lines = filter(str.strip, args.questions.read_text(encoding="utf-8").split("\n"))
+    questions = [it for it in map(json.loads, lines) if it.get("part") != "tune"]
     done = finished_in(args.out)
     model = ["--model", args.model]
     with (
