@@ -180,7 +180,7 @@ Claim claim_in(Terms terms, Terms calculation, std::size_t result) {
           has_units || (begin > 0 && terms[begin - 1].kind == Word), marks_in(whole)};
 }
 
-/// What one decimal mark makes of an equation.
+/// Holds the verdict on an equation that is read with one decimal mark.
 struct Judgement {
   bool is_fair = false;
   double value = 0;
