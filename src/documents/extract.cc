@@ -6,6 +6,7 @@
 
 #include "answers/prompt/token_estimate.h"
 #include "answers/reading/text/document.h"
+#include "base/key_spelling.h"
 #include "base/say.h"
 #include "base/text.h"
 #include "documents/mail.h"
@@ -16,7 +17,6 @@
 #include "documents/text/grid.h"
 #include "documents/text/markdown.h"
 #include "documents/text/text_builder.h"
-#include "platform/key_spelling.h"
 
 namespace murmur::extract {
 namespace {

@@ -5,8 +5,8 @@
 #include <optional>
 #include <utility>
 
+#include "base/key_spelling.h"
 #include "base/text.h"
-#include "platform/key_spelling.h"
 #include "platform/text_decoder.h"
 
 namespace murmur::engine {

@@ -8,8 +8,8 @@
 #include <fstream>
 #include <vector>
 
+#include "base/key_spelling.h"
 #include "platform/files.h"
-#include "platform/key_spelling.h"
 
 namespace murmur {
 namespace {

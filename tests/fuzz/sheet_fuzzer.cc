@@ -4,12 +4,12 @@
 #include <string>
 #include <string_view>
 
+#include "base/csv.h"
 #include "base/result.h"
 #include "base/text.h"
 #include "batches/sheet/task.h"
 #include "batches/sheet/whole_file.h"
 #include "pieces.h"
-#include "platform/csv.h"
 
 namespace murmur::fuzz {
 namespace {

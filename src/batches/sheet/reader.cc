@@ -10,11 +10,11 @@
 #include <vector>
 
 #include "api/json/json_reader.h"
+#include "base/csv.h"
 #include "base/result.h"
 #include "base/say.h"
 #include "base/text.h"
 #include "batches/sheet/record_maker.h"
-#include "platform/csv.h"
 #include "platform/text_decoder.h"
 
 namespace murmur::sheet {

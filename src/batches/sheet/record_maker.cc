@@ -7,10 +7,10 @@
 
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
+#include "base/key_spelling.h"
 #include "base/say.h"
 #include "base/text.h"
 #include "batches/sheet/reader.h"
-#include "platform/key_spelling.h"
 
 namespace murmur::sheet {
 namespace {

@@ -6,9 +6,9 @@
 #include <string_view>
 #include <vector>
 
+#include "base/csv.h"
 #include "batches/sheet/reader.h"
 #include "batches/sheet/task.h"
-#include "platform/csv.h"
 
 namespace murmur::sheet {
 

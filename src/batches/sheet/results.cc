@@ -7,9 +7,9 @@
 
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
+#include "base/csv.h"
+#include "base/key_spelling.h"
 #include "base/text.h"
-#include "platform/csv.h"
-#include "platform/key_spelling.h"
 
 namespace murmur::sheet {
 namespace {

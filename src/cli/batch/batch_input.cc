@@ -12,6 +12,7 @@
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
 #include "base/encoding.h"
+#include "base/key_spelling.h"
 #include "base/text.h"
 #include "batches/sheet/reader.h"
 #include "batches/sheet/task.h"
@@ -24,7 +25,6 @@
 #include "documents/extract.h"
 #include "net/crypto/sha256.h"
 #include "platform/file.h"
-#include "platform/key_spelling.h"
 #include "platform/process.h"
 #include "platform/text_decoder.h"
 

@@ -8,9 +8,9 @@
 #include <utility>
 
 #include "api/json/json_members.h"
+#include "base/csv.h"
 #include "batches/sheet/results.h"
 #include "cli/terminal/layout.h"
-#include "platform/csv.h"
 #include "platform/file.h"
 
 namespace murmur::cli {

@@ -13,10 +13,10 @@
 
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
+#include "base/key_spelling.h"
 #include "base/result.h"
 #include "cli/terminal/layout.h"
 #include "platform/files.h"
-#include "platform/key_spelling.h"
 #include "platform/process.h"
 #include "platform/text_decoder.h"
 

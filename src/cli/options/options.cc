@@ -12,10 +12,10 @@
 #include <utility>
 #include <vector>
 
+#include "base/key_spelling.h"
 #include "base/result.h"
 #include "cli/options/flat_toml.h"
 #include "cli/terminal/layout.h"
-#include "platform/key_spelling.h"
 #include "platform/text_decoder.h"
 
 namespace murmur::cli {

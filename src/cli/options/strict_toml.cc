@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "base/encoding.h"
-#include "platform/key_spelling.h"
+#include "base/key_spelling.h"
 
 namespace murmur::cli {
 namespace {

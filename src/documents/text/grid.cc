@@ -7,10 +7,10 @@
 #include <optional>
 #include <utility>
 
+#include "base/csv.h"
 #include "base/numbers.h"
 #include "base/text.h"
 #include "documents/text/characters.h"
-#include "platform/csv.h"
 
 namespace murmur::extract {
 namespace {

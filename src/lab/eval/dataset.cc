@@ -7,12 +7,12 @@
 #include <string>
 #include <utility>
 
+#include "base/key_spelling.h"
 #include "base/text.h"
 #include "lab/eval/composed.h"
 #include "lab/eval/json_lines.h"
 #include "lab/eval/question_table.h"
 #include "platform/files.h"
-#include "platform/key_spelling.h"
 #include "platform/text_decoder.h"
 
 namespace murmur::eval {

@@ -9,8 +9,8 @@
 #include <charconv>
 #include <string>
 
+#include "base/key_spelling.h"
 #include "base/text.h"
-#include "platform/key_spelling.h"
 
 namespace murmur::eval {
 

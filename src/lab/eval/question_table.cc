@@ -8,10 +8,10 @@
 #include <string>
 #include <utility>
 
+#include "base/csv.h"
+#include "base/key_spelling.h"
 #include "base/text.h"
 #include "lab/eval/dataset.h"
-#include "platform/csv.h"
-#include "platform/key_spelling.h"
 
 namespace murmur::eval {
 namespace {

@@ -6,11 +6,11 @@
 #include <boost/json/serialize.hpp>
 #include <utility>
 
+#include "base/key_spelling.h"
 #include "base/numbers.h"
 #include "lab/eval/dataset.h"
 #include "lab/eval/json_lines.h"
 #include "lab/eval/judge.h"
-#include "platform/key_spelling.h"
 #include "platform/text_decoder.h"
 
 namespace murmur::eval {

@@ -2,8 +2,8 @@
 
 #include <boost/json/value.hpp>
 
+#include "base/csv.h"
 #include "lab/eval/json_lines.h"
-#include "platform/csv.h"
 
 namespace murmur::eval {
 namespace {

@@ -7,10 +7,10 @@
 #include <utility>
 #include <vector>
 
+#include "base/key_spelling.h"
 #include "base/text.h"
 #include "cli/options/flat_toml.h"
 #include "lab/eval/dataset.h"
-#include "platform/key_spelling.h"
 #include "platform/text_decoder.h"
 
 namespace murmur::study {

@@ -1,13 +1,13 @@
-#include "platform/csv.h"
+#include "base/csv.h"
 
 #include <algorithm>
 #include <span>
 #include <tuple>
 #include <utility>
 
+#include "base/key_spelling.h"
 #include "base/mime.h"
 #include "base/text.h"
-#include "platform/key_spelling.h"
 
 namespace murmur {
 namespace {
