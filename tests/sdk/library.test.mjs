@@ -6,7 +6,7 @@ import test from 'node:test';
 import { open, put, skip } from './browser.mjs';
 import { folderOf, question, reader, shed } from './document_nodes.mjs';
 import { run, scratch } from './murmur.mjs';
-import { chip } from './page_files.mjs';
+import { chip, sources } from './page_files.mjs';
 
 const changed = 'The code of the bicycle shed is 2648 now.';
 const files = { 'rent.txt': 'It costs 900 euros.', 'yard/shed.md': shed, 'pets.txt': 'No cats.' };
@@ -137,7 +137,7 @@ test('the page keeps a folder, and asks its library', { skip }, async (t) => {
   await page.getByRole('button', { name: 'house (3)' }).click();
   await chip(page, 'house').waitFor();
   await put(page, question);
-  await page.getByText('yard/shed.md, line 1').click();
+  await sources(page).getByText('yard/shed.md, line 1').click();
   assert.equal(await page.locator('.passage mark').innerText(), shed);
   assert.deepEqual(page.complaints, []);
   assert.match(await commandsFor(node).murmur('library', 'add', folder), /0 new .* 3 unchanged/);

@@ -16,7 +16,7 @@ import {
   startNode,
   tinyModel,
 } from './murmur.mjs';
-import { attach, chip, drop } from './page_files.mjs';
+import { attach, chip, drop, sources } from './page_files.mjs';
 
 const fact = 'The rent is 900 euros a month.';
 const question = 'How much is the rent?';
@@ -58,7 +58,7 @@ test('three devices read a dropped PDF, and a click opens the passage', { skip }
   await drop(page, [await printLease(t, page)]);
   await chip(page, 'lease.pdf').getByText('40 pages').waitFor();
   await put(page, question);
-  await page.getByText('lease.pdf, page 7').click();
+  await sources(page).getByText('lease.pdf, page 7').click();
   assert.match(await page.locator('[open] mark').innerText(), /900\seuros/);
   await page.getByRole('link', { name: 'Open the PDF at page 7' }).waitFor();
   assert.equal(await page.locator('.document').innerText(), fact);
@@ -95,13 +95,13 @@ test('a follow-up is answered after the node has restarted', { skip }, async (t)
     .getByText(/damaged/)
     .waitFor();
   await put(page, question);
-  await page.getByText('notes.txt, line 13').waitFor();
+  await sources(page).getByText('notes.txt, line 13').waitFor();
   await first.stop();
   await startNode(t, 'desk', flags);
   await reload(page);
-  await page.getByText('notes.txt, line 13').waitFor();
+  await sources(page).getByText('notes.txt, line 13').waitFor();
   await put(page, question);
-  await page.getByText('notes.txt, line 13').nth(1).waitFor();
+  await sources(page).getByText('notes.txt, line 13').nth(1).waitFor();
 });
 
 test('a message that is too long gets sources like a file', { skip }, async (t) => {
@@ -116,7 +116,7 @@ test('a message that is too long gets sources like a file', { skip }, async (t) 
     return route.continue({ postData });
   });
   await put(page, `${notes['notes.txt']}\n\n${question}`);
-  await page
+  await sources(page)
     .getByText(/^your message, line \d+$/)
     .first()
     .click({ timeout: 60_000 });

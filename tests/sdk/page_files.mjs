@@ -52,3 +52,6 @@ export const keptFiles = (page, method) =>
     const database = await result(indexedDB.open('murmur-files'));
     return result(database.transaction('files', 'readwrite').objectStore('files')[method]());
   }, method);
+
+/** Finds the sources of finished answers, without the passages that are shown while one waits. */
+export const sources = (page) => page.locator('.sources:not(.found)');

@@ -271,7 +271,7 @@ export function TurnView({ turn, index, earlier }: { turn: Turn; index: number; 
         </div>
       ) : null}
       {answer.report && <Sources report={answer.report} files={files} />}
-      {!isOver && !answer.text && <Passages found={answer.reading?.passages} files={files} />}
+      <Passages found={answer.reading?.passages} files={files} waits={!isOver && !answer.text} />
       {isOver ? (
         <End turn={turn} index={index} />
       ) : (

@@ -66,11 +66,14 @@ function List({ citations, files }: { citations: Citation[]; files: ChatFile[] }
   );
 }
 
-/** Shows the passages that a search has found, while the model reads them. */
-export function Passages({ found, files }: { found?: Citation[]; files: ChatFile[] }) {
+/** Shows the passages that a search has found while one waits. Those that were opened stay. */
+export function Passages(props: { found?: Citation[]; files: ChatFile[]; waits: boolean }) {
+  const { files, waits } = props;
+  const [opened, setOpened] = useState<Citation[]>();
+  const found = opened ?? (waits ? props.found : undefined);
   if (!found?.length) return null;
   return (
-    <div class="sources">
+    <div class="sources found" onClick={() => setOpened(found)}>
       <h2>{words.value.passagesFound}</h2>
       <List citations={found} files={files} />
     </div>
