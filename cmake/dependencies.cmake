@@ -34,6 +34,16 @@ else()
 endif()
 murmur_find(uchardet uchardet/uchardet.h uchardet)
 murmur_find(libgumbo gumbo.h gumbo)
+murmur_find(libmd4c md4c.h md4c)
+find_path(libstb_INCLUDE_DIR stb/stb_image.h HINTS ${MURMUR_LLAMA_CPP_DIR}/vendor
+  NO_CMAKE_FIND_ROOT_PATH REQUIRED)
+murmur_find(libstb stb/stb_image.h)
+if(APPLE AND NOT MURMUR_TARGET_DIR)  # scripts/macos.sh has no package of it
+  add_library(libcld2 INTERFACE IMPORTED)
+  target_compile_definitions(libcld2 INTERFACE MURMUR_WITHOUT_CLD2)
+else()
+  murmur_find(libcld2 cld2/public/compact_lang_det.h cld2)
+endif()
 if(LINUX)
   murmur_find(seccomp_library seccomp.h seccomp)  # confines a lender's worker
 endif()

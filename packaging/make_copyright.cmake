@@ -73,7 +73,7 @@ function(add_static_libraries)
   foreach(package IN LISTS packages)
     string(REGEX REPLACE " .*" "" name "${package}")
     file(GLOB notices ${sources}/${name}/debian/copyright ${sources}/${name}/COPYING
-      ${sources}/${name}/LICENSE)
+      ${sources}/${name}/LICENSE ${sources}/${name}/LICENSE.md)
     if(NOT notices)
       message(FATAL_ERROR "${sources}/${name} has no licence file")
     endif()

@@ -32,10 +32,10 @@ readonly BUILD_PACKAGES=(g++ cmake ninja-build ccache git ca-certificates
   libboost1.81-dev libboost-json1.81-dev libboost-url1.81-dev libcli11-dev libspdlog-dev libssl-dev
   libcurl4-openssl-dev libedit-dev libtomlplusplus-dev libutf8proc-dev libsqlite3-dev
   libicu-dev libxml2-dev libzip-dev libuchardet-dev libseccomp-dev libzstd-dev zlib1g-dev
-  libgumbo-dev poppler-utils poppler-data)
+  libgumbo-dev libmd4c-dev libcld2-dev libstb-dev poppler-utils poppler-data)
 readonly TEST_PACKAGES=(libgtest-dev librapidcheck-dev curl openssl python3 python3-pip
   mesa-vulkan-drivers chromium-headless-shell tesseract-ocr tesseract-ocr-deu
-  g++-mingw-w64-x86-64-posix)
+  tesseract-ocr-swe g++-mingw-w64-x86-64-posix)
 readonly ALL_PACKAGES=(clang-14 libclang-rt-14-dev mmdebstrap
   python3-pytest python3-pytest-timeout python3-requests python3-filelock python3-wget)
 readonly CROSS_PACKAGES=(g++-12-aarch64-linux-gnu qemu-user) # not on 64-bit ARM itself

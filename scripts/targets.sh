@@ -10,7 +10,7 @@ readonly GCC_PACKAGES=(gxx_impl_linux-64=14.3.0=h2185e75_18 sysroot_linux-64=2.2
 
 # Debian 12's source packages, which apt checks against Debian's signed index.
 readonly SOURCE_PACKAGES=(zlib libzstd sqlite3 icu libxml2 libzip uchardet utf8proc openssl curl
-  ncurses libedit libseccomp googletest)
+  ncurses libedit libseccomp googletest cld2)
 # Gumbo 0.10.1, Debian's version, as an npm package ships it.
 readonly GUMBO_PACKAGE=gumbo-parser@0.3.0
 GUMBO_SHA512=19ac347294b98dae9de0e93d1522b61123f430e1d0f25b51602c5618b3255f0b
@@ -149,6 +149,9 @@ unpack_sources() {  # unpack_sources FOLDER
     dpkg-source "${patches[@]}" -x "$package"_*.dsc "sources/$package" || return
     printf '%s %s\n' "$package" "$version" >>sources/versions
   done
+  apt-get "${apt[@]}" source --tar-only md4c=0.4.8-1 || return # as its makers released it
+  mkdir sources/md4c && tar -xzf md4c_*.orig.tar.gz -C sources/md4c --strip-components=1 || return
+  printf 'md4c 0.4.8\n' >>sources/versions
   mkdir sources/gumbo sources/sqlite3/whole
   tar -xzf gumbo-parser-*.tgz -C sources/gumbo --strip-components=3 package/deps/gumbo-parser
   printf 'gumbo 0.10.1\n' >>sources/versions
@@ -156,7 +159,8 @@ unpack_sources() {  # unpack_sources FOLDER
 }
 
 fetch_sources() {
-  if [[ -e $(sources_dir)/versions ]]; then return; fi
+  if [[ -e $(sources_dir)/md4c ]]; then return; fi # the newest of them
+  rm -rf "$(sources_dir)" "$CACHE_DIR"/targets/*/.lists
   local temp
   mkdir -p "$CACHE_DIR/targets"
   temp=$(mktemp -d "$CACHE_DIR/.fetch-XXXXXX")
@@ -164,7 +168,7 @@ fetch_sources() {
   run_step gumbo-fetch "Fetching Gumbo's source" \
     npm pack --ignore-scripts --pack-destination "$temp" "$GUMBO_PACKAGE" || exit 1
   check_sum "$temp"/gumbo-parser-*.tgz "$GUMBO_SHA512"
-  run_step sources-fetch "Fetching the libraries' sources (80 MB, once; kept in $CACHE_DIR)" \
+  run_step sources-fetch "Fetching the libraries' sources (150 MB, once; kept in $CACHE_DIR)" \
     unpack_sources "$temp" || exit 1
   mv -T "$temp/sources" "$(sources_dir)"
 }

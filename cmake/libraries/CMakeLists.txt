@@ -30,6 +30,18 @@ library(utf8proc FILES utf8proc/utf8proc.c HEADERS utf8proc/utf8proc.h)
 target_compile_definitions(utf8proc PRIVATE UTF8PROC_STATIC)
 library(uchardet FILES uchardet/src/*.cpp uchardet/src/LangModels/*.cpp
   HEADERS uchardet/src/uchardet.h INTO uchardet)
+library(md4c FILES md4c/src/md4c.c HEADERS md4c/src/md4c.h)
+
+set(cld2_files cldutil cldutil_shared compact_lang_det compact_lang_det_hint_code
+  compact_lang_det_impl debug fixunicodevalue generated_entities generated_language
+  generated_ulscript getonescriptspan lang_script offsetmap scoreonescriptspan tote utf8statetable
+  generated_distinct_bi_0 cld_generated_cjk_uni_prop_80 cld2_generated_cjk_compatible
+  cld_generated_cjk_delta_bi_4 cld2_generated_quadchrome_2 cld2_generated_deltaoctachrome
+  cld2_generated_distinctoctachrome cld_generated_score_quad_octa_2)
+list(TRANSFORM cld2_files REPLACE ".+" "cld2/internal/\\0.cc")
+library(cld2 FILES ${cld2_files} HEADERS cld2/public/*.h INTO cld2/public)
+install(DIRECTORY ${SOURCES}/cld2/internal DESTINATION include/cld2 FILES_MATCHING PATTERN *.h)
+set_target_properties(cld2 PROPERTIES CXX_STANDARD 98)
 
 # ICU's own build needs its tools for the building system, only to make the data that it ships with.
 set(icu ${SOURCES}/icu/source)

@@ -148,6 +148,24 @@ namespace {
 
 constexpr std::size_t kSampleRows = 50;
 
+using Cells = std::vector<std::string>;
+
+std::size_t filled_cells(const Cells& row) {
+  return static_cast<std::size_t>(
+      std::ranges::count_if(row, [](const std::string& it) { return !trimmed(it).empty(); }));
+}
+
+bool is_mostly_digits(const std::string& cell) {
+  return 2 * std::ranges::count_if(cell, [](char c) { return c >= '0' && c <= '9'; }) >
+         std::ssize(cell);
+}
+
+/// Returns whether a row has no figures, the next one has some, and both are wide.
+bool begins_figures(const Cells& row, const Cells& next, std::size_t wider_than) {
+  return std::min(filled_cells(row), next.size()) > wider_than &&
+         std::ranges::none_of(row, is_mostly_digits) && std::ranges::any_of(next, is_mostly_digits);
+}
+
 /// The first rows with text, if they are split at one separator. Each might be the header.
 using Sample = std::vector<TableHead>;
 
@@ -181,13 +199,11 @@ bool is_grid_from(const Sample& sample, std::size_t first) {
 /// Returns the first row that is no title. A spreadsheet fills a title's row with empty cells, and
 /// people leave a blank line below it.
 std::size_t first_below_titles(const Sample& sample) {
-  std::size_t widest = 0;
-  for (const TableHead& head : sample) { widest = std::max(widest, used_cells(head.row)); }
+  std::vector<Cells> rows;
+  for (const TableHead& head : sample) { rows.push_back(head.row.cells); }
   bool has_bare_title = false;
-  for (std::size_t i = 0; i < sample.size(); ++i) {
+  for (std::size_t i = rows_above_header(rows); i < sample.size(); ++i) {
     const CsvRow& row = sample[i].row;
-    const std::size_t used = used_cells(row);
-    if (used < widest && used * 2 <= row.cells.size()) { continue; }
     if (row.cells.size() == 1) {
       has_bare_title = true;
       continue;
@@ -252,6 +268,33 @@ std::optional<TableHead> best_head(const std::vector<Sample>& samples,
 }
 
 }  // namespace
+
+std::size_t rows_above_header(std::span<const Cells> rows, std::size_t width) {
+  std::size_t most = 0;
+  for (const Cells& row : rows) { most = std::max(most, filled_cells(row)); }
+  // A title fills few of its cells. The corner above the names of the rows may be empty.
+  const auto is_title = [&](const Cells& row) {
+    const std::size_t filled = filled_cells(row);
+    const bool has_corner = most == 2 && filled == 1 && row.size() == 2 && row[0].empty();
+    return filled < most && 2 * filled <= (width > 0 ? width : row.size()) && !has_corner;
+  };
+  const auto first =
+      static_cast<std::size_t>(std::ranges::find_if_not(rows, is_title) - rows.begin());
+  // Notes such as "Account, 1234" are narrower than the table. A row with gaps names groups of
+  // its columns.
+  std::size_t widest = 0;
+  for (std::size_t i = first; i + 2 < rows.size(); ++i) {
+    const std::size_t filled = filled_cells(rows[i]);
+    const bool has_gap = std::ranges::count(std::span(rows[i]).first(filled), "") > 0;
+    widest = std::max(widest, filled);
+    if (has_gap && !is_title(rows[i])) { break; }
+    // Alone, a cell may name a column of sentences with commas.
+    if (widest == 1) { continue; }
+    if (begins_figures(rows[i + 1], rows[i + 2], widest)) { return i + 1; }
+    if (begins_figures(rows[i], rows[i + 1], widest - 1) && filled + 1 >= most) { break; }
+  }
+  return first;
+}
 
 std::optional<TableHead> find_table_head(std::string_view text,
                                          const std::vector<std::string>& names) {

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -43,6 +44,11 @@ class CsvReader {
   char separator_;
   std::size_t line_ = 1;
 };
+
+/// Returns how many of the first rows of a table, in any format, are titles and notes above its
+/// header. A row counts as at least `width` cells wide. It leaves one row or more.
+[[nodiscard]] std::size_t rows_above_header(std::span<const std::vector<std::string>> rows,
+                                            std::size_t width = 0);
 
 /// The row that names a table's columns.
 struct TableHead {

@@ -1,3 +1,3 @@
 murmur_module(documents
   DEPENDS base json platform prompt text
-  LIBRARIES ICU::i18n ICU::uc LibXml2::LibXml2 libzip libgumbo ZLIB::ZLIB)
+  LIBRARIES ICU::i18n ICU::uc LibXml2::LibXml2 libzip libgumbo libcld2 libstb ZLIB::ZLIB)

@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "base/numbers.h"
 #include "base/say.h"
 #include "documents/extract.h"
 #include "documents/pack.h"
@@ -25,7 +26,7 @@ std::string packed_result(const Hint& hint) {
   });
   if (!is_whole) { return pack(too_large(say("not_arrived_whole"))); }
   if (hint.format == Hint::Format::Picture) {
-    return pack_bytes(picture_of_page(bytes, hint.charset));
+    return pack_bytes(picture_of_scan(bytes, number_or(hint.charset, 0U)));
   }
   if (hint.format == Hint::Format::Words) { return pack_bytes(recognise(bytes, hint.charset)); }
   Result<document::Source> source = extract(bytes, hint);

@@ -12,11 +12,13 @@
 #include "documents/mail.h"
 #include "documents/markup/formats.h"
 #include "documents/pdf/pdf.h"
+#include "documents/pdf/photo.h"
 #include "documents/text/characters.h"
 #include "documents/text/encoding.h"
 #include "documents/text/grid.h"
 #include "documents/text/markdown.h"
 #include "documents/text/text_builder.h"
+#include "platform/desktop.h"
 
 namespace murmur::extract {
 namespace {
@@ -121,6 +123,9 @@ Result<document::Source> read_packed(Archive& archive) {
   TextBuilder out;
   const auto add_sheet = [&out](const std::string& name, Grid grid) {
     if (!grid.rows().empty()) { out.add_heading(name, 1); }
+    if (grid.has_hidden_column || !grid.hidden_rows.empty()) {
+      out.note(say("hidden_cells_read", name));
+    }
     out.add_table(std::move(grid));
   };
   if (const Result<void> read = read_archive(archive, add_sheet, out); !read) {
@@ -153,9 +158,43 @@ Result<document::Source> read_sheet(Archive& archive, const std::string& wanted)
   return document::Source{.text = csv_of(*chosen), .gaps = out.gaps()};
 }
 
-Result<document::Source> read_checked(std::string_view bytes, const Hint& hint, int depth);
+/// The scanned pages in the attachments of a mail. They are numbered through all of them.
+struct Scans {
+  Recognised recognised = {};
+  std::uint32_t count = 0;
+  std::uint32_t wanted = 0;  ///< the one whose picture is to be made
+  std::optional<Result<std::string>> picture = {};
+};
 
-Result<document::Source> read_any(std::string_view bytes, const Hint& hint, int depth) {
+Result<document::Source> read_pages(std::string_view bytes, const Recognised& recognised) {
+  Result<document::Source> source =
+      is_pdf(bytes) ? read_pdf(bytes, recognised) : read_picture(recognised);
+  if (source) { mark_unsure(recognised, *source); }
+  return source;
+}
+
+Result<document::Source> read_attached_pages(std::string_view bytes, Scans& scans) {
+  Result<document::Source> source = read_pages(bytes, {});
+  if (!source) { return source; }
+  Recognised own;
+  for (const std::uint32_t page : source->scans) {
+    if (++scans.count == scans.wanted) {
+      scans.picture = is_pdf(bytes) ? picture_of_page(bytes, std::to_string(page))
+                                    : Result<std::string>(boost::system::in_place_value, bytes);
+    }
+    if (auto words = scans.recognised.extract(scans.count)) {
+      own[page] = std::move(words.mapped());
+    }
+  }
+  if (!own.empty()) { return read_pages(bytes, own); }
+  return source->text == kOnlyScans ? Error{say("file_scan")} : std::move(source);
+}
+
+Result<document::Source> read_checked(std::string_view bytes, const Hint& hint, int depth,
+                                      Scans& scans);
+
+Result<document::Source> read_any(std::string_view bytes, const Hint& hint, int depth,
+                                  Scans& scans) {
   if (hint.is_text && is_valid_utf8(bytes)) {
     Result<Decoded> decoded = decode(bytes, "");  // UTF-16 can be valid UTF-8 too
     return read_decoded(decoded ? *std::move(decoded) : Decoded{cleaned(bytes)}, hint.format);
@@ -166,24 +205,17 @@ Result<document::Source> read_any(std::string_view bytes, const Hint& hint, int 
     return hint.format == Format::Sheet ? read_sheet(*archive, hint.charset)
                                         : read_packed(*archive);
   }
-  if (hint.format == Format::Recognised) {
-    const Recognised recognised = take_recognised(bytes);
-    Result<document::Source> source =
-        is_pdf(bytes) ? read_pdf(bytes, recognised) : read_picture(recognised);
-    if (source) { mark_unsure(recognised, *source); }
-    return source;
-  }
-  if (is_pdf(bytes) || (is_scannable(bytes) && depth == 0 && hint.format != Format::Sheet)) {
-    Result<document::Source> source = is_pdf(bytes) ? read_pdf(bytes) : read_picture();
-    const bool is_scan = source && !source->scans.empty() && source->text == kOnlyScans;
-    return is_scan && depth > 0 ? Error{say("file_scan")} : std::move(source);
+  constexpr std::size_t kLogoPixelsMax = 100'000;
+  if (is_pdf(bytes) || (is_scannable(bytes) && hint.format != Format::Sheet &&
+                        (depth == 0 || pixels_in(bytes) > kLogoPixelsMax))) {
+    return depth == 0 ? read_pages(bytes, scans.recognised) : read_attached_pages(bytes, scans);
   }
   if (const auto refusal = unsupported_format(bytes)) { return *refusal; }
   if (hint.format == Format::Mail || (hint.format == Format::Unknown && looks_like_mail(bytes))) {
     if (depth == kAttachedDepthMax) { return Error{say("file_archive")}; }
     TextBuilder out;
-    const auto read_attached = [depth](std::string_view file, const Hint& its) {
-      return read_checked(file, its, depth + 1);
+    const auto read_attached = [&](std::string_view file, const Hint& its) {
+      return read_checked(file, its, depth + 1, scans);
     };
     read_mail(bytes, read_attached, out);
     return out.finish();
@@ -196,10 +228,11 @@ Result<document::Source> read_any(std::string_view bytes, const Hint& hint, int 
   return read_decoded(*std::move(decoded), hint.format);
 }
 
-Result<document::Source> read_checked(std::string_view bytes, const Hint& hint, int depth) {
+Result<document::Source> read_checked(std::string_view bytes, const Hint& hint, int depth,
+                                      Scans& scans) {
   const Error empty{say("file_empty")};
-  if (bytes.empty()) { return empty; }
-  Result<document::Source> source = read_any(bytes, hint, depth);
+  if (bytes.empty() || scans.picture) { return empty; }  // nothing after that is needed
+  Result<document::Source> source = read_any(bytes, hint, depth, scans);
   if (!source) { return source; }
   if (trimmed(source->text).empty()) { return empty; }
   if (prompt::estimated_tokens(source->text) > document::kTokensMax) { return too_much_text(); }
@@ -213,7 +246,27 @@ Result<document::Source> read_checked(std::string_view bytes, const Hint& hint, 
 }  // namespace
 
 Result<document::Source> extract(std::string_view bytes, const Hint& hint) {
-  return read_checked(bytes, hint, 0);
+  Scans scans;
+  if (hint.format == Format::Recognised) {
+    scans.recognised = take_recognised(bytes);
+    return read_checked(bytes, {Format::Mail}, 0, scans);  // PDFs and pictures need no hint
+  }
+  Result<document::Source> source = read_checked(bytes, hint, 0, scans);
+  for (std::uint32_t i = 1; source && i <= scans.count; ++i) { source->scans.push_back(i); }
+  return source;
+}
+
+Result<std::string> picture_of_scan(std::string_view bytes, std::uint32_t number) {
+  if (is_pdf(bytes)) { return picture_of_page(bytes, std::to_string(number)); }
+  Scans scans{.wanted = number};
+  (void)read_checked(bytes, {Format::Mail}, 0, scans);
+  return scans.picture.value_or(damaged("MIME"));
+}
+
+Sentence lacking_language(const std::string& language) {
+  std::string package = "tesseract-ocr-" + language;
+  std::ranges::replace(package, '_', '-');
+  return say("tesseract_lacks_language", package, platform::language_command(language));
 }
 
 namespace {

@@ -24,7 +24,7 @@ struct Hint {
     /// The text is to be one sheet of a workbook, as CSV. `charset` is its name, or empty.
     Sheet = 's',
     // The three steps of text recognition, which a node takes for Source::scans.
-    Picture = 'p',  ///< the result is a picture of the PDF's page whose number is `charset`
+    Picture = 'p',  ///< the result is a picture of the scan whose number is `charset`
     /// The result is a line with the language that was used, a space, and any that Tesseract
     /// lacks; then Tesseract's table of the picture's words. `charset` is the likely language.
     Words = 'w',
@@ -65,6 +65,11 @@ inline constexpr std::size_t kGapsMax = 16;
 /// Returns the text of a file, which is never blank and has at most document::kTokensMax tokens.
 /// A hostile file can take any time and memory, so a node calls this only in a child (child.h).
 [[nodiscard]] Result<document::Source> extract(std::string_view bytes, const Hint& hint);
+
+/// Returns one of the Source::scans of a PDF or a mail as a picture.
+[[nodiscard]] Result<std::string> picture_of_scan(std::string_view bytes, std::uint32_t number);
+/// Returns the words for a language that Tesseract lacks, with the cure on this system.
+[[nodiscard]] Sentence lacking_language(const std::string& language);
 
 /// The text of a file that has none before its scans are recognised.
 inline constexpr std::string_view kOnlyScans = "[scan]";

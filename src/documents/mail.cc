@@ -103,6 +103,10 @@ std::string field_text(std::string_view rest) {
     rest.remove_prefix(plain.size());
     if (rest.empty()) { break; }
     rest.remove_prefix(2);
+    // A word in ISO 2022 ends by switching back, and a second switch right after it is an error.
+    if (!rest.starts_with(charset) || contains(charset, "2022")) {
+      text += decoded_text(std::exchange(bytes, {}), charset);
+    }
     charset = take_until(rest, '?');
     const bool is_base64 = lowered(take_until(rest, '?')) == "b";
     std::string word(take_before(rest, "?="));
@@ -189,7 +193,12 @@ class MailReader {
           read_part(*it, depth + 1);
         }
       }
-      if (has_form) { return; }
+      // An invitation has its time and place only there.
+      if (has_form) {
+        std::erase_if(parts, [](const MailPart& it) {
+          return it.kind_in("content-type") != "text/calendar";
+        });
+      }
     }
     for (const MailPart& inner : parts) {
       if (!out_.is_full()) { read_part(inner, depth + 1); }

@@ -91,10 +91,12 @@ struct Unpacker {
 
 /// The bindings fail to compile when a field is added, so that none is forgotten.
 void each_field(auto& document, auto& visit) {
-  auto& [source, hash, tokens, passages, parts, postings, vectors, scanned, picture] = document;
-  auto& [text, pages, headings, has_lines, levels, tables, rows, gaps, scans, unsure] = source;
+  auto& [source, hash, tokens, passages, parts, postings, vectors, scanned, picture, parsed] =
+      document;
+  auto& [text, pages, headings, has_lines, levels, tables, rows, gaps, scans, unsure, values,
+         hidden] = source;
   const auto all = [&visit](auto&... fields) { (visit(fields), ...); };
-  all(text, pages, headings, has_lines, levels, tables, rows, gaps, scans, unsure);
+  all(text, pages, headings, has_lines, levels, tables, rows, gaps, scans, unsure, values, hidden);
   all(hash, tokens, passages, parts, postings);
 }
 
@@ -139,7 +141,8 @@ bool is_sound(const document::Source& source) {
   return text.size() <= document::kTextBytesMax && is_clean(text) &&
          ascend_in(text, source.pages) && ascend_in(text, source.headings) &&
          ascend_in(text, source.tables) && ascend_in(text, source.rows) &&
-         ascend_in(text, source.unsure) && std::ranges::all_of(source.gaps, is_sentence);
+         ascend_in(text, source.unsure) && ascend_in(text, source.hidden) &&
+         is_clean(source.values) && std::ranges::all_of(source.gaps, is_sentence);
 }
 
 bool parts_cover_passages(const Document& document) {

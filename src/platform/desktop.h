@@ -21,6 +21,8 @@ namespace murmur::platform {
 
 /// Returns the command that installs "poppler", "tesseract", "certificates" or "vulkan" here.
 [[nodiscard]] std::string install_command(const std::string& package);
+/// Returns how to install a language of Tesseract, such as "chi_sim", here.
+[[nodiscard]] std::string language_command(const std::string& language);
 /// Returns how to let ports ("8412/tcp") through a firewall that is on; empty if none is known.
 [[nodiscard]] std::string firewall_advice(const std::vector<std::string>& ports);
 /// Returns why the bundled engine finds no GPU, and the cure; empty if the device shows none.

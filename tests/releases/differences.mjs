@@ -1,6 +1,6 @@
 // Where this build differs from a release on purpose. `facts` matches "PROBE: FACT" for the facts
 // that are gone, and `words` are in a section of docs/upgrading.md whose heading names the release.
-const fromFirst = [
+export const differences = [
   { part: 'help', facts: /: --(peer-)?port=841[12]$/, words: '`--peer-port`' },
   { part: 'help', facts: /: --url=http:\/\/127\.0\.0\.1:8411$/, words: '`--node` defaults' },
   { part: 'help', facts: /^murmur (demo|eval) --help: --nodes=4$/, words: '`--nodes 4`' },
@@ -9,14 +9,3 @@ const fromFirst = [
   { part: 'engineRoutes', facts: /^POST \S+ \((echo|suffix)\)/, words: '`echo` and `suffix`' },
   { part: 'engineRoutes', facts: /: event=response\.completed$/, words: '`response.incomplete`' },
 ].map((difference) => ({ release: '05948b8', ...difference }));
-
-// These probes now get empty lists. Other probes still show the fields of such lists.
-const fromLookups = ['3de47935', 'e9b1048e'].flatMap((release) =>
-  [
-    { part: 'commands', facts: /--plan lookup .*: \.proposals\[]/, words: '`proposals`' },
-    { part: 'commands', facts: /--plan lookup .*: \.reading\.citations\[]/, words: '`citations`' },
-    { part: 'routes', facts: /\(file_data, stream\): \.murmur\.layers\[]/, words: '`layers`' },
-  ].map((difference) => ({ release, ...difference })),
-);
-
-export const differences = [...fromFirst, ...fromLookups];

@@ -1,10 +1,10 @@
 // `murmur library`, `murmur ask --library` and `--out`, and libraries on the page.
 import assert from 'node:assert/strict';
-import { readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { open, put, skip } from './browser.mjs';
-import { folderOf, question, reader, shed } from './document_nodes.mjs';
+import { deskAndPi, folderOf, question, reader, shed } from './document_nodes.mjs';
 import { run, scratch } from './murmur.mjs';
 import { chip, sources } from './page_files.mjs';
 
@@ -66,6 +66,43 @@ test('a library follows its folder, and lasts until it is removed', async (t) =>
   });
 });
 
+test('another folder of the same name is refused, but a moved one is not', async (t) => {
+  const { ends, murmur, answer } = commandsFor(await reader(t, 'desk'));
+  const first = folderOf(t, 'house', files);
+  const second = folderOf(t, 'house', { 'yard/shed.md': changed });
+  await murmur('library', 'add', first);
+  assert.ok((await ends(2, 'library', 'add', second)).includes(`another folder, ${first};`));
+  assert.match(await answer(), /7391/);
+  assert.match(await murmur('library', 'add', second, '--name', 'other'), /1 new/);
+  const moved = join(scratch(t), 'house');
+  renameSync(first, moved);
+  rmSync(join(moved, 'pets.txt'));
+  assert.match(await murmur('library', 'add', moved), /2 unchanged, 1 removed/);
+});
+
+test('a library without a known folder is recognised by its files', async (t) => {
+  const node = await reader(t, 'desk');
+  const { ends, murmur } = commandsFor(node);
+  const upload = { method: 'POST', body: 'Old.' };
+  await fetch(`${node.url}/murmur/library?name=house&file=pets.txt`, upload);
+  await ends(2, 'library', 'add', folderOf(t, 'house', { 'other.txt': shed }));
+  assert.match(await murmur('library', 'add', folderOf(t, 'house', files)), /3 new/);
+});
+
+test('once a library is local, no other device reads it', async (t) => {
+  const { murmur } = commandsFor((await deskAndPi(t)).desk);
+  const folder = folderOf(t, 'house', { 'long.txt': `${shed}\n\n`.repeat(1500) });
+  const readers = async () => {
+    const flags = ['--json', '--library', 'house', '--plan', 'minions', '--supervisor', 'pi'];
+    return new Set((await murmur('ask', ...flags, question)).match(/(?<=")(desk|pi)(?=")/g));
+  };
+  await murmur('library', 'add', folder);
+  assert.ok((await readers()).has('pi'));
+  await murmur('library', 'add', folder, '--plan', 'local');
+  await murmur('library', 'add', folder);
+  assert.deepEqual([...(await readers())], ['desk']);
+});
+
 test('a file that is not UTF-8 arrives as it is', async (t) => {
   const fact = 'The code of the bicycle shed is 7391, says Frau Müller in Köln, with Grüße.';
   const { murmur, answer } = commandsFor(await reader(t, 'desk', { facts: [fact] }));
@@ -73,6 +110,7 @@ test('a file that is not UTF-8 arrives as it is', async (t) => {
   for (const [index, bytes] of encoded.entries()) {
     await murmur('library', 'add', folderOf(t, 'house', { [`${index}.txt`]: bytes }));
     assert.match(await answer(), /\.txt, line 1\s+"[^"]*Frau Müller in Köln, with Grüße/);
+    await murmur('library', 'rm', 'house');
   }
 });
 
@@ -104,7 +142,7 @@ test('bad names are refused, and an unreadable file is skipped and named', async
     const response = await fetch(`${node.url}/murmur/library?${query}`, upload);
     assert.deepEqual([response.status, (await response.json()).error.code], [400, 'invalid_value']);
   }
-  assert.match(await ends(2, 'library', 'add', join(folder, 'pets.txt')), /is no folder/);
+  assert.match(await ends(2, 'library', 'add', join(folder, 'pets.txt')), /is not a folder/);
   assert.match(await murmur('library'), /^no libraries/);
   assert.match(await murmur('library', 'add', folder), /3 new .* 1 skipped.*skipped broken\.pdf/s);
   assert.match(await answer(), /7391/);

@@ -370,6 +370,19 @@ test('passages and progress are shown until the text comes', { skip }, async (t)
   assert.equal(await page.locator('.sources').count(), 0);
 });
 
+test('a passage that was opened stays when the text comes', { skip }, async (t) => {
+  const { node, page } = await start(t);
+  await attach(page, lease);
+  await put(page, 'Any advice?');
+  const call = await node.asked();
+  const counts = { parts: 60, parts_read: 0, parts_planned: 1 };
+  call.progress({ node: 'desk', state: 'reading', at: [7], passages: [rent], ...counts });
+  await page.getByText('lease.pdf, page 7').click();
+  call.end('Pay on time.', { parts_read: 0, readers: [] });
+  await page.locator('.end').waitFor();
+  assert.equal(await page.locator('[open] mark').innerText(), rent.quote);
+});
+
 test('a short file is read until it is removed or asked about', { skip }, async (t) => {
   const { node, page } = await start(t);
   const readAhead = async () => {

@@ -2,17 +2,18 @@
 
 const [width, height] = [600, 100]; // in points; pictures have two pixels for each
 
-/** Makes a PDF. Each page is lines of text, or a JPEG that fills it. */
-export function pdfOf(pages, rotate = 0) {
+/** Makes a PDF. Each page is lines of text, a JPEG that fills it, or `{ drawing }`. */
+export function pdfOf(pages, rotate = 0, face = 'Helvetica') {
   const stream = (keys, data) => `<<${keys}/Length ${data.length}>>\nstream\n${data}\nendstream`;
-  const font = '<</Type/Font/Subtype/Type1/BaseFont/Helvetica/Encoding/WinAnsiEncoding>>';
+  const font = `<</Type/Font/Subtype/Type1/BaseFont/${face}/Encoding/WinAnsiEncoding>>`;
   const objects = ['<</Type/Catalog/Pages 2 0 R>>', 'the list of pages'];
   const add = (object) => `${objects.push(object)} 0 R`;
   const kids = pages.map((page) => {
     const size = `/Width ${2 * width}/Height ${2 * height}/BitsPerComponent 8`;
     const image = `/Subtype/Image${size}/ColorSpace/DeviceRGB/Filter/DCTDecode`;
-    const [resource, drawing] = Array.isArray(page)
-      ? [`/Font<</F ${add(font)}>>`, `BT/F 12 Tf 18 TL 30 90 Td(${page.join(")'(")})' ET`]
+    const text = () => page.drawing ?? `BT/F 12 Tf 18 TL 30 90 Td(${page.join(")'(")})' ET`;
+    const [resource, drawing] = !Buffer.isBuffer(page)
+      ? [`/Font<</F ${add(font)}>>`, text()]
       : [
           `/XObject<</I ${add(stream(image, page.toString('latin1')))}>>`,
           `${width} 0 0 ${height} 0 0 cm/I Do`,

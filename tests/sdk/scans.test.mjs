@@ -63,6 +63,49 @@ test('a node reads pictures and scans, and says that it recognised them', async 
   });
 });
 
+test('photos are read as people take them', async (t) => {
+  const swedish = 'Du måste överklaga beslutet inom tre veckor från den dag då du fick det.';
+  const prices = { Butter: '2.49', Lemons: '1.85', Honey: '6.70', Candles: '12.30', Rice: '3.15' };
+  const rows = Object.entries(prices).map((it) => it.join(' | '));
+  const desk = await reader(t, 'desk', { facts: [shed, swedish, rows.join('\n')] });
+  const till = Object.entries(prices).map(([item, price]) => item.padEnd(14) + price.padStart(6));
+  const receipt = (ground, rotate = 0) => {
+    const drawing = `${ground} 0 g BT/F 10 Tf 13 TL 30 84 Td(${till.join(")'(")})' ET`;
+    const input = pdfOf([{ drawing }], rotate, 'Courier');
+    return execFileSync('pdftoppm', ['-jpeg', '-r', '220', '-'], { input });
+  };
+  // EXIF with one tag: Orientation 6, which viewers turn to the right.
+  const exif = 'ffd8ffe100224578696600004d4d002a00000008000101120003000000010006000000000000';
+  for (const [name, bytes] of Object.entries({
+    sharp: receipt(''),
+    'on blue paper': receipt('0.6 0.75 0.9 rg 15 5 160 90 re f'),
+    'half in a shadow': receipt('0.35 g 95 0 505 100 re f'),
+    tilted: receipt('0.997 0.07 -0.07 0.997 0 0 cm'),
+    'stored sideways': Buffer.concat([Buffer.from(exif, 'hex'), receipt('', 270).subarray(2)]),
+  })) {
+    await t.test(`a receipt, ${name}`, async () => {
+      const answer = await askAbout(desk, { 'till.jpg': bytes }, { text: 'What did honey cost?' });
+      assert.equal(answer.text, rows.join('\n'));
+    });
+  }
+
+  await t.test('in any installed language', async () => {
+    const letter = { 'brev.jpg': pictureOf([swedish]) };
+    assertCites(await askAbout(desk, letter, { text: 'När måste jag överklaga?' }), swedish);
+  });
+
+  await t.test('inside a mail', async () => {
+    const part = (name, bytes) =>
+      `--b\nContent-Type: application/octet-stream; name=${name}\n` +
+      `Content-Transfer-Encoding: base64\n\n${bytes.toString('base64')}\n`;
+    const parts = part('a.jpg', pictureOf([roses])) + part('b.pdf', pdfOf([pictureOf([shed])]));
+    const mail = `Subject: Scans\nContent-Type: multipart/mixed; boundary=b\n\n${parts}--b--\n`;
+    const answer = await askAbout(desk, { 'a.eml': mail });
+    assertCites(answer, shed, { heading: 'Attachment b.pdf' });
+    assert.match(answer.notes, /desk 2$/);
+  });
+});
+
 test('without tesseract, the package is named', async (t) => {
   await assert.rejects(askAbout(await reader(t, 'desk', programs(t)), png), noTesseract);
 });

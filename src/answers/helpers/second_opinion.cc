@@ -25,8 +25,8 @@ constexpr std::size_t kDisputesMax = 8;
 constexpr std::size_t kOpinionBytesShown = 200;
 
 bool wants_verdict(const RunView& run) {
-  return kind_of(run) != Wanted::Anything && run.plan.trace != TraceLevel::Off &&
-         !run.plan.background && !run.plan.wait_for_all;
+  return kind_of(run) != Wanted::Anything && run.plan.wants_verdict && !run.plan.background &&
+         !run.plan.wait_for_all;
 }
 
 std::uint64_t key_of_dispute(const RunView& run) {

@@ -7,8 +7,7 @@
 namespace murmur::moa {
 
 /// Checks a short answer that one member streams: by the writer's own probabilities, and by an idle
-/// member that answers meanwhile. It never changes the answer, and needs a client that wants a
-/// trace.
+/// member that answers meanwhile. It never changes the answer, and needs Plan::wants_verdict.
 class SecondOpinion {
  public:
   /// Returns the Task::form with which a writer reports its probabilities, or null.

@@ -188,6 +188,7 @@ struct Delta {
   Truncated truncated = {};
   /// The alternatives to its first token, if a form asked for `top_logprobs`.
   std::vector<TokenOdds> odds = {};
+  bool is_disarmed = false;  ///< its only links and tags are those that code copied from a file
 
   /// Returns whether it has something for the client to read.
   [[nodiscard]] bool has_output() const { return !text.empty() || !reasoning.empty() || event; }

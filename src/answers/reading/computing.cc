@@ -129,15 +129,35 @@ class Computing final : public Machine {
            (!has_prose_ || prompt::tokens_in(bytes) > kTuning.reading.wave_tokens);
   }
 
+  /// Returns whether the sheet is complete.
+  bool load_some() {
+    const std::span<const document::Named> files = inquiry_->collection().files();
+    document::ParsedTable& parsed = *files[places_[0].file].document->parsed;
+    std::string key;
+    for (const table::Place& it : places_) {
+      key += std::to_string(it.file) + " " + std::to_string(it.table->rows.begin) + it.name + "\n";
+    }
+    if (parsed.key == key) {
+      sheet_ = *parsed.sheet;
+      return true;
+    }
+    if (!reader_) { reader_.emplace(files, places_); }
+    if (!reader_->step()) { return false; }
+    sheet_ = std::move(reader_->sheet());
+    reader_.reset();
+    // The cells of one file must not outlive it in another.
+    if (places_.front().file == places_.back().file) {
+      parsed = {key, std::make_shared<const table::Sheet>(sheet_)};
+    }
+    return true;
+  }
+
   bool loading(const RunView& run, Orders& orders) {
-    if (!reader_) { reader_.emplace(inquiry_->collection().files(), places_); }
-    if (!reader_->step()) {
+    if (!load_some()) {
       orders.wake_at(run.now + 2ms);  // the node does other work
       return false;
     }
-    if (reader_->sheet().rows.empty()) { return leave(orders); }
-    sheet_ = std::move(reader_->sheet());
-    reader_.reset();
+    if (sheet_.rows.empty()) { return leave(orders); }
     const bool continues = inquiry_->wish().continues;
     table::Cues cues = table::cues_in(inquiry_->question());
     cues.refers_back = cues.refers_back || continues;

@@ -73,6 +73,10 @@ Inquiry::Inquiry(const RunView& run)
   const auto is_prose = [](const document::Named& it) {
     return it.document->source.tables.empty();
   };
+  // Whoever chooses a way to read expects sources.
+  if (run.plan.strategy.reads_documents && wish_.request == Request::Work) {
+    wish_.request = Request::Fact;
+  }
   if (wish_.may_summarise && !wish_.continues && std::ranges::all_of(documents_->files, is_prose)) {
     wish_.request = Request::Summary;
   }

@@ -1,5 +1,5 @@
 #include <algorithm>
-#include <deque>
+#include <list>
 #include <map>
 #include <optional>
 #include <utility>
@@ -8,6 +8,7 @@
 #include "answers/reading/choice.h"
 #include "answers/reading/prompts.h"
 #include "answers/reading/readers.h"
+#include "answers/reading/text/markup.h"
 #include "answers/reading/text/pieces.h"
 #include "answers/reading/text/support.h"
 #include "answers/reading/text/words.h"
@@ -27,6 +28,10 @@ constexpr std::size_t kSlackTokens = 8;
 constexpr std::size_t kLabelWords = 3;
 /// Equal cells and headings are done once, so that they stay equal.
 constexpr std::size_t kRememberedBytes = 120;
+
+bool is_remembered(const document::Piece& piece) {
+  return piece.text.size() <= kRememberedBytes && piece.marks.empty();
+}
 
 /// The pieces with one kind of fault.
 struct FaultCount {
@@ -101,13 +106,14 @@ class Rewriting final : public Machine {
   void load_file() {
     const document::Collection& collection = inquiry_->collection();
     const document::Named& file = collection.files()[file_];
-    for (document::Piece& piece : document::pieces_to_rewrite(*file.document)) {
+    for (document::Piece& piece : document::pieces_to_rewrite(file)) {
       const std::uint32_t passage = collection.passage_at(file_, piece.byte);
       waiting_.push_back({std::move(piece), passage});
     }
     waiting_.back().result = "";
     if (collection.files().size() > 1) {
-      waiting_.front().piece.before.insert(0, (file_ > 0 ? "\n\n# " : "# ") + file.name + "\n\n");
+      waiting_.front().piece.before.insert(
+          0, (file_ > 0 ? "\n\n# " : "# ") + document::disarmed(file.name) + "\n\n");
     }
     ++file_;
   }
@@ -116,7 +122,8 @@ class Rewriting final : public Machine {
     const auto tokens = static_cast<double>(prompt::estimated_tokens(work.piece.text));
     // The second attempt has the request after the text, where a small model heeds it more.
     const std::string rule =
-        "Reply only with the new text. Leave nothing out, add nothing, and keep all numbers.";
+        "Reply only with the new text. Leave nothing out, add nothing, and keep all numbers" +
+        std::string(work.piece.marks.empty() ? "." : ", links, tags and code.");
     const std::string request =
         inquiry_->wish().continues ? inquiry_->request() : inquiry_->question();
     prompt::Conversation messages{
@@ -148,18 +155,19 @@ class Rewriting final : public Machine {
   /// Returns whether a piece has got a result.
   bool start_some(std::size_t& room, Orders& orders) {
     bool has_result = false;
-    for (std::size_t i = 0; i < std::min(kPiecesAhead, waiting_.size()); ++i) {
-      Work& work = waiting_[i];
+    std::size_t ahead = 0;
+    for (Work& work : waiting_) {
+      if (++ahead > kPiecesAhead) { break; }
       if (work.result || work.is_open) { continue; }
       if (const auto known = remembered_.find(work.piece.text);
-          known != remembered_.end() && work.attempts == 0) {
+          known != remembered_.end() && work.attempts == 0 && is_remembered(work.piece)) {
         work.result = known->second;
         has_result = has_result || work.result;
       } else if (room > 0) {
         --room;
         work.is_open = true;
         open_.emplace(orders.start(task_on_piece(work))->id, &work);
-        if (work.piece.text.size() <= kRememberedBytes) { remembered_[work.piece.text]; }
+        if (is_remembered(work.piece)) { remembered_[work.piece.text]; }
       }
     }
     return has_result;
@@ -192,7 +200,12 @@ class Rewriting final : public Machine {
       failures_in_a_row_ = 0;
       return;
     }
-    if ((!is_whole || !keeps_numbers || is_copy || is_short) && work->attempts++ == 0) { return; }
+    const bool has_marks = keeps_marks(work->piece, result);
+    if ((!is_whole || !keeps_numbers || !has_marks || is_copy || is_short) &&
+        work->attempts++ == 0) {
+      return;
+    }
+    if (!has_marks) { return split(*work); }
     if (!is_whole) {
       kept_.add(result = text);
     } else if (is_copy) {
@@ -202,8 +215,18 @@ class Rewriting final : public Machine {
     } else if (is_short) {
       shorter_.add(result);
     }
-    if (text.size() <= kRememberedBytes) { remembered_[text] = result; }
+    if (is_remembered(work->piece)) { remembered_[text] = result; }
     work->result = std::move(result);
+  }
+
+  /// A model that loses links or tags gets the texts between them one by one.
+  void split(Work& work) {
+    const auto place = std::ranges::find(waiting_, &work, [](Work& it) { return &it; });
+    std::vector<document::Piece> parts = between_marks(work.piece);
+    work.piece = std::move(parts.back());
+    work.result = "";
+    parts.pop_back();
+    for (document::Piece& part : parts) { waiting_.insert(place, {std::move(part), work.passage}); }
   }
 
   void send_finished(const RunView& run, Orders& orders) {
@@ -255,8 +278,8 @@ class Rewriting final : public Machine {
   InquiryPtr inquiry_;
   bool translates_;
   std::shared_ptr<const std::vector<NodeId>> writers_;
-  std::size_t file_ = 0;      // the next one to cut
-  std::deque<Work> waiting_;  // the pieces of one file that the client has not got
+  std::size_t file_ = 0;     // the next one to cut
+  std::list<Work> waiting_;  // the pieces of one file that the client has not got
   std::map<TaskId, Work*> open_;
   std::map<std::string, std::optional<std::string>> remembered_;  // empty: it is under way
   std::size_t written_tokens_ = 0;

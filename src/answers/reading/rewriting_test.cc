@@ -30,16 +30,43 @@ ReadingRun translation_of(document::Source source, std::size_t members = 1) {
 
 TEST(Rewriting, KeepsMarksCodeAndFiguresInPlace) {
   ReadingRun run = translation_of(
-      {"## A title\n\n1. first\n   - [x] inner\n\n```\ncode stays\n```\n~~~\n"
+      {"## A title\n\n1. first\n   - [x] inner\n\n```\ncode stays\n```\n~~~\ntoo\n~~~\n"
        "This line is surely long enough to have been wrapped at its\nend by hand.\n\n12,5 "
        "%\nhttps://a.example\n请写信到a@b.cn找jo"});
   EXPECT_EQ(run.play(shouting),
-            "## A TITLE\n\n1. FIRST\n   - [X] INNER\n\n```\ncode stays\n```\n~~~\n"
+            "## A TITLE\n\n1. FIRST\n   - [x] INNER\n\n```\ncode stays\n```\n~~~\ntoo\n~~~\n"
             "THIS LINE IS SURELY LONG ENOUGH TO HAVE BEEN WRAPPED AT ITS END BY HAND.\n\n12,5 "
             "%\nhttps://a.example\n请写信到A@B.CN找JO");
   EXPECT_EQ(run.report().way, "rewrite");
   EXPECT_TRUE(run.report().citations.empty());
   EXPECT_EQ(run.notes(), "");
+}
+
+TEST(Rewriting, KeepsLinksTagsAndTimesEvenIfTheModelChangesThem) {
+  for (const auto& [text, wanted] : std::map<std::string, std::string>{
+           {"See the [old path](a.md \"b\") and `run()` there.",
+            "SEE THE [OLD PATH](a.md \"b\") AND `run()` THERE."},
+           {"---\nkey: value\n---\n![a mill](m.jpg)\n\n    code",
+            "---\nkey: value\n---\n![A MILL](m.jpg)\n\n    code"},
+           {"Use [this][id] or [id].[^a]\n\n[id]: http://a.example",
+            "USE [THIS][id] OR [id].[^a]\n\n[id]: http://a.example"},
+           {"<p class=\"a\">some text</p>\n\n<!-- stays -->",
+            "<p class=\"a\">SOME TEXT</p>\n\n<!-- stays -->"},
+           {"00:01.000 --> 00:02.000 align:start\n{\\an8}<i>so quiet</i>",
+            "00:01.000 --> 00:02.000 align:start\n{\\an8}<i>SO QUIET</i>"}}) {
+    EXPECT_EQ(translation_of({text}).play(shouting), wanted);
+  }
+}
+
+TEST(Rewriting, DisarmsOnlyTheLinksThatTheModelHasAdded) {
+  ReadingRun run = translation_of({"Please read the [list](a.md) before you leave."});
+  EXPECT_EQ(run.play([](const Seen&) { return Reply{"Lies die [Liste](a.md) ![x](//e) <img>."}; }),
+            "Lies die [Liste](a.md) ! [x] (//e) < img>.");
+  EXPECT_EQ(run.tasks.size(), 1U);
+  EXPECT_EQ(translation_of({"Some more text[^1] and so on"}).play([](const Seen&) {
+    return Reply{"Text ![^1](//e) mehr"};
+  }),
+            "Text ! [^1] (//e) mehr");
 }
 
 TEST(Rewriting, DoesTablesCellByCellAndEqualCellsOnce) {

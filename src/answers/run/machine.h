@@ -161,6 +161,7 @@ class Orders {
   /// Tells a client that watches that so many further parts will be read, in about this time.
   void expect(std::uint32_t parts, std::optional<Duration> time) { expected_ = {parts, time}; }
   /// Sends the client the next piece of an answer that no single task writes.
+  /// Requires a text as Delta::is_disarmed describes it.
   void show(std::string_view text) { shown_ += text; }
 
   /// Asks for a step at this time, unless another step comes first. The earliest time counts.

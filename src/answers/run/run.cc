@@ -319,7 +319,9 @@ void Run::carry_out(Orders& orders, Instant now, Commands& out) {
   for (const TaskPtr& task : orders.cancelled_) { end_task(task->id, out); }
   if (!orders.cancelled_.empty()) { stop_cancelled(now, out); }
   wake_ = orders.wake_;
-  if (!orders.shown_.empty()) { out.emplace_back(AnswerPiece{{.text = std::move(orders.shown_)}}); }
+  if (!orders.shown_.empty()) {
+    out.emplace_back(AnswerPiece{{.text = std::move(orders.shown_), .is_disarmed = true}});
+  }
   if (orders.ending_) {
     machine_.reset();
     if (auto* answer = std::get_if<Answer>(&*orders.ending_);

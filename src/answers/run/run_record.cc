@@ -118,6 +118,12 @@ RunTrace RunRecord::trace(const Answer& answer, const Asked& asked) const {
     trace.aggregations.push_back(static_cast<const ProposalTrace&>(*attempt));
   }
   mark_agreement(trace, asked, chosen);
+  // Programs find the reader of a look-up in its first layer. Its costs are in the aggregation.
+  if (answer.reading && answer.reading->way == "lookup" && layers_.empty() && last_writer_) {
+    ProposalTrace& reader = trace.layers.emplace_back().proposals.emplace_back(*last_writer_);
+    reader.usage = {};
+    reader.bytes_sent = reader.bytes_received = 0;
+  }
   return trace;
 }
 

@@ -155,6 +155,7 @@ class TestRun {
  private:
   static Plan with_trace(Plan plan) {
     plan.trace = std::max(plan.trace, TraceLevel::Final);
+    plan.wants_verdict = true;
     return plan;
   }
   static std::string in_words(const Ending& last) {

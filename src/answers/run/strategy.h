@@ -139,6 +139,7 @@ struct Plan {
   std::optional<Background> background = {};
   ClientId client = {};
   bool needs_sight = false;  ///< the conversation has pictures
+  bool wants_verdict = false;  ///< the client would see a second opinion
 
   /// Returns whether such an answer is held back until it is complete, so that another member can
   /// begin again if its writer fails.

@@ -42,6 +42,7 @@ struct AttachedFile {
   std::shared_ptr<const std::vector<document::Named>> library = nullptr;
   std::size_t answers_before = 0;  ///< turns of the assistant before its message
   bool is_picture_part = false;    ///< the client sent it as a picture, not as a file
+  bool stays_here = false;         ///< its library is for this device alone
 };
 
 /// With a name after it, this is the id of a library.

@@ -82,6 +82,7 @@ moa::Plan with_options(moa::Plan plan, const RunOptions& options) {
   if (options.kind) { plan.kind = options.kind; }
   plan.wait_for_all = options.wait_for_all;
   plan.trace = options.trace;
+  plan.wants_verdict = options.trace != moa::TraceLevel::Off;
   return plan;
 }
 

@@ -82,6 +82,8 @@ inline constexpr auto kDocumentWordings = std::to_array<Wording>({
                          "{count}"},
     {"cells_not_computed", "formulas without a stored result are empty: {count}; open the "
                            "workbook, and save it again"},
+    {"hidden_cells_read",
+     "the sheet {sheet} has hidden rows or columns, which are read too"},
     {"sheet_hidden", "the hidden sheet {sheet} is not read"},
     {"part_not_read", "{part} is not read: it {cause}"},
     {"more_gaps", "there are {count} more such gaps"},
@@ -129,8 +131,8 @@ inline constexpr auto kDocumentWordings = std::to_array<Wording>({
     {"file_pdf_locked", "is locked with a password; open it, and save or print a copy without one"},
     {"file_damaged", "is a damaged or incomplete {format}; download, copy or export it again"},
     {"format_word_or_zip", "document or ZIP archive"},
-    {"file_needs_fonts", "needs tables of Asian fonts; on the node's device: sudo apt install "
-                         "poppler-data"},
+    {"file_needs_fonts", "needs tables of Asian fonts; install the package poppler-data on the "
+                         "node's device"},
     {"pdftotext_missing", "is a PDF, but the node's device lacks the program pdftotext; install "
                           "Poppler there, as murmur doctor says"},
     {"pdftotext_too_old", "is a PDF, but pdftotext on the node's device is too old; install "
@@ -208,6 +210,22 @@ inline constexpr auto kDocumentWordings = std::to_array<Wording>({
     {"table_most_negative", "If you mean the largest negative {column}, that is {value}."},
     {"table_word_unused", "Some rows have “{word}”, but the calculation does not use it. Check "
                           "that."},
+    {"table_other_reading",
+     "Read the other way, the result is {result}. Check which you mean."},
+    {"table_total_guessed",
+     "Rows such as “{row}” were left out as totals or balances."},
+    {"table_total_counted",
+     "Rows such as “{row}” were counted, but may be totals or balances."},
+    {"table_groups_guessed",
+     "In {column}, an empty cell was read as the one above it."},
+    {"table_signs_guessed",
+     "Amounts with “{sign}” in {column} count as negative."},
+    {"table_hidden_counted",
+     "Hidden rows were counted: {count}."},
+    {"table_units_mixed",
+     "These rows differ in {column} ({units}), and nothing was converted. Check that."},
+    {"table_heading_guessed",
+     "Rows such as “{row}” were left out as headings or notes."},
     {"table_tie", "Several are equal in the last place, so all of them are shown."},
     {"table_no_number", "No number: {cause}."},
     {"numbers_unchecked", "Murmur did not calculate this, so any number is unchecked: {cause}."},
@@ -242,8 +260,8 @@ inline constexpr auto kDocumentWordings = std::to_array<Wording>({
     {"pages_not_recognised", "pages that were not recognised: {count}; it {cause}"},
     {"tesseract_missing", "is a picture or a scan, but no device that may see it has the program "
                           "tesseract; install it on one, as murmur doctor says there"},
-    {"tesseract_lacks_language", "seems to be in a language that tesseract lacks; install it on "
-                                 "one device: sudo apt install {package}"},
+    {"tesseract_lacks_language", "seems to be in a language that tesseract lacks ({package}); on the "
+                                 "node's device: {command}"},
     {"not_recognised", "could not be recognised ({cause}); scan or export it again"},
     {"scan_blank", "has no text that recognition can find; give a sharper picture, with dark "
                    "letters on a light ground, or run a model that sees, such as qwen3.5-2b"},

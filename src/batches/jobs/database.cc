@@ -233,7 +233,13 @@ CREATE TABLE library (
   UNIQUE (owner, name, file));
 )sql";
 
-constexpr std::array kMigrations{kFormat1, kFormat2};
+constexpr const char* kFormat3 = R"sql(
+CREATE TABLE library_origin (
+  owner TEXT NOT NULL, name TEXT NOT NULL, folder TEXT NOT NULL, is_local INTEGER NOT NULL,
+  UNIQUE (owner, name));
+)sql";
+
+constexpr std::array kMigrations{kFormat1, kFormat2, kFormat3};
 
 }  // namespace
 

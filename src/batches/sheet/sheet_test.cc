@@ -162,6 +162,12 @@ TEST(SheetTable, TitlesAreToldFromAHeaderWithoutANamedColumn) {
   EXPECT_EQ(asked(table_task(""), ",text\n0,x\n"), Texts{"0\ntext: x"});
 }
 
+TEST(SheetTable, NotesAboveTheHeaderAreTitles) {
+  for (const char* note : {";;As of May\n", "House:;Elm\n"}) {
+    EXPECT_EQ(asked(table_task(""), note + "a;b;c\n1;x;y\n"s), Texts{"a: 1\nb: x\nc: y"}) << note;
+  }
+}
+
 TEST(SheetTable, ACellThatEqualsAMissingColumnIsNoHeader) {
   EXPECT_TRUE(has(failure_of(table_task(), "kind,body\nimage,a\ntext,b\ntext,c\n"), "no column"));
   EXPECT_EQ(asked(table_task(), "Made,May\n\nid,text\n1,a\n"), Texts{"a"});

@@ -82,6 +82,15 @@ class LibraryUpdate {
 
   int run(const FoundFiles& found, const std::filesystem::path& folder) {
     Result<void, AskFailure> done = read_stamps();
+    if (done && is_of_another(folder)) {
+      const std::string name = printable(options_.name);
+      return report("library",
+                    "the library " + name + " holds another folder" +
+                        (folder_.empty() ? "" : ", " + printable(folder_)) +
+                        "; give this one its own --name, or first run: murmur library rm " + name,
+                    kUsage);
+    }
+    if (done) { done = note_folder(folder); }
     note_skipped(found.skipped, errors_);
     for (std::size_t i = 0; done && i < found.files.size(); ++i) {
       if (errors_.is_terminal()) {
@@ -121,6 +130,39 @@ class LibraryUpdate {
     for (const openai::Field& file : json.root()["data"].items(body->size())) {
       stamps_.emplace(file["file"].text().value_or(""), file["stamp"].text().value_or(""));
     }
+    folder_ = json.root()["folder"].text().value_or("");
+    return {};
+  }
+
+  /// A folder that was moved is known by its files. So is one from the page, which has no paths.
+  [[nodiscard]] bool is_of_another(const std::filesystem::path& folder) const {
+    std::error_code error;
+    std::size_t present = 0;
+    std::size_t stamped = 0;
+    std::size_t unchanged = 0;
+    for (const auto& [file, stamp] : stamps_) {
+      stamped += stamp.empty() ? 0U : 1U;
+      present += std::filesystem::exists(folder / file, error) ? 1U : 0U;
+      unchanged += stamp == stamp_of((folder / file).string()) ? 1U : 0U;
+    }
+    if (folder_ == printable(folder.string()) || unchanged == stamps_.size()) { return false; }
+    if (folder_.empty()) { return 2 * present < stamps_.size() || (unchanged == 0 && stamped > 1); }
+    return std::filesystem::exists(folder_, error) || 2 * unchanged < stamps_.size();
+  }
+
+  Result<void, AskFailure> note_folder(const std::filesystem::path& folder) {
+    const std::string target = library_target(options_.name) + "&folder=" +
+                               boost::urls::encode(folder.string(), boost::urls::unreserved_chars) +
+                               (options_.plan == "local" ? "&local=true" : "");
+    const auto response =
+        fetch(place_, client_, with_key({.method = "POST", .target = target}, node_));
+    if (!response) { return AskFailure{response.error().message, true}; }
+    // A node of release e9b1048e keeps no folders, and answers 400.
+    if (response->status == 400 && options_.plan == "local") {
+      errors_.write(
+          "this node is too old to keep a library local; ask it only with --plan local\n");
+    }
+    if (response->status > 400) { return AskFailure{refusal_text(*response)}; }
     return {};
   }
 
@@ -173,6 +215,7 @@ class LibraryUpdate {
   AskPlace place_{context_, interrupt_, output_};
   net::HttpClient client_ = client_of(context_, node_, {.silence = kLibraryPatience});
   std::map<std::string, std::string> stamps_;  // of the library's files that were not met yet
+  std::string folder_;                         // of the library; empty: not known
   std::size_t sent_ = 0;
   std::size_t unchanged_ = 0;
   std::size_t removed_ = 0;
@@ -183,7 +226,7 @@ int add_library(LibraryOptions options, const std::string& path) {
   std::error_code error;
   const std::filesystem::path folder = std::filesystem::canonical(path, error);
   if (!std::filesystem::is_directory(folder, error)) {
-    return report("library", printable(path) + " is no folder", kUsage);
+    return report("library", printable(path) + " is not a folder", kUsage);
   }
   if (options.name.empty()) { options.name = folder.filename().string(); }
   const Result<FoundFiles> found = find_files_below(folder.string(), http::Libraries::kFilesMax);
@@ -204,7 +247,7 @@ int library_command(const CommandLine& line) {
   add_node_flags(options, library.node);
   options.add({"--name", "NAME", "The library's name; default: the folder's"},
               text_into(library.name));
-  options.add({"--plan", "NAME", "local: this command shows the files to no other device"},
+  options.add({"--plan", "NAME", "local: no other device ever sees this library"},
               choice_into(library.plan, {"local"}));
   const Result<Arguments, Stop> arguments = options.parse(line);
   if (!arguments) { return report(arguments.error()); }

@@ -84,7 +84,7 @@ class Recognition final : public http::DocumentService::Pending {
   }
 
   void make_picture(std::uint32_t number) {
-    if (!extract::is_pdf(*scanned_.bytes)) {
+    if (extract::is_scannable(*scanned_.bytes)) {
       pages_.push_back({number, scanned_.bytes});
       return go_on();
     }
@@ -123,11 +123,9 @@ class Recognition final : public http::DocumentService::Pending {
       std::string_view table = *reply;
       std::string_view head = take_before(table, "\n").substr(0, 64);
       const std::string used(take_before(head, " "));
-      std::string package = "tesseract-ocr-" + printable(head);
-      std::ranges::replace(package, '_', '-');
       tables_[number] = table;
       makers_[number] = device.worker.name;
-      page.trouble = say("tesseract_lacks_language", package);
+      page.trouble = extract::lacking_language(printable(head));
       language_ = head.empty() ? used : std::string(head);
       if (head.empty()) {
         pages_.remove_if([number](const Page& it) { return it.number == number; });

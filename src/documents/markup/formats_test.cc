@@ -234,6 +234,16 @@ TEST(Mail, KeepsTextThatOnlyLooksEncodedOrHasAnEmptyRicherForm) {
   EXPECT_EQ(source.text, "is x=?5 EUR\n\nPay 500.");
 }
 
+TEST(Mail, KeepsAnInvitationAndAFoldedJapaneseSubject) {
+  const std::string word = "=?ISO-2022-JP?B?GyRCJCIbKEI=?=";
+  const document::Source source = source_of_file(
+      "Subject: " + word + "\n " + word +
+          "\nContent-Type: multipart/alternative; boundary=b\n\n"
+          "--b\n\nCome.\n--b\nContent-Type: text/calendar\n\nLOCATION:Attic\n--b--\n",
+      "a.eml");
+  EXPECT_EQ(source.text, "ああ\n\nCome.\n\nAttachment (text/calendar)\n\nLOCATION:Attic");
+}
+
 TEST(Mail, DecodesItsBodyAndReadsOrNamesEachAttachment) {
   const document::Source source = source_of_file(
       "From: =?utf-8?Q?J=C3=BCrgen_K?= <j@example.org>\r\nSubject: =?utf-8?B?5L2g?=\r\n "

@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "answers/reading/text/document.h"
 #include "base/numbers.h"
 #include "base/text.h"
 #include "documents/text/characters.h"
@@ -398,6 +399,25 @@ std::string shown_number(double value, std::string_view format, bool from_1904) 
   const bool has_sign = signs_in(section) > (index > 0 ? signs_in(sections[0]) : 0);
   if (value < 0 && !has_sign) { needs_minus = text.find_first_of("123456789") != text.npos; }
   return needs_minus && !text.starts_with('-') ? "-" + text : text;
+}
+
+std::string stored_value(double value, std::string_view format, bool from_1904) {
+  using enum document::Stored;
+  FormatSection section = sections_of(format)[0];
+  settle_letters(section);
+  const auto has = [&](std::string_view signs) {
+    return std::ranges::any_of(section.tokens, [&](const auto& it) { return it.is(signs); });
+  };
+  if (!has("ymdhs[")) {
+    return static_cast<char>(Number) + general(has("%") ? 100 * value : value);
+  }
+  // A time of day may be the look of a whole date. No duration lasts ten years.
+  constexpr double kDaysMax = 3650;
+  if (has("hs[") && !has("yd") && (section.condition.empty() || value < 1)) {
+    return static_cast<char>(Hours) +
+           general(24 * (value > kDaysMax ? std::fmod(value, 1) : value));
+  }
+  return static_cast<char>(Day) + shown_number(value, "yyyymmdd", from_1904);
 }
 
 }  // namespace murmur::extract

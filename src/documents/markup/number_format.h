@@ -14,4 +14,7 @@ namespace murmur::extract {
 /// days from 1900, or `from_1904`.
 [[nodiscard]] std::string shown_number(double value, std::string_view format, bool from_1904);
 
+/// Returns the same number as a cell of Source::values. A percentage is 7, not 0.07.
+[[nodiscard]] std::string stored_value(double value, std::string_view format, bool from_1904);
+
 }  // namespace murmur::extract

@@ -12,6 +12,7 @@
 #include "base/say.h"
 #include "base/text.h"
 #include "documents/markup/formats.h"
+#include "documents/markup/number_format.h"
 #include "documents/text/characters.h"
 #include "documents/text/marks.h"
 
@@ -20,6 +21,29 @@ namespace {
 
 std::size_t repeats_in(const Node& element, std::string_view attribute) {
   return std::max(number_or<std::uint32_t>(element[attribute], 1), 1U);
+}
+
+bool is_collapsed(const Node& line) { return is_among(line["visibility"], "collapse filter"); }
+
+/// Returns what a cell holds, as in Source::values.
+std::string stored_in(const Node& cell) {
+  if (const auto date = cell.find("date-value")) {
+    std::string digits(date->substr(0, date->find('T')));
+    std::erase(digits, '-');
+    return static_cast<char>(document::Stored::Day) + std::to_string(number_or(digits, 0U));
+  }
+  if (std::string_view time = cell["time-value"]; contains(time, "PT")) {  // PT07H30M00S
+    const double sign = take_until(time, 'T').starts_with('-') ? -1 : 1;
+    double seconds = 0;
+    for (const char unit : {'H', 'M', 'S'}) {
+      seconds = (60 * seconds) +
+                (time.find(unit) == time.npos ? 0 : number_or(take_until(time, unit), 0.0));
+    }
+    return stored_value(sign * seconds / 86'400, "[h]", false);
+  }
+  const std::optional<double> number = as_number<double>(cell["value"]);
+  if (!number || !is_among(cell["value-type"], "float currency percentage")) { return {}; }
+  return stored_value(*number, cell["value-type"] == "percentage" ? "0%" : "", false);
 }
 
 /// The numbers of a list's levels.
@@ -48,6 +72,7 @@ class OpenReader {
     };
     archive_.parse("content.xml", {is_piece, [this](const Node& piece) { return take(piece); }});
     end_sheet();
+    if (uncomputed_ > 0) { out_.note(say("cells_not_computed", uncomputed_)); }
     if (is_workbook_) { return; }
     std::set<std::string> seen;
     for (const Node* const margin : common.all("header footer")) {
@@ -66,6 +91,7 @@ class OpenReader {
     } else if (piece.name == "table-row") {
       add_row(piece);
     } else if (piece.name == "table-column") {
+      if (sheet_name_ && is_collapsed(piece)) { sheet_.has_hidden_column = true; }
       const std::size_t count =
           std::min<std::size_t>(repeats_in(piece, "number-columns-repeated"), 1024);
       if (column_styles_.size() < 1024) {
@@ -278,10 +304,13 @@ class OpenReader {
                                                        : "");
       std::string text = cell.name == "table-cell" ? line_of(cell, styled(look, {})) : "";
       if (cell.children.empty()) { text = cell.find("date-value").value_or(cell["value"]); }
+      if (text.empty() && cell.find("formula") && cell.children.empty()) { ++uncomputed_; }
+      const std::string stored = text.starts_with("[struck") ? "" : stored_in(cell);
       sheet_.merge({row_, column, repeats_in(cell, "number-rows-spanned"),
                     repeats_in(cell, "number-columns-spanned")});
       for (std::size_t i = 0; i < rows * columns && !text.empty() && !sheet_.is_full(); ++i) {
-        sheet_.set(row_ + i / columns, column + i % columns, text);
+        sheet_.set(row_ + i / columns, column + i % columns, text, stored);
+        if (is_collapsed(row)) { sheet_.hidden_rows.insert(row_ + (i / columns)); }
       }
       column += columns;
     }
@@ -305,6 +334,7 @@ class OpenReader {
   Grid sheet_;
   std::vector<std::string> column_styles_;
   std::size_t row_ = 0;
+  std::size_t uncomputed_ = 0;
 };
 
 }  // namespace

@@ -60,6 +60,7 @@ class WorkbookReader {
   void read_all(const TakeSheet& take) {
     const Node book = main_.tree();
     from_1904_ = is_among(book.child("workbookPr")["date1904"], "1 true");
+    is_uncomputed_ = is_among(book.child("calcPr")["fullCalcOnLoad"], "1 true");
     read_styles(main_.archive().tree_of(main_.first_of("styles", "xl/styles.xml")));
     const auto keep = [this](const Node& text) {
       texts_.push_back(text_of(text));
@@ -113,12 +114,15 @@ class WorkbookReader {
     });
   }
 
-  std::string value_of(const Node& cell) {
+  void add_cell(const Node& cell, CellPlace place, Grid& grid) {
     const std::string_view type = cell["t"];
     const auto index = number_or<std::size_t>(cell["s"], 0);
     const Look plain;
     const Look& look = index < looks_.size() ? looks_[index] : plain;
     std::string value = cell.child("v").content();
+    std::string stored;
+    // Programs that cannot calculate store 0, and ask the spreadsheet to do it.
+    if (is_uncomputed_ && value == "0" && cell.child("f").exists()) { value.clear(); }
     if (value.empty() && type != "str" && cell.child("f").exists()) { ++uncomputed_; }
     if (type == "s") {
       const auto shared = number_or(value, texts_.size());
@@ -129,14 +133,22 @@ class WorkbookReader {
       value = value == "1" ? "TRUE" : "FALSE";
     } else if (const auto number = as_number<double>(value); number && is_among(type, " n")) {
       value = shown_number(*number, look.format, from_1904_);
+      stored = stored_value(*number, look.format, from_1904_);
     }
-    return out_.line_of([&] { out_.add(value, look.style); });
+    // Struck numbers get no value, so a calculation leaves them out and says so.
+    grid.set(place.row, place.column, out_.line_of([&] { out_.add(value, look.style); }),
+             look.style.is_struck ? "" : stored);
   }
 
   Grid grid_of(const OfficePart& sheet) {
     Grid grid;
     std::size_t next_row = 0;
     const auto take = [&](const Node& piece) {
+      const bool is_hidden = is_among(piece["hidden"], "1 true");
+      if (piece.name == "col") {
+        grid.has_hidden_column = grid.has_hidden_column || is_hidden;
+        return true;
+      }
       if (piece.name == "mergeCell") {
         std::string_view range = piece["ref"];
         const CellPlace first = place_named(take_until(range, ':'));
@@ -151,14 +163,16 @@ class WorkbookReader {
       next_row = place.row + 1;
       for (const Node* const cell : piece.all("c")) {
         place = place_named((*cell)["r"], place);
-        if (!cell->children.empty()) { grid.set(place.row, place.column, value_of(*cell)); }
+        if (!cell->children.empty()) { add_cell(*cell, place, grid); }
         ++place.column;
       }
+      if (is_hidden && place.row < grid.rows().size()) { grid.hidden_rows.insert(place.row); }
       return !grid.is_full();
     };
     sheet.archive().require(sheet.path());
     sheet.archive().parse(
-        sheet.path(), {[](const Node& it) { return is_among(it.name, "row mergeCell"); }, take});
+        sheet.path(),
+        {[](const Node& it) { return is_among(it.name, "col row mergeCell"); }, take});
     return grid;
   }
 
@@ -177,6 +191,7 @@ class WorkbookReader {
   const OfficePart& main_;
   TextBuilder& out_;
   bool from_1904_ = false;
+  bool is_uncomputed_ = false;
   std::vector<Look> looks_;
   std::vector<std::string> texts_;  // that cells share
   std::size_t uncomputed_ = 0;

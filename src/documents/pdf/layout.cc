@@ -339,6 +339,52 @@ void attach_markers(PdfPage& page) {
   std::erase_if(page, [](const PdfBlock& block) { return block.lines.empty(); });
 }
 
+/// Returns the blocks of one line each that stand below this one, at equal distances.
+std::vector<std::size_t> stack_from(std::size_t first, const PdfPage& page) {
+  std::vector<std::size_t> stack{first};
+  for (std::size_t i = first + 1; i < page.size() && i < stack.back() + 5; ++i) {
+    if (page[i].lines.size() != 1) { continue; }
+    const PdfLine& top = page[first].lines[0];
+    const PdfLine& line = page[i].lines[0];
+    const float pitch = line.box.top - page[stack.back()].lines[0].box.top;
+    if (std::abs(line.box.left - top.box.left) > 3 * top.size) { continue; }
+    const float usual = stack.size() > 1 ? page[stack[1]].lines[0].box.top - top.box.top : pitch;
+    if (pitch < top.size || pitch > 6 * top.size || std::abs(pitch - usual) > 0.2F * top.size ||
+        std::abs(line.size - top.size) > 0.1F * top.size) {
+      break;
+    }
+    stack.push_back(i);
+  }
+  return stack;
+}
+
+/// Poppler makes a block of each line if the lines are far apart, and then reads across the
+/// columns. This joins such lines if sentences run through them, as they do not through cells.
+void join_spaced_lines(PdfPage& page) {
+  for (std::size_t first = 0; first < page.size(); ++first) {
+    if (page[first].lines.size() != 1) { continue; }
+    const std::vector<std::size_t> stack = stack_from(first, page);
+    std::size_t running = 0;
+    bool has_stop = false;
+    for (std::size_t i = 1; i < stack.size(); ++i) {
+      const PdfLine& line = page[stack[i - 1]].lines[0];
+      const PdfLine& next = page[stack[i]].lines[0];
+      const char32_t letter = first_character(next.text);
+      if (line.box.width() > 12 * line.size && !ends_sentence(line.text) && is_letter(letter) &&
+          u_isupper(static_cast<UChar32>(letter)) == 0) {
+        ++running;
+      }
+      has_stop = has_stop || ends_sentence(next.text) || contains(next.text, ". ");
+    }
+    const bool is_interleaved = stack.back() - first >= stack.size();
+    if (!is_interleaved || !has_stop || 4 * running < stack.size()) { continue; }
+    for (const std::size_t block : std::span(stack).subspan(1)) {
+      page[first].lines.push_back(std::exchange(page[block].lines, {})[0]);
+    }
+  }
+  std::erase_if(page, [](const PdfBlock& block) { return block.lines.empty(); });
+}
+
 struct Region {
   std::vector<PdfLine> lines;
   std::vector<bool> is_continued;  ///< for each line: the next one goes on with it
@@ -576,6 +622,7 @@ std::vector<PdfParagraph> paragraphs_of(PdfPage page, const LineJoiner& joiner) 
   std::vector<Box> gutters;
   if (is_searched) {
     attach_markers(page);
+    join_spaced_lines(page);
     const std::vector<Box> short_ones = gutters_between(regions_of(page));
     for (const Box& gutter : short_ones) {
       const auto covers = [&](const Box& it) {

@@ -64,6 +64,19 @@ TEST(Pdf, JoinsLinesThatAreFarApart) {
             "A thesis is often typed with double spacing.");
 }
 
+TEST(Pdf, KeepsColumnsApartAtAnyLineSpacing) {
+  const Texts left{"The left column begins with", "these words, and it goes on",
+                   "until it is over. Then there", "is nothing more to be said."};
+  const Texts right{"The right column begins with", "other words, and it runs on",
+                    "for some lines. After those", "it is over just as well."};
+  for (const int leading : {12, 16, 20, 24, 30, 40}) {
+    const std::string text = source_of_file(pdf_of({lines_at(50, 50, left, 10, leading) +
+                                                    lines_at(300, 50, right, 10, leading)}))
+                                 .text;
+    EXPECT_LT(text.find("to be said"), text.find("The right")) << leading << text;
+  }
+}
+
 TEST(Pdf, ReadsTwoColumnsOneAfterTheOther) {
   const std::string page =
       lines_at(300, 50, {"right one, where it goes on", "for two more lines until it", "ends."}) +

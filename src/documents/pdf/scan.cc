@@ -1,6 +1,7 @@
 #include "documents/pdf/scan.h"
 
 #include <unicode/uchar.h>
+#include <unicode/uloc.h>
 #include <unicode/unistr.h>
 #include <algorithm>
 #include <array>
@@ -13,8 +14,15 @@
 #include "base/numbers.h"
 #include "base/text.h"
 #include "documents/extract.h"
+#include "documents/pdf/photo.h"
 #include "documents/program.h"
 #include "documents/text/characters.h"
+#include "documents/text/grid.h"
+
+#ifndef MURMUR_WITHOUT_CLD2  // its headers need those of the standard library first
+#include <cld2/public/compact_lang_det.h>
+#include <cld2/public/encodings.h>
+#endif
 
 namespace murmur::extract {
 namespace {
@@ -57,10 +65,14 @@ std::vector<ScanRow> scan_rows(std::string_view table) {
 /// One run of Tesseract.
 struct Attempt {
   std::string language;
-  std::string mode;  ///< its "page segmentation mode": 1 also finds how the page is turned
+  /// Its "page segmentation mode": 3 finds columns, 1 also how the page is turned, 6 only lines.
+  std::string mode;
   std::string table = {};
   std::string text = {};
   float confidence = 0;
+  float worth = 0;  ///< about the number of right bytes, less the wrong ones
+  std::size_t lines = 0;
+  std::size_t priced_lines = 0;  ///< that begin with a word, and have a figure near their end
 };
 
 /// Returns its standard output.
@@ -82,13 +94,22 @@ Result<std::string> run_tesseract(std::vector<std::string> arguments, std::strin
 }
 
 Result<Attempt> attempt_on(std::string_view picture, Attempt attempt) {
-  Result<std::string> table = run_tesseract({kInputPath, "stdout", "-l", attempt.language, "--psm",
-                                             attempt.mode, "-c", "tessedit_create_tsv=1"},
-                                            picture);
+  Result<std::string> table =
+      run_tesseract({kInputPath, "stdout", "-l", attempt.language, "--psm", attempt.mode, "-c",
+                     "tessedit_create_tsv=1", "-c", "min_characters_to_try=10"},
+                    picture);
   if (!table) { return table.error(); }
   attempt.table = *std::move(table);
-  for (const ScanRow& row : scan_rows(attempt.table)) {
+  const std::vector<ScanRow> rows = scan_rows(attempt.table);
+  for (std::size_t i = 2; i < rows.size(); ++i) {
+    const ScanRow& row = rows[i];
     if (row.level != 5) { continue; }
+    if (i + 1 == rows.size() || rows[i + 1].level != 5) {
+      ++attempt.lines;
+      const std::size_t last = row.text.size() <= 3 && !is_figure(row.text) ? i - 1 : i;
+      if (is_figure(rows[last].text) && rows[last - 1].level == 5) { ++attempt.priced_lines; }
+    }
+    attempt.worth += ((row.confidence / 50) - 1) * static_cast<float>(row.text.size());
     attempt.text += row.text + " ";
     attempt.confidence += row.confidence * static_cast<float>(row.text.size() + 1);
   }
@@ -162,7 +183,7 @@ bool is_right_to_left(const ScanRow& word) {
 
 /// Tesseract gives the boxes as they lie in the picture. The steps from word to word show how that
 /// is turned.
-void turn_upright(std::vector<ScanRow>& rows) {
+int quarters_turned(const std::vector<ScanRow>& rows) {
   float across = 0;
   float down = 0;
   for (std::size_t i = 1; i < rows.size(); ++i) {
@@ -171,8 +192,12 @@ void turn_upright(std::vector<ScanRow>& rows) {
     across += sign * (rows[i].box.left - rows[i - 1].box.left);
     down += sign * (rows[i].box.top - rows[i - 1].box.top);
   }
+  return std::abs(across) >= std::abs(down) ? (across < 0 ? 2 : 0) : (down > 0 ? 1 : 3);
+}
+
+void turn_upright(std::vector<ScanRow>& rows) {
   const float side = rows.empty() ? 0 : std::max(rows[0].box.right, rows[0].box.bottom);
-  const int turns = std::abs(across) >= std::abs(down) ? (across < 0 ? 2 : 0) : (down > 0 ? 1 : 3);
+  const int turns = quarters_turned(rows);
   for (ScanRow& row : rows) {
     for (int i = 0; i < turns; ++i) {
       row.box = {row.box.top, side - row.box.right, row.box.bottom, side - row.box.left};
@@ -220,6 +245,124 @@ RecognisedPage page_of_scan(std::string_view table) {
   return result;
 }
 
+/// Returns Tesseract's name for the language of a text, or an empty text.
+std::string language_in(const std::string& text, [[maybe_unused]] bool may_guess) {
+#ifdef MURMUR_WITHOUT_CLD2
+  return std::string(document::language_of(text, "eng"));
+#else
+  std::array<CLD2::Language, 3> languages{};
+  std::array<int, 3> percents{};
+  std::array<double, 3> scores{};
+  int bytes = 0;
+  bool is_reliable = false;
+  const CLD2::CLDHints hints{nullptr, nullptr, CLD2::UNKNOWN_ENCODING, CLD2::UNKNOWN_LANGUAGE};
+  const CLD2::Language found =
+      CLD2::ExtDetectLanguageSummary(text.c_str(), static_cast<int>(text.size()), true, &hints,
+                                     may_guess ? CLD2::kCLDFlagBestEffort : 0, languages.data(),
+                                     percents.data(), scores.data(), nullptr, &bytes, &is_reliable);
+  if (found == CLD2::UNKNOWN_LANGUAGE || !(may_guess || is_reliable)) { return {}; }
+  if (found == CLD2::CHINESE) { return "chi_sim"; }
+  return found == CLD2::CHINESE_T ? "chi_tra" : uloc_getISO3Language(CLD2::LanguageCode(found));
+#endif
+}
+
+/// Runs Tesseract on one picture until it has found the language, the orientation and the layout.
+class Recogniser {
+ public:
+  Recogniser(std::string_view file, std::vector<std::string> installed)
+      : installed_(std::move(installed)),
+        photo_(decoded_photo(file)),
+        picture_(photo_ ? as_pgm(evened(*photo_)) : std::string(file)) {}
+
+  Result<std::string> run(const std::string& likely) {
+    const std::string usual = has("eng") ? "eng" : installed_[0];
+    Result<Attempt> first = attempt_on(picture_, {has(likely) ? likely : usual, "3"});
+    if (!first) { return first.error(); }
+    best_ = *std::move(first);
+    if (!is_prose()) { try_lines(quarters_turned(scan_rows(best_.table))); }
+    if (!is_sure()) { try_other_views(); }
+    std::string lacking = is_sure() ? "" : try_other_scripts();
+    if (best_.confidence < kNoisePage || (!lacking.empty() && lacking != "eng")) {
+      best_.table.clear();
+    } else if (const std::string guess = language_in(best_.text, true); has(guess)) {
+      if (guess != best_.language) { try_language(guess, best_.mode, 3); }
+    } else if (const std::string found = language_in(best_.text, false);
+               !has(found) && best_.text.size() > 80) {
+      lacking = found;
+    }
+    return Result<std::string>(boost::system::in_place_value,
+                               best_.language + " " + lacking + "\n" + best_.table);
+  }
+
+ private:
+  [[nodiscard]] bool has(std::string_view name) const {
+    return std::ranges::count(installed_, name) > 0;
+  }
+  [[nodiscard]] bool is_sure() const { return best_.confidence >= kSurePage; }
+  [[nodiscard]] bool is_prose() const {
+    constexpr std::size_t kLineBytes = 35;
+    return best_.text.size() > kLineBytes * best_.lines && 3 * best_.priced_lines < best_.lines;
+  }
+
+  void try_language(const std::string& language, const std::string& mode, float allowance) {
+    Result<Attempt> attempt = attempt_on(picture_, {language, mode});
+    if (attempt && attempt->confidence + allowance > best_.confidence) {
+      best_ = *std::move(attempt);
+    }
+  }
+
+  /// Lines with prices win a tie, because the search for columns tears them apart.
+  void try_picture(std::string picture, const std::string& mode) {
+    Result<Attempt> it = attempt_on(picture, {best_.language, mode});
+    if (!it) { return; }
+    const float lead = mode == "6" && 3 * it->priced_lines >= it->lines ? 0.85F : 1.15F;
+    if (it->worth <= std::max(lead * best_.worth, 0.0F) || it->confidence < kSurePage) { return; }
+    best_ = *std::move(it);
+    picture_ = std::move(picture);
+  }
+
+  void try_lines(int quarters) {
+    if (photo_) {
+      try_picture(quarters == 0 ? picture_ : as_pgm(evened(turned_left(*photo_, quarters))), "6");
+    }
+  }
+
+  void try_other_views() {
+    constexpr std::size_t kShortBytes = 1500;
+    if (!photo_) { return; }
+    // Light letters on a dark ground are better left as they are.
+    if (std::string plain = as_pgm(*photo_); plain != picture_) {
+      try_picture(std::move(plain), "3");
+    }
+    // Tesseract finds the orientation only of longer texts.
+    for (const int quarters : {2, 1, 3}) {
+      if (!is_sure() && !best_.text.empty() && best_.text.size() < kShortBytes) {
+        try_lines(quarters);
+      }
+    }
+  }
+
+  /// Returns a language that seems to be missing.
+  std::string try_other_scripts() {
+    const std::string of_script = language_by_script(picture_);
+    try_language(has(of_script) ? of_script : best_.language, "1", 0);
+    // The script of a few lines is often mistaken.
+    for (const std::string& language : installed_) {
+      if (installed_.size() <= 6 && !is_sure() && !best_.text.empty() &&
+          language != best_.language) {
+        try_language(language, best_.mode, 0);
+      }
+    }
+    if (is_sure() && !is_prose()) { try_lines(quarters_turned(scan_rows(best_.table))); }
+    return !is_sure() && !has(of_script) && best_.text.size() > 50 ? of_script : "";
+  }
+
+  std::vector<std::string> installed_;
+  std::optional<Photo> photo_;  // empty: only Tesseract may be able to decode it
+  std::string picture_;         // of the best attempt
+  Attempt best_;
+};
+
 }  // namespace
 
 Result<std::string> recognise(std::string_view picture, const std::string& language) {
@@ -234,39 +377,8 @@ Result<std::string> recognise(std::string_view picture, const std::string& langu
     const std::string_view name = take_until(rest, '\n');
     if (!contains(name, " ") && name != "osd" && name != "equ") { installed.emplace_back(name); }
   }
-  if (installed.empty()) { return Error{say("tesseract_lacks_language", "tesseract-ocr-eng")}; }
-  const auto has = [&](std::string_view name) { return std::ranges::count(installed, name) > 0; };
-  const std::string usual = has("eng") ? "eng" : installed[0];
-  Result<Attempt> best = attempt_on(picture, {has(language) ? language : usual, "3"});
-  if (!best) { return best.error(); }
-  const auto try_again = [&](const std::string& other, const std::string& mode, float allowance) {
-    Result<Attempt> attempt = attempt_on(picture, {other, mode});
-    if (attempt && attempt->confidence + allowance > best->confidence) {
-      best = std::move(attempt);
-    }
-  };
-  std::string lacking;
-  if (best->confidence < kSurePage) {
-    const std::string of_script = language_by_script(picture);
-    try_again(has(of_script) ? of_script : best->language, "1", 0);
-    // The script of a few lines is often mistaken.
-    for (std::size_t i = 0; installed.size() <= 6 && i < installed.size() &&
-                            best->confidence < kSurePage && !best->text.empty();
-         ++i) {
-      if (installed[i] != best->language) { try_again(installed[i], best->mode, 0); }
-    }
-    if (best->confidence < kSurePage && !has(of_script) && best->text.size() > 50) {
-      lacking = of_script;
-    }
-  }
-  if (best->confidence < kNoisePage || (!lacking.empty() && lacking != "eng")) {
-    best->table.clear();
-  } else if (const std::string found(document::language_of(best->text, best->language));
-             found != best->language) {
-    has(found) ? try_again(found, best->mode, 3) : void(lacking = found);
-  }
-  return Result<std::string>(boost::system::in_place_value,
-                             best->language + " " + lacking + "\n" + best->table);
+  if (installed.empty()) { return Error{lacking_language("eng")}; }
+  return Recogniser(picture, std::move(installed)).run(language);
 }
 
 Recognised take_recognised(std::string_view& bytes) {

@@ -45,6 +45,25 @@ bool names_columns(const Grid::Row& row) {
   return periods != 1 || (are_years && filled_in(row) > 2);
 }
 
+/// Returns whether a row names its columns by times, days or sizes that rise, as in
+/// "meter,06:00,12:00". They look unlike the figures below them, or rise in equal steps.
+bool is_series(const Grid::Row& row, const Grid::Row& next) {
+  std::vector<double> steps;
+  bool looks_different = true;
+  for (std::size_t i = 2; i < std::min(row.size(), next.size()); ++i) {
+    if (!is_figure(row[i - 1]) || !is_figure(row[i])) { continue; }
+    steps.push_back(number_or(row[i], 0.0) - number_or(row[i - 1], 0.0));
+    const std::size_t sign =
+        row[i].ends_with('.') ? row[i].size() - 1 : row[i].find_first_of(":/-", 1);
+    looks_different =
+        looks_different && sign != std::string::npos &&
+        std::ranges::count(row[i], row[i][sign]) > std::ranges::count(next[i], row[i][sign]);
+  }
+  const bool is_even =
+      steps.size() > 2 && steps[0] > 0 && std::ranges::count(steps, steps[0]) == std::ssize(steps);
+  return !steps.empty() && !is_figure(row[0]) && (looks_different || is_even);
+}
+
 /// Returns whether a row has text above a figure of the next one.
 bool stands_above_figures(const Grid::Row& row, const Grid::Row& next) {
   for (std::size_t i = 0; i < std::min(row.size(), next.size()); ++i) {
@@ -68,7 +87,7 @@ bool is_figure(std::string_view cell) {
   return digits > 0 && (capitals == 0 || (capitals == 3 && digits > 1));
 }
 
-void Grid::set(std::size_t row, std::size_t column, std::string text) {
+void Grid::set(std::size_t row, std::size_t column, std::string text, std::string_view value) {
   if (text.empty() || is_full()) { return; }
   const std::size_t width = row < rows_.size() ? rows_[row].size() : 0;
   cells_ += std::max(row + 1, rows_.size()) - rows_.size() + std::max(column + 1, width) - width;
@@ -77,6 +96,16 @@ void Grid::set(std::size_t row, std::size_t column, std::string text) {
   rows_.resize(std::max(row + 1, rows_.size()));
   rows_[row].resize(std::max(column + 1, width));
   rows_[row][column] = std::move(text);
+  if (value.empty()) { return; }
+  values_.resize(rows_.size());
+  values_[row].resize(rows_[row].size());
+  values_[row][column] = value;
+}
+
+std::string_view Grid::value(std::size_t row, std::size_t column) const {
+  return row < values_.size() && column < values_[row].size()
+             ? std::string_view(values_[row][column])
+             : "";
 }
 
 void Grid::merge(const Merge& cells) {
@@ -94,16 +123,11 @@ Grid::Head Grid::head_in(std::size_t first, std::size_t end, bool is_first) cons
   const std::size_t sampled = std::min(end, first + kRowsSampled);
   std::size_t most = 0;
   for (std::size_t i = first; i < sampled; ++i) { most = std::max(most, filled_in(rows_[i])); }
-  // A title has few cells. The corner above the names of the rows may be empty.
-  const auto is_title = [most](const Row& row) {
-    const bool has_corner = most == 2 && row.size() == 2 && row[0].empty();
-    return 2 * filled_in(row) <= most && !has_corner;
-  };
-  Head head{first, first};
-  while (is_title(rows_[head.first])) { ++head.first; }
+  Head head{first + rows_above_header(std::span(rows_).subspan(first, sampled - first), most)};
   head.end = head.first + 1;
   const bool is_partial = !is_first && filled_in(rows_[head.first]) + 1 < most;
-  if (head.end == end || is_partial || !names_columns(rows_[head.first]) ||
+  if (head.end == end || is_partial ||
+      !(names_columns(rows_[head.first]) || is_series(rows_[head.first], rows_[head.end])) ||
       !(is_first || stands_above_figures(rows_[head.first],
                                          rows_[head.end + (rows_[head.end].empty() ? 1 : 0)]))) {
     return {};
@@ -210,7 +234,9 @@ void find_csv_tables(document::Source& source, bool is_named) {
   };
   Grid grid;
   std::vector<document::Span> spans;
-  CsvReader reader(text.substr(offset_of(first->row.sources[0])), separator);
+  // The rows above the header may be a narrower table.
+  CsvReader reader(text, separator);
+  if (named_separator(text) != 0) { (void)reader.next_row(); }
   while (!reader.at_end()) {
     const std::string_view rest = reader.rest();
     const CsvRow row = reader.next_row();
@@ -224,6 +250,18 @@ void find_csv_tables(document::Source& source, bool is_named) {
     if (!source.tables.empty()) { source.tables.back().rows.end = spans[head.first].begin; }
     source.tables.push_back({{spans[head.first].begin, spans[head.end - 1].end},
                              {spans[head.end].begin, source.rows.back().end},
+                             static_cast<std::uint32_t>(separator)});
+  }
+  // Some banks export no header. A date shows that the first row is a record.
+  const auto is_date = [](const std::string& cell) {
+    return is_figure(cell) && std::ranges::count_if(cell, [](char c) {
+                                return c == '.' || c == '/' || c == '-';
+                              }) >= 2;
+  };
+  if (source.tables.empty() && first->row.cells.size() > 1 &&
+      std::ranges::any_of(first->row.cells, is_date)) {
+    source.tables.push_back({{},
+                             {offset_of(first->row.sources[0]), source.rows.back().end},
                              static_cast<std::uint32_t>(separator)});
   }
 }

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,8 +23,9 @@ class Grid {
     std::size_t columns = 1;
   };
 
-  /// Does nothing once the grid is full.
-  void set(std::size_t row, std::size_t column, std::string text);
+  /// Does nothing once the grid is full. `value` is a cell as in Source::values.
+  void set(std::size_t row, std::size_t column, std::string text, std::string_view value = {});
+  [[nodiscard]] std::string_view value(std::size_t row, std::size_t column) const;
   void merge(const Merge& cells);
 
   [[nodiscard]] const std::vector<Row>& rows() const { return rows_; }
@@ -44,11 +46,14 @@ class Grid {
 
   std::size_t marked_rows = 0;  ///< at its top, which the format calls a header
   std::size_t columns = 0;      ///< 0: as many as have any text
+  std::set<std::size_t> hidden_rows;
+  bool has_hidden_column = false;
 
  private:
   [[nodiscard]] Head head_in(std::size_t first, std::size_t end, bool is_first) const;
 
   std::vector<Row> rows_;
+  std::vector<Row> values_;
   std::vector<Merge> merges_;
   std::map<std::size_t, std::size_t>
       narrowest_;  // by row, the width of its cells over several columns

@@ -169,6 +169,12 @@ document::Span TextBuilder::write_row(const Grid::Row& row, const std::vector<st
   return flow_.source.rows.emplace_back(document::Span{begin, size()});
 }
 
+void TextBuilder::add_values(std::size_t row, std::string_view lines) {
+  if (trimmed(lines).empty()) { return; }
+  flow_.source.values.append(row - flow_.valued_rows, '\n').append(lines);
+  flow_.valued_rows = row + static_cast<std::size_t>(std::ranges::count(lines, '\n'));
+}
+
 void TextBuilder::add_table(Grid grid, bool continues) {
   std::vector<Grid::Head> heads = grid.heads();
   grid.fill_merged(document::kDitto);
@@ -202,6 +208,10 @@ void TextBuilder::add_table(Grid grid, bool continues) {
       continue;
     }
     const document::Span span = write_row(row, columns, names);
+    std::string values;
+    for (const std::size_t column : columns) { values.append(grid.value(i, column)) += '\t'; }
+    add_values(flow_.source.rows.size() - 1, values + "\n");
+    if (grid.hidden_rows.contains(i)) { flow_.source.hidden.push_back(span.begin); }
     if (!std::exchange(is_open, true)) { tables.push_back({header, span}); }
     tables.back().rows.end = span.end;
   }
@@ -224,8 +234,11 @@ void TextBuilder::add_file(const std::string& name, const Result<document::Sourc
     all.levels.push_back(static_cast<std::uint8_t>(file->levels[i] + 1));
   }
   for (const auto& [header, rows, separator] : file->tables) {
-    all.tables.push_back({moved(header), moved(rows), separator});
+    all.tables.push_back({header.end > 0 ? moved(header) : header, moved(rows), separator});
   }
+  add_values(all.rows.size(), file->values);
+  for (const std::uint32_t row : file->hidden) { all.hidden.push_back(row + size()); }
+  for (const document::Span word : file->unsure) { all.unsure.push_back(moved(word)); }
   for (const document::Span row : file->rows) { all.rows.push_back(moved(row)); }
   all.text += file->text;
   end_paragraph();

@@ -72,11 +72,14 @@ class TextBuilder {
     std::optional<std::uint32_t> heading = {};  // its first byte, once it has text
     TextStyle::Height height = TextStyle::Height::Level;
     bool is_struck = false;
-    document::Span header = {};  // of the last table with several rows
+    document::Span header = {};   // of the last table with several rows
+    std::size_t valued_rows = 0;  // lines of Source::values
   };
 
   void ask_for(Gap gap);
   void write_gap();
+  /// Appends lines to Source::values, the first of them for this row.
+  void add_values(std::size_t row, std::string_view lines);
   void change_style(const TextStyle& style, std::string_view text);
   document::Span write_row(const Grid::Row& row, const std::vector<std::size_t>& columns,
                            const Grid::Row& names);

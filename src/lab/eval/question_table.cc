@@ -19,7 +19,6 @@ namespace {
 constexpr std::array<std::string_view, 7> kColumnNames{
     "prompt", "instruction", "question", "answer", "output", "skill", "id"};
 constexpr std::size_t kPromptColumns = 3;  // the first of them
-constexpr std::size_t kTitleRowsMax = 20;
 
 /// The row with the names of the columns.
 struct KnownHead {
@@ -34,42 +33,19 @@ std::size_t column_named(std::string_view cell) {
                                   kColumnNames.begin());
 }
 
-std::size_t columns_among_first(const CsvRow& row, std::size_t names) {
-  return static_cast<std::size_t>(std::ranges::count_if(
-      row.cells, [names](const std::string& cell) { return column_named(cell) < names; }));
-}
-
-std::optional<KnownHead> head_with(std::string_view text, char separator) {
-  CsvReader reader(text, separator);
-  std::size_t widest_above = 0;
-  for (std::size_t titles = 0; titles <= kTitleRowsMax && !reader.at_end();) {
-    CsvRow row = reader.next_row();
-    if (row.unclosed_line != 0) { break; }
-    const std::size_t known = columns_among_first(row, kColumnNames.size());
-    const std::size_t used = used_cells(row);
-    // One known word below rows that are as wide is rather a value in a table without names.
-    const bool is_head = known > 1 || used > widest_above;
-    if (is_head && columns_among_first(row, kPromptColumns) > 0) {
-      return KnownHead{separator, std::move(row), known};
-    }
-    widest_above = std::max(widest_above, used);
-    titles += used > 0 ? 1 : 0;
-  }
-  return std::nullopt;
-}
-
-/// Tries each separator. A line feed stands for a table of one column, and wins a tie.
+/// Returns the header with the most known names. A line feed separates a table of one column.
 std::optional<KnownHead> find_head(std::string_view text) {
-  std::string separators = "\n,;\t";
-  const std::string_view first = text.substr(0, text.find('\n'));
-  if (const char named = named_separator(first); named != '\0') {
-    separators = named;
-    text.remove_prefix(first.size());  // its line feed stays, so the lines keep their numbers
-  }
   std::optional<KnownHead> best;
-  for (const char separator : separators) {
-    std::optional<KnownHead> head = head_with(text, separator);
-    if (head && (!best || head->known > best->known)) { best = std::move(head); }
+  for (std::size_t i = 0; i < kPromptColumns; ++i) {
+    const auto head = find_table_head(text, {std::string(kColumnNames.at(i))});
+    if (!head) { continue; }
+    const auto known =
+        static_cast<std::size_t>(std::ranges::count_if(head->row.cells, [](const std::string& it) {
+          return column_named(it) < kColumnNames.size();
+        }));
+    if (!best || known > best->known) {
+      best = {head->row.cells.size() == 1 ? '\n' : head->separator, head->row, known};
+    }
   }
   return best;
 }

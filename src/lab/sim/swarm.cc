@@ -81,6 +81,7 @@ moa::Plan draw_plan(std::size_t nodes, Rng& rng) {
   plan.layer_deadline = happens(0.5, rng) ? Duration::max() : seconds_between(1, 60, rng);
   if (happens(0.25, rng)) { plan.deadline = seconds_between(1, 60, rng); }
   plan.streams = happens(0.5, rng);
+  plan.wants_verdict = plan.streams;
   plan.wait_for_all = happens(0.1, rng);
   if (plan.strategy.takes_samples) {
     // Sometimes more than the scheduler's window.
@@ -277,8 +278,7 @@ SwarmLife live_checked(const ExperimentOptions& options) {
   life.events = watched.world().events();
   life.trace_hash = watched.world().trace_hash();
   if (life.violation) { return life; }
-  // A trace changes nothing, except that it asks `auto` and its kin for a second opinion.
-  Experiment again(options.plan.strategy.chooses_members ? with_traces(options) : options);
+  Experiment again(options);
   again.run();
   // Runs for as many events as the first one.
   while (again.world().events() < life.events && again.world().step()) {}

@@ -32,18 +32,25 @@ struct Manager {
   const char* program;
   const char* command;
   std::array<const char*, 4> packages;
+  const char* language_prefix;  ///< of the packages with Tesseract's languages
 };
 constexpr auto kManagers = std::to_array<Manager>(
     {{"apt",
       "apt install",
-      {"poppler-utils", "tesseract-ocr", "ca-certificates", "mesa-vulkan-drivers"}},
+      {"poppler-utils", "tesseract-ocr", "ca-certificates", "mesa-vulkan-drivers"},
+      "tesseract-ocr-"},
      {"dnf",
       "dnf install",
-      {"poppler-utils", "tesseract", "ca-certificates", "mesa-vulkan-drivers"}},
+      {"poppler-utils", "tesseract", "ca-certificates", "mesa-vulkan-drivers"},
+      "tesseract-langpack-"},
      {"zypper",
       "zypper install",
-      {"poppler-tools", "tesseract-ocr", "ca-certificates-mozilla", "libvulkan1"}},
-     {"pacman", "pacman -S", {"poppler", "tesseract", "ca-certificates", "vulkan-driver"}}});
+      {"poppler-tools", "tesseract-ocr", "ca-certificates-mozilla", "libvulkan1"},
+      "tesseract-ocr-traineddata-"},
+     {"pacman",
+      "pacman -S",
+      {"poppler", "tesseract", "ca-certificates", "vulkan-driver"},
+      "tesseract-data-"}});
 
 }  // namespace
 
@@ -105,6 +112,17 @@ std::string install_command(const std::string& package) {
     }
   }
   return "install your system's package for " + package;
+}
+
+std::string language_command(const std::string& language) {
+  for (const Manager& manager : kManagers) {
+    if (!find_on_path(manager.program)) { continue; }
+    std::string command =
+        "sudo " + std::string(manager.command) + " " + manager.language_prefix + language;
+    if (command.starts_with("sudo apt")) { std::ranges::replace(command, '_', '-'); }
+    return command;
+  }
+  return "put " + language + ".traineddata into Tesseract's folder tessdata";
 }
 
 std::string firewall_advice(const std::vector<std::string>& ports) {

@@ -74,6 +74,10 @@ std::string install_command(const std::string& package) {
   return "brew install " + (package == "certificates" ? "ca-certificates" : package);
 }
 
+std::string language_command(const std::string& /*language*/) {
+  return "brew install tesseract-lang";
+}
+
 std::string firewall_advice(const std::vector<std::string>& /*ports*/) {
   return "allow murmur, or its terminal, in System Settings: under Network > Firewall, and under "
          "Privacy & Security > Local Network";

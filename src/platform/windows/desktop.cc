@@ -65,6 +65,10 @@ std::string install_command(const std::string& package) {
              : "winget install UB-Mannheim.TesseractOCR, and add its folder to PATH";
 }
 
+std::string language_command(const std::string& language) {
+  return "run Tesseract's installer again, and choose the language " + language;
+}
+
 std::string firewall_advice(const std::vector<std::string>& /*ports*/) {
   return "mark your network as private in Settings, and run as administrator: netsh advfirewall "
          "firewall add rule name=Murmur dir=in action=allow profile=private program=\"" +

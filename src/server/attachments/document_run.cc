@@ -116,7 +116,7 @@ void DocumentRun::attach_to(prompt::ChatGeneration& chat, moa::Plan& plan) {
 
 void DocumentRun::on_piece(const prompt::Delta& delta) {
   if (delta.has_output()) { reading_instead_.reset(); }
-  if (!is_plain_text_) {
+  if (!is_plain_text_ || delta.is_disarmed) {
     answer_characters_ += openai::count_code_points(delta.text);
     return reply_.on_piece(delta);
   }

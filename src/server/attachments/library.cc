@@ -41,6 +41,7 @@ void each_list(auto& source, const auto& visit) {
   visit("tables", source.tables);
   visit("rows", source.rows);
   visit("unsure", source.unsure);
+  visit("hidden", source.hidden);
 }
 
 /// Calls `visit` with each number of such a place.
@@ -60,7 +61,7 @@ void each_number(auto& place, const auto& visit) {
 /// Returns all of a source but its text. Each list has the numbers of its places in a row.
 std::string layout_json(const document::Source& source) {
   openai::JsonWriter out;
-  out.begin_object().member("has_lines", source.has_lines);
+  out.begin_object().member("values", source.values).member("has_lines", source.has_lines);
   each_list(source, [&](const char* name, const auto& places) {
     out.key(name).begin_array();
     for (const auto& place : places) {
@@ -90,6 +91,7 @@ document::Source stored_source(std::string text, std::string_view layout) {
       });
     }
   });
+  source.values = json.root()["values"].text().value_or("");
   for (const openai::Field& gap : json.root()["gaps"].items(layout.size())) {
     source.gaps.push_back(openai::read_sentence(gap));
   }
@@ -136,12 +138,41 @@ Response listed_libraries(jobs::Database& database, const std::string& owner) {
   return {.body = out.end_array().end_object().take()};
 }
 
+/// Notes a library's folder, unless that is empty. Once it is local, it stays so.
+void note_origin(jobs::Database& database, const std::string& owner, const std::string& name,
+                 const std::string& folder, bool is_local) {
+  database.run(
+      "INSERT INTO library_origin VALUES (?, ?, ?, ?) ON CONFLICT DO UPDATE SET folder = "
+      "iif(excluded.folder = '', folder, excluded.folder), is_local = is_local OR "
+      "excluded.is_local",
+      owner, name, folder, std::int64_t{is_local ? 1 : 0});
+}
+
+asio::awaitable<Result<bool, Response>> is_local_library(std::string owner, std::string name,
+                                                         Connection& connection) {
+  auto read = [owner, name](jobs::Database& database) {
+    return database
+        .query("SELECT 1 FROM library_origin WHERE owner = ? AND name = ? AND is_local", owner,
+               name)
+        .next();
+  };
+  co_return co_await ask_store<bool>(connection, jobs::Access::Read, std::move(read));
+}
+
 Response listed_files(jobs::Database& database, const std::string& owner, const std::string& name) {
   openai::JsonWriter out;
-  out.begin_object().key("data").begin_array();
+  out.begin_object();
   for (jobs::Rows rows = database.query(
-           "SELECT file, stamp FROM library WHERE owner = ? AND name = ? ORDER BY file", owner,
-           name);
+           "SELECT folder, is_local FROM library_origin WHERE owner = ? AND name = ?", owner, name);
+       rows.next();) {
+    out.member("folder", rows.text(0)).member("local", rows.number(1) != 0);
+  }
+  out.key("data").begin_array();
+  // A workbook that was stored without the values of its cells is to be sent again.
+  for (jobs::Rows rows = database.query(
+           "SELECT file, iif((file LIKE '%.xls_' OR file LIKE '%.ods') AND layout NOT LIKE "
+           "'{_values%', '', stamp) FROM library WHERE owner = ? AND name = ? ORDER BY file",
+           owner, name);
        rows.next();) {
     out.begin_object().member("file", rows.text(0)).member("stamp", rows.text(1)).end_object();
   }
@@ -199,19 +230,28 @@ bool Libraries::takes(const Request& request) const { return request.path == kLi
 asio::awaitable<bool> Libraries::answer(Request request, Connection& connection) {
   const std::string name = query_value(request.query, "name");
   const std::string file = query_value(request.query, "file");
+  const std::string folder = printable(query_value(request.query, "folder"));
   const auto is_fit = [](const std::string& text, std::size_t most) {
     return text.size() <= most && printable(text) == text;
   };
   const bool lists = request.method == "GET" || request.method == "HEAD";
   Response response;
   if (!is_fit(name, kLibraryNameBytesMax) || !is_fit(file, kLibraryPathBytesMax) ||
-      (!lists && name.empty()) || (request.method == "POST" && file.empty())) {
+      (!lists && name.empty()) || (request.method == "POST" && file.empty() && folder.empty())) {
     response = library_error(400, say("library_name_invalid"), "invalid_value");
   } else if (lists) {
     auto list = [owner = request.owner, name](jobs::Database& database) {
       return name.empty() ? listed_libraries(database, owner) : listed_files(database, owner, name);
     };
     response = co_await response_of_store(connection, jobs::Access::Read, std::move(list));
+  } else if (request.method == "POST" && file.empty()) {
+    auto note = [owner = request.owner, name, folder,
+                 is_local =
+                     query_value(request.query, "local") == "true"](jobs::Database& database) {
+      note_origin(database, owner, name, folder, is_local);
+      return Response{.body = "{}"};
+    };
+    response = co_await response_of_store(connection, jobs::Access::Change, std::move(note));
   } else if (request.method == "POST") {
     response = co_await put(std::move(request), connection);
   } else if (request.method == "DELETE") {
@@ -291,9 +331,11 @@ asio::awaitable<Response> Libraries::put(Request request, Connection& connection
   const std::string file = query_value(request.query, "file");
   const std::string stamp =
       printable(query_value(request.query, "stamp").substr(0, kLibraryNameBytesMax));
-  const bool may_share = query_value(request.query, "local") != "true";
   FileMemory memory(connection.context());
   if (auto busy = memory.take(request)) { co_return *std::move(busy); }
+  const auto is_local = co_await is_local_library(request.owner, name, connection);
+  if (!is_local) { co_return is_local.error(); }
+  const bool may_share = !*is_local && query_value(request.query, "local") != "true";
   DocumentService::File given{request.owner, file, "", std::move(request.body)};
   const auto read = co_await read_for_library(std::move(given), may_share, connection);
   if (!read) { co_return retry_if_busy(error_response(to_api_error(read.error()))); }
@@ -311,8 +353,9 @@ asio::awaitable<Response> Libraries::put(Request request, Connection& connection
                             "library_too_large");
   }
   const std::int64_t now = unix_time_s();
-  auto store = [owner = request.owner, name, file, kept_stamp, now,
+  auto store = [owner = request.owner, name, file, kept_stamp, now, may_share,
                 document](jobs::Database& database) {
+    if (!may_share) { note_origin(database, owner, name, "", true); }
     if (database.run("DELETE FROM library WHERE owner = ? AND name = ? AND file = ?", owner, name,
                      file) > 0) {
       database.note_erasure();
@@ -343,6 +386,9 @@ asio::awaitable<Response> Libraries::put(Request request, Connection& connection
 asio::awaitable<Response> Libraries::remove(std::string owner, std::string name, std::string file,
                                             Connection& connection) {
   auto erase = [owner, name, file](jobs::Database& database) {
+    if (file.empty()) {
+      database.run("DELETE FROM library_origin WHERE owner = ? AND name = ?", owner, name);
+    }
     if (database.run("DELETE FROM library WHERE owner = ? AND name = ? AND ? IN ('', file)", owner,
                      name, file) == 0) {
       return no_such_library(name + (file.empty() ? "" : "/" + file));
@@ -366,6 +412,9 @@ asio::awaitable<std::optional<Response>> Libraries::open_named(
   for (openai::AttachedFile& file : files) {
     if (!file.id.starts_with(openai::kLibraryPrefix)) { continue; }
     const std::string name = file.id.substr(openai::kLibraryPrefix.size());
+    const auto is_local = co_await is_local_library(request.owner, name, connection);
+    if (!is_local) { co_return is_local.error(); }
+    file.stays_here = *is_local;
     const auto library = co_await open(request.owner, name, connection);
     if (!library) { co_return library.error(); }
     std::vector<document::Named> documents;

@@ -23,10 +23,14 @@ async function update(chosen: File[], onProgress: (done: number, all: number) =>
   const name = chosen[0]!.webkitRelativePath.split('/')[0]!;
   const files = chosen.filter((it) => !it.webkitRelativePath.includes('/.'));
   const stale = new Map((await libraryFiles(name)).map((it) => [it.file, it.stamp]));
+  // A browser tells no path, so another folder of this name is known only by its files.
+  const pathOf = (file: File) => file.webkitRelativePath.slice(name.length + 1);
+  const lost = stale.size - files.filter((it) => stale.get(pathOf(it)) === stampOf(it)).length;
+  if (lost > 0 && !confirm(words.value.replacesLibrary(name, lost, stale.size))) return [];
   const refusals: Cause[] = [];
   for (const [index, file] of files.entries()) {
     onProgress(index, files.length);
-    const path = file.webkitRelativePath.slice(name.length + 1);
+    const path = pathOf(file);
     const stamp = stampOf(file);
     try {
       if (stale.get(path) !== stamp) await addToLibrary({ name, file: path, stamp, local: String(staysHere.value) }, file);

@@ -74,6 +74,8 @@ export const en = {
   askLibrary: (name: string, files: number) => `${name} (${files})`,
   keepFolder: 'Keep or update a folder',
   filesDone: (done: number, all: number) => `${done} of ${all} files`,
+  replacesLibrary: (name: string, lost: number, all: number) =>
+    `This replaces or removes ${lost} of the ${all} files in the library ${name}. Go on?`,
   aboutLibraries: 'The node keeps the text of the folder. Choose a library to ask about it.',
   forDocuments: 'For documents',
   aboutReranker:
@@ -144,6 +146,7 @@ export const hant: typeof en = {
   askLibrary: (name, files) => `${name}（${files}）`,
   keepFolder: '保存或更新資料夾',
   filesDone: (done, all) => `${all} 個檔案中的 ${done} 個`,
+  replacesLibrary: (name, lost, all) => `這會取代或移除文件庫 ${name} 的 ${all} 個檔案中的 ${lost} 個。要繼續嗎？`,
   aboutLibraries: '節點會保存資料夾的文字。選擇文件庫就能針對它提問。',
   forDocuments: '文件專用',
   aboutReranker:
@@ -213,6 +216,7 @@ export const hans: typeof en = {
   askLibrary: (name, files) => `${name}（${files}）`,
   keepFolder: '保存或更新文件夹',
   filesDone: (done, all) => `${all} 个文件中的 ${done} 个`,
+  replacesLibrary: (name, lost, all) => `这会替换或移除文档库 ${name} 的 ${all} 个文件中的 ${lost} 个。要继续吗？`,
   aboutLibraries: '节点会保存文件夹的文字。选择文档库就能针对它提问。',
   forDocuments: '文档专用',
   aboutReranker:

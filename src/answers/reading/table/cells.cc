@@ -2,10 +2,12 @@
 
 #include <unicode/dtfmtsym.h>
 #include <unicode/uchar.h>
+#include <unicode/ucurr.h>
 
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <cmath>
 #include <map>
 #include <vector>
 
@@ -88,7 +90,7 @@ struct DateParts {
 };
 
 std::optional<DateParts> date_parts(std::string_view rest) {
-  constexpr std::string_view kSeparators = " ./-,";
+  constexpr std::string_view kSeparators = " ./-,'";
   constexpr std::array<std::string_view, 13> kFillers{"st", "nd", "rd", "th", "of", "de", "T",
                                                       "年", "日", "号", "號", "년", "일"};
   DateParts parts;
@@ -96,7 +98,7 @@ std::optional<DateParts> date_parts(std::string_view rest) {
     rest.remove_prefix(rest.find_first_not_of(kSeparators));
     const std::string_view piece =
         rest.substr(0, is_digit(rest[0]) ? rest.find_first_not_of(kDigits)
-                                         : rest.find_first_of(" ./-,0123456789"));
+                                         : rest.find_first_of(" ./-,'0123456789"));
     rest.remove_prefix(piece.size());
     if (is_digit(piece[0])) {
       if (rest.starts_with(':')) { break; }  // the time
@@ -123,7 +125,106 @@ std::optional<Date> date_of(std::string_view year, unsigned month, std::string_v
   return is_valid ? std::optional((y * 10000) + (month * 100) + d) : std::nullopt;
 }
 
+/// Reads "7:30", "-0:45:10", "7:30 h" and "7h 30m".
+std::optional<Amount> duration_in(std::string_view rest) {
+  const double sign = rest.starts_with('-') ? -1 : 1;
+  rest.remove_prefix(sign < 0 ? 1 : 0);
+  std::string shape;
+  double hours = 0;
+  for (unsigned per_hour = 1; !rest.empty(); per_hour *= 60) {
+    const std::size_t size = rest.size();
+    const std::optional<unsigned> part = take_leading<unsigned>(rest);
+    if (!part || per_hour > 3600 || (per_hour > 1 && *part > 59) ||
+        (shape.ends_with(':') && size - rest.size() != 2)) {
+      return std::nullopt;
+    }
+    hours += static_cast<double>(*part) / per_hour;
+    const std::string_view unit = rest.substr(0, rest.find_first_of(kDigits));
+    shape.append("0").append(trimmed(unit));
+    rest.remove_prefix(unit.size());
+  }
+  constexpr auto kShapes =
+      std::to_array<std::string_view>({"0:0", "0:0:0", "0:0h", "0h0", "0h0m", "0h0min", "0h0m0s"});
+  return std::ranges::count(kShapes, shape) > 0 ? std::optional(duration_of(sign * hours))
+                                                : std::nullopt;
+}
+
+/// Reads "5.42E+01". A text such as "12E3" may be a code.
+std::optional<Amount> scientific_in(std::string text, char mark) {
+  constexpr int kExponentMax = 20;
+  const std::size_t letter = text.find_first_of("eE");
+  if (letter == text.npos || text.find_first_of("+-.,", 1) == text.npos) { return std::nullopt; }
+  const std::size_t point = std::min(text.find(mark), letter - 1);
+  std::ranges::replace(text, mark, '.');
+  std::erase(text, '+');
+  const std::optional<double> value = as_number<double>(text);
+  const int exponent = number_or(text.substr(text.find_first_of("eE") + 1), 0);
+  if (!value || std::abs(exponent) > kExponentMax || (mark == ',' && text.find('.') < point)) {
+    return std::nullopt;
+  }
+  return Amount{*value, static_cast<unsigned>(std::clamp(
+                            static_cast<int>(letter - point) - 1 - exponent, 0, kExponentMax))};
+}
+
 }  // namespace
+
+Amount duration_of(double hours) {
+  return {.value = hours, .decimals = kExactDigits, .is_duration = true};
+}
+
+std::string duration_text(double hours) {
+  const double seconds = std::round(std::abs(hours) * 3600);
+  const auto part = [](double count) {
+    return ":" + plain_number(100 + std::fmod(std::floor(count), 60), 0).substr(1);
+  };
+  return (hours < 0 ? "-" : "") + plain_number(std::floor(seconds / 3600), 0) + part(seconds / 60) +
+         (part(seconds) == ":00" ? "" : part(seconds));
+}
+
+int sign_named(std::string_view word) {
+  constexpr auto kSides =
+      std::to_array<std::pair<std::string_view, std::string_view>>({{"-", "+"},
+                                                                    {"d", "c"},
+                                                                    {"dr", "cr"},
+                                                                    {"db", "k"},
+                                                                    {"dbit", "crdt"},
+                                                                    {"debit", "credit"},
+                                                                    {"débit", "crédit"},
+                                                                    {"debet", "kredit"},
+                                                                    {"s", "h"},
+                                                                    {"soll", "haben"},
+                                                                    {"af", "bij"},
+                                                                    {"out", "in"},
+                                                                    {"expense", "income"},
+                                                                    {"withdrawal", "deposit"},
+                                                                    {"ausgabe", "einnahme"},
+                                                                    {"支出", "收入"},
+                                                                    {"借", "贷"}});
+  for (const auto& [debit, credit] : kSides) {
+    if (word == debit || word == credit) { return word == debit ? -1 : 1; }
+  }
+  return 0;
+}
+
+bool names_currency(std::string_view text) {
+  constexpr auto kNames = std::to_array<std::string_view>(
+      {"euro", "dollar", "yen", "pound", "franc", "yuan", "人民币", "美元", "日元", "欧元"});
+  if (text.empty() || text.size() > 9 || is_digit(text[0])) { return false; }
+  const std::string lower = document::comparable(text);
+  if (std::ranges::count(kNames, lower.substr(0, lower.find_last_not_of('s') + 1)) > 0) {
+    return true;
+  }
+  if (text.size() > 4 || (lower != text && text.back() >= 'a' && text.back() <= 'z')) {
+    return false;
+  }  // "Bob"
+  std::u16string code;
+  for (const char c : text) {
+    code += static_cast<char16_t>(u_toupper(static_cast<unsigned char>(c)));
+  }
+  UErrorCode error = U_ZERO_ERROR;
+  constexpr UDate kYear2000 = 946'684'800'000;
+  return is_currency(text) || ucurr_isAvailable(code.c_str(), kYear2000, U_DATE_MAX, &error) != 0;
+}
 
 bool is_currency(std::string_view text) {
   if (text.size() == 4 && text.ends_with(' ') &&
@@ -141,8 +242,17 @@ std::optional<Amount> amount_in(std::string_view cell, char mark) {
   constexpr std::size_t kUnitBytesMax = 12;
   if (cell.size() > kCellBytesMax) { return std::nullopt; }
   std::string text = with_plain_signs(cell);
-  const bool in_brackets = text.starts_with('(') && text.ends_with(')');
-  if (in_brackets) { text = text.substr(1, text.size() - 2); }
+  // Exports guard a number against spreadsheets as ="12" or '12.
+  if (text.starts_with("=\"") && text.ends_with('"')) { text = text.substr(2, text.size() - 3); }
+  if (text.starts_with('\'')) { text.erase(0, 1); }
+  if (auto duration = duration_in(text)) { return duration; }
+  if (auto scientific = scientific_in(text, mark)) { return scientific; }
+  const bool in_brackets = text.find('(') < text.find_first_of(kDigits) &&
+                           text.find(')') != text.npos &&
+                           text.find(')') > text.find_last_of(kDigits);
+  if (in_brackets) {
+    std::erase_if(text, [](char c) { return c == '(' || c == ')'; });
+  }
   const std::size_t begin = text.find_first_of(kDigits);
   if (begin == text.npos) { return std::nullopt; }
   const std::size_t end = text.find_last_of(kDigits) + 1;
@@ -153,15 +263,21 @@ std::optional<Amount> amount_in(std::string_view cell, char mark) {
   if (amount.after.starts_with(std::string{mark, '-'})) { amount.after.erase(0, 2); }  // "12,- €"
   std::erase(amount.before, '+');
   std::size_t minuses = std::erase(amount.before, '-') + (in_brackets ? 1 : 0);
-  if (amount.after == "-") { minuses += std::erase(amount.after, '-'); }
+  if (const std::string sign = folded(amount.after) + " ";
+      sign.starts_with("- ") || sign.starts_with("+ ")) {
+    minuses += std::erase(amount.after, '-');
+    std::erase(amount.after, '+');
+  }
   const std::string_view body = std::string_view(text).substr(begin, end - begin);
   const std::string_view whole = body.substr(0, body.find(mark));
   const std::string_view fraction = body.substr(std::min(whole.size() + 1, body.size()));
   const std::string digits = without_groups(whole);
+  const bool has_short_name = trimmed(amount.before).size() <= 3 && fraction.size() == 2 &&
+                              amount.before.ends_with(' ');  // "kr 12.50"
   if (minuses > 1 || digits.empty() || digits.size() > kExactDigits ||
       whole.find_first_not_of("0123456789.,' ") != whole.npos ||
       fraction.find_first_not_of(kDigits) != fraction.npos || amount.after.size() > kUnitBytesMax ||
-      amount.before.size() > kUnitBytesMax || !is_currency(amount.before)) {
+      amount.before.size() > kUnitBytesMax || !(is_currency(amount.before) || has_short_name)) {
     return std::nullopt;
   }
   amount.value =
@@ -219,6 +335,11 @@ std::string iso_date(Date date) {
 }
 
 std::string plain_number(double value, unsigned decimals) {
+  // Such decimals come from a division, and their last ones are noise.
+  if (decimals > 8 && std::isnormal(value)) {
+    decimals = static_cast<unsigned>(
+        std::clamp<double>(11 - std::floor(std::log10(std::abs(value))), 2, decimals));
+  }
   std::array<char, 64> buffer{};
   const auto written = std::to_chars(buffer.data(), buffer.data() + buffer.size(), value,
                                      std::chars_format::fixed, static_cast<int>(decimals));

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <limits>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -15,7 +16,19 @@ struct Amount {
   unsigned decimals = 0;
   std::string before;  ///< its currency or unit, with any space
   std::string after;
+  bool is_duration = false;  ///< it is written like "7:30", and its value is in hours
 };
+
+inline constexpr double kUnread = std::numeric_limits<double>::quiet_NaN();
+
+[[nodiscard]] Amount duration_of(double hours);
+/// Returns "7:30", or "7:30:15" if it has seconds.
+[[nodiscard]] std::string duration_text(double hours);
+
+/// Returns -1 for a word by which banks mark a debit, 1 for a credit, else 0. Requires lower case.
+[[nodiscard]] int sign_named(std::string_view word);
+/// Returns whether a whole text is a currency's sign, common name, or code in ISO 4217.
+[[nodiscard]] bool names_currency(std::string_view text);
 
 /// Returns the number that is the whole cell. `mark` is '.' or ',' and begins the decimals.
 [[nodiscard]] std::optional<Amount> amount_in(std::string_view cell, char mark);

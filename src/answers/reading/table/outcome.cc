@@ -19,14 +19,15 @@ using Rows = std::vector<std::uint32_t>;
 using SortKey = std::pair<double, std::string_view>;
 
 SortKey key_at(const Column& column, std::size_t row) {
-  if (column.kind == Column::Kind::Text) { return {0, column.keys[column.cells[row]]}; }
+  if (column.kind == Column::Kind::Text) {
+    return {column.values.empty() ? 0 : column.value(row), column.keys[column.cells[row]]};
+  }
   return std::isnan(column.value(row)) ? SortKey{HUGE_VAL, column.text(row)}
                                        : SortKey{column.value(row), ""};
 }
 
 std::string cell_text(const Column& column, std::size_t row) {
-  const std::string_view text = column.text(row);
-  return folded(text.substr(text.starts_with(document::kDitto) ? document::kDitto.size() : 0));
+  return folded(without_ditto(column.text(row)));
 }
 
 std::string plain_of(const Column& column, double value, unsigned decimals) {
@@ -55,6 +56,10 @@ class Calculation {
     }
     if (query_.order && !query_.order->is_measure()) { keep_readable(query_.order->column, rows); }
     std::vector<Line> lines = lines_of(rows);
+    for (const Item item : query_.items) {
+      if (adds_or_compares(item)) { note_units(item.column, rows); }
+    }
+    if (query_.order && !counts(*query_.order)) { note_units(query_.order->column, rows); }
     if (query_.order) { sort(lines); }
     cut(lines);
     outcome_.line_count = lines.size();
@@ -101,7 +106,8 @@ class Calculation {
     note(column.guess);
     std::string example;
     std::erase_if(rows, [&](std::uint32_t row) {
-      return column.is_spending && sheet_.columns[column.origin].value(row) >= 0;
+      return column.is_spending && column.cells[row] == 0 &&
+             sheet_.columns[column.origin].value(row) >= 0;
     });
     const std::size_t empty =
         std::erase_if(rows, [&](std::uint32_t row) { return column.cells[row] == 0; });
@@ -244,6 +250,17 @@ class Calculation {
     return values;
   }
 
+  void note_units(std::size_t amount, const Rows& rows) {
+    const std::optional<std::size_t> unit = sheet_.columns[amount].unit;
+    if (!unit) { return; }
+    std::set<std::string> names;
+    for (const std::uint32_t row : rows) { names.insert(cell_text(sheet_.columns[*unit], row)); }
+    if (names.size() < 2) { return; }
+    outcome_.mixed_unit = unit;
+    note(say("table_units_mixed", sheet_.columns[*unit].name,
+             std::vector<Sentence>(names.begin(), names.end())));
+  }
+
   /// With negative amounts, "total" and "biggest" can each mean two things.
   void note_signs(Item item, const Rows& rows) {
     using enum Item::Function;
@@ -254,7 +271,7 @@ class Calculation {
     std::ranges::partition_copy(
         rows, std::back_inserter(negative), std::back_inserter(positive),
         [&](std::uint32_t row) { return sheet_.columns[amount].value(row) < 0; });
-    if (negative.empty()) { return; }
+    if (negative.empty() || outcome_.mixed_unit) { return; }
     if ((item.function == Sum || item.function == Mean) && !positive.empty()) {
       note(say("table_both_signs", value_of({Sum, amount}, positive).shown,
                value_of({Sum, amount}, negative).shown));
@@ -310,7 +327,10 @@ std::vector<bool> texts_that_fit(const Condition& condition, const Sheet& sheet)
       if (condition.test == Contains) { return column.keys[text].find(key) != std::string::npos; }
       return (column.keys[text] == key) == (condition.test == Is);
     }
-    const double value = column.values[text];
+    double value = column.values[text];
+    if (column.style.is_duration && std::abs(value - condition.number) < 1e-5) {
+      value = condition.number;
+    }
     // A month without a day is its first.
     const bool lacks_day = column.kind == Column::Kind::Day && std::fmod(value, 100) == 0;
     const auto order = value + (lacks_day ? 1 : 0) <=> condition.number;
@@ -356,6 +376,28 @@ Outcome outcome_of(const Formula& formula, const Sheet& sheet) {
                  plain_number(value, decimals)}}};
   all.line_count = 1;
   return all;
+}
+
+std::vector<Sentence> difference_of(const Outcome& outcome, const Outcome& other) {
+  const auto size = [](const Outcome::Value& it) {
+    return it.shown.substr(it.shown.starts_with('-') ? 1 : 0);
+  };
+  const auto is_same = [&](const Outcome::Value& a, const Outcome::Value& b) {
+    return a.plain == b.plain || size(a) == size(b);
+  };
+  const auto line =
+      std::ranges::mismatch(outcome.lines, other.lines, [&](const auto& a, const auto& b) {
+        return std::ranges::equal(a, b, is_same);
+      }).in2;
+  std::vector<Sentence> values;
+  if (line != other.lines.end()) {
+    for (const Outcome::Value& value : *line) {
+      values.emplace_back(folded(utf8_prefix(value.shown, 60)));
+    }
+  } else if (outcome.line_count != other.line_count) {
+    values.push_back(say("table_row_count", other.line_count));
+  }
+  return values;
 }
 
 std::string lines_text(const Outcome& outcome, const Query& query, const Sheet& sheet) {

@@ -26,8 +26,9 @@ struct Outcome {
   /// The first kLinesMax lines, with a value for each of the query's items, or for each column.
   std::vector<std::vector<Value>> lines;
   std::size_t line_count = 0;
-  std::vector<std::uint32_t> rows;  ///< from which the lines came
-  std::vector<Sentence> notes;      ///< about cells that were left out or guessed
+  std::vector<std::uint32_t> rows;             ///< from which the lines came
+  std::vector<Sentence> notes;                 ///< about cells that were left out or guessed
+  std::optional<std::size_t> mixed_unit = {};  ///< the column by which its amounts are not alike
 };
 
 /// Returns for each of a column's texts whether the condition holds.
@@ -35,6 +36,9 @@ struct Outcome {
 
 /// Takes time in proportion to the sheet's size. It has no lines if a term has no single number.
 [[nodiscard]] Outcome outcome_of(const Formula& formula, const Sheet& sheet);
+
+/// Returns the first thing that `other` says differently, apart from signs; empty if there is none.
+[[nodiscard]] std::vector<Sentence> difference_of(const Outcome& outcome, const Outcome& other);
 
 /// Returns the lines, or else the first `count` of the rows, as a table in Markdown.
 [[nodiscard]] std::string lines_text(const Outcome& outcome, const Query& query,

@@ -72,6 +72,13 @@ std::string with_plain_figures(std::string_view given, const Sheet& sheet) {
     std::string_view figure = rest.substr(0, rest.find_first_not_of("0123456789.,/"));
     figure = figure.substr(0, figure.find_last_of("0123456789") + 1);
     rest.remove_prefix(figure.size());
+    if (const auto time = amount_in(std::string(figure).append(rest.substr(0, 3)), '.');
+        time && time->is_duration &&
+        std::ranges::any_of(sheet.columns, [](const Column& it) { return it.style.is_duration; })) {
+      text += plain_number(time->value, 6);
+      rest.remove_prefix(std::min<std::size_t>(3, rest.size()));
+      continue;
+    }
     std::optional<Amount> amount = amount_in(figure, sheet.mark);
     if (!amount) { amount = amount_in(figure, sheet.mark == '.' ? ',' : '.'); }
     const auto date = date_in(figure, sheet.is_day_first || figure.find('.') != figure.npos);
@@ -273,6 +280,31 @@ const Column* counted_instead(const Query& query, std::string_view question, con
   return nullptr;
 }
 
+/// Returns whether each query filters or groups by the column that has given the amounts signs.
+bool parts_sides(const Formula& formula, const Sheet& sheet) {
+  const auto is_side = [&](std::size_t column) {
+    return sheet.columns[column].signs_of.has_value();
+  };
+  return !formula.queries.empty() && std::ranges::all_of(formula.queries, [&](const Query& query) {
+    return std::ranges::any_of(query.groups, is_side) ||
+           std::ranges::any_of(query.where, [&](const auto& it) {
+             return it.size() == 1 && is_side(it[0].column);
+           });
+  });
+}
+
+/// Gives such amounts their signs, or takes them away.
+void set_signs(Sheet& sheet, bool is_signed) {
+  for (const Column& side : sheet.columns) {
+    if (!side.signs_of) { continue; }
+    Column& amount = sheet.columns[*side.signs_of];
+    if (amount.signed_values.empty()) { amount.signed_values = amount.values; }
+    std::ranges::transform(amount.signed_values, amount.values.begin(),
+                           [&](double it) { return is_signed ? it : std::abs(it); });
+  }
+  for (Sheet& other : sheet.others) { set_signs(other, is_signed); }
+}
+
 std::string column_line(const Column& column, const std::vector<std::string>& values) {
   if (column.kind == Column::Kind::Text) {
     std::string list = column.texts.size() - 1 > kShownValues ? "such as " : "";
@@ -299,17 +331,21 @@ std::string column_line(const Column& column, const std::vector<std::string>& va
 }  // namespace
 
 Question::Question(std::string_view text, std::string_view earlier, Sheet& sheet, Cues cues)
-    : sheet_(sheet),
-      text_(with_plain_figures(text, sheet)),
-      earlier_(with_plain_figures(earlier, sheet)),
-      key_(document::comparable(text_ + "\n" + earlier_)),
-      meant_(cues.refers_back ? key_ : document::comparable(text_)) {
+    : sheet_(sheet) {
   vocabulary_.cues = cues;
   // The share may stand in the table.
   vocabulary_.cues.share =
       cues.share && std::ranges::none_of(sheet.columns, [](const Column& it) {
         return it.style.after.ends_with('%') || it.sql.find('%') != it.sql.npos;
       });
+  take_words(with_plain_figures(text, sheet), with_plain_figures(earlier, sheet));
+}
+
+void Question::take_words(std::string text, std::string earlier) {
+  text_ = std::move(text);
+  earlier_ = std::move(earlier);
+  key_ = document::comparable(text_ + "\n" + earlier_);
+  meant_ = vocabulary_.cues.refers_back ? key_ : document::comparable(text_);
   find_mentions();
   find_parts();
   fill_vocabulary();
@@ -383,6 +419,14 @@ void Question::widen(Condition& condition) const {
   const auto texts = [&](const Condition& it) {
     return std::ranges::count(texts_that_fit(it, sheet_), true);
   };
+  // The name of a group may seem to stand in the column of its rows.
+  for (const Mention& it : mentions_) {
+    if (sheet_.columns[it.column].sql == R"("group")" &&
+        sheet_.columns[it.column].keys[it.text] == key && texts(condition) == 0) {
+      condition.column = it.column;
+      return;
+    }
+  }
   std::vector<Condition> wider;
   for (const Part& part : parts_) {
     if (part.column == condition.column &&
@@ -556,7 +600,13 @@ std::vector<std::string> Question::guessed_by(const Query& query) const {
     const Column& column = sheet_.columns[item.column];
     const bool is_measured =
         item.function != Item::Function::Count && (item.is_measure() || item == query.order);
-    if (column.is_spending && vocabulary_.cues.spending) { continue; }
+    const auto is_rival = [&](const Column& it) {
+      return it.origin != column.origin && sheet_.columns[it.origin].kind == Column::Kind::Number;
+    };
+    if (vocabulary_.cues.spending &&
+        (column.is_spending || std::ranges::none_of(sheet_.columns, is_rival))) {
+      continue;
+    }
     if (is_measured && column.kind == Column::Kind::Number && !is_named_in(key_, column.name) &&
         std::ranges::count(guessed, column.name.text()) == 0) {
       guessed.push_back(column.name);
@@ -655,6 +705,33 @@ void Question::add_doubts(const Query& all, Verdict& verdict) const {
 }
 
 Verdict Question::judge(std::string_view reply) const {
+  set_signs(sheet_, true);
+  Verdict verdict = judge_one_reading(reply);
+  // Whoever asks for the debits, or for each side, means their sizes.
+  if (parts_sides(verdict.formula, sheet_)) {
+    set_signs(sheet_, false);
+    verdict = judge_one_reading(reply);
+  }
+  if (!verdict.fault.empty()) { return verdict; }
+  const Sentence words = in_words(verdict.formula, sheet_);
+  for (Sheet& other : sheet_.others) {
+    Question same("", "", other, vocabulary_.cues);
+    same.take_words(text_, earlier_);
+    const Verdict second = same.judge_one_reading(reply);
+    if (second.formula.queries.empty()) { continue; }  // it lacks a column
+    const std::vector<Sentence> result = difference_of(verdict.outcome, second.outcome);
+    if (result.empty()) { continue; }
+    const auto used = std::ranges::find_if(other.guesses, [&](const auto& it) {
+      return words.text().find(it.first) != std::string::npos;
+    });
+    verdict.outcome.notes.push_back(
+        (used == other.guesses.end() ? other.guesses.begin() : used)->second);
+    verdict.outcome.notes.push_back(say("table_other_reading", result));
+  }
+  return verdict;
+}
+
+Verdict Question::judge_one_reading(std::string_view reply) const {
   std::vector<Sentence> columns;
   for (std::size_t i = 0;
        i < std::min(sheet_.columns.size(), kOfferedValues) && sheet_.columns[i].origin == i; ++i) {
@@ -690,6 +767,14 @@ Verdict Question::judge(std::string_view reply) const {
   multiply_by_row(verdict.formula, sheet_);
   if (vocabulary_.cues.calculates) { add_up_bare_numbers(verdict.formula, sheet_); }
   verdict.outcome = outcome_of(verdict.formula, sheet_);
+  // Euros and yen get a line each.
+  Query& query = verdict.formula.queries[0];
+  if (const auto unit = verdict.outcome.mixed_unit;
+      unit && !query.order && std::ranges::count(query.groups, *unit) == 0) {
+    query.groups.push_back(*unit);
+    query.items.push_back({.column = *unit});
+    verdict.outcome = outcome_of(verdict.formula, sheet_);
+  }
   if (verdict.outcome.lines.empty()) {
     verdict.fault = verdict.formula.is_one_query()
                         ? say("table_no_rows", in_words(verdict.formula, sheet_))

@@ -38,6 +38,7 @@ class Question {
   [[nodiscard]] std::string grammar() const { return grammar_of(sheet_, vocabulary_); }
 
   /// A query must use all that the question names. If it uses more, its outcome has a note.
+  /// So it has if another reading of the sheet gives another result.
   [[nodiscard]] Verdict judge(std::string_view reply) const;
 
  private:
@@ -54,6 +55,8 @@ class Question {
     bool is_recent = false;  ///< it is not only in earlier turns
   };
 
+  [[nodiscard]] Verdict judge_one_reading(std::string_view reply) const;
+  void take_words(std::string text, std::string earlier);
   void find_mentions();
   void find_parts();
   void widen(Condition& condition) const;

@@ -194,7 +194,7 @@ TEST(TableQuestion, CountsTheRowsThatItLeavesOut) {
   for (const char* total : {"Total,,21\n", ",,21\n", "Summe,alle,21\n", "Average,,7\n"}) {
     EXPECT_EQ(sum(total), "21 / Rows left out because they are totals of other rows: 1.") << total;
   }
-  EXPECT_EQ(sum("East,d,21\n"), "42");
+  EXPECT_TRUE(sum("East,d,21\n").ends_with("the result is 42. Check which you mean."));
   EXPECT_TRUE(judged("a,amount\nx,$5\ny,$6\nz,7 €\n", "amount", kSumOfAmount)
                   .starts_with("$11 / Rows left out"));
 }
@@ -202,7 +202,8 @@ TEST(TableQuestion, CountsTheRowsThatItLeavesOut) {
 TEST(TableQuestion, SaysHowItReadACellThatHasTwoReadings) {
   EXPECT_EQ(judged("a,amount\nx,1.234\ny,2.5\n", "amount", kSumOfAmount), "3.734");
   EXPECT_EQ(judged("a,amount\nx,1.234\ny,2\n", "amount", kSumOfAmount),
-            "3.234 / In amount, “1.234” was read as 1.234. Check that.");
+            "3.234 / In amount, “1.234” was read as 1.234. Check that. / Read the other way, the "
+            "result is 1236. Check which you mean.");
 }
 
 TEST(TableQuestion, JoinsTablesWithEqualHeadersAndReadsManyRowsInSteps) {

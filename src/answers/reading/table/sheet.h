@@ -3,15 +3,19 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
 
 #include "answers/reading/table/cells.h"
+#include "answers/reading/table/choices.h"
 #include "answers/reading/text/document.h"
 #include "base/say.h"
 
 namespace murmur::table {
+
+[[nodiscard]] std::string_view without_ditto(std::string_view cell);
 
 /// A column that holds each different text once.
 struct Column {
@@ -22,7 +26,8 @@ struct Column {
   Kind kind = Kind::Text;
   std::vector<std::string> texts{""};
   std::vector<std::string> keys = {};  ///< of a Text column: the comparable() form of each text
-  std::vector<double> values = {};     ///< of the others: for each text; NaN if it cannot be read
+  /// For each text; NaN if it cannot be read. A Text column has them only to sort months.
+  std::vector<double> values = {};
   std::vector<std::uint32_t> cells = {};  ///< for each row, an index into `texts`; 0: empty
   Amount style = {};                      ///< of its numbers
   char mark = '.';
@@ -30,6 +35,11 @@ struct Column {
   /// The column whose cells it shows: itself, or the one from which it is derived.
   std::size_t origin = 0;
   bool is_spending = false;  ///< it has the negative cells of its origin, without their sign
+  std::optional<std::size_t> signs_of = {};  ///< the column whose amounts it makes negative
+  std::vector<double> signed_values = {};    ///< of that one, while a query sees only sizes
+  std::optional<std::size_t> unit = {};      ///< the column that has its currency
+  std::vector<std::string> stored{
+      ""};  ///< for each text, as in Source::values; until it has a kind
 
   /// Returns `sql` without quotes and spaces, as models write it by themselves.
   [[nodiscard]] std::string bare_sql() const;
@@ -52,6 +62,8 @@ struct Sheet {
   struct Row {
     std::size_t file = 0;
     document::Span span;
+    std::size_t place = 0;
+    bool is_hidden = false;
   };
 
   std::vector<Column> columns;
@@ -60,7 +72,9 @@ struct Sheet {
   std::size_t broken = 0;  ///< likewise, because they have too many cells
   std::string first_broken;
   bool is_day_first = false;
-  char mark = '.';  ///< of most of its numbers
+  char mark = '.';                 ///< of most of its numbers
+  std::vector<Sheet> others = {};  ///< the less likely readings, one for each kind of doubt
+  Guesses guesses = {};            ///< of such a reading: those that it does not follow
 };
 
 /// Returns `first sign second` for one of + - * /, or NaN after a division by 0.
@@ -69,7 +83,8 @@ struct Sheet {
 /// Returns the column that has this for each row of two columns of numbers.
 [[nodiscard]] Column calculated(const Column& first, char sign, const Column& second);
 
-/// Returns the tables of a collection that have a header. Those with equal headers are together.
+/// Returns the tables of a collection that have a header or are CSV. Those with equal headers are
+/// together.
 [[nodiscard]] std::vector<std::vector<Place>> tables_of(const document::Collection& collection);
 
 /// Makes a sheet in steps, so that its caller can pause.
@@ -81,21 +96,27 @@ class SheetReader {
   /// Does some milliseconds of work. Returns true, and must not be called again, once the sheet is
   /// complete.
   bool step();
-  [[nodiscard]] Sheet& sheet() { return sheet_; }
+  [[nodiscard]] Sheet& sheet() { return *result_; }
 
  private:
   void read_rows();
-  void add_row(const Place& place, document::Span span);
-  void finish();
+  void add_row(const Place& place, document::Span span, std::string_view values);
+  /// Ends one reading, and returns whether it was the last.
+  bool finish();
 
   std::span<const document::Named> files_;
   std::vector<Place> places_;
   std::size_t place_ = 0;
-  std::uint32_t byte_ = 0;                                   // in the file of that place
-  std::size_t width_ = 0;                                    // of the header
-  std::size_t typed_ = 0;                                    // columns
-  std::vector<std::map<std::string, std::uint32_t>> known_;  // the texts of each column
-  Sheet sheet_;
+  std::uint32_t byte_ = 0;                                       // in the file of that place
+  std::vector<std::string> names_;                               // in the header
+  std::map<std::size_t, std::vector<std::string_view>> values_;  // of each file, by rows
+  std::size_t typed_ = 0;                                        // columns
+  std::vector<std::map<std::string, std::uint32_t>> known_;      // the texts of each column
+  Sheet untyped_;
+  Sheet sheet_;  // the reading that is being made
+  Choices choices_;
+  std::map<Doubt, Guesses> doubts_;  // whose readings are still to be made
+  std::optional<Sheet> result_;
 };
 
 }  // namespace murmur::table

@@ -1,1 +1,1 @@
-murmur_module(text DEPENDS base prompt LIBRARIES ICU::uc)
+murmur_module(text DEPENDS base prompt LIBRARIES ICU::uc libmd4c)

@@ -6,6 +6,7 @@
 
 #include "answers/prompt/token_estimate.h"
 #include "answers/reading/text/words.h"
+#include "base/csv.h"
 #include "base/hash.h"
 #include "base/result.h"
 #include "base/text.h"
@@ -146,23 +147,16 @@ const Table* table_at(const Source& source, std::uint32_t byte) {
 }
 
 std::vector<std::string> cells_in(std::string_view row, std::uint32_t separator) {
-  const auto sign = static_cast<char>(separator);
   std::vector<std::string> cells;
+  if (separator != '|') {
+    cells = CsvReader(row, static_cast<char>(separator)).next_row().cells;
+    for (std::string& cell : cells) { cell = std::string(trimmed(cell)); }
+    return cells;
+  }
   for (std::size_t at = 0; at <= row.size(); ++at) {
     std::string cell;
-    const std::size_t begin = std::min(row.find_first_not_of(' ', at), row.size());
-    if (sign != '|' && row.substr(begin).starts_with('"')) {
-      std::size_t end = begin + 1;
-      for (; end < row.size() && (row[end] != '"' || row.substr(end).starts_with("\"\"")); ++end) {
-        cell += row[end];
-        end += row[end] == '"' ? 1U : 0U;
-      }
-      const std::size_t next = std::min(row.find_first_not_of(' ', end + 1), row.size());
-      const bool is_enclosed = end < row.size() && (next == row.size() || row[next] == sign);
-      is_enclosed ? void(at = next) : cell.clear();
-    }
-    for (; at < row.size() && row[at] != sign; ++at) {
-      at += sign == '|' && row.substr(at).starts_with("\\|") ? 1U : 0U;
+    for (; at < row.size() && row[at] != '|'; ++at) {
+      at += row.substr(at).starts_with("\\|") ? 1U : 0U;
       cell += row[at];
     }
     cells.emplace_back(trimmed(cell));

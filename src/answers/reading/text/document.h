@@ -10,6 +10,10 @@
 
 #include "base/say.h"
 
+namespace murmur::table {
+struct Sheet;
+}  // namespace murmur::table
+
 namespace murmur::document {
 
 /// The most that one request may have read, in estimated tokens and in bytes of text.
@@ -45,6 +49,9 @@ inline constexpr std::size_t kRowBytesMax = 1600;
 /// Begins a cell that repeats its neighbour, because the two are merged.
 inline constexpr std::string_view kDitto = "〃";
 
+/// The type of a value in a workbook.
+enum class Stored : char { Number = 'n', Day = 'd' /* as YYYYMMDD */, Hours = 'h' };
+
 /// The text of a file, and the places by which people find things in it.
 struct Source {
   /// UTF-8 without control characters other than tab and line feed; at most kTextBytesMax. An empty
@@ -63,6 +70,10 @@ struct Source {
   /// The pages, from 1, that are pictures and have not been through text recognition; ascending.
   std::vector<std::uint32_t> scans = {};
   std::vector<Span> unsure = {};  ///< words that text recognition was unsure of; ascending
+  /// What the cells of a workbook hold, whatever they show. It has a line for each of the first
+  /// `rows`, with tabs between the cells. A cell is empty, or a letter of Stored and a number.
+  std::string values = {};
+  std::vector<std::uint32_t> hidden = {};  ///< the first byte of each hidden row; ascending
 };
 
 /// A few whole sentences: the unit that is searched.
@@ -92,6 +103,12 @@ struct Posting {
 
 struct Vectors;  // vectors.h
 
+/// The table on which the last calculation was made, so that a follow-up need not read it again.
+struct ParsedTable {
+  std::string key;
+  std::shared_ptr<const table::Sheet> sheet;
+};
+
 /// A file with pages that still need text recognition.
 struct Scanned {
   std::shared_ptr<const std::string> bytes;
@@ -113,6 +130,7 @@ struct Document {
   std::shared_ptr<const Scanned> scanned = nullptr;  ///< likewise only for the node
   /// The file itself, if it is a picture: a model that sees may want it at any time.
   std::shared_ptr<const std::string> picture = nullptr;
+  std::shared_ptr<ParsedTable> parsed = std::make_shared<ParsedTable>();  ///< only for runs
 };
 using DocumentPtr = std::shared_ptr<const Document>;
 

@@ -6,7 +6,10 @@
 #include <utility>
 
 #include "answers/prompt/token_estimate.h"
+#include "answers/reading/text/markup.h"
 #include "answers/reading/text/words.h"
+#include "base/csv.h"
+#include "base/mime.h"
 #include "base/text.h"
 
 namespace murmur::document {
@@ -16,7 +19,7 @@ namespace {
 constexpr std::size_t kPieceTokens = 120;
 constexpr std::size_t kPieceBytesMax = 1200;
 /// A shorter line has not been wrapped.
-constexpr std::size_t kWrappedBytesMin = 55;
+constexpr std::size_t kWrappedLettersMin = 55;
 
 /// Returns false for figures, codes and addresses, which stay as they are.
 bool has_words(std::string_view text) {
@@ -48,10 +51,45 @@ std::size_t marks_size(std::string_view line) {
   return is_mark && size < line.size() ? size + marks_size(line.substr(size)) : size - word.size();
 }
 
+std::size_t letters_in(std::string_view text) {
+  return static_cast<std::size_t>(std::ranges::count_if(
+      text, [](char c) { return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U; }));
+}
+
+/// Returns the stretches of markup, with the spaces between neighbours.
+std::vector<Span> marks_in(std::string_view text, std::string_view roles) {
+  std::vector<Span> marks;
+  for (std::uint32_t at = 0; at < text.size(); ++at) {
+    if (roles[at] != kMarkup) { continue; }
+    if (marks.empty() || !trimmed(Span{marks.back().end, at}.in(text)).empty()) {
+      marks.push_back({at, at});
+    }
+    marks.back().end = at + 1;
+  }
+  return marks;
+}
+
+/// A quote as `separator` stands for a part of a cell in quotes.
+std::string escaped_cell(std::string_view text, std::uint32_t separator) {
+  if (separator == 0) { return std::string(text); }
+  if (separator != '|' && separator != '"') {
+    const std::string signs{static_cast<char>(separator), '"', '\n'};
+    return text.find_first_of(signs) == text.npos ? std::string(text) : csv_quoted(text);
+  }
+  std::string placed;
+  for (const char c : text) {
+    if (c == static_cast<char>(separator)) { placed += c == '|' ? '\\' : '"'; }
+    placed += c;
+  }
+  return placed;
+}
+
 class PieceCutter {
  public:
-  explicit PieceCutter(const Document& document)
+  PieceCutter(const Document& document, std::string_view name)
       : source_(document.source),
+        roles_(source_.has_lines ? roles_of_bytes(source_.text, name)
+                                 : std::string(source_.text.size(), kProse)),
         at_(line_start(source_.text, document.passages.front().span.begin)),
         end_(document.passages.back().span.end) {}
 
@@ -59,11 +97,10 @@ class PieceCutter {
     while (at_ < end_) {
       const auto row =
           std::ranges::lower_bound(source_.rows, line().empty() ? at_ : at_ + 1, {}, &Span::end);
-      const std::string_view content = trimmed(line());
-      if (row != source_.rows.end() && row->begin < at_ + line().size()) {
+      if (!has_prose(at_)) {
+        keep(line().size());
+      } else if (row != source_.rows.end() && row->begin < at_ + line().size()) {
         add_row(*row);
-      } else if (opens_code(content)) {
-        keep_code();
       } else {
         add_paragraph();
       }
@@ -85,27 +122,30 @@ class PieceCutter {
     at_ += static_cast<std::uint32_t>(bytes);
   }
 
-  void add(std::string_view text, std::uint32_t separator = 0) {
-    Piece piece{"", std::string(text), at_, separator};
-    if (!has_words(text)) { return void(before_ += in_place_of(piece, text)); }
-    piece.before = std::exchange(before_, {});
-    piece.text = folded(text);
-    pieces_.push_back(std::move(piece));
+  [[nodiscard]] std::string_view roles(std::size_t from, std::size_t count) const {
+    return std::string_view(roles_).substr(std::min(from, roles_.size()), count);
+  }
+  [[nodiscard]] bool has_prose(std::uint32_t from) const {
+    return roles(from, line(from).size()).find(kProse) != std::string_view::npos;
   }
 
-  /// Tildes also underline titles and part scenes, so only backticks count, and only if they close.
-  [[nodiscard]] bool opens_code(std::string_view content) const {
-    return source_.has_lines && content.starts_with("```") &&
-           content.find('`', content.find_first_not_of('`')) == content.npos &&
-           source_.text.find("```", at_ + line().size()) < end_;
-  }
-
-  void keep_code() {
-    keep(line().size());
-    for (bool is_closed = false; !is_closed && at_ < end_;) {
-      is_closed = line(at_ + 1).find("```") != std::string_view::npos;
-      keep(1 + line(at_ + 1).size());
+  void add(std::string_view text, std::string_view roles, std::uint32_t separator = 0) {
+    Piece piece{std::exchange(before_, {}), std::string(text), at_, separator,
+                marks_in(text, roles)};
+    // A model needs to see marks only if they stand between words.
+    std::vector<Piece> parts = between_marks(piece);
+    std::string prose;
+    for (std::size_t i = 0; i < text.size(); ++i) { prose += roles[i] == kProse ? text[i] : ' '; }
+    if (parts.size() > 2 ||
+        (parts.size() == 2 && words_in(prose).size() > words_in(parts[0].text).size())) {
+      // It may move or drop emphasis.
+      std::erase_if(piece.marks,
+                    [&](Span it) { return it.in(text).find_first_not_of("*_~ ") == text.npos; });
+      pieces_.push_back(std::move(piece));
+      return;
     }
+    before_ = std::move(parts.back().before);
+    if (parts.size() == 2) { pieces_.push_back(std::move(parts[0])); }
   }
 
   void add_row(Span row) {
@@ -115,12 +155,20 @@ class PieceCutter {
     if (row.begin > at_) { keep(row.begin - at_); }
     if (is_table_rule(row.in(source_.text))) { return keep(row.end - at_); }
     const std::vector<std::string> cells = cells_in(row.in(source_.text), separator);
+    std::size_t next = 0;  // in the row
     const bool is_made = !source_.has_lines && separator == '|';
     for (std::size_t i = 0; i < cells.size(); ++i) {
       if (i > 0 || is_made) { before_ += static_cast<char>(separator); }
       const std::string_view gap = separator == '|' && (is_made || !cells[i].empty()) ? " " : "";
       before_ += gap;
-      add(std::string_view(cells[i]).substr(cells[i].starts_with(kDitto) ? kDitto.size() : 0),
+      const auto cell =
+          std::string_view(cells[i]).substr(cells[i].starts_with(kDitto) ? kDitto.size() : 0);
+      // A cell with escapes does not stand in its row as it is.
+      const std::size_t at = separator == '|' ? row.in(source_.text).find(cell, next) : cell.npos;
+      next = at == cell.npos ? next : at + cell.size();
+      add(cell,
+          at == cell.npos ? roles_of_bytes(cell, "")
+                          : std::string(roles(row.begin + at, cell.size())),
           separator);
       before_ += gap;
     }
@@ -145,24 +193,28 @@ class PieceCutter {
     }
     keep(marks_size(line()));
     std::string text(line());
+    std::string its_roles(roles(at_, text.size()));
     auto end = static_cast<std::uint32_t>(at_ + text.size());
-    for (std::size_t last = text.size();
-         source_.has_lines && !is_heading && last >= kWrappedBytesMin;) {
+    for (std::size_t last = letters_in(text);
+         source_.has_lines && !is_heading && last >= kWrappedLettersMin;) {
       const std::string_view next = trimmed(line(end + 1));
-      if (!has_words(next) || marks_size(next) > 0 || next.find_first_of("`~|") == 0 ||
-          last > 2 * kWrappedBytesMin ||
+      if (!has_words(next) || marks_size(next) > 0 || !has_prose(end + 1) ||
+          next.find_first_of("<|") == 0 || next.starts_with("[^") || source_.text[end - 1] == ' ' ||
+          text.ends_with('\\') || last > 2 * kWrappedLettersMin ||
           std::ranges::binary_search(source_.rows, end + 1, {}, &Span::begin)) {
         break;
       }
       text.append(" ").append(next);
-      last = line(end + 1).size();
-      end += static_cast<std::uint32_t>(last + 1);
+      its_roles.append(1, kProse).append(
+          roles(static_cast<std::size_t>(next.data() - source_.text.data()), next.size()));
+      last = letters_in(line(end + 1));
+      end += static_cast<std::uint32_t>(line(end + 1).size() + 1);
     }
-    add_sentences(text);
+    add_sentences(text, its_roles);
     at_ = end;
   }
 
-  void add_sentences(std::string_view text) {
+  void add_sentences(std::string_view text, std::string_view roles) {
     std::size_t begin = 0;
     const auto flush = [&](std::size_t end) {
       while (begin < end) {
@@ -171,7 +223,7 @@ class PieceCutter {
         std::string_view part = utf8_prefix(text.substr(blank, end - blank), kPieceBytesMax);
         if (blank + part.size() < end) { part = part.substr(0, part.rfind(' ')); }
         part = trimmed(part);
-        add(part);
+        add(part, roles.substr(blank, part.size()));
         begin = blank + part.size();
       }
     };
@@ -186,6 +238,7 @@ class PieceCutter {
   }
 
   const Source& source_;
+  std::string roles_;
   std::uint32_t at_;
   std::uint32_t end_;
   std::string before_;
@@ -194,8 +247,8 @@ class PieceCutter {
 
 }  // namespace
 
-std::vector<Piece> pieces_to_rewrite(const Document& document) {
-  return PieceCutter(document).cut();
+std::vector<Piece> pieces_to_rewrite(const Named& file) {
+  return PieceCutter(*file.document, file.name).cut();
 }
 
 std::string text_around(const Source& source, const Piece& piece) {
@@ -209,17 +262,57 @@ std::string text_around(const Source& source, const Piece& piece) {
          std::string(table == nullptr ? rest : rest.substr(0, rest.find('\n')));
 }
 
-std::string in_place_of(const Piece& piece, std::string_view text) {
-  const auto separator = static_cast<char>(piece.separator);
-  const std::string signs{separator, '"', '\n'};
-  const bool is_quoted =
-      separator != 0 && separator != '|' && text.find_first_of(signs) != text.npos;
-  std::string placed;
-  for (const char c : text) {
-    if (is_quoted ? c == '"' : c == '|' && separator == '|') { placed += is_quoted ? '"' : '\\'; }
-    placed += c;
+bool keeps_marks(const Piece& piece, std::string_view text) {
+  return std::ranges::all_of(piece.marks, [&](Span mark) {
+    const std::size_t at = text.find(mark.in(piece.text));
+    if (at != text.npos) { text.remove_prefix(at + mark.end - mark.begin); }
+    return at != text.npos;
+  });
+}
+
+std::vector<Piece> between_marks(const Piece& piece) {
+  // The parts of a CSV cell share one pair of quotes.
+  const bool is_quoted = !piece.marks.empty() && piece.separator != 0 && piece.separator != '|';
+  const std::uint32_t separator = is_quoted ? '"' : piece.separator;
+  const char* const quote = is_quoted ? "\"" : "";
+  std::vector<Piece> parts{{piece.before + quote, "", piece.byte, separator}};
+  const auto keep = [&](std::string_view text) {
+    parts.back().before += escaped_cell(text, separator);
+  };
+  const auto add = [&](std::string_view text) {
+    const std::string_view words = trimmed(text);
+    if (!has_words(words)) { return keep(disarmed(text)); }
+    const auto begin = static_cast<std::size_t>(words.data() - text.data());
+    keep(text.substr(0, begin));
+    parts.back().text = folded(words);
+    parts.push_back({std::string(text.substr(begin + words.size())), "", piece.byte, separator});
+  };
+  std::uint32_t at = 0;
+  for (const Span mark : piece.marks) {
+    add(Span{std::exchange(at, mark.end), mark.begin}.in(piece.text));
+    keep(mark.in(piece.text));
   }
-  return is_quoted ? '"' + placed + '"' : placed;
+  add(std::string_view(piece.text).substr(at));
+  parts.back().before += quote;
+  return parts;
+}
+
+std::string in_place_of(const Piece& piece, std::string_view text) {
+  std::string placed;
+  // New words must not form a link with the marks beside them, or shift the ends of code.
+  const auto add = [&](std::string_view words) {
+    if ((placed.empty() ? piece.before : placed).ends_with(']') && words.find_first_of("(:") == 0) {
+      placed += ' ';
+    }
+    for (const char c : disarmed(words)) { placed.append(c == '`' ? "\\" : "") += c; }
+  };
+  for (const Span span : piece.marks) {
+    const std::string_view mark = span.in(piece.text);
+    add(take_before(text, mark));
+    placed.append(placed.ends_with('!') && mark[0] == '[' ? " " : "").append(mark);
+  }
+  add(text);
+  return escaped_cell(placed, piece.separator);
 }
 
 }  // namespace murmur::document

@@ -1,0 +1,328 @@
+#include "answers/reading/table/structure.h"
+
+#include <algorithm>
+#include <cmath>
+#include <set>
+
+#include "answers/reading/table/totals.h"
+#include "answers/reading/text/words.h"
+#include "base/text.h"
+
+namespace murmur::table {
+namespace {
+
+bool is_numeric(const Column& column) { return column.kind == Column::Kind::Number; }
+
+/// Returns the texts of `side` at which a running balance falls by the row's amount. It is empty
+/// unless that explains every step of the balance.
+std::set<std::uint32_t> falls_of(const Column& side, const Column& amount, const Column& balance) {
+  for (const bool is_newest_first : {false, true}) {
+    std::map<std::uint32_t, bool> falls;
+    std::size_t row = 1;
+    for (; row < side.cells.size(); ++row) {
+      const std::size_t own = is_newest_first ? row - 1 : row;
+      const double step = balance.value(own) - balance.value(is_newest_first ? row : row - 1);
+      if (std::isnan(step + amount.value(own)) || side.cells[own] == 0) { continue; }
+      if (std::abs(std::abs(step) - amount.value(own)) > 1e-4 ||
+          falls.emplace(side.cells[own], step < 0).first->second != (step < 0)) {
+        break;
+      }
+    }
+    std::set<std::uint32_t> texts;
+    for (const auto& [text, is_fall] : falls) {
+      if (is_fall) { texts.insert(text); }
+    }
+    if (row == side.cells.size() && texts.size() < falls.size()) { return texts; }
+  }
+  return {};
+}
+
+/// Returns the texts of a column that say "debit", if the others say "credit". A label may stand
+/// among them once.
+std::set<std::uint32_t> debits_in(const Column& side) {
+  std::set<std::uint32_t> debits;
+  std::ptrdiff_t labels = 0;
+  bool has_credit = false;
+  for (std::uint32_t text = 1; text < side.keys.size(); ++text) {
+    const int sign = sign_named(side.keys[text]);
+    if (sign == 0) {
+      labels += side.keys[text].size() > 2 ? std::ranges::count(side.cells, text) : 2;
+    }
+    if (sign < 0) { debits.insert(text); }
+    has_credit = has_credit || sign > 0;
+  }
+  return has_credit && labels < 2 ? debits : std::set<std::uint32_t>();
+}
+
+void negate(Column& amount, const Column& side, const std::set<std::uint32_t>& debits) {
+  for (std::size_t row = 0; row < side.cells.size(); ++row) {
+    if (!debits.contains(side.cells[row]) || amount.cells[row] == 0) { continue; }
+    amount.values.push_back(-amount.value(row));
+    amount.texts.push_back(amount.text(row));
+    amount.cells[row] = static_cast<std::uint32_t>(amount.texts.size() - 1);
+  }
+}
+
+/// Returns the columns that a column of signs may belong to. The nearest with decimals is first.
+std::vector<Column*> amounts_beside(const Column& side, Sheet& sheet) {
+  std::vector<Column*> all;
+  for (Column& it : sheet.columns) {
+    if (is_numeric(it)) { all.push_back(&it); }
+  }
+  std::ranges::stable_sort(all, {}, [&](const Column* it) {
+    return std::pair(it->style.decimals == 0, std::abs(it - &side));
+  });
+  all.resize(std::min<std::size_t>(all.size(), 4));
+  return all;
+}
+
+bool has_negative(const Column& column) {
+  return std::ranges::any_of(column.values, [](double it) { return it < 0; });
+}
+
+void apply_signs(Sheet& sheet, Choices& choices) {
+  constexpr std::size_t kSidesMax = 8;
+  for (Column& side : sheet.columns) {
+    if (side.keys.size() < 3 || side.keys.size() > kSidesMax) { continue; }
+    const std::vector<Column*> near = amounts_beside(side, sheet);
+    if (near.empty()) { continue; }
+    Column* amount = near[0];
+    std::set<std::uint32_t> debits = debits_in(side);
+    for (Column* const candidate : near) {
+      for (const Column* const balance : near) {
+        auto falls = falls_of(side, *candidate, *balance);
+        if (falls.empty()) { continue; }
+        amount = candidate;
+        if (debits.empty() && sheet.rows.size() >= 2 * (side.keys.size() - 1)) {
+          debits = std::move(falls);
+        }
+      }
+    }
+    if (!debits.empty() && !has_negative(*amount) &&
+        choices.follows(Doubt::Signs,
+                        say("table_signs_guessed", side.texts[*debits.begin()], side.name))) {
+      negate(*amount, side, debits);
+      side.signs_of = amount - sheet.columns.data();
+    }
+  }
+}
+
+/// Returns whether a column has currencies, or the two sides that its name sets against each other.
+bool has_units(const Column& column) {
+  if (column.kind != Column::Kind::Text || column.texts.size() < 2) { return false; }
+  const std::string name = document::comparable(column.name);
+  const auto is_side = [&](const std::string& key) {
+    return name.starts_with(key) || name.find("/" + key) != name.npos ||
+           name.find("/ " + key) != name.npos;
+  };
+  return 2 * std::ranges::count_if(column.texts, names_currency) >= std::ssize(column.texts) ||
+         (column.keys.size() == 3 && name.find('/') != name.npos && debits_in(column).empty() &&
+          std::ranges::all_of(column.keys, is_side));
+}
+
+/// Amounts take the nearest such column that is filled in most of their rows. If they are the only
+/// numbers, it may name just the foreign currencies.
+void link_units(Sheet& sheet) {
+  std::vector<std::size_t> units;
+  for (std::size_t i = 0; i < sheet.columns.size(); ++i) {
+    if (has_units(sheet.columns[i])) { units.push_back(i); }
+  }
+  // Of two that are equally near, the side of the first one decides.
+  if (!units.empty() && units[0] > 0 && is_numeric(sheet.columns[units[0] - 1])) {
+    std::ranges::reverse(units);
+  }
+  for (std::size_t i = 0; i < sheet.columns.size(); ++i) {
+    Column& amount = sheet.columns[i];
+    const auto is_own = [&](document::Span word) {
+      const std::string_view text = word.in(amount.name.text());
+      return text.size() == 3 && text[1] < 'a' && names_currency(text);
+    };
+    if (!is_numeric(amount) || std::ranges::any_of(document::words_in(amount.name), is_own)) {
+      continue;
+    }
+    const bool is_only = std::ranges::count_if(sheet.columns, is_numeric) == 1;
+    const bool is_count =
+        amount.style.decimals == 0 &&
+        std::ranges::none_of(amount.values, [](double it) { return it < 0 || it > 20; });
+    if (is_count && !is_only) { continue; }
+    const auto distance = [i](std::size_t unit) { return std::max(unit, i) - std::min(unit, i); };
+    const auto filled = [](const Column& it) {
+      return std::ssize(it.cells) - std::ranges::count(it.cells, 0U);
+    };
+    for (const std::size_t unit : units) {
+      if ((is_only || 2 * filled(sheet.columns[unit]) > filled(amount)) &&
+          (!amount.unit || distance(unit) < distance(*amount.unit))) {
+        amount.unit = unit;
+      }
+    }
+  }
+}
+
+std::vector<const Column*> filled_at(const Sheet& sheet, std::size_t row) {
+  std::vector<const Column*> filled;
+  for (const Column& column : sheet.columns) {
+    if (column.cells[row] != 0) { filled.push_back(&column); }
+  }
+  return filled;
+}
+
+std::string row_in_short(const Sheet& sheet, std::size_t row) {
+  std::string text;
+  for (const Column* column : filled_at(sheet, row)) {
+    text += (text.empty() ? "" : ", ") + column->text(row);
+  }
+  return folded(utf8_prefix(text, 60));
+}
+
+/// Marks the rows that have only a text. Those that begin at the top are headings, if each has rows
+/// below it. So are those among dates or numbers.
+void mark_headings(const Sheet& sheet, std::vector<Role>& roles) {
+  std::vector<std::size_t> lone;
+  for (std::size_t row = 0; row < roles.size() && sheet.columns.size() > 1; ++row) {
+    const Column& first = sheet.columns[0];
+    if (first.cells[row] == 0 || sheet.columns[1].cells[row] != 0 ||
+        filled_at(sheet, row).size() != 1) {
+      continue;
+    }
+    if (first.kind == Column::Kind::Text) {
+      lone.push_back(row);
+    } else if (std::isnan(first.value(row))) {
+      roles[row].is_heading = true;
+    }
+  }
+  if (lone.size() > 1 && lone[0] == 0 && 2 * lone.size() < roles.size()) {
+    for (const std::size_t row : lone) { roles[row].is_heading = true; }
+  }
+}
+
+/// Also removes the texts that no row has any more, so that no question seems to name them.
+void keep_rows(Column& column, const std::vector<std::size_t>& rows) {
+  Column kept;
+  kept.texts.clear();
+  std::vector<std::uint32_t> places(column.texts.size());
+  const auto keep_text = [&](std::uint32_t text) {
+    places[text] = static_cast<std::uint32_t>(kept.texts.size());
+    kept.texts.push_back(std::move(column.texts[text]));
+    if (!column.keys.empty()) { kept.keys.push_back(std::move(column.keys[text])); }
+    if (!column.values.empty()) { kept.values.push_back(column.values[text]); }
+  };
+  keep_text(0);
+  for (const std::size_t row : rows) {
+    const std::uint32_t text = column.cells[row];
+    if (text != 0 && places[text] == 0) { keep_text(text); }
+    kept.cells.push_back(places[text]);
+  }
+  column.texts.swap(kept.texts);
+  column.keys.swap(kept.keys);
+  column.values.swap(kept.values);
+  column.cells.swap(kept.cells);
+}
+
+bool is_left_out(const Sheet& sheet, std::size_t row, Role role, Choices& choices) {
+  using enum Role::Total;
+  if (role.total == No) {
+    return role.is_heading &&
+           choices.follows(Doubt::Headings, say("table_heading_guessed", row_in_short(sheet, row)));
+  }
+  if (role.total == Perhaps) {
+    return !choices.follows(Doubt::TotalsIn, say("table_total_counted", row_in_short(sheet, row)));
+  }
+  return role.total == Surely ||
+         choices.follows(Doubt::TotalsOut, say("table_total_guessed", row_in_short(sheet, row)));
+}
+
+void drop_other_rows(Sheet& sheet, Choices& choices) {
+  std::vector<Role> roles = roles_in(sheet);
+  mark_headings(sheet, roles);
+  const auto hidden = std::ranges::count_if(sheet.rows, &Sheet::Row::is_hidden);
+  const bool keeps_hidden =
+      hidden == 0 || choices.follows(Doubt::Hidden, say("table_hidden_counted", hidden));
+  Column group{.name = "group", .sql = R"("group")", .keys = {""}};
+  std::vector<std::size_t> kept;
+  for (std::size_t row = 0; row < roles.size(); ++row) {
+    const bool is_out = is_left_out(sheet, row, roles[row], choices);
+    if (!is_out && (keeps_hidden || !sheet.rows[row].is_hidden)) { kept.push_back(row); }
+    if (is_out && roles[row].total != Role::Total::No) { ++sheet.totals; }
+    if (roles[row].is_heading && roles[row].total != Role::Total::Perhaps) {
+      group.texts.push_back(filled_at(sheet, row).at(0)->text(row));
+      group.keys.push_back(document::comparable(folded(group.texts.back())));
+    }
+    group.cells.push_back(static_cast<std::uint32_t>(group.texts.size() - 1));
+  }
+  for (std::size_t i = 0; i < kept.size(); ++i) { sheet.rows[i] = sheet.rows[kept[i]]; }
+  sheet.rows.resize(kept.size());
+  for (Column& column : sheet.columns) { keep_rows(column, kept); }
+  keep_rows(group, kept);
+  if (group.texts.size() == 1) { return; }
+  if (Column& first = sheet.columns[0]; first.texts.size() == 1) {  // it had only the headings
+    group.name = first.name;
+    group.sql = first.sql;
+    first = std::move(group);
+  } else if (std::ranges::count(sheet.columns, group.sql, &Column::sql) == 0) {
+    sheet.columns.push_back(std::move(group));
+  }
+}
+
+/// The first columns may name a group only in its first row. Then no name comes twice within the
+/// group to its left.
+void fill_groups(Sheet& sheet, Choices& choices) {
+  for (std::size_t i = 0; i + 1 < sheet.columns.size() && !sheet.rows.empty(); ++i) {
+    Column& column = sheet.columns[i];
+    const auto empty = std::ranges::count(column.cells, 0U);
+    const auto is_amount = [](double it) { return it < 1900 || it > 2100; };  // and not a year
+    if (empty == 0 || column.cells[0] == 0 ||
+        (is_numeric(column) && std::ranges::any_of(column.values, is_amount))) {
+      return;
+    }
+    std::set<std::uint32_t> seen;
+    for (std::size_t row = 0; row < sheet.rows.size(); ++row) {
+      const bool is_new =
+          row > 0 &&
+          (sheet.rows[row].place != sheet.rows[row - 1].place ||
+           (i > 0 && sheet.columns[i - 1].cells[row] != sheet.columns[i - 1].cells[row - 1]));
+      if (is_new) { seen.clear(); }
+      if (column.cells[row] == 0 ? is_new && i > 0 : !seen.insert(column.cells[row]).second) {
+        return;
+      }
+    }
+    const Sentence guess = say("table_groups_guessed", column.name);
+    if (i == 0 && (2 * empty >= std::ssize(column.cells) || sheet.totals > 1)) {
+      column.guess = guess;
+    } else if (!choices.follows(Doubt::Groups, guess, column.name)) {
+      return;
+    }
+    for (std::size_t row = 1; row < column.cells.size(); ++row) {
+      if (column.cells[row] == 0) { column.cells[row] = column.cells[row - 1]; }
+    }
+  }
+}
+
+/// Names of months are sorted by the calendar, from the month with which the table begins.
+void order_months(Column& column) {
+  std::vector<double> months{0};
+  for (std::size_t i = 1; i < column.keys.size(); ++i) {
+    months.push_back(month_named(column.keys[i]));
+    if (months.back() == 0) { return; }
+  }
+  std::vector<double> running = months;
+  for (std::size_t i = 2; i < running.size(); ++i) {
+    running[i] += running[i] < running[1] ? 12 : 0;
+  }
+  const bool runs_on = running.size() > 1 && std::ranges::is_sorted(running) &&
+                       running.back() - running[1] < static_cast<double>(running.size());
+  column.values = runs_on ? running : months;
+}
+
+}  // namespace
+
+void make_records(Sheet& sheet, Choices& choices) {
+  apply_signs(sheet, choices);
+  drop_other_rows(sheet, choices);
+  fill_groups(sheet, choices);
+  link_units(sheet);
+  for (Column& column : sheet.columns) {
+    if (column.kind == Column::Kind::Text) { order_months(column); }
+  }
+}
+
+}  // namespace murmur::table

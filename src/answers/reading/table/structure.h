@@ -1,0 +1,12 @@
+#pragma once
+
+#include "answers/reading/table/choices.h"
+#include "answers/reading/table/sheet.h"
+
+namespace murmur::table {
+
+/// Turns a table that is laid out for people into plain records. Totals and headings go, each row
+/// gets the name of its group, and amounts get their signs and currencies. Requires typed columns.
+void make_records(Sheet& sheet, Choices& choices);
+
+}  // namespace murmur::table

@@ -1,0 +1,202 @@
+#include "documents/pdf/photo.h"
+
+#define STB_IMAGE_IMPLEMENTATION
+#define STB_IMAGE_STATIC
+#define STBI_ONLY_JPEG
+#define STBI_ONLY_PNG
+#define STBI_NO_STDIO
+#define STBI_NO_LINEAR
+#include <stb/stb_image.h>
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <memory>
+#include <numeric>
+
+namespace murmur::extract {
+namespace {
+
+/// A larger photo is reduced. An A4 page then has at least 210 dpi.
+constexpr std::size_t kPixelsMax = 17'000'000;
+
+/// Returns the value of EXIF's tag Orientation: 1 to 8.
+std::size_t orientation_of(std::string_view picture) {
+  using std::string_view_literals::operator""sv;
+  const std::string_view mark = picture.starts_with('\xFF') ? "Exif\0\0"sv : "eXIf"sv;
+  const std::size_t begin = picture.substr(0, 1U << 17U).find(mark);
+  if (begin == picture.npos) { return 1; }
+  const std::string_view tiff = picture.substr(begin + mark.size());
+  const auto number = [&](std::size_t at, std::size_t size) {
+    std::size_t value = 0;
+    for (std::size_t i = 0; i < size && at + size <= tiff.size(); ++i) {
+      value = (value << 8U) |
+              static_cast<unsigned char>(tiff[at + (tiff[0] == 'M' ? i : size - 1 - i)]);
+    }
+    return value;
+  };
+  const std::size_t list = number(4, 4);
+  for (std::size_t i = 0; i < number(list, 2); ++i) {
+    const std::size_t entry = list + 2 + (12 * i);
+    if (number(entry, 2) == 0x112) { return number(entry + 8, 2); }
+  }
+  return 1;
+}
+
+Photo painted(std::size_t width, std::size_t height, const auto& grey_at) {
+  Photo photo{width, height, std::vector<std::uint8_t>(width * height)};
+  for (std::size_t y = 0; y < height; ++y) {
+    for (std::size_t x = 0; x < width; ++x) {
+      photo.grey[(y * width) + x] = static_cast<std::uint8_t>(grey_at(x, y));
+    }
+  }
+  return photo;
+}
+
+std::uint8_t pixel(const Photo& photo, std::size_t x, std::size_t y) {
+  return photo.grey[(y * photo.width) + x];
+}
+
+/// Gives each pixel the value that `pick` prefers among those less than `reach` away.
+void spread(Photo& photo, std::size_t reach, const auto& pick) {
+  std::vector<std::uint8_t> before;
+  for (std::size_t step = 1; step < reach; step *= 2) {
+    for (const std::size_t shift : {step, step * photo.width}) {
+      before = photo.grey;
+      const std::uint8_t* const from = before.data();
+      std::uint8_t* const to = photo.grey.data();
+      const std::size_t count = before.size() - std::min(shift, before.size());
+      for (std::size_t i = 0; i < count; ++i) { to[i] = pick(to[i], from[i + shift]); }
+      for (std::size_t i = 0; i < count; ++i) { to[i + shift] = pick(to[i + shift], from[i]); }
+    }
+  }
+}
+
+/// Returns the angle at which the dark pixels fall into the sharpest lines.
+double tilt_of(const Photo& photo) {
+  constexpr int kSteps = 60;
+  constexpr double kStep = 0.004;  // radians
+  constexpr std::uint8_t kInk = 160;
+  const std::size_t stride = 1 + ((photo.width + photo.height) / 1500);
+  std::vector<std::pair<double, double>> ink;
+  for (std::size_t y = 0; y < photo.height; ++y) {
+    for (std::size_t x = y % stride; x < photo.width; x += stride * stride) {
+      if (pixel(photo, x, y) < kInk) { ink.emplace_back(x, y + photo.width); }
+    }
+  }
+  std::pair<double, double> best;
+  for (int step = -kSteps; step <= kSteps; ++step) {
+    std::vector<double> lines(photo.height + (2 * photo.width));
+    for (const auto& [x, y] : ink) {
+      ++lines[static_cast<std::size_t>(y - (x * step * kStep)) / stride];
+    }
+    const double sharpness = std::inner_product(lines.begin(), lines.end(), lines.begin(), 0.0);
+    best =
+        std::max(best, {step == 0 ? (1.03 * sharpness) + 1 : sharpness, std::atan(step * kStep)});
+  }
+  return best.second;
+}
+
+Photo rotated(const Photo& photo, double angle) {
+  const double sine = std::sin(angle);
+  const double cosine = std::cos(angle);
+  const auto width = static_cast<double>(photo.width);
+  const auto height = static_cast<double>(photo.height);
+  const double wider = width + (height * std::abs(sine));
+  const double higher = height + (width * std::abs(sine));
+  return painted(static_cast<std::size_t>(wider), static_cast<std::size_t>(higher),
+                 [&](std::size_t to_x, std::size_t to_y) {
+                   const double across = static_cast<double>(to_x) - (wider / 2);
+                   const double down = static_cast<double>(to_y) - (higher / 2);
+                   const double x = (across * cosine) - (down * sine) + (width / 2);
+                   const double y = (across * sine) + (down * cosine) + (height / 2);
+                   if (x < 0 || y < 0 || x + 1 >= width || y + 1 >= height) { return 255.0; }
+                   const auto left = static_cast<std::size_t>(x);
+                   const auto top = static_cast<std::size_t>(y);
+                   const auto in_row = [&](std::size_t row) {
+                     return std::lerp(pixel(photo, left, row), pixel(photo, left + 1, row),
+                                      x - static_cast<double>(left));
+                   };
+                   return std::lerp(in_row(top), in_row(top + 1), y - static_cast<double>(top));
+                 });
+}
+
+}  // namespace
+
+std::size_t pixels_in(std::string_view picture) {
+  int width = 0;
+  int height = 0;
+  stbi_info_from_memory(reinterpret_cast<const stbi_uc*>(picture.data()),
+                        static_cast<int>(picture.size()), &width, &height, nullptr);
+  return static_cast<std::size_t>(width) * static_cast<std::size_t>(height);
+}
+
+std::optional<Photo> decoded_photo(std::string_view picture) {
+  int width = 0;
+  int height = 0;
+  const std::unique_ptr<stbi_uc, void (*)(void*)> pixels(
+      stbi_load_from_memory(reinterpret_cast<const stbi_uc*>(picture.data()),
+                            static_cast<int>(picture.size()), &width, &height, nullptr,
+                            STBI_grey_alpha),
+      stbi_image_free);
+  if (!pixels) { return std::nullopt; }
+  const auto across = static_cast<std::size_t>(width);
+  const auto down = static_cast<std::size_t>(height);
+  std::size_t step = 1;
+  while (across * down > kPixelsMax * step * step) { ++step; }
+  const std::size_t orientation = orientation_of(picture);
+  const bool is_mirrored =
+      orientation == 2 || orientation == 4 || orientation == 5 || orientation == 7;
+  Photo photo = painted(across / step, down / step, [&](std::size_t x, std::size_t y) {
+    const std::size_t left = is_mirrored ? across - ((x + 1) * step) : x * step;
+    std::size_t ink = 0;
+    for (std::size_t row = y * step; row < (y + 1) * step; ++row) {
+      const stbi_uc* it = pixels.get() + (2 * ((row * across) + left));
+      for (std::size_t i = 0; i < step; ++i, it += 2) { ink += (255U - it[0]) * it[1] / 255U; }
+    }
+    return 255 - (step == 1 ? ink : ink / (step * step));
+  });
+  constexpr std::array kQuarters{0, 0, 0, 2, 2, 1, 3, 3, 1};
+  return turned_left(std::move(photo), kQuarters.at(orientation % kQuarters.size()));
+}
+
+Photo evened(Photo photo) {
+  constexpr unsigned kDarkestPaper = 70;
+  constexpr int kShade = 25;
+  // A morphological closing wipes out the letters, and keeps the edges of shadows.
+  Photo paper = photo;
+  const std::size_t reach = std::max<std::size_t>(std::min(photo.width, photo.height) / 100, 8);
+  spread(paper, reach, [](std::uint8_t a, std::uint8_t b) { return std::max(a, b); });
+  spread(paper, reach, [](std::uint8_t a, std::uint8_t b) { return std::min(a, b); });
+  Photo even = photo;
+  std::size_t ink = 0;
+  std::size_t shaded = 0;
+  for (std::size_t i = 0; i < photo.grey.size(); ++i) {
+    const unsigned ground = paper.grey[i];
+    even.grey[i] = static_cast<std::uint8_t>(
+        255 - (255 * (ground - photo.grey[i]) / std::max(ground, kDarkestPaper)));
+    if (even.grey[i] > 255 - (3 * kShade)) { continue; }
+    ++ink;
+    shaded += ground < 255 - kShade ? 1U : 0U;
+  }
+  const double tilt = tilt_of(even);
+  // A clean page stays as it is, with any white letters on dark bars.
+  if (20 * shaded > ink) { photo = std::move(even); }
+  return tilt == 0 ? photo : rotated(photo, tilt);
+}
+
+Photo turned_left(Photo photo, int quarters) {
+  for (int i = 0; i < quarters; ++i) {
+    photo = painted(photo.height, photo.width, [&](std::size_t x, std::size_t y) {
+      return pixel(photo, photo.width - 1 - y, x);
+    });
+  }
+  return photo;
+}
+
+std::string as_pgm(const Photo& photo) {
+  return ("P5\n" + std::to_string(photo.width) + " " + std::to_string(photo.height) + "\n255\n")
+      .append(photo.grey.begin(), photo.grey.end());
+}
+
+}  // namespace murmur::extract

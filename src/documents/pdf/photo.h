@@ -1,0 +1,30 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+// Prepares a photo for text recognition, which expects level lines on evenly white paper.
+
+namespace murmur::extract {
+
+struct Photo {
+  std::size_t width = 0;
+  std::size_t height = 0;
+  std::vector<std::uint8_t> grey = {};  ///< row by row; 255 is white
+};
+
+/// Returns 0 unless the bytes begin like a PNG or JPEG file.
+[[nodiscard]] std::size_t pixels_in(std::string_view picture);
+/// Returns a PNG or JPEG file as viewers show it, by its EXIF orientation.
+[[nodiscard]] std::optional<Photo> decoded_photo(std::string_view picture);
+
+/// Returns it without shadows, the colour of its paper, and a slight tilt.
+[[nodiscard]] Photo evened(Photo photo);
+[[nodiscard]] Photo turned_left(Photo photo, int quarters);
+[[nodiscard]] std::string as_pgm(const Photo& photo);
+
+}  // namespace murmur::extract
