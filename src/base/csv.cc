@@ -156,14 +156,19 @@ std::size_t filled_cells(const Cells& row) {
 }
 
 bool is_mostly_digits(const std::string& cell) {
-  return 2 * std::ranges::count_if(cell, [](char c) { return c >= '0' && c <= '9'; }) >
-         std::ssize(cell);
+  const auto count = [&](char first, char last) {
+    return std::ranges::count_if(cell, [&](char c) { return c >= first && c <= last; });
+  };
+  return count('0', '9') > count('a', 'z') + count('A', 'Z');
 }
 
-/// Returns whether a row has no figures, the next one has some, and both are wide.
-bool begins_figures(const Cells& row, const Cells& next, std::size_t wider_than) {
-  return std::min(filled_cells(row), next.size()) > wider_than &&
-         std::ranges::none_of(row, is_mostly_digits) && std::ranges::any_of(next, is_mostly_digits);
+/// Returns whether a row has no figures, and one of the next few has some. Both must be wide.
+bool begins_figures(std::span<const Cells> rows, std::size_t wider_than) {
+  return filled_cells(rows[0]) > wider_than && std::ranges::none_of(rows[0], is_mostly_digits) &&
+         std::ranges::any_of(
+             rows.first(std::min<std::size_t>(rows.size(), 4)), [&](const Cells& it) {
+               return it.size() > wider_than && std::ranges::any_of(it, is_mostly_digits);
+             });
 }
 
 /// The first rows with text, if they are split at one separator. Each might be the header.
@@ -289,9 +294,8 @@ std::size_t rows_above_header(std::span<const Cells> rows, std::size_t width) {
     widest = std::max(widest, filled);
     if (has_gap && !is_title(rows[i])) { break; }
     // Alone, a cell may name a column of sentences with commas.
-    if (widest == 1) { continue; }
-    if (begins_figures(rows[i + 1], rows[i + 2], widest)) { return i + 1; }
-    if (begins_figures(rows[i], rows[i + 1], widest - 1) && filled + 1 >= most) { break; }
+    if (begins_figures(rows.subspan(i + 1), std::max<std::size_t>(widest, 2))) { return i + 1; }
+    if (widest > 1 && begins_figures(rows.subspan(i), widest - 1) && filled + 1 >= most) { break; }
   }
   return first;
 }

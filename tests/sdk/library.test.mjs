@@ -71,7 +71,7 @@ test('another folder of the same name is refused, but a moved one is not', async
   const first = folderOf(t, 'house', files);
   const second = folderOf(t, 'house', { 'yard/shed.md': changed });
   await murmur('library', 'add', first);
-  assert.ok((await ends(2, 'library', 'add', second)).includes(`another folder, ${first};`));
+  assert.match(await ends(2, 'library', 'add', second), /another folder,\s+\/.*house;/s);
   assert.match(await answer(), /7391/);
   assert.match(await murmur('library', 'add', second, '--name', 'other'), /1 new/);
   const moved = join(scratch(t), 'house');

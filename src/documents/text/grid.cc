@@ -64,6 +64,15 @@ bool is_series(const Grid::Row& row, const Grid::Row& next) {
   return !steps.empty() && !is_figure(row[0]) && (looks_different || is_even);
 }
 
+/// Returns whether most figures of the next row have a text above them.
+bool names_figures(const Grid::Row& row, const Grid::Row& next) {
+  int lead = 0;
+  for (std::size_t i = 0; i < std::min(row.size(), next.size()); ++i) {
+    if (is_figure(next[i])) { lead += row[i].empty() || is_figure(row[i]) ? -1 : 1; }
+  }
+  return lead > 0;
+}
+
 /// Returns whether a row has text above a figure of the next one.
 bool stands_above_figures(const Grid::Row& row, const Grid::Row& next) {
   for (std::size_t i = 0; i < std::min(row.size(), next.size()); ++i) {
@@ -127,7 +136,8 @@ Grid::Head Grid::head_in(std::size_t first, std::size_t end, bool is_first) cons
   head.end = head.first + 1;
   const bool is_partial = !is_first && filled_in(rows_[head.first]) + 1 < most;
   if (head.end == end || is_partial ||
-      !(names_columns(rows_[head.first]) || is_series(rows_[head.first], rows_[head.end])) ||
+      !(names_columns(rows_[head.first]) || is_series(rows_[head.first], rows_[head.end]) ||
+        names_figures(rows_[head.first], rows_[head.end])) ||
       !(is_first || stands_above_figures(rows_[head.first],
                                          rows_[head.end + (rows_[head.end].empty() ? 1 : 0)]))) {
     return {};

@@ -15,7 +15,6 @@ enum class Doubt {
   DayOrder,   ///< 03/04/2024
   Year,       ///< Jan-25
   Minutes,    ///< 59:10 beside 1:02:03
-  Signs,      ///< a column says "debit"
   TotalsOut,  ///< rows that are probably totals
   TotalsIn,   ///< rows that are probably not
   Headings,   ///< rows with only a text

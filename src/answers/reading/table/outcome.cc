@@ -75,6 +75,7 @@ class Calculation {
       note_signs({Item::Function::Most, query_.order->column}, rows);
     }
     if (sheet_.broken > 0) { note(say("table_rows_broken", sheet_.broken, sheet_.first_broken)); }
+    if (!sheet_.note.empty()) { note(say("table_heading_guessed", sheet_.note)); }
     if (sheet_.totals > 0) { note(say("table_totals_left_out", sheet_.totals)); }
     return std::move(outcome_);
   }

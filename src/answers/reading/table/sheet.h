@@ -71,6 +71,7 @@ struct Sheet {
   std::size_t totals = 0;  ///< rows that were left out, because they add up others
   std::size_t broken = 0;  ///< likewise, because they have too many cells
   std::string first_broken;
+  std::string note;  ///< the first row that was left out because it has only a text
   bool is_day_first = false;
   char mark = '.';                 ///< of most of its numbers
   std::vector<Sheet> others = {};  ///< the less likely readings, one for each kind of doubt

@@ -40,6 +40,11 @@ std::set<std::uint32_t> falls_of(const Column& side, const Column& amount, const
 /// Returns the texts of a column that say "debit", if the others say "credit". A label may stand
 /// among them once.
 std::set<std::uint32_t> debits_in(const Column& side) {
+  // A card's statement marks only the few amounts that go the other way.
+  if (side.keys.size() == 2 && side.keys[1].size() > 1 && sign_named(side.keys[1]) != 0 &&
+      2 * std::ranges::count(side.cells, 0U) > std::ssize(side.cells)) {
+    return {1};
+  }
   std::set<std::uint32_t> debits;
   std::ptrdiff_t labels = 0;
   bool has_credit = false;
@@ -80,10 +85,10 @@ bool has_negative(const Column& column) {
   return std::ranges::any_of(column.values, [](double it) { return it < 0; });
 }
 
-void apply_signs(Sheet& sheet, Choices& choices) {
+void apply_signs(Sheet& sheet) {
   constexpr std::size_t kSidesMax = 8;
   for (Column& side : sheet.columns) {
-    if (side.keys.size() < 3 || side.keys.size() > kSidesMax) { continue; }
+    if (side.keys.size() < 2 || side.keys.size() > kSidesMax) { continue; }
     const std::vector<Column*> near = amounts_beside(side, sheet);
     if (near.empty()) { continue; }
     Column* amount = near[0];
@@ -98,9 +103,8 @@ void apply_signs(Sheet& sheet, Choices& choices) {
         }
       }
     }
-    if (!debits.empty() && !has_negative(*amount) &&
-        choices.follows(Doubt::Signs,
-                        say("table_signs_guessed", side.texts[*debits.begin()], side.name))) {
+    if (!debits.empty() && !has_negative(*amount)) {
+      amount->guess = say("table_signs_guessed", side.texts[*debits.begin()], side.name);
       negate(*amount, side, debits);
       side.signs_of = amount - sheet.columns.data();
     }
@@ -174,24 +178,30 @@ std::string row_in_short(const Sheet& sheet, std::size_t row) {
   return folded(utf8_prefix(text, 60));
 }
 
-/// Marks the rows that have only a text. Those that begin at the top are headings, if each has rows
-/// below it. So are those among dates or numbers.
-void mark_headings(const Sheet& sheet, std::vector<Role>& roles) {
+/// Marks the rows that have only a text, among rows that have much more. If they begin at the top,
+/// they are headings, and otherwise notes.
+void mark_lone_texts(const Sheet& sheet, std::vector<Role>& roles) {
   std::vector<std::size_t> lone;
-  for (std::size_t row = 0; row < roles.size() && sheet.columns.size() > 1; ++row) {
-    const Column& first = sheet.columns[0];
-    if (first.cells[row] == 0 || sheet.columns[1].cells[row] != 0 ||
-        filled_at(sheet, row).size() != 1) {
+  std::size_t first = SIZE_MAX;   // of the records
+  std::size_t fewest = SIZE_MAX;  // cells in one
+  bool are_dated = true;
+  for (std::size_t row = 0; row < roles.size(); ++row) {
+    if (roles[row].total >= Belief::Probably) { continue; }
+    const std::vector<const Column*> filled = filled_at(sheet, row);
+    if (filled.size() == 1 &&
+        (filled[0]->kind == Column::Kind::Text || std::isnan(filled[0]->value(row)))) {
+      lone.push_back(row);
       continue;
     }
-    if (first.kind == Column::Kind::Text) {
-      lone.push_back(row);
-    } else if (std::isnan(first.value(row))) {
-      roles[row].is_heading = true;
-    }
+    first = std::min(first, row);
+    fewest = std::min(fewest, filled.size());
+    are_dated = are_dated && std::ranges::count(filled, Column::Kind::Day, &Column::kind) > 0;
   }
-  if (lone.size() > 1 && lone[0] == 0 && 2 * lone.size() < roles.size()) {
-    for (const std::size_t row : lone) { roles[row].is_heading = true; }
+  const bool are_headings = lone.size() > 1 && lone[0] < first;
+  if (2 * lone.size() >= roles.size() || !(are_headings || are_dated || fewest > 2)) { return; }
+  for (const std::size_t row : lone) {
+    roles[row].is_heading = are_headings;
+    roles[row].label = are_dated ? Belief::Surely : Belief::Probably;
   }
 }
 
@@ -219,10 +229,12 @@ void keep_rows(Column& column, const std::vector<std::size_t>& rows) {
 }
 
 bool is_left_out(const Sheet& sheet, std::size_t row, Role role, Choices& choices) {
-  using enum Role::Total;
+  using enum Belief;
   if (role.total == No) {
-    return role.is_heading &&
-           choices.follows(Doubt::Headings, say("table_heading_guessed", row_in_short(sheet, row)));
+    return role.label == Surely ||
+           (role.label == Probably &&
+            choices.follows(Doubt::Headings,
+                            say("table_heading_guessed", row_in_short(sheet, row))));
   }
   if (role.total == Perhaps) {
     return !choices.follows(Doubt::TotalsIn, say("table_total_counted", row_in_short(sheet, row)));
@@ -233,7 +245,7 @@ bool is_left_out(const Sheet& sheet, std::size_t row, Role role, Choices& choice
 
 void drop_other_rows(Sheet& sheet, Choices& choices) {
   std::vector<Role> roles = roles_in(sheet);
-  mark_headings(sheet, roles);
+  mark_lone_texts(sheet, roles);
   const auto hidden = std::ranges::count_if(sheet.rows, &Sheet::Row::is_hidden);
   const bool keeps_hidden =
       hidden == 0 || choices.follows(Doubt::Hidden, say("table_hidden_counted", hidden));
@@ -242,8 +254,11 @@ void drop_other_rows(Sheet& sheet, Choices& choices) {
   for (std::size_t row = 0; row < roles.size(); ++row) {
     const bool is_out = is_left_out(sheet, row, roles[row], choices);
     if (!is_out && (keeps_hidden || !sheet.rows[row].is_hidden)) { kept.push_back(row); }
-    if (is_out && roles[row].total != Role::Total::No) { ++sheet.totals; }
-    if (roles[row].is_heading && roles[row].total != Role::Total::Perhaps) {
+    if (is_out && roles[row].label != Belief::No && !roles[row].is_heading && sheet.note.empty()) {
+      sheet.note = row_in_short(sheet, row);
+    }
+    if (is_out && roles[row].total != Belief::No) { ++sheet.totals; }
+    if (roles[row].is_heading && roles[row].total != Belief::Perhaps) {
       group.texts.push_back(filled_at(sheet, row).at(0)->text(row));
       group.keys.push_back(document::comparable(folded(group.texts.back())));
     }
@@ -316,7 +331,7 @@ void order_months(Column& column) {
 }  // namespace
 
 void make_records(Sheet& sheet, Choices& choices) {
-  apply_signs(sheet, choices);
+  apply_signs(sheet);
   drop_other_rows(sheet, choices);
   fill_groups(sheet, choices);
   link_units(sheet);

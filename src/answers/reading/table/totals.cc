@@ -10,8 +10,6 @@
 namespace murmur::table {
 namespace {
 
-using Total = Role::Total;
-
 // Evidence is counted in bits. A sum that fits gives as many as its significant digits have.
 constexpr double kBitsOfGap = 4;   // an empty cell where other rows have text
 constexpr double kBitsOfWord = 6;  // such as "total"
@@ -50,8 +48,8 @@ struct Looks {
 
   [[nodiscard]] bool is_marked() const { return gaps > 0 || has_word; }
   [[nodiscard]] double bits() const {
-    return (kBitsOfGap * std::min<double>(gaps, 1.5)) + (has_word ? kBitsOfWord : 0) +
-           (has_date ? kBitsOfDate : 0);
+    return (kBitsOfGap * std::min<double>(gaps, 1.5)) +
+           (has_word ? kBitsOfWord / (has_date ? 2 : 1) : 0) + (has_date ? kBitsOfDate : 0);
   }
 };
 
@@ -224,14 +222,14 @@ class RoleFinder {
   }
 
  private:
-  void mark(std::size_t row, Total total) {
+  void mark(std::size_t row, Belief total) {
     roles_[row].total = std::max(roles_[row].total, total);
   }
 
   [[nodiscard]] std::vector<std::size_t> terms_in(const Column& column) const {
     std::vector<std::size_t> rows;
     for (std::size_t row = 0; row < roles_.size(); ++row) {
-      if (roles_[row].total < Total::Probably && !std::isnan(column.value(row))) {
+      if (roles_[row].total < Belief::Probably && !std::isnan(column.value(row))) {
         rows.push_back(row);
       }
     }
@@ -274,11 +272,11 @@ class RoleFinder {
       }
     }
     chains.erase(std::vector<std::size_t>());
-    std::pair<Total, double> most{Total::No, 0};
+    std::pair<Belief, double> most{Belief::No, 0};
     const Chain* best = nullptr;
     for (const auto& [rows, it] : chains) {
       const std::pair rank(verdict_on(it.first, it.second), it.first.bits);
-      if (rank.first == Total::No || rank <= most) { continue; }
+      if (rank.first == Belief::No || rank <= most) { continue; }
       most = rank;
       best = &it.first;
     }
@@ -287,16 +285,17 @@ class RoleFinder {
       mark(row, most.first);
       roles_[row].is_heading = best->stands_above && best->rows.size() > 1;
     }
-    return most.first >= Total::Probably;
+    return most.first >= Belief::Probably;
   }
 
-  [[nodiscard]] Total verdict_on(const Chain& chain, int columns) const {
+  [[nodiscard]] Belief verdict_on(const Chain& chain, int columns) const {
     const auto all_have = [&](auto sign) {
       return std::ranges::all_of(chain.rows,
                                  [&](std::size_t row) { return std::invoke(sign, looks_[row]); });
     };
     const bool is_marked = all_have(&Looks::is_marked);
-    const bool is_alone = columns == 1 && numbers_.size() > 1 && !is_marked;
+    const bool is_alone =
+        columns == 1 && numbers_.size() > 1 && (!is_marked || all_have(&Looks::has_date));
     const double bits = chain.bits + (is_alone ? kBitsOfOneColumn : 0);
     // A payment that settles an account is a sum too.
     const bool may_be_entry = all_have(&Looks::has_date) && !all_have(&Looks::has_word);
@@ -304,10 +303,10 @@ class RoleFinder {
     const bool has_pattern =
         chain.is_closed || (!may_be_entry && (is_marked || chain.rows.size() > 1));
     if (has_pattern && bits >= kSureBits && !may_be_entry && !may_be_chance) {
-      return Total::Surely;
+      return Belief::Surely;
     }
-    if (has_pattern && bits >= kProbableBits) { return Total::Probably; }
-    return bits > 0 || (chain.is_closed && !is_alone) ? Total::Perhaps : Total::No;
+    if (has_pattern && bits >= kProbableBits) { return Belief::Probably; }
+    return bits > 0 || (chain.is_closed && !is_alone) ? Belief::Perhaps : Belief::No;
   }
 
   /// A closing balance is the sum of all rows, the opening balance included. Their labels are
@@ -315,10 +314,12 @@ class RoleFinder {
   void mark_balances() {
     constexpr std::ptrdiff_t kSharedBytes = 5;
     if (roles_.size() < 3 ||
-        (roles_.front().total >= Total::Probably) == (roles_.back().total >= Total::Probably)) {
+        (roles_.front().total >= Belief::Probably) == (roles_.back().total >= Belief::Probably)) {
       return;
     }
-    const std::size_t other = roles_.back().total >= Total::Probably ? 0 : roles_.size() - 1;
+    const std::size_t other = roles_.back().total >= Belief::Probably ? 0 : roles_.size() - 1;
+    const bool is_dated = looks_[roles_.size() - 1 - other].has_date;
+    if (!looks_[other].has_number || (looks_[other].has_date && !is_dated)) { return; }
     const auto are_alike = [](const std::string& a, const std::string& b) {
       return std::ranges::mismatch(a, b).in1 - a.begin() >= kSharedBytes ||
              std::mismatch(a.rbegin(), a.rend(), b.rbegin(), b.rend()).first - a.rbegin() >=
@@ -328,12 +329,10 @@ class RoleFinder {
       const std::string& last = column.text(roles_.size() - 1);
       if (column.kind == Column::Kind::Text && are_alike(column.text(0), last) &&
           !are_alike(column.text(1), last)) {
-        mark(other, Total::Probably);
+        mark(other, Belief::Probably);
       }
     }
-    if (looks_[roles_.size() - 1 - other].has_date || looks_[other].gaps > 0) {
-      mark(other, Total::Perhaps);
-    }
+    if (is_dated || looks_[other].lacks_date) { mark(other, Belief::Perhaps); }
   }
 
   /// Marks the rows that look like totals, but are rounded, outdated, or means.
@@ -351,17 +350,17 @@ class RoleFinder {
       const bool adds_up = is_near(sums[0]) || is_near(sums[1]);
       const bool is_bare = looks.gaps > 0 && looks.gaps >= looks.filled;
       if (looks.has_word && !looks.has_date) {
-        if (is_near(sums[0] / count) && is_bare) { mark(row, Total::Surely); }
-        mark(row, adds_up || is_bare || looks.lacks_date ? Total::Probably : Total::Perhaps);
+        if (is_near(sums[0] / count) && is_bare) { mark(row, Belief::Surely); }
+        mark(row, adds_up || is_bare || looks.lacks_date ? Belief::Probably : Belief::Perhaps);
       } else if (adds_up && (is_bare || looks.lacks_date)) {
-        mark(row, looks.has_date ? Total::Perhaps : Total::Probably);
+        mark(row, looks.has_date ? Belief::Perhaps : Belief::Probably);
       } else if (row + 1 == roles_.size()
                      ? (adds_up && bits_of(value) > kBitsOfWord) ||
                            (looks.has_word && std::abs(2 * value) > std::abs(sums[1]))
-                     : adds_up && looks.has_word) {
-        mark(row, Total::Perhaps);
+                     : adds_up && looks.has_word && bits_of(value) > kBitsOfWord) {
+        mark(row, Belief::Perhaps);
       }
-      if (roles_[row].total >= Total::Probably) {
+      if (roles_[row].total >= Belief::Probably) {
         sums[1] = 0;
       } else {
         sums = {sums[0] + value, sums[1] + value};
@@ -380,14 +379,14 @@ class RoleFinder {
     const auto end = static_cast<std::size_t>(
         looks_.rend() - std::find_if_not(looks_.rbegin(), looks_.rend(), is_odd));
     for (std::size_t row = begin; row < end; ++row) {
-      if (is_odd(looks_[row]) && looks_[row].has_number && roles_[row].total == Total::No) {
+      if (is_odd(looks_[row]) && looks_[row].has_number && roles_[row].total == Belief::No) {
         return;
       }
     }
     for (std::size_t row = 0; row < roles_.size() && begin < end; ++row) {
       const Looks& it = looks_[row];
       if ((row < begin || row >= end) && it.has_number) {
-        mark(row, it.gaps > std::max(it.filled, 1U) ? Total::Probably : Total::Perhaps);
+        mark(row, it.gaps > std::max(it.filled, 1U) ? Belief::Probably : Belief::Perhaps);
       }
     }
   }

@@ -6,12 +6,13 @@
 
 namespace murmur::table {
 
+enum class Belief { No, Perhaps, Probably, Surely };
+
 /// The part that a row plays in its table.
 struct Role {
-  enum class Total { No, Perhaps, Probably, Surely };
-
-  Total total = Total::No;
-  bool is_heading = false;  ///< it names the rows below it
+  Belief total = Belief::No;
+  Belief label = Belief::No;  ///< it is only a heading or a note
+  bool is_heading = false;    ///< it names the rows below it
 };
 
 /// Finds the rows that add up others, by arithmetic and layout (decision 0031). Requires typed
