@@ -171,17 +171,24 @@ Photo evened(Photo photo) {
   Photo even = photo;
   std::size_t ink = 0;
   std::size_t shaded = 0;
+  std::size_t darkness = 0;
   for (std::size_t i = 0; i < photo.grey.size(); ++i) {
     const unsigned ground = paper.grey[i];
     even.grey[i] = static_cast<std::uint8_t>(
         255 - (255 * (ground - photo.grey[i]) / std::max(ground, kDarkestPaper)));
     if (even.grey[i] > 255 - (3 * kShade)) { continue; }
     ++ink;
+    darkness += 255U - even.grey[i];
     shaded += ground < 255 - kShade ? 1U : 0U;
   }
   const double tilt = tilt_of(even);
-  // A clean page stays as it is, with any white letters on dark bars.
+  // A clean page keeps any white letters on dark bars.
   if (20 * shaded > ink) { photo = std::move(even); }
+  // Tesseract takes grain between the digits of a short word for its darkest ink.
+  const auto white = static_cast<unsigned>(255 - (darkness / (3 * ink + 1)));
+  for (std::uint8_t& grey : photo.grey) {
+    grey = static_cast<std::uint8_t>(std::min(255U, 255U * grey / white));
+  }
   return tilt == 0 ? photo : rotated(photo, tilt);
 }
 

@@ -236,6 +236,8 @@ RecognisedPage page_of_scan(std::string_view table) {
     std::vector<ScanRow> words(row + 1, std::find_if(row + 1, rows.end(), [](const ScanRow& it) {
                                  return it.level != 5;
                                }));
+    // The edge of the paper is read as a stroke.
+    if (!words.empty() && words[0].text == "|") { words.erase(words.begin()); }
     put_in_seen_order(words);
     const float own = median_height(words);
     const float height = kFontOverInk * (own > kHeadingOverBody * usual ? own : usual);

@@ -84,6 +84,11 @@ bool stands_above_figures(const Grid::Row& row, const Grid::Row& next) {
 }  // namespace
 
 bool is_figure(std::string_view cell) {
+  // A price may have a mark after it, as in "4.36 B" and "900.00 DR".
+  const std::size_t end = cell.find_last_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ ") + 1;
+  if (end > 3 && cell.size() - end <= 3 && cell.find_last_of(".,") == end - 3) {
+    cell = cell.substr(0, end);
+  }
   std::size_t digits = 0;
   std::size_t capitals = 0;  // of a currency, as in "12 EUR"
   while (!cell.empty()) {

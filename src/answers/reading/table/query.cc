@@ -469,7 +469,8 @@ bool Query::measures() const { return std::ranges::any_of(items, &Item::is_measu
 bool is_offered(std::size_t column, const Sheet& sheet, Cues cues) {
   const auto spending = std::ranges::find_if(sheet.columns, &Column::is_spending);
   const bool is_replaced =
-      cues.spending && spending != sheet.columns.end() && spending->origin == column;
+      cues.spending && spending != sheet.columns.end() && spending->origin == column &&
+      std::ranges::count(sheet.columns, std::optional(column), &Column::signs_of) == 0;
   return !is_replaced && !sheet.columns[column].sql.empty();
 }
 
