@@ -106,3 +106,18 @@ test('only who may ask may judge', async (t) => {
   assert.equal(await status({ ...known, Origin: 'https://other.example' }), 403);
   assert.equal(await status({ ...known, Origin: 'https://app.example' }), 404, 'it was heard');
 });
+
+test('an idle twin confirms or disputes a sum, and /settle lets them vote', async (t) => {
+  const other = 'What is 9 * 8?';
+  const twin = (answer) => ['--script', script(t, 'twin', [{ when: other, answer }, ...says('42')])];
+  const a = await gossipNode(t, 'a', ['up'], twin('72'));
+  await gossipNode(t, 'b', ['join', a.token], twin('71'));
+  const isConfirmed = async () => (await traced(a, sum)).checks?.[0]?.id === 'second_agrees';
+  await eventually(isConfirmed, 'the twin agrees');
+  const input = `${other}\n/settle\n`;
+  const isSettled = async () =>
+    /got 7[12] instead.*\/settle.*answered differently/s.test(
+      (await run(['chat', '--node', a.url], { input })).stderr,
+    );
+  await eventually(isSettled, 'the twin differs');
+});

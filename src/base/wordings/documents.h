@@ -249,6 +249,9 @@ inline constexpr auto kDocumentWordings = std::to_array<Wording>({
                               "is “{text}”."},
     {"pieces_shorter", "Pieces that have fewer sentences than the original, and may lack some: "
                        "{count}. The first is “{text}”."},
+    {"pieces_split",
+     "Pieces that were done in parts to keep their links or tags, and may read badly: {count}."
+     " The first is “{text}”."},
     {"writer_too_small", "{node} did not write: its model is much smaller than that of {leader}."},
 
     // Text recognition

@@ -280,6 +280,25 @@ const Column* counted_instead(const Query& query, std::string_view question, con
   return nullptr;
 }
 
+/// Returns whether some conditions on one column leave out no row.
+bool holds_everywhere(const std::vector<Condition>& list, const Sheet& sheet) {
+  const Column& column = sheet.columns[list[0].column];
+  std::vector<bool> fits(column.texts.size());
+  for (const Condition& it : list) {
+    if (it.column != list[0].column) { return false; }
+    const std::vector<bool> its = texts_that_fit(it, sheet);
+    for (std::size_t i = 0; i < fits.size(); ++i) { fits[i] = fits[i] || its[i]; }
+  }
+  return std::ranges::all_of(column.cells, [&](std::uint32_t cell) -> bool { return fits[cell]; });
+}
+
+/// Returns whether a column of signs has made the amounts of all these rows negative.
+bool are_debits(const std::vector<std::uint32_t>& rows, const Sheet& sheet) {
+  return !rows.empty() && std::ranges::any_of(sheet.columns, [&](const Column& side) {
+    return side.signs_of && std::ranges::all_of(rows, [&](std::uint32_t row) { return sheet.columns[*side.signs_of].value(row) < 0; });
+  });
+}
+
 /// Returns whether each query filters or groups by the column that has given the amounts signs.
 bool parts_sides(const Formula& formula, const Sheet& sheet) {
   const auto is_side = [&](std::size_t column) {
@@ -419,14 +438,6 @@ void Question::widen(Condition& condition) const {
   const auto texts = [&](const Condition& it) {
     return std::ranges::count(texts_that_fit(it, sheet_), true);
   };
-  // The name of a group may seem to stand in the column of its rows.
-  for (const Mention& it : mentions_) {
-    if (sheet_.columns[it.column].sql == R"("group")" &&
-        sheet_.columns[it.column].keys[it.text] == key && texts(condition) == 0) {
-      condition.column = it.column;
-      return;
-    }
-  }
   std::vector<Condition> wider;
   for (const Part& part : parts_) {
     if (part.column == condition.column &&
@@ -436,7 +447,10 @@ void Question::widen(Condition& condition) const {
   }
   const bool is_word =
       std::ranges::any_of(column.keys, [&](const auto& it) { return stands_in(key, it); });
-  if (texts(condition) == 0 && is_word) {
+  const auto named = std::ranges::find(mentions_, key, [&](const Mention& it) { return sheet_.columns[it.column].keys[it.text]; });
+if (texts(condition) == 0 && named != mentions_.end() && (!is_word || sheet_.columns[named->column].sql == R"("group")")) {
+  condition.column = named->column;  // the right value in the wrong column
+} else if (texts(condition) == 0 && is_word) {
     condition.test = Condition::Test::Contains;
   } else if (!wider.empty() && !shares_figure(key, text_)) {
     const Condition narrowest = std::ranges::min(wider, {}, texts);
@@ -576,6 +590,7 @@ std::vector<std::string> Question::guessed_by(const Query& query) const {
   std::vector<std::string> guessed;
   const std::vector<double> numbers = plain_numbers_in(meant_);
   for (const std::vector<Condition>& list : query.where) {
+if (holds_everywhere(list, sheet_)) { continue; }
     for (const Condition& condition : list) {
       const Column& column = sheet_.columns[condition.column];
       const bool is_date = sheet_.columns[column.origin].kind == Column::Kind::Day;
@@ -588,7 +603,8 @@ std::vector<std::string> Question::guessed_by(const Query& query) const {
                      return may_stand_for(it, condition.number);
                    });
       }
-      // "How many are paid?" names the "yes" of a column with two values.
+      if (column.signs_of && vocabulary_.cues.spending && sign_named(document::comparable(condition.value)) < 0) { continue; }
+// "How many are paid?" names the "yes" of a column with two values.
       if (!is_named && (column.keys.size() != 3 || !is_named_in(meant_, column.name))) {
         guessed.push_back(condition.value.empty() ? column.name.text() : condition.value);
       }
@@ -707,11 +723,14 @@ void Question::add_doubts(const Query& all, Verdict& verdict) const {
 Verdict Question::judge(std::string_view reply) const {
   set_signs(sheet_, true);
   Verdict verdict = judge_one_reading(reply);
-  // Whoever asks for the debits, or for each side, means their sizes.
-  if (parts_sides(verdict.formula, sheet_)) {
-    set_signs(sheet_, false);
-    verdict = judge_one_reading(reply);
-  }
+  const bool ignores_size = std::ranges::all_of(verdict.formula.queries, [&](const Query& query) {
+  return !query.order && std::ranges::none_of(query.where, [&](const auto& it) { return !sheet_.columns[it[0].column].signed_values.empty(); });
+});
+// Whoever asks for the debits, or for each side, means their sizes.
+  if (parts_sides(verdict.formula, sheet_) || (vocabulary_.cues.spending && ignores_size && are_debits(verdict.outcome.rows, sheet_))) {
+set_signs(sheet_, false);
+verdict = judge_one_reading(reply);
+}
   if (!verdict.fault.empty()) { return verdict; }
   const Sentence words = in_words(verdict.formula, sheet_);
   for (Sheet& other : sheet_.others) {

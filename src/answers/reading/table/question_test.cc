@@ -180,6 +180,11 @@ TEST(TableQuestion, WarnsOfWhatTheQuestionDoesNotName) {
                   .starts_with("$1230.50 / The question does not name “North”"));
 }
 
+TEST(TableQuestion, ForgivesAWrongColumnAndAConditionWithoutEffect) {
+EXPECT_EQ(judged(kOrders, "amount for USA", "SELECT SUM(amount) FROM t WHERE product = 'USA';"), "$0.10");
+EXPECT_EQ(judged(kOrders, "amount", "SELECT SUM(amount) FROM t WHERE product IN ('Chair', 'Lamp');"), "$1275.85");
+}
+
 TEST(TableQuestion, CountsTheRowsThatItLeavesOut) {
   const auto sum = [](const std::string& rows, const char* query = kSumOfAmount) {
     return judged("region,kind,amount\nNorth,a,5\nSouth,b,7\nNorth,c,9\n" + rows,
