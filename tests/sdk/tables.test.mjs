@@ -28,7 +28,7 @@ async function calculator(t) {
   };
 }
 
-test('a ledger gives its sums in hundreds of layouts, and never a wrong one unwarned', async (t) => {
+test('a ledger gives its sums in hundreds of layouts, never a wrong one unwarned', async (t) => {
   const calculate = await calculator(t);
   const wanted = Object.entries({
     all: sumOf(entries) / 100,
@@ -43,8 +43,8 @@ test('a ledger gives its sums in hundreds of layouts, and never a wrong one unwa
     const { value, notes } = await calculate(ledgerFile(seed).bytes, kind);
     // The note on a refund is about the question. It comes with every layout, and excuses nothing.
     const warns = /check|cannot be read|is empty/i.test(notes.replace(/^This result nets.*/m, ''));
-    const [plain, withWarning] = value === `${number}` ? ['right', 'doubted'] : ['silent', 'warned'];
-    seen[warns ? withWarning : plain].push(`seed ${seed}, ${kind}: ${value} ${notes}`);
+    const [plain, noted] = value === `${number}` ? ['right', 'doubted'] : ['silent', 'warned'];
+    seen[warns ? noted : plain].push(`seed ${seed}, ${kind}: ${value} ${notes}`);
   }
   t.diagnostic(Object.entries(seen).map(([name, all]) => `${name}: ${all.length}`).join(', '));
   assert.deepEqual(seen.silent, []);
@@ -111,6 +111,7 @@ test('a workbook is calculated by its values, and shown by its looks', async (t)
   const tea = (value) => cell('Tea') + cell('1', `value-type="float" value="${value}"`);
   const rows = row(cell('Item') + cell('Amount')) + row(tea(1.4));
   const table = `<table name="A">${rows}${row(tea(1.2), 'visibility="filter"')}</table>`;
-  const ods = await calculate(zipOf({ 'content.xml': `<a><spreadsheet>${table}</spreadsheet></a>` }));
+  const content = `<a><spreadsheet>${table}</spreadsheet></a>`;
+  const ods = await calculate(zipOf({ 'content.xml': content }));
   assert.deepEqual([ods.value, ods.other], ['2.6', '1.4']);
 });

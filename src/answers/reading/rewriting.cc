@@ -221,7 +221,7 @@ class Rewriting final : public Machine {
 
   /// A model that loses links or tags gets the texts between them one by one.
   void split(Work& work) {
-split_.add(work.piece.text);
+    split_.add(work.piece.text);
     const auto place = std::ranges::find(waiting_, &work, [](Work& it) { return &it; });
     std::vector<document::Piece> parts = between_marks(work.piece);
     work.piece = std::move(parts.back());
@@ -253,7 +253,7 @@ split_.add(work.piece.text);
       inquiry_->note(say("pieces_unchanged", unchanged_.count, unchanged_.first));
     }
     if (split_.count > 0) { inquiry_->note(say("pieces_split", split_.count, split_.first)); }
-if (shorter_.count > 0) {
+    if (shorter_.count > 0) {
       inquiry_->note(say("pieces_shorter", shorter_.count, shorter_.first));
     }
     if (renumbered_.count > 0) {
@@ -293,7 +293,7 @@ if (shorter_.count > 0) {
   FaultCount unchanged_;
   FaultCount renumbered_;
   FaultCount shorter_;
-FaultCount split_;
+  FaultCount split_;
 };
 
 }  // namespace

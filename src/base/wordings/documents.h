@@ -263,8 +263,8 @@ inline constexpr auto kDocumentWordings = std::to_array<Wording>({
     {"pages_not_recognised", "pages that were not recognised: {count}; it {cause}"},
     {"tesseract_missing", "is a picture or a scan, but no device that may see it has the program "
                           "tesseract; install it on one, as murmur doctor says there"},
-    {"tesseract_lacks_language", "seems to be in a language that tesseract lacks ({package}); on the "
-                                 "node's device: {command}"},
+    {"tesseract_lacks_language", "seems to be in a language that tesseract lacks ({package}); "
+                                 "on the node's device: {command}"},
     {"not_recognised", "could not be recognised ({cause}); scan or export it again"},
     {"scan_blank", "has no text that recognition can find; give a sharper picture, with dark "
                    "letters on a light ground, or run a model that sees, such as qwen3.5-2b"},

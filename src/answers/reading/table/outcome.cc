@@ -104,7 +104,10 @@ class Calculation {
   /// Takes out the rows that have no value in a column, and says so.
   void keep_readable(std::size_t index, Rows& rows) {
     const Column& column = sheet_.columns[index];
-    if (column.signed_values.empty() || std::ranges::any_of(column.values, [](double it) { return it < 0; })) { note(column.guess); }
+    if (column.signed_values.empty() ||
+        std::ranges::any_of(column.values, [](double it) { return it < 0; })) {
+      note(column.guess);
+    }
     std::string example;
     std::erase_if(rows, [&](std::uint32_t row) {
       return column.is_spending && column.cells[row] == 0 &&

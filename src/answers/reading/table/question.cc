@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "answers/reading/table/repairs.h"
 #include "answers/reading/text/focus.h"
 #include "answers/reading/text/language.h"
 #include "answers/reading/text/words.h"
@@ -233,36 +234,6 @@ const Condition* with_unnamed_year(const Query& query, const std::vector<double>
   return nullptr;
 }
 
-/// Numbers alone, without their rows, answer nothing. Their sum is shown with the rows.
-void add_up_bare_numbers(Formula& formula, const Sheet& sheet) {
-  Query& query = formula.queries[0];
-  const bool is_bare = formula.is_one_query() && query.items.size() == 1 && !query.measures() &&
-                       query.groups.empty() && !query.order && query.limit == 0;
-  if (is_bare && sheet.columns[query.items[0].column].kind == Column::Kind::Number &&
-      outcome_of(formula, sheet).line_count > 1) {
-    query.items[0].function = Item::Function::Sum;
-  }
-}
-
-/// The product of two sums over the same rows means nothing. Models write it for that of each row.
-void multiply_by_row(Formula& formula, Sheet& sheet) {
-  if (formula.steps != "qq*") { return; }
-  Query first = formula.queries[0];
-  const Query second = formula.queries[1];
-  const auto is_sum = [](const Query& it) {
-    return it.items.size() == 1 && it.items[0].function == Item::Function::Sum;
-  };
-  if (!is_sum(first) || !is_sum(second) ||
-      outcome_of({"q", {first}}, sheet).rows != outcome_of({"q", {second}}, sheet).rows) {
-    return;
-  }
-  sheet.columns.push_back(
-      calculated(sheet.columns[first.items[0].column], '*', sheet.columns[second.items[0].column]));
-  first.items[0].column = sheet.columns.size() - 1;
-  formula.queries = {first};
-  formula.steps.resize(1);
-}
-
 /// Returns a column of numbers that the question names although the query only counts rows, or
 /// null.
 const Column* counted_instead(const Query& query, std::string_view question, const Sheet& sheet) {
@@ -290,38 +261,6 @@ bool holds_everywhere(const std::vector<Condition>& list, const Sheet& sheet) {
     for (std::size_t i = 0; i < fits.size(); ++i) { fits[i] = fits[i] || its[i]; }
   }
   return std::ranges::all_of(column.cells, [&](std::uint32_t cell) -> bool { return fits[cell]; });
-}
-
-/// Returns whether a column of signs has made the amounts of all these rows negative.
-bool are_debits(const std::vector<std::uint32_t>& rows, const Sheet& sheet) {
-  return !rows.empty() && std::ranges::any_of(sheet.columns, [&](const Column& side) {
-    return side.signs_of && std::ranges::all_of(rows, [&](std::uint32_t row) { return sheet.columns[*side.signs_of].value(row) < 0; });
-  });
-}
-
-/// Returns whether each query filters or groups by the column that has given the amounts signs.
-bool parts_sides(const Formula& formula, const Sheet& sheet) {
-  const auto is_side = [&](std::size_t column) {
-    return sheet.columns[column].signs_of.has_value();
-  };
-  return !formula.queries.empty() && std::ranges::all_of(formula.queries, [&](const Query& query) {
-    return std::ranges::any_of(query.groups, is_side) ||
-           std::ranges::any_of(query.where, [&](const auto& it) {
-             return it.size() == 1 && is_side(it[0].column);
-           });
-  });
-}
-
-/// Gives such amounts their signs, or takes them away.
-void set_signs(Sheet& sheet, bool is_signed) {
-  for (const Column& side : sheet.columns) {
-    if (!side.signs_of) { continue; }
-    Column& amount = sheet.columns[*side.signs_of];
-    if (amount.signed_values.empty()) { amount.signed_values = amount.values; }
-    std::ranges::transform(amount.signed_values, amount.values.begin(),
-                           [&](double it) { return is_signed ? it : std::abs(it); });
-  }
-  for (Sheet& other : sheet.others) { set_signs(other, is_signed); }
 }
 
 std::string column_line(const Column& column, const std::vector<std::string>& values) {
@@ -447,10 +386,12 @@ void Question::widen(Condition& condition) const {
   }
   const bool is_word =
       std::ranges::any_of(column.keys, [&](const auto& it) { return stands_in(key, it); });
-  const auto named = std::ranges::find(mentions_, key, [&](const Mention& it) { return sheet_.columns[it.column].keys[it.text]; });
-if (texts(condition) == 0 && named != mentions_.end() && (!is_word || sheet_.columns[named->column].sql == R"("group")")) {
-  condition.column = named->column;  // the right value in the wrong column
-} else if (texts(condition) == 0 && is_word) {
+  const auto named = std::ranges::find(
+      mentions_, key, [&](const Mention& it) { return sheet_.columns[it.column].keys[it.text]; });
+  if (texts(condition) == 0 && named != mentions_.end() &&
+      (!is_word || sheet_.columns[named->column].sql == R"("group")")) {
+    condition.column = named->column;  // the right value in the wrong column
+  } else if (texts(condition) == 0 && is_word) {
     condition.test = Condition::Test::Contains;
   } else if (!wider.empty() && !shares_figure(key, text_)) {
     const Condition narrowest = std::ranges::min(wider, {}, texts);
@@ -590,7 +531,7 @@ std::vector<std::string> Question::guessed_by(const Query& query) const {
   std::vector<std::string> guessed;
   const std::vector<double> numbers = plain_numbers_in(meant_);
   for (const std::vector<Condition>& list : query.where) {
-if (holds_everywhere(list, sheet_)) { continue; }
+    if (holds_everywhere(list, sheet_)) { continue; }
     for (const Condition& condition : list) {
       const Column& column = sheet_.columns[condition.column];
       const bool is_date = sheet_.columns[column.origin].kind == Column::Kind::Day;
@@ -603,8 +544,11 @@ if (holds_everywhere(list, sheet_)) { continue; }
                      return may_stand_for(it, condition.number);
                    });
       }
-      if (column.signs_of && vocabulary_.cues.spending && sign_named(document::comparable(condition.value)) < 0) { continue; }
-// "How many are paid?" names the "yes" of a column with two values.
+      if (column.signs_of && vocabulary_.cues.spending &&
+          sign_named(document::comparable(condition.value)) < 0) {
+        continue;
+      }
+      // "How many are paid?" names the "yes" of a column with two values.
       if (!is_named && (column.keys.size() != 3 || !is_named_in(meant_, column.name))) {
         guessed.push_back(condition.value.empty() ? column.name.text() : condition.value);
       }
@@ -724,13 +668,16 @@ Verdict Question::judge(std::string_view reply) const {
   set_signs(sheet_, true);
   Verdict verdict = judge_one_reading(reply);
   const bool ignores_size = std::ranges::all_of(verdict.formula.queries, [&](const Query& query) {
-  return !query.order && std::ranges::none_of(query.where, [&](const auto& it) { return !sheet_.columns[it[0].column].signed_values.empty(); });
-});
-// Whoever asks for the debits, or for each side, means their sizes.
-  if (parts_sides(verdict.formula, sheet_) || (vocabulary_.cues.spending && ignores_size && are_debits(verdict.outcome.rows, sheet_))) {
-set_signs(sheet_, false);
-verdict = judge_one_reading(reply);
-}
+    return !query.order && std::ranges::none_of(query.where, [&](const auto& it) {
+      return !sheet_.columns[it[0].column].signed_values.empty();
+    });
+  });
+  // Whoever asks for the debits, or for each side, means their sizes.
+  if (parts_sides(verdict.formula, sheet_) ||
+      (vocabulary_.cues.spending && ignores_size && are_debits(verdict.outcome.rows, sheet_))) {
+    set_signs(sheet_, false);
+    verdict = judge_one_reading(reply);
+  }
   if (!verdict.fault.empty()) { return verdict; }
   const Sentence words = in_words(verdict.formula, sheet_);
   for (Sheet& other : sheet_.others) {

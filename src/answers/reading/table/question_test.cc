@@ -181,8 +181,11 @@ TEST(TableQuestion, WarnsOfWhatTheQuestionDoesNotName) {
 }
 
 TEST(TableQuestion, ForgivesAWrongColumnAndAConditionWithoutEffect) {
-EXPECT_EQ(judged(kOrders, "amount for USA", "SELECT SUM(amount) FROM t WHERE product = 'USA';"), "$0.10");
-EXPECT_EQ(judged(kOrders, "amount", "SELECT SUM(amount) FROM t WHERE product IN ('Chair', 'Lamp');"), "$1275.85");
+  EXPECT_EQ(judged(kOrders, "amount for USA", "SELECT SUM(amount) FROM t WHERE product = 'USA';"),
+            "$0.10");
+  EXPECT_EQ(
+      judged(kOrders, "amount", "SELECT SUM(amount) FROM t WHERE product IN ('Chair', 'Lamp');"),
+      "$1275.85");
 }
 
 TEST(TableQuestion, CountsTheRowsThatItLeavesOut) {
