@@ -292,7 +292,10 @@ std::size_t rows_above_header(std::span<const Cells> rows, std::size_t width) {
     const std::size_t filled = filled_cells(rows[i]);
     const bool has_gap = std::ranges::count(std::span(rows[i]).first(filled), "") > 0;
     widest = std::max(widest, filled);
-    if (has_gap && !is_title(rows[i])) { break; }
+    const bool may_name_groups = i == first && filled + 1 == width && filled > 1 &&
+                                 !rows[i][0].ends_with(':') &&
+                                 std::ranges::none_of(rows[i], is_mostly_digits);
+    if ((has_gap || may_name_groups) && !is_title(rows[i])) { break; }
     // Alone, a cell may name a column of sentences with commas.
     if (begins_figures(rows.subspan(i + 1), std::max<std::size_t>(widest, 2))) { return i + 1; }
     if (widest > 1 && begins_figures(rows.subspan(i), widest - 1) && filled + 1 >= most) { break; }

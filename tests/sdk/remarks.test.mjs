@@ -109,7 +109,8 @@ test('only who may ask may judge', async (t) => {
 
 test('an idle twin confirms or disputes a sum, and /settle lets them vote', async (t) => {
   const other = 'What is 9 * 8?';
-  const twin = (answer) => ['--script', script(t, 'm', [{ when: other, answer }, ...says('42')])];
+  const rules = (answer) => [{ when: other, answer }, ...says('42')];
+  const twin = (answer) => ['--script', script(t, 'm', rules(answer), { aggregates: false })];
   const a = await gossipNode(t, 'a', ['up'], twin('72'));
   await gossipNode(t, 'b', ['join', a.token], twin('71'));
   const isConfirmed = async () => (await traced(a, sum)).checks?.[0]?.id === 'second_agrees';

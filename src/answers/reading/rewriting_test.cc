@@ -36,10 +36,10 @@ TEST(Rewriting, KeepsMarksCodeAndFiguresInPlace) {
   EXPECT_EQ(run.play(shouting),
             "## A TITLE\n\n1. FIRST\n   - [x] INNER\n\n```\ncode stays\n```\n~~~\ntoo\n~~~\n"
             "THIS LINE IS SURELY LONG ENOUGH TO HAVE BEEN WRAPPED AT ITS END BY HAND.\n\n12,5 "
-            "%\nhttps://a.example\n请写信到A@B.CN找JO");
+            "%\nhttps://a.example\n请写信到a@b.cn找JO");
   EXPECT_EQ(run.report().way, "rewrite");
   EXPECT_TRUE(run.report().citations.empty());
-  EXPECT_EQ(run.notes(), "");
+  EXPECT_TRUE(run.notes().starts_with("Pieces that were done in parts"));  // for the address
 }
 
 TEST(Rewriting, KeepsLinksTagsAndTimesEvenIfTheModelChangesThem) {

@@ -151,6 +151,7 @@ class LibraryUpdate {
   }
 
   Result<void, AskFailure> note_folder(const std::filesystem::path& folder) {
+    if (folder_ == folder.string() && options_.plan != "local") { return {}; }
     const std::string target = library_target(options_.name) + "&folder=" +
                                boost::urls::encode(folder.string(), boost::urls::unreserved_chars) +
                                (options_.plan == "local" ? "&local=true" : "");

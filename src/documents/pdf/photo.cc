@@ -172,10 +172,12 @@ Photo evened(Photo photo) {
   std::size_t ink = 0;
   std::size_t shaded = 0;
   std::size_t darkness = 0;
+  std::size_t grain = 0;
   for (std::size_t i = 0; i < photo.grey.size(); ++i) {
     const unsigned ground = paper.grey[i];
     even.grey[i] = static_cast<std::uint8_t>(
         255 - (255 * (ground - photo.grey[i]) / std::max(ground, kDarkestPaper)));
+    grain += even.grey[i] > 255 - kShade ? 255U - even.grey[i] : 0U;
     if (even.grey[i] > 255 - (3 * kShade)) { continue; }
     ++ink;
     darkness += 255U - even.grey[i];
@@ -185,7 +187,8 @@ Photo evened(Photo photo) {
   // A clean page keeps any white letters on dark bars.
   if (20 * shaded > ink) { photo = std::move(even); }
   // Tesseract takes grain between the digits of a short word for its darkest ink.
-  const auto white = static_cast<unsigned>(255 - (darkness / (3 * ink + 1)));
+  const auto white = static_cast<unsigned>(
+      255 - std::min(darkness / (3 * ink + 1), 16 * grain / (photo.grey.size() + 1)));
   for (std::uint8_t& grey : photo.grey) {
     grey = static_cast<std::uint8_t>(std::min(255U, 255U * grey / white));
   }

@@ -251,7 +251,7 @@ asio::awaitable<bool> Libraries::answer(Request request, Connection& connection)
       note_origin(database, owner, name, folder, is_local);
       return Response{.body = "{}"};
     };
-    response = co_await response_of_store(connection, jobs::Access::Change, std::move(note));
+    response = co_await response_of_store(connection, jobs::Access::Add, std::move(note));
   } else if (request.method == "POST") {
     response = co_await put(std::move(request), connection);
   } else if (request.method == "DELETE") {

@@ -198,7 +198,7 @@ void mark_lone_texts(const Sheet& sheet, std::vector<Role>& roles) {
     are_dated = are_dated && std::ranges::count(filled, Column::Kind::Day, &Column::kind) > 0;
   }
   const bool are_headings = lone.size() > 1 && lone[0] < first;
-  if (2 * lone.size() >= roles.size() || !(are_headings || are_dated || fewest > 2)) { return; }
+  if (2 * lone.size() >= roles.size() || (!are_headings && !are_dated && fewest <= 2)) { return; }
   for (const std::size_t row : lone) {
     roles[row].is_heading = are_headings;
     roles[row].label = are_dated ? Belief::Surely : Belief::Probably;
