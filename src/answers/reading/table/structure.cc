@@ -131,7 +131,7 @@ void link_units(Sheet& sheet) {
   for (std::size_t i = 0; i < sheet.columns.size(); ++i) {
     if (has_units(sheet.columns[i])) { units.push_back(i); }
   }
-  // Of two that are equally near, the side of the first one decides.
+  // If the first currency follows its amounts, a tie goes to the column on the right.
   if (!units.empty() && units[0] > 0 && is_numeric(sheet.columns[units[0] - 1])) {
     std::ranges::reverse(units);
   }

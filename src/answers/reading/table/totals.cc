@@ -36,7 +36,7 @@ bool names_total(std::string_view key) {
          });
 }
 
-/// What sets a row apart, besides its numbers.
+/// Describes the layout of a row, apart from the values of its numbers.
 struct Looks {
   unsigned gaps = 0;
   unsigned filled = 0;  ///< cells, in the columns that could have gaps

@@ -70,7 +70,7 @@ struct Source {
   /// The pages, from 1, that are pictures and have not been through text recognition; ascending.
   std::vector<std::uint32_t> scans = {};
   std::vector<Span> unsure = {};  ///< words that text recognition was unsure of; ascending
-  /// What the cells of a workbook hold, whatever they show. It has a line for each of the first
+  /// Holds the stored values of the cells of a workbook. It has a line for each of the first
   /// `rows`, with tabs between the cells. A cell is empty, or a letter of Stored and a number.
   std::string values = {};
   std::vector<std::uint32_t> hidden = {};  ///< the first byte of each hidden row; ascending
