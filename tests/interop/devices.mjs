@@ -11,7 +11,7 @@ import {
   runProgram,
   scratch,
   script,
-} from '../sdk/murmur.mjs';
+} from '../sdk/support/murmur.mjs';
 
 const execute = promisify(execFile);
 const ip = (words) => execute('ip', words.split(' '));

@@ -1,6 +1,6 @@
 // Machines of a virtual network, each in a network namespace. Use it only inside namespaces.mjs.
-import { memberNode } from '../sdk/murmur.mjs';
-import { execute, fault } from '../sdk/namespaces.mjs';
+import { memberNode } from '../sdk/support/murmur.mjs';
+import { execute, fault } from '../sdk/support/namespaces.mjs';
 
 const switches = ['lan', 'lan-2'];
 const slowLink = 'root tbf rate 256kbit burst 4kb latency 100ms'.split(' ');

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
-import { ask, eventually, scratch } from '../sdk/murmur.mjs';
-import { enterNamespaces } from '../sdk/namespaces.mjs';
+import { ask, eventually, scratch } from '../sdk/support/murmur.mjs';
+import { enterNamespaces } from '../sdk/support/namespaces.mjs';
 import { heal, layCables, Machine, part, slowLinksMissing } from './machines.mjs';
 
 const skip = (await enterNamespaces(fileURLToPath(import.meta.url))) || layCables();

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { binary, eventually, runProgram } from '../sdk/murmur.mjs';
-import { enterNamespaces, execute } from '../sdk/namespaces.mjs';
+import { binary, eventually, runProgram } from '../sdk/support/murmur.mjs';
+import { enterNamespaces, execute } from '../sdk/support/namespaces.mjs';
 import { Device, meet, newSwitch } from './devices.mjs';
 import { layCables } from './machines.mjs';
 

@@ -6,7 +6,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { ask, eventually, gossipNode, run, scratch, script } from '../sdk/murmur.mjs';
+import { ask, eventually, gossipNode, run, scratch, script } from '../sdk/support/murmur.mjs';
 import { complaints, sees, skip, startAgent } from './ring.mjs';
 
 const open = (text) => [{ answer: `${text}, which is an answer that is open and long` }];

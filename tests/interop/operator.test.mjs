@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import test from 'node:test';
-import { eventually } from '../sdk/murmur.mjs';
+import { eventually } from '../sdk/support/murmur.mjs';
 import {
   complaints,
   freePort,

@@ -3,7 +3,7 @@ import { execFile, spawn } from 'node:child_process';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { buildDir, eventually } from '../sdk/murmur.mjs';
+import { buildDir, eventually } from '../sdk/support/murmur.mjs';
 
 const serf = process.env.MURMUR_SERF;
 export const skip = serf ? false : 'MURMUR_SERF names no serf agent (scripts/test fetches one)';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { createSocket } from 'node:dgram';
 import { randomBytes } from 'node:crypto';
 import test from 'node:test';
-import { eventually } from '../sdk/murmur.mjs';
+import { eventually } from '../sdk/support/murmur.mjs';
 import { complaints, sees, skip, startAgent, startOurs } from './ring.mjs';
 
 for (const key of [undefined, randomBytes(32)]) {

@@ -13,7 +13,7 @@ import {
   runProgram,
   startNode,
   startNodeAt,
-} from '../sdk/murmur.mjs';
+} from '../sdk/support/murmur.mjs';
 
 const student = fileURLToPath(new URL('../../models/student.gguf', import.meta.url));
 const modelFile = process.env.MURMUR_TEST_MODEL ?? student;

@@ -1,7 +1,7 @@
 // Ollama's own command line, with a node in place of Ollama's server.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { script, startNode } from '../sdk/murmur.mjs';
+import { script, startNode } from '../sdk/support/murmur.mjs';
 import { commandLine } from './ollama.mjs';
 
 test("Ollama's command line works against a node", async (t) => {

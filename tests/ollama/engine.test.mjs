@@ -1,7 +1,7 @@
 // A real Ollama behind --engine: each field has its effect, or is refused by name.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ask, collect, startNode } from '../sdk/murmur.mjs';
+import { ask, collect, startNode } from '../sdk/support/murmur.mjs';
 import { post, startOllama } from './ollama.mjs';
 
 // Ollama learns from a template that its model can think and call tools. With this one, everything

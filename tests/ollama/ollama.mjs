@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { eventually, required, runProgram, scratch } from '../sdk/murmur.mjs';
+import { eventually, required, runProgram, scratch } from '../sdk/support/murmur.mjs';
 
 const program = required('MURMUR_OLLAMA');
 const startTimeoutMs = 60_000;

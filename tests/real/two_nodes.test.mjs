@@ -5,8 +5,8 @@ import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
-import { ask, eventually, gossipNode, required, run, scratch } from '../sdk/murmur.mjs';
-import { pdfOf } from '../sdk/pdf.mjs';
+import { ask, eventually, gossipNode, required, run, scratch } from '../sdk/support/murmur.mjs';
+import { pdfOf } from '../sdk/support/pdf.mjs';
 
 // The weights are those of llama.cpp's convert_hf_to_gguf.py --outtype bf16, quantised to Q8_0. The
 // tokens are those of the maker's tokenizer.

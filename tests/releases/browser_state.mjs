@@ -1,5 +1,5 @@
 // What the page keeps in a browser, as JSON. Playwright's own copy leaves out the bytes of files.
-import { open } from '../sdk/browser.mjs';
+import { open } from '../sdk/support/browser.mjs';
 
 const place = { database: 'murmur-files', store: 'files' };
 

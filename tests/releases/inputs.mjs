@@ -1,6 +1,6 @@
 // What a release is given when its files are recorded, and this build when it opens them.
-import { Hub } from '../sdk/hub.mjs';
-import { readingMock } from '../sdk/reading_mock.mjs';
+import { Hub } from '../sdk/support/hub.mjs';
+import { readingMock } from '../sdk/support/reading_mock.mjs';
 
 const number = (value, bytes) => Buffer.from([value, ...Array(bytes - 1).fill(0)]);
 const text = (words) => [number(words.length, 8), Buffer.from(words)];

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
-import { binary } from '../sdk/murmur.mjs';
+import { binary } from '../sdk/support/murmur.mjs';
 import { differences } from './differences.mjs';
 import { observe, parts } from './interface.mjs';
 import { here, readJson, recorded, releases } from './releases.mjs';

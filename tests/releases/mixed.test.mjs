@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 import test from 'node:test';
-import { ask, binary, eventually } from '../sdk/murmur.mjs';
+import { ask, binary, eventually } from '../sdk/support/murmur.mjs';
 import { valuesIn } from './facts.mjs';
 import { Program, meet, startPair, tokenOf } from './program.mjs';
 import { programOf, releases } from './releases.mjs';

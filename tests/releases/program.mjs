@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { eventually, scratch } from '../sdk/murmur.mjs';
+import { eventually, scratch } from '../sdk/support/murmur.mjs';
 
 export const patienceMs = 60_000;
 

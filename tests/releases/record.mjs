@@ -5,10 +5,10 @@ import { homedir, hostname, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import test from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
-import { sql, storeIn } from '../sdk/batch_store.mjs';
-import { open, put, reload } from '../sdk/browser.mjs';
-import { ask, eventually, required, tinyModel } from '../sdk/murmur.mjs';
-import { attach, keptFiles } from '../sdk/page_files.mjs';
+import { sql, storeIn } from '../sdk/support/batch_store.mjs';
+import { open, put, reload } from '../sdk/support/browser.mjs';
+import { ask, eventually, required, tinyModel } from '../sdk/support/murmur.mjs';
+import { attach, keptFiles } from '../sdk/support/page_files.mjs';
 import { stateOf } from './browser_state.mjs';
 import { essential } from './facts.mjs';
 import {

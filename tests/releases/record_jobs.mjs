@@ -4,9 +4,9 @@ import assert from 'node:assert/strict';
 import { cpSync, existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
-import { batchWhen, ended, startBatch } from '../sdk/batch_api.mjs';
-import { nodeOn, requests, sql, storeIn } from '../sdk/batch_store.mjs';
-import { scratch } from '../sdk/murmur.mjs';
+import { batchWhen, ended, startBatch } from '../sdk/support/batch_api.mjs';
+import { nodeOn, requests, sql, storeIn } from '../sdk/support/batch_store.mjs';
+import { scratch } from '../sdk/support/murmur.mjs';
 import { shed } from './inputs.mjs';
 import { recorded } from './releases.mjs';
 

@@ -1,9 +1,9 @@
 // Finds out what a node offers over HTTP: routes, statuses, fields, error codes and metrics. Each
 // function calls note(probe, facts) for every probe.
 import { join } from 'node:path';
-import { CrossEncoder } from '../sdk/cross_encoder.mjs';
-import { Hub } from '../sdk/hub.mjs';
-import { binary, foreignServer, tinyModel } from '../sdk/murmur.mjs';
+import { CrossEncoder } from '../sdk/support/cross_encoder.mjs';
+import { Hub } from '../sdk/support/hub.mjs';
+import { binary, foreignServer, tinyModel } from '../sdk/support/murmur.mjs';
 import { metricsIn, responseFacts } from './facts.mjs';
 import { shed } from './inputs.mjs';
 import { ownership } from './owner_probes.mjs';

@@ -4,10 +4,10 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, readFileSync, readdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
-import { ended, upload } from '../sdk/batch_api.mjs';
-import { assertAllAnswered, nodeOn, sql, storeIn } from '../sdk/batch_store.mjs';
-import { put, skip } from '../sdk/browser.mjs';
-import { binary, eventually, scratch } from '../sdk/murmur.mjs';
+import { ended, upload } from '../sdk/support/batch_api.mjs';
+import { assertAllAnswered, nodeOn, sql, storeIn } from '../sdk/support/batch_store.mjs';
+import { put, skip } from '../sdk/support/browser.mjs';
+import { binary, eventually, scratch } from '../sdk/support/murmur.mjs';
 import { openWith } from './browser_state.mjs';
 import { valuesIn } from './facts.mjs';
 import {

@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
-import { binary, scratch } from '../sdk/murmur.mjs';
+import { binary, scratch } from '../sdk/support/murmur.mjs';
 import { Program } from './program.mjs';
 import { here } from './releases.mjs';
 

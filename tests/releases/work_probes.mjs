@@ -1,6 +1,6 @@
 // Finds out what a node offers for work that takes several requests: files, batches, responses in
 // the background, repeated requests and documents. Each function calls note(probe, facts).
-import { eventually } from '../sdk/murmur.mjs';
+import { eventually } from '../sdk/support/murmur.mjs';
 import { responseFacts } from './facts.mjs';
 import { shed } from './inputs.mjs';
 import { patienceMs } from './program.mjs';

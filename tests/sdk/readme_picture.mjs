@@ -9,8 +9,8 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import test from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { open, put } from './browser.mjs';
-import { buildDir, eventually, gossipNode } from './murmur.mjs';
+import { open, put } from './support/browser.mjs';
+import { buildDir, eventually, gossipNode } from './support/murmur.mjs';
 
 const picture = fileURLToPath(new URL('../../docs/page.png', import.meta.url));
 const specialist = (number) => ['--model', join(buildDir, 'models', `specialist-${number}.gguf`)];

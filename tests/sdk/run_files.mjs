@@ -9,7 +9,7 @@ import { availableParallelism, tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
-import { fault } from './namespaces.mjs';
+import { fault } from './support/namespaces.mjs';
 
 // The stories mostly wait, so more of them run than there are cores.
 const filesAtOnce = Math.min(2 * availableParallelism(), 12);

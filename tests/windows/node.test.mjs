@@ -5,11 +5,18 @@ import { execFileSync, spawn } from 'node:child_process';
 import * as fs from 'node:fs';
 import { basename, join } from 'node:path';
 import test from 'node:test';
-import { batchWhen, clientOf, ended, linesAt, requestLine, startBatch } from '../sdk/batch_api.mjs';
-import { put } from '../sdk/browser.mjs';
-import * as murmur from '../sdk/murmur.mjs';
-import { fakePrograms, firstPage, joinOnPages, membersOf } from '../sdk/opening.mjs';
-import { pdfOf } from '../sdk/pdf.mjs';
+import {
+  batchWhen,
+  clientOf,
+  ended,
+  linesAt,
+  requestLine,
+  startBatch,
+} from '../sdk/support/batch_api.mjs';
+import { put } from '../sdk/support/browser.mjs';
+import * as murmur from '../sdk/support/murmur.mjs';
+import { fakePrograms, firstPage, joinOnPages, membersOf } from '../sdk/support/opening.mjs';
+import { pdfOf } from '../sdk/support/pdf.mjs';
 
 const { eventually, required, runProgram } = murmur;
 const url = 'http://127.0.0.1:8411';
