@@ -25,7 +25,7 @@ import tempfile
 import time
 from typing import Any
 
-from batch_files import ENDED, create_batch, request_line, upload
+from support.batches.files import ENDED, create_batch, request_line, upload
 from testbed.clusters import join_token, members_ready
 from testbed.servers import Server, free_port
 from testbed.waiting import wait_until

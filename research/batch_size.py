@@ -20,7 +20,7 @@ import time
 from collections.abc import Callable
 from typing import Any
 
-from batch_files import ENDED, create_batch, request_line, upload
+from support.batches.files import ENDED, create_batch, request_line, upload
 from testbed.servers import Server, start_node
 
 LINES_MAX = 50_000

@@ -25,7 +25,7 @@ import time
 from collections.abc import Sequence
 from typing import Any
 
-from documents_systems import post
+from support.documents.systems import post
 from testbed.clusters import household
 from testbed.groups import PERIOD_US, share_of_processor
 from testbed.servers import Server, start_node

@@ -11,7 +11,7 @@ import argparse
 import os
 import sys
 
-from bench_command import run_bench
+from support.bench_command import run_bench
 from testbed.program import MURMUR
 
 READ_AT_ONCE = 256  # tokens of prompts that the engine reads in a step (src/engine/launch.cc)

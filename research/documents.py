@@ -19,9 +19,18 @@ import tempfile
 import time
 from typing import Any
 
-from documents_sets import Choice, Question, by_document, chosen, half_of, read_set
-from documents_systems import Alone, Murmur, RefusedError, Script, Setup, System, Text, cluster
-from documents_tables import is_right, print_questions, print_scaling
+from support.documents.report import is_right, print_questions, print_scaling
+from support.documents.sets import Choice, Question, by_document, chosen, half_of, read_set
+from support.documents.systems import (
+    Alone,
+    Murmur,
+    RefusedError,
+    Script,
+    Setup,
+    System,
+    Text,
+    cluster,
+)
 from testbed.groups import PERIOD_US, share_of_processor
 from testbed.records import append, finished_in, read_records
 from testbed.servers import Server, start_node

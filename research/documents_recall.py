@@ -18,10 +18,10 @@ import threading
 from typing import Any
 
 from documents import read_text
-from documents_search import Index
-from documents_sets import Choice, Question, by_document, chosen, holds, read_set
-from documents_systems import SCRIPT_CHUNKS, Murmur
-from documents_tables import share_text
+from support.documents.report import share_text
+from support.documents.search import Index
+from support.documents.sets import Choice, Question, by_document, chosen, holds, read_set
+from support.documents.systems import SCRIPT_CHUNKS, Murmur
 from testbed.servers import start_node
 from testbed.tables import print_table
 

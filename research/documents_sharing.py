@@ -22,9 +22,9 @@ import time
 from typing import Any
 
 from documents_recall import StandIn
-from documents_sets import Choice, chosen, holds, read_set
-from documents_systems import complete, post
-from documents_tables import share_text
+from support.documents.report import share_text
+from support.documents.sets import Choice, chosen, holds, read_set
+from support.documents.systems import complete, post
 from testbed.clusters import household
 from testbed.groups import PERIOD_US, share_of_processor
 from testbed.program import MURMUR

@@ -20,7 +20,7 @@ import subprocess
 import sys
 import time
 
-from gossip_testbed import (
+from support.gossip_testbed import (
     BARE_MEMBER,
     Cluster,
     Murmur,

@@ -11,7 +11,7 @@ scripts/setup --for bench.
 import argparse
 import json
 
-from bench_command import run_bench
+from support.bench_command import run_bench
 from testbed.program import MURMUR
 
 

@@ -18,7 +18,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any
 
-from plans_questions import Question, final_answer, questions
+from support.plans.questions import Question, final_answer, questions
 from testbed.servers import Server, free_port
 
 ANSWER_TOKENS = 24

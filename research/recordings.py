@@ -20,8 +20,8 @@ import sys
 from collections.abc import Callable, Iterable
 from typing import Any
 
-import recordings_arc
-import recordings_published
+from support.recordings import arc as recordings_arc
+from support.recordings import published as recordings_published
 from testbed.api import Json
 from testbed.program import MURMUR, environment
 

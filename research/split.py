@@ -23,10 +23,10 @@ import shutil
 import sys
 import time
 
-import split_logprobs
-from split_devices import Setup, devices, household, start_engine, start_rpc
-from split_faults import FAULTS, lose_lender
-from split_tables import print_records
+from support.split import logprobs as split_logprobs
+from support.split.devices import Setup, devices, household, start_engine, start_rpc
+from support.split.faults import FAULTS, lose_lender
+from support.split.report import print_records
 from testbed.api import Json, writing_speed
 from testbed.clusters import members_ready
 from testbed.lab import Host, Lab, enter_namespaces

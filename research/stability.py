@@ -22,7 +22,7 @@ import subprocess
 import sys
 import time
 
-import stability_plots as plots
+from support import stability_plots as plots
 from testbed.program import ROOT
 from testbed.statistics import estimate
 

@@ -18,10 +18,10 @@ import tempfile
 from typing import Any
 
 from documents import read_text, timed
-from documents_sets import digest, holds, read_set
-from documents_systems import Alone, Murmur, Setup, System, Text, cluster
 from ordinary_chats import WARNINGS
-from tables_sets import Case, cases
+from support.documents.sets import digest, holds, read_set
+from support.documents.systems import Alone, Murmur, Setup, System, Text, cluster
+from support.documents.table_questions import Case, cases
 from testbed.records import append, finished_in, read_records
 from testbed.tables import print_table
 

@@ -15,7 +15,7 @@ import pathlib
 import tempfile
 import time
 
-from documents_systems import complete
+from support.documents.systems import complete
 from testbed.clusters import household
 from testbed.servers import Server
 from testbed.statistics import figure

@@ -11,8 +11,8 @@ from murmur_study.model_files import bytes_of
 from murmur_study.records import Records
 from murmur_study.section import Section, intervals
 from murmur_study.study import Study
-from plans_questions import questions
 from plans_table import Row, model_of, row_of
+from support.plans.questions import questions
 from testbed.say import say
 from testbed.statistics import Estimate, estimate
 

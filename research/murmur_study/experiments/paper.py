@@ -11,9 +11,9 @@ from statistics import fmean
 import matplotlib.pyplot as plt
 import pandas
 
-from bench_command import run_bench
 from murmur_study.section import Section, svg
 from murmur_study.systems import murmur
+from support.bench_command import run_bench
 from testbed.lab import Lab
 from testbed.say import say
 from testbed.statistics import Estimate, estimate, short

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 from murmur_study.study import Study
 from murmur_study.systems.service import Service
 from murmur_study.weights import layer_bytes_of
-from split_devices import MIB, Household, Setup
+from support.split.devices import MIB, Household, Setup
 from testbed.clusters import HostCluster
 from testbed.lab import Host, Lab
 from testbed.waiting import LabError

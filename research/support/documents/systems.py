@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import Any, Protocol
 
-from documents_search import Index
+from support.documents.search import Index
 from testbed.servers import Server, start_node
 
 Json = dict[str, Any]

@@ -6,7 +6,7 @@ import signal
 import time
 from collections.abc import Callable
 
-from split_devices import LOST, READY, Household
+from support.split.devices import LOST, READY, Household
 from testbed.api import Json, chat, text_in
 from testbed.lab import Host, Lab
 from testbed.links import Link

@@ -3,8 +3,8 @@
 import statistics
 from collections.abc import Iterator, Sequence
 
-from split_devices import MIB
-from split_logprobs import differences
+from support.split.devices import MIB
+from support.split.logprobs import differences
 from testbed.api import Json
 from testbed.statistics import figure, short
 from testbed.tables import judged, print_table

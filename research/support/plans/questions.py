@@ -9,7 +9,7 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-SKILLS = pathlib.Path(__file__).resolve().parent.parent / "data" / "skills" / "test.jsonl"
+SKILLS = pathlib.Path(__file__).resolve().parents[3] / "data" / "skills" / "test.jsonl"
 SEED = 1
 # Another answer can be defended for these: La Paz, Kiev.
 AMBIGUOUS = ("Sucre", "Kyiv")

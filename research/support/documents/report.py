@@ -4,7 +4,7 @@ import statistics
 from collections.abc import Iterable, Iterator
 from typing import Any
 
-from documents_sets import holds
+from support.documents.sets import holds
 from testbed.statistics import estimate, figure, share
 from testbed.tables import print_table
 

@@ -2,8 +2,8 @@
 
 import unittest
 
-from split_logprobs import differences
-from split_tables import byte_cells, fault_rows, logprob_cells, speed_cells
+from support.split.logprobs import differences
+from support.split.report import byte_cells, fault_rows, logprob_cells, speed_cells
 
 TEXTS = [{"steps": [[(7, -0.5), (8, -1.0)], [(3, -0.25), (4, -2.0)]]}]
 

@@ -7,7 +7,7 @@ import pathlib
 import re
 import string
 
-from recordings_published import download
+from support.recordings.published import download
 from testbed.api import Json
 
 REPOSITORY = "https://raw.githubusercontent.com/AGI-Edgerunners/LLM-Adapters"

@@ -5,7 +5,7 @@ import itertools
 import math
 import re
 
-from documents_sets import HAN, words
+from support.documents.sets import HAN, words
 
 CHUNK_TOKENS = 300
 K1 = 1.2

@@ -5,9 +5,9 @@ import tempfile
 import unittest
 
 from documents import append, finished_in
-from documents_search import CHUNK_TOKENS, Index, chunks_of, estimated_tokens
-from documents_sets import Choice, Question, by_document, chosen, half_of, holds
-from documents_tables import question_rows
+from support.documents.report import question_rows
+from support.documents.search import CHUNK_TOKENS, Index, chunks_of, estimated_tokens
+from support.documents.sets import Choice, Question, by_document, chosen, half_of, holds
 
 
 def record(name, system, answer, **more):

@@ -1,0 +1,1 @@
+"""Questions about documents and tables, the systems that answer them, and their marks."""

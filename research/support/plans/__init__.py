@@ -1,0 +1,1 @@
+"""The questions, trials and scores with which plans are compared."""

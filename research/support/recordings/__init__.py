@@ -1,0 +1,1 @@
+"""Reads and writes recorded answers, and fetches published ones."""

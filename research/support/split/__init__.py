@@ -1,0 +1,1 @@
+"""The devices, faults and reports with which a split model is measured."""
