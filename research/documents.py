@@ -16,45 +16,25 @@ import pathlib
 import signal
 import sys
 import tempfile
-import time
 from typing import Any
 
+from support.client import RefusedError
 from support.documents.report import is_right, print_questions, print_scaling
 from support.documents.sets import Choice, Question, by_document, chosen, half_of, read_set
-from support.documents.systems import (
-    Alone,
-    Murmur,
-    RefusedError,
-    Script,
-    Setup,
-    System,
-    Text,
-    cluster,
+from support.documents.systems import Alone, Murmur, Script, Setup, System, Text, cluster
+from support.documents.timing import (
+    WARM_UP,
+    WARM_UP_QUESTION,
+    WARM_UP_TOKENS,
+    read_all,
+    read_text,
+    timed,
 )
-from testbed.groups import PERIOD_US, share_of_processor
 from testbed.records import append, finished_in, read_records
-from testbed.servers import Server, start_node
 
 Json = dict[str, Any]
 
 SYSTEMS = ("alone", "script", "murmur", "murmur-reranker")
-WARM_UP = Text("ferry.txt", "The ferry leaves at nine. It takes bicycles, but no cars.\n")
-WARM_UP_QUESTION = "When does the ferry leave?"
-WARM_UP_TOKENS = 8
-
-
-def read_text(path: pathlib.Path) -> Text:
-    return Text(path.name, path.read_text(encoding="utf-8"))
-
-
-def timed(system: System, text: Text, question: str) -> Json:
-    """Returns the answer or the refusal, with the seconds that it took."""
-    began = time.monotonic()
-    try:
-        result = system.ask(text, question)
-    except RefusedError as error:
-        result = {"error": str(error)}
-    return result | {"seconds": round(time.monotonic() - began, 3)}
 
 
 def start_system(name: str, options: argparse.Namespace, stack: contextlib.ExitStack) -> System:
@@ -114,29 +94,6 @@ def run_questions(options: argparse.Namespace) -> None:
                 f"{number}/{len(trials)} {head['trial']} {record['seconds']:.1f} s {told}",
                 file=sys.stderr,
             )
-
-
-def read_all(devices: int, text: Text, options: argparse.Namespace) -> Json:
-    """Returns the answers of new nodes to the first question and the second."""
-    with contextlib.ExitStack() as stack:
-        shares = [stack.enter_context(share_of_processor()) for _ in range(devices)]
-        unused = iter(shares)
-
-        def start(arguments: list[object]) -> Server:
-            return start_node(arguments, next(unused))
-
-        setup = Setup(options.ctx, 1, options.node_flag)
-        node = stack.enter_context(cluster([options.model] * devices, setup, start=start))
-        Murmur(node, "murmur:read-all", WARM_UP_TOKENS).ask(WARM_UP, options.first)
-        for share in shares:
-            share.set(options.cores, PERIOD_US)
-        system = Murmur(node, "murmur:read-all", options.answer_tokens)
-        questions = {"first": options.first, "second": options.second}
-        answers = {name: timed(system, text, it) for name, it in questions.items() if it}
-    for answer in answers.values():
-        if "error" in answer:
-            raise ValueError(answer["error"])
-    return answers
 
 
 def run_scaling(options: argparse.Namespace) -> None:

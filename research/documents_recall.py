@@ -15,53 +15,18 @@ import os
 import pathlib
 import tempfile
 import threading
-from typing import Any
 
-from documents import read_text
 from support.documents.report import share_text
 from support.documents.search import Index
 from support.documents.sets import Choice, Question, by_document, chosen, holds, read_set
+from support.documents.stand_in import StandIn
 from support.documents.systems import SCRIPT_CHUNKS, Murmur
+from support.documents.timing import read_text
 from testbed.servers import start_node
 from testbed.tables import print_table
 
-Json = dict[str, Any]
-
 SETS = ("wiki", "multihop", "xquad-en/xquad-de", "xquad-de/xquad-zh", "xquad-zh/xquad-en")
 ATTEMPTS_MAX = 30
-
-
-class StandIn(http.server.BaseHTTPRequestHandler):
-    """Says Yes to every passage, and keeps the last prompt."""
-
-    prompt = ""
-
-    def reply(self, body: str, media_type: str) -> None:
-        self.send_response(200)
-        self.send_header("Content-Type", media_type)
-        self.send_header("Content-Length", str(len(body.encode())))
-        self.end_headers()
-        self.wfile.write(body.encode())
-
-    def do_GET(self) -> None:
-        if self.path != "/v1/models":
-            self.send_error(404)
-            return
-        self.reply(json.dumps({"data": [{"id": "stand-in"}]}), "application/json")
-
-    def do_POST(self) -> None:
-        body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-        if self.path != "/v1/chat/completions":
-            self.send_error(404)
-            return
-        last = body["messages"][-1]["content"]
-        if not StandIn.prompt and "</text>" in last:
-            StandIn.prompt = last.rpartition("</text>")[0]
-        chunk = {"choices": [{"index": 0, "delta": {"content": "Yes"}, "finish_reason": "stop"}]}
-        self.reply(f"data: {json.dumps(chunk)}\n\ndata: [DONE]\n\n", "text/event-stream")
-
-    def log_message(self, *_: object) -> None:
-        """Keeps quiet."""
 
 
 def questions_of(folder: pathlib.Path, name: str, half: str | None) -> list[Question]:

@@ -21,10 +21,10 @@ import threading
 import time
 from typing import Any
 
-from documents_recall import StandIn
+from support.client import complete, post
 from support.documents.report import share_text
 from support.documents.sets import Choice, chosen, holds, read_set
-from support.documents.systems import complete, post
+from support.documents.stand_in import StandIn
 from testbed.clusters import household
 from testbed.groups import PERIOD_US, share_of_processor
 from testbed.program import MURMUR

@@ -6,55 +6,17 @@
 
 import argparse
 import collections
-import itertools
 import json
 import pathlib
 import statistics
 from collections.abc import Iterable
-from dataclasses import dataclass
-from typing import Any
 
-from plans import PLANS, SAMPLES_ALONE
+from support.plans.scores import Row, Scores, model_of, row_of
+from support.plans.trials import PLANS, SAMPLES_ALONE
 from testbed.statistics import estimate
 from testbed.tables import print_table
 
 VOTES = (3, 5, SAMPLES_ALONE)
-
-Record = dict[str, Any]
-Scores = dict[str, float]  # the share of right answers to each question
-
-
-@dataclass(frozen=True)
-class Row:
-    """A way to answer, with its mean cost for a question."""
-
-    name: str
-    scores: Scores
-    texts: float
-    read: float
-    written: float
-
-
-def vote_score(answers: Iterable[str | None], expected: str) -> float:
-    """Returns the chance that the most frequent answer is right, if a tie is drawn."""
-    counts = collections.Counter(answer for answer in answers if answer is not None)
-    leaders = [answer for answer, count in counts.items() if count == max(counts.values())]
-    return 1 / len(leaders) if expected in leaders else 0.0
-
-
-def row_of(name: str, records: list[Record], votes: int = 1) -> Row:
-    """Scores a vote of `votes` answers, as the mean over all choices of so many in a record."""
-    scores = {
-        it["question"]: statistics.fmean(
-            vote_score(chosen, it["expected"])
-            for chosen in itertools.combinations(it["answers"], votes)
-        )
-        for it in records
-    }
-    texts = statistics.fmean(it["texts"] / len(it["answers"]) for it in records)
-    read = statistics.fmean(it["read"] for it in records)
-    written = statistics.fmean(it["written"] for it in records)
-    return Row(name, scores, votes * texts, votes * read, votes * written)
 
 
 def difference(scores: Scores, baseline: Scores) -> str:
@@ -67,11 +29,6 @@ def difference(scores: Scores, baseline: Scores) -> str:
 def percent(scores: Iterable[float]) -> str:
     """Returns the mean of some scores in percent."""
     return f"{100 * statistics.fmean(scores):.0f}"
-
-
-def model_of(record: Record) -> str:
-    """Returns the model of the node that was asked."""
-    return str(record["asked"]).partition("-")[2]
 
 
 def print_models(alone: list[Row]) -> None:

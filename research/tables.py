@@ -17,11 +17,11 @@ import sys
 import tempfile
 from typing import Any
 
-from documents import read_text, timed
 from ordinary_chats import WARNINGS
 from support.documents.sets import digest, holds, read_set
 from support.documents.systems import Alone, Murmur, Setup, System, Text, cluster
 from support.documents.table_questions import Case, cases
+from support.documents.timing import read_text, timed
 from testbed.records import append, finished_in, read_records
 from testbed.tables import print_table
 

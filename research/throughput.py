@@ -15,7 +15,7 @@ import pathlib
 import tempfile
 import time
 
-from support.documents.systems import complete
+from support.client import complete
 from testbed.clusters import household
 from testbed.servers import Server
 from testbed.statistics import figure

@@ -24,8 +24,8 @@ import subprocess
 import tempfile
 import time
 
-import recordings
-from read_ahead import AFTER, BEFORE, EACH
+from support.plans.template import AFTER, BEFORE, EACH
+from support.recordings import lines as recordings
 from testbed.api import Api, Json
 from testbed.clusters import household
 from testbed.program import MURMUR, environment

@@ -15,7 +15,7 @@ from murmur_study.model_files import bytes_of, fault_of, models_in
 from murmur_study.records import Records, keep_build, keep_settings
 from murmur_study.section import Section
 from murmur_study.study import BUNDLED, BUNDLED_QUESTIONS, PROMPTS, ROOT, Study
-from support.documents.systems import RefusedError
+from support.client import RefusedError
 from testbed import program
 from testbed.lab import enter_namespaces
 from testbed.say import say

@@ -2,12 +2,12 @@
 
 import contextlib
 
-from batch_speed import CONTEXT, batch_lines_per_s, first_word_s
 from murmur_study.records import Records
 from murmur_study.section import Section
 from murmur_study.speedup import DEVICES, speedup_section
 from murmur_study.study import Study
 from murmur_study.turns import in_turn
+from support.batches.timing import CONTEXT, batch_lines_per_s, first_word_s
 from testbed.clusters import household
 from testbed.groups import PERIOD_US, share_of_processor
 from testbed.say import say

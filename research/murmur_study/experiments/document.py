@@ -3,13 +3,13 @@
 import argparse
 import random
 
-from documents import read_all
 from murmur_study.records import Records
 from murmur_study.section import Section
 from murmur_study.speedup import DEVICES, speedup_section
 from murmur_study.study import Study
 from murmur_study.turns import in_turn
 from support.documents.systems import Text
+from support.documents.timing import read_all
 from testbed.say import say
 
 ANSWER_TOKENS = 32

@@ -5,14 +5,14 @@ import statistics
 
 import pandas
 
-import plans
 from murmur_study import abstract
 from murmur_study.model_files import bytes_of
 from murmur_study.records import Records
 from murmur_study.section import Section, intervals
 from murmur_study.study import Study
-from plans_table import Row, model_of, row_of
+from support.plans import trials
 from support.plans.questions import questions
+from support.plans.scores import Row, model_of, row_of
 from testbed.say import say
 from testbed.statistics import Estimate, estimate
 
@@ -34,11 +34,11 @@ def measure(study: Study, records: Records) -> None:
     missing = [question for question in asked if not records.having(question=question.name)]
     if not missing:
         return
-    with plans.household(members(study)) as nodes:
+    with trials.household(members(study)) as nodes:
         for question in missing:
             records.add(
-                plans.ask(nodes[trial.asked], question, trial, keep_replies=False)
-                for trial in plans.trials_of(question.number, list(nodes))
+                trials.ask(nodes[trial.asked], question, trial, keep_replies=False)
+                for trial in trials.trials_of(question.number, list(nodes))
                 if trial.row in ("alone", *ROWS)
             )
             say(f"  question {question.number + 1} of {len(asked)}")
@@ -81,8 +81,8 @@ def show(_study: Study, records: Records) -> Section:
     )
     section.notes.append(
         f"Four nodes with {', '.join(by_model)} answer {len(best.scores)} short questions on "
-        f"capitals and arithmetic, at temperature {plans.TEMPERATURE}. The best model is chosen on "
-        "the same questions, which favours it. The papers use models of 7 B and more, and open "
+        f"capitals and arithmetic, at temperature {trials.TEMPERATURE}. The best model is chosen "
+        "on the same questions, which favours it. The papers use models of 7 B and more, and open "
         "questions."
     )
     return section

@@ -6,7 +6,7 @@ import itertools
 import json
 from collections.abc import Iterable
 
-from support.documents.systems import RefusedError, post
+from support.client import RefusedError, post
 from testbed.servers import Server
 
 CHAT = "/v1/chat/completions"

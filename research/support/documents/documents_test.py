@@ -4,10 +4,10 @@ import pathlib
 import tempfile
 import unittest
 
-from documents import append, finished_in
 from support.documents.report import question_rows
 from support.documents.search import CHUNK_TOKENS, Index, chunks_of, estimated_tokens
 from support.documents.sets import Choice, Question, by_document, chosen, half_of, holds
+from testbed.records import append, finished_in
 
 
 def record(name, system, answer, **more):

@@ -1,7 +1,6 @@
 """The systems that research/documents.py compares, and the nodes on which they run."""
 
 import contextlib
-import http.client
 import json
 import pathlib
 import urllib.parse
@@ -9,6 +8,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import Any, Protocol
 
+from support.client import complete, post
 from support.documents.search import Index
 from testbed.servers import Server, start_node
 
@@ -20,13 +20,6 @@ QUESTION_TOKENS = 160
 PROMPT = "{text}\n\nAnswer the question briefly, from the text above.\nQuestion: {question}"
 # Murmur reads without thoughts, so the others do too.
 NO_THOUGHTS = {"chat_template_kwargs": {"enable_thinking": False}}
-
-
-class RefusedError(Exception):
-    """A node answered with an error."""
-
-    def __init__(self, status: int, body: str) -> None:
-        super().__init__(f"HTTP {status}: {body[:500]}")
 
 
 @dataclass(frozen=True)
@@ -78,29 +71,6 @@ def cluster(
             for number in range(1, len(models))
         ]
         yield node(0, peers + ([f"--reranker={reranker}"] if reranker else []))
-
-
-def post(node: Server, target: str, body: bytes, media_type: str = "application/json") -> Json:
-    """Waits for the reply without a time limit. Raises RefusedError."""
-    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", node.port)) as connection:
-        connection.request("POST", target, body, {"content-type": media_type})
-        response = connection.getresponse()
-        reply = response.read().decode()
-    if response.status != http.HTTPStatus.OK:
-        raise RefusedError(response.status, reply)
-    return dict(json.loads(reply))
-
-
-def complete(node: Server, content: object, fields: Json) -> Json:
-    """Returns the greedy answer to one message, with its usage and what the node reports."""
-    body = {"messages": [{"role": "user", "content": content}], "temperature": 0, **fields}
-    reply = post(node, "/v1/chat/completions", json.dumps(body).encode())
-    told = reply.get("murmur", {})
-    return {
-        "answer": reply["choices"][0]["message"]["content"] or "",
-        "usage": reply.get("usage"),
-        **{name: told[name] for name in ("reason", "reading") if name in told},
-    }
 
 
 class Alone:

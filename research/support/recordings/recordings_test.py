@@ -9,8 +9,16 @@ import threading
 import unittest
 import unittest.mock
 
-from recordings import ECHO, ESCAPE, by_id, joined, questions_in, without_times, write_lines
 from support.recordings import arc as recordings_arc
+from support.recordings.lines import (
+    ECHO,
+    ESCAPE,
+    by_id,
+    joined,
+    questions_in,
+    without_times,
+    write_lines,
+)
 from support.recordings.published import MODELS, Source, bytes_of, checked, download, paths_of
 
 QUESTION = {"id": "q1", "question": "How many oars has the ferry?", "answer": "4"}
