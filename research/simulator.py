@@ -3,7 +3,7 @@
 
   research/simulator.py [--rounds N] [--only NAME]
 
-Prints a Markdown table: median and range of the rounds and the target. Needs a release build:
+Prints a Markdown table: median and range of the rounds. Needs a release build:
 scripts/setup --for bench.
 """
 import argparse
@@ -72,16 +72,16 @@ def growth_of_cost():
 
 
 MEASURES = {
-    "run": ("a run of 4 nodes, M=2, k=3, microseconds", "<= 40",
+    "run": ("a run of 4 nodes, M=2, k=3, microseconds",
             lambda: Run(SMALL).microseconds_per_run()),
-    "events": ("events per second, 4 nodes", ">= 500,000", lambda: Run(SMALL).events_per_s()),
-    "checked": ("the same, with all checkers", ">= 200,000",
+    "events": ("events per second, 4 nodes", lambda: Run(SMALL).events_per_s()),
+    "checked": ("the same, with all checkers",
                 lambda: Run([*SMALL, "--check"]).events_per_s()),
-    "large": ("10,000 nodes at rho 0.8, times real time", ">= 100",
+    "large": ("10,000 nodes at rho 0.8, times real time",
               lambda: Run(["-n", "10000", *LOADED, "--horizon", "1000"]).times_real_time()),
-    "idle": ("bytes of an idle node, of 10,000", "<= 4,000", idle_bytes_per_node),
-    "gossip": ("2,000 nodes with gossip at rho 0.8, times real time", ">= 2", gossip_speed),
-    "growth": ("cost of an event with 10,000 nodes over that with 10", "<= 3", growth_of_cost),
+    "idle": ("bytes of an idle node, of 10,000", idle_bytes_per_node),
+    "gossip": ("2,000 nodes with gossip at rho 0.8, times real time", gossip_speed),
+    "growth": ("cost of an event with 10,000 nodes over that with 10", growth_of_cost),
 }  # fmt: skip
 
 
@@ -95,13 +95,13 @@ def main():
     parser.add_argument("--only", choices=list(MEASURES))
     options = parser.parse_args()
     os.sched_setaffinity(0, {min(os.sched_getaffinity(0))})
-    print("| | target | median | range |\n|---|---|---|---|")
-    for name, (what, target, measure) in MEASURES.items():
+    print("| | median | range |\n|---|---|---|")
+    for name, (what, measure) in MEASURES.items():
         if options.only not in (None, name):
             continue
         values = [measure() for _ in range(options.rounds)]
         spread = f"{figure(min(values))} .. {figure(max(values))}"
-        print(f"| {what} | {target} | {figure(statistics.median(values))} | {spread} |", flush=True)
+        print(f"| {what} | {figure(statistics.median(values))} | {spread} |", flush=True)
 
 
 if __name__ == "__main__":
