@@ -4,9 +4,9 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import test from 'node:test';
 import { eventually } from '../sdk/support/murmur.mjs';
+import { freePort } from '../sdk/support/ports.mjs';
 import {
   complaints,
-  freePort,
   sees,
   seesAt,
   skip,

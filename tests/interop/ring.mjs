@@ -1,23 +1,13 @@
 // Serf's agents and bare members as child processes, on loopback.
 import { execFile, spawn } from 'node:child_process';
-import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { buildDir, eventually } from '../sdk/support/murmur.mjs';
+import { buildDir, eventually, freePort } from '../sdk/support/murmur.mjs';
 
 const serf = process.env.MURMUR_SERF;
 export const skip = serf ? false : 'MURMUR_SERF names no serf agent (scripts/test fetches one)';
 const bareMember = join(buildDir, 'bin', 'bare_member');
 export const slow = 40_000; // detection takes up to 8 s with confirmations, up to 25 s without
-
-/** Returns a free port on loopback, at least for TCP. */
-export async function freePort() {
-  const server = createServer();
-  await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const { port } = server.address();
-  await new Promise((resolve) => server.close(resolve));
-  return port;
-}
 
 // With the usual four repetitions, about one rumour in 200 misses a member of a ring of six. Only a
 // later exchange of states with a random member mends that, which can take minutes.

@@ -2,18 +2,10 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { createServer } from 'node:net';
 import { join } from 'node:path';
 import test from 'node:test';
 import { ask, binary, eventually, run, scratch, startNode, tinyModel } from '../support/murmur.mjs';
-
-async function freePort() {
-  const server = createServer().listen(0, '127.0.0.1');
-  await new Promise((resolve) => server.once('listening', resolve));
-  const { port } = server.address();
-  await new Promise((resolve) => server.close(resolve));
-  return port;
-}
+import { freePort } from '../support/ports.mjs';
 
 /** Starts `murmur engine --rpc-worker` on loopback; ends it when `t` ends. */
 async function startWorker(t, port, cwd = undefined) {

@@ -2,11 +2,13 @@
 // them.
 import { execFileSync, spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import OpenAI from 'openai';
+import { freePort } from './ports.mjs';
+
+export { freePort };
 
 process.setMaxListeners(0); // one for each scratch folder
 // Tests count an engine's requests, and their models only claim a size. exam.test.mjs turns it on.
@@ -244,15 +246,6 @@ export async function foreignServer(t, args, port) {
   const ready = async () => (await fetch(`${url}/health`).catch(() => null))?.ok;
   await eventually(ready, 'the foreign server is ready', startTimeoutMs);
   return { url, port, child };
-}
-
-export function freePort() {
-  return new Promise((resolve) => {
-    const server = createServer().listen(0, '127.0.0.1', () => {
-      const { port } = server.address();
-      server.close(() => resolve(port));
-    });
-  });
 }
 
 function listeningUrl(name, child, log) {
