@@ -34,23 +34,28 @@ async function startPupils(t) {
 
 const membersOf = async (node) => (await (await fetch(`${node.url}/murmur/peers`)).json()).members;
 const memberOf = async (node, name) => (await membersOf(node)).find((it) => it.name === name);
-const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
+const poemRequest = 'Write a poem about rivers.';
 
 async function poemOf(node) {
-  const messages = [{ role: 'user', content: 'Write a poem about rivers.' }];
+  const messages = [{ role: 'user', content: poemRequest }];
   const reply = await node.client.chat.completions.create({ model: 'murmur', messages });
   return reply.choices[0].message.content;
+}
+
+/** Waits until each of a cluster's nodes has examined all of them. */
+function examEnds(...nodes) {
+  const isOver = async () => {
+    const members = (await Promise.all(nodes.map(membersOf))).flat();
+    return members.length === nodes.length ** 2 && members.every(({ exam }) => exam === 'done');
+  };
+  return eventually(isOver, 'the exam ends', 120_000);
 }
 
 test('a member that only claims 70 B fails the exam, which a restart does not undo', async (t) => {
   const { asked, models, flagsFor } = await startPupils(t);
   const desk = await gossipNode(t, 'desk', ['up'], flagsFor('modest-1b'));
   const other = await gossipNode(t, 'attic', ['join', desk.token], flagsFor('boastful-70b'));
-  const isOver = async () => {
-    const members = [...(await membersOf(desk)), ...(await membersOf(other))];
-    return members.length === 4 && members.every(({ exam }) => exam === 'done');
-  };
-  await eventually(isOver, 'the exam ends', 120_000);
+  await examEnds(desk, other);
 
   const once = new Set(asked.map((it, i) => `${models[i]} ${it}`));
   assert.equal(asked.length, once.size, 'each model answers each question once for both nodes');
@@ -71,17 +76,23 @@ test('a member that only claims 70 B fails the exam, which a restart does not un
   const before = asked.length;
   const again = await gossipNode(t, 'desk', ['up'], flagsFor('modest-1b'), desk.data);
   await eventually(async () => (await memberOf(again, 'attic'))?.outvoted, 'it remembers');
-  await pause(1500);
-  assert.equal(asked.length, before);
+  await examEnds(again, other);
+  assert.equal(await poemOf(again), 'A');
+  assert.deepEqual(asked.slice(before), [poemRequest]);
 });
 
 test('with --no-exam, and on a node without peers, no question is made up', async (t) => {
   const { asked, flagsFor } = await startPupils(t);
-  await startNode(t, 'alone', flagsFor('modest-1b'));
+  const alone = await startNode(t, 'alone', flagsFor('modest-1b'));
   const desk = await gossipNode(t, 'desk', ['up'], [...flagsFor('modest-1b'), '--no-exam']);
   await eventually(async () => (await memberOf(desk, 'desk'))?.exam === 'off', 'it says so');
-  await pause(1500);
-  assert.deepEqual(asked, []);
+
+  // They have had time to begin when a node that started later has finished.
+  const control = await startPupils(t);
+  await examEnds(await gossipNode(t, 'control', ['up'], control.flagsFor('modest-1b')));
+  assert.notEqual(control.asked.length, 0);
+  for (const node of [alone, desk]) assert.equal(await poemOf(node), 'A');
+  assert.deepEqual(asked, [poemRequest, poemRequest]);
 });
 
 test('a node with --no-exam is not examined by others either', async (t) => {
