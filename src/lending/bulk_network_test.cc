@@ -7,6 +7,7 @@
 #include <boost/asio/write.hpp>
 #include <future>
 #include <thread>
+#include <utility>
 #include <vector>
 
 #include "api/json/json_reader.h"
@@ -151,17 +152,29 @@ TEST(BulkNetwork, AMemberThatSleepsIsLost) {
   two.run_until([&] { return open == 0; });
 }
 
+/// Timers of one thread fire in order, so its connections check for silence before this wakes.
+asio::awaitable<void> wake_after_some_pings(std::promise<void> wake) {
+  co_await pause_for(4 * kQuickPings.ping_every);
+  wake.set_value();
+}
+
 TEST(BulkNetwork, ATimeInWhichBothSleptIsNoSilence) {
   std::atomic<int> open = 0;
+  std::promise<void> asleep;
+  const std::future<void> bert_sleeps = asleep.get_future();
   TwoMembers two(kQuickPings);
   BulkNetwork& bert = two.bert.network();
   bert.serve("test", std::bind_front(keep_open, &open));
   const auto sleep_and_remove = [&] {
-    asio::post(bert.executor(), [&] {
-      std::this_thread::sleep_for(kLongerThanSilence + 200ms);  // anna wakes to silence
+    std::promise<void> wake;
+    asio::post(bert.executor(), [&asleep, &bert, woken = wake.get_future()] {
+      asleep.set_value();
+      woken.wait();
       bert.trust({});
     });
+    bert_sleeps.wait();
     std::this_thread::sleep_for(kLongerThanSilence);
+    two.anna.network().spawn(wake_after_some_pings(std::move(wake)));  // anna wakes to silence
   };
   EXPECT_EQ(anna_fetches(two, two.bert.member(), sleep_and_remove).error,
             "the connection to bert broke off");
