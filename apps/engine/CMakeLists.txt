@@ -4,7 +4,7 @@ function(murmur_engine_sources target level)
   list(TRANSFORM sources PREPEND ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/)
   target_sources(${target} PRIVATE ${sources})
   target_link_libraries(${target} PRIVATE murmur_flags murmur_engine_threads murmur_engine_chat
-    murmur_engine_lend llama-server-impl ggml)
+    murmur_engine_lend murmur_engine_together llama-server-impl ggml)
   target_compile_definitions(${target} PRIVATE MURMUR_ENGINE_LEVEL="${level}")
   if(MURMUR_VULKAN_DIR)
     target_compile_definitions(${target} PRIVATE MURMUR_VULKAN)
@@ -66,6 +66,7 @@ if(MURMUR_BUNDLED_ENGINE)
   murmur_unity_build(murmur_engine_chat)
 
   add_subdirectory(lend)
+  add_subdirectory(together)
 
   if(MURMUR_PORTABLE)
     add_custom_target(engines)
@@ -95,7 +96,7 @@ if(MURMUR_TESTS AND MURMUR_BUNDLED_ENGINE)
   add_executable(engine_chat_test engine_chat_test.cc giving_way_test.cc hooks_test.cc)
   murmur_unity_build(engine_chat_test)
   target_link_libraries(engine_chat_test PRIVATE murmur_flags murmur_engine_chat
-    murmur_engine_threads server-context GTest::gtest_main)
+    murmur_engine_threads murmur_engine_together server-context GTest::gtest_main)
   murmur_posix_names(engine_chat_test)
   add_test(NAME engine_chat COMMAND engine_chat_test)
   set_tests_properties(engine_chat PROPERTIES LABELS unit ENVIRONMENT

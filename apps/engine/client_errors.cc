@@ -12,6 +12,7 @@
 
 #include "giving_way.h"
 #include "hooks.h"
+#include "together/together.h"
 
 namespace murmur {
 namespace {
@@ -54,6 +55,7 @@ void adapt_routes(server_routes& routes) {
     routes.*member = blaming_the_client(std::move(routes.*member));
   }
   count_open_requests(routes);
+  together::adapt(routes);
 }
 
 common_json format_error(const std::string& message, int type) {

@@ -19,6 +19,7 @@
 #include "quantise.h"
 #include "rpc_worker.h"
 #include "text_pairs.h"
+#include "together/together.h"
 
 int llama_server(int argc, char** argv);  // llama.cpp's complete server
 
@@ -36,6 +37,7 @@ constexpr const char* kHelp =
     "       murmur engine --quantise FROM TO QUANT: rounds a GGUF file, for murmur pull\n\n"
     "While other programs keep cores busy, it uses fewer threads than --threads N.\n"
     "Murmur adds these flags:\n"
+    "  --always-together Let the node's partners help even if that gains nothing, for tests\n"
     "  --cut-pairs-at N  Cut a query and a text to rerank at N tokens, instead of refusing them\n"
     "  --fixed-threads   Always use N threads, for repeatable measurements\n"
     "  --gpu             Put as much of the model as fits on the GPU, through Vulkan\n"
@@ -86,6 +88,7 @@ int run_engine(int argc, char** argv) {
   platform::set_variable("GGML_NO_BACKTRACE", "1");
   install_hooks();
   take_fixed_threads(argc, argv);
+  together::take_flag(argc, argv);
   take_no_picture_urls(argc, argv);
   const std::string_view first = argc > 2 ? argv[2] : "";
   if (first == "--measure-gpu") { return measure_gpu(); }

@@ -45,22 +45,34 @@ EngineThreads& on_this_device() {
 std::atomic<EngineThreads*> in_use = nullptr;
 std::atomic<bool> are_fixed = false;
 
+thread_local const OwnGraphs::Compute* own_graphs = nullptr;
+
 ggml_status compute_graph(ggml_cgraph* graph, ggml_cplan* plan) {
-  if (are_fixed) { return ggml_graph_compute(graph, plan); }
-  EngineThreads* const chosen = in_use;
-  return (chosen != nullptr ? *chosen : on_this_device()).compute(graph, plan);
+  return own_graphs != nullptr ? (*own_graphs)(graph, plan) : compute_on_free_cores(graph, plan);
 }
 
 }  // namespace
 
+ggml_status compute_on_free_cores(ggml_cgraph* graph, ggml_cplan* plan) {
+  if (are_fixed) { return ggml_graph_compute(graph, plan); }
+  EngineThreads* const chosen = in_use;
+  ggml_cplan own = *plan;  // the next part of the graph may have more threads again
+  return (chosen != nullptr ? *chosen : on_this_device()).compute(graph, &own);
+}
+
+OwnGraphs::OwnGraphs(Compute compute) : compute_(std::move(compute)) { own_graphs = &compute_; }
+OwnGraphs::~OwnGraphs() { own_graphs = nullptr; }
+bool OwnGraphs::exists() { return own_graphs != nullptr; }
+
 void compute_with(EngineThreads& threads) { in_use = &threads; }
 
+bool take_switch(int& argc, char** argv, std::string_view flag) {
+  const auto rest = static_cast<int>(std::remove(argv, argv + argc, flag) - argv);
+  return std::exchange(argc, rest) != rest;
+}
+
 void take_fixed_threads(int& argc, char** argv) {
-  char** const end = std::remove_if(argv, argv + argc, [](const char* word) {
-    return std::string_view(word) == "--fixed-threads";
-  });
-  are_fixed = end != argv + argc;
-  argc = static_cast<int>(end - argv);
+  are_fixed = take_switch(argc, argv, "--fixed-threads");
 }
 
 EngineThreads::EngineThreads(engine::ThreadPolicy policy, Observe observe,

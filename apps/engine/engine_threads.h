@@ -7,6 +7,7 @@
 #include <functional>
 #include <mutex>
 #include <optional>
+#include <string_view>
 #include <vector>
 
 #include "engine/core_use.h"
@@ -56,5 +57,24 @@ void compute_with(EngineThreads& threads);
 /// all the threads that it was planned for. Attention rounds differently with each number of
 /// threads, so reproducible measurements need a fixed one.
 void take_fixed_threads(int& argc, char** argv);
+
+/// Removes a flag from the arguments, and returns whether it was there.
+bool take_switch(int& argc, char** argv, std::string_view flag);
+
+ggml_status compute_on_free_cores(ggml_cgraph* graph, ggml_cplan* plan);
+
+/// While it lives, its function gets this thread's graphs. A thread has at most one.
+class OwnGraphs {
+ public:
+  using Compute = std::function<ggml_status(ggml_cgraph*, ggml_cplan*)>;
+  explicit OwnGraphs(Compute compute);
+  ~OwnGraphs();
+  OwnGraphs(const OwnGraphs&) = delete;
+  OwnGraphs& operator=(const OwnGraphs&) = delete;
+  [[nodiscard]] static bool exists();
+
+ private:
+  Compute compute_;
+};
 
 }  // namespace murmur

@@ -2,6 +2,8 @@
 
 #include <murmur_hooks.h>
 
+#include "together/together.h"
+
 namespace murmur {
 
 void install_hooks() {
@@ -14,6 +16,7 @@ void install_hooks() {
   install_grammar_hooks();
   install_graph_hook();
   install_pair_hook();
+  together::install_hooks();
 }
 
 }  // namespace murmur

@@ -36,6 +36,7 @@ struct EngineInfo {
   bool thinks = false;       ///< always, or if it is told to
   bool sees = false;         ///< it takes pictures
   bool context_is_automatic = false;  ///< the owner has not chosen its size
+  bool reads_together = false;        ///< it is the bundled one, with all layers on the processor
 };
 
 /// A request to an engine that generates nothing, for example for a text's tokens or its

@@ -81,6 +81,10 @@ std::optional<prompt::Delta> EventReader::read_chunk(std::string_view data) {
     fail(*chunk->error, data);
     return std::nullopt;
   }
+  if (!chunk->read_with.empty()) {
+    read_with_ = std::move(chunk->read_with);
+    return std::nullopt;
+  }
   if (chunk->finish) { finish_ = chunk->finish; }
   if (chunk->usage) { usage_ = *chunk->usage; }
   decode_time_ = chunk->decode_time.value_or(decode_time_);
@@ -110,8 +114,10 @@ std::variant<prompt::GenerationEnd, Failure> EventReader::end() const {
   prompt::Usage usage = usage_;
   if (usage.completion_tokens == 0) { usage.completion_tokens = tokens_; }
   if (only_reads_) { usage.completion_tokens = 0; }
-  return prompt::GenerationEnd{
-      .finish = *finish_, .usage = usage, .timings = {.decode_time = decode_time_}};
+  return prompt::GenerationEnd{.finish = *finish_,
+                               .usage = usage,
+                               .timings = {.decode_time = decode_time_},
+                               .read_with = read_with_};
 }
 
 namespace {
@@ -226,6 +232,14 @@ Result<net::HttpRequest, Failure> generation_request(EngineJob& job, std::string
       .method = "POST", .target = std::move(adapted->path), .body = std::move(adapted->body)};
   if (std::visit([](const auto& some) { return some.is_background; }, *job.generation)) {
     sent.headers.emplace_back("Murmur-Background", "1");  // see apps/engine/giving_way.h
+  }
+  // See apps/engine/together/together.h.
+  if (const auto* chat = chat_of(job); chat != nullptr && !chat->partners.empty()) {
+    sent.headers.emplace_back("Murmur-Partners", chat->partners);
+  }
+  const auto* const help = std::get_if<prompt::PlainGeneration>(job.generation.get());
+  if (help != nullptr && !help->writer.empty()) {
+    sent.headers.emplace_back("Murmur-Writer", help->writer);
   }
   return sent;
 }

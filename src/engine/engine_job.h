@@ -57,6 +57,7 @@ class EventReader {
   std::optional<prompt::FinishReason> finish_;
   prompt::Usage usage_;
   Duration decode_time_{0};  // 0: not measured
+  std::vector<std::string> read_with_;
   std::uint32_t tokens_ = 0;
   std::optional<Failure> failure_;
 };

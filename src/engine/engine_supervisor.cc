@@ -270,6 +270,7 @@ class EngineSupervisor::Impl {
     if (!info) { co_return info.error(); }
     if (gpu_) { info->gpu = gpu_->name; }
     info->context_is_automatic = config_.context_may_grow;
+    info->reads_together = !stock_ && !gpu_ && config_.lent.empty() && config_.rpc_workers.empty();
     info->reads_ahead = !stock_ && can_read_ahead(config_, model_);
     std::string anything = every_kind_of_character();
     const auto tokens = co_await tokenize(client_, std::move(anything));

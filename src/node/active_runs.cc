@@ -358,6 +358,17 @@ bool ActiveRuns::carry_out(Instant now, ActiveRun& active, Effects& out) {
   return goes_on;
 }
 
+namespace {
+
+/// Returns whether members that the run has not asked may help to read its prompts.
+bool allows_partners(const moa::Plan& plan) {
+  return plan.layers > 0 && plan.fan_out > 0 && !plan.background &&
+         !plan.strategy.name.starts_with("minion") &&
+         !(plan.documents && (plan.documents->stay_here || !plan.documents->supervisor.empty()));
+}
+
+}  // namespace
+
 void ActiveRuns::ask_own_model(Instant now, ActiveRun& active, const moa::StartAttempt& start,
                                Effects& out) {
   if (auto barred = own_model_barred(node_, active.run.plan())) {
@@ -369,6 +380,7 @@ void ActiveRuns::ask_own_model(Instant now, ActiveRun& active, const moa::StartA
   const AttemptOfRun owner{active.id, start.attempt};
   prompt::ChatGeneration chat{task.prompt, task.sampling,
                               task.gate && active.form ? active.form : task.form};
+  chat.sampling.may_share = allows_partners(active.run.plan());
   queueing::Demand demand = active.reserved;
   demand.client = client_for_turns(active.run.plan());
   auto offered =
@@ -410,13 +422,16 @@ void ActiveRuns::ask_peer(Instant now, ActiveRun& active, const moa::StartAttemp
       call,
       Call{{active.id, start.attempt}, start.state->proposer, now, is_background || gives_way});
   active.attempts.emplace(start.attempt, call);
+  prompt::Sampling sampling = task.sampling;
+  // The peer does not know whom this node's owner has excluded.
+  sampling.may_share = allows_partners(active.run.plan()) && node_.shares_with_all;
   out.actions.emplace_back(
       AskPeer{call,
               start.state->proposer,
               {.run = active.id,
                .layer = task.depth,
                .prompt = task.prompt,
-               .sampling = task.sampling,
+               .sampling = std::move(sampling),
                .time_left = start.time_left,
                .live = is_shown || task.live || active.run.plan().trace == moa::TraceLevel::Stream,
                .is_answer = is_shown,

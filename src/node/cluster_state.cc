@@ -118,6 +118,7 @@ std::uint32_t percent(double share) {
 std::string own_features(bool own_work_only, bool accepts_bulk) {
   return "load," + wire::to_feature(wire::kOwnAbilities) +
          (own_work_only ? "," + std::string(membership::kOwnWorkOnly) : "") +
+         (accepts_bulk ? "," + std::string(membership::kReadsTogether) : "") +
          (accepts_bulk ? "," + std::string(membership::kAcceptsBulk) : "");
 }
 

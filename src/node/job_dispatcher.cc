@@ -187,7 +187,7 @@ void JobDispatcher::record_speeds(const Ended& job) {
   // Most of a prompt that was read ahead comes from the cache, which says nothing about the speed.
   const bool was_read_ahead = std::exchange(has_read_ahead_, is_read);
   if (is_read) { return; }
-  speeds_.record(was_read_ahead ? 0 : end.usage.prompt_tokens,
+  speeds_.record(was_read_ahead || !end.read_with.empty() ? 0 : end.usage.prompt_tokens,
                  end.timings.ttft - end.timings.queue_wait, end.usage.completion_tokens,
                  end.timings.decode_time);
 }

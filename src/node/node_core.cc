@@ -43,8 +43,8 @@ NodeCore::NodeCore(Setup setup)
 }
 
 NodeParts NodeCore::parts() {
-  return {self_, engine_,   peers_,          members_,  dispatcher_,
-          rng_,  reranker_, reading_memory_, disputes_, call_ids_};
+  return {self_,     engine_,         peers_,    members_,  dispatcher_,       rng_,
+          reranker_, reading_memory_, disputes_, call_ids_, !audience_.names()};
 }
 
 void NodeCore::step(Instant now, const Input& input, Effects& out) {

@@ -30,6 +30,7 @@ struct NodeParts {
   moa::ReadingMemory& memory;
   std::vector<moa::Dispute>& disputes;
   IdSequence<CallId>& call_ids;
+  bool shares_with_all = false;  ///< its owner has not limited who sees its prompts
 };
 
 /// How many calls are open to each peer, or how many jobs are at the node's own engine.

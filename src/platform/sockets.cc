@@ -98,6 +98,11 @@ std::int64_t receive_within(int socket, std::span<char> into, Duration time) {
   return got > 0 ? got : -1;
 }
 
+void shut_down_socket(int socket) {
+  error_code ignored;
+  socket_ops::shutdown(native(socket), asio::socket_base::shutdown_both, ignored);
+}
+
 void close_socket(int socket) {
   socket_ops::state_type state = 0;
   error_code ignored;

@@ -59,6 +59,8 @@ struct LocalAddress {
 [[nodiscard]] bool receive_all(int socket, void* data, std::size_t size);
 /// Returns the number of bytes, 0 if none came in time, or -1 at the end.
 [[nodiscard]] std::int64_t receive_within(int socket, std::span<char> into, Duration time);
+/// Makes the socket's calls fail, also those that wait on other threads.
+void shut_down_socket(int socket);
 void close_socket(int socket);
 
 // --- A child's streams, for the event loop ---

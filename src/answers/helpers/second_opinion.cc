@@ -22,6 +22,7 @@ namespace murmur::moa {
 namespace {
 
 constexpr std::size_t kDisputesMax = 8;
+constexpr std::size_t kLongQuestionBytes = 2000;
 constexpr std::size_t kOpinionBytesShown = 200;
 
 bool wants_verdict(const RunView& run) {
@@ -164,7 +165,10 @@ void SecondOpinion::start(const RunView& run, Orders& orders, const Member& writ
   const bool has_room = 2 * run.cluster.runs_at_once() <= members.size();
   if (!wants_verdict(run) || !has_room || run.plan.strategy.effort == Effort::Fast) { return; }
   const Wanted kind = kind_of(run);
+  // A member that has the writer's model does more for a long text by helping to read it.
+  const bool is_long = prompt::question_of(*run.conversation).size() > kLongQuestionBytes;
   std::erase_if(members, [&](const Member& it) {
+    if (is_long && it.runs_own_engine && it.model == writer.model) { return true; }
     const double behind =
         log_odds(writer.skills[kind].expected()) - log_odds(it.skills[kind].expected());
     const std::uint32_t peers = (writer.own ? 0U : 1U) + (it.own ? 0U : 1U);

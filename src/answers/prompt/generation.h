@@ -103,6 +103,7 @@ struct Sampling {
   std::uint32_t siblings = 1;
   /// The client has not chosen the temperature, so an engine may take its model's own sampling.
   bool is_default_temperature = false;
+  bool may_share = false;  ///< other members may see the prompt, to help read it
 };
 
 /// Tells a model that can think to do so, for at most `tokens`. Requires no template_fields.
@@ -125,6 +126,7 @@ struct ChatGeneration {
   /// generation, and the `choices` answers are written one after the other.
   AnswerFormPtr form = nullptr;
   bool is_background = false;  ///< if cancelled, the engine may drop its prompt to stop sooner
+  std::string partners = {};   ///< tells the engine how to reach members that may help it read
 };
 
 /// A client's own request for the local model. Only the API and the engine read it.
@@ -134,6 +136,7 @@ struct PlainGeneration {
   std::size_t generations = 1;  ///< how many it asks for at once: see generations_in()
   ClientId client = {};
   bool is_background = false;  ///< see moa::Background
+  std::string writer = {};     ///< if set, the job is to help that engine read, and nothing else
 };
 
 using Generation = std::variant<ChatGeneration, PlainGeneration>;
@@ -220,6 +223,7 @@ struct GenerationEnd {
   Timings timings;
   bool prompt_cut = false;  ///< proposals or turns of its prompt were cut to fit the context
   Truncated truncated = {};
+  std::vector<std::string> read_with = {};  ///< the members that helped to read its prompt
 };
 
 /// Returns the decode speed over the tokens after the first, or 0 if there were fewer than two.

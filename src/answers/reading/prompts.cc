@@ -82,7 +82,15 @@ std::string whole_file(const document::Collection& collection, std::size_t file)
   const document::Range all = one.passages_of_file(0);
   std::string text;
   if (alone.place.empty()) { add_label(text, label_of(alone)); }
-  return as_data(text + excerpt_of(one, {&all, 1}));
+  // Small models that see a tag before a bare question often copy the whole file back.
+  const std::string content = excerpt_of(one, {&all, 1});
+  std::size_t quotes = 3;
+  for (std::size_t run = 0; const char letter : content) {
+    run = letter == '"' ? run + 1 : 0;
+    quotes = std::max(quotes, run + 1);  // the text must not end its own marks
+  }
+  const std::string mark = std::string(quotes, '"') + "\n";
+  return text + mark + content + "\n" + mark + "\n";
 }
 
 Task task_for(prompt::Conversation conversation, const Job& job) {

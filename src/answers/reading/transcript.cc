@@ -121,8 +121,8 @@ prompt::Conversation Transcript::conversation(std::string_view ask) const {
     }
     if (turn->asks_fact) {
       // Beside the question, two words do more against inventions than a rule before the chat.
-      message.content =
-          shows_all_ ? message.content + " (if stated)" : final_question(message.content);
+      message.content = shows_all_ ? "Question: " + message.content + " (if stated)"
+                                   : final_question(message.content);
     }
     if (++turn == turns_.end()) {
       message.content = ask.empty() ? inquiry_->rules() + message.content : std::string(ask);

@@ -54,6 +54,7 @@ std::optional<std::uint32_t> RunRecord::began(const TaskPtr& attempt) {
 }
 
 void RunRecord::ended(const TaskState& attempt) {
+  read_with_.insert(attempt.read_with.begin(), attempt.read_with.end());
   if (!is_listed(attempt.task)) { return; }
   if (!attempt.task.gate) {
     helping_tokens_ += std::uint64_t{attempt.usage.prompt_tokens} + attempt.usage.completion_tokens;
@@ -91,6 +92,10 @@ RunTrace RunRecord::trace(const Answer& answer, const Asked& asked) const {
                  .remarks = answer.remarks,
                  .vote = answer.vote,
                  .checks = answer.checks};
+  if (!read_with_.empty()) {
+    trace.checks.push_back(
+        say("read_with", std::vector<Sentence>(read_with_.begin(), read_with_.end())));
+  }
   if (answer.vote && answer.vote->sureness == Sureness::Unsettled) {
     trace.remarks.push_back(say("vote_unsettled", answer.vote->agree, answer.vote->answers));
   }

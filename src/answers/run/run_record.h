@@ -81,6 +81,7 @@ class RunRecord {
   TaskPtr begun_by_;                     // the first writer whose text another one continued
   bool own_failed_ = false;
   std::set<NodeId> failed_;
+  std::set<std::string> read_with_;
   Tally tally_;
 };
 

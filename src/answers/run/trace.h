@@ -133,7 +133,7 @@ struct RunTrace {
   std::vector<Sentence> remarks = {};  ///< reasons for the user to doubt the answer
   Sentence continued_because = {};     ///< the failure of `begun_by`
   std::optional<VoteCount> vote = {};  ///< if several answers were counted
-  std::vector<Sentence> checks = {};   ///< reasons to trust the answer
+  std::vector<Sentence> checks = {};   ///< reasons to trust the answer, and who helped
 };
 
 /// Returns "open questions", "facts", "numbers" or "multiple choice".

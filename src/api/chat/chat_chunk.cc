@@ -63,6 +63,13 @@ Duration read_milliseconds(const Field& field) {
   return from_seconds(field.number(0, kDayMs).value_or(0) * 1e-3);
 }
 
+std::vector<std::string> read_partners(const Field& list) {
+  constexpr std::size_t kPartnersMax = 16;
+  std::vector<std::string> names;
+  for (const Field& name : list.items(kPartnersMax)) { names.push_back(read_model(name)); }
+  return names;
+}
+
 std::optional<prompt::GenerationEnd> read_report(const Field& report) {
   if (!report.exists()) { return std::nullopt; }
   return prompt::GenerationEnd{
@@ -73,7 +80,8 @@ std::optional<prompt::GenerationEnd> read_report(const Field& report) {
                   .ttft = read_milliseconds(report["ttft_ms"]),
                   .service_time = read_milliseconds(report["service_ms"]),
                   .decode_time = read_milliseconds(report["decode_ms"])},
-      .prompt_cut = report["prompt_cut"].boolean().value_or(false)};
+      .prompt_cut = report["prompt_cut"].boolean().value_or(false),
+      .read_with = read_partners(report["read_with"])};
 }
 
 }  // namespace
@@ -92,6 +100,7 @@ Result<Chunk> parse_chunk(std::string_view json) {
   if (decode_ms.exists()) { chunk.decode_time = read_milliseconds(decode_ms); }
   chunk.model = read_model(root["model"]);
   chunk.report = read_report(root["murmur"]["report"]);
+  chunk.read_with = read_partners(root["read_with"]);
   chunk.prefill = read_prefill(root["prompt_progress"]);
   chunk.truncated = read_truncated(root);
   if (reader.problem()) { return Error{reader.problem()->message}; }
@@ -158,6 +167,11 @@ void write_report(JsonWriter& out, const prompt::GenerationEnd& proposal) {
   out.member("service_ms", to_milliseconds(timings.service_time));
   out.member("decode_ms", to_milliseconds(timings.decode_time));
   out.member("prompt_cut", proposal.prompt_cut);
+  if (!proposal.read_with.empty()) {
+    out.key("read_with").begin_array();
+    for (const std::string& name : proposal.read_with) { out.value(name); }
+    out.end_array();
+  }
   out.end_object().end_object();
 }
 

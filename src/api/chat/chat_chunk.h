@@ -32,6 +32,7 @@ struct Chunk {
   prompt::Truncated truncated;  ///< as a murmur peer reports it
   /// The alternatives to its first token, if it has log-probabilities.
   std::vector<prompt::TokenOdds> odds;
+  std::vector<std::string> read_with;  ///< the bundled engine names its partners in one event
 };
 /// Parses a chunk. The error says what is wrong, without repeating the peer's text.
 [[nodiscard]] Result<Chunk> parse_chunk(std::string_view json);

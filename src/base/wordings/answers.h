@@ -31,6 +31,7 @@ inline constexpr auto kAnswerWordings = std::to_array<Wording>({
     {"others_disagreed", "{count} of {members} members answered differently: {answers}"},
     {"sums_computed", "code has computed {equations}"},
     {"number_was_wrong", "the {number} in this answer is wrong: {equation}"},
+    {"read_with", "{nodes} helped to read the text"},
     {"second_agrees", "{node} got the same answer"},
     {"second_differs", "{node} answered differently: {answer}"},
     {"second_result_differs", "{node} got {answer} instead"},

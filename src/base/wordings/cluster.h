@@ -21,9 +21,9 @@ inline constexpr auto kClusterWordings = std::to_array<Wording>({
     {"adds_votes", "It votes, and steps in when {node} is away."},
     {"adds_standby", "It steps in when {node} is away."},
     {"could_copy", "With the model of {node}, which fits, it would take about {percent}% of a "
-                   "batch."},
-    {"could_copy_unmeasured", "With the model of {node}, which fits, it would share batches and "
-                              "vote."},
+                   "batch, and help to read long texts."},
+    {"could_copy_unmeasured", "With the model of {node}, which fits, it would share batches, "
+                              "vote, and help to read long texts."},
     {"could_lend", "The model of {node} is too big for it, but it can lend its memory for a "
                    "larger one."},
 

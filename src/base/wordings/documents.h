@@ -117,7 +117,7 @@ inline constexpr auto kDocumentWordings = std::to_array<Wording>({
                    "XLSX"},
     {"sheet_not_chosen", "has several sheets; choose one with --sheet: {sheets}"},
     {"sheet_unknown", "has no sheet of that name; choose one with --sheet: {sheets}"},
-    {"file_no_workbook", "is no workbook; give a table as XLSX, ODS or CSV, or documents in a "
+    {"file_no_workbook", "is not a workbook; give a table as XLSX, ODS or CSV, or documents in a "
                          "folder"},
     {"file_iwork", "is a file of Pages, Numbers or Keynote; export it as DOCX, PDF or CSV"},
     {"file_only_pictures", "has only pictures or embedded files; run text recognition (OCR) on "

@@ -202,7 +202,7 @@ BatchReply<BatchStatus> status_in(const BatchReply<std::string>& body) {
   if (!body) { return body.error(); }
   openai::JsonReader json(*body, kBatchReplyLimits);
   BatchStatus batch = read_batch_status(json.root());
-  if (batch.id.empty()) { return AskFailure{"the node's reply is no batch"}; }
+  if (batch.id.empty()) { return AskFailure{"the node's reply is not a batch"}; }
   return batch;
 }
 

@@ -96,7 +96,7 @@ Result<void> take_prompt_and_input(const std::vector<std::string>& words, BatchO
     return check_prompt(batch.task.prompt);
   }
   if (!is_there) {
-    return Error{"\"" + batch.input + "\" is no file; after a prompt, name a file, a folder, " +
+    return Error{"\"" + batch.input + "\" is not a file; after a prompt, name a file, a folder, " +
                  "or - for standard input"};
   }
   const bool has_task = task_json(batch.task) != task_json(sheet::Task{}) ||

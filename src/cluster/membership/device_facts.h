@@ -32,6 +32,8 @@ enum class NameFault { TooLong, NotPrintable };
 
 /// The feature that says that a node accepts bulk connections.
 inline constexpr std::string_view kAcceptsBulk = "bulk";
+/// The feature that says that a node knows the service `read`.
+inline constexpr std::string_view kReadsTogether = "rd";
 
 /// The layers that a member holds of another member's model.
 struct LeaseFacts {

@@ -40,7 +40,8 @@ TEST_F(DeskAndLaptop, TheWeakerOneIsToldWhatTheBetterModelWouldGive) {
   EXPECT_EQ(desk_.could_add, "");
   EXPECT_EQ(laptop_.adds, "It steps in when desk is away.");
   EXPECT_EQ(laptop_.could_add,
-            "With the model of desk, which fits, it would take about 35% of a batch.");
+            "With the model of desk, which fits, it would take about 35% of a batch, and help to "
+            "read long texts.");
   EXPECT_EQ(laptop_.copy_from, "desk-1");
 }
 

@@ -24,6 +24,18 @@ void EngineLink::do_without(const Sentence& reason) {
   loop_.tell(node::EngineLost{.reason = reason, .is_lasting = true});
 }
 
+void EngineLink::perform(const node::StartJob& start) {
+  const auto* const chat = std::get_if<prompt::ChatGeneration>(start.generation.get());
+  // Siblings come from a vote, which occupies the other members too.
+  if (chat == nullptr || !chat->sampling.may_share || chat->is_background ||
+      chat->sampling.siblings > 1 || !info_.reads_together || !find_partners_) {
+    return engine_->start(start.job, start.generation);
+  }
+  prompt::ChatGeneration shared = *chat;
+  shared.partners = find_partners_();
+  engine_->start(start.job, std::make_shared<const prompt::Generation>(std::move(shared)));
+}
+
 void EngineLink::query(std::string path, std::shared_ptr<const std::string> body,
                        std::function<void(std::variant<openai::EngineReply, Failure>)> done) {
   if (!ready_) {

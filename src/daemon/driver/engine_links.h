@@ -39,7 +39,11 @@ class EngineLink final : public engine::EngineSink {
   void set_model_hash(std::string hash) { model_hash_ = std::move(hash); }
   void set_offered(std::uint32_t mebibytes) { offered_mebibytes_ = mebibytes; }
 
-  void perform(const node::StartJob& start) { engine_->start(start.job, start.generation); }
+  [[nodiscard]] const std::string& model_hash() const { return model_hash_; }
+  /// Sets the function that gives prompt::ChatGeneration::partners.
+  void find_partners_with(std::function<std::string()> find) { find_partners_ = std::move(find); }
+
+  void perform(const node::StartJob& start);
   void perform(const node::CancelJob& cancel) { engine_->cancel(cancel.job); }
   /// Implements http::NodeService::query().
   void query(std::string path, std::shared_ptr<const std::string> body,
@@ -61,6 +65,7 @@ class EngineLink final : public engine::EngineSink {
   NodeMetrics& metrics_;
   engine::Engine* engine_ = nullptr;
   std::string model_hash_;
+  std::function<std::string()> find_partners_;
   std::uint32_t offered_mebibytes_ = 0;
   engine::EngineInfo info_;
   Sentence absence_;  // the reason of do_without(), until an engine is ready

@@ -32,6 +32,7 @@
 #include "daemon/indexing/document_store.h"
 #include "daemon/jobs/node_jobs.h"
 #include "daemon/lending/node_lending.h"
+#include "daemon/lending/reading_partners.h"
 #include "daemon/process/give_up.h"
 #include "daemon/process/log_format.h"
 #include "daemon/process/running_nodes.h"
@@ -158,6 +159,7 @@ class NodeProcess {
                                           .speeds = [this] { return model_.speeds().measured(); }});
     model_.borrow_from(*lending_, cluster_->fingerprint(), cluster_->data_folder());
     device_.lend_through(*lending_);
+    partners_.emplace(driver_, *lending_, *cluster_, config_);
     documents_.chores().join(*lending_, config_.work_for != kWorkForSelf);
   }
 
@@ -480,6 +482,7 @@ class NodeProcess {
   NodeDriver driver_;
   std::optional<NodeLending> lending_;   // set in a cluster; outlives the model's leases
   std::optional<ModelSharing> sharing_;  // set once the node has entered its cluster
+  std::optional<ReadingPartners> partners_;
   OwnModel model_{io_.get_executor(), config_, plan_, driver_.engine()};
   DeviceControl device_;
   engine::LlamaReranker embedder_;

@@ -47,7 +47,8 @@ ProposeHeaders encode_headers(const Propose& propose) {
           .siblings = siblings > 1 ? std::to_string(siblings) : "",
           .spare = propose.is_spare ? "1" : "",
           .background = propose.is_background ? "1" : "",
-          .client = program_of(propose.client) == 0 ? "" : to_hex(RunId{propose.client.value})};
+          .client = program_of(propose.client) == 0 ? "" : to_hex(RunId{propose.client.value}),
+          .share = propose.sampling.may_share ? "1" : ""};
 }
 
 Result<void> decode_headers(const ProposeHeaders& headers, Propose& into) {
@@ -77,6 +78,7 @@ Result<void> decode_headers(const ProposeHeaders& headers, Propose& into) {
   into.is_answer = headers.answer == "1";
   into.is_spare = headers.spare == "1";
   into.is_background = headers.background == "1";
+  into.sampling.may_share = headers.share == "1";
   into.sampling.siblings = static_cast<std::uint32_t>(*siblings);
   return {};
 }

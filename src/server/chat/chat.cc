@@ -52,6 +52,7 @@ Result<ActiveChat, Response> start_proposal(const Request& request, const ChatPl
   propose.prompt = {.conversation = std::move(asked->chat.prompt.conversation),
                     .proposals = std::move(asked->murmur.proposals)};
   asked->chat.sampling.siblings = propose.sampling.siblings;  // from its header
+  asked->chat.sampling.may_share = propose.sampling.may_share;
   propose.sampling = std::move(asked->chat.sampling);
   propose.form = std::move(asked->chat.form);
   propose.client = place.client;

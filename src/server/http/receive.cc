@@ -132,7 +132,8 @@ Request to_request(const Head& head) {
                      .siblings = header(head, wire::kSiblingsHeader),
                      .spare = header(head, wire::kSpareHeader),
                      .background = header(head, wire::kBackgroundHeader),
-                     .client = header(head, wire::kClientHeader)};
+                     .client = header(head, wire::kClientHeader),
+                     .share = header(head, wire::kShareHeader)};
   request.user_agent = text_of(head[bhttp::field::user_agent]);
   request.is_anthropic = head.count("Anthropic-Version") > 0;
   request.is_proposal =

@@ -134,9 +134,28 @@ const prefixed = (prefix, object) =>
   Object.fromEntries(Object.entries(object).map(([key, value]) => [`${prefix}.${key}`, value]));
 const tensorsOf = (shapes) => Object.entries(shapes).map((it) => tensorOf(...it));
 
-/** Writes the model of a family into a folder of its own, and returns its path. */
-export function familyModel(t, architecture, metadata = {}) {
-  const { template, layers, sizes, ends = { output_norm: [width] } } = families[architecture];
+/** Repeats both layers three times. Gemma 4 also gets the inputs and shared caches of its E2B. */
+function deepened(architecture) {
+  const { layers, sizes = {}, ...rest } = families[architecture];
+  const thrice = (it) => (it.length === 2 ? [...it, ...it, ...it] : it);
+  const entries = Object.entries(sizes).map(([key, value]) => [key, thrice(value)]);
+  const deep = { ...rest, layers: thrice(layers), sizes: Object.fromEntries(entries) };
+  if (architecture !== 'gemma4') return deep;
+  const input = { inp_gate: square, proj: square, post_norm: [width] };
+  deep.layers = deep.layers.map((it) => ({ ...it, ...input }));
+  deep.sizes['attention.shared_kv_layers'] = 2;
+  deep.sizes.embedding_length_per_layer_input = width;
+  const projection = { per_layer_model_proj: [width, 6 * width], per_layer_proj_norm: [width] };
+  return { ...deep, ends: { ...deep.ends, ...projection } };
+}
+
+/**
+ * Writes the model of a family into a folder of its own, and returns its path. In a deep one, the
+ * probabilities depend clearly on the whole prompt.
+ */
+export function familyModel(t, architecture, metadata = {}, { isDeep = false } = {}) {
+  const family = isDeep ? deepened(architecture) : families[architecture];
+  const { template, layers, sizes, ends = { output_norm: [width] } } = family;
   const cache = readFileSync(join(buildDir, 'CMakeCache.txt'), 'utf8');
   const [, source] = cache.match(/^MURMUR_LLAMA_CPP_DIR:\w+=(.*)$/m);
   const jinja = readFileSync(join(source, 'models', 'templates', `${template}.jinja`), 'utf8');
@@ -151,7 +170,7 @@ export function familyModel(t, architecture, metadata = {}) {
   const all = {
     'general.architecture': architecture,
     ...prefixed(architecture, {
-      ...{ block_count: 2, context_length: 32768, embedding_length: width },
+      ...{ block_count: layers.length, context_length: 32768, embedding_length: width },
       ...{ feed_forward_length: width, 'attention.head_count': 1, 'attention.head_count_kv': 1 },
       ...{ 'attention.layer_norm_rms_epsilon': 1e-6, ...sizes },
     }),
@@ -165,7 +184,14 @@ export function familyModel(t, architecture, metadata = {}) {
   };
   const path = join(scratch(t), `${architecture}.gguf`);
   const shapes = Object.assign({ token_embd: table, output: table }, ends, ...blocks);
-  writeFileSync(path, gguf(all, tensorsOf(shapes)));
+  if (ends.per_layer_proj_norm) shapes.per_layer_token_embd = [6 * width, tokens.length];
+  const tensors = tensorsOf(shapes);
+  for (const [name, , values] of isDeep ? tensors : []) {
+    const factor = { token_embd: 40, output: 8, attn_q: 4, attn_k: 4, attn_v: 4, attn_output: 4 };
+    const by = factor[name.split('.').at(-2)] ?? 1;
+    values.set(values.map((it) => (Math.abs(it) < 1 ? it * by : it)));
+  }
+  writeFileSync(path, gguf(all, tensors));
   return path;
 }
 

@@ -19,6 +19,7 @@ export const hant = {
   with_detail: '{text}（{detail}）',
 
   others_disagreed: '{members} 台裝置中有 {count} 台的答案不同：{answers}。',
+  read_with: '{nodes} 協助閱讀了文字。',
   sums_computed: '程式已計算：{equations}。',
   number_was_wrong: '回答中的 {number} 有誤：{equation}。',
   second_agrees: '{node} 得到相同的答案。',
@@ -205,6 +206,7 @@ export const hans: typeof hant = {
   with_detail: '{text}（{detail}）',
 
   others_disagreed: '{members} 台设备中有 {count} 台的答案不同：{answers}。',
+  read_with: '{nodes} 协助阅读了文本。',
   sums_computed: '程序已计算：{equations}。',
   number_was_wrong: '回答中的 {number} 有误：{equation}。',
   second_agrees: '{node} 得到相同的答案。',

@@ -1,0 +1,30 @@
+// The hooks by which the server lets other devices help with a prompt. This file is C++17.
+#pragma once
+
+#include <murmur_hooks.h>
+
+#include <cstdint>
+#include <vector>
+
+struct common_params;
+
+namespace murmur::hooks {
+
+/// A prompt of text alone, which is the first to get tokens into the server's next batch.
+struct PromptStep {
+  int task = 0;
+  std::int32_t sequence = 0;
+  const std::int32_t* tokens = nullptr;
+  std::int32_t position = 0;  ///< the tokens before it are in the cache
+  std::int32_t end = 0;
+  std::vector<std::int32_t> checkpoints;  ///< positions that no step may cross
+};
+
+/// Learns the server's context.
+inline Hook<void(llama_model*, llama_context*, const common_params&)> note_context;
+/// Learns the number of a new task, on the thread of its request.
+inline Hook<void(int)> note_task;
+/// Returns the position at which the batch ends, or 0 to leave that to the server.
+inline Hook<std::int32_t(const PromptStep&)> plan_step;
+
+}  // namespace murmur::hooks

@@ -1,0 +1,53 @@
+#pragma once
+
+#include <llama-cpp.h>
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <span>
+#include <string>
+
+#include "graph.h"
+#include "plan.h"
+
+namespace murmur::together {
+
+/// The server's loaded model.
+struct Model {
+  llama_model* weights = nullptr;
+  llama_context* context = nullptr;
+  llama_context_params settings{};
+
+  /// Returns a text that is equal for two engines only if they compute alike with one file.
+  [[nodiscard]] std::string signature() const;
+};
+
+/// Returns whether a test has shown that this architecture gives equal results in parts.
+[[nodiscard]] bool can_be_shared(const llama_model* weights);
+
+/// A context of its own on the server's weights. It leaves the server's cache alone.
+class Scratch {
+ public:
+  Scratch(const Model& model, std::uint32_t tokens, std::uint32_t streams);
+
+  /// Returns null if there was no memory for it.
+  [[nodiscard]] llama_context* context() const { return context_.get(); }
+  /// Gives the graph for the next tokens to `use`. Returns false if that does, or was not called.
+  [[nodiscard]] bool step(std::span<llama_token> tokens,
+                          const std::function<bool(const LayeredGraph&)>& use) const;
+
+ private:
+  llama_context_ptr context_;
+};
+
+struct Measurement {
+  Shape shape;
+  double layer_s = 0;  ///< see Speed
+};
+
+/// Measures how fast this device reads now, in the time of about five tokens of a prompt. Returns
+/// nothing if the model's graph cannot be computed in parts.
+[[nodiscard]] std::optional<Measurement> measure(const Model& model);
+
+}  // namespace murmur::together

@@ -1,0 +1,116 @@
+#include "daemon/lending/reading_partners.h"
+
+#include <algorithm>
+#include <boost/asio/post.hpp>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "api/chat/chat_request.h"
+#include "base/encoding.h"
+#include "daemon/cluster/cluster.h"
+#include "daemon/driver/node_driver.h"
+#include "daemon/lending/node_lending.h"
+#include "lending/engine_exchange.h"
+#include "platform/sockets.h"
+
+namespace murmur::daemon {
+
+class ReadingPartners::Impl final : public http::ReplySink {
+ public:
+  Impl(NodeDriver& driver, NodeLending& lending, const Cluster& cluster, const NodeConfig& config)
+      : driver_(driver),
+        lending_(lending),
+        cluster_(cluster),
+        config_(config),
+        place_(
+            platform::loose_place("murmur-read-" + to_hex(cluster.fingerprint()).substr(0, 32))) {}
+
+  void open(const std::weak_ptr<Impl>& self) {
+    exchange_ = std::make_unique<lending::EngineExchange>(
+        lending_.network(), place_,
+        [self, node = driver_.loop().executor()](const std::string& ticket, bool is_open) {
+          boost::asio::post(node, [self, ticket, is_open] {
+            if (const auto it = self.lock()) { it->on_call(ticket, is_open); }
+          });
+        });
+    driver_.engine().find_partners_with([self] {
+      const auto it = self.lock();
+      return it ? it->partners() : std::string();
+    });
+  }
+
+  void on_piece(const prompt::Delta& /*delta*/) override {}
+  void on_end(const std::variant<prompt::GenerationEnd, Failure>& /*end*/,
+              const moa::RunTrace* /*trace*/) override {
+    exchange_->end_call(std::exchange(ticket_, {}));
+  }
+
+ private:
+  static constexpr std::size_t kPartnersMax = 3;
+
+  [[nodiscard]] bool can_help(const LivingMember& it) const {
+    const std::string& hash = driver_.engine().model_hash();
+    // Without --threads, this engine already has all cores of its machine.
+    const bool adds_cores = it.member.endpoint.host != cluster_.address() || config_.threads > 0;
+    return it.takes_bulk && it.may_see_prompts && !it.is_suspect && adds_cores && !hash.empty() &&
+           it.meta.model_hash == hash && it.meta.has_feature(membership::kReadsTogether) &&
+           !it.meta.has_feature(membership::kOwnWorkOnly) &&
+           !it.meta.has_feature(membership::kOnGpu);
+  }
+
+  /// Gossip's news of load is seconds old, so a busy member is still asked, and refuses.
+  std::string partners() {
+    std::vector<LivingMember> members = lending_.members();
+    std::erase_if(members, [this](const LivingMember& it) { return !can_help(it); });
+    if (members.empty()) { return {}; }
+    std::ranges::stable_sort(members, {}, [](const LivingMember& it) {
+      return std::pair(it.meta.load, ~it.meta.prefill_tokens_per_s);
+    });
+    members.resize(std::min(members.size(), kPartnersMax));
+    std::string tickets = to_base64(place_);
+    std::map<std::string, lending::Member> allowed;
+    for (const LivingMember& it : members) {
+      tickets += " " + allowed.emplace(to_base64(it.member.name), it.member).first->first;
+    }
+    exchange_->allow(std::move(allowed));
+    return tickets;
+  }
+
+  /// As a background job, the help ends the exam's work, and gives way to any user's.
+  void on_call(const std::string& ticket, bool is_open) {
+    if (!is_open) {
+      if (ticket != ticket_) { return; }
+      ticket_.clear();
+      return driver_.clients().abandon(request_);
+    }
+    // The help needs a cache of its own, for which an owner's limit has no room.
+    if (!ticket_.empty() || !driver_.engine().info().reads_together ||
+        config_.work_for == kWorkForSelf || config_.memory_bytes) {
+      return exchange_->end_call(ticket);
+    }
+    ticket_ = ticket;
+    prompt::PlainGeneration help = openai::wrapped({"{}", openai::ApiFormat::Whole});
+    help.is_background = true;
+    help.writer = to_base64(place_) + " " + ticket;
+    request_ = driver_.clients().submit_plain(std::move(help), *this);
+  }
+
+  NodeDriver& driver_;
+  NodeLending& lending_;
+  const Cluster& cluster_;
+  const NodeConfig& config_;
+  std::string place_;
+  std::unique_ptr<lending::EngineExchange> exchange_;
+  std::string ticket_;  // of the writer that it helps; empty: none
+  RequestId request_;
+};
+
+ReadingPartners::ReadingPartners(NodeDriver& driver, NodeLending& lending, const Cluster& cluster,
+                                 const NodeConfig& config)
+    : impl_(std::make_shared<Impl>(driver, lending, cluster, config)) {
+  impl_->open(impl_);
+}
+
+}  // namespace murmur::daemon

@@ -1,0 +1,30 @@
+// The messages of another member's engine, while both read one prompt.
+#include <cstddef>
+#include <cstdint>
+#include <cstdlib>
+#include <string_view>
+
+#include "messages.h"
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  namespace together = murmur::together;
+  const auto require = [](bool is_true) {
+    if (!is_true) { std::abort(); }
+  };
+  std::string_view rest(reinterpret_cast<const char*>(data), size);
+  if (const auto order = together::parse_order(rest, {36, 50'000, 8192})) {
+    require(together::bytes_of(*order) == rest);
+    require(order->ends.back() - order->begin == order->tokens.size());
+  }
+  const auto read = [&](char* into, std::size_t wanted) {
+    const std::size_t got = rest.copy(into, wanted);
+    rest.remove_prefix(got);
+    return got == wanted;
+  };
+  const auto offer = together::read_message(read, together::Kind::Offer, 0, 64);
+  require(together::parse_offer(offer.value_or("")).value_or(1) > 0);
+  while (const auto result = together::read_message(read, together::Kind::Result, 16, 16)) {
+    require(result->size() == 16);
+  }
+  return 0;
+}
