@@ -144,7 +144,7 @@ def measure(name: str, rounds: dict[int, str], args: argparse.Namespace, setup: 
             for connection, response in owners:
                 response.close()
                 connection.close()
-        say("\n".join(it for it in writer.printed().splitlines() if "engine: reading " in it))
+        say("\n".join(it for it in writer.printed().splitlines() if ": reading " in it))
 
 
 def cells_of(pairs: list[tuple[Json, Json]]) -> list[str]:

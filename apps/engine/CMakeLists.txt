@@ -93,7 +93,8 @@ if(MURMUR_TESTS AND MURMUR_BUNDLED_ENGINE)
   set_tests_properties(gpu_choice PROPERTIES LABELS unit)
   murmur_test_timeout(60 gpu_choice)
 
-  add_executable(engine_chat_test engine_chat_test.cc giving_way_test.cc hooks_test.cc)
+  add_executable(engine_chat_test engine_chat_test.cc giving_way_test.cc hooks_test.cc
+    products_test.cc together/together_test.cc)
   murmur_unity_build(engine_chat_test)
   target_link_libraries(engine_chat_test PRIVATE murmur_flags murmur_engine_chat
     murmur_engine_threads murmur_engine_together server-context GTest::gtest_main)

@@ -5,7 +5,7 @@
 #include <string_view>
 
 // The facts about each family of models that its files do not tell. They come from the makers'
-// model cards. tests/sdk/families.test.mjs runs each family's architecture and template.
+// model cards. tests/sdk/models/families.test.mjs runs each architecture and template.
 
 namespace murmur::engine {
 

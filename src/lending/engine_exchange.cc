@@ -30,10 +30,9 @@ struct EngineExchange::State {
         Relay{std::move(stream), net::StreamSocket(self->network->executor())});
     const std::string ticket = "#" + std::to_string(++self->calls_ever);
     self->calls[ticket] = relay;
-    self->on_call(ticket, true);
+    self->on_call(ticket);
     co_await relay->stream.ended();
     self->calls.erase(ticket);
-    self->on_call(ticket, false);
   }
 
   static asio::awaitable<void> put_through(Ptr self, net::StreamSocket engine) {

@@ -13,8 +13,8 @@ namespace murmur::lending {
 /// local socket and sends a ticket on one line; all further bytes are the engines' own.
 class EngineExchange {
  public:
-  /// Called on the network's thread when a member's engine calls, and when that call has ended.
-  using OnCall = std::function<void(const std::string& ticket, bool is_open)>;
+  /// Called on the network's thread when a member's engine calls.
+  using OnCall = std::function<void(const std::string& ticket)>;
 
   /// `network` must outlive it. Without a socket at `place`, the engine reaches nobody.
   EngineExchange(BulkNetwork& network, std::string place, OnCall on_call);

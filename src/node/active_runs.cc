@@ -423,8 +423,10 @@ void ActiveRuns::ask_peer(Instant now, ActiveRun& active, const moa::StartAttemp
       Call{{active.id, start.attempt}, start.state->proposer, now, is_background || gives_way});
   active.attempts.emplace(start.attempt, call);
   prompt::Sampling sampling = task.sampling;
-  // The peer does not know whom this node's owner has excluded.
-  sampling.may_share = allows_partners(active.run.plan()) && node_.shares_with_all;
+  // The peer does not know whom this node's owner has excluded. One that was named by hand, whose
+  // engine is not known, may belong to another cluster.
+  sampling.may_share = allows_partners(active.run.plan()) && node_.shares_with_all &&
+                       task.member && task.member->runs_own_engine;
   out.actions.emplace_back(
       AskPeer{call,
               start.state->proposer,

@@ -22,7 +22,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     return got == wanted;
   };
   const auto offer = together::read_message(read, together::Kind::Offer, 0, 64);
-  require(together::parse_offer(offer.value_or("")).value_or(1) > 0);
+  require(together::parse_offer(offer.value_or("")).value_or(together::Offer{1}).layer_s > 0);
   while (const auto result = together::read_message(read, together::Kind::Result, 16, 16)) {
     require(result->size() == 16);
   }

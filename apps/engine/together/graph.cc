@@ -80,6 +80,7 @@ std::optional<Shape> LayeredGraph::shape() const {
     return std::nullopt;
   }
   const auto tokens = static_cast<std::size_t>(ggml_nrows(outputs_.front()));
+  if (tokens == 0) { return std::nullopt; }
   Shape shape{.activation_bytes = ggml_nbytes(outputs_.front()) / tokens};
   for (const Write& write : writes_) {
     shape.layers.resize(std::max(shape.count(), write.layer + 1));

@@ -47,14 +47,15 @@ std::optional<std::string> read_message(const ReadBytes& read, Kind kind, std::s
   return bytes;
 }
 
-std::string offer_of(double layer_s) {
-  return packed({static_cast<std::uint32_t>(std::clamp(layer_s * 1e9, 1.0, 4e9))});
+std::string bytes_of(const Offer& offer) {
+  return packed(
+      {static_cast<std::uint32_t>(std::clamp(offer.layer_s * 1e9, 1.0, 4e9)), offer.spare_mib});
 }
 
-std::optional<double> parse_offer(std::string_view bytes) {
+std::optional<Offer> parse_offer(std::string_view bytes) {
   const Words words = unpacked(bytes);
-  if (words.size() != 1 || words[0] == 0) { return std::nullopt; }
-  return words[0] * 1e-9;
+  if (words.size() != 2 || words[0] == 0) { return std::nullopt; }
+  return Offer{words[0] * 1e-9, words[1]};
 }
 
 std::string bytes_of(const Order& order) {

@@ -28,9 +28,13 @@ using ReadBytes = std::function<bool(char* into, std::size_t size)>;
 [[nodiscard]] std::optional<std::string> read_message(const ReadBytes& read, Kind kind,
                                                       std::size_t bytes_min, std::size_t bytes_max);
 
-[[nodiscard]] std::string offer_of(double layer_s);
-/// Returns Speed::layer_s.
-[[nodiscard]] std::optional<double> parse_offer(std::string_view bytes);
+struct Offer {
+  double layer_s = 0;           ///< see Speed
+  std::uint32_t spare_mib = 0;  ///< for a cache
+};
+
+[[nodiscard]] std::string bytes_of(const Offer& offer);
+[[nodiscard]] std::optional<Offer> parse_offer(std::string_view bytes);
 
 /// A partner's part of a prompt.
 struct Order {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <cmath>
 #include <numeric>
 #include <sstream>
 #include <string_view>
@@ -27,6 +28,22 @@ std::string metadata(const llama_model* weights, const std::string& key) {
 }
 
 }  // namespace
+
+void Pace::note(const llama_model* weights, Duration took, std::uint32_t layers, std::size_t tokens,
+                std::uint32_t position) {
+  constexpr double kMemoryS = 120;
+  // A layer has about 12 * width^2 weights, and attention costs about 4 * width for each position.
+  const double attention = position / (3.0 * llama_model_n_embd(weights));
+  const double kept = std::exp(-to_seconds(took) / kMemoryS);
+  const std::scoped_lock lock(mutex_);
+  seconds_ = (kept * seconds_) + to_seconds(took);
+  work_ = (kept * work_) + (static_cast<double>(layers * tokens) * (1 + attention));
+}
+
+double Pace::layer_s() {
+  const std::scoped_lock lock(mutex_);
+  return std::max(seconds_ / work_, 1e-9);
+}
 
 bool can_be_shared(const llama_model* weights) {
   const std::string architecture = metadata(weights, "general.architecture");
@@ -87,6 +104,9 @@ std::optional<Measurement> measure(const Model& model) {
   for (int round = 0; round < 2; ++round) {
     if (!scratch.step(tokens, time_first_layer)) { return std::nullopt; }
   }
+  // One moment is a poor guess, unless it shows that another program has taken or left the cores.
+  model.pace->note(model.weights, from_seconds(best.layer_s * kStepMin), 1, kStepMin, 0);
+  best.layer_s = std::clamp(model.pace->layer_s(), best.layer_s / 2, best.layer_s * 2);
   return best;
 }
 

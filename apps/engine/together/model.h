@@ -4,20 +4,39 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
+#include <mutex>
 #include <optional>
 #include <span>
 #include <string>
 
+#include "base/time.h"
 #include "graph.h"
 #include "plan.h"
 
 namespace murmur::together {
+
+/// How fast this engine has read in its last minutes of work. Any thread may use it.
+class Pace {
+ public:
+  /// Notes the time that some layers took for a step that began at `position`.
+  void note(const llama_model* weights, Duration took, std::uint32_t layers, std::size_t tokens,
+            std::uint32_t position);
+  /// Returns Speed::layer_s at the beginning of a prompt. Requires note().
+  [[nodiscard]] double layer_s();
+
+ private:
+  std::mutex mutex_;
+  double seconds_ = 0;
+  double work_ = 0;
+};
 
 /// The server's loaded model.
 struct Model {
   llama_model* weights = nullptr;
   llama_context* context = nullptr;
   llama_context_params settings{};
+  std::unique_ptr<Pace> pace = std::make_unique<Pace>();
 
   /// Returns a text that is equal for two engines only if they compute alike with one file.
   [[nodiscard]] std::string signature() const;

@@ -24,13 +24,18 @@ class Help {
       if (!channel_.send(Kind::Filler, filler)) { return; }
     }
     const std::optional<Measurement> own = measure(model_);
-    if (!own || !channel_.send(Kind::Offer, offer_of(own->layer_s))) { return; }
+    // The owner keeps half of the free memory.
+    const auto spare_mib =
+        static_cast<std::uint32_t>(platform::free_memory_bytes().value_or(0) >> 21U);
+    if (!own || !channel_.send(Kind::Offer, bytes_of(Offer{own->layer_s, spare_mib}))) { return; }
     const OrderLimits limits{
         own->shape.count(),
         static_cast<std::uint32_t>(llama_vocab_n_tokens(llama_model_get_vocab(model_.weights))),
         static_cast<std::uint32_t>(llama_model_n_ctx_train(model_.weights))};
     auto order = parse_order(channel_.receive(Kind::Order, 0, kOrderBytesMax).value_or(""), limits);
-    if (order) { carry_out(*order, own->shape); }
+    if (order && own->shape.needed_mib(order->ends.back(), order->streams) <= spare_mib) {
+      carry_out(*order, own->shape);
+    }
   }
 
   void stop() {
@@ -44,9 +49,6 @@ class Help {
 
   void carry_out(Order& order, const Shape& shape) {
     const std::size_t cache_bytes = shape.result_bytes({0, shape.count()}, order.ends.back());
-    // The prefix needs room as well, and the owner keeps half.
-    const std::uint64_t needed = 2 * cache_bytes * (order.streams + 1);
-    if (needed > platform::free_memory_bytes().value_or(needed)) { return; }
     const Scratch scratch(model_, order.ends.back(), order.streams);
     if (scratch.context() == nullptr) { return; }
     if (order.begin > 0 && !take_prefix(scratch.context(), order.begin, cache_bytes)) { return; }
@@ -58,14 +60,17 @@ class Help {
     std::uint32_t at = order.begin;
     for (const std::uint32_t end : order.ends) {
       const auto tokens = std::span(order.tokens).subspan(at - order.begin, end - at);
-      at = end;
       const std::size_t input_bytes = shape.result_bytes({}, tokens.size());
       const std::optional<std::string> input =
           order.layers.begin > 0 ? channel_.receive(Kind::Input, input_bytes, input_bytes) : "";
       std::string result;
       const auto compute = [&](const LayeredGraph& graph) {
+        const auto began = Clock::now();
         result = graph.result_of(order.layers, input.value_or("")).value_or("");
-        return !result.empty();
+        if (result.empty()) { return false; }
+        model_.pace->note(model_.weights, Clock::now() - began,
+                          order.layers.end - order.layers.begin, tokens.size(), at);
+        return true;
       };
       if (!input || !scratch.step(tokens, compute) || (sent.valid() && !sent.get())) { return; }
       sent = std::async(std::launch::async, [this, bytes = std::move(result)] {
@@ -73,6 +78,7 @@ class Help {
         return !is_stopped_;
       });
       stepped_at_ = Clock::now();
+      at = end;
     }
     // The writer hangs up once it has everything; until then the connection must carry it.
     std::ignore = channel_.receive(Kind::Hello, 0, 0);

@@ -56,9 +56,10 @@ bool Pipeline::greet(Partner& partner) {
   if (!filler()) { return false; }
   const double took_s = to_seconds(std::chrono::steady_clock::now() - began);
   advance(partner, Stage::Linked);
-  const auto layer_s = parse_offer(channel.receive(Kind::Offer, 0, kHelloBytesMax).value_or(""));
-  if (!layer_s) { return false; }
-  partner.speed = {*layer_s, kFillerBytes / std::max(took_s, 1e-6)};
+  const auto offer = parse_offer(channel.receive(Kind::Offer, 0, kHelloBytesMax).value_or(""));
+  if (!offer) { return false; }
+  partner.spare_mib = offer->spare_mib;
+  partner.speed = {offer->layer_s, kFillerBytes / std::max(took_s, 1e-6)};
   advance(partner, Stage::Offered);
   return true;
 }

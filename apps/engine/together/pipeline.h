@@ -35,6 +35,9 @@ class Pipeline {
   [[nodiscard]] std::vector<std::size_t> wait_for(Stage stage, Duration time);
   /// Requires that the partner has offered.
   [[nodiscard]] Speed speed_of(std::size_t partner) const { return partners_[partner].speed; }
+  [[nodiscard]] std::uint32_t spare_mib_of(std::size_t partner) const {
+    return partners_[partner].spare_mib;
+  }
 
   /// Gives each share's partner the order with its layers, and dismisses the others.
   void start(std::vector<Plan::Share> shares, Shape shape, Order order, std::string prefix);
@@ -47,6 +50,7 @@ class Pipeline {
     Channel channel;
     Stage stage = Stage::Called;
     Speed speed;
+    std::uint32_t spare_mib = 0;
     std::deque<std::string> results;
     std::future<void> thread;
   };

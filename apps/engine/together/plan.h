@@ -31,6 +31,10 @@ struct Shape {
   [[nodiscard]] std::uint32_t count() const { return static_cast<std::uint32_t>(layers.size()); }
   /// Returns the size of a step's result: the activations, then all that these layers keep.
   [[nodiscard]] std::size_t result_bytes(Layers some, std::size_t tokens) const;
+  /// Returns the most that a partner needs for its cache and the writer's prefix, in MiB.
+  [[nodiscard]] std::size_t needed_mib(std::size_t tokens, std::size_t streams) const {
+    return (result_bytes({0, count()}, tokens) * (streams + 1) >> 20U) + 1;
+  }
 };
 
 struct Speed {

@@ -23,6 +23,7 @@ struct Server {
   Model model;  // without weights if it takes no part
   Experience experience;
   std::shared_ptr<Reading> planned;  // it has the next step
+  std::weak_ptr<Reading> previous;   // it had the last one
   std::mutex mutex;
   std::map<int, std::weak_ptr<Reading>> readings;  // by task; their responses own them
 };
@@ -133,10 +134,14 @@ void adapt(server_routes& routes) {
 }
 
 std::int32_t decode(llama_context* context, llama_batch batch) {
-  const std::shared_ptr<Reading> reading =
-      context == server().model.context ? std::exchange(server().planned, nullptr) : nullptr;
+  Server& it = server();
+  const std::shared_ptr<Reading> reading = std::exchange(it.planned, nullptr);
+  if (const auto other = std::exchange(it.previous, reading).lock(); other && other != reading) {
+    other->go_on_alone("another request needs the engine");
+  }
   const OwnGraphs own([&](ggml_cgraph* graph, ggml_cplan* plan) {
-    return reading ? reading->compute(batch, graph, plan) : compute_what_counts(graph, plan);
+    return reading ? reading->compute(batch, graph, plan)
+                   : compute_alone(it.model, batch, graph, plan);
   });
   return llama_decode(context, batch);
 }

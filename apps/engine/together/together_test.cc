@@ -81,7 +81,8 @@ class TogetherGraph : public testing::Test {
     ggml_tensor* const first = ggml_set_name(ggml_scale(it, input, 2), "l_out-0");
     second = ggml_set_name(ggml_scale(it, first, 2), "l_out-1");
     ggml_build_forward_expand(graph, ggml_cpy(it, first, cache));
-    ggml_build_forward_expand(graph, ggml_set_name(ggml_view_1d(it, second, 0, 0), "result_output"));
+    ggml_build_forward_expand(graph,
+                              ggml_set_name(ggml_view_1d(it, second, 0, 0), "result_output"));
     buffer.reset(ggml_backend_alloc_ctx_tensors_from_buft(it, ggml_backend_cpu_buffer_type()));
     ggml_backend_buffer_clear(buffer.get(), 0);
     ggml_set_f32(input, 3);

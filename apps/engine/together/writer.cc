@@ -20,6 +20,21 @@ constexpr double kCreditMaxS = 2;
 
 }  // namespace
 
+ggml_status compute_alone(const Model& model, const llama_batch& batch, ggml_cgraph* graph,
+                          ggml_cplan* plan) {
+  const bool tells_pace = model.weights != nullptr && batch.pos != nullptr &&
+                          std::cmp_greater_equal(batch.n_tokens, kStepMin / 2);
+  const std::optional<Shape> shape = tells_pace ? LayeredGraph(graph, plan).shape() : std::nullopt;
+  const auto began = Clock::now();
+  const ggml_status status = compute_what_counts(graph, plan);
+  if (shape && status == GGML_STATUS_SUCCESS) {
+    model.pace->note(model.weights, Clock::now() - began, shape->count() - 1,
+                     static_cast<std::size_t>(batch.n_tokens),
+                     static_cast<std::uint32_t>(*batch.pos));
+  }
+  return status;
+}
+
 Reading::Reading(const Model& model, Experience& experience, std::string place,
                  std::vector<std::string> tickets)
     : model_(model),
@@ -45,10 +60,9 @@ std::int32_t Reading::plan_step(const hooks::PromptStep& step) {
 void Reading::find_partners(const hooks::PromptStep& step, std::uint32_t tokens) {
   const bool is_futile =
       Clock::now() < experience_.futile_until && tokens < 2 * experience_.futile_tokens;
-  if (tokens < kTokensMin || is_futile || experience_.is_unfit) { return go_on_alone(nullptr); }
+  if (tokens < kTokensMin || is_futile) { return go_on_alone(nullptr); }
   std::optional<Measurement>& own = experience_.own;
   if (!own) { own = measure(model_); }
-  experience_.is_unfit = !own;
   if (!own) { return go_on_alone("the model does not run on the processor alone"); }
   const double alone_s = own->layer_s * own->shape.count() * tokens;
   if (alone_s < kAloneMinS && !experience_.is_forced) { return go_on_alone(nullptr); }
@@ -66,11 +80,15 @@ void Reading::find_partners(const hooks::PromptStep& step, std::uint32_t tokens)
   own = now;
   const std::vector<std::size_t> offered = pipeline_->wait_for(
       Pipeline::Stage::Offered, patience(std::min(3 * to_seconds(Clock::now() - began), 2.0)));
-  start(step, tokens, now, offered);
+  if (!offered.empty()) { start(step, tokens, now, offered); }
 }
 
 void Reading::start(const hooks::PromptStep& step, std::uint32_t tokens, const Measurement& own,
-                    const std::vector<std::size_t>& offered) {
+                    std::vector<std::size_t> offered) {
+  const std::uint32_t streams = model_.settings.kv_unified ? 1 : llama_n_seq_max(model_.context);
+  std::erase_if(offered, [&](std::size_t it) {
+    return pipeline_->spare_mib_of(it) < own.shape.needed_mib(position_ + tokens, streams);
+  });
   std::vector<Speed> speeds(offered.size());
   std::ranges::transform(offered, speeds.begin(), [&](std::size_t it) {
     return experience_.is_forced ? Speed{own.layer_s, 1e12} : pipeline_->speed_of(it);
@@ -81,9 +99,12 @@ void Reading::start(const hooks::PromptStep& step, std::uint32_t tokens, const M
   const bool has_room =
       prefix_bytes <=
       std::min<std::uint64_t>(platform::free_memory_bytes().value_or(UINT64_MAX) / 2, UINT32_MAX);
-  if (!plan || !has_room || (plan->gain < kGainMin && !experience_.is_forced)) {
-    experience_.futile_tokens = tokens;
-    experience_.futile_until = Clock::now() + std::chrono::minutes(1);
+  if (!plan || !has_room) { return go_on_alone("too little memory is free"); }
+  if (plan->gain < kGainMin && !experience_.is_forced) {
+    if (best_plan(own.shape, {tokens, 0, own.layer_s}, speeds).value_or(Plan()).gain < kGainMin) {
+      experience_.futile_tokens = tokens;
+      experience_.futile_until = Clock::now() + std::chrono::minutes(1);
+    }
     return go_on_alone("the partners or their links are too slow");
   }
   shares_ = plan->shares;
@@ -103,7 +124,7 @@ void Reading::start(const hooks::PromptStep& step, std::uint32_t tokens, const M
                              prefix.size(), step.sequence);
   }
   pipeline_->start(shares_, own.shape,
-                   {.streams = model_.settings.kv_unified ? 1 : llama_n_seq_max(model_.context),
+                   {.streams = streams,
                     .begin = position_,
                     .ends = ends_,
                     .tokens = {step.tokens + step.position, step.tokens + step.end}},
@@ -120,15 +141,16 @@ std::vector<std::string> Reading::wait_for_results(std::uint32_t tokens) {
 }
 
 ggml_status Reading::compute(const llama_batch& batch, ggml_cgraph* graph, ggml_cplan* plan) {
-  if (is_over_ || shares_.empty()) { return compute_what_counts(graph, plan); }
+  if (is_over_ || shares_.empty()) { return compute_alone(model_, batch, graph, plan); }
   const auto alone = [&](const char* why) {
     go_on_alone(why);
     return compute_what_counts(graph, plan);
   };
   const std::uint32_t tokens = ends_[steps_done_] - position_;
   const LayeredGraph layered(graph, plan);
+  const std::optional<Shape> shape = layered.shape();
   if (std::cmp_not_equal(batch.n_tokens, tokens) || batch.pos == nullptr ||
-      std::cmp_not_equal(*batch.pos, position_) || !layered.shape()) {
+      std::cmp_not_equal(*batch.pos, position_) || !shape) {
     return alone("another request needs the engine");
   }
   const std::vector<std::string> results = wait_for_results(tokens);
@@ -141,9 +163,14 @@ ggml_status Reading::compute(const llama_batch& batch, ggml_cgraph* graph, ggml_
     const std::scoped_lock lock(helpers_mutex_);
     for (const Plan::Share& share : shares_) { helpers_.push_back(tickets_[share.partner]); }
   }
-  position_ += tokens;
+  const std::uint32_t position = std::exchange(position_, position_ + tokens);
   if (++steps_done_ == ends_.size()) { go_on_alone(nullptr); }
-  return layered.finish(shares_.back().layers, results.back());
+  const Layers last = shares_.back().layers;
+  const auto began = Clock::now();
+  const ggml_status status = layered.finish(last, results.back());
+  model_.pace->note(model_.weights, Clock::now() - began, shape->count() - 1 - last.end, tokens,
+                    position);
+  return status;
 }
 
 std::vector<std::string> Reading::take_helpers() {
@@ -156,7 +183,9 @@ Duration Reading::patience(double seconds) const {
 }
 
 void Reading::go_on_alone(const char* why) {
-  if (why != nullptr) { std::fprintf(stderr, "reading alone from token %u: %s\n", position_, why); }
+  if (why != nullptr && !is_over_) {
+    std::fprintf(stderr, "reading alone from token %u: %s\n", position_, why);
+  }
   is_over_ = true;
   pipeline_.reset();
 }

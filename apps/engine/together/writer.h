@@ -18,12 +18,15 @@ namespace murmur::together {
 /// The writer's knowledge from earlier prompts.
 struct Experience {
   bool is_forced = false;  ///< it shares every prompt that it can, and waits long; for tests
-  bool is_unfit = false;   ///< measure() has failed
   std::optional<Measurement> own;
   /// Asking costs a little, so after a plan without a gain only a longer prompt asks again soon.
   std::uint32_t futile_tokens = 0;
   std::chrono::steady_clock::time_point futile_until;
 };
+
+/// Computes a step of the server without partners, and learns its pace.
+[[nodiscard]] ggml_status compute_alone(const Model& model, const llama_batch& batch,
+                                        ggml_cgraph* graph, ggml_cplan* plan);
 
 /// The reading of one prompt by the engine that will write the answer. Its cache is complete after
 /// every step, so it can go on alone at any time.
@@ -38,14 +41,15 @@ class Reading {
   [[nodiscard]] ggml_status compute(const llama_batch& batch, ggml_cgraph* graph, ggml_cplan* plan);
   /// Returns, once, the tickets of the partners whose work was used. Any thread may call it.
   [[nodiscard]] std::vector<std::string> take_helpers();
+  /// Dismisses the partners, and logs the reason unless it is null. Idempotent.
+  void go_on_alone(const char* why);
 
  private:
   void find_partners(const hooks::PromptStep& step, std::uint32_t tokens);
   void start(const hooks::PromptStep& step, std::uint32_t tokens, const Measurement& own,
-             const std::vector<std::size_t>& offered);
+             std::vector<std::size_t> offered);
   [[nodiscard]] std::vector<std::string> wait_for_results(std::uint32_t tokens);
   [[nodiscard]] Duration patience(double seconds) const;
-  void go_on_alone(const char* why);
 
   const Model& model_;
   Experience& experience_;

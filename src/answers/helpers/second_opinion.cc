@@ -22,12 +22,23 @@ namespace murmur::moa {
 namespace {
 
 constexpr std::size_t kDisputesMax = 8;
-constexpr std::size_t kLongQuestionBytes = 2000;
 constexpr std::size_t kOpinionBytesShown = 200;
 
 bool wants_verdict(const RunView& run) {
   return kind_of(run) != Wanted::Anything && run.plan.wants_verdict && !run.plan.background &&
          !run.plan.wait_for_all;
+}
+
+/// Counts the messages since the last answer, because the writer has read the others.
+bool takes_long_to_read(const prompt::Conversation& conversation, const Member& writer) {
+  constexpr double kTokensMin = 400;
+  constexpr double kSecondsMin = 2;
+  std::size_t bytes = 0;
+  for (const prompt::Message& message : conversation) {
+    bytes = message.role == prompt::Role::Assistant ? 0 : bytes + message.content.size();
+  }
+  return static_cast<double>(prompt::tokens_in(bytes)) >
+         std::max(kTokensMin, kSecondsMin * writer.read_per_s);
 }
 
 std::uint64_t key_of_dispute(const RunView& run) {
@@ -166,7 +177,7 @@ void SecondOpinion::start(const RunView& run, Orders& orders, const Member& writ
   if (!wants_verdict(run) || !has_room || run.plan.strategy.effort == Effort::Fast) { return; }
   const Wanted kind = kind_of(run);
   // A member that has the writer's model does more for a long text by helping to read it.
-  const bool is_long = prompt::question_of(*run.conversation).size() > kLongQuestionBytes;
+  const bool is_long = takes_long_to_read(*run.conversation, writer);
   std::erase_if(members, [&](const Member& it) {
     if (is_long && it.runs_own_engine && it.model == writer.model) { return true; }
     const double behind =

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include <boost/asio/post.hpp>
+#include <list>
 #include <map>
-#include <optional>
 #include <string>
 #include <utility>
 
@@ -17,7 +17,7 @@
 
 namespace murmur::daemon {
 
-class ReadingPartners::Impl final : public http::ReplySink {
+class ReadingPartners::Impl {
  public:
   Impl(NodeDriver& driver, NodeLending& lending, const Cluster& cluster, const NodeConfig& config)
       : driver_(driver),
@@ -30,9 +30,9 @@ class ReadingPartners::Impl final : public http::ReplySink {
   void open(const std::weak_ptr<Impl>& self) {
     exchange_ = std::make_unique<lending::EngineExchange>(
         lending_.network(), place_,
-        [self, node = driver_.loop().executor()](const std::string& ticket, bool is_open) {
-          boost::asio::post(node, [self, ticket, is_open] {
-            if (const auto it = self.lock()) { it->on_call(ticket, is_open); }
+        [self, node = driver_.loop().executor()](const std::string& ticket) {
+          boost::asio::post(node, [self, ticket] {
+            if (const auto it = self.lock()) { it->on_call(ticket); }
           });
         });
     driver_.engine().find_partners_with([self] {
@@ -41,14 +41,19 @@ class ReadingPartners::Impl final : public http::ReplySink {
     });
   }
 
-  void on_piece(const prompt::Delta& /*delta*/) override {}
-  void on_end(const std::variant<prompt::GenerationEnd, Failure>& /*end*/,
-              const moa::RunTrace* /*trace*/) override {
-    exchange_->end_call(std::exchange(ticket_, {}));
-  }
-
  private:
   static constexpr std::size_t kPartnersMax = 3;
+  /// A writer's next call may come before its last one has quite ended.
+  static constexpr std::size_t kCallsMax = 2;
+
+  struct Call final : http::ReplySink {
+    void on_piece(const prompt::Delta& /*delta*/) override {}
+    void on_end(const std::variant<prompt::GenerationEnd, Failure>& /*end*/,
+                const moa::RunTrace* /*trace*/) override {
+      std::exchange(hang_up, nullptr)();
+    }
+    std::function<void()> hang_up;  // null once its job has ended
+  };
 
   [[nodiscard]] bool can_help(const LivingMember& it) const {
     const std::string& hash = driver_.engine().model_hash();
@@ -79,22 +84,18 @@ class ReadingPartners::Impl final : public http::ReplySink {
   }
 
   /// As a background job, the help ends the exam's work, and gives way to any user's.
-  void on_call(const std::string& ticket, bool is_open) {
-    if (!is_open) {
-      if (ticket != ticket_) { return; }
-      ticket_.clear();
-      return driver_.clients().abandon(request_);
-    }
+  void on_call(const std::string& ticket) {
+    calls_.remove_if([](const Call& it) { return !it.hang_up; });
     // The help needs a cache of its own, for which an owner's limit has no room.
-    if (!ticket_.empty() || !driver_.engine().info().reads_together ||
+    if (calls_.size() == kCallsMax || !driver_.engine().info().reads_together ||
         config_.work_for == kWorkForSelf || config_.memory_bytes) {
       return exchange_->end_call(ticket);
     }
-    ticket_ = ticket;
+    calls_.emplace_back().hang_up = [this, ticket] { exchange_->end_call(ticket); };
     prompt::PlainGeneration help = openai::wrapped({"{}", openai::ApiFormat::Whole});
     help.is_background = true;
     help.writer = to_base64(place_) + " " + ticket;
-    request_ = driver_.clients().submit_plain(std::move(help), *this);
+    std::ignore = driver_.clients().submit_plain(std::move(help), calls_.back());
   }
 
   NodeDriver& driver_;
@@ -103,8 +104,7 @@ class ReadingPartners::Impl final : public http::ReplySink {
   const NodeConfig& config_;
   std::string place_;
   std::unique_ptr<lending::EngineExchange> exchange_;
-  std::string ticket_;  // of the writer that it helps; empty: none
-  RequestId request_;
+  std::list<Call> calls_;
 };
 
 ReadingPartners::ReadingPartners(NodeDriver& driver, NodeLending& lending, const Cluster& cluster,

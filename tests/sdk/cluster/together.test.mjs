@@ -34,17 +34,20 @@ function story(seed, tokens) {
 async function answer(node, text, more = {}) {
   const reply = await node.client.chat.completions.create(
     ask(`Go on with this story: ${text}.`, {
-      ...{ max_tokens: 3, temperature: 0, logprobs: true, top_logprobs: 1 },
+      ...{ max_tokens: 6, grammar: 'root ::= "abcdefg"', logprobs: true, top_logprobs: 1 },
       ...{ chat_template_kwargs: { enable_thinking: false }, murmur: { trace: true }, ...more },
     }),
   );
   const help = reply.murmur?.checks?.find((it) => it.id === 'read_with');
-  return { help: help?.text, odds: reply.choices[0].logprobs.content.map((it) => it.logprob) };
+  const odds = reply.choices[0].logprobs.content.map((it) => it.top_logprobs[0].logprob);
+  assert.equal(odds.length, 6);
+  return { help: help?.text, odds };
 }
 
 const alone = (node, text) => answer(node, text, { model: 'local', murmur: undefined });
 const distance = (a, b) => Math.max(...a.odds.map((it, i) => Math.abs(it - b.odds[i])));
-const rounding = 0.002;
+// ggml adds up the attention of a step with few tokens in 16 bits.
+const rounding = 0.015;
 const assertSame = (a, b) => assert.ok(distance(a, b) < rounding, `${a.odds} are not ${b.odds}`);
 
 for (const family of Object.keys(families)) {

@@ -177,7 +177,8 @@ export async function memberNode(t, name, verb, args, { data = scratch(t), under
   node.data = data;
   node.script = args[args.indexOf('--script') + 1];
   if (verb[0] === 'up') {
-    const printed = () => node.log.join('').match(/(?<= )murmur-[0-9a-z-]{20,}|join with murmur join/i);
+    const printed = () =>
+      node.log.join('').match(/(?<= )murmur-[0-9a-z-]{20,}|join with murmur join/i);
     await eventually(printed, `${name} prints its token, or how others join`);
     node.token = printed()[0];
   }
