@@ -78,7 +78,7 @@ def main() -> None:
         parser.error("it takes at least one round and two tokens")
     for file in [*options.models, options.murmur]:
         if not file.is_file():
-            parser.error(f"{file} is no file")
+            parser.error(f"{file} is not a file")
     program.MURMUR = options.murmur
     rounds = [one_round(options) for _ in range(options.rounds)]
     heads = ["model", "predicted tokens/s", "measured", "predicted / measured"]

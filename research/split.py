@@ -185,7 +185,7 @@ def parse_options() -> argparse.Namespace:
         parser.error("the part faults needs --small-model; give one, or choose other --parts")
     for file in [*options.models, options.murmur, options.small_model] if options.models else []:
         if file and not file.is_file():
-            parser.error(f"{file} is no file")
+            parser.error(f"{file} is not a file")
     return options
 
 

@@ -96,7 +96,7 @@ def start_rpc(setup: Setup, lab: Lab) -> Api:
         host.start([setup.murmur, "engine", "--rpc-worker", *flags], setup.log(host))
         host.wait_for_port(RPC_PORT)
     head = lab.hosts[0]
-    api = Api(8080, head.connect)
+    api = Api(head.api.port + 1, head.connect)
     words = [setup.murmur, "engine", "--model", setup.model, "--port", api.port, "--threads", 1]
     words += ["--ctx-size", CONTEXT_TOKENS, "--parallel", 1, "--cache-ram", 0, "--ubatch-size", 128]
     words += ["--rpc", ",".join(f"{it.address}:{RPC_PORT}" for it in lab.hosts)]
@@ -144,7 +144,7 @@ def measure(name: str, rounds: dict[int, str], args: argparse.Namespace, setup: 
             for connection, response in owners:
                 response.close()
                 connection.close()
-        say("\n".join(it for it in writer.printed().splitlines() if ": reading " in it))
+        say("\n".join(it for it in writer.printed().splitlines() if "reading " in it))
 
 
 def cells_of(pairs: list[tuple[Json, Json]]) -> list[str]:

@@ -32,7 +32,7 @@ def named_files(root: Path, names: list[Path]) -> list[Path]:
     for name in names:
         found = {file for file in everything if (root / file).is_relative_to(name.resolve())}
         if not found:
-            print(f"error: {name} is no file or folder of this project", file=sys.stderr)
+            print(f"error: {name} is not a file or folder of this project", file=sys.stderr)
             sys.exit(2)
         files |= found
     return sorted(files)

@@ -169,7 +169,7 @@ class Lint(unittest.TestCase):
         self.write("tests/good.py", "print(1)\n")
         self.assertIn("ok ruff", self.lint(0, "tests/good.py"))
         self.assertIn("FAILED ruff", self.lint(1, "tests"))
-        self.assertIn("tests/absent.py is no file", self.lint(2, "tests/absent.py"))
+        self.assertIn("tests/absent.py is not a file", self.lint(2, "tests/absent.py"))
 
     def test_files_that_git_ignores_are_not_checked(self):
         self.write("build/made.py", UNUSED_IMPORT)

@@ -63,7 +63,7 @@ for (const family of Object.keys(families)) {
       assertSame(together, await alone(attic, text));
     }
     assert.doesNotMatch(desk.log.join(''), /reading alone/);
-    const other = await alone(attic, story(3, 650) + story(2, 400));
+    const other = await alone(attic, story(3, 1030) + story(2, 400).slice(-20));
     assert.ok(distance(together, other) > 2 * rounding, 'a wrong beginning would not show');
   });
 }
