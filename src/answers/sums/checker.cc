@@ -84,11 +84,14 @@ bool ends_in_quotation(std::string_view text) {
          quotes % 2 == 1 || trimmed(line).starts_with('>');
 }
 
-/// Takes the words from the end, and returns them.
+/// Takes the name of a quantity from the end, such as "VAT (incl.)", and returns it backwards.
 std::string take_label(Terms& terms) {
   std::string label;
-  for (; !terms.empty() && terms.back().kind == Word; terms = terms.first(terms.size() - 1)) {
-    label += terms.back().text;
+  for (; !terms.empty(); terms = terms.first(terms.size() - 1)) {
+    const Term& last = terms.back();
+    const bool is_short_form = last.text == "." && terms.size() > 1 && terms.rbegin()[1].kind == Word;
+    if (last.kind != Word && last.kind != Open && last.kind != Close && !is_short_form) { break; }
+    label += last.text;
   }
   return label;
 }
@@ -108,7 +111,9 @@ Terms calculation_for(Terms before) {
   while (take(Line)) {}
   const Terms above = calculation_in(before);
   before = before.first(before.size() - above.size());
-  return label.empty() || (take(Equals) && take_label(before) == label) ? above : Terms();
+  if (label.empty()) { return above; }
+  const std::string first = take(Equals) ? take_label(before) : "";
+  return first == label || first.starts_with(label + ".") ? above : Terms();
 }
 
 /// Returns whether a number is a whole side of its equation, given what follows it.
