@@ -89,7 +89,8 @@ std::string take_label(Terms& terms) {
   std::string label;
   for (; !terms.empty(); terms = terms.first(terms.size() - 1)) {
     const Term& last = terms.back();
-    const bool is_short_form = last.text == "." && terms.size() > 1 && terms.rbegin()[1].kind == Word;
+    const bool is_short_form =
+        last.text == "." && terms.size() > 1 && terms.rbegin()[1].kind == Word;
     if (last.kind != Word && last.kind != Open && last.kind != Close && !is_short_form) { break; }
     label += last.text;
   }

@@ -24,7 +24,7 @@ async function household(t, model, flags) {
   return nodes;
 }
 
-/** Returns a text with so many tokens, of which no stretch repeats. */
+/** Returns a text of this many tokens, in which no stretch repeats. */
 function story(seed, tokens) {
   let state = seed;
   const letter = () => 'abcdefghijklmnopqrstuvw   '[(state = (state * 48271) % 2147483647) % 26];

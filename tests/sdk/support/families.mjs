@@ -190,6 +190,7 @@ export function familyModel(t, architecture, metadata = {}, { isDeep = false } =
     const factor = { token_embd: 40, output: 8, attn_q: 4, attn_k: 4, attn_v: 4, attn_output: 4 };
     const by = factor[name.split('.').at(-2)] ?? 1;
     values.set(values.map((it) => (Math.abs(it) < 1 ? it * by : it)));
+    if (name.includes('attn_q_norm')) values.fill(2.5); // the norm undoes the queries' factor
   }
   writeFileSync(path, gguf(all, tensors));
   return path;
