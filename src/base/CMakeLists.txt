@@ -1,1 +1,1 @@
-murmur_module(base LIBRARIES Boost::headers)
+murmur_module(base LIBRARIES Boost::headers ICU::uc uchardet)

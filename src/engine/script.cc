@@ -7,7 +7,7 @@
 
 #include "base/key_spelling.h"
 #include "base/text.h"
-#include "platform/text_decoder.h"
+#include "platform/text_files.h"
 
 namespace murmur::engine {
 namespace json = boost::json;

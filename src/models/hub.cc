@@ -6,10 +6,10 @@
 
 #include "base/say.h"
 #include "base/text.h"
+#include "base/text_decoder.h"
 #include "models/url.h"
 #include "platform/files.h"
 #include "platform/process.h"
-#include "platform/text_decoder.h"
 
 namespace murmur::models {
 namespace {

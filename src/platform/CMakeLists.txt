@@ -1,5 +1,5 @@
 murmur_module(platform MOSTLY_WAITS DEPENDS base
-  LIBRARIES ICU::uc uchardet Boost::headers OpenSSL::SSL Threads::Threads)
+  LIBRARIES Boost::headers OpenSSL::SSL Threads::Threads)
 
 # Asio is compiled once, in sockets.cc, for every module that links this one. That saves seconds for
 # each of their source files.

@@ -14,8 +14,8 @@
 #include "base/result.h"
 #include "base/say.h"
 #include "base/text.h"
+#include "base/text_decoder.h"
 #include "batches/sheet/record_maker.h"
-#include "platform/text_decoder.h"
 
 namespace murmur::sheet {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "api/json/json_writer.h"
 #include "base/text.h"
-#include "platform/text_decoder.h"
+#include "base/text_decoder.h"
 
 namespace murmur::sheet {
 namespace {

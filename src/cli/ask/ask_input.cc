@@ -10,10 +10,11 @@
 #include "api/json/json_reader.h"
 #include "base/result.h"
 #include "base/text.h"
+#include "base/text_decoder.h"
 #include "cli/ask/upload.h"
 #include "cli/options/options.h"
 #include "platform/file.h"
-#include "platform/text_decoder.h"
+#include "platform/text_files.h"
 
 namespace murmur::cli {
 namespace {

@@ -10,7 +10,7 @@
 #include "cli/terminal/layout.h"
 #include "platform/file.h"
 #include "platform/files.h"
-#include "platform/text_decoder.h"
+#include "platform/text_files.h"
 #include "server/http/document_service.h"
 
 namespace murmur::cli {

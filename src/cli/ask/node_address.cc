@@ -3,10 +3,11 @@
 #include <cstdlib>
 #include <utility>
 
+#include "base/text_decoder.h"
 #include "cli/ask/node_request.h"
 #include "daemon/device/user_access.h"
 #include "net/endpoint.h"
-#include "platform/text_decoder.h"
+#include "platform/text_files.h"
 #include "server/http/gate.h"
 
 namespace murmur::cli {

@@ -22,11 +22,11 @@
 #include "cli/terminal/output.h"
 #include "daemon/indexing/extraction.h"
 
+#include "base/text_decoder.h"
 #include "documents/extract.h"
 #include "net/crypto/sha256.h"
 #include "platform/file.h"
 #include "platform/process.h"
-#include "platform/text_decoder.h"
 
 namespace murmur::cli {
 namespace {

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/text_decoder.h"
 #include "cli/ask/ask_input.h"
 #include "cli/ask/ask_options.h"
 #include "cli/ask/talk.h"
@@ -16,7 +17,6 @@
 #include "cli/options/options.h"
 #include "cli/terminal/command_context.h"
 #include "platform/terminal.h"
-#include "platform/text_decoder.h"
 
 namespace murmur::cli {
 namespace {

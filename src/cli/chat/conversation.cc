@@ -18,7 +18,7 @@
 #include "cli/terminal/layout.h"
 #include "platform/files.h"
 #include "platform/process.h"
-#include "platform/text_decoder.h"
+#include "platform/text_files.h"
 
 namespace murmur::cli {
 

@@ -4,10 +4,11 @@
 #include <iostream>
 
 #include "base/result.h"
+#include "base/text_decoder.h"
 #include "cli/models/find_model.h"
 #include "daemon/device/data_folder.h"
 #include "net/endpoint.h"
-#include "platform/text_decoder.h"
+#include "platform/text_files.h"
 
 namespace murmur::cli {
 namespace {

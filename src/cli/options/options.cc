@@ -16,7 +16,7 @@
 #include "base/result.h"
 #include "cli/options/flat_toml.h"
 #include "cli/terminal/layout.h"
-#include "platform/text_decoder.h"
+#include "platform/text_files.h"
 
 namespace murmur::cli {
 namespace {

@@ -24,7 +24,7 @@
 #include "net/endpoint.h"
 #include "net/server_probe.h"
 #include "platform/files.h"
-#include "platform/text_decoder.h"
+#include "platform/text_files.h"
 
 namespace murmur::daemon {
 namespace {

@@ -3,7 +3,7 @@
 #include <string>
 #include <utility>
 
-#include "platform/text_decoder.h"
+#include "platform/text_files.h"
 
 namespace murmur::daemon {
 namespace {

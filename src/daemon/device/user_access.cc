@@ -2,7 +2,8 @@
 
 #include <boost/asio/ip/address.hpp>
 
-#include "platform/text_decoder.h"
+#include "base/text_decoder.h"
+#include "platform/text_files.h"
 
 namespace murmur::daemon {
 namespace {

@@ -11,8 +11,8 @@
 
 #include "base/say.h"
 #include "base/text.h"
+#include "base/text_decoder.h"
 #include "documents/text/characters.h"
-#include "platform/text_decoder.h"
 
 namespace murmur::extract {
 namespace {

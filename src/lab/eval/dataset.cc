@@ -9,11 +9,12 @@
 
 #include "base/key_spelling.h"
 #include "base/text.h"
+#include "base/text_decoder.h"
 #include "lab/eval/composed.h"
 #include "lab/eval/json_lines.h"
 #include "lab/eval/question_table.h"
 #include "platform/files.h"
-#include "platform/text_decoder.h"
+#include "platform/text_files.h"
 
 namespace murmur::eval {
 namespace {

@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "lab/eval/json_lines.h"
-#include "platform/text_decoder.h"
+#include "platform/text_files.h"
 
 namespace murmur::eval {
 namespace {

@@ -11,7 +11,7 @@
 #include "lab/eval/dataset.h"
 #include "lab/eval/json_lines.h"
 #include "lab/eval/judge.h"
-#include "platform/text_decoder.h"
+#include "platform/text_files.h"
 
 namespace murmur::eval {
 namespace {

@@ -26,7 +26,7 @@
 #include "lab/commands/eval/eval_command.h"
 #include "lab/commands/ruler/ruler_runner.h"
 #include "lab/eval/ruler/ruler_summary.h"
-#include "platform/text_decoder.h"
+#include "platform/text_files.h"
 
 namespace murmur::study {
 namespace {

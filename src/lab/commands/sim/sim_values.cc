@@ -9,9 +9,10 @@
 
 #include "base/key_spelling.h"
 #include "base/text.h"
+#include "base/text_decoder.h"
 #include "cli/options/flat_toml.h"
 #include "lab/eval/dataset.h"
-#include "platform/text_decoder.h"
+#include "platform/text_files.h"
 
 namespace murmur::study {
 namespace {

@@ -107,31 +107,12 @@ void add_telling_sample(std::string_view bytes, std::string& sample);
 /// Chinese or Japanese give such words; the languages of Windows-1252 do not.
 [[nodiscard]] bool looks_like_other_script(std::string_view line);
 
-// Every text that a person may have saved is read with these functions. They return UTF-8 with
-// line feeds, as TextDecoder describes, or its first error.
+/// Appends the complete lines to `text`, up to the first error.
+[[nodiscard]] Result<void> move_lines(TextDecoder& decoder, std::string& text);
 
+/// Decodes a whole text, or returns its first error.
 [[nodiscard]] Result<std::string> decode_text(std::string_view bytes,
                                               Alphabet alphabet = Alphabet::Unicode,
                                               std::string_view assumed = kWesternEncoding);
-
-/// Reads from a descriptor until its end, but stops at the first line that is not text, and after
-/// `bytes_max` bytes. The error begins with `name`.
-[[nodiscard]] Result<std::string> read_text(int descriptor, const std::string& name,
-                                            std::size_t bytes_max,
-                                            Alphabet alphabet = Alphabet::Unicode,
-                                            std::string_view assumed = kWesternEncoding);
-
-/// Reads from a descriptor like read_text(), but returns the bytes as they are.
-[[nodiscard]] Result<std::string> read_bytes(int descriptor, const std::string& name,
-                                             std::size_t bytes_max);
-
-/// Reads a file like read_text(), with the errors of read_file().
-[[nodiscard]] Result<std::string> read_text_file(const std::string& path, std::size_t bytes_max,
-                                                 Alphabet alphabet = Alphabet::Unicode,
-                                                 std::string_view assumed = kWesternEncoding);
-
-/// Reads keys or certificates like read_private_file(), and decodes them.
-[[nodiscard]] Result<std::string> read_private_text_file(const std::string& path,
-                                                         std::size_t bytes_max);
 
 }  // namespace murmur
