@@ -27,7 +27,6 @@ murmur_fuzzer(pairing_fuzzer DEPENDS pairing crypto gossip base)
 
 murmur_fuzzer(together_fuzzer)
 target_sources(together_fuzzer PRIVATE ${PROJECT_SOURCE_DIR}/apps/engine/together/messages.cc)
-target_include_directories(together_fuzzer PRIVATE ${PROJECT_SOURCE_DIR}/apps/engine/together)
 
 murmur_fuzzer(document_fuzzer DEPENDS documents text base)
 

@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "messages.h"
+#include "../../apps/engine/together/messages.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   namespace together = murmur::together;

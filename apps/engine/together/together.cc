@@ -29,7 +29,7 @@ struct Server {
 };
 
 Server& server() {
-  static auto* const one = new Server();  // a thread may still compute while the process ends
+  static auto* one = new Server();  // a thread may still compute while the process ends
   return *one;
 }
 

@@ -4,7 +4,7 @@
 
 #include <cstdint>
 
-struct server_routes;
+struct server_routes;  // NOLINT(readability-identifier-naming): llama.cpp names it
 
 // Ties reading together into llama.cpp's server.
 namespace murmur::together {

@@ -72,8 +72,7 @@ TEST(TogetherMessages, AMessageOfAnotherKindOrSizeIsNotRead) {
 }
 
 /// Two layers that double a number. Only the first has a cache, and the step gives no token.
-class TogetherGraph : public testing::Test {
- protected:
+struct TogetherGraph : testing::Test {
   void SetUp() override {
     ggml_context* const it = context.get();
     ggml_tensor* const input = ggml_new_tensor_1d(it, GGML_TYPE_F32, 1);

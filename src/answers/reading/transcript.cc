@@ -122,8 +122,8 @@ prompt::Conversation Transcript::conversation(std::string_view ask) const {
     if (turn->asks_fact) {
       const std::string label = text.empty() ? "" : "Question: ";  // sets it off from a file
       // Beside the question, two words do more against inventions than a rule before the chat.
-      message.content = shows_all_ ? label + message.content + " (if stated)"
-                                   : final_question(message.content);
+      message.content =
+          shows_all_ ? label + message.content + " (if stated)" : final_question(message.content);
     }
     if (++turn == turns_.end()) {
       message.content = ask.empty() ? inquiry_->rules() + message.content : std::string(ask);
