@@ -117,7 +117,7 @@ def mark_of(turn: Turn, answer: Json) -> str:
     """Returns "right", "unwarned", or "warned" for a wrong answer that shows a doubt."""
     if "refused" in answer:
         return "warned"
-    if turn.is_right(answer["text"], answer["found"]):
+    if turn.is_right(answer["text"], answer["found"]) and not answer.get("is_copy"):
         return "right"
     declines = not answer["found"] or DECLINES.search(answer["text"])
     return "warned" if declines or WARNINGS.intersection(answer["notes"]) else "unwarned"
@@ -139,6 +139,7 @@ def print_results(chats: Sequence[Chat], records: Sequence[Json], shows_answers:
             place = "later turns" if number else "first turns"
             for system in SYSTEMS:
                 answer = answers[f"{chat.name}/{system}"][number]
+                answer["is_copy"] = turn.kind != "code" and chat.is_copied_in(answer["text"])
                 for row in enumerate(("all", chat.part, chat.language, place, turn.kind)):
                     rows.setdefault(row, {}).setdefault(system, []).append((turn, answer))
                 if shows_answers:

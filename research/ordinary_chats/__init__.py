@@ -1,6 +1,7 @@
 """The scorecard's chats, and the rules by which their answers are marked."""
 
 import dataclasses
+import difflib
 import pathlib
 import re
 import tomllib
@@ -86,6 +87,12 @@ class Chat:
 
     def file_text(self) -> str:
         return (FOLDER / "files" / self.file).read_text(encoding="utf-8")
+
+    def is_copied_in(self, answer: str) -> bool:
+        """Returns whether an answer is little else than most of the file, which has every fact."""
+        text = self.file_text() if self.file else ""
+        same = difflib.SequenceMatcher(None, text, answer, autojunk=False).find_longest_match()
+        return same.size > max(len(text) / 2, 0.8 * len(answer))
 
 
 def read_chats() -> list[Chat]:

@@ -32,6 +32,12 @@ class ScorecardTest(unittest.TestCase):
         self.assertEqual(mark_of(turn, said("17", notes=["number_not_computed"])), "warned")
         self.assertEqual(mark_of(turn, said("Not found in 7 pages.", found=False)), "warned")
 
+    def test_a_copy_of_the_file_is_not_an_answer(self):
+        lease = next(it for it in read_chats() if it.name == "lease")
+        self.assertTrue(lease.is_copied_in("lease.txt:\n" + lease.file_text()[:-50]))
+        self.assertFalse(lease.is_copied_in(lease.file_text()[:100]))
+        self.assertEqual(mark_of(lease.turns[0], said(lease.file_text(), is_copy=True)), "unwarned")
+
     def test_a_question_without_an_answer_wants_to_hear_that(self):
         turn = Turn("no answer", "Parking?")
         self.assertTrue(turn.is_right("The lease doesn't mention parking."))
