@@ -6,6 +6,7 @@
 
 #include "../../apps/engine/together/messages.h"
 
+// NOLINTNEXTLINE(readability-identifier-naming): libFuzzer calls it
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   namespace together = murmur::together;
   const auto require = [](bool is_true) {
