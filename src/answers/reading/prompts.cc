@@ -1,10 +1,12 @@
 #include "answers/reading/prompts.h"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <memory>
 #include <utility>
 
+#include "answers/reading/text/language.h"
 #include "answers/reading/text/words.h"
 #include "base/text.h"
 
@@ -17,6 +19,49 @@ constexpr std::size_t kLabelBytesMax = 300;
 /// The probability of a word that is not among the engine's alternatives.
 constexpr double kUnlisted = 1e-3;
 constexpr std::uint32_t kThoughtAllowance = 2048;  // tokens
+
+/// The words around a question. With English ones, a small model often answers in English.
+struct Framing {
+  std::string_view language;
+  std::string_view label;
+  std::string_view if_stated;
+  std::string_view from_text;
+};
+
+// clang-format off
+constexpr auto kFramings = std::to_array<Framing>({
+    {"eng", "Question", "if stated",
+     "Answer with the facts of the text, in the language of the question."},
+    {"deu", "Frage", "falls angegeben", "Antworte mit den Angaben aus dem Text."},
+    {"fra", "Question", "si c'est indiqué", "Réponds avec les faits du texte."},
+    {"spa", "Pregunta", "si se indica", "Responde con los datos del texto."},
+    {"por", "Pergunta", "se indicado", "Responda com os dados do texto."},
+    {"ita", "Domanda", "se indicato", "Rispondi con i dati del testo."},
+    {"nld", "Vraag", "indien vermeld", "Antwoord met de feiten uit de tekst."},
+    {"pol", "Pytanie", "jeśli podano", "Odpowiedz na podstawie tekstu."},
+    {"tur", "Soru", "belirtilmişse", "Metindeki bilgilerle yanıtla."},
+    {"ind", "Pertanyaan", "jika disebutkan", "Jawab dengan fakta dari teks."},
+    {"vie", "Câu hỏi", "nếu có nêu", "Hãy trả lời dựa trên văn bản."},
+    {"rus", "Вопрос", "если указано", "Ответь по тексту на языке вопроса."},
+    {"ukr", "Запитання", "якщо вказано", "Відповідай за текстом мовою запитання."},
+    {"chi_sim", "问题", "如有说明", "请根据文中的内容回答。"},
+    {"chi_tra", "問題", "如有說明", "請根據文中的內容回答。"},
+    {"jpn", "質問", "記載があれば", "本文の内容に基づいて答えてください。"},
+    {"kor", "질문", "명시된 경우", "본문의 내용에 근거하여 답하세요."},
+    {"ara", "السؤال", "إن ذُكر", "أجب من النص وبلغة السؤال."},
+    {"hin", "प्रश्न", "यदि बताया गया हो", "पाठ से, प्रश्न की भाषा में उत्तर दें।"},
+    {"tha", "คำถาม", "หากระบุไว้", "ตอบโดยอ้างอิงจากข้อความ"},
+});
+// clang-format on
+
+/// One small word, such as "Los" in a name, counts only if the files have that language too.
+const Framing& framing_of(std::string_view question, std::string_view of_files) {
+  const std::string_view language = document::language_of(question) == of_files
+                                        ? of_files
+                                        : document::language_of(question, "eng");
+  const auto* const found = std::ranges::find(kFramings, language, &Framing::language);
+  return found == kFramings.end() ? kFramings.front() : *found;
+}
 
 std::string about(std::string_view question, std::string_view instruction) {
   return "Question: " + std::string(question) + "\n" + std::string(instruction);
@@ -219,8 +264,18 @@ Job searching(std::string_view question) {
           kSearchTokens, grammar_form("root ::= [^\\n]+")};
 }
 
-std::string final_question(std::string_view question) {
-  return about(question, "Answer with the facts of the text, in the language of the question.");
+std::string final_question(std::string_view question, std::string_view language) {
+  const Framing& words = framing_of(question, language);
+  return std::string(words.label) + ": " + std::string(question) + "\n" +
+         std::string(words.from_text);
+}
+
+std::string question_about_whole(std::string_view question, std::string_view language,
+                                 bool follows_file) {
+  const Framing& words = framing_of(question, language);
+  const std::string label = follows_file ? std::string(words.label) + ": " : "";
+  // Beside the question, two words do more against inventions than a rule before the chat.
+  return label + std::string(question) + " (" + std::string(words.if_stated) + ")";
 }
 
 }  // namespace murmur::moa

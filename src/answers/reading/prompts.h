@@ -75,6 +75,10 @@ class Allowances {
 [[nodiscard]] Job searching(std::string_view question);
 
 /// Returns the client's question with the instruction for the answer that it will see.
-[[nodiscard]] std::string final_question(std::string_view question);
+/// `language` is that of the files.
+[[nodiscard]] std::string final_question(std::string_view question, std::string_view language = {});
+/// Returns a question for a fact, in a chat that shows its files whole.
+[[nodiscard]] std::string question_about_whole(std::string_view question, std::string_view language,
+                                               bool follows_file);
 
 }  // namespace murmur::moa

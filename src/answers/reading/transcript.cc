@@ -5,7 +5,9 @@
 #include <string>
 
 #include "answers/reading/prompts.h"
+#include "answers/reading/text/language.h"
 #include "base/hash.h"
+#include "base/text.h"
 
 namespace murmur::moa {
 namespace {
@@ -111,6 +113,10 @@ std::uint64_t Transcript::tokens() const {
 prompt::Conversation Transcript::conversation(std::string_view ask) const {
   const document::Collection& collection = inquiry_->collection();
   prompt::Conversation messages = inquiry_->conversation("", inquiry_->question());
+  constexpr std::size_t kSampleBytes = 1000;
+  const auto& files = collection.files();
+  const std::string_view language = document::language_of(
+      files.empty() ? "" : utf8_prefix(files.front().document->source.text, kSampleBytes));
   auto turn = turns_.begin();
   for (prompt::Message& message : messages) {
     if (message.role != prompt::Role::User) { continue; }
@@ -120,10 +126,8 @@ prompt::Conversation Transcript::conversation(std::string_view ask) const {
                                    : as_data(excerpt_of(collection, block));
     }
     if (turn->asks_fact) {
-      const std::string label = text.empty() ? "" : "Question: ";  // sets it off from a file
-      // Beside the question, two words do more against inventions than a rule before the chat.
-      message.content =
-          shows_all_ ? label + message.content + " (if stated)" : final_question(message.content);
+      message.content = shows_all_ ? question_about_whole(message.content, language, !text.empty())
+                                   : final_question(message.content, language);
     }
     if (++turn == turns_.end()) {
       message.content = ask.empty() ? inquiry_->rules() + message.content : std::string(ask);

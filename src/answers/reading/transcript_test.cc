@@ -67,6 +67,14 @@ TEST(Transcript, KeepsALaterFileInItsTurnAndLosesNoFileWithItsMemory) {
   EXPECT_TRUE(chat.call.has("Oskar has the key.") && chat.call.has(kHouseRules));
 }
 
+TEST(Transcript, FramesEachQuestionInItsOwnLanguage) {
+  FileChat chat{plan_to_read("auto", kHouseRules)};
+  chat.turn("Wie hoch ist die Miete?", "Die Miete ist 1.250,5 Euro.");
+  chat.turn("Who owns Los Robles del Sur?", "Marta Quist.");
+  EXPECT_TRUE(chat.call.has("Frage: Wie hoch ist die Miete? (falls angegeben)"));
+  EXPECT_TRUE(chat.call.has("del Sur? (if stated)"));
+}
+
 TEST(CheckAfter, CitesOnlyWhatSupportsAFact) {
   FileChat chat{plan_to_read("auto", kHouseRules)};
   const ReadingReport pets =
