@@ -89,7 +89,9 @@ struct Tuning {
     std::size_t ballots_again = 2;  ///< further ones that `auto` draws if no two agree
     /// A shorter text is no reasoning. Samples of those only approach their model's likeliest one.
     std::size_t reasoning_tokens = 40;
-    std::size_t sure_lead = 4;  ///< so many more reasonings agree than disagree
+    std::size_t sure_lead = 4;  ///< this many more reasonings agree than disagree
+    std::size_t stop_lead = 2;  ///< with this lead, a further round rarely changes the result
+    double round_texts = 3;     ///< a round of `best` has time for this many usual texts
     double good_enough = 0.4;   ///< log-odds behind the best model: 10 points at an accuracy of 50%
   } poll;
 

@@ -21,7 +21,8 @@ Duration share_of_time(const RunView& run, std::int64_t parts, std::int64_t of) 
 Layer::Layer(const RunView& run, Orders& orders, std::vector<Task> tasks, Rules rules)
     : rules_(rules),
       opened_at_(run.now),
-      share_ends_at_(run.now + share_of_time(run, rules.parts, rules.of)) {
+      share_ends_at_(run.now +
+                     std::max(rules.at_least, share_of_time(run, rules.parts, rules.of))) {
   MURMUR_ASSERT(!tasks.empty());
   tasks_.reserve(tasks.size());
   for (Task& task : tasks) {
@@ -57,8 +58,8 @@ Instant Layer::closes_at(const RunView& run) const {
     own_is_open = own_is_open || (task->is_open() && (task->own || !task->task.member));
   }
   if (!last_usable && !rules_.has_fallback) {
-    return own_is_open ? run.deadline
-                       : std::min(run.deadline, opened_at_ + run.plan.layer_deadline);
+    const Duration limit = std::max(rules_.at_least, run.plan.layer_deadline);
+    return own_is_open ? run.deadline : std::min(run.deadline, opened_at_ + limit);
   }
   if (!last_usable || run.plan.strategy.as_in_paper || run.plan.wait_for_all) {
     return share_ends_at_;

@@ -29,6 +29,7 @@ class Layer {
     std::int64_t parts = 1;
     std::int64_t of = 2;
     bool has_fallback = false;  ///< there is something to answer with if the layer brings nothing
+    Duration at_least = {};     ///< its time, if that is longer than its part
   };
 
   /// Starts the tasks, and sets their Task::due. Requires at least one.

@@ -28,6 +28,18 @@ bool samples_help(const RunView& run) {
 
 bool wants_best(const RunView& run) { return run.plan.strategy.effort == Effort::Best; }
 
+/// Returns the time that a round gets at least, so that `best` votes on slow devices too. It is
+/// zero if the client or the node's owner has set a limit.
+Duration patience_with(const RunView& run, const Member& best) {
+  const bool has_limit = run.plan.deadline || run.plan.layer_deadline != Plan().layer_deadline;
+  if (!wants_best(run) || has_limit) { return {}; }
+  return from_seconds(kTuning.poll.round_texts * (best.seconds - best.wait_seconds));
+}
+
+bool fits_round(const RunView& run, double seconds, Duration patience) {
+  return 2 * seconds <= to_seconds(std::max(patience, share_of_time(run, 1, 1)));
+}
+
 std::size_t seats_of(const std::vector<Member>& seats, NodeId member) {
   return static_cast<std::size_t>(std::ranges::count(seats, member, &Member::node));
 }
@@ -60,7 +72,9 @@ bool has_free_seat(const RunView& run, const Member& member, const std::vector<M
   if (member.busy || taken + member.jobs >= member.slots) { return false; }
   const double seconds =
       member.seconds * (1 + (kTuning.scheduling.batch_cost * static_cast<double>(taken)));
-  if (wants_best(run)) { return 2 * seconds <= to_seconds(share_of_time(run, 1, 1)); }
+  if (wants_best(run)) {
+    return fits_round(run, seconds, taken == 0 ? patience_with(run, seats.front()) : Duration());
+  }
   // The run has reserved only one job at its own node.
   const bool may_have_several = !member.own && member.node != seats.front().node;
   return member.jobs == 0 && (taken == 0 || may_have_several) &&
@@ -111,7 +125,7 @@ Poll::Order with_more_seats(const RunView& run, const std::vector<Member>& panel
 
 bool has_time_for_rounds(const RunView& run, const Member& member) {
   return wants_best(run) && samples_help(run) &&
-         2 * member.seconds <= to_seconds(share_of_time(run, 1, 1));
+         fits_round(run, member.seconds, patience_with(run, member));
 }
 
 const std::vector<TaskPtr>& Poll::open(const RunView& run, Orders& orders, std::uint32_t layer) {
@@ -141,6 +155,7 @@ const std::vector<TaskPtr>& Poll::open(const RunView& run, Orders& orders, std::
   }
   Layer::Rules rules = kNearlyAllTime;
   rules.has_fallback = !is_first;
+  rules.at_least = patience_with(run, order_.seats.front());
   const std::vector<TaskPtr>& started =
       round_.emplace(run, orders, std::move(tasks), rules).tasks();
   tasks_.insert(tasks_.end(), started.begin(), started.end());
@@ -222,12 +237,14 @@ bool Poll::needs_round(const RunView& run) const {
     return text->outcome == ProposalOutcome::Done && final_answer(text->text, run.asked);
   });
   if (readable == 0 || seats_left(run).empty()) { return false; }
-  const VoteCount vote = result(run.asked).vote;
+  const auto [winner, vote] = result(run.asked);
   if (!wants_best(run)) { return readable > 1 && vote.agree < 2; }
   const std::size_t left =
       kTuning.poll.ballots_best - std::min(kTuning.poll.ballots_best, tasks_.size());
   const bool can_change = 2 * vote.agree <= vote.answers + left;
-  return vote.sureness != Sureness::Sure && can_change;
+  const bool is_enough = 2 * vote.agree >= vote.answers + kTuning.poll.stop_lead &&
+                         is_evidence(ballots(), winner, run.asked);
+  return can_change && !is_enough;
 }
 
 Poll::Outcome Poll::result(const Asked& asked) const {

@@ -12,6 +12,7 @@
 namespace murmur::moa {
 
 /// A vote on a closed question, in rounds. It ends as soon as its answer is sure, or cannot change.
+/// A number with a clear lead gets no further round.
 ///
 /// Each model's first text is drawn at temperature 0, and wins a tie. Further texts are samples.
 /// Reasonings that differ and meet in one result are evidence for it (self-consistency: Wang et al.

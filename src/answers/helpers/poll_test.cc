@@ -124,6 +124,15 @@ TEST_F(TwoEqualDevices, WithOneSlotEachTheyDrawInRoundsUpToTheLimit) {
   }
 }
 
+TEST_F(TwoEqualDevices, ALeadOfTwoNeedsNoFurtherRound) {
+  ask(Strategy::kBest, 1);
+  EXPECT_EQ(reach({18, 18}), "vote: " + reasoning_to(18));
+  EXPECT_EQ(vote().sureness, Sureness::Likely);
+  ask(Strategy::kBest, 1);
+  EXPECT_EQ(reach({32, 18}), "node-1 node-2");
+  EXPECT_EQ(reach({18, 18}), "vote: " + reasoning_to(18, 1));
+}
+
 TEST_F(TwoEqualDevices, ShortSamplesNeitherOutvoteTheLikeliestAnswerNorMakeItSure) {
   ask(Strategy::kBest, 4);
   for (std::size_t seat = 7; seat > 0; --seat) { run_->say(seat, "32"); }
@@ -150,6 +159,17 @@ TEST_F(TwoEqualDevices, ADeviceGetsOnlyTheSeatsThatItCanFinishInTime) {
   run_->cluster.all[0].seconds = 40;
   run_->cluster.all[1].seconds = 70;
   EXPECT_EQ(run_->who_is_asked(), "node-1 node-1");
+}
+
+TEST_F(TwoEqualDevices, SlowDevicesVoteTooAndGetTheTimeForIt) {
+  prepare(Strategy::kBest, 4);
+  for (Member& member : run_->cluster.all) { member.seconds = 150; }
+  ASSERT_EQ(run_->who_is_asked(), "node-1 node-2");
+  const Instant late = Instant() + std::chrono::seconds(150);
+  run_->say(0, reasoning_to(18), late);
+  EXPECT_EQ(run_->who_is_asked(late), "wait");
+  run_->say(1, reasoning_to(18, 1), late);
+  EXPECT_EQ(run_->who_is_asked(late), "vote: " + reasoning_to(18));
 }
 
 TEST_F(TwoEqualDevices, AnotherModelVotesOnlyIfItIsKnownToBeNearlyAsGood) {

@@ -195,7 +195,10 @@ void SecondOpinion::start(const RunView& run, Orders& orders, const Member& writ
             .is_opinion = true,
             .live = true};
   // The likeliest text of the same model would only be the same text.
-  task.sampling.temperature = task.member->model == writer.model ? kTuning.checking.temperature : 0;
+  // A reasoning is drawn as in a vote, in which it may count later.
+  const double temperature =
+      kind == Wanted::Fact ? kTuning.checking.temperature : kTuning.texts.temperature;
+  task.sampling.temperature = task.member->model == writer.model ? temperature : 0;
   task.sampling.is_default_temperature = false;
   if (kind == Wanted::Fact) { task.sampling.max_tokens = kTuning.checking.fact_tokens; }
   opinion_ = orders.start(std::move(task));
