@@ -231,9 +231,13 @@ Ending SecondOpinion::judged(Ending ending, const RunView& run, const TaskState&
   if (const std::vector<Sentence> guesses = guesses_of(writer, run); !guesses.empty()) {
     answer->remarks.push_back(say("writer_unsure", guesses));
   }
-  if (!opinion_ || opinion_->proposer == writer.proposer || !has_answer(*opinion_)) {
-    return ending;
+  if (!opinion_ || opinion_->proposer == writer.proposer) { return ending; }
+  // A reasoning that goes on and on is a sign of a hard problem. A slow member is not.
+  if (!is_fact && opinion_->outcome != ProposalOutcome::Done &&
+      opinion_->text.size() > writer.text.size()) {
+    answer->remarks.push_back(say("second_unfinished", opinion_->node));
   }
+  if (!has_answer(*opinion_)) { return ending; }
   const std::optional<bool> agrees = say_the_same(writer.text, opinion_->text, run);
   if (agrees == true && answer->remarks.empty()) {
     answer->checks.push_back(say("second_agrees", opinion_->node));

@@ -68,6 +68,16 @@ TEST(SecondOpinions, NeedAnIdleMemberAndLittleTime) {
   EXPECT_TRUE(run.trace().checks.empty());
 }
 
+TEST(SecondOpinions, SayThatTheyFoundNoEnd) {
+  for (const bool is_longer : {false, true}) {
+    test::TestRun run = run_on_twins({{.content = kEggs}});
+    run.act({});
+    run.say(0, "There are 36.");
+    run.write(1, is_longer ? "First we count the boxes, and then the eggs in " : "First ");
+    EXPECT_EQ(verdict_in(run).starts_with("! node-2 tried too"), is_longer);
+  }
+}
+
 TEST(SecondOpinions, OneDeviceNamesItsGuess) {
   for (const double odds : {0.2, 0.9}) {
     test::TestRun run = run_on_twins({{.content = kNovel}});

@@ -35,6 +35,7 @@ inline constexpr auto kAnswerWordings = std::to_array<Wording>({
     {"second_agrees", "{node} got the same answer"},
     {"second_differs", "{node} answered differently: {answer}"},
     {"second_result_differs", "{node} got {answer} instead"},
+    {"second_unfinished", "{node} tried too and did not finish, so there is no second opinion"},
     {"writer_unsure", "the model was unsure of {words}; check that"},
     {"member_said", "{node} said {answer}"},
     {"plan_unstable",

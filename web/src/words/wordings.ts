@@ -16,6 +16,7 @@ const english = {
   number_was_wrong: 'The {number} in this answer is wrong: {equation}.',
   second_agrees: '{node} got the same answer.',
   second_result_differs: '{node} got {answer} instead.',
+  second_unfinished: '{node} tried too and did not finish, so there is no second opinion.',
   writer_unsure: 'The model was unsure of {words}. Check that.',
   member_said: '{node} said “{answer}”',
   better_member_away: '{node} knows more, but was away, so {writer} answered.',
