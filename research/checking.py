@@ -20,19 +20,21 @@ from testbed.api import Json
 from testbed.clusters import household
 from testbed.records import append, finished_in, read_records
 from testbed.say import say
-from testbed.servers import start_node
+from testbed.servers import ALL_THREADS, start_node
+from testbed.statistics import figure
 from testbed.tables import print_table
 
 SUMS = pathlib.Path(__file__).parent / "ordinary_chats" / "sums.jsonl"
 FIGURE = re.compile(r"\d+(?:[.,]\d+|[ \u00a0\u202f]\d{3}\b)*")
 CENT = 0.00501
+WARNINGS = {"writer_unsure", "second_differs", "second_result_differs", "second_unfinished"}
 
 
 def values_in(text: str) -> list[float]:
     """Returns the numbers of a text under both decimal marks."""
     plain = [
-        re.sub(rf"[^\d{mark}]", "", figure).replace(mark, ".")
-        for figure in FIGURE.findall(re.sub(r"[{}]|\\,", "", text))
+        re.sub(rf"[^\d{mark}]", "", numeral).replace(mark, ".")
+        for numeral in FIGURE.findall(re.sub(r"[{}]|\\,", "", text))
         for mark in ".,"
     ]
     return [float(it) for it in plain if it.count(".") < 2]
@@ -50,7 +52,8 @@ def is_right(question: Json, text: str) -> bool:
 def print_results(records: list[Json]) -> None:
     groups = collections.defaultdict(list)
     for it in records:
-        for sign in ("all", *it["checks"], *it["notes"]):
+        warned = ["any warning"] if WARNINGS.intersection(it["notes"]) else []
+        for sign in ("all", *warned, *it["checks"], *it["notes"]):
             groups[it["system"], sign].append(it)
     rows = []
     for key, answers in sorted(groups.items()):
@@ -58,6 +61,11 @@ def print_results(records: list[Json]) -> None:
         seconds = statistics.mean(it["whole_s"] for it in answers)
         rows.append([*key, str(right), str(len(answers) - right), f"{seconds:.1f}"])
     print_table(["system", "answers with", "right", "wrong", "mean time, s"], rows)
+    alone = {it["asked"]["question"]: it for it in groups["alone", "all"]}
+    pairs = [(it, alone.get(it["asked"]["question"], {})) for it in groups["murmur", "all"]]
+    for time in ("first_word_s", "whole_s"):
+        if ratios := [a[time] / b[time] for a, b in pairs if time in a and time in b]:
+            print(f"{time}, over the model alone, of {len(ratios)}: {figure(ratios, digits=2)}")
 
 
 def main() -> None:
@@ -75,7 +83,7 @@ def main() -> None:
     lines = filter(str.strip, args.questions.read_text(encoding="utf-8").split("\n"))
     questions = [it for it in map(json.loads, lines) if it.get("part") != "tune"]
     done = finished_in(args.out)
-    model = ["--model", args.model]
+    model = ["--model", args.model, "--threads", max(1, ALL_THREADS // args.devices)]
     with (
         start_node(["serve", "--temporary-store", *model]) as alone,
         household([model] * args.devices) as nodes,

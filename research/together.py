@@ -9,8 +9,8 @@
 
 `questions` takes problems of GSM8K and of MGSM's tables in turn, each problem once. `record` has
 the model answer each at temperature 0, and then at 0.7 until one result leads; the same command
-resumes. `replay` gives those answers to two nodes with the plan `best`. `live` times two real nodes
-against one. `join` has a model join recorded reasonings as `moa` does, at temperature 0.
+resumes. `replay` gives those answers to two nodes, with `auto` and `best`. `live` times two real
+nodes against one. `join` has a model join recorded reasonings as `moa` does, at temperature 0.
 """
 
 import argparse
@@ -20,25 +20,24 @@ import json
 import pathlib
 import re
 import statistics
-import subprocess
-import tempfile
 import time
 
-from support.plans.template import AFTER, BEFORE, EACH
+from checking import is_right
+from support.plans.template import joining
 from support.recordings import lines as recordings
+from support.recordings.server import Deck, serving
 from testbed.api import Api, Json
 from testbed.clusters import household
-from testbed.program import MURMUR, environment
-from testbed.servers import engine_only
-from testbed.statistics import figure
+from testbed.servers import ALL_THREADS, engine_only
+from testbed.statistics import estimate, figure
+from testbed.tables import print_table
 
 TEXTS = 8
-LEAD = 4  # no less than that at which `best` stops
+LEAD = 2  # at which `best` stops
 SLOTS = 16
 HALVES = ("tune", "held-out")
 ANSWER_TOKENS = 400
 CONTEXT_TOKENS = 1024
-DEVICES = ("desk", "laptop")
 LOOPING_MODEL = "Llama"  # half of its published answers repeat themselves
 MGSM_PROBLEMS = 250  # the first ones of GSM8K
 
@@ -60,6 +59,7 @@ def write_questions(options: argparse.Namespace) -> None:
 
 def body_for(question: Json, **fields: object) -> Json:
     messages = [{"role": "user", "content": question["question"]}]
+    fields["chat_template_kwargs"] = {"enable_thinking": False}
     return {"messages": messages, "max_tokens": ANSWER_TOKENS, **fields}
 
 
@@ -82,14 +82,14 @@ def lead_of(answers: list[Json]) -> int:
 
 
 def answers_to(engine: Api, slot: int, question: Json) -> list[Json]:
-    """Draws texts in pairs until one result leads. Lengths stand for the times of a replay."""
+    """Draws texts in pairs until one result leads."""
     answers: list[Json] = []
     while len(answers) < TEXTS and (len(answers) % 2 == 1 or lead_of(answers) < LEAD):
         temperature = 0.7 if answers else 0
         body = body_for(question, temperature=temperature, seed=len(answers), id_slot=slot)
         reply = engine.json("/v1/chat/completions", body)
         choice, tokens = reply["choices"][0], reply["usage"]["completion_tokens"]
-        answer = {"text": choice["message"]["content"], "tokens": tokens, "seconds": tokens / 20}
+        answer = {"text": choice["message"]["content"], "tokens": tokens}
         answers.append(answer if answers else answer | {"temperature": 0})
     return answers
 
@@ -100,7 +100,7 @@ def record(options: argparse.Namespace) -> None:
     questions = [it for half in HALVES for it in half_of(options.questions, half)]
     left = iter([it for it in questions if it["id"] not in known])
     with (
-        engine_only(options.model, SLOTS, CONTEXT_TOKENS) as engine,
+        engine_only(options.model, SLOTS, CONTEXT_TOKENS, ALL_THREADS) as engine,
         concurrent.futures.ThreadPoolExecutor(SLOTS) as pool,
         options.out.open("a", encoding="utf-8") as out,
     ):
@@ -115,34 +115,52 @@ def record(options: argparse.Namespace) -> None:
         list(pool.map(work, range(SLOTS)))
 
 
-def on_two_devices(line: Json) -> Json:
-    """Deals the texts out in turn. The first device is asked, and has the one at temperature 0."""
-    answers = {name: line["answers"]["model"][i::2] for i, name in enumerate(DEVICES)}
-    return line | {"answers": answers}
+def replayed(node: Api, deck: Deck, question: Json, answers: list[Json]) -> Json:
+    """Returns what the model alone, `auto` and `best` make of one question's texts."""
+    question = question | {"answer": last_number(question["answer"])}
+    result = {"id": question["id"], "alone": is_right(question, answers[0]["text"])}
+    for plan in ("auto", "best"):
+        deck.answers, deck.samples = answers, 0
+        body = body_for(question, model=f"murmur:{plan}", murmur={"trace": True})
+        reply = node.json("/v1/chat/completions", body)
+        trace = reply["murmur"]
+        result[plan] = is_right(question, reply["choices"][0]["message"]["content"])
+        signs = [it["id"] for it in [*trace.get("checks", []), *trace.get("remarks", [])]]
+        verdict = next((it for it in signs if it.startswith("second_")), "nothing")
+        result[f"{plan} says"] = trace.get("vote", {}).get("sureness", verdict)
+    tokens = [it["tokens"] for it in answers[: deck.samples + 1]]
+    rounds = [max(tokens[i : i + 2]) for i in range(0, len(tokens), 2)]
+    return result | {"tokens": tokens, "rounds": rounds, "lacks": deck.samples >= len(answers)}
+
+
+def gains_of(results: list[Json]) -> list[str]:
+    mean, low, high = estimate(100 * (it["best"] - it["alone"]) for it in results)
+    return [
+        str(len(results)),
+        *(str(sum(it[system] for it in results)) for system in ("alone", "auto", "best")),
+        f"{mean:+.0f} [{low:+.0f}..{high:+.0f}]",
+        f"{statistics.fmean(len(it['tokens']) for it in results):.1f}",
+        f"{sum(sum(it['rounds']) for it in results) / sum(it['tokens'][0] for it in results):.1f}",
+    ]
 
 
 def replay(options: argparse.Namespace) -> None:
-    questions = {it["id"]: it for it in half_of(options.questions, options.half)}
+    questions = {it["id"]: it for half in options.half for it in half_of(options.questions, half)}
     recorded = recordings.read_lines(options.answers)
     lines = [recordings.joined(it, questions) for it in recorded if it["id"] in questions]
-    head = {"models": {name: {"hash": "same", "slots": 1} for name in DEVICES}}
-    print("| questions | count | alone at 0 | best | gain | texts | sure | of those right |")
-    print("|---" * 8 + "|")
-    languages = sorted({it["id"].partition("-")[0] for it in lines})
-    for name in ("", *languages):
-        part = [on_two_devices(it) for it in lines if it["id"].startswith(name)]
-        with tempfile.TemporaryDirectory() as folder:
-            file = pathlib.Path(folder, "recorded.jsonl")
-            recordings.write_lines(file, [head, *part])
-            command = [str(MURMUR), "eval", "--recorded", str(file), "--plan", "best"]
-            command += ["--sweep", "M=1,k=1", "--learn", "0", "--json"]
-            summary = json.loads(subprocess.check_output(command, env=environment()))
-        alone, best = summary["members"][0]["accuracy"], summary["configs"][0]
-        sure = best.get("sure", {"answers": 0, "right": 0})
-        cells = [name or "all", len(part), f"{100 * alone:.0f}", f"{100 * best['accuracy']:.0f}"]
-        cells += [f"{100 * (best['accuracy'] - alone):+.0f}", f"{best['texts'] / len(part):.1f}"]
-        cells += [sure["answers"], sure["right"]]
-        print("| " + " | ".join(map(str, cells)) + " |")
+    deck = Deck()
+    with serving(deck) as url, household([["--engine", url, "--slots", 1]] * 2) as nodes:
+        results = [replayed(nodes[0], deck, it, it["answers"]["model"]) for it in lines]
+    groups = collections.defaultdict(list)
+    for it in results:
+        says = [f"{plan} says {it[f'{plan} says']}" for plan in ("auto", "best")]
+        for name in ("all", f"in {it['id'].partition('-')[0]}", *says):
+            groups[name].append(it)
+    print_table(
+        ["problems", "count", "right alone", "auto", "best", "its gain", "texts", "times as long"],
+        ([name, *gains_of(its)] for name, its in sorted(groups.items())),
+    )
+    print(f"{sum(it['lacks'] for it in results)} votes wanted more texts than were recorded")
 
 
 def proposals_in(line: Json) -> list[str]:
@@ -161,10 +179,9 @@ def join(options: argparse.Namespace) -> None:
 
         def points(line: Json) -> tuple[float, bool, bool]:
             texts = proposals_in(line)
-            blocks = "".join(EACH.replace("{{text}}", text) for text in texts)
-            prompt = (BEFORE + blocks + AFTER).replace("{{question}}", line["question"])
-            fields = {"temperature": 0, "chat_template_kwargs": {"enable_thinking": False}}
-            reply = engine.json("/v1/chat/completions", body_for({"question": prompt}, **fields))
+            prompt = joining(line["question"], texts)
+            body = body_for({"question": prompt}, temperature=0)
+            reply = engine.json("/v1/chat/completions", body)
             joined = last_number(reply["choices"][0]["message"]["content"])
             right, results = last_number(line["answer"]), [last_number(it) for it in texts]
             print(line["id"], right, results, joined, flush=True)
@@ -217,7 +234,7 @@ def main() -> None:
     add = commands.add_parser("replay").add_argument
     add("questions", type=path)
     add("answers", type=path)
-    add("--half", choices=("tune", "held-out"), required=True)
+    add("--half", choices=HALVES, nargs="+", required=True)
     add = commands.add_parser("join").add_argument
     add("recording", type=path)
     add("model", type=path)

@@ -204,7 +204,7 @@ class Checker:
             allowed |= set(lists["TEST_DEPENDS"])
         other = self.library_of(self.root / "src" / header)
         if "/" not in header or not (self.root / "src" / header).exists():
-            self.report(path, line, f'"{header}" is no file under src/; write "module/file.h"')
+            self.report(path, line, f'"{header}" is not a file under src/; write "module/file.h"')
         elif other not in allowed:
             self.report(path, line, f'includes "{header}", but {other} is not in the DEPENDS of '
                                     f"the CMakeLists.txt of {module}")

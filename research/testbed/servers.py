@@ -17,6 +17,7 @@ from testbed.waiting import LabError, wait_until
 # One, so that the client and the node have a core of their own on a machine of two: ggml's threads
 # wait for each other by spinning, and the one that is preempted stops all.
 THREADS = 1
+ALL_THREADS = len(os.sched_getaffinity(0))
 
 
 def free_port() -> int:
@@ -72,8 +73,8 @@ def start_node(arguments: Sequence[object], group: Group | None = None) -> Serve
     return Server([*arguments, "--port", port], port, group)
 
 
-def engine_only(model: pathlib.Path, slots: int, context: int) -> Server:
+def engine_only(model: pathlib.Path, slots: int, context: int, threads: int = THREADS) -> Server:
     """Starts llama.cpp's server without a node."""
-    flags = ["--model", model, "--host", "127.0.0.1", "--alias", "bench", "--threads", THREADS]
+    flags = ["--model", model, "--host", "127.0.0.1", "--alias", "bench", "--threads", threads]
     flags += ["--parallel", slots, "--ctx-size", slots * context, "--batch-size", 256]
     return start_node(["engine", *flags])
