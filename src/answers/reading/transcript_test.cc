@@ -69,9 +69,9 @@ TEST(Transcript, KeepsALaterFileInItsTurnAndLosesNoFileWithItsMemory) {
 
 TEST(Transcript, FramesEachQuestionInItsOwnLanguage) {
   FileChat chat{plan_to_read("auto", kHouseRules)};
-  chat.turn("Wie hoch ist die Miete?", "Die Miete ist 1.250,5 Euro.");
+  chat.turn("Wer ist der Vermieter?", "Marta Quist.");
   chat.turn("Who owns Los Robles del Sur?", "Marta Quist.");
-  EXPECT_TRUE(chat.call.has("Frage: Wie hoch ist die Miete? (falls angegeben)"));
+  EXPECT_TRUE(chat.call.has("Frage: Wer ist der Vermieter? (falls angegeben)"));
   EXPECT_TRUE(chat.call.has("del Sur? (if stated)"));
 }
 

@@ -532,11 +532,16 @@ std::vector<std::string> Question::guessed_by(const Query& query) const {
   const std::vector<double> numbers = plain_numbers_in(meant_);
   for (const std::vector<Condition>& list : query.where) {
     if (holds_everywhere(list, sheet_)) { continue; }
+    // A follow-up keeps or replaces a condition. It rarely adds an alternative to an earlier one.
+    const std::string now = document::comparable(text_);
+    const bool is_new_list = std::ranges::any_of(list, [&](const Condition& it) {
+      return it.column != list[0].column || (!it.value.empty() && is_named_in(now, it.value));
+    });
     for (const Condition& condition : list) {
       const Column& column = sheet_.columns[condition.column];
       const bool is_date = sheet_.columns[column.origin].kind == Column::Kind::Day;
-      bool is_named =
-          is_named_in(meant_, condition.value.empty() ? column.name.text() : condition.value);
+      bool is_named = is_named_in(is_new_list ? now : meant_,
+                                  condition.value.empty() ? column.name.text() : condition.value);
       if (is_date && !condition.value.empty()) {
         is_named = !numbers.empty() || !month_in(meant_).empty();
       } else if (column.kind == Column::Kind::Number) {
@@ -563,11 +568,10 @@ std::vector<std::string> Question::guessed_by(const Query& query) const {
     const auto is_rival = [&](const Column& it) {
       return it.origin != column.origin && sheet_.columns[it.origin].kind == Column::Kind::Number;
     };
-    if (vocabulary_.cues.spending &&
-        (column.is_spending || std::ranges::none_of(sheet_.columns, is_rival))) {
-      continue;
-    }
-    if (is_measured && column.kind == Column::Kind::Number && !is_named_in(key_, column.name) &&
+    const bool has_rival = std::ranges::any_of(sheet_.columns, is_rival);
+    if (vocabulary_.cues.spending && (column.is_spending || !has_rival)) { continue; }
+    if (is_measured && column.kind == Column::Kind::Number &&
+        !is_named_in(has_rival ? meant_ : key_, column.name) &&
         std::ranges::count(guessed, column.name.text()) == 0) {
       guessed.push_back(column.name);
     }

@@ -38,6 +38,25 @@ std::string judged(const std::string& csv, std::string_view question, std::strin
 constexpr const char* kSumOfAmount = R"(SELECT SUM("amount") FROM t;)";
 constexpr const char* kSumForNorth = R"(SELECT SUM("amount") FROM t WHERE "region" = 'North';)";
 
+TEST(TableQuestion, DoubtsWhatOnlyAnEarlierTurnNames) {
+  const auto doubts = [](std::string_view question, bool refers_back, const std::string& where) {
+    const std::string csv = "town,tea,tins,price\nAyr,Assam,3,4\nEly,Sencha,5,6\nEly,Mint,7,2\n";
+    Sheet sheet = sheet_from({document::test::named("a.csv", document::test::table_of(csv, ','))});
+    const Verdict verdict =
+        Question(question, "How many tins of Assam? 3", sheet, {.refers_back = refers_back})
+            .judge(R"(SELECT SUM("tins") FROM t WHERE )" + where + ";");
+    std::string text = verdict.fault.text();
+    for (const Sentence& note : verdict.outcome.notes) { text += note.text(); }
+    return text;
+  };
+  EXPECT_EQ(doubts("and Sencha?", true, R"("tea" = 'Sencha')"), "");
+  EXPECT_EQ(doubts("and in Ayr?", true, R"("tea" = 'Assam' AND "town" = 'Ayr')"), "");
+  EXPECT_TRUE(doubts("and Sencha?", true, R"(("tea" = 'Assam' OR "tea" = 'Sencha'))")
+                  .starts_with("The question does not name “Assam”"));
+  EXPECT_TRUE(doubts("What is the rent in Ely?", false, R"("town" = 'Ely')")
+                  .starts_with("The question does not name “tins”"));
+}
+
 TEST(TableQuestion, Calculates) {
   EXPECT_EQ(
       judged(kOrders, "amount for North", kSumForNorth),
