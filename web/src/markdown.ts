@@ -35,7 +35,9 @@ function formulas(level: 'block' | 'inline', pattern: RegExp): TokenizerAndRende
       return { type: name, raw: found[0], text: found.slice(1).find(Boolean) ?? '' };
     },
     renderer: ({ text }) =>
-      temml.renderToString(text as string, { displayMode: level === 'block', throwOnError: false }),
+      temml
+        .renderToString(text as string, { displayMode: level === 'block', throwOnError: false })
+        .replace(/ style="[^"]*"/g, ''), // the page forbids them, and the browser would report each
   };
 }
 
