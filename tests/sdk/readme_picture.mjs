@@ -26,11 +26,15 @@ test('the picture shows what code and a second device say about two answers', as
   };
   await eventually(bothAreReady, 'both models are ready', timeout);
 
-  const page = await open(t, desk, { viewport: { width: 1100, height: 800 } });
+  const page = await open(t, desk, { viewport: { width: 1100, height: 500 } });
   for (const [number, question] of questions.entries()) {
     await put(page, question);
     await page.locator('.end').nth(number).waitFor({ timeout });
   }
+  const hidden = await page
+    .locator('body *')
+    .evaluateAll((all) => Math.max(...all.map((it) => it.scrollHeight - it.clientHeight)));
+  await page.setViewportSize({ width: 1100, height: 500 + hidden });
   await page.mouse.move(0, 0);
   assert.deepEqual(page.complaints, []);
   await page.screenshot({ path: picture });
