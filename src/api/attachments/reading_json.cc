@@ -171,7 +171,7 @@ std::string place_of(const moa::Citation& citation) {
 std::string coverage_of(const moa::ReadingReport& report) {
   std::string text = "Read " + std::to_string(report.parts_read) + " of " +
                      std::to_string(report.parts) + (report.parts == 1 ? " part" : " parts");
-  if (report.parts == 1) { return text + '.'; }
+  if (report.readers.size() < 2) { return text + '.'; }
   std::string_view separator = ": ";
   for (const moa::ReaderShare& reader : report.readers) {
     text.append(separator).append(reader.node).append(" ").append(std::to_string(reader.parts));

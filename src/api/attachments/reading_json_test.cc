@@ -19,7 +19,7 @@ moa::ReadingReport fruitless_reading() {
 TEST(ReadingText, WithoutAnAnswerTheCitationsAreTheClosestPassages) {
   EXPECT_EQ(sources_text(fruitless_reading()),
             "\n\nClosest passages:\n[1] &lt;a>.md, line 4: \"x y\"\n"
-            "Read 24 of 60 parts: desk 24.\nNote: page 3 has no text");
+            "Read 24 of 60 parts.\nNote: page 3 has no text");
 }
 
 TEST(ReadingText, OnlyTheNodesOwnTextIsRemovedFromAnAnswer) {

@@ -26,7 +26,7 @@ test('a pipe gets only the answer, without the escapes of a document', async (t)
   const { code, stdout, stderr } = await run(['ask', ...flags, '--supervisor=desk', 'When?']);
   assert.equal(code, 0, stderr);
   assert.equal(stdout, 'In May.\n');
-  assert.match(stderr, /lease.txt, line 7\n.*in May."\nRead 3 of 60 parts: attic 3.\nNote: /);
+  assert.match(stderr, /lease.txt, line 7\n.*in May."\nRead 3 of 60 parts.\nNote: /);
   assert.ok(!stderr.includes('\x1b') && !stderr.includes('reranker'));
   assert.equal(node.uploads[0].name, 'Mietvertrag ä&b.txt');
   assert.equal(node.uploads[0].type, 'application/octet-stream');

@@ -28,7 +28,7 @@ test('each API brings a file and gets its sources', async (t) => {
     const whole = await desk.client.chat.completions.create(request);
     const { content } = whole.choices[0].message;
     assert.match(content, /! \[a\] \(http.*\n\nSources:\n\[1\] notes\.txt, line 402: ".*7391/);
-    assert.match(content, /\nRead \d+ of \d+ parts: desk \d+\./);
+    assert.match(content, /\nRead \d+ of \d+ parts\./);
     assert.equal(whole.murmur.reading.way, 'lookup');
 
     const options = { stream: true, murmur: { trace: 'stream', sources: 'apart' } };
