@@ -100,9 +100,10 @@ struct Tuning {
     double good_enough = 0.8;  ///< log-odds behind the writer. More: more false alarms.
     double temperature = 1;    ///< of a member with the writer's model. Less: it repeats mistakes.
     std::uint32_t fact_tokens = 64;  ///< enough for a first sentence
-    double wait_share = 0.3;         ///< of the writer's time, which the verdict may take after it
+    double wait_share = 0.75;        ///< of the writer's time, which the verdict may take after it
     Duration wait_min = 1s;
-    double guess_odds = 0.5;  ///< a less probable name is called a guess
+    double name_odds = 0.5;   ///< a less probable name or number is called a guess
+    double word_odds = 0.25;  ///< the same for other words, which share their odds with synonyms
   } checking;
 
   /// How samples and proposals are joined.

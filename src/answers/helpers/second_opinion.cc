@@ -61,44 +61,85 @@ std::string_view opening_of(std::string_view text) {
   return text;
 }
 
-/// Returns the names and numbers that the first sentence adds to the question.
-std::vector<document::Span> claims_of(std::string_view text, const RunView& run) {
+/// Returns the words in these places of a text, in the form in which they are compared.
+std::set<std::string> words_at(std::string_view text, const std::vector<document::Span>& places) {
+  std::set<std::string> words;
+  for (const document::Span it : places) { words.insert(document::comparable(it.in(text))); }
+  return words;
+}
+
+bool has_words(std::string_view text, std::string_view words) {
+  return std::ranges::includes(words_at(text, document::atoms_in(text)),
+                               words_at(words, document::atoms_in(words)));
+}
+
+/// Returns whether a text has a word, perhaps inflected. "C" and "12" must stand alone.
+bool mentions(std::string_view comparable_text, std::string_view word) {
+  return comparable_text.find(document::comparable(word)) != comparable_text.npos &&
+         (word.size() > 2 || has_words(comparable_text, word));
+}
+
+/// What the first sentence of an answer adds to the question.
+struct Claims {
+  std::vector<document::Span> names;  ///< their single words, and numbers
+  std::vector<document::Span> words;  ///< the others, without the shortest
+};
+
+Claims claims_of(std::string_view text, const RunView& run) {
   const std::string asked = document::comparable(prompt::question_of(*run.conversation));
   const std::vector<document::Span> words = document::words_in(opening_of(text));
-  const auto is_claim = [&](document::Span word) {
-    return u_islower(static_cast<UChar32>(first_code_point(word.in(text)).code)) == 0 &&
-           asked.find(document::comparable(word.in(text))) == asked.npos;
+  const auto is_new_name = [&](document::Span word) {
+    const auto first = static_cast<UChar32>(first_code_point(word.in(text)).code);
+    return (u_isupper(first) != 0 || u_isdigit(first) != 0) && !mentions(asked, word.in(text));
   };
-  std::vector<document::Span> claims;
-  std::ranges::copy_if(words, std::back_inserter(claims), is_claim);
-  // Any first word has a capital, and articles and pronouns are short.
-  if (words.size() > 1 && words[0].in(text).size() < 6 && is_claim(words[0]) &&
-      !is_claim(words[1])) {
-    claims.erase(claims.begin());
+  const auto is_short = [](document::Span word) { return word.end - word.begin < 4; };
+  Claims claims;
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    const std::string_view word = words[i].in(text);
+    // Any first word has a capital, and articles and pronouns are short.
+    const bool may_be_plain =
+        i == 0 && words.size() > 1 && word.size() < 6 && !is_new_name(words[1]);
+    if (is_new_name(words[i]) && !may_be_plain) {
+      claims.names.push_back(words[i]);
+    } else if (!mentions(asked, word)) {
+      // Without spaces, a name that the dictionary lacks falls into single signs.
+      const bool goes_on = !claims.words.empty() && claims.words.back().end == words[i].begin &&
+                           is_short(words[i - 1]) && is_short(words[i]);
+      if (!goes_on) { claims.words.push_back(words[i]); }
+      claims.words.back().end = words[i].end;
+    }
   }
+  std::erase_if(claims.words, is_short);
   return claims;
 }
 
-/// Returns the claims that the writer itself found improbable.
-std::vector<Sentence> guesses_of(const TaskState& writer, const RunView& run) {
+/// Returns the claims that the writer found improbable, and that a second text does not make too.
+std::vector<Sentence> guesses_of(const TaskState& writer, std::string_view second,
+                                 const RunView& run) {
   std::string text;
   std::vector<double> odds;  // of each piece, at its last byte
   for (const prompt::TokenOdds& piece : writer.opening) {
     odds.resize(text.append(piece.token).size(), 1);
     odds.back() = piece.probability;
   }
+  std::vector<Sentence> guesses;
+  const auto add_below = [&](double limit, const std::vector<document::Span>& spans) {
+    for (const document::Span it : spans) {
+      const double all =
+          std::accumulate(odds.begin() + it.begin, odds.begin() + it.end, 1.0, std::multiplies());
+      if (all < limit && !has_words(opening_of(second), it.in(text))) {
+        guesses.emplace_back(std::string(it.in(text)));
+      }
+    }
+  };
+  const Claims claims = claims_of(text, run);
   std::vector<document::Span> names;
-  for (const document::Span word : claims_of(text, run)) {
+  for (const document::Span word : claims.names) {
     if (names.empty() || word.begin > names.back().end + 1) { names.push_back(word); }
     names.back().end = word.end;
   }
-  std::vector<Sentence> guesses;
-  for (const document::Span name : names) {
-    if (std::accumulate(odds.begin() + name.begin, odds.begin() + name.end, 1.0,
-                        std::multiplies()) < kTuning.checking.guess_odds) {
-      guesses.emplace_back(std::string(name.in(text)));
-    }
-  }
+  add_below(kTuning.checking.name_odds, names);
+  if (guesses.empty()) { add_below(kTuning.checking.word_odds, claims.words); }
   return guesses;
 }
 
@@ -106,7 +147,7 @@ bool is_rounding_of(std::string_view rounded, std::string_view exact) {
   const std::optional<double> one = as_number<double>(rounded);
   const std::optional<double> other = as_number<double>(exact);
   const std::size_t decimals = rounded.size() - std::min(rounded.find('.'), rounded.size() - 1) - 1;
-  return one && other &&
+  return one && other && std::abs(*one - *other) <= 0.02 * std::abs(*other) &&
          std::abs(*one - *other) < 0.5001 / std::pow(10, std::max<std::size_t>(decimals, 2));
 }
 
@@ -123,16 +164,18 @@ std::optional<bool> say_the_same(std::string_view one, std::string_view other, c
   }
   if (folded(texts[0]) == folded(texts[1])) { return true; }
   // Each may add a detail, such as a year, so they differ only if they share no claim.
-  std::array<std::set<std::string_view>, 2> claims;
-  for (const std::size_t i : {0U, 1U}) {
-    for (const document::Span word : claims_of(texts.at(i), run)) {
-      claims.at(i).insert(word.in(texts.at(i)));
-    }
-    if (claims.at(i).empty()) { return std::nullopt; }
+  const std::array all{claims_of(texts[0], run), claims_of(texts[1], run)};
+  const std::array names{words_at(texts[0], all[0].names), words_at(texts[1], all[1].names)};
+  const std::array words{words_at(texts[0], all[0].words), words_at(texts[1], all[1].words)};
+  const auto& claims = names[0].empty() && names[1].empty() ? words : names;
+  if (claims[0].empty() || claims[1].empty()) { return std::nullopt; }
+  // If each has a word that the other lacks, that word may be the answer.
+  if (claims[0] == claims[1] &&
+      (std::ranges::includes(words[0], words[1]) || std::ranges::includes(words[1], words[0]))) {
+    return true;
   }
-  if (claims[0] == claims[1]) { return true; }
   const bool overlap =
-      std::ranges::any_of(claims[0], [&](auto it) { return claims[1].contains(it); });
+      std::ranges::any_of(claims[0], [&](const auto& it) { return claims[1].contains(it); });
   return overlap ? std::nullopt : std::optional(false);
 }
 
@@ -228,10 +271,10 @@ Ending SecondOpinion::judged(Ending ending, const RunView& run, const TaskState&
                                   (is_fact && opening_of(it.text).size() + 1 < it.text.size()));
   };
   if (answer == nullptr || writer.continued_bytes > 0 || !has_answer(writer)) { return ending; }
-  if (const std::vector<Sentence> guesses = guesses_of(writer, run); !guesses.empty()) {
-    answer->remarks.push_back(say("writer_unsure", guesses));
-  }
-  if (!opinion_ || opinion_->proposer == writer.proposer) { return ending; }
+  const bool has_opinion = opinion_ && opinion_->proposer != writer.proposer;
+  const std::vector<Sentence> guesses = guesses_of(writer, has_opinion ? opinion_->text : "", run);
+  if (!guesses.empty()) { answer->remarks.push_back(say("writer_unsure", guesses)); }
+  if (!has_opinion) { return ending; }
   // A reasoning that goes on and on is a sign of a hard problem. A slow member is not.
   if (!is_fact && opinion_->outcome != ProposalOutcome::Done &&
       opinion_->text.size() > writer.text.size()) {

@@ -40,10 +40,20 @@ TEST(SecondOpinions, AgreeOrSayWhatTheyGot) {
   EXPECT_EQ(verdict_on(kEggs, "0.667", "0.67"), "node-2 got the same answer");
   EXPECT_EQ(verdict_on(kEggs, "There are 36.", "38 eggs"), "! node-2 got 38 instead");
   EXPECT_EQ(verdict_on(kEggs, "There are 36.", "I don't know."), "");
-  EXPECT_FALSE(verdict_on(kNovel, "Nabokov wrote it in 1995.", "Fitzgerald wrote it in 1995.")
-                   .ends_with("same answer"));
   EXPECT_EQ(verdict_on(kNovel, "It is by V. Nabokov. He was Russian.", "It is by Hesse. Read it."),
             "! node-2 answered differently: It is by Hesse.");
+}
+
+TEST(SecondOpinions, ASharedDetailIsNoAgreement) {
+  const std::vector<std::array<const char*, 3>> cases{
+      {kNovel, "Nabokov wrote it in 1995.", "Fitzgerald wrote it in 1995."},
+      {kNovel, "Hesse wrote it in 1995.", "Mann wrote it in 1995."},
+      {"In which sport is the Noel Cup won?", "It is rowing in Geneva.", "It is squash in Geneva."},
+      {"《红楼梦》的作者是谁？", "由罗贯中于1791年创作。", "由曹雪芹于1791年创作。"},
+      {kEggs, "0.01", "0.005"}};
+  for (const auto& [question, first, second] : cases) {
+    EXPECT_FALSE(verdict_on(question, first, second).ends_with("same answer")) << first;
+  }
 }
 
 TEST(SecondOpinions, CheckAFollowUp) {
@@ -63,8 +73,8 @@ TEST(SecondOpinions, NeedAnIdleMemberAndLittleTime) {
   test::TestRun run = run_on_twins({{.content = kEggs}});
   run.act({});
   run.say(0, "36", test::at(10s));
-  EXPECT_EQ(run.deadline(), test::at(13s));
-  EXPECT_EQ(run.act(test::at(13s)), "alone: ");
+  EXPECT_EQ(run.deadline(), test::at(17500ms));
+  EXPECT_EQ(run.act(test::at(17500ms)), "alone: ");
   EXPECT_TRUE(run.trace().checks.empty());
 }
 
@@ -87,6 +97,30 @@ TEST(SecondOpinions, OneDeviceNamesItsGuess) {
     run.send(run.seats[0], {.text = " Nabokov", .odds = {{" Nabokov", odds}}});
     run.say(0, ".");
     EXPECT_EQ(verdict_in(run), odds < 0.5 ? "! the model was unsure of Nabokov; check that" : "");
+  }
+}
+
+TEST(SecondOpinions, AnyNewWordCanBeAGuessUnlessTheOtherSaysItToo) {
+  const std::vector<std::array<std::string, 4>> cases{
+      {"In which sport is the Noel Cup won?", "It is won in ", "rowing", "squash"},
+      {"Which vitamin prevents scurvy?", "It is vitamin ", "C", "D"},
+      {"Where is Niamey?", "It is in ", "Niger", "Nigeria"},
+      {"澳大利亚的首都是哪里？", "澳大利亚的首都是", "悉尼", "堪培拉"}};
+  for (const auto& [question, start, word, other] : cases) {
+    for (const std::string& second : {word, other}) {
+      SCOPED_TRACE(second);
+      test::TestRun run = run_on_twins({{.content = question}});
+      run.act({});
+      run.send(run.seats[0], {.text = start, .odds = {{start, 0.9}}});
+      run.send(run.seats[0], {.text = word, .odds = {{word, 0.1}}});
+      run.say(0, ".");
+      run.say(1, start + second + ".");
+      const std::string verdict = verdict_in(run);
+      EXPECT_TRUE(verdict.starts_with(second == word ? "node-2 got the same answer"
+                                                     : "! the model was unsure of " + word))
+          << verdict;
+      EXPECT_EQ(verdict.find("differently") != verdict.npos, second == other) << verdict;
+    }
   }
 }
 

@@ -90,6 +90,22 @@ TEST(Sums, RightQuotedAndAmbiguousTextStays) {
             "Also 41,5 × 17,30 = 716,45.");
 }
 
+TEST(Sums, SeparatorsAreReadAsTheEquationUsesThem) {
+  const std::vector<std::array<std::string, 3>> cases{{"4,5 + 7,5 * 10", "78,5", "79,5"},
+                                                      {"3,000*4", "12,100", "12,000"},
+                                                      {"12,345 * 67", "826,115", "827,115"},
+                                                      {"4109,29/2", "2055,645", "2054,645"},
+                                                      {"3.7*35", "128.5", "129.5"},
+                                                      {"(5.4-4.4) x 24.5", "25.5", "24.5"},
+                                                      {"10 000,20 + 130", "10 120,20", "10 130,20"},
+                                                      {"0,035/4", "0,00865", "0,00875"}};
+  for (const auto& [sum, slip, right] : cases) {
+    const std::string start = sum + " = ";
+    EXPECT_EQ(after_check(start + slip, sum.c_str()), start + right);
+    EXPECT_EQ(after_check(start + right, sum.c_str()), start + right);
+  }
+}
+
 TEST(Sums, NoTextIsLost) {
   const std::vector<std::string> pieces{"1",      "20", "3.5", ",",  " ", "(",  ")",
                                         "+",      "-",  "*",   "/",  "^", "=",  "%",
