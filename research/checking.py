@@ -27,7 +27,7 @@ from testbed.tables import print_table
 SUMS = pathlib.Path(__file__).parent / "ordinary_chats" / "sums.jsonl"
 FIGURE = re.compile(r"\d+(?:[.,]\d+|[ \u00a0\u202f]\d{3}\b)*")
 CENT = 0.00501
-WARNINGS = {"writer_unsure", "second_differs", "second_result_differs", "second_unfinished"}
+WARNINGS = {"writer_unsure", "second_differs", "second_result_differs"}
 
 
 def values_in(text: str) -> list[float]:
@@ -35,16 +35,25 @@ def values_in(text: str) -> list[float]:
     plain = [
         re.sub(rf"[^\d{mark}]", "", numeral).replace(mark, ".")
         for numeral in FIGURE.findall(re.sub(r"[{}]|\\,", "", text))
-        for mark in ".,"
+        for mark, other in (".,", ",.")
+        if not re.search(rf"[{other}](?!\d{{3}}\b)", numeral)
     ]
     return [float(it) for it in plain if it.count(".") < 2]
 
 
+def words_of(text: str) -> str:
+    """Returns a text as TriviaQA compares it: without case, punctuation and articles."""
+    words = re.findall(r"[^\W_]+", text.lower())
+    return f" {' '.join(it for it in words if it not in ('a', 'an', 'the'))} "
+
+
 def is_right(question: Json, text: str) -> bool:
-    """A number must stand, to the cent, in the last line that has any new number."""
+    """A number must stand, to the cent, in the last box, or the last line with a new number."""
     if isinstance(question["answer"], list):
-        return any(it.lower() in text.lower() for it in question["answer"])
-    given = set(values_in(question["question"]))
+        return any(words_of(it) in words_of(text) for it in question["answer"])
+    given = set(values_in(question["question"])) - {float(question["answer"])}
+    if boxes := re.findall(r"\\boxed(.*)", text):
+        text, given = boxes[-1], set()
     lines = [it for it in map(values_in, text.splitlines()) if set(it) - given]
     return any(abs(it - float(question["answer"])) < CENT for line in lines[-1:] for it in line)
 

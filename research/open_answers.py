@@ -29,7 +29,7 @@ from testbed.servers import ALL_THREADS, engine_only
 from testbed.statistics import estimate
 from testbed.tables import print_table
 
-SLOTS = 16
+SLOTS = 20
 QUESTION_TOKENS = 512
 # Most of these need more room than a text gets, or data that NLTK would have to download.
 RULES_LEFT_OUT = re.compile("number_words|number_sentences|capital_word_frequency")
@@ -105,8 +105,10 @@ def table(args: argparse.Namespace, texts: Texts) -> Iterator[list[str]]:
     households = [answers(args, it, texts.writer({})) for it in args.prompts]
     written = {row: list(map(ROWS[row], households)) for row in args.rows}
     kept = {row: list(map(share_kept, args.prompts, its)) for row, its in written.items()}
+    cut = {it["text"] for it in read_records(texts.path) if it["end"] == "length"}
     for row, shares in kept.items():
-        cells = [row, str(shares.count(1)), f"{100 * statistics.fmean(shares):.0f}"]
+        cells = [row, str(sum(it in cut for it in written[row])), str(shares.count(1))]
+        cells.append(f"{100 * statistics.fmean(shares):.0f}")
         for other in ("alone", "best at 0"):
             pairs = zip(shares, kept[other], strict=True)
             mean, low, high = estimate(100 * (ours - theirs) for ours, theirs in pairs)
@@ -132,7 +134,7 @@ def main() -> None:
     args.prompts = usable[: args.count]
     share_kept(usable[0], "")  # a missing package fails now, and not after the work
     texts = Texts(args.out)
-    heads = ["", "prompts with all rules kept", "% of rules", "over alone", "over best at 0"]
+    heads = ["", "cut off", "keep all rules", "% of rules", "over alone", "over best at 0"]
     while True:
         try:
             print_table(heads, list(table(args, texts)))

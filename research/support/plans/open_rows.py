@@ -61,6 +61,7 @@ class Household:
 # Neighbours in this order have the beginning of a prompt in common.
 ROWS: dict[str, Callable[[Household], str]] = {
     "alone": lambda it: it.proposal(0, it.question),
+    "alone at 0": lambda it: it.likeliest(it.model_at(0)),
     "best at 0": lambda it: it.likeliest(it.models[0]),
     **{
         f"M={layers},k={fan_out}": functools.partial(Household.moa, layers=layers, fan_out=fan_out)
