@@ -22,11 +22,11 @@ namespace murmur::moa {
 namespace {
 
 constexpr std::size_t kDisputesMax = 8;
+constexpr std::size_t kGuessesShown = 5;
 constexpr std::size_t kOpinionBytesShown = 200;
 
 bool wants_verdict(const RunView& run) {
-  return kind_of(run) != Wanted::Anything && run.plan.wants_verdict && !run.plan.background &&
-         !run.plan.wait_for_all;
+  return run.plan.wants_verdict && !run.plan.background && !run.plan.wait_for_all;
 }
 
 /// Counts the messages since the last answer, because the writer has read the others.
@@ -79,6 +79,11 @@ bool mentions(std::string_view comparable_text, std::string_view word) {
          (word.size() > 2 || has_words(comparable_text, word));
 }
 
+bool is_name(std::string_view word) {
+  const auto first = static_cast<UChar32>(first_code_point(word).code);
+  return u_isupper(first) != 0 || u_isdigit(first) != 0;
+}
+
 /// What the first sentence of an answer adds to the question.
 struct Claims {
   std::vector<document::Span> names;  ///< their single words, and numbers
@@ -89,8 +94,7 @@ Claims claims_of(std::string_view text, const RunView& run) {
   const std::string asked = document::comparable(prompt::question_of(*run.conversation));
   const std::vector<document::Span> words = document::words_in(opening_of(text));
   const auto is_new_name = [&](document::Span word) {
-    const auto first = static_cast<UChar32>(first_code_point(word.in(text)).code);
-    return (u_isupper(first) != 0 || u_isdigit(first) != 0) && !mentions(asked, word.in(text));
+    return is_name(word.in(text)) && !mentions(asked, word.in(text));
   };
   const auto is_short = [](document::Span word) { return word.end - word.begin < 4; };
   Claims claims;
@@ -113,6 +117,40 @@ Claims claims_of(std::string_view text, const RunView& run) {
   return claims;
 }
 
+/// Returns the new names and numbers of a longer text, if it reports facts. A year is the sign of
+/// that: the names in a story or a program are improbable too, but not wrong.
+std::vector<document::Span> details_of(std::string_view text, const RunView& run) {
+  const std::string_view question = prompt::question_of(*run.conversation);
+  std::set<std::string> known = words_at(question, document::words_in(question));
+  std::vector<document::Span> details;
+  bool has_year = false;
+  for (const document::Span sentence : document::sentences_in(text)) {
+    bool is_prose = false;  // first words and headings have capitals anyway
+    for (const document::Span place : document::words_in(sentence.in(text))) {
+      const std::string_view word = place.in(sentence.in(text));
+      const bool is_new = known.insert(document::comparable(word)).second;
+      const int number = as_number<int>(word).value_or(0);
+      const bool is_year = number > 1000 && number < 2100;
+      has_year = has_year || (is_year && is_new);
+      is_prose = is_prose || is_year || !is_name(word);
+      if (is_new && is_prose && is_name(word)) {
+        details.push_back({sentence.begin + place.begin, sentence.begin + place.end});
+      }
+    }
+  }
+  if (!has_year || text.find("```") != text.npos) { details.clear(); }
+  return details;
+}
+
+std::vector<document::Span> whole_names(const std::vector<document::Span>& words) {
+  std::vector<document::Span> names;
+  for (const document::Span word : words) {
+    if (names.empty() || word.begin > names.back().end + 1) { names.push_back(word); }
+    names.back().end = word.end;
+  }
+  return names;
+}
+
 /// Returns the claims that the writer found improbable, and that a second text does not make too.
 std::vector<Sentence> guesses_of(const TaskState& writer, std::string_view second,
                                  const RunView& run) {
@@ -127,19 +165,24 @@ std::vector<Sentence> guesses_of(const TaskState& writer, std::string_view secon
     for (const document::Span it : spans) {
       const double all =
           std::accumulate(odds.begin() + it.begin, odds.begin() + it.end, 1.0, std::multiplies());
-      if (all < limit && !has_words(opening_of(second), it.in(text))) {
+      // Code may have corrected a number.
+      const bool is_shown = writer.text.find(it.in(text)) != std::string::npos;
+      if (all < limit && is_shown && !has_words(opening_of(second), it.in(text))) {
         guesses.emplace_back(std::string(it.in(text)));
       }
     }
   };
-  const Claims claims = claims_of(text, run);
-  std::vector<document::Span> names;
-  for (const document::Span word : claims.names) {
-    if (names.empty() || word.begin > names.back().end + 1) { names.push_back(word); }
-    names.back().end = word.end;
+  if (kind_of(run) == Wanted::Fact) {
+    const Claims claims = claims_of(text, run);
+    add_below(kTuning.checking.name_odds, whole_names(claims.names));
+    if (guesses.empty()) { add_below(kTuning.checking.word_odds, claims.words); }
+  } else {
+    add_below(kTuning.checking.word_odds, whole_names(details_of(text, run)));
   }
-  add_below(kTuning.checking.name_odds, names);
-  if (guesses.empty()) { add_below(kTuning.checking.word_odds, claims.words); }
+  if (guesses.size() > kGuessesShown) {
+    guesses.resize(kGuessesShown);
+    guesses.emplace_back("\u2026");
+  }
   return guesses;
 }
 
@@ -206,9 +249,8 @@ void remember_dispute(const RunView& run, const TaskState& writer, const TaskSta
 }  // namespace
 
 prompt::AnswerFormPtr SecondOpinion::form_for(const RunView& run, const Member& writer) {
-  if (!wants_verdict(run) || kind_of(run) != Wanted::Fact || !writer.runs_own_engine) {
-    return nullptr;
-  }
+  const bool may_have_facts = kind_of(run) == Wanted::Fact || kind_of(run) == Wanted::Anything;
+  if (!wants_verdict(run) || !may_have_facts || !writer.runs_own_engine) { return nullptr; }
   return std::make_shared<const prompt::AnswerForm>(
       prompt::AnswerForm{R"("logprobs":true,"top_logprobs":1)"});
 }
@@ -219,6 +261,7 @@ void SecondOpinion::start(const RunView& run, Orders& orders, const Member& writ
   const bool has_room = 2 * run.cluster.runs_at_once() <= members.size();
   if (!wants_verdict(run) || !has_room || run.plan.strategy.effort == Effort::Fast) { return; }
   const Wanted kind = kind_of(run);
+  if (kind == Wanted::Anything) { return; }
   // A member that has the writer's model does more for a long text by helping to read it.
   const bool is_long = takes_long_to_read(*run.conversation, writer);
   std::erase_if(members, [&](const Member& it) {
@@ -270,11 +313,11 @@ Ending SecondOpinion::judged(Ending ending, const RunView& run, const TaskState&
     return !declines(it.text) && (it.outcome == ProposalOutcome::Done ||
                                   (is_fact && opening_of(it.text).size() + 1 < it.text.size()));
   };
-  if (answer == nullptr || writer.continued_bytes > 0 || !has_answer(writer)) { return ending; }
+  if (answer == nullptr || writer.continued_bytes > 0 || declines(writer.text)) { return ending; }
   const bool has_opinion = opinion_ && opinion_->proposer != writer.proposer;
   const std::vector<Sentence> guesses = guesses_of(writer, has_opinion ? opinion_->text : "", run);
   if (!guesses.empty()) { answer->remarks.push_back(say("writer_unsure", guesses)); }
-  if (!has_opinion) { return ending; }
+  if (!has_opinion || !has_answer(writer)) { return ending; }
   // A reasoning that goes on and on is a sign of a hard problem. A slow member is not.
   if (!is_fact && opinion_->outcome != ProposalOutcome::Done &&
       opinion_->text.size() > writer.text.size()) {

@@ -124,6 +124,23 @@ TEST(SecondOpinions, AnyNewWordCanBeAGuessUnlessTheOtherSaysItToo) {
   }
 }
 
+TEST(SecondOpinions, AReportHasGuessesAndAStoryHasNone) {
+  for (const std::string when : {"in 1872", "long ago"}) {
+    test::TestRun run = run_on_twins({{.content = "Write a text about Roald Amundsen."}});
+    run.act({});
+    EXPECT_EQ(run.running.size(), 1U);
+    const std::vector<prompt::TokenOdds> pieces{{"## Early Life\n\n", 0.1},
+                                                {"He was born " + when + " in", 0.9},
+                                                {" Tønsberg", 0.1},
+                                                {", Norway.", 0.9},
+                                                {" Later", 0.1}};
+    for (const auto& it : pieces) { run.send(run.seats[0], {.text = it.token, .odds = {it}}); }
+    run.say(0, " he sailed.");
+    EXPECT_EQ(verdict_in(run),
+              when == "in 1872" ? "! the model was unsure of Tønsberg; check that" : "");
+  }
+}
+
 TEST(SecondOpinions, CountWhenBestSettlesTheQuestion) {
   const std::string work = test::long_prose() + "\nThe answer is ";
   test::TestRun first = run_on_twins({{.content = kEggs}});

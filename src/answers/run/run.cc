@@ -68,7 +68,7 @@ void Run::started(AttemptId attempt, Instant now, Commands& out) {
 
 /// Returns a piece with its sums checked, and without what only this node has asked for.
 prompt::Delta Run::checked(Attempt& attempt, prompt::Delta delta, Instant now) const {
-  constexpr std::size_t kOpeningPiecesMax = 100;
+  constexpr std::size_t kOpeningPiecesMax = 1000;
   TaskState& state = *attempt.state;
   if (plan_.formed && state.is_shown()) { return delta; }
   // Code reads the replies about documents, so it must not take thoughts for them.
