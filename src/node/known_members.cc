@@ -169,7 +169,8 @@ moa::Member KnownMembers::describe(Instant now, const Candidate& node, std::size
   if (member.own) {
     member.model_name = engine_.model;
     member.can_think = engine_.can_think;
-    member.runs_own_engine = !engine_.model_hash.empty();  // a file that Murmur runs itself
+    // A file that Murmur runs itself. Outside a cluster it has no hash.
+    member.runs_own_engine = !engine_.model_hash.empty() || engine_.reads_ahead;
   } else {
     member.name = peers_.name(node.id);
     const PeerInfo* info = cluster_ ? cluster_->peer_info(member.name) : nullptr;

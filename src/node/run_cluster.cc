@@ -13,7 +13,7 @@ moa::Member RunCluster::own() {
           .own = true,
           .busy = node_.dispatcher.queue().is_busy(),
           .model_name = node_.engine.model,
-          .runs_own_engine = !node_.engine.model_hash.empty()};
+          .runs_own_engine = !node_.engine.model_hash.empty() || node_.engine.reads_ahead};
 }
 
 moa::OwnModel RunCluster::own_model() {

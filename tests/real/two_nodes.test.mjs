@@ -5,7 +5,15 @@ import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
-import { ask, eventually, gossipNode, required, run, scratch } from '../sdk/support/murmur.mjs';
+import {
+  ask,
+  eventually,
+  gossipNode,
+  required,
+  run,
+  scratch,
+  startNode,
+} from '../sdk/support/murmur.mjs';
 import { pdfOf } from '../sdk/support/pdf.mjs';
 
 // The weights are those of llama.cpp's convert_hf_to_gguf.py --outtype bf16, quantised to Q8_0. The
@@ -173,6 +181,17 @@ test('SmolLM2-360M on two nodes', { timeout: 300_000 }, async (t) => {
     const right = Object.entries(capitals).filter((it) => new RegExp(it.join(',.*')).test(stdout));
     assert.ok(right.length >= 3, stdout);
     assert.ok(byNode.every((calls) => calls.length > 0));
+  });
+
+  await t.test('an invented author is doubted, outside a cluster too', async (t) => {
+    for (const node of [desk, await startNode(t, 'alone', flags)]) {
+      const question = 'Who wrote the novel The Glass Heron of Tull?';
+      const body = ask(question, { max_tokens: 32, murmur: { trace: true } });
+      const { choices, murmur } = await node.client.chat.completions.create(body);
+      const isDoubted = murmur.remarks.some((it) => it.id === 'writer_unsure');
+      assert.ok(isDoubted, `${node.name}: ${choices[0].message.content}`);
+    }
+    for (const node of nodes) await eventually(() => isIdle(node), `${node.name} is idle`);
   });
 
   await t.test('moa joins a proposal of each node', async () => {
