@@ -122,7 +122,7 @@ test('a terminal shows who reads what, then the answer and its sources', async (
   await terminal.sees(' left');
   await terminal.sees('attic reads parts 4-6');
   release('In May.');
-  for (const text of ['May.', 'Sources:', 'line 7', 'attic 3', 'has no text']) {
+  for (const text of ['May.', 'Sources:', 'line 7', 'Read 3 of 60', 'has no text']) {
     await terminal.sees(text);
   }
   assert.ok(!terminal.shown.includes('\x1b]'));
