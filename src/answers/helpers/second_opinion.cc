@@ -84,7 +84,7 @@ bool is_name(std::string_view word) {
   return u_isupper(first) != 0 || u_isdigit(first) != 0;
 }
 
-/// What the first sentence of an answer adds to the question.
+/// Holds the words that the first sentence of an answer adds to the question.
 struct Claims {
   std::vector<document::Span> names;  ///< their single words, and numbers
   std::vector<document::Span> words;  ///< the others, without the shortest
