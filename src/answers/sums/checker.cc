@@ -192,6 +192,7 @@ struct Judgement {
   double value = 0;
   std::string correction = {};  ///< empty: it is fair, or ambiguous
   Figure written = {};
+  bool follows_slip = false;  ///< it was right until code corrected one of its numbers
 };
 
 }  // namespace
@@ -309,6 +310,11 @@ class Checker::State {
     return found == equations_.end() ? nullptr : &*found;
   }
 
+  [[nodiscard]] std::optional<Figure> slip_in(const Equation* equation) const {
+    if (equation == nullptr || equation->slip.empty() || equation->slip[0] == '-') { return {}; }
+    return figure_preferring(equation->slip.substr(0, equation->slip.find('%')), mark_);
+  }
+
   /// Returns whether the model may know more digits of a number than it wrote, as of 3.14.
   [[nodiscard]] bool may_be_rounded(std::string_view text, const Figure& figure) const {
     return figure.decimals > 1 && std::fmod(figure.value, 0.25) != 0 && !is_given(text) &&
@@ -321,6 +327,7 @@ class Checker::State {
     const Term& result = claim.result;
     std::vector<double> numbers;
     std::vector<double> unrounded;
+    std::vector<double> uncorrected;
     std::vector<double> doubts;
     for (const Term& term : calculation) {
       if (term.kind != Number) { continue; }
@@ -330,6 +337,7 @@ class Checker::State {
       const bool is_result = earlier != nullptr && is_fair(*figure, earlier->value, true);
       numbers.push_back(figure->value);
       unrounded.push_back(is_result ? earlier->value : figure->value);
+      uncorrected.push_back(slip_in(is_result ? earlier : nullptr).value_or(*figure).value);
       doubts.push_back(may_be_rounded(term.text, *figure) ? std::pow(10, -figure->decimals) : 0);
     }
     const std::optional<Figure> written = figure_preferring(result.text, mark);
@@ -347,13 +355,16 @@ class Checker::State {
       moved[i] += doubts[i];
       doubt += std::abs((value_of(calculation, moved) * scale) - value);
     }
-    if (std::abs(written->value - value) <= doubt || !is_slip(claim, *written, value)) {
-      return {};
-    }
+    const bool follows_slip =
+        value >= 0 && is_fair(*written, value_of(calculation, uncorrected) * scale, false);
+    const bool is_own_slip =
+        std::abs(written->value - value) > doubt && is_slip(claim, *written, value);
+    if (!follows_slip && !is_own_slip) { return {}; }
     const bool needs_cents =
         !claim.is_rough && written->decimals < 2 &&
         key_of(written->with(value, 2)) != key_of(written->with(value, written->decimals));
-    return {false, value, written->with(value, needs_cents ? 2 : written->decimals), *written};
+    return {false, value, written->with(value, needs_cents ? 2 : written->decimals), *written,
+            follows_slip};
   }
 
   [[nodiscard]] static bool is_slip(const Claim& claim, const Figure& written, double value) {
@@ -391,8 +402,9 @@ class Checker::State {
           !is_given(figure) && std::ranges::any_of(calculation, [&](const Term& it) {
             return it.kind == Number && (is_given(it.text) || equation_with(it.text) != nullptr);
           });
-      if (judged.correction.empty() || !is_work || digits_of(figure).size() < kSlipDigitsMin ||
-          may_convert(calculation, result)) {
+      const bool is_unclear =
+          !is_work || digits_of(figure).size() < kSlipDigitsMin || may_convert(calculation, result);
+      if (judged.correction.empty() || (is_unclear && !judged.follows_slip)) {
         equations_.push_back(std::move(equation));
         return figure;
       }
@@ -426,13 +438,11 @@ class Checker::State {
       return text;
     }
     for (const Equation& it : equations_) {
-      const auto slip = it.slip.empty() || it.slip[0] == '-'
-                            ? std::nullopt
-                            : figure_preferring(it.slip.substr(0, it.slip.find('%')), mark_);
-      // A round number may be there by chance.
-      if (!slip || key_of(text).size() < kSlipDigitsMin || is_fair(*figure, it.value, false)) {
-        continue;
-      }
+      const std::optional<Figure> slip = slip_in(&it);
+      // A round number may be there by chance, unless it is the first new one after the slip.
+      const bool is_next = is_restating_ && &it == &equations_.back() && text.size() > 1;
+      const bool may_be_chance = key_of(text).size() < kSlipDigitsMin && !is_next;
+      if (!slip || may_be_chance || is_fair(*figure, it.value, false)) { continue; }
       if (slip->value == figure->value) { return it.result.substr(0, it.result.find('%')); }
       if (figure->decimals > 0 && is_fair(*figure, slip->value, false)) {
         return figure->with(it.value, figure->decimals);

@@ -53,6 +53,14 @@ TEST(Sums, SlipsAreCorrectedInTheirOwnNotation) {
             "41.5 * 17.30 = 717.95. You earn $717.95 in all.");
 }
 
+TEST(Sums, ACorrectionIsCarriedThroughTheLaterSteps) {
+  EXPECT_EQ(after_check("130 * 7 = 920\n920 - 880 = 40\nYou keep 40."),
+            "130 * 7 = 910\n910 - 880 = 30\nYou keep 30.");
+  EXPECT_EQ(after_check("41.5 * 17.30 = 716.45\n720 - 716.45 = 3.55"),
+            "41.5 * 17.30 = 717.95\n720 - 717.95 = 2.05");
+  EXPECT_EQ(after_check("130 * 7 = 900\nRoom 12 costs 900."), "130 * 7 = 910\nRoom 12 costs 900.");
+}
+
 TEST(Sums, RightQuotedAndAmbiguousTextStays) {
   for (const char* text : {"41.5 * 17.30 ≈ 720",
                            "2349.80 / 7 = 335 boxes",
