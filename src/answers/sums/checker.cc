@@ -355,11 +355,11 @@ class Checker::State {
       moved[i] += doubts[i];
       doubt += std::abs((value_of(calculation, moved) * scale) - value);
     }
-    const bool follows_slip =
-        value >= 0 && is_fair(*written, value_of(calculation, uncorrected) * scale, false);
-    const bool is_own_slip =
-        std::abs(written->value - value) > doubt && is_slip(claim, *written, value);
-    if (!follows_slip && !is_own_slip) { return {}; }
+    const double meant = value_of(calculation, uncorrected) * scale;
+    const bool follows_slip = is_fair(*written, meant, false);
+    const bool is_own_slip = std::abs(written->value - value) > doubt &&
+                             (is_slip(claim, *written, value) || is_slip(claim, *written, meant));
+    if (value < 0 || (!follows_slip && !is_own_slip)) { return {}; }
     const bool needs_cents =
         !claim.is_rough && written->decimals < 2 &&
         key_of(written->with(value, 2)) != key_of(written->with(value, written->decimals));

@@ -56,7 +56,7 @@ TEST(Sums, SlipsAreCorrectedInTheirOwnNotation) {
 TEST(Sums, ACorrectionIsCarriedThroughTheLaterSteps) {
   EXPECT_EQ(after_check("130 * 7 = 920\n920 - 880 = 40\nYou keep 40."),
             "130 * 7 = 910\n910 - 880 = 30\nYou keep 30.");
-  EXPECT_EQ(after_check("41.5 * 17.30 = 716.45\n720 - 716.45 = 3.55"),
+  EXPECT_EQ(after_check("41.5 * 17.30 = 716.45\n720 - 716.45 = 3.65"),
             "41.5 * 17.30 = 717.95\n720 - 717.95 = 2.05");
   EXPECT_EQ(after_check("130 * 7 = 900\nRoom 12 costs 900."), "130 * 7 = 910\nRoom 12 costs 900.");
 }
