@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """What a second equal device adds to the answers to word problems (docs/research/together.md).
 
-  research/together.py questions gsm8k.test.jsonl de.tsv zh.tsv --out questions.jsonl
+  research/together.py questions gsm8k.test.jsonl de.tsv es.tsv --out questions.jsonl
   research/together.py record questions.jsonl MODEL.gguf --out answers.jsonl
   research/together.py replay questions.jsonl answers.jsonl --half held-out
   research/together.py join recording.jsonl MODEL.gguf --count 30
@@ -97,7 +97,7 @@ def answers_to(engine: Api, slot: int, question: Json) -> list[Json]:
 def record(options: argparse.Namespace) -> None:
     done = recordings.read_lines(options.out) if options.out.exists() else []
     known = {line.get("id") for line in done}
-    questions = [it for half in HALVES for it in half_of(options.questions, half)]
+    questions = [it for half in options.half for it in half_of(options.questions, half)]
     left = iter([it for it in questions if it["id"] not in known])
     with (
         engine_only(options.model, SLOTS, CONTEXT_TOKENS, ALL_THREADS) as engine,
@@ -231,6 +231,7 @@ def main() -> None:
     add("questions", type=path)
     add("model", type=path)
     add("--out", type=path, required=True)
+    add("--half", choices=HALVES, nargs="+", default=HALVES)
     add = commands.add_parser("replay").add_argument
     add("questions", type=path)
     add("answers", type=path)
