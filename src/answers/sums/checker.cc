@@ -117,6 +117,22 @@ Terms calculation_for(Terms before) {
   return first == label || first.starts_with(label + ".") ? above : Terms();
 }
 
+/// Returns the part of a calculation that the next number replaces, if the text repeats the rest:
+/// "80 × 0.19" for "80 + 80 × 0.19 = 80 +".
+Terms step_for(Terms before) {
+  const auto adds = [](const Term& it) {
+    return it.kind == Sign && (it.sign == '+' || it.sign == '-');
+  };
+  if (before.empty() || !adds(before.back())) { return {}; }
+  const auto equals = std::ranges::find(before.rbegin(), before.rend(), Equals, &Term::kind).base();
+  const Terms repeated(equals, before.end());
+  const Terms whole = calculation_for({before.begin(), equals});
+  const auto [rest, other] = std::ranges::mismatch(whole, repeated, {}, &Term::text, &Term::text);
+  const Terms step(rest, whole.end());
+  const bool is_product = other == repeated.end() && std::ranges::none_of(step, adds);
+  return is_product && calculation_in(step).size() == step.size() ? step : Terms();
+}
+
 /// Returns whether a number is a whole side of its equation, given what follows it.
 bool stands_alone(const Term& number, Terms after) {
   if (after.empty()) { return true; }
@@ -266,7 +282,8 @@ class Checker::State {
       if (begin > 0) { terms[0].kind = Symbol; }  // it may be cut
       const auto number = std::ranges::find_if(
           terms, [&](const Term& it) { return it.kind == Number && it.text.data() == &text_[at]; });
-      const Terms calculation = calculation_for({terms.begin(), number});
+      Terms calculation = calculation_for({terms.begin(), number});
+      if (calculation.empty()) { calculation = step_for({terms.begin(), number}); }
       if (number == terms.end() || (calculation.empty() && equations_.empty()) ||
           ends_in_quotation({text_.data(), at})) {
         at = text_.find_first_not_of("0123456789", at);
@@ -440,7 +457,7 @@ class Checker::State {
     for (const Equation& it : equations_) {
       const std::optional<Figure> slip = slip_in(&it);
       // A round number may be there by chance, unless it is the first new one after the slip.
-      const bool is_next = is_restating_ && &it == &equations_.back() && text.size() > 1;
+      const bool is_next = is_restating_ && &it == &equations_.back() && key_of(text).size() > 1;
       const bool may_be_chance = key_of(text).size() < kSlipDigitsMin && !is_next;
       if (!slip || may_be_chance || is_fair(*figure, it.value, false)) { continue; }
       if (slip->value == figure->value) { return it.result.substr(0, it.result.find('%')); }

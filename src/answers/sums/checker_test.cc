@@ -39,6 +39,9 @@ TEST(Sums, SlipsAreCorrectedInTheirOwnNotation) {
       {"Pay = 41.5 × 17.30\n\nPay = ", "715", "717.95", "\n"},
       {"MwSt. (voll) = 2.349,80 € * 0,175\nMwSt. (voll) = ", "412,22", "411,22", " €\n"},
       {"Multiply. Pay = 41.5 × 17.30\nPay = ", "715", "717.95", "\n"},
+      {"2349,80 € ÷ 7 = ", "335,77777", "335,68571", "... €"},
+      {"130 + (130 × 17.5 / 100) = 130 + ", "22.65", "22.75", "\n"},
+      {"Net = 130 - 130 * 0.175\nNet = 130 - ", "22.65", "22.75", " = 107.25"},
       {"130 / 2349.80 = ", "5.43", "5.53", "%."},
       {"100 - 2349.80 = -", "2349.70", "2249.80", " (a debt)"},
       {"100 * (1 + 0.07)^{25} = ", "538.20", "542.74", ""},
@@ -54,11 +57,11 @@ TEST(Sums, SlipsAreCorrectedInTheirOwnNotation) {
 }
 
 TEST(Sums, ACorrectionIsCarriedThroughTheLaterSteps) {
-  EXPECT_EQ(after_check("130 * 7 = 920\n920 - 880 = 40\nYou keep 40."),
-            "130 * 7 = 910\n910 - 880 = 30\nYou keep 30.");
+  EXPECT_EQ(after_check("130 * 7 = 920\n920 - 875 = 45\nYou keep 45."),
+            "130 * 7 = 910\n910 - 875 = 35\nYou keep 35.");
   EXPECT_EQ(after_check("41.5 * 17.30 = 716.45\n720 - 716.45 = 3.65"),
             "41.5 * 17.30 = 717.95\n720 - 717.95 = 2.05");
-  EXPECT_EQ(after_check("130 * 7 = 900\nRoom 12 costs 900."), "130 * 7 = 910\nRoom 12 costs 900.");
+  EXPECT_EQ(after_check("130 * 7 = 920\nRoom 12 costs 920."), "130 * 7 = 910\nRoom 12 costs 920.");
 }
 
 TEST(Sums, RightQuotedAndAmbiguousTextStays) {
@@ -66,6 +69,9 @@ TEST(Sums, RightQuotedAndAmbiguousTextStays) {
                            "2349.80 / 7 = 335 boxes",
                            "3.14 * 25 = 78.54",
                            "130 * 7 + 25 = 910 + 25 = 935",
+                           "1001 - 130 * 7 + 25 = 1001 - 885",
+                           "100 + 130 * 7 = 110 + 900",
+                           "2349.80 / 7 = 335.6857...",
                            "x + 130 * 7 = 950",
                            "2x + 130 = 150",
                            "130 + 25 = 140x",

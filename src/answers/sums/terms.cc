@@ -106,6 +106,7 @@ class TermReader {
         take(meaning_of(piece_));
       }
       touches_number_ = digits_at(piece_, 0) > 0;
+      if (touches_number_) { skip_ellipsis(); }
     }
     return std::move(terms_);
   }
@@ -119,6 +120,15 @@ class TermReader {
 
   void add(Kind kind, char sign = 0) {
     terms_.push_back({kind, piece_, sign, false, std::exchange(currency_, {})});
+  }
+
+  /// Long decimals may be cut off anyway, so the dots of 3.1415... add nothing.
+  void skip_ellipsis() {
+    const std::size_t mark = piece_.find_last_not_of(kDigits);
+    if (mark == piece_.npos || digits_at(piece_, mark + 1) <= 3) { return; }
+    for (const std::string_view dots : {"...", "..", "\u2026"}) {
+      if (rest_.starts_with(dots)) { return rest_.remove_prefix(dots.size()); }
+    }
   }
 
   void take(char meaning) {
