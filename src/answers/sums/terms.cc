@@ -296,7 +296,9 @@ std::string Figure::with(double other, int other_decimals) const {
   digits.insert(0, places + 1 - std::min(digits.size(), places + 1), '0');
   std::size_t at = digits.size() - places;
   if (places > 0) { digits.insert(at, point); }
-  for (; at > 3; at -= 3) { digits.insert(at - 3, grouping); }
+  for (std::size_t group = 3; at > group; group = has_lakhs ? 2 : 3) {
+    digits.insert(at -= group, grouping);
+  }
   return digits;
 }
 
@@ -309,7 +311,11 @@ std::optional<Figure> read_figure(std::string_view figure, char mark) {
     const std::string_view joint = figure.substr(at, figure.find_first_of(kDigits, at) - at);
     const std::size_t count = digits_at(figure, at += joint.size());
     const bool is_point = joint[0] != '\\' && joint.find(mark) != joint.npos;
-    if (read.decimals > 0 || (!is_point && (count != 3 || !may_group))) { return std::nullopt; }
+    const bool is_lakh = joint == "," && count == 2 && (digits.size() <= 2 || read.has_lakhs) &&
+                         figure.substr(at + count).starts_with(',');
+    const bool is_group = may_group && (count == 3 || is_lakh);
+    if (read.decimals > 0 || (!is_point && !is_group)) { return std::nullopt; }
+    read.has_lakhs = read.has_lakhs || is_lakh;
     (is_point ? read.point : read.grouping) = joint;
     read.decimals = is_point ? static_cast<int>(count) : 0;
     digits += figure.substr(at, count);

@@ -39,6 +39,7 @@ struct Figure {
   int decimals = 0;
   std::string point = {};
   std::string grouping = {};
+  bool has_lakhs = false;  ///< it is grouped as in India: 12,34,567
 
   /// Writes another value in the same way.
   [[nodiscard]] std::string with(double other, int other_decimals) const;
