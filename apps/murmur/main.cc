@@ -11,11 +11,11 @@
 #include "cli/hand_over.h"
 #include "cli/options/options.h"
 #include "documents/child.h"
+#include "platform/process.h"
 
 #ifdef MURMUR_HAS_ENGINE
 #include "engine.h"
 #include "engine_level.h"
-#include "platform/process.h"
 #endif
 
 namespace {
