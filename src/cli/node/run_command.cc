@@ -224,13 +224,14 @@ Result<RunOptions, Stop> parse_run(const CommandLine& line, bool stdin_is_termin
        "Chats with a model on this device. With a prompt, prints one answer and exits. Pulls\n"
        "the model first if it is not here, and starts a node in the background if no node runs\n"
        "the model yet. That node stops five minutes after the last question; murmur ps shows it,\n"
-       "and murmur stop stops it. Other devices are asked only with --plan or one of its options.",
+       "and murmur stop stops it. Other devices are asked only with --plan or one of its options.\n"
+       "Add --plan auto to have code check the model's arithmetic.",
        "[FLAGS] MODEL [PROMPT]... [-]", kRunExample});
   options.add(
       {"--data", "FOLDER", "Data folder, which holds models/; default: ~/.local/share/murmur"},
       text_into(run.data_folder));
   options.add({"--ctx", "TOKENS",
-               "Least context length, for long texts; a new node has " +
+               "Least context length, for long texts; a new node has at least " +
                    std::to_string(daemon::NodeConfig().context_tokens)},
               integer_into(run.context_tokens, 64, 1U << 20U));
   add_plan_flag(options, run.ask.question);
