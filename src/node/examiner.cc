@@ -131,8 +131,8 @@ std::vector<moa::Topic> Examiner::topics_for(const moa::Source& member) const {
       topics.push_back(topic);
     }
   }
-  std::ranges::stable_partition(topics,
-                                [](moa::Topic it) { return it.kind != moa::Wanted::Number; });
+  std::stable_partition(topics.begin(), topics.end(),
+                        [](moa::Topic it) { return it.kind != moa::Wanted::Number; });
   return topics;
 }
 

@@ -127,7 +127,8 @@ void Meaning::begin(const std::vector<document::Named>& files,
     }
     comparison->ends_at = net::Clock::now() + wait;
     waiting_.push_back(comparison);
-    std::ranges::stable_partition(workers, [](const Worker& it) { return it.member.has_value(); });
+    std::stable_partition(workers.begin(), workers.end(),
+                          [](const Worker& it) { return it.member.has_value(); });
     embed_question(comparison, std::move(workers));
   }
   go_on();

@@ -190,8 +190,8 @@ class Recognition final : public http::DocumentService::Pending {
     const std::size_t missing = scanned_.pages.size() - tables_.size();
     gaps.push_back(missing > 0 ? say("pages_not_recognised", missing, trouble_) : trouble_);
     document::Scanned again{scanned_.bytes, scanned_.pages, true};
-    std::ranges::stable_partition(again.pages,
-                                  [this](std::uint32_t page) { return page == troubled_; });
+    std::stable_partition(again.pages.begin(), again.pages.end(),
+                          [this](std::uint32_t page) { return page == troubled_; });
     document.scanned = std::make_shared<const document::Scanned>(std::move(again));
     return document;
   }

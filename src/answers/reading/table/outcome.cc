@@ -291,7 +291,7 @@ class Calculation {
     const Item item = query_.items[0];
     if (item.function != Item::Function::Least && item.function != Item::Function::Most) { return; }
     const double extreme = measure(item, outcome_.rows);
-    std::ranges::stable_partition(outcome_.rows, [&](std::uint32_t row) {
+    std::stable_partition(outcome_.rows.begin(), outcome_.rows.end(), [&](std::uint32_t row) {
       return sheet_.columns[item.column].value(row) == extreme;
     });
   }
