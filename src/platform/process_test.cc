@@ -54,7 +54,11 @@ TEST(Child, DISABLED_PlaysItsRole) {
     signals.async_wait([](error_code, int) {});
     ChildCommand inner = as_child({"wait"});
     inner.errors = kErrors;
-    role == "parent" ? void(Child::start(inner)) : tell(std::to_string(own_process_id()));
+    if (role == "parent") {
+      static_cast<void>(Child::start(inner));
+    } else {
+      tell(std::to_string(own_process_id()));
+    }
     context.run();
   }
   std::_Exit(7);

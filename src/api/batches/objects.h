@@ -105,7 +105,11 @@ struct NullableWriter {
     number == 0 ? out.key(name).null() : out.member(name, number);
   }
   void sentence(std::string_view name, const Sentence& sentence) const {
-    sentence.empty() ? void(out.key(name).null()) : MemberWriter{out}(name, sentence);
+    if (sentence.empty()) {
+      out.key(name).null();
+    } else {
+      MemberWriter{out}(name, sentence);
+    }
   }
 };
 

@@ -14,7 +14,11 @@ namespace {
 constexpr int kSentenceDepthMax = 4;
 
 void write_sentence_part(JsonWriter& out, const Sentence& part) {
-  part.coded() != nullptr ? write_sentence(out, part) : void(out.value(part.text()));
+  if (part.coded() != nullptr) {
+    write_sentence(out, part);
+  } else {
+    out.value(part.text());
+  }
 }
 
 void write_sentence_value(JsonWriter& out, const SentenceValue& value) {

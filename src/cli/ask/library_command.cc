@@ -107,7 +107,11 @@ class LibraryUpdate {
           place_, client_,
           with_key({.method = "DELETE", .target = library_target(options_.name, stale->first)},
                    node_));
-      removed ? void(++removed_) : void(done = removed.error());
+      if (removed) {
+        ++removed_;
+      } else {
+        done = removed.error();
+      }
     }
     progress_.end();
     if (interrupt_.raised()) { return killed_by(interrupt_.signal()); }

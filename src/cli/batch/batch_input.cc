@@ -419,7 +419,11 @@ Result<void> check_request_lines(BatchInput& input) {
   openai::BatchReader reader(*endpoint);
   const auto count = [&] {
     while (const std::optional<openai::BatchLine> line = reader.next()) {
-      line->error ? input.bad.add(line->number, line->error->message) : void(++input.requests);
+      if (line->error) {
+        input.bad.add(line->number, line->error->message);
+      } else {
+        ++input.requests;
+      }
     }
   };
   Result<void> read = input.file.each_piece([&](std::string_view piece) {

@@ -92,7 +92,10 @@ std::unique_ptr<http::DocumentService::Pending> Meaning::compare(
 void Meaning::begin(const std::vector<document::Named>& files,
                     const std::shared_ptr<Comparison>& comparison, std::vector<Worker> workers) {
   std::erase_if(workers, [](const Worker& it) { return it.embedder.empty(); });
-  if (workers.empty()) { return comparison ? conclude(*comparison) : void(); }
+  if (workers.empty()) {
+    if (comparison) { conclude(*comparison); }
+    return;
+  }
   // This device's model comes first, then the one that made the vectors so far.
   const std::string model =
       std::ranges::max(workers, {}, [&](const Worker& it) {

@@ -279,7 +279,11 @@ struct DigitPlaces {
         factor /= is_between ? 1 : 1000;
       }
       if (!token.is("0#?")) { continue; }
-      has_exponent ? void(++exponent_digits) : (has_point ? decimals : whole).push_back(i);
+      if (has_exponent) {
+        ++exponent_digits;
+      } else {
+        (has_point ? decimals : whole).push_back(i);
+      }
     }
   }
 };

@@ -170,7 +170,8 @@ class OpenReader {
     }
     if (name == "notes") {
       const std::string text = line_of(node, {});
-      return text.empty() ? void() : due_notes_.push_back("Speaker's notes: " + text);
+      if (!text.empty()) { due_notes_.push_back("Speaker's notes: " + text); }
+      return;
     }
     if (name == "page") { out_.begin_page(); }
     read_content(node, style);

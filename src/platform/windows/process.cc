@@ -91,7 +91,11 @@ bool create(const ChildCommand& command, DWORD flags, PROCESS_INFORMATION& made)
 bool resume_in(HANDLE job, const PROCESS_INFORMATION& made) {
   const bool is_held =
       job == nullptr || ::AssignProcessToJobObject(job, made.hProcess) != 0 || note_failure();
-  is_held ? void(::ResumeThread(made.hThread)) : void(::TerminateProcess(made.hProcess, 1));
+  if (is_held) {
+    ::ResumeThread(made.hThread);
+  } else {
+    ::TerminateProcess(made.hProcess, 1);
+  }
   ::CloseHandle(made.hThread);
   return is_held;
 }

@@ -114,7 +114,11 @@ std::vector<NamedNumbers> numbers_named(std::string_view question, const PlaceWo
       const bool is_range = take_word(more, kRangeWords);
       const std::string next = is_range || take_word(more, kListWords) ? take_number(more) : "";
       if (next.empty()) { break; }
-      is_range ? void(ranges.back().last = next) : ranges.push_back({next, next});
+      if (is_range) {
+        ranges.back().last = next;
+      } else {
+        ranges.push_back({next, next});
+      }
     }
     std::string_view after = rest;
     const bool has_word_after = !take_word(after, kLengthWords) || trimmed(before).ends_with("第");
