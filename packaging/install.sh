@@ -88,6 +88,7 @@ main() {
     *":$prefix/bin:"*) command=murmur ;;
     *) command=$prefix/bin/murmur && echo "Add $prefix/bin to PATH, in ~/.profile." ;;
   esac
+  case $command in *' '*) command="\"$command\"" ;; esac
   printf 'Next: %s demo, then %s open. If something is amiss: murmur doctor\n' "$command" "$command"
 }
 

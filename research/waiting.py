@@ -186,7 +186,7 @@ def main() -> None:
             key = (record["trial"].rpartition("/")[0], system)
             rows.setdefault(key, []).append((answer, record["answers"]["alone"]))
     print_table(
-        ["case", "system", "first word, s", "times as soon", "writing speed", "MB", "same text"],
+        ["case", "system", "first word, s", "times as fast", "writing speed", "MB", "same text"],
         ([*key, *cells_of(pairs)] for key, pairs in rows.items()),
     )
 

@@ -27,7 +27,7 @@ constexpr auto kCommands = std::to_array<Command>(
      {"join", "Run a node in an existing cluster", join_command},
      {"admit", "Let a device that wants to join into the cluster", admit_command},
      {"remove", "Take another device out of the cluster for good", remove_command},
-     {"rename", "Give a device of the cluster a name for people", rename_command},
+     {"rename", "Give a device of the cluster a display name", rename_command},
      {"copy", "Copy the model of another device, and use it here", copy_command},
      {"leave", "Take the node out of its cluster", leave_command},
      {"peers", "Show the members of the cluster", peers_command},
@@ -36,8 +36,8 @@ constexpr auto kCommands = std::to_array<Command>(
      {"chat", "Chat with a node", chat_command},
      {"library", "Keep a folder of documents on the node, to ask about it", library_command},
      {"batch", "Apply a prompt to each line, row or file, on all devices", batch_command},
-     {"service", "Make the node start with the machine, or no longer", service_command},
-     {"doctor", "Say what is missing or blocked on this device, and the cure", doctor_command},
+     {"service", "Turn the node's automatic start on or off", service_command},
+     {"doctor", "Say what is missing or blocked on this device, and what to do", doctor_command},
      {"demo", "Start a few nodes on this machine and let them answer a prompt together",
       demo_command}});
 

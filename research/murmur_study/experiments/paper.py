@@ -1,4 +1,4 @@
-"""Do the paper's figures come out again, and does its theorem hold on both sides of 1?"""
+"""Can the paper's figures be reproduced, and does its theorem hold on both sides of 1?"""
 
 import itertools
 import json

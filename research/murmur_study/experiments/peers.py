@@ -241,7 +241,7 @@ def show(study, records):
     )
     if GATHERED in names:
         section.notes.append(
-            f"DeepSpeed runs apart; its times are extrapolated from {zero.TOKENS} tokens."
+            f"DeepSpeed runs separately; its times are extrapolated from {zero.TOKENS} tokens."
         )
     return section
 

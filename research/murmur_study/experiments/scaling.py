@@ -1,4 +1,4 @@
-"""What does one more device bring, and what does it cost?"""
+"""What does one more device add, and what does it cost?"""
 
 import json
 import subprocess

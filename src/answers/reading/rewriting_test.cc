@@ -105,7 +105,7 @@ TEST(Rewriting, NamesThePiecesThatWentWrong) {
   EXPECT_EQ(answer,
             "THE FIRST ONE IS FINE.\n\nThe second one fails always.\n\nTHE RENT IS 590 A "
             "MONTH.\n\nThis one comes back again.");
-  for (const char* note : {"as they were: 1. The first is “The second", "untranslated: 1",
+  for (const char* note : {"unchanged: 1. The first is “The second", "untranslated: 1",
                            "differ from the original: 1"}) {
     EXPECT_NE(run.notes().find(note), std::string::npos) << note;
   }

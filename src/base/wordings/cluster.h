@@ -67,7 +67,7 @@ inline constexpr auto kClusterWordings = std::to_array<Wording>({
     {"no_own_model", "this node does not run a model itself, so it cannot load another one"},
 
     // Joining and removing devices
-    {"no_network", "this device is in no network"},
+    {"no_network", "this device is not on a network"},
     {"not_in_cluster", "this node is not in a cluster and asks only its --peer nodes; to join a "
                        "cluster, start it with murmur up or murmur join"},
     {"cluster_not_entered", "this node is still loading its model and joins its cluster after "
@@ -127,8 +127,8 @@ inline constexpr auto kClusterWordings = std::to_array<Wording>({
                     "updates are delayed. Allow UDP port {port} in the firewall or router between "
                     "the two nodes"},
     {"key_changed", "the device at {address} has another key now. Either it is in a new cluster, "
-                    "or this device was removed or missed a change of the key. To be with it "
-                    "again, type murmur leave and then murmur join here"},
+                    "or this device was removed or missed a change of the key. To rejoin it, "
+                    "type murmur leave and then murmur join here"},
     {"waits_for_network", "this device waits for its network address, and answers alone"},
     {"others_unreachable", "no other device of this cluster can be reached; they appear here when "
                            "they are back"},

@@ -78,7 +78,7 @@ inline constexpr auto kDocumentWordings = std::to_array<Wording>({
                          "UTF-8"},
     {"picture_not_read", "a picture or embedded object is not read"},
     {"pictures_not_read", "{count} pictures or embedded objects are not read"},
-    {"symbols_not_read", "signs of special fonts are not read, and stand as question marks: "
+    {"symbols_not_read", "symbols in special fonts are not read, and appear as question marks: "
                          "{count}"},
     {"cells_not_computed", "formulas without a stored result are empty: {count}; open the "
                            "workbook, and save it again"},
@@ -102,7 +102,7 @@ inline constexpr auto kDocumentWordings = std::to_array<Wording>({
     {"file_refused", "{file} {cause}"},
     {"file_empty", "is empty; check that it is the right file, and that it was saved"},
     {"file_blank", "has only white space; check the file"},
-    {"file_binary", "is binary data or damaged, and no document that Murmur knows; export it as "
+    {"file_binary", "is binary data or damaged, and not a document that Murmur knows; export it as "
                     "text, PDF, DOCX or XLSX"},
     {"file_encoding_unknown", "is in an encoding that cannot be recognised; save it as UTF-8"},
     {"file_picture", "is a picture that cannot be read here; give it as a JPEG or PNG file"},
@@ -226,7 +226,7 @@ inline constexpr auto kDocumentWordings = std::to_array<Wording>({
      "These rows differ in {column} ({units}), and nothing was converted. Check that."},
     {"table_heading_guessed",
      "Rows such as “{row}” were left out as headings or notes."},
-    {"table_tie", "Several are equal in the last place, so all of them are shown."},
+    {"table_tie", "Several tie for the last place, so all of them are shown."},
     {"table_no_number", "No number: {cause}."},
     {"numbers_unchecked", "Murmur did not calculate this, so any number is unchecked: {cause}."},
     {"table_unfit", "the question does not fit this table or its calculations (filter, group, "
@@ -242,7 +242,7 @@ inline constexpr auto kDocumentWordings = std::to_array<Wording>({
 
     // Whole texts
     {"text_rewritten", "the members have rewritten the text piece by piece"},
-    {"pieces_kept", "Pieces that no model could do, and that stand as they were: {count}. The "
+    {"pieces_kept", "Pieces that no model could do, and that are left unchanged: {count}. The "
                     "first is “{text}”."},
     {"pieces_unchanged", "Pieces that came back untranslated: {count}. The first is “{text}”."},
     {"pieces_numbers_differ", "Pieces whose numbers differ from the original: {count}. The first "
@@ -267,7 +267,7 @@ inline constexpr auto kDocumentWordings = std::to_array<Wording>({
                                  "on the node's device: {command}"},
     {"not_recognised", "could not be recognised ({cause}); scan or export it again"},
     {"scan_blank", "has no text that recognition can find; give a sharper picture, with dark "
-                   "letters on a light ground, or run a model that sees, such as qwen3.5-2b"},
+                   "letters on a light background, or run a model that sees, such as qwen3.5-2b"},
 
     // Search by meaning, and libraries
     {"meaning_partial", "The search by meaning covered {done} of {passages} passages. The rest is"

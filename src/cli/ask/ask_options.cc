@@ -73,7 +73,8 @@ FlagValue aggregator_into(Question& question) {
 
 void add_plan_flag(Options& options, Question& question) {
   options.add(
-      {"--plan", "NAME", plan_help() + " (the node's own model alone); default: the node's plan"},
+      {"--plan", "NAME",
+       plan_help() + " (the node's own model alone); default: the node's plan, or local for run"},
       plan_into(question));
 }
 

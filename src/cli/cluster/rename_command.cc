@@ -13,7 +13,7 @@ namespace murmur::cli {
 namespace {
 
 const char* const kRenameExample =
-    "murmur rename \"Annas Laptop\"\n"
+    "murmur rename \"Kitchen laptop\"\n"
     "murmur rename Kitchen --member raspberrypi\n"
     "murmur rename --reset";
 

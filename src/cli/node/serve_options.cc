@@ -490,7 +490,7 @@ Result<daemon::NodeConfig, Stop> parse_join(const CommandLine& line,
       "join",
       "Runs a node in a cluster that exists already. Without a token it looks for the cluster on\n"
       "this network and shows six digits: compare them on another device, and admit this one\n"
-      "there. With a token (murmur keys token prints one) it joins at once, and from anywhere.\n"
+      "there. With a token (murmur keys token prints one) it joins at once, without digits.\n"
       "Other users of this machine can read a command line. To hide the token from them, pass\n"
       "it on standard input (-) or in a file. Otherwise it works like murmur serve.",
       "[TOKEN|-] [FLAGS] [-- FLAGS OF LLAMA.CPP'S SERVER]", kJoinExample};
