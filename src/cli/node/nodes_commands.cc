@@ -10,6 +10,7 @@
 #include "cli/options/options.h"
 #include "cli/terminal/layout.h"
 #include "cli/terminal/units.h"
+#include "daemon/process/node_config.h"
 #include "daemon/process/running_nodes.h"
 #include "models/names.h"
 #include "platform/file.h"

@@ -10,6 +10,7 @@
 #include "api/json/json_members.h"
 #include "base/text.h"
 #include "server/attachments/file_loader.h"
+#include "server/chat/engine_routes.h"
 #include "server/jobs/job_call.h"
 
 namespace murmur::http {
