@@ -91,11 +91,11 @@ def show(study, records):
 
 def plot(latencies):
     drawing, axes = plt.subplots(figsize=(5.5, 3.6))
-    for users in (WITH_USERS, WITHOUT):
+    for users, label in ((WITH_USERS, WITH_USERS), (WITHOUT, "more devices, the same users")):
         values = [latencies[users, size] for size in SIZES]
         spread = [[v.mean - v.low for v in values], [v.high - v.mean for v in values]]
         means = [value.mean for value in values]
-        axes.errorbar(SIZES, means, spread, marker="o", ms=4, label=users)
+        axes.errorbar(SIZES, means, spread, marker="o", ms=4, label=label)
     axes.set(xlabel="devices", ylabel="seconds for an answer", xscale="log", ylim=(0, None))
     axes.set_xticks(SIZES, [str(size) for size in SIZES])
     axes.legend()
