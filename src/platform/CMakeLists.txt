@@ -22,7 +22,4 @@ endif()
 
 if(MURMUR_TESTS AND LINUX AND CMAKE_CROSSCOMPILING_EMULATOR)  # it has no seccomp, and starts no child
   set_tests_properties(platform PROPERTIES ENVIRONMENT GTEST_FILTER=-Confinement.*:Child.*)
-elseif(MURMUR_TESTS AND MURMUR_SANITIZE)
-  # A sanitizer needs system calls that are denied. It then exits with 1, which looks like EPERM.
-  set_tests_properties(platform PROPERTIES ENVIRONMENT GTEST_FILTER=-Confinement.*)
 endif()

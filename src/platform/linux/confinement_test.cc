@@ -53,7 +53,16 @@ bool maps(std::size_t size, int protection) {
   return ::mmap(nullptr, size, protection, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0) != MAP_FAILED;
 }
 
-TEST(Confinement, DeniesFiles) {
+class Confinement : public ::testing::Test {
+ protected:
+  void SetUp() override {
+#ifdef __SANITIZE_ADDRESS__
+    GTEST_SKIP() << "ASan needs denied system calls, and its exit status would look like EPERM";
+#endif
+  }
+};
+
+TEST_F(Confinement, DeniesFiles) {
   const ScratchFolder folder = ScratchFolder::make().value();
   const std::string file = folder.path() + "/file";
   expect_denied("create", [&] { return ::open(file.c_str(), O_WRONLY | O_CREAT, 0600) >= 0; });
@@ -61,18 +70,18 @@ TEST(Confinement, DeniesFiles) {
   expect_denied("unlink", [&] { return ::unlink(file.c_str()) == 0; });
 }
 
-TEST(Confinement, DeniesNewSockets) {
+TEST_F(Confinement, DeniesNewSockets) {
   expect_denied("IP", [] { return ::socket(AF_INET, SOCK_STREAM, 0) >= 0; });
   expect_denied("Unix", [] { return ::socket(AF_UNIX, SOCK_STREAM, 0) >= 0; });
 }
 
-TEST(Confinement, DeniesNewCode) {
+TEST_F(Confinement, DeniesNewCode) {
   expect_denied("exec", [] { return ::execl("/bin/true", "true", nullptr) == 0; });
   expect_denied("fork", [] { return ::fork() >= 0; });
   expect_denied("executable memory", [] { return maps(4096, PROT_READ | PROT_EXEC); });
 }
 
-TEST(Confinement, DeniesTouchingOtherProcesses) {
+TEST_F(Confinement, DeniesTouchingOtherProcesses) {
   const pid_t test = ::getpid();
   expect_denied("kill", [&] { return ::kill(test, 0) == 0; });
   expect_denied("tgkill", [&] { return ::tgkill(test, test, 0) == 0; });
@@ -80,7 +89,7 @@ TEST(Confinement, DeniesTouchingOtherProcesses) {
   EXPECT_EQ(confined([&] { return ::ptrace(PTRACE_CONT, test, nullptr, nullptr) == 0; }), EPERM);
 }
 
-TEST(Confinement, LimitsMemoryForGood) {
+TEST_F(Confinement, LimitsMemoryForGood) {
   expect_denied("shared pages", [] {
     return ::mmap(nullptr, 4096, PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0) != MAP_FAILED;
   });
@@ -90,7 +99,7 @@ TEST(Confinement, LimitsMemoryForGood) {
   expect_denied("setrlimit", [&] { return ::setrlimit(RLIMIT_CORE, &none) == 0; });
 }
 
-TEST(Confinement, AllowsThreadsAndConfinesThemToo) {
+TEST_F(Confinement, AllowsThreadsAndConfinesThemToo) {
   const auto thread_is_denied = [] {
     bool is_denied = false;
     std::thread([&] { is_denied = ::socket(AF_UNIX, SOCK_STREAM, 0) < 0; }).join();
@@ -99,11 +108,11 @@ TEST(Confinement, AllowsThreadsAndConfinesThemToo) {
   EXPECT_EQ(confined(thread_is_denied), 0);
 }
 
-TEST(Confinement, AFailedAssertionStillEndsTheProcess) {
+TEST_F(Confinement, AFailedAssertionStillEndsTheProcess) {
   EXPECT_EQ(confined([]() -> bool { std::abort(); }), -SIGABRT);
 }
 
-TEST(Confinement, SaysWhyItFails) {
+TEST_F(Confinement, SaysWhyItFails) {
   const auto explains = [] {
     const Result<void> again = confine(kGranted);
     return !again && again.error().message.text().starts_with("cannot read /proc/self/statm: ");
@@ -111,7 +120,7 @@ TEST(Confinement, SaysWhyItFails) {
   EXPECT_EQ(confined(explains), 0);
 }
 
-TEST(Confinement, ErasesTheEnvironmentAndClosesInheritedFiles) {
+TEST(Inheritance, ErasesTheEnvironmentAndClosesInheritedFiles) {
   const auto forgets = [] {
     const char* const variable = ::environ[0];
     const int file = ::open("/dev/null", O_RDONLY);
