@@ -59,11 +59,11 @@ std::vector<float> sample_numbers(std::int64_t count) {
   return numbers;
 }
 
-/// The products of one token with matrices of one type that fill a buffer, in an engine's layout.
+/// The products of one token with matrices of one type that fill `bytes`, in an engine's layout.
 class Products {
  public:
   Products(ggml_type type, ggml_backend_t processor, ggml_backend_buffer_t weights,
-           const lend::Repacker& repacker)
+           std::size_t bytes, const lend::Repacker& repacker)
       : processor_(processor),
         context_(ggml_init(
             {.mem_size = (2 * kMatricesMax + 1) * ggml_tensor_overhead() + ggml_graph_overhead(),
@@ -71,7 +71,7 @@ class Products {
         graph_(ggml_new_graph(context_.get())) {
     char* const start = static_cast<char*>(ggml_backend_buffer_get_base(weights));
     const std::size_t matrix_bytes = ggml_row_size(type, kWidth) * kMatrixRows;
-    const std::size_t count = std::min(kMatricesMax, kWeightsBytes / matrix_bytes);
+    const std::size_t count = std::clamp<std::size_t>(bytes / matrix_bytes, 1, kMatricesMax);
     bytes_ = count * matrix_bytes;
     ggml_tensor* const token = ggml_new_tensor_1d(context_.get(), GGML_TYPE_F32, kWidth);
     for (std::size_t i = 0; i < count; ++i) {
@@ -177,13 +177,19 @@ int print_speeds(unsigned threads) {
   constexpr double kQuickSeconds = 1.5;
   const double began = wall_seconds();
   Passes passes;
+  // A very slow or busy device gets fewer weights, so that it ends before its caller gives up.
+  constexpr double kPassSecondsMax = 0.5;
+  std::size_t bytes = kWeightsBytes;
   for (int round = 0; round < 2 && wall_seconds() - began < kQuickSeconds; ++round) {
     for (const ggml_type type : kMeasuredTypes) {
-      Products products(type, processor.get(), weights.get(), repacker);
+      Products products(type, processor.get(), weights.get(), bytes, repacker);
+      const double type_began = wall_seconds();
       add_passes(products, passes[type]);
+      const double pace = static_cast<double>(bytes) / (wall_seconds() - type_began);
+      bytes = static_cast<std::size_t>(std::min<double>(kWeightsBytes, pace * kPassSecondsMax));
     }
   }
-  Products common(GGML_TYPE_Q4_K, processor.get(), weights.get(), repacker);
+  Products common(GGML_TYPE_Q4_K, processor.get(), weights.get(), bytes, repacker);
   const double share = running_share(common);
   const double scale = share / usual_slowdown(passes);
   for (const auto& [type, speeds] : passes) {
