@@ -20,6 +20,6 @@ else()
   target_link_libraries(murmur_platform PRIVATE libedit seccomp_library)
 endif()
 
-if(MURMUR_TESTS AND LINUX AND CMAKE_CROSSCOMPILING_EMULATOR)  # it has no seccomp, and starts no child
-  set_tests_properties(platform PROPERTIES ENVIRONMENT GTEST_FILTER=-Confinement.*:Child.*)
+if(MURMUR_TESTS AND LINUX AND CMAKE_CROSSCOMPILING_EMULATOR)
+  set_tests_properties(platform PROPERTIES ENVIRONMENT MURMUR_TEST_EMULATED=1)
 endif()

@@ -76,7 +76,16 @@ struct Talking {
   File said;
 };
 
-TEST(Child, GetsItsArgumentsAndVariablesUnchanged) {
+class AChild : public ::testing::Test {
+ protected:
+  void SetUp() override {
+    if (!variable("MURMUR_TEST_EMULATED").empty()) {
+      GTEST_SKIP() << "the emulator does not start child programs";
+    }
+  }
+};
+
+TEST_F(AChild, GetsItsArgumentsAndVariablesUnchanged) {
   const std::vector<std::string> words{
       "two words", "", R"(a "quoted" \" one)", R"(C:\my folder\)", "模型 ü.gguf", "*"};
   set_variable("MURMUR_TEST_KEPT", "文件");
@@ -90,7 +99,7 @@ TEST(Child, GetsItsArgumentsAndVariablesUnchanged) {
   EXPECT_EQ(to_string(talking.child.reap()), "exit code 7");
 }
 
-TEST(Child, EndsInOrderWhenItIsAsked) {
+TEST_F(AChild, EndsInOrderWhenItIsAsked) {
   const Talking talking(as_child({"wait"}));
   EXPECT_EQ(line_from(talking.said), std::to_string(talking.child.id()));
   EXPECT_FALSE(ends_within(talking.child.id(), {}));
@@ -98,7 +107,7 @@ TEST(Child, EndsInOrderWhenItIsAsked) {
   EXPECT_EQ(to_string(talking.child.reap()), "exit code 7");
 }
 
-TEST(Child, EndsWithAParentThatIsKilled) {
+TEST_F(AChild, EndsWithAParentThatIsKilled) {
   const Talking parent(as_child({"parent"}));
   const int inner = std::stoi(line_from(parent.said));
   EXPECT_FALSE(ends_within(inner, {}));
@@ -107,13 +116,13 @@ TEST(Child, EndsWithAParentThatIsKilled) {
   EXPECT_TRUE(ends_within(inner, kProcessPatience));
 }
 
-TEST(Child, ThatIsMissingIsAnErrorWithItsName) {
+TEST_F(AChild, ThatIsMissingIsAnErrorWithItsName) {
   const auto child = Child::start({.program = "/no/such/program"});
   ASSERT_FALSE(child);
   EXPECT_EQ(child.error().message, "cannot run /no/such/program: No such file or directory");
 }
 
-TEST(Child, TalksToTheEventLoop) {
+TEST_F(AChild, TalksToTheEventLoop) {
   boost::asio::io_context context;
   StreamSocket channel(context);
   Readable end(context);

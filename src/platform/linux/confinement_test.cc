@@ -16,6 +16,7 @@
 #include <thread>
 
 #include "platform/files.h"
+#include "platform/process.h"
 
 namespace murmur::platform {
 namespace {
@@ -59,6 +60,9 @@ class Confinement : public ::testing::Test {
 #ifdef __SANITIZE_ADDRESS__
     GTEST_SKIP() << "ASan needs denied system calls, and its exit status would look like EPERM";
 #endif
+    if (!variable("MURMUR_TEST_EMULATED").empty()) {
+      GTEST_SKIP() << "the emulator has no seccomp";
+    }
   }
 };
 
@@ -122,10 +126,10 @@ TEST_F(Confinement, SaysWhyItFails) {
 
 TEST(Inheritance, ErasesTheEnvironmentAndClosesInheritedFiles) {
   const auto forgets = [] {
-    const char* const variable = ::environ[0];
+    const char* const first = ::environ[0];
     const int file = ::open("/dev/null", O_RDONLY);
     forget_inheritance();
-    return variable[0] == '\0' && ::environ == nullptr && ::close(file) != 0;
+    return first[0] == '\0' && ::environ == nullptr && ::close(file) != 0;
   };
   EXPECT_EQ(in_child(forgets), 0);
 }
