@@ -38,9 +38,9 @@ def public_cases(folder: pathlib.Path) -> list[Case]:
 
 
 def is_equal(cell: str, wanted: str) -> bool:
-    """Compares numbers to a hundredth, and texts by their words."""
+    """Compares numbers to a hundredth, shares to a thousandth, and texts by their words."""
     if all(re.fullmatch(r"-?\d+(\.\d+)?", it) for it in (cell, wanted)):
-        return abs(float(cell) - float(wanted)) < 0.0101
+        return abs(float(cell) - float(wanted)) < (0.001 if 0 < float(wanted) < 1 else 0.0101)
     return holds(cell, [wanted])
 
 

@@ -15,6 +15,7 @@ import io
 import operator
 import random
 import re
+import statistics
 from collections import defaultdict
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -100,7 +101,7 @@ Which product did customer C1002 order? | cell b; key=C1002
 what was the amount of C1001's order | cell money; key=C1001
 What is the total shipping cost in the South? | none
 What's the average amount of a sofa order? | none
-What is the median order amount? | none
+What is the median order amount? | median money
 """,
 )
 
@@ -144,7 +145,7 @@ Wer hat beim Händler H1003 eingekauft? | cell b; key=H1003
 welcher betrag steht bei H1001 | cell money; key=H1001
 Wie viel Mehrwertsteuer haben wir im Juni gezahlt? | none
 Wie viel hat Sabine im Schnitt ausgegeben? | none
-Wie viel Prozent der Ausgaben entfallen auf Kleidung? | none
+Wie viel Prozent der Ausgaben entfallen auf Kleidung? | share money; a=Kleidung
 """,
 )
 
@@ -187,7 +188,7 @@ EXPENSES = Subject(
 E1003的报销金额是多少 | cell money; key=E1003
 研发部员工的平均年龄是多少？ | none
 去深圳平均每笔报销多少钱？ | none
-报销金额的中位数是多少？ | none
+报销金额的中位数是多少？ | median money
 """,
 )
 
@@ -231,7 +232,7 @@ Who was the driver for account AC-1001? | cell a; key=AC-1001
 Look up the miles for AC-1003. | cell n; key=AC-1003
 How many gallons of fuel did the vans use? | none
 Tell me the highest fee at the Seattle depot. | none
-What percentage of the deliveries went by truck? | none
+What percentage of the deliveries went by truck? | share; c=Truck
 """,
 )
 
@@ -318,7 +319,7 @@ ENERGY = Subject(
 D1002这户用了几度电？ | cell n; key=D1002
 金桂园的水费合计多少？ | none
 帮我查紫竹苑用电量的最大值 | none
-商铺的电费占全部电费的百分之几？ | none
+商铺的电费占全部电费的百分之几？ | share money; b=商铺
 """,
 )
 
@@ -376,6 +377,7 @@ def solve(rows: list[Row], recipe: str) -> list[str] | None:
     if recipe == "none":
         return None
     calculation, *conditions = recipe.split("; ")
+    everything = rows
     for condition in conditions:
         kept = select(rows, condition)
         if len(kept) in (0, len(rows)):
@@ -384,9 +386,18 @@ def solve(rows: list[Row], recipe: str) -> list[str] | None:
     kind, *roles = calculation.split()
     if kind == "count":
         return [str(len(rows))]
+    if kind == "share":
+        part, whole = (sum(r[roles[0]] if roles else 1 for r in it) for it in (rows, everything))
+        return [f"{part / whole:.4f}"]
     if kind == "top":
         return leaders(rows, int(roles[0]), roles[1], roles[2])
-    values = [it[roles[0]] for it in rows]
+    return measure(kind, [it[roles[0]] for it in rows])
+
+
+def measure(kind: str, values: list[Any]) -> list[str]:
+    """Returns the answer of a calculation on one column."""
+    if kind == "median":
+        return [str(statistics.median(values))]
     if kind == "distinct":
         return [str(len(set(values)))]
     if kind == "cell":
