@@ -20,7 +20,7 @@ import sys
 from pathlib import Path
 
 # These may not use I/O, clocks, threads, randomness or JSON, nor depend on a module that does.
-PURE = {"base", "wire", "gossip", "prompt", "text", "queueing", "answers", "membership",
+PURE = {"base", "wire", "gossip", "prompt", "language", "queueing", "answers", "membership",
         "node", "batch", "split", "sim"}
 
 IMPURE_HEADER = re.compile(

@@ -1,4 +1,4 @@
-murmur_module(answers DEPENDS base prompt text LIBRARIES ICU::i18n ICU::uc)
+murmur_module(answers DEPENDS base prompt language LIBRARIES ICU::i18n ICU::uc)
 
 file(GLOB strategies CONFIGURE_DEPENDS strategies/*.cc)
 set(list_strategies ${PROJECT_SOURCE_DIR}/cmake/list_strategies.cmake)

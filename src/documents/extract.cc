@@ -4,8 +4,8 @@
 #include <array>
 #include <utility>
 
+#include "answers/language/document.h"
 #include "answers/prompt/token_estimate.h"
-#include "answers/reading/text/document.h"
 #include "base/key_spelling.h"
 #include "base/say.h"
 #include "base/text.h"

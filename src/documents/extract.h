@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "answers/reading/text/document.h"
+#include "answers/language/document.h"
 #include "base/result.h"
 #include "base/say.h"
 

@@ -3,7 +3,7 @@
 #include <functional>
 #include <string_view>
 
-#include "answers/reading/text/document.h"
+#include "answers/language/document.h"
 #include "documents/extract.h"
 #include "documents/text/text_builder.h"
 

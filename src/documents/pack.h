@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "answers/reading/text/document.h"
+#include "answers/language/document.h"
 #include "documents/extract.h"
 
 // The answer of the child that reads a file. Both ends are the same program, so numbers are in the

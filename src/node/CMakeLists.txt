@@ -1,1 +1,1 @@
-murmur_module(node DEPENDS base prompt text wire gossip membership queueing answers)
+murmur_module(node DEPENDS base prompt language wire gossip membership queueing answers)

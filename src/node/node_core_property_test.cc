@@ -8,8 +8,8 @@
 #include <set>
 
 #include "answers/helpers/synthesis.h"
+#include "answers/language/document_test_support.h"
 #include "answers/reading/report.h"
-#include "answers/reading/text/document_test_support.h"
 #include "base/rng.h"
 #include "node/cluster_test_support.h"
 #include "node/node_core.h"

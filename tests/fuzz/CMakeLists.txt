@@ -28,7 +28,7 @@ murmur_fuzzer(pairing_fuzzer DEPENDS pairing crypto gossip base)
 murmur_fuzzer(together_fuzzer)
 target_sources(together_fuzzer PRIVATE ${PROJECT_SOURCE_DIR}/apps/engine/together/messages.cc)
 
-murmur_fuzzer(document_fuzzer DEPENDS documents text base)
+murmur_fuzzer(document_fuzzer DEPENDS documents language base)
 
 murmur_fuzzer(sheet_fuzzer DEPENDS sheet platform base)
 target_link_libraries(sheet_fuzzer PRIVATE Boost::json)

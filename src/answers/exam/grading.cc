@@ -5,7 +5,7 @@
 #include <set>
 #include <utility>
 
-#include "answers/reading/text/words.h"
+#include "answers/language/words.h"
 #include "answers/votes/characters.h"
 #include "answers/votes/final_answer.h"
 #include "answers/votes/repetition.h"

@@ -10,7 +10,7 @@
 #include <set>
 
 #include "answers/helpers/candidates.h"
-#include "answers/reading/text/words.h"
+#include "answers/language/words.h"
 #include "answers/tuning.h"
 #include "answers/votes/final_answer.h"
 #include "answers/votes/vote.h"

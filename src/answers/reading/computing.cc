@@ -6,11 +6,11 @@
 #include <set>
 #include <utility>
 
+#include "answers/language/words.h"
 #include "answers/reading/choice.h"
 #include "answers/reading/conclusion.h"
 #include "answers/reading/prompts.h"
 #include "answers/reading/table/question.h"
-#include "answers/reading/text/words.h"
 #include "answers/reading/transcript.h"
 #include "answers/tuning.h"
 #include "base/text.h"

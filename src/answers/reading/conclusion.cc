@@ -6,13 +6,13 @@
 #include <utility>
 
 #include "answers/helpers/relay.h"
+#include "answers/language/claims.h"
+#include "answers/language/focus.h"
+#include "answers/language/words.h"
 #include "answers/prompt/token_estimate.h"
 #include "answers/reading/not_found.h"
 #include "answers/reading/prompts.h"
 #include "answers/reading/table/cells.h"
-#include "answers/reading/text/claims.h"
-#include "answers/reading/text/focus.h"
-#include "answers/reading/text/words.h"
 #include "answers/tuning.h"
 #include "base/say.h"
 #include "base/text.h"

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "answers/language/support.h"
 #include "answers/reading/inquiry.h"
-#include "answers/reading/text/support.h"
 #include "answers/run/machine.h"
 #include "base/say.h"
 

@@ -4,13 +4,13 @@
 #include <string_view>
 #include <utility>
 
+#include "answers/language/focus.h"
+#include "answers/language/tally.h"
+#include "answers/language/words.h"
 #include "answers/reading/choice.h"
 #include "answers/reading/conclusion.h"
 #include "answers/reading/inquiry.h"
 #include "answers/reading/prompts.h"
-#include "answers/reading/text/focus.h"
-#include "answers/reading/text/tally.h"
-#include "answers/reading/text/words.h"
 #include "base/numbers.h"
 #include "base/say.h"
 #include "base/text.h"

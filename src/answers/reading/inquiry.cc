@@ -6,10 +6,10 @@
 #include <utility>
 
 #include "answers/helpers/candidates.h"
+#include "answers/language/language.h"
+#include "answers/language/words.h"
 #include "answers/prompt/token_estimate.h"
 #include "answers/reading/prompts.h"
-#include "answers/reading/text/language.h"
-#include "answers/reading/text/words.h"
 #include "answers/tuning.h"
 #include "base/hash.h"
 #include "base/say.h"

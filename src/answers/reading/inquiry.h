@@ -11,11 +11,11 @@
 #include <string_view>
 #include <vector>
 
+#include "answers/language/document.h"
+#include "answers/language/search.h"
 #include "answers/reading/prompts.h"
 #include "answers/reading/report.h"
 #include "answers/reading/request.h"
-#include "answers/reading/text/document.h"
-#include "answers/reading/text/search.h"
 #include "answers/run/machine.h"
 #include "answers/run/task.h"
 #include "base/say.h"

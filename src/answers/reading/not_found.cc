@@ -4,7 +4,7 @@
 #include <array>
 #include <string>
 
-#include "answers/reading/text/language.h"
+#include "answers/language/language.h"
 
 namespace murmur::moa {
 namespace {

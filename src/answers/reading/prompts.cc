@@ -6,8 +6,8 @@
 #include <memory>
 #include <utility>
 
-#include "answers/reading/text/language.h"
-#include "answers/reading/text/words.h"
+#include "answers/language/language.h"
+#include "answers/language/words.h"
 #include "base/text.h"
 
 namespace murmur::moa {

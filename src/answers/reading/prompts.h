@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "answers/reading/text/document.h"
+#include "answers/language/document.h"
 #include "answers/run/task.h"
 
 // The words with which models are asked about a text, and the reading of their replies. The text

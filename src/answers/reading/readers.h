@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "answers/language/search.h"
 #include "answers/reading/inquiry.h"
-#include "answers/reading/text/search.h"
 #include "answers/run/machine.h"
 
 namespace murmur::moa {

@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
+#include "answers/language/document_test_support.h"
 #include "answers/reading/report.h"
-#include "answers/reading/text/document_test_support.h"
 #include "answers/run/run_test_support.h"
 #include "base/say.h"
 

@@ -6,8 +6,8 @@
 #include <variant>
 #include <vector>
 
+#include "answers/language/document.h"
 #include "answers/prompt/generation.h"
-#include "answers/reading/text/document.h"
 #include "base/say.h"
 #include "base/time.h"
 

@@ -6,7 +6,7 @@
 
 #include "answers/kind/kind.h"
 #include "answers/kind/sentence_model.h"
-#include "answers/reading/text/words.h"
+#include "answers/language/words.h"
 #include "base/text.h"
 
 namespace murmur::moa {

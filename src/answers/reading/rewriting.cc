@@ -4,14 +4,14 @@
 #include <optional>
 #include <utility>
 
+#include "answers/language/markup.h"
+#include "answers/language/pieces.h"
+#include "answers/language/support.h"
+#include "answers/language/words.h"
 #include "answers/prompt/token_estimate.h"
 #include "answers/reading/choice.h"
 #include "answers/reading/prompts.h"
 #include "answers/reading/readers.h"
-#include "answers/reading/text/markup.h"
-#include "answers/reading/text/pieces.h"
-#include "answers/reading/text/support.h"
-#include "answers/reading/text/words.h"
 #include "answers/tuning.h"
 #include "base/text.h"
 

@@ -4,8 +4,8 @@
 #include <tuple>
 #include <utility>
 
+#include "answers/language/words.h"
 #include "answers/reading/prompts.h"
-#include "answers/reading/text/words.h"
 #include "answers/tuning.h"
 #include "base/hash.h"
 #include "base/say.h"

@@ -12,10 +12,10 @@
 #include <string_view>
 #include <vector>
 
+#include "answers/language/document.h"
 #include "answers/reading/conclusion.h"
 #include "answers/reading/inquiry.h"
 #include "answers/reading/prompts.h"
-#include "answers/reading/text/document.h"
 #include "answers/run/machine.h"
 #include "base/say.h"
 

@@ -4,8 +4,8 @@
 #include <map>
 #include <string>
 
+#include "answers/language/language.h"
 #include "answers/reading/prompts.h"
-#include "answers/reading/text/language.h"
 #include "base/hash.h"
 #include "base/text.h"
 

@@ -8,9 +8,9 @@
 #include <string_view>
 #include <vector>
 
+#include "answers/language/document.h"
+#include "answers/language/support.h"
 #include "answers/prompt/generation.h"
-#include "answers/reading/text/document.h"
-#include "answers/reading/text/support.h"
 #include "answers/run/answer_gate.h"
 #include "answers/run/thought_tags.h"
 #include "answers/run/trace.h"

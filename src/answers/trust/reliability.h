@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "answers/reading/text/words.h"
+#include "answers/language/words.h"
 #include "answers/trust/estimate.h"
 #include "answers/votes/asked.h"
 

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "answers/reading/text/words.h"
+#include "answers/language/words.h"
 
 namespace murmur::moa {
 

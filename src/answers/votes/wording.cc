@@ -8,7 +8,7 @@
 #include <initializer_list>
 #include <memory>
 
-#include "answers/reading/text/words.h"
+#include "answers/language/words.h"
 #include "answers/votes/characters.h"
 #include "answers/votes/plain_text.h"
 #include "base/result.h"

@@ -9,7 +9,7 @@
 #include <thread>
 #include <utility>
 
-#include "answers/reading/text/vectors.h"
+#include "answers/language/vectors.h"
 #include "api/json/json_reader.h"
 #include "base/mime.h"
 #include "base/text.h"

@@ -7,7 +7,7 @@
 #include <span>
 #include <utility>
 
-#include "answers/reading/text/vectors.h"
+#include "answers/language/vectors.h"
 #include "base/encoding.h"
 #include "base/say.h"
 #include "base/text.h"

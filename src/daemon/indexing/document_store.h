@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "answers/reading/text/document.h"
+#include "answers/language/document.h"
 #include "base/say.h"
 #include "base/time.h"
 #include "daemon/indexing/chores.h"

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "answers/reading/text/document.h"
+#include "answers/language/document.h"
 #include "base/time.h"
 #include "documents/child.h"
 #include "documents/extract.h"

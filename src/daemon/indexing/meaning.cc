@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "answers/reading/text/search.h"
-#include "answers/reading/text/vectors.h"
-#include "answers/reading/text/words.h"
+#include "answers/language/search.h"
+#include "answers/language/vectors.h"
+#include "answers/language/words.h"
 #include "base/text.h"
 
 namespace murmur::daemon {

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "answers/reading/text/document.h"
+#include "answers/language/document.h"
 #include "daemon/indexing/chores.h"
 #include "server/http/document_service.h"
 

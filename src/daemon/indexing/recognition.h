@@ -4,7 +4,7 @@
 #include <functional>
 #include <memory>
 
-#include "answers/reading/text/document.h"
+#include "answers/language/document.h"
 #include "daemon/indexing/chores.h"
 #include "server/http/document_service.h"
 

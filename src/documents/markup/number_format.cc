@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "answers/reading/text/document.h"
+#include "answers/language/document.h"
 #include "base/numbers.h"
 #include "base/text.h"
 #include "documents/text/characters.h"

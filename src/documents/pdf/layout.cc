@@ -13,9 +13,9 @@
 #include <span>
 #include <utility>
 
+#include "answers/language/document.h"
+#include "answers/language/words.h"
 #include "answers/prompt/token_estimate.h"
-#include "answers/reading/text/document.h"
-#include "answers/reading/text/words.h"
 #include "base/numbers.h"
 #include "base/text.h"
 #include "documents/pdf/tables.h"

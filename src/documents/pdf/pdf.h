@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-#include "answers/reading/text/document.h"
+#include "answers/language/document.h"
 #include "documents/extract.h"
 #include "documents/pdf/scan.h"
 

@@ -9,8 +9,8 @@
 #include <span>
 #include <utility>
 
-#include "answers/reading/text/language.h"
-#include "answers/reading/text/words.h"
+#include "answers/language/language.h"
+#include "answers/language/words.h"
 #include "base/numbers.h"
 #include "base/text.h"
 #include "documents/extract.h"

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "answers/reading/text/document.h"
+#include "answers/language/document.h"
 
 namespace murmur::extract {
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "answers/reading/text/document.h"
+#include "answers/language/document.h"
 
 namespace murmur::extract {
 

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "answers/reading/text/document.h"
+#include "answers/language/document.h"
 #include "base/result.h"
 #include "documents/text/grid.h"
 

@@ -4,8 +4,8 @@
 #include <memory>
 #include <utility>
 
+#include "answers/language/focus.h"
 #include "answers/reading/report.h"
-#include "answers/reading/text/focus.h"
 #include "answers/tuning.h"
 #include "api/attachments/markup_filter.h"
 #include "api/attachments/reading_json.h"

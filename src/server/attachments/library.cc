@@ -6,7 +6,7 @@
 #include <chrono>
 #include <utility>
 
-#include "answers/reading/text/vectors.h"
+#include "answers/language/vectors.h"
 #include "api/json/json_members.h"
 #include "base/text.h"
 #include "server/attachments/file_loader.h"

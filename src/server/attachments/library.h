@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "answers/reading/text/document.h"
+#include "answers/language/document.h"
 #include "api/attachments/file_parts.h"
 #include "server/http/route_family.h"
 #include "server/jobs/job_service.h"

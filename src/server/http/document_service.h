@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
+#include "answers/language/document.h"
 #include "answers/reading/report.h"
-#include "answers/reading/text/document.h"
 #include "base/result.h"
 #include "base/say.h"
 

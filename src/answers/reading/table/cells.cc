@@ -11,7 +11,7 @@
 #include <map>
 #include <vector>
 
-#include "answers/reading/text/words.h"
+#include "answers/language/words.h"
 #include "base/numbers.h"
 #include "base/text.h"
 

@@ -4,7 +4,7 @@
 #include <cmath>
 #include <set>
 
-#include "answers/reading/text/words.h"
+#include "answers/language/words.h"
 #include "base/numbers.h"
 #include "base/text.h"
 

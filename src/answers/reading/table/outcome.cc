@@ -7,7 +7,7 @@
 #include <set>
 #include <utility>
 
-#include "answers/reading/text/words.h"
+#include "answers/language/words.h"
 #include "base/text.h"
 
 namespace murmur::table {

@@ -7,10 +7,10 @@
 #include <set>
 #include <utility>
 
+#include "answers/language/focus.h"
+#include "answers/language/language.h"
+#include "answers/language/words.h"
 #include "answers/reading/table/repairs.h"
-#include "answers/reading/text/focus.h"
-#include "answers/reading/text/language.h"
-#include "answers/reading/text/words.h"
 #include "base/numbers.h"
 #include "base/text.h"
 

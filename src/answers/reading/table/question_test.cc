@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "answers/reading/text/document_test_support.h"
+#include "answers/language/document_test_support.h"
 
 namespace murmur::table {
 namespace {

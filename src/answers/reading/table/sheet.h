@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
+#include "answers/language/document.h"
 #include "answers/reading/table/cells.h"
 #include "answers/reading/table/choices.h"
-#include "answers/reading/text/document.h"
 #include "base/say.h"
 
 namespace murmur::table {

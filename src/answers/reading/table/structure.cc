@@ -4,8 +4,8 @@
 #include <cmath>
 #include <set>
 
+#include "answers/language/words.h"
 #include "answers/reading/table/totals.h"
-#include "answers/reading/text/words.h"
 #include "base/text.h"
 
 namespace murmur::table {

@@ -6,7 +6,7 @@
 #include <functional>
 #include <set>
 
-#include "answers/reading/text/words.h"
+#include "answers/language/words.h"
 
 namespace murmur::table {
 namespace {

@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
-#include "answers/reading/text/document.h"
-#include "answers/reading/text/support.h"
+#include "answers/language/document.h"
+#include "answers/language/support.h"
 
 // Counts that need no model. Each takes one passage at a time, so that its caller can pause.
 namespace murmur::document {

@@ -1,4 +1,4 @@
-#include "answers/reading/text/search.h"
+#include "answers/language/search.h"
 
 #include <algorithm>
 #include <cmath>
@@ -7,7 +7,7 @@
 #include <iterator>
 #include <utility>
 
-#include "answers/reading/text/words.h"
+#include "answers/language/words.h"
 #include "base/result.h"
 #include "base/text.h"
 

@@ -1,11 +1,11 @@
-#include "answers/reading/text/search.h"
+#include "answers/language/search.h"
 
 #include <gtest/gtest.h>
 
-#include "answers/reading/text/document_test_support.h"
-#include "answers/reading/text/support.h"
-#include "answers/reading/text/tally.h"
-#include "answers/reading/text/vectors.h"
+#include "answers/language/document_test_support.h"
+#include "answers/language/support.h"
+#include "answers/language/tally.h"
+#include "answers/language/vectors.h"
 
 namespace murmur::document {
 namespace {

@@ -1,13 +1,13 @@
-#include "answers/reading/text/focus.h"
+#include "answers/language/focus.h"
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
 #include <memory>
 
-#include "answers/reading/text/search.h"
-#include "answers/reading/text/tally.h"
-#include "answers/reading/text/words.h"
+#include "answers/language/search.h"
+#include "answers/language/tally.h"
+#include "answers/language/words.h"
 
 namespace murmur::document {
 namespace {

@@ -1,8 +1,8 @@
-#include "answers/reading/text/document.h"
+#include "answers/language/document.h"
 
 #include <gtest/gtest.h>
 
-#include "answers/reading/text/document_test_support.h"
+#include "answers/language/document_test_support.h"
 #include "base/text.h"
 
 namespace murmur::document {

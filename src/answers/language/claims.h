@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "answers/reading/text/support.h"
+#include "answers/language/support.h"
 
 // Checks a finished answer against the text that its model saw.
 namespace murmur::document {

@@ -1,13 +1,13 @@
-#include "answers/reading/text/pieces.h"
+#include "answers/language/pieces.h"
 
 #include <unicode/uchar.h>
 
 #include <algorithm>
 #include <utility>
 
+#include "answers/language/markup.h"
+#include "answers/language/words.h"
 #include "answers/prompt/token_estimate.h"
-#include "answers/reading/text/markup.h"
-#include "answers/reading/text/words.h"
 #include "base/csv.h"
 #include "base/mime.h"
 #include "base/text.h"

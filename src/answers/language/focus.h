@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "answers/reading/text/document.h"
+#include "answers/language/document.h"
 #include "base/say.h"
 
 namespace murmur::document {

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "answers/reading/text/document.h"
+#include "answers/language/document.h"
 
 // Sentences and words in any script, and the script of a text, by ICU. All functions require UTF-8.
 

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "answers/reading/text/document.h"
+#include "answers/language/document.h"
 
 // The meanings of passages, as an embedding model gives them. A vector has a byte for each of its
 // numbers, since only its direction counts.

@@ -1,4 +1,4 @@
-#include "answers/reading/text/tally.h"
+#include "answers/language/tally.h"
 
 #include <unicode/uchar.h>
 
@@ -6,7 +6,7 @@
 #include <span>
 #include <utility>
 
-#include "answers/reading/text/words.h"
+#include "answers/language/words.h"
 #include "base/text.h"
 
 namespace murmur::document {

@@ -1,11 +1,11 @@
-#include "answers/reading/text/language.h"
+#include "answers/language/language.h"
 
 #include <algorithm>
 #include <array>
 #include <string>
 #include <vector>
 
-#include "answers/reading/text/words.h"
+#include "answers/language/words.h"
 #include "base/text.h"
 
 namespace murmur::document {

@@ -1,4 +1,4 @@
-#include "answers/reading/text/words.h"
+#include "answers/language/words.h"
 
 #include <gtest/gtest.h>
 

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "answers/reading/text/document.h"
+#include "answers/language/document.h"
 
 // Finds the places in a document from which a model's text came.
 namespace murmur::document {

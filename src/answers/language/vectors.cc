@@ -1,4 +1,4 @@
-#include "answers/reading/text/vectors.h"
+#include "answers/language/vectors.h"
 
 #include <algorithm>
 #include <cmath>

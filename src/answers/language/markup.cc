@@ -1,4 +1,4 @@
-#include "answers/reading/text/markup.h"
+#include "answers/language/markup.h"
 
 #include <md4c.h>
 
@@ -7,7 +7,7 @@
 #include <functional>
 #include <utility>
 
-#include "answers/reading/text/words.h"
+#include "answers/language/words.h"
 #include "base/mime.h"
 
 namespace murmur::document {

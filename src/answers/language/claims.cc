@@ -1,4 +1,4 @@
-#include "answers/reading/text/claims.h"
+#include "answers/language/claims.h"
 
 #include <unicode/uchar.h>
 
@@ -6,8 +6,8 @@
 #include <map>
 #include <set>
 
-#include "answers/reading/text/language.h"
-#include "answers/reading/text/words.h"
+#include "answers/language/language.h"
+#include "answers/language/words.h"
 #include "base/text.h"
 
 namespace murmur::document {

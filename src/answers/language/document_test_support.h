@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "answers/reading/text/document.h"
+#include "answers/language/document.h"
 
 namespace murmur::document::test {
 

@@ -1,11 +1,11 @@
-#include "answers/reading/text/document.h"
+#include "answers/language/document.h"
 
 #include <algorithm>
 #include <set>
 #include <utility>
 
+#include "answers/language/words.h"
 #include "answers/prompt/token_estimate.h"
-#include "answers/reading/text/words.h"
 #include "base/csv.h"
 #include "base/hash.h"
 #include "base/result.h"

@@ -1,12 +1,12 @@
-#include "answers/reading/text/support.h"
+#include "answers/language/support.h"
 
 #include <algorithm>
 #include <map>
 #include <set>
 #include <utility>
 
-#include "answers/reading/text/search.h"
-#include "answers/reading/text/words.h"
+#include "answers/language/search.h"
+#include "answers/language/words.h"
 
 namespace murmur::document {
 namespace {

@@ -1,4 +1,4 @@
-#include "answers/reading/text/focus.h"
+#include "answers/language/focus.h"
 
 #include <algorithm>
 #include <array>
@@ -7,7 +7,7 @@
 #include <span>
 #include <utility>
 
-#include "answers/reading/text/words.h"
+#include "answers/language/words.h"
 #include "base/mime.h"
 #include "base/numbers.h"
 #include "base/text.h"

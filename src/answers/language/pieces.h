@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "answers/reading/text/document.h"
+#include "answers/language/document.h"
 
 // A text as the pieces that a model translates or corrects, and the structure that code keeps.
 

@@ -1,0 +1,1 @@
+murmur_module(language DEPENDS base prompt LIBRARIES ICU::uc libmd4c)

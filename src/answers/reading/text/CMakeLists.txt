@@ -1,1 +1,0 @@
-murmur_module(text DEPENDS base prompt LIBRARIES ICU::uc libmd4c)
