@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "answers/run/run.h"
+#include "answers/run.h"
 #include "base/say.h"
 #include "base/time.h"
 #include "node/peer_table.h"

@@ -10,7 +10,7 @@
 #include <variant>
 #include <vector>
 
-#include "answers/run/run.h"
+#include "answers/run.h"
 #include "base/ids.h"
 #include "base/say.h"
 #include "base/time.h"

@@ -6,7 +6,7 @@
 #include <set>
 #include <vector>
 
-#include "answers/run/run.h"
+#include "answers/run.h"
 #include "answers/trust/panel.h"
 #include "answers/trust/reliability.h"
 #include "base/rng.h"

@@ -9,7 +9,7 @@
 
 #include "answers/helpers/synthesis.h"
 #include "answers/language/document_test_support.h"
-#include "answers/reading/report.h"
+#include "answers/trace/reading_report.h"
 #include "base/rng.h"
 #include "node/cluster_test_support.h"
 #include "node/node_core.h"

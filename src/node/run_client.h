@@ -5,7 +5,7 @@
 #include <optional>
 #include <vector>
 
-#include "answers/run/run.h"
+#include "answers/run.h"
 #include "base/ids.h"
 #include "base/say.h"
 #include "node/events.h"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "answers/reading/report.h"
+#include "answers/trace/reading_report.h"
 #include "node/peer_choice.h"
 
 namespace murmur::node {

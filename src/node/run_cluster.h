@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "answers/run/run.h"
+#include "answers/run.h"
 #include "base/rng.h"
 #include "node/events.h"
 #include "node/job_dispatcher.h"

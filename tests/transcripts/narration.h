@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-#include "answers/run/trace.h"
+#include "answers/trace/trace.h"
 #include "base/failure.h"
 #include "base/time.h"
 

@@ -12,6 +12,7 @@
 #include "answers/kind/kind.h"
 #include "answers/reading/request.h"
 #include "answers/reading/table/cues.h"
+#include "answers/votes/asked.h"
 #include "base/rng.h"
 #include "base/text.h"
 

@@ -10,7 +10,7 @@
 
 #include "answers/run/machine.h"
 #include "answers/run/task.h"
-#include "answers/votes/vote.h"
+#include "answers/trust/vote.h"
 #include "base/failure.h"
 #include "base/say.h"
 #include "base/time.h"

@@ -2,7 +2,7 @@
 
 #include <span>
 
-#include "answers/run/trace.h"
+#include "answers/trace/trace.h"
 #include "base/time.h"
 
 namespace murmur::moa {

@@ -11,9 +11,9 @@
 
 #include "answers/helpers/candidates.h"
 #include "answers/language/words.h"
+#include "answers/trust/vote.h"
 #include "answers/tuning.h"
 #include "answers/votes/final_answer.h"
-#include "answers/votes/vote.h"
 #include "base/hash.h"
 #include "base/numbers.h"
 #include "base/text.h"

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "answers/kind/sentence_model.h"
-#include "answers/votes/asked.h"
+#include "answers/kind/wanted.h"
 
 namespace murmur::moa {
 

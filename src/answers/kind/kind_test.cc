@@ -5,6 +5,7 @@
 #include <initializer_list>
 #include <vector>
 
+#include "answers/votes/asked.h"
 #include "base/rng.h"
 
 namespace murmur::moa {

@@ -14,10 +14,10 @@
 #include "answers/language/document.h"
 #include "answers/language/search.h"
 #include "answers/reading/prompts.h"
-#include "answers/reading/report.h"
 #include "answers/reading/request.h"
 #include "answers/run/machine.h"
 #include "answers/run/task.h"
+#include "answers/trace/reading_report.h"
 #include "base/say.h"
 #include "base/time.h"
 

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "answers/language/document_test_support.h"
-#include "answers/reading/report.h"
 #include "answers/run/run_test_support.h"
+#include "answers/trace/reading_report.h"
 #include "base/say.h"
 
 // A run with documents among members that reply by rules.

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "answers/reading/inquiry.h"
-#include "answers/reading/memory.h"
+#include "answers/run/reading_memory.h"
 
 namespace murmur::moa {
 

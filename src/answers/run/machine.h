@@ -9,10 +9,10 @@
 #include <variant>
 #include <vector>
 
-#include "answers/reading/memory.h"
-#include "answers/reading/report.h"
+#include "answers/run/reading_memory.h"
 #include "answers/run/strategy.h"
 #include "answers/run/task.h"
+#include "answers/trace/reading_report.h"
 #include "answers/votes/asked.h"
 #include "base/failure.h"
 #include "base/ids.h"

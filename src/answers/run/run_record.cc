@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "answers/trust/opinions.h"
+#include "answers/trust/vote.h"
 #include "answers/votes/plain_text.h"
-#include "answers/votes/vote.h"
 #include "base/result.h"
 #include "base/say.h"
 #include "base/text.h"

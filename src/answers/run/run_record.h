@@ -12,7 +12,7 @@
 
 #include "answers/run/machine.h"
 #include "answers/run/task.h"
-#include "answers/run/trace.h"
+#include "answers/trace/trace.h"
 #include "answers/trust/reliability.h"
 #include "answers/votes/asked.h"
 #include "base/ids.h"

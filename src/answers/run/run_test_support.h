@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "answers/run/run.h"
+#include "answers/run.h"
 #include "answers/trust/members_test_support.h"
 #include "base/overloaded.h"
 

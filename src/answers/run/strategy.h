@@ -133,7 +133,7 @@ struct Plan {
   /// Whether the answer has a form that proposals do not have (tools, a grammar). Then one model
   /// writes all of it, and no other can continue it.
   bool formed = false;
-  /// The documents that the question is about (reading/report.h); null: there are none.
+  /// The documents that the question is about (reading_report.h); null: there are none.
   std::shared_ptr<const Documents> documents = nullptr;
   std::optional<Wanted> kind = {};  ///< of the question, if the client states it
   std::optional<Background> background = {};

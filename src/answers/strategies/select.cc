@@ -5,7 +5,7 @@
 #include "answers/helpers/relay.h"
 #include "answers/helpers/synthesis.h"
 #include "answers/run/machine.h"
-#include "answers/votes/vote.h"
+#include "answers/trust/vote.h"
 #include "base/say.h"
 
 namespace murmur::moa {

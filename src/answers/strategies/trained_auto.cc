@@ -9,8 +9,8 @@
 #include "answers/helpers/layer.h"
 #include "answers/helpers/relay.h"
 #include "answers/helpers/synthesis.h"
+#include "answers/trust/vote.h"
 #include "answers/tuning.h"
-#include "answers/votes/vote.h"
 #include "base/say.h"
 #include "base/text.h"
 

@@ -4,11 +4,11 @@
 #include <string>
 #include <string_view>
 
+#include "answers/trust/vote.h"
 #include "answers/votes/notation.h"
 #include "answers/votes/number_form.h"
 #include "answers/votes/number_words.h"
 #include "answers/votes/plain_text.h"
-#include "answers/votes/vote.h"
 #include "answers/votes/wording.h"
 
 namespace murmur::moa {

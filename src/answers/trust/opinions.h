@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "answers/run/trace.h"
+#include "answers/trace/trace.h"
 #include "answers/trust/reliability.h"
 #include "answers/votes/asked.h"
 

@@ -8,17 +8,11 @@
 #include <string_view>
 #include <vector>
 
+#include "answers/kind/wanted.h"
 #include "answers/language/words.h"
 
 namespace murmur::moa {
 
-/// The kind of answer that a question asks for, as far as its words show it.
-enum class Wanted {
-  Anything,
-  Fact,    ///< any other question
-  Number,  ///< "How many ...?", "Calculate ..."
-  Option,  ///< it lists options: "A) ... B) ...", or asks for yes or no
-};
 inline constexpr std::size_t kWantedCount = 4;
 /// The kinds of questions whose answers can be compared.
 inline constexpr std::array kClosedKinds{Wanted::Fact, Wanted::Number, Wanted::Option};

@@ -4,10 +4,10 @@
 #include <string>
 #include <vector>
 
+#include "answers/trust/vote.h"
 #include "answers/votes/final_answer.h"
 #include "answers/votes/option_form.h"
 #include "answers/votes/plain_text.h"
-#include "answers/votes/vote.h"
 #include "base/text.h"
 
 namespace murmur::moa {

@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "answers/reading/report.h"
-#include "answers/run/trace.h"
+#include "answers/trace/reading_report.h"
+#include "answers/trace/trace.h"
 #include "api/chat/chat_chunk.h"
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"

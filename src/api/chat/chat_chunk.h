@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "answers/prompt/generation.h"
-#include "answers/run/trace.h"
+#include "answers/trace/trace.h"
 #include "api/chat/api_error.h"
 #include "base/result.h"
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "answers/run/trace.h"
+#include "answers/trace/trace.h"
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
 #include "base/say.h"

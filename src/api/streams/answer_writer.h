@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "answers/prompt/generation.h"
-#include "answers/reading/report.h"
+#include "answers/trace/reading_report.h"
 #include "api/attachments/reading_json.h"
 #include "api/chat/api_error.h"
 #include "api/chat/chat_chunk.h"

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "answers/run/trace.h"
+#include "answers/trace/trace.h"
 #include "base/result.h"
 
 namespace murmur::openai {

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "answers/reading/report.h"
+#include "answers/trace/reading_report.h"
 #include "api/chat/run_report.h"
 #include "base/result.h"
 #include "base/time.h"

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "answers/reading/report.h"
+#include "answers/trace/reading_report.h"
 #include "base/say.h"
 #include "base/time.h"
 #include "cli/ask/answer_reader.h"

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "answers/run/trace.h"
+#include "answers/trace/trace.h"
 #include "answers/tuning.h"
 #include "answers/votes/asked.h"
 #include "base/say.h"

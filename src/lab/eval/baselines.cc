@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "answers/votes/vote.h"
+#include "answers/trust/vote.h"
 #include "base/result.h"
 #include "base/text.h"
 

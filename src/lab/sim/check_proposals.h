@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "answers/run/strategy.h"
-#include "answers/run/trace.h"
+#include "answers/trace/trace.h"
 #include "lab/sim/checker.h"
 
 namespace murmur::sim {

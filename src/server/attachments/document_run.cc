@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "answers/language/focus.h"
-#include "answers/reading/report.h"
+#include "answers/trace/reading_report.h"
 #include "answers/tuning.h"
 #include "api/attachments/markup_filter.h"
 #include "api/attachments/reading_json.h"

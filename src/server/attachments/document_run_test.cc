@@ -4,7 +4,7 @@
 #include <map>
 #include <set>
 
-#include "answers/reading/report.h"
+#include "answers/trace/reading_report.h"
 #include "api/chat/overflow.h"
 #include "api/json/json_writer.h"
 #include "api/streams/sse.h"

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "answers/language/document.h"
-#include "answers/reading/report.h"
+#include "answers/trace/reading_report.h"
 #include "base/result.h"
 #include "base/say.h"
 

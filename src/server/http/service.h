@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "answers/prompt/generation.h"
-#include "answers/reading/report.h"
 #include "answers/run/strategy.h"
-#include "answers/run/trace.h"
+#include "answers/trace/reading_report.h"
+#include "answers/trace/trace.h"
 #include "api/chat/api_error.h"
 #include "base/failure.h"
 #include "base/ids.h"

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "answers/prompt/generation.h"
-#include "answers/run/trace.h"
+#include "answers/trace/trace.h"
 #include "answers/votes/final_answer.h"
 
 namespace murmur::moa {

@@ -1,4 +1,4 @@
-#include "answers/reading/memory.h"
+#include "answers/run/reading_memory.h"
 
 namespace murmur::moa {
 namespace {

@@ -1,4 +1,4 @@
-#include "answers/run/run.h"
+#include "answers/run.h"
 
 #include <gtest/gtest.h>
 

@@ -1,36 +1,6 @@
-#include "answers/run/trace.h"
-
-#include "answers/run/strategy.h"
+#include "answers/trace/trace.h"
 
 namespace murmur::moa {
-
-std::string_view to_string(PeerChoice choice) {
-  switch (choice) {
-    case PeerChoice::Uniform: return "uniform";
-    case PeerChoice::Capacity: return "capacity";
-    case PeerChoice::Distinct: return "distinct";
-  }
-  return "uniform";
-}
-
-std::optional<PeerChoice> peer_choice_from(std::string_view name) {
-  for (const PeerChoice choice :
-       {PeerChoice::Uniform, PeerChoice::Capacity, PeerChoice::Distinct}) {
-    if (name == to_string(choice)) { return choice; }
-  }
-  return std::nullopt;
-}
-
-std::string_view to_string(Aggregator aggregator) {
-  return aggregator == Aggregator::Own ? "own" : "strongest";
-}
-
-std::optional<Aggregator> aggregator_from(std::string_view name) {
-  for (const Aggregator aggregator : {Aggregator::Own, Aggregator::Strongest}) {
-    if (name == to_string(aggregator)) { return aggregator; }
-  }
-  return std::nullopt;
-}
 
 std::string_view to_string(ProposalOutcome outcome) {
   switch (outcome) {

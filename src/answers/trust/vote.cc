@@ -1,4 +1,4 @@
-#include "answers/votes/vote.h"
+#include "answers/trust/vote.h"
 
 #include <algorithm>
 #include <functional>
