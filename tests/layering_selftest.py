@@ -67,6 +67,10 @@ class Layering(unittest.TestCase):
             done = subprocess.run(command, capture_output=True, check=False)
             self.assertEqual(done.returncode, 1)
 
+    def test_the_folders_of_answers_include_only_those_below(self):
+        self.expect_violation("src/answers/votes/a.cc", '#include "answers/run.h"\n', "above")
+        self.expect_clean("src/answers/votes/a_test.cc", '#include "answers/run.h"\n')
+
     def test_only_platform_uses_the_system(self):
         for header in ("unistd.h", "sys/socket.h", "windows.h", "boost/asio/posix/descriptor.hpp"):
             for path in ("src/net/a.cc", "apps/engine/a.cc"):

@@ -22,6 +22,9 @@ from pathlib import Path
 # These may not use I/O, clocks, threads, randomness or JSON, nor depend on a module that does.
 PURE = {"base", "wire", "gossip", "prompt", "language", "queueing", "answers", "membership",
         "node", "batch", "split", "sim"}
+# Each of these folders includes only those before it.
+ANSWERS = [f"answers/{name}" for name in "prompt language kind votes sums trace trust exam run "
+           "helpers reading/table reading strategies".split()] + ["answers"]
 
 IMPURE_HEADER = re.compile(
     r"boost/(asio|beast|json|url|thread|filesystem|random|process|unordered)(/|\.hpp|_)"
@@ -209,6 +212,13 @@ class Checker:
             self.report(path, line, f'includes "{header}", but {other} is not in the DEPENDS of '
                                     f"the CMakeLists.txt of {module}")
 
+    def check_folder_order(self, path, line, header):
+        folders = [str(it.parent) for it in (path.relative_to(self.root / "src"), Path(header))]
+        if path.stem.endswith(("_test", "test_support")) or not set(folders) <= set(ANSWERS):
+            return
+        if ANSWERS.index(folders[0]) < ANSWERS.index(folders[1]) and header != "answers/tuning.h":
+            self.report(path, line, f'includes "{header}", whose folder stands above its own')
+
     def check_include(self, path, line, quote, header, module):
         if LLAMA_HEADER.match(header):
             self.report(path, line, f"includes {header}: llama.cpp is met over HTTP only")
@@ -216,6 +226,7 @@ class Checker:
             return
         if quote == '"':
             self.check_quoted_include(path, line, header, module)
+            self.check_folder_order(path, line, header)
         if module in PURE and quote == "<" and IMPURE_HEADER.match(header):
             self.report(path, line, f"includes <{header}>, but {module} is pure")
 
