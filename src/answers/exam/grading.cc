@@ -5,8 +5,8 @@
 #include <set>
 #include <utility>
 
+#include "answers/language/characters.h"
 #include "answers/language/words.h"
-#include "answers/votes/characters.h"
 #include "answers/votes/final_answer.h"
 #include "answers/votes/repetition.h"
 #include "base/text.h"

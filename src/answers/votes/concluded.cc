@@ -4,7 +4,7 @@
 #include <set>
 #include <utility>
 
-#include "answers/votes/characters.h"
+#include "answers/language/characters.h"
 #include "answers/votes/fact_form.h"
 #include "answers/votes/number_form.h"
 #include "answers/votes/number_words.h"

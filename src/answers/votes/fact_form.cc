@@ -7,7 +7,7 @@
 #include <span>
 #include <utility>
 
-#include "answers/votes/characters.h"
+#include "answers/language/characters.h"
 #include "answers/votes/final_answer.h"
 #include "answers/votes/notation.h"
 #include "answers/votes/plain_text.h"

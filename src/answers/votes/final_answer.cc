@@ -5,7 +5,7 @@
 #include <span>
 #include <utility>
 
-#include "answers/votes/characters.h"
+#include "answers/language/characters.h"
 #include "answers/votes/concluded.h"
 #include "answers/votes/fact_form.h"
 #include "answers/votes/notation.h"

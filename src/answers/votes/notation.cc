@@ -4,7 +4,7 @@
 #include <optional>
 #include <vector>
 
-#include "answers/votes/characters.h"
+#include "answers/language/characters.h"
 #include "answers/votes/number_words.h"
 #include "answers/votes/option_form.h"
 #include "answers/votes/plain_text.h"

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "answers/votes/characters.h"
+#include "answers/language/characters.h"
 #include "answers/votes/plain_text.h"
 #include "answers/votes/wording.h"
 #include "base/numbers.h"

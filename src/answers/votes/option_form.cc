@@ -6,7 +6,7 @@
 #include <set>
 #include <utility>
 
-#include "answers/votes/characters.h"
+#include "answers/language/characters.h"
 #include "answers/votes/plain_text.h"
 #include "answers/votes/vocabulary.h"
 #include "answers/votes/wording.h"

@@ -10,7 +10,7 @@
 #include <string>
 #include <utility>
 
-#include "answers/votes/characters.h"
+#include "answers/language/characters.h"
 #include "answers/votes/wording.h"
 #include "base/result.h"
 

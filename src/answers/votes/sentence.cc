@@ -4,7 +4,7 @@
 #include <array>
 #include <string>
 
-#include "answers/votes/characters.h"
+#include "answers/language/characters.h"
 #include "answers/votes/plain_text.h"
 #include "answers/votes/vocabulary.h"
 #include "answers/votes/wording.h"

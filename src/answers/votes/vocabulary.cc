@@ -11,7 +11,7 @@
 #include <map>
 #include <vector>
 
-#include "answers/votes/characters.h"
+#include "answers/language/characters.h"
 #include "answers/votes/plain_text.h"
 #include "answers/votes/wording.h"
 

@@ -8,8 +8,8 @@
 #include <initializer_list>
 #include <memory>
 
+#include "answers/language/characters.h"
 #include "answers/language/words.h"
-#include "answers/votes/characters.h"
 #include "answers/votes/plain_text.h"
 #include "base/result.h"
 

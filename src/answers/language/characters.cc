@@ -1,4 +1,4 @@
-#include "answers/votes/characters.h"
+#include "answers/language/characters.h"
 
 #include <unicode/uchar.h>
 #include <unicode/uscript.h>
