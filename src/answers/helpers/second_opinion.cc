@@ -52,13 +52,8 @@ std::uint64_t key_of_dispute(const RunView& run) {
 }
 
 std::string_view opening_of(std::string_view text) {
-  for (const document::Span span : document::sentences_in(text)) {
-    // The point of an initial ends nothing.
-    if (span.end < 3 || (text[span.end - 3] != ' ' && text[span.end - 3] != '.')) {
-      return text.substr(0, span.end);
-    }
-  }
-  return text;
+  const std::vector<document::Span> sentences = document::sentences_in(text);
+  return sentences.empty() ? text : text.substr(0, sentences[0].end);
 }
 
 /// Returns the words in these places of a text, in the form in which they are compared.

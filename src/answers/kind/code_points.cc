@@ -7,6 +7,7 @@
 
 #include <cstdint>
 
+#include "answers/language/numbers.h"
 #include "base/result.h"
 
 namespace murmur::moa::code_points {
@@ -36,6 +37,13 @@ bool has_numeric_value(char32_t c) {
 std::u32string decoded(std::string_view text) {
   return characters_of(
       icu::UnicodeString::fromUTF8({text.data(), static_cast<std::int32_t>(text.size())}));
+}
+
+std::string encoded(std::u32string_view text) {
+  icu::UnicodeString units;
+  for (const char32_t c : text) { units.append(code_of(c)); }
+  std::string bytes;
+  return units.toUTF8String(bytes);
 }
 
 std::u32string folded(std::u32string_view text) {
@@ -77,13 +85,14 @@ bool is_like_thai(char32_t c) {
 
 std::size_t number_length(std::u32string_view text) {
   constexpr std::u32string_view kSeparators = U".,٫٬";
-  std::size_t end = 0;
-  for (; end < text.size(); ++end) {
-    const bool joins = end > 0 && end + 1 < text.size() && is_digit(text[end - 1]) &&
-                       kSeparators.find(text[end]) != std::u32string_view::npos &&
-                       is_digit(text[end + 1]);
-    if (!joins && !has_numeric_value(text[end])) { break; }
+  std::string shape;
+  for (const char32_t c : text) {
+    if (!has_numeric_value(c) && (!shape.ends_with('0') || kSeparators.find(c) == text.npos)) {
+      break;
+    }
+    shape += has_numeric_value(c) ? '0' : '.';
   }
+  const std::size_t end = document::figure_size(shape);
   return end == 1 && is_letter(text[0]) ? 0 : end;
 }
 

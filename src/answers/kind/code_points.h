@@ -9,6 +9,7 @@ namespace murmur::moa::code_points {
 
 /// Returns the characters of a text, with U+FFFD for bytes that are not UTF-8.
 [[nodiscard]] std::u32string decoded(std::string_view text);
+[[nodiscard]] std::string encoded(std::u32string_view text);
 /// Returns a text without case and compatibility forms.
 [[nodiscard]] std::u32string folded(std::u32string_view text);
 

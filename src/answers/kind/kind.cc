@@ -8,6 +8,7 @@
 
 #include "answers/kind/code_points.h"
 #include "answers/kind/sentence_model.h"
+#include "answers/language/sentences.h"
 #include "base/text.h"
 
 namespace murmur::moa {
@@ -229,15 +230,8 @@ std::size_t latex_length(std::u32string_view text) {
 }
 
 std::size_t quotation_length(std::u32string_view text) {
-  constexpr std::array<Delimiters, 8> kQuotes{{{U"\"", U"\""},
-                                               {U"“", U"”"},
-                                               {U"„", U"“"},
-                                               {U"„", U"”"},
-                                               {U"«", U"»"},
-                                               {U"「", U"」"},
-                                               {U"『", U"』"},
-                                               {U"《", U"》"}}};
-  return delimited_length(text, kQuotes);
+  const std::u32string_view closing = document::closing_marks(text[0]);
+  return closing.empty() ? 0 : text.find_first_of(closing, 1) + 1;
 }
 
 /// Returns a text with one sign for each quotation and each piece of LaTeX.
@@ -261,15 +255,11 @@ std::u32string with_placeholders(std::u32string_view text, bool& has_latex) {
 
 // --- Sentences
 
-/// Returns whether a point after this text may belong to its last word: "Mr.", "U.S.", "no. 3" or
-/// the German "19. Jahrhundert".
-bool ends_with_abbreviation(std::u32string_view text, char32_t next) {
-  constexpr std::size_t kLettersMax = 3;
+/// Returns whether a point after this text may belong to a number: "no. 3", "19. Jahrhundert".
+bool may_count(std::u32string_view text, char32_t next) {
   const std::u32string_view word = text.substr(text.find_last_of(U" .(\n") + 1);
-  if (word.empty() || word.size() > kLettersMax) { return false; }
-  if (cp::is_digit(word[0])) { return word.size() < kLettersMax && word != U"0"; }
-  return cp::is_upper(word[0]) ||
-         (cp::is_lower(word[0]) && (word.size() == 1 || cp::is_digit(next)));
+  if (word.empty() || word.size() > 3) { return false; }
+  return cp::is_digit(word[0]) ? word.size() < 3 && word != U"0" : cp::is_digit(next);
 }
 
 /// Returns whether the sentence that starts `text` ends with the character at `at`.
@@ -291,7 +281,9 @@ bool ends_sentence(std::u32string_view text, std::size_t at) {
   if (!cp::is_space(padded[at + 1])) { return cp::is_syllable(next); }
   if (c == U'?') { return true; }
   if (cp::is_lower(next) && cp::is_upper(text[0])) { return false; }
-  return c == U'!' || !ends_with_abbreviation(text.substr(0, at), next);
+  return (c == U'!' || !may_count(text.substr(0, at), next)) &&
+         document::ends_sentence(cp::encoded(text.substr(0, at)),
+                                 cp::encoded(std::u32string{c, U' ', next}));
 }
 
 bool shows_question(std::u32string_view sentence) {

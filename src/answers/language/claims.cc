@@ -7,7 +7,10 @@
 #include <set>
 
 #include "answers/language/language.h"
+#include "answers/language/numbers.h"
+#include "answers/language/sentences.h"
 #include "answers/language/words.h"
+#include "base/mime.h"
 #include "base/text.h"
 
 namespace murmur::document {
@@ -22,64 +25,45 @@ constexpr double kFurtherWeight = 2;
 /// The question's words count this much in the choice among sentences.
 constexpr double kAskedWeight = 0.5;
 
-/// Returns the figures of a text, such as "1,050.50" and "3.4.2026".
-std::vector<Span> figures_in(std::string_view text) {
-  std::vector<Span> figures;
-  for (std::size_t at = text.find_first_of(kNumerals); at != text.npos;
-       at = text.find_first_of(kNumerals, figures.back().end)) {
-    const std::size_t end = std::min(text.find_first_not_of("0123456789.,", at), text.size());
-    figures.push_back({static_cast<std::uint32_t>(at),
-                       static_cast<std::uint32_t>(text.find_last_of(kNumerals, end - 1) + 1)});
-  }
-  return figures;
-}
-
 /// Returns "1050.5" for "1,050.50" and "1.050,5". Three digits after a mark are thousands.
 std::string value_of_figure(std::string_view figure) {
-  const std::size_t mark = figure.find_last_of(".,");
-  const bool has_decimals =
-      mark != figure.npos && (figure.size() - mark != 4 || figure.substr(0, mark) == "0");
-  std::string whole(figure.substr(0, has_decimals ? mark : figure.size()));
-  std::erase_if(whole, [](char it) { return it == '.' || it == ','; });
-  whole.erase(0, whole.find_first_not_of('0'));
-  std::string decimals(has_decimals ? figure.substr(mark + 1) : "");
-  decimals.erase(decimals.find_last_not_of('0') + 1);
-  return (whole.empty() ? "0" : whole) + (decimals.empty() ? "" : "." + decimals);
+  const auto read = figure_preferring(figure, figure.find('.') == figure.npos ? '.' : ',');
+  if (read) { return shortest_decimal(read->plain); }
+  std::string parts;  // of a date or a version
+  while (!figure.empty()) {
+    parts.append(parts.empty() ? "" : ".") +=
+        shortest_decimal(std::string(take_before(figure, ".")));
+  }
+  return parts;
 }
 
-/// Returns whether the commas of a figure mark its decimals or its thousands.
-bool is_one_number(std::string_view figure) {
-  const std::size_t comma = figure.rfind(',');
-  const std::size_t digits = figure.substr(comma + 1, figure.find('.', comma) - comma - 1).size();
-  return figure.find_first_of(".,") <= 3 &&
-         (digits == 3 || (figure.find(',') == comma && figure.rfind('.') + 1 <= comma));
+Span span_of(std::string_view part, std::string_view text) {
+  const auto begin = static_cast<std::uint32_t>(part.data() - text.data());
+  return {begin, begin + static_cast<std::uint32_t>(part.size())};
 }
 
 /// Returns all values that a text's figures may have. A mark may also separate cells, or the parts
 /// of a date, and a space may separate thousands.
 std::set<std::string> values_in(std::string_view text) {
   std::set<std::string> values;
-  std::string spaced;
+  for (const auto figure : figures_in(text, Spaces::Always)) {
+    values.insert(value_of_figure(figure));
+  }
   std::uint32_t last_end = 0;
-  for (const Span span : figures_in(text)) {
-    const std::string_view figure = span.in(text);
+  for (std::string_view figure : figures_in(text)) {
+    const Span span = span_of(figure, text);
     const std::string_view gap = Span{last_end, span.begin}.in(text);
-    if (spaced.size() > 9 || (gap != " " && gap != "'")) { spaced.clear(); }
     last_end = span.end;
-    values.insert(value_of_figure(spaced.append(figure)));
-    const char cut =
-        std::ranges::count(figure, '.') > 1 && figure.find(',') == figure.npos ? '.' : ',';
     values.insert(value_of_figure(figure));
     const bool is_among_cells =
         gap.ends_with(',') ||
         (text.substr(span.end).starts_with(',') && !text.substr(span.end).starts_with(", ")) ||
         gap == "-" || gap == ":";
-    const bool is_one =
-        figure.find(cut) == figure.npos || (cut == ',' && !is_among_cells && is_one_number(figure));
-    for (std::size_t at = 0; !is_one && at < figure.size();) {
-      const std::size_t end = std::min(figure.find(cut, at), figure.size());
-      values.insert(value_of_figure(figure.substr(at, end - at)));
-      at = end + 1;
+    const bool has_comma = figure.find(',') != figure.npos;
+    const bool may_be_cells = has_comma && (is_among_cells || figure.find_first_of(".,") > 3);
+    if (!may_be_cells && figure_preferring(figure, '.')) { continue; }
+    while (!figure.empty()) {
+      values.insert(value_of_figure(take_before(figure, has_comma ? "," : ".")));
     }
   }
   return values;
@@ -179,8 +163,8 @@ std::vector<std::string> numbers_missing(std::string_view answer, std::string_vi
   const std::set<std::string> values = values_in(comparable(known));
   const std::string prose = comparable(without_code(answer));
   std::vector<std::string> missing;
-  for (const Span span : figures_in(prose)) {
-    const std::string_view figure = span.in(prose);
+  for (const std::string_view figure : figures_in(prose)) {
+    const Span span = span_of(figure, prose);
     const std::string_view before = Span{line_start(prose, span.begin), span.begin}.in(prose);
     const std::string_view after = std::string_view(prose).substr(span.end, 2);
     const bool numbers_item = figure.size() < 3 && before.find_first_not_of(" #*") == before.npos &&
@@ -213,7 +197,7 @@ std::vector<std::string> names_missing(std::string_view answer, std::string_view
       if (!has_capital(first)) { continue; }
       while (end < words.size() && has_capital(end) && gap_before(end) == " ") { ++end; }
       const std::string_view name = Span{words[first].begin, words[end - 1].end}.in(sentence);
-      const bool is_quoted = gap_before(first).ends_with('"') || gap_before(first).ends_with("„");
+      const bool is_quoted = !opening_mark_at_end(gap_before(first)).empty();
       const bool is_label = gap_before(first).find_first_of(":.|[\n") != sentence.npos ||
                             (end < words.size() && gap_before(end).find(':') != sentence.npos);
       const bool is_missing = is_quoted ? plain.find(comparable(name)) == plain.npos

@@ -7,6 +7,7 @@
 #include <span>
 #include <utility>
 
+#include "answers/language/sentences.h"
 #include "answers/language/words.h"
 #include "base/mime.h"
 #include "base/numbers.h"
@@ -176,9 +177,7 @@ bool is_named_by_title(std::string_view question, std::string_view title) {
   }
   after.remove_prefix(std::min(after.find_first_not_of(" \"'"), after.size()));
   std::string_view before = question.substr(0, at);
-  for (const std::string_view quote : {"“", "„", "«", "「", "《"}) {
-    if (before.ends_with(quote)) { before.remove_suffix(quote.size()); }
-  }
+  before.remove_suffix(opening_mark_at_end(before).size());
   return ends_with_word(before, kSectionWords.before, " \"'") ||
          take_word(after, "section chapter sheet tab");
 }

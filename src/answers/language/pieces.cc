@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "answers/language/markup.h"
+#include "answers/language/sentences.h"
 #include "answers/language/words.h"
 #include "answers/prompt/token_estimate.h"
 #include "base/csv.h"

@@ -15,6 +15,7 @@
 #include <numeric>
 #include <optional>
 
+#include "answers/language/sentences.h"
 #include "base/hash.h"
 #include "base/result.h"
 #include "base/text.h"
@@ -122,34 +123,11 @@ void add_atoms(std::string_view text, Span word, std::vector<Span>& atoms) {
   }
 }
 
-/// Returns whether a sentence ends with an initial or a short title, as in "F." and "Dr.". ICU
-/// takes these for its end.
-bool ends_with_initial(std::string_view sentence) {
-  if (!sentence.ends_with('.')) { return false; }
-  sentence.remove_suffix(1);
-  const std::string_view word = sentence.substr(sentence.find_last_of(" \n.(") + 1);
-  if (word.empty()) { return false; }
-  std::size_t at = 0;
-  if (u_isupper(take_character(word, at)) == 0) { return false; }
-  return at == word.size() || (u_islower(take_character(word, at)) != 0 && at == word.size());
-}
-
 }  // namespace
 
 bool has_question_mark(std::string_view request) {
   return std::ranges::any_of(std::array{"?", "？", "؟"},
                              [&](const char* mark) { return request.find(mark) != request.npos; });
-}
-
-bool begins_with_day(std::string_view text) {
-  const std::size_t digits = text.find_first_not_of("0123456789");
-  if (digits == 0 || digits > 2 || !text.substr(digits).starts_with(". ")) { return false; }
-  const std::string_view word =
-      text.substr(digits + 2, text.find_first_of(" .,\n", digits + 2) - digits - 2);
-  constexpr auto kMonths = std::to_array<std::string_view>(
-      {"Januar", "Jänner", "Februar", "März", "April", "Mai", "Juni", "Juli", "August", "September",
-       "Oktober", "November", "Dezember"});
-  return std::ranges::count(kMonths, word) > 0;
 }
 
 std::vector<Span> sentences_in(std::string_view text) {
@@ -171,9 +149,9 @@ std::vector<Span> sentences_in(std::string_view text) {
     while (span.begin < span.end && is_blank(span.end - 1)) { --span.end; }
     if (span.begin == span.end) { return; }
     const bool goes_on = !sentences.empty() && sentences.back().end + 1 == span.begin &&
-                         unwrapped[span.begin - 1] == ' ' &&
-                         (ends_with_initial(sentences.back().in(text)) ||
-                          (span.begin >= 3 && begins_with_day(text.substr(span.begin - 3))));
+                         unwrapped[span.begin - 1] == ' ' && text[span.begin - 2] == '.' &&
+                         !ends_sentence(Span{sentences.back().begin, span.begin - 2}.in(text),
+                                        text.substr(span.begin - 2));
     if (!goes_on) { sentences.push_back(span); }
     sentences.back().end = span.end;
   });

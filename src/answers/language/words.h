@@ -15,10 +15,6 @@ namespace murmur::document {
 /// the next line does not go on in lower case.
 [[nodiscard]] std::vector<Span> sentences_in(std::string_view text);
 
-/// Returns whether a text begins like the date "17. April", whose point ends nothing. Only German
-/// writes the month with a capital there.
-[[nodiscard]] bool begins_with_day(std::string_view text);
-
 [[nodiscard]] bool has_question_mark(std::string_view request);
 
 /// Returns the words and numbers. Scripts without spaces are split by a dictionary.

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "answers/helpers/samples.h"
+#include "answers/language/sentences.h"
 #include "answers/reading/computing.h"
 #include "answers/reading/table/cues.h"
 #include "answers/tuning.h"
@@ -37,7 +38,7 @@ class Choosing final : public Machine {
     }
     // Code's count of a word in a table would miss the conditions of the question.
     const bool counts_rows = request == Mentions && !reads_all_ && has_only_tables(*inquiry) &&
-                             quoted_in(inquiry->question()).empty();
+                             document::quoted_in(inquiry->question()).empty();
     if ((request == Mentions && !counts_rows) || request == Words) {
       return count(inquiry, request);
     }

@@ -37,7 +37,4 @@ namespace murmur::moa {
 /// Has the members translate, correct or rewrite all text, piece by piece.
 [[nodiscard]] std::unique_ptr<Machine> rewrite(InquiryPtr inquiry, bool translates);
 
-/// Returns the text between the first pair of quotation marks, or an empty one.
-[[nodiscard]] std::string_view quoted_in(std::string_view question);
-
 }  // namespace murmur::moa

@@ -8,11 +8,11 @@
 #include "answers/helpers/relay.h"
 #include "answers/language/claims.h"
 #include "answers/language/focus.h"
+#include "answers/language/months.h"
 #include "answers/language/words.h"
 #include "answers/prompt/token_estimate.h"
 #include "answers/reading/not_found.h"
 #include "answers/reading/prompts.h"
-#include "answers/reading/table/cells.h"
 #include "answers/tuning.h"
 #include "base/say.h"
 #include "base/text.h"
@@ -73,7 +73,7 @@ bool mark_inventions(Inquiry& inquiry, std::span<const document::Range> read,
   if (inquiry.wants_facts()) {
     for (std::string& name : document::names_missing(answer, known)) {
       // The file may write a month in digits.
-      if (table::month_named(name) == 0) { marks.emplace_back(std::move(name)); }
+      if (document::month_named(name) == 0) { marks.emplace_back(std::move(name)); }
     }
   }
   if (marks.size() > kMarksMax) {

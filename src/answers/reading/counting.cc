@@ -1,10 +1,10 @@
 #include <algorithm>
-#include <array>
 #include <optional>
 #include <string_view>
 #include <utility>
 
 #include "answers/language/focus.h"
+#include "answers/language/sentences.h"
 #include "answers/language/tally.h"
 #include "answers/language/words.h"
 #include "answers/reading/choice.h"
@@ -55,13 +55,13 @@ class Counting final : public Machine {
   void step(const RunView& run, const Event& event, Orders& orders) override {
     const std::string& question = inquiry_->question();
     if (event.kind == Event::Kind::Begun && !counts_words_) {
-      phrase_ = quoted_in(question);
+      phrase_ = document::quoted_in(question);
       if (phrase_.empty()) { naming_.start(*inquiry_, naming_phrase(question), orders); }
     }
     if (naming_.waits(*inquiry_, run, orders)) { return; }
     if (!counts_words_ && !mentions_) {
       if (phrase_.empty()) { phrase_ = trimmed(naming_.reply().text); }
-      const bool is_quoted = !quoted_in(question).empty();
+      const bool is_quoted = !document::quoted_in(question).empty();
       if (!is_quoted && document::Wording(question).share_of(phrase_) < 1) {
         return look_up_instead(orders);
       }
@@ -110,19 +110,6 @@ class Counting final : public Machine {
 };
 
 }  // namespace
-
-std::string_view quoted_in(std::string_view question) {
-  constexpr std::array<std::pair<std::string_view, std::string_view>, 6> kMarks{
-      {{"\"", "\""}, {"„", "“"}, {"“", "”"}, {"«", "»"}, {"「", "」"}, {" '", "'"}}};
-  for (const auto& [opening, closing] : kMarks) {
-    const std::size_t begin = question.find(opening);
-    if (begin == std::string_view::npos) { continue; }
-    const std::string_view rest = question.substr(begin + opening.size());
-    const std::size_t end = rest.find(closing);
-    if (end != std::string_view::npos) { return trimmed(rest.substr(0, end)); }
-  }
-  return {};
-}
 
 std::unique_ptr<Machine> count(InquiryPtr inquiry, Request request) {
   return std::make_unique<Counting>(std::move(inquiry), request);

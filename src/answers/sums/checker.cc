@@ -5,12 +5,15 @@
 #include <set>
 #include <utility>
 
+#include "answers/language/numbers.h"
+#include "answers/language/sentences.h"
 #include "answers/sums/terms.h"
 #include "base/text.h"
 
 namespace murmur::sums {
 namespace {
 
+using document::Figure;
 using enum Term::Kind;
 
 constexpr std::size_t kWindowBytes = 600;  // an equation begins within so many before its result
@@ -40,16 +43,20 @@ std::string key_of(std::string_view figure) {
   return digits.erase(0, digits.find_first_not_of('0'));
 }
 
-std::optional<Figure> figure_preferring(std::string_view text, char mark) {
-  const std::optional<Figure> figure = read_figure(text, mark);
-  return figure ? figure : read_figure(text, mark == '.' ? ',' : '.');
+/// Returns nothing for a code such as 007, or for more digits than a double holds.
+std::optional<Figure> quantity_in(std::string_view text, char mark) {
+  constexpr std::size_t kDigitsMax = 14;
+  const bool is_code = text.starts_with('0') && !digits_of(text.substr(1, 1)).empty();
+  if (is_code || digits_of(text).size() > kDigitsMax) { return std::nullopt; }
+  return document::figure_preferring(text, mark);
 }
 
 /// Returns the one decimal mark that the numbers show, or both.
 std::string_view marks_in(Terms terms) {
   const auto fits = [&](char mark) {
-    return std::ranges::all_of(
-        terms, [&](const Term& it) { return it.kind != Number || read_figure(it.text, mark); });
+    return std::ranges::all_of(terms, [&](const Term& it) {
+      return it.kind != Number || document::read_figure(it.text, mark);
+    });
   };
   if (fits('.') == fits(',')) { return ".,"; }
   return fits('.') ? "." : ",";
@@ -76,12 +83,8 @@ bool ends_in_quotation(std::string_view text) {
     return found;
   };
   const std::string_view line = text.substr(text.rfind('\n') + 1);
-  int quotes = 0;
-  for (const char* mark : {"\"", "“", "”", "„", "«", "»", "「", "」"}) {
-    quotes += count(line, mark);
-  }
   return (count(text, "```") + count(text, "~~~")) % 2 == 1 || count(line, "`") % 2 == 1 ||
-         quotes % 2 == 1 || trimmed(line).starts_with('>');
+         document::ends_within_quotation(line) || trimmed(line).starts_with('>');
 }
 
 /// Takes the name of a quantity from the end, such as "VAT (incl.)", and returns it backwards.
@@ -329,7 +332,7 @@ class Checker::State {
 
   [[nodiscard]] std::optional<Figure> slip_in(const Equation* equation) const {
     if (equation == nullptr || equation->slip.empty() || equation->slip[0] == '-') { return {}; }
-    return figure_preferring(equation->slip.substr(0, equation->slip.find('%')), mark_);
+    return quantity_in(equation->slip.substr(0, equation->slip.find('%')), mark_);
   }
 
   /// Returns whether the model may know more digits of a number than it wrote, as of 3.14.
@@ -348,7 +351,7 @@ class Checker::State {
     std::vector<double> doubts;
     for (const Term& term : calculation) {
       if (term.kind != Number) { continue; }
-      const std::optional<Figure> figure = figure_preferring(term.text, mark);
+      const std::optional<Figure> figure = quantity_in(term.text, mark);
       if (!figure) { return {}; }
       const Equation* const earlier = equation_with(term.text);
       const bool is_result = earlier != nullptr && is_fair(*figure, earlier->value, true);
@@ -357,7 +360,7 @@ class Checker::State {
       uncorrected.push_back(slip_in(is_result ? earlier : nullptr).value_or(*figure).value);
       doubts.push_back(may_be_rounded(term.text, *figure) ? std::pow(10, -figure->decimals) : 0);
     }
-    const std::optional<Figure> written = figure_preferring(result.text, mark);
+    const std::optional<Figure> written = quantity_in(result.text, mark);
     const double plain = value_of(calculation, numbers);
     if (!written || !std::isfinite(plain)) { return {}; }
     const bool is_share = result.is_percent && written->value > 10 * std::abs(plain);
@@ -450,7 +453,7 @@ class Checker::State {
   /// Returns the figure that should stand for a number that may repeat a result.
   std::string copy_of(const Term& number) {
     std::string text(number.text);
-    const std::optional<Figure> figure = figure_preferring(text, mark_);
+    const std::optional<Figure> figure = quantity_in(text, mark_);
     if (!figure || equations_.empty() || is_given(text) || equation_with(text) != nullptr) {
       return text;
     }

@@ -8,7 +8,7 @@
 #include <map>
 #include <utility>
 
-#include "base/numbers.h"
+#include "answers/language/numbers.h"
 #include "base/text.h"
 
 namespace murmur::sums {
@@ -18,7 +18,6 @@ using Kind = Term::Kind;
 
 constexpr std::string_view kDigits = "0123456789";
 constexpr std::size_t kUnitWordsMax = 3;
-constexpr std::size_t kDigitsMax = 14;  // a double holds them exactly
 
 /// Each meaning with its spellings. '_' is mere layout, and 'o' the "of" after a percentage.
 constexpr auto kSpellings = std::to_array<std::pair<char, std::string_view>>({
@@ -59,27 +58,9 @@ std::size_t digits_at(std::string_view text, std::size_t at) {
   return std::min(text.find_first_not_of(kDigits, at), text.size()) - at;
 }
 
-std::size_t figure_size(std::string_view text) {
-  constexpr auto kJoints = std::to_array<std::string_view>(
-      {".", ",", "{,}", "{.}", ",\\!", " ", "\u00A0", "\u202F", "\\,", "\\ ", "'", "’"});
-  std::size_t size = digits_at(text, 0);
-  for (bool may_group = size <= 3, goes_on = true; std::exchange(goes_on, false);) {
-    for (const std::string_view joint : kJoints) {
-      if (!text.substr(size).starts_with(joint)) { continue; }
-      const std::size_t digits = digits_at(text, size + joint.size());
-      const bool is_mark = joint.find_first_of(".,{") == 0;
-      if (is_mark ? digits == 0 : digits != 3 || !may_group) { continue; }
-      size += joint.size() + digits;
-      may_group = may_group && !is_mark;
-      goes_on = true;
-    }
-  }
-  return size;
-}
-
 /// Returns the figure, word, command or character with which a text begins.
 std::string_view first_piece(std::string_view text) {
-  if (digits_at(text, 0) > 0) { return text.substr(0, figure_size(text)); }
+  if (digits_at(text, 0) > 0) { return text.substr(0, document::figure_size(text)); }
   if (text.starts_with("**")) { return text.substr(0, 2); }
   const std::size_t begin = text[0] == '\\' ? 1 : 0;
   std::size_t end = begin;
@@ -286,44 +267,6 @@ double value_of(Terms calculation, std::span<const double> numbers) {
   }
   close("+-*/^");
   return values.back().value;
-}
-
-std::string Figure::with(double other, int other_decimals) const {
-  // The factor rounds a half up even if its double is a little below it.
-  std::string digits =
-      std::to_string(std::llround(std::abs(other) * std::pow(10, other_decimals) * (1 + 1e-15)));
-  const auto places = static_cast<std::size_t>(other_decimals);
-  digits.insert(0, places + 1 - std::min(digits.size(), places + 1), '0');
-  std::size_t at = digits.size() - places;
-  if (places > 0) { digits.insert(at, point); }
-  for (std::size_t group = 3; at > group; group = has_lakhs ? 2 : 3) {
-    digits.insert(at -= group, grouping);
-  }
-  return digits;
-}
-
-std::optional<Figure> read_figure(std::string_view figure, char mark) {
-  Figure read{.point = {mark}};
-  std::string digits(figure.substr(0, digits_at(figure, 0)));
-  const bool may_group = digits.size() <= 3 && digits[0] != '0';
-  if (digits.size() > 1 && digits[0] == '0') { return std::nullopt; }
-  for (std::size_t at = digits.size(); at < figure.size();) {
-    const std::string_view joint = figure.substr(at, figure.find_first_of(kDigits, at) - at);
-    const std::size_t count = digits_at(figure, at += joint.size());
-    const bool is_point = joint[0] != '\\' && joint.find(mark) != joint.npos;
-    const bool is_lakh = joint == "," && count == 2 && (digits.size() <= 2 || read.has_lakhs) &&
-                         figure.substr(at + count).starts_with(',');
-    const bool is_group = may_group && (count == 3 || is_lakh);
-    if (read.decimals > 0 || (!is_point && !is_group)) { return std::nullopt; }
-    read.has_lakhs = read.has_lakhs || is_lakh;
-    (is_point ? read.point : read.grouping) = joint;
-    read.decimals = is_point ? static_cast<int>(count) : 0;
-    digits += figure.substr(at, count);
-    at += count;
-  }
-  if (digits.size() > kDigitsMax) { return std::nullopt; }
-  read.value = number_or(digits, 0.0) / std::pow(10, read.decimals);
-  return read;
 }
 
 }  // namespace murmur::sums

@@ -2,7 +2,6 @@
 // Reads arithmetic as models write it: in plain text or LaTeX, with units and either decimal mark.
 
 #include <cstdint>
-#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -32,20 +31,5 @@ using Terms = std::span<const Term>;
 
 /// Returns the value of such a calculation, given those of its numbers in their order.
 [[nodiscard]] double value_of(Terms calculation, std::span<const double> numbers);
-
-/// A number without its sign, and the way in which it was written.
-struct Figure {
-  double value = 0;
-  int decimals = 0;
-  std::string point = {};
-  std::string grouping = {};
-  bool has_lakhs = false;  ///< it is grouped as in India: 12,34,567
-
-  /// Writes another value in the same way.
-  [[nodiscard]] std::string with(double other, int other_decimals) const;
-};
-
-/// Returns nothing if the figure cannot have this decimal mark.
-[[nodiscard]] std::optional<Figure> read_figure(std::string_view figure, char mark);
 
 }  // namespace murmur::sums

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "answers/language/characters.h"
+#include "answers/language/numbers.h"
 #include "answers/votes/plain_text.h"
 #include "answers/votes/wording.h"
 #include "base/numbers.h"
@@ -30,12 +31,7 @@ std::optional<std::string> as_decimal(std::string_view text) {
     digits += c;
   }
   if (points > 1 || digits.size() == points) { return std::nullopt; }
-  if (points == 1) {
-    digits.resize(digits.find_last_not_of('0') + 1);
-    if (digits.ends_with('.')) { digits.pop_back(); }
-  }
-  digits.erase(0, std::min(digits.find_first_not_of('0'), digits.size()));
-  if (digits.empty() || digits.front() == '.') { digits.insert(digits.begin(), '0'); }
+  digits = document::shortest_decimal(std::move(digits));
   return (negative && digits != "0" ? "-" : "") + digits;
 }
 

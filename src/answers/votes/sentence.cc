@@ -5,34 +5,13 @@
 #include <string>
 
 #include "answers/language/characters.h"
+#include "answers/language/sentences.h"
 #include "answers/votes/plain_text.h"
-#include "answers/votes/vocabulary.h"
 #include "answers/votes/wording.h"
 #include "base/text.h"
 
 namespace murmur::moa {
 namespace {
-
-/// Returns whether a point between these texts belongs to the word before it: "b. Paris",
-/// "Dr. Watson", "8. Mai".
-bool point_abbreviates(std::string_view before, std::string_view behind) {
-  constexpr std::array<std::string_view, 6> kTitles{"ca", "dr", "mr", "mrs", "mt", "st"};
-  std::size_t begin = before.size();
-  while (is_in_word(last_code_point(before.substr(0, begin)).code)) {
-    begin -= last_code_point(before.substr(0, begin)).size;
-  }
-  const std::string word = without_case(before.substr(begin));
-  if (word.empty()) { return false; }
-  if (word.size() <= 2 && is_digit(word[0])) {
-    behind = trimmed(behind.substr(0, behind.find('\n')));
-    const std::string next = without_case(without_punctuation(behind.substr(0, behind.find(' '))));
-    return names_month(next, Tongue::Any) && tongue_of(words_of(before)) != Tongue::English;
-  }
-  // In text without spaces, a Latin letter before the point is an option or a symbol.
-  const bool is_initial = code_point_count(word) == 1 && has_case(first_code_point(word).code) &&
-                          !is_unspaced(last_code_point(trimmed(before.substr(0, begin))).code);
-  return is_initial || std::ranges::count(kTitles, word) > 0;
-}
 
 /// Returns where the colon of a line such as "richtige antwort: b" stands, or npos.
 std::size_t label_end(std::string_view line) {
@@ -54,10 +33,7 @@ std::string_view first_sentence(std::string_view text) {
   text = text.substr(std::min(text.find_first_not_of(" \t\r\n:"), text.size()));
   text = utf8_prefix(text, kSentenceBytesMax);
   for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] == '\n') { return text.substr(0, i); }
-    if (text[i] != '.' && text[i] != '!' && text[i] != '?') { continue; }
-    const bool ends = i + 1 == text.size() || is_space(text[i + 1]);
-    if (ends && !point_abbreviates(text.substr(0, i), text.substr(i + 1))) {
+    if (text[i] == '\n' || document::ends_sentence(text.substr(0, i), text.substr(i))) {
       return text.substr(0, i);
     }
   }

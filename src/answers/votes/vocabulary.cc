@@ -1,6 +1,5 @@
 #include "answers/votes/vocabulary.h"
 
-#include <unicode/dtfmtsym.h>
 #include <unicode/numberformatter.h>
 #include <unicode/rbnf.h>
 
@@ -12,6 +11,7 @@
 #include <vector>
 
 #include "answers/language/characters.h"
+#include "answers/language/months.h"
 #include "answers/votes/plain_text.h"
 #include "answers/votes/wording.h"
 
@@ -105,16 +105,6 @@ void add_power_words(const icu::Locale& locale, Lexicon& lexicon) {
   }
 }
 
-void add_month_words(const icu::Locale& locale, Lexicon& lexicon) {
-  UErrorCode error = U_ZERO_ERROR;
-  const icu::DateFormatSymbols symbols(locale, error);
-  std::int32_t count = 0;
-  const icu::UnicodeString* const names = U_SUCCESS(error) ? symbols.getMonths(count) : nullptr;
-  for (std::int32_t i = 0; i < count; ++i) {
-    lexicon.emplace(plain_of(names[i]), static_cast<unsigned>(i + 1));
-  }
-}
-
 /// Returns the words that `Add` finds in the locales. Each lexicon is built when it is first
 /// needed; the largest takes about 0.1 s.
 template <void (*Add)(const icu::Locale&, Lexicon&)>
@@ -162,10 +152,8 @@ std::size_t power_named(std::string_view word, Tongue tongue) {
 
 bool names_month(std::string_view word, Tongue tongue) {
   if (!is_distinctive(word)) { return false; }
-  const Lexicon& months = lexicon_for<add_month_words>(tongue);
-  if (tongue == Tongue::Any) { return months.contains(word); }
-  const auto found = months.lower_bound(word);
-  return found != months.end() && found->first.starts_with(word);
+  const document::MonthWord& named = document::month_word(word);
+  return tongue == Tongue::Any ? named.is_whole : named.is_of("eng");
 }
 
 std::optional<std::string> as_yes_or_no(std::string_view phrase) {

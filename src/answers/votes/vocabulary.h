@@ -22,7 +22,7 @@ enum class Tongue { English, Any };
 [[nodiscard]] std::optional<unsigned> number_named(std::string_view keys, Tongue tongue);
 /// Returns the power of ten for a word such as "million", "mio" or "тысяч"; 0 for other words.
 [[nodiscard]] std::size_t power_named(std::string_view word, Tongue tongue);
-/// Returns whether a word is the name of a month, or the beginning of an English one.
+/// Returns whether a word is the name of a month, or the abbreviation of an English one.
 [[nodiscard]] bool names_month(std::string_view word, Tongue tongue);
 
 /// Returns "yes" or "no" for a phrase that is only such a word.

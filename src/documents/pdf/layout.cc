@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "answers/language/document.h"
+#include "answers/language/sentences.h"
 #include "answers/language/words.h"
 #include "answers/prompt/token_estimate.h"
 #include "base/numbers.h"

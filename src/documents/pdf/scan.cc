@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "answers/language/language.h"
+#include "answers/language/sentences.h"
 #include "answers/language/words.h"
 #include "base/numbers.h"
 #include "base/text.h"

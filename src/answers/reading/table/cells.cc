@@ -1,6 +1,5 @@
 #include "answers/reading/table/cells.h"
 
-#include <unicode/dtfmtsym.h>
 #include <unicode/uchar.h>
 #include <unicode/ucurr.h>
 
@@ -8,9 +7,10 @@
 #include <array>
 #include <charconv>
 #include <cmath>
-#include <map>
 #include <vector>
 
+#include "answers/language/months.h"
+#include "answers/language/numbers.h"
 #include "answers/language/words.h"
 #include "base/numbers.h"
 #include "base/text.h"
@@ -45,43 +45,6 @@ std::string with_plain_signs(std::string_view text) {
   return plain;
 }
 
-/// Returns the digits of "1,234,567", or of India's "12,34,567". Empty if the groups are wrong.
-std::string without_groups(std::string_view whole) {
-  std::string digits;
-  for (bool is_first = true;; is_first = false) {
-    const std::size_t size = std::min(whole.find_first_not_of(kDigits), whole.size());
-    const bool is_last = size == whole.size();
-    if (is_first && is_last) { return std::string(whole); }
-    const std::size_t least = is_last ? 3 : (is_first ? 1 : 2);
-    if (size < least || size > 3 || (is_first && whole[0] == '0')) { return {}; }
-    digits += whole.substr(0, size);
-    if (is_last) { return digits; }
-    whole.remove_prefix(size + 1);
-  }
-}
-
-std::map<std::string, unsigned, std::less<>> month_names(
-    std::initializer_list<const char*> languages) {
-  using Symbols = icu::DateFormatSymbols;
-  std::map<std::string, unsigned, std::less<>> months{{"sept", 9}, {"mrz", 3}};
-  for (const char* language : languages) {
-    UErrorCode error = U_ZERO_ERROR;
-    const Symbols symbols(icu::Locale(language), error);
-    for (const auto context : {Symbols::FORMAT, Symbols::STANDALONE}) {
-      for (const auto width : {Symbols::WIDE, Symbols::ABBREVIATED}) {
-        std::int32_t count = 0;
-        const icu::UnicodeString* names = symbols.getMonths(count, context, width);
-        for (std::int32_t i = 0; i < count; ++i) {
-          std::string name;
-          std::erase(names[i].toUTF8String(name), '.');
-          months.emplace(document::comparable(name), static_cast<unsigned>(i + 1));
-        }
-      }
-    }
-  }
-  return months;
-}
-
 /// The pieces of a date as they are written.
 struct DateParts {
   std::vector<std::string_view> numbers;
@@ -107,7 +70,7 @@ std::optional<DateParts> date_parts(std::string_view rest) {
       parts.has_month_sign = true;
     } else if (std::ranges::count(kFillers, piece) == 0) {
       if (parts.month != 0) { return std::nullopt; }
-      parts.month = month_named(piece);
+      parts.month = document::month_named(piece);
       if (parts.month == 0) { return std::nullopt; }
     }
   }
@@ -268,37 +231,19 @@ std::optional<Amount> amount_in(std::string_view cell, char mark) {
     minuses += std::erase(amount.after, '-');
     std::erase(amount.after, '+');
   }
-  const std::string_view body = std::string_view(text).substr(begin, end - begin);
-  const std::string_view whole = body.substr(0, body.find(mark));
-  const std::string_view fraction = body.substr(std::min(whole.size() + 1, body.size()));
-  const std::string digits = without_groups(whole);
-  const bool has_short_name = trimmed(amount.before).size() <= 3 && fraction.size() == 2 &&
+  const auto figure = document::read_figure(text.substr(begin, end - begin), mark);
+  if (!figure) { return std::nullopt; }
+  const std::size_t digits = std::min(figure->plain.find('.'), figure->plain.size());
+  const bool has_short_name = trimmed(amount.before).size() <= 3 && figure->decimals == 2 &&
                               amount.before.ends_with(' ');  // "kr 12.50"
-  if (minuses > 1 || digits.empty() || digits.size() > kExactDigits ||
-      whole.find_first_not_of("0123456789.,' ") != whole.npos ||
-      fraction.find_first_not_of(kDigits) != fraction.npos || amount.after.size() > kUnitBytesMax ||
+  if (minuses > 1 || digits > kExactDigits || amount.after.size() > kUnitBytesMax ||
       amount.before.size() > kUnitBytesMax || !(is_currency(amount.before) || has_short_name)) {
     return std::nullopt;
   }
-  amount.value =
-      number_or(digits + "." + std::string(fraction) + "0", 0.0) * (minuses > 0 ? -1 : 1);
-  amount.decimals = static_cast<unsigned>(std::min(fraction.size(), kExactDigits - digits.size()));
+  amount.value = figure->value * (minuses > 0 ? -1 : 1);
+  amount.decimals =
+      static_cast<unsigned>(std::min(figure->decimals, static_cast<int>(kExactDigits - digits)));
   return amount;
-}
-
-unsigned month_named(std::string_view word) {
-  static const auto kMonths = month_names(
-      {"en", "de", "fr", "es", "it", "pt", "nl", "sv", "da", "pl", "tr", "id", "ru", "uk"});
-  const auto month = kMonths.find(document::comparable(word));
-  return month == kMonths.end() ? 0 : month->second;
-}
-
-unsigned month_named(std::string_view word, std::string_view language) {
-  const unsigned month = month_named(word);
-  if (month == 0 || word.size() > 3) { return month; }
-  // A question may be too short to show its language.
-  const auto its = month_names({std::string(language).c_str(), "en", "de"});
-  return its.contains(document::comparable(word)) ? month : 0;
 }
 
 std::optional<Date> date_in(std::string_view written, bool is_day_first) {

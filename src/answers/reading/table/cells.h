@@ -43,12 +43,6 @@ using Date = std::uint32_t;
 /// among digits.
 [[nodiscard]] std::optional<Date> date_in(std::string_view written, bool is_day_first);
 
-/// Returns the month, from 1, that a word names in one of many languages; else 0.
-[[nodiscard]] unsigned month_named(std::string_view word);
-/// Does the same for a word of a sentence. A short one must be of that language (language_of()),
-/// because the German "Sie" is also a Polish August.
-[[nodiscard]] unsigned month_named(std::string_view word, std::string_view language);
-
 /// Returns "2024-03-15", or "2024-03" and "03-15" if a part is missing.
 [[nodiscard]] std::string iso_date(Date date);
 

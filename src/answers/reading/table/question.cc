@@ -9,6 +9,8 @@
 
 #include "answers/language/focus.h"
 #include "answers/language/language.h"
+#include "answers/language/months.h"
+#include "answers/language/numbers.h"
 #include "answers/language/words.h"
 #include "answers/reading/table/repairs.h"
 #include "base/numbers.h"
@@ -80,14 +82,13 @@ std::string with_plain_figures(std::string_view given, const Sheet& sheet) {
       rest.remove_prefix(std::min<std::size_t>(3, rest.size()));
       continue;
     }
-    std::optional<Amount> amount = amount_in(figure, sheet.mark);
-    if (!amount) { amount = amount_in(figure, sheet.mark == '.' ? ',' : '.'); }
+    const auto amount = document::figure_preferring(figure, sheet.mark);
     const auto date = date_in(figure, sheet.is_day_first || figure.find('.') != figure.npos);
     const bool is_code = !text.empty() && (is_ascii_letter(text.back()) || text.back() == '-');
     if (is_code || figure.find_first_of(".,/") == figure.npos || !(date || amount)) {
       text += figure;
     } else {
-      text += date ? iso_date(*date) : plain_number(amount->value, amount->decimals);
+      text += date ? iso_date(*date) : document::shortest_decimal(amount->plain);
     }
   }
   return text;
@@ -96,13 +97,11 @@ std::string with_plain_figures(std::string_view given, const Sheet& sheet) {
 /// Returns the numbers of a text, but not those of codes such as "Q2".
 std::vector<double> plain_numbers_in(std::string_view text) {
   std::vector<double> numbers;
-  for (std::size_t at = text.find_first_of("0123456789"); at != text.npos;
-       at = text.find_first_of("0123456789", at)) {
-    const std::size_t end = std::min(text.find_first_not_of("0123456789.", at), text.size());
-    if (at == 0 || !is_ascii_letter(text[at - 1])) {
-      numbers.push_back(number_or(text.substr(at, end - at), 0.0));
+  for (const std::string_view figure : document::figures_in(text)) {
+    const auto read = document::figure_preferring(figure, '.');
+    if (read && (figure.data() == text.data() || !is_ascii_letter(*(figure.data() - 1)))) {
+      numbers.push_back(read->value);
     }
-    at = end;
   }
   return numbers;
 }
@@ -162,7 +161,7 @@ bool is_named_in(std::string_view question, std::string_view text) {
 /// Returns the first name of a month, or an empty text.
 std::string_view month_in(std::string_view text) {
   for (const std::string_view word : words_of_key(text)) {
-    if (month_named(word) > 0) { return word; }
+    if (document::month_named(word) > 0) { return word; }
   }
   return {};
 }
@@ -345,8 +344,8 @@ void Question::find_parts() {
   const std::string own = document::comparable(text_);
   std::vector<std::string_view> asked = words_of_key(key_);
   std::erase_if(asked, [others = words_of_key(taken)](std::string_view it) {
-    return it.size() < kWordBytesMin || !plain_numbers_in(it).empty() || month_named(it) > 0 ||
-           has_word(others, it);
+    return it.size() < kWordBytesMin || !plain_numbers_in(it).empty() ||
+           document::month_named(it) > 0 || has_word(others, it);
   });
   for (std::size_t i = 0; i < sheet_.columns.size(); ++i) {
     const std::vector<std::string>& texts = sheet_.columns[i].texts;
@@ -514,12 +513,14 @@ std::string Question::unused_by(const Query& query, std::string used) const {
   }
   if (std::ranges::count(sheet_.columns, Column::Kind::Day, &Column::kind) == 0) { return {}; }
   std::set<unsigned> months;
-  for (const std::string_view word : words_of_key(text_)) { months.insert(month_named(word)); }
+  for (const std::string_view word : words_of_key(text_)) {
+    months.insert(document::month_named(word));
+  }
   for (const document::Span span : document::words_in(text_)) {
     const std::string_view word = span.in(text_);
     const bool is_clear = word.size() > 4 || (span.begin > 0 && word[0] >= 'A' && word[0] <= 'Z');
-    if (is_clear && month_named(word, document::language_of(text_)) > 0 &&
-        !uses_month(query, month_named(word), months, sheet_) &&
+    if (is_clear && document::month_named(word, document::language_of(text_)) > 0 &&
+        !uses_month(query, document::month_named(word), months, sheet_) &&
         !stands_in(document::comparable(word), used + names)) {
       return std::string(word);
     }

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <set>
 
+#include "answers/language/months.h"
 #include "answers/language/words.h"
 #include "answers/reading/table/totals.h"
 #include "base/text.h"
@@ -316,7 +317,7 @@ void fill_groups(Sheet& sheet, Choices& choices) {
 void order_months(Column& column) {
   std::vector<double> months{0};
   for (std::size_t i = 1; i < column.keys.size(); ++i) {
-    months.push_back(month_named(column.keys[i]));
+    months.push_back(document::month_named(column.keys[i]));
     if (months.back() == 0) { return; }
   }
   std::vector<double> running = months;
