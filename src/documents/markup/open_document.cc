@@ -306,7 +306,11 @@ class OpenReader {
       std::string text = cell.name == "table-cell" ? line_of(cell, styled(look, {})) : "";
       if (cell.children.empty()) { text = cell.find("date-value").value_or(cell["value"]); }
       if (text.empty() && cell.find("formula") && cell.children.empty()) { ++uncomputed_; }
-      const std::string stored = text.starts_with("[struck") ? "" : stored_in(cell);
+      // Excel stores an error as the number 0. "###" only says that the column is too narrow.
+      const bool is_error = cell["value"] == "0" && text.starts_with('#') &&
+                            text.find_first_not_of("#0") != text.npos;
+      const std::string stored = is_error || text.starts_with("[struck") ? "" : stored_in(cell);
+      if (text.empty() && !stored.empty()) { text = cell["value"]; }  // its format hides it
       sheet_.merge({row_, column, repeats_in(cell, "number-rows-spanned"),
                     repeats_in(cell, "number-columns-spanned")});
       for (std::size_t i = 0; i < rows * columns && !text.empty() && !sheet_.is_full(); ++i) {

@@ -121,8 +121,6 @@ class WorkbookReader {
     const Look& look = index < looks_.size() ? looks_[index] : plain;
     std::string value = cell.child("v").content();
     std::string stored;
-    // Programs that cannot calculate store 0, and ask the spreadsheet to do it.
-    if (is_uncomputed_ && value == "0" && cell.child("f").exists()) { value.clear(); }
     if (value.empty() && type != "str" && cell.child("f").exists()) { ++uncomputed_; }
     if (type == "s") {
       const auto shared = number_or(value, texts_.size());
@@ -133,6 +131,7 @@ class WorkbookReader {
       value = value == "1" ? "TRUE" : "FALSE";
     } else if (const auto number = as_number<double>(value); number && is_among(type, " n")) {
       value = shown_number(*number, look.format, from_1904_);
+      if (trimmed(value).empty()) { value = shown_number(*number, "General", from_1904_); }
       stored = stored_value(*number, look.format, from_1904_);
     }
     // Struck numbers get no value, so a calculation leaves them out and says so.
@@ -140,8 +139,26 @@ class WorkbookReader {
              look.style.is_struck ? "" : stored);
   }
 
+  /// Programs that cannot calculate store 0, and ask the spreadsheet to do it. Such a 0 is a result
+  /// only if another formula of its column has one.
+  struct Formulas {
+    std::vector<std::size_t> zero_rows;
+    bool has_result = false;
+  };
+
+  void add_zeros(const std::map<std::size_t, Formulas>& columns, Grid& grid) {
+    for (const auto& [column, formulas] : columns) {
+      if (!formulas.has_result) {
+        uncomputed_ += formulas.zero_rows.size();
+        continue;
+      }
+      for (const std::size_t row : formulas.zero_rows) { grid.set(row, column, "0"); }
+    }
+  }
+
   Grid grid_of(const OfficePart& sheet) {
     Grid grid;
+    std::map<std::size_t, Formulas> formulas;
     std::size_t next_row = 0;
     const auto take = [&](const Node& piece) {
       const bool is_hidden = is_among(piece["hidden"], "1 true");
@@ -163,7 +180,14 @@ class WorkbookReader {
       next_row = place.row + 1;
       for (const Node* const cell : piece.all("c")) {
         place = place_named((*cell)["r"], place);
-        if (!cell->children.empty()) { add_cell(*cell, place, grid); }
+        const std::string result =
+            is_uncomputed_ && cell->child("f").exists() ? cell->child("v").content() : "";
+        if (result == "0") {
+          formulas[place.column].zero_rows.push_back(place.row);
+        } else if (!cell->children.empty()) {
+          if (!result.empty()) { formulas[place.column].has_result = true; }
+          add_cell(*cell, place, grid);
+        }
         ++place.column;
       }
       if (is_hidden && place.row < grid.rows().size()) { grid.hidden_rows.insert(place.row); }
@@ -173,6 +197,7 @@ class WorkbookReader {
     sheet.archive().parse(
         sheet.path(),
         {[](const Node& it) { return is_among(it.name, "col row mergeCell"); }, take});
+    add_zeros(formulas, grid);
     return grid;
   }
 

@@ -11,6 +11,7 @@ const questions = {
   all: ['What do the amounts add up to?', sum],
   food: ['What is the sum of amount for Food?', `${sum} WHERE Category = 'Food'`],
   february: ['What is the sum of amount in February?', `${sum} WHERE MONTH(Date) = 2`],
+  mean: ['What is the average amount?', 'SELECT AVG(Amount) FROM t'],
   count: ['How many rows are there?', 'SELECT COUNT(*) FROM t'],
   latest: ['What is the latest amount?', 'SELECT Amount FROM t ORDER BY Date DESC LIMIT 1'],
   expense: ['What is the highest Expense?', "SELECT MAX(Amount) FROM t WHERE Type = 'Expense'"],
@@ -105,6 +106,9 @@ test('a workbook is calculated by its values, and shown by its looks', async (t)
   const uncomputed = await calculate(book([0, 0], { formula: '2*3' }, fresh));
   assert.ok(!uncomputed.value);
   assert.match(uncomputed.notes, /formulas without a stored result are empty: 2/);
+  const zeros = [10, 0, 20, 0, 35];
+  assert.equal((await calculate(book(zeros, { format: '0;-0;;@' }), 'mean')).value, '13');
+  assert.equal((await calculate(book(zeros, { formula: 'C1' }, fresh), 'mean')).value, '13');
 
   const cell = (text, more = '') => `<table-cell ${more}><p>${text}</p></table-cell>`;
   const row = (cells, more = '') => `<table-row ${more}>${cells}</table-row>`;
@@ -114,4 +118,9 @@ test('a workbook is calculated by its values, and shown by its looks', async (t)
   const content = `<a><spreadsheet>${table}</spreadsheet></a>`;
   const ods = await calculate(zipOf({ 'content.xml': content }));
   assert.deepEqual([ods.value, ods.other], ['2.6', '1.4']);
+  const error = row(cell('Jam') + cell('#DIV/0!', 'value-type="float" value="0"'));
+  const broken = content.replace('</table>', `${error}</table>`);
+  const mean = await calculate(zipOf({ 'content.xml': broken }), 'mean');
+  assert.equal(mean.value, '1.3');
+  assert.match(mean.notes, /cannot be read: 1, such as “#DIV\/0!”/);
 });
