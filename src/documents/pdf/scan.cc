@@ -265,7 +265,16 @@ std::string language_in(const std::string& text, [[maybe_unused]] bool may_guess
                                      percents.data(), scores.data(), nullptr, &bytes, &is_reliable);
   if (found == CLD2::UNKNOWN_LANGUAGE || !(may_guess || is_reliable)) { return {}; }
   if (found == CLD2::CHINESE) { return "chi_sim"; }
-  return found == CLD2::CHINESE_T ? "chi_tra" : uloc_getISO3Language(CLD2::LanguageCode(found));
+  if (found == CLD2::CHINESE_T) { return "chi_tra"; }
+  // Tesseract's data is for one script, and some of its names are not those of ISO 639.
+  std::string code = uloc_getISO3Language(CLD2::LanguageCode(found));
+  const bool is_cyrillic = document::script_of(text) == document::Script::Cyrillic;
+  if (is_cyrillic && (code == "aze" || code == "uzb")) { return code + "_cyrl"; }
+  if (!is_cyrillic && code == "srp") { return code + "_latn"; }
+  for (const auto& [iso, name] : {std::pair("tgl", "fil"), {"kur", "kmr"}, {"nno", "nor"}}) {
+    if (code == iso) { return name; }
+  }
+  return code;
 #endif
 }
 
