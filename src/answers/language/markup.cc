@@ -134,19 +134,62 @@ void mark_extensions(std::string_view text, std::string& roles) {
   }
 }
 
+/// Returns the length of the settings in YAML or TOML with which a page begins.
+std::size_t front_matter_size(std::string_view text) {
+  for (const std::string_view end : {"\n---\n", "\n+++\n"}) {
+    const std::size_t at = text.starts_with(end.substr(1)) ? text.find(end) : text.npos;
+    if (at != text.npos) { return at + end.size(); }
+  }
+  return 0;
+}
+
+/// Returns a text of the same length in which CommonMark finds the prose of admonitions, and that
+/// after a stray fence in plain text. The first line of an admonition becomes a heading with only
+/// its title, and its indented lines become a quotation.
+std::string as_common_mark(std::string_view text, bool is_markdown) {
+  std::string shown(text);
+  std::size_t fence = text.npos;
+  bool is_in_note = false;
+  for (std::string_view rest = text; !rest.empty();) {
+    const std::size_t begin = text.size() - rest.size();
+    std::string_view line = take_before(rest, "\n");
+    is_in_note = is_in_note && (line.empty() || line.starts_with("    "));
+    const std::size_t indent = std::min(line.find_first_not_of(' '), line.size());
+    line.remove_prefix(indent);
+    if (is_in_note && indent > 0 && fence == text.npos && !line.starts_with("```")) {
+      shown[begin + 2] = '>';
+    }
+    if (line.starts_with("```") && line.find('`', line.find_first_not_of('`')) == line.npos) {
+      fence = fence == text.npos ? begin + indent : text.npos;
+    }
+    const bool indents =
+        line.starts_with("!!! ") || line.starts_with("??? ") || line.starts_with("???+ ");
+    if (!is_markdown || fence != text.npos || (!indents && !line.starts_with(":::"))) { continue; }
+    is_in_note = is_in_note || indents;
+    const std::size_t title =
+        std::min(indents ? line.find('"') : line.find_first_of(" [", line.find_first_not_of(": ")),
+                 line.size() - 1) +
+        1;
+    shown.replace(begin + indent, title, title, ' ')[begin + indent] = '#';
+    if (line.ends_with('"') || line.ends_with(']')) {
+      shown[begin + indent + line.size() - 1] = ' ';
+    }
+  }
+  if (fence != text.npos && !is_markdown) { shown.replace(fence, 3, "#  "); }
+  return shown;
+}
+
 }  // namespace
 
 std::string roles_of_bytes(std::string_view text, std::string_view name) {
   const std::string ending = comparable(name.substr(name.rfind('.') + 1));
   const bool is_markdown = ending.find("md") != ending.npos || ending == "markdown";
   const bool has_tags = text.find("</") != text.npos || text.find("<br") != text.npos;
-  std::string shown(text);
+  std::string shown = as_common_mark(text, is_markdown);
   if (!is_markdown) { std::ranges::replace(shown, '~', '='); }
-  const std::size_t matter =
-      is_markdown && text.starts_with("---\n") ? text.find("\n---\n") : text.npos;
   std::string roles(text.size(), kMarkup);
   ProseFinder(shown, roles)
-      .parse(std::string_view(shown).substr(matter == text.npos ? 0 : matter + 5),
+      .parse(std::string_view(shown).substr(is_markdown ? front_matter_size(text) : 0),
              is_markdown ? 0U
                          : unsigned{MD_FLAG_NOINDENTEDCODEBLOCKS} |
                                (has_tags ? 0U : unsigned{MD_FLAG_NOHTML}));
