@@ -124,7 +124,9 @@ std::vector<NamedNumbers> numbers_named(std::string_view question, const PlaceWo
     std::string_view after = rest;
     const bool has_word_after = !take_word(after, kLengthWords) || trimmed(before).ends_with("第");
     after = rest;
-    if (ends_with_word(before, words.before, " #") ||
+    // "P1600" is a code, unlike "p. 16" and "page16".
+    const bool is_code = question[before.size()] != ' ' && ends_with_word(before, "p pp", "");
+    if ((ends_with_word(before, words.before, " #") && !is_code) ||
         (has_word_after && take_word(after, words.after))) {
       all.push_back({std::move(ranges),
                      {static_cast<std::uint32_t>(before.size()),

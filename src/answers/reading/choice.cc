@@ -31,6 +31,9 @@ class Choosing final : public Machine {
   [[nodiscard]] std::unique_ptr<Machine> way_for(const InquiryPtr& inquiry, bool is_formed) const {
     using enum Request;
     const Request request = inquiry->wish().request;
+    if (!inquiry->later().empty() && !reads_all_) {
+      return way_without_table(inquiry, inquiry->fits());
+    }
     const bool revises_file = request == Revision && inquiry->brings_file() &&
                               2 * inquiry->collection().tokens() > inquiry->room();
     if (!is_formed && (request == Translation || request == Rewriting || revises_file)) {

@@ -60,6 +60,7 @@ bool mark_inventions(Inquiry& inquiry, std::span<const document::Range> read,
       known += "\n" + message.content;
     }
   }
+  for (const prompt::Message& message : inquiry.later()) { known += "\n" + message.content; }
   // Code has done the arithmetic, but the model has chosen the rows.
   if (inquiry.wants_facts() && has_table(inquiry.collection(), read) &&
       (!equations.empty() || !document::numbers_missing(answer, known).empty())) {
@@ -224,7 +225,9 @@ std::unique_ptr<Machine> conclude(InquiryPtr inquiry, Conclusion conclusion) {
 
 void end_with(const InquiryPtr& inquiry, Finding finding, const RunView& run, Orders& orders) {
   cite(*inquiry, finding.quotes);
-  if (run.plan.formed) { return orders.hand_over(put_in_form(inquiry, finding)); }
+  if (run.plan.formed || !inquiry->later().empty()) {
+    return orders.hand_over(put_in_form(inquiry, finding));
+  }
   std::string text = finding.text();
   const std::size_t whole = text.size();
   text.resize(lines_within(text, run.sampling.max_tokens.value_or(UINT32_MAX)).size());

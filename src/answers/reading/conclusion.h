@@ -43,7 +43,8 @@ struct Finding {
 
   [[nodiscard]] std::string text() const { return opening + items; }
 };
-/// Ends the run with it. If the client wants a form, the leader writes it in that form.
+/// Ends the run with it. If the client wants a form, or messages follow its question, the leader
+/// writes the answer from it.
 void end_with(const InquiryPtr& inquiry, Finding finding, const RunView& run, Orders& orders);
 
 /// Ends the run with the answer that the passages `read` do not have one, and shows the sentence of

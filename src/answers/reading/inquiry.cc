@@ -91,6 +91,7 @@ Inquiry::Inquiry(const RunView& run)
 void Inquiry::keep_earlier_turns(const prompt::Conversation& all) {
   const auto last = std::find_if(all.rbegin(), all.rend(), is_question);
   earlier_.assign(all.begin(), last == all.rend() ? all.end() : std::prev(last.base()));
+  if (last != all.rend()) { later_.assign(last.base(), all.end()); }
   TraceHash hash;
   hash.add(chat_key());
   for (prompt::Message& message : earlier_) {
@@ -196,6 +197,7 @@ bool Inquiry::replace_leader() {
 void Inquiry::appoint(Member leader) { leaders_ = {std::move(leader)}; }
 
 std::size_t Inquiry::room_in(std::size_t context, std::size_t taken) const {
+  if (!later_.empty()) { taken += prompt::estimated_tokens(later_); }
   taken += prompt::estimated_tokens(question_ + opening_) + std::min(answer_tokens_, context / 4) +
            kTuning.joining.template_tokens;
   const std::size_t free = context > taken ? context - taken : 0;
@@ -219,6 +221,7 @@ bool Inquiry::tighten() { return ++tightened_ <= kTuning.reading.tightenings_max
 prompt::Conversation Inquiry::conversation(std::string_view text, std::string_view ask) const {
   prompt::Conversation messages = earlier_;
   messages.push_back({prompt::Role::User, (text.empty() ? "" : as_data(text)) + std::string(ask)});
+  messages.insert(messages.end(), later_.begin(), later_.end());
   return messages;
 }
 

@@ -46,6 +46,8 @@ class Inquiry {
   [[nodiscard]] std::string last_question();
   /// Returns the system text and the earlier turns that there is room for.
   [[nodiscard]] const prompt::Conversation& earlier() const { return earlier_; }
+  /// Returns the messages after the question: calls of tools, their results, or a begun answer.
+  [[nodiscard]] const prompt::Conversation& later() const { return later_; }
   /// Return keys for ReadingMemory: of each of those turns and this one, and of the chat's file.
   [[nodiscard]] const std::vector<std::uint64_t>& turn_keys() const { return turn_keys_; }
   [[nodiscard]] std::uint64_t chat_key() const { return collection_.files()[0].document->hash; }
@@ -94,6 +96,7 @@ class Inquiry {
   std::vector<std::uint64_t> turn_keys_;
   std::vector<Member> leaders_;   // never empty
   prompt::Conversation earlier_;  // the system text and the turns that are kept
+  prompt::Conversation later_;
   std::size_t answer_tokens_;
   unsigned tightened_ = 0;
 };

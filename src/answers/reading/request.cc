@@ -6,6 +6,7 @@
 
 #include "answers/kind/kind.h"
 #include "answers/kind/sentence_model.h"
+#include "answers/language/sentences.h"
 #include "answers/language/words.h"
 #include "base/text.h"
 
@@ -38,6 +39,10 @@ RequestScores scores_of_message(std::string_view message) {
   score_sentence(kRequestWeights, as_one_sentence(message), scores);
   for (const Request it : {Request::Fact, Request::Calculation, Request::Work}) {
     scores.at(class_for(it)) += kClearLead;
+  }
+  // "How often" asks for a fact as often as for a count.
+  if (document::quoted_in(message).empty()) {
+    scores.at(class_for(Request::Mentions)) -= 2 * kClearLead;
   }
   return scores;
 }

@@ -113,6 +113,7 @@ std::uint64_t Transcript::tokens() const {
 prompt::Conversation Transcript::conversation(std::string_view ask) const {
   const document::Collection& collection = inquiry_->collection();
   prompt::Conversation messages = inquiry_->conversation("", inquiry_->question());
+  if (!ask.empty()) { messages.resize(messages.size() - inquiry_->later().size()); }
   constexpr std::size_t kSampleBytes = 1000;
   const auto& files = collection.files();
   const std::string_view language = document::language_of(
