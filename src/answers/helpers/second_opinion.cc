@@ -14,6 +14,8 @@
 #include "answers/trust/vote.h"
 #include "answers/tuning.h"
 #include "answers/votes/final_answer.h"
+#include "answers/votes/plain_text.h"
+#include "answers/votes/vocabulary.h"
 #include "base/hash.h"
 #include "base/numbers.h"
 #include "base/text.h"
@@ -189,6 +191,37 @@ bool is_rounding_of(std::string_view rounded, std::string_view exact) {
          std::abs(*one - *other) < 0.5001 / std::pow(10, std::max<std::size_t>(decimals, 2));
 }
 
+/// Returns whether two texts may use the question's own words to opposite ends, as in "Mozart was
+/// born first" and "Beethoven was born first".
+bool may_take_sides(std::array<std::string_view, 2> texts, const RunView& run) {
+  const std::string_view question = prompt::question_of(*run.conversation);
+  const std::set<std::string> asked = words_at(question, document::atoms_in(question));
+  const std::vector<document::Span> sentences = document::sentences_in(question);
+  const bool is_choice = std::ranges::any_of(sentences, [&](document::Span it) {
+    const bool asks = sentences.size() == 1 || document::has_question_mark(it.in(question));
+    return asks && has_alternatives(plain(it.in(question)));
+  });
+  // A reasoning uses them in any order, and so does the choice of a listed option.
+  if (kind_of(run) != Wanted::Fact && (!is_choice || !run.asked.options.empty())) { return false; }
+  std::array<std::set<std::string>, 2> all;
+  std::array<std::vector<std::string>, 2> repeated;
+  for (std::size_t i = 0; i < texts.size(); ++i) {
+    for (const document::Span span : document::atoms_in(texts.at(i))) {
+      const std::string_view word = span.in(texts.at(i));
+      const auto [key, is_new] = all.at(i).insert(document::comparable(word));
+      const bool is_their_name = is_name(word) && question.find(word, 1) != question.npos;
+      if (is_new && asked.contains(*key) && (is_choice || is_their_name)) {
+        repeated.at(i).push_back(*key);
+      }
+    }
+  }
+  const auto [one, other] = std::ranges::mismatch(repeated[0], repeated[1]);
+  const bool only_adds =
+      std::ranges::includes(all[0], all[1]) || std::ranges::includes(all[1], all[0]);
+  return (one != repeated[0].end() && other != repeated[1].end()) || (is_choice && !only_adds) ||
+         has_denial(plain(texts[0])) != has_denial(plain(texts[1]));
+}
+
 /// Returns whether two texts give the same answer, or nothing if that cannot be told.
 std::optional<bool> say_the_same(std::string_view one, std::string_view other, const RunView& run) {
   const bool is_fact = kind_of(run) == Wanted::Fact;
@@ -250,13 +283,14 @@ prompt::AnswerFormPtr SecondOpinion::form_for(const RunView& run, const Member& 
       prompt::AnswerForm{R"("logprobs":true,"top_logprobs":1)"});
 }
 
-void SecondOpinion::start(const RunView& run, Orders& orders, const Member& writer,
-                          std::vector<Member> members) {
+std::optional<Member> idle_beside(const Member& writer, std::vector<Member> members,
+                                  const RunView& run) {
   // By Theorem 1 of the paper, queues stay bounded only while each run can have two members.
   const bool has_room = 2 * run.cluster.runs_at_once() <= members.size();
-  if (!wants_verdict(run) || !has_room || run.plan.strategy.effort == Effort::Fast) { return; }
+  if (!has_room || run.plan.background || run.plan.strategy.effort == Effort::Fast) {
+    return std::nullopt;
+  }
   const Wanted kind = kind_of(run);
-  if (kind == Wanted::Anything) { return; }
   // A member that has the writer's model does more for a long text by helping to read it.
   const bool is_long = takes_long_to_read(*run.conversation, writer);
   std::erase_if(members, [&](const Member& it) {
@@ -268,10 +302,26 @@ void SecondOpinion::start(const RunView& run, Orders& orders, const Member& writ
     return it.node == writer.node || it.busy || it.jobs > 0 || it.claim == Claim::Refuted ||
            behind > kTuning.checking.good_enough || peers > run.plan.fan_out || is_slow;
   });
-  if (members.empty()) { return; }
+  if (members.empty()) { return std::nullopt; }
+  return by_strength(std::move(members), kind).front();
+}
+
+Instant end_of_patience(const TaskState& writer, const RunView& run) {
+  const Duration patience = std::max(
+      kTuning.checking.wait_min,
+      from_seconds(kTuning.checking.wait_share * to_seconds(writer.ended_at - writer.asked_at)));
+  return std::min(writer.ended_at + patience, run.deadline);
+}
+
+void SecondOpinion::start(const RunView& run, Orders& orders, const Member& writer,
+                          std::vector<Member> members) {
+  const Wanted kind = kind_of(run);
+  if (!wants_verdict(run) || kind == Wanted::Anything) { return; }
+  const std::optional<Member> second = idle_beside(writer, std::move(members), run);
+  if (!second) { return; }
   Task task{.prompt = {run.conversation},
             .sampling = run.sampling_for(1, 1),
-            .member = by_strength(std::move(members), kind).front(),
+            .member = second,
             .votes = false,
             .is_opinion = true,
             .live = true};
@@ -279,7 +329,7 @@ void SecondOpinion::start(const RunView& run, Orders& orders, const Member& writ
   // A reasoning is drawn as in a vote, in which it may count later.
   const double temperature =
       kind == Wanted::Fact ? kTuning.checking.temperature : kTuning.texts.temperature;
-  task.sampling.temperature = task.member->model == writer.model ? temperature : 0;
+  task.sampling.temperature = second->model == writer.model ? temperature : 0;
   task.sampling.is_default_temperature = false;
   if (kind == Wanted::Fact) { task.sampling.max_tokens = kTuning.checking.fact_tokens; }
   opinion_ = orders.start(std::move(task));
@@ -287,10 +337,7 @@ void SecondOpinion::start(const RunView& run, Orders& orders, const Member& writ
 
 bool SecondOpinion::waits(const RunView& run, Orders& orders, const TaskState& writer) const {
   if (!opinion_ || !opinion_->is_open()) { return false; }
-  const Duration patience = std::max(
-      kTuning.checking.wait_min,
-      from_seconds(kTuning.checking.wait_share * to_seconds(writer.ended_at - writer.asked_at)));
-  const Instant limit = std::min(writer.ended_at + patience, run.deadline);
+  const Instant limit = end_of_patience(writer, run);
   const bool has_enough =
       kind_of(run) == Wanted::Fact && opening_of(opinion_->text).size() + 1 < opinion_->text.size();
   if (writer.outcome != ProposalOutcome::Done || run.now >= limit || has_enough) {
@@ -320,7 +367,9 @@ Ending SecondOpinion::judged(Ending ending, const RunView& run, const TaskState&
   }
   if (!has_answer(*opinion_)) { return ending; }
   const std::optional<bool> agrees = say_the_same(writer.text, opinion_->text, run);
-  if (agrees == true && answer->remarks.empty()) {
+  const auto gist = [&](std::string_view text) { return is_fact ? opening_of(text) : text; };
+  if (agrees == true && answer->remarks.empty() &&
+      !may_take_sides({gist(writer.text), gist(opinion_->text)}, run)) {
     answer->checks.push_back(say("second_agrees", opinion_->node));
   }
   if (agrees != false) { return ending; }

@@ -6,6 +6,12 @@
 
 namespace murmur::moa {
 
+/// Returns the best of `members` that is idle, and good and quick enough to check the writer.
+[[nodiscard]] std::optional<Member> idle_beside(const Member& writer, std::vector<Member> members,
+                                                const RunView& run);
+/// Returns until when such a member is worth waiting for. Requires that the writer has ended.
+[[nodiscard]] Instant end_of_patience(const TaskState& writer, const RunView& run);
+
 /// Checks a short answer that one member streams: by the writer's own probabilities, and by an idle
 /// member that answers meanwhile. It never changes the answer, and needs Plan::wants_verdict.
 class SecondOpinion {

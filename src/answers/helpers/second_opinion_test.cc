@@ -56,6 +56,22 @@ TEST(SecondOpinions, ASharedDetailIsNoAgreement) {
   }
 }
 
+TEST(SecondOpinions, OppositeChoicesAreNotTheSameAnswer) {
+  const char* const born = "Who was born first, Mozart or Beethoven?";
+  const std::vector<std::array<const char*, 3>> cases{
+      {born, "Mozart was born first, in 1756.", "Beethoven was born first, in 1756."},
+      {born, "Mozart came before Beethoven, in 1756.", "Beethoven came before Mozart, in 1756."},
+      {born, "Mozart was first, in 1756.", "Mozart was not first, in 1756."},
+      {"Which of Oslo and Bergen is older?", "Oslo, founded in 1040.", "Bergen, founded in 1040."},
+      {"Was ist schwerer, Gold oder Blei?", "Gold, mit 19 Gramm.", "Blei, mit 19 Gramm."},
+      {"Which is larger, 9.11 or 9.9?", "9.9 is larger by 0.79.", "9.11 is larger by 0.79."},
+      {"长江还是黄河更长？", "长江更长，有6300公里。", "黄河更长，有6300公里。"}};
+  for (const auto& [question, first, second] : cases) {
+    EXPECT_FALSE(verdict_on(question, first, second).ends_with("same answer")) << second;
+    EXPECT_TRUE(verdict_on(question, first, first).ends_with("same answer")) << first;
+  }
+}
+
 TEST(SecondOpinions, CheckAFollowUp) {
   test::TestRun run = run_on_twins({{.content = "What is the capital of Chile?"},
                                     {prompt::Role::Assistant, "Santiago."},
