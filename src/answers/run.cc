@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "answers/helpers/synthesis.h"
+#include "answers/kind/kind.h"
 #include "answers/reading/choice.h"
 #include "answers/reading/request.h"
 #include "answers/tuning.h"
@@ -44,6 +45,8 @@ Run::Run(RunId id, const Plan& plan, prompt::ConversationPtr conversation,
       plan_(plan),
       conversation_(std::move(conversation)),
       asked_(asked_in(*conversation_, plan)),
+      may_correct_(asked_.wanted == Wanted::Number &&
+                   (plan.kind || !may_ask_for_text(prompt::question_of(*conversation_)))),
       sampling_(std::move(sampling)),
       machine_(first_machine(plan)),
       events_{Event{}},
@@ -84,7 +87,12 @@ prompt::Delta Run::checked(Attempt& attempt, prompt::Delta delta, Instant now) c
   if (attempt.tokens_before > 0) { delta.prefill.reset(); }
   attempt.tokens += delta.tokens;
   if (delta.tokens > 0 && !attempt.first_token_at) { attempt.first_token_at = now; }
-  if (attempt.sums) { delta.text = attempt.sums->push(delta.text); }
+  if (attempt.sums) {
+    delta.text = attempt.sums->push(delta.text);
+    const std::vector<sums::Equation>& all = attempt.sums->equations();
+    state.equations.insert(state.equations.end(), all.begin() + std::ssize(state.equations),
+                           all.end());
+  }
   return delta;
 }
 
@@ -438,9 +446,14 @@ void Run::start(const StatePtr& state, bool is_scheduled, Instant now, Commands&
   }
   if (state->own) { ++own_jobs_; }
   const AttemptId id = attempt_ids_.next();
-  auto checker = checks_sums(plan_, state->task)
-                     ? std::make_shared<sums::Checker>(state->task.prompt.conversation)
-                     : nullptr;
+  std::shared_ptr<sums::Checker> checker;
+  if (checks_sums(plan_, state->task)) {
+    const bool continues = shown_sums_ && state->continued_bytes > 0;
+    checker = std::make_shared<sums::Checker>(
+        state->task.prompt.conversation, may_correct_,
+        continues ? shown_sums_->equations() : std::vector<sums::Equation>());
+    if (state->is_shown()) { shown_sums_ = checker; }
+  }
   attempts_.emplace(id, Attempt{state, record_.began(state), is_scheduled, std::move(checker)});
   if (state->is_shown()) {
     out.emplace_back(WriterChosen{});

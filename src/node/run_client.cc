@@ -57,6 +57,8 @@ void RunClient::finish(const moa::Run& run, moa::Answer&& answer,
     auto dissent = run.plan().formed ? std::nullopt : run.record().dissent(answer, run.asked());
     if (dissent) { remarks.push_back(*std::move(dissent)); }
     remarks.insert(remarks.end(), more_remarks.begin(), more_remarks.end());
+  } else if (answer.is_corrected) {
+    reply.trace = moa::RunTrace{.remarks = answer.remarks, .has_only_remarks = true};
   }
   prompt::GenerationEnd& end = answer.written;
   if (answer.reading) {  // all that the readers read and wrote led to the answer

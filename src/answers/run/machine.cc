@@ -56,12 +56,24 @@ void report_sums(const std::vector<sums::Equation>& equations, Answer& answer) {
   std::vector<Sentence> listed;
   for (const sums::Equation& it : equations) {
     const Sentence line = it.text;
-    if (std::ranges::count(listed, line) > 0) { continue; }
-    listed.push_back(line);
-    if (it.slip_was_shown) { answer.remarks.push_back(say("number_was_wrong", it.slip, line)); }
+    const auto remark = [&](const Sentence& said) {
+      if (std::ranges::count(answer.remarks, said) == 0) { answer.remarks.push_back(said); }
+    };
+    if (it.is_doubted && answer.remarks.size() < kListedMax) {
+      remark(say("number_doubted", it.result, line));
+    }
+    if (it.slip_was_shown) { remark(say("number_was_wrong", it.slip, line)); }
+    if (!it.slip.empty()) {
+      remark(say("number_corrected", it.slip, line));
+      answer.is_corrected = true;
+    }
+    if (std::ranges::count(listed, line) == 0) { listed.push_back(line); }
   }
   // The answer would look checked, although one of its steps is not.
-  if (std::ranges::any_of(listed, &Sentence::empty)) { return; }
+  if (std::ranges::any_of(listed, &Sentence::empty) ||
+      std::ranges::any_of(equations, &sums::Equation::is_doubted)) {
+    return;
+  }
   if (listed.size() > kListedMax) {
     listed.erase(listed.begin(), listed.end() - kListedMax);
     listed.front() = std::string("…");

@@ -128,6 +128,7 @@ struct Answer {
   std::optional<VoteCount> vote = {};
   std::vector<Sentence> remarks = {};  ///< see RunTrace
   std::vector<Sentence> checks = {};
+  bool is_corrected = false;  ///< code has changed the text, so every client gets the remarks
 };
 using Ending = std::variant<Answer, Failure>;
 

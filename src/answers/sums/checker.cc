@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <cmath>
-#include <set>
 #include <utility>
 
 #include "answers/language/numbers.h"
 #include "answers/language/sentences.h"
+#include "answers/sums/readings.h"
 #include "answers/sums/terms.h"
 #include "base/text.h"
 
@@ -19,6 +19,7 @@ using enum Term::Kind;
 constexpr std::size_t kWindowBytes = 600;  // an equation begins within so many before its result
 constexpr std::size_t kLooksMax = 5000;    // at numbers; the rest of such a text stays unchecked
 constexpr std::size_t kRestartsMax = 12;
+constexpr std::ptrdiff_t kOthersMax = 30;
 /// A reply that repeats so much of the text's beginning does not continue it.
 constexpr std::size_t kRepeatedBytes = 16;
 
@@ -62,19 +63,6 @@ std::string_view marks_in(Terms terms) {
   return fits('.') ? "." : ",";
 }
 
-/// Returns whether a figure is a fair rounding. Whole things are rounded up or down, and long
-/// decimals may be cut off.
-bool is_fair(const Figure& figure, double value, bool is_rough) {
-  double step = std::pow(10, -figure.decimals);
-  if (is_rough && figure.value > 0) {
-    for (auto digits = std::llround(figure.value / step); digits % 10 == 0; digits /= 10) {
-      step *= 10;
-    }
-  }
-  const bool is_strict = figure.decimals == 1 || figure.decimals == 2;
-  return std::abs(figure.value - value) < step * (is_strict ? 0.50001 : 0.99999);
-}
-
 /// Returns whether a text ends within code or a quotation.
 bool ends_in_quotation(std::string_view text) {
   const auto count = [](std::string_view in, std::string_view mark) {
@@ -84,7 +72,16 @@ bool ends_in_quotation(std::string_view text) {
   };
   const std::string_view line = text.substr(text.rfind('\n') + 1);
   return (count(text, "```") + count(text, "~~~")) % 2 == 1 || count(line, "`") % 2 == 1 ||
-         document::ends_within_quotation(line) || trimmed(line).starts_with('>');
+         document::ends_within_quotation(line) || trimmed(line).starts_with('>') ||
+         count(line, "==") > 0;
+}
+
+/// Returns whether a text ends in a line such as "B) 24 × 13 = ", which may be one choice of many.
+bool ends_in_option(std::string_view text) {
+  std::string_view line = text.substr(text.rfind('\n') + 1);
+  line.remove_prefix(std::min(line.find_first_not_of(" -*(["), line.size()));
+  return line.starts_with(']') ||
+         (line.find_first_of("ABCDEabcde") == 0 && line.find_first_of(").:]") == 1);
 }
 
 /// Takes the name of a quantity from the end, such as "VAT (incl.)", and returns it backwards.
@@ -147,27 +144,6 @@ bool stands_alone(const Term& number, Terms after) {
   return next != Sign && next != Symbol && (next != Word || second != Sign);
 }
 
-bool multiplies(Terms calculation) {
-  return std::ranges::any_of(calculation, [](const Term& it) {
-    return it.kind == Sign && it.sign != '+' && it.sign != '-';
-  });
-}
-
-/// Returns whether the model may have converted between units or number systems on the way.
-bool may_convert(Terms calculation, const Term& result) {
-  std::set<std::string_view> units;
-  std::set<std::string_view> currencies;
-  std::string digits(result.text);
-  for (const Term& term : calculation) {
-    if (!term.unit.empty()) { units.insert(term.unit[0]); }
-    if (!term.currency.empty()) { currencies.insert(term.currency); }
-    if (term.kind == Number) { digits += term.text; }
-  }
-  return digits.find_first_not_of("01") == digits.npos ||
-         (!multiplies(calculation) && (units.size() > 1 || currencies.size() > 1)) ||
-         (!currencies.empty() && !result.currency.empty() && !currencies.contains(result.currency));
-}
-
 std::string in_plain_text(Terms terms) {
   std::string text;
   for (std::size_t i = 0; i < terms.size(); ++i) {
@@ -192,6 +168,7 @@ struct Claim {
   bool is_rough = false;   ///< the text says so, or a remark in brackets may
   bool has_words = false;  ///< units or other words that may change its meaning
   std::string_view marks;  ///< the decimal marks that it may have
+  bool is_arithmetic = true;
 };
 
 /// `terms` has the calculation, and its result at this index.
@@ -201,8 +178,12 @@ Claim claim_in(Terms terms, Terms calculation, std::size_t result) {
   const bool has_remark = result + 1 < terms.size() && terms[result + 1].kind == Open;
   const bool has_units =
       std::ranges::any_of(whole, [](const Term& it) { return !it.unit.empty(); });
-  return {calculation, terms[result], terms[result - 1].sign == '~' || has_remark,
-          has_units || (begin > 0 && terms[begin - 1].kind == Word), marks_in(whole)};
+  return {calculation,
+          terms[result],
+          terms[result - 1].sign == '~' || has_remark,
+          has_units || (begin > 0 && terms[begin - 1].kind == Word),
+          marks_in(whole),
+          !may_be_no_arithmetic(calculation, terms[result - 1], terms[result])};
 }
 
 /// Holds the verdict on an equation that is read with one decimal mark.
@@ -212,13 +193,17 @@ struct Judgement {
   std::string correction = {};  ///< empty: it is fair, or ambiguous
   Figure written = {};
   bool follows_slip = false;  ///< it was right until code corrected one of its numbers
+  bool is_explained = false;  ///< see has_fair_reading()
 };
 
 }  // namespace
 
 class Checker::State {
  public:
-  explicit State(prompt::ConversationPtr conversation) : conversation_(std::move(conversation)) {
+  State(prompt::ConversationPtr conversation, bool may_correct, std::vector<Equation> earlier)
+      : conversation_(std::move(conversation)),
+        may_correct_(may_correct),
+        equations_(std::move(earlier)) {
     if (is_begun()) { text_ = conversation_->back().content; }
     sent_ = text_.size();
   }
@@ -315,9 +300,13 @@ class Checker::State {
       const std::vector<Term> terms = terms_of(message.content);
       if (marks_in(terms).size() == 1) { mark_ = marks_in(terms)[0]; }
       for (const Term& term : terms) {
-        if (term.kind == Number) { given_ += key_of(term.text) + " "; }
+        if (term.kind != Number) { continue; }
+        given_ += key_of(term.text) + " ";
+        if (const auto figure = quantity_in(term.text, mark_)) { others_.push_back(figure->value); }
       }
     }
+    // Among many numbers, one would explain any slip.
+    others_.erase(others_.begin(), others_.end() - std::min(std::ssize(others_), kOthersMax));
   }
 
   [[nodiscard]] bool is_given(std::string_view figure) const {
@@ -383,8 +372,8 @@ class Checker::State {
     const bool needs_cents =
         !claim.is_rough && written->decimals < 2 &&
         key_of(written->with(value, 2)) != key_of(written->with(value, written->decimals));
-    return {false, value, written->with(value, needs_cents ? 2 : written->decimals), *written,
-            follows_slip};
+    return {false,    value,        written->with(value, needs_cents ? 2 : written->decimals),
+            *written, follows_slip, has_fair_reading(calculation, numbers, *written, others_)};
   }
 
   [[nodiscard]] static bool is_slip(const Claim& claim, const Figure& written, double value) {
@@ -392,14 +381,11 @@ class Checker::State {
     const auto is_within = [&](double share, double factor) {
       return std::abs((written.value * factor) - value) < share * value;
     };
-    const bool may_be_clock = !multiplies(calculation) && value < 24 &&
-                              std::abs(std::abs(written.value - value) - 0.4) < 1e-6;
     // Three decimals may be thousands.
     const bool has_moved_point = claim.result.unit.empty() && multiplies(calculation) &&
                                  written.decimals % 3 != 0 &&
                                  (is_within(kMiscopyShare, 10) || is_within(kMiscopyShare, 0.1));
-    return !may_be_clock &&
-           (has_moved_point || is_within(claim.has_words ? kSlipShareWithUnits : kSlipShare, 1));
+    return has_moved_point || is_within(claim.has_words ? kSlipShareWithUnits : kSlipShare, 1);
   }
 
   /// Returns the figure that should stand as the result.
@@ -423,17 +409,22 @@ class Checker::State {
             return it.kind == Number && (is_given(it.text) || equation_with(it.text) != nullptr);
           });
       const bool is_unclear =
-          !is_work || digits_of(figure).size() < kSlipDigitsMin || may_convert(calculation, result);
+          !is_work || digits_of(figure).size() < kSlipDigitsMin || !claim.is_arithmetic;
       if (judged.correction.empty() || (is_unclear && !judged.follows_slip)) {
         equations_.push_back(std::move(equation));
         return figure;
       }
-      equation.slip = in_plain_text({&result, 1});
-      equation.slip_was_shown =
-          std::ranges::count(terms_of({text_.data(), calculation[0].text.data()}), result.text,
-                             &Term::text) > 0;
-      figure = judged.correction;
-      result.text = figure;
+      const std::string_view before(text_.data(), calculation[0].text.data());
+      const bool stays = !may_correct_ || judged.is_explained || ends_in_option(before);
+      if (stays && !judged.follows_slip) {
+        equation.is_doubted = true;
+      } else {
+        equation.slip = in_plain_text({&result, 1});
+        equation.slip_was_shown =
+            std::ranges::count(terms_of(before), result.text, &Term::text) > 0;
+        figure = judged.correction;
+        result.text = figure;
+      }
     }
     equation.result = in_plain_text({&result, 1});
     const auto is_exact = [&](int decimals) {
@@ -445,8 +436,9 @@ class Checker::State {
     result.text = computed;
     equation.text = in_plain_text(calculation) + (is_exact(decimals) ? " = " : " ≈ ") +
                     in_plain_text({&result, 1});
+    is_restating_ = !equation.slip.empty();
+    if (equation.is_doubted) { equation.value = judged.written.value; }
     equations_.push_back(std::move(equation));
-    is_restating_ = !judged.is_fair;
     return figure;
   }
 
@@ -468,22 +460,15 @@ class Checker::State {
         return figure->with(it.value, figure->decimals);
       }
     }
-    const double value = equations_.back().value;
-    if (is_fair(*figure, value, true)) { return text; }
-    // After another new number, or if a given one explains the difference, this is a further step.
-    const std::string right = figure->with(value, figure->decimals);
-    const auto [first, other] = std::ranges::mismatch(text, right);
-    is_restating_ = is_restating_ && figure->decimals > 0 && first != text.end() &&
-                    text.size() == right.size() && std::equal(first + 1, text.end(), other + 1) &&
-                    std::abs(figure->value - value) < kMiscopyShare * value &&
-                    std::abs(figure->value - value) > std::pow(10, -figure->decimals) &&
-                    !is_given(figure->with(figure->value - value, figure->decimals));
-    return is_restating_ ? right : text;
+    is_restating_ = is_restating_ && is_fair(*figure, equations_.back().value, true);
+    return text;
   }
 
   prompt::ConversationPtr conversation_;
-  std::string given_;  // the keys of its numbers, each between spaces
-  char mark_ = '.';    // the decimal mark, by the newest evidence
+  bool may_correct_;
+  std::vector<double> others_;  // the newest numbers of the conversation
+  std::string given_;           // the keys of its numbers, each between spaces
+  char mark_ = '.';             // the decimal mark, by the newest evidence
   std::string text_;
   std::size_t sent_ = 0;
   std::size_t looks_ = 0;
@@ -495,8 +480,9 @@ class Checker::State {
   std::optional<std::string> reply_;  // since then, while it may be that one again
 };
 
-Checker::Checker(prompt::ConversationPtr conversation)
-    : state_(std::make_unique<State>(std::move(conversation))) {}
+Checker::Checker(prompt::ConversationPtr conversation, bool may_correct,
+                 std::vector<Equation> earlier)
+    : state_(std::make_unique<State>(std::move(conversation), may_correct, std::move(earlier))) {}
 Checker::~Checker() = default;
 std::string Checker::push(std::string_view piece) { return state_->push(piece); }
 std::string Checker::finish(bool is_complete) { return state_->finish(is_complete); }

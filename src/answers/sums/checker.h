@@ -15,16 +15,19 @@ struct Equation {
   std::string text;
   std::string result;           ///< as it stands in the text now
   double value = 0;             ///< without rounding, sign or percent
-  std::string slip = {};        ///< the model's result, if that was wrong
+  std::string slip = {};        ///< the model's result, if code has replaced it
   bool slip_was_shown = false;  ///< the text had stated it before the equation
+  bool is_doubted = false;      ///< `result` looks like a slip, but has stayed
 };
 
 /// Checks the equations of a text while a model writes it, and corrects their slips
 /// (docs/decisions/0030). It holds a result back until the words after it show that it is one.
 class Checker {
  public:
-  /// If the conversation ends with the assistant's text, the model continues that.
-  explicit Checker(prompt::ConversationPtr conversation);
+  /// If the conversation ends with the assistant's text, the model continues that, and `earlier`
+  /// are its equations. Unless it `may_correct`, the text stays as it is, and slips are doubted.
+  Checker(prompt::ConversationPtr conversation, bool may_correct,
+          std::vector<Equation> earlier = {});
   ~Checker();
 
   /// Takes the next piece, and returns what may be passed on.

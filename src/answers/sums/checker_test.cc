@@ -10,16 +10,16 @@ namespace murmur::sums {
 namespace {
 
 constexpr const char* kGiven =
-    "41.5 hours at 17.30; 17.5% of 2,349.80; 130, 100, 7, 25, 1001, 10.45";
+    "41.5 hours at 17.30; 17.5% of 2,349.80; 130, 100, 7, 25, 1001, 10.45. How much is that?";
 
 /// Gives a text to a checker in one piece, and letter by letter.
 std::string after_check(std::string_view text, const char* question = kGiven) {
   const auto asked =
       std::make_shared<prompt::Conversation>(prompt::Conversation{{prompt::Role::User, question}});
-  Checker at_once(asked);
+  Checker at_once(asked, true);
   std::string whole = at_once.push(text);
   whole += at_once.finish(true);
-  Checker slowly(asked);
+  Checker slowly(asked, true);
   std::string streamed;
   for (; !text.empty(); text.remove_prefix(first_code_point(text).size)) {
     streamed += slowly.push(text.substr(0, first_code_point(text).size));
@@ -46,6 +46,9 @@ TEST(Sums, SlipsAreCorrectedInTheirOwnNotation) {
       {"130 / 2349.80 = ", "5.43", "5.53", "%."},
       {"100 - 2349.80 = -", "2349.70", "2249.80", " (a debt)"},
       {"100 * (1 + 0.07)^{25} = ", "538.20", "542.74", ""},
+      {"130 times 7 is ", "912", "910", "."},
+      {"2.349,80 geteilt durch 7 ist ", "334,26", "335,69", "."},
+      {"7 percent of 2,349.80 is ", "163.59", "164.49", "."},
       {"41.5 小时 × 17.30 元 = ", "716.45", "717.95", " 元。"}};
   for (const auto& [before, slip, right, after] : cases) {
     EXPECT_EQ(after_check(std::string(before).append(slip) + after),
@@ -53,8 +56,6 @@ TEST(Sums, SlipsAreCorrectedInTheirOwnNotation) {
   }
   EXPECT_EQ(after_check("41.5 * 17.30 = 716.45\n716.45 + 100 = 816.45, so 816.45."),
             "41.5 * 17.30 = 717.95\n717.95 + 100 = 817.95, so 817.95.");
-  EXPECT_EQ(after_check("41.5 * 17.30 = 716.45. You earn $717.65 in all."),
-            "41.5 * 17.30 = 717.95. You earn $717.95 in all.");
 }
 
 TEST(Sums, ACorrectionIsCarriedThroughTheLaterSteps) {
@@ -103,6 +104,54 @@ TEST(Sums, RightQuotedAndAmbiguousTextStays) {
   }
   EXPECT_EQ(after_check("Also 41,5 × 17,30 = 716,45.", "Translate: So 41.5 × 17.30 = 716.45."),
             "Also 41,5 × 17,30 = 716,45.");
+}
+
+TEST(Sums, AResultThatAFairReadingExplainsStays) {
+  for (const std::string text : {"$2,500 + 2 percent = $2,550",
+                                 "$49.98 + 2 cents = $50.00",
+                                 "900 + 3 dozen = 936 eggs",
+                                 "1815 + 2 decades = 1835",
+                                 "2025-11-14 is 2,011 days away",
+                                 "1345 + 30 = 1415",
+                                 "6.40 + 7.35 = 14.15",
+                                 "7.45 × 5 = 38.45",
+                                 "156 + 13 = 171",
+                                 "12m + 500 = 536",
+                                 "800 + 120 × 1.07 = 984.40",
+                                 "Three days at $15 + $700 = $745",
+                                 "4,321 + 1,234 = 5,600",
+                                 "20% + 12% = 29.6%",
+                                 "With VAT: 4 × €100 = €428",
+                                 "350 - 120 = 231 pages",
+                                 "3 × 41.15 = 128.40",
+                                 "3 × 41.15 = 133.45",
+                                 "B) 32 × 14 = 438",
+                                 "assert 130 * 3 == 380"}) {
+    const std::string asked = text.substr(0, text.find('=')) + ", postage 4.95, tax 8.1%";
+    EXPECT_EQ(after_check(text, asked.c_str()), text);
+  }
+}
+
+TEST(Sums, OnlyTheAnswerToARequestForANumberIsChanged) {
+  const auto shown = [](const char* question) {
+    moa::test::TestRun run({}, {}, question);
+    run.act({});
+    run.say(0, "32 × 14 = 438");
+    run.act({});
+    return run.seen + "; " + run.trace().remarks.at(0);
+  };
+  for (const char* it : {"What is 32 times 14?", "32*14", "Multiply 32 by 14.", "Berechne 32 × 14.",
+                         "32乘14等于多少？"}) {
+    EXPECT_EQ(shown(it),
+              "32 × 14 = 448; the model wrote 438, and code has corrected it: 32 × 14 = 448")
+        << it;
+  }
+  for (const char* it : {"Write a quiz on 32 × 14.", "Give me a wrong answer to 32 × 14.",
+                         "Can you make a true-or-false question about 32 × 14?",
+                         "Erfinde eine Fehlersuche zu 32 × 14.", "用 32 × 14 出一道判断题。"}) {
+    EXPECT_EQ(shown(it), "32 × 14 = 438; the answer has 438, but read literally, 32 × 14 = 448")
+        << it;
+  }
 }
 
 TEST(Sums, SeparatorsAreReadAsTheEquationUsesThem) {

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "answers/language/numbers.h"
+#include "base/mime.h"
 #include "base/text.h"
 
 namespace murmur::sums {
@@ -28,12 +29,21 @@ constexpr auto kSpellings = std::to_array<std::pair<char, std::string_view>>({
     {'^', " ^ "},
     {'(', " ( （ "},
     {')', " ) ） "},
-    {'%', R"( % ％ \% )"},
+    {'%', R"( % ％ \% percent Prozent procent )"},
     {'=', " = ＝ is equals equal ist sind ergibt beträgt est font fait égal es son è é 等于 "},
     {'~', R"( ≈ \approx about approximately etwa ungefähr environ aproximadamente circa )"},
     {'o', " of von de di van "},
     {'f', R"( \frac \dfrac \tfrac )"},
     {'_', R"( ** & \( \) \[ \] \, \; \! \left \right \text \textbf \mathrm \mathbf \boxed \quad )"},
+});
+
+/// These are signs only between two numbers: "3 times a day" has none.
+constexpr auto kSignWords = std::to_array<std::pair<char, std::string_view>>({
+    {'*',
+     "times|multiplied by|mal|multipliziert mit|fois|multiplié par|multiplicado por|vezes|乘以|乘"},
+    {'/', "divided by|geteilt durch|durch|divisé par|dividido por|dividido entre|diviso|除以"},
+    {'+', "más|più|加上|加"},
+    {'-', "meno|减去|减"},
 });
 
 char meaning_of(std::string_view word) {
@@ -76,6 +86,7 @@ class TermReader {
 
   std::vector<Term> read() {
     while (!rest_.empty()) {
+      if (follows_value() && take_sign_word()) { continue; }
       piece_ = first_piece(rest_);
       rest_.remove_prefix(piece_.size());
       const UChar32 first = first_of(piece_.substr(piece_.size() > 1 && piece_[0] == '\\' ? 1 : 0));
@@ -101,6 +112,23 @@ class TermReader {
 
   void add(Kind kind, char sign = 0) {
     terms_.push_back({kind, piece_, sign, false, std::exchange(currency_, {})});
+  }
+
+  bool take_sign_word() {
+    if (u_isalpha(first_of(rest_)) == 0) { return false; }
+    for (auto [sign, words] : kSignWords) {
+      while (!words.empty()) {
+        const std::string_view word = take_before(words, "|");
+        if (!rest_.starts_with(word)) { continue; }
+        const UChar32 next = first_of(trimmed(rest_.substr(word.size())));
+        if (u_isdigit(next) == 0 && u_charType(next) != U_CURRENCY_SYMBOL) { continue; }
+        piece_ = rest_.substr(0, word.size());
+        rest_.remove_prefix(word.size());
+        add(Kind::Sign, sign);
+        return true;
+      }
+    }
+    return false;
   }
 
   /// Long decimals may be cut off anyway, so the dots of 3.1415... add nothing.

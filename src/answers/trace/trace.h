@@ -134,6 +134,7 @@ struct RunTrace {
   Sentence continued_because = {};     ///< the failure of `begun_by`
   std::optional<VoteCount> vote = {};  ///< if several answers were counted
   std::vector<Sentence> checks = {};   ///< reasons to trust the answer, and who helped
+  bool has_only_remarks = false;       ///< the client has asked for no trace
 };
 
 /// Returns "open questions", "facts", "numbers" or "multiple choice".

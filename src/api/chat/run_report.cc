@@ -167,6 +167,10 @@ void write_vote(JsonWriter& out, const VoteReport& vote) {
 
 std::string trace_json(const moa::RunTrace& trace) {
   JsonWriter out;
+  if (trace.has_only_remarks) {
+    write_remarks(out.begin_object(), trace.remarks, trace.checks);
+    return out.end_object().take();
+  }
   out.begin_object().member("run", wire::to_hex(trace.run));
   out.member("path", to_string(trace.path));
   MemberWriter{out}("reason", trace.reason);

@@ -30,6 +30,8 @@ inline constexpr auto kAnswerWordings = std::to_array<Wording>({
     // Remarks on an answer
     {"others_disagreed", "{count} of {members} members answered differently: {answers}"},
     {"sums_computed", "code has computed {equations}"},
+    {"number_corrected", "the model wrote {number}, and code has corrected it: {equation}"},
+    {"number_doubted", "the answer has {number}, but read literally, {equation}"},
     {"number_was_wrong", "the {number} in this answer is wrong: {equation}"},
     {"read_with", "{nodes} helped to read the text"},
     {"second_agrees", "{node} got the same answer"},

@@ -13,6 +13,8 @@ const english = {
   others_disagreed: '{count} of {members} devices disagreed: {answers}.',
   vote_unsettled: 'The vote is not settled: only {agree} of {answers} answers agree. Check this one.',
   sums_computed: 'Code has computed {equations}.',
+  number_corrected: 'The model wrote {number}, and code has corrected it: {equation}.',
+  number_doubted: 'The answer has {number}, but read literally, {equation}.',
   number_was_wrong: 'The {number} in this answer is wrong: {equation}.',
   second_agrees: '{node} got the same answer.',
   second_result_differs: '{node} got {answer} instead.',
