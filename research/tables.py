@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Measures answers to questions about tables. research/README.md has the method.
 
+    research/tables.py --models MODEL.gguf MODEL.gguf --threads 1 --household --out home.jsonl
     research/tables.py --models MODEL.gguf --half held-out --rows 30 --out tables.jsonl
     research/tables.py --models MODEL.gguf --public FOLDER --systems murmur alone --out wtq.jsonl
 
@@ -15,9 +16,10 @@ import re
 import statistics
 import sys
 import tempfile
+import tomllib
 from typing import Any
 
-from ordinary_chats import WARNINGS
+from ordinary_chats import DECLINES, WARNINGS
 from support.documents.sets import digest, holds, read_set
 from support.documents.systems import Alone, Murmur, Setup, System, Text, cluster
 from support.documents.table_questions import Case, cases
@@ -27,7 +29,8 @@ from testbed.tables import print_table
 
 Json = dict[str, Any]
 
-# Notes that tell the user to check a number.
+HOUSEHOLD = pathlib.Path(__file__).with_name("household_tables")
+DECLINES_IN_CHINESE = re.compile("没有|未提|无法|未给|未记")
 MARKS = ("right", "right, warned", "no number", "wrong, warned", "wrong")
 
 
@@ -35,6 +38,29 @@ def public_cases(folder: pathlib.Path) -> list[Case]:
     """Reads questions.jsonl in the format of documents.py. A right result has all its answers."""
     read = [(it, read_text(it.document)) for it in read_set(folder, "questions")]
     return [Case(it.name, "en", csv.name, csv.content, it.text, [*it.answers]) for it, csv in read]
+
+
+def household_cases(half: str) -> list[Case]:
+    """Reads household_tables. An answer may have several spellings, with | between them."""
+    tables = tomllib.loads((HOUSEHOLD / f"{half}.toml").read_text(encoding="utf-8"))["table"]
+    return [
+        Case(f"{t['file']} {i}", t["language"], t["file"], t["text"], it["ask"], it.get("answer"))
+        for t in tables
+        for i, it in enumerate(t["questions"])
+    ]
+
+
+def states(text: str, wanted: str) -> bool:
+    """Returns whether a text has one spelling of an answer. A number may have either mark."""
+    figures = re.findall(r"\d(?:[\d.,]*\d)?", text)
+    plain = [it.replace(",", "") for it in figures]
+    plain += [it.replace(".", "").replace(",", ".") for it in figures]
+    return any(
+        any(is_equal(figure, it) for figure in plain)
+        if re.fullmatch(r"\d+(\.\d+)?", it)
+        else it.lower() in text.lower()
+        for it in wanted.split("|")
+    )
 
 
 def is_equal(cell: str, wanted: str) -> bool:
@@ -52,7 +78,11 @@ def mark_of(record: Json) -> str:
         return "right" if wanted is None and "error" not in record else "no number"
     lines = [it["cells"] for it in reading.get("result", [])]
     if wanted is None:
-        is_right = False
+        said = record["answer"]
+        is_right = not lines and bool(DECLINES.search(said) or DECLINES_IN_CHINESE.search(said))
+    elif "household" in record["setting"]:
+        said = record["answer"].partition("\n")[0] if " → " in record["answer"] else record["answer"]
+        is_right = len(lines) <= len(wanted) and all(states(said, it) for it in wanted)
     elif lines:
         is_right = len(lines) == len(wanted) and all(
             any(is_equal(cell, it) for cell in line) for line, it in zip(lines, wanted, strict=True)
@@ -80,12 +110,16 @@ def print_summary(records: list[Json]) -> None:
 def run(options: argparse.Namespace) -> None:
     """Asks all questions that --out lacks."""
     asked = public_cases(options.public) if options.public else cases(options.half, options.rows)
+    if options.household:
+        asked = household_cases(options.half)
     kept = {it.name for it in sorted(asked, key=lambda it: digest(it.name))[: options.limit]}
     source = options.public.name if options.public else f"{options.half}, {options.rows} rows"
+    if options.household:
+        source = f"household, {options.half}"
     finished = finished_in(options.out)
-    with cluster(options.models, Setup(4096, 0, [])) as node:
+    with cluster(options.models, Setup(4096, options.threads, [])) as node:
         for name in options.systems:
-            system: System = Alone(node, 32) if name == "alone" else Murmur(node, "murmur", 4000)
+            system: System = Alone(node, 400) if name == "alone" else Murmur(node, "murmur", 4000)
             setting = f"{name}, {source}"
             for case in asked:
                 trial = f"{setting}/{case.name}"
@@ -107,6 +141,8 @@ def main() -> None:
     add("--out", type=pathlib.Path, required=True, help="JSON lines; appended to")
     add("--half", choices=("tune", "held-out"), default="tune")
     add("--rows", type=int, default=30, help="of each table; at least 30")
+    add("--household", action="store_true", help="ask about the tables of household_tables")
+    add("--threads", type=int, default=0, help="of each node; 0: its own choice")
     add("--public", type=pathlib.Path, help="a folder with questions.jsonl and its CSV files")
     add("--systems", nargs="+", choices=("murmur", "alone"), default=["murmur"])
     add("--limit", type=int, help="the most questions, in a fixed shuffled order")
