@@ -64,7 +64,7 @@ TEST(Focus, KeepsAllIfAQuestionOnlyHasSuchWords) {
   for (const char* question :
        {"What is the rent?", "Is it up 2 percent?", "写2页总结", "1ページにまとめて",
         "Fit it on one page. 2 bullets.", "Which page has pets?", "What does page 40 say?",
-        "And chapter 7?"}) {
+        "And chapter 7?", "Is P2 in stock?"}) {
     EXPECT_EQ(left_for(question), "123n") << question;
   }
   EXPECT_EQ(without_places("Top 5 of page 17"), "top 5 of page   ");

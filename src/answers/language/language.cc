@@ -20,10 +20,10 @@ struct Language {
 // clang-format off
 constexpr auto kLanguages = std::to_array<Language>({
     {"eng", Script::Latin, " the is are was were what who when where which why how does do"
-        " did of to a in for and has have i my "},
+        " did of to a in for and has have i my we our much many am or "},
     {"deu", Script::Latin, " der die das den dem ein eine ist sind war was wer wann wo wie"
         " warum welche welcher welches wird hat gibt ich und im von für"
-        " viel viele "},
+        " viel viele wir haben habe mein meine unser unsere als am auf bei mit noch nicht oder "},
     {"fra", Script::Latin, " le la les un une est sont quel quelle quels qui quand où "
         "comment combien pourquoi que de du des dans et pour "},
     {"spa", Script::Latin, " el la los las un una es son qué quién cuál cuándo dónde cómo "

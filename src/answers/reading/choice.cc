@@ -6,7 +6,6 @@
 #include "answers/helpers/samples.h"
 #include "answers/language/sentences.h"
 #include "answers/reading/computing.h"
-#include "answers/reading/table/cues.h"
 #include "answers/tuning.h"
 
 namespace murmur::moa {
@@ -46,10 +45,7 @@ class Choosing final : public Machine {
       return count(inquiry, request);
     }
     if (reads_all_) { return read_all(inquiry, request_to_readers(*inquiry)); }
-    const bool extends_result = table::cues_in(inquiry->question()).refers_back &&
-                                wish_of(inquiry->earlier(), false).request == Calculation;
-    const bool finds_rows = (request == Fact || request == List) && has_only_tables(*inquiry) &&
-                            (inquiry->wish().may_calculate || extends_result || !inquiry->fits());
+    const bool finds_rows = (request == Fact || request == List) && has_only_tables(*inquiry);
     return request == Calculation || counts_rows || finds_rows
                ? compute(inquiry)
                : way_without_table(inquiry, inquiry->fits());

@@ -6,11 +6,16 @@
 #include <set>
 #include <utility>
 
+#include "answers/helpers/candidates.h"
+#include "answers/helpers/second_opinion.h"
+#include "answers/language/language.h"
 #include "answers/language/words.h"
 #include "answers/reading/choice.h"
 #include "answers/reading/conclusion.h"
 #include "answers/reading/prompts.h"
 #include "answers/reading/table/question.h"
+#include "answers/reading/table/statement.h"
+#include "answers/reading/table/translations.h"
 #include "answers/reading/transcript.h"
 #include "answers/tuning.h"
 #include "base/text.h"
@@ -19,6 +24,7 @@ namespace murmur::moa {
 namespace {
 
 constexpr std::uint32_t kQueryTokens = 160;
+constexpr std::uint32_t kSentenceTokens = 100;
 constexpr std::size_t kRowsShown = 30;
 constexpr std::size_t kRowsCited = 1;
 
@@ -165,63 +171,126 @@ class Computing final : public Machine {
     cues.calculates = inquiry_->wish().may_calculate;
     cues_ = cues;
     question_.emplace(inquiry_->question(), chat_so_far(*inquiry_), sheet_, cues);
-    Transcript transcript(*inquiry_, run.cluster.memory());
-    if (shows_table()) {
-      transcript.show_all();
-      messages_ = transcript.conversation(inquiry_->question() + "\n" + question_->instruction());
-      orders.expect(inquiry_->collection().parts(), inquiry_->time_to_read(transcript.unread()));
-    } else {
-      messages_ = question_->conversation();
+    language_ = document::language_of(inquiry_->question());
+    if (cues.refers_back) { language_ = document::language_of(inquiry_->request()); }
+    Transcript(*inquiry_, run.cluster.memory()).remember(run.cluster.memory());
+    ask(orders);
+    if (auto idle =
+            idle_beside(inquiry_->leader(), candidates_among(run.cluster.members(), run), run)) {
+      Task task = query_task(true);
+      task.member = std::move(idle);
+      task.is_opinion = task.live = true;
+      opinion_ = orders.start(std::move(task));
     }
-    transcript.remember(run.cluster.memory());
-    return ask(transcript.unread(), orders);
+    return true;
   }
 
-  /// A longer table would take more time to read than its columns and the examples.
-  [[nodiscard]] bool shows_table() const {
-    return inquiry_->fits() && inquiry_->collection().tokens() <= kTuning.reading.wave_tokens;
+  [[nodiscard]] Task query_task(bool is_second, const table::Verdict& failed = {}) const {
+    return task_for(question_->conversation(is_second, failed.advice),
+                    {.tokens_max = kQueryTokens,
+                     .form = grammar_form(question_->grammar(is_second, failed.shape))});
   }
 
-  bool ask_without_chat(Orders& orders) {
-    const table::Question& alone = question_.emplace(inquiry_->question(), "", sheet_, cues_);
-    messages_ = alone.conversation();
-    if (shows_table()) {
-      messages_ = {{prompt::Role::User, whole_file(inquiry_->collection(), places_[0].file) +
-                                            inquiry_->question() + "\n" + alone.instruction()}};
-    }
-    return ask({}, orders);
-  }
-
-  bool ask(std::vector<document::Range> reads, Orders& orders) {
-    Task task = task_for(messages_,
-                         {.tokens_max = kQueryTokens, .form = grammar_form(question_->grammar())});
-    task.reads = std::move(reads);
-    writing_.start(*inquiry_, std::move(task), orders);
+  bool ask(Orders& orders, const table::Verdict& failed = {}) {
+    writing_.start(*inquiry_, query_task(false, failed), orders);
     return go_on(&Computing::checking);
   }
 
   bool checking(const RunView& run, Orders& orders) {
     if (writing_.waits(*inquiry_, run, orders)) { return false; }
     const TaskState& reply = writing_.reply();
-    table::Verdict verdict = writing_.has_reply()
-                                 ? question_->judge(reply.text)
-                                 : table::Verdict{say("nobody_could_read", reply.detail)};
+    patience_ = std::max(patience_, end_of_patience(reply, run));
+    const table::Verdict verdict = writing_.has_reply()
+                                       ? question_->judge(reply.text)
+                                       : table::Verdict{say("nobody_could_read", reply.detail)};
     if (verdict.fault.empty() || !best_) { best_ = verdict; }
-    if (!run.obstacle() && verdict.may_be_stale) { return ask_without_chat(orders); }
-    if (!run.obstacle() && !verdict.advice.empty() && !std::exchange(was_advised_, true)) {
-      messages_.push_back({prompt::Role::Assistant, reply.text});
-      messages_.push_back({prompt::Role::User, verdict.advice});
-      return ask({}, orders);
+    if (!run.obstacle() && verdict.may_be_stale) {
+      question_.emplace(inquiry_->question(), "", sheet_, cues_);
+      return ask(orders);
     }
-    return finish(*best_, run, orders);
+    if (!run.obstacle() && !verdict.advice.empty() && !std::exchange(was_advised_, true)) {
+      return ask(orders, verdict);
+    }
+    return best_->is_declined ? give_up(*best_, run, orders) : go_on(&Computing::comparing);
   }
 
-  bool finish(const table::Verdict& verdict, const RunView& run, Orders& orders) {
-    if (verdict.fault.empty()) { return answer(verdict, run, orders); }
+  bool comparing(const RunView& run, Orders& orders) {
+    if (opinion_ && opinion_->is_open() && run.now < patience_) {
+      orders.wake_at(patience_);
+      return false;
+    }
+    if (opinion_ && opinion_->outcome == ProposalOutcome::Done) {
+      compare(question_->judge(opinion_->text));
+    }
+    if (opinion_) { orders.cancel(opinion_, CancelReason::Needless); }
+    if (!best_->fault.empty()) { return give_up(*best_, run, orders); }
+    if (!best_->doubts.empty()) { inquiry_->note(best_->doubts.front()); }
+    const table::Statement statement = statement_of(*best_);
+    is_worded_ = statement.is_short() && !run.plan.formed && !run.obstacle();
+    if (is_worded_) {
+      writing_.start(
+          *inquiry_,
+          task_for(statement.conversation(),
+                   {.tokens_max = kSentenceTokens, .form = grammar_form(statement.grammar())}),
+          orders);
+    }
+    return go_on(&Computing::wording);
+  }
+
+  /// A second query counts only if code finds nothing wrong with it. It replaces one that has a
+  /// flaw.
+  void compare(table::Verdict second) {
+    const auto is_sound = [](const table::Verdict& it) {
+      return it.fault.empty() && it.advice.empty();
+    };
+    const bool has_first = best_->fault.empty();
+    if (has_first && second.fault.empty() && agree(best_->outcome, second.outcome)) {
+      best_->doubts.clear();
+      agreeing_ = 2;
+    } else if (has_first && second.is_declined && second.advice.empty()) {
+      best_->doubts = {say("table_second_declined", opinion_->node)};
+      // The first has taken all rows for something that the question names, and no row has.
+      if (!second.formula.queries.empty() && best_->formula.queries[0].where.empty()) {
+        best_ = std::move(second);
+      }
+    } else if (is_sound(second) &&
+               (second.doubts.empty() || !has_first || !best_->doubts.empty())) {
+      std::string other = opinion_->node;
+      if (!is_sound(*best_) || best_->doubts.size() > second.doubts.size()) {
+        std::swap(*best_, second);
+        other = inquiry_->leader().name;
+      }
+      if (!has_first) { return; }
+      best_->doubts = {say("table_readings_differ")};
+      const Sentence line = say("table_second_reading", other, in_words(second.formula, sheet_));
+      second_reading_ = "\n\n" + table::translated(line, language_) + statement_of(second).arrow();
+    }
+  }
+
+  [[nodiscard]] table::Statement statement_of(const table::Verdict& verdict) const {
+    return {inquiry_->request(), language_, verdict, sheet_};
+  }
+
+  bool wording(const RunView& run, Orders& orders) {
+    if (writing_.waits(*inquiry_, run, orders)) { return false; }
+    Finding finding = finding_of(*best_);
+    finding.opening = finding.opening + second_reading_;
+    finding.reason = say("table_computed", agreeing_);
+    end_with(inquiry_, std::move(finding), run, orders);
+    return false;
+  }
+
+  /// A model may still find a fact in the rows, or in the prose beside them. It may not calculate.
+  bool give_up(const table::Verdict& verdict, const RunView& run, Orders& orders) {
+    if (opinion_) { orders.cancel(opinion_, CancelReason::Needless); }
     const Wish wish = inquiry_->wish();
     const bool measures = std::ranges::any_of(verdict.formula.queries, &table::Query::measures) ||
                           (!has_prose_ && wish.request == Request::Calculation);
-    if (measures && is_too_long()) { return refuse(verdict.fault, run, orders); }
+    const bool is_final = is_too_long() ? measures && !question_->names_one_row()
+                                        : verdict.is_declined && (measures || wish.may_calculate) &&
+                                              has_only_tables(*inquiry_);
+    for (const Sentence& note : verdict.outcome.notes) { inquiry_->note(note); }
+    if (is_final) { return refuse(verdict.fault, run, orders); }
     if (measures || wish.may_calculate) { inquiry_->note(say("numbers_unchecked", verdict.fault)); }
     return leave(orders);
   }
@@ -251,12 +320,15 @@ class Computing final : public Machine {
   bool refuse(const Sentence& fault, const RunView& run, Orders& orders) {
     report_on_tables();
     inquiry_->report.found = false;
-    end_with(inquiry_, {say("table_no_number", fault), {}, {}, say("table_not_computed")}, run,
-             orders);
+    inquiry_->report.opening = say("table_no_number", fault);
+    end_with(
+        inquiry_,
+        {table::translated(inquiry_->report.opening, language_), {}, {}, say("table_not_computed")},
+        run, orders);
     return false;
   }
 
-  bool answer(const table::Verdict& verdict, const RunView& run, Orders& orders) {
+  Finding finding_of(const table::Verdict& verdict) {
     const table::Sheet& sheet = sheet_;
     const table::Outcome& outcome = verdict.outcome;
     const table::Query& query = verdict.formula.queries.front();
@@ -281,15 +353,22 @@ class Computing final : public Machine {
     const Sentence rows = outcome.rows.size() == 1 ? say("table_one_row")
                                                    : say("table_row_count", outcome.rows.size());
     const bool is_single = outcome.line_count == 1 && !query.items.empty();
-    Finding finding{
-        .opening = is_single ? say("table_result", first, in_words(verdict.formula, sheet), rows)
-                             : say("table_listing", in_words(query, sheet), rows),
-        .items = is_single ? "" : lines_text(outcome, query, sheet),
-        .reason = say("table_computed", 1U)};
+    const Sentence words = in_words(verdict.formula, sheet);
+    inquiry_->report.opening =
+        is_single ? say("table_result", first, words, rows) : say("table_listing", words, rows);
+    const table::Statement statement = statement_of(verdict);
+    Finding finding{.opening = table::translated(say("table_calculated", words, rows), language_)};
+    if (statement.is_short()) {
+      const bool has_words = is_worded_ && writing_.reply().outcome == ProposalOutcome::Done;
+      finding.opening = statement.sentence(has_words ? writing_.reply().text : "") + "\n\n" +
+                        finding.opening + statement.arrow();
+    } else {
+      finding.items = lines_text(outcome, query, sheet, language_);
+    }
     if (outcome.line_count > outcome.lines.size()) {
       inquiry_->note(say("table_more_lines", outcome.lines.size(), outcome.line_count));
     }
-    if (is_single || query.measures()) {
+    if (statement.is_short() || query.measures()) {
       finding.items += rows_text(outcome, kRowsShown, sheet);
       if (outcome.rows.size() > kRowsShown) {
         inquiry_->note(say("table_more_lines", kRowsShown, outcome.rows.size()));
@@ -303,8 +382,7 @@ class Computing final : public Machine {
                                 {std::clamp(row.span.begin, within.begin, within.end),
                                  std::clamp(row.span.end, within.begin, within.end)}});
     }
-    end_with(inquiry_, std::move(finding), run, orders);
-    return false;
+    return finding;
   }
 
   InquiryPtr inquiry_;
@@ -316,8 +394,13 @@ class Computing final : public Machine {
   table::Sheet sheet_;
   table::Cues cues_;
   std::optional<table::Question> question_;
-  prompt::Conversation messages_;
   Consultation writing_;
+  std::string_view language_;
+  TaskPtr opinion_;   // the second query
+  Instant patience_;  // with that
+  std::string second_reading_;
+  unsigned agreeing_ = 1;
+  bool is_worded_ = false;  // the leader was asked for a sentence
   bool was_advised_ = false;
   std::optional<table::Verdict> best_;  // the last one with a number, or else the first
 };

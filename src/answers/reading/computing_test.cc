@@ -15,15 +15,37 @@ Plan plan_on_table(const std::string& more_rows = "") {
   return plan;
 }
 
-TEST(Computing, GivesCodesNumberWithTheQueryAndItsRows) {
-  ReadingRun run(plan_on_table(), "What is the total of amount for region North?", 2);
-  EXPECT_EQ(run.play([](const Seen&) { return Reply{kNorthSum}; }),
-            "14 (Sum of amount where region is North: 2 rows)\n\n| region | amount |\n| --- | --- "
-            "|\n| North | 5 |\n| North | 9 |");
+TEST(Computing, GivesASentenceWithTheQueryAndItsRows) {
+  ReadingRun run(plan_on_table(), "Wie hoch ist die Summe für North?", 1);
+  EXPECT_EQ(run.play([](const Seen& task) {
+    return Reply{task.has("Result: 14") ? "Es sind 14." : kNorthSum};
+  }),
+            "Es sind 14.\n\nBerechnet: Summe von amount für region = North (2 Zeilen) → 14\n\n"
+            "| region | amount |\n| --- | --- |\n| North | 5 |\n| North | 9 |");
+  EXPECT_EQ(run.report().opening, "14 (Sum of amount where region is North: 2 rows)");
   EXPECT_EQ(run.report().way, "table");
   EXPECT_EQ(run.report().result.at(0).cells, std::vector<std::string>{"14"});
   EXPECT_EQ(run.report().citations.at(0).line, 2U);
-  EXPECT_EQ(run.tasks.size(), 1U);
+  EXPECT_EQ(run.tasks.size(), 2U);
+}
+
+TEST(Computing, ComparesTheQueryOfAnIdleDevice) {
+  const auto told = [](const char* second, std::uint32_t jobs = 0) {
+    ReadingRun run(plan_on_table(), "What is the amount for North?", 2);
+    run.cluster.all[0].jobs = jobs;
+    const std::string text =
+        run.play([&](const Seen& it) { return Reply{it.node == "node-1" ? second : kNorthSum}; });
+    return text.substr(0, text.find("\n\n|")) + " " + run.notes();
+  };
+  const char* const most = "SELECT MAX(amount) FROM t WHERE region = 'North';";
+  EXPECT_TRUE(told(most).ends_with(
+      "→ 14\n\nnode-1 calculated instead: Greatest amount where region is North → 9 Two devices "
+      "read the question differently. Check which you mean."))
+      << told(most);
+  EXPECT_TRUE(told(most, 1).ends_with("→ 14 "));
+  EXPECT_TRUE(told("SELECT region, SUM(amount) FROM t WHERE region = 'North';").ends_with("→ 14 "));
+  EXPECT_TRUE(told("DROP").ends_with("→ 14 "));
+  EXPECT_TRUE(told("NONE").ends_with("Check the calculation."));
 }
 
 TEST(Computing, AsksOnceMoreIfAQueryLacksAValueOfTheQuestion) {
@@ -31,17 +53,24 @@ TEST(Computing, AsksOnceMoreIfAQueryLacksAValueOfTheQuestion) {
   const std::string answer = run.play([](const Seen& task) {
     return Reply{task.has("must also use North") ? kNorthSum : R"(SELECT SUM("amount") FROM t;)"};
   });
-  EXPECT_TRUE(answer.starts_with("14 (")) << answer;
+  EXPECT_TRUE(answer.starts_with("The result is 14.")) << answer;
 }
 
 TEST(Computing, LetsTheModelAnswerAfterAFailureOnlyIfItSeesAllRows) {
-  const auto model = [](const Seen& task) { return Reply{task.is_shown ? "It is 9." : "NONE"}; };
+  const auto model = [](const Seen& task) {
+    return Reply{task.is_shown ? "It is 9." : "SELECT STD"};
+  };
   ReadingRun few(plan_on_table(), "What is the total amount?", 1);
   EXPECT_EQ(few.play(model), "It is 9.");
   EXPECT_TRUE(few.notes().starts_with("Murmur did not calculate this"));
   ReadingRun many(plan_on_table(times("East,3\n", 3000)), "What is the total amount?", 1);
   EXPECT_TRUE(many.play(model).starts_with("No number"));
   EXPECT_FALSE(many.report().found);
+  ReadingRun one(plan_on_table(times("East,3\n", 3000) + "P1600,9\n"),
+                 "How many of P1600 do we have?", 1);
+  EXPECT_EQ(one.play(model), "It is 9.");
+  ReadingRun none(plan_on_table(), "What is the total weight?", 1);
+  EXPECT_TRUE(none.play([](const Seen&) { return Reply{"NONE"}; }).starts_with("No number"));
 }
 
 TEST(Computing, ShowsTheWholeChatButNotTheLookOfACheckedAnswer) {
@@ -49,14 +78,44 @@ TEST(Computing, ShowsTheWholeChatButNotTheLookOfACheckedAnswer) {
   for (const Plan& plan : {plan_on_table(), plan_on_table(times("East,3\n", 3000))}) {
     ReadingRun run(plan,
                    {{User, "What did we sell in total?"},
-                    {Assistant, "21 (Sum of amount: 3 rows)\n\n| region |"},
+                    {Assistant, "21.\n\nCalculated: Sum of amount (3 rows) → 21\n\n| region |"},
                     {User, "And in the South?"},
                     {Assistant, "7"},
                     {User, "And in the North?"}},
                    1);
-    EXPECT_TRUE(run.play([](const Seen&) { return Reply{kNorthSum}; }).starts_with("14 ("));
+    EXPECT_TRUE(
+        run.play([](const Seen&) { return Reply{kNorthSum}; }).starts_with("The result is 14."));
     EXPECT_TRUE(run.tasks.at(0).has("sell in total"));
     EXPECT_FALSE(run.tasks.at(0).has("3 rows"));
+  }
+}
+
+TEST(Computing, DropsNoOtherPartOfTheChat) {
+  using enum prompt::Role;
+  const std::string asked = "What is the total amount?";
+  for (const prompt::Conversation& chat : std::vector<prompt::Conversation>{
+           {{User, asked}, {Assistant, "Look (2 rows)\n\n| kept |"}, {User, "Translate that."}},
+           {{User, asked}, {Assistant, ""}, {Tool, "kept"}},
+           {{User, asked}, {Assistant, "We kept"}}}) {
+    ReadingRun run(plan_on_table(), chat, 1);
+    run.play([](const Seen&) { return Reply{"Yes."}; });
+    EXPECT_TRUE(run.tasks.back().has("kept"));
+  }
+}
+
+TEST(Requests, HowOftenCountsWordsOnlyIfItIsAboutWords) {
+  const auto counts = [](const char* it) {
+    return wish_of({{.content = it}}, true).request == Request::Mentions;
+  };
+  for (const char* it :
+       {"How often is the rent due?", "How often is the boiler serviced?",
+        "How often does the committee meet?", "Wie oft wird das Treppenhaus geputzt?",
+        "How many times is the fee charged?"}) {
+    EXPECT_FALSE(counts(it)) << it;
+  }
+  for (const char* it : {"How often is the rent mentioned?", "How often does Anna speak?",
+                         "Wie oft kommt das Wort Miete vor?", "How many times does Oslo appear?"}) {
+    EXPECT_TRUE(counts(it)) << it;
   }
 }
 
@@ -68,7 +127,7 @@ TEST(Computing, LeavesAModelThatAlwaysThinksRoomForThat) {
     }
     return Reply{"<think>Hm", 0, {.end = {.finish = prompt::FinishReason::Length}}};
   });
-  EXPECT_TRUE(answer.starts_with("14 (")) << answer;
+  EXPECT_TRUE(answer.starts_with("The result is 14.")) << answer;
 }
 
 TEST(Computing, WarnsOfANumberThatAModelHasMadeUpFromATable) {

@@ -231,7 +231,9 @@ void end_with(const InquiryPtr& inquiry, Finding finding, const RunView& run, Or
   std::string text = finding.text();
   const std::size_t whole = text.size();
   text.resize(lines_within(text, run.sampling.max_tokens.value_or(UINT32_MAX)).size());
-  if (text.size() >= finding.opening.size()) { inquiry->report.opening = finding.opening; }
+  if (text.size() >= finding.opening.size() && inquiry->report.opening.empty()) {
+    inquiry->report.opening = finding.opening;
+  }
   Answer answer{.text = std::move(text),
                 .path = AnswerPath::Strongest,
                 .reason = std::move(finding.reason),

@@ -10,6 +10,7 @@
 #include "answers/language/words.h"
 #include "answers/prompt/token_estimate.h"
 #include "answers/reading/prompts.h"
+#include "answers/reading/table/translations.h"
 #include "answers/tuning.h"
 #include "base/hash.h"
 #include "base/say.h"
@@ -44,18 +45,6 @@ std::vector<Member> leaders_for(const RunView& run, std::uint64_t chat_key) {
 }
 
 bool is_question(const prompt::Message& message) { return message.role == prompt::Role::User; }
-
-/// Cuts code's calculation down to its result. A model would imitate the rest, and so make its own
-/// guess look checked.
-void keep_only_result(std::string& answer) {
-  const std::string_view line = std::string_view(answer).substr(0, answer.find('\n'));
-  if (!line.ends_with(" rows)") && !line.ends_with(": 1 row)")) { return; }
-  int depth = 0;
-  for (std::size_t at = line.size() - 1; at > 0; --at) {
-    depth += static_cast<int>(line[at] == ')') - static_cast<int>(line[at] == '(');
-    if (depth == 0) { return answer.resize(at - 1); }
-  }
-}
 
 }  // namespace
 
@@ -97,7 +86,9 @@ void Inquiry::keep_earlier_turns(const prompt::Conversation& all) {
   for (prompt::Message& message : earlier_) {
     hash.add(message.content);
     if (is_question(message)) { turn_keys_.push_back(hash.value()); }
-    if (message.role == prompt::Role::Assistant) { keep_only_result(message.content); }
+    if (message.role == prompt::Role::Assistant && wish_.request != Request::Revision) {
+      message.content.resize(table::without_calculation(message.content).size());
+    }
   }
   hash.add(question_);
   turn_keys_.push_back(hash.value());

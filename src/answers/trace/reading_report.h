@@ -62,8 +62,8 @@ struct ReadingReport {
   Duration reading_time{0};  ///< that the readers took for their prompts, summed
   std::string reranker;      ///< the model that ordered passages; empty: none did
   std::optional<Supervision> supervisor;
-  std::vector<Sentence> notes;  ///< for the user: gaps in a file, a member left out
-  Sentence opening = {};        ///< the first line of the answer if code wrote that; else empty
+  std::vector<Sentence> notes;          ///< for the user: gaps in a file, a member left out
+  Sentence opening = {};                ///< code's own words for the answer; else empty
   std::vector<ResultLine> result = {};  ///< of a calculation on a table
   std::string embedder = {};            ///< the model that searched by meaning; empty: none did
 };

@@ -97,9 +97,9 @@ test('a workbook is calculated by its values, and shown by its looks', async (t)
   const book = (values, look, options) =>
     xlsxOf([['Item', 'Amount'], ...values.map((value) => ['Tea', { value, ...look }])], options);
   const rounded = await calculate(book([1.4, 1.3, 1.25], { format: '0' }));
-  assert.match(rounded.text, /^3\.95 .*\| Tea \| 1 \|/s);
+  assert.match(rounded.text, /^The result is 3\.95\..*\| Tea \| 1 \|/s);
   assert.equal((await calculate(book([1 / 3, 1 / 3, 1 / 3]))).value, '1');
-  assert.match((await calculate(book([0.3125, 1.25], { format: 'h:mm' }))).text, /^37:30 /);
+  assert.match((await calculate(book([0.3125, 1.25], { format: 'h:mm' }))).text, /is 37:30\./);
   const hidden = await calculate(book([4, 7, 20], {}, { hidden: [2] }));
   assert.deepEqual([hidden.value, hidden.other], ['31', '24']);
   const fresh = { book: '<calcPr fullCalcOnLoad="1"/>' };

@@ -285,6 +285,8 @@ std::string plain_number(double value, unsigned decimals) {
     decimals = static_cast<unsigned>(
         std::clamp<double>(11 - std::floor(std::log10(std::abs(value))), 2, decimals));
   }
+  // People round a half up, whatever its double is.
+  if (std::abs(value) * std::pow(10, decimals) < 1e12) { value *= 1 + 1e-15; }
   std::array<char, 64> buffer{};
   const auto written = std::to_chars(buffer.data(), buffer.data() + buffer.size(), value,
                                      std::chars_format::fixed, static_cast<int>(decimals));

@@ -1,9 +1,12 @@
 #include "answers/reading/table/column_kinds.h"
 
 #include <algorithm>
+#include <array>
+#include <chrono>
 #include <cmath>
 #include <set>
 
+#include "answers/language/numbers.h"
 #include "answers/language/words.h"
 #include "base/numbers.h"
 #include "base/text.h"
@@ -70,6 +73,31 @@ Sentence read_as(const Column& column, const std::string& cell, const std::strin
 std::optional<Date> packed_date(std::string cell) {
   if (cell.size() != 8 || !as_number_within(cell, 1950'0101, 2099'1231)) { return std::nullopt; }
   return date_in(cell.insert(6, "-").insert(4, "-"), false);
+}
+
+/// Returns whether a column's name says that it has dates. "Year to date" has amounts.
+bool names_dates(const Column& column) {
+  const std::string name = document::comparable(column.name);
+  const std::vector<document::Span> words = document::atoms_in(name);
+  if (name.find("to date") != name.npos || name.find("to-date") != name.npos) { return false; }
+  return std::ranges::any_of(words, [&](auto it) { return it.in(name) == "date"; }) ||
+         std::ranges::count(std::array{"day", "when", "month", "tag", "monat", "data", "dato"},
+                            name) > 0 ||
+         std::ranges::any_of(std::array{"datum", "fecha", "tarih", "дата", "日期", "日付", "날짜"},
+                             [&](const char* it) { return name.find(it) != name.npos; });
+}
+
+/// Writes a spreadsheet's serial numbers, days since 1899-12-30, as the dates that they are.
+void spell_out_serials(Column& column) {
+  using namespace std::chrono;
+  for (std::size_t i = 1; i < column.texts.size(); ++i) {
+    const auto figure = document::figure_preferring(column.texts[i], '.');
+    if (!figure || figure->value < 10'000 || figure->value > 73'050) { continue; }  // 1927 to 2099
+    const year_month_day date(sys_days(1899y / 12 / 30) + days(static_cast<int>(figure->value)));
+    column.texts[i] = iso_date((static_cast<Date>(int{date.year()}) * 10'000) +
+                               (unsigned{date.month()} * 100) + unsigned{date.day()});
+    column.stored[i].clear();
+  }
 }
 
 /// Returns "Jan-25" as a month of 2025.
@@ -213,7 +241,7 @@ void read_numbers(Column& column, const Readings& numbers, const Sheet& sheet, C
   column.kind = Column::Kind::Number;
   column.mark = numbers.favours_first(sheet.mark == '.') ? '.' : ',';
   if (const auto it = amount_in(numbers.differing, column.mark);
-      it && numbers.is_open() &&
+      it && numbers.is_open() && !sheet.is_mark_sure &&
       !choices.follows(Doubt::Mark,
                        read_as(column, numbers.differing, plain_number(it->value, it->decimals)),
                        column.name)) {
@@ -248,10 +276,12 @@ void find_decimal_mark(Sheet& sheet) {
     all.only_first += numbers.only_first;
     all.only_second += numbers.only_second;
   }
+  sheet.is_mark_sure = (all.only_first > 0) != (all.only_second > 0);
   sheet.mark = all.favours_first(sheet.mark == '.') ? '.' : ',';
 }
 
 void find_kind(Column& column, Sheet& sheet, Choices& choices) {
+  if (names_dates(column)) { spell_out_serials(column); }
   const std::size_t count = std::min(column.texts.size(), kSampledTexts) - 1;
   const Readings dates = readings_of(column, true, [](std::string_view text, bool is_day_first) {
     const std::optional<Date> date = date_in(text, is_day_first);

@@ -5,7 +5,7 @@
 
 namespace murmur::table {
 
-/// The things in a question that small models leave out of their queries. Code enforces them.
+/// The things in a question that small models leave out of their queries.
 struct Cues {
   bool share = false;
   bool difference = false;

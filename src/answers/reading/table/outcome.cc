@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "answers/language/words.h"
+#include "answers/reading/table/translations.h"
 #include "base/text.h"
 
 namespace murmur::table {
@@ -75,17 +76,21 @@ class Calculation {
       note_signs({Item::Function::Most, query_.order->column}, rows);
     }
     if (sheet_.broken > 0) { note(say("table_rows_broken", sheet_.broken, sheet_.first_broken)); }
-    if (!sheet_.note.empty()) { note(say("table_heading_guessed", sheet_.note)); }
-    if (sheet_.totals > 0) { note(say("table_totals_left_out", sheet_.totals)); }
+    const bool takes_any_row = query_.where.empty() && !query_.order &&
+                               std::ranges::none_of(query_.items, adds_or_compares);
+    if (!sheet_.note.empty() && takes_any_row) { note(say("table_heading_guessed", sheet_.note)); }
+    if (sheet_.totals > 0 && totals_matter()) { note(say("table_totals_left_out", sheet_.totals)); }
     return std::move(outcome_);
   }
 
   /// Returns the one number of an outcome of run() without rounding, or NaN.
-  [[nodiscard]] double number_in(const Outcome& outcome) const {
+  [[nodiscard]] double number_in(const Outcome& outcome, bool may_be_date = false) const {
     if (outcome.line_count != 1 || query_.items.size() != 1) { return NAN; }
     const Item item = query_.items[0];
     const Column& column = sheet_.columns[item.column];
-    if (!counts(item) && column.kind != Column::Kind::Number) { return NAN; }
+    const bool fits =
+        column.kind == Column::Kind::Number || (may_be_date && column.kind == Column::Kind::Day);
+    if (!counts(item) && !fits) { return NAN; }
     return item.is_measure() ? measure(item, outcome.rows) : column.value(outcome.rows[0]);
   }
 
@@ -121,37 +126,56 @@ class Calculation {
       return is_unread;
     });
     const Sentence& name = column.sql.empty() ? column.name : sheet_.columns[column.origin].name;
-    if (empty > 0) { note(say("table_cells_empty", name, empty)); }
+    // A gap between a meter's readings changes neither the first nor the last.
+    const bool is_gap = column.rises && query_.where.empty() && column.cells.front() != 0 &&
+                        column.cells.back() != 0;
+    if (empty > 0 && !is_gap) { note(say("table_cells_empty", name, empty)); }
     if (unread > 0) { note(say("table_cells_unread", name, unread, example)); }
   }
 
-  /// Texts are tested first, so that only those unread cells are counted which may matter.
+  /// A note counts a row that lacks a value only if no other condition rules it out.
   Rows matching_rows() {
     Rows rows(sheet_.rows.size());
     for (std::uint32_t row = 0; row < rows.size(); ++row) { rows[row] = row; }
-    const auto needs_values = [&](const std::vector<Condition>& list) {
-      return sheet_.columns[list[0].column].kind != Column::Kind::Text && !list[0].value.empty() &&
-             std::ranges::all_of(list,
-                                 [&](const Condition& it) { return it.column == list[0].column; });
-    };
-    for (const bool is_late : {false, true}) {
-      for (const std::vector<Condition>& list : query_.where) {
-        if (needs_values(list) != is_late) { continue; }
-        // An empty cell may stand for the text above it.
-        const bool names_text =
-            list.size() == 1 && list[0].test == Condition::Test::Is && !list[0].value.empty();
-        if (is_late || names_text) { keep_readable(list[0].column, rows); }
-        std::vector<bool> fits(sheet_.rows.size());
-        for (const Condition& condition : list) {
-          const std::vector<bool> texts = texts_that_fit(condition, sheet_);
-          for (const std::uint32_t row : rows) {
-            fits[row] = fits[row] || texts[sheet_.columns[condition.column].cells[row]];
-          }
+    std::vector<std::size_t> needed;
+    for (const std::vector<Condition>& list : query_.where) {
+      const Column& column = sheet_.columns[list[0].column];
+      const bool is_text = column.kind == Column::Kind::Text;
+      // An empty cell may stand for the text above it.
+      const bool needs_value = std::ranges::all_of(list, [&](const Condition& it) {
+        return it.column == list[0].column && !it.value.empty() &&
+               (!is_text || it.test == Condition::Test::Is);
+      });
+      if (needs_value) { needed.push_back(list[0].column); }
+      std::vector<bool> fits(sheet_.rows.size());
+      for (const Condition& condition : list) {
+        const std::vector<bool> texts = texts_that_fit(condition, sheet_);
+        for (const std::uint32_t row : rows) {
+          fits[row] = fits[row] || texts[sheet_.columns[condition.column].cells[row]];
         }
-        std::erase_if(rows, [&](std::uint32_t row) { return !fits[row]; });
       }
+      std::erase_if(rows, [&](std::uint32_t row) {
+        const bool lacks_value = is_text ? column.cells[row] == 0 : std::isnan(column.value(row));
+        return !fits[row] && !(needs_value && lacks_value);
+      });
     }
+    for (const std::size_t column : needed) { keep_readable(column, rows); }
     return rows;
+  }
+
+  /// Returns whether the totals that were left out might have met the conditions.
+  [[nodiscard]] bool totals_matter() const {
+    return std::ranges::all_of(query_.where, [&](const std::vector<Condition>& list) {
+      return std::ranges::any_of(list, [&](const Condition& it) {
+        const Column& column = sheet_.columns[sheet_.columns[it.column].origin];
+        const bool is_text = column.kind == Column::Kind::Text;
+        return it.test == Condition::Test::IsNot || it.value.empty() ||
+               std::ranges::any_of(column.of_totals, [&](const std::string& key) {
+                 return (is_text ? key.find(document::comparable(it.value))
+                                 : key.find_first_of("0123456789")) != key.npos;
+               });
+      });
+    });
   }
 
   [[nodiscard]] std::vector<Line> lines_of(const Rows& rows) const {
@@ -290,6 +314,7 @@ class Calculation {
     if (query_.items.size() != 1 || outcome_.rows.empty()) { return; }
     const Item item = query_.items[0];
     if (item.function != Item::Function::Least && item.function != Item::Function::Most) { return; }
+    outcome_.is_extreme = true;
     const double extreme = measure(item, outcome_.rows);
     std::stable_partition(outcome_.rows.begin(), outcome_.rows.end(), [&](std::uint32_t row) {
       return sheet_.columns[item.column].value(row) == extreme;
@@ -300,6 +325,11 @@ class Calculation {
   const Sheet& sheet_;
   Outcome outcome_;
 };
+
+bool is_same(const Outcome::Value& a, const Outcome::Value& b) {
+  const auto size = [](const std::string& it) { return it.substr(it.starts_with('-') ? 1 : 0); };
+  return size(a.plain) == size(b.plain) || size(a.shown) == size(b.shown);
+}
 
 /// Requires a header.
 std::string markdown_table(std::vector<std::vector<std::string>> lines) {
@@ -354,6 +384,11 @@ std::vector<bool> texts_that_fit(const Condition& condition, const Sheet& sheet)
   return all;
 }
 
+double value_of(const Query& query, const Sheet& sheet) {
+  Calculation calculation(query, sheet);
+  return calculation.number_in(calculation.run(), true);
+}
+
 Outcome outcome_of(const Formula& formula, const Sheet& sheet) {
   if (formula.is_one_query()) { return Calculation(formula.queries[0], sheet).run(); }
   Outcome all;
@@ -370,25 +405,28 @@ Outcome outcome_of(const Formula& formula, const Sheet& sheet) {
   if (!std::isfinite(value)) { return all; }
   std::ranges::sort(all.rows);
   all.rows.erase(std::unique(all.rows.begin(), all.rows.end()), all.rows.end());
-  const bool is_share = formula.steps == "qq/" && value >= 0 && value <= 1 &&
+  const bool is_ratio = formula.queries.size() == 2 &&
+                        formula.steps.find('/') != std::string::npos &&
                         formula.queries[0].items == formula.queries[1].items;
+  const bool is_share = is_ratio && formula.steps == "qq/" && value >= 0 && value <= 1;
+  const bool is_percent = is_share || (is_ratio && formula.numbers == std::vector{100.0});
   const Column& first = sheet.columns[formula.queries[0].items[0].column];
+  const auto style_in = [&](const Query& it) {
+    return counts(it.items[0]) ? Amount() : sheet.columns[it.items[0].column].style;
+  };
   Column look{.name = {}, .sql = {}, .mark = sheet.mark};
-  look.style.decimals = is_share ? 0 : first.style.decimals;
+  look.style = is_percent ? Amount{.after = "%"}
+                          : formula.fold(
+                                style_in, [](double) { return Amount(); }, style_of);
+  look.style.decimals = is_percent ? 0 : first.style.decimals;
   const unsigned decimals = std::max(first.style.decimals, std::abs(value) < 1 ? 4U : 2U);
-  all.lines = {{{is_share ? look.shown(100 * value, 2) + "%" : look.shown(value, decimals),
-                 plain_number(value, decimals)}}};
+  all.lines = {
+      {{look.shown(is_share ? 100 * value : value, decimals), plain_number(value, decimals)}}};
   all.line_count = 1;
   return all;
 }
 
 std::vector<Sentence> difference_of(const Outcome& outcome, const Outcome& other) {
-  const auto size = [](const Outcome::Value& it) {
-    return it.shown.substr(it.shown.starts_with('-') ? 1 : 0);
-  };
-  const auto is_same = [&](const Outcome::Value& a, const Outcome::Value& b) {
-    return a.plain == b.plain || size(a) == size(b);
-  };
   const auto line =
       std::ranges::mismatch(outcome.lines, other.lines, [&](const auto& a, const auto& b) {
         return std::ranges::equal(a, b, is_same);
@@ -404,10 +442,29 @@ std::vector<Sentence> difference_of(const Outcome& outcome, const Outcome& other
   return values;
 }
 
-std::string lines_text(const Outcome& outcome, const Query& query, const Sheet& sheet) {
+bool agree(const Outcome& one, const Outcome& other) {
+  const auto is_within = [](const Outcome& part, const Outcome& whole) {
+    if (part.is_extreme && part.rows.size() > 1 && whole.rows == Rows{part.rows[0]}) {
+      return true;
+    }
+    return std::ranges::all_of(part.lines, [&](const auto& line) {
+      return std::ranges::any_of(whole.lines, [&](const auto& longer) {
+        return std::ranges::all_of(line, [&](const Outcome::Value& value) {
+          return std::ranges::any_of(longer, [&](const auto& it) { return is_same(it, value); });
+        });
+      });
+    });
+  };
+  return one.line_count == other.line_count && (is_within(one, other) || is_within(other, one));
+}
+
+std::string lines_text(const Outcome& outcome, const Query& query, const Sheet& sheet,
+                       std::string_view language) {
   if (query.items.empty()) { return rows_text(outcome, Outcome::kLinesMax, sheet); }
   std::vector<std::vector<std::string>> lines(1);
-  for (const Item item : query.items) { lines[0].push_back(in_words(item, sheet)); }
+  for (const Item item : query.items) {
+    lines[0].push_back(translated(in_words(item, sheet), language));
+  }
   for (const std::vector<Outcome::Value>& line : outcome.lines) {
     lines.emplace_back();
     for (const Outcome::Value& value : line) { lines.back().push_back(value.shown); }

@@ -29,10 +29,14 @@ struct Outcome {
   std::vector<std::uint32_t> rows;             ///< from which the lines came
   std::vector<Sentence> notes;                 ///< about cells that were left out or guessed
   std::optional<std::size_t> mixed_unit = {};  ///< the column by which its amounts are not alike
+  bool is_extreme = false;  ///< it is a least or greatest value, which its first row has
 };
 
 /// Returns for each of a column's texts whether the condition holds.
 [[nodiscard]] std::vector<bool> texts_that_fit(const Condition& condition, const Sheet& sheet);
+
+/// Returns the one number or date that a query gives, without rounding; else NaN.
+[[nodiscard]] double value_of(const Query& query, const Sheet& sheet);
 
 /// Takes time in proportion to the sheet's size. It has no lines if a term has no single number.
 [[nodiscard]] Outcome outcome_of(const Formula& formula, const Sheet& sheet);
@@ -40,9 +44,12 @@ struct Outcome {
 /// Returns the first thing that `other` says differently, apart from signs; empty if there is none.
 [[nodiscard]] std::vector<Sentence> difference_of(const Outcome& outcome, const Outcome& other);
 
+/// Returns whether two outcomes differ at most in their order, in signs, and by further columns.
+[[nodiscard]] bool agree(const Outcome& one, const Outcome& other);
+
 /// Returns the lines, or else the first `count` of the rows, as a table in Markdown.
-[[nodiscard]] std::string lines_text(const Outcome& outcome, const Query& query,
-                                     const Sheet& sheet);
+[[nodiscard]] std::string lines_text(const Outcome& outcome, const Query& query, const Sheet& sheet,
+                                     std::string_view language = {});
 [[nodiscard]] std::string rows_text(const Outcome& outcome, std::size_t count, const Sheet& sheet);
 
 }  // namespace murmur::table

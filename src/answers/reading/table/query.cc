@@ -6,6 +6,8 @@
 #include <iterator>
 #include <utility>
 
+#include "answers/reading/table/outcome.h"
+#include "base/mime.h"
 #include "base/numbers.h"
 #include "base/text.h"
 
@@ -17,17 +19,19 @@ using Test = Condition::Test;
 
 constexpr std::size_t kTermsMax = 4;
 
-/// The columns and values are added to it.
+/// The columns are added to it.
 constexpr std::string_view kQueryGrammar =
     R"x(free ::= query ";" | formula ";" | unfit
 share ::= "SUM(CASE WHEN " all " THEN " (cell " ELSE 0 END) / SUM(" cell ")" | "1 ELSE 0 END) / COUNT(*)") whole
 whole ::= " FROM t" where? ";"
 difference ::= "(SELECT " single ") - (SELECT " single ");"
-single ::= item " FROM t" (" WHERE " condition (" AND " condition)?)? (order " LIMIT 1")?
+single ::= (column | measure) " FROM t" (" WHERE " condition (" AND " condition)?)? (order " LIMIT 1")?
+pair ::= " IN (" (text ", " text | number ", " number) ")" (" AND " condition)?
+winner ::= " ORDER BY " measure (" DESC" | " ASC") " LIMIT 1;"
 query ::= items " FROM t" where? group? order? (" LIMIT " [1-9] [0-9]?)?
 items ::= "*" | "DISTINCT " column | item (", " item){0,3}
 item ::= cell | measure
-cell ::= column (operator (column | number)){0,2}
+cell ::= column (operator (column | number)){0,5}
 measure ::= "COUNT(*)" | "COUNT(DISTINCT " column ")" | function cell ")"
 function ::= "SUM(" | "AVG(" | "MEDIAN(" | "MIN(" | "MAX("
 formula ::= ([0-9]{1,9} ("." [0-9]{1,6})? operator)? term (operator (term | number)){0,3} (" FROM t" where?)?
@@ -43,15 +47,18 @@ sign ::= " = " | " <> " | " != " | " < " | " <= " | " > " | " >= "
 is ::= " = " | " <> " | " != "
 in ::= " IN (" | " NOT IN ("
 number ::= "-"? [0-9]{1,15} ("." [0-9]{1,6})?
-of-number ::= sign number | " BETWEEN " number " AND " number | in number (", " number){0,5} ")"
+inner ::= "(SELECT " (function column ")" | column) " FROM t" (" WHERE " condition)? ")"
+of-number ::= sign (number | column | inner) | " BETWEEN " number " AND " number | in number (", " number){0,5} ")"
 date ::= "'" [0-9]{4} "-" [0-9]{2} "-" [0-9]{2} "'"
-of-date ::= sign date | " BETWEEN " date " AND " date | " LIKE '" [0-9]{4} "-" [0-9]{2} "-"? "%'"
+of-date ::= sign (date | inner) | " BETWEEN " date " AND " date | " LIKE '" [0-9]{4} "-" [0-9]{2} "-"? "%'"
+text ::= "'" ([^'\n] | "''")* "'"
+of-text ::= is text | in text (", " text){0,5} ")" | " LIKE " text
 of-any ::= " IS NULL" | " IS NOT NULL"
 operator ::= " * " | " / " | " - " | " + "
-unfit ::= (item ", ")? other | items " FROM t" (where " AND " | " WHERE ") strange | long
-other ::= function? "\"" word "\"" | unknown
+unfit ::= (item ", " | "(SELECT ")? (other | unknown) | items " FROM t" strange | long
+other ::= (function | "MONTH(" | "YEAR(")? "\"" [^"\n]+ "\""
 unknown ::= "PERCENT" | "STD" | "VAR"
-strange ::= "\"" word "\"" | column sign "("
+strange ::= (where " AND " | " WHERE ") (other | column (" >" | " <" | " BETWEEN")) | where? " ORDER BY " other
 long ::= items " FROM t" where? group " HAVING"
 )x";
 
@@ -61,12 +68,6 @@ std::string grammar_text(std::string_view text) {
   return quoted + '"';
 }
 
-std::string sql_text(std::string_view text) {
-  std::string quoted = "'";
-  for (const char c : text) { quoted.append(c == '\'' ? 2 : 1, c); }
-  return quoted + "'";
-}
-
 bool settle(Query& query);
 
 /// Reads a query. After a fault it takes nothing more.
@@ -74,22 +75,26 @@ class QueryParser {
  public:
   QueryParser(std::string_view text, Sheet& sheet) : rest_(trimmed(text)), sheet_(sheet) {}
 
-  std::optional<Formula> parse() {
-    expect("SELECT");
-    if (has_failed_) { return std::nullopt; }
+  ParsedQuery parse() {
+    if (!take("SELECT")) { return {.is_declined = rest_.starts_with("NONE")}; }
     const std::string_view start = rest_;
     whole_query();
     if (!has_ended()) {
       has_failed_ = false;
       rest_ = start;
       formula_ = {};
+      derived_ = 0;
       arithmetic();
     }
-    return has_ended() && !formula_.queries.empty() ? std::optional(formula_) : std::nullopt;
+    return has_ended() && !formula_.queries.empty() ? ParsedQuery{formula_} : failure_;
   }
 
  private:
   [[nodiscard]] bool has_ended() const { return !has_failed_ && (rest_.empty() || rest_ == ";"); }
+
+  void require(bool fits, std::size_t column) {
+    if (!fits && !std::exchange(has_failed_, true)) { failure_.unfit_column = column; }
+  }
 
   void add_query() {
     has_failed_ = has_failed_ || !settle(query_) || formula_.queries.size() == kTermsMax;
@@ -225,6 +230,10 @@ class QueryParser {
         }
       }
     }
+    if (longest.empty() && !has_failed_) {
+      failure_.is_declined = failure_.is_declined || rest_.starts_with('"');
+      if (take("MONTH(") || take("YEAR(")) { require(false, column()); }
+    }
     has_failed_ = longest.empty() || !take(longest);
     return found;
   }
@@ -247,19 +256,24 @@ class QueryParser {
     std::size_t index = column();
     for (char sign = take_sign("+-*/"); sign != 0;
          sign = take_sign(sign == '+' || sign == '-' ? "+-" : "+-*/")) {
-      const Column second = is_at_number() ? constant_column() : sheet_.columns[column()];
-      // A model may take "19 %" for 19 or for 0.19.
-      const auto is_unfit = [](const Column& it) {
-        return it.kind != Column::Kind::Number || it.style.after.ends_with('%');
-      };
-      has_failed_ = has_failed_ || is_unfit(sheet_.columns[index]) || is_unfit(second) ||
-                    ++derived_ > 2 * kTermsMax;
-      if (has_failed_) { break; }
-      Column made = calculated(sheet_.columns[index], sign, second);
-      index = static_cast<std::size_t>(std::ranges::find(sheet_.columns, made.name, &Column::name) -
-                                       sheet_.columns.begin());
-      if (index == sheet_.columns.size()) { sheet_.columns.push_back(std::move(made)); }
+      index = derive(index, sign);
     }
+    return index;
+  }
+
+  /// Reads a number or a column, and returns the column of `index` joined with it.
+  std::size_t derive(std::size_t index, char sign) {
+    const Column second = is_at_number() ? constant_column() : sheet_.columns[column()];
+    for (const Column* const it : {&std::as_const(sheet_).columns[index], &second}) {
+      // A model may take "19 %" for 19 or for 0.19.
+      require(it->kind == Column::Kind::Number && !it->style.after.ends_with('%'), it->origin);
+    }
+    has_failed_ = has_failed_ || ++derived_ > 3 * kTermsMax;
+    if (has_failed_) { return index; }
+    Column made = calculated(sheet_.columns[index], sign, second);
+    index = static_cast<std::size_t>(std::ranges::find(sheet_.columns, made.name, &Column::name) -
+                                     sheet_.columns.begin());
+    if (index == sheet_.columns.size()) { sheet_.columns.push_back(std::move(made)); }
     return index;
   }
 
@@ -269,7 +283,7 @@ class QueryParser {
     const bool compares = function == Function::Least || function == Function::Most;
     const bool fits = kind == Column::Kind::Number || function == Function::Distinct ||
                       (compares && kind == Column::Kind::Day);
-    has_failed_ = has_failed_ || !fits;
+    require(fits, made.column);
     return made;
   }
 
@@ -310,18 +324,33 @@ class QueryParser {
     return value;
   }
 
+  /// Reads an inner query, as in "above the mean", and runs it.
+  Condition against_query(std::size_t index, Test test) {
+    has_failed_ = has_failed_ || ++derived_ > 3 * kTermsMax;
+    const Query outer = std::exchange(query_, {});
+    query_.items = {item()};
+    expect("FROM t");
+    if (take("WHERE")) { conditions(); }
+    expect(")");
+    const Query inner = std::exchange(query_, outer);
+    const double value = has_failed_ ? kUnread : value_of(inner, sheet_);
+    has_failed_ = std::isnan(value) || inner.items[0].column != index;
+    if (has_failed_) { return {}; }
+    return {index, test, plain_number(value, 6), value, in_words(inner, sheet_)};
+  }
+
   Condition against_value(std::size_t index, Test test) {
-    const Column& its = sheet_.columns[index];
-    if (its.kind == Column::Kind::Number) {
-      const double value = number();
-      return {index, test, plain_number(value, 6), value};
+    const Column::Kind kind = sheet_.columns[index].kind;
+    if (kind == Column::Kind::Text) {
+      require(test == Test::Is || test == Test::IsNot, index);
+      return {index, test, text()};
     }
-    Condition condition{index, test, text()};
-    if (its.kind == Column::Kind::Text) {
-      has_failed_ = has_failed_ || (test != Test::Is && test != Test::IsNot);
-      return condition;
-    }
-    return against_date(index, test, condition.value);
+    if (take("(SELECT")) { return against_query(index, test); }
+    if (kind == Column::Kind::Day) { return against_date(index, test, text()); }
+    require(!rest_.starts_with('\''), index);
+    if (!is_at_number()) { return {derive(index, '-'), test, "0"}; }
+    const double value = number();
+    return {index, test, plain_number(value, 6), value};
   }
 
   /// Models end each month on the 31st.
@@ -398,6 +427,7 @@ class QueryParser {
   Sheet& sheet_;
   Formula formula_;
   Query query_;  // the one that is being read
+  ParsedQuery failure_;
   std::size_t derived_ = 0;
   bool has_failed_ = false;
 };
@@ -441,7 +471,8 @@ bool settle(Query& query) {
 
 Sentence condition_words(const Condition& condition, const Sheet& sheet) {
   const Sentence& name = sheet.columns[condition.column].name;
-  const Sentence value = condition.value.empty() ? say("table_empty") : Sentence(condition.value);
+  Sentence value = condition.value.empty() ? say("table_empty") : Sentence(condition.value);
+  if (!condition.source.empty()) { value = say("table_bracket", condition.source); }
   switch (condition.test) {
     case Test::Is: return say("table_is", name, value);
     case Test::IsNot: return say("table_is_not", name, value);
@@ -474,49 +505,44 @@ bool is_offered(std::size_t column, const Sheet& sheet, Cues cues) {
   return !is_replaced && !sheet.columns[column].sql.empty();
 }
 
-std::string grammar_of(const Sheet& sheet, const Vocabulary& vocabulary) {
+std::string grammar_of(const Sheet& sheet, Cues cues, bool has_comment, Shape shape) {
   std::string grammar(kQueryGrammar);
-  const Cues cues = vocabulary.cues;
-  const char* const unless_share = cues.difference ? "difference" : "free";
-  grammar.append(R"(root ::= "NONE" | "SELECT " )").append(cues.share ? "share" : unless_share) +=
-      '\n';
+  grammar += has_comment ? "root ::= \"-- \" [^\\n]+ \"\\n\" reply\n" : "root ::= reply\n";
   // A model that wants the amounts, which are not offered, must not be left with counting.
   grammar += cues.spending ? "summand ::= cell\n" : "summand ::= cell | \"1\"\n";
+  constexpr std::array kRules{"free", "share", "difference", "choice"};  // by Shape
+  grammar.append(R"(reply ::= "NONE" | "SELECT " )")
+      .append(kRules.at(static_cast<std::size_t>(shape))) += '\n';
+  std::string choices = R"(measure ", " measure whole)";
   std::string columns;
   std::string conditions = "column of-any";
   for (std::size_t i = 0; i < sheet.columns.size(); ++i) {
-    const Column& column = sheet.columns[i];
+    constexpr std::array kTests{" of-text", " of-number", " of-date"};  // by Column::Kind
     if (!is_offered(i, sheet, cues)) { continue; }
-    const std::string name =
-        "(" + grammar_text(column.sql) + " | " + grammar_text(column.bare_sql()) + ")";
+    const std::string name = grammar_text(sheet.columns[i].sql);
     columns += (columns.empty() ? "" : " | ") + name;
-    if (column.kind != Column::Kind::Text) {
-      conditions += " | " + name + (column.kind == Column::Kind::Day ? " of-date" : " of-number");
+    conditions += " | " + name + kTests.at(static_cast<std::size_t>(sheet.columns[i].kind));
+    if (sheet.columns[sheet.columns[i].origin].kind == Column::Kind::Number ||
+        sheet.columns[i].kind == Column::Kind::Day) {
       continue;
     }
-    const std::string value = "v" + std::to_string(i);
-    grammar += value + R"( ::= "'" word "'")";
-    for (const std::string& text : vocabulary.values[i]) {
-      grammar += " | " + grammar_text(sql_text(text));
-    }
-    grammar += "\n";
-    conditions.append(" | ").append(name).append(" (is ").append(value).append(" | in ").append(
-        value);
-    conditions.append(R"( (", " )").append(value).append(R"x(){0,5} ")" | " LIKE '%" word "%'"))x");
+    choices.append(" | ").append(name).append(R"( " FROM t WHERE " )").append(name);
+    choices.append(R"( pair " GROUP BY " )").append(name).append(" winner");
   }
-  grammar += R"(word ::= "?")";
-  for (const std::string& word : vocabulary.words) { grammar += " | " + grammar_text(word); }
-  return grammar + "\ncolumn ::= " + columns + "\ncondition ::= " + conditions;
+  return grammar + "choice ::= " + choices + "\ncolumn ::= " + columns +
+         "\ncondition ::= " + conditions;
 }
 
-std::optional<Formula> parse_query(std::string_view text, Sheet& sheet) {
+ParsedQuery parse_query(std::string_view text, Sheet& sheet) {
   // A server without grammars may send a block of code.
   if (const std::size_t fence = text.find("```"); fence != text.npos) {
     text.remove_prefix(std::min(text.find('\n', fence), text.size()));
     text = text.substr(0, text.find("```"));
   }
+  text = trimmed(text);
+  if (text.starts_with("--")) { take_before(text, "\n"); }
   const std::string line = folded(text);
-  return sheet.columns.empty() ? std::nullopt : QueryParser(line, sheet).parse();
+  return sheet.columns.empty() ? ParsedQuery() : QueryParser(line, sheet).parse();
 }
 
 Sentence in_words(Item item, const Sheet& sheet) {

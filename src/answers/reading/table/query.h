@@ -29,8 +29,9 @@ struct Condition {
   enum class Test { Is, IsNot, Below, AtMost, Above, AtLeast, Contains };
   std::size_t column = 0;
   Test test = Test::Is;
-  std::string value;  ///< empty: an empty cell
-  double number = 0;  ///< the value, for a column of numbers or dates
+  std::string value;     ///< empty: an empty cell
+  double number = 0;     ///< the value, for a column of numbers or dates
+  Sentence source = {};  ///< the inner query that gave the value, if one did
 };
 
 struct Query {
@@ -76,26 +77,26 @@ struct Formula {
   }
 };
 
-/// The choices that a grammar offers besides the columns.
-struct Vocabulary {
-  std::vector<std::vector<std::string>> values;  ///< for each column
-  /// Words of the question. With them, a model can name what the sheet lacks.
-  std::vector<std::string> words;
-  Cues cues;
-};
-
 /// Returns whether a query may name this column. A question about spending gets that in place of
 /// the amounts.
 [[nodiscard]] bool is_offered(std::size_t column, const Sheet& sheet, Cues cues);
 
-/// Returns the grammar of queries, in llama.cpp's notation. It also allows the beginnings of other
-/// calculations, which parse_query() refuses: a model that was forced away from the one that it
-/// wants would give a wrong number.
-[[nodiscard]] std::string grammar_of(const Sheet& sheet, const Vocabulary& vocabulary);
+/// Small models lose their way in these longer queries, unless a grammar leads them.
+enum class Shape { Any, Share, Difference, Choice };
 
-/// Returns nothing if the text is no complete query on this sheet. It adds the columns that the
-/// query derives, such as price times quantity.
-[[nodiscard]] std::optional<Formula> parse_query(std::string_view text, Sheet& sheet);
+/// Returns the grammar of queries, in llama.cpp's notation. It always allows NONE, and the
+/// beginnings of other calculations, which parse_query() refuses: a model that was forced away from
+/// the one that it wants would give a wrong number.
+[[nodiscard]] std::string grammar_of(const Sheet& sheet, Cues cues, bool has_comment, Shape shape);
+
+struct ParsedQuery {
+  std::optional<Formula> formula = {};  ///< empty: the text is no complete query on this sheet
+  bool is_declined = false;             ///< it says NONE, or names a column that the sheet lacks
+  std::optional<std::size_t> unfit_column = {};  ///< its cells do not allow what the query does
+};
+
+/// Adds the columns that the query derives to the sheet, such as price times quantity.
+[[nodiscard]] ParsedQuery parse_query(std::string_view text, Sheet& sheet);
 
 /// Return "Sum of amount", and "Sum of amount where region is North".
 [[nodiscard]] Sentence in_words(Item item, const Sheet& sheet);

@@ -7,12 +7,17 @@
 #include <set>
 #include <utility>
 
+#include "answers/language/characters.h"
 #include "answers/language/focus.h"
 #include "answers/language/language.h"
 #include "answers/language/months.h"
 #include "answers/language/numbers.h"
 #include "answers/language/words.h"
-#include "answers/reading/table/repairs.h"
+#include "answers/reading/table/sense.h"
+#include "answers/reading/table/sides.h"
+#include "answers/votes/asked.h"
+#include "answers/votes/number_words.h"
+#include "answers/votes/vocabulary.h"
 #include "base/numbers.h"
 #include "base/text.h"
 
@@ -21,52 +26,23 @@ namespace {
 
 constexpr std::size_t kQuestionBytesMax = 1000;
 constexpr std::size_t kValueBytesMax = 80;
-/// A column with at most so many different texts offers them all. The model is shown fewer.
-constexpr std::size_t kOfferedValues = 40;
-constexpr std::size_t kShownValues = 10;
+constexpr std::size_t kListedMax = 40;  // columns, or texts of one
 constexpr std::size_t kMentionsMax = 12;
 /// In a column with more texts, only those are found that the question has letter by letter.
 constexpr std::size_t kStemmedValuesMax = 2000;
-
-constexpr std::string_view kQueryInstruction =
-    "Write one SQL query that answers the question about the table t. Use only the conditions "
-    "that the question names. Write NONE if the table lacks the column that the question needs.";
-constexpr std::string_view kExampleTable = R"x(CREATE TABLE t (
-"title" TEXT, -- such as 'Dune', 'Emma'
-"branch" TEXT, -- 'Oak Street', 'Harbour', 'Mill Lane'
-"genre" TEXT, -- 'Novel', 'Comic', 'Poetry'
-"lent" DATE, -- 2021-01-04 to 2021-12-20
-"copies" NUMBER, -- 1 to 12
-"fee" NUMBER -- $0.50 to $9
-);
-)x";
-// clang-format off
-constexpr auto kQueryExamples = std::to_array<std::pair<std::string_view, std::string_view>>({
-    {"how much did the harbour branch take for comics?",
-     R"x(SELECT SUM("fee") FROM t WHERE "branch" = 'Harbour' AND "genre" = 'Comic';)x"},
-    {"Wie viele Ausleihen gab es im Juli?",
-     R"x(SELECT COUNT(*) FROM t WHERE MONTH("lent") = 7;)x"},
-    {"How many copies were lent outside Mill Lane?",
-     R"x(SELECT SUM("copies") FROM t WHERE "branch" <> 'Mill Lane';)x"},
-    {"哪个分馆的费用总额最高？",
-     R"x(SELECT "branch", SUM("fee") FROM t GROUP BY "branch" ORDER BY SUM("fee") DESC LIMIT 1;)x"},
-    {"Earlier: What is the median fee for comics in May? $3\nNow: and poetry?",
-     R"x(SELECT MEDIAN("fee") FROM t WHERE "genre" = 'Poetry' AND MONTH("lent") = 5;)x"},
-    {"What is the mean age of the readers?", "NONE"},
-    {"Was ist die niedrigste Gebühr bei mindestens 4 Exemplaren?",
-     R"x(SELECT MIN("fee") FROM t WHERE "copies" >= 4;)x"},
-    {"Which 2 titles had the highest fee?",
-     R"x(SELECT "title", "fee" FROM t ORDER BY "fee" DESC LIMIT 2;)x"},
-    {"2021年2月1日到2021年4月15日有多少种不同的书？",
-     R"x(SELECT COUNT(DISTINCT "title") FROM t WHERE "lent" BETWEEN '2021-02-01' AND '2021-04-15';)x"},
-});
-// clang-format on
 
 bool is_ascii_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
 
 /// Writes "1.234,5" as 1234.5 and "15.3.2024" as 2024-03-15, which a model then only copies.
 std::string with_plain_figures(std::string_view given, const Sheet& sheet) {
-  const std::string whole = folded(utf8_prefix(given, kQuestionBytesMax));
+  std::string whole = folded(utf8_prefix(given, kQuestionBytesMax));
+  const bool has_dates = std::ranges::count(sheet.columns, Column::Kind::Day, &Column::kind) > 0;
+  for (unsigned month = 12; month > 0 && has_dates && whole.find("月") != whole.npos; --month) {
+    const std::string name = document::name_of_month(month, "chi_sim");
+    if (const std::size_t at = whole.find(name); at != whole.npos) {
+      whole.replace(at, name.size(), std::to_string(month) + "月");
+    }
+  }
   std::string text;
   for (std::string_view rest = whole; !rest.empty();) {
     const std::size_t begin = std::min(rest.find_first_of("0123456789"), rest.size());
@@ -104,6 +80,11 @@ std::vector<double> plain_numbers_in(std::string_view text) {
     }
   }
   return numbers;
+}
+
+/// Returns the ways in which a question may give a factor: 1.19 and 0.19 may both be 19 percent.
+std::array<double, 3> forms_of(double factor) {
+  return {std::abs(factor), 100 * std::abs(factor), 100 * std::abs(factor - 1)};
 }
 
 /// "5" may be followed by a word for thousands or millions.
@@ -166,30 +147,11 @@ std::string_view month_in(std::string_view text) {
   return {};
 }
 
-/// SQL usually lacks a median, so a model takes the mean unless it is told. Most languages share
-/// the word.
-bool names_median(std::string_view key) {
-  return std::ranges::any_of(std::array{"median", "médian", "mediaan", "медиан", "中位", "中央値"},
-                             [&](const char* word) { return key.find(word) != key.npos; });
-}
-
 /// Returns whether a question singles a text out by a number in it, as in "invoice 17".
 bool shares_figure(std::string_view text, std::string_view question) {
   const std::vector<double> asked = plain_numbers_in(question);
   return std::ranges::any_of(plain_numbers_in(text),
                              [&](double it) { return std::ranges::count(asked, it) > 0; });
-}
-
-/// Returns whether the query wants another value in the same column as well.
-bool is_contradicted(const std::vector<Condition>& list, const Query& query) {
-  const auto is_one_value = [](const std::vector<Condition>& it) {
-    return it.size() == 1 && it[0].test == Condition::Test::Is;
-  };
-  return is_one_value(list) &&
-         std::ranges::any_of(query.where, [&](const std::vector<Condition>& other) {
-           return is_one_value(other) && other[0].column == list[0].column &&
-                  other[0].value != list[0].value;
-         });
 }
 
 /// Returns whether a condition has this month, or ends a range just beside it in a month that is
@@ -220,7 +182,8 @@ const Condition* with_unnamed_year(const Query& query, const std::vector<double>
       const double year = std::floor(condition.number / 10000);
       // A range may end on the first day of the next year.
       const auto is_near = [year](double it) { return std::abs(it - year) <= 1; };
-      if (column.kind != Column::Kind::Day || year == 0 || std::ranges::any_of(named, is_near)) {
+      if (column.kind != Column::Kind::Day || year == 0 || !condition.source.empty() ||
+          std::ranges::any_of(named, is_near)) {
         continue;
       }
       if (std::ranges::any_of(column.values, [year](double it) {
@@ -262,39 +225,33 @@ bool holds_everywhere(const std::vector<Condition>& list, const Sheet& sheet) {
   return std::ranges::all_of(column.cells, [&](std::uint32_t cell) -> bool { return fits[cell]; });
 }
 
-std::string column_line(const Column& column, const std::vector<std::string>& values) {
-  if (column.kind == Column::Kind::Text) {
-    std::string list = column.texts.size() - 1 > kShownValues ? "such as " : "";
-    const std::size_t count =
-        list.empty() ? values.size() : std::min(values.size(), kShownValues / 2);
-    for (std::size_t i = 0; i < count; ++i) { list += (i > 0 ? ", '" : "'") + values[i] + "'"; }
-    return column.sql + " TEXT, -- " + list;
+Verdict without_query(const ParsedQuery& parsed, const Sheet& sheet) {
+  if (parsed.unfit_column) {
+    const Column& column = sheet.columns[sheet.columns[*parsed.unfit_column].origin];
+    const auto odd = std::ranges::find_if(column.texts, [&](const std::string& it) {
+      return !it.empty() && !amount_in(it, sheet.mark) && !date_in(it, true);
+    });
+    const std::string cell =
+        folded(utf8_prefix(odd == column.texts.end() ? column.texts.back() : *odd, kValueBytesMax));
+    return {say("table_column_unfit", column.name, cell),
+            column.sql + " has cells such as '" + cell + "'."};
   }
-  double least = HUGE_VAL;
-  double most = -HUGE_VAL;
-  for (const double value : column.values) {
-    least = std::fmin(least, value);
-    most = std::fmax(most, value);
+  std::vector<Sentence> columns;
+  for (std::size_t i = 0;
+       i < std::min(sheet.columns.size(), kListedMax) && sheet.columns[i].origin == i; ++i) {
+    columns.push_back(sheet.columns[i].name);
   }
-  const auto shown = [&](double value) {
-    return column.kind == Column::Kind::Day
-               ? column.shown(value, 0)
-               : column.style.before + plain_number(value, 2) + column.style.after;
-  };
-  return column.sql + (column.kind == Column::Kind::Day ? " DATE" : " NUMBER") +
-         (least <= most ? ", -- " + shown(least) + " to " + shown(most) : ",");
+  if (parsed.is_declined) {
+    return {.fault = say("table_lacks_answer", columns), .is_declined = true};
+  }
+  return {say("table_unfit", columns)};
 }
 
 }  // namespace
 
 Question::Question(std::string_view text, std::string_view earlier, Sheet& sheet, Cues cues)
-    : sheet_(sheet) {
-  vocabulary_.cues = cues;
-  // The share may stand in the table.
-  vocabulary_.cues.share =
-      cues.share && std::ranges::none_of(sheet.columns, [](const Column& it) {
-        return it.style.after.ends_with('%') || it.sql.find('%') != it.sql.npos;
-      });
+    : sheet_(sheet),
+      cues_(cues) {
   take_words(with_plain_figures(text, sheet), with_plain_figures(earlier, sheet));
 }
 
@@ -302,10 +259,9 @@ void Question::take_words(std::string text, std::string earlier) {
   text_ = std::move(text);
   earlier_ = std::move(earlier);
   key_ = document::comparable(text_ + "\n" + earlier_);
-  meant_ = vocabulary_.cues.refers_back ? key_ : document::comparable(text_);
+  meant_ = cues_.refers_back ? key_ : document::comparable(text_);
   find_mentions();
   find_parts();
-  fill_vocabulary();
 }
 
 void Question::find_mentions() {
@@ -398,87 +354,32 @@ void Question::widen(Condition& condition) const {
   }
 }
 
-void Question::fill_vocabulary() {
-  vocabulary_.values.resize(sheet_.columns.size());
+bool Question::names_one_row() const {
+  return std::ranges::any_of(mentions_, [&](const Mention& it) {
+    return it.is_required && std::ranges::count(sheet_.columns[it.column].cells, it.text) == 1;
+  });
+}
+
+std::string Question::unknown_name() const {
+  // German gives every noun a capital, but a name has no article.
+  constexpr auto kBeforeNames = std::to_array<std::string_view>({"von", "bei", "für", "an", "hat"});
+  const bool is_german = document::language_of(text_) == "deu";
   std::string known;
-  const auto offer = [&](std::size_t column, std::size_t text) {
-    std::string value = folded(sheet_.columns[column].texts[text]);
-    if (value.starts_with(document::kDitto)) { value.erase(0, document::kDitto.size()); }
-    std::vector<std::string>& values = vocabulary_.values[column];
-    if (value.size() <= kValueBytesMax && std::ranges::count(values, value) == 0) {
-      values.push_back(std::move(value));
-    }
-  };
-  for (const Mention& mention : mentions_) {
-    // A short list keeps its order, so that an engine has it cached.
-    if (sheet_.columns[mention.column].keys.size() > kShownValues + 1) {
-      offer(mention.column, mention.text);
-    }
-    known += sheet_.columns[mention.column].keys[mention.text] + " ";
-  }
-  for (std::size_t i = 0; i < sheet_.columns.size(); ++i) {
-    known += document::comparable(sheet_.columns[i].name) + " ";
-    for (std::size_t text = 1; text < std::min(sheet_.columns[i].keys.size(), kOfferedValues + 1);
-         ++text) {
-      offer(i, text);
+  for (const Column& it : sheet_.columns) { known += document::comparable(it.name) + " "; }
+  for (const Mention& it : mentions_) { known += sheet_.columns[it.column].keys[it.text] + " "; }
+  for (const Part& it : parts_) { known += document::comparable(it.word) + " "; }
+  const std::vector<std::string_view> words = words_of_key(text_);
+  for (std::size_t i = 1; i < words.size(); ++i) {
+    const std::string_view word = words[i];
+    const bool is_name = word.size() > 2 && moa::is_capital(first_code_point(word).code) &&
+                         !moa::is_capital(moa::last_code_point(word).code) &&
+                         words[i - 1].end() + 1 == word.begin() &&
+                         (!is_german || std::ranges::count(kBeforeNames, words[i - 1]) > 0);
+    if (is_name && document::month_named(word) == 0 && !is_named_in(known, word)) {
+      return std::string(word);
     }
   }
-  for (const Part& part : parts_) { vocabulary_.words.push_back(part.word); }
-  const std::vector<std::string_view> known_words = words_of_key(known);
-  for (const document::Span span : document::words_in(text_)) {
-    const std::string_view word = span.in(text_);
-    const std::string key = document::comparable(word);
-    const bool is_part = std::ranges::count(known_words, key) > 0;
-    if (word.find_first_of("'\"") == word.npos && (is_part || !has_word(known_words, key))) {
-      vocabulary_.words.emplace_back(word);
-      // Or a model that begins 'Food' would have to end it as 'Fuel'.
-      if (word[0] >= 'a' && word[0] <= 'z') {
-        vocabulary_.words.emplace_back(word)[0] -= 'a' - 'A';
-      }
-    }
-  }
-}
-
-prompt::Conversation Question::conversation() const {
-  using enum prompt::Role;
-  prompt::Conversation messages{{System, std::string(kQueryInstruction)}};
-  for (const auto& [question, query] : kQueryExamples) {
-    messages.push_back(
-        {User, std::string(messages.size() == 1 ? kExampleTable : "") + std::string(question)});
-    messages.push_back({Assistant, std::string(query)});
-  }
-  std::string table = "A new table:\nCREATE TABLE t (\n";
-  for (std::size_t i = 0; i < sheet_.columns.size(); ++i) {
-    const Column& column = sheet_.columns[i];
-    if (!is_offered(i, sheet_, vocabulary_.cues)) { continue; }
-    if (column.origin == i) { table += column_line(column, vocabulary_.values[i]) + "\n"; }
-    if (column.is_spending) {
-      table +=
-          column.sql +
-          " NUMBER, -- expenses and costs; use this for them, without a condition on the sign\n";
-    }
-  }
-  for (const Part& part : parts_) {
-    table +=
-        "-- some rows have " + sheet_.columns[part.column].sql + " LIKE '%" + part.word + "%'\n";
-  }
-  messages.push_back(
-      {User, table + ");\n" + (earlier_.empty() ? "" : "Earlier: " + earlier_ + "Now: ") + text_});
-  return messages;
-}
-
-std::string Question::instruction() const {
-  const char* const hints = names_median(meant_) ? " Use MEDIAN()." : "";
-  std::string names;
-  for (std::size_t i = 0; i < sheet_.columns.size(); ++i) {
-    const Column& column = sheet_.columns[i];
-    const bool is_listed = column.is_spending || column.origin == i;
-    if (is_listed && is_offered(i, sheet_, vocabulary_.cues)) {
-      names += (names.empty() ? "" : ", ") + column.bare_sql() +
-               (column.is_spending ? " (positive)" : "");
-    }
-  }
-  return "Reply in short SQL. Table t has " + names + "." + hints;
+  return {};
 }
 
 std::string Question::unused_by(const Query& query, std::string used) const {
@@ -488,6 +389,7 @@ std::string Question::unused_by(const Query& query, std::string used) const {
     for (const Condition& condition : list) {
       const std::string key = document::comparable(condition.value);
       used += key + "\n";
+      used_as_asked += document::comparable(condition.source);
       if (stands_in(key, key_)) { used_as_asked += key + "\n"; }
     }
   }
@@ -501,6 +403,12 @@ std::string Question::unused_by(const Query& query, std::string used) const {
     // It may be a part of a longer value that the question names, or of a column's name.
     const bool is_used =
         ("\n" + used).find("\n" + key + "\n") != used.npos || used_as_asked.find(key) != used.npos;
+    // A month's name may be used by its number, and a comparison of groups has all their names.
+    const unsigned month = document::month_named(key);
+    if ((month > 0 && uses_month(query, month, {}, sheet_)) ||
+        (query.limit == 0 && std::ranges::count(query.groups, mention.column) > 0)) {
+      continue;
+    }
     if (mention.is_required && !is_used && !stands_in(key, names)) {
       return column.texts[mention.text];
     }
@@ -532,7 +440,7 @@ std::vector<std::string> Question::guessed_by(const Query& query) const {
   std::vector<std::string> guessed;
   const std::vector<double> numbers = plain_numbers_in(meant_);
   for (const std::vector<Condition>& list : query.where) {
-    if (holds_everywhere(list, sheet_)) { continue; }
+    if (!list[0].source.empty() || holds_everywhere(list, sheet_)) { continue; }
     // A follow-up keeps or replaces a condition. It rarely adds an alternative to an earlier one.
     const std::string now = document::comparable(text_);
     const bool is_new_list = std::ranges::any_of(list, [&](const Condition& it) {
@@ -540,7 +448,8 @@ std::vector<std::string> Question::guessed_by(const Query& query) const {
     });
     for (const Condition& condition : list) {
       const Column& column = sheet_.columns[condition.column];
-      const bool is_date = sheet_.columns[column.origin].kind == Column::Kind::Day;
+      const bool is_date = sheet_.columns[column.origin].kind == Column::Kind::Day ||
+                           column.sql.starts_with("MONTH");
       bool is_named = is_named_in(is_new_list ? now : meant_,
                                   condition.value.empty() ? column.name.text() : condition.value);
       if (is_date && !condition.value.empty()) {
@@ -550,31 +459,17 @@ std::vector<std::string> Question::guessed_by(const Query& query) const {
                      return may_stand_for(it, condition.number);
                    });
       }
-      if (column.signs_of && vocabulary_.cues.spending &&
+      if (column.signs_of && cues_.spending &&
           sign_named(document::comparable(condition.value)) < 0) {
         continue;
       }
-      // "How many are paid?" names the "yes" of a column with two values.
-      if (!is_named && (column.keys.size() != 3 || !is_named_in(meant_, column.name))) {
-        guessed.push_back(condition.value.empty() ? column.name.text() : condition.value);
+      // People have many words for a state such as "yes", or for an empty cell.
+      const bool is_state =
+          condition.value.empty() || moa::as_yes_or_no(document::comparable(condition.value));
+      if (!is_named && !is_state &&
+          (column.keys.size() != 3 || !is_named_in(meant_, column.name))) {
+        guessed.push_back(condition.value);
       }
-    }
-  }
-  std::vector<Item> items = query.items;
-  if (query.order) { items.push_back(*query.order); }
-  for (const Item item : items) {
-    const Column& column = sheet_.columns[item.column];
-    const bool is_measured =
-        item.function != Item::Function::Count && (item.is_measure() || item == query.order);
-    const auto is_rival = [&](const Column& it) {
-      return it.origin != column.origin && sheet_.columns[it.origin].kind == Column::Kind::Number;
-    };
-    const bool has_rival = std::ranges::any_of(sheet_.columns, is_rival);
-    if (vocabulary_.cues.spending && (column.is_spending || !has_rival)) { continue; }
-    if (is_measured && column.kind == Column::Kind::Number &&
-        !is_named_in(has_rival ? meant_ : key_, column.name) &&
-        std::ranges::count(guessed, column.name.text()) == 0) {
-      guessed.push_back(column.name);
     }
   }
   return guessed;
@@ -582,24 +477,21 @@ std::vector<std::string> Question::guessed_by(const Query& query) const {
 
 void Question::check_values(const Query& query, Verdict& verdict) const {
   for (const std::vector<Condition>& list : query.where) {
-    if (is_contradicted(list, query)) {
-      verdict.fault = say("table_no_rows", in_words(query, sheet_));
-      verdict.advice =
-          "No row has two values in one column. Use only the one that I ask for now, or IN for "
-          "both. " +
-          text_;
-      return;
-    }
     for (Condition condition : list) {
       const Column& column = sheet_.columns[condition.column];
+      if (column.kind == Column::Kind::Day && condition.test == Condition::Test::Is &&
+          condition.source.empty() && !condition.value.empty() &&
+          std::ranges::count(plain_numbers_in(key_), std::fmod(condition.number, 100)) == 0) {
+        verdict.advice = "I name no day. For a month, use MONTH(" + column.sql + ").";
+      }
       if (column.kind != Column::Kind::Text || condition.value.empty()) { continue; }
       if (condition.test == Condition::Test::IsNot) { condition.test = Condition::Test::Is; }
       if (std::ranges::count(texts_that_fit(condition, sheet_), true) == 0) {
         verdict.fault = say("table_value_unknown", condition.value, column.name);
-        if (column.keys.size() <= kShownValues + 1) {
-          verdict.advice = column_line(column, vocabulary_.values[condition.column]) +
-                           "\nWrite it again if one of these means '" + condition.value +
-                           "', or else NONE.";
+        verdict.is_declined = true;
+        // A value that the question does not have is the model's own word for something.
+        if (!is_named_in(key_, condition.value)) {
+          verdict.advice = column_line(condition.column, kListedMax);
         }
         return;
       }
@@ -607,7 +499,7 @@ void Question::check_values(const Query& query, Verdict& verdict) const {
   }
   if (const Condition* const dated = with_unnamed_year(query, plain_numbers_in(key_), sheet_)) {
     verdict.fault = say("table_value_unknown", dated->value, sheet_.columns[dated->column].name);
-    verdict.advice = "The question names no year. Use MONTH(). " + text_;
+    verdict.advice = "The question names no year. Use MONTH().";
   }
 }
 
@@ -627,26 +519,106 @@ void Question::drop_stale(Query& query, std::vector<Sentence>& notes) const {
   });
 }
 
+/// A number must come from the chat, if only as a percentage. Those of the calendar and of units
+/// are doubted.
+void Question::check_constants(Verdict& verdict) const {
+  constexpr std::array kCommon{2.0, 4.0, 7.0, 12.0, 24.0, 30.0, 52.0, 60.0, 100.0, 365.0, 1000.0};
+  const Formula& formula = verdict.formula;
+  const std::string spelled = moa::spelled_number(key_, {moa::Tongue::Any}).value_or("");
+  const std::vector<double> named = plain_numbers_in(
+      key_ + " " + spelled + (formula.steps.find('/') == key_.npos ? " 1" : " 1 100"));
+  for (const auto* numbers : {&formula.numbers, &formula.factors}) {
+    for (const double number : *numbers) {
+      if (std::ranges::any_of(named, [&](double it) {
+            return std::ranges::any_of(forms_of(number),
+                                       [&](double form) { return std::abs(it - form) < 1e-9; });
+          })) {
+        continue;
+      }
+      verdict.doubts.push_back(say("table_name_guessed", plain_number(number, 6)));
+      if (std::ranges::count(kCommon, number) > 0) { continue; }
+      verdict.fault = say("table_senseless");
+      verdict.advice = "Use no number that I have not given.";
+    }
+  }
+}
+
+void Question::check_operations(Verdict& verdict) const {
+  const Formula& formula = verdict.formula;
+  const Query& query = formula.queries[0];
+  std::vector<Sentence>& notes = verdict.outcome.notes;
+  const bool is_bare = query.items.size() == 1 && !query.measures() && query.groups.empty() &&
+                       !query.order &&
+                       sheet_.columns[query.items[0].column].kind == Column::Kind::Number;
+  if (is_bare && cues_.calculates && verdict.outcome.line_count > 1 &&
+      verdict.outcome.lines.front() != verdict.outcome.lines.back()) {
+    verdict.advice = "Several rows fit, and I need one number.";
+  }
+  if (const auto [word, sql] = word_ignored(document::comparable(text_), formula, sheet_);
+      !word.empty()) {
+    notes.push_back(say("table_word_ignored", word));
+    verdict.advice = "'" + word + "' needs " + std::string(sql) + ".";
+  }
+  for (const Item item : query.items) {
+    const Column& column = sheet_.columns[item.column];
+    if (item.function != Item::Function::Sum || !column.rises) { continue; }
+    const auto at = [&](Item::Function it) {
+      return value_of({{{it, item.column}}, query.where}, sheet_);
+    };
+    const double rise = at(Item::Function::Most) - at(Item::Function::Least);
+    notes.push_back(
+        say("table_sum_of_readings", column.name, column.shown(rise, column.style.decimals)));
+    verdict.advice = "If " + column.sql + " is a meter, its use is MAX() - MIN().";
+  }
+}
+
+/// Leads a model through a share, a difference or a choice, once it has failed at one.
+void Question::advise_shape(Verdict& verdict) const {
+  const std::string own = document::comparable(text_);
+  const bool has_failed = !verdict.fault.empty();
+  const std::string words = has_failed ? "" : in_words(verdict.formula, sheet_).text();
+  const auto has = [](const std::string& text, const char* it) {
+    return text.find(it) != text.npos;
+  };
+  // The share may stand in the table.
+  const bool wants_share = (cues_.share || names_operation(own, '/')) &&
+                           std::ranges::none_of(sheet_.columns, [&](const Column& it) {
+                             return has(it.sql + it.style.after, "%");
+                           });
+  const std::vector<Query>& queries = verdict.formula.queries;
+  const bool is_one_measure = !has_failed && verdict.formula.is_one_query() &&
+                              queries[0].items.size() == 1 && queries[0].measures();
+  const bool are_unlike = !has_failed && queries.size() == 2 &&
+                          queries[0].items[0].function != queries[1].items[0].function;
+  if (wants_share && (has_failed || are_unlike ||
+                      (is_one_measure && !has(words, " / ") && verdict.formula.factors.empty()))) {
+    verdict.shape = Shape::Share;
+    verdict.advice = "Divide the part by all rows, without WHERE.";
+  } else if (moa::has_alternatives(own)) {
+    const bool misses_choice = is_one_measure && !verdict.outcome.is_extreme &&
+                               moa::asked_by(text_).wanted != moa::Wanted::Number;
+    if (!has_failed && !misses_choice) { return; }
+    verdict.shape = Shape::Choice;
+    verdict.advice = "Which of the two? Use IN and GROUP BY.";
+  } else if (!has(words, " - ") &&
+             (cues_.difference || (has_failed && names_operation(own, '-')))) {
+    verdict.shape = Shape::Difference;
+    verdict.advice = "Subtract one query from another.";
+  }
+}
+
 void Question::add_doubts(const Query& all, Verdict& verdict) const {
   std::vector<Sentence>& notes = verdict.outcome.notes;
   for (const std::string& name : guessed_by(all)) {
-    notes.push_back(say("table_name_guessed", name));
+    verdict.doubts.push_back(say("table_name_guessed", name));
   }
-  const std::vector<double> named =
-      plain_numbers_in(key_ + (verdict.formula.steps.find('/') == key_.npos ? " 1" : " 1 100"));
-  for (const auto* numbers : {&verdict.formula.numbers, &verdict.formula.factors}) {
-    for (const double number : *numbers) {
-      if (std::ranges::count(named, std::abs(number)) == 0) {
-        notes.push_back(say("table_name_guessed", plain_number(number, 6)));
-      }
-    }
+  if (const std::string name = unknown_name(); !name.empty()) {
+    notes.push_back(say("table_word_ignored", name));
   }
   if (const Column* const column = counted_instead(all, meant_, sheet_)) {
-    notes.push_back(say("table_word_unused", column->name));
-    verdict.advice = "Unless I mean the number of rows, use SUM(" + column->bare_sql() +
-                     "). Write it again. " + text_;
+    verdict.advice = "Unless I mean the number of rows, use SUM(" + column->sql + ").";
   }
-  verdict.may_be_stale = vocabulary_.cues.stands_alone && !earlier_.empty() &&
+  verdict.may_be_stale = cues_.stands_alone && !earlier_.empty() &&
                          !guessed_by({.items = {}, .where = all.where}).empty();
   // "Lidl" may or may not mean "Lidl City" too.
   for (const std::vector<Condition>& list : all.where) {
@@ -663,9 +635,9 @@ void Question::add_doubts(const Query& all, Verdict& verdict) const {
   const std::string words = document::comparable(in_words(verdict.formula, sheet_));
   for (const Part& part : parts_) {
     if (!part.is_recent || words.find(document::comparable(part.word)) != words.npos) { continue; }
-    notes.push_back(say("table_word_unused", part.word));
+    verdict.doubts.push_back(say("table_word_unused", part.word));
     verdict.advice = "If I mean only some rows, use WHERE " + sheet_.columns[part.column].sql +
-                     " LIKE '%" + part.word + "%'. Write it again. " + text_;
+                     " LIKE '%" + part.word + "%'.";
   }
 }
 
@@ -679,14 +651,16 @@ Verdict Question::judge(std::string_view reply) const {
   });
   // Whoever asks for the debits, or for each side, means their sizes.
   if (parts_sides(verdict.formula, sheet_) ||
-      (vocabulary_.cues.spending && ignores_size && are_debits(verdict.outcome.rows, sheet_))) {
+      (cues_.spending && ignores_size && are_debits(verdict.outcome.rows, sheet_))) {
     set_signs(sheet_, false);
     verdict = judge_one_reading(reply);
   }
+  // A model may also make up a column because it has lost its way.
+  if (!verdict.is_declined || trimmed(reply).ends_with('"')) { advise_shape(verdict); }
   if (!verdict.fault.empty()) { return verdict; }
   const Sentence words = in_words(verdict.formula, sheet_);
   for (Sheet& other : sheet_.others) {
-    Question same("", "", other, vocabulary_.cues);
+    Question same("", "", other, cues_);
     same.take_words(text_, earlier_);
     const Verdict second = same.judge_one_reading(reply);
     if (second.formula.queries.empty()) { continue; }  // it lacks a column
@@ -703,40 +677,41 @@ Verdict Question::judge(std::string_view reply) const {
 }
 
 Verdict Question::judge_one_reading(std::string_view reply) const {
-  std::vector<Sentence> columns;
-  for (std::size_t i = 0;
-       i < std::min(sheet_.columns.size(), kOfferedValues) && sheet_.columns[i].origin == i; ++i) {
-    columns.push_back(sheet_.columns[i].name);
-  }
-  std::optional<Formula> formula = parse_query(reply, sheet_);
-  if (!formula) { return {say("table_unfit", columns)}; }
-  Verdict verdict{.formula = *std::move(formula)};
+  ParsedQuery parsed = parse_query(reply, sheet_);
+  if (!parsed.formula) { return without_query(parsed, sheet_); }
+  Verdict verdict{.formula = *std::move(parsed.formula)};
   Query all;  // what any of the queries uses
   std::vector<Sentence> dropped;
   for (Query& query : verdict.formula.queries) {
-    if (vocabulary_.cues.stands_alone && verdict.formula.is_one_query()) {
-      drop_stale(query, dropped);
-    }
+    if (cues_.stands_alone && verdict.formula.is_one_query()) { drop_stale(query, dropped); }
     for (std::vector<Condition>& list : query.where) {
       for (Condition& condition : list) { widen(condition); }
       all.where.push_back(list);
     }
     all.items.insert(all.items.end(), query.items.begin(), query.items.end());
     all.order = query.order;
+    all.groups = query.groups;
     all.limit = query.limit;
     check_values(query, verdict);
     if (!verdict.fault.empty()) { return verdict; }
   }
+  if (std::string why = nonsense_in(verdict.formula, sheet_); !why.empty()) {
+    verdict.fault = say("table_senseless");
+    verdict.advice = std::move(why);
+  }
+  check_constants(verdict);
+  if (!verdict.fault.empty()) { return verdict; }
   std::string numbers;
-  for (const double number : verdict.formula.numbers) { numbers += plain_number(number, 6) + "\n"; }
-  for (const double number : verdict.formula.factors) { numbers += plain_number(number, 6) + "\n"; }
+  for (const auto* some : {&verdict.formula.numbers, &verdict.formula.factors}) {
+    for (const double number : *some) {
+      for (const double it : forms_of(number)) { numbers += plain_number(it, 6) + "\n"; }
+    }
+  }
   if (const std::string unused = unused_by(all, numbers); !unused.empty()) {
     verdict.fault = say("table_value_unused", unused);
-    verdict.advice = "The query must also use " + unused + ". Write it again. " + text_;
+    verdict.advice = "The query must also use " + unused + ".";
     return verdict;
   }
-  multiply_by_row(verdict.formula, sheet_);
-  if (vocabulary_.cues.calculates) { add_up_bare_numbers(verdict.formula, sheet_); }
   verdict.outcome = outcome_of(verdict.formula, sheet_);
   // Euros and yen get a line each.
   Query& query = verdict.formula.queries[0];
@@ -749,10 +724,14 @@ Verdict Question::judge_one_reading(std::string_view reply) const {
   if (verdict.outcome.lines.empty()) {
     verdict.fault = verdict.formula.is_one_query()
                         ? say("table_no_rows", in_words(verdict.formula, sheet_))
-                        : say("table_unfit", columns);
+                        : without_query({}, sheet_).fault;
+    if (!verdict.formula.is_one_query()) { verdict.advice = "Each part must give one number."; }
+    if (!guessed_by(all).empty()) { verdict.advice = "Use as few conditions as you can."; }
+    return verdict;
   }
   verdict.outcome.notes.insert(verdict.outcome.notes.end(), dropped.begin(), dropped.end());
   add_doubts(all, verdict);
+  check_operations(verdict);
   return verdict;
 }
 

@@ -20,7 +20,11 @@ struct Verdict {
   std::string advice = {};  ///< for the model's second attempt; empty: that would not help
   Formula formula = {};     ///< without a query if the reply was none
   Outcome outcome = {};
+  /// Words of the question that it may have misread. A second query that agrees clears them.
+  std::vector<Sentence> doubts = {};
   bool may_be_stale = false;  ///< a condition may come from an earlier question
+  bool is_declined = false;   ///< the model asks for something that the sheet lacks
+  Shape shape = Shape::Any;   ///< for the second attempt
 };
 
 /// A question about a sheet, with all that code can find in it: the values, numbers and months that
@@ -30,15 +34,18 @@ class Question {
   /// The sheet must outlive it. `earlier` has the chat so far, a turn in each line.
   Question(std::string_view text, std::string_view earlier, Sheet& sheet, Cues cues = {});
 
-  /// Returns the words for a model that does not see the table. Their beginning is the same for all
-  /// sheets.
-  [[nodiscard]] prompt::Conversation conversation() const;
-  /// Returns the few words that follow the question for a model that sees the table and the chat.
-  [[nodiscard]] std::string instruction() const;
-  [[nodiscard]] std::string grammar() const { return grammar_of(sheet_, vocabulary_); }
+  /// Returns the words for a model. Their beginning is the same for all sheets. The writer of a
+  /// second query gets other words, or an equal model would only repeat the first.
+  [[nodiscard]] prompt::Conversation conversation(bool is_second = false,
+                                                  std::string_view advice = {}) const;
+  [[nodiscard]] std::string grammar(bool is_second, Shape shape) const {
+    return grammar_of(sheet_, cues_, !is_second, shape);
+  }
+  /// Returns whether it names a text that only one row has.
+  [[nodiscard]] bool names_one_row() const;
 
-  /// A query must use all that the question names. If it uses more, its outcome has a note.
-  /// So it has if another reading of the sheet gives another result.
+  /// A query must use all that the question names. If it uses more, it is doubted. Its outcome has
+  /// a note if another reading of the sheet gives another result.
   [[nodiscard]] Verdict judge(std::string_view reply) const;
 
  private:
@@ -65,7 +72,13 @@ class Question {
   /// Removes the conditions on texts that only earlier turns name, with a note for each.
   void drop_stale(Query& query, std::vector<Sentence>& notes) const;
   void add_doubts(const Query& all, Verdict& verdict) const;
-  void fill_vocabulary();
+  void check_operations(Verdict& verdict) const;
+  void advise_shape(Verdict& verdict) const;
+  void check_constants(Verdict& verdict) const;
+  /// Returns a name of the question that the sheet lacks, or an empty text.
+  [[nodiscard]] std::string unknown_name() const;
+  /// Describes a column to a model, with all of its texts if it has at most so many.
+  [[nodiscard]] std::string column_line(std::size_t index, std::size_t texts_max) const;
   /// Returns something that the question names and the query lacks, or an empty text. `used` has
   /// further numbers, each in a line.
   [[nodiscard]] std::string unused_by(const Query& query, std::string used) const;
@@ -78,7 +91,7 @@ class Question {
   std::string meant_;    // the part of that whose conditions hold
   std::vector<Mention> mentions_;
   std::vector<Part> parts_;
-  Vocabulary vocabulary_;
+  Cues cues_;
 };
 
 }  // namespace murmur::table

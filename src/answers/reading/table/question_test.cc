@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "answers/language/document_test_support.h"
+#include "answers/reading/table/statement.h"
 
 namespace murmur::table {
 namespace {
@@ -32,6 +33,7 @@ std::string judged(const std::string& csv, std::string_view question, std::strin
     for (const Outcome::Value& value : line) { text += (text.empty() ? "" : " ") + value.shown; }
   }
   for (const Sentence& note : verdict.outcome.notes) { text += " / " + note; }
+  for (const Sentence& doubt : verdict.doubts) { text += " / " + doubt; }
   return text;
 }
 
@@ -46,15 +48,13 @@ TEST(TableQuestion, DoubtsWhatOnlyAnEarlierTurnNames) {
         Question(question, "How many tins of Assam? 3", sheet, {.refers_back = refers_back})
             .judge(R"(SELECT SUM("tins") FROM t WHERE )" + where + ";");
     std::string text = verdict.fault.text();
-    for (const Sentence& note : verdict.outcome.notes) { text += note.text(); }
+    for (const Sentence& note : verdict.doubts) { text += note.text(); }
     return text;
   };
   EXPECT_EQ(doubts("and Sencha?", true, R"("tea" = 'Sencha')"), "");
   EXPECT_EQ(doubts("and in Ayr?", true, R"("tea" = 'Assam' AND "town" = 'Ayr')"), "");
   EXPECT_TRUE(doubts("and Sencha?", true, R"(("tea" = 'Assam' OR "tea" = 'Sencha'))")
                   .starts_with("The question does not name “Assam”"));
-  EXPECT_TRUE(doubts("What is the rent in Ely?", false, R"("town" = 'Ely')")
-                  .starts_with("The question does not name “tins”"));
 }
 
 TEST(TableQuestion, Calculates) {
@@ -63,7 +63,7 @@ TEST(TableQuestion, Calculates) {
       "$1230.50 / Some rows have “North West”, but the calculation does not use it. Check that.");
   EXPECT_EQ(judged(kOrders, "mean amount in March",
                    R"(SELECT AVG("amount") FROM t WHERE MONTH("date") = 3;)"),
-            "$37.62");
+            "$37.63");
   EXPECT_EQ(
       judged(kOrders, "how many above 1,000?", R"(SELECT COUNT(*) FROM t WHERE "amount" > 1000;)"),
       "1");
@@ -82,14 +82,14 @@ TEST(TableQuestion, Calculates) {
             "2234,50 €");
 }
 
-TEST(TableQuestion, AQuantityIsAddedUpAndNotListedOrCounted) {
+TEST(TableQuestion, AsksAgainInsteadOfChoosingAnOperation) {
   Sheet sheet = sheet_from({document::test::named(
       "a.csv", document::test::table_of("who,hours\nAnn,2.5\nAnn,4\nBob,1\n", ','))});
   const Question question("How many hours has Ann?", "", sheet, {.calculates = true});
-  EXPECT_EQ(
-      question.judge("SELECT hours FROM t WHERE who = 'Ann';").outcome.lines.at(0).at(0).shown,
-      "6.5");
-  EXPECT_NE(question.judge("SELECT COUNT(*) FROM t WHERE who = 'Ann';").advice.find("SUM(hours)"),
+  const Verdict listed = question.judge("SELECT hours FROM t WHERE who = 'Ann';");
+  EXPECT_EQ(listed.outcome.line_count, 2U);
+  EXPECT_FALSE(listed.advice.empty());
+  EXPECT_NE(question.judge("SELECT COUNT(*) FROM t WHERE who = 'Ann';").advice.find("SUM("),
             std::string::npos);
 }
 
@@ -100,7 +100,9 @@ TEST(TableQuestion, DoesArithmeticOnCellsAndOnResults) {
   };
   EXPECT_EQ(of("", "SUM(count * unit_price) AS total\nFROM t"), "48.80");
   EXPECT_EQ(of("saw", "count * unit_price FROM t WHERE item = 'saw'"), "25");
-  EXPECT_EQ(of("", "SUM(count) * SUM(unit_price) FROM t"), "48.80");
+  EXPECT_EQ(of("", "item FROM t WHERE count = (SELECT MAX(count) FROM t)"), "nail");
+  EXPECT_EQ(of("", "item FROM t WHERE count < unit_price"), "saw glue");
+  EXPECT_EQ(of("glue", "unit_price / count FROM t WHERE item = 'glue'"), "1.37");
   EXPECT_EQ(of("", "MEDIAN(unit_price) FROM t"), "3.05");
   EXPECT_EQ(of("", "MAX(count) - MIN(count) FROM t"), "8");
   EXPECT_EQ(of("", "MAX(count) - MIN(count) * COUNT(*) FROM t"), "2");
@@ -109,12 +111,13 @@ TEST(TableQuestion, DoesArithmeticOnCellsAndOnResults) {
             "15%");
   EXPECT_EQ(
       of("glue", "100.0 * SUM(count) / (SELECT SUM(count) FROM t) FROM t WHERE item = 'glue'"),
-      "15");
+      "15%");
   EXPECT_TRUE(of("", "SUM(count * 7) FROM t").starts_with("140 / The question does not name “7”"));
   EXPECT_TRUE(judged("start,end\n100,150\n170,\n", "start, end", "SELECT SUM(end - start) FROM t;")
                   .starts_with("50 / Rows left out"));
-  for (const char* query : {"3 - 2", "SUM(count) / 0 FROM t", "SUM(count + count * count) FROM t",
-                            "(SELECT count FROM t) - COUNT(*) FROM t", "(SUM(count) FROM t"}) {
+  for (const char* query :
+       {"3 - 2", "SUM(count) / (1 - 1) FROM t", "SUM(count + count * count) FROM t",
+        "(SELECT count FROM t) - COUNT(*) FROM t", "(SUM(count) FROM t"}) {
     EXPECT_TRUE(of("", query).starts_with("! the question does not fit")) << query;
   }
 }
@@ -172,15 +175,89 @@ TEST(TableQuestion, GivesNoNumberIfTheQueryMissesAPartOfTheQuestion) {
 
 TEST(TableQuestion, GivesNoNumberForWhatItCannotCalculate) {
   for (const char* query :
-       {"NONE", "SELECT MEDIAN", R"(SELECT SUM("amount") /)", R"(SELECT SUM("region") FROM t;)",
+       {"SELECT MEDIAN", R"(SELECT SUM("amount") /)",
         R"(SELECT SUM("amount") FROM t ORDER BY "amount" DESC LIMIT 2;)", "DROP TABLE t;"}) {
     EXPECT_TRUE(judged(kOrders, "?", query).starts_with("! the question does not fit")) << query;
   }
   EXPECT_EQ(judged(kOrders, "in Mars", R"(SELECT COUNT(*) FROM t WHERE "region" = 'Mars';)"),
             "! no row has “Mars” in region");
-  EXPECT_TRUE(judged(kOrders, "North and USA",
-                     R"(SELECT COUNT(*) FROM t WHERE "region" = 'North' AND "region" = 'USA';)")
-                  .starts_with("! no row fits"));
+  for (const char* query : {"NONE", "-- water: none\nNONE", R"(SELECT SUM("water")"}) {
+    EXPECT_TRUE(judged(kOrders, "?", query).starts_with("! the table does not seem")) << query;
+  }
+  for (const char* query : {"SUM(region) FROM t", "* FROM t WHERE region >", "MONTH(region"}) {
+    EXPECT_TRUE(judged(kOrders, "?", std::string("SELECT ") + query)
+                    .ends_with("region, which has cells such as “North”"))
+        << query;
+  }
+}
+
+TEST(TableQuestion, ShowsNoQueryThatCannotMakeSense) {
+  const std::string lamps =
+      "SELECT SUM(CASE WHEN product = 'Lamp' THEN 1 ELSE 0 END) / COUNT(*) FROM t";
+  for (const std::string& query : std::vector<std::string>{
+           lamps + " WHERE product = 'Lamp'", "SELECT SUM(amount) / 0.93 FROM t",
+           "SELECT SUM(amount) * SUM(amount) FROM t",
+           "SELECT MAX(amount) - MIN(amount) FROM t WHERE region = 'USA'",
+           "SELECT COUNT(*) FROM t WHERE region = 'North' AND region = 'USA'",
+           "SELECT COUNT(*) FROM t WHERE date >= '2024-04-01' AND date <= '2024-03-31'"}) {
+    EXPECT_TRUE(judged(kOrders, "?", query).starts_with("! the model's calculation")) << query;
+  }
+  EXPECT_EQ(judged(kOrders, "lamps in March", lamps + " WHERE MONTH(date) = 3"), "100%");
+  EXPECT_EQ(judged(kOrders, "plus 20%", "SELECT SUM(amount) * 1.2 FROM t"), "$1531.02");
+  EXPECT_EQ(judged(kOrders, "shared by five", "SELECT SUM(amount) / 5 FROM t"), "$255.17");
+  EXPECT_EQ(judged(kOrders, "30", "SELECT COUNT(*) FROM t WHERE amount BETWEEN 30 AND 30"), "1");
+}
+
+TEST(TableQuestion, WarnsOfAnOperationOrANameThatTheQueryIgnores) {
+  const auto warns = [](const char* question, const std::string& where) {
+    return judged(kOrders, question, "SELECT SUM(amount) FROM t" + where).find(" / ") !=
+           std::string::npos;
+  };
+  EXPECT_TRUE(warns("the average amount", ""));
+  EXPECT_TRUE(warns("Summe der Beträge unter 40", " WHERE amount > 40"));
+  EXPECT_TRUE(warns("all except lamps", " WHERE product = 'Lamp'"));
+  EXPECT_TRUE(warns("What did Zoe pay?", ""));
+  EXPECT_TRUE(warns("Wie viel hat Zoe bezahlt?", ""));
+  EXPECT_FALSE(warns("Wie hoch ist die Summe?", ""));
+  EXPECT_FALSE(
+      warns("What did I pay for Lamps in March?", " WHERE product = 'Lamp' AND MONTH(date) = 3"));
+  EXPECT_FALSE(warns("those of not less than 40", " WHERE amount >= 40"));
+  EXPECT_FALSE(warns("those above the average", " WHERE amount > (SELECT AVG(amount) FROM t)"));
+  EXPECT_FALSE(warns("all except lamps", " WHERE product <> 'Lamp'"));
+}
+
+TEST(TableQuestion, ReadsTheTablesOfAHousehold) {
+  const std::string rows = ",amount\n46057,110\n46085,135\n46116,171\n46146,190\n46177,";
+  EXPECT_EQ(judged("date" + rows + "9\n", "", "SELECT MIN(date) FROM t"), "2026-02-04");
+  EXPECT_EQ(judged("steps" + rows + "9\n", "", "SELECT MIN(steps) FROM t"), "46057");
+  EXPECT_EQ(judged("date" + rows + "9\n", "", kSumOfAmount), "615");
+  EXPECT_TRUE(judged("date" + rows + "204\n", "", kSumOfAmount)
+                  .starts_with("810 / amount rises like the reading of a meter, by 94"));
+  const std::string guests =
+      "name,reply,seats\nAnn,yes,2\nBob,,\nCy,no,0\nDi,yes,7\nEd,yes,1\nFlo,,\nGus,no,4\n";
+  EXPECT_EQ(judged(guests, "", "SELECT name FROM t WHERE reply IS NULL"), "Bob Flo");
+  EXPECT_TRUE(judged(guests + "Ask them all again in May,,\n", "", "SELECT COUNT(*) FROM t")
+                  .starts_with("7 / "));
+  EXPECT_EQ(
+      judged("what,where,n,amount\nPot,a,3,17\nPan,b,3,45\nCup,,6,29\nJug,a,1,11\nTin,b,1,8\n", "",
+             kSumOfAmount),
+      "110");
+}
+
+TEST(TableStatement, KeepsASentenceOnlyIfItHasTheResultAndNoOtherNumber) {
+  Sheet sheet = sheet_from({document::test::named("a.csv", document::test::table_of(kOrders))});
+  const char* const asked = "Who paid most in 2024?";
+  const Verdict verdict =
+      Question(asked, "", sheet).judge("SELECT MAX(amount) FROM t WHERE YEAR(date) = 2024");
+  const Statement statement(asked, "eng", verdict, sheet);
+  for (const char* it : {"North paid most in 2024: $1200.50.", "North, with 1200.50 dollars."}) {
+    EXPECT_EQ(statement.sentence(it), it);
+  }
+  for (const char* it :
+       {"", "North paid $11200.50.", "North paid -$1200.50.", "North paid €1200.50.",
+        "North paid $1200.50 for 3 chairs.", "Das ist North, und der hat $1200.50."}) {
+    EXPECT_EQ(statement.sentence(it), "The result is $1200.50 (North).") << it;
+  }
 }
 
 TEST(TableQuestion, RefusesAYearThatTheModelHasMadeUp) {
@@ -193,10 +270,8 @@ TEST(TableQuestion, RefusesAYearThatTheModelHasMadeUp) {
 }
 
 TEST(TableQuestion, WarnsOfWhatTheQuestionDoesNotName) {
-  EXPECT_TRUE(judged(kOrders, "total profit", kSumOfAmount)
-                  .starts_with("$1275.85 / The question does not name “amount”"));
-  EXPECT_TRUE(judged(kOrders, "total amount", kSumForNorth)
-                  .starts_with("$1230.50 / The question does not name “North”"));
+  EXPECT_TRUE(judged(kOrders, "total amount", "SELECT SUM(amount) FROM t WHERE region = 'USA'")
+                  .starts_with("$0.10 / The question does not name “USA”"));
 }
 
 TEST(TableQuestion, ForgivesAWrongColumnAndAConditionWithoutEffect) {
@@ -221,6 +296,7 @@ TEST(TableQuestion, CountsTheRowsThatItLeavesOut) {
   for (const char* total : {"Total,,21\n", ",,21\n", "Summe,alle,21\n", "Average,,7\n"}) {
     EXPECT_EQ(sum(total), "21 / Rows left out because they are totals of other rows: 1.") << total;
   }
+  EXPECT_EQ(sum("Total,,21\n", kSumForNorth), "14");
   EXPECT_TRUE(sum("East,d,21\n").ends_with("the result is 42. Check which you mean."));
   EXPECT_TRUE(judged("a,amount\nx,$5\ny,$6\nz,7 €\n", "amount", kSumOfAmount)
                   .starts_with("$11 / Rows left out"));

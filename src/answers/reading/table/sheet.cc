@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "answers/language/months.h"
 #include "answers/reading/table/column_kinds.h"
 #include "answers/reading/table/structure.h"
 #include "base/mime.h"
@@ -68,6 +69,34 @@ Column part_of_date(const Column& date, bool is_year) {
   return part;
 }
 
+/// Lets a query treat the names of months like dates.
+Column numbers_of_months(const Column& names) {
+  Column date = names;
+  date.keys.clear();
+  std::ranges::transform(names.keys, date.values.begin(),
+                         [](const std::string& it) { return 100.0 * document::month_named(it); });
+  return part_of_date(date, false);
+}
+
+/// Sets Column::rises. Five values are in order by chance in one table of 120.
+void find_meters(Sheet& sheet, const Column& time) {
+  constexpr std::size_t kStepsMin = 4;
+  for (Column& column : sheet.columns) {
+    if (column.kind != Column::Kind::Number || !column.sql.starts_with('"')) { continue; }
+    std::size_t steps = 0;
+    std::size_t row = 0;
+    for (std::optional<std::size_t> last; row < sheet.rows.size(); ++row) {
+      if (std::isnan(column.value(row) + time.value(row))) { continue; }
+      if (last &&
+          (column.value(row) - column.value(*last)) * (time.value(row) - time.value(*last)) <= 0) {
+        break;
+      }
+      steps += std::exchange(last, row) ? 1U : 0U;
+    }
+    column.rises = column.rises || (row == sheet.rows.size() && steps >= kStepsMin);
+  }
+}
+
 /// Bank exports have spending as negative amounts. Small models get those signs wrong.
 void add_spending(Sheet& sheet) {
   const auto is_mostly_negative = [](const Column& it) {
@@ -107,8 +136,24 @@ Sentence in_words(const Sentence& first, char sign, const Sentence& second) {
              second);
 }
 
-Column calculated(const Column& first, char sign, const Column& second) {
+Amount style_of(const Amount& first, char sign, const Amount& second) {
   constexpr unsigned kDecimalsMax = 6;
+  const auto is_money = [](const Amount& it) {
+    return names_currency(trimmed(it.before + it.after));
+  };
+  const bool adds = sign == '+' || sign == '-';
+  const bool are_alike = first.before == second.before && first.after == second.after &&
+                         first.is_duration == second.is_duration;
+  Amount style;
+  if (adds ? are_alike : is_money(first) && !is_money(second)) { style = first; }
+  if (sign == '*' && is_money(second) && !is_money(first)) { style = second; }
+  style.decimals =
+      adds ? std::max(first.decimals, second.decimals)
+           : std::min(sign == '/' ? kDecimalsMax : first.decimals + second.decimals, kDecimalsMax);
+  return style;
+}
+
+Column calculated(const Column& first, char sign, const Column& second) {
   Column made{.name = in_words(first.name, sign, second.name),
               .sql = {},
               .kind = Column::Kind::Number,
@@ -116,12 +161,7 @@ Column calculated(const Column& first, char sign, const Column& second) {
               .mark = first.style.decimals > 0 ? first.mark : second.mark,
               .guess = first.guess.empty() ? second.guess : first.guess,
               .origin = first.origin};
-  made.style.decimals = sign == '/'
-                            ? kDecimalsMax
-                            : std::min(first.style.decimals + second.style.decimals, kDecimalsMax);
-  if (first.style.is_duration && second.style.is_duration && (sign == '+' || sign == '-')) {
-    made.style = first.style;
-  }
+  made.style = style_of(first.style, sign, second.style);
   made.unit = first.unit ? first.unit : second.unit;
   // Debit and credit each leave the other's cell empty. Elsewhere, an empty cell is not 0.
   const bool takes_turns = (sign == '+' || sign == '-') &&
@@ -157,6 +197,11 @@ std::string Column::bare_sql() const {
 std::string Column::shown(double number, unsigned decimals) const {
   if (kind == Kind::Day) { return iso_date(static_cast<Date>(number)); }
   if (style.is_duration) { return duration_text(number); }
+  // Of the decimals that a division brings, two are enough, or else three digits.
+  if ((sql.empty() && decimals > 3) || decimals > 8) {
+    decimals = static_cast<unsigned>(
+        std::clamp<double>(2 - std::floor(std::log10(std::abs(number))), 2, decimals));
+  }
   std::string text = plain_number(std::abs(number), decimals);
   const std::size_t point = std::min(text.find('.'), text.size());
   if (point < text.size()) {
@@ -278,7 +323,13 @@ bool SheetReader::finish() {
   make_records(sheet_, choices_);
   for (std::size_t i = 0, count = sheet_.columns.size(); i < count; ++i) {
     sheet_.columns[i].origin = i;
-    if (sheet_.columns[i].kind != Column::Kind::Day) { continue; }
+    const Column& column = sheet_.columns[i];
+    if (column.kind == Column::Kind::Number || column.values.size() < 2) { continue; }
+    find_meters(sheet_, column);
+    if (column.kind == Column::Kind::Text) {
+      sheet_.columns.push_back(numbers_of_months(column));
+      continue;
+    }
     for (const bool is_year : {true, false}) {
       sheet_.columns.push_back(part_of_date(sheet_.columns[i], is_year));
     }

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -38,6 +39,9 @@ struct Column {
   std::optional<std::size_t> signs_of = {};  ///< the column whose amounts it makes negative
   std::vector<double> signed_values = {};    ///< of that one, while a query sees only sizes
   std::optional<std::size_t> unit = {};      ///< the column that has its currency
+  std::set<std::string> of_totals =
+      {};              ///< its comparable() texts in the totals that were left out
+  bool rises = false;  ///< with every date, as the readings of a meter do
   std::vector<std::string> stored{
       ""};  ///< for each text, as in Source::values; until it has a kind
 
@@ -74,6 +78,7 @@ struct Sheet {
   std::string note;  ///< the first row that was left out because it has only a text
   bool is_day_first = false;
   char mark = '.';                 ///< of most of its numbers
+  bool is_mark_sure = false;       ///< some numbers have it, and none has the other
   std::vector<Sheet> others = {};  ///< the less likely readings, one for each kind of doubt
   Guesses guesses = {};            ///< of such a reading: those that it does not follow
 };
@@ -81,6 +86,8 @@ struct Sheet {
 /// Returns `first sign second` for one of + - * /, or NaN after a division by 0.
 [[nodiscard]] double calculated(double first, char sign, double second);
 [[nodiscard]] Sentence in_words(const Sentence& first, char sign, const Sentence& second);
+/// Returns the unit and the decimals of its result.
+[[nodiscard]] Amount style_of(const Amount& first, char sign, const Amount& second);
 /// Returns the column that has this for each row of two columns of numbers.
 [[nodiscard]] Column calculated(const Column& first, char sign, const Column& second);
 

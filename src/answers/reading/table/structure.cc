@@ -179,8 +179,22 @@ std::string row_in_short(const Sheet& sheet, std::size_t row) {
   return folded(utf8_prefix(text, 60));
 }
 
+/// Returns whether a lone text looks like the names of its column: an entry that is not filled in.
+bool is_like_entry(const Column& column, std::size_t row, std::span<const std::size_t> lone) {
+  constexpr std::size_t kRowsCompared = 50;
+  const std::string& text = column.text(row);
+  std::size_t longest = 0;
+  for (std::size_t other = 0; other < std::min(column.cells.size(), kRowsCompared); ++other) {
+    if (!std::ranges::binary_search(lone, other)) {
+      longest = std::max(longest, column.text(other).size());
+    }
+  }
+  return column.kind == Column::Kind::Text && text.size() <= 2 * longest + 2 && longest > 0 &&
+         text.find_first_of(":*") == text.npos;
+}
+
 /// Marks the rows that have only a text, among rows that have much more. If they begin at the top,
-/// they are headings, and otherwise notes.
+/// they are headings, and otherwise notes or entries.
 void mark_lone_texts(const Sheet& sheet, std::vector<Role>& roles) {
   std::vector<std::size_t> lone;
   std::size_t first = SIZE_MAX;   // of the records
@@ -199,8 +213,17 @@ void mark_lone_texts(const Sheet& sheet, std::vector<Role>& roles) {
     are_dated = are_dated && std::ranges::count(filled, Column::Kind::Day, &Column::kind) > 0;
   }
   const bool are_headings = lone.size() > 1 && lone[0] < first;
+  // A heading has rows below it.
+  const auto is_entry = [&](std::size_t row) {
+    return sheet.columns[0].cells[row] != 0 && is_like_entry(sheet.columns[0], row, lone);
+  };
+  const bool heads_nothing = std::ranges::any_of(lone, [&](std::size_t row) {
+    return is_entry(row) && row > first &&
+           (row + 1 == roles.size() || std::ranges::binary_search(lone, row + 1));
+  });
   if (2 * lone.size() >= roles.size() || (!are_headings && !are_dated && fewest <= 2)) { return; }
   for (const std::size_t row : lone) {
+    if ((!are_headings || heads_nothing) && is_entry(row)) { continue; }
     roles[row].is_heading = are_headings;
     roles[row].label = are_dated ? Belief::Surely : Belief::Probably;
   }
@@ -255,10 +278,13 @@ void drop_other_rows(Sheet& sheet, Choices& choices) {
   for (std::size_t row = 0; row < roles.size(); ++row) {
     const bool is_out = is_left_out(sheet, row, roles[row], choices);
     if (!is_out && (keeps_hidden || !sheet.rows[row].is_hidden)) { kept.push_back(row); }
-    if (is_out && roles[row].label != Belief::No && !roles[row].is_heading && sheet.note.empty()) {
+    if (roles[row].label == Belief::Surely && !roles[row].is_heading && sheet.note.empty()) {
       sheet.note = row_in_short(sheet, row);
     }
-    if (is_out && roles[row].total != Belief::No) { ++sheet.totals; }
+    if (is_out && roles[row].total != Belief::No) {
+      ++sheet.totals;
+      for (Column& it : sheet.columns) { it.of_totals.insert(document::comparable(it.text(row))); }
+    }
     if (roles[row].is_heading && roles[row].total != Belief::Perhaps) {
       group.texts.push_back(filled_at(sheet, row).at(0)->text(row));
       group.keys.push_back(document::comparable(folded(group.texts.back())));

@@ -298,6 +298,14 @@ class RoleFinder {
     const bool is_alone =
         columns == 1 && numbers_.size() > 1 && (!is_marked || all_have(&Looks::has_date));
     const double bits = chain.bits + (is_alone ? kBitsOfOneColumn : 0);
+    // A small number is often a sum by chance. Then the row's other numbers are not.
+    const auto is_filled = [&](const Column* it) {
+      return !std::isnan(it->value(chain.rows.back()));
+    };
+    if (columns == 1 && chain.bits < kSureBits && !all_have(&Looks::has_word) &&
+        all_have(&Looks::filled) && std::ranges::count_if(numbers_, is_filled) > 1) {
+      return Belief::No;
+    }
     // A payment that settles an account is a sum too.
     const bool may_be_entry = all_have(&Looks::has_date) && !all_have(&Looks::has_word);
     const bool may_be_chance = !is_marked && columns == 1 && chain.rows.size() == 1;

@@ -1,0 +1,171 @@
+#include "answers/reading/table/sense.h"
+
+#include <algorithm>
+#include <array>
+#include <set>
+
+#include "answers/language/words.h"
+#include "answers/reading/table/outcome.h"
+#include "answers/votes/vocabulary.h"
+#include "base/mime.h"
+#include "base/text.h"
+
+namespace murmur::table {
+namespace {
+
+/// An operation, those that a model confuses with it, and the words that ask for it. An operation
+/// is a letter of operations_in(). A space stands for the edge of a word.
+struct OperationWords {
+  std::string_view fitting;
+  std::string_view confused;
+  std::string_view sql;
+  std::string_view words;
+};
+
+// clang-format off
+constexpr auto kOperationWords = std::to_array<OperationWords>({
+    {"M", "SALH", "MEDIAN()", "median|médian|mediaan|медиан|中位|中央値"},
+    {"AM/", "SLH", "AVG()", "average| the mean |durchschnitt|im schnitt|mittelwert| moyen|promedio"
+        "|média |gemiddeld|средн|平均"},
+    {"/", "SC", "a division", "percent|what share|prozent|anteil|pourcent|porcent|процент|百分"},
+    {"-", "", "a subtraction", " than | als |difference|unterschied|比|相差"},
+    {"<", ">", "<", "less than|fewer than|cheaper than| under | below | before |weniger als| unter "
+        "|moins de|menos de|meno di|minder dan|меньше|少于|低于|小于"},
+    {">", "<", ">", "more than| over | above | after |mehr als| über |plus de|más de|mais de"
+        "|più di|meer dan|больше|多于|高于|大于|超过"},
+    {"!-", "=", "<>", " except|excluding|apart from|other than| ausser |abgesehen| sauf "
+        "|exceto|tranne|behalve|кроме|除了|以外"},
+    {"L", "H", "MIN() or ASC", "lowest|smallest|cheapest|fewest|niedrigst|kleinst|billigst"
+        "|am wenigsten|最低|最少|最小|最便宜"},
+    {"H", "L", "MAX() or DESC", "highest|largest|biggest|most expensive|höchste |grösst|teuerst"
+        "|am meisten|最高|最多|最大|最贵"},
+});
+// clang-format on
+
+std::string operations_in(const Formula& formula, const Sheet& sheet) {
+  // With negative amounts, "more" and "highest" may go either way.
+  const auto has_sides = [&](std::size_t column) {
+    return !sheet.columns[column].is_spending &&
+           std::ranges::any_of(sheet.columns[column].values, [](double it) { return it < 0; });
+  };
+  std::string letters = formula.steps;
+  for (const Query& query : formula.queries) {
+    for (const Item item : query.items) {
+      letters += std::string_view(has_sides(item.column) ? " CCSAM  " : " CCSAMLH")
+                     .at(static_cast<std::size_t>(item.function));
+    }
+    if (query.order && !has_sides(query.order->column)) { letters += query.descends ? 'H' : 'L'; }
+    for (const std::vector<Condition>& list : query.where) {
+      if (!list[0].source.empty()) { letters += "AM"; }
+      // A list of the others leaves one out too.
+      if (list.size() > 1) { letters += '!'; }
+      if (!has_sides(list[0].column)) {
+        letters += std::string_view("=!<<>>=").at(static_cast<std::size_t>(list[0].test));
+      }
+    }
+  }
+  return letters;
+}
+
+/// Returns whether no value can meet both conditions, where `low` is the lower bound.
+bool exclude_each_other(const Condition& low, const Condition& high, const Sheet& sheet) {
+  using enum Condition::Test;
+  if (low.column != high.column) { return false; }
+  const bool are_equal = document::comparable(low.value) == document::comparable(high.value);
+  if (low.test == Is && high.test == (are_equal ? IsNot : Is)) { return true; }
+  const bool are_bounds = sheet.columns[low.column].kind != Column::Kind::Text &&
+                          (low.test == Is || low.test == Above || low.test == AtLeast) &&
+                          (high.test == Is || high.test == Below || high.test == AtMost);
+  return are_bounds &&
+         (are_equal ? low.test == Above || high.test == Below : low.number > high.number);
+}
+
+std::set<std::size_t> columns_tested(const Query& query) {
+  std::set<std::size_t> columns;
+  for (const std::vector<Condition>& list : query.where) { columns.insert(list[0].column); }
+  return columns;
+}
+
+}  // namespace
+
+std::string nonsense_in(const Formula& formula, const Sheet& sheet) {
+  for (const Query& query : formula.queries) {
+    for (const std::vector<Condition>& low : query.where) {
+      if (std::ranges::any_of(query.where, [&](const std::vector<Condition>& high) {
+            return low.size() + high.size() == 2 && exclude_each_other(low[0], high[0], sheet);
+          })) {
+        return "To compare two, use IN and GROUP BY, or subtract two queries.";
+      }
+    }
+  }
+  if (formula.queries.size() != 2) { return {}; }
+  const Query& one = formula.queries[0];
+  const Query& other = formula.queries[1];
+  const auto rows_of = [&](const Query& it) {
+    std::vector<std::uint32_t> rows = outcome_of({"q", {it}}, sheet).rows;
+    std::ranges::sort(rows);
+    return rows;
+  };
+  const std::vector<std::uint32_t> rows = rows_of(one);
+  const std::vector<std::uint32_t> others = rows_of(other);
+  if (one.items.empty() || other.items.empty() || rows.empty()) { return {}; }
+  const bool is_whole_by_part =
+      one.items == other.items && rows != others && std::ranges::includes(rows, others);
+  if (formula.steps.find('/') != std::string::npos &&
+      (is_whole_by_part || (formula.numbers == std::vector{100.0} &&
+                            other.items[0].function == Item::Function::Distinct))) {
+    return "A share is the part divided by the whole.";
+  }
+  if (rows != others) { return {}; }
+  const auto is_sum = [](const Query& it) { return it.items[0].function == Item::Function::Sum; };
+  if (formula.steps == "qq*" && is_sum(one) && is_sum(other) && rows.size() > 1) {
+    return "Multiply within SUM().";
+  }
+  // A part may truly be the whole, but not because both have the same conditions.
+  const bool is_same_value = one.items == other.items ||
+                             (rows.size() == 1 && one.items[0].column == other.items[0].column);
+  const bool compares =
+      formula.steps.find('+') == std::string::npos && !formula.steps.ends_with("*-");
+  return compares && is_same_value && columns_tested(one) == columns_tested(other)
+             ? "The two parts of the calculation need different rows."
+             : "";
+}
+
+bool names_operation(std::string_view question, char sign) {
+  const std::string text = " " + std::string(question) + " ";
+  const auto* const it =
+      std::ranges::find(kOperationWords, std::string_view(&sign, 1), &OperationWords::fitting);
+  for (std::string_view words = it->words; !words.empty();) {
+    if (text.find(take_before(words, "|")) != text.npos) { return true; }
+  }
+  return false;
+}
+
+IgnoredWord word_ignored(std::string_view question, const Formula& formula, const Sheet& sheet) {
+  if (moa::has_denial(question)) { return {}; }  // "not more than"
+  const std::string text = " " + std::string(question) + " ";
+  const std::string used = operations_in(formula, sheet);
+  // The word may belong to the name of a column, or to a value.
+  const std::string own = " " + document::comparable(in_words(formula, sheet)) + " ";
+  std::string asked;
+  std::vector<std::pair<const OperationWords*, std::string_view>> found;
+  for (const OperationWords& it : kOperationWords) {
+    for (std::string_view words = it.words; !words.empty();) {
+      const std::string_view word = take_before(words, "|");
+      if (text.find(word) == text.npos) { continue; }
+      asked += it.fitting;
+      if (own.find(word) == own.npos) { found.emplace_back(&it, word); }
+    }
+  }
+  for (const auto& [it, word] : found) {
+    const bool is_replaced = std::ranges::any_of(it->confused, [&](char letter) {
+      return used.find(letter) != used.npos && asked.find(letter) == asked.npos;
+    });
+    if (is_replaced && used.find_first_of(it->fitting) == used.npos) {
+      return {std::string(trimmed(word)), it->sql};
+    }
+  }
+  return {};
+}
+
+}  // namespace murmur::table

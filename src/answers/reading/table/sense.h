@@ -1,0 +1,26 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "answers/reading/table/query.h"
+
+// Checks the operations of a query. They reject or doubt one, and never choose another.
+namespace murmur::table {
+
+/// Returns why no question can mean this calculation, in words for its model; else an empty text.
+[[nodiscard]] std::string nonsense_in(const Formula& formula, const Sheet& sheet);
+
+/// Returns whether a comparable() question has a word for '/', a share, or for '-'.
+[[nodiscard]] bool names_operation(std::string_view question, char sign);
+
+struct IgnoredWord {
+  std::string word;      ///< empty: there is none
+  std::string_view sql;  ///< that it asks for
+};
+/// Returns a word such as "average" or "except", if the query does something else in its place.
+/// Requires the comparable() form of the question.
+[[nodiscard]] IgnoredWord word_ignored(std::string_view question, const Formula& formula,
+                                       const Sheet& sheet);
+
+}  // namespace murmur::table

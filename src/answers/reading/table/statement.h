@@ -1,0 +1,39 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "answers/reading/table/question.h"
+
+namespace murmur::table {
+
+/// Puts a result into words. A model writes the sentence, and code guarantees its numbers.
+class Statement {
+ public:
+  /// Requires a verdict without a fault. `language` is a code of language_of().
+  Statement(std::string question, std::string_view language, const Verdict& verdict,
+            const Sheet& sheet);
+
+  /// Returns whether the result fits into a sentence. Otherwise it is a table.
+  [[nodiscard]] bool is_short() const { return !values_.empty(); }
+  [[nodiscard]] prompt::Conversation conversation() const;
+  /// Returns a grammar with only the numbers and currencies of the result and the question.
+  [[nodiscard]] std::string grammar() const;
+  /// Returns the reply if it gives the result and no other number; else a sentence of code's.
+  [[nodiscard]] std::string sentence(std::string_view reply) const;
+  /// Returns " → " and the result, or its beginning.
+  [[nodiscard]] std::string arrow() const { return " → " + result_; }
+
+ private:
+  [[nodiscard]] bool gives_result(std::string_view reply) const;
+
+  std::string question_;
+  std::string_view language_;
+  std::vector<Outcome::Value> values_;  // that the sentence must have, in this order
+  std::string holders_;  // of a least or greatest value; they may be the whole answer
+  std::string result_;
+  std::string facts_;  // the result with the names of its columns
+};
+
+}  // namespace murmur::table

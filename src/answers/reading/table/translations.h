@@ -1,0 +1,17 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "base/say.h"
+
+namespace murmur::table {
+
+/// Returns words about a calculation in a language of language_of(), or else in English.
+[[nodiscard]] std::string translated(const Sentence& sentence, std::string_view language);
+
+/// Returns an answer without the line on its calculation and the rows below that. A model would
+/// imitate them, and so make its own guess look checked.
+[[nodiscard]] std::string_view without_calculation(std::string_view answer);
+
+}  // namespace murmur::table
