@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "answers/helpers/synthesis.h"
-#include "answers/kind/kind.h"
 #include "answers/reading/choice.h"
 #include "answers/reading/request.h"
 #include "answers/tuning.h"
@@ -31,6 +30,13 @@ Asked asked_in(const prompt::Conversation& conversation, const Plan& plan) {
   return asked;
 }
 
+/// Returns whether the user wants a number, and not a text with numbers in it, such as a quiz.
+bool asks_for_number(const prompt::Conversation& conversation, Wanted wanted, const Plan& plan) {
+  if (plan.kind) { return wanted == Wanted::Number; }
+  const Request request = wish_of(conversation, false).request;
+  return request == Request::Calculation || (request == Request::Fact && wanted == Wanted::Number);
+}
+
 /// `local`, a client's form and the paper's plan get the model's own text.
 bool checks_sums(const Plan& plan, const Task& task) {
   const bool is_prose = task.gate || task.purpose == Purpose::Propose;
@@ -45,8 +51,6 @@ Run::Run(RunId id, const Plan& plan, prompt::ConversationPtr conversation,
       plan_(plan),
       conversation_(std::move(conversation)),
       asked_(asked_in(*conversation_, plan)),
-      may_correct_(asked_.wanted == Wanted::Number &&
-                   (plan.kind || !may_ask_for_text(prompt::question_of(*conversation_)))),
       sampling_(std::move(sampling)),
       machine_(first_machine(plan)),
       events_{Event{}},
@@ -448,9 +452,10 @@ void Run::start(const StatePtr& state, bool is_scheduled, Instant now, Commands&
   const AttemptId id = attempt_ids_.next();
   std::shared_ptr<sums::Checker> checker;
   if (checks_sums(plan_, state->task)) {
+    if (!may_correct_) { may_correct_ = asks_for_number(*conversation_, asked_.wanted, plan_); }
     const bool continues = shown_sums_ && state->continued_bytes > 0;
     checker = std::make_shared<sums::Checker>(
-        state->task.prompt.conversation, may_correct_,
+        state->task.prompt.conversation, *may_correct_,
         continues ? shown_sums_->equations() : std::vector<sums::Equation>());
     if (state->is_shown()) { shown_sums_ = checker; }
   }

@@ -129,7 +129,6 @@ class Run {
   Plan plan_;
   prompt::ConversationPtr conversation_;
   Asked asked_;
-  bool may_correct_;  // the question asks for a number, and for nothing else
   prompt::Sampling sampling_;
   bool client_set_temperature_ = sampling_.temperature.has_value();
   Instant deadline_ = Instant::never();
@@ -146,6 +145,7 @@ class Run {
   std::size_t own_jobs_ = 0;
   bool is_only_run_ = true;
   std::vector<Attempt> waiting_for_own_;  // while own_jobs_max_ are running
+  std::optional<bool> may_correct_;                  // empty until a text is checked
   std::shared_ptr<const sums::Checker> shown_sums_;  // of the last text that the client saw
   RunRecord record_;
   std::unique_ptr<ReadingLedger> ledger_;  // null without documents

@@ -132,14 +132,11 @@ test('SmolLM2-360M on two nodes', { timeout: 300_000 }, async (t) => {
     assert.deepEqual(thanks.murmur.reading.citations, []);
   });
 
-  await t.test('the sum of a table is right, or comes with a warning', async () => {
+  await t.test('the sum of a table is right, or is not given', async () => {
     const table = 'item,amount\nrent,940.00\nfood,212.35\nbus,49.90\nphone,17.99\n';
     const question = attached('may.csv', table, 'What is the total amount?');
-    const { text, murmur } = await turn([], question, { calls: 3, tokens: 200 });
-    const isWarned =
-      !murmur.reading.found ||
-      murmur.reading.notes_coded?.some((it) => /unchecked|guessed/.test(it.id));
-    assert.ok(/1,?220\.24/.test(text) || isWarned, text);
+    const { text, murmur } = await turn([], question, { calls: 4, tokens: 2200 });
+    assert.ok(/1,?220\.24/.test(text) || !murmur.reading.found, text);
   });
 
   await t.test('a schema is filled in one call, in German too', async () => {

@@ -133,17 +133,6 @@ bool lists_material(const Signs& signs, std::size_t options, const SentenceModel
 
 }  // namespace
 
-bool may_ask_for_text(std::string_view prompt) {
-  bool has_request = false;
-  for (const PromptSentence& it : signs_of(without_tagged_parts(prompt)).sentences) {
-    const IntentScores scores = SentenceModel::built_in().opinion_of(it.text).scores;
-    if (lead_of(Intent::Number, scores) > 0) { return false; }
-    has_request =
-        has_request || lead_of(Intent::Text, scores) > as_score(it.has_question_mark ? 2 : 0);
-  }
-  return has_request;
-}
-
 Wanted wanted_by(std::string_view prompt, std::size_t options, const SentenceModel& model) {
   constexpr std::size_t kQuizSentencesMax = 3;  // more of them describe a situation
   const Signs signs = signs_of(prompt);

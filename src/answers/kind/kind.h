@@ -15,9 +15,6 @@ namespace murmur::moa {
 [[nodiscard]] Wanted wanted_by(std::string_view prompt, std::size_t options,
                                const SentenceModel& model);
 
-/// Returns whether the words of a prompt ask for a text, whatever numbers and formulas it has.
-[[nodiscard]] bool may_ask_for_text(std::string_view prompt);
-
 inline constexpr char32_t kQuotation = U'\uFFFC';
 
 /// A sentence of a prompt, with kQuotation for each quotation and "0" for each piece of LaTeX.

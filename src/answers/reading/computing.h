@@ -7,8 +7,8 @@
 
 namespace murmur::moa {
 
-/// Has the leader write a query, and code run it on a table. If that fails, the model answers by
-/// itself, unless it would have to guess the total of rows that it cannot see.
+/// Has the leader write a query, an idle member a second one, and code run them on a table. If that
+/// fails, the model answers by itself, unless it has declined or cannot see the rows that it needs.
 [[nodiscard]] std::unique_ptr<Machine> compute(InquiryPtr inquiry);
 
 /// Returns whether the files are hardly more than their tables.

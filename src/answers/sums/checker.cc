@@ -1,11 +1,13 @@
 #include "answers/sums/checker.h"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <utility>
 
 #include "answers/language/numbers.h"
 #include "answers/language/sentences.h"
+#include "answers/language/words.h"
 #include "answers/sums/readings.h"
 #include "answers/sums/terms.h"
 #include "base/text.h"
@@ -76,11 +78,17 @@ bool ends_in_quotation(std::string_view text) {
          count(line, "==") > 0;
 }
 
-/// Returns whether a text ends in a line such as "B) 24 × 13 = ", which may be one choice of many.
-bool ends_in_option(std::string_view text) {
+/// Returns whether a text ends in a line such as "B) 24 × 13 = ", one choice of many, or in one
+/// that announces a mistake.
+bool may_be_wrong_on_purpose(std::string_view text) {
   std::string_view line = text.substr(text.rfind('\n') + 1);
   line.remove_prefix(std::min(line.find_first_not_of(" -*(["), line.size()));
-  return line.starts_with(']') ||
+  const std::string words = document::comparable(line);
+  const auto has = [&](const char* it) { return words.find(it) != words.npos; };
+  return std::ranges::any_of(
+             std::array{"mistake", "wrong", "incorrect", "fals", "fehler", "error", "erreur", "错"},
+             has) ||
+         line.starts_with(']') ||
          (line.find_first_of("ABCDEabcde") == 0 && line.find_first_of(").:]") == 1);
 }
 
@@ -372,8 +380,17 @@ class Checker::State {
     const bool needs_cents =
         !claim.is_rough && written->decimals < 2 &&
         key_of(written->with(value, 2)) != key_of(written->with(value, written->decimals));
+    std::vector<double> others = others_;
+    const std::string_view before(text_.data(), calculation[0].text.data());
+    for (const auto it : document::figures_in(
+             before.substr(before.size() - std::min(before.size(), kWindowBytes)))) {
+      // Single digits are mostly the numbers of steps.
+      if (const auto figure = quantity_in(it, mark); figure && it.size() > 1) {
+        others.push_back(figure->value);
+      }
+    }
     return {false,    value,        written->with(value, needs_cents ? 2 : written->decimals),
-            *written, follows_slip, has_fair_reading(calculation, numbers, *written, others_)};
+            *written, follows_slip, has_fair_reading(calculation, numbers, *written, others)};
   }
 
   [[nodiscard]] static bool is_slip(const Claim& claim, const Figure& written, double value) {
@@ -415,7 +432,7 @@ class Checker::State {
         return figure;
       }
       const std::string_view before(text_.data(), calculation[0].text.data());
-      const bool stays = !may_correct_ || judged.is_explained || ends_in_option(before);
+      const bool stays = !may_correct_ || judged.is_explained || may_be_wrong_on_purpose(before);
       if (stays && !judged.follows_slip) {
         equation.is_doubted = true;
       } else {

@@ -33,7 +33,7 @@ TEST(Sums, SlipsAreCorrectedInTheirOwnNotation) {
       {"41.5 hours * $17.30/hour = $", "716.45", "717.95", "."},
       {"0.175 * 2,349.80 = ", "4,106.65", "411.22", ""},
       {"17.5% of 2,349.80 is about **", "410.9", "411.2", "**."},
-      {"2.349,80 € × 1,175 = ", "2.760,00", "2.761,02", " €\n"},
+      {"2.349,80 € × 1,175 = ", "2.760,12", "2.761,02", " €\n"},
       {"- 2 349,80 € + 17,5 % = ", "2 751,02", "2 761,02", " € en tout."},
       {R"(\[ \frac{2{,}349.80 \text{ km}}{7} \approx \boxed{)", "334.26", "335.69", R"(} \])"},
       {"Pay = 41.5 × 17.30\n\nPay = ", "715", "717.95", "\n"},
@@ -125,11 +125,16 @@ TEST(Sums, AResultThatAFairReadingExplainsStays) {
                                  "350 - 120 = 231 pages",
                                  "3 × 41.15 = 128.40",
                                  "3 × 41.15 = 133.45",
+                                 "With tax: 3 × $19.99 = $63.57",
+                                 "7 × 4.39 = 30.75",
+                                 "A common mistake: 32 × 14 = 438",
                                  "B) 32 × 14 = 438",
                                  "assert 130 * 3 == 380"}) {
     const std::string asked = text.substr(0, text.find('=')) + ", postage 4.95, tax 8.1%";
     EXPECT_EQ(after_check(text, asked.c_str()), text);
   }
+  const char* const shipped = "Shipping is $2.99. With it, $100 + $25 = $127.99";
+  EXPECT_EQ(after_check(shipped), shipped);
 }
 
 TEST(Sums, OnlyTheAnswerToARequestForANumberIsChanged) {

@@ -102,16 +102,19 @@ bool may_be_no_arithmetic(Terms calculation, const Term& equals, const Term& res
 
 bool has_fair_reading(Terms calculation, Numbers numbers, const Figure& result, Numbers others) {
   const double value = value_of(calculation, numbers);
-  // A tax or a discount of whole percent may go without saying.
-  if (std::abs(std::remainder(100 * result.value / value, 1)) < 1e-9 && result.value < 2 * value &&
-      2 * result.value > value) {
-    return true;
-  }
   std::vector<double> values;
+  // A tax or a discount of whole percent may go without saying, and so may a rounding to coins.
+  if (const double percent = std::round(100 * result.value / value);
+      percent >= 75 && percent <= 130) {
+    values.push_back(value * percent / 100);
+  }
+  for (const double step : {0.05, 0.5, 5.0, 50.0}) {
+    values.push_back(std::round(value / step) * step);
+  }
   add_bracketings(calculation, numbers, values);
   add_loose_sums(calculation, numbers, values);
   for (const double it : others) {
-    if (std::ranges::count(numbers, it) > 0) { continue; }
+    if (std::ranges::count(numbers, it) > 0 || it == result.value) { continue; }
     const double share = it / 100;
     values.insert(values.end(), {value + it, value - it, value * it, value / it,
                                  value * (1 + share), value * (1 - share), value / (1 + share),

@@ -4,7 +4,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import OpenAI from 'openai';
-import { ask, cluster, collect, eventually, scratch } from '../support/murmur.mjs';
+import {
+  ask, cluster, collect, eventually, scratch, script, startNode,
+} from '../support/murmur.mjs';
 
 const openAnswers = {
   a: [
@@ -22,6 +24,21 @@ const closedAnswers = {
   c: [{ answer: '42' }],
   d: [{ answer: '**42**' }],
 };
+
+test('tells a client without a trace of a corrected number, and of nothing else', async (t) => {
+  const rules = [{ when: '48', answer: '48 × 27 = 1,286.' }, { answer: '12 × 12 = 144.' }];
+  const { client } = await startNode(t, 'a', ['--script', script(t, 'm', rules)]);
+  const wrong = await client.chat.completions.create(ask('What is 48 times 27?'));
+  assert.equal(wrong.choices[0].message.content, '48 × 27 = 1,296.');
+  assert.match(wrong.murmur.remarks[0].text, /the model wrote 1,286/);
+  const remarks = [];
+  const stream = ask('What is 48 times 27?', { stream: true });
+  for await (const chunk of await client.chat.completions.create(stream)) {
+    remarks.push(...(chunk.murmur?.remarks ?? []));
+  }
+  assert.deepEqual(remarks, wrong.murmur.remarks);
+  assert.equal((await client.chat.completions.create(ask('What is 12 × 12?'))).murmur, undefined);
+});
 
 test('answers an open question by a synthesis over four proposals', async (t) => {
   const { a } = await cluster(t, openAnswers);

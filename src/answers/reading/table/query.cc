@@ -334,7 +334,8 @@ class QueryParser {
     expect(")");
     const Query inner = std::exchange(query_, outer);
     const double value = has_failed_ ? kUnread : value_of(inner, sheet_);
-    has_failed_ = std::isnan(value) || inner.items[0].column != index;
+    has_failed_ = std::isnan(value) ||
+                  sheet_.columns[inner.items[0].column].kind != sheet_.columns[index].kind;
     if (has_failed_) { return {}; }
     return {index, test, plain_number(value, 6), value, in_words(inner, sheet_)};
   }

@@ -94,19 +94,6 @@ bool may_stand_for(double written, double meant) {
   });
 }
 
-/// Returns whether a text stands in another, and not within a word of Latin letters or a number.
-bool stands_in(std::string_view part, std::string_view text) {
-  const auto joins = [](char c) { return is_ascii_letter(c) || (c >= '0' && c <= '9'); };
-  for (std::size_t at = text.find(part); at != text.npos && !part.empty();
-       at = text.find(part, at + 1)) {
-    const std::size_t end = at + part.size();
-    const bool goes_back = at > 0 && joins(text[at - 1]) && joins(part.front());
-    const bool goes_on = end < text.size() && joins(text[end]) && joins(part.back());
-    if (!goes_back && !goes_on) { return true; }
-  }
-  return false;
-}
-
 /// Returns whether two words differ at most in a short ending: "laptops", "Norden".
 bool are_one_word(std::string_view a, std::string_view b) {
   constexpr std::size_t kStemBytes = 4;
@@ -249,6 +236,18 @@ Verdict without_query(const ParsedQuery& parsed, const Sheet& sheet) {
 
 }  // namespace
 
+bool stands_in(std::string_view part, std::string_view text) {
+  const auto joins = [](char c) { return is_ascii_letter(c) || (c >= '0' && c <= '9'); };
+  for (std::size_t at = text.find(part); at != text.npos && !part.empty();
+       at = text.find(part, at + 1)) {
+    const std::size_t end = at + part.size();
+    const bool goes_back = at > 0 && joins(text[at - 1]) && joins(part.front());
+    const bool goes_on = end < text.size() && joins(text[end]) && joins(part.back());
+    if (!goes_back && !goes_on) { return true; }
+  }
+  return false;
+}
+
 Question::Question(std::string_view text, std::string_view earlier, Sheet& sheet, Cues cues)
     : sheet_(sheet),
       cues_(cues) {
@@ -375,7 +374,8 @@ std::string Question::unknown_name() const {
                          !moa::is_capital(moa::last_code_point(word).code) &&
                          words[i - 1].end() + 1 == word.begin() &&
                          (!is_german || std::ranges::count(kBeforeNames, words[i - 1]) > 0);
-    if (is_name && document::month_named(word) == 0 && !is_named_in(known, word)) {
+    if (is_name && !names_currency(word) && document::month_named(word) == 0 &&
+        !is_named_in(known, word)) {
       return std::string(word);
     }
   }
@@ -463,11 +463,15 @@ std::vector<std::string> Question::guessed_by(const Query& query) const {
           sign_named(document::comparable(condition.value)) < 0) {
         continue;
       }
-      // People have many words for a state such as "yes", or for an empty cell.
-      const bool is_state =
-          condition.value.empty() || moa::as_yes_or_no(document::comparable(condition.value));
-      if (!is_named && !is_state &&
-          (column.keys.size() != 3 || !is_named_in(meant_, column.name))) {
+      // People have many words for "yes" or for an empty cell, but "Who has paid?" is not "no".
+      const auto state = moa::as_yes_or_no(document::comparable(condition.value));
+      const bool names_column = is_named_in(meant_, column.name);
+      const bool is_inverted = state == "no" && condition.test == Condition::Test::Is &&
+                               stands_in(document::comparable(column.name), now) &&
+                               !moa::has_denial(now) && now.find("n't") == now.npos;
+      if (state ? is_inverted
+                : !is_named && !condition.value.empty() &&
+                      (column.keys.size() != 3 || !names_column)) {
         guessed.push_back(condition.value);
       }
     }
@@ -486,6 +490,13 @@ void Question::check_values(const Query& query, Verdict& verdict) const {
       }
       if (column.kind != Column::Kind::Text || condition.value.empty()) { continue; }
       if (condition.test == Condition::Test::IsNot) { condition.test = Condition::Test::Is; }
+      // If every row says yes, then none says no.
+      const auto state = moa::as_yes_or_no(document::comparable(condition.value));
+      const auto usual = moa::as_yes_or_no(column.keys.back());
+      if (state && usual && state != usual && column.keys.size() == 2 &&
+          std::ranges::count(column.cells, 0U) == 0) {
+        continue;
+      }
       if (std::ranges::count(texts_that_fit(condition, sheet_), true) == 0) {
         verdict.fault = say("table_value_unknown", condition.value, column.name);
         verdict.is_declined = true;
@@ -522,14 +533,17 @@ void Question::drop_stale(Query& query, std::vector<Sentence>& notes) const {
 /// A number must come from the chat, if only as a percentage. Those of the calendar and of units
 /// are doubted.
 void Question::check_constants(Verdict& verdict) const {
-  constexpr std::array kCommon{2.0, 4.0, 7.0, 12.0, 24.0, 30.0, 52.0, 60.0, 100.0, 365.0, 1000.0};
+  constexpr std::array kCommon{0.25, 0.5,  2.0,  3.0,  4.0,   7.0,   12.0,
+                               24.0, 30.0, 52.0, 60.0, 100.0, 365.0, 1000.0};
   const Formula& formula = verdict.formula;
   const std::string spelled = moa::spelled_number(key_, {moa::Tongue::Any}).value_or("");
-  const std::vector<double> named = plain_numbers_in(
-      key_ + " " + spelled + (formula.steps.find('/') == key_.npos ? " 1" : " 1 100"));
+  const std::vector<double> named = plain_numbers_in(key_ + " " + spelled);
+  const bool has_percent = key_.find('%') != key_.npos || names_operation(key_, '/') ||
+                           (formula.queries.size() > 1 && formula.steps.find('/') != key_.npos);
   for (const auto* numbers : {&formula.numbers, &formula.factors}) {
     for (const double number : *numbers) {
-      if (std::ranges::any_of(named, [&](double it) {
+      if (number == 1 || (number == 100 && has_percent) ||
+          std::ranges::any_of(named, [&](double it) {
             return std::ranges::any_of(forms_of(number),
                                        [&](double form) { return std::abs(it - form) < 1e-9; });
           })) {
@@ -590,8 +604,15 @@ void Question::advise_shape(Verdict& verdict) const {
                               queries[0].items.size() == 1 && queries[0].measures();
   const bool are_unlike = !has_failed && queries.size() == 2 &&
                           queries[0].items[0].function != queries[1].items[0].function;
-  if (wants_share && (has_failed || are_unlike ||
-                      (is_one_measure && !has(words, " / ") && verdict.formula.factors.empty()))) {
+  const bool is_ratio = !has_failed && verdict.formula.steps == "qq/" &&
+                        !verdict.outcome.lines[0][0].shown.ends_with('%');
+  if (wants_share && is_ratio && queries[0].items != queries[1].items && !are_unlike) {
+    const Column percent{.name = {}, .sql = {}, .style = {.after = "%"}, .mark = sheet_.mark};
+    verdict.outcome.lines[0][0].shown =
+        percent.shown(100 * value_of(queries[0], sheet_) / value_of(queries[1], sheet_), 2);
+  } else if (wants_share &&
+             (has_failed || are_unlike || is_ratio ||
+              (is_one_measure && !has(words, " / ") && verdict.formula.factors.empty()))) {
     verdict.shape = Shape::Share;
     verdict.advice = "Divide the part by all rows, without WHERE.";
   } else if (moa::has_alternatives(own)) {
@@ -669,8 +690,8 @@ Verdict Question::judge(std::string_view reply) const {
     const auto used = std::ranges::find_if(other.guesses, [&](const auto& it) {
       return words.text().find(it.first) != std::string::npos;
     });
-    verdict.outcome.notes.push_back(
-        (used == other.guesses.end() ? other.guesses.begin() : used)->second);
+    const Sentence& guess = (used == other.guesses.end() ? other.guesses.begin() : used)->second;
+    if (!guess.empty()) { verdict.outcome.notes.push_back(guess); }
     verdict.outcome.notes.push_back(say("table_other_reading", result));
   }
   return verdict;

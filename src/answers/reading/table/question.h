@@ -14,6 +14,9 @@
 
 namespace murmur::table {
 
+/// Returns whether a text stands in another, and not within a word of Latin letters or a number.
+[[nodiscard]] bool stands_in(std::string_view part, std::string_view text);
+
 /// A model's query that code has checked against the question, and run.
 struct Verdict {
   Sentence fault = {};      ///< why it gives no number; empty: it gives one

@@ -41,6 +41,8 @@ constexpr auto kQueryExamples = std::to_array<QueryExample>({
      R"x(SELECT "branch" FROM t GROUP BY "branch" ORDER BY SUM("copies") DESC LIMIT 1;)x"},
     {"What has not come back yet?", "which books: title",
      R"x(SELECT "title" FROM t WHERE "returned" IS NULL;)x"},
+    {"Which book goes out most often?", "which book: title, by number of rows",
+     R"x(SELECT "title" FROM t GROUP BY "title" ORDER BY COUNT(*) DESC LIMIT 1;)x"},
     {"How many pages has Emma?", "pages: not in the table", "NONE"},
     {"Emma 最近一次是什么时候借的？", "last time: lent",
      R"x(SELECT MAX("lent") FROM t WHERE "title" = 'Emma';)x"},
@@ -104,6 +106,9 @@ prompt::Conversation Question::conversation(bool is_second, std::string_view adv
       table +=
           column.sql +
           " NUMBER, -- expenses and costs; use this for them, without a condition on the sign\n";
+      if (!cues_.spending) {
+        table += "-- income is " + sheet_.columns[column.origin].sql + " > 0\n";
+      }
     }
   }
   // These depend on the question, so they follow what an engine has cached.

@@ -254,8 +254,9 @@ TEST(TableStatement, KeepsASentenceOnlyIfItHasTheResultAndNoOtherNumber) {
     EXPECT_EQ(statement.sentence(it), it);
   }
   for (const char* it :
-       {"", "North paid $11200.50.", "North paid -$1200.50.", "North paid €1200.50.",
-        "North paid $1200.50 for 3 chairs.", "Das ist North, und der hat $1200.50."}) {
+       {"", "North paid $11200.50.", "USA paid $1200.50.", "North paid five hundred.",
+        "North paid -$1200.50.", "North paid €1200.50.", "North paid $1200.50 for 3 chairs.",
+        "Das ist North, und der hat $1200.50."}) {
     EXPECT_EQ(statement.sentence(it), "The result is $1200.50 (North).") << it;
   }
 }

@@ -34,7 +34,7 @@ constexpr auto kOperationWords = std::to_array<OperationWords>({
     {">", "<", ">", "more than| over | above | after |mehr als| über |plus de|más de|mais de"
         "|più di|meer dan|больше|多于|高于|大于|超过"},
     {"!-", "=", "<>", " except|excluding|apart from|other than| ausser |abgesehen| sauf "
-        "|exceto|tranne|behalve|кроме|除了|以外"},
+        "| without | ohne |exceto|tranne|behalve|кроме|除了|以外"},
     {"L", "H", "MIN() or ASC", "lowest|smallest|cheapest|fewest|niedrigst|kleinst|billigst"
         "|am wenigsten|最低|最少|最小|最便宜"},
     {"H", "L", "MAX() or DESC", "highest|largest|biggest|most expensive|höchste |grösst|teuerst"
@@ -57,8 +57,11 @@ std::string operations_in(const Formula& formula, const Sheet& sheet) {
     if (query.order && !has_sides(query.order->column)) { letters += query.descends ? 'H' : 'L'; }
     for (const std::vector<Condition>& list : query.where) {
       if (!list[0].source.empty()) { letters += "AM"; }
-      // A list of the others leaves one out too.
-      if (list.size() > 1) { letters += '!'; }
+      // A list of the others, an empty cell or a "no" may leave something out too.
+      if (list.size() > 1 || list[0].value.empty() ||
+          moa::as_yes_or_no(document::comparable(list[0].value))) {
+        letters += '!';
+      }
       if (!has_sides(list[0].column)) {
         letters += std::string_view("=!<<>>=").at(static_cast<std::size_t>(list[0].test));
       }
@@ -111,9 +114,8 @@ std::string nonsense_in(const Formula& formula, const Sheet& sheet) {
   if (one.items.empty() || other.items.empty() || rows.empty()) { return {}; }
   const bool is_whole_by_part =
       one.items == other.items && rows != others && std::ranges::includes(rows, others);
-  if (formula.steps.find('/') != std::string::npos &&
-      (is_whole_by_part || (formula.numbers == std::vector{100.0} &&
-                            other.items[0].function == Item::Function::Distinct))) {
+  if (formula.numbers == std::vector{100.0} &&
+      (is_whole_by_part || other.items[0].function == Item::Function::Distinct)) {
     return "A share is the part divided by the whole.";
   }
   if (rows != others) { return {}; }

@@ -78,22 +78,30 @@ Column numbers_of_months(const Column& names) {
   return part_of_date(date, false);
 }
 
-/// Sets Column::rises. Five values are in order by chance in one table of 120.
+bool is_money(const Amount& style) { return names_currency(trimmed(style.before + style.after)); }
+
+/// Sets Column::rises. Five values are in order by chance in one table of 120. Four are enough if
+/// they rise by little, as an old meter does.
 void find_meters(Sheet& sheet, const Column& time) {
-  constexpr std::size_t kStepsMin = 4;
   for (Column& column : sheet.columns) {
-    if (column.kind != Column::Kind::Number || !column.sql.starts_with('"')) { continue; }
+    if (column.kind != Column::Kind::Number || !column.sql.starts_with('"') ||
+        is_money(column.style)) {
+      continue;
+    }
+    std::vector<double> values;
     std::size_t steps = 0;
     std::size_t row = 0;
-    for (std::optional<std::size_t> last; row < sheet.rows.size(); ++row) {
+    for (std::size_t last = 0; row < sheet.rows.size(); ++row) {
       if (std::isnan(column.value(row) + time.value(row))) { continue; }
-      if (last &&
-          (column.value(row) - column.value(*last)) * (time.value(row) - time.value(*last)) <= 0) {
-        break;
-      }
-      steps += std::exchange(last, row) ? 1U : 0U;
+      const double rise = values.empty() ? 0 : column.value(row) - values.back();
+      if (rise != 0 && rise * (time.value(row) - time.value(last)) <= 0) { break; }
+      steps += rise == 0 ? 0U : 1U;
+      values.push_back(column.value(row));
+      last = row;
     }
-    column.rises = column.rises || (row == sheet.rows.size() && steps >= kStepsMin);
+    if (row < sheet.rows.size() || 2 * steps < values.size() || steps < 3) { continue; }
+    const auto [least, most] = std::minmax(values.front(), values.back());
+    column.rises = column.rises || steps > 3 || most < 2 * least;
   }
 }
 
@@ -138,9 +146,6 @@ Sentence in_words(const Sentence& first, char sign, const Sentence& second) {
 
 Amount style_of(const Amount& first, char sign, const Amount& second) {
   constexpr unsigned kDecimalsMax = 6;
-  const auto is_money = [](const Amount& it) {
-    return names_currency(trimmed(it.before + it.after));
-  };
   const bool adds = sign == '+' || sign == '-';
   const bool are_alike = first.before == second.before && first.after == second.after &&
                          first.is_duration == second.is_duration;

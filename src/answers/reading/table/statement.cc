@@ -9,6 +9,8 @@
 #include "answers/language/numbers.h"
 #include "answers/language/words.h"
 #include "answers/reading/table/translations.h"
+#include "answers/votes/number_words.h"
+#include "answers/votes/plain_text.h"
 #include "base/numbers.h"
 #include "base/text.h"
 
@@ -19,33 +21,30 @@ constexpr std::size_t kStatedValuesMax = 8;
 constexpr std::size_t kStatedBytesMax = 200;
 constexpr std::array kCurrencySigns{"$", "€", "£", "¥", "￥", "₹"};
 
-/// Returns a row's cell in the first column of texts, which usually has names.
-std::string label_of_row(std::size_t row, const Sheet& sheet) {
-  const auto column = std::ranges::find(sheet.columns, Column::Kind::Text, &Column::kind);
-  return column == sheet.columns.end() ? "" : folded(without_ditto(column->text(row)));
+/// Returns the column with the most different texts, which usually are names.
+const Column& names_in(const Sheet& sheet) {
+  return *std::ranges::max_element(sheet.columns, {},
+                                   [](const Column& it) { return it.keys.size(); });
 }
 
 /// Returns the names of the rows that have a least or greatest number, because "who" may be asked.
-std::string holders_of(const Verdict& verdict, const Sheet& sheet) {
+std::set<std::string> holders_of(const Verdict& verdict, const Sheet& sheet) {
   const Query& query = verdict.formula.queries[0];
+  const std::vector<std::uint32_t>& rows = verdict.outcome.rows;
   if (!verdict.formula.is_one_query() || query.items.size() != 1) { return {}; }
-  const auto [function, index] = query.items[0];
-  const bool is_extreme = function == Item::Function::Least || function == Item::Function::Most ||
-                          (query.order == query.items[0] && query.limit == 1);
-  const Column& column = sheet.columns[index];
-  if (!is_extreme || (verdict.outcome.is_extreme && verdict.outcome.rows.size() == 1) ||
-      column.kind == Column::Kind::Text) {
-    return {};
-  }
+  const bool is_extreme = verdict.outcome.is_extreme
+                              ? rows.size() > 1
+                              : query.order == query.items[0] && query.limit == 1;
+  const Column& column = sheet.columns[query.items[0].column];
+  const Column& labels = names_in(sheet);
+  if (!is_extreme || column.kind == Column::Kind::Text || labels.keys.empty()) { return {}; }
   std::set<std::string> names;
-  for (const std::uint32_t row : verdict.outcome.rows) {
-    if (column.value(row) == column.value(verdict.outcome.rows[0])) {
-      names.insert(label_of_row(row, sheet));
+  for (const std::uint32_t row : rows) {
+    if (column.value(row) == column.value(rows[0])) {
+      names.insert(folded(without_ditto(labels.text(row))));
     }
   }
-  std::string list;
-  for (const std::string& it : names) { list += (list.empty() ? "" : ", ") + it; }
-  return list.size() > kStatedBytesMax / 2 ? "" : list;
+  return names.size() > kStatedValuesMax ? std::set<std::string>() : names;
 }
 
 /// Removes a value and all before it from the start of `rest`. A number keeps its digits and its
@@ -54,7 +53,7 @@ bool take_value(std::string_view& rest, const Outcome::Value& value) {
   const std::string key = document::comparable(value.shown);
   const std::vector<std::string_view> own = document::figures_in(key);
   if (own.size() != 1 || !as_number<double>(value.plain)) {
-    const std::size_t at = rest.find(key);
+    const std::size_t at = stands_in(key, rest) ? rest.find(key) : rest.npos;
     rest.remove_prefix(at == rest.npos ? 0 : at + key.size());
     return at != rest.npos;
   }
@@ -74,49 +73,67 @@ Statement::Statement(std::string question, std::string_view language, const Verd
                      const Sheet& sheet)
     : question_(std::move(question)),
       language_(language) {
-  const std::vector<Item>& items = verdict.formula.queries[0].items;
-  const Outcome& outcome = verdict.outcome;
-  for (const std::vector<Outcome::Value>& line : outcome.lines) {
+  const Query& query = verdict.formula.queries[0];
+  for (const std::vector<Outcome::Value>& line : verdict.outcome.lines) {
     for (std::size_t i = 0; i < line.size(); ++i) {
-      const Column& column = sheet.columns[items.empty() ? i : items[i].column];
-      Outcome::Value value = line[i];
-      if (value.shown.empty()) { value.shown = translated(say("table_empty"), language); }
-      const bool counts = !items.empty() && (items[i].function == Item::Function::Count ||
-                                             items[i].function == Item::Function::Distinct);
-      const bool is_cell = !counts && verdict.formula.is_one_query();
-      if (const auto month = as_number_within(value.plain, 1U, 12U);
-          month && is_cell && column.sql.starts_with("MONTH")) {
-        value.shown = document::name_of_month(*month, language);
-      }
-      const char* const joint = result_.empty() ? "" : (i == 0 && line.size() > 1 ? "; " : ", ");
-      result_ += joint + value.shown;
-      facts_ += joint + value.shown;
-      if (!counts && column.kind == Column::Kind::Number && !column.sql.starts_with("MONTH") &&
-          !value.shown.ends_with('%')) {
-        facts_ += " [" + translated(column.name, language) + "]";
-      }
-      values_.push_back(std::move(value));
+      const Item item = query.items.empty() ? Item{.column = i} : query.items[i];
+      const bool counts =
+          item.function == Item::Function::Count || item.function == Item::Function::Distinct;
+      const Column& column = sheet.columns[item.column];
+      const bool is_other =
+          counts || (!verdict.formula.is_one_query() && column.origin != item.column);
+      add(line[i], is_other ? nullptr : &column, i == 0 && line.size() > 1 ? "; " : ", ");
     }
   }
-  if (items.empty() || values_.size() > kStatedValuesMax || result_.size() > kStatedBytesMax) {
+  if (query.items.empty() || values_.size() > kStatedValuesMax ||
+      result_.size() > kStatedBytesMax) {
     values_.clear();
     if (result_.size() > kStatedBytesMax) {
-      result_ = std::string(utf8_prefix(result_, kStatedBytesMax));
-      result_ = result_.substr(0, result_.rfind(' ')) + " …";
+      result_.resize(result_.rfind(' ', kStatedBytesMax) + 1);
+      result_ += "…";
     }
     return;
   }
-  // The name of a winner answers the question. Its number may be added.
-  if (outcome.line_count == 1 && items.size() == 2 &&
-      verdict.formula.queries[0].order == items[1]) {
-    values_.pop_back();
+  for (const std::string& holder : holders_of(verdict, sheet)) {
+    const bool is_asked =
+        verdict.outcome.is_extreme && std::ranges::all_of(verdict.outcome.rows, [&](auto row) {
+          return names_in(sheet).text(row) == holder;
+        });
+    if (is_asked || holder.empty() || holder.size() > kStatedBytesMax) { continue; }
+    add_name(holder, names_in(sheet));
+    result_.append(" (").append(holder) += ')';
+    facts_.insert(0, holder + ", ");
   }
-  const std::string holders = holders_of(verdict, sheet);
-  if (document::comparable(question_).find(document::comparable(holders)) == std::string::npos) {
-    result_ += " (" + holders + ")";
-    holders_ = document::comparable(holders);
-    facts_ = holders + ", " + facts_;
+}
+
+void Statement::add(Outcome::Value value, const Column* column, const char* joint) {
+  if (value.shown.empty()) { value.shown = translated(say("table_empty"), language_); }
+  std::string label;
+  if (column != nullptr && column->sql.starts_with("MONTH")) {
+    if (const auto month = as_number_within(value.plain, 1U, 12U)) {
+      value.shown = document::name_of_month(*month, language_);
+    }
+    names_.push_back(document::comparable(value.shown));
+    for (unsigned it = 1; it <= 12; ++it) {
+      rivals_.insert(document::comparable(document::name_of_month(it, language_)));
+    }
+  } else if (column != nullptr && column->kind == Column::Kind::Text) {
+    add_name(value.shown, *column);
+  } else if (column != nullptr && column->kind == Column::Kind::Number) {
+    label = " [" + translated(column->name, language_) + "]";
   }
+  facts_.append(facts_.empty() ? "" : joint).append(value.shown) += label;
+  result_.append(result_.empty() ? "" : joint) += value.shown;
+  values_.push_back(std::move(value));
+}
+
+void Statement::add_name(const std::string& name, const Column& column) {
+  constexpr std::ptrdiff_t kRivalsMax = 2000;
+  if (names_.empty()) {
+    rivals_.insert(column.keys.begin(),
+                   column.keys.begin() + std::min(std::ssize(column.keys), kRivalsMax));
+  }
+  names_.push_back(document::comparable(name));
 }
 
 prompt::Conversation Statement::conversation() const {
@@ -130,6 +147,8 @@ prompt::Conversation Statement::conversation() const {
       {Assistant, "Deine Pakete wiegen zusammen 8,5 kg."},
       {User, "Result: 2021-08-02\nWhen did I last water the fern?"},
       {Assistant, "You last watered the fern on 2021-08-02."},
+      {User, "Result: 3\n我去了几次？"},
+      {Assistant, "你去了3次。"},
       {User, "Result: " + facts_ + "\n" + question_}};
 }
 
@@ -152,13 +171,33 @@ bool Statement::gives_result(std::string_view reply) const {
   const auto is_new = [&](const char* it) {
     return said.find(it) != said.npos && given.find(it) == given.npos;
   };
+  const moa::Notation notation{language_ == "eng" ? moa::Tongue::English : moa::Tongue::Any};
+  const auto spelled = moa::spelled_number(said, notation, moa::words_of(given));
+  // "Ann owes more than Bob" is no sentence for the result "Bob".
+  const std::string opening = said.substr(0, names_.empty() ? 0 : said.find(names_[0]));
+  const auto leads = [&](const std::string& it) {
+    return it.size() > 1 && stands_in(it, opening) && std::ranges::count(names_, it) == 0;
+  };
+  if (!std::ranges::all_of(document::figures_in(said), is_given) ||
+      std::ranges::any_of(kCurrencySigns, is_new) || spelled ||
+      std::ranges::any_of(rivals_, leads)) {
+    return false;
+  }
+  // Names may be the whole answer, and one number may stand before or after its name.
+  const bool has_names = !names_.empty() && std::ranges::all_of(names_, [&](const std::string& it) {
+    return stands_in(it, said);
+  });
+  if (has_names &&
+      std::ranges::all_of(document::figures_in(said),
+                          [&](auto it) { return stands_in(it, question_); }) &&
+      moa::asked_by(question_).wanted != moa::Wanted::Number) {
+    return true;
+  }
   std::string_view rest = said;
-  const bool only_names =
-      !holders_.empty() && said.find(holders_) != said.npos && document::figures_in(said).empty();
-  return (only_names ||
-          std::ranges::all_of(values_, [&](const auto& it) { return take_value(rest, it); })) &&
-         std::ranges::all_of(document::figures_in(said), is_given) &&
-         std::ranges::none_of(kCurrencySigns, is_new);
+  return std::ranges::all_of(values_, [&](const auto& it) {
+    if (values_.size() == 2 && names_.size() == 1) { rest = said; }
+    return take_value(rest, it);
+  });
 }
 
 std::string Statement::sentence(std::string_view reply) const {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -26,12 +27,16 @@ class Statement {
   [[nodiscard]] std::string arrow() const { return " → " + result_; }
 
  private:
+  /// `column` is null if the value is not of its kind, as a count is not.
+  void add(Outcome::Value value, const Column* column, const char* joint);
+  void add_name(const std::string& name, const Column& column);
   [[nodiscard]] bool gives_result(std::string_view reply) const;
 
   std::string question_;
   std::string_view language_;
   std::vector<Outcome::Value> values_;  // that the sentence must have, in this order
-  std::string holders_;  // of a least or greatest value; they may be the whole answer
+  std::vector<std::string> names_;      // the comparable() texts of the result
+  std::set<std::string> rivals_;        // all those of their column
   std::string result_;
   std::string facts_;  // the result with the names of its columns
 };

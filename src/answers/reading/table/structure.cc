@@ -7,6 +7,7 @@
 #include "answers/language/months.h"
 #include "answers/language/words.h"
 #include "answers/reading/table/totals.h"
+#include "answers/votes/vocabulary.h"
 #include "base/text.h"
 
 namespace murmur::table {
@@ -179,18 +180,24 @@ std::string row_in_short(const Sheet& sheet, std::size_t row) {
   return folded(utf8_prefix(text, 60));
 }
 
-/// Returns whether a lone text looks like the names of its column: an entry that is not filled in.
-bool is_like_entry(const Column& column, std::size_t row, std::span<const std::size_t> lone) {
+/// Returns how many words the longest name has that begins a row which is not `lone`. That is 0
+/// unless nearly every row has a name of its own.
+std::size_t words_of_entries(const Column& names, std::span<const std::size_t> lone) {
   constexpr std::size_t kRowsCompared = 50;
-  const std::string& text = column.text(row);
-  std::size_t longest = 0;
-  for (std::size_t other = 0; other < std::min(column.cells.size(), kRowsCompared); ++other) {
-    if (!std::ranges::binary_search(lone, other)) {
-      longest = std::max(longest, column.text(other).size());
+  std::size_t most = 0;
+  for (std::size_t row = 0; row < std::min(names.cells.size(), kRowsCompared); ++row) {
+    if (!std::ranges::binary_search(lone, row)) {
+      most = std::max(most, document::atoms_in(names.text(row)).size());
     }
   }
-  return column.kind == Column::Kind::Text && text.size() <= 2 * longest + 2 && longest > 0 &&
-         text.find_first_of(":*") == text.npos;
+  return 4 * names.keys.size() > 3 * names.cells.size() ? most : 0;
+}
+
+bool has_replies(const Column& column) {
+  constexpr std::size_t kRepliesMax = 8;
+  return column.keys.size() <= kRepliesMax &&
+         std::ranges::any_of(
+             column.keys, [](const std::string& it) { return moa::as_yes_or_no(it).has_value(); });
 }
 
 /// Marks the rows that have only a text, among rows that have much more. If they begin at the top,
@@ -213,17 +220,18 @@ void mark_lone_texts(const Sheet& sheet, std::vector<Role>& roles) {
     are_dated = are_dated && std::ranges::count(filled, Column::Kind::Day, &Column::kind) > 0;
   }
   const bool are_headings = lone.size() > 1 && lone[0] < first;
-  // A heading has rows below it.
-  const auto is_entry = [&](std::size_t row) {
-    return sheet.columns[0].cells[row] != 0 && is_like_entry(sheet.columns[0], row, lone);
-  };
-  const bool heads_nothing = std::ranges::any_of(lone, [&](std::size_t row) {
-    return is_entry(row) && row > first &&
-           (row + 1 == roles.size() || std::ranges::binary_search(lone, row + 1));
-  });
   if (2 * lone.size() >= roles.size() || (!are_headings && !are_dated && fewest <= 2)) { return; }
+  const std::size_t words = lone.empty() ? 0 : words_of_entries(sheet.columns[0], lone);
+  const bool may_be_entries =
+      words > 0 && (!are_headings || std::ranges::any_of(sheet.columns, has_replies));
   for (const std::size_t row : lone) {
-    if ((!are_headings || heads_nothing) && is_entry(row)) { continue; }
+    // A guest who has not replied has only a name.
+    const std::string& text = sheet.columns[0].text(row);
+    const std::size_t own = document::atoms_in(text).size();
+    if (may_be_entries && own > 0 && own <= words + 1 && text.find_first_of(":*") == text.npos) {
+      if (are_headings) { roles[row].label = Belief::Perhaps; }
+      continue;
+    }
     roles[row].is_heading = are_headings;
     roles[row].label = are_dated ? Belief::Surely : Belief::Probably;
   }
@@ -255,6 +263,7 @@ void keep_rows(Column& column, const std::vector<std::size_t>& rows) {
 bool is_left_out(const Sheet& sheet, std::size_t row, Role role, Choices& choices) {
   using enum Belief;
   if (role.total == No) {
+    if (role.label == Perhaps) { return !choices.follows(Doubt::Headings, {}); }
     return role.label == Surely ||
            (role.label == Probably &&
             choices.follows(Doubt::Headings,

@@ -227,6 +227,14 @@ class RoleFinder {
     roles_[row].total = std::max(roles_[row].total, total);
   }
 
+  /// Returns whether a row has an ordinary text and several numbers. A small one of them is often a
+  /// sum by chance.
+  [[nodiscard]] bool is_like_item(std::size_t row) const {
+    const auto is_filled = [&](const Column* it) { return !std::isnan(it->value(row)); };
+    return !looks_[row].has_word && looks_[row].filled > 0 &&
+           std::ranges::count_if(numbers_, is_filled) > 1;
+  }
+
   [[nodiscard]] std::vector<std::size_t> terms_in(const Column& column) const {
     std::vector<std::size_t> rows;
     for (std::size_t row = 0; row < roles_.size(); ++row) {
@@ -298,12 +306,8 @@ class RoleFinder {
     const bool is_alone =
         columns == 1 && numbers_.size() > 1 && (!is_marked || all_have(&Looks::has_date));
     const double bits = chain.bits + (is_alone ? kBitsOfOneColumn : 0);
-    // A small number is often a sum by chance. Then the row's other numbers are not.
-    const auto is_filled = [&](const Column* it) {
-      return !std::isnan(it->value(chain.rows.back()));
-    };
-    if (columns == 1 && chain.bits < kSureBits && !all_have(&Looks::has_word) &&
-        all_have(&Looks::filled) && std::ranges::count_if(numbers_, is_filled) > 1) {
+    if (columns == 1 && chain.bits < kSureBits &&
+        std::ranges::all_of(chain.rows, [&](std::size_t row) { return is_like_item(row); })) {
       return Belief::No;
     }
     // A payment that settles an account is a sum too.
@@ -361,7 +365,8 @@ class RoleFinder {
       if (looks.has_word && !looks.has_date) {
         if (is_near(sums[0] / count) && is_bare) { mark(row, Belief::Surely); }
         mark(row, adds_up || is_bare || looks.lacks_date ? Belief::Probably : Belief::Perhaps);
-      } else if (adds_up && (is_bare || looks.lacks_date)) {
+      } else if (adds_up && (is_bare || looks.lacks_date) &&
+                 (bits_of(value) > kBitsOfWord || !is_like_item(row))) {
         mark(row, looks.has_date ? Belief::Perhaps : Belief::Probably);
       } else if (row + 1 == roles_.size()
                      ? (adds_up && bits_of(value) > kBitsOfWord) ||
