@@ -81,7 +81,8 @@ def mark_of(record: Json) -> str:
         said = record["answer"]
         is_right = not lines and bool(DECLINES.search(said) or DECLINES_IN_CHINESE.search(said))
     elif "household" in record["setting"]:
-        said = record["answer"].partition("\n")[0] if " → " in record["answer"] else record["answer"]
+        said = record["answer"]
+        said = said.partition("\n")[0] if " → " in said else said
         is_right = len(lines) <= len(wanted) and all(states(said, it) for it in wanted)
     elif lines:
         is_right = len(lines) == len(wanted) and all(
