@@ -22,7 +22,7 @@ constexpr auto kLanguages = std::to_array<Language>({
     {"eng", Script::Latin, " the is are was were what who when where which why how does do"
         " did of to a in for and has have i my we our much many am or "},
     {"deu", Script::Latin, " der die das den dem ein eine ist sind war was wer wann wo wie"
-        " warum welche welcher welches wird hat gibt ich und im von für"
+        " warum welche welcher welches welchem welchen wird hat gibt ich und im von für"
         " viel viele wir haben habe mein meine unser unsere als am auf bei mit noch nicht oder "},
     {"fra", Script::Latin, " le la les un une est sont quel quelle quels qui quand où "
         "comment combien pourquoi que de du des dans et pour "},

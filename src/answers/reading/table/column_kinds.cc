@@ -89,11 +89,12 @@ bool names_dates(const Column& column) {
 
 /// Writes a spreadsheet's serial numbers, days since 1899-12-30, as the dates that they are.
 void spell_out_serials(Column& column) {
-  using namespace std::chrono;
+  constexpr std::chrono::sys_days kFirstDay = std::chrono::year(1899) / 12 / 30;
   for (std::size_t i = 1; i < column.texts.size(); ++i) {
     const auto figure = document::figure_preferring(column.texts[i], '.');
     if (!figure || figure->value < 10'000 || figure->value > 73'050) { continue; }  // 1927 to 2099
-    const year_month_day date(sys_days(1899y / 12 / 30) + days(static_cast<int>(figure->value)));
+    const std::chrono::year_month_day date(kFirstDay +
+                                           std::chrono::days(static_cast<int>(figure->value)));
     column.texts[i] = iso_date((static_cast<Date>(int{date.year()}) * 10'000) +
                                (unsigned{date.month()} * 100) + unsigned{date.day()});
     column.stored[i].clear();

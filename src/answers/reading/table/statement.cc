@@ -99,7 +99,10 @@ Statement::Statement(std::string question, std::string_view language, const Verd
         verdict.outcome.is_extreme && std::ranges::all_of(verdict.outcome.rows, [&](auto row) {
           return names_in(sheet).text(row) == holder;
         });
-    if (is_asked || holder.empty() || holder.size() > kStatedBytesMax) { continue; }
+    if (is_asked || moa::as_yes_or_no(document::comparable(holder)) || holder.empty() ||
+        holder.size() > kStatedBytesMax) {
+      continue;
+    }
     add_name(holder, names_in(sheet));
     result_.append(" (").append(holder) += ')';
     facts_.insert(0, holder + ", ");
