@@ -202,7 +202,7 @@ std::string Column::bare_sql() const {
 std::string Column::shown(double number, unsigned decimals) const {
   if (kind == Kind::Day) { return iso_date(static_cast<Date>(number)); }
   if (style.is_duration) { return duration_text(number); }
-  // Of the decimals that a division brings, two are enough, or else three digits.
+  // A quotient keeps two decimals, or three significant digits if it is small.
   if ((sql.empty() && decimals > 3) || decimals > 8) {
     decimals = static_cast<unsigned>(
         std::clamp<double>(2 - std::floor(std::log10(std::abs(number))), 2, decimals));
