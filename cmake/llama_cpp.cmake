@@ -1,8 +1,8 @@
 # llama.cpp's server as a library, for `murmur engine`. Only apps/engine links it.
 
 # The source that scripts/lib.sh pins. The commit is node-llama-cpp's: upstream does not know it.
-set(pinned_commit de3ff81)
-set(pinned_origin "release v0.5.0 of github.com/ggml-org/llama.cpp, from node-llama-cpp 3.22.1")
+set(pinned_commit eaced9a)
+set(pinned_origin "release v0.9.0 of github.com/ggml-org/llama.cpp, from node-llama-cpp 3.22.3")
 
 if(NOT EXISTS "${MURMUR_LLAMA_CPP_DIR}/CMakeLists.txt")
   message(FATAL_ERROR
@@ -51,6 +51,7 @@ execute_process(COMMAND ${MURMUR_GIT} rev-parse --short=7 HEAD
   OUTPUT_VARIABLE llama_cpp_commit OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
 block()
   set(CMAKE_CXX_STANDARD 17)  # llama.cpp's own; the standard headers take longer to compile as C++20
+  set(CMAKE_MESSAGE_LOG_LEVEL ERROR)  # it would warn that the copy is no git repository
   # EXCLUDE_FROM_ALL: only what `murmur` links is built.
   add_subdirectory(${murmur_llama_cpp} ${CMAKE_BINARY_DIR}/llama.cpp EXCLUDE_FROM_ALL)
 endblock()

@@ -15,17 +15,17 @@ unset GIT_DIR GIT_WORK_TREE GIT_INDEX_FILE
 
 # llama.cpp's source, as the npm package node-llama-cpp ships it: one git bundle in a tarball.
 # To move to another version, see docs/dev/llama_cpp.md.
-readonly LLAMA_CPP_VERSION=3.22.1
+readonly LLAMA_CPP_VERSION=3.22.3
 readonly LLAMA_CPP_PACKAGE=node-llama-cpp@$LLAMA_CPP_VERSION
 readonly LLAMA_CPP_BUNDLE=package/llama/gitRelease.bundle
-LLAMA_CPP_SHA512=6e5b488a9b9699cd76dc7eed30880318a4ac4ab866865418795502e3c5d38d55
-LLAMA_CPP_SHA512+=bb5c624988927209d95333343f2e25a83e4183a5c2f816f883a60c3ba9f4e20f
+LLAMA_CPP_SHA512=07580cfeb6b95b05c549de347dd88508c0b8f871d8cfed74d3432ea23ec504c7
+LLAMA_CPP_SHA512+=61b12b92c5c6f06d134dbeaf68a6004b61812a32ee99a3d04ffda221ab55c52f
 
 # llama.cpp's Vulkan backend of the same version, for GPUs: Debian 12's shader compiler is too old
 # to build it.
 readonly VULKAN_PACKAGE=@node-llama-cpp/linux-x64-vulkan@$LLAMA_CPP_VERSION
-VULKAN_SHA512=6c1c6a53e24e701bb59dbe508f6cdc31c8be241c93d44f046a31ef62877235f5
-VULKAN_SHA512+=483e41215e1fbf1ccc11d7f053ef13f4f182b4864b3e90cf1f825111d0ff0912
+VULKAN_SHA512=cf5842dfe7859e8410b0563c48341844bc94435456192b6f77ee6fe6de55b8f9
+VULKAN_SHA512+=e0a2ab5b663dc223f09a4ab7662cf4287fc7a2015e533606ef3550e932c68eca
 
 # Debian 12 packages by purpose; what cmake/dependencies.cmake looks for is here.
 readonly BUILD_PACKAGES=(g++ cmake ninja-build ccache git ca-certificates

@@ -54,12 +54,12 @@ if(MURMUR_BUNDLED_ENGINE)
 
   # Adapts conversations to the model's template before llama.cpp's server renders them, and the
   # server's errors; limits grammars; makes the tokens for a reranker; stops unwanted steps.
-  add_library(murmur_engine_chat OBJECT engine_chat.cc client_errors.cc giving_way.cc
-    grammar_guard.cc hooks.cc pictures.cc text_pairs.cc)
-  target_link_libraries(murmur_engine_chat PRIVATE murmur_flags PUBLIC murmur_base murmur_api)
+  add_library(murmur_engine_chat OBJECT engine_chat.cc chat_manners.cc client_errors.cc
+    giving_way.cc grammar_guard.cc hooks.cc pictures.cc text_pairs.cc)
+  target_link_libraries(murmur_engine_chat PRIVATE murmur_flags PUBLIC murmur_base murmur_api murmur_engine)
   target_include_directories(murmur_engine_chat SYSTEM PUBLIC
     $<TARGET_PROPERTY:server-context,INCLUDE_DIRECTORIES> ${murmur_llama_cpp}/tools/server
-    ${murmur_llama_cpp}/vendor ${murmur_patches})
+    ${murmur_llama_cpp}/vendor ${murmur_llama_cpp}/ggml/src ${murmur_patches})
   target_compile_definitions(murmur_engine_chat PRIVATE
     $<TARGET_PROPERTY:server-context,COMPILE_DEFINITIONS>)
   target_compile_options(murmur_engine_chat PRIVATE $<$<CONFIG:Release>:-O1>)
@@ -93,14 +93,16 @@ if(MURMUR_TESTS AND MURMUR_BUNDLED_ENGINE)
   set_tests_properties(gpu_choice PROPERTIES LABELS unit)
   murmur_test_timeout(60 gpu_choice)
 
-  add_executable(engine_chat_test engine_chat_test.cc giving_way_test.cc hooks_test.cc
-    products_test.cc together/together_test.cc)
+  add_executable(engine_chat_test engine_chat_test.cc chat_manners_test.cc giving_way_test.cc
+    hooks_test.cc pictures_test.cc products_test.cc together/together_test.cc)
   murmur_unity_build(engine_chat_test)
   target_link_libraries(engine_chat_test PRIVATE murmur_flags murmur_engine_chat
     murmur_engine_threads murmur_engine_together server-context GTest::gtest_main)
   murmur_posix_names(engine_chat_test)
   add_test(NAME engine_chat COMMAND engine_chat_test)
   set_tests_properties(engine_chat PROPERTIES LABELS unit ENVIRONMENT
-    "MURMUR_TEMPLATES=${MURMUR_LLAMA_CPP_DIR}/models/templates;MURMUR_STUDENT=${PROJECT_SOURCE_DIR}/models/student.gguf")
-  murmur_test_timeout(120 engine_chat)
+    "MURMUR_TEMPLATES=${MURMUR_LLAMA_CPP_DIR}/models/templates;MURMUR_STUDENT=${PROJECT_SOURCE_DIR}/models/student.gguf;MURMUR_PICTURES=${PROJECT_SOURCE_DIR}/tests/data/pictures")
+  # A patch may name a test that has been renamed.
+  set_tests_properties(engine_chat PROPERTIES FAIL_REGULAR_EXPRESSION "Running 0 tests")
+  murmur_test_timeout(240 engine_chat)
 endif()

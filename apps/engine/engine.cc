@@ -1,5 +1,6 @@
 #include "engine.h"
 
+#include <algorithm>
 #include <cstdio>
 #include <cstdlib>
 #include <string>
@@ -103,6 +104,11 @@ int run_engine(int argc, char** argv) {
   lend::connect_paths_to_lenders();
   if (!platform::kHasUnixSockets && !listen_on_loopback_instead(argc, argv)) {
     return kCannotRunHere;
+  }
+  // llama.cpp's own default has changed since earlier releases.
+  const bool has_port = std::count(argv, argv + argc, std::string_view("--port")) > 0;
+  if (!has_port && platform::variable("LLAMA_ARG_PORT").empty()) {
+    platform::set_variable("LLAMA_ARG_PORT", "8080");
   }
   static char name[] = "murmur engine";
   argv[1] = name;

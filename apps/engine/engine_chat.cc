@@ -6,7 +6,6 @@
 #include <server-common.h>
 
 #include <algorithm>
-#include <atomic>
 #include <cstddef>
 #include <cstring>
 #include <map>
@@ -23,6 +22,8 @@
 
 #include "api/backends/conversation_shape.h"
 #include "base/text.h"
+#include "chat_manners.h"
+#include "engine/control_names.h"
 #include "hooks.h"
 #include "pictures.h"
 
@@ -218,7 +219,7 @@ void replace_old_media(common_json& messages, const Media& taken) {
   }
 }
 
-/// Refuses the media that are left, if the model cannot take them or they must not be fetched.
+/// Refuses the media that are left, if the model cannot take them.
 void check_media(const common_json& messages, const Media& taken) {
   for (const common_json& message : messages) {
     if (!message.contains("content") || !message.at("content").is_array()) { continue; }
@@ -229,37 +230,65 @@ void check_media(const common_json& messages, const Media& taken) {
             "image input is not supported by this device's model; ask the model murmur while a "
             "device runs one that sees, such as qwen3.5-2b");
       }
-      if (may_fetch_pictures() || !part.contains(type) || !part.at(type).is_object()) { continue; }
-      for (const char* const name : {"url", "data"}) {
-        if (!part.at(type).value(name, "").starts_with("http")) { continue; }
-        throw std::invalid_argument(type + ": a node fetches nothing; send the bytes in base64");
-      }
     }
   }
 }
 
-/// Moves the assistant's tool calls into its texts, for a template that would drop them. They get
-/// the form that with_untagged_calls() reads. Returns whether there were any.
-bool write_calls_as_text(common_json& messages) {
-  bool has_calls = false;
+/// Returns calls in the form that the model is told to use, or else as with_untagged_calls() reads.
+std::string calls_as_text(const common_json& calls, const ChatManners& manners) {
+  const bool is_list = !manners.call_start.empty() && manners.call_end.empty();
+  std::string text;
+  for (const common_json& call : calls) {
+    const common_json& function = call.at("function");
+    const common_json& arguments = function.at("arguments");
+    std::string one = R"({"name": )" + function.at("name").dump() + R"(, "arguments": )" +
+                      (arguments.is_string() ? arguments.get<std::string>() : arguments.dump()) +
+                      "}";
+    if (!manners.call_end.empty()) {
+      one = manners.call_start + "\n" + one + "\n" + manners.call_end;
+    }
+    text += (text.empty() ? "" : is_list ? ", " : "\n") + one;
+  }
+  return is_list ? manners.call_start + "[" + text + "]" : text;
+}
+
+bool has_calls(const common_json& message) {
+  return message.contains("tool_calls") && message.at("tool_calls").is_array() &&
+         !message.at("tool_calls").empty();
+}
+
+/// Moves the assistant's tool calls into its texts, for a template that would drop them. Returns
+/// whether there were any.
+bool write_calls_as_text(common_json& messages, const ChatManners& manners) {
+  bool has_any = false;
   for (common_json& message : messages) {
-    if (!message.contains("tool_calls") || !message.at("tool_calls").is_array()) { continue; }
+    if (!has_calls(message)) { continue; }
     std::string text;
     for (const common_json& part : as_parts(content_of(message))) {
       text += part.value("text", "");
     }
-    for (const common_json& call : message.at("tool_calls")) {
-      const common_json& function = call.at("function");
-      const common_json& arguments = function.at("arguments");
-      text += (text.empty() ? "" : "\n") + (R"({"name": )" + function.at("name").dump()) +
-              R"(, "arguments": )" +
-              (arguments.is_string() ? arguments.get<std::string>() : arguments.dump()) + "}";
-      has_calls = true;
-    }
-    message["content"] = text;
+    message["content"] =
+        text + (text.empty() ? "" : "\n") + calls_as_text(message.at("tool_calls"), manners);
     message.erase("tool_calls");
+    has_any = true;
   }
-  return has_calls;
+  return has_any;
+}
+
+/// Gives the calls ids of nine letters and digits: some templates refuse all others.
+common_json with_short_call_ids(common_json messages) {
+  constexpr std::size_t kFirstNumber = 10'000;
+  std::map<std::string, std::size_t> numbers;
+  const auto shorten = [&](common_json& id) {
+    const auto known = numbers.emplace(id.dump(), kFirstNumber + numbers.size()).first;
+    id = "call" + std::to_string(known->second);
+  };
+  for (common_json& message : messages) {
+    if (role_of(message) == "tool") { shorten(message["tool_call_id"]); }
+    if (!has_calls(message)) { continue; }
+    for (common_json& call : message.at("tool_calls")) { shorten(call["id"]); }
+  }
+  return messages;
 }
 
 /// Returns whether `prompt` contains all texts of the system and the users, and the tools' results
@@ -325,8 +354,7 @@ bool are_offered(const std::vector<common_chat_tool_call>& calls,
 common_chat_msg with_untagged_calls(common_chat_msg answer, bool is_partial,
                                     const common_chat_parser_params& format) {
   static const common_peg_arena parser = build_calls_parser();
-  // The client already has the beginning of an answer that is continued.
-  if (format.is_continuation || !answer.tool_calls.empty()) { return answer; }
+  if (!answer.tool_calls.empty()) { return answer; }
   if (answer.content.size() > kTextBytesMax) { return answer; }
   common_peg_parse_context context(
       answer.content, is_partial ? COMMON_PEG_PARSE_FLAG_LENIENT : COMMON_PEG_PARSE_FLAG_NONE);
@@ -335,6 +363,8 @@ common_chat_msg with_untagged_calls(common_chat_msg answer, bool is_partial,
   common_chat_msg found;
   common_chat_peg_mapper(found).from_ast(context.ast, parsed);
   if (!are_offered(found.tool_calls, tool_names(format.parser))) { return answer; }
+  // The client already has the beginning of an answer that is continued.
+  if (!common_chat_parse({}, true, format).content.empty()) { return answer; }
   answer.content.clear();
   if (!is_partial) { answer.tool_calls = std::move(found.tool_calls); }
   return answer;
@@ -387,62 +417,79 @@ void write_out_classes(common_json& schema) {
   for (common_json& part : schema) { write_out_classes(part); }
 }
 
-using Files = std::vector<raw_buffer>;
+using hooks::Files;
 
-/// From the model whose template renders the conversations; null before one is loaded.
-std::atomic<const llama_vocab*> chat_vocab = nullptr;
-
-/// The control tokens of each vocabulary that was used since the model was last loaded.
-class KnownTokens {
- public:
-  std::shared_ptr<const ControlTokens> of(const llama_vocab* vocab) {
-    const std::lock_guard lock(mutex_);
-    std::shared_ptr<const ControlTokens>& tokens = known_[vocab];
-    if (!tokens) { tokens = std::make_shared<const ControlTokens>(vocab); }
-    return tokens;
-  }
-
-  void forget() {
-    const std::lock_guard lock(mutex_);
-    known_.clear();
-  }
-
- private:
-  std::mutex mutex_;
-  std::map<const llama_vocab*, std::shared_ptr<const ControlTokens>> known_;
-};
-
-KnownTokens& known_tokens() {
-  static KnownTokens known;
-  return known;
+/// A server has one model. After a sleep, it loads it again at another address.
+std::shared_ptr<const ControlTokens> control_tokens_of(const llama_vocab* vocab) {
+  static std::mutex mutex;
+  static const llama_vocab* known = nullptr;
+  static std::shared_ptr<const ControlTokens> tokens;
+  const std::lock_guard lock(mutex);
+  if (std::exchange(known, vocab) != vocab) { tokens = std::make_shared<ControlTokens>(vocab); }
+  return tokens;
 }
 
-void mark_texts(common_json& value, const ControlTokens& tokens) {
+template <class Change>
+void change_texts(common_json& value, const Change& change) {
   if (value.is_string()) {
     const auto text = value.get<std::string>();
-    const std::string marked = tokens.marked(text);
-    if (marked != text) { value = marked; }
+    const std::string changed = change(text);
+    if (changed != text) { value = changed; }
   } else if (value.is_array() || value.is_object()) {
-    for (common_json& part : value) { mark_texts(part, tokens); }
+    for (common_json& part : value) { change_texts(part, change); }
   }
+}
+
+/// Makes the marks between turns ordinary words within all messages.
+void disarm_marks(common_json& messages, const llama_vocab* vocab, const ChatManners& manners) {
+  if (!manners.plain_marks.empty()) {
+    const auto safe = engine::ControlNames(manners.plain_marks)
+                          .broken_up_request(R"({"messages":)" + messages.dump() + "}");
+    if (!safe) { throw std::invalid_argument(safe.error().message.text()); }
+    messages = common_json::parse(*safe).at("messages");
+  }
+  if (vocab == nullptr) { return; }
+  const std::shared_ptr<const ControlTokens> tokens = control_tokens_of(vocab);
+  change_texts(messages, [&](const std::string& text) { return tokens->marked(text); });
+}
+
+/// Returns for each of the conversation's media whether the client asks for low detail.
+std::vector<bool> low_details(const common_json& messages) {
+  std::vector<bool> are_low;
+  for (const common_json& message : messages) {
+    if (!message.contains("content") || !message.at("content").is_array()) { continue; }
+    for (const common_json& part : message.at("content")) {
+      const std::string type = part.value("type", "");
+      if (type == "text") { continue; }
+      are_low.push_back(part.contains(type) && part.at(type).contains("detail") &&
+                        part.at(type).at("detail") == "low");
+    }
+  }
+  return are_low;
 }
 
 /// Renders the conversation as it is. If the template fails or drops a text, uses the first shape
 /// that the template supports.
 class Rendering {
  public:
-  Rendering(common_json& body, const server_chat_params& options, Files& files)
-      : body_(body),
+  Rendering(const llama_vocab* vocab, common_json& body, const server_chat_params& options,
+            Files& files, common_chat_session& session)
+      : vocab_(vocab),
+        body_(body),
         options_(options),
         files_(files),
+        session_(session),
         messages_(body.at("messages")),
-        knows_tools_(common_chat_templates_get_caps(options.tmpls.get())["supports_tool_calls"]) {}
+        knows_tools_(common_chat_templates_get_caps(options.tmpls.get())
+                         .value("supports_tool_calls", false)) {}
 
   common_json render() {
     common_json rendered;
     if (try_with(messages_, rendered)) { return rendered; }
+    const common_json renamed = with_short_call_ids(messages_);
+    if (renamed != messages_ && try_with(renamed, rendered)) { return rendered; }
     for (const openai::Shape shape : openai::kFittingShapes) {
-      const auto shaped = openai::messages_in_shape(messages_.dump(), shape);
+      const auto shaped = openai::messages_in_shape(renamed.dump(), shape);
       if (shaped && try_with(common_json::parse(*shaped), rendered)) { return rendered; }
     }
     return render_with(incomplete_ ? *incomplete_ : messages_);  // or fails like the first attempt
@@ -452,7 +499,7 @@ class Rendering {
   common_json render_with(const common_json& messages) {
     files_.clear();
     body_["messages"] = messages;
-    return oaicompat_chat_params_parse(body_, options_, files_);
+    return oaicompat_chat_params_parse(vocab_, body_, options_, files_, session_);
   }
 
   bool try_with(const common_json& messages, common_json& rendered) {
@@ -461,7 +508,8 @@ class Rendering {
       rendered = render_with(messages);
       if (!knows_tools_) {
         common_json told = messages;
-        if (write_calls_as_text(told)) { rendered = render_with(told); }
+        const bool has_any = write_calls_as_text(told, *manners_of(options_.tmpls.get()));
+        if (has_any) { rendered = render_with(told); }
       }
     } catch (const std::exception&) { return false; }
     if (has_all_texts(rendered.value("prompt", ""), messages, knows_tools_)) { return true; }
@@ -469,35 +517,40 @@ class Rendering {
     return false;
   }
 
+  const llama_vocab* vocab_;
   common_json& body_;
   const server_chat_params& options_;
   Files& files_;
+  common_chat_session& session_;
   const common_json messages_;
   const bool knows_tools_;
   std::optional<common_json> incomplete_;  // rendered, but a text is missing
 };
 
-common_json render_chat(common_json& body, const server_chat_params& options, Files& files) {
+common_json render_chat(const llama_vocab* vocab, common_json& body,
+                        const server_chat_params& options, Files& files,
+                        common_chat_session& session) {
   for (const char* const name : {"response_format", "json_schema", "tools"}) {
     if (body.contains(name)) { write_out_classes(body.at(name)); }
   }
   if (!body.contains("messages") || !body.at("messages").is_array()) {
-    return oaicompat_chat_params_parse(body, options, files);
+    return oaicompat_chat_params_parse(vocab, body, options, files, session);
   }
   common_json& messages = body.at("messages");
   const Media taken{options.allow_image, options.allow_audio, options.allow_video};
   replace_old_media(messages, taken);
   check_media(messages, taken);
-  if (const llama_vocab* const vocab = chat_vocab) {
-    mark_texts(messages, *known_tokens().of(vocab));
+  disarm_marks(messages, vocab, *manners_of(options.tmpls.get()));
+  const std::vector<bool> are_low = low_details(messages);
+  common_json rendered = Rendering(vocab, body, options, files, session).render();
+  for (std::size_t i = 0; i < files.size(); ++i) {
+    prepare_picture(files[i], i < are_low.size() && are_low[i] ? Detail::Low : Detail::Full);
   }
-  common_json rendered = Rendering(body, options, files).render();
-  for (raw_buffer& file : files) { put_upright(file); }
   return rendered;
 }
 
 /// Returns nothing if the text does not have the form that the template defines.
-std::optional<common_chat_msg> read(const std::string& text,
+std::optional<common_chat_msg> read(const common_chat_input& text,
                                     const common_chat_parser_params& format) {
   try {
     return common_chat_parse(text, false, format);
@@ -505,14 +558,15 @@ std::optional<common_chat_msg> read(const std::string& text,
 }
 
 /// Returns the length of the part that can be parsed.
-std::size_t readable_bytes(const std::string& text, const common_chat_parser_params& format) {
+std::size_t readable_bytes(const common_chat_input& text,
+                           const common_chat_parser_params& format) {
   std::size_t readable = 0;
   for (std::size_t unreadable = text.size(); unreadable - readable > 1;) {
     const std::size_t middle = readable + (unreadable - readable) / 2;
     (read(text.substr(0, middle), format) ? readable : unreadable) = middle;
   }
   const auto is_inside = [&](std::size_t at) {  // inside a character
-    return (static_cast<unsigned char>(text[at]) & 0xc0U) == 0x80U;
+    return (static_cast<unsigned char>(text.text[at]) & 0xc0U) == 0x80U;
   };
   while (readable > 0 && is_inside(readable)) { --readable; }
   return readable;
@@ -520,10 +574,11 @@ std::size_t readable_bytes(const std::string& text, const common_chat_parser_par
 
 /// Parses an answer that does not have the template's form: returns the part that can be parsed,
 /// and the rest as text. An incomplete tool call cannot be recovered.
-std::optional<common_chat_msg> read_with_rest(const std::string& text,
+std::optional<common_chat_msg> read_with_rest(const common_chat_input& input,
                                               const common_chat_parser_params& format) {
-  const std::size_t readable = readable_bytes(text, format);
-  auto answer = read(text.substr(0, readable), format);
+  const std::string& text = input.text;
+  const std::size_t readable = readable_bytes(input, format);
+  auto answer = read(input.substr(0, readable), format);
   if (!answer) { answer.emplace().role = "assistant"; }
   if (!answer->tool_calls.empty()) { return std::nullopt; }
   const std::size_t said = answer->content.empty() ? text.npos : text.rfind(answer->content);
@@ -534,7 +589,7 @@ std::optional<common_chat_msg> read_with_rest(const std::string& text,
 
 /// Without this, llama.cpp's server drops a whole answer if it cannot parse the end, and returns
 /// tool calls without tags as text.
-common_chat_msg parse_answer(const std::string& text, bool is_partial,
+common_chat_msg parse_answer(const common_chat_input& text, bool is_partial,
                           const common_chat_parser_params& format) {
   try {
     return with_untagged_calls(common_chat_parse(text, is_partial, format), is_partial, format);
@@ -545,11 +600,9 @@ common_chat_msg parse_answer(const std::string& text, bool is_partial,
   }
 }
 
-/// A server that sleeps frees its model, and loads it again at another address.
-void note_chat_model(const llama_model* model) {
-  if (model == nullptr) { return; }
-  known_tokens().forget();
-  chat_vocab = llama_model_get_vocab(model);
+void check_download() {
+  if (may_fetch_pictures()) { return; }
+  throw std::invalid_argument("a node fetches nothing; send the bytes in base64");
 }
 
 int32_t tokenize_marked(const llama_vocab* vocab, const char* text, int32_t size,
@@ -559,7 +612,7 @@ int32_t tokenize_marked(const llama_vocab* vocab, const char* text, int32_t size
   if (!parse_special || !ControlTokens::has_marks(whole)) {
     return llama_tokenize(vocab, text, size, tokens, tokens_max, add_special, parse_special);
   }
-  const auto found = known_tokens().of(vocab)->tokenize(whole, add_special);
+  const auto found = control_tokens_of(vocab)->tokenize(whole, add_special);
   const auto count = static_cast<int32_t>(found.size());
   if (count > tokens_max) { return -count; }
   std::memcpy(tokens, found.data(), found.size() * sizeof(llama_token));
@@ -569,7 +622,7 @@ int32_t tokenize_marked(const llama_vocab* vocab, const char* text, int32_t size
 }  // namespace
 
 void install_chat_hooks() {
-  hooks::note_chat_model.set(note_chat_model);
+  hooks::check_download.set(check_download);
   hooks::render_chat.set(render_chat);
   hooks::tokenize.set(tokenize_marked);
   hooks::parse_answer.set(parse_answer);

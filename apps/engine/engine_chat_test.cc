@@ -39,10 +39,13 @@ server_chat_params options_with(const std::string& chat_template) {
   return options;
 }
 
-std::string rendered(const std::string& messages, const server_chat_params& options) {
+std::string rendered(const std::string& messages, const server_chat_params& options,
+                     const llama_vocab* vocab = nullptr) {
   common_json body = common_json::parse(R"({"messages":)" + messages + "}");
   std::vector<raw_buffer> files;
-  return oaicompat_chat_params_parse(body, options, files).at("prompt").get<std::string>();
+  common_chat_session session;
+  oaicompat_chat_params_parse(vocab, body, options, files, session);
+  return session.prompt().str();
 }
 
 std::string rendered(const std::string& messages, const std::string& chat_template) {
@@ -152,9 +155,8 @@ common_chat_msg answer_of(const std::string& chat_template, const std::string& t
   inputs.reasoning_format = COMMON_REASONING_FORMAT_DEEPSEEK;
   const common_chat_params params = common_chat_templates_apply(options.tmpls.get(), inputs);
   common_chat_parser_params format(params);
-  format.reasoning_format = inputs.reasoning_format;
-  format.parser.load(params.parser);
-  return common_chat_parse(text, is_partial, format);
+  format.parser = params.parser;
+  return common_chat_parse(common_chat_input(text), is_partial, format);
 }
 
 TEST(EngineChat, PatternsOfASchemaMayHaveClasses) {
@@ -162,9 +164,9 @@ TEST(EngineChat, PatternsOfASchemaMayHaveClasses) {
       "response_format":{"type":"json_schema","json_schema":{"schema":{"type":"object",
       "properties":{"pattern":{"type":"string","pattern":"^\\d[\\w-\\.]\\.$"}}}}}})");
   std::vector<raw_buffer> files;
-  const common_json parsed =
-      oaicompat_chat_params_parse(body, options_with("Qwen-Qwen2.5-7B-Instruct"), files);
-  const std::string grammar = parsed.at("grammar").get<std::string>();
+  common_chat_session chat;
+  oaicompat_chat_params_parse(nullptr, body, options_with("Qwen-Qwen2.5-7B-Instruct"), files, chat);
+  const std::string& grammar = chat.grammar();
   EXPECT_NE(grammar.find("[0-9] [_0-9A-Za-z-.] \".\""), std::string::npos) << grammar;
 }
 
@@ -215,7 +217,7 @@ TEST(EngineChat, AStreamHoldsBackTheTextThatMayBecomeAToolCall) {
        {std::string(R"({"name": "write")"), std::string("```python"), kUntagged + " reads"}) {
     EXPECT_EQ(answer_of(kTagged, text, true).content, text);
   }
-  EXPECT_EQ(common_chat_parse("{", true, {}).content, "{") << "the request has no tools";
+  EXPECT_EQ(common_chat_parse(common_chat_input("{"), true, {}).content, "{") << "no tools";
 }
 
 using Model = std::unique_ptr<llama_model, decltype(&llama_model_free)>;
@@ -276,7 +278,7 @@ TEST(EngineChat, NamesOfControlTokensInAMessageAreOrdinaryWords) {
   const llama_vocab* const vocab = llama_model_get_vocab(model.get());
   const auto tokens = [&](const std::string& content) {
     const std::string messages = R"([{"role":"user","content":")" + content + R"("}])";
-    return common_tokenize(vocab, rendered(messages, options), true, true);
+    return common_tokenize(vocab, rendered(messages, options, vocab), true, true);
   };
   const auto turns = [&](const std::vector<llama_token>& in) {
     const llama_token turn = common_tokenize(vocab, "<|model|>", false, true).at(0);

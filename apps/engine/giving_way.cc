@@ -38,8 +38,8 @@ GivingWay& giving_way() {
   return *one;
 }
 
-std::int32_t decode_while_wanted(llama_context* context, llama_batch batch) {
-  if (OwnGraphs::exists()) { return llama_decode(context, batch); }  // not the server's step
+std::int32_t decode_while_wanted(llama_context* context, const hooks::Step& step) {
+  if (OwnGraphs::exists()) { return step.run(); }  // not the server's step
   using Clock = std::chrono::steady_clock;
   static constexpr auto kLookEvery =
       std::chrono::milliseconds(20);  // ggml asks after each operation
@@ -55,7 +55,7 @@ std::int32_t decode_while_wanted(llama_context* context, llama_batch batch) {
   };
   giving_way().begin_step();
   llama_set_abort_callback(context, should_stop, nullptr);
-  const std::int32_t result = together::decode(context, batch);
+  const std::int32_t result = together::decode(step);
   // The server would repeat an aborted step. After a failed one it frees the slots.
   return result == kAborted ? kFailed : result;
 }

@@ -16,6 +16,7 @@ void install_hooks() {
   install_grammar_hooks();
   install_graph_hook();
   install_pair_hook();
+  install_template_hooks();
   together::install_hooks();
 }
 

@@ -7,11 +7,12 @@ namespace murmur {
 void install_hooks();
 
 // The parts of install_hooks().
-void install_chat_hooks();     ///< engine_chat.cc
-void install_decode_hook();    ///< giving_way.cc
-void install_error_hooks();    ///< client_errors.cc
-void install_grammar_hooks();  ///< grammar_guard.cc
-void install_graph_hook();     ///< engine_threads.cc
-void install_pair_hook();      ///< text_pairs.cc
+void install_chat_hooks();      ///< engine_chat.cc
+void install_decode_hook();     ///< giving_way.cc
+void install_error_hooks();     ///< client_errors.cc
+void install_grammar_hooks();   ///< grammar_guard.cc
+void install_graph_hook();      ///< engine_threads.cc
+void install_pair_hook();       ///< text_pairs.cc
+void install_template_hooks();  ///< chat_manners.cc
 
 }  // namespace murmur

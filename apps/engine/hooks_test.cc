@@ -66,13 +66,15 @@ llama_model_ptr student() {
 }
 // NOLINTEND(concurrency-mt-unsafe)
 
-/// Computes one token, and returns the status of llama_decode().
+/// Computes one token, and returns the status. The server calls llama_process() too.
 int step(llama_model* model, llama_context_params params = llama_context_default_params()) {
   params.n_threads = 1;
   params.n_threads_batch = 1;
   const llama_context_ptr context(llama_init_from_model(model, params));
-  llama_token token = 0;
-  return llama_decode(context.get(), llama_batch_get_one(&token, 1));
+  const llama_batch_ext_ptr batch(llama_batch_ext_init(context.get()));
+  const llama_pos position = 0;
+  llama_batch_ext_set_pos(batch.get(), llama_batch_ext_add_token(batch.get(), 0, 0), &position);
+  return llama_process(context.get(), LLAMA_PROCESS_TYPE_DECODE, batch.get());
 }
 
 TEST(Hooks, AModelComputesWithTheEnginesThreads) {
@@ -121,7 +123,7 @@ TEST(Hooks, APairToRerankIsCutAtTheLimit) {
   const auto tokens = [&] {
     return format_prompt_rerank(model.get(), llama_model_get_vocab(model.get()), nullptr, "Why?",
                                 "one two three four five six seven eight nine ten eleven twelve",
-                                {})
+                                {}, {}, {})
         .size();
   };
   EXPECT_GT(tokens(), 12U);
@@ -131,6 +133,23 @@ TEST(Hooks, APairToRerankIsCutAtTheLimit) {
   int count = 2;
   ASSERT_TRUE(take_pair_limit(count, arguments.data()));
   EXPECT_LE(tokens(), 12U);
+}
+
+TEST(SavedState, ANegativePositionIsRefused) {
+  const llama_model_ptr model = student();
+  const llama_context_ptr context(
+      llama_init_from_model(model.get(), llama_context_default_params()));
+  llama_token token = 0;
+  llama_pos position = 0x0777;
+  llama_batch batch = llama_batch_get_one(&token, 1);
+  batch.pos = &position;
+  ASSERT_EQ(llama_decode(context.get(), batch), 0);
+  std::string state(llama_state_seq_get_size(context.get(), 0), '\0');
+  auto* const bytes = reinterpret_cast<std::uint8_t*>(state.data());
+  llama_state_seq_get_data(context.get(), bytes, state.size(), 0);
+  EXPECT_EQ(llama_state_seq_set_data(context.get(), bytes, state.size(), 0), state.size());
+  state.at(state.find("\x77\x07") + 3) = '\xFF';
+  EXPECT_EQ(llama_state_seq_set_data(context.get(), bytes, state.size(), 0), 0U);
 }
 
 }  // namespace

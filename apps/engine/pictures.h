@@ -5,10 +5,13 @@
 
 namespace murmur {
 
-/// Turns and mirrors a JPEG as its Exif tag says, which llama.cpp ignores. Phones store most photos
-/// that way. The result is a PPM file. Leaves any other file as it is. Throws
-/// std::invalid_argument, as llama.cpp does for a bad request, if the JPEG has no end.
-void put_upright(std::vector<std::uint8_t>& picture);
+enum class Detail : std::uint8_t { Low, Full };
+
+/// Makes a picture what a person sees, where llama.cpp would not: turned as its Exif tag says, and
+/// on a ground if it is transparent. Also reads WebP, and shrinks a picture that has more pixels
+/// than models use. The result is a PPM file. Leaves any other file as it is. Throws
+/// std::invalid_argument, as llama.cpp does for a bad request, if a picture is not whole.
+void prepare_picture(std::vector<std::uint8_t>& picture, Detail detail);
 
 /// Takes --no-picture-urls out of the arguments.
 void take_no_picture_urls(int& argc, char** argv);

@@ -2,6 +2,7 @@
 #include <ggml-cpp.h>
 #include <ggml-cpu.h>
 #include <gtest/gtest.h>
+#include <murmur_products.h>
 
 #include <cmath>
 #include <vector>
@@ -26,7 +27,7 @@ std::vector<float> rows_of_numbers(std::size_t rows) {
 }
 
 /// Returns the products for `count` tokens, as the engine computes them.
-std::vector<float> products(ggml_type type, const float* tokens, std::size_t count) {
+std::vector<float> products_of(ggml_type type, const float* tokens, std::size_t count) {
   const ggml_context_ptr model(ggml_init({1U << 16U, nullptr, true}));
   const ggml_context_ptr step(ggml_init({4U << 20U, nullptr, false}));
   ggml_tensor* weights = ggml_new_tensor_2d(model.get(), type, kProductWidth, kProductOutputs);
@@ -51,10 +52,12 @@ std::vector<float> products(ggml_type type, const float* tokens, std::size_t cou
 TEST(Products, ManyTokensGiveWhatGgmlGivesForEachAlone) {
   const std::vector<float> tokens = rows_of_numbers(kProductTokens);
   for (const ggml_type type : {GGML_TYPE_Q4_0, GGML_TYPE_Q4_K, GGML_TYPE_Q6_K}) {
-    const std::vector<float> all = products(type, tokens.data(), kProductTokens);
+    products::has_run = false;
+    const std::vector<float> all = products_of(type, tokens.data(), kProductTokens);
+    EXPECT_EQ(products::has_run, ggml_cpu_has_avx2() != 0 && ggml_cpu_has_avx512() == 0 && ggml_cpu_has_avx_vnni() == 0) << ggml_type_name(type);
     EXPECT_GT(all[0], 400);
     for (std::size_t token = 0; token < kProductTokens; ++token) {
-      const std::vector<float> one = products(type, &tokens[token * kProductWidth], 1);
+      const std::vector<float> one = products_of(type, &tokens[token * kProductWidth], 1);
       for (std::size_t i = 0; i < kProductOutputs; ++i) {
         ASSERT_NEAR(all[(token * kProductOutputs) + i], one[i], 0.02) << ggml_type_name(type);
       }

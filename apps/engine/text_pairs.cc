@@ -48,14 +48,20 @@ void shorten(std::string& text, std::size_t tokens) {
 
 server_tokens tokenize_pair(const llama_model* model, const llama_vocab* vocab, mtmd_context* media,
                             const std::string& query, const std::string& text,
+                            const hooks::Files& query_files, const hooks::Files& text_files,
                             const mtmd_helper_init_opt& options) {
   std::string first = query;
   std::string second = text;
-  server_tokens tokens = format_prompt_rerank(model, vocab, media, first, second, options);
+  const auto tokenize = [&] {
+    return format_prompt_rerank(model, vocab, media, first, second, query_files, text_files,
+                                options);
+  };
+  server_tokens tokens = tokenize();
+  if (!query_files.empty() || !text_files.empty()) { return tokens; }  // a cut may lose their marks
   const std::size_t limit = pair_limit();
   while (limit > 0 && tokens.size() > limit && !(first.empty() && second.empty())) {
     shorten(first.size() > second.size() ? first : second, tokens.size());
-    tokens = format_prompt_rerank(model, vocab, media, first, second, options);
+    tokens = tokenize();
   }
   mark_second_text(model, vocab, tokens);
   return tokens;

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <variant>
 
@@ -37,6 +38,9 @@ struct EngineInfo {
   bool sees = false;         ///< it takes pictures
   bool context_is_automatic = false;  ///< the owner has not chosen its size
   bool reads_together = false;        ///< it is the bundled one, with all layers on the processor
+  bool lacks_tools = false;           ///< it is known that the model would not see or call them
+  /// Set if the server has learned this from the template; otherwise the node guesses it.
+  std::optional<openai::ThinkingControl> thinking = {};
 };
 
 /// A request to an engine that generates nothing, for example for a text's tokens or its

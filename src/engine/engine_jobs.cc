@@ -18,6 +18,8 @@
 #include "answers/prompt/deadly_request.h"
 #include "api/chat/api_error.h"
 #include "api/chat/chat_request.h"
+#include "api/chat/chat_translation.h"
+#include "api/chat/request_fields.h"
 #include "api/embeddings/embeddings.h"
 #include "base/failure.h"
 #include "base/say.h"
@@ -100,6 +102,19 @@ constexpr Duration kWholeSilenceMax = std::chrono::minutes(15);
 const Failure kNotAgain{FailureKind::BadRequest, say("engine_died_twice")};
 static_assert(find_wording("engine_died_twice")->english.starts_with(prompt::kEngineDiedTwice));
 
+/// Refuses tools that the model would never see.
+std::optional<Failure> beyond_model(const prompt::Generation& generation, const EngineInfo& info) {
+  const openai::PlainRequest* const plain = openai::plain_request_of(generation);
+  if (!info.lacks_tools) { return std::nullopt; }
+  const auto* const chat = std::get_if<prompt::ChatGeneration>(&generation);
+  const bool needs_tools =
+      chat != nullptr
+          ? chat->form && chat->form->offers_tools
+          : openai::offers_tools(openai::JsonReader(plain->body, openai::kTranslationLimits).root());
+  if (!needs_tools) { return std::nullopt; }
+  return Failure{FailureKind::BadRequest, say("model_lacks_tools", info.model)};
+}
+
 Failure broke_off(const Error& error) {
   return {FailureKind::EngineFailed, say("engine_request_failed", error.message)};
 }
@@ -150,11 +165,14 @@ class EngineJobs::Impl {
     info_->aggregates = templates_.trained;
     traits_ = std::move(traits);
     if (traits_.dialect.kind == openai::ServerKind::Llama && !traits_.owner_set_thinking) {
-      traits_.thinking = openai::thinking_control_of(info.chat_template);
+      traits_.thinking = info.thinking.value_or(openai::thinking_control_of(info.chat_template));
+    }
+    if (traits_.habits.is_in_file && info.thinking && !info.thinking->switches) {
+      traits_.habits.sampling = traits_.habits.thinking_sampling = "{}";
     }
     info_->can_think = traits_.thinking.switches && traits_.thinking.bounds;
-    info_->thinks =
-        traits_.thinking.switches || info.chat_template.find("<think>") != std::string::npos;
+    const bool has_tags = info.chat_template.find("<think>") != std::string::npos;
+    info_->thinks = info.thinking ? info.thinking->bounds : traits_.thinking.switches || has_tags;
     template_tokens_.reset();
     tasks_.spawn(measure_template());
     sink_.on_engine_ready(*info_);
@@ -244,6 +262,7 @@ class EngineJobs::Impl {
       end(*job, *refusal);
       co_return;
     }
+    if (const auto lack = beyond_model(*job->generation, *info_)) { co_return end(*job, *lack); }
     co_await write_choice(job);
   }
 

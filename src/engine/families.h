@@ -26,8 +26,6 @@ struct Family {
   std::string_view thinking_sampling = {};  ///< empty: the same
   /// A model with fewer parameters thinks only if it is told to.
   std::uint64_t thinks_unasked_from = 0;
-  /// The most tokens for a picture, if their number would grow with its pixels; otherwise 0.
-  std::uint32_t picture_tokens = 0;
 };
 
 namespace families {
@@ -46,8 +44,7 @@ inline constexpr Family kQwen35{
     .claims = {"reasoning code tools", kQwenLanguages, 201},
     .sampling = R"({"temperature":0.7,"top_p":0.8,"top_k":20,"presence_penalty":1.5})",
     .thinking_sampling = R"({"temperature":1,"top_p":0.95,"top_k":20,"presence_penalty":1.5})",
-    .thinks_unasked_from = 3'000'000'000,
-    .picture_tokens = 1024};
+    .thinks_unasked_from = 3'000'000'000};
 inline constexpr Family kLfm25{"lfm2",
                                {"tools extraction documents", "en ar zh fr de ja ko es", 8},
                                R"({"temperature":0.1,"top_k":50,"repeat_penalty":1.05})"};
@@ -57,10 +54,12 @@ inline constexpr Family kGemma4{.architecture = "gemma4",
                                 .sampling = kGemmaSampling,
                                 .thinks_unasked_from = UINT64_MAX};
 inline constexpr Family kLlama32{"", {"chat summaries documents", "en de fr it pt hi es th", 8}};
-inline constexpr Family kSmolLm2{"", {"rewriting summaries tools", "en", 1}};
+inline constexpr Family kSmolLm2{"", {"rewriting summaries", "en", 1}};
 inline constexpr Family kSmolLm3{"smollm3",
                                  {"reasoning tools documents", "en fr es de it pt", 6},
                                  R"({"temperature":0.6,"top_p":0.95})"};
+inline constexpr Family kGranite33{
+    "", {"reasoning tools documents", "en de es fr ja pt ar cs it ko nl zh", 12}};
 
 inline constexpr std::array kAll{kQwen25, kQwen3,   kQwen35,  kLfm25,  kGemma3,
                                  kGemma4, kLlama32, kSmolLm2, kSmolLm3};

@@ -132,14 +132,14 @@ boost::asio::awaitable<BodyOrFailure> body_for(EngineJob& job, ServerTraits trai
   std::size_t used =
       std::min(all - all / 4,  // pictures have far fewer tokens than bytes
                prompt::estimated_tokens(*body) + context.template_tokens.value_or(0));
-  if (thinks && traits.thinking.bounds) {
+  if ((thinks && traits.thinking.bounds) || traits.thinking.is_always_on) {
     std::string shaped = openai::body_in_shape(*body, job.shape);
     const auto counted = co_await counter.count_request(std::move(shaped));
     if (counted) { used = std::min<std::size_t>(all, *counted); }
   }
   const bool is_default = !is_plain && chat_of(job)->sampling.is_default_temperature;
-  body = openai::with_own_sampling(*std::move(body), traits.habits, is_default,
-                                   thinks && traits.thinking.switches);
+  const bool surely_thinks = traits.thinking.switches ? thinks : traits.thinking.is_always_on;
+  body = openai::with_own_sampling(*std::move(body), traits.habits, is_default, surely_thinks);
   co_return openai::with_thinking_settled(*std::move(body), traits.thinking, thinks, all - used);
 }
 

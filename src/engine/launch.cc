@@ -118,11 +118,7 @@ std::vector<std::string> seeing_arguments(const EngineConfig& config, const Gguf
       std::ranges::any_of(kOwnChoices, [&](const char* flag) { return passes_on(config, flag); })) {
     return {};
   }
-  std::vector<std::string> arguments{"--mmproj", model.projector, "--no-picture-urls"};
-  if (const std::uint32_t tokens = family_of(model.architecture).picture_tokens; tokens > 0) {
-    arguments.insert(arguments.end(), {"--image-max-tokens", std::to_string(tokens)});
-  }
-  return arguments;
+  return {"--mmproj", model.projector, "--no-picture-urls"};
 }
 
 struct OwnedFlag {
@@ -209,6 +205,9 @@ std::vector<std::string> engine_arguments(const EngineConfig& config, const Gguf
   arguments.insert(arguments.end(), seeing.begin(), seeing.end());
   // llama.cpp would put the projector on any GPU, and takes lenders for GPUs.
   if (!seeing.empty() && !on_gpu) { arguments.emplace_back("--no-mmproj-offload"); }
+  if (seeing.empty() && config.stock_program.empty() && model.is_reranker) {
+    arguments.emplace_back("--no-picture-urls");  // llama.cpp would fetch them, and then fail
+  }
   if (config.reranks) {
     arguments.insert(arguments.end(), {"--cut-pairs-at", std::to_string(context - 1)});
   }
@@ -255,6 +254,7 @@ openai::ModelHabits habits_of(const EngineConfig& config, const GgufSummary& mod
   } else {
     habits.sampling = family.sampling.empty() && model.has_temperature ? "{}" : family.sampling;
     habits.thinking_sampling = family.thinking_sampling;
+    habits.is_in_file = model.has_temperature;
   }
   return habits;
 }

@@ -59,6 +59,19 @@ Result<EngineInfo> read_info(const json::value& models, const json::value& props
   }
   const json::value* const sees = at(at(&props, "modalities"), "vision");
   info.sees = sees != nullptr && *sees == true;
+  const auto ability = [&](const char* name) -> std::optional<bool> {
+    const json::value* const it = at(at(&props, "chat_template_caps"), name);
+    return it != nullptr && it->is_bool() ? std::optional(it->get_bool()) : std::nullopt;
+  };
+  // A stock server has only the second of these, and none about thoughts.
+  info.lacks_tools = !ability("takes_tools").value_or(ability("supports_tools").value_or(true));
+  if (const std::optional<bool> thinks = ability("thinks")) {
+    const bool switches = ability("switches_thinking") == true;
+    info.thinking = {.switches = switches,
+                     .bounds = *thinks,
+                     .is_off_at_first = ability("thinks_unasked") == false,
+                     .is_always_on = *thinks && !switches};
+  }
   if (info.model.empty() || info.context_tokens == 0) {
     return Error{"the engine does not report its model's name and context size"};
   }

@@ -61,12 +61,12 @@ bool is_older_ollama(std::string_view version) {
   return minor > 0 && minor < kFirstMinor;
 }
 
-/// Returns false if Ollama lists the model's capabilities, and thinking is not among them.
-bool may_think(const std::string& shown) {
+/// Returns false if Ollama lists the model's capabilities, and this one is not among them.
+bool may_have(const std::string& shown, std::string_view capability) {
   JsonReader reader(shown, kLimits);
   const Field listed = reader.root()["capabilities"];
-  const auto is_thinking = [](const Field& one) { return one.text() == "thinking"; };
-  return !listed.is_list() || std::ranges::any_of(listed.items(listed.size()), is_thinking);
+  const auto is_it = [&](const Field& one) { return one.text() == capability; };
+  return !listed.is_list() || std::ranges::any_of(listed.items(listed.size()), is_it);
 }
 
 bool lists_vision(const std::string& shown) {
@@ -192,6 +192,7 @@ class Discovery {
     if (context == 0) { return false; }
     found_.info.context_tokens = context;
     found_.info.sees = props["modalities"].child("vision").json() == "true";
+    found_.info.lacks_tools = props["chat_template_caps"].child("supports_tools").json() == "false";
     const Field text = props["chat_template"];
     if (text.is_text()) { found_.info.chat_template = *text.text(); }
     slots_ = tokens(props["total_slots"]);
@@ -235,7 +236,8 @@ class Discovery {
     name.begin_object().member("model", found_.info.model).end_object();
     net::HttpRequest request{.method = "POST", .target = "/api/show", .body = name.take()};
     const auto shown = co_await client_.fetch(std::move(request), kAnswerBytesMax);
-    found_.traits.dialect.may_think = !shown || may_think(shown->body);
+    found_.traits.dialect.may_think = !shown || may_have(shown->body, "thinking");
+    found_.info.lacks_tools = shown && !may_have(shown->body, "tools");
     found_.traits.thinking.switches = shown && found_.traits.dialect.may_think &&
                                       shown->body.find("capabilities") != std::string::npos;
     found_.info.sees = shown && lists_vision(shown->body);

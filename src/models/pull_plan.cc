@@ -320,7 +320,9 @@ Result<PullPlan> with_checkpoint(PullPlan plan, const std::vector<HubFile>& file
         model_name(base_name(title)) + (manifest.quant == usual ? "" : "-" + manifest.quant);
   }
   for (const HubFile& file : files) {
-    const std::string flat = file.path == kPoolingFile ? "pooling.json" : file.path;
+    if (file.path == kAdapterFile) { return Error{std::string(title).append(kAdapterAdvice)}; }
+    const std::string flat =
+        file.path == kPoolingFile ? "pooling.json" : std::string(base_name(file.path));
     plan.files.push_back({.name = manifest.name + ".gguf." + flat,
                           .bytes = file.bytes == 0 ? std::nullopt : std::optional(file.bytes),
                           .sha256 = file.sha256,
@@ -348,7 +350,12 @@ Result<PullPlan> plan_conversion(const FolderReference& wanted, const std::strin
   std::error_code error;
   const fs::path folder = fs::canonical(wanted.path, error);
   std::vector<std::string> paths;
-  if (fs::exists(folder / kPoolingFile, error)) { paths.emplace_back(kPoolingFile); }
+  if (fs::exists(folder / kAdapterFile, error)) {
+    return Error{wanted.path + std::string(kAdapterAdvice)};
+  }
+  for (const std::string_view nested : {kPoolingFile, kToolTemplateFile}) {
+    if (fs::exists(folder / nested, error)) { paths.emplace_back(nested); }
+  }
   for (fs::directory_iterator entry(folder, error); !error && entry != fs::directory_iterator();
        entry.increment(error)) {
     paths.push_back(entry->path().filename().string());

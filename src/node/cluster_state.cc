@@ -30,7 +30,7 @@ bool is_other_share(std::uint32_t told, std::uint32_t measured) {
 auto facts(const NodeMeta& meta) {
   return std::tie(meta.version, meta.peer_url, meta.public_key, meta.model, meta.model_hash,
                   meta.features, meta.parameters, meta.offered_mebibytes, meta.context_tokens,
-                  meta.slots, meta.load);
+                  meta.slots, meta.load, meta.weights_hash, meta.lacks_tools);
 }
 
 /// Returns the larger relative change of the memory that is offered and of that which is missing.
@@ -131,6 +131,9 @@ NodeMeta first_meta(const ClusterEntered& entered, std::uint32_t slots,
   meta.features = features;
   meta.slots = slots;
   meta.device = entered.device;
+  if (meta.has_feature(membership::kAcceptsBulk)) {
+    meta.engine_generation = membership::kEngineGeneration;
+  }
   return meta;
 }
 
@@ -210,6 +213,8 @@ void ClusterState::report(Instant now, const SelfReport& report, Effects& out) {
   wanted_.memory = report.memory;
   wanted_.model = report.model;
   wanted_.model_hash = report.model_hash;
+  wanted_.weights_hash = report.weights_hash;
+  wanted_.lacks_tools = report.lacks_tools;
   wanted_.parameters = report.parameters;
   wanted_.offered_mebibytes = report.offered_mebibytes;
   wanted_.context_tokens = report.context_tokens;

@@ -99,6 +99,8 @@ struct SelfReport {
   bool on_gpu = false;
   bool can_think = false;
   bool sees = false;
+  bool lacks_tools = false;
+  std::string weights_hash = {};
   std::uint32_t offered_mebibytes = 0;
   double prefill_tokens_per_s = 0;
   double decode_tokens_per_s = 0;

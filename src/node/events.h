@@ -105,7 +105,8 @@ struct JobEnded {
   /// model, so a `decode_time` of the engine's own replaces its figure.
   std::variant<prompt::GenerationEnd, Failure> end;
 };
-/// The engine is ready for jobs, for the first time or after a restart.
+/// The engine is ready for jobs, for the first time or after a restart. It comes again when the
+/// hashes of the model change.
 struct EngineReady {
   std::string model;
   std::uint32_t context_tokens = 0;  ///< of one slot
@@ -121,6 +122,8 @@ struct EngineReady {
   bool can_think = false;  ///< the model thinks first only if it is told to
   std::uint32_t offered_mebibytes = 0;  ///< of the model, if members may copy it
   bool sees = false;                    ///< the model takes pictures
+  bool lacks_tools = false;
+  std::string weights_hash = {};  ///< see membership::NodeMeta
 };
 /// The engine is gone; the ends of its jobs follow. Two of these in a row mean that a restart
 /// failed too. It may come before any EngineReady.

@@ -22,7 +22,8 @@ PeerTraits traits_of(const membership::NodeMeta& meta) {
           meta.slots,
           static_cast<double>(meta.prefill_tokens_per_s),
           meta.has_feature(membership::kCanThink),
-          meta.has_feature(membership::kSees)};
+          meta.has_feature(membership::kSees),
+          meta.lacks_tools};
 }
 
 }  // namespace
@@ -147,6 +148,8 @@ SelfReport NodeCore::self_report(Instant now) const {
           .on_gpu = engine_.on_gpu,
           .can_think = engine_.can_think,
           .sees = engine_.sees,
+          .lacks_tools = engine_.lacks_tools,
+          .weights_hash = engine_.weights_hash,
           .offered_mebibytes = engine_.offered_mebibytes,
           .prefill_tokens_per_s = dispatcher_.speeds(now).prefill(),
           .decode_tokens_per_s = dispatcher_.speeds(now).decode(),

@@ -38,6 +38,7 @@ struct PeerTraits {
   double prefill_tokens_per_s = 0;                ///< 0: not known
   bool can_think = false;
   bool sees = false;
+  bool lacks_tools = false;
 
   friend bool operator==(const PeerTraits&, const PeerTraits&) = default;
 };

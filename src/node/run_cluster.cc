@@ -18,9 +18,10 @@ moa::Member RunCluster::own() {
 
 moa::OwnModel RunCluster::own_model() {
   const JobDispatcher& dispatcher = node_.dispatcher;
+  const bool needs_another = asker_.run.plan().needs_sight || asker_.run.plan().needs_thinker ||
+                             (asker_.form && asker_.form->offers_tools && node_.engine.lacks_tools);
   return {.selection_mode = node_.engine.selection_mode,
-          .aggregates =
-              asker_.aggregates && !dispatcher.engine_is_gone() && !asker_.run.plan().needs_sight,
+          .aggregates = asker_.aggregates && !dispatcher.engine_is_gone() && !needs_another,
           .is_needed = prompt::generations_in(asker_.form) > 1,
           .can_read_ahead =
               node_.engine.reads_ahead && dispatcher.engine_is_ready() && dispatcher.idle(),
@@ -47,6 +48,20 @@ std::vector<moa::Member> RunCluster::members() {
     if (asker_.run.plan().needs_sight && !sees) { return true; }
     return !it.own && (needs_own_model || !node_.peers.may_get(it.node, needed));
   });
+  // If no member takes tools, the one that is asked refuses them with its model's name.
+  const auto lacks_tools = [&](const moa::Member& it) {
+    // Earlier releases announce nothing about tools.
+    if (it.own || it.model == model_key(node_.engine.model, node_.engine.model_hash)) {
+      return node_.engine.lacks_tools;
+    }
+    return node_.peers.traits(it.node).lacks_tools;
+  };
+  if (asker_.form && asker_.form->offers_tools && !std::ranges::all_of(members, lacks_tools)) {
+    std::erase_if(members, lacks_tools);
+  }
+  if (asker_.run.plan().needs_thinker && std::ranges::any_of(members, &moa::Member::can_think)) {
+    std::erase_if(members, [](const moa::Member& it) { return !it.can_think; });
+  }
   // A peer that was named by hand tells only its model's name. Strategies that learn keep it apart,
   // because what they have stored about it has that key.
   if (!asker_.run.plan().strategy.chooses_members && !node_.engine.model.empty()) {

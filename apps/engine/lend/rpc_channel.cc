@@ -17,9 +17,9 @@ namespace murmur::lend {
 namespace {
 
 // NOLINTBEGIN(misc-redundant-expression): two macros have the same value
-static_assert(engine::kWorkerProtocol == "1" && RPC_PROTO_MAJOR_VERSION == 7 &&
-                  RPC_PROTO_MINOR_VERSION == 0 && RPC_PROTO_PATCH_VERSION == 0 &&
-                  GGML_OP_COUNT == 101,
+static_assert(engine::kWorkerProtocol == "2" && RPC_PROTO_MAJOR_VERSION == 8 &&
+                  RPC_PROTO_MINOR_VERSION == 0 && RPC_PROTO_PATCH_VERSION == 1 &&
+                  GGML_OP_COUNT == 102,
               "llama.cpp's RPC has changed: raise kWorkerProtocol, then update this line");
 // NOLINTEND(misc-redundant-expression)
 static_assert(std::endian::native == std::endian::little);

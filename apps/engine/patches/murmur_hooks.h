@@ -4,15 +4,21 @@
 #include <ggml.h>
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <utility>
 #include <vector>
 
+class common_chat_session;
 class common_json;
+struct common_chat_input;
 struct common_chat_msg;
+struct common_chat_params;
 struct common_chat_parser_params;
+struct common_chat_template;
+struct common_chat_templates;
+struct common_chat_templates_inputs;
 struct ggml_cplan;
-struct llama_batch;
 struct llama_context;
 struct llama_grammar;
 struct llama_model;
@@ -70,8 +76,14 @@ inline Hook<void()> load_backends;
 /// Replaces ggml_graph_compute() in the processor's backend.
 inline Hook<ggml_status(ggml_cgraph*, ggml_cplan*)> compute_graph;
 
-/// Replaces llama_decode().
-inline Hook<std::int32_t(llama_context*, llama_batch)> decode;
+/// One batch of tokens for a model.
+struct Step {
+  std::size_t tokens = 0;
+  std::int32_t position = 0;          ///< the first token's
+  std::function<std::int32_t()> run;  ///< returns the status of llama_decode()
+};
+/// Replaces llama_context::decode(), through which every function of llama.h computes a step.
+inline Hook<std::int32_t(llama_context*, const Step&)> decode;
 /// Replaces llama_tokenize().
 inline Hook<std::int32_t(const llama_vocab*, const char*, std::int32_t, std::int32_t*, std::int32_t,
                          bool, bool)>
@@ -81,19 +93,32 @@ inline Hook<bool(const char*)> allow_grammar;
 /// Replaces llama_grammar_accept_impl().
 inline Hook<void(llama_grammar&, std::int32_t)> accept_token;
 
-/// Learns the model, or null, for which common_chat_templates_init() loads templates.
-inline Hook<void(const llama_model*)> note_chat_model;
+/// Sees a model's new templates, and may complete their analysis. The model may be null, and so may
+/// the second template, which is the one for tools.
+inline Hook<void(const llama_model*, const common_chat_templates*, common_chat_template&,
+                 common_chat_template*)>
+    study_templates;
+/// Replaces common_chat_templates_apply().
+inline Hook<common_chat_params(const common_chat_templates*, const common_chat_templates_inputs&)>
+    apply_templates;
+/// Adds to the result of common_chat_templates_get_caps().
+inline Hook<void(const common_chat_templates*, common_json&)> list_abilities;
 /// Replaces common_chat_parse().
-inline Hook<common_chat_msg(const std::string&, bool, const common_chat_parser_params&)>
+inline Hook<common_chat_msg(const common_chat_input&, bool, const common_chat_parser_params&)>
     parse_answer;
 
+using Files = std::vector<std::vector<std::uint8_t>>;
+
+/// Throws if handle_media() must not download anything.
+inline Hook<void()> check_download;
 /// Replaces oaicompat_chat_params_parse().
-inline Hook<common_json(common_json&, const server_chat_params&,
-                        std::vector<std::vector<std::uint8_t>>&)>
+inline Hook<common_json(const llama_vocab*, common_json&, const server_chat_params&, Files&,
+                        common_chat_session&)>
     render_chat;
 /// Replaces format_prompt_rerank().
 inline Hook<server_tokens(const llama_model*, const llama_vocab*, mtmd_context*, const std::string&,
-                          const std::string&, const mtmd_helper_init_opt&)>
+                          const std::string&, const Files&, const Files&,
+                          const mtmd_helper_init_opt&)>
     tokenize_pair;
 /// Replaces format_error_response(). The number is an `error_type`, which cannot be declared here.
 inline Hook<common_json(const std::string&, int)> format_error;

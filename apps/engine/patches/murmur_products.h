@@ -5,6 +5,11 @@
 // signs and can be added in 16 bits. Their offset is taken off through each token's sum.
 #pragma once
 
+namespace murmur::products {
+/// Lets a test see that ggml still comes here.
+inline thread_local bool has_run = false;
+}  // namespace murmur::products
+
 #if defined(__AVX2__) && defined(__FMA__) && defined(__F16C__) && !defined(__AVX512F__) && \
     !defined(__AVXVNNI__)
 #define MURMUR_PRODUCTS
@@ -111,6 +116,7 @@ struct Product {
 template <int Quads, int InSixteenBits, class GetInputs, class GetWeights>
 void multiply(const Product& product, GetInputs inputs_of, GetWeights weights_of) {
   constexpr std::size_t kTile = 64;
+  has_run = true;
   const std::size_t runs = product.width / (4 * Quads);
   std::vector<Inputs<Quads>> tile;
   tile.reserve(runs * std::min(kTile, product.tokens));

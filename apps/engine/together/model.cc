@@ -15,11 +15,12 @@ namespace murmur::together {
 namespace {
 
 /// Raise it when a message changes, or when llama.cpp changes the content of its cache.
-constexpr int kProtocol = 1;
+constexpr int kProtocol = 2;
 
 /// tests/sdk/cluster/together.test.mjs runs each of them.
-constexpr std::array<std::string_view, 8> kArchitectures{"llama",  "smollm3", "qwen2",  "qwen3",
-                                                         "qwen35", "lfm2",    "gemma3", "gemma4"};
+constexpr auto kArchitectures =
+    std::to_array<std::string_view>({"llama", "smollm3", "qwen2", "qwen3", "qwen35", "lfm2",
+                                     "gemma3", "gemma4", "granite", "olmo2"});
 
 std::string metadata(const llama_model* weights, const std::string& key) {
   std::array<char, 64> text{};

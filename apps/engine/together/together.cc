@@ -133,7 +133,7 @@ void adapt(server_routes& routes) {
       };
 }
 
-std::int32_t decode(llama_context* context, llama_batch batch) {
+std::int32_t decode(const hooks::Step& batch) {
   Server& it = server();
   const std::shared_ptr<Reading> reading = std::exchange(it.planned, nullptr);
   if (const auto other = std::exchange(it.previous, reading).lock(); other && other != reading) {
@@ -143,7 +143,7 @@ std::int32_t decode(llama_context* context, llama_batch batch) {
     return reading ? reading->compute(batch, graph, plan)
                    : compute_alone(it.model, batch, graph, plan);
   });
-  return llama_decode(context, batch);
+  return batch.run();
 }
 
 }  // namespace murmur::together

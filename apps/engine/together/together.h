@@ -1,6 +1,6 @@
 #pragma once
 
-#include <llama.h>
+#include <murmur_hooks.h>
 
 #include <cstdint>
 
@@ -15,6 +15,6 @@ void take_flag(int& argc, char** argv);
 /// Makes the server obey the headers Murmur-Partners and Murmur-Writer, which only its node sends.
 void adapt(server_routes& routes);
 /// Calls llama_decode() for the server, with the partners' results if there are any.
-[[nodiscard]] std::int32_t decode(llama_context* context, llama_batch batch);
+[[nodiscard]] std::int32_t decode(const hooks::Step& batch);
 
 }  // namespace murmur::together

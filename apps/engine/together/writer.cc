@@ -20,17 +20,16 @@ constexpr double kCreditMaxS = 2;
 
 }  // namespace
 
-ggml_status compute_alone(const Model& model, const llama_batch& batch, ggml_cgraph* graph,
+ggml_status compute_alone(const Model& model, const hooks::Step& batch, ggml_cgraph* graph,
                           ggml_cplan* plan) {
-  const bool tells_pace = model.weights != nullptr && batch.pos != nullptr &&
-                          std::cmp_greater_equal(batch.n_tokens, kStepMin / 2);
+  const bool tells_pace =
+      model.weights != nullptr && std::cmp_greater_equal(batch.tokens, kStepMin / 2);
   const std::optional<Shape> shape = tells_pace ? LayeredGraph(graph, plan).shape() : std::nullopt;
   const auto began = Clock::now();
   const ggml_status status = compute_what_counts(graph, plan);
   if (shape && status == GGML_STATUS_SUCCESS) {
-    model.pace->note(model.weights, Clock::now() - began, shape->count() - 1,
-                     static_cast<std::size_t>(batch.n_tokens),
-                     static_cast<std::uint32_t>(*batch.pos));
+    model.pace->note(model.weights, Clock::now() - began, shape->count() - 1, batch.tokens,
+                     static_cast<std::uint32_t>(batch.position));
   }
   return status;
 }
@@ -140,7 +139,7 @@ std::vector<std::string> Reading::wait_for_results(std::uint32_t tokens) {
   return results;
 }
 
-ggml_status Reading::compute(const llama_batch& batch, ggml_cgraph* graph, ggml_cplan* plan) {
+ggml_status Reading::compute(const hooks::Step& batch, ggml_cgraph* graph, ggml_cplan* plan) {
   if (is_over_ || shares_.empty()) { return compute_alone(model_, batch, graph, plan); }
   const auto alone = [&](const char* why) {
     go_on_alone(why);
@@ -149,8 +148,8 @@ ggml_status Reading::compute(const llama_batch& batch, ggml_cgraph* graph, ggml_
   const std::uint32_t tokens = ends_[steps_done_] - position_;
   const LayeredGraph layered(graph, plan);
   const std::optional<Shape> shape = layered.shape();
-  if (std::cmp_not_equal(batch.n_tokens, tokens) || batch.pos == nullptr ||
-      std::cmp_not_equal(*batch.pos, position_) || !shape) {
+  if (std::cmp_not_equal(batch.tokens, tokens) || std::cmp_not_equal(batch.position, position_) ||
+      !shape) {
     return alone("another request needs the engine");
   }
   const std::vector<std::string> results = wait_for_results(tokens);

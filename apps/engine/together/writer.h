@@ -25,7 +25,7 @@ struct Experience {
 };
 
 /// Computes a step of the server without partners, and learns its pace.
-[[nodiscard]] ggml_status compute_alone(const Model& model, const llama_batch& batch,
+[[nodiscard]] ggml_status compute_alone(const Model& model, const hooks::Step& batch,
                                         ggml_cgraph* graph, ggml_cplan* plan);
 
 /// The reading of one prompt by the engine that will write the answer. Its cache is complete after
@@ -38,7 +38,7 @@ class Reading {
   /// Returns the position at which the next step ends, or 0 to leave that step to the server.
   [[nodiscard]] std::int32_t plan_step(const hooks::PromptStep& step);
   /// Computes the graph of the step that plan_step() has just planned.
-  [[nodiscard]] ggml_status compute(const llama_batch& batch, ggml_cgraph* graph, ggml_cplan* plan);
+  [[nodiscard]] ggml_status compute(const hooks::Step& batch, ggml_cgraph* graph, ggml_cplan* plan);
   /// Returns, once, the tickets of the partners whose work was used. Any thread may call it.
   [[nodiscard]] std::vector<std::string> take_helpers();
   /// Dismisses the partners, and logs the reason unless it is null. Idempotent.

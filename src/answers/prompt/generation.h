@@ -27,6 +27,8 @@ struct Message {
   /// read them.
   std::string fields = {};
   std::vector<std::string> pictures = {};  ///< as data URLs
+  /// For each picture, the bytes of `content` before it. Empty: all come before the text.
+  std::vector<std::size_t> picture_places = {};
   friend bool operator==(const Message&, const Message&) = default;
 };
 
@@ -114,6 +116,7 @@ void allow_thoughts(Sampling& sampling, std::uint32_t tokens);
 struct AnswerForm {
   std::string fields;         ///< the client's, which only engines read
   std::uint32_t choices = 1;  ///< how many answers
+  bool offers_tools = false;  ///< the model decides whether to call one, so it must see them
 };
 using AnswerFormPtr = std::shared_ptr<const AnswerForm>;
 inline constexpr std::uint32_t kChoicesMax = 16;

@@ -138,6 +138,7 @@ struct Plan {
   std::optional<Wanted> kind = {};  ///< of the question, if the client states it
   std::optional<Background> background = {};
   ClientId client = {};
+  bool needs_thinker = false;  ///< the client demands thoughts, and only peers can have any
   bool needs_sight = false;  ///< the conversation has pictures
   bool wants_verdict = false;  ///< the client would see a second opinion
 

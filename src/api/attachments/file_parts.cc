@@ -260,13 +260,16 @@ class FileTaker {
 
   std::vector<std::string> take_parts(const std::vector<Field>& parts, const Place& place) {
     std::vector<std::string> kept;
+    std::size_t text_bytes = 0;
     for (std::size_t i = 0; i < parts.size() && !error_; ++i) {
       const Field text = parts[i].child("text");
       const Field context = parts[i].child("context");
       if (take(parts[i], place.path + ".content[" + std::to_string(i) + "]", place.is_old)) {
+        if (!error_) { files_.back().text_before = text_bytes; }
         if (context.is_text()) { kept.push_back(text_part(*context.text())); }
       } else if (!text.is_text() || !trimmed(*text.text()).empty()) {
         kept.push_back(parts[i].json());
+        if (text.is_text()) { text_bytes += text.size() + (text_bytes > 0 ? 1 : 0); }
         has_question_ = true;
       }
     }

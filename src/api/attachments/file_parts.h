@@ -43,6 +43,7 @@ struct AttachedFile {
   std::size_t answers_before = 0;  ///< turns of the assistant before its message
   bool is_picture_part = false;    ///< the client sent it as a picture, not as a file
   bool stays_here = false;         ///< its library is for this device alone
+  std::size_t text_before = 0;     ///< bytes of its message, whose parts each have their own line
 };
 
 /// With a name after it, this is the id of a library.

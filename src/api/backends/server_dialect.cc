@@ -459,8 +459,9 @@ double thought_budget(double room, std::optional<double> given) {
 }
 
 /// Returns the most thoughts that suit the request's effort. Most templates ignore that field.
-double thoughts_for_effort(const Field& body, bool has_limit) {
+double thoughts_for_effort(const Field& body, ThinkingControl control, bool has_limit) {
   const std::string_view level = level_of_thinking(body);
+  if (level == "none" && !control.switches) { return 128; }
   if (level == "low") { return is_word(effort_in(body), "minimal") ? 128 : 512; }
   if (level == "medium") { return 1536; }
   return level.empty() && !has_limit ? 3072 : UINT32_MAX;
@@ -486,12 +487,12 @@ bool asks_for_thoughts(const Field& body) {
 }
 
 bool would_think(std::string_view body, ThinkingControl control, bool thinks_unasked) {
-  if (!control.switches) { return control.bounds; }
+  if (!control.switches && !control.is_always_on) { return control.bounds; }
   JsonReader reader(body, kTranslationLimits);
   const Field root = reader.root();
   // A grammar binds the first token already, so the answer would end up in the thoughts.
   if (root["grammar"].size() > 0 || level_of_thinking(root) == "none") { return false; }
-  return thinks_unasked || asks_for_thoughts(root);
+  return (thinks_unasked && !control.is_off_at_first) || asks_for_thoughts(root);
 }
 
 std::string with_own_sampling(std::string body, const ModelHabits& habits, bool is_default,
@@ -527,8 +528,12 @@ std::string with_thinking_settled(std::string body, ThinkingControl control, boo
   constexpr double kClosingTokens = 20;  // the sentence below, and the end of the thoughts
   room = std::max(room - kClosingTokens, 0.0);
   MemberEdit edit;
-  if (control.switches && (!thinks || (control.bounds && room < kClosingTokens))) {
+  // The engine gives a model that always thinks its lowest level for "off".
+  if ((control.switches || control.is_always_on) &&
+      (!thinks || (control.bounds && room < kClosingTokens))) {
     switch_thinking_off(root, edit);
+  } else if (control.is_off_at_first) {
+    edit.set(kThinkingSwitch, "true");
   }
   if (control.bounds) {
     std::optional<double> given = budget_in(root).if_number();
@@ -536,7 +541,8 @@ std::string with_thinking_settled(std::string body, ThinkingControl control, boo
     // A template switches thinking off by writing empty thoughts, which llama.cpp counts too. If
     // they used up the budget, the sentence below would become the answer.
     constexpr double kEmptyThoughtTokens = 8;
-    const double wanted = given.value_or(thoughts_for_effort(root, limit.if_number() > 0));
+    const double wanted =
+        given.value_or(thoughts_for_effort(root, control, limit.if_number() > 0));
     const auto budget = static_cast<std::uint64_t>(
         std::max(std::min(wanted, thought_budget(room, given)), kEmptyThoughtTokens));
     edit.set("reasoning_budget_tokens", std::to_string(budget));

@@ -42,8 +42,10 @@ struct ServerDialect {
 
 /// What a request can do about the thinking of a server's model.
 struct ThinkingControl {
-  bool switches = false;  ///< switch it on and off
-  bool bounds = false;    ///< end the thoughts after a number of tokens
+  bool switches = false;         ///< switch it on and off
+  bool bounds = false;           ///< end the thoughts after a number of tokens
+  bool is_off_at_first = false;  ///< the template leaves it off unless it is switched on
+  bool is_always_on = false;
 };
 /// Returns what llama-server can do with a model that has this chat template.
 [[nodiscard]] ThinkingControl thinking_control_of(std::string_view chat_template);
@@ -57,6 +59,7 @@ struct ModelHabits {
   /// A JSON object of sampling fields. "{}": the server knows them. Empty: nobody does.
   std::string_view sampling = {};
   std::string_view thinking_sampling = {};  ///< empty: the same
+  bool is_in_file = false;  ///< the file has a sampling, which suits a model with only one mode
 };
 
 /// Returns whether the model will think before it answers this chat completion, if there is room.

@@ -88,28 +88,41 @@ Result<ChatRequest, ApiError> RequestBody::chat(bool takes_pictures) {
 
 namespace {
 
-void write_message_content(JsonWriter& out, const prompt::Message& message) {
+/// Peers of earlier releases take only one text, so a peer gets each picture's place as a number.
+enum class Pictures : std::uint8_t { InPlace, First };
+
+void write_message_content(JsonWriter& out, const prompt::Message& message, Pictures order) {
   if (message.pictures.empty()) {
     out.member("content", message.content);
     return;
   }
+  const std::string_view text = message.content;
+  std::size_t written = 0;
+  const auto write_text_until = [&](std::size_t end) {
+    if (end <= written || end > text.size() || (end < text.size() && text[end] != '\n')) { return; }
+    out.begin_object().member("type", "text");
+    out.member("text", text.substr(written, end - written)).end_object();
+    written = end + 1;
+  };
   out.key("content").begin_array();
-  for (const std::string& url : message.pictures) {
-    out.begin_object().member("type", "image_url").key("image_url");
-    out.begin_object().member("url", url).end_object().end_object();
+  for (std::size_t i = 0; i < message.pictures.size(); ++i) {
+    const std::size_t place = i < message.picture_places.size() ? message.picture_places[i] : 0;
+    if (order == Pictures::InPlace) { write_text_until(place); }
+    out.begin_object().member("type", "image_url");
+    if (order == Pictures::First && place > 0) { out.member("at", std::uint64_t{place}); }
+    out.key("image_url").begin_object().member("url", message.pictures[i]);
+    out.end_object().end_object();
   }
-  out.begin_object()
-      .member("type", "text")
-      .member("text", message.content)
-      .end_object()
-      .end_array();
+  write_text_until(text.size());
+  out.end_array();
 }
 
-void write_messages(JsonWriter& out, const prompt::Conversation& conversation) {
+void write_messages(JsonWriter& out, const prompt::Conversation& conversation,
+                    Pictures order = Pictures::InPlace) {
   out.key("messages").begin_array();
   for (const prompt::Message& message : conversation) {
     out.begin_object();
-    write_message_content(out.member("role", to_string(message.role)), message);
+    write_message_content(out.member("role", to_string(message.role)), message, order);
     out.raw_members(message.fields).end_object();
   }
   out.end_array();
@@ -147,7 +160,7 @@ void write_stream(JsonWriter& out) {
 std::string proposal_body(const wire::Propose& propose) {
   JsonWriter out;
   out.begin_object().member("model", "local");
-  write_messages(out, *propose.prompt.conversation);
+  write_messages(out, *propose.prompt.conversation, Pictures::First);
   write_stream(out);
   write_sampling(out, propose.sampling);
   if (propose.sampling.is_default_temperature) { out.member(kDefaultTemperatureField, true); }

@@ -70,8 +70,9 @@ void read_with_pictures(const Field& parts, prompt::Message& message) {
   for (const Field& part : parts.items(prompt::kPicturesMax + 1)) {
     message.content += part["text"].text().value_or("");
     const Field url = part["image_url"]["url"];
-    if (url.exists() &&
-        !message.pictures.emplace_back(url.text().value_or("")).starts_with("data:")) {
+    if (!url.exists()) { continue; }
+    message.picture_places.push_back(part["at"].whole_number(0, UINT32_MAX).value_or(0));
+    if (!message.pictures.emplace_back(url.text().value_or("")).starts_with("data:")) {
       url.complain("must be a data URL");
     }
   }
@@ -372,6 +373,15 @@ RunOptions read_run_options(const Field& murmur) {
   return options;
 }
 
+bool offers_tools(const Field& body) {
+  const Field choice = body.child("tool_choice");
+  const std::string kind = (choice.is_object() ? choice.child("type") : choice).json();
+  const Field tools = body.child("tools");
+  return tools.is_list() && tools.size() > 0 &&
+         (!choice.exists() || kind == R"("auto")" ||
+          choice.child("allowed_tools").child("mode").json() == R"("auto")");
+}
+
 prompt::AnswerFormPtr read_form(const Field& body) {
   if (body["functions"].exists()) {
     body["functions"].complain("is OpenAI's older form, which is not supported; send tools");
@@ -382,6 +392,7 @@ prompt::AnswerFormPtr read_form(const Field& body) {
       static_cast<std::uint32_t>(body["n"].whole_number(1, prompt::kChoicesMax).value_or(1));
   if (wants_tools(body)) {
     add_fields(body, Names{"tools", "tool_choice", "parallel_tool_calls"}, form.fields);
+    form.offers_tools = offers_tools(body);
   }
   const Field format = body["response_format"];
   if (format.exists() && format["type"].text() != "text") {

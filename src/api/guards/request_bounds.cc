@@ -139,6 +139,8 @@ constexpr std::array kBounds{
     Bound{"chat_parser", internal, 0, "common_peg_arena::load"},
     Bound{"chat_format", internal, 0, "common_chat_format_name"},
     Bound{"generation_prompt", internal, 0, "common_sampler_init"},
+    // Its members would replace the checked ones.
+    Bound{"extra_params", internal, 0, "server_chat_convert_anthropic_to_oai"},
 };
 
 void check_at(const Field& from, std::string_view path, const Bound& bound) {

@@ -24,6 +24,8 @@ inline constexpr auto kClusterWordings = std::to_array<Wording>({
                    "batch, and help to read long texts."},
     {"could_copy_unmeasured", "With the model of {node}, which fits, it would share batches, "
                               "vote, and help to read long texts."},
+    {"could_upgrade", "Its engine is older than that of {node}, so the two cannot read together "
+                      "or lend each other memory. Install the same version of Murmur on both."},
     {"could_lend", "The model of {node} is too big for it, but it can lend its memory for a "
                    "larger one."},
 

@@ -160,7 +160,7 @@ namespace {
 bool is_path(const std::string& text) {
   std::error_code ignored;
   return std::filesystem::path(text).has_parent_path() || text.ends_with(".gguf") ||
-         std::filesystem::exists(text, ignored);
+         (std::filesystem::exists(text, ignored) && !std::filesystem::is_directory(text, ignored));
 }
 
 /// Returns a name without its separators: "gemma3:1b" and "gemma-3-1b" are equal.

@@ -37,6 +37,9 @@ constexpr std::string_view kMemory = "b";
 constexpr std::string_view kDevice = "d";  // type/MiB
 constexpr std::string_view kDisplayName = "n";
 constexpr std::string_view kOffered = "z";  // MiB
+constexpr std::string_view kEngine = "e";
+constexpr std::string_view kWeights = "w";
+constexpr std::string_view kTools = "t";
 constexpr std::string_view kStamp = "i";
 constexpr std::string_view kSignature = "g";
 
@@ -158,6 +161,9 @@ bool read_tag(const Tag& tag, NodeMeta& into) {
     into.public_key = from_hex(tag.value, kPublicKeyBytes);
     return !into.public_key.empty();
   }
+  if (tag.key == kWeights) { return read_text(tag.value, into.weights_hash); }
+  if (tag.key == kEngine) { return read(tag.value, into.engine_generation); }
+  if (tag.key == kTools) { into.lacks_tools = tag.value == "0"; }
   if (tag.key == kMemory) { into.memory = decode_memory_facts(tag.value); }
   if (tag.key == kOffered && !read(tag.value, into.offered_mebibytes)) {
     into.offered_mebibytes = 0;
@@ -264,6 +270,11 @@ std::string encode_node_meta(std::string_view name, const NodeMeta& meta, Signat
   add(kStamp, stamped);
   const std::string memory = encode_memory_facts(meta.memory);
   add(kMemory, memory);
+  const std::string generation = std::to_string(meta.engine_generation);
+  if (meta.engine_generation > 1) { add_if_room(tags, {kEngine, generation}); }
+  if (meta.lacks_tools) { add_if_room(tags, {kTools, "0"}); }
+  const std::string_view weights = utf8_prefix(meta.weights_hash, kHashBytesMax);
+  if (!weights.empty()) { add_if_room(tags, {kWeights, weights}); }
   // Members would refuse the whole record for a character that is not printable.
   const std::string model = printable(meta.model);
   add_front(tags, kModel, utf8_prefix(model, NodeMeta::kModelBytesMax));

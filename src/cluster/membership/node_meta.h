@@ -35,6 +35,10 @@ inline constexpr std::string_view kSees = "see";
 /// The feature that says that a node takes no work of others.
 inline constexpr std::string_view kOwnWorkOnly = "own";
 
+/// Members lend memory and read together only within one generation. Raise it with
+/// engine::kWorkerProtocol.
+inline constexpr std::uint32_t kEngineGeneration = 2;
+
 /// The metadata of a node: facts that change slowly, as Serf tags, so that `serf members` shows
 /// them too. With its signature, it has at most gossip::kMetaBytesMax bytes: long texts are cut.
 struct NodeMeta {
@@ -58,6 +62,9 @@ struct NodeMeta {
   LoadBucket load = LoadBucket::Free;
   MemoryFacts memory;
   DeviceFacts device;  ///< gets the room that the other fields leave
+  std::uint32_t engine_generation = 1;
+  std::string weights_hash;  ///< 16 hex digits from all bytes of its model; empty: not known yet
+  bool lacks_tools = false;
 
   [[nodiscard]] bool has_feature(std::string_view word) const;
 

@@ -110,10 +110,17 @@ void describe_help(std::span<const Helper> helpers) {
   const Helper& best = *std::ranges::max_element(helpers, {}, [](const Helper& it) {
     return std::pair(has_model(it) && !it.view->outvoted, it.strength);
   });
-  if (!has_model(best)) { return; }
+  const auto generation = [](const Helper& it) { return it.view->engine_generation; };
+  const Helper& newest = *std::ranges::max_element(helpers, {}, generation);
   for (const Helper& helper : helpers) {
+    const bool is_older = generation(helper) < generation(newest);
+    if (!has_model(best) && !is_older) { continue; }
     helper.view->adds = what_it_adds(helper, best, helpers);
-    advise(helper, best, helpers);
+    if (is_older) {
+      helper.view->could_add = say("could_upgrade", newest.view->display_name);
+    } else {
+      advise(helper, best, helpers);
+    }
   }
 }
 

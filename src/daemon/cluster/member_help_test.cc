@@ -93,5 +93,14 @@ TEST_F(DeskAndLaptop, ARefutedModelIsNeverAdvised) {
   EXPECT_EQ(laptop_.copy_from, "");
 }
 
+TEST_F(DeskAndLaptop, AnOlderEngineIsToldToUpgradeInsteadOfToCopy) {
+  desk_.engine_generation = 2;
+  laptop_.engine_generation = 1;
+  describe();
+  EXPECT_TRUE(laptop_.could_add.starts_with("Its engine is older than that of desk"));
+  EXPECT_EQ(laptop_.copy_from, "");
+  EXPECT_EQ(desk_.could_add, "");
+}
+
 }  // namespace
 }  // namespace murmur::daemon

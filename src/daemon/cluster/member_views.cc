@@ -123,6 +123,7 @@ void describe(const membership::NodeMeta& meta, http::PeerView& view) {
   view.decode_tokens_per_s = meta.decode_tokens_per_s;
   view.peer_url = meta.peer_url;
   view.version = meta.version;
+  view.engine_generation = meta.engine_generation;
   view.display_name = meta.device.display_name;
   view.named = !view.display_name.empty();
   view.device_type = meta.device.type;

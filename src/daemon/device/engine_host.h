@@ -42,7 +42,7 @@ class EngineHost {
 [[nodiscard]] Result<engine::RemoteConfig> remote_config(const NodeConfig& config);
 
 /// Returns 16 hex digits that are equal for equal model files: from the SHA-256 of the file's size
-/// and its first and last 8 MiB. Reading all of a large model would take longer than loading it.
+/// and its first and last 8 MiB. Tunings of one model may share it: see ModelIdentity.
 [[nodiscard]] Result<std::string> model_hash(const std::string& path);
 
 }  // namespace murmur::daemon

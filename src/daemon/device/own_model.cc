@@ -74,7 +74,13 @@ asio::awaitable<Result<void>> OwnModel::load() {
   }
   // Only members compare hashes. The stored batches of other nodes know their model by its name.
   if (config_.cluster.enabled) {
-    link_.set_model_hash(hash_of_model_source(config_));
+    const std::string sample = hash_of_model_source(config_);
+    link_.set_hashes({sample, ""});
+    if (!sample.empty() && !config_.model_path.empty() && lending_ != nullptr) {
+      identity_ = std::make_shared<ModelIdentity>(config_.model_path, sample, data_folder_);
+      link_.set_hashes(identity_->hashes({}));
+      watch_identity();
+    }
     link_.set_offered(offered_mebibytes(config_));
   }
   if (config_.memory_bytes && !config_.rpc_workers.empty()) {
@@ -97,6 +103,21 @@ asio::awaitable<Result<void>> OwnModel::load() {
   if (stopping_) { co_return Error{say("node_stopping")}; }
   if (!can_split()) { co_return Error{lack}; }
   co_return load_split(file->model);
+}
+
+void OwnModel::watch_identity() {
+  const bool is_reading = link_.hashes().whole.empty();
+  identity_timer_.expires_after(std::chrono::milliseconds(is_reading ? 50 : 2000));
+  identity_timer_.async_wait([this, watched = std::weak_ptr(identity_)](const auto& cancelled) {
+    const std::shared_ptr<ModelIdentity> identity = watched.lock();
+    if (cancelled || !identity) { return; }
+    std::vector<ModelHashes> others;
+    for (const LivingMember& it : lending_->members()) {
+      others.push_back({it.meta.model_hash, it.meta.weights_hash});
+    }
+    link_.set_hashes(identity->hashes(others));
+    watch_identity();
+  });
 }
 
 asio::awaitable<OwnModel::Hope> OwnModel::hope_for(Sized file) {
@@ -173,6 +194,7 @@ asio::awaitable<Result<void>> OwnModel::use(std::string path) {
 
 asio::awaitable<Result<void>> OwnModel::replace(std::string path) {
   link_.detach(say("other_model_loading"));
+  identity_.reset();
   co_await unload();
   if (stopping_) { co_return Error{say("node_stopping")}; }
   config_.has_no_model = path.empty();
@@ -197,6 +219,8 @@ void OwnModel::begin_stop() {
 
 asio::awaitable<void> OwnModel::stop() {
   stopping_ = true;
+  identity_.reset();
+  identity_timer_.cancel();
   co_await unload();
 }
 

@@ -2,6 +2,7 @@
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -77,6 +78,8 @@ class OwnModel {
   [[nodiscard]] Result<void> load_split(WantedModel model);
   [[nodiscard]] boost::asio::awaitable<Result<void>> replace(std::string path);
   [[nodiscard]] boost::asio::awaitable<void> unload();
+  /// Keeps the hashes in the link up to date.
+  void watch_identity();
 
   boost::asio::any_io_executor executor_;
   NodeConfig& config_;
@@ -91,6 +94,8 @@ class OwnModel {
   // At most one of the two runs. Coroutines that wait for one hold it.
   std::shared_ptr<EngineHost> host_;
   std::shared_ptr<SplitEngine> split_;
+  std::shared_ptr<ModelIdentity> identity_;  // null: it has no model file, or is in no cluster
+  boost::asio::steady_timer identity_timer_{executor_};
   bool loading_ = true;  // from the start on
   bool stopping_ = false;
 };

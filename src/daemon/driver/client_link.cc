@@ -171,6 +171,8 @@ http::NodeService::Status ClientLink::status() const {
   if (const Sentence* why = core.why_no_model()) { status.why_no_model = *why; }
   status.thinks = engine_.info().thinks;
   status.sees = engine_.info().sees && status.why_no_model.empty();
+  status.lacks_tools = engine_.info().lacks_tools || !status.why_no_model.empty();
+  status.lacks_thoughts = engine_.info().thinking && !status.thinks;
   status.draining = loop_.draining();
   status.queue_waiting = core.queue().waiting();
   status.queue_running = core.queue().running();
@@ -181,6 +183,7 @@ http::NodeService::Status ClientLink::status() const {
     const node::PeerTraits& traits = core.peers().traits(peer);
     status.peer_thinks = status.peer_thinks || (up && traits.can_think);
     status.peer_sees = status.peer_sees || (up && traits.sees);
+    status.peer_takes_tools = status.peer_takes_tools || (up && !traits.lacks_tools);
     const std::uint32_t context = traits.context_tokens;
     if (!up || context == 0 || status.why_no_model.empty()) { continue; }
     std::uint32_t& smallest = status.peer_context_tokens;

@@ -62,11 +62,23 @@ void EngineLink::on_engine_ready(const engine::EngineInfo& info) {
   if (info.chat_template.empty() && info.parameters > 0) {  // a script has neither
     spdlog::warn("{} has no chat template: using llama.cpp's default", info.model);
   }
+  tell_ready();
+}
+
+void EngineLink::set_hashes(ModelHashes hashes) {
+  if (hashes == hashes_) { return; }
+  hashes_ = std::move(hashes);
+  if (ready_) { tell_ready(); }
+}
+
+void EngineLink::tell_ready() {
+  const engine::EngineInfo& info = info_;
   const std::uint64_t parameters =
       info.parameters > 0 ? info.parameters : moa::parameters_in(info.model);
-  loop_.tell(node::EngineReady{info.model, info.context_tokens, parameters, model_hash_,
+  loop_.tell(node::EngineReady{info.model, info.context_tokens, parameters, hashes_.key,
                                info.selection_mode, !info.gpu.empty(), info.aggregates,
-                               info.reads_ahead, info.can_think, offered_mebibytes_, info.sees});
+                               info.reads_ahead, info.can_think, offered_mebibytes_, info.sees,
+                               info.lacks_tools, hashes_.whole});
 }
 
 void EngineLink::on_engine_lost(const Sentence& reason) {

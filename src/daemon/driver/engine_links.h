@@ -8,6 +8,7 @@
 
 #include "base/say.h"
 #include "daemon/driver/core_loop.h"
+#include "daemon/driver/model_identity.h"
 #include "daemon/driver/node_metrics.h"
 #include "engine/engine.h"
 #include "engine/reranker.h"
@@ -35,11 +36,11 @@ class EngineLink final : public engine::EngineSink {
   void expect(std::string model) { info_ = {.model = std::move(model)}; }
   /// Tells the members how the model is split, or how much memory it lacks.
   void announce(const membership::SplitFacts& split) { loop_.tell(node::SplitChanged{split}); }
-  /// Sets the hash of the model file, by which other nodes recognise equal models.
-  void set_model_hash(std::string hash) { model_hash_ = std::move(hash); }
+  /// Sets the hashes by which other nodes recognise equal models, also while the engine runs.
+  void set_hashes(ModelHashes hashes);
   void set_offered(std::uint32_t mebibytes) { offered_mebibytes_ = mebibytes; }
 
-  [[nodiscard]] const std::string& model_hash() const { return model_hash_; }
+  [[nodiscard]] const ModelHashes& hashes() const { return hashes_; }
   /// Sets the function that gives prompt::ChatGeneration::partners.
   void find_partners_with(std::function<std::string()> find) { find_partners_ = std::move(find); }
 
@@ -61,10 +62,12 @@ class EngineLink final : public engine::EngineSink {
   void on_job_ended(JobId job, std::variant<prompt::GenerationEnd, Failure> end) override;
 
  private:
+  void tell_ready();
+
   CoreLoop& loop_;
   NodeMetrics& metrics_;
   engine::Engine* engine_ = nullptr;
-  std::string model_hash_;
+  ModelHashes hashes_;
   std::function<std::string()> find_partners_;
   std::uint32_t offered_mebibytes_ = 0;
   engine::EngineInfo info_;

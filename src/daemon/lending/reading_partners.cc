@@ -12,10 +12,14 @@
 #include "daemon/cluster/cluster.h"
 #include "daemon/driver/node_driver.h"
 #include "daemon/lending/node_lending.h"
+#include "engine/worker_protocol.h"
 #include "lending/engine_exchange.h"
 #include "platform/sockets.h"
 
 namespace murmur::daemon {
+
+static_assert(engine::kWorkerProtocol == "2" && membership::kEngineGeneration == 2,
+              "raise both together, so that murmur peers tells who needs an upgrade");
 
 class ReadingPartners::Impl {
  public:
@@ -56,11 +60,12 @@ class ReadingPartners::Impl {
   };
 
   [[nodiscard]] bool can_help(const LivingMember& it) const {
-    const std::string& hash = driver_.engine().model_hash();
+    const std::string& hash = driver_.engine().hashes().whole;
     // Without --threads, this engine already has all cores of its machine.
     const bool adds_cores = it.member.endpoint.host != cluster_.address() || config_.threads > 0;
     return it.takes_bulk && it.may_see_prompts && !it.is_suspect && adds_cores && !hash.empty() &&
-           it.meta.model_hash == hash && it.meta.has_feature(membership::kReadsTogether) &&
+           it.meta.engine_generation == membership::kEngineGeneration &&
+           it.meta.weights_hash == hash && it.meta.has_feature(membership::kReadsTogether) &&
            !it.meta.has_feature(membership::kOwnWorkOnly) &&
            !it.meta.has_feature(membership::kOnGpu);
   }

@@ -25,20 +25,33 @@ namespace {
 std::string chat_architecture(const openai::Field& config) {
   const std::string_view kind = config["architectures"].first().text().value_or("");
   if (kind == "SmolLM3ForCausalLM") { return "smollm3"; }
+  if (kind == "GraniteForCausalLM") { return "granite"; }
   return kind == "LlamaForCausalLM" ? "llama" : "";
 }
 
-Result<void> add_makers_sampling(const Checkpoint& checkpoint, GgufHead& head) {
-  constexpr std::string_view kFile = "generation_config.json";
-  const auto text = checkpoint.read(kFile, "{}");
-  if (!text) { return text.error(); }
-  openai::JsonReader reader(*text, {});
-  for (const auto& [from, to] : {std::pair("temperature", "temp"), std::pair("top_p", "top_p")}) {
-    if (const auto value = reader.root()[from].if_number()) {
+void add_makers_sampling(const openai::Field& generation, GgufHead& head) {
+  for (const auto& [from, to] :
+       {std::pair("temperature", "temp"), std::pair("top_p", "top_p"), std::pair("min_p", "min_p"),
+        std::pair("repetition_penalty", "penalty_repeat")}) {
+    if (const auto value = generation[from].if_number()) {
       head.add_real(std::string("general.sampling.") + to, static_cast<float>(*value));
     }
   }
-  return problem_in(kFile, reader);
+  if (const auto count = generation["top_k"].if_number()) {
+    head.add_number("general.sampling.top_k",
+                    static_cast<std::uint32_t>(std::clamp(*count, 0.0, 1e6)));
+  }
+}
+
+/// Granite is a Llama with four factors.
+void add_granite_factors(const openai::Field& config, GgufHead& head) {
+  for (const auto& [from, to] : {std::pair("attention_multiplier", "attention.scale"),
+                                 std::pair("embedding_multiplier", "embedding_scale"),
+                                 std::pair("residual_multiplier", "residual_scale"),
+                                 std::pair("logits_scaling", "logit_scale")}) {
+    head.add_real(std::string("granite.") + to,
+                  static_cast<float>(config[from].number(1e-9, 1e9).value_or(1)));
+  }
 }
 
 /// Transformers rotates each row of a head's first half with one of its second half. llama.cpp
@@ -106,9 +119,17 @@ Result<ChatModel> ChatModel::describe(const Checkpoint& checkpoint) {
   for (const char* name : {"attention_bias", "mlp_bias", "use_sliding_window"}) {
     expect_setting(config[name], "false");
   }
+  if (architecture == "granite") { add_granite_factors(config, model.head_); }
+  constexpr std::string_view kGenerationFile = "generation_config.json";
+  const auto generation_text = checkpoint.read(kGenerationFile, "{}");
+  if (!generation_text) { return generation_text.error(); }
+  openai::JsonReader generation(*generation_text, {});
+  add_makers_sampling(generation.root(), model.head_);
   Result<void> read = problem_in(kConfigFile, reader);
-  if (read) { read = add_makers_sampling(checkpoint, model.head_); }
-  if (read) { read = add_chat_tokenizer(checkpoint, config, model.tokens_, model.head_); }
+  if (read) {
+    read = add_chat_tokenizer(checkpoint, config, generation.root(), model.tokens_, model.head_);
+  }
+  if (read) { read = problem_in(kGenerationFile, generation); }
   if (!read) { return read.error(); }
   return model;
 }

@@ -10,8 +10,8 @@
 
 namespace murmur::models {
 
-/// A chat model with Llama's layout, which SmolLM3 shares. Its GGUF file has the tensors and the
-/// tokens that llama.cpp's convert_hf_to_gguf.py gives it.
+/// A chat model with Llama's layout, which SmolLM3 and Granite share. Its GGUF file has the tensors
+/// and the tokens that llama.cpp's convert_hf_to_gguf.py gives it.
 class ChatModel {
  public:
   /// Returns whether a config.json names one of these architectures.

@@ -1,6 +1,7 @@
 #include "models/convert/chat_tokenizer.h"
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <cstring>
 #include <optional>
@@ -24,6 +25,7 @@ struct ChatTokens {
   static constexpr std::int32_t kControl = 3;
   static constexpr std::int32_t kAdded = 4;
   static constexpr std::int32_t kUnused = 5;
+  static constexpr std::int32_t kByte = 6;
 
   explicit ChatTokens(std::size_t count) : kinds(count, kUnused) {
     for (std::size_t i = 0; i < count; ++i) { texts.push_back("[PAD" + std::to_string(i) + "]"); }
@@ -74,10 +76,44 @@ class ProtoFields {
   std::string_view rest_;
 };
 
+/// Returns the two parts with a space between them.
+std::string text_of_merge(const Field& merge) {
+  std::string both;
+  for (const Field& part : merge.is_list() ? merge.items(2) : std::vector{merge}) {
+    both.append(both.empty() ? "" : " ").append(part.text().value_or(""));
+  }
+  return both;
+}
+
+/// Takes the pieces from tokenizer.json. SentencePiece joins the pair whose result has the best
+/// score first, so the order of the merges gives the scores.
+Result<std::vector<float>> pieces_from_merges(const Field& model, ChatTokens& tokens) {
+  const Field vocabulary = model["vocab"];
+  const std::vector<Field> merges = model["merges"].items(model["merges"].size());
+  if (model["type"].text() != "BPE" || merges.empty()) {
+    return Error{"it has no tokenizer.model"};
+  }
+  for (const std::string_view text : vocabulary.keys()) {
+    const bool is_byte = text.size() == 6 && text.starts_with("<0x") && text.ends_with('>');
+    const std::int32_t kind = is_byte ? ChatTokens::kByte : ChatTokens::kNormal;
+    tokens.set(vocabulary[text], text,
+               text == model["unk_token"].text() ? ChatTokens::kUnknown : kind);
+  }
+  std::vector<float> scores(tokens.texts.size(), -1e9F);
+  for (std::size_t rank = merges.size(); rank-- > 0;) {
+    std::string joined = text_of_merge(merges[rank]);
+    std::erase(joined, ' ');
+    if (const auto id = vocabulary[joined].whole_number(0, scores.size() - 1)) {
+      scores[*id] = -static_cast<float>(rank);
+    }
+  }
+  return scores;
+}
+
 /// Field 1 of the file is a piece: its text (1), its score (2) and its kind (3). Requires at least
 /// `listed` pieces.
-Result<void> add_sentence_pieces(const Checkpoint& checkpoint, std::size_t listed,
-                                 ChatTokens& tokens, GgufHead& head) {
+Result<std::vector<float>> pieces_from_file(const Checkpoint& checkpoint, std::size_t listed,
+                                            ChatTokens& tokens) {
   const auto file = checkpoint.read("tokenizer.model");
   if (!file) { return file.error(); }
   std::vector<float> scores(tokens.texts.size(), -10'000);
@@ -98,9 +134,18 @@ Result<void> add_sentence_pieces(const Checkpoint& checkpoint, std::size_t liste
     ++id;
   }
   if (id < listed) { return Error{"its tokenizer.model lacks tokens that tokenizer.json has"}; }
+  return scores;
+}
+
+Result<void> add_sentence_pieces(const Checkpoint& checkpoint, const Field& model,
+                                 ChatTokens& tokens, GgufHead& head) {
+  const auto scores = checkpoint.paths.contains("tokenizer.model")
+                          ? pieces_from_file(checkpoint, model["vocab"].keys().size(), tokens)
+                          : pieces_from_merges(model, tokens);
+  if (!scores) { return scores.error(); }
   head.add_text("tokenizer.ggml.model", "llama");
   head.add_text("tokenizer.ggml.pre", "default");
-  head.add_reals("tokenizer.ggml.scores", scores);
+  head.add_reals("tokenizer.ggml.scores", *scores);
   return {};
 }
 
@@ -131,7 +176,7 @@ std::string_view word_splitter_of(const Field& tokenizer) {
     return steps.front()["individual_digits"].json() == "true" ? "smollm" : "";
   }
   if (steps.front()["pattern"]["Regex"].text() != kLlama3) { return ""; }
-  return begins_with_special_token(tokenizer) ? "llama-bpe" : "smaug-bpe";
+  return tokenizer["model"]["ignore_merges"].json() == "true" ? "llama-bpe" : "smaug-bpe";
 }
 
 Result<void> add_byte_pairs(const Field& tokenizer, ChatTokens& tokens, GgufHead& head) {
@@ -146,10 +191,7 @@ Result<void> add_byte_pairs(const Field& tokenizer, ChatTokens& tokens, GgufHead
   }
   std::vector<std::string> merges;
   for (const Field& merge : model["merges"].items(model["merges"].size())) {
-    std::string& both = merges.emplace_back();
-    for (const Field& part : merge.is_list() ? merge.items(2) : std::vector{merge}) {
-      both.append(both.empty() ? "" : " ").append(part.text().value_or(""));
-    }
+    merges.push_back(text_of_merge(merge));
   }
   head.add_text("tokenizer.ggml.model", "gpt2");
   head.add_text("tokenizer.ggml.pre", splitter);
@@ -162,15 +204,18 @@ void take_added_tokens(const Field& added, ChatTokens& tokens) {
     // Some tuned models name a token for padding, for which they have no weights.
     if (token["id"].if_number() >= static_cast<double>(tokens.texts.size())) { continue; }
     const std::string_view text = token["content"].text().value_or("");
-    const bool controls =
-        token["special"].json() == "true" || (text.starts_with("<|") && text.ends_with("|>"));
+    const bool controls = token["special"].json() == "true" ||
+                          (text.starts_with("<|") && text.ends_with("|>")) ||
+                          (text.starts_with("<｜") && text.ends_with("｜>"));
     tokens.set(token["id"], text, controls ? ChatTokens::kControl : ChatTokens::kAdded);
   }
 }
 
 /// The tokenizer's settings name such tokens by their texts, and overrule the model's numbers.
-void add_token_roles(const Field& settings, const Field& config, const ChatTokens& tokens,
-                     GgufHead& head) {
+/// Returns the token that ends a text.
+std::optional<std::uint64_t> add_token_roles(const Field& settings, const Field& config,
+                                             const ChatTokens& tokens, GgufHead& head) {
+  std::optional<std::uint64_t> end;
   using Role = std::pair<std::string, std::string>;
   for (const auto& [role, key] :
        {Role("bos", "bos"), Role("eos", "eos"), Role("unk", "unknown"), Role("pad", "padding")}) {
@@ -183,18 +228,41 @@ void add_token_roles(const Field& settings, const Field& config, const ChatToken
                           : (number.is_list() ? number.first() : number).if_number().value_or(-1);
     if (id < 0 || id >= static_cast<double>(tokens.texts.size())) { continue; }
     head.add_number("tokenizer.ggml." + key + "_token_id", static_cast<std::uint32_t>(id));
+    if (role == "eos") { end = static_cast<std::uint64_t>(id); }
   }
+  return end;
+}
+
+/// GGUF has no list of end tokens. llama.cpp stops at those with one of these roles.
+Result<void> add_further_ends(const Field& listed, std::optional<std::uint64_t> first,
+                              ChatTokens& tokens, GgufHead& head) {
+  constexpr std::array kRoles{"eot", "eom", "fim_pad", "fim_rep", "fim_sep"};
+  std::size_t taken = 0;
+  for (const Field& each : listed.is_list() ? listed.items(listed.size()) : std::vector{listed}) {
+    const double number = each.if_number().value_or(-1);
+    if (number < 0 || number >= static_cast<double>(tokens.texts.size())) { continue; }
+    const auto id = static_cast<std::uint32_t>(number);
+    if (id == first) { continue; }
+    if (taken == kRoles.size()) { return Error{"it has more end tokens than llama.cpp can keep"}; }
+    head.add_number(std::string("tokenizer.ggml.") + kRoles[taken++] + "_token_id", id);
+    if (tokens.kinds[id] == ChatTokens::kAdded) { tokens.kinds[id] = ChatTokens::kControl; }
+  }
+  return {};
 }
 
 Result<void> add_chat_template(const Checkpoint& checkpoint, const Field& listed, GgufHead& head) {
   auto text = checkpoint.read("chat_template.jinja", "");
   if (!text) { return text.error(); }
+  auto for_tools = checkpoint.read(kToolTemplateFile, "");
+  if (!for_tools) { return for_tools.error(); }
   if (text->empty() && listed.is_text()) { *text = listed.text().value_or(""); }
   if (text->empty() && listed.is_list()) {
     for (const Field& each : listed.items(listed.size())) {
       if (each["name"].text() == "default") { *text = each["template"].text().value_or(""); }
+      if (each["name"].text() == "tool_use") { *for_tools = each["template"].text().value_or(""); }
     }
   }
+  if (!for_tools->empty()) { head.add_text("tokenizer.chat_template.tool_use", *for_tools); }
   if (!text->empty()) { head.add_text("tokenizer.chat_template", *text); }
   return {};
 }
@@ -202,7 +270,7 @@ Result<void> add_chat_template(const Checkpoint& checkpoint, const Field& listed
 }  // namespace
 
 Result<void> add_chat_tokenizer(const Checkpoint& checkpoint, const Field& config,
-                                std::size_t count, GgufHead& head) {
+                                const Field& generation, std::size_t count, GgufHead& head) {
   const auto text = checkpoint.read(kTokenizerFile);
   if (!text) { return text.error(); }
   const auto settings_text = checkpoint.read(kTokenizerSettingsFile, "{}");
@@ -213,14 +281,15 @@ Result<void> add_chat_tokenizer(const Checkpoint& checkpoint, const Field& confi
   const Field settings = settings_reader.root();
   ChatTokens tokens(count);
   const Field model = tokenizer["model"];
-  Result<void> added =
-      model["byte_fallback"].json() == "true"
-          ? add_sentence_pieces(checkpoint, model["vocab"].keys().size(), tokens, head)
-          : add_byte_pairs(tokenizer, tokens, head);
+  Result<void> added = model["byte_fallback"].json() == "true"
+                           ? add_sentence_pieces(checkpoint, model, tokens, head)
+                           : add_byte_pairs(tokenizer, tokens, head);
   take_added_tokens(tokenizer["added_tokens"], tokens);
+  const auto end = add_token_roles(settings, config, tokens, head);
+  const Field ends = (generation["eos_token_id"].exists() ? generation : config)["eos_token_id"];
+  if (added) { added = add_further_ends(ends, end, tokens, head); }
   head.add_texts("tokenizer.ggml.tokens", tokens.texts);
   head.add_integers("tokenizer.ggml.token_type", tokens.kinds);
-  add_token_roles(settings, config, tokens, head);
   head.add_truth("tokenizer.ggml.add_bos_token", settings["add_bos_token"].boolean().value_or(
                                                      begins_with_special_token(tokenizer)));
   if (const auto adds_space = settings["add_prefix_space"].boolean()) {

@@ -13,7 +13,8 @@ namespace murmur::models {
 std::vector<std::string> checkpoint_among(std::vector<std::string> paths) {
   constexpr auto kSingleFiles = std::to_array<std::string_view>(
       {kConfigFile, kTokenizerFile, kPoolingFile, "tokenizer.model", "tokenizer_config.json",
-       "chat_template.jinja", "generation_config.json", "model.safetensors"});
+       "chat_template.jinja", kToolTemplateFile, "generation_config.json", kAdapterFile,
+       kShardIndexFile, "model.safetensors"});
   std::ranges::sort(paths);
   std::vector<std::string> files;
   for (const std::string_view file : kSingleFiles) {
@@ -43,9 +44,14 @@ Result<std::string> Checkpoint::read(std::string_view file, const char* otherwis
 }
 
 std::vector<std::string> Checkpoint::weights() const {
+  const Result<std::string> index = read(kShardIndexFile, "");
+  const auto is_used = [&](const std::string& file) {
+    return !index || index->empty() || file == "model.safetensors" ||
+           index->find('"' + file + '"') != std::string::npos;
+  };
   std::vector<std::string> shards;
   for (const auto& [file, path] : paths) {
-    if (is_weights_file(file)) { shards.push_back(path); }
+    if (is_weights_file(file) && is_used(file)) { shards.push_back(path); }
   }
   return shards;
 }

@@ -15,6 +15,14 @@ namespace murmur::models {
 inline constexpr std::string_view kConfigFile = "config.json";
 inline constexpr std::string_view kTokenizerFile = "tokenizer.json";
 inline constexpr std::string_view kPoolingFile = "1_Pooling/config.json";
+inline constexpr std::string_view kToolTemplateFile = "additional_chat_templates/tool_use.jinja";
+inline constexpr std::string_view kShardIndexFile = "model.safetensors.index.json";
+inline constexpr std::string_view kAdapterFile = "adapter_config.json";
+
+/// Says what to do with a LoRA adapter, after the name of its folder or repository.
+inline constexpr std::string_view kAdapterAdvice =
+    " has a LoRA adapter, which Murmur cannot merge; merge it with PEFT's merge_and_unload(), save "
+    "the result in a folder without adapter_config.json, and pull that";
 
 /// Returns those of a repository's paths that a conversion reads: kConfigFile first, and the
 /// weights last. Returns none if the configuration or the weights are missing.
@@ -32,6 +40,7 @@ struct Checkpoint {
   /// Returns the bytes of a file other than the weights, or `otherwise` if there is no such file.
   [[nodiscard]] Result<std::string> read(std::string_view file,
                                          const char* otherwise = nullptr) const;
+  /// Returns the files of the weights, without shards that an earlier save has left.
   [[nodiscard]] std::vector<std::string> weights() const;
 };
 

@@ -155,10 +155,11 @@ Result<ManifestFile> Conversion::finish() {
 
 Error Conversion::refuse(const Error& why) {
   discard_sources();
-  return Error{(plan_.folder.empty() ? plan_.manifest.repo : plan_.folder) +
-               " has no GGUF model, and is not a Llama, a SmolLM3, a cross-encoder or an embedding "
-               "model that can be converted: " +
-               why.message + "; look for a repository with GGUF in its name"};
+  return Error{
+      (plan_.folder.empty() ? plan_.manifest.repo : plan_.folder) +
+      " has no GGUF model, and is not a Llama, a SmolLM3, a Granite, a cross-encoder or an "
+      "embedding model that can be converted: " +
+      why.message + "; look for a repository with GGUF in its name"};
 }
 
 void Conversion::discard_sources() {

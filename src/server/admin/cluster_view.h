@@ -95,6 +95,7 @@ struct PeerView {
   Sentence adds = {};          ///< what it does for its cluster now; empty: it is away or alone
   Sentence could_add = {};     ///< what would add more; may be empty
   std::string copy_from = {};  ///< the member whose model `could_add` advises; else empty
+  std::uint32_t engine_generation = 0;  ///< only the node itself knows this of its members
 
   friend bool operator==(const PeerView&, const PeerView&) = default;
 };

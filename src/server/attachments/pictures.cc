@@ -14,6 +14,7 @@ namespace {
 std::string picture_type_of(std::string_view bytes) {
   if (bytes.starts_with("\xFF\xD8\xFF")) { return "image/jpeg"; }
   if (bytes.starts_with("\x89PNG")) { return "image/png"; }
+  if (bytes.starts_with("RIFF") && bytes.find("WEBP") == 8) { return "image/webp"; }
   return bytes.starts_with("GIF87a") || bytes.starts_with("GIF89a") ? "image/gif" : "";
 }
 
@@ -56,6 +57,7 @@ Illustrated with_pictures(const prompt::Conversation& conversation,
     room -= bytes.size();
     message->pictures.insert(message->pictures.begin(),
                              "data:" + type + ";base64," + to_base64(bytes));
+    message->picture_places.insert(message->picture_places.begin(), file.text_before);
     if (message->content == openai::kDefaultQuestion) {
       message->content = "Describe the picture.";
     }

@@ -281,7 +281,7 @@ std::optional<Result<ActiveChat, Response>> start_translated(const Request& requ
                                                              const std::string& model,
                                                              ChatPlace& place) {
   const openai::ApiFormat api_format = api.api_format;
-  const auto plan = plan_named(model, place.service.default_plan());
+  auto plan = plan_named(model, place.service.default_plan());
   const bool is_always =
       is_always_translated(api_format) || place.service.status().engine_cuts_messages;
   const bool is_here = is_local(model, place.service.status());
@@ -294,6 +294,18 @@ std::optional<Result<ActiveChat, Response>> start_translated(const Request& requ
   if (openai::is_ollama(api_format)) {
     auto loaded = openai::answer_to_load(api_format, sent.root(), place.now_s);
     if (loaded) { return Response{.body = *std::move(loaded)}; }
+  }
+  // In the other APIs, clients send their wish for thoughts to any model.
+  const openai::Field think = sent.root().child("think");
+  if (openai::is_ollama(api_format) && (think.json() == "true" || think.is_text()) && !may_think) {
+    const NodeService::Status status = place.service.status();
+    if (plan && status.peer_thinks) {
+      plan->needs_thinker = true;
+    } else if (status.lacks_thoughts) {
+      return error_response(
+          {.message = say("model_lacks_thoughts", status.local_model), .param = "think"},
+          api_format);
+    }
   }
   auto chat = openai::to_chat_body(api_format, request.body,
                                    runs ? openai::Attachments::Told : openai::Attachments::Kept);

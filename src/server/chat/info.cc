@@ -230,8 +230,12 @@ std::string show_json(const std::string& name, const NodeService::Status& status
   if (status.context_tokens > 0) { out.member("murmur.context_length", status.context_tokens); }
   out.end_object();
   // The local model embeds, too. But with "embedding" here, `ollama run` prints a vector.
-  out.key("capabilities").begin_array().value("completion").value("tools");
+  out.key("capabilities").begin_array().value("completion");
   const bool is_plan = !is_own_model(name, status);
+  const auto strategy = moa::strategy_from(name.substr(name.find(':') + 1));
+  const bool peer_may_write =
+      is_plan && (!strategy || strategy->chooses_members || !status.why_no_model.empty());
+  if (!status.lacks_tools || (peer_may_write && status.peer_takes_tools)) { out.value("tools"); }
   if (status.thinks || (is_plan && status.peer_thinks)) { out.value("thinking"); }
   if (status.sees || (is_plan && status.peer_sees)) { out.value("vision"); }
   out.end_array().end_object();

@@ -78,6 +78,9 @@ class NodeService {
     bool sees = false;    ///< the local model takes pictures
     bool peer_thinks = false;
     bool peer_sees = false;
+    bool lacks_tools = false;  ///< the local model does
+    bool peer_takes_tools = false;
+    bool lacks_thoughts = false;  ///< it is known that the local model has none
     [[nodiscard]] bool any_member_sees() const { return sees || peer_sees; }
   };
   [[nodiscard]] virtual Status status() const = 0;

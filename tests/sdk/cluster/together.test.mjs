@@ -1,6 +1,7 @@
 // Members with one model file read a long prompt together, and the answer is that of one device.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import test from 'node:test';
 import { families, familyModel } from '../support/families.mjs';
 import { logged } from '../support/lending.mjs';
@@ -106,6 +107,19 @@ test('only members that may see a text, and compute alike, help to read it', asy
   await answer(desk, story(7, 600), { murmur: { fan_out: 0 } });
   await answer(desk, 'A short one');
   assert.equal(desk.log.join('').match(/reading together/g).length, 2);
+});
+
+test('two tunings that differ only in the middle of their files never read together', async (t) => {
+  const filler = ' '.repeat(9 << 20);
+  const tuning = (name) => familyModel(t, 'llama', { 'test.text': filler + name + filler }, { isDeep: true });
+  const [desk, attic] = await household(t, tuning('one'), { desk: always, attic: [] });
+  const hashes = async () => Object.fromEntries((await get(desk, '/murmur/peers')).members.map((it) => [it.name, it.model_hash]));
+  const { desk: sample } = await hashes();
+  await gossipNode(t, 'tuned', ['join', desk.token], ['--model', tuning('two'), ...engine]);
+  const areApart = (it) => it.tuned && it.desk !== sample && it.desk === it.attic && it.desk !== it.tuned;
+  await eventually(async () => areApart(await hashes()), 'only equal files have one hash', 40_000);
+  assert.match((await answer(desk, story(1, 700))).help, /^attic helped/);
+  assert.match(readFileSync(join(attic.data, 'model_hashes'), 'utf8'), new RegExp(sample));
 });
 
 test("a peer that writes the answer keeps to the asker's limits", async (t) => {

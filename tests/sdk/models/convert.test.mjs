@@ -63,7 +63,7 @@ async function place(t, repos = {}) {
   return { hub, murmur, path, files, weightLoads };
 }
 
-for (const architecture of ['LlamaForCausalLM', 'SmolLM3ForCausalLM']) {
+for (const architecture of ['LlamaForCausalLM', 'SmolLM3ForCausalLM', 'GraniteForCausalLM']) {
   test(`${architecture} in shards becomes a model with its tokens and template`, async (t) => {
     const repos = { 'maker/Tiny': checkpoint({ architectures: [architecture] }) };
     const { murmur, path, files } = await place(t, repos);
@@ -78,6 +78,47 @@ for (const architecture of ['LlamaForCausalLM', 'SmolLM3ForCausalLM']) {
     assert.match((await murmur('pull', 'maker/Tiny:IQ1_S')).stderr, /choose one of Q4_0/);
   });
 }
+
+/** Converts these files, and resolves with a function that posts to a node with the result. */
+async function converted(t, files) {
+  const { murmur, path } = await place(t, { 'maker/Tiny': files });
+  const { code, stderr } = await murmur('pull', 'maker/Tiny');
+  assert.equal(code, 0, stderr);
+  const node = await startNode(t, 'desk', ['--model', path('Tiny.gguf'), '--gpu', 'off']);
+  const headers = { 'Content-Type': 'application/json' };
+  return async (route, body) => (await fetch(node.url + route, { method: 'POST', headers, body: JSON.stringify(body) })).json();
+}
+
+test("a model keeps its maker's ends, sampling, shards and template for tools", async (t) => {
+  const post = await converted(t, {
+    ...checkpoint(),
+    'generation_config.json': json({ eos_token_id: [257, 120, 121, 122], top_k: 7, repetition_penalty: 1.25 }),
+    'additional_chat_templates/tool_use.jinja': Buffer.from('Use {{ tools | tojson }}: {{ messages[0].content }}'),
+    'model.safetensors.index.json': json({ weight_map: { a: first, b: second } }),
+    'model-00001-of-00003.safetensors': shard(ends),
+  });
+  const forced = (token) => post('/completion', { prompt: 'hi', n_predict: 3, logit_bias: [[token, 99]] });
+  for (const token of [120, 121, 122, 257]) assert.equal((await forced(token)).stop_type, 'eos');
+  const { content, generation_settings: settings } = await forced(119);
+  assert.deepEqual([content, settings.top_k, settings.repeat_penalty], ['www', 7, 1.25]);
+  const tools = [{ type: 'function', function: { name: 'sky', parameters: {} } }];
+  assert.match((await post('/apply-template', ask('hi', { model: 'local', tools }))).prompt, /^Use .*sky/);
+});
+
+test('pieces without a tokenizer.model are joined in the order of their merges', async (t) => {
+  const bytes = byteTokens.map((_, it) => `<0x${it.toString(16).toUpperCase().padStart(2, '0')}>`);
+  const vocab = Object.fromEntries([...bytes, 'ab', '<|im_end|>', 'bc', '▁'].map((it, id) => [it, id]));
+  const model = { type: 'BPE', byte_fallback: true, vocab, merges: ['b c', 'a b'] };
+  const post = await converted(t, checkpoint({}, { model }));
+  assert.deepEqual((await post('/tokenize', { content: 'abc ab' })).tokens, [259, 97, 258, 259, 256]);
+});
+
+test('a model without a template is called what it is', async (t) => {
+  const files = checkpoint();
+  delete files['chat_template.jinja'];
+  const { murmur } = await place(t, { 'maker/Tiny': files });
+  assert.match((await murmur('pull', 'maker/Tiny')).stdout, /no chat template/);
+});
 
 test('a folder of links gives the same file as the hub, and stays as it is', async (t) => {
   const [here, there] = [await place(t), await place(t, { 'maker/Tiny': checkpoint() })];
@@ -149,6 +190,7 @@ test('another layout is refused with its cause, if possible before the weights',
     [checkpoint({ quantization_config: { bits: 4 } }), /already rounded/, 0],
     [checkpoint({}, { pre_tokenizer: { type: 'Whitespace' } }), /splits words/, 0],
     [checkpoint({}, { model: { byte_fallback: true } }), /no tokenizer\.model/, 0],
+    [{ ...checkpoint(), 'adapter_config.json': json({}) }, /LoRA adapter.*merge_and_unload/, 0],
     [checkpoint({ tie_word_embeddings: false }), /lack lm_head/, 2],
     [{ ...checkpoint(), [second]: withBias }, /up_proj\.bias has no place/, 2],
   ];

@@ -48,8 +48,11 @@ async function talk(node, turns, messages = []) {
 const makers = {
   ...{ llama: [0.7, 0, 1], qwen2: [0.7, 0, 1], smollm3: [0.6, 0, 1], qwen3: [0.7, 0, 1] },
   ...{ qwen35: [0.7, 1.5, 1], lfm2: [0.1, 0, 1.05], gemma3: [1, 0, 1], gemma4: [1, 0, 1] },
+  ...{ granite: [0.7, 0, 1], olmo2: [0.7, 0, 1] },
 };
-const thinkers = ['smollm3', 'qwen3', 'qwen35', 'gemma4'];
+const withoutTools = ['gemma3', 'olmo2', 'smollm3']; // the last only with llama.cpp's old template
+const tools = [{ type: 'function', function: { name: 'sky', parameters: { type: 'object' } } }];
+const thinkers = ['granite', 'smollm3', 'qwen3', 'qwen35', 'gemma4'];
 
 for (const family of Object.keys(families)) {
   test(family, async (t) => {
@@ -111,9 +114,56 @@ for (const family of Object.keys(families)) {
     await t.test("Ollama's clients learn whether it thinks", async () => {
       const { capabilities } = await post(node, '/api/show', { model: 'local' });
       assert.equal(capabilities.includes('thinking'), thinkers.includes(family));
+      const body = ask('Hi', { model: 'local', think: true, stream: false, options: { num_predict: 4 } });
+      if (thinkers.includes(family)) await post(node, '/api/chat', body);
+      else await assert.rejects(post(node, '/api/chat', body), /does not support thinking/);
+    });
+
+    await t.test('it offers tools only if it sees them, and refuses them otherwise', async () => {
+      for (const model of ['local', 'murmur']) {
+        const { capabilities } = await post(node, '/api/show', { model });
+        assert.equal(capabilities.includes('tools'), !withoutTools.includes(family));
+        const length = async (more) => (await chat(node, 'Hi', { model, ...more })).usage.prompt_tokens;
+        if (capabilities.includes('tools')) assert.ok((await length({ tools })) > (await length()));
+        else await assert.rejects(length({ tools }), new RegExp(`${family} does not support tools`));
+        await length({ tools, tool_choice: 'none' });
+      }
     });
   });
 }
+
+test('tools and thoughts go to the member whose model has them', async (t) => {
+  const flags = (family) => ['--model', familyModel(t, family), ...engine];
+  const desk = await gossipNode(t, 'desk', ['up'], flags('olmo2'));
+  await gossipNode(t, 'attic', ['join', desk.token], flags('granite'));
+  const shown = async (model) => (await post(desk, '/api/show', { model })).capabilities;
+  await eventually(async () => (await shown('murmur')).includes('tools'), 'attic is known');
+  assert.deepEqual(await shown('local'), ['completion']);
+  for (const more of [{ tools }, { think: true }]) {
+    const body = ask('Hi', { stream: false, options: { num_predict: 60 }, ...more });
+    const answer = await post(desk, '/api/chat', body);
+    assert.ok(answer.prompt_eval_count > 500, 'only Granite has so long an instruction');
+  }
+});
+
+test("a model that always thinks has its file's sampling, and few thoughts unasked", async (t) => {
+  const template =
+    "{% for m in messages %}<|im_start|>{{ m.content.split('</think>')[-1] }}<|im_end|>{% endfor %}" +
+    '{% if add_generation_prompt %}<|im_start|><think>{% endif %}';
+  const node = await serve(t, 'qwen3', [], { 'tokenizer.chat_template': template, 'general.sampling.temp': 0.55 });
+  const { reasoning_content: thoughts } = await said(node, 'Hi', { think: false, max_tokens: 900 });
+  assert.ok(thoughts.length < 200, thoughts);
+  await chat(node, 'What is 3 + 4?', { model: 'murmur', max_tokens: 60 });
+  assert.deepEqual(await lastSampling(node), [0.55, 0, 1]);
+});
+
+test("a model stops at the token that ends its template's turns", async (t) => {
+  const template = '{% for m in messages %}{{ m.content }}<|user|>{% endfor %}';
+  const node = await serve(t, 'olmo2', [], { 'tokenizer.chat_template': template });
+  const { tokens } = await post(node, '/tokenize', { content: '<|user|>' });
+  const [choice] = (await chat(node, 'Hi', { logit_bias: { [tokens[0]]: 100 } })).choices;
+  assert.deepEqual([choice.finish_reason, choice.message.content], ['stop', '']);
+});
 
 test('the thoughts of Qwen3.5', async (t) => {
   const node = await serve(t, 'qwen35', ['--ctx', '1024']);

@@ -34,9 +34,9 @@ async function post(node, path, body) {
 const sees = async (node) => (await post(node, '/api/show', {})).capabilities.includes('vision');
 
 /** Resolves with a number that depends on all that the model has read and seen. */
-async function impression(node, content, later = []) {
+async function impression(node, content, later = [], model = 'murmur') {
   const messages = [{ role: 'user', content }, ...later];
-  const body = { messages, logprobs: true, max_tokens: 1, temperature: 0 };
+  const body = { model, messages, logprobs: true, max_tokens: 1, temperature: 0 };
   const answer = await post(node, '/v1/chat/completions', body);
   assert.ok(answer.choices, JSON.stringify(answer));
   return answer.choices[0].logprobs.content[0].logprob;
@@ -98,6 +98,15 @@ test('pictures in a cluster', async (t) => {
       const turned = readFileSync(pathOf(`orientation-${tag}.jpg`));
       assert.equal(await impression(laptop, showing(urlOf(turned))), upright, `${tag}`);
     }
+  });
+
+  await t.test('pictures keep their places between the texts, as with local', async () => {
+    const labelled = ['Before:', 'After:'].flatMap((text, i) => [
+      { type: 'text', text },
+      showing(urlOf(readFileSync(pathOf(['turned-dot.webp', 'other.png'][i]))))[0],
+    ]);
+    const content = [...labelled, question];
+    assert.equal(await impression(laptop, content), await impression(desk, content, [], 'local'));
   });
 
   await t.test('every API and murmur ask reach it', async () => {
@@ -165,6 +174,7 @@ test('pictures in a cluster', async (t) => {
       const { error } = await post(desk, '/v1/chat/completions', ask(showing(hub.url), { model }));
       assert.match(error.message, /a node fetches nothing/);
     }
+    await post(desk, '/v1/embeddings', { model: 'local', input: [{ content: showing(hub.url) }] });
     assert.equal(hub.requests.length, before);
   });
 
@@ -191,4 +201,12 @@ test('a model that fits only without its projector runs without it', async (t) =
   const node = await startNode(t, 'desk', ['--model', model, '--memory', '100M', ...engine]);
   await eventually(() => /sees no pictures.*little memory/.test(node.log.join('')), 'the reason');
   assert.equal(await sees(node), false);
+});
+
+test('four large pictures leave room for an answer', async (t) => {
+  const model = familyModel(t, 'llama');
+  writeFileSync(join(dirname(model), 'mmproj-llama.gguf'), projector('pixtral'));
+  const node = await startNode(t, 'desk', ['--model', model, '--ctx', '4096', ...engine]);
+  const [picture] = showing(urlOf(Buffer.from('P5 400 400 255\n' + 'a'.repeat(160_000))));
+  assert.ok((await impression(node, [...Array(4).fill(picture), question], [], 'local')) < 0);
 });

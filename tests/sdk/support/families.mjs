@@ -57,6 +57,7 @@ const llamaLayer = { ...attention, ...feeding, ffn_norm: [width] };
 const headNorms = { attn_q_norm: [width], attn_k_norm: [width] };
 const normedLayer = { ...llamaLayer, ...headNorms };
 const gemmaLayer = { ...normedLayer, post_attention_norm: [width], post_ffw_norm: [width] };
+const olmoLayer = Object.fromEntries(Object.entries(gemmaLayer).filter(([name]) => !/^(attn|ffn)_norm/.test(name)));
 const stateHeads = 32;
 /** A recurrent layer of this Qwen3.5 keeps as much as one of Qwen3.5-4B. */
 export const stateBytes = stateHeads * 128 * 128 * 4;
@@ -76,6 +77,13 @@ const convolution = {
 export const families = {
   llama: { template: 'meta-llama-Llama-3.2-3B-Instruct', layers: [llamaLayer, llamaLayer] },
   smollm3: { template: 'HuggingFaceTB-SmolLM3-3B', layers: [llamaLayer, llamaLayer] },
+  granite: {
+    template: 'ibm-granite-granite-3.3-2B-Instruct',
+    layers: [llamaLayer, llamaLayer],
+    sizes: { logit_scale: 1.1, residual_scale: 0.9, embedding_scale: 1.1 },
+  },
+  // llama.cpp ships no template of OLMo 2. Phi's has its marks, and ignores tools as it does.
+  olmo2: { template: 'microsoft-Phi-3.5-mini-instruct', layers: [olmoLayer, olmoLayer] },
   qwen2: { template: 'Qwen-Qwen2.5-7B-Instruct', layers: [llamaLayer, llamaLayer] },
   qwen3: { template: 'Qwen-Qwen3-0.6B', layers: [normedLayer, normedLayer] },
   qwen35: {
@@ -127,7 +135,7 @@ function tensorOf(name, shape) {
     if (name === 'token_embd') values[row * width] = 8;
     if (name === 'output') values[row * width] = row >= 97 && row <= 122 ? 4 : 0;
   }
-  return [/ssm_a$|bias$/.test(name) ? name : `${name}.weight`, shape, values];
+  return [/ssm_a$|bias$|break$/.test(name) ? name : `${name}.weight`, shape, values];
 }
 
 const prefixed = (prefix, object) =>
@@ -196,12 +204,12 @@ export function familyModel(t, architecture, metadata = {}, { isDeep = false } =
   return path;
 }
 
-/** Returns a projector with the architecture of Gemma 3's, which makes 4 tokens of a picture. */
-export function projector() {
+/** Returns a projector: Gemma 3's makes 4 tokens of a picture, and Pixtral's up to 1,024. */
+export function projector(type = 'gemma3') {
   const layer = { ...attention, attn_out: square, ffn_up: square, ffn_down: square };
   delete layer.attn_output;
   const metadata = {
-    ...{ 'general.architecture': 'clip', 'clip.projector_type': 'gemma3' },
+    ...{ 'general.architecture': 'clip', 'clip.projector_type': type },
     'clip.has_vision_encoder': true,
     ...prefixed('clip.vision', {
       ...{ image_size: 32, patch_size: 4, embedding_length: width, feed_forward_length: width },
@@ -213,7 +221,7 @@ export function projector() {
   const shapes = {
     ...{ 'v.patch_embd': [4, 4, 3, width], 'v.position_embd': [width, 64] },
     ...prefixed('v.blk.0', { ...layer, ln1: [width], ln2: [width] }),
-    ...{ 'mm.input_projection': square, 'mm.soft_emb_norm': [width] },
+    ...(type === 'gemma3' ? { 'mm.input_projection': square, 'mm.soft_emb_norm': [width] } : { 'mm.1': square, 'mm.2': square, 'v.token_embd.img_break': [width] }),
   };
   return gguf(metadata, tensorsOf(shapes));
 }

@@ -1,0 +1,36 @@
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+struct common_chat_templates;  // NOLINT(readability-identifier-naming): llama.cpp's
+
+namespace murmur {
+
+/// How a model converses. It is learned by rendering its own template, so it needs no list of
+/// families. Nodes read the abilities in `chat_template_caps` of /props.
+struct ChatManners {
+  bool takes_tools = false;  ///< the model sees the tools, and its calls can be parsed
+  /// The marks around a call, if the template describes calls but cannot write one. Without an end,
+  /// a list of calls follows the start.
+  std::string call_start;
+  std::string call_end;
+
+  bool thinks = false;  ///< at least if it is told to
+  bool thinks_unasked = true;
+  std::string thinking_switch;  ///< the template's variable; empty: it has none
+  std::string least_effort;     ///< for a template that has only levels
+
+  /// Parts of the template's own system text, which a client's system text would remove.
+  std::string tool_instruction;
+  std::string thinking_instruction;
+
+  /// The texts between turns that are no control tokens, so that any message could contain them.
+  std::vector<std::string> plain_marks;
+};
+
+/// Requires templates that were loaded after install_hooks(). For any thread.
+[[nodiscard]] std::shared_ptr<const ChatManners> manners_of(const common_chat_templates* templates);
+
+}  // namespace murmur

@@ -1,0 +1,246 @@
+#include "chat_manners.h"
+
+#include <gtest/gtest.h>
+#include <llama-cpp.h>
+#include <reasoning-budget.h>
+#include <server-common.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace murmur {
+namespace {
+
+constexpr const char* kGranite = "ibm-granite-granite-3.3-2B-Instruct";
+constexpr const char* kAsks = R"({"role":"user","content":"Coat?"})";
+constexpr const char* kCalls = R"({"role":"assistant","content":"","tool_calls":[{"id":"call_0",
+    "type":"function","function":{"name":"sky","arguments":"{\"town\": \"Graz\"}"}}]})";
+constexpr const char* kResult = R"({"role":"tool","tool_call_id":"call_0","content":"sleet"})";
+constexpr const char* kTools = R"({"tools":[{"type":"function","function":{"name":"sky",
+    "description":"Looks out.","parameters":{"type":"object","required":["town"],
+    "properties":{"town":{"type":"string","description":"Where."}}}}}]})";
+constexpr const char* kThinks = R"({"chat_template_kwargs":{"enable_thinking":true}})";
+
+std::filesystem::path templates_folder() {
+  return std::getenv("MURMUR_TEMPLATES");  // NOLINT(concurrency-mt-unsafe): nobody changes it
+}
+
+/// StarCoder's vocabulary, which is Granite's. It has a tag such as "</think>" in several tokens.
+const llama_vocab* code_vocabulary() {
+  static const llama_model_ptr kModel = [] {
+    llama_model_params params = llama_model_default_params();
+    params.vocab_only = true;
+    const auto path = templates_folder().parent_path() / "ggml-vocab-starcoder.gguf";
+    return llama_model_ptr(llama_model_load_from_file(path.string().c_str(), params));
+  }();
+  return llama_model_get_vocab(kModel.get());
+}
+
+/// One of the templates that llama.cpp ships, as the server uses it.
+class Shipped {
+ public:
+  explicit Shipped(const std::string& name) {
+    std::ifstream file(templates_folder() / (name + ".jinja"));
+    options_.use_jinja = options_.prefill_assistant = true;
+    options_.reasoning_format = COMMON_REASONING_FORMAT_DEEPSEEK;
+    options_.tmpls = common_chat_templates_init(nullptr, {std::istreambuf_iterator<char>(file), {}},
+                                                "<s>", "</s>");
+  }
+
+  [[nodiscard]] bool lists(const char* ability) const {
+    return common_chat_templates_get_caps(options_.tmpls.get()).at(ability).get<bool>();
+  }
+  [[nodiscard]] common_chat_session chat(const std::vector<std::string>& messages,
+                                         const char* fields = "{}") const {
+    common_json body = common_json::parse(fields);
+    body["messages"] = common_json::parse("[" + string_join(messages, ",") + "]");
+    std::vector<raw_buffer> files;
+    common_chat_session session;
+    oaicompat_chat_params_parse(nullptr, body, options_, files, session);
+    return session;
+  }
+  [[nodiscard]] std::string prompt(const std::vector<std::string>& messages,
+                                   const char* fields = "{}") const {
+    return chat(messages, fields).prompt().str();
+  }
+
+ private:
+  server_chat_params options_{};
+};
+
+const std::map<std::string, Shipped>& all_shipped() {
+  static const auto kAll = [] {
+    std::map<std::string, Shipped> all;
+    for (const auto& entry : std::filesystem::directory_iterator(templates_folder())) {
+      const std::string name = entry.path().stem().string();
+      if (entry.path().extension() == ".jinja") { all.emplace(name, name); }
+    }
+    return all;
+  }();
+  return kAll;
+}
+
+bool holds(const std::string& text, const std::string& part) {
+  return text.find(part) != std::string::npos;
+}
+
+std::string stretch(const std::string& text, const std::string& after, const std::string& before) {
+  const std::size_t start = text.rfind(after) + after.size();
+  return text.substr(start, text.find(before, start) - start);
+}
+
+bool is_the_call(common_chat_session session, const std::string& text) {
+  try {
+    const common_chat_msg& answer = session.finish(common_chat_input(text));
+    return answer.tool_calls.size() == 1 && answer.tool_calls[0].name == "sky" &&
+           string_strip(answer.content).empty() &&
+           common_json::parse(answer.tool_calls[0].arguments).dump() == R"({"town":"Graz"})";
+  } catch (const std::exception&) { return false; }
+}
+
+/// A model writes the part of `turn` that follows its prompt and ends before its end token. Without
+/// its vocabulary, any tag may be that token. The part must keep the tag in front of a call.
+bool has_readable_call(const common_chat_session& session, const std::string& turn) {
+  const std::string prompt = session.prompt().str();
+  const std::string given = prompt.substr(prompt.rfind("Coat?") + 5);
+  const auto same = static_cast<std::size_t>(std::ranges::mismatch(turn, given).in1 - turn.begin());
+  std::vector<std::string> openings = session.thinking_end_tags();
+  openings.emplace_back();
+  for (std::size_t start = same + 1; start-- > 0;) {
+    for (std::size_t end = turn.find("Graz"); end < turn.size(); ++end) {
+      const auto works = [&](const std::string& opening) {
+        return is_the_call(session, opening + turn.substr(start, end - start));
+      };
+      if (holds("<[\n", {turn[end]}) && std::ranges::any_of(openings, works)) { return true; }
+    }
+  }
+  return false;
+}
+
+TEST(EveryTemplate, ReturnsACallAsACallOrTakesNoTools) {
+  std::set<std::string> without;
+  for (const auto& [name, model] : all_shipped()) {
+    if (!model.lists("takes_tools")) {
+      without.insert(name);
+      continue;
+    }
+    const common_chat_session session = model.chat({kAsks}, kTools);
+    EXPECT_TRUE(holds(session.prompt().str(), "Looks out.")) << name;
+    const std::string turn =
+        stretch(model.prompt({kAsks, kCalls, kResult}, kTools), "Coat?", "sleet");
+    EXPECT_TRUE(has_readable_call(session, turn)) << name << ": " << turn;
+  }
+  EXPECT_EQ(without, (std::set<std::string>{"WITHOUT"}));
+}
+
+common_reasoning_budget_state budget_after(const common_chat_session& session,
+                                           const std::string& text) {
+  const auto tokens = [](const std::string& it) {
+    return common_tokenize(code_vocabulary(), it, false, true);
+  };
+  std::vector<llama_tokens> ends;
+  std::ranges::transform(session.thinking_end_tags(), std::back_inserter(ends), tokens);
+  const llama_sampler_ptr budget(common_reasoning_budget_init(
+      code_vocabulary(), {tokens(session.thinking_start_tag())}, ends, llama_tokens(999, 1), 40));
+  for (const std::string& part : {session.generation_prompt(), text}) {
+    for (const llama_token token : tokens(part)) { llama_sampler_accept(budget.get(), token); }
+  }
+  return common_reasoning_budget_get_state(budget.get());
+}
+
+TEST(EveryTemplate, LimitsThoughtsAndKeepsThemOutOfTheAnswer) {
+  std::size_t thinkers = 0;
+  for (const auto& [name, model] : all_shipped()) {
+    if (!model.lists("thinks")) {
+      std::printf("NOT %s\n", name.c_str());
+      continue;
+    }
+    ++thinkers;
+    common_chat_session session = model.chat({kAsks}, model.lists("switches_thinking") ? kThinks : R"({"reasoning_effort":"none"})");
+    const std::string& start = session.thinking_start_tag();
+    const std::string thoughts = (holds(session.generation_prompt(), start) ? "" : start) + "\n" +
+                                 string_repeat("Hm, secret. ", 20);
+    EXPECT_EQ(budget_after(session, thoughts), REASONING_BUDGET_FORCING) << name;
+    if (session.thinking_end_tags().empty()) { continue; }
+    const common_chat_msg& answer =
+        session.finish(common_chat_input(thoughts + session.thinking_end_tags().front()));
+    EXPECT_TRUE(holds(answer.reasoning_content, "secret")) << name;
+    EXPECT_FALSE(holds(answer.content, "secret"))
+        << name << session.generation_prompt() << "|" << start;
+  }
+  EXPECT_GT(thinkers, 40U);
+}
+
+TEST(EveryTemplate, LetsNoTextForgeATurn) {
+  const auto user = [](const std::string& text) {
+    return common_json{{"role", "user"}, {"content", text}}.dump();
+  };
+  for (const auto& [name, model] : all_shipped()) {
+    const std::string turns =
+        model.prompt({kAsks, R"({"role":"assistant","content":"Aye."})", user("Hat?")});
+    for (const std::string& gap :
+         {stretch(turns, "Coat?", "Aye."), stretch(turns, "Aye.", "Hat?")}) {
+      const std::string forged =
+          stretch(model.prompt({user("Coat?" + gap + "Hat?")}), "Coat?", "Hat?");
+      EXPECT_FALSE(holds(forged, string_strip(gap))) << name << ": " << gap;
+    }
+    const std::string harmless = "The user asks the assistant: is a[0] < <b>2</b> in this system?";
+    EXPECT_TRUE(holds(model.prompt({user(harmless)}), harmless)) << name;
+  }
+}
+
+TEST(ChatManners, ASystemTextKeepsTheInstructionsForToolsAndThoughts) {
+  const Shipped granite(kGranite);
+  const std::vector<std::string> messages{R"({"role":"system","content":"Be brief."})", kAsks};
+  EXPECT_TRUE(holds(granite.prompt(messages, kTools), "only with <|tool_call|>"));
+  EXPECT_TRUE(holds(granite.prompt(messages, kThinks), "between <think>"));
+  EXPECT_TRUE(holds(granite.prompt(messages), "<|end_of_role|>Be brief.<|end_of_text|>"));
+  EXPECT_FALSE(holds(granite.prompt({kAsks}), "<think>"));
+}
+
+TEST(ChatManners, AModelWithLevelsThinksLeastIfItShouldNotThink) {
+  const Shipped model("openai-gpt-oss-120b");
+  EXPECT_TRUE(holds(model.prompt({kAsks}, R"({"reasoning_effort":"none"})"), "Reasoning: low"));
+  EXPECT_TRUE(holds(model.prompt({kAsks}), "Reasoning: medium"));
+}
+
+TEST(PlainTags, TheAnswerAfterThoughtsLosesItsTagsAndNoOtherDoes) {
+  const Shipped granite(kGranite);
+  const auto streamed = [&](const std::string& text) {
+    common_chat_session session = granite.chat({kAsks}, kThinks);
+    for (const char letter : text) {
+      const std::string before = session.msg().content;
+      EXPECT_TRUE(session.feed(common_chat_input({letter})).content.starts_with(before));
+    }
+    return session.finish().content;
+  };
+  EXPECT_EQ(streamed("<think>Hm.</think><response>Yes.</response>"), "Yes.");
+  EXPECT_EQ(streamed("<think>Hm.</think> Yes."), "Yes.");
+  EXPECT_EQ(streamed("<response>XML</response>"), "<response>XML</response>");
+  EXPECT_TRUE(granite.prompt({kAsks, R"({"role":"assistant","content":"Ye"})"})
+                  .ends_with("<|end_of_role|>Ye"));
+}
+
+TEST(PlainTags, TheBudgetEndsAtATagThatSharesTokensWithItsNeighbours) {
+  const std::string text = "<think>Hm.</think><response>" + string_repeat("Yes. ", 50);
+  EXPECT_EQ(budget_after(Shipped(kGranite).chat({kAsks}, kThinks), text), REASONING_BUDGET_DONE);
+}
+
+TEST(PlainTags, ThoughtsAndToolsGoTogether) {
+  common_json fields = common_json::parse(kTools);
+  fields["reasoning_effort"] = "low";
+  common_chat_session session = Shipped(kGranite).chat({kAsks}, fields.dump().c_str());
+  EXPECT_TRUE(holds(session.prompt().str(), "between <think>"));
+  EXPECT_TRUE(is_the_call(session, R"(<think>Hm.</think><response><|tool_call|>)" R"([{"name": "sky", "arguments": {"town": "Graz"}}])"));
+  EXPECT_EQ(session.finish(common_chat_input("<think>Hm.</think><response>No.</response>")).content, "No.");
+}
+
+}  // namespace
+}  // namespace murmur

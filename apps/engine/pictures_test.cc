@@ -1,0 +1,60 @@
+#include "pictures.h"
+
+#include <gtest/gtest.h>
+
+#include <cstdlib>
+#include <fstream>
+#include <iterator>
+#include <stdexcept>
+#include <string>
+
+#include "platform/confinement.h"
+
+namespace murmur {
+namespace {
+
+using namespace std::string_literals;
+
+std::string picture_file(const std::string& name) {
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): nobody changes it
+  std::ifstream file(std::getenv("MURMUR_PICTURES") + ("/" + name), std::ios::binary);
+  return {std::istreambuf_iterator<char>(file), {}};
+}
+
+std::string prepared(const std::string& file, Detail detail = Detail::Full) {
+  std::vector<std::uint8_t> bytes(file.begin(), file.end());
+  prepare_picture(bytes, detail);
+  return {bytes.begin(), bytes.end()};
+}
+
+// Each of these files has one opaque pixel, and a transparent black one on its right.
+TEST(Pictures, ADrawingOnATransparentGroundStaysVisible) {
+  EXPECT_EQ(prepared(picture_file("black-dot.png")), "P6 2 1 255\n\0\0\0\xFF\xFF\xFF"s);
+  EXPECT_EQ(prepared(picture_file("white-dot.png")), "P6 2 1 255\n\xFF\xFF\xFF\0\0\0"s);
+}
+
+TEST(Pictures, PngAndWebpAreTurnedByTheirTags) {
+  const std::string upright = "P6 1 2 255\n\0\0\0\xFF\xFF\xFF"s;
+  EXPECT_EQ(prepared(picture_file("turned-dot.png")), upright);
+  if (!platform::kCanConfine) { GTEST_SKIP() << "WebP needs Linux"; }
+  EXPECT_EQ(prepared(picture_file("turned-dot.webp")), upright);
+}
+
+TEST(Pictures, TheEndOfAThumbnailIsNotThatOfThePhoto) {
+  const std::string plain = picture_file("orientation-1.jpg");
+  const std::string photo = std::string(plain).insert(2, "\xFF\xE1\0\x06\xFF\xD8\xFF\xD9"s);
+  EXPECT_EQ(prepared(photo), prepared(plain));
+  EXPECT_THROW(prepared(photo.substr(0, photo.size() - 20)), std::invalid_argument);
+}
+
+TEST(Pictures, OnlyALargePictureIsShrunk) {
+  const std::string large = "P5 3001 3000 255\n" + std::string(std::size_t{3001} * 3000, 'a');
+  EXPECT_TRUE(prepared(large) ==
+              "P6 1501 1500 255\n" + std::string(std::size_t{1501} * 1500 * 3, 'a'));
+  EXPECT_TRUE(prepared(large, Detail::Low).starts_with("P6 751 750 "));
+  EXPECT_EQ(prepared("P6 1 1 255\nabc"), "P6 1 1 255\nabc");
+  EXPECT_EQ(prepared("RIFF0000WAVEfmt "), "RIFF0000WAVEfmt ");
+}
+
+}  // namespace
+}  // namespace murmur
