@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <exception>
+#include <iterator>
 #include <map>
 #include <mutex>
 #include <string_view>
@@ -72,10 +73,10 @@ ChatInputs with_system_probe(ChatInputs inputs) {
   return inputs;
 }
 
-ChatInputs probe_with(const std::string& variable, const char* json) {
+ChatInputs probe_with(const std::string& variable, const std::string& json) {
   ChatInputs inputs = probe_question();
   inputs.chat_template_kwargs[variable] = json;
-  if (variable == kUsualSwitch) { inputs.enable_thinking = json == std::string_view("true"); }
+  if (variable == kUsualSwitch) { inputs.enable_thinking = json == "true"; }
   return inputs;
 }
 
@@ -145,6 +146,11 @@ class TemplateStudy {
         manners_.tool_instruction = instruction_for(inputs);
       }
     }
+    // llama.cpp would expect the tag after a call's id twice.
+    if (analysis != nullptr &&
+        analysis->tools.function.name_suffix == analysis->tools.call_id.suffix) {
+      analysis->tools.function.name_suffix.clear();
+    }
     manners_.takes_tools = true;
   }
 
@@ -160,23 +166,55 @@ class TemplateStudy {
     if (!manners_.call_end.empty()) { analysis.preserved_tokens.push_back(manners_.call_end); }
   }
 
-  void learn_thinking(const common_chat_template& usual) {
+  /// Looks at an answer with thoughts, in each of the forms in which templates take them.
+  void learn_thought_tags(common_chat_template& usual, const std::string& generation_prompt) {
+    const std::string thoughts = kFollowUpProbe;
+    const common_json blocks = common_json::array({{{"type", "thoughts"}, {"text", thoughts}},
+                                                   {{"type", "response"}, {"text", kAnswerProbe}}});
+    for (const common_json& content :
+         {common_json(kAnswerProbe), common_json{{"blocks", blocks}}}) {
+      template_params chat;
+      chat.messages = common_json::array({{{"role", "user"}, {"content", kUserProbe}},
+                                          {{"role", "assistant"},
+                                           {"content", content},
+                                           {"reasoning_content", thoughts},
+                                           {"reasoning", thoughts}}});
+      const std::string turns = autoparser::apply_template(usual, chat);
+      const std::string start = text_between(turns, generation_prompt, thoughts);
+      const std::string end = text_between(turns, thoughts, kAnswerProbe);
+      if (generation_prompt.empty() || tags_in(start).empty() || tags_in(end).empty()) { continue; }
+      manners_.thinks = true;
+      manners_.thoughts_start = start;
+      manners_.thoughts_end = tags_in(end).front();
+      if (autoparser::autoparser* const analysis = usual.analysis.get()) {
+        const std::string& answer_start = analysis->content.start;
+        analysis->reasoning.mode = autoparser::reasoning_mode::TAG_BASED;
+        analysis->reasoning.start = start;
+        analysis->reasoning.end = end.substr(0, end.rfind(answer_start));
+        std::ranges::copy(tags_in(start + end), std::back_inserter(analysis->preserved_tokens));
+      }
+      return;
+    }
+  }
+
+  void learn_thinking(common_chat_template& usual) {
     const common_chat_params plain = applied(probe_question());
-    // A parser for a whole family knows tags that some of its models never write.
-    const auto is_in_template = [&](const std::string& end) {
-      const std::vector<std::string> tags = tags_in(end);
-      return has_text(usual.source(), tags.empty() ? end : tags.front());
-    };
-    manners_.thinks =
-        plain.supports_thinking && (usual.analysis || plain.thinking_end_tags.empty() ||
-                                    std::ranges::any_of(plain.thinking_end_tags, is_in_template));
-    for (const char* const variable : {kUsualSwitch, "thinking"}) {
-      const ChatInputs on = probe_with(variable, "true");
-      const ChatInputs off = probe_with(variable, "false");
+    if (plain.thinking_end_tags.empty()) {
+      learn_thought_tags(usual, plain.generation_prompt);
+    } else {
+      // A parser for a whole family knows tags that some of its models never write.
+      const std::vector<std::string> tags = tags_in(plain.thinking_start_tag);
+      manners_.thinks = usual.analysis || tags.empty() || has_text(usual.source(), tags.front());
+    }
+    using Switch = ChatManners::Switch;
+    for (const Switch& it : {Switch{kUsualSwitch}, Switch{"thinking"},
+                             Switch{"thinking_mode", R"("enabled")", R"("disabled")"}}) {
+      const ChatInputs on = probe_with(it.variable, it.on);
+      const ChatInputs off = probe_with(it.variable, it.off);
       if (prompt(on) == prompt(off)) { continue; }
       manners_.thinks = true;
-      manners_.thinking_switch = variable;
-      manners_.thinks_unasked = prompt(on) == plain.prompt.str();
+      manners_.thinking_switch = it;
+      manners_.thinks_unasked = prompt(off) != plain.prompt.str();
       if (prompt(with_system_probe(on)) == prompt(with_system_probe(off))) {
         manners_.thinking_instruction = instruction_for(on);
       }
@@ -212,6 +250,21 @@ class TemplateStudy {
     return tags.empty() || has_text(turns, before_user) ? "" : tags.back();
   }
 
+  void learn_marks(const std::string& gap) {
+    // Templates look for the tags of thoughts in earlier answers.
+    const auto frames_thoughts = [](const std::string& it) {
+      return has_text(it, "think") || has_text(it, "THINK");
+    };
+    std::vector<std::string> marks = tags_in(gap);
+    if (std::ranges::all_of(marks, frames_thoughts)) { marks = string_split(gap, "\n"); }
+    for (const std::string& spaced : marks) {
+      std::string mark = trim_whitespace(spaced);
+      if (mark.size() > 2 && !frames_thoughts(mark) && !has_control_token(mark)) {
+        manners_.plain_marks.push_back(std::move(mark));
+      }
+    }
+  }
+
   void learn_turns(common_chat_template& usual, common_chat_template& for_tools) {
     ChatInputs inputs = probe_question();
     inputs.messages.push_back(chat_message("assistant", kAnswerProbe));
@@ -220,17 +273,10 @@ class TemplateStudy {
     const std::string turns = chat.prompt.str();
     const std::string after_answer = text_between(turns, kAnswerProbe, kFollowUpProbe);
     const std::string with_system = prompt(with_system_probe(probe_question()));
-    for (const std::string& gap : {text_between(turns, kUserProbe, kAnswerProbe), after_answer,
-                                   text_between(with_system, "", kSystemProbe), mark_of_results(after_answer)}) {
-      std::vector<std::string> marks = tags_in(gap);
-      if (marks.empty()) { marks = {trim_whitespace(gap)}; }
-      for (std::string& mark : marks) {
-        // Templates look for the tags of thoughts in earlier answers.
-        const bool frames_thoughts = has_text(mark, "think") || has_text(mark, "THINK");
-        if (mark.size() > 2 && !frames_thoughts && !has_control_token(mark)) {
-          manners_.plain_marks.push_back(std::move(mark));
-        }
-      }
+    for (const std::string& gap :
+         {text_between(turns, kUserProbe, kAnswerProbe), after_answer,
+          text_between(with_system, "", kSystemProbe), mark_of_results(after_answer)}) {
+      learn_marks(gap);
     }
     learn_end(usual, after_answer);
     if (&for_tools != &usual) { learn_end(for_tools, after_answer); }
@@ -281,7 +327,8 @@ void study_templates(const llama_model* model, const common_chat_templates* temp
 }
 
 bool has_system_text(const ChatInputs& inputs) {
-  return !inputs.messages.empty() && (inputs.messages[0].role == "system" || inputs.messages[0].role == "developer");
+  return !inputs.messages.empty() &&
+         (inputs.messages[0].role == "system" || inputs.messages[0].role == "developer");
 }
 
 void add_line(common_chat_msg& message, const std::string& line) {
@@ -293,7 +340,9 @@ void add_line(common_chat_msg& message, const std::string& line) {
 }
 
 void add_to_system_text(ChatInputs& inputs, const std::string& instruction) {
-  if (!instruction.empty() && has_system_text(inputs)) { add_line(inputs.messages[0], instruction); }
+  if (!instruction.empty() && has_system_text(inputs)) {
+    add_line(inputs.messages[0], instruction);
+  }
 }
 
 /// Says what a request wants in the template's own terms.
@@ -304,9 +353,8 @@ common_chat_params apply_templates(const common_chat_templates* templates,
   std::map<std::string, std::string>& variables = inputs.chat_template_kwargs;
   const bool is_asked = variables.contains(kUsualSwitch) || variables.contains("reasoning_effort");
   bool thinks = inputs.enable_thinking && (is_asked || manners->thinks_unasked);
-  if (!manners->thinking_switch.empty()) {
-    thinks = variables.emplace(manners->thinking_switch, thinks ? "true" : "false").first->second ==
-             "true";
+  if (const ChatManners::Switch& it = manners->thinking_switch; !it.variable.empty()) {
+    thinks = variables.emplace(it.variable, thinks ? it.on : it.off).first->second == it.on;
   } else if (!thinks && !manners->least_effort.empty()) {
     variables.emplace("reasoning_effort", common_json(manners->least_effort).dump());
   }
@@ -318,14 +366,15 @@ common_chat_params apply_templates(const common_chat_templates* templates,
     add_to_system_text(inputs, manners->tool_instruction);
     // A node demands a call through a schema, also from a model whose template shows no tools.
     if (!manners->takes_tools && !inputs.json_schema.empty() && !inputs.messages.empty()) {
-      add_line(inputs.messages.front(), "Tools: " + common_chat_tools_to_json_oaicompat(inputs.tools).dump());
+      add_line(inputs.messages.front(),
+               "Tools: " + common_chat_tools_to_json_oaicompat(inputs.tools).dump());
     }
   }
   if (thinks) { add_to_system_text(inputs, manners->thinking_instruction); }
   common_chat_params params = common_chat_templates_apply(templates, inputs);
-  // The budget counts from the tag that begins the thoughts. Some models begin without one.
-  if (!params.thinking_end_tags.empty() && params.thinking_start_tag.empty()) {
-    params.thinking_start_tag = trim_whitespace(params.generation_prompt);
+  if (params.thinking_end_tags.empty() && !manners->thoughts_end.empty()) {  // for the budget
+    params.thinking_start_tag = manners->thoughts_start;
+    params.thinking_end_tags = {manners->thoughts_end};
   }
   return params;
 }
@@ -335,7 +384,7 @@ void list_abilities(const common_chat_templates* templates, common_json& abiliti
   abilities["takes_tools"] = manners->takes_tools;
   abilities["thinks"] = manners->thinks;
   abilities["thinks_unasked"] = manners->thinks_unasked;
-  abilities["switches_thinking"] = !manners->thinking_switch.empty();
+  abilities["switches_thinking"] = !manners->thinking_switch.variable.empty();
   if (!manners->call_start.empty()) { abilities["supports_parallel_tool_calls"] = true; }
 }
 

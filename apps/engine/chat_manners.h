@@ -19,8 +19,15 @@ struct ChatManners {
 
   bool thinks = false;  ///< at least if it is told to
   bool thinks_unasked = true;
-  std::string thinking_switch;  ///< the template's variable; empty: it has none
-  std::string least_effort;     ///< for a template that has only levels
+  struct Switch {
+    std::string variable;  ///< empty: the template has none
+    std::string on = "true";
+    std::string off = "false";
+  } thinking_switch;
+  std::string least_effort;  ///< for a template that has only levels
+  /// The tags around thoughts, if llama.cpp does not know them.
+  std::string thoughts_start;
+  std::string thoughts_end;
 
   /// Parts of the template's own system text, which a client's system text would remove.
   std::string tool_instruction;

@@ -20,9 +20,9 @@ namespace {
 
 constexpr const char* kGranite = "ibm-granite-granite-3.3-2B-Instruct";
 constexpr const char* kAsks = R"({"role":"user","content":"Coat?"})";
-constexpr const char* kCalls = R"({"role":"assistant","content":"","tool_calls":[{"id":"call_0",
+constexpr const char* kCalls = R"({"role":"assistant","content":"","tool_calls":[{"id":"call00001",
     "type":"function","function":{"name":"sky","arguments":"{\"town\": \"Graz\"}"}}]})";
-constexpr const char* kResult = R"({"role":"tool","tool_call_id":"call_0","content":"sleet"})";
+constexpr const char* kResult = R"({"role":"tool","tool_call_id":"call00001","content":"sleet"})";
 constexpr const char* kTools = R"({"tools":[{"type":"function","function":{"name":"sky",
     "description":"Looks out.","parameters":{"type":"object","required":["town"],
     "properties":{"town":{"type":"string","description":"Where."}}}}}]})";
@@ -110,10 +110,13 @@ bool is_the_call(common_chat_session session, const std::string& text) {
 bool has_readable_call(const common_chat_session& session, const std::string& turn) {
   const std::string prompt = session.prompt().str();
   const std::string given = prompt.substr(prompt.rfind("Coat?") + 5);
-  const auto same = static_cast<std::size_t>(std::ranges::mismatch(turn, given).in1 - turn.begin());
+  auto same = static_cast<std::size_t>(std::ranges::mismatch(turn, given).in1 - turn.begin());
+  if (const std::size_t at = turn.find(session.generation_prompt()); at < turn.find("sky")) {
+    same = std::max(same, at + session.generation_prompt().size());
+  }
   std::vector<std::string> openings = session.thinking_end_tags();
   openings.emplace_back();
-  for (std::size_t start = same + 1; start-- > 0;) {
+  for (std::size_t start = turn.find_first_not_of('\n', same) + 1; start-- > 0;) {
     for (std::size_t end = turn.find("Graz"); end < turn.size(); ++end) {
       const auto works = [&](const std::string& opening) {
         return is_the_call(session, opening + turn.substr(start, end - start));
@@ -135,9 +138,18 @@ TEST(EveryTemplate, ReturnsACallAsACallOrTakesNoTools) {
     EXPECT_TRUE(holds(session.prompt().str(), "Looks out.")) << name;
     const std::string turn =
         stretch(model.prompt({kAsks, kCalls, kResult}, kTools), "Coat?", "sleet");
-    EXPECT_TRUE(has_readable_call(session, turn)) << name << ": " << turn;
+    std::string bare = turn;  // a grammar may keep the model from writing an id
+    string_replace_all(bare, R"(, "id": "call00001")", "");
+    EXPECT_TRUE(has_readable_call(session, turn) || has_readable_call(session, bare))
+        << name << ": " << turn;
   }
-  EXPECT_EQ(without, (std::set<std::string>{"WITHOUT"}));
+  // These show the model no `tools`. SmolLM3's maker has mended its template since.
+  EXPECT_EQ(without, (std::set<std::string>{
+                         "HuggingFaceTB-SmolLM3-3B", "deepseek-ai-DeepSeek-R1-Distill-Llama-8B",
+                         "deepseek-ai-DeepSeek-R1-Distill-Qwen-32B", "deepseek-ai-DeepSeek-V3.1",
+                         "fireworks-ai-llama-3-firefunction-v2", "google-gemma-2-2b-it",
+                         "google-translategemma-4b-it", "llama-cpp-rwkv-world",
+                         "microsoft-Phi-3.5-mini-instruct"}));
 }
 
 common_reasoning_budget_state budget_after(const common_chat_session& session,
@@ -158,22 +170,19 @@ common_reasoning_budget_state budget_after(const common_chat_session& session,
 TEST(EveryTemplate, LimitsThoughtsAndKeepsThemOutOfTheAnswer) {
   std::size_t thinkers = 0;
   for (const auto& [name, model] : all_shipped()) {
-    if (!model.lists("thinks")) {
-      std::printf("NOT %s\n", name.c_str());
-      continue;
-    }
+    if (!model.lists("thinks")) { continue; }
     ++thinkers;
-    common_chat_session session = model.chat({kAsks}, model.lists("switches_thinking") ? kThinks : R"({"reasoning_effort":"none"})");
+    common_chat_session session = model.chat(
+        {kAsks}, model.lists("switches_thinking") ? kThinks : R"({"reasoning_effort":"none"})");
     const std::string& start = session.thinking_start_tag();
     const std::string thoughts = (holds(session.generation_prompt(), start) ? "" : start) + "\n" +
                                  string_repeat("Hm, secret. ", 20);
     EXPECT_EQ(budget_after(session, thoughts), REASONING_BUDGET_FORCING) << name;
-    if (session.thinking_end_tags().empty()) { continue; }
+    ASSERT_FALSE(session.thinking_end_tags().empty()) << name;
     const common_chat_msg& answer =
         session.finish(common_chat_input(thoughts + session.thinking_end_tags().front()));
     EXPECT_TRUE(holds(answer.reasoning_content, "secret")) << name;
-    EXPECT_FALSE(holds(answer.content, "secret"))
-        << name << session.generation_prompt() << "|" << start;
+    EXPECT_FALSE(holds(answer.content, "secret")) << name;
   }
   EXPECT_GT(thinkers, 40U);
 }
@@ -203,6 +212,13 @@ TEST(ChatManners, ASystemTextKeepsTheInstructionsForToolsAndThoughts) {
   EXPECT_TRUE(holds(granite.prompt(messages, kThinks), "between <think>"));
   EXPECT_TRUE(holds(granite.prompt(messages), "<|end_of_role|>Be brief.<|end_of_text|>"));
   EXPECT_FALSE(holds(granite.prompt({kAsks}), "<think>"));
+}
+
+TEST(ChatManners, ACallStaysACallWhateverItsId) {
+  std::vector<std::string> messages{kAsks, kCalls, kResult};
+  for (std::string& message : messages) { string_replace_all(message, "call00001", "call_0"); }
+  EXPECT_TRUE(holds(Shipped("mistralai-Mistral-Nemo-Instruct-2407").prompt(messages, kTools),
+                    "[TOOL_RESULTS]"));
 }
 
 TEST(ChatManners, AModelWithLevelsThinksLeastIfItShouldNotThink) {
@@ -238,8 +254,10 @@ TEST(PlainTags, ThoughtsAndToolsGoTogether) {
   fields["reasoning_effort"] = "low";
   common_chat_session session = Shipped(kGranite).chat({kAsks}, fields.dump().c_str());
   EXPECT_TRUE(holds(session.prompt().str(), "between <think>"));
-  EXPECT_TRUE(is_the_call(session, R"(<think>Hm.</think><response><|tool_call|>)" R"([{"name": "sky", "arguments": {"town": "Graz"}}])"));
-  EXPECT_EQ(session.finish(common_chat_input("<think>Hm.</think><response>No.</response>")).content, "No.");
+  EXPECT_TRUE(is_the_call(session, R"(<think>Hm.</think><response><|tool_call|>)"
+                                   R"([{"name": "sky", "arguments": {"town": "Graz"}}])"));
+  EXPECT_EQ(session.finish(common_chat_input("<think>Hm.</think><response>No.</response>")).content,
+            "No.");
 }
 
 }  // namespace

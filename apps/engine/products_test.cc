@@ -54,7 +54,9 @@ TEST(Products, ManyTokensGiveWhatGgmlGivesForEachAlone) {
   for (const ggml_type type : {GGML_TYPE_Q4_0, GGML_TYPE_Q4_K, GGML_TYPE_Q6_K}) {
     products::has_run = false;
     const std::vector<float> all = products_of(type, tokens.data(), kProductTokens);
-    EXPECT_EQ(products::has_run, ggml_cpu_has_avx2() != 0 && ggml_cpu_has_avx512() == 0 && ggml_cpu_has_avx_vnni() == 0) << ggml_type_name(type);
+    EXPECT_EQ(products::has_run, ggml_cpu_has_avx2() != 0 && ggml_cpu_has_avx512() == 0 &&
+                                     ggml_cpu_has_avx_vnni() == 0)
+        << ggml_type_name(type);
     EXPECT_GT(all[0], 400);
     for (std::size_t token = 0; token < kProductTokens; ++token) {
       const std::vector<float> one = products_of(type, &tokens[token * kProductWidth], 1);

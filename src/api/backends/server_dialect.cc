@@ -541,8 +541,7 @@ std::string with_thinking_settled(std::string body, ThinkingControl control, boo
     // A template switches thinking off by writing empty thoughts, which llama.cpp counts too. If
     // they used up the budget, the sentence below would become the answer.
     constexpr double kEmptyThoughtTokens = 8;
-    const double wanted =
-        given.value_or(thoughts_for_effort(root, control, limit.if_number() > 0));
+    const double wanted = given.value_or(thoughts_for_effort(root, control, limit.if_number() > 0));
     const auto budget = static_cast<std::uint64_t>(
         std::max(std::min(wanted, thought_budget(room, given)), kEmptyThoughtTokens));
     edit.set("reasoning_budget_tokens", std::to_string(budget));

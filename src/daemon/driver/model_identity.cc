@@ -93,7 +93,8 @@ ModelHashes ModelIdentity::hashes(const std::vector<ModelHashes>& members) {
   // Half of the sample stays in the key, so that a member sees what another one has found.
   const std::string family = own_.sample.substr(0, 8);
   const auto shows_tuning = [&](const ModelHashes& it) {
-    return it.key.starts_with(family) && !it.whole.empty() && it != ModelHashes{own_.sample, own_.whole};
+    return it.key.starts_with(family) && !it.whole.empty() &&
+           it != ModelHashes{own_.sample, own_.whole};
   };
   if (std::ranges::none_of(seen_, is_tuning)) {
     if (std::ranges::none_of(members, shows_tuning)) { return {own_.sample, own_.whole}; }

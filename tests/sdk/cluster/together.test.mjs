@@ -111,12 +111,17 @@ test('only members that may see a text, and compute alike, help to read it', asy
 
 test('two tunings that differ only in the middle of their files never read together', async (t) => {
   const filler = ' '.repeat(9 << 20);
-  const tuning = (name) => familyModel(t, 'llama', { 'test.text': filler + name + filler }, { isDeep: true });
+  const tuning = (name) =>
+    familyModel(t, 'llama', { 'test.text': filler + name + filler }, { isDeep: true });
   const [desk, attic] = await household(t, tuning('one'), { desk: always, attic: [] });
-  const hashes = async () => Object.fromEntries((await get(desk, '/murmur/peers')).members.map((it) => [it.name, it.model_hash]));
+  const hashes = async () =>
+    Object.fromEntries(
+      (await get(desk, '/murmur/peers')).members.map((it) => [it.name, it.model_hash]),
+    );
   const { desk: sample } = await hashes();
   await gossipNode(t, 'tuned', ['join', desk.token], ['--model', tuning('two'), ...engine]);
-  const areApart = (it) => it.tuned && it.desk !== sample && it.desk === it.attic && it.desk !== it.tuned;
+  const areApart = (it) =>
+    it.tuned && it.desk !== sample && it.desk === it.attic && it.desk !== it.tuned;
   await eventually(async () => areApart(await hashes()), 'only equal files have one hash', 40_000);
   assert.match((await answer(desk, story(1, 700))).help, /^attic helped/);
   assert.match(readFileSync(join(attic.data, 'model_hashes'), 'utf8'), new RegExp(sample));

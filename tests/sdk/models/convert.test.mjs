@@ -58,6 +58,7 @@ async function place(t, repos = {}) {
   const [hub, data] = [await Hub.start(t, repos), scratch(t)];
   const murmur = (...words) => run([...words, '--data', data], { env: { HF_ENDPOINT: hub.url } });
   const path = (name = '') => join(data, 'models', name);
+  mkdirSync(path());
   const files = () => readdirSync(path()).filter((it) => it !== 'locks');
   const weightLoads = () => hub.loads.filter((it) => it.url.includes('.safetensors'));
   return { hub, murmur, path, files, weightLoads };
@@ -86,31 +87,47 @@ async function converted(t, files) {
   assert.equal(code, 0, stderr);
   const node = await startNode(t, 'desk', ['--model', path('Tiny.gguf'), '--gpu', 'off']);
   const headers = { 'Content-Type': 'application/json' };
-  return async (route, body) => (await fetch(node.url + route, { method: 'POST', headers, body: JSON.stringify(body) })).json();
+  return async (route, body) =>
+    (await fetch(node.url + route, { method: 'POST', headers, body: JSON.stringify(body) })).json();
 }
 
 test("a model keeps its maker's ends, sampling, shards and template for tools", async (t) => {
   const post = await converted(t, {
     ...checkpoint(),
-    'generation_config.json': json({ eos_token_id: [257, 120, 121, 122], top_k: 7, repetition_penalty: 1.25 }),
-    'additional_chat_templates/tool_use.jinja': Buffer.from('Use {{ tools | tojson }}: {{ messages[0].content }}'),
+    'generation_config.json': json({
+      eos_token_id: [257, 120, 121, 122],
+      top_k: 7,
+      repetition_penalty: 1.25,
+    }),
+    'additional_chat_templates/tool_use.jinja': Buffer.from(
+      'Use {{ tools | tojson }}: {{ messages[0].content }}',
+    ),
     'model.safetensors.index.json': json({ weight_map: { a: first, b: second } }),
     'model-00001-of-00003.safetensors': shard(ends),
   });
-  const forced = (token) => post('/completion', { prompt: 'hi', n_predict: 3, logit_bias: [[token, 99]] });
+  const forced = (token) =>
+    post('/completion', { prompt: 'hi', n_predict: 3, logit_bias: [[token, 99]] });
   for (const token of [120, 121, 122, 257]) assert.equal((await forced(token)).stop_type, 'eos');
   const { content, generation_settings: settings } = await forced(119);
   assert.deepEqual([content, settings.top_k, settings.repeat_penalty], ['www', 7, 1.25]);
   const tools = [{ type: 'function', function: { name: 'sky', parameters: {} } }];
-  assert.match((await post('/apply-template', ask('hi', { model: 'local', tools }))).prompt, /^Use .*sky/);
+  assert.match(
+    (await post('/apply-template', ask('hi', { model: 'local', tools }))).prompt,
+    /^Use .*sky/,
+  );
 });
 
 test('pieces without a tokenizer.model are joined in the order of their merges', async (t) => {
   const bytes = byteTokens.map((_, it) => `<0x${it.toString(16).toUpperCase().padStart(2, '0')}>`);
-  const vocab = Object.fromEntries([...bytes, 'ab', '<|im_end|>', 'bc', '▁'].map((it, id) => [it, id]));
+  const vocab = Object.fromEntries(
+    [...bytes, 'ab', '<|im_end|>', 'bc', '▁'].map((it, id) => [it, id]),
+  );
   const model = { type: 'BPE', byte_fallback: true, vocab, merges: ['b c', 'a b'] };
   const post = await converted(t, checkpoint({}, { model }));
-  assert.deepEqual((await post('/tokenize', { content: 'abc ab' })).tokens, [259, 97, 258, 259, 256]);
+  assert.deepEqual(
+    (await post('/tokenize', { content: 'abc ab' })).tokens,
+    [259, 97, 258, 259, 256],
+  );
 });
 
 test('a model without a template is called what it is', async (t) => {

@@ -114,7 +114,12 @@ for (const family of Object.keys(families)) {
     await t.test("Ollama's clients learn whether it thinks", async () => {
       const { capabilities } = await post(node, '/api/show', { model: 'local' });
       assert.equal(capabilities.includes('thinking'), thinkers.includes(family));
-      const body = ask('Hi', { model: 'local', think: true, stream: false, options: { num_predict: 4 } });
+      const body = ask('Hi', {
+        model: 'local',
+        think: true,
+        stream: false,
+        options: { num_predict: 4 },
+      });
       if (thinkers.includes(family)) await post(node, '/api/chat', body);
       else await assert.rejects(post(node, '/api/chat', body), /does not support thinking/);
     });
@@ -123,9 +128,11 @@ for (const family of Object.keys(families)) {
       for (const model of ['local', 'murmur']) {
         const { capabilities } = await post(node, '/api/show', { model });
         assert.equal(capabilities.includes('tools'), !withoutTools.includes(family));
-        const length = async (more) => (await chat(node, 'Hi', { model, ...more })).usage.prompt_tokens;
+        const length = async (more) =>
+          (await chat(node, 'Hi', { model, ...more })).usage.prompt_tokens;
         if (capabilities.includes('tools')) assert.ok((await length({ tools })) > (await length()));
-        else await assert.rejects(length({ tools }), new RegExp(`${family} does not support tools`));
+        else
+          await assert.rejects(length({ tools }), new RegExp(`${family} does not support tools`));
         await length({ tools, tool_choice: 'none' });
       }
     });
@@ -150,7 +157,10 @@ test("a model that always thinks has its file's sampling, and few thoughts unask
   const template =
     "{% for m in messages %}<|im_start|>{{ m.content.split('</think>')[-1] }}<|im_end|>{% endfor %}" +
     '{% if add_generation_prompt %}<|im_start|><think>{% endif %}';
-  const node = await serve(t, 'qwen3', [], { 'tokenizer.chat_template': template, 'general.sampling.temp': 0.55 });
+  const node = await serve(t, 'qwen3', [], {
+    'tokenizer.chat_template': template,
+    'general.sampling.temp': 0.55,
+  });
   const { reasoning_content: thoughts } = await said(node, 'Hi', { think: false, max_tokens: 900 });
   assert.ok(thoughts.length < 200, thoughts);
   await chat(node, 'What is 3 + 4?', { model: 'murmur', max_tokens: 60 });

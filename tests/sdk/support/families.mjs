@@ -57,7 +57,9 @@ const llamaLayer = { ...attention, ...feeding, ffn_norm: [width] };
 const headNorms = { attn_q_norm: [width], attn_k_norm: [width] };
 const normedLayer = { ...llamaLayer, ...headNorms };
 const gemmaLayer = { ...normedLayer, post_attention_norm: [width], post_ffw_norm: [width] };
-const olmoLayer = Object.fromEntries(Object.entries(gemmaLayer).filter(([name]) => !/^(attn|ffn)_norm/.test(name)));
+const olmoLayer = Object.fromEntries(
+  Object.entries(gemmaLayer).filter(([name]) => !/^(attn|ffn)_norm/.test(name)),
+);
 const stateHeads = 32;
 /** A recurrent layer of this Qwen3.5 keeps as much as one of Qwen3.5-4B. */
 export const stateBytes = stateHeads * 128 * 128 * 4;
@@ -221,7 +223,9 @@ export function projector(type = 'gemma3') {
   const shapes = {
     ...{ 'v.patch_embd': [4, 4, 3, width], 'v.position_embd': [width, 64] },
     ...prefixed('v.blk.0', { ...layer, ln1: [width], ln2: [width] }),
-    ...(type === 'gemma3' ? { 'mm.input_projection': square, 'mm.soft_emb_norm': [width] } : { 'mm.1': square, 'mm.2': square, 'v.token_embd.img_break': [width] }),
+    ...(type === 'gemma3'
+      ? { 'mm.input_projection': square, 'mm.soft_emb_norm': [width] }
+      : { 'mm.1': square, 'mm.2': square, 'v.token_embd.img_break': [width] }),
   };
   return gguf(metadata, tensorsOf(shapes));
 }
