@@ -127,6 +127,28 @@ test('a missing language is named, and is used as soon as it is there', async (t
   assert.doesNotMatch(answer.notes, /apt install/);
 });
 
+test('the advised package has the name that Tesseract gives to the language', async (t) => {
+  const installed = execFileSync('tesseract', ['--list-langs']).toString().match(/"(.*)"/)[1];
+  const folder = scratch(t);
+  symlinkSync(join(installed, 'eng.traineddata'), join(folder, 'eng.traineddata'));
+  const desk = await reader(t, 'desk', { env: [`TESSDATA_PREFIX=${folder}`] });
+  for (const [name, ...lines] of [
+    [
+      'fil',
+      'Ang upa sa bahay ay dapat bayaran tuwing unang araw ng buwan.',
+      'Hindi kasama sa upa ang bayad para sa tubig at kuryente.',
+    ],
+    [
+      'srp-latn',
+      'Predsednik saveta je rekao da zahtev treba da se podnese pre kraja meseca.',
+      'Posle toga deca mogu da dobiju mesto, ali uvek uz dve nedelje vremena.',
+    ],
+  ]) {
+    const { notes } = await askAbout(desk, { 'letter.jpg': pictureOf(lines) });
+    assert.match(notes, new RegExp(`apt install tesseract-ocr-${name}`));
+  }
+});
+
 test('a member recognises for a node without tesseract, but not for "local"', async (t) => {
   const ofPi = programs(t, '');
   const { desk } = await deskAndPi(t, programs(t), ofPi);
