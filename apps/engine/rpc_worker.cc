@@ -93,6 +93,10 @@ int serve(const Options& options) {
   const unsigned threads = options.threads > 0 ? options.threads : engine::CoreUse().cores();
   const std::string endpoint = options.host + ":" + std::to_string(options.port);
   std::setvbuf(stdout, nullptr, _IOLBF, 0);  // connections are reported at once, even in a log
+  const auto log = [](ggml_log_level level, const char* text, void* /*unused*/) {
+    std::fputs(text, level == GGML_LOG_LEVEL_INFO ? stdout : stderr);
+  };
+  ggml_log_set(log, nullptr);
   // Returns only if it could not listen.
   ggml_backend_rpc_start_server(endpoint.c_str(),
                                 options.cache.empty() ? nullptr : options.cache.c_str(), threads,
