@@ -14,7 +14,7 @@ const fromFirst = [
 const droppedTools = ['05948b8', 'd08a5db', '3de47935', 'e9b1048e', 'fb60c898'].map((release) => ({
   release,
   part: 'engineRoutes',
-  facts: /^POST \S+ \(tools\)/,
+  facts: /^POST \S+ \((tools|translated)\)/,
   words: 'never saw `tools`',
 }));
 
