@@ -385,7 +385,6 @@ void list_abilities(const common_chat_templates* templates, common_json& abiliti
   abilities["thinks"] = manners->thinks;
   abilities["thinks_unasked"] = manners->thinks_unasked;
   abilities["switches_thinking"] = !manners->thinking_switch.variable.empty();
-  if (!manners->call_start.empty()) { abilities["supports_parallel_tool_calls"] = true; }
 }
 
 }  // namespace
