@@ -108,9 +108,9 @@ std::optional<Failure> beyond_model(const prompt::Generation& generation, const 
   if (!info.lacks_tools) { return std::nullopt; }
   const auto* const chat = std::get_if<prompt::ChatGeneration>(&generation);
   const bool needs_tools =
-      chat != nullptr
-          ? chat->form && chat->form->offers_tools
-          : openai::offers_tools(openai::JsonReader(plain->body, openai::kTranslationLimits).root());
+      chat != nullptr ? chat->form && chat->form->offers_tools
+                      : openai::offers_tools(
+                            openai::JsonReader(plain->body, openai::kTranslationLimits).root());
   if (!needs_tools) { return std::nullopt; }
   return Failure{FailureKind::BadRequest, say("model_lacks_tools", info.model)};
 }

@@ -155,8 +155,8 @@ test('tools and thoughts go to the member whose model has them', async (t) => {
 
 test("a model that always thinks has its file's sampling, and few thoughts unasked", async (t) => {
   const template =
-    "{% for m in messages %}<|im_start|>{{ m.content.split('</think>')[-1] }}<|im_end|>{% endfor %}" +
-    '{% if add_generation_prompt %}<|im_start|><think>{% endif %}';
+    "{% for m in messages %}<|im_start|>{{ m.content.split('</think>')[-1] }}<|im_end|>" +
+    '{% endfor %}{% if add_generation_prompt %}<|im_start|><think>{% endif %}';
   const node = await serve(t, 'qwen3', [], {
     'tokenizer.chat_template': template,
     'general.sampling.temp': 0.55,
