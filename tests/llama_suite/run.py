@@ -112,7 +112,8 @@ class SuiteRun:
         scratch.mkdir()
         self.results.touch()
         environment = {
-            **os.environ, "PORT": str(free_port()), "PYTHONDONTWRITEBYTECODE": "1",
+            **os.environ, "LLAMA_SERVER_TEST_PORT_BASE": str(free_port()),
+            "PYTHONDONTWRITEBYTECODE": "1",
             "PYTHONPATH": os.pathsep.join(map(str, (HERE, HERE / "stand_ins", tests))),
             "MURMUR": str(build / "bin/murmur"),
             "LLAMA_SERVER_BIN_PATH": str(HERE / "start_server.py"),
