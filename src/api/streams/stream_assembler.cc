@@ -129,6 +129,7 @@ struct StreamAssembler::State {
   std::map<std::uint64_t, Choice> choices;               // by index
   std::map<std::string, std::string, std::less<>> head;  // id, created, ... as JSON
   std::map<std::string, std::string, std::less<>> tail;  // usage, timings, ... as JSON
+  std::map<std::uint64_t, std::uint64_t> written;        // tokens, by index
   std::uint64_t last_finished = 0;
   std::size_t bytes = 0;  ///< of the choices' texts
 
@@ -156,8 +157,8 @@ void StreamAssembler::State::add_head(const Field& chunk) {
 }
 
 /// With several choices, llama-server sends usage and timings after the end of each; its
-/// non-streaming answer has those of the first. `__verbose` is a server's debugging information,
-/// sent on request.
+/// non-streaming answer has those of the first, but counts the tokens that all have written.
+/// `__verbose` is a server's debugging information, sent on request.
 void StreamAssembler::State::add_tail(const Field& chunk) {
   for (const char* name : {"usage", "timings", "__verbose"}) {
     const Field field = chunk[name];
@@ -165,6 +166,17 @@ void StreamAssembler::State::add_tail(const Field& chunk) {
       tail.insert_or_assign(name, field.json());
     }
   }
+  if (!chunk["usage"].is_object() || !chunk["timings"].exists()) { return; }
+  const auto count = [](const Field& it) { return it.whole_number(0, UINT32_MAX).value_or(0); };
+  written[last_finished] = count(chunk["usage"]["completion_tokens"]);
+  if (written.size() < 2) { return; }
+  std::uint64_t all = 0;
+  for (const auto& [index, tokens] : written) { all += tokens; }
+  const std::uint64_t read = count(chunk["usage"]["prompt_tokens"]);
+  tail["usage"] = MemberEdit()
+                      .set("completion_tokens", std::to_string(all))
+                      .set("total_tokens", std::to_string(read + all))
+                      .apply(tail["usage"]);
 }
 
 StreamAssembler::StreamAssembler() : state_(std::make_unique<State>()) {}
