@@ -104,5 +104,5 @@ if(MURMUR_TESTS AND MURMUR_BUNDLED_ENGINE)
     "MURMUR_TEMPLATES=${MURMUR_LLAMA_CPP_DIR}/models/templates;MURMUR_STUDENT=${PROJECT_SOURCE_DIR}/models/student.gguf;MURMUR_PICTURES=${PROJECT_SOURCE_DIR}/tests/data/pictures")
   # A patch may name a test that has been renamed.
   set_tests_properties(engine_chat PROPERTIES FAIL_REGULAR_EXPRESSION "Running 0 tests")
-  murmur_test_timeout(240 engine_chat)
+  murmur_test_timeout(120 engine_chat)
 endif()
