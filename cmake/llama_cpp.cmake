@@ -51,7 +51,6 @@ execute_process(COMMAND ${MURMUR_GIT} rev-parse --short=7 HEAD
   OUTPUT_VARIABLE llama_cpp_commit OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
 block()
   set(CMAKE_CXX_STANDARD 17)  # llama.cpp's own; the standard headers take longer to compile as C++20
-  set(CMAKE_MESSAGE_LOG_LEVEL ERROR)  # it would warn that the copy is no git repository
   # EXCLUDE_FROM_ALL: only what `murmur` links is built.
   add_subdirectory(${murmur_llama_cpp} ${CMAKE_BINARY_DIR}/llama.cpp EXCLUDE_FROM_ALL)
 endblock()
