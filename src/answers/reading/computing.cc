@@ -211,7 +211,17 @@ class Computing final : public Machine {
     if (!run.obstacle() && !verdict.advice.empty() && !std::exchange(was_advised_, true)) {
       return ask(orders, verdict);
     }
-    return best_->is_declined ? give_up(*best_, run, orders) : go_on(&Computing::comparing);
+    if (best_->is_declined) { return give_up(*best_, run, orders); }
+    if (!opinion_ && best_->fault.empty() && !run.obstacle() &&
+        run.plan.strategy.effort != Effort::Fast) {
+      // The leader has its first prompt in the cache, so only the query takes time.
+      Task task = query_task(true);
+      task.prompt = query_task(false).prompt;
+      task.member = inquiry_->leader();
+      opinion_ = orders.start(std::move(task));
+      patience_ = run.deadline;
+    }
+    return go_on(&Computing::comparing);
   }
 
   bool comparing(const RunView& run, Orders& orders) {
@@ -245,6 +255,7 @@ class Computing final : public Machine {
     };
     const bool has_first = best_->fault.empty();
     if (has_first && second.fault.empty() && agree(best_->outcome, second.outcome)) {
+      if (opinion_->node == inquiry_->leader().name) { return; }  // that shows too little
       best_->doubts.clear();
       agreeing_ = 2;
     } else if (has_first && second.is_declined && second.advice.empty()) {

@@ -26,7 +26,7 @@ TEST(Computing, GivesASentenceWithTheQueryAndItsRows) {
   EXPECT_EQ(run.report().way, "table");
   EXPECT_EQ(run.report().result.at(0).cells, std::vector<std::string>{"14"});
   EXPECT_EQ(run.report().citations.at(0).line, 2U);
-  EXPECT_EQ(run.tasks.size(), 2U);
+  EXPECT_EQ(run.tasks.size(), 3U);
 }
 
 TEST(Computing, ComparesTheQueryOfAnIdleDevice) {
@@ -39,13 +39,28 @@ TEST(Computing, ComparesTheQueryOfAnIdleDevice) {
   };
   const char* const most = "SELECT MAX(amount) FROM t WHERE region = 'North';";
   EXPECT_TRUE(told(most).ends_with(
-      "→ 14\n\nnode-1 calculated instead: Greatest amount where region is North → 9 Two devices "
-      "read the question differently. Check which you mean."))
+      "→ 14\n\nnode-1 calculated instead: Greatest amount where region is North → 9 The question "
+      "was read in two ways. Check which you mean."))
       << told(most);
   EXPECT_TRUE(told(most, 1).ends_with("→ 14 "));
   EXPECT_TRUE(told("SELECT region, SUM(amount) FROM t WHERE region = 'North';").ends_with("→ 14 "));
   EXPECT_TRUE(told("DROP").ends_with("→ 14 "));
   EXPECT_TRUE(told("NONE").ends_with("Check the calculation."));
+}
+
+TEST(Computing, ALoneDeviceWritesTheSecondQueryItself) {
+  const auto notes = [](const char* second) {
+    ReadingRun run(plan_on_table(), "What is the amount for North?", 1);
+    int asked = 0;
+    const std::string text =
+        run.play([&](const Seen&) { return Reply{++asked == 2 ? second : kNorthSum}; });
+    EXPECT_TRUE(text.starts_with("The result is 14.")) << text;
+    return run.notes();
+  };
+  EXPECT_EQ(notes(kNorthSum), "");
+  EXPECT_TRUE(
+      notes("SELECT MAX(amount) FROM t WHERE region = 'North';").ends_with("which you mean."));
+  EXPECT_TRUE(notes("NONE").ends_with("Check the calculation."));
 }
 
 TEST(Computing, AsksOnceMoreIfAQueryLacksAValueOfTheQuestion) {

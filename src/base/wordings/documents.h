@@ -229,7 +229,7 @@ inline constexpr auto kDocumentWordings = std::to_array<Wording>({
      "These rows differ in {column} ({units}), and nothing was converted. Check that."},
     {"table_heading_guessed",
      "Rows such as “{row}” were left out as headings or notes."},
-    {"table_readings_differ", "Two devices read the question differently. Check which you mean."},
+    {"table_readings_differ", "The question was read in two ways. Check which you mean."},
     {"table_second_declined",
      "{node} found no answer to this in the table. Check the calculation."},
     {"table_word_ignored", "The question says “{word}”, but the calculation does not. Check that."},
