@@ -274,8 +274,11 @@ std::string question_about_whole(std::string_view question, std::string_view lan
                                  bool follows_file) {
   const Framing& words = framing_of(question, language);
   const std::string label = follows_file ? std::string(words.label) + ": " : "";
+  // Under an English system text, a model needs a whole instruction to keep to another language.
+  const bool needs_more = follows_file && &words != &kFramings.front();
   // Beside the question, two words do more against inventions than a rule before the chat.
-  return label + std::string(question) + " (" + std::string(words.if_stated) + ")";
+  return label + std::string(question) + " (" + std::string(words.if_stated) + ")" +
+         (needs_more ? "\n" + std::string(words.from_text) : "");
 }
 
 }  // namespace murmur::moa

@@ -71,7 +71,7 @@ TEST(Transcript, FramesEachQuestionInItsOwnLanguage) {
   FileChat chat{plan_to_read("auto", kHouseRules)};
   chat.turn("Wer ist der Vermieter?", "Marta Quist.");
   chat.turn("Who owns Los Robles del Sur?", "Marta Quist.");
-  EXPECT_TRUE(chat.call.has("Frage: Wer ist der Vermieter? (falls angegeben)"));
+  EXPECT_TRUE(chat.call.has("Frage: Wer ist der Vermieter? (falls angegeben)\nAntworte mit"));
   EXPECT_TRUE(chat.call.has("del Sur? (if stated)"));
 }
 
