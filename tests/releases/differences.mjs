@@ -1,6 +1,6 @@
 // Where this build differs from a release on purpose. `facts` matches "PROBE: FACT" for the facts
 // that are gone, and `words` are in a section of docs/upgrading.md whose heading names the release.
-const fromFirst = [
+export const differences = [
   { part: 'help', facts: /: --(peer-)?port=841[12]$/, words: '`--peer-port`' },
   { part: 'help', facts: /: --url=http:\/\/127\.0\.0\.1:8411$/, words: '`--node` defaults' },
   { part: 'help', facts: /^murmur (demo|eval) --help: --nodes=4$/, words: '`--nodes 4`' },
@@ -9,13 +9,3 @@ const fromFirst = [
   { part: 'engineRoutes', facts: /^POST \S+ \((echo|suffix)\)/, words: '`echo` and `suffix`' },
   { part: 'engineRoutes', facts: /: event=response\.completed$/, words: '`response.incomplete`' },
 ].map((difference) => ({ release: '05948b8', ...difference }));
-
-// The probe's model has a template that drops tools.
-const droppedTools = ['05948b8', 'd08a5db', '3de47935', 'e9b1048e', 'fb60c898'].map((release) => ({
-  release,
-  part: 'engineRoutes',
-  facts: /^POST \S+ \((tools|translated)\)/,
-  words: 'never saw `tools`',
-}));
-
-export const differences = [...fromFirst, ...droppedTools];
