@@ -8,13 +8,14 @@
 # products of attention in 16 bits. Qwen's large key biases overflow there, and the model writes gibberish.
 
 if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|AMD64|amd64)$")
-  set(murmur_engine_levels x86-64 sse4.2 avx2 avx-vnni avx512)
+  set(murmur_engine_levels x86-64 sse4.2 avx2 avx-vnni avx512bw avx512)
   set(murmur_flags_x86-64)
   set(murmur_flags_sse4.2 -msse4.2)
   set(murmur_flags_avx2 -mavx2 -mfma -mf16c -mbmi2)
   set(murmur_flags_avx-vnni ${murmur_flags_avx2} -mavxvnni)
-  set(murmur_flags_avx512 ${murmur_flags_avx2}
-    -mavx512f -mavx512cd -mavx512vl -mavx512dq -mavx512bw -mavx512vnni)
+  set(murmur_flags_avx512bw ${murmur_flags_avx2}
+    -mavx512f -mavx512cd -mavx512vl -mavx512dq -mavx512bw)
+  set(murmur_flags_avx512 ${murmur_flags_avx512bw} -mavx512vnni)
 elseif(APPLE)
   set(murmur_engine_levels dotprod i8mm)
   set(murmur_chip -mcpu=apple-m)

@@ -1,0 +1,266 @@
+// Products for a step of a few tokens, with AVX2. Such a step waits for memory, so it costs little
+// more than one token. A token's results have the same bits in a step of any such size, and with
+// any number of threads. ggml includes this after its repack.h; it is C++17.
+#pragma once
+
+#include <murmur_products.h>
+
+#ifdef MURMUR_AVX2
+
+#include <type_traits>
+
+namespace murmur::products {
+
+inline constexpr std::int64_t kFewTokens = 16;
+
+/// Calls `use` with a number from 1 to 4 as a constant, so that its sums can stay in registers.
+template <class Use>
+void with_constant(std::size_t count, Use use) {
+  switch (count) {
+    case 1: return use(std::integral_constant<int, 1>());
+    case 2: return use(std::integral_constant<int, 2>());
+    case 3: return use(std::integral_constant<int, 3>());
+    default: return use(std::integral_constant<int, 4>());
+  }
+}
+
+/// Returns the sum of each of four vectors.
+inline __m128 sums_of(const __m256* four) {
+  const __m256 halves =
+      _mm256_hadd_ps(_mm256_hadd_ps(four[0], four[1]), _mm256_hadd_ps(four[2], four[3]));
+  return _mm_add_ps(_mm256_castps256_ps128(halves), _mm256_extractf128_ps(halves, 1));
+}
+
+/// Gives each part the scale of its block.
+inline Floats scales_of(ggml_half first, ggml_half second) {
+  return from_halves(_mm_set1_epi16(static_cast<short>(first)),
+                     _mm_set1_epi16(static_cast<short>(second)));
+}
+
+/// The blocks of Q8_0 that fill a vector.
+struct Q8Blocks {
+  block_q8_0 parts[kParts];
+
+  struct Unpacked {
+    Ints bytes;
+    Floats scales;
+  };
+  Unpacked unpacked() const {
+    const block_q8_0& second = parts[kParts - 1];
+    return {joined(load32(parts[0].qs), load32(second.qs)), scales_of(parts[0].d, second.d)};
+  }
+};
+
+template <int Tokens>
+inline void add_block(const Q8Blocks& block, const Q8Blocks::Unpacked* inputs, Floats* totals) {
+  const Q8Blocks::Unpacked weights = block.unpacked();
+  const Ints sizes = MURMUR_WIDE(abs_epi8)(weights.bytes);
+  for (int i = 0; i < Tokens; ++i) {
+    const Ints pairs =
+        MURMUR_WIDE(maddubs_epi16)(sizes, with_signs(inputs[i].bytes, weights.bytes));
+    totals[i] =
+        MURMUR_WIDE(fmadd_ps)(floats(widened(pairs)), weights.scales * inputs[i].scales, totals[i]);
+  }
+}
+
+/// A block of Q8_K, aligned.
+struct KInputs {
+  Ints bytes[QK_K / sizeof(Ints)];
+  Ints sums;  ///< of each 16 bytes, in the first part
+  float scale;
+};
+
+template <int Tokens>
+inline void add_block(const block_q6_K& block, const KInputs* inputs, Floats* totals) {
+  const Ints offsets =
+      twice(_mm256_mullo_epi16(_mm256_cvtepi8_epi16(load16(block.scales)), _mm256_set1_epi16(-32)));
+  // For a run of 32 weights: the places of its two factors among eight.
+  const auto places_of = [](int run) {
+    return _mm256_set_m128i(_mm_set1_epi16(static_cast<short>(0x0302 + (0x0404 * run))),
+                            _mm_set1_epi16(static_cast<short>(0x0100 + (0x0404 * run))));
+  };
+  Ints sums[Tokens];
+  for (int i = 0; i < Tokens; ++i) { sums[i] = MURMUR_WIDE(madd_epi16)(offsets, inputs[i].sums); }
+#pragma GCC unroll 2
+  for (int half = 0; half < 2; ++half) {
+    const __m256i top_bytes = load32(block.qh + (32 * half));
+    const Ints tops = joined(top_bytes, _mm256_srli_epi16(top_bytes, 2));
+    const Ints factors = twice(
+        _mm256_cvtepi8_epi16(_mm_broadcastq_epi64(_mm_loadu_si64(block.scales + (8 * half)))));
+#pragma GCC unroll 4
+    for (int run = 0; run < 4; run += kParts) {
+      const Ints top = run < 2 ? MURMUR_WIDE(slli_epi16)(tops, 4 - (2 * run))
+                               : MURMUR_WIDE(srli_epi16)(tops, (2 * run) - 4);
+      const Ints weights =
+          bits(load(block.ql + (64 * half) + (run % 2 * 32)), run / 2 * 4, 15) | bits(top, 0, 0x30);
+      const Ints factor =
+          MURMUR_WIDE(shuffle_epi8)(factors, joined(places_of(run), places_of(run + 1)));
+      for (int i = 0; i < Tokens; ++i) {
+        const Ints pairs =
+            MURMUR_WIDE(maddubs_epi16)(weights, inputs[i].bytes[((4 * half) + run) / kParts]);
+        sums[i] = in_order(MURMUR_WIDE(add_epi32)(sums[i], MURMUR_WIDE(madd_epi16)(pairs, factor)));
+      }
+    }
+  }
+  const Floats scale = scales_of(block.d, block.d);
+  for (int i = 0; i < Tokens; ++i) {
+    totals[i] = MURMUR_WIDE(fmadd_ps)(floats(sums[i]), scale * inputs[i].scale, totals[i]);
+  }
+}
+
+/// One thread's part in a product. All threads of the graph must create it.
+class FewTokens {
+ public:
+  static bool fits(const ggml_tensor* op) {
+    return op->op == GGML_OP_MUL_MAT && ggml_nrows(op) <= kFewTokens && ggml_is_contiguous(op) &&
+           ggml_is_matrix(op->src[0]) && ggml_is_contiguous(op->src[0]) &&
+           op->src[1]->type == GGML_TYPE_F32;
+  }
+
+  FewTokens(const ggml_compute_params* thread, ggml_tensor* op)
+      : thread_(thread),
+        op_(op),
+        product_{static_cast<std::size_t>(op->src[0]->ne[0]), static_cast<std::size_t>(op->ne[0]),
+                 static_cast<std::size_t>(ggml_nrows(op)), static_cast<float*>(op->data),
+                 static_cast<std::size_t>(op->ne[0])} {
+    has_run = true;
+  }
+
+  void multiply(const block_q4_0x8* all) const {
+    by_groups(all, tile_of<block_q8_0>(GGML_TYPE_Q8_0, 32, [](const auto* row, std::size_t run) {
+                return inputs_at<8>(row[run].qs, 8, _cvtsh_ss(row[run].d));
+              }));
+  }
+  void multiply(const Q8Blocks* all) const {
+    by_rows(all,
+            tile_of<Q8Blocks>(GGML_TYPE_Q8_0, sizeof(Ints), [](const auto* row, std::size_t run) {
+              return row[run].unpacked();
+            }));
+  }
+  void multiply(const block_q4_Kx8* all) const {
+    by_groups(all, tile_of<block_q8_K>(GGML_TYPE_Q8_K, 32, [](const auto* row, std::size_t run) {
+                return inputs_at<8>(row[run / 8].qs + (run % 8 * 32), 8, row[run / 8].d);
+              }));
+  }
+  void multiply(const block_q6_K* all) const {
+    by_rows(all, tile_of<block_q8_K>(GGML_TYPE_Q8_K, QK_K, [](const auto* row, std::size_t run) {
+              KInputs inputs{{}, joined(load32(row[run].bsums), __m256i{}), row[run].d};
+              std::memcpy(inputs.bytes, row[run].qs, QK_K);
+              return inputs;
+            }));
+  }
+
+ private:
+  /// Rounds the inputs, and returns the first run of every token, then the second, and so on.
+  template <class Block, class GetRun,
+            class Run = std::invoke_result_t<GetRun, const Block*, std::size_t>>
+  std::vector<Run> tile_of(ggml_type type, std::size_t run_width, GetRun run_of) const {
+    const ggml_tensor& from = *op_->src[1];
+    auto* const rounded = static_cast<Block*>(thread_->wdata);
+    const std::size_t blocks = ggml_row_size(type, from.ne[0]) / sizeof(Block);
+    for (std::size_t i = thread_->ith; i < product_.tokens; i += thread_->nth) {
+      const std::size_t plane = i / from.ne[1];
+      const char* const row = static_cast<const char*>(from.data) + (i % from.ne[1] * from.nb[1]) +
+                              (plane % from.ne[2] * from.nb[2]) + (plane / from.ne[2] * from.nb[3]);
+      ggml_get_type_traits_cpu(type)->from_float(reinterpret_cast<const float*>(row),
+                                                 rounded + (i * blocks), from.ne[0]);
+    }
+    if (thread_->ith == 0) { ggml_threadpool_chunk_set(thread_->threadpool, thread_->nth); }
+    ggml_barrier(thread_->threadpool);
+    const std::size_t runs = product_.width / run_width;
+    std::vector<Run> tile(runs * product_.tokens);
+    for (std::size_t i = 0; i < product_.tokens; ++i) {
+      for (std::size_t run = 0; run < runs; ++run) {
+        tile[(run * product_.tokens) + i] = run_of(rounded + (i * blocks), run);
+      }
+    }
+    return tile;
+  }
+
+  /// A quicker core takes more of the parts.
+  template <class Work>
+  void share(std::size_t count, Work work) const {
+    const std::size_t parts = 4 * thread_->nth;
+    for (std::size_t part = thread_->ith; part < parts;
+         part = ggml_threadpool_chunk_add(thread_->threadpool, 1)) {
+      for (std::size_t i = count * part / parts; i < count * (part + 1) / parts; ++i) { work(i); }
+    }
+  }
+
+  template <class Block>
+  void by_groups(const Block* all, const std::vector<Inputs<8>>& tile) const {
+    const auto weights = weights_in(all, product_.width);
+    share(passes_of(product_), [&](std::size_t pass) {
+      if (product_.tokens > 4) {
+        return multiply_pass<8, 8>(product_, pass, tile.data(), product_.tokens, weights);
+      }
+      with_constant(product_.tokens, [&](auto tokens) {
+        multiply_pass<8, 8, decltype(tokens)::value>(product_, pass, tile.data(), tokens, weights);
+      });
+    });
+  }
+
+  template <class Block, class Run>
+  [[gnu::flatten]] void by_rows(const Block* all, const std::vector<Run>& tile) const {
+    const std::size_t blocks = op_->src[0]->nb[1] / sizeof(Block);
+    const std::size_t tokens = product_.tokens;
+    share(product_.outputs, [&](std::size_t output) {
+      const Block* const row = all + (output * blocks);
+      for (std::size_t first = 0; first < tokens; first += 4) {
+        with_constant(tokens - first, [&](auto count) {
+          Floats totals[4]{};
+          for (std::size_t i = 0; i < blocks; ++i) {
+            fetch_ahead<sizeof(Block)>(row + i);
+            add_block<decltype(count)::value>(row[i], &tile[(i * tokens) + first], totals);
+          }
+          const __m256 four[]{folded(totals[0]), folded(totals[1]), folded(totals[2]),
+                              folded(totals[3])};
+          const __m128 sums = sums_of(four);
+          for (int i = 0; i < count; ++i) {
+            product_.result[((first + i) * product_.stride) + output] = sums[i];
+          }
+        });
+      }
+    });
+  }
+
+  const ggml_compute_params* thread_;
+  const ggml_tensor* op_;
+  Product product_;
+};
+
+/// Returns false if ggml must compute this product of weights in groups of eight outputs.
+inline bool multiply_repacked(const ggml_compute_params* thread, ggml_tensor* op) {
+  const ggml_tensor& weights = *op->src[0];
+  if (!FewTokens::fits(op)) { return false; }
+  if (weights.type == GGML_TYPE_Q4_0) {
+    FewTokens(thread, op).multiply(static_cast<const block_q4_0x8*>(weights.data));
+  } else if (weights.type == GGML_TYPE_Q4_K) {
+    FewTokens(thread, op).multiply(static_cast<const block_q4_Kx8*>(weights.data));
+  } else {
+    return false;
+  }
+  return true;
+}
+
+/// The same for any operation whose weights lie as in their file.
+inline bool multiply_plain(const ggml_compute_params* thread, ggml_tensor* op) {
+  if (!FewTokens::fits(op) || ggml_get_op_params_i32(op, 1) != 0) { return false; }
+  const ggml_tensor& weights = *op->src[0];
+  if (weights.type == GGML_TYPE_Q8_0 && weights.ne[0] % sizeof(Ints) == 0) {
+    FewTokens(thread, op).multiply(static_cast<const Q8Blocks*>(weights.data));
+  } else if (weights.type == GGML_TYPE_Q6_K) {
+    FewTokens(thread, op).multiply(static_cast<const block_q6_K*>(weights.data));
+  } else if (weights.type == GGML_TYPE_F16 || weights.type == GGML_TYPE_BF16) {
+    return false;  // they would lose too much of their speed
+  } else {
+    ggml_compute_params token_by_token = *thread;
+    token_by_token.use_ref = true;
+    ggml_compute_forward_mul_mat(&token_by_token, op);
+  }
+  return true;
+}
+
+}  // namespace murmur::products
+
+#endif
