@@ -4,7 +4,7 @@ function(murmur_engine_sources target level)
   list(TRANSFORM sources PREPEND ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/)
   target_sources(${target} PRIVATE ${sources})
   target_link_libraries(${target} PRIVATE murmur_flags murmur_engine_threads murmur_engine_chat
-    murmur_engine_lend murmur_engine_together llama-server-impl ggml)
+    murmur_engine_lend murmur_engine_partners llama-server-impl ggml)
   target_compile_definitions(${target} PRIVATE MURMUR_ENGINE_LEVEL="${level}")
   if(MURMUR_VULKAN_DIR)
     target_compile_definitions(${target} PRIVATE MURMUR_VULKAN)
@@ -66,7 +66,19 @@ if(MURMUR_BUNDLED_ENGINE)
   murmur_unity_build(murmur_engine_chat)
 
   add_subdirectory(lend)
-  add_subdirectory(together)
+
+  add_library(murmur_engine_partners OBJECT partners.cc
+    guessing/call.cc guessing/guesser.cc guessing/guesses.cc guessing/vocabulary.cc
+    guessing/worth.cc guessing/writing.cc
+    together/graph.cc together/messages.cc together/model.cc together/partner.cc
+    together/pipeline.cc together/plan.cc together/writer.cc)
+  target_link_libraries(murmur_engine_partners PRIVATE murmur_flags
+    PUBLIC murmur_engine_chat murmur_engine_threads)
+  target_compile_definitions(murmur_engine_partners PRIVATE
+    $<TARGET_PROPERTY:server-context,COMPILE_DEFINITIONS>)
+  # Its time goes to ggml and the kernel.
+  target_compile_options(murmur_engine_partners PRIVATE $<$<CONFIG:Release>:-O1>)
+  murmur_unity_build(murmur_engine_partners)
 
   if(MURMUR_PORTABLE)
     add_custom_target(engines)
@@ -94,10 +106,10 @@ if(MURMUR_TESTS AND MURMUR_BUNDLED_ENGINE)
   murmur_test_timeout(60 gpu_choice)
 
   add_executable(engine_chat_test engine_chat_test.cc chat_manners_test.cc giving_way_test.cc
-    hooks_test.cc pictures_test.cc products_test.cc together/together_test.cc)
+    guessing/guessing_test.cc hooks_test.cc pictures_test.cc products_test.cc together/together_test.cc)
   murmur_unity_build(engine_chat_test)
   target_link_libraries(engine_chat_test PRIVATE murmur_flags murmur_engine_chat
-    murmur_engine_threads murmur_engine_together server-context GTest::gtest_main)
+    murmur_engine_threads murmur_engine_partners server-context GTest::gtest_main)
   murmur_posix_names(engine_chat_test)
   add_test(NAME engine_chat COMMAND engine_chat_test)
   set_tests_properties(engine_chat PROPERTIES LABELS unit ENVIRONMENT

@@ -12,7 +12,7 @@
 
 #include "giving_way.h"
 #include "hooks.h"
-#include "together/together.h"
+#include "partners.h"
 
 namespace murmur {
 namespace {
@@ -55,7 +55,7 @@ void adapt_routes(server_routes& routes) {
     routes.*member = blaming_the_client(std::move(routes.*member));
   }
   count_open_requests(routes);
-  together::adapt(routes);
+  partners::adapt(routes);
 }
 
 common_json format_error(const std::string& message, int type) {

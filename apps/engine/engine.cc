@@ -14,13 +14,13 @@
 #include "lend/rpc_channel.h"
 #include "measure_speed.h"
 #include "net/crypto/aes_gcm.h"
+#include "partners.h"
 #include "pictures.h"
 #include "platform/confinement.h"
 #include "platform/sockets.h"
 #include "quantise.h"
 #include "rpc_worker.h"
 #include "text_pairs.h"
-#include "together/together.h"
 
 int llama_server(int argc, char** argv);  // llama.cpp's complete server
 
@@ -42,6 +42,8 @@ constexpr const char* kHelp =
     "  --cut-pairs-at N  Cut a query and a text to rerank at N tokens, instead of refusing them\n"
     "  --fixed-threads   Always use N threads, for repeatable measurements\n"
     "  --gpu             Put as much of the model as fits on the GPU, through Vulkan\n"
+    "  --guess           Check guesses from the text itself, and from the node's members\n"
+    "  --guesser=FILE    Also let this small model guess\n"
     "  --measure-gpu     Print the GPU's speed as a multiple of the processor's, and exit\n"
     "  --no-picture-urls Refuse a picture or a sound that would have to be downloaded\n"
     "  --rpc /PATH       Use the lender's worker behind this Unix socket\n\n"
@@ -89,7 +91,7 @@ int run_engine(int argc, char** argv) {
   platform::set_variable("GGML_NO_BACKTRACE", "1");
   install_hooks();
   take_fixed_threads(argc, argv);
-  together::take_flag(argc, argv);
+  partners::take_flags(argc, argv);
   take_no_picture_urls(argc, argv);
   const std::string_view first = argc > 2 ? argv[2] : "";
   if (first == "--measure-gpu") { return measure_gpu(); }

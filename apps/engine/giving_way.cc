@@ -14,7 +14,7 @@
 
 #include "engine_threads.h"
 #include "hooks.h"
-#include "together/together.h"
+#include "partners.h"
 
 namespace murmur {
 namespace {
@@ -55,7 +55,7 @@ std::int32_t decode_while_wanted(llama_context* context, const hooks::Step& step
   };
   giving_way().begin_step();
   llama_set_abort_callback(context, should_stop, nullptr);
-  const std::int32_t result = together::decode(step);
+  const std::int32_t result = partners::decode(step);
   // The server would repeat an aborted step. After a failed one it frees the slots.
   return result == kAborted ? kFailed : result;
 }

@@ -2,7 +2,7 @@
 
 #include <murmur_hooks.h>
 
-#include "together/together.h"
+#include "partners.h"
 
 namespace murmur {
 
@@ -17,7 +17,7 @@ void install_hooks() {
   install_graph_hook();
   install_pair_hook();
   install_template_hooks();
-  together::install_hooks();
+  partners::install_hooks();
 }
 
 }  // namespace murmur

@@ -26,7 +26,8 @@ add_custom_command(TARGET gossip_fuzzer POST_BUILD VERBATIM
 murmur_fuzzer(pairing_fuzzer DEPENDS pairing crypto gossip base)
 
 murmur_fuzzer(together_fuzzer)
-target_sources(together_fuzzer PRIVATE ${PROJECT_SOURCE_DIR}/apps/engine/together/messages.cc)
+target_sources(together_fuzzer PRIVATE ${PROJECT_SOURCE_DIR}/apps/engine/together/messages.cc
+  ${PROJECT_SOURCE_DIR}/apps/engine/guessing/guesses.cc)
 
 murmur_fuzzer(document_fuzzer DEPENDS documents language base)
 

@@ -1,9 +1,10 @@
-// The messages of another member's engine, while both read one prompt.
+// The messages of another member's engine, while both read one prompt or one guesses.
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
 #include <string_view>
 
+#include "../../apps/engine/guessing/guesses.h"
 #include "../../apps/engine/together/messages.h"
 
 // NOLINTNEXTLINE(readability-identifier-naming): libFuzzer calls it
@@ -16,6 +17,12 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (const auto order = together::parse_order(rest, {36, 50'000, 8192})) {
     require(together::bytes_of(*order) == rest);
     require(order->ends.back() - order->begin == order->tokens.size());
+  }
+  namespace guessing = murmur::guessing;
+  if (const auto pieces = guessing::parse_pieces(rest)) { require(bytes_of(*pieces) == rest); }
+  if (const auto tree = guessing::parse_tree(rest)) {
+    require(bytes_of(*tree) == rest);
+    require(line_after(*tree, rest.substr(1, tree->after % 4)).size() <= guessing::kLineMax);
   }
   const auto read = [&](char* into, std::size_t wanted) {
     const std::size_t got = rest.copy(into, wanted);

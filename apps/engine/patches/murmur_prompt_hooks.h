@@ -1,4 +1,4 @@
-// The hooks by which the server lets other devices help with a prompt. This file is C++17.
+// The hooks by which the server lets other devices help to read and to write. This file is C++17.
 #pragma once
 
 #include <murmur_hooks.h>
@@ -20,6 +20,24 @@ struct PromptStep {
   std::vector<std::int32_t> checkpoints;  ///< positions that no step may cross
 };
 
+/// An answer whose next step is about to begin.
+struct WritingStep {
+  int task = 0;
+  std::vector<std::int32_t> text;  ///< the prompt and the answer so far, without pictures
+  std::size_t most = 0;            ///< guesses that the step has room for
+  bool is_alone = true;            ///< no other request is in the server's slots
+  bool is_repeatable = false;      ///< the same request must give the same text
+};
+
+/// The tokens that a recurrent state must be able to take back.
+inline std::uint32_t recurrent_guesses = 0;
+
+/// May raise the limits of the server's context, before that exists.
+inline Hook<void(common_params&)> make_room;
+/// Returns the tokens that the step shall check.
+inline Hook<std::vector<std::int32_t>(WritingStep)> guess;
+/// Learns how many of a task's guesses were right.
+inline Hook<void(int, std::size_t)> note_hits;
 /// Learns the server's context.
 inline Hook<void(llama_model*, llama_context*, const common_params&)> note_context;
 /// Learns the number of a new task, on the thread of its request.

@@ -26,7 +26,9 @@ class Channel {
   Channel& operator=(const Channel&) = delete;
 
   [[nodiscard]] bool send(Kind kind, std::string_view bytes) const {
-    return send_bytes(head_of(kind, bytes.size())) && send_bytes(bytes);
+    constexpr std::size_t kFirstBytes = 4096;  // a short message takes one packet
+    return send_bytes(head_of(kind, bytes.size()).append(bytes.substr(0, kFirstBytes))) &&
+           (bytes.size() <= kFirstBytes || send_bytes(bytes.substr(kFirstBytes)));
   }
   [[nodiscard]] std::optional<std::string> receive(Kind kind, std::size_t bytes_min,
                                                    std::size_t bytes_max) const {

@@ -37,9 +37,16 @@ std::optional<std::uint32_t> cache_layer(const ggml_tensor* node) {
   return as_number<std::uint32_t>(name.substr(name.rfind('l') + 1));
 }
 
+/// Returns whether a write to the cache replaces a recurrent state, instead of adding tokens.
+bool writes_state(const ggml_tensor* node) {
+  return node->op == GGML_OP_CPY ||
+         (node->op == GGML_OP_SET_ROWS && node->src[1]->type == GGML_TYPE_I32);
+}
+
 std::vector<std::span<char>> rows_written_by(const ggml_tensor* node) {
   char* const cache = static_cast<char*>(node->data);
-  if (node->op == GGML_OP_CPY) { return {{cache, ggml_nbytes(node)}}; }
+  // The rows after the first are earlier states, which serve only to take guesses back.
+  if (writes_state(node)) { return {{cache, std::min(ggml_nbytes(node), node->view_src->nb[1])}}; }
   std::vector<std::span<char>> rows;
   if (node->op != GGML_OP_SET_ROWS) { return rows; }
   const ggml_tensor* const indices = node->src[1];
@@ -84,7 +91,7 @@ std::optional<Shape> LayeredGraph::shape() const {
   Shape shape{.activation_bytes = ggml_nbytes(outputs_.front()) / tokens};
   for (const Write& write : writes_) {
     shape.layers.resize(std::max(shape.count(), write.layer + 1));
-    if (write.node->op == GGML_OP_CPY) {
+    if (writes_state(write.node)) {
       shape.layers[write.layer].state_bytes += write.bytes();
     } else {
       shape.layers[write.layer].token_bytes += write.bytes() / tokens;

@@ -13,7 +13,17 @@
 // The messages between two engines; docs/dev/peer_protocol.md describes them.
 namespace murmur::together {
 
-enum class Kind : std::uint8_t { Hello = 1, Filler, Offer, Order, Prefix, Input, Result };
+enum class Kind : std::uint8_t {
+  Hello = 1,
+  Filler,
+  Offer,
+  Order,
+  Prefix,
+  Input,
+  Result,
+  Text,
+  Guesses
+};
 
 /// The writer measures the link by the time between two messages of this size.
 inline constexpr std::size_t kFillerBytes = 384U << 10U;

@@ -1,6 +1,5 @@
 #include "partner.h"
 
-#include <atomic>
 #include <chrono>
 #include <future>
 #include <utility>
@@ -10,16 +9,15 @@
 namespace murmur::together {
 namespace {
 
-/// A writer that is stuck must not keep this device from its batches and its exam.
-constexpr auto kIdleMax = std::chrono::minutes(3);
-
 class Help {
  public:
-  Help(const Model& model, const Channel& channel) : model_(model), channel_(channel) {}
+  Help(const Model& model, const Channel& channel, Progress& progress)
+      : model_(model),
+        channel_(channel),
+        progress_(progress) {}
 
   void run() {
     const std::string filler(kFillerBytes, '\0');
-    if (channel_.receive(Kind::Hello, 0, kHelloBytesMax) != model_.signature()) { return; }
     for (int i = 0; i < 2; ++i) {
       if (!channel_.send(Kind::Filler, filler)) { return; }
     }
@@ -38,12 +36,6 @@ class Help {
     }
   }
 
-  void stop() {
-    is_stopped_ = true;
-    channel_.hang_up();
-  }
-  [[nodiscard]] bool is_stuck() const { return Clock::now() - stepped_at_.load() > kIdleMax; }
-
  private:
   using Clock = std::chrono::steady_clock;
 
@@ -53,8 +45,8 @@ class Help {
     if (scratch.context() == nullptr) { return; }
     if (order.begin > 0 && !take_prefix(scratch.context(), order.begin, cache_bytes)) { return; }
     llama_set_abort_callback(
-        scratch.context(), [](void* it) { return static_cast<Help*>(it)->is_stopped_.load(); },
-        this);
+        scratch.context(),
+        [](void* it) { return static_cast<Help*>(it)->progress_.is_stopped.load(); }, this);
 
     std::future<bool> sent;  // while the next step is computed
     std::uint32_t at = order.begin;
@@ -74,10 +66,13 @@ class Help {
       };
       if (!input || !scratch.step(tokens, compute) || (sent.valid() && !sent.get())) { return; }
       sent = std::async(std::launch::async, [this, bytes = std::move(result)] {
-        if (!channel_.send(Kind::Result, bytes)) { stop(); }
-        return !is_stopped_;
+        if (!channel_.send(Kind::Result, bytes)) {
+          progress_.is_stopped = true;
+          channel_.hang_up();
+        }
+        return !progress_.is_stopped;
       });
-      stepped_at_ = Clock::now();
+      progress_.note();
       at = end;
     }
     // The writer hangs up once it has everything; until then the connection must carry it.
@@ -95,19 +90,13 @@ class Help {
 
   const Model& model_;
   const Channel& channel_;
-  std::atomic<bool> is_stopped_ = false;
-  std::atomic<Clock::time_point> stepped_at_ = Clock::now();
+  Progress& progress_;
 };
 
 }  // namespace
 
-void help_to_read(const Model& model, const Channel& channel,
-                  const std::function<bool()>& should_stop) {
-  Help help(model, channel);
-  const std::future<void> done = std::async(std::launch::async, &Help::run, &help);
-  while (done.wait_for(std::chrono::milliseconds(20)) != std::future_status::ready) {
-    if (should_stop() || help.is_stuck()) { help.stop(); }
-  }
+void help_to_read(const Model& model, const Channel& channel, Progress& progress) {
+  Help(model, channel, progress).run();
 }
 
 }  // namespace murmur::together

@@ -1,0 +1,247 @@
+#include "guesser.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cmath>
+#include <utility>
+
+#include "base/time.h"
+#include "engine_threads.h"
+#include "platform/machine.h"
+
+namespace murmur::guessing {
+namespace {
+
+constexpr std::uint32_t kGuesserContext = 4096;
+constexpr std::uint32_t kReadAtOnce = 64;
+constexpr std::uint32_t kSequences = 40;
+constexpr std::uint32_t kRecurrentSequences = 12;  // each has a state of some 20 MB
+constexpr std::size_t kChildren = 3;
+static_assert(kSequences * kChildren <= kTreeMax);
+constexpr double kReachMin = 0.02;
+/// A writer takes a small model's likeliest token more often than that model would itself.
+constexpr float kGuessTemperature = 0.8F;
+
+Tokens parent_of(const Tokens& path) { return {path.begin(), path.end() - 1}; }
+
+}  // namespace
+
+std::unique_ptr<Guesser> Guesser::create(llama_model* model, std::int32_t threads) {
+  // The cache is smaller than the model, and the owner keeps some of the free memory.
+  if (platform::free_memory_bytes().value_or(UINT64_MAX) < llama_model_size(model)) {
+    return nullptr;
+  }
+  const bool is_recurrent = llama_model_is_recurrent(model) || llama_model_is_hybrid(model);
+  llama_context_params settings = llama_context_default_params();
+  settings.n_ctx = kGuesserContext;
+  settings.n_batch = settings.n_ubatch = kReadAtOnce;
+  settings.n_seq_max = is_recurrent ? kRecurrentSequences : kSequences;
+  settings.n_threads = settings.n_threads_batch = threads;
+  settings.kv_unified = true;
+  settings.op_offload = false;
+  llama_context_ptr context(llama_init_from_model(model, settings));
+  if (!context || llama_get_memory(context.get()) == nullptr) { return nullptr; }
+  return std::make_unique<Guesser>(std::move(context));
+}
+
+Guesser::Guesser(llama_context_ptr context)
+    : context_(std::move(context)),
+      cache_(llama_get_memory(context_.get())),
+      vocabulary_(llama_get_model(context_.get())) {
+  for (llama_seq_id it = 1; std::cmp_less(it, llama_n_seq_max(context_.get())); ++it) {
+    unused_.push_back(it);
+  }
+}
+
+void Guesser::start(std::span<const Piece> text) {
+  pieces_ = static_cast<std::uint32_t>(text.size());
+  begin_with(vocabulary_.tokens_of(text));
+}
+
+void Guesser::begin_with(Tokens text) {
+  const Token first = llama_vocab_bos(vocabulary_.words());
+  if (llama_vocab_get_add_bos(vocabulary_.words()) && !text.empty() && text[0] != first) {
+    text.insert(text.begin(), first);
+  }
+  forget_guesses();
+  const auto same = static_cast<std::size_t>(std::ranges::mismatch(text, text_).in1 - text.begin());
+  text_ = std::move(text);
+  read_ = std::min({read_, same, text_.size() - 1});
+  if (!llama_memory_seq_rm(cache_, root_, static_cast<llama_pos>(read_), -1)) {
+    llama_memory_clear(cache_, false);
+    read_ = 0;
+  }
+}
+
+void Guesser::confirm(std::span<const Piece> text) {
+  const Tokens tokens = vocabulary_.tokens_of(text);
+  text_.insert(text_.end(), tokens.begin(), tokens.end());
+  pieces_ += static_cast<std::uint32_t>(text.size());
+}
+
+void Guesser::release(llama_seq_id sequence) {
+  if (sequence < 0) { return; }
+  llama_memory_seq_rm(cache_, sequence, -1, -1);
+  unused_.push_back(sequence);
+}
+
+void Guesser::forget_guesses() {
+  for (const auto& [path, node] : std::exchange(nodes_, {})) { release(node.sequence); }
+}
+
+/// Moves the root along the guesses that were right, and drops the others.
+void Guesser::descend() {
+  for (; is_behind(); ++read_) {
+    const auto right = nodes_.find({text_[read_]});
+    if (right == nodes_.end() || right->second.sequence < 0) { return forget_guesses(); }
+    release(std::exchange(root_, right->second.sequence));
+    nodes_.erase(right);
+    for (const auto& [path, node] : std::exchange(nodes_, {})) {
+      if (path[0] == text_[read_]) {
+        nodes_[{path.begin() + 1, path.end()}] = node;
+      } else {
+        release(node.sequence);
+      }
+    }
+  }
+}
+
+bool Guesser::step(std::size_t lanes, const std::function<bool()>& go_on) {
+  if (text_.size() + kSequences >= kGuesserContext) {
+    begin_with({text_.end() - (kGuesserContext / 8), text_.end()});
+  }
+  descend();
+  return is_behind() ? read_on(go_on) : extend(best_leaves(lanes), go_on);
+}
+
+bool Guesser::read_on(const std::function<bool()>& go_on) {
+  std::vector<Input> inputs;
+  for (std::size_t at = read_; at < std::min(text_.size(), read_ + kReadAtOnce); ++at) {
+    inputs.push_back({text_[at], at, root_});
+  }
+  if (!decode(inputs, 1, go_on)) {
+    begin_with(text_);  // takes the unfinished step out of the cache
+    return false;
+  }
+  read_ += inputs.size();
+  add_children({}, inputs.size() - 1);
+  return true;
+}
+
+std::vector<Tokens> Guesser::best_leaves(std::size_t lanes) const {
+  std::multimap<double, Tokens, std::greater<>> by_reach;
+  std::vector<double> by_depth(kLineMax + 1, 1);
+  for (const auto& [path, node] : nodes_) {
+    const double reach = by_depth[path.size()] = by_depth[path.size() - 1] * node.chance;
+    if (node.sequence < 0 && reach >= kReachMin && path.size() < kLineMax) {
+      by_reach.emplace(reach, path);
+    }
+  }
+  std::vector<Tokens> leaves;
+  std::vector<double> worth;  // against the best one
+  for (const auto& [reach, path] : by_reach) {
+    if (leaves.size() == std::min(lanes, unused_.size())) { break; }
+    if (!leaves.empty()) { worth.push_back(reach / by_reach.begin()->first); }
+    leaves.push_back(path);
+  }
+  leaves.resize(std::min(leaves.size(), 1 + costs_.choose(worth).count));
+  return leaves;
+}
+
+bool Guesser::extend(const std::vector<Tokens>& leaves, const std::function<bool()>& go_on) {
+  if (leaves.empty()) { return false; }
+  // llama.cpp computes recurrent sequences together only if their numbers follow each other.
+  std::ranges::sort(unused_, std::greater<>());
+  std::vector<Input> inputs;
+  for (const Tokens& path : leaves) {
+    const llama_seq_id parent = path.size() == 1 ? root_ : nodes_.at(parent_of(path)).sequence;
+    llama_memory_seq_cp(cache_, parent, unused_.back(), -1, -1);
+    inputs.push_back({path.back(), read_ + path.size() - 1, unused_.back()});
+    unused_.pop_back();
+  }
+  const auto may_be_right = [this](const Tokens& path) {
+    const auto written = std::span(text_).subspan(read_);
+    const auto [ours, theirs] = std::ranges::mismatch(path, written);
+    return ours == path.end() || theirs == written.end();
+  };
+  const bool is_done = decode(inputs, inputs.size(),
+                              [&] { return go_on() && std::ranges::any_of(leaves, may_be_right); });
+  for (std::size_t i = 0; i < leaves.size(); ++i) {
+    if (is_done) {
+      nodes_.at(leaves[i]).sequence = inputs[i].sequence;
+      add_children(leaves[i], i);
+    } else {
+      release(inputs[i].sequence);
+    }
+  }
+  return is_done || is_behind();
+}
+
+bool Guesser::decode(std::span<Input> inputs, std::size_t outputs, std::function<bool()> go_on) {
+  const auto began = std::chrono::steady_clock::now();
+  llama_batch batch = llama_batch_init(kReadAtOnce, 0, 1);
+  batch.n_tokens = static_cast<std::int32_t>(inputs.size());
+  for (std::size_t i = 0; i < inputs.size(); ++i) {
+    batch.token[i] = inputs[i].token;
+    batch.pos[i] = static_cast<llama_pos>(inputs[i].position);
+    batch.n_seq_id[i] = 1;
+    batch.seq_id[i][0] = inputs[i].sequence;
+    batch.logits[i] = static_cast<std::int8_t>(i + outputs >= inputs.size());
+  }
+  // Such a step has not moved every recurrent state to its new place, so those never end early.
+  const bool may_end_early = llama_n_seq_max(context_.get()) == kSequences;
+  bool is_whole = true;
+  const OwnGraphs own([&](ggml_cgraph* graph, ggml_cplan* plan) {
+    if (may_end_early) {
+      plan->abort_callback = [](void* it) { return !(*static_cast<decltype(go_on)*>(it))(); };
+      plan->abort_callback_data = &go_on;
+    }
+    is_whole = is_whole && compute_on_free_cores(graph, plan) == GGML_STATUS_SUCCESS;
+    return GGML_STATUS_SUCCESS;  // llama.cpp would log an error
+  });
+  const bool is_done = llama_decode(context_.get(), batch) == 0 && is_whole;
+  llama_batch_free(batch);
+  if (is_done && inputs.size() <= kLineMax) {
+    costs_.note(inputs.size(), to_seconds(std::chrono::steady_clock::now() - began));
+  }
+  return is_done;
+}
+
+void Guesser::add_children(const Tokens& path, std::size_t input) {
+  constexpr float kNegligible = 7;
+  const std::span logits(llama_get_logits_ith(context_.get(), static_cast<std::int32_t>(input)),
+                         static_cast<std::size_t>(llama_vocab_n_tokens(vocabulary_.words())));
+  const float highest = std::ranges::max(logits);
+  std::vector<std::pair<float, Token>> likely;
+  float sum = 0;
+  for (Token token = 0; const float logit : logits) {
+    if (logit > highest - kNegligible) {
+      sum += likely.emplace_back(std::exp((logit - highest) / kGuessTemperature), token).first;
+    }
+    ++token;
+  }
+  const auto best = std::span(likely).first(std::min(likely.size(), kChildren));
+  std::ranges::partial_sort(likely, likely.begin() + std::ssize(best), std::greater<>());
+  for (const auto& [weight, token] : best) {
+    const bool is_likely =
+        token == best[0].second || static_cast<double>(weight / sum) >= kReachMin;
+    if (!is_likely || llama_vocab_is_eog(vocabulary_.words(), token)) { continue; }
+    Tokens child = path;
+    child.push_back(token);
+    nodes_[child] = {static_cast<double>(weight / sum)};
+  }
+}
+
+Tree Guesser::tree() {
+  descend();
+  Tree tree{pieces_, {}};
+  std::vector<std::size_t> by_depth(kLineMax + 1, 0);
+  for (const auto& [path, node] : nodes_) {
+    tree.guesses.push_back(
+        {vocabulary_.piece_of(path.back()), node.chance, by_depth[path.size() - 1]});
+    by_depth[path.size()] = tree.guesses.size();
+  }
+  return tree;
+}
+
+}  // namespace murmur::guessing

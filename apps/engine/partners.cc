@@ -1,0 +1,297 @@
+#include "partners.h"
+
+#include <murmur_prompt_hooks.h>
+#include <server-context.h>
+
+#include <algorithm>
+#include <array>
+#include <cstdio>
+#include <future>
+#include <iterator>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <sstream>
+#include <utility>
+
+#include "base/encoding.h"
+#include "engine/gguf_shape.h"
+#include "engine_threads.h"
+#include "guessing/writing.h"
+#include "together/partner.h"
+#include "together/writer.h"
+
+namespace murmur::partners {
+namespace {
+
+using guessing::Writing;
+using together::Reading;
+
+/// The help for one request. Its response owns it.
+struct Helpers {
+  std::weak_ptr<Reading> reading;
+  std::weak_ptr<Writing> writing;
+
+  [[nodiscard]] bool are_gone() const { return reading.expired() && writing.expired(); }
+};
+
+struct Server {
+  bool is_private = false;  // only its node can ask it
+  together::Model model;    // without weights if it reads alone
+  together::Experience experience;
+  std::shared_ptr<Reading> planned;  // it has the next step
+  std::weak_ptr<Reading> previous;   // it had the last one
+
+  bool guesses = false;
+  bool takes_guesses_back = false;
+  std::string small_model_path;
+  std::int32_t threads = 1;
+  guessing::Workshop shop;  // without a model if nothing is guessed
+  std::pair<int, std::shared_ptr<Writing>> unhelped{-1, {}};  // the last task without members
+
+  std::mutex mutex;
+  std::map<int, Helpers> helpers;  // by task
+
+  Helpers helpers_of(int task) {
+    const std::scoped_lock lock(mutex);
+    return helpers.contains(task) ? helpers.at(task) : Helpers();
+  }
+};
+
+Server& server() {
+  static auto* one = new Server();  // a thread may still compute while the process ends
+  return *one;
+}
+
+thread_local Helpers helpers_of_request;
+
+void make_room(common_params& params) {
+  constexpr auto kStep = static_cast<std::int32_t>(guessing::kLineMax + 1);
+  Server& it = server();
+  it.guesses = it.guesses && params.sleep_idle_seconds <= 0 && !params.speculative.has_dft() &&
+               std::min(params.n_batch, params.n_ubatch) >= kStep;
+  if (!it.guesses) { return; }
+  params.n_outputs_max = std::max(params.n_outputs_max, kStep);
+  params.n_outputs_max_per_seq = std::max(params.n_outputs_max_per_seq, kStep);
+  hooks::recurrent_guesses = engine::kRecurrentGuesses;
+}
+
+void load_small_model(Server& it) {
+  static std::array<ggml_backend_dev_t, 1> no_devices{};
+  llama_model_params settings = llama_model_default_params();
+  settings.devices = no_devices.data();
+  it.shop.small_model.reset(llama_model_load_from_file(it.small_model_path.c_str(), settings));
+  if (it.shop.small_model) {
+    it.shop.guesser = guessing::Guesser::create(it.shop.small_model.get(), it.threads);
+  }
+  if (!it.shop.guesser) {
+    it.shop.small_model.reset();
+    std::fprintf(stderr, "warning: cannot guess with %s\n", it.small_model_path.c_str());
+  }
+}
+
+void note_context(llama_model* weights, llama_context* context, const common_params& params) {
+  Server& it = server();
+  it.is_private = !params.api_keys.empty() ||
+                  std::ranges::all_of(params.hostnames,
+                                      [](const auto& name) { return name.ends_with(".sock"); });
+  const bool is_as_in_file =
+      params.lora_adapters.empty() && params.control_vectors.empty() && params.kv_overrides.empty();
+  if (it.is_private && is_as_in_file && params.sleep_idle_seconds <= 0 &&
+      llama_n_ubatch(context) >= together::kStepMax && together::can_be_shared(weights)) {
+    it.model = {weights, context, common_context_params_to_llama(params)};
+    it.model.settings.n_rs_seq = llama_n_rs_seq(context);
+  }
+  if (!it.guesses || llama_get_memory(context) == nullptr || llama_model_has_encoder(weights)) {
+    return;
+  }
+  it.threads = llama_n_threads(context);
+  it.shop.model = weights;
+  it.takes_guesses_back = llama_n_rs_seq(context) > 0 ||
+                          (!llama_model_is_recurrent(weights) && !llama_model_is_hybrid(weights));
+  llama_set_embeddings(context, false);
+  it.shop.exact = guessing::exactness_of(context);
+  llama_set_embeddings(context, params.embedding);
+  std::fprintf(
+      stderr, "guessing: for %s\n",
+      it.shop.exact.guesses > 0 ? "all requests" : "requests without a seed, above temperature 0");
+  if (!it.small_model_path.empty()) { load_small_model(it); }
+}
+
+void note_task(int task) {
+  if (helpers_of_request.are_gone()) { return; }
+  const std::scoped_lock lock(server().mutex);
+  std::erase_if(server().helpers, [](const auto& it) { return it.second.are_gone(); });
+  server().helpers[task] = std::exchange(helpers_of_request, {});
+}
+
+std::int32_t plan_step(const hooks::PromptStep& step) {
+  Server& it = server();
+  const Helpers helpers = it.helpers_of(step.task);
+  it.planned = helpers.reading.lock();
+  const std::int32_t end = it.planned ? it.planned->plan_step(step) : 0;
+  // A member that helps to read can guess only afterwards.
+  if (const auto writing = helpers.writing.lock(); writing && end == 0 && step.end > 0) {
+    writing->call_member({step.tokens, static_cast<std::size_t>(step.end)});
+  }
+  return end;
+}
+
+std::shared_ptr<Writing> writing_of(int task) {
+  Server& it = server();
+  if (auto helped = it.helpers_of(task).writing.lock()) { return helped; }
+  if (it.unhelped.first != task) {
+    it.unhelped = {task, std::make_shared<Writing>(it.shop, "", std::vector<std::string>())};
+  }
+  return it.unhelped.second;
+}
+
+guessing::Tokens guess(hooks::WritingStep step) {
+  if (server().shop.model == nullptr) { return {}; }
+  const std::shared_ptr<Writing> writing = writing_of(step.task);
+  return writing->guess(std::move(step));
+}
+
+/// The node's socket, and the words that lead through it to other engines.
+struct Tickets {
+  std::string place;
+  std::vector<std::string> words;
+};
+
+Tickets tickets_in(const server_http_req& request, const std::string& header) {
+  const auto found = request.headers.find(header);
+  if (found == request.headers.end() || !server().is_private) { return {}; }
+  std::istringstream words(found->second);
+  std::string place;
+  words >> place;
+  return {from_base64(place).value_or(""), {std::istream_iterator<std::string>(words), {}}};
+}
+
+std::string event_with(const std::string& key, const json& list) {
+  return list.empty() ? ""
+                      : R"(data: {"choices":[],")" + key + "\":" + safe_json_to_str(list) + "}\n\n";
+}
+
+/// A partner's ticket is its name in base64.
+std::string event_about(Reading& reading) {
+  json names = json::array();
+  for (const std::string& it : reading.take_helpers()) {
+    names.push_back(from_base64(it).value_or(""));
+  }
+  return event_with("read_with", names);
+}
+
+std::string event_about(Writing& writing) {
+  json list = json::array();
+  for (const auto& [ticket, tokens] : writing.helpers()) {
+    list.push_back({{"node", from_base64(ticket).value_or("")}, {"tokens", tokens}});
+  }
+  return event_with("guessed_by", list);
+}
+
+server_http_res_ptr write(const server_http_req& request,
+                          const server_http_context::handler_t& handler) {
+  Server& it = server();
+  std::shared_ptr<Reading> reading;
+  std::shared_ptr<Writing> writing;
+  if (Tickets to = tickets_in(request, "Murmur-Partners");
+      !to.words.empty() && it.model.weights != nullptr) {
+    reading = std::make_shared<Reading>(it.model, it.experience, to.place, std::move(to.words));
+  }
+  if (Tickets to = tickets_in(request, "Murmur-Guessers");
+      !to.words.empty() && it.takes_guesses_back) {
+    writing = std::make_shared<Writing>(it.shop, to.place, std::move(to.words));
+  }
+  helpers_of_request = {reading, writing};
+  server_http_res_ptr response = handler(request);
+  if (response->is_stream() && (reading || writing)) {
+    response->next = [reading, writing, next = std::move(response->next)](std::string& chunk) {
+      const bool has_more = next(chunk);
+      if (reading) { chunk.insert(0, event_about(*reading)); }
+      if (writing && !has_more) { chunk.insert(0, event_about(*writing)); }
+      return has_more;
+    };
+  }
+  return response;
+}
+
+void answer(const together::Channel& channel, together::Progress& progress) {
+  Server& it = server();
+  const auto greeting = channel.receive(together::Kind::Hello, 0, together::kHelloBytesMax);
+  if (it.model.weights != nullptr && greeting == it.model.signature()) {
+    return together::help_to_read(it.model, channel, progress);
+  }
+  const std::unique_lock lock(it.shop.guesser_mutex, std::try_to_lock);
+  if (it.shop.model == nullptr || greeting != guessing::kGreeting || !lock) { return; }
+  if (!it.shop.guesser && it.small_model_path.empty()) {
+    it.shop.guesser = guessing::Guesser::create(it.shop.model, it.threads);
+  }
+  if (!it.shop.guesser) { return; }
+  it.shop.guesser_task = -1;
+  std::fputs("guessing: a writer has called\n", stderr);
+  guessing::answer_call(*it.shop.guesser, channel, [&] { progress.note(); });
+}
+
+server_http_res_ptr help(const server_http_req& request) {
+  if (const Tickets writer = tickets_in(request, "Murmur-Writer"); writer.words.size() == 1) {
+    const together::Channel channel(writer.place, writer.words[0]);
+    together::Progress progress;
+    const auto done = std::async(std::launch::async, [&] { answer(channel, progress); });
+    while (done.wait_for(std::chrono::milliseconds(20)) != std::future_status::ready) {
+      if (request.should_stop() || progress.is_stuck()) {
+        progress.is_stopped = true;
+        channel.hang_up();
+      }
+    }
+  }
+  auto response = std::make_unique<server_http_res>();
+  response->data = "{}";
+  return response;
+}
+
+}  // namespace
+
+void install_hooks() {
+  hooks::make_room.set(make_room);
+  hooks::note_context.set(note_context);
+  hooks::note_task.set(note_task);
+  hooks::plan_step.set(plan_step);
+  hooks::guess.set(guess);
+  hooks::note_hits.set([](int task, std::size_t hits) { writing_of(task)->note_hits(hits); });
+}
+
+void take_flags(int& argc, char** argv) {
+  constexpr std::string_view kGuesser = "--guesser=";
+  Server& it = server();
+  it.shop.is_forced = it.experience.is_forced = take_switch(argc, argv, "--always-together");
+  it.guesses = take_switch(argc, argv, "--guess");
+  for (const std::string_view flag : std::vector(argv, argv + argc)) {
+    if (flag.starts_with(kGuesser) && take_switch(argc, argv, flag)) {
+      it.small_model_path = flag.substr(kGuesser.size());
+      it.guesses = true;
+    }
+  }
+}
+
+void adapt(server_routes& routes) {
+  routes.post_chat_completions =
+      [handler = std::move(routes.post_chat_completions)](const server_http_req& request) {
+        return request.headers.contains("Murmur-Writer") ? help(request) : write(request, handler);
+      };
+}
+
+std::int32_t decode(const hooks::Step& batch) {
+  Server& it = server();
+  const std::shared_ptr<Reading> reading = std::exchange(it.planned, nullptr);
+  if (const auto other = std::exchange(it.previous, reading).lock(); other && other != reading) {
+    other->go_on_alone("another request needs the engine");
+  }
+  const OwnGraphs own([&](ggml_cgraph* graph, ggml_cplan* plan) {
+    return reading ? reading->compute(batch, graph, plan)
+                   : together::compute_alone(it.model, batch, graph, plan);
+  });
+  return batch.run();
+}
+
+}  // namespace murmur::partners
