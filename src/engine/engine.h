@@ -39,6 +39,9 @@ struct EngineInfo {
   bool context_is_automatic = false;  ///< the owner has not chosen its size
   bool reads_together = false;        ///< it is the bundled one, with all layers on the processor
   bool lacks_tools = false;           ///< it is known that the model would not see or call them
+  bool helps_members = false;  ///< it can read or guess for them
+  bool guesses = false;      ///< it is the bundled one, and checks guesses
+  bool has_guesser = false;  ///< it has loaded a small model for that
   /// Set if the server has learned this from the template; otherwise the node guesses it.
   std::optional<openai::ThinkingControl> thinking = {};
 };

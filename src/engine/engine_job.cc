@@ -85,6 +85,10 @@ std::optional<prompt::Delta> EventReader::read_chunk(std::string_view data) {
     read_with_ = std::move(chunk->read_with);
     return std::nullopt;
   }
+  if (!chunk->guessed_by.empty()) {
+    guessed_by_ = std::move(chunk->guessed_by);
+    return std::nullopt;
+  }
   if (chunk->finish) { finish_ = chunk->finish; }
   if (chunk->usage) { usage_ = *chunk->usage; }
   decode_time_ = chunk->decode_time.value_or(decode_time_);
@@ -117,7 +121,8 @@ std::variant<prompt::GenerationEnd, Failure> EventReader::end() const {
   return prompt::GenerationEnd{.finish = *finish_,
                                .usage = usage,
                                .timings = {.decode_time = decode_time_},
-                               .read_with = read_with_};
+                               .read_with = read_with_,
+ .guessed_by = guessed_by_};
 }
 
 namespace {
@@ -233,9 +238,12 @@ Result<net::HttpRequest, Failure> generation_request(EngineJob& job, std::string
   if (std::visit([](const auto& some) { return some.is_background; }, *job.generation)) {
     sent.headers.emplace_back("Murmur-Background", "1");  // see apps/engine/giving_way.h
   }
-  // See apps/engine/together/together.h.
+  // See apps/engine/partners.h.
   if (const auto* chat = chat_of(job); chat != nullptr && !chat->partners.empty()) {
     sent.headers.emplace_back("Murmur-Partners", chat->partners);
+  }
+  if (const auto* chat = chat_of(job); chat != nullptr && !chat->guessers.empty()) {
+    sent.headers.emplace_back("Murmur-Guessers", chat->guessers);
   }
   const auto* const help = std::get_if<prompt::PlainGeneration>(job.generation.get());
   if (help != nullptr && !help->writer.empty()) {

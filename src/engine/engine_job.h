@@ -58,6 +58,7 @@ class EventReader {
   prompt::Usage usage_;
   Duration decode_time_{0};  // 0: not measured
   std::vector<std::string> read_with_;
+  std::vector<prompt::Guessed> guessed_by_;
   std::uint32_t tokens_ = 0;
   std::optional<Failure> failure_;
 };

@@ -88,6 +88,12 @@ class EngineSupervisor::Impl {
     if (config_.context_may_grow && !gpu_) {
       config_.context_tokens = grown_context(config_, model_, platform::free_memory_bytes());
     }
+    if (!config_.guesser_path.empty() && !config_.is_guesser_chosen &&
+        (gpu_ || !has_room_for_guesser(config_, model_, platform::free_memory_bytes()))) {
+      left_guesser_ = std::exchange(config_.guesser_path, {}) +
+                      " does not guess beside a GPU, a split model, or with so little memory; "
+                      "--guesser loads it all the same";
+    }
     const std::optional<Gpu> chosen_gpu = gpu_;
     auto info = co_await launch_anywhere();
     if (!info && !model_.projector.empty() && !stopping_) {
@@ -132,6 +138,7 @@ class EngineSupervisor::Impl {
     std::vector<std::string> lines = stock_ ? stock_->report() : std::vector<std::string>();
     if (stock_ && !left_gpu_.empty()) { lines.push_back(left_gpu_); }
     if (!left_projector_.empty()) { lines.push_back(left_projector_); }
+    if (!left_guesser_.empty()) { lines.push_back(left_guesser_); }
     return lines;
   }
 
@@ -271,6 +278,10 @@ class EngineSupervisor::Impl {
     if (gpu_) { info->gpu = gpu_->name; }
     info->context_is_automatic = config_.context_may_grow;
     info->reads_together = !stock_ && !gpu_ && config_.lent.empty() && config_.rpc_workers.empty();
+    // The help needs a cache of its own, for which an owner's limit has no room.
+    info->helps_members = info->reads_together && !config_.memory_bytes;
+    info->guesses = config_.guesses;
+    info->has_guesser = !config_.guesser_path.empty();
     info->reads_ahead = !stock_ && can_read_ahead(config_, model_);
     std::string anything = every_kind_of_character();
     const auto tokens = co_await tokenize(client_, std::move(anything));
@@ -329,6 +340,7 @@ class EngineSupervisor::Impl {
   GgufSummary model_;
   std::optional<Gpu> gpu_;  // the one that the engine uses
   std::string left_gpu_;    // a line that says why it no longer does
+  std::string left_guesser_;
   std::string left_projector_;        // likewise
   std::optional<StockServer> stock_;  // empty: the server is the bundled one
   std::unique_ptr<ChildProcess> child_;

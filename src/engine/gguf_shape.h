@@ -12,6 +12,8 @@ namespace murmur::engine {
 /// A recurrent state cannot step back, so each slot keeps this many copies of it: from where its
 /// prompts differ, from the user's last message, and two from near the prompt's end.
 inline constexpr std::uint64_t kCheckpoints = 4;
+/// The guesses that one step of such a model can check. Each needs one more copy of the state.
+inline constexpr std::uint32_t kRecurrentGuesses = 3;
 
 /// Returns the memory of a projector with a file of this size, while it reads a picture.
 [[nodiscard]] constexpr std::uint64_t memory_to_see(std::uint64_t projector_bytes) {

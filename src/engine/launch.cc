@@ -171,6 +171,18 @@ std::uint32_t grown_context(const EngineConfig& config, const GgufSummary& model
   return tokens;
 }
 
+bool has_room_for_guesser(const EngineConfig& config, const GgufSummary& model,
+                          std::optional<std::uint64_t> free_bytes) {
+  constexpr std::uint64_t kGuesserTokens = 4096;
+  if (!free_bytes || !config.lent.empty() || !config.rpc_workers.empty()) { return false; }
+  const auto guesser = read_shape(config.guesser_path, 1);
+  const auto writer = read_shape(config.model_path, config.slots);
+  return guesser && writer &&
+         split::whole_bytes(*guesser, kGuesserTokens) + memory_to_see(model.projector_bytes) +
+                 split::whole_bytes(*writer, slot_tokens(config, model) * config.slots) <=
+             std::min(*free_bytes, config.memory_bytes.value_or(*free_bytes)) / 2;
+}
+
 std::uint32_t prompt_cache_mib(const EngineConfig& config, const GgufSummary& model,
                                std::optional<std::uint64_t> free_bytes) {
   constexpr double kMiB = 1U << 20U;
@@ -214,6 +226,9 @@ std::vector<std::string> engine_arguments(const EngineConfig& config, const Gguf
   const Pooling pooling = config.reranks ? Pooling::Rank : model.pooling;
   const auto embedding = embedding_arguments(pooling, context, config.slots);
   arguments.insert(arguments.end(), embedding.begin(), embedding.end());
+  if (config.guesses && pooling == Pooling::None) {
+    arguments.push_back(config.guesser_path.empty() ? "--guess" : "--guesser=" + config.guesser_path);
+  }
   if (config.threads > 0) {
     arguments.insert(arguments.end(), {"--threads", std::to_string(config.threads)});
   }

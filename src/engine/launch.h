@@ -67,7 +67,14 @@ struct EngineConfig {
   /// that nothing is lent, and that it does not rerank for the node.
   std::string stock_program = {};
   bool context_may_grow = false;  ///< see grown_context()
+  bool guesses = false;
+  std::string guesser_path = {};   ///< a small model that guesses; empty: none
+  bool is_guesser_chosen = false;  ///< by the owner; otherwise see has_room_for_guesser()
 };
+
+/// Returns whether both models run on this processor, and leave the owner half of the memory.
+[[nodiscard]] bool has_room_for_guesser(const EngineConfig& config, const GgufSummary& model,
+                                        std::optional<std::uint64_t> free_bytes);
 
 /// Checks extra arguments. The node itself sets where the server listens, whom it answers and how
 /// many slots it has, because it depends on them. The error names the flag to use instead.

@@ -107,6 +107,25 @@ std::span<const KnownModel> catalogue() { return kKnown; }
 
 const KnownModel& known_reranker() { return kKnownReranker; }
 
+std::string_view guesser_for(std::string_view model) {
+  // Each is of the writer's family, and a token reads at most 40% as many bytes of it.
+  constexpr auto kPairs = std::to_array<std::array<std::string_view, 2>>({
+      {"granite-3.3-8b", "granite-3.3-2b"},
+      {"llama-3.2-3b", "llama-3.2-1b-instruct"},
+      {"qwen2.5-3b", "qwen2.5-0.5b-instruct"},
+      {"qwen3-4b", "qwen3-0.6b"},
+      {"qwen3-14b", "qwen3-0.6b"},
+      {"qwen3.5-4b", "qwen3.5-0.8b"},
+      {"qwen3.5-9b", "qwen3.5-0.8b"},
+      {"smollm2-1.7b", "smollm2-360m-instruct"},
+      {"smollm3-3b", "smollm2-360m-instruct"},
+  });
+  for (const auto& [writer, guesser] : kPairs) {
+    if (is_same_name(model.substr(0, writer.size()), writer)) { return guesser; }
+  }
+  return {};
+}
+
 const KnownModel* find_known(std::string_view name) {
   if (is_same_name(kKnownReranker.name, name)) { return &kKnownReranker; }
   if (is_same_name(kKnownEmbedder.name, name)) { return &kKnownEmbedder; }

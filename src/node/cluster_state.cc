@@ -30,7 +30,7 @@ bool is_other_share(std::uint32_t told, std::uint32_t measured) {
 auto facts(const NodeMeta& meta) {
   return std::tie(meta.version, meta.peer_url, meta.public_key, meta.model, meta.model_hash,
                   meta.features, meta.parameters, meta.offered_mebibytes, meta.context_tokens,
-                  meta.slots, meta.load, meta.weights_hash, meta.lacks_tools);
+                  meta.slots, meta.load, meta.weights_hash, meta.lacks_tools, meta.guessing);
 }
 
 /// Returns the larger relative change of the memory that is offered and of that which is missing.
@@ -215,6 +215,7 @@ void ClusterState::report(Instant now, const SelfReport& report, Effects& out) {
   wanted_.model_hash = report.model_hash;
   wanted_.weights_hash = report.weights_hash;
   wanted_.lacks_tools = report.lacks_tools;
+  wanted_.guessing = report.guessing;
   wanted_.parameters = report.parameters;
   wanted_.offered_mebibytes = report.offered_mebibytes;
   wanted_.context_tokens = report.context_tokens;

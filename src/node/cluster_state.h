@@ -101,6 +101,7 @@ struct SelfReport {
   bool sees = false;
   bool lacks_tools = false;
   std::string weights_hash = {};
+  membership::Guessing guessing = {};
   std::uint32_t offered_mebibytes = 0;
   double prefill_tokens_per_s = 0;
   double decode_tokens_per_s = 0;

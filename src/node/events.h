@@ -20,6 +20,7 @@
 #include "cluster/membership/device_facts.h"
 #include "cluster/membership/events.h"
 #include "cluster/membership/name_book.h"
+#include "cluster/membership/node_meta.h"
 #include "node/queueing/service_times.h"
 #include "node/wire/headers.h"
 #include "node/wire/load.h"
@@ -124,6 +125,7 @@ struct EngineReady {
   bool sees = false;                    ///< the model takes pictures
   bool lacks_tools = false;
   std::string weights_hash = {};  ///< see membership::NodeMeta
+  membership::Guessing guessing = {};
 };
 /// The engine is gone; the ends of its jobs follow. Two of these in a row mean that a restart
 /// failed too. It may come before any EngineReady.

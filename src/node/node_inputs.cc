@@ -150,6 +150,7 @@ SelfReport NodeCore::self_report(Instant now) const {
           .sees = engine_.sees,
           .lacks_tools = engine_.lacks_tools,
           .weights_hash = engine_.weights_hash,
+          .guessing = engine_.guessing,
           .offered_mebibytes = engine_.offered_mebibytes,
           .prefill_tokens_per_s = dispatcher_.speeds(now).prefill(),
           .decode_tokens_per_s = dispatcher_.speeds(now).decode(),

@@ -105,7 +105,7 @@ struct Sampling {
   std::uint32_t siblings = 1;
   /// The client has not chosen the temperature, so an engine may take its model's own sampling.
   bool is_default_temperature = false;
-  bool may_share = false;  ///< other members may see the prompt, to help read it
+  bool may_share = false;  ///< other members may see the prompt, to help read or guess
 };
 
 /// Tells a model that can think to do so, for at most `tokens`. Requires no template_fields.
@@ -130,6 +130,7 @@ struct ChatGeneration {
   AnswerFormPtr form = nullptr;
   bool is_background = false;  ///< if cancelled, the engine may drop its prompt to stop sooner
   std::string partners = {};   ///< tells the engine how to reach members that may help it read
+  std::string guessers = {};   ///< the same for those that may guess
 };
 
 /// A client's own request for the local model. Only the API and the engine read it.
@@ -218,6 +219,12 @@ struct Timings {
   Duration decode_time{0};   ///< first token to end
 };
 
+/// The tokens of an answer that a member has guessed rightly.
+struct Guessed {
+  std::string node;
+  std::uint32_t tokens = 0;
+};
+
 /// How a complete generation ended, and what it took.
 struct GenerationEnd {
   std::string model;  ///< which wrote it
@@ -227,6 +234,7 @@ struct GenerationEnd {
   bool prompt_cut = false;  ///< proposals or turns of its prompt were cut to fit the context
   Truncated truncated = {};
   std::vector<std::string> read_with = {};  ///< the members that helped to read its prompt
+  std::vector<Guessed> guessed_by = {};
 };
 
 /// Returns the decode speed over the tokens after the first, or 0 if there were fewer than two.

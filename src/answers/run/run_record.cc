@@ -55,6 +55,8 @@ std::optional<std::uint32_t> RunRecord::began(const TaskPtr& attempt) {
 
 void RunRecord::ended(const TaskState& attempt) {
   read_with_.insert(attempt.read_with.begin(), attempt.read_with.end());
+  for (const prompt::Guessed& it : attempt.guessed_by) { guessed_[it.node] += it.tokens; }
+  if (!attempt.guessed_by.empty()) { helped_tokens_ += attempt.usage.completion_tokens; }
   if (!is_listed(attempt.task)) { return; }
   if (!attempt.task.gate) {
     helping_tokens_ += std::uint64_t{attempt.usage.prompt_tokens} + attempt.usage.completion_tokens;
@@ -95,6 +97,9 @@ RunTrace RunRecord::trace(const Answer& answer, const Asked& asked) const {
   if (!read_with_.empty()) {
     trace.checks.push_back(
         say("read_with", std::vector<Sentence>(read_with_.begin(), read_with_.end())));
+  }
+  for (const auto& [node, tokens] : guessed_) {
+    trace.checks.push_back(say("guessed_by", node, tokens, helped_tokens_));
   }
   if (answer.vote && answer.vote->sureness == Sureness::Unsettled) {
     trace.remarks.push_back(say("vote_unsettled", answer.vote->agree, answer.vote->answers));

@@ -82,6 +82,8 @@ class RunRecord {
   bool own_failed_ = false;
   std::set<NodeId> failed_;
   std::set<std::string> read_with_;
+  std::map<std::string, std::uint64_t> guessed_;  // tokens, by member
+  std::uint64_t helped_tokens_ = 0;               // of the texts for which members guessed
   Tally tally_;
 };
 

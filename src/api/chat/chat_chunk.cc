@@ -15,6 +15,7 @@ namespace {
 constexpr std::uint64_t kTokensMax = 1'000'000'000;
 constexpr double kDayMs = 86'400'000;  // no proposal may take longer (wire::kTimeLeftMax)
 constexpr std::size_t kModelNameBytesMax = 256;
+constexpr std::size_t kPartnersMax = 16;
 
 /// Returns a model's text without NUL. A model can generate NUL, but requests must not contain it:
 /// every peer would refuse the next layer's prompt.
@@ -64,10 +65,17 @@ Duration read_milliseconds(const Field& field) {
 }
 
 std::vector<std::string> read_partners(const Field& list) {
-  constexpr std::size_t kPartnersMax = 16;
   std::vector<std::string> names;
   for (const Field& name : list.items(kPartnersMax)) { names.push_back(read_model(name)); }
   return names;
+}
+
+std::vector<prompt::Guessed> read_guessers(const Field& list) {
+  std::vector<prompt::Guessed> all;
+  for (const Field& it : list.items(kPartnersMax)) {
+    all.push_back({read_model(it["node"]), read_tokens(it["tokens"])});
+  }
+  return all;
 }
 
 std::optional<prompt::GenerationEnd> read_report(const Field& report) {
@@ -81,7 +89,8 @@ std::optional<prompt::GenerationEnd> read_report(const Field& report) {
                   .service_time = read_milliseconds(report["service_ms"]),
                   .decode_time = read_milliseconds(report["decode_ms"])},
       .prompt_cut = report["prompt_cut"].boolean().value_or(false),
-      .read_with = read_partners(report["read_with"])};
+      .read_with = read_partners(report["read_with"]),
+      .guessed_by = read_guessers(report["guessed_by"])};
 }
 
 }  // namespace
@@ -101,6 +110,7 @@ Result<Chunk> parse_chunk(std::string_view json) {
   chunk.model = read_model(root["model"]);
   chunk.report = read_report(root["murmur"]["report"]);
   chunk.read_with = read_partners(root["read_with"]);
+  chunk.guessed_by = read_guessers(root["guessed_by"]);
   chunk.prefill = read_prefill(root["prompt_progress"]);
   chunk.truncated = read_truncated(root);
   if (reader.problem()) { return Error{reader.problem()->message}; }
@@ -167,6 +177,13 @@ void write_report(JsonWriter& out, const prompt::GenerationEnd& proposal) {
   out.member("service_ms", to_milliseconds(timings.service_time));
   out.member("decode_ms", to_milliseconds(timings.decode_time));
   out.member("prompt_cut", proposal.prompt_cut);
+  if (!proposal.guessed_by.empty()) {
+    out.key("guessed_by").begin_array();
+    for (const prompt::Guessed& it : proposal.guessed_by) {
+      out.begin_object().member("node", it.node).member("tokens", it.tokens).end_object();
+    }
+    out.end_array();
+  }
   if (!proposal.read_with.empty()) {
     out.key("read_with").begin_array();
     for (const std::string& name : proposal.read_with) { out.value(name); }

@@ -33,6 +33,7 @@ struct Chunk {
   /// The alternatives to its first token, if it has log-probabilities.
   std::vector<prompt::TokenOdds> odds;
   std::vector<std::string> read_with;  ///< the bundled engine names its partners in one event
+  std::vector<prompt::Guessed> guessed_by;  ///< and its guessers in another
 };
 /// Parses a chunk. The error says what is wrong, without repeating the peer's text.
 [[nodiscard]] Result<Chunk> parse_chunk(std::string_view json);

@@ -33,6 +33,8 @@ inline constexpr auto kAnswerWordings = std::to_array<Wording>({
     {"number_corrected", "the model wrote {number}, and code has corrected it: {equation}"},
     {"number_doubted", "the answer has {number}, but read literally, {equation}"},
     {"number_was_wrong", "the {number} in this answer is wrong: {equation}"},
+    {"guessed_by",
+     "{node} saved time by guessing {guessed} of {tokens} tokens; the writer checked each"},
     {"read_with", "{nodes} helped to read the text"},
     {"second_agrees", "{node} got the same answer"},
     {"second_differs", "{node} answered differently: {answer}"},

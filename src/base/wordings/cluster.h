@@ -19,11 +19,18 @@ inline constexpr auto kClusterWordings = std::to_array<Wording>({
     {"adds_equal", "It takes about {percent}% of a batch, reads documents, and votes."},
     {"adds_equal_unmeasured", "It shares batches, reads documents, and votes."},
     {"adds_votes", "It votes, and steps in when {node} is away."},
+    {"adds_guesses",
+     "{role} It guesses ahead for {node}, so that answers come faster."},
     {"adds_standby", "It steps in when {node} is away."},
     {"could_copy", "With the model of {node}, which fits, it would take about {percent}% of a "
                    "batch, and help to read long texts."},
     {"could_copy_unmeasured", "With the model of {node}, which fits, it would share batches, "
                               "vote, and help to read long texts."},
+    {"could_copy_instead",
+     "{advice} But it would no longer guess."},
+    {"could_guess",
+     "With a small model beside its own, it would guess ahead, so that answers come faster. "
+     "Run murmur pull {model} there, and start it again."},
     {"could_upgrade", "Its engine is older than that of {node}, so the two cannot read together "
                       "or lend each other memory. Install the same version of Murmur on both."},
     {"could_lend", "The model of {node} is too big for it, but it can lend its memory for a "

@@ -77,6 +77,17 @@ int copy_command(const CommandLine& line) {
   const Result<http::PeerView> from = view ? device_to_copy(*view, copy->device) : view.error();
   if (!from) { return report("copy", from.error().message, kFailed); }
 
+  for (const http::PeerView& it : view->members) {
+    if (!it.is_self || it.adds.coded() == nullptr ||
+        it.adds.coded()->wording->code != "adds_guesses") {
+      continue;
+    }
+    Output(platform::kErrors)
+        .write("note: with " + printable(it.model) +
+               ", this device makes another one write faster. "
+               "To keep that, start it with --guesser " +
+               printable(it.model) + "\n");
+  }
   const auto pulled = pull_model({.what = models::model_name(from->model) + "@" + from->name,
                                   .name = copy->name,
                                   .command = "copy"},

@@ -134,6 +134,27 @@ std::string first_model(const std::string& data_folder, bool lends) {
   return lends ? std::string(daemon::kNoModel) : "qwen2.5-0.5b-instruct";
 }
 
+Result<void, int> get_guesser(const std::string& command, daemon::NodeConfig& config) {
+  if (config.guesser == daemon::kGuesserAuto || config.guesser == daemon::kGuesserOff) {
+    return {};
+  }
+  if (!config.engine_url.empty() || !config.engine_program.empty()) {
+    return report(command,
+                  "--guesser needs the bundled engine; give that server its own draft model",
+                  kUsage);
+  }
+  auto file = find_or_pull(command, config.guesser, config.cluster.data_folder);
+  if (!file) { return file.error(); }
+  const auto summary = engine::check_gguf(*file);
+  if (!summary) { return report(command, "--guesser: " + summary.error().message, kUsage); }
+  if (summary->pooling != engine::Pooling::None || summary->is_reranker) {
+    return report(
+        command, "--guesser: " + config.guesser + " cannot write; name a small chat model", kUsage);
+  }
+  config.guesser = *std::move(file);
+  return {};
+}
+
 Result<void, int> get_reranker(const std::string& command, daemon::NodeConfig& config) {
   if (config.reranker.empty() || config.reranker == daemon::kNoReranker) { return {}; }
   auto file = find_or_pull(command, config.reranker, config.cluster.data_folder);

@@ -26,5 +26,7 @@ namespace murmur::cli {
 /// the exit code, and was reported.
 [[nodiscard]] Result<void, int> get_reranker(const std::string& command,
                                              daemon::NodeConfig& config);
+/// Does the same for the model that --guesser names.
+[[nodiscard]] Result<void, int> get_guesser(const std::string& command, daemon::NodeConfig& config);
 
 }  // namespace murmur::cli

@@ -113,6 +113,7 @@ int run_in_place(const std::string& command, daemon::NodeConfig config,
     first_pull = put_off_pull(command, config);
   }
   if (const auto got = get_model(command, config); !got) { return got.error(); }
+  if (const auto got = get_guesser(command, config); !got) { return got.error(); }
   if (const auto got = get_reranker(command, config); !got) { return got.error(); }
   if (const auto came = daemon::wait_for_host_address(config); !came) {
     return report(command, came.error().message, kFailed);

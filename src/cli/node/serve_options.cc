@@ -212,6 +212,10 @@ void add_engine_flags(Options& options, daemon::NodeConfig& config) {
                "Model that orders the passages of documents, or none; default: the one that was "
                "pulled last (murmur pull reranker)"},
               text_into(config.reranker));
+  options.add({"--guesser", "FILE|NAME",
+               "Small model that guesses ahead, so that the model writes faster; auto (default): "
+               "its small relative, if that is here and fits; off: no guesses from anywhere"},
+              text_into(config.guesser));
   options.add({"--slots", "N", "Number of generations that run at the same time"},
               integer_into(config.slots, 1, kParallelMax));
   FlagValue context = integer_into(config.context_tokens, 64, 1U << 20U);

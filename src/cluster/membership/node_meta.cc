@@ -39,6 +39,7 @@ constexpr std::string_view kDisplayName = "n";
 constexpr std::string_view kOffered = "z";  // MiB
 constexpr std::string_view kEngine = "e";
 constexpr std::string_view kWeights = "w";
+constexpr std::string_view kGuessing = "q";
 constexpr std::string_view kTools = "t";
 constexpr std::string_view kStamp = "i";
 constexpr std::string_view kSignature = "g";
@@ -164,6 +165,9 @@ bool read_tag(const Tag& tag, NodeMeta& into) {
   if (tag.key == kWeights) { return read_text(tag.value, into.weights_hash); }
   if (tag.key == kEngine) { return read(tag.value, into.engine_generation); }
   if (tag.key == kTools) { into.lacks_tools = tag.value == "0"; }
+  if (std::uint32_t level = 0; tag.key == kGuessing && read(tag.value, level)) {
+    into.guessing = static_cast<Guessing>(std::min(level, static_cast<std::uint32_t>(Guessing::HasSmallModel)));
+  }
   if (tag.key == kMemory) { into.memory = decode_memory_facts(tag.value); }
   if (tag.key == kOffered && !read(tag.value, into.offered_mebibytes)) {
     into.offered_mebibytes = 0;
@@ -273,6 +277,8 @@ std::string encode_node_meta(std::string_view name, const NodeMeta& meta, Signat
   const std::string generation = std::to_string(meta.engine_generation);
   if (meta.engine_generation > 1) { add_if_room(tags, {kEngine, generation}); }
   if (meta.lacks_tools) { add_if_room(tags, {kTools, "0"}); }
+  const std::string guessing = std::to_string(static_cast<int>(meta.guessing));
+  if (meta.guessing != Guessing::None) { add_if_room(tags, {kGuessing, guessing}); }
   const std::string_view weights = utf8_prefix(meta.weights_hash, kHashBytesMax);
   if (!weights.empty()) { add_if_room(tags, {kWeights, weights}); }
   // Members would refuse the whole record for a character that is not printable.

@@ -39,6 +39,16 @@ inline constexpr std::string_view kOwnWorkOnly = "own";
 /// engine::kWorkerProtocol.
 inline constexpr std::uint32_t kEngineGeneration = 2;
 
+/// What a node's engine does about guesses. Each step includes those before it.
+enum class Guessing : std::uint8_t { None, Takes, Gives, HasSmallModel };
+
+/// Returns whether a member may be quick enough to guess for a writer, by their models' parameters.
+/// The writer's engine measures whether it is.
+[[nodiscard]] constexpr bool may_guess(Guessing member, std::uint64_t its_size, std::uint64_t writers) {
+  return (member == Guessing::HasSmallModel && its_size <= writers) ||
+         (member == Guessing::Gives && its_size > 0 && its_size / 3 <= writers / 5);
+}
+
 /// The metadata of a node: facts that change slowly, as Serf tags, so that `serf members` shows
 /// them too. With its signature, it has at most gossip::kMetaBytesMax bytes: long texts are cut.
 struct NodeMeta {
@@ -65,6 +75,7 @@ struct NodeMeta {
   std::uint32_t engine_generation = 1;
   std::string weights_hash;  ///< 16 hex digits from all bytes of its model; empty: not known yet
   bool lacks_tools = false;
+  Guessing guessing = Guessing::None;
 
   [[nodiscard]] bool has_feature(std::string_view word) const;
 

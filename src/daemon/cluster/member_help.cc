@@ -12,6 +12,8 @@
 #include "answers/tuning.h"
 #include "answers/votes/asked.h"
 #include "base/say.h"
+#include "cluster/membership/node_meta.h"
+#include "models/catalogue.h"
 
 namespace murmur::daemon {
 namespace {
@@ -103,6 +105,24 @@ void advise(const Helper& helper, const Helper& best, std::span<const Helper> al
   view.copy_from = best.view->name;
 }
 
+void tell_of_guesses(const Helper& helper, const Helper& best, std::span<const Helper> all) {
+  using membership::Guessing;
+  const auto writer = std::ranges::find_if(all, [&](const Helper& it) {
+    return &it != &helper && it.model == best.model &&
+           Guessing{it.view->guessing} != Guessing::None;
+  });
+  http::PeerView& view = *helper.view;
+  if (writer == all.end() || view.own_work_only || view.prompts_withheld) { return; }
+  const std::string relative(models::guesser_for(view.model));
+  if (may_guess(Guessing{view.guessing}, view.parameters, writer->view->parameters)) {
+    view.adds = say("adds_guesses", view.adds, writer->view->display_name);
+    if (!view.copy_from.empty()) { view.could_add = say("could_copy_instead", view.could_add); }
+  } else if (helper.model == best.model && Guessing{view.guessing} == Guessing::Gives &&
+             !relative.empty()) {
+    view.could_add = say("could_guess", relative);
+  }
+}
+
 }  // namespace
 
 void describe_help(std::span<const Helper> helpers) {
@@ -120,6 +140,7 @@ void describe_help(std::span<const Helper> helpers) {
       helper.view->could_add = say("could_upgrade", newest.view->display_name);
     } else {
       advise(helper, best, helpers);
+      tell_of_guesses(helper, best, helpers);
     }
   }
 }

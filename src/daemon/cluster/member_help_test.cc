@@ -102,5 +102,25 @@ TEST_F(DeskAndLaptop, AnOlderEngineIsToldToUpgradeInsteadOfToCopy) {
   EXPECT_EQ(desk_.could_add, "");
 }
 
+TEST_F(DeskAndLaptop, AGuesserIsToldWhatACopyWouldCost) {
+  laptop_.guessing = 2;
+  describe();
+  EXPECT_EQ(laptop_.adds, "It steps in when desk is away.") << "the desk takes no guesses";
+  desk_.guessing = 2;
+  describe();
+  EXPECT_TRUE(laptop_.adds.ends_with("It guesses ahead for desk, so that answers come faster."));
+  EXPECT_TRUE(laptop_.could_add.ends_with("But it would no longer guess."));
+  EXPECT_EQ(desk_.adds, "It writes most answers.");
+}
+
+TEST_F(DeskAndLaptop, WithOneLargeModelTheyAreToldWhichSmallOneToAdd) {
+  laptop_ = device("laptop", 3'000'000'000, 4);
+  helpers_[1] = {&laptop_, "large", 1, 24};
+  desk_.model = laptop_.model = "SmolLM3-3B-Q4_K_M";
+  desk_.guessing = laptop_.guessing = 2;
+  describe();
+  EXPECT_NE(laptop_.could_add.find("murmur pull smollm2-360m-instruct"), std::string::npos);
+}
+
 }  // namespace
 }  // namespace murmur::daemon

@@ -124,6 +124,7 @@ void describe(const membership::NodeMeta& meta, http::PeerView& view) {
   view.peer_url = meta.peer_url;
   view.version = meta.version;
   view.engine_generation = meta.engine_generation;
+  view.guessing = static_cast<std::uint8_t>(meta.guessing);
   view.display_name = meta.device.display_name;
   view.named = !view.display_name.empty();
   view.device_type = meta.device.type;

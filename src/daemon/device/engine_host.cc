@@ -14,11 +14,15 @@
 #include <utility>
 
 #include "base/encoding.h"
+#include "daemon/device/data_folder.h"
 #include "engine/gguf_check.h"
 #include "engine/llama_engine.h"
 #include "engine/remote_engine.h"
 #include "engine/script.h"
 #include "engine/scripted_engine.h"
+#include "models/catalogue.h"
+#include "models/names.h"
+#include "models/store.h"
 #include "net/asio.h"
 #include "net/crypto/sha256.h"
 #include "net/endpoint.h"
@@ -155,6 +159,12 @@ Result<std::unique_ptr<EngineHost>> host_script(asio::any_io_executor executor,
 
 }  // namespace
 
+std::string models_folder(const NodeConfig& config) {
+  if (!config.cluster.data_folder.empty()) { return config.cluster.data_folder + "/models"; }
+  const Result<std::string> folder = default_data_folder();
+  return folder ? *folder + "/models" : "";
+}
+
 Result<engine::EngineConfig> engine_config_of(const NodeConfig& config, const StartPlan& plan) {
   const auto summary = engine::check_gguf(config.model_path);
   if (!summary) { return summary.error(); }
@@ -174,6 +184,15 @@ Result<engine::EngineConfig> engine_config_of(const NodeConfig& config, const St
   engine.rpc_workers = config.rpc_workers;
   engine.memory_bytes = config.memory_bytes;
   engine.extra_arguments = config.engine_arguments;
+  engine.guesses = config.guesser != kGuesserOff && config.engine_program.empty();
+  engine.is_guesser_chosen = engine.guesses && config.guesser != kGuesserAuto;
+  const std::string_view relative = models::guesser_for(models::base_name(config.model_path));
+  if (engine.is_guesser_chosen) {
+    engine.guesser_path = config.guesser;
+  } else if (engine.guesses && !relative.empty()) {
+    const auto stored = models::Store(models_folder(config)).find(relative);
+    engine.guesser_path = stored ? stored->path : "";
+  }
   engine.templates = *std::move(templates);
   return engine;
 }

@@ -14,6 +14,9 @@
 
 namespace murmur::daemon {
 
+/// Returns the folder of the node's models; empty if there is none.
+[[nodiscard]] std::string models_folder(const NodeConfig& config);
+
 /// Returns the settings of llama.cpp's server for the model file, without a folder for its socket.
 [[nodiscard]] Result<engine::EngineConfig> engine_config_of(const NodeConfig& config,
                                                             const StartPlan& plan);

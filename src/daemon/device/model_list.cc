@@ -60,6 +60,7 @@ std::vector<http::AdviceView> advice_views(const std::vector<models::Candidate>&
     const models::Advice advice = models::recommend(candidates, language);
     if (advice != usual) { views.push_back({language, advice.device, advice.cluster}); }
   }
+  for (http::AdviceView& it : views) { it.guesser = models::guesser_for(it.device); }
   return views;
 }
 

@@ -294,12 +294,6 @@ std::string model_source(const NodeConfig& config) {
   return std::filesystem::absolute(source_file(config)).string();
 }
 
-std::string models_folder(const NodeConfig& config) {
-  if (!config.cluster.data_folder.empty()) { return config.cluster.data_folder + "/models"; }
-  const Result<std::string> folder = default_data_folder();
-  return folder ? *folder + "/models" : "";
-}
-
 std::string hash_of_model_source(const NodeConfig& config) {
   if (!config.engine_url.empty() || config.has_no_model) { return ""; }
   const auto hash = model_hash(source_file(config));

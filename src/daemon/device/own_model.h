@@ -103,9 +103,6 @@ class OwnModel {
 /// Returns the absolute path of the node's model or script, or its engine's URL.
 [[nodiscard]] std::string model_source(const NodeConfig& config);
 
-/// Returns the folder of the node's models; empty if there is none.
-[[nodiscard]] std::string models_folder(const NodeConfig& config);
-
 /// Returns the hash by which other nodes recognise equal models. It is empty for another server's
 /// model and for a file that cannot be read; then they compare names.
 [[nodiscard]] std::string hash_of_model_source(const NodeConfig& config);

@@ -11,6 +11,16 @@
 #include "models/names.h"
 
 namespace murmur::daemon {
+namespace {
+
+membership::Guessing guessing_of(const engine::EngineInfo& info) {
+  using enum membership::Guessing;
+  if (!info.guesses) { return None; }
+  if (!info.helps_members) { return Takes; }
+  return info.has_guesser ? HasSmallModel : Gives;
+}
+
+}  // namespace
 
 void EngineLink::detach(const Sentence& reason) {
   ready_ = false;
@@ -28,11 +38,11 @@ void EngineLink::perform(const node::StartJob& start) {
   const auto* const chat = std::get_if<prompt::ChatGeneration>(start.generation.get());
   // Siblings come from a vote, which occupies the other members too.
   if (chat == nullptr || !chat->sampling.may_share || chat->is_background ||
-      chat->sampling.siblings > 1 || !info_.reads_together || !find_partners_) {
+      chat->sampling.siblings > 1 || (!info_.reads_together && !info_.guesses) || !find_partners_) {
     return engine_->start(start.job, start.generation);
   }
   prompt::ChatGeneration shared = *chat;
-  shared.partners = find_partners_();
+  find_partners_(shared);
   engine_->start(start.job, std::make_shared<const prompt::Generation>(std::move(shared)));
 }
 
@@ -78,7 +88,7 @@ void EngineLink::tell_ready() {
   loop_.tell(node::EngineReady{info.model, info.context_tokens, parameters, hashes_.key,
                                info.selection_mode, !info.gpu.empty(), info.aggregates,
                                info.reads_ahead, info.can_think, offered_mebibytes_, info.sees,
-                               info.lacks_tools, hashes_.whole});
+                               info.lacks_tools, hashes_.whole, guessing_of(info)});
 }
 
 void EngineLink::on_engine_lost(const Sentence& reason) {

@@ -41,8 +41,10 @@ class EngineLink final : public engine::EngineSink {
   void set_offered(std::uint32_t mebibytes) { offered_mebibytes_ = mebibytes; }
 
   [[nodiscard]] const ModelHashes& hashes() const { return hashes_; }
-  /// Sets the function that gives prompt::ChatGeneration::partners.
-  void find_partners_with(std::function<std::string()> find) { find_partners_ = std::move(find); }
+  /// Sets the function that fills in the partners and guessers of a job.
+  void find_partners_with(std::function<void(prompt::ChatGeneration&)> find) {
+    find_partners_ = std::move(find);
+  }
 
   void perform(const node::StartJob& start);
   void perform(const node::CancelJob& cancel) { engine_->cancel(cancel.job); }
@@ -68,7 +70,7 @@ class EngineLink final : public engine::EngineSink {
   NodeMetrics& metrics_;
   engine::Engine* engine_ = nullptr;
   ModelHashes hashes_;
-  std::function<std::string()> find_partners_;
+  std::function<void(prompt::ChatGeneration&)> find_partners_;
   std::uint32_t offered_mebibytes_ = 0;
   engine::EngineInfo info_;
   Sentence absence_;  // the reason of do_without(), until an engine is ready

@@ -5,6 +5,7 @@
 #include <list>
 #include <map>
 #include <string>
+#include <tuple>
 #include <utility>
 
 #include "api/chat/chat_request.h"
@@ -14,6 +15,7 @@
 #include "daemon/lending/node_lending.h"
 #include "engine/worker_protocol.h"
 #include "lending/engine_exchange.h"
+#include "models/names.h"
 #include "platform/sockets.h"
 
 namespace murmur::daemon {
@@ -39,14 +41,14 @@ class ReadingPartners::Impl {
             if (const auto it = self.lock()) { it->on_call(ticket); }
           });
         });
-    driver_.engine().find_partners_with([self] {
-      const auto it = self.lock();
-      return it ? it->partners() : std::string();
+    driver_.engine().find_partners_with([self](prompt::ChatGeneration& job) {
+      if (const auto it = self.lock()) { it->find_for(job); }
     });
   }
 
  private:
   static constexpr std::size_t kPartnersMax = 3;
+  static constexpr std::uint32_t kGuessedMin = 8;  // tokens
   /// A writer's next call may come before its last one has quite ended.
   static constexpr std::size_t kCallsMax = 2;
 
@@ -60,40 +62,52 @@ class ReadingPartners::Impl {
   };
 
   [[nodiscard]] bool can_help(const LivingMember& it) const {
-    const std::string& hash = driver_.engine().hashes().whole;
     // Without --threads, this engine already has all cores of its machine.
     const bool adds_cores = it.member.endpoint.host != cluster_.address() || config_.threads > 0;
-    return it.takes_bulk && it.may_see_prompts && !it.is_suspect && adds_cores && !hash.empty() &&
-           it.meta.engine_generation == membership::kEngineGeneration &&
-           it.meta.weights_hash == hash && it.meta.has_feature(membership::kReadsTogether) &&
+    return it.takes_bulk && it.may_see_prompts && !it.is_suspect && adds_cores &&
+           it.meta.has_feature(membership::kReadsTogether) &&
            !it.meta.has_feature(membership::kOwnWorkOnly) &&
            !it.meta.has_feature(membership::kOnGpu);
   }
 
   /// Gossip's news of load is seconds old, so a busy member is still asked, and refuses.
-  std::string partners() {
+  void find_for(prompt::ChatGeneration& job) {
+    const engine::EngineInfo& own = driver_.engine().info();
+    const std::string& hash = driver_.engine().hashes().whole;
     std::vector<LivingMember> members = lending_.members();
     std::erase_if(members, [this](const LivingMember& it) { return !can_help(it); });
-    if (members.empty()) { return {}; }
-    std::ranges::stable_sort(members, {}, [](const LivingMember& it) {
-      return std::pair(it.meta.load, ~it.meta.prefill_tokens_per_s);
+    // A relative guesses best, and its name begins like the writer's.
+    const std::string_view family = std::string_view(own.model).substr(0, 4);
+    std::ranges::stable_sort(members, {}, [&](const LivingMember& it) {
+      return std::tuple(it.meta.load, !models::is_same_name(it.meta.model.substr(0, 4), family),
+                        ~it.meta.prefill_tokens_per_s);
     });
-    members.resize(std::min(members.size(), kPartnersMax));
-    std::string tickets = to_base64(place_);
     std::map<std::string, lending::Member> allowed;
+    const auto add = [&](std::string& tickets, const lending::Member& member) {
+      if (std::cmp_equal(std::ranges::count(tickets, ' '), kPartnersMax)) { return; }
+      if (tickets.empty()) { tickets = to_base64(place_); }
+      tickets += " " + allowed.emplace(to_base64(member.name), member).first->first;
+    };
+    constexpr std::uint64_t kRounding = 500'000;  // members announce whole millions
     for (const LivingMember& it : members) {
-      tickets += " " + allowed.emplace(to_base64(it.member.name), it.member).first->first;
+      if (own.reads_together && !hash.empty() && it.meta.weights_hash == hash &&
+          it.meta.engine_generation == membership::kEngineGeneration) {
+        add(job.partners, it.member);
+      }
+      if (own.guesses &&
+          may_guess(it.meta.guessing, it.meta.parameters, own.parameters + kRounding)) {
+        add(job.guessers, it.member);
+      }
     }
+    if (job.sampling.max_tokens.value_or(kGuessedMin) < kGuessedMin) { job.guessers.clear(); }
     exchange_->allow(std::move(allowed));
-    return tickets;
   }
 
   /// As a background job, the help ends the exam's work, and gives way to any user's.
   void on_call(const std::string& ticket) {
     calls_.remove_if([](const Call& it) { return !it.hang_up; });
-    // The help needs a cache of its own, for which an owner's limit has no room.
-    if (calls_.size() == kCallsMax || !driver_.engine().info().reads_together ||
-        config_.work_for == kWorkForSelf || config_.memory_bytes) {
+    if (calls_.size() == kCallsMax || !driver_.engine().info().helps_members ||
+        config_.work_for == kWorkForSelf) {
       return exchange_->end_call(ticket);
     }
     calls_.emplace_back().hang_up = [this, ticket] { exchange_->end_call(ticket); };

@@ -22,6 +22,10 @@ inline constexpr std::string_view kNoModel = "none";
 
 /// The value of NodeConfig::work_for for a node that takes no work of others.
 inline constexpr std::string_view kWorkForSelf = "self";
+// Values of NodeConfig::guesser that are not models.
+inline constexpr std::string_view kGuesserAuto = "auto";
+inline constexpr std::string_view kGuesserOff = "off";
+
 // Values of NodeConfig::share_with that are not names.
 inline constexpr std::string_view kShareWithAll = "all";
 inline constexpr std::string_view kShareWithNone = "none";
@@ -68,6 +72,7 @@ struct NodeConfig {
   std::string selection_template_path;    ///< the same for selection
   /// The path of a GGUF, or kNoReranker; empty: the newest in the models folder, if there is one.
   std::string reranker;
+  std::string guesser = std::string(kGuesserAuto);  ///< or the path of a GGUF
 
   std::vector<std::string> peers;  ///< [NAME=]URL[#model], see peer_option.h
   ClusterConfig cluster;           ///< for peers that are found by gossip

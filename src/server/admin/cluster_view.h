@@ -96,6 +96,7 @@ struct PeerView {
   Sentence could_add = {};     ///< what would add more; may be empty
   std::string copy_from = {};  ///< the member whose model `could_add` advises; else empty
   std::uint32_t engine_generation = 0;  ///< only the node itself knows this of its members
+  std::uint8_t guessing = 0;            ///< likewise; a membership::Guessing
 
   friend bool operator==(const PeerView&, const PeerView&) = default;
 };

@@ -58,6 +58,7 @@ struct AdviceView {
   std::string language;  ///< of the user; empty: any that has no advice of its own
   std::string device;    ///< for this device alone
   std::string cluster;   ///< with the lenders; empty if they allow no better model
+  std::string guesser = {};  ///< for another device, to guess for `device`; may be empty
 
   friend bool operator==(const AdviceView&, const AdviceView&) = default;
 };

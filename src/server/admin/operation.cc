@@ -205,6 +205,7 @@ constexpr auto kAdvice = [](auto& advice, const auto& member) {
   member("language", advice.language);
   member("device", advice.device);
   member("cluster", advice.cluster);
+  member("guesser", advice.guesser);
 };
 
 constexpr auto kOwnLending = [](auto& lending, const auto& member) {

@@ -30,6 +30,7 @@ export interface Model {
 }
 
 export interface Advice {
+  guesser?: string;
   /** Empty: for every language without advice of its own. */
   language: string;
   device: string;

@@ -51,6 +51,7 @@ function Overview() {
       {!!all.room_bytes && <p>{w.roomFor(w.size(gigabytes(all.room_bytes)))}</p>}
       {all.measuring && <p>{w.measuringSpeed}</p>}
       <Pointer text={w.adviceHere} name={advice?.device} />
+      <Pointer text={w.adviceGuesser} name={advice?.guesser} />
       <Pointer text={w.adviceTogether} name={advice?.cluster} />
     </section>
   );

@@ -19,6 +19,7 @@ export const hant = {
   with_detail: '{text}（{detail}）',
 
   others_disagreed: '{members} 台裝置中有 {count} 台的答案不同：{answers}。',
+  guessed_by: '{node} 猜中了 {tokens} 個詞元中的 {guessed} 個，節省了時間；每個都經過作答模型核對。',
   read_with: '{nodes} 協助閱讀了文字。',
   sums_computed: '程式已計算：{equations}。',
   number_corrected: '模型寫的是 {number}，程式已更正：{equation}。',
@@ -211,6 +212,7 @@ export const hans: typeof hant = {
   with_detail: '{text}（{detail}）',
 
   others_disagreed: '{members} 台设备中有 {count} 台的答案不同：{answers}。',
+  guessed_by: '{node} 猜中了 {tokens} 个词元中的 {guessed} 个，节省了时间；每个都经过作答模型核对。',
   read_with: '{nodes} 协助阅读了文本。',
   sums_computed: '程序已计算：{equations}。',
   number_corrected: '模型写的是 {number}，程序已更正：{equation}。',

@@ -1,0 +1,137 @@
+// A member or a small model guesses ahead, and the answer stays the writer's own, bit for bit.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test as anyTest } from 'node:test';
+import { families, familyModel } from '../support/families.mjs';
+import { logged } from '../support/lending.mjs';
+import { ask, eventually, gossipNode, run, tinyModel } from '../support/murmur.mjs';
+
+// Other processors round by the size of a step, so they take no guesses for these requests.
+const skip = !readFileSync('/proc/cpuinfo', 'utf8').includes(' avx2') && 'it needs AVX2';
+const test = (name, body) => anyTest(name, { skip }, body);
+
+const engine = ['--threads', '1', '--gpu', 'off', '--ctx', '4096', '--log-level', 'debug'];
+const always = '--engine-arg=--always-together';
+const deep = (t, family) =>
+  familyModel(
+    t,
+    family,
+    family.startsWith('gemma') ? { [`${family}.attention.sliding_window`]: 256 } : {},
+    { isDeep: true },
+  );
+const membersOf = async (node) => (await (await fetch(`${node.url}/murmur/peers`)).json()).members;
+
+async function household(t, flags) {
+  const nodes = [];
+  for (const [name, more] of Object.entries(flags)) {
+    const verb = nodes.length > 0 ? ['join', nodes[0].token] : ['up'];
+    nodes.push(await gossipNode(t, name, verb, [...engine, '--model', ...more]));
+  }
+  const known = async () => (await membersOf(nodes[0])).filter((it) => it.model).length;
+  await eventually(async () => (await known()) === nodes.length, 'all members');
+  return nodes;
+}
+
+const story = (more) =>
+  ask('Tell a story.', {
+    ...{ max_tokens: 60, temperature: 0, logprobs: true, top_logprobs: 2 },
+    ...{ grammar: 'root ::= [ -~]+ "\\U0010FFFD"', murmur: { trace: true } },
+    ...{ chat_template_kwargs: { enable_thinking: false }, ...more },
+  });
+
+async function answer(node, more = {}) {
+  const reply = await node.client.chat.completions.create(story(more));
+  const help = reply.murmur?.checks?.find((it) => it.id === 'guessed_by');
+  return {
+    help: help?.text ?? '',
+    timings: reply.timings,
+    tokens: reply.choices[0].logprobs.content,
+  };
+}
+
+const alone = (node, more) => answer(node, { ...more, model: 'local', murmur: undefined });
+
+// The guesser has the writer's weights but not its sampling, so it is both right and wrong.
+for (const family of Object.keys(families)) {
+  test(`${family} gives the same probabilities with guesses`, async (t) => {
+    const model = deep(t, family);
+    const [desk, attic, plain] = await household(t, {
+      desk: [model, always],
+      attic: [model, always, '--guesser', model],
+      plain: [model, '--guesser', 'off', '--threads', '2'],
+    });
+    let [right, wrong] = [0, 0];
+    // With the same random numbers, equal texts mean an equal distribution.
+    for (const more of [{}, { temperature: 0.5, seed: 7, top_k: 2 }]) {
+      const expected = await alone(plain, more);
+      assert.equal(expected.timings.draft_n, undefined);
+      const helped = await answer(desk, more);
+      assert.match(helped.help || desk.log.join(''), /^attic saved time by guessing \d+ of 60/);
+      assert.deepEqual(helped.tokens, expected.tokens);
+      const { tokens, timings } = await alone(attic, more);
+      assert.deepEqual(tokens, expected.tokens);
+      right += timings.draft_n_accepted;
+      wrong += timings.draft_n - timings.draft_n_accepted;
+    }
+    assert.ok(right > 0 && wrong > 0, `${right} guesses were right, and ${wrong} wrong`);
+  });
+}
+
+test('a text that repeats itself needs no guesser, and ends where the context does', async (t) => {
+  const flags = [deep(t, 'llama'), '--ctx', '512'];
+  const [desk, plain] = await household(t, { desk: flags, plain: [...flags, '--guesser', 'off'] });
+  const more = { grammar: `root ::= "${'one two three '.repeat(40)}"`, max_tokens: undefined };
+  const { tokens, timings } = await alone(desk, more);
+  assert.ok(timings.draft_n_accepted > 0);
+  assert.deepEqual(tokens, (await alone(plain, more)).tokens);
+});
+
+test('an answer beyond a sliding window stays the same', async (t) => {
+  const model = deep(t, 'gemma3');
+  const [desk, plain] = await household(t, {
+    desk: [model, always],
+    plain: [model, '--guesser', 'off'],
+  });
+  const more = { max_tokens: 1200, temperature: 0.5, seed: 7, top_k: 2 };
+  assert.deepEqual((await alone(desk, more)).tokens, (await alone(plain, more)).tokens);
+});
+
+const engineOf = ({ child: { pid } }) =>
+  parseInt(readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8'), 10);
+const mishaps = {
+  dies: (node) => node.signal('SIGKILL'),
+  'has a frozen engine': (node) => process.kill(engineOf(node), 'SIGSTOP'),
+  'is needed by its owner': (node) => alone(node),
+};
+
+for (const [what, befall] of Object.entries(mishaps)) {
+  test(`if the guesser ${what}, the writer goes on to the same answer`, async (t) => {
+    const model = deep(t, 'llama');
+    const [desk, attic] = await household(t, { desk: [model], attic: [model, '--guesser', model] });
+    const more = { max_tokens: 3000, cache_prompt: false };
+    const asked = answer(desk, more);
+    await logged(attic, /guessing: a writer has called/, 20_000);
+    await befall(attic);
+    assert.deepEqual((await asked).tokens, (await alone(desk, more)).tokens);
+  });
+}
+
+test('only members that may see a text guess for it, and only if the request allows', async (t) => {
+  const model = deep(t, 'llama');
+  const helper = [model, '--guesser', model];
+  const [desk] = await household(t, {
+    desk: [model, always, '--share-with', 'attic,office,twin'],
+    guest: helper,
+    office: [...helper, '--work-for', 'self'],
+    twin: [model],
+  });
+  assert.equal((await answer(desk)).help, '');
+  await gossipNode(t, 'attic', ['join', desk.token], [...engine, '--model', ...helper]);
+  await eventually(async () => (await answer(desk)).help.startsWith('attic'), 'attic guesses');
+  assert.equal((await answer(desk, { murmur: { trace: true, fan_out: 0 } })).help, '');
+});
+
+test('a guesser that is no model is refused at the start', async () => {
+  const { stderr } = await run(['serve', '--model', tinyModel(1), '--guesser', process.execPath]);
+  assert.match(stderr, /--guesser: .*GGUF/);
+});
