@@ -88,6 +88,11 @@ class EngineSupervisor::Impl {
     if (config_.context_may_grow && !gpu_) {
       config_.context_tokens = grown_context(config_, model_, platform::free_memory_bytes());
     }
+    if (config_.guesses && !has_room_for_states()) {
+      config_.guesses = false;
+      config_.guesser_path.clear();
+      left_guesser_ = "the model takes no guesses: there is no room for copies of its state";
+    }
     if (!config_.guesser_path.empty() && !config_.is_guesser_chosen &&
         (gpu_ || !has_room_for_guesser(config_, model_, platform::free_memory_bytes()))) {
       left_guesser_ = std::exchange(config_.guesser_path, {}) +
@@ -149,6 +154,19 @@ class EngineSupervisor::Impl {
     if (!shape || !room || (gpu_ && !config_.memory_bytes)) { return true; }
     const std::uint64_t tokens = slot_tokens(config_, model_) * config_.slots;
     return split::whole_bytes(*shape, tokens) + memory_to_see(model_.projector_bytes) <= *room;
+  }
+
+  /// A model's shape, and so a lease, leaves out the copies that guesses need. They take less than
+  /// its checkpoints.
+  [[nodiscard]] bool has_room_for_states() const {
+    static_assert(kRecurrentGuesses <= kCheckpoints);
+    if (model_.state_bytes == 0) { return true; }
+    const auto shape = read_shape(config_.model_path, config_.slots);
+    const auto room = config_.memory_bytes ? config_.memory_bytes : platform::free_memory_bytes();
+    const std::uint64_t tokens = slot_tokens(config_, model_) * config_.slots;
+    return config_.lent.empty() && shape &&
+           split::whole_bytes(*shape, tokens) + shape->extra_bytes +
+                   memory_to_see(model_.projector_bytes) <= room.value_or(UINT64_MAX);
   }
 
   void leave_projector(const std::string& reason) {

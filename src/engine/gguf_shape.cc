@@ -78,7 +78,7 @@ split::ModelShape shape_of(const GgufSummary& summary, std::uint32_t slots) {
   for (std::size_t i = 0; i < layers; ++i) {
     shape.layers[i].cache_bytes = cache_of_layer(rows[i], summary.bytes_per_token / layers);
     if (!rows[i].contains("ssm_a")) { continue; }
-    shape.layers[i].bytes += summary.state_bytes * slots * (1 + kRecurrentGuesses);
+    shape.layers[i].bytes += summary.state_bytes * slots;
     shape.extra_bytes += summary.state_bytes * slots * kCheckpoints;
   }
   return shape;

@@ -108,12 +108,11 @@ split::ModelShape estimate_shape(const KnownModel& model) {
   for (const QuantRecipe::Part& part : recipe.layer) {
     layer.read[part.format.type] = scaled_bytes(layer.bytes, part.share * sizes.read_share);
   }
-  return {
-      .layers = std::vector(sizes.layers, layer),
-      .ends = ends,
-      .width = sizes.width,
-      .vocabulary = sizes.vocabulary,
-      .extra_bytes = (1 + engine::kRecurrentGuesses + engine::kCheckpoints) * sizes.state_bytes};
+  return {.layers = std::vector(sizes.layers, layer),
+          .ends = ends,
+          .width = sizes.width,
+          .vocabulary = sizes.vocabulary,
+          .extra_bytes = (1 + engine::kCheckpoints) * sizes.state_bytes};
 }
 
 double prompt_speed(const KnownModel& model, double tokens_per_s) {

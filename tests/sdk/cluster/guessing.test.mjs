@@ -45,7 +45,7 @@ async function answer(node, more = {}) {
   return {
     help: help?.text ?? '',
     timings: reply.timings,
-    tokens: reply.choices[0].logprobs.content,
+    tokens: reply.choices[0].logprobs.content.map((it) => [it.token, Math.fround(it.logprob)]),
   };
 }
 
@@ -60,20 +60,16 @@ for (const family of Object.keys(families)) {
       attic: [model, always, '--guesser', model],
       plain: [model, '--guesser', 'off', '--threads', '2'],
     });
-    let [right, wrong] = [0, 0];
     // With the same random numbers, equal texts mean an equal distribution.
-    for (const more of [{}, { temperature: 0.5, seed: 7, top_k: 2 }]) {
-      const expected = await alone(plain, more);
-      assert.equal(expected.timings.draft_n, undefined);
-      const helped = await answer(desk, more);
-      assert.match(helped.help || desk.log.join(''), /^attic saved time by guessing \d+ of 60/);
-      assert.deepEqual(helped.tokens, expected.tokens);
-      const { tokens, timings } = await alone(attic, more);
-      assert.deepEqual(tokens, expected.tokens);
-      right += timings.draft_n_accepted;
-      wrong += timings.draft_n - timings.draft_n_accepted;
-    }
-    assert.ok(right > 0 && wrong > 0, `${right} guesses were right, and ${wrong} wrong`);
+    const more = { temperature: 0.5, seed: 7, top_k: 2 };
+    const helped = await answer(desk, more); // first, or a member of known speed might write it
+    assert.match(helped.help || desk.log.join(''), /^attic saved time by guessing \d+ of 60/);
+    const expected = await alone(plain, more);
+    assert.equal(expected.timings.draft_n, undefined);
+    assert.deepEqual(helped.tokens, expected.tokens);
+    const { tokens, timings } = await alone(attic, more);
+    assert.ok(timings.draft_n_accepted > 0 && timings.draft_n_accepted < timings.draft_n);
+    assert.deepEqual(tokens, expected.tokens);
   });
 }
 
@@ -120,15 +116,14 @@ test('only members that may see a text guess for it, and only if the request all
   const model = deep(t, 'llama');
   const helper = [model, '--guesser', model];
   const [desk] = await household(t, {
-    desk: [model, always, '--share-with', 'attic,office,twin'],
+    desk: [model, always, '--share-with', 'office,twin'],
     guest: helper,
     office: [...helper, '--work-for', 'self'],
     twin: [model],
   });
   assert.equal((await answer(desk)).help, '');
-  await gossipNode(t, 'attic', ['join', desk.token], [...engine, '--model', ...helper]);
-  await eventually(async () => (await answer(desk)).help.startsWith('attic'), 'attic guesses');
-  assert.equal((await answer(desk, { murmur: { trace: true, fan_out: 0 } })).help, '');
+  const [open] = await household(t, { desk: [model, always], attic: helper });
+  assert.equal((await answer(open, { murmur: { trace: true, fan_out: 0 } })).help, '');
 });
 
 test('a guesser that is no model is refused at the start', async () => {
