@@ -21,7 +21,8 @@ std::vector<EngineLevel> engine_levels() {
       __builtin_cpu_supports("avx512vl") && __builtin_cpu_supports("avx512dq") &&
       __builtin_cpu_supports("avx512bw");
   return {
-      {"avx512", "AVX-512 with VNNI", has_avx2 && has_avx512 && __builtin_cpu_supports("avx512vnni")},
+      {"avx512", "AVX-512 with VNNI",
+       has_avx2 && has_avx512 && __builtin_cpu_supports("avx512vnni")},
       {"avx512bw", "AVX-512", has_avx2 && has_avx512},
       {"avx-vnni", "AVX-VNNI", has_avx2 && __builtin_cpu_supports("avxvnni")},
       {"avx2", "AVX2, FMA, F16C and BMI2", has_avx2},

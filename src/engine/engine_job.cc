@@ -122,7 +122,7 @@ std::variant<prompt::GenerationEnd, Failure> EventReader::end() const {
                                .usage = usage,
                                .timings = {.decode_time = decode_time_},
                                .read_with = read_with_,
- .guessed_by = guessed_by_};
+                               .guessed_by = guessed_by_};
 }
 
 namespace {

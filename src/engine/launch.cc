@@ -227,7 +227,8 @@ std::vector<std::string> engine_arguments(const EngineConfig& config, const Gguf
   const auto embedding = embedding_arguments(pooling, context, config.slots);
   arguments.insert(arguments.end(), embedding.begin(), embedding.end());
   if (config.guesses && pooling == Pooling::None) {
-    arguments.push_back(config.guesser_path.empty() ? "--guess" : "--guesser=" + config.guesser_path);
+    arguments.push_back(config.guesser_path.empty() ? "--guess"
+                                                    : "--guesser=" + config.guesser_path);
   }
   if (config.threads > 0) {
     arguments.insert(arguments.end(), {"--threads", std::to_string(config.threads)});

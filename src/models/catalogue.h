@@ -49,8 +49,8 @@ inline constexpr std::uint64_t kKnownRerankerBytes = 810'000'000;
 /// Finds either kind, or the recommended embedding model under the name "embedder",
 /// and ignores case. Returns null if there is no such model.
 [[nodiscard]] const KnownModel* find_known(std::string_view name);
-/// Returns the name of the small model that guesses well for the model or file with this name; empty:
-/// none is known.
+/// Returns the name of the small model that guesses well for the model or file with this name;
+/// empty: none is known.
 [[nodiscard]] std::string_view guesser_for(std::string_view model);
 
 }  // namespace murmur::models

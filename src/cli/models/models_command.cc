@@ -131,7 +131,9 @@ std::string advice_text(const http::ModelsView& view, const std::string& languag
   if (advice != view.recommended.end()) {
     text = advice_line("this device", find_rated(view, advice->device)) +
            advice_line("the cluster", find_rated(view, advice->cluster)) +
-           (advice->guesser.empty() ? "" : "For a second device: " + printable(advice->guesser) + ", which guesses ahead for this one\n") +
+           (advice->guesser.empty() ? ""
+                                    : "For a second device: " + printable(advice->guesser) +
+                                          ", which guesses ahead for this one\n") +
            larger_line(view, advice->device, language, store);
   }
   const auto has_speed = [](const http::ModelView& model) { return model.tokens_per_s > 0; };

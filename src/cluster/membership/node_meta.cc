@@ -166,7 +166,8 @@ bool read_tag(const Tag& tag, NodeMeta& into) {
   if (tag.key == kEngine) { return read(tag.value, into.engine_generation); }
   if (tag.key == kTools) { into.lacks_tools = tag.value == "0"; }
   if (std::uint32_t level = 0; tag.key == kGuessing && read(tag.value, level)) {
-    into.guessing = static_cast<Guessing>(std::min(level, static_cast<std::uint32_t>(Guessing::HasSmallModel)));
+    into.guessing =
+        static_cast<Guessing>(std::min(level, static_cast<std::uint32_t>(Guessing::HasSmallModel)));
   }
   if (tag.key == kMemory) { into.memory = decode_memory_facts(tag.value); }
   if (tag.key == kOffered && !read(tag.value, into.offered_mebibytes)) {

@@ -44,7 +44,8 @@ enum class Guessing : std::uint8_t { None, Takes, Gives, HasSmallModel };
 
 /// Returns whether a member may be quick enough to guess for a writer, by their models' parameters.
 /// The writer's engine measures whether it is.
-[[nodiscard]] constexpr bool may_guess(Guessing member, std::uint64_t its_size, std::uint64_t writers) {
+[[nodiscard]] constexpr bool may_guess(Guessing member, std::uint64_t its_size,
+                                       std::uint64_t writers) {
   return (member == Guessing::HasSmallModel && its_size <= writers) ||
          (member == Guessing::Gives && its_size > 0 && its_size / 3 <= writers / 5);
 }
