@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-// What a writer and a guesser tell each other; docs/dev/peer_protocol.md has the bytes. Pure.
+// A writer and a guesser exchange these messages; docs/dev/peer_protocol.md has the bytes. Pure.
 namespace murmur::guessing {
 
 using Token = std::int32_t;

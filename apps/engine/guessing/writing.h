@@ -33,7 +33,7 @@ struct Exactness {
 /// Compares steps of several sizes. Empties the context's cache.
 [[nodiscard]] Exactness exactness_of(llama_context* context);
 
-/// What an engine has, and what it has learned, for all of its answers.
+/// Holds the models and measurements that all of an engine's answers share.
 struct Workshop {
   llama_model* model = nullptr;
   Exactness exact;

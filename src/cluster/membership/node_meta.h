@@ -39,7 +39,7 @@ inline constexpr std::string_view kOwnWorkOnly = "own";
 /// engine::kWorkerProtocol.
 inline constexpr std::uint32_t kEngineGeneration = 2;
 
-/// What a node's engine does about guesses. Each step includes those before it.
+/// Says whether a node's engine takes and gives guesses. Each level includes those before it.
 enum class Guessing : std::uint8_t { None, Takes, Gives, HasSmallModel };
 
 /// Returns whether a member may be quick enough to guess for a writer, by their models' parameters.
