@@ -125,7 +125,7 @@ test('SmolLM2-360M on two nodes', { timeout: 300_000 }, async (t) => {
     });
     assert.match(first.text, /940/);
     assert.match(first.murmur.reading.citations[0].quote, /940 pounds/);
-    const second = await turn(chat, 'And how much is the deposit?', { calls: 1, tokens: 35 });
+    const second = await turn(chat, 'And how large is the deposit?', { calls: 1, tokens: 35 });
     assert.match(second.text, /1,?315/);
     assert.match(second.murmur.reading.citations[0].quote, /1315 pounds/);
     const thanks = await turn(chat, 'Thank you!', { calls: 1, tokens: 25 });
