@@ -126,6 +126,15 @@ bool is_named_in(std::string_view question, std::string_view text) {
          });
 }
 
+/// Returns whether a name is among the `known` words only with another last vowel. That makes
+/// another person, as with Paul and Paula, whereas a plural or a case mostly adds a consonant.
+bool is_other_name(std::string_view name, std::string_view known) {
+  const auto has_vowel = [](std::string_view it) { return it.ends_with('a') || it.ends_with('o'); };
+  return !stands_in(name, known) && std::ranges::any_of(words_of_key(known), [&](auto it) {
+    return are_one_word(it, name) && has_vowel(name.size() > it.size() ? name : it);
+  });
+}
+
 /// Returns the first name of a month, or an empty text.
 std::string_view month_in(std::string_view text) {
   for (const std::string_view word : words_of_key(text)) {
@@ -375,7 +384,7 @@ std::string Question::unknown_name() const {
                          words[i - 1].end() + 1 == word.begin() &&
                          (!is_german || std::ranges::count(kBeforeNames, words[i - 1]) > 0);
     if (is_name && !names_currency(word) && document::month_named(word) == 0 &&
-        !is_named_in(known, word)) {
+        (!is_named_in(known, word) || is_other_name(document::comparable(word), known))) {
       return std::string(word);
     }
   }

@@ -322,5 +322,18 @@ TEST(TableQuestion, JoinsTablesWithEqualHeadersAndReadsManyRowsInSteps) {
             "\n\n| sheet | Sum of amount |\n| --- | --- |\n| a.csv | 4000 |\n| b.csv | 1 |");
 }
 
+TEST(TableQuestion, WarnsOfANameThatOnlyResemblesOneInTheTable) {
+  const auto paid = [](const std::string& question, const std::string& who) {
+    return judged("who,amount\nPaul,3\nMaria,5\nAntonia,7\nPizza,9\n", question,
+                  R"(SELECT SUM("amount") FROM t WHERE "who" = ')" + who + "';");
+  };
+  EXPECT_TRUE(paid("What did Paula pay?", "Paul").starts_with("3 / The question says “Paula”"));
+  EXPECT_TRUE(paid("Wie viel hat Mario bezahlt?", "Maria").starts_with("5 / The question says"));
+  EXPECT_TRUE(paid("What did Anton pay?", "Antonia").starts_with("7 / The question says"));
+  EXPECT_EQ(paid("What did Maria pay?", "Maria"), "5");
+  EXPECT_EQ(paid("What is Marias amount?", "Maria"), "5");
+  EXPECT_EQ(paid("What did the Pizzas cost?", "Pizza"), "9");
+}
+
 }  // namespace
 }  // namespace murmur::table
