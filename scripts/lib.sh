@@ -41,8 +41,8 @@ readonly ALL_PACKAGES=(clang-14 libclang-rt-14-dev mmdebstrap
 readonly CROSS_PACKAGES=(g++-12-aarch64-linux-gnu qemu-user) # not on 64-bit ARM itself
 readonly BENCH_PACKAGES=(libbenchmark-dev iproute2 nftables gnuplot-nox)
 readonly CPACK_PACKAGES=(dpkg-dev file libvulkan1) # to find what the package depends on
-readonly RELEASE_PACKAGES=(g++-mingw-w64-x86-64-posix wine wine64 qemu-user-static python3-venv
-  make perl tcl gperf dpkg-dev binutils xz-utils zip unzip)
+readonly RELEASE_PACKAGES=(python3-venv make perl tcl gperf dpkg-dev binutils xz-utils zip unzip)
+readonly WINDOWS_PACKAGES=(g++-mingw-w64-x86-64-posix wine wine64)
 readonly LINT_PACKAGES=(clang-format-14 clang-tidy-22 shellcheck)
 readonly STUDY_PACKAGES=(python3 python3-venv iproute2)
 
@@ -204,10 +204,15 @@ packages_for() {
     all)
       printf '%s\n' "${TEST_PACKAGES[@]}" "${STUDY_PACKAGES[@]}" "${LINT_PACKAGES[@]}" \
         "${ALL_PACKAGES[@]}"
-      if ! is_aarch64; then printf '%s\n' "${CROSS_PACKAGES[@]}" "${RELEASE_PACKAGES[@]}"; fi
+      if ! is_aarch64; then
+        printf '%s\n' "${CROSS_PACKAGES[@]}" "${RELEASE_PACKAGES[@]}" "${WINDOWS_PACKAGES[@]}" \
+          qemu-user-static
+      fi
       ;;
     bench) printf '%s\n' "${TEST_PACKAGES[@]}" "${BENCH_PACKAGES[@]}" ;;
     release) printf '%s\n' "${RELEASE_PACKAGES[@]}" ;;
+    windows-x86-64) printf '%s\n' "${WINDOWS_PACKAGES[@]}" ;;
+    linux-arm64) printf '%s\n' qemu-user-static ;;
     package) printf '%s\n' "${CPACK_PACKAGES[@]}" ;;
     study) printf '%s\n' "${STUDY_PACKAGES[@]}" ;;
   esac
