@@ -114,6 +114,33 @@ std::vector<MessageSize> sizes_of(const prompt::Conversation& conversation,
   return sizes;
 }
 
+/// Returns whether the client is an agent whose system message describes its tools, with the markup
+/// for a call. That message then opens by speaking of tools, or the model has used one of its
+/// marks.
+bool describes_tools(const Field& body) {
+  constexpr std::size_t kOpeningBytes = 2000;
+  constexpr std::size_t kMarkBytesMax = 40;
+  constexpr std::array kMarks{std::pair{"</", ">"}, std::pair{R"({\")", ":"},
+                              std::pair{"Action", ":"}, std::pair{"<<<", " "}};
+  std::string system = body.child("system").json() + body.child("instructions").json();
+  std::string answer;
+  const Field turns = body.child(body.child("input").is_list() ? "input" : "messages");
+  for (const Field& turn : turns.is_list() ? turns.items(turns.size()) : std::vector<Field>()) {
+    const Field name = turn.child("role");
+    const auto role = prompt::role_from(name.is_text() ? *name.text() : "");
+    if (role == Role::System) { system += turn.child("content").json(); }
+    if (role == Role::Assistant) { answer = turn.child("content").json(); }
+  }
+  const bool names_tools = std::min(system.find(" tools"), system.find("TOOL")) < kOpeningBytes;
+  return std::ranges::any_of(kMarks, [&](const auto& mark) {
+    const std::string& text = names_tools ? system : answer;
+    const std::size_t begin = text.find(mark.first);
+    const std::size_t bytes = text.find(mark.second, begin) - begin;
+    return begin != text.npos && bytes < kMarkBytesMax &&
+           system.find(text.substr(begin, bytes + 1)) != system.npos;
+  });
+}
+
 }  // namespace
 
 bool reads_long_input(const Field& body) {
@@ -121,7 +148,7 @@ bool reads_long_input(const Field& body) {
   const Field wish = body.child("murmur").child("long_input");
   if (wish.exists()) { return is(wish, R"("read")"); }
   return body.child("tools").size() == 0 && !is(body.child("truncation"), R"("disabled")") &&
-         !is(body.child("truncate"), "false");
+         !is(body.child("truncate"), "false") && !describes_tools(body);
 }
 
 LongMessage split_long_message(Role role, std::string_view text) {

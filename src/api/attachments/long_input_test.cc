@@ -83,5 +83,20 @@ TEST(QuestionSplit, AMessageForASmallContextKeepsItsQuestion) {
   EXPECT_EQ(split_question("Is this all of it?").text, "Is this all of it?");
 }
 
+TEST(LongInput, AnAgentGetsTheErrorByWhichItShortensItsConversation) {
+  const auto reads = [](const std::string& system, const std::string& answer) {
+    JsonReader reader(R"({"messages":[{"role":"system","content":")" + system +
+                          R"("},{"role":"assistant","content":")" + answer + R"("}]})",
+                      {});
+    return reads_long_input(reader.root());
+  };
+  EXPECT_FALSE(reads("You have these tools: <ls>PATH</ls>", "Hello."));
+  EXPECT_FALSE(reads("Antworte mit <lies>DATEI</lies>.", "<lies>a.py</lies>"));
+  EXPECT_FALSE(reads(R"(Reply with {\"command\": NAME}.)", R"({\"command\": \"ls\"})"));
+  EXPECT_FALSE(reads("Write Thought: and then Action: NAME", "Action: search"));
+  EXPECT_TRUE(reads("You sell garden tools.", "Please paste the list."));
+  EXPECT_TRUE(reads("You are a tool for summaries. <style>brief</style>", "<b>Go on.</b>"));
+}
+
 }  // namespace
 }  // namespace murmur::openai
