@@ -520,7 +520,8 @@ class EngineJobs::Impl {
   }
 
   [[nodiscard]] net::HttpClient client_for(const prompt::Generation& generation) const {
-    return callbacks_.connect(is_whole(generation) ? kWholeSilenceMax : silence_max_);
+    const Duration least = is_whole(generation) ? kWholeSilenceMax : Duration::zero();
+    return callbacks_.connect(std::max(least, silence_max_));
   }
 
   asio::any_io_executor executor_;

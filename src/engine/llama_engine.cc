@@ -19,11 +19,9 @@ namespace asio = boost::asio;
 namespace {
 
 constexpr Duration kLookEvery = std::chrono::seconds(1);
-/// StallWatch watches all jobs together; this limit only ends a single silent stream while others
-/// go on. A live server sends a comment every 10 s.
-constexpr Duration kStreamSilenceMax = std::chrono::minutes(2);
-/// A stock server may send no comments, and nothing while it reads a prompt.
-constexpr Duration kStockSilenceMax = std::chrono::minutes(15);
+/// A job hears nothing while the engine reads the prompts before its own. So StallWatch, which
+/// watches all jobs together, decides whether the engine works.
+constexpr Duration kJobSilenceMax = std::chrono::hours(24);
 
 }  // namespace
 
@@ -35,9 +33,7 @@ class LlamaEngine::Impl {
        const OnLine& on_line)
       : executor_(executor),
         stall_timer_(executor),
-        jobs_(executor, config.templates,
-              config.stock_program.empty() ? kStreamSilenceMax : kStockSilenceMax, sink,
-              callbacks(on_line)),
+        jobs_(executor, config.templates, kJobSilenceMax, sink, callbacks(on_line)),
         supervisor_(executor, std::move(config),
                     {.on_ready = [this](const EngineInfo& info) { become_ready(info); },
                      .on_lost = [this](const Sentence& reason) { be_lost(reason); },
@@ -149,7 +145,7 @@ constexpr int kTimesSlower = 100;
 constexpr Duration kSilenceMin = 60s;
 /// A large model on a slow disk takes minutes for its first prompt.
 constexpr Duration kSilenceMax = 15min;
-/// Longer than a job waits for its answer (EngineJobs), so the job fails first, not the engine.
+/// An engine is silent while it works on an answer in one piece.
 constexpr Duration kWholeMax = 20min;
 
 }  // namespace
