@@ -146,10 +146,13 @@ def start_systems(args: argparse.Namespace, setup: Setup, lab: Lab) -> dict[str,
     cluster = HostCluster(setup.murmur, setup.logs)
     flags = ["--threads", 1, "--ctx", CONTEXT_TOKENS, "--no-exam", "--log-level", "debug"]
     own = ["--guesser", guesser] if args.own else []
+    half = f"{int(0.55 * setup.model.stat().st_size / 2**20) + 700}M"  # with context and buffers
+    own += ["--memory", half] if args.split else []
+    lends = ["--lend", half] if args.split else []
     cluster.add(writer, ["--model", setup.model, *flags, *own], setup.log(writer))
-    cluster.add(helper, ["--model", guesser, *flags], setup.log(helper))
+    cluster.add(helper, ["--model", guesser, *flags, *lends], setup.log(helper))
     writer.wait_until(lambda: members_ready(writer.api) == len(lab.hosts), "both", LOAD_TIMEOUT_S)
-    systems = {PLAIN: (writer.api, Case("local", guesses=False))}
+    systems = {PLAIN: (writer.api, Case("local", FAR if args.split else NEAR, guesses=False))}
     systems |= {it: (writer.api, CASES[it]) for it in args.cases}
     if args.draft:
         systems["llama.cpp's draft"] = (start_with_draft(setup, lab, guesser), Case("any"))
@@ -201,12 +204,14 @@ def main() -> None:
     add("--tokens", type=int, default=128, help="of an answer; default: 128")
     add("--plain-tokens", type=int, default=128, help="of one without guesses; default: 128")
     add("--own", action="store_true", help="load the guesser on the writer's device too")
+    add("--split", action="store_true", help="split the writer over both, for --cases far")
     add("--draft", action="store_true", help="measure llama.cpp's own speculation too")
     add("--rpc", action="store_true", help="measure llama.cpp's RPC too")
     add("--ollama", metavar="PROGRAM", help="measure it too, on one device")
     args = parser.parse_args()
     enter_namespaces([sys.executable, *sys.argv])
     label = f"{args.writer.stem}, {'own ' * args.own}{args.guesser.stem}, {args.prompts}"
+    label += ", split" * args.split
     prompts = enumerate(PROMPTS[args.prompts][: args.count])
     done = finished_in(args.out)
     if trials := {f"{label}/{i}": text for i, text in prompts if f"{label}/{i}" not in done}:
