@@ -3,9 +3,11 @@
 #include <chat-auto-parser-helpers.h>
 #include <chat-auto-parser.h>
 #include <chat.h>
+#include <llama-cpp.h>
 #include <murmur_hooks.h>
 
 #include <algorithm>
+#include <cstdio>
 #include <exception>
 #include <iterator>
 #include <map>
@@ -398,6 +400,23 @@ void install_template_hooks() {
   hooks::study_templates.set(study_templates);
   hooks::apply_templates.set(apply_templates);
   hooks::list_abilities.set(list_abilities);
+}
+
+int print_abilities(const char* path) {
+  llama_model_params params = llama_model_default_params();
+  params.vocab_only = true;
+  const llama_model_ptr model(llama_model_load_from_file(path, params));
+  if (!model) { return 1; }
+  try {
+    const auto templates = common_chat_templates_init(model.get(), "");
+    const auto manners = manners_of(templates.get());
+    if (manners->takes_tools) { std::puts("tools"); }
+    if (manners->thinks) { std::puts("thinking"); }
+  } catch (const std::exception& error) {
+    std::fprintf(stderr, "%s\n", error.what());
+    return 1;
+  }
+  return 0;
 }
 
 }  // namespace murmur

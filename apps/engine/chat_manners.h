@@ -40,4 +40,8 @@ struct ChatManners {
 /// Requires templates that were loaded after install_hooks(). For any thread.
 [[nodiscard]] std::shared_ptr<const ChatManners> manners_of(const common_chat_templates* templates);
 
+/// Prints the lines "tools" and "thinking" if they apply to a model, whose weights it does not
+/// load. Returns the exit code.
+int print_abilities(const char* path);
+
 }  // namespace murmur

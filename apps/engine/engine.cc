@@ -6,6 +6,7 @@
 #include <string>
 
 #include "base/encoding.h"
+#include "chat_manners.h"
 #include "engine_level.h"
 #include "engine_threads.h"
 #include "gpu.h"
@@ -35,6 +36,7 @@ constexpr const char* kHelp =
     "       murmur engine --rpc-worker [FLAGS]: lends this device to another one's engine\n"
     "       murmur engine --lend-worker [FLAGS]: the confined worker of a node that lends\n"
     "       murmur engine --measure-speed [--threads N]: prints the bytes of weights a second\n"
+    "       murmur engine --abilities FILE: prints whether a model takes tools, and thinks\n"
     "       murmur engine --quantise FROM TO QUANT: rounds a GGUF file, for murmur pull\n\n"
     "While other programs keep cores busy, it uses fewer threads than --threads N.\n"
     "Murmur adds these flags:\n"
@@ -96,6 +98,7 @@ int run_engine(int argc, char** argv) {
   const std::string_view first = argc > 2 ? argv[2] : "";
   if (first == "--measure-gpu") { return measure_gpu(); }
   if (first == "--measure-speed") { return measure_speed(argc - 3, argv + 3); }
+  if (first == "--abilities" && argc == 4) { return print_abilities(argv[3]); }
   if (first == "--quantise") { return quantise(argc - 3, argv + 3); }
   if constexpr (platform::kCanConfine) {
     if (first == "--lend-worker") { return lend::run_lend_worker(argc - 3, argv + 3); }

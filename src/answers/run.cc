@@ -173,6 +173,7 @@ void Run::ended(AttemptId attempt, GenerationResult&& result, ByteCount traffic,
     prompt::Usage& usage = result.end.usage;
     usage.completion_tokens += last.tokens_before;
     usage.prompt_tokens -= std::min(usage.prompt_tokens, last.tokens_before);
+    usage.cached_tokens = std::min(usage.cached_tokens, usage.prompt_tokens);
     const Instant first = last.first_token_at.value_or(now);
     result.end.timings = {.ttft = first - state.asked_at,
                           .service_time = now - state.asked_at,

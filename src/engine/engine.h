@@ -44,6 +44,7 @@ struct EngineInfo {
   bool has_guesser = false;  ///< it has loaded a small model for that
   /// Set if the server has learned this from the template; otherwise the node guesses it.
   std::optional<openai::ThinkingControl> thinking = {};
+  std::uint64_t extra_bytes = 0;  ///< the most that its prompt cache, projector and guesser take
 };
 
 /// A request to an engine that generates nothing, for example for a text's tokens or its

@@ -228,6 +228,7 @@ Result<net::HttpRequest, Failure> generation_request(EngineJob& job, std::string
     request.api_format = plain->api_format;
     request.path = plain->path;
     request.needs_thoughts = plain->needs_thoughts;
+    request.keep_alive = plain->keep_alive;
   }
   const auto now = std::chrono::system_clock::now().time_since_epoch();
   const openai::ServerAdapter::Stamp stamp{std::to_string(now.count()), now / 1s};
@@ -239,12 +240,12 @@ Result<net::HttpRequest, Failure> generation_request(EngineJob& job, std::string
     sent.headers.emplace_back("Murmur-Background", "1");  // see apps/engine/giving_way.h
   }
   // See apps/engine/partners.h.
-  if (const auto* chat = chat_of(job); chat != nullptr && !chat->partners.empty()) {
-    sent.headers.emplace_back("Murmur-Partners", chat->partners);
-  }
-  if (const auto* chat = chat_of(job); chat != nullptr && !chat->guessers.empty()) {
-    sent.headers.emplace_back("Murmur-Guessers", chat->guessers);
-  }
+  std::visit(
+      [&](const auto& it) {
+        if (!it.partners.empty()) { sent.headers.emplace_back("Murmur-Partners", it.partners); }
+        if (!it.guessers.empty()) { sent.headers.emplace_back("Murmur-Guessers", it.guessers); }
+      },
+      *job.generation);
   const auto* const help = std::get_if<prompt::PlainGeneration>(job.generation.get());
   if (help != nullptr && !help->writer.empty()) {
     sent.headers.emplace_back("Murmur-Writer", help->writer);

@@ -30,7 +30,7 @@ constexpr Duration kPauseMax = std::chrono::seconds(30);
 // Ready for this long: the pauses are reset.
 constexpr Duration kSettled = std::chrono::seconds(30);
 constexpr Duration kPollFirst = std::chrono::milliseconds(10);
-constexpr Duration kPollMax = std::chrono::milliseconds(250);
+constexpr Duration kPollMax = std::chrono::milliseconds(50);
 constexpr Duration kLoadingMax = std::chrono::minutes(15);  // for a large model on a slow disk
 /// For weights that cross a slow network. A lender that falls silent ends the wait much earlier.
 constexpr Duration kLendingMax = std::chrono::hours(12);
@@ -300,6 +300,11 @@ class EngineSupervisor::Impl {
     info->helps_members = info->reads_together && !config_.memory_bytes;
     info->guesses = config_.guesses;
     info->has_guesser = !config_.guesser_path.empty();
+    const std::uint64_t cache = prompt_cache_mib(config_, model_, platform::free_memory_bytes());
+    info->extra_bytes = (cache << 20U) + memory_to_see(model_.projector_bytes);
+    if (const auto guesser = read_shape(config_.guesser_path)) {
+      info->extra_bytes += split::whole_bytes(*guesser, kGuesserTokens);
+    }
     info->reads_ahead = !stock_ && can_read_ahead(config_, model_);
     std::string anything = every_kind_of_character();
     const auto tokens = co_await tokenize(client_, std::move(anything));

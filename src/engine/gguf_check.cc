@@ -264,6 +264,7 @@ class HeadParser {
 
   void keep_number(const std::string& key, std::uint64_t number) {
     if (key == "general.alignment") { alignment_ = number; }
+    if (key == "general.file_type") { summary_.file_type = number; }
     if (number > 0 && is_about_recurrent_layers(key)) { summary_.is_recurrent = true; }
     if (key.ends_with(".pooling_type") && number <= static_cast<std::uint64_t>(Pooling::Rank)) {
       summary_.pooling = static_cast<Pooling>(number);

@@ -49,6 +49,7 @@ struct GgufSummary {
   /// The path of the projector_file() beside it, with which it sees; empty: there is none.
   std::string projector;
   std::uint64_t projector_bytes = 0;
+  std::uint64_t file_type = 0;  ///< see quants.h
 
   // For gguf_shape.h.
   std::uint64_t files = 1;

@@ -173,7 +173,6 @@ std::uint32_t grown_context(const EngineConfig& config, const GgufSummary& model
 
 bool has_room_for_guesser(const EngineConfig& config, const GgufSummary& model,
                           std::optional<std::uint64_t> free_bytes) {
-  constexpr std::uint64_t kGuesserTokens = 4096;
   if (!free_bytes || !config.lent.empty() || !config.rpc_workers.empty()) { return false; }
   const auto guesser = read_shape(config.guesser_path, 1);
   const auto writer = read_shape(config.model_path, config.slots);

@@ -72,6 +72,7 @@ struct EngineConfig {
   bool is_guesser_chosen = false;  ///< by the owner; otherwise see has_room_for_guesser()
 };
 
+inline constexpr std::uint64_t kGuesserTokens = 4096;
 /// Returns whether both models run on this processor, and leave the owner half of the memory.
 [[nodiscard]] bool has_room_for_guesser(const EngineConfig& config, const GgufSummary& model,
                                         std::optional<std::uint64_t> free_bytes);

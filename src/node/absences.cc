@@ -88,7 +88,7 @@ std::optional<Sentence> Absences::remark(Instant now, const NodeParts& node, con
   if (!wants_best_member(run.plan()) || run.record().was_continued()) { return std::nullopt; }
   BestMembers best(node.members, run);
   best.add(node.self.name, node.members.own_traits(now), true,
-           node.dispatcher.engine_is_ready() ? Presence::Up : Presence::Failing);
+           node.dispatcher.takes_jobs() ? Presence::Up : Presence::Failing);
   for (const NodeId peer : node.peers.all()) {
     best.add(node.peers.name(peer), node.peers.traits(peer), false,
              presence_of(node.peers, peer, now));

@@ -134,6 +134,11 @@ struct EngineLost {
   /// No quick restart follows: the node has no model, or its model waits for memory. Until the next
   /// EngineReady, no job waits for the engine, and members are told so at once.
   bool is_lasting = false;
+  bool is_set_aside = false;  ///< nothing has failed, so jobs wait however often this comes
+};
+/// The device has this many jobs for models other than its own.
+struct GuestJobsChanged {
+  std::size_t jobs = 0;
 };
 
 // From the reranker.
@@ -199,7 +204,7 @@ using Input =
                  ProposalEnded, ProposalRefused, PeerLoad, PeerFailed, Generated, JobEnded,
                  EngineReady, EngineLost, ClusterEntered, ClusterMoved, GossipHeard, DrainStarted,
                  DeadlineReached, RerankerChanged, TextsRanked, VerdictGiven, DeviceRenamed,
-                 LendingChanged, SplitChanged>;
+                 LendingChanged, SplitChanged, GuestJobsChanged>;
 
 // The output of a node: orders for the driver, and news for observers.
 

@@ -94,6 +94,12 @@ class JobDispatcher {
   [[nodiscard]] std::optional<Ended> ended(Instant now, JobId job, bool completed, Effects& out);
 
   void engine_ready();
+  /// Makes jobs wait until engine_ready().
+  void pause() { engine_ = EngineState::Aside; }
+  /// Returns whether the engine is ready, or returns as soon as a job needs it.
+  [[nodiscard]] bool takes_jobs() const {
+    return engine_is_ready() || engine_ == EngineState::Aside;
+  }
   [[nodiscard]] bool engine_is_ready() const { return engine_ == EngineState::Ready; }
   /// Returns whether the engine was lost, and no quick restart follows.
   [[nodiscard]] bool engine_is_gone() const { return engine_ == EngineState::Gone; }
@@ -126,7 +132,7 @@ class JobDispatcher {
   [[nodiscard]] bool has_background() const { return background_count_ > 0; }
 
  private:
-  enum class EngineState { Starting, Ready, Lost, Gone };  // Gone: no quick restart follows
+  enum class EngineState { Starting, Ready, Aside, Lost, Gone };  // Gone: no quick restart follows
 
   struct Job {
     JobOwner owner;

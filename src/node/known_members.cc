@@ -32,7 +32,7 @@ KnownMembers::KnownMembers(const Identity& self, const EngineReady& engine, cons
 std::vector<moa::Member> KnownMembers::available(Instant now, std::map<NodeId, std::size_t> jobs,
                                                  document::Script script, Rng& rng) const {
   std::vector<moa::Member> members;
-  if (dispatcher_.engine_is_ready()) {
+  if (dispatcher_.takes_jobs()) {
     members.push_back(describe(now, {self_.id, own_traits(now)}, jobs[self_.id]));
   }
   if (peers_.size() <= kSampleMax) {
@@ -81,7 +81,7 @@ std::optional<moa::Member> KnownMembers::for_background(Instant now, const std::
                                                         document::Script script) const {
   std::optional<moa::Member> member;
   if (name == self_.name) {
-    if (dispatcher_.engine_is_ready()) { member = describe(now, {self_.id, own_traits(now)}, 0); }
+    if (dispatcher_.takes_jobs()) { member = describe(now, {self_.id, own_traits(now)}, 0); }
   } else if (const std::optional<NodeId> peer = peers_.find(name);
              peer && peers_.is_up(*peer, now) &&
              peers_.may_get(*peer, {wire::Abilities::kBackground})) {

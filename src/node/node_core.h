@@ -116,6 +116,9 @@ class NodeCore {
     reranker_ = input.model;
   }
   void on(Instant /*now*/, const TextsRanked& input, Effects& /*out*/) { runs_.on(input); }
+  void on(Instant /*now*/, const GuestJobsChanged& input, Effects& /*out*/) {
+    guest_jobs_ = input.jobs;
+  }
   void on(Instant now, const DrainStarted& input, Effects& out);
   void on(Instant now, const DeadlineReached& input, Effects& out);
 
@@ -156,6 +159,7 @@ class NodeCore {
   std::unique_ptr<ClusterState> cluster_;  // large, and thousands of simulated nodes have none
   std::map<NodeId, membership::RecordPtr> found_;  // the records of peers that gossip found
   bool draining_ = false;
+  std::size_t guest_jobs_ = 0;
   EngineReady engine_;  // its newest state
   membership::MemoryFacts memory_;
   std::string reranker_;

@@ -131,8 +131,8 @@ wire::Load NodeCore::load(Instant now) const {
   const queueing::JobQueue& queue = dispatcher_.queue();
   wire::Load load;
   load.waiting = static_cast<std::uint32_t>(queue.waiting());
-  load.running = static_cast<std::uint32_t>(queue.running());
-  const bool takes_jobs = dispatcher_.engine_is_ready() && !draining_;
+  load.running = static_cast<std::uint32_t>(queue.running() + guest_jobs_);
+  const bool takes_jobs = dispatcher_.engine_is_ready() && !draining_ && guest_jobs_ == 0;
   load.free_slots = takes_jobs ? static_cast<std::uint32_t>(queue.slots() - queue.running()) : 0;
   load.wait_estimate = queue.wait_estimate() + queue.overrun(now);
   load.offered_load = queue.measured_load(now);
@@ -180,13 +180,14 @@ void NodeCore::on(Instant now, const PromptSubmitted& input, Effects& out) {
 }
 
 void NodeCore::on(Instant now, const PlainSubmitted& input, Effects& out) {
-  constexpr auto kClass = queueing::JobClass::Local;
+  const auto job_class =
+      input.generation.is_for_member ? queueing::JobClass::Aggregate : queueing::JobClass::Local;
   if (input.generation.is_background && !draining_) {
     const AnswerOfRequest answer{input.request};
-    return await(input.request, dispatcher_.offer_background(now, answer, kClass, input.generation),
-                 out);
+    return await(input.request,
+                 dispatcher_.offer_background(now, answer, job_class, input.generation), out);
   }
-  answer_by_job(now, {input.request}, kClass, input.generation, demand_of(input), out);
+  answer_by_job(now, {input.request}, job_class, input.generation, demand_of(input), out);
 }
 
 void NodeCore::on(Instant now, const ProposalAsked& input, Effects& out) {

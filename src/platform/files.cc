@@ -17,7 +17,8 @@ namespace {
 using platform::File;
 
 Error cannot_write(const std::string& path) {
-  return Error{"cannot write " + path + ": " + std::strerror(errno)};
+  const auto kind = errno == ENOSPC ? Error::Kind::Busy : Error::Kind::Failed;
+  return Error{"cannot write " + path + ": " + std::strerror(errno), kind};
 }
 
 }  // namespace

@@ -1,7 +1,7 @@
 // A real Ollama behind --engine: each field has its effect, or is refused by name.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ask, collect, startNode } from '../sdk/support/murmur.mjs';
+import { ask, collect, eventually, startNode } from '../sdk/support/murmur.mjs';
 import { post, startOllama } from './ollama.mjs';
 
 // Ollama learns from a template that its model can think and call tools. With this one, everything
@@ -34,6 +34,17 @@ test('a node in front of Ollama', async (t) => {
   const url = await startOllama(t, { plain: '', thinker: thinkingTemplate });
   const nodeWith = (model) => startNode(t, model, ['--engine', url, '--engine-model', model]);
   const [plain, thinker] = [await nodeWith('plain'), await nodeWith('thinker')];
+
+  await t.test('its other models answer by name, and it gets keep_alive', async () => {
+    const shown = await post(`${plain.url}/api/show`, { model: 'thinker' });
+    assert.deepEqual(shown.body.capabilities, ['completion', 'tools', 'thinking']);
+    const loaded = async () => (await (await fetch(`${url}/api/ps`)).json()).models;
+    const body = ask(question, { model: 'thinker', max_tokens: 2, keep_alive: '3h' });
+    assert.equal((await plain.client.chat.completions.create(body)).model, 'thinker:latest');
+    assert.ok(Date.parse((await loaded())[0].expires_at) > Date.now() + 2 * 3_600_000);
+    await post(`${plain.url}/api/generate`, { model: 'thinker', keep_alive: 0 });
+    await eventually(async () => (await loaded()).length === 0, 'Ollama unloads it');
+  });
 
   for (const model of ['local', 'murmur']) {
     const chat = (node, fields, text = question) =>

@@ -25,7 +25,7 @@ export interface Answer {
   /** The device that reads the proposals to write the answer. */
   joins?: string;
   /** Why that device has no text yet: it has other work, or has read this share of the prompt. */
-  delay?: 'busy' | number;
+  delay?: 'busy' | 'loading' | number;
   /**
    * How it was made: "strongest", "vote" ... as in docs/dev/api_internals.md; undefined until it
    * has ended.
@@ -69,6 +69,7 @@ interface Progress {
   node: string;
   state: string;
   busy?: boolean;
+  loading?: boolean;
   prompt_progress?: { processed: number; total: number };
 }
 
@@ -107,7 +108,8 @@ function changed(
   return proposals.some(is) ? proposals.map((it) => (is(it) ? after : it)) : [...proposals, after];
 }
 
-function delayOf({ busy, prompt_progress: read }: Progress): Answer['delay'] {
+function delayOf({ busy, loading, prompt_progress: read }: Progress): Answer['delay'] {
+  if (loading) return 'loading';
   if (busy) return 'busy';
   return read && read.processed < read.total ? read.processed / read.total : undefined;
 }

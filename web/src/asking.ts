@@ -37,6 +37,8 @@ export const readingPlans = ['lookup', 'read-all', 'minions', 'minion'];
 
 /** The name of the chosen plan. Empty: the node's own default. */
 export const chosenPlan = signal('');
+/** The model that answers in place of a plan. Empty: none. */
+export const chosenModel = signal('');
 /** The plan for the next question. One that reads documents holds only where there are some. */
 export const plan = computed(() =>
   readingPlans.includes(chosenPlan.value) && !hasDocuments.value ? '' : chosenPlan.value,
@@ -115,6 +117,8 @@ function addressOf(turns: Turn[]): Omit<Question, 'messages'> {
   if (turns.at(-1)?.staysHere) {
     return filesOf(turns).length ? { model: 'local', murmur } : { model: 'local' };
   }
+  const asksOthers = turns.at(-1)?.settles || turns.at(-1)?.readsAll;
+  if (chosenModel.value && !asksOthers) return { model: chosenModel.value, murmur };
   return {
     model: name ? `murmur:${name}` : 'murmur',
     murmur: { ...murmur, ...(name === plan.value && planOptions()), kind: statedKind.value || undefined },
@@ -126,6 +130,7 @@ export function questionAhead(pictures: string[]): Question | undefined {
   const { turns: before, system } = current.value;
   const files = attachments.value.flatMap((it) => it.accepted?.file ?? []);
   if (!files.length || isUploading.value || running.value.size) return undefined;
+  if (chosenModel.value && !staysHere.value) return undefined;
   if (!staysHere.value && !['', 'auto', 'fast', 'best'].includes(plan.value)) return undefined;
   // "This device only" is offered after a chat's first file is attached, so that must not leave yet.
   const isUndecided = devices.value.length !== 1 && !filesOf(before).length;

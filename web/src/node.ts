@@ -217,11 +217,19 @@ export async function seesPictures(): Promise<boolean> {
   return shown?.capabilities?.includes('vision') ?? false;
 }
 
-/** Returns the names of the node's plans: "auto", "moa" ... */
-export async function planNames(): Promise<string[]> {
+interface ListedModel {
+  id: string;
+  murmur?: { capabilities: string[] };
+}
+
+/** Returns the names of the node's plans ("auto", "moa" ...), and of all devices' chat models. */
+export async function offeredNames(): Promise<{ plans: string[]; models: string[] }> {
   const response = await request('/v1/models').catch(() => undefined);
-  const list = (await response?.json()) as { data?: { id: string }[] } | undefined;
-  return (list?.data ?? []).flatMap(({ id }) => /^murmur:(.+)$/.exec(id)?.[1] ?? []);
+  const list = ((await response?.json()) as { data?: ListedModel[] } | undefined)?.data ?? [];
+  return {
+    plans: list.flatMap(({ id }) => /^murmur:(.+)$/.exec(id)?.[1] ?? []),
+    models: list.filter((it) => it.murmur?.capabilities.includes('completion')).map((it) => it.id),
+  };
 }
 
 const batchPath = (id: string) => `/v1/batches/${encodeURIComponent(id)}`;

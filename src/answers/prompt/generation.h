@@ -141,6 +141,10 @@ struct PlainGeneration {
   ClientId client = {};
   bool is_background = false;  ///< see moa::Background
   std::string writer = {};     ///< if set, the job is to help that engine read, and nothing else
+  bool is_for_member = false;  ///< so it waits behind the owner's jobs
+  bool may_share = false;      ///< as in Sampling
+  std::string partners = {};   ///< as in ChatGeneration
+  std::string guessers = {};
 };
 
 using Generation = std::variant<ChatGeneration, PlainGeneration>;
@@ -209,6 +213,7 @@ enum class FinishReason {
 struct Usage {
   std::uint32_t prompt_tokens = 0;
   std::uint32_t completion_tokens = 0;
+  std::uint32_t cached_tokens = 0;  ///< among those of the prompt
 };
 
 /// How long one job took. Measured where the job ran, so that no two clocks are ever compared.

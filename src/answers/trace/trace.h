@@ -54,6 +54,7 @@ struct Progress {
   ProposalOutcome state = ProposalOutcome::Pending;
   bool busy = false;  ///< the node had no free slot when it was asked
   std::optional<prompt::Prefill> prefill = {};
+  bool loading = false;  ///< the node has to load the model first
 };
 
 /// One generation in the trace: a proposal or an aggregation.

@@ -235,8 +235,10 @@ class MessagesWriter final : public AnswerWriter {
   }
 
   static void write_usage(JsonWriter& out, const prompt::Usage& usage) {
-    out.key("usage").begin_object().member("input_tokens", usage.prompt_tokens);
-    out.member("cache_read_input_tokens", std::uint64_t{0});  // input_tokens includes them
+    // In this API, the input does not include the cached tokens.
+    const std::uint32_t cached = std::min(usage.cached_tokens, usage.prompt_tokens);
+    out.key("usage").begin_object().member("input_tokens", usage.prompt_tokens - cached);
+    out.member("cache_read_input_tokens", cached);
     out.member("output_tokens", usage.completion_tokens).end_object();
   }
 

@@ -587,6 +587,10 @@ Result<PlainRequest, Failure> ServerAdapter::adapt(PlainRequest request,
     ollama_.emplace(format, stamp.id, stamp.now_s);
   }
   request.body = *std::move(body);
+  if (request.keep_alive && request.path.starts_with("/api/")) {
+    const std::string seconds = JsonWriter().value(to_seconds(*request.keep_alive)).take();
+    request.body = MemberEdit().set("keep_alive", seconds).apply(request.body);
+  }
   return request;
 }
 

@@ -41,8 +41,10 @@ std::uint32_t read_tokens(const Field& field) {
 
 std::optional<prompt::Usage> read_usage(const Field& field) {
   if (!field.exists()) { return std::nullopt; }
+  const Field cached = field.child("prompt_tokens_details").child("cached_tokens");
   return prompt::Usage{.prompt_tokens = read_tokens(field["prompt_tokens"]),
-                       .completion_tokens = read_tokens(field["completion_tokens"])};
+                       .completion_tokens = read_tokens(field["completion_tokens"]),
+                       .cached_tokens = read_tokens(cached)};
 }
 
 std::optional<prompt::Prefill> read_prefill(const Field& field) {
@@ -155,6 +157,10 @@ void write_usage(JsonWriter& out, const prompt::Usage& usage) {
   out.member("prompt_tokens", usage.prompt_tokens);
   out.member("completion_tokens", usage.completion_tokens);
   out.member("total_tokens", total);
+  if (usage.cached_tokens > 0) {
+    out.key("prompt_tokens_details").begin_object();
+    out.member("cached_tokens", usage.cached_tokens).end_object();
+  }
   out.end_object();
 }
 
@@ -284,6 +290,7 @@ std::string progress_chunk(const CompletionHead& head, const moa::Progress& prog
   out.member("layer", progress.layer).member("seat", progress.seat);
   out.member("node", progress.node).member("state", to_string(progress.state));
   if (progress.busy) { out.key("busy").raw("true"); }
+  if (progress.loading) { out.key("loading").raw("true"); }
   write_prefill(out, progress.prefill);
   out.end_object().end_object();
   return finished(out);

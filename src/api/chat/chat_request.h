@@ -37,6 +37,7 @@ struct PlainRequest {
   ApiFormat api_format = ApiFormat::Chat;
   std::string path = "/v1/chat/completions";
   bool needs_thoughts = false;  ///< as at Ollama, it is refused if the model cannot think
+  std::optional<Duration> keep_alive = {};  ///< as at Ollama; negative: for ever
 };
 
 /// Wraps the request for the node's core, which sees only its size and how many `generations` it

@@ -14,6 +14,7 @@
 #include "api/ollama/ollama_backend.h"
 #include "api/streams/answer_assembler.h"
 #include "api/streams/answer_writer.h"
+#include "base/numbers.h"
 
 namespace murmur::openai {
 namespace {
@@ -30,6 +31,41 @@ std::string to_ollama_name(std::string_view model) {
 std::string from_ollama_name(std::string_view name) {
   if (name.ends_with(kLatest)) { name.remove_suffix(kLatest.size()); }
   return std::string(name);
+}
+
+bool is_same_model(std::string_view a, std::string_view b) {
+  const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c; };
+  return std::ranges::equal(from_ollama_name(a), from_ollama_name(b), {}, lower, lower);
+}
+
+bool is_called(const wire::ModelOffer& model, std::string_view name) {
+  const auto is_it = [name](const std::string& it) { return is_same_model(it, name); };
+  return is_it(model.name) || std::ranges::any_of(model.aliases, is_it);
+}
+
+Result<std::optional<Duration>, ApiError> keep_alive_in(const Field& body) {
+  using Unit = std::pair<std::string_view, double>;
+  constexpr auto kUnits = std::to_array<Unit>(
+      {{"", 1}, {"s", 1}, {"m", 60}, {"h", 3600}, {"ms", 1e-3}, {"us", 1e-6}, {"ns", 1e-9}});
+  constexpr double kForEverS = 1e9;
+  const Field field = body.child("keep_alive");
+  if (!field.if_number() && (!field.is_text() || field.size() == 0)) {
+    return std::optional<Duration>();
+  }
+  double seconds = field.if_number().value_or(0);
+  std::string_view rest = field.is_text() ? *field.text() : "";
+  while (!rest.empty() && seconds >= 0) {
+    const auto number = take_leading<double>(rest);
+    const std::string_view name = rest.substr(0, rest.find_first_of("0123456789"));
+    const auto* const unit = std::ranges::find(kUnits, name, &Unit::first);
+    if (!number || unit == kUnits.end()) {
+      return ApiError{.message = R"(keep_alive: must be seconds, or a time such as "10m" or "2h")",
+                      .param = "keep_alive"};
+    }
+    seconds += *number * unit->second;
+    rest.remove_prefix(name.size());
+  }
+  return std::optional<Duration>(seconds >= 0 && seconds < kForEverS ? from_seconds(seconds) : -1s);
 }
 
 std::string ollama_time(std::int64_t unix_s) {
@@ -74,8 +110,8 @@ std::optional<std::string> answer_to_load(ApiFormat api_format, const Field& bod
   } else {
     out.member("response", "");
   }
-  const bool unloads =
-      body["keep_alive"].if_number() == 0.0 || body["keep_alive"].json() == R"("0s")";
+  const auto stay = keep_alive_in(body);
+  const bool unloads = stay && *stay == Duration::zero();
   out.member("done_reason", unloads ? "unload" : "load").member("done", true).end_object();
   return out.take();
 }

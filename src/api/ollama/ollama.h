@@ -9,6 +9,7 @@
 #include "api/chat/chat_request.h"
 #include "api/json/json_reader.h"
 #include "base/result.h"
+#include "node/wire/model_offer.h"
 
 // Ollama's own API (its documentation, "API"), for clients that speak no other.
 
@@ -42,5 +43,13 @@ namespace murmur::openai {
 
 /// Converts a body of /api/embed or of the older /api/embeddings into one of /v1/embeddings.
 [[nodiscard]] Result<std::string, ApiError> to_embeddings_body(std::string_view body);
+
+/// Reads a request's `keep_alive`: seconds, or a time such as "1h30m". Negative means for ever.
+[[nodiscard]] Result<std::optional<Duration>, ApiError> keep_alive_in(const Field& body);
+
+/// Compares two names of models without regard to capitals and to the tag "latest".
+[[nodiscard]] bool is_same_model(std::string_view a, std::string_view b);
+/// Returns whether a model has this name or alias.
+[[nodiscard]] bool is_called(const wire::ModelOffer& model, std::string_view name);
 
 }  // namespace murmur::openai

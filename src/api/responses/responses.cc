@@ -524,7 +524,8 @@ class ResponsesWriter final : public AnswerWriter {
 
   static void write_usage(JsonWriter& out, const prompt::Usage& usage) {
     out.key("usage").begin_object().member("input_tokens", usage.prompt_tokens);
-    out.key("input_tokens_details").raw(R"({"cached_tokens":0,"cache_write_tokens":0})");
+    out.key("input_tokens_details").begin_object().member("cached_tokens", usage.cached_tokens);
+    out.member("cache_write_tokens", 0U).end_object();
     out.member("output_tokens", usage.completion_tokens);
     out.key("output_tokens_details").raw(R"({"reasoning_tokens":0})");
     out.member("total_tokens", std::uint64_t{usage.prompt_tokens} + usage.completion_tokens);

@@ -141,6 +141,27 @@ inline constexpr auto kClusterWordings = std::to_array<Wording>({
     {"waits_for_network", "this device waits for its network address, and answers alone"},
     {"others_unreachable", "no other device of this cluster can be reached; they appear here when "
                            "they are back"},
+    {"tcp_blocked", "{node} is there, but takes no connections, so it cannot help. Allow TCP "
+                    "port {port} in its firewall"},
+    {"seed_unreachable", "no member answers at {seed}. A device listens in one network only: to "
+                         "reach it through a VPN, start it with --gossip {address}"},
+    {"guest_too_big", "{model} needs {needed} MB, and {node} has room for {room} MB; close other "
+                      "programs, raise --memory, or make it a device's own model, which can be "
+                      "split"},
+    {"model_away", "no device offers {model} now; switch on the one that has it, or choose "
+                   "another model"},
+    {"embedders_differ", "the devices have different files called {model}, whose vectors must "
+                         "not be mixed; remove or rename one of them"},
+    {"model_set_aside", "the model has made room for another one, and returns with the next "
+                        "question"},
+    {"models_unknown_yet", "the node has just started, and does not know all models yet; try "
+                           "again in a few seconds"},
+    {"model_cannot_chat", "{model} embeds or ranks texts, and cannot write any; choose a "
+                          "language model"},
+    {"files_stay_here", "these files must stay on this device, which does not have {model}; "
+                        "choose one of its own models"},
+    {"cannot_pull", "{reason}; it can download the models that murmur pull lists, and "
+                    "hf.co/OWNER/NAME[:QUANT]"},
     {"cluster_not_started", "this device belongs to a cluster; murmur up starts it there"},
 });
 // clang-format on

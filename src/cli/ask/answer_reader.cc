@@ -35,6 +35,7 @@ constexpr auto kProgressMembers = [](auto& progress, const auto& member) {
   member("node", progress.node);
   member("state", progress.state);
   member("busy", progress.busy);
+  member("loading", progress.loading);
   member("prompt_progress", progress.prefill, kPrefillMembers);
 };
 constexpr auto kUsageMembers = [](auto& usage, const auto& member) {

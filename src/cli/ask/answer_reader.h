@@ -24,6 +24,7 @@ struct ProposalProgress {
   std::string state;  ///< "pending", or how it ended, like the outcome in a GenerationReport
   bool busy = false;  ///< the node had no free slot when it was asked
   std::optional<prompt::Prefill> prefill = {};
+  bool loading = false;  ///< the node has to load the model first
 };
 
 /// A node's report about the documents behind an answer.

@@ -39,7 +39,7 @@ std::vector<std::string> plans_for_questions() {
 
 Question::Trace trace_for(const AskOptions& ask, bool is_terminal) {
   // With the local model alone there is no run to report.
-  if (ask.question.plan == "local") { return Question::Trace::Off; }
+  if (ask.question.plan == "local" && ask.question.model.empty()) { return Question::Trace::Off; }
   if (is_terminal && !ask.json) { return Question::Trace::Stream; }
   return Question::Trace::Final;  // it has the remarks
 }
@@ -76,6 +76,11 @@ void add_plan_flag(Options& options, Question& question) {
       {"--plan", "NAME",
        plan_help() + " (the node's own model alone); default: the node's plan, or local for run"},
       plan_into(question));
+}
+
+void add_model_flag(Options& options, Question& question) {
+  options.add({"--model", "NAME", "A model of any device, which answers in place of a plan"},
+              text_into(question.model));
 }
 
 void add_document_flags(Options& options, Question& question, std::vector<std::string>& paths) {
@@ -142,6 +147,13 @@ void add_question_flags(Options& options, Question& question) {
   options.add({"--system", "TEXT", "System prompt"}, text_into(question.system));
 }
 
+Result<void> settle_model(Question& question) {
+  if (!question.model.empty() && !std::exchange(question.plan, "local").empty()) {
+    return Error{"--model answers in place of a plan, so leave out --plan"};
+  }
+  return check_plan_flags(question);
+}
+
 Result<void> check_prompt(const std::string& prompt) {
   if (trimmed(prompt).empty()) { return Error{"the prompt is empty"}; }
   if (!is_valid_utf8(prompt)) { return Error{"the prompt is not well-formed UTF-8"}; }
@@ -159,6 +171,7 @@ Result<AskOptions, Stop> parse_ask(const CommandLine& line, bool stdin_is_termin
        "[FLAGS] [PROMPT]... [-]", kAskExample});
   add_node_flags(options, ask.node);
   add_plan_flag(options, ask.question);
+  add_model_flag(options, ask.question);
   add_document_flags(options, ask.question, ask.file_paths);
   options.add({"--schema", "FILE", "JSON schema that the answer must follow"},
               text_into(ask.schema_path));
@@ -172,7 +185,7 @@ Result<AskOptions, Stop> parse_ask(const CommandLine& line, bool stdin_is_termin
 
   const Result<Arguments, Stop> arguments = options.parse(line);
   if (!arguments) { return arguments.error(); }
-  if (const auto good = check_plan_flags(ask.question); !good) {
+  if (const auto good = settle_model(ask.question); !good) {
     return options.wrong_usage(good.error().message);
   }
   take_prompt(*arguments, ask);

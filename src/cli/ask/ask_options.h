@@ -44,6 +44,9 @@ void add_document_flags(Options& options, Question& question, std::vector<std::s
 void add_question_flags(Options& options, Question& question);
 /// Adds --plan as in ask and chat.
 void add_plan_flag(Options& options, Question& question);
+void add_model_flag(Options& options, Question& question);
+/// Sets the plan for --model, and checks that the other flags suit the plan.
+[[nodiscard]] Result<void> settle_model(Question& question);
 
 /// Returns what plan_into() takes, for help: "auto, best, ... or local".
 [[nodiscard]] std::string plan_help();

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "answers/run/strategy.h"
+#include "base/text.h"
 #include "cli/terminal/layout.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/units.h"
@@ -38,6 +39,7 @@ std::string_view mark(std::string_view state) {
 }  // namespace
 
 std::string delay_text(const ProposalProgress& progress) {
+  if (progress.loading) { return "is being loaded on " + printable(progress.node); }
   if (progress.busy) { return "has other questions to answer first"; }
   const auto [processed, total] = progress.prefill.value_or(prompt::Prefill{});
   if (processed >= total) { return {}; }

@@ -89,7 +89,8 @@ void prepare_reading(Question& question) {
 std::optional<Question> question_ahead(Question next) {
   constexpr std::uint64_t kShortTokensMax = 3000;
   constexpr std::array<std::string_view, 5> kPlansOfOneCall{"", "auto", "fast", "best", "local"};
-  if (std::ranges::count(kPlansOfOneCall, next.plan) == 0 || !next.supervisor.empty()) {
+  if (std::ranges::count(kPlansOfOneCall, next.plan) == 0 || !next.supervisor.empty() ||
+      !next.model.empty()) {
     return {};
   }
   std::uint64_t tokens = 0;
@@ -109,7 +110,8 @@ std::optional<Question> question_ahead(Question next) {
 
 std::string chat_body(const Question& question) {
   JsonWriter out;
-  out.begin_object().member("model", model_of(question.plan));
+  out.begin_object();
+  out.member("model", question.model.empty() ? model_of(question.plan) : question.model);
   out.key("messages").begin_array();
   if (!question.system.empty()) { write_message(out, "system", question.system); }
   // A new file stands apart from the others, so that the node knows which one "this" is.

@@ -19,6 +19,7 @@ struct Question {
   std::vector<Turn> before;  ///< the earlier turns, oldest first
   /// A strategy's name, "local" (the node's own model alone), or empty: the node's default.
   std::string plan;
+  std::string model = {};  ///< if set, it answers in place of the own one for the plan "local"
   std::optional<std::uint32_t> layers;
   std::optional<std::uint32_t> fan_out;
   std::string choice;  ///< "uniform", "capacity", "distinct", or empty: the node's default

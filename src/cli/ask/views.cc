@@ -62,7 +62,8 @@ void LiveView::begin_layer(std::uint32_t layer, Duration elapsed) {
 
 void LiveView::on_progress(const ProposalProgress& progress, Duration elapsed) {
   if (answering_) { return; }
-  if (!shows_proposals_ && progress.layer == 0 && (progress.busy || progress.prefill)) {
+  if (!shows_proposals_ && progress.layer == 0 &&
+      (progress.busy || progress.prefill || progress.loading)) {
     delay_ = delay_text(progress);
     return;
   }

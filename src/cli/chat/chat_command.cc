@@ -36,6 +36,7 @@ Result<ChatOptions, Stop> parse_chat(const CommandLine& line) {
        "[FLAGS]", kChatExample});
   add_node_flags(options, chat.node);
   add_plan_flag(options, chat.question);
+  add_model_flag(options, chat.question);
   add_document_flags(options, chat.question, chat.file_paths);
   add_question_flags(options, chat.question);
   options.add_switch(
@@ -50,7 +51,7 @@ Result<ChatOptions, Stop> parse_chat(const CommandLine& line) {
                                  "\"; murmur ask takes a question, and murmur run a model");
     }
   }
-  if (const auto good = check_plan_flags(chat.question); !good) {
+  if (const auto good = settle_model(chat.question); !good) {
     return options.wrong_usage(good.error().message);
   }
   return chat;

@@ -6,9 +6,11 @@
 #include <utility>
 #include <vector>
 
+#include "api/ollama/ollama.h"
 #include "base/text.h"
 #include "cli/ask/ask_input.h"
 #include "cli/ask/ask_options.h"
+#include "cli/ask/node_request.h"
 #include "cli/ask/reading_view.h"
 #include "cli/ask/upload.h"
 #include "cli/ask/views.h"
@@ -28,11 +30,12 @@ struct CommandForm {
   std::string help;
 };
 
-const std::array<CommandForm, 19> kForms{{
+const std::array<CommandForm, 20> kForms{{
     {"/help", ChatVerb::Help, "", "Show this list"},
     {"/trace", ChatVerb::Trace, "[on|off]",
      "Show the proposals behind the last answer; on: after each answer"},
     {"/plan", ChatVerb::Plan, "[NAME]", "How the answer is made; empty: the node's default"},
+    {"/model", ChatVerb::Model, "[NAME]", "Let a model of any device answer; empty: list them"},
     {"/layers", ChatVerb::Layers, "[N]", "Layers of proposals; empty: the node's default"},
     {"/fan-out", ChatVerb::FanOut, "[N]",
      "Other nodes asked in each layer; empty: the node's default"},
@@ -153,7 +156,8 @@ void ChatSession::run(const ChatCommand& command) {
   switch (command.verb) {
     case ChatVerb::Help: screen_.notes.write(chat_help()); break;
     case ChatVerb::Trace: trace(argument); break;
-    case ChatVerb::Plan: set_word("plan", settings_.plan, plan_into(settings_), argument); break;
+    case ChatVerb::Plan: choose_plan(argument); break;
+    case ChatVerb::Model: choose_model(argument); break;
     case ChatVerb::Layers:
       set_number("layers", settings_.layers, layers_into(settings_), argument);
       break;
@@ -199,7 +203,7 @@ Question ChatSession::question_after(std::vector<Turn> turns) const {
   question.prompt = conversation_.open_question().value_or("");
   question.files = conversation_.files();
   // The trace may be requested later; the local model alone has no run to report.
-  if (question.plan != "local" || shows_reading(question)) {
+  if (question.plan != "local" || !question.model.empty() || shows_reading(question)) {
     question.trace = screen_.is_live ? Question::Trace::Stream : Question::Trace::Final;
   }
   return question;
@@ -294,6 +298,7 @@ void ChatSession::retry() {
 }
 
 void ChatSession::settle() {
+  if (!settings_.model.empty()) { return fail("one model answers here; choose a /plan first"); }
   const Question before = settings_;
   settings_.plan = "best";
   while (const std::optional<UnusedFlag> unused = unused_flag(settings_)) {
@@ -331,6 +336,31 @@ void ChatSession::note_setting(const std::string& name, const std::string& value
     unused->unset(settings_);
     note(unused->name + ": unset, because it has no effect now");
   }
+}
+
+void ChatSession::choose_plan(const std::string& name) {
+  set_word("plan", settings_.plan, plan_into(settings_), name);
+  if (settings_.plan != "local" || name.ends_with("local")) { settings_.model.clear(); }
+}
+
+void ChatSession::choose_model(const std::string& name) {
+  const Result<NodeAddress> node = find_node_(place_);
+  if (!node) { return fail(node.error().message); }
+  net::HttpClient client = client_of(place_.context, *node, {});
+  const auto list = fetch_json(place_, client, with_key({.target = "/v1/models"}, *node));
+  if (!list) { return fail(list.error().message); }
+  openai::JsonReader reader(*list, {.values = 500'000});
+  std::string names;
+  for (const openai::Field& model : reader.root()["data"].items(reader.root()["data"].size())) {
+    if (model["murmur"]["capabilities"].first().text() != "completion") { continue; }
+    const std::string id = printable(model["id"].text().value_or(""));
+    names += (names.empty() ? "" : ", ") + id;
+    if (!openai::is_same_model(id, name)) { continue; }
+    settings_.model = id;
+    settings_.plan = "local";
+    return note_setting("model", id);
+  }
+  name.empty() ? note("models: " + names) : fail("no device has this model; there are: " + names);
 }
 
 void ChatSession::set_word(const std::string& name, std::string& word, const FlagValue& value,

@@ -22,6 +22,7 @@ enum class ChatVerb {
   Help,
   Trace,
   Plan,
+  Model,
   Layers,
   FanOut,
   Samples,
@@ -95,6 +96,8 @@ class ChatSession {
   void set_system(const std::string& text);
   void note_unread(const Answer& answer, std::size_t turns_not_sent);
   void note_remarks(const NodeAddress& node, const Answer& answer);
+  void choose_plan(const std::string& name);
+  void choose_model(const std::string& name);
   void judge(bool is_right);
   void change_files(const std::string& argument);
   void note_files();

@@ -45,6 +45,10 @@ void add_owner_flags(Options& options, daemon::NodeConfig& config) {
                     "repeatable; or all, or none; default: all; in a cluster, those of the last "
                     "start"},
                    list_into(config.share_with), ',');
+  options.add_list({"--withhold", "MODEL",
+                    "Model of this device that is not offered by name; repeatable; or all, or "
+                    "none; default: none; in a cluster, those of the last start"},
+                   list_into(config.withheld), ',');
 }
 
 Result<void> apply_owner_flags(daemon::NodeConfig& config) {
@@ -52,6 +56,7 @@ Result<void> apply_owner_flags(daemon::NodeConfig& config) {
     const daemon::LastStart last = daemon::last_start_in(config.cluster.data_folder);
     if (config.work_for.empty()) { config.work_for = last.work_for; }
     if (config.share_with.empty()) { config.share_with = last.share_with; }
+    if (config.withheld.empty()) { config.withheld = last.withheld; }
   }
   for (std::string& name : config.share_with) {
     name = std::string(trimmed(name));

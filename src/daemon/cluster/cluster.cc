@@ -92,7 +92,12 @@ Result<void> Cluster::keep(LastStart start) {
   if (std::exchange(is_key_unsaved_, false) && !members_kept_) {
     members_kept_ = is_kept(folder_.save_known_members(remembered_));
   }
-  return folder_.save_last_start(start);
+  const Result<void> saved = folder_.save_last_start(start);
+  // A full disk loses nothing if the settings are those of the last start.
+  const bool is_as_saved = last_start_in(folder_.path()).to_lines() == start.to_lines();
+  if (!is_as_saved) { return saved; }
+  (void)is_kept(saved);
+  return {};
 }
 
 Result<void> Cluster::open_transport(std::uint16_t port) {
@@ -292,10 +297,9 @@ std::unique_ptr<net::PeerClient> Cluster::client_for(boost::asio::any_io_executo
 }
 
 net::HttpClient Cluster::client_for(boost::asio::any_io_executor executor,
-                                    const membership::NodeMeta& member) const {
-  constexpr Duration kSilenceMax = std::chrono::seconds(5);
-  return {std::move(executor), peer_endpoint(member.peer_url),
-          net::HttpTimeouts{.connect = kSilenceMax, .silence = kSilenceMax},
+                                    const membership::NodeMeta& member,
+                                    net::HttpTimeouts timeouts) const {
+  return {std::move(executor), peer_endpoint(member.peer_url), timeouts,
           net::TlsPeer{tls_, crypto::fingerprint(member.public_key)}};
 }
 

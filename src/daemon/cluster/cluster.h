@@ -112,7 +112,8 @@ class Cluster {
 
   /// Returns a client for other requests to a member; it accepts only that member's identity.
   [[nodiscard]] net::HttpClient client_for(boost::asio::any_io_executor executor,
-                                           const membership::NodeMeta& member) const;
+                                           const membership::NodeMeta& member,
+                                           net::HttpTimeouts timeouts = {5s, 5s}) const;
 
   /// Replaces all keys by this one, and saves it first.
   [[nodiscard]] Result<void> replace_keys(const gossip::Key& fresh);

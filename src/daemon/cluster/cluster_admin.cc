@@ -10,6 +10,7 @@
 #include "daemon/cluster/member_views.h"
 #include "daemon/cluster/owner_limits.h"
 #include "net/crypto/aes_gcm.h"
+#include "net/endpoint.h"
 #include "net/pairing/messages.h"
 
 namespace murmur::daemon {
@@ -87,6 +88,11 @@ std::vector<Sentence> ClusterAdmin::troubles(std::size_t members) const {
   if (cluster_.config().is_offline()) { texts.emplace_back(say("waits_for_network")); }
   if (members == 1 && texts.empty() && cluster_.remembers_others()) {
     texts.emplace_back(say("others_unreachable"));
+    for (const std::string& seed : cluster_.config().seeds) {
+      const auto named = net::parse_host_port(seed);
+      if (!named || net::is_loopback(named->host)) { continue; }
+      texts.push_back(say("seed_unreachable", printable(seed), printable(named->host)));
+    }
   }
   for (Sentence& text : audience_troubles(loop_)) { texts.push_back(std::move(text)); }
   return texts;

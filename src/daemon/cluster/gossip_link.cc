@@ -23,6 +23,7 @@ namespace {
 constexpr const char* kAboutName = "name ";
 constexpr const char* kAboutRefusal = "name refused ";
 constexpr const char* kAboutDatagrams = "datagrams ";
+constexpr const char* kAboutPort = "port ";
 constexpr const char* kAboutKey = "key";
 
 Sentence advice_on(const membership::NameConflict& conflict, const std::string& own_name) {
@@ -87,12 +88,18 @@ void ClusterTroubles::note(const membership::Joined& joined) {
   troubles_.erase(to_string(joined.through));
 }
 
+void ClusterTroubles::note_port(const std::string& name, std::uint16_t port, bool is_blocked,
+                                Instant now) {
+  if (!is_blocked) { return void(troubles_.erase(kAboutPort + name)); }
+  warn_once(kAboutPort + name, say("tcp_blocked", printable(name), port), now);
+}
+
 void ClusterTroubles::note_company() { troubles_.erase(kAboutKey); }
 
 std::vector<Sentence> ClusterTroubles::shown(Instant now) const {
   std::vector<Sentence> texts;
   for (const auto& [subject, trouble] : troubles_) {
-    const bool is_for_owner = subject.starts_with(kAboutName) ||
+    const bool is_for_owner = subject.starts_with(kAboutName) || subject.starts_with(kAboutPort) ||
                               subject.starts_with(kAboutDatagrams) || subject == kAboutKey;
     if (is_for_owner && now - trouble.at < kShownFor) { texts.push_back(trouble.text); }
   }

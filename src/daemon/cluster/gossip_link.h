@@ -38,6 +38,8 @@ class ClusterTroubles {
   /// `was_member`: this node is alone, and has been in a cluster with the seed.
   void note(const membership::JoinFailed& failed, bool was_member, Instant now);
   void note(const membership::Joined& joined);
+  /// Reports whether a member that gossips takes no connections at its port for peers.
+  void note_port(const std::string& name, std::uint16_t port, bool is_blocked, Instant now);
   /// Reports that the node knows other members, so that its key is the right one.
   void note_company();
   /// Reports that a member has joined, so that no device waits for its name any more.
@@ -85,6 +87,7 @@ class GossipLink final : public net::GossipSink {
   /// proposals.
   [[nodiscard]] bool trusts(std::string_view fingerprint) const;
   [[nodiscard]] const ClusterTroubles& troubles() const { return troubles_; }
+  [[nodiscard]] ClusterTroubles& troubles() { return troubles_; }
 
   // These require that the node has entered.
 

@@ -249,7 +249,9 @@ std::uint32_t DataFolder::last_incarnation() const {
 Result<std::uint32_t> DataFolder::next_incarnation(std::uint32_t unix_time_s) {
   const std::uint32_t next =
       std::min(std::max(last_incarnation() + 1, unix_time_s), kIncarnationMax);
-  if (const Result<void> kept = save_incarnation(next); !kept) { return kept.error(); }
+  // With a full disk, the clock alone makes the next start's number higher.
+  const Result<void> kept = save_incarnation(next);
+  if (!kept && kept.error().kind != Error::Kind::Busy) { return kept.error(); }
   return next;
 }
 

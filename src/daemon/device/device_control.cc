@@ -153,6 +153,11 @@ void DeviceControl::show_own_model(http::ModelView& model) const {
 
 Result<void> DeviceControl::pull_model(const std::string& name) { return models_.pull(name); }
 
+bool DeviceControl::can_pull(const std::string& name) const {
+  return name.starts_with("hf.co/") ||
+         models::find_known(name.substr(0, name.find(':'))) != nullptr;
+}
+
 void DeviceControl::use_model(const std::string& name, std::function<void(Result<void>)> done) {
   const Result<std::string> now = own_.path();
   if (!now) { return done(now.error()); }

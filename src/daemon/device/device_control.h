@@ -84,6 +84,7 @@ class DeviceControl final : public http::DeviceService {
   [[nodiscard]] http::ModelsView models() override;
   void measure_speed() override;
   [[nodiscard]] Result<void> pull_model(const std::string& name) override;
+  [[nodiscard]] bool can_pull(const std::string& name) const override;
   void stop_pull() override { models_.stop_pull(); }
   void use_model(const std::string& name, std::function<void(Result<void>)> done) override;
   [[nodiscard]] Result<void> lend(std::uint64_t bytes) override;

@@ -99,6 +99,7 @@ void ModelPull::launch(const std::string& name,
     boost::asio::post(executor_, [this, pull, error = pull->stop ? Sentence() : failure] {
       pull->view.running = false;
       pull->view.error = error;
+      pull->view.was_stopped = pull->stop;
       on_end_();
     });
   });

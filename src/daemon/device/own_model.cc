@@ -212,6 +212,15 @@ asio::awaitable<void> OwnModel::unload() {
   room_.unload();
 }
 
+asio::awaitable<Result<void>> OwnModel::bring_in() {
+  Result<void> loaded = prepare();
+  if (!loaded) { co_return loaded; }
+  const std::optional<Sized> file = sized(config_);
+  loaded = co_await load_whole(file ? file->model.whole_bytes() : 0);
+  if (!loaded) { co_await unload(); }
+  co_return loaded;
+}
+
 void OwnModel::begin_stop() {
   stopping_ = true;
   if (split_) { split_->wind_down(); }

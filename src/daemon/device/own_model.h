@@ -37,6 +37,10 @@ class OwnModel {
   /// Loads another model file, and returns when it is ready. If that fails, the node has the model
   /// that it had before.
   [[nodiscard]] boost::asio::awaitable<Result<void>> use(std::string path);
+  /// Ends the engine, to make room for another model.
+  [[nodiscard]] boost::asio::awaitable<void> unload();
+  /// Starts an engine for the configured model. Requires that none runs.
+  [[nodiscard]] boost::asio::awaitable<Result<void>> bring_in();
   /// Refuses other models from now on.
   void begin_stop();
   [[nodiscard]] boost::asio::awaitable<void> stop();
@@ -56,6 +60,8 @@ class OwnModel {
   [[nodiscard]] std::uint64_t tokens(std::uint64_t trained_tokens = 0) const;
   /// Returns the most memory that a model may take here, in place of the present one.
   [[nodiscard]] std::uint64_t room_bytes() const { return room_.bytes(); }
+  [[nodiscard]] const MemoryRoom& room() const { return room_; }
+  [[nodiscard]] bool is_split() const { return split_ != nullptr; }
   [[nodiscard]] NodeLending::OwnUse own_use() const;
   [[nodiscard]] SpeedMeter& speeds() { return meter_; }
 
@@ -77,7 +83,6 @@ class OwnModel {
   [[nodiscard]] boost::asio::awaitable<Result<void>> load_whole(std::uint64_t bytes);
   [[nodiscard]] Result<void> load_split(WantedModel model);
   [[nodiscard]] boost::asio::awaitable<Result<void>> replace(std::string path);
-  [[nodiscard]] boost::asio::awaitable<void> unload();
   /// Keeps the hashes in the link up to date.
   void watch_identity();
 

@@ -102,15 +102,18 @@ void ClientLink::abandon(RequestId request) {
 }
 
 void ClientLink::end_all(const Failure& failure) {
+  if (models_ != nullptr) { models_->end_all(failure); }
   std::vector<RequestId>
       open;  // the newest first, so that none starts in the place of an older one
   for (auto asker = askers_.rbegin(); asker != askers_.rend(); ++asker) {
     open.push_back(asker->first);
   }
-  for (const RequestId request : open) {
-    perform(node::ReplyEnd{request, failure});
-    loop_.tell(node::RequestAbandoned{request});
-  }
+  for (const RequestId request : open) { end(request, failure); }
+}
+
+void ClientLink::end(RequestId request, const Failure& failure) {
+  perform(node::ReplyEnd{request, failure});
+  loop_.tell(node::RequestAbandoned{request});
 }
 
 void ClientLink::judge(RunId run, std::optional<bool> is_right,
@@ -168,6 +171,8 @@ http::NodeService::Status ClientLink::status() const {
   status.context_tokens = engine_.info().context_tokens;
   status.engine_cuts_messages = engine_.info().cuts_messages;
   status.engine_ready = engine_.ready();
+  status.loads_on_demand = engine_.is_set_aside();
+  if (models_ != nullptr) { status.models = models_->list(); }
   if (const Sentence* why = core.why_no_model()) { status.why_no_model = *why; }
   status.thinks = engine_.info().thinks;
   status.sees = engine_.info().sees && status.why_no_model.empty();

@@ -35,6 +35,14 @@ class ClientLink final : public http::NodeService {
   /// Ends every open request with this failure, and cancels its work.
   void end_all(const Failure& failure);
 
+  /// Does the same for one request, unless it has ended.
+  void end(RequestId request, const Failure& failure);
+  [[nodiscard]] bool is_open(RequestId request) const { return askers_.contains(request); }
+  [[nodiscard]] std::size_t open_requests() const { return askers_.size(); }
+  /// `models` must outlive the last request.
+  void name_models_by(http::ModelService& models) { models_ = &models; }
+  [[nodiscard]] http::ModelService* models() override { return models_; }
+
   /// Returns for how long there has been no request. The time before the engine was ready does not
   /// count.
   [[nodiscard]] Duration idle_for() const;
@@ -80,6 +88,7 @@ class ClientLink final : public http::NodeService {
   NodeMetrics& metrics_;
   std::function<std::string()> more_metrics_ = [] { return std::string(); };
   Cluster* cluster_;
+  http::ModelService* models_ = nullptr;
   moa::Plan default_plan_;
   IdSequence<RequestId> request_ids_;
   std::map<RequestId, Asker> askers_;

@@ -29,6 +29,7 @@ void CoreLoop::tell(node::Input input) {
   stepping_ = false;
   arm_timer();
   report_idle();
+  after_steps_();
 }
 
 void CoreLoop::drain(std::function<void()> on_idle) {

@@ -30,6 +30,8 @@ class CoreLoop {
   /// Refuses new requests from now on. Posts `on_idle` once, when all running ones have ended. May
   /// be called again.
   void drain(std::function<void()> on_idle);
+  /// Sets a function that is called whenever the core may have changed.
+  void after_steps(std::function<void()> look) { after_steps_ = std::move(look); }
 
   [[nodiscard]] const node::NodeCore& core() const { return core_; }
   /// Returns the node's name.
@@ -49,6 +51,7 @@ class CoreLoop {
   std::string name_;
   node::NodeCore core_;
   Perform perform_;
+  std::function<void()> after_steps_ = [] {};
   boost::asio::steady_timer timer_;
   Instant armed_for_ = Instant::never();
   std::deque<node::Input> inbox_;  // inputs that arrived during a step

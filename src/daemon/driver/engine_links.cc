@@ -25,24 +25,39 @@ membership::Guessing guessing_of(const engine::EngineInfo& info) {
 void EngineLink::detach(const Sentence& reason) {
   ready_ = false;
   absence_ = {};
-  loop_.tell(node::EngineLost{reason});
+  loop_.tell(node::EngineLost{.reason = reason, .is_set_aside = is_set_aside_});
+}
+
+void EngineLink::set_aside() {
+  is_set_aside_ = true;
+  detach({});
+  absence_ = say("model_set_aside");
 }
 
 void EngineLink::do_without(const Sentence& reason) {
-  ready_ = false;
+  ready_ = is_set_aside_ = false;
   absence_ = reason;
   loop_.tell(node::EngineLost{.reason = reason, .is_lasting = true});
 }
 
 void EngineLink::perform(const node::StartJob& start) {
+  constexpr std::uint32_t kGuessedMin = 8;  // tokens
   const auto* const chat = std::get_if<prompt::ChatGeneration>(start.generation.get());
+  const auto* const plain = std::get_if<prompt::PlainGeneration>(start.generation.get());
   // Siblings come from a vote, which occupies the other members too.
-  if (chat == nullptr || !chat->sampling.may_share || chat->is_background ||
-      chat->sampling.siblings > 1 || (!info_.reads_together && !info_.guesses) || !find_partners_) {
+  const bool takes_help =
+      chat != nullptr
+          ? chat->sampling.may_share && !chat->is_background && chat->sampling.siblings <= 1
+          : plain->may_share && !plain->is_background && plain->generations == 1 &&
+                plain->request->api_format == openai::ApiFormat::Chat;
+  if (!takes_help || (!info_.reads_together && !info_.guesses) || !find_partners_) {
     return engine_->start(start.job, start.generation);
   }
-  prompt::ChatGeneration shared = *chat;
-  find_partners_(shared);
+  prompt::Generation shared = *start.generation;
+  std::visit([this](auto& it) { find_partners_(*this, it.partners, it.guessers); }, shared);
+  if (chat != nullptr && chat->sampling.max_tokens.value_or(kGuessedMin) < kGuessedMin) {
+    std::get<prompt::ChatGeneration>(shared).guessers.clear();
+  }
   engine_->start(start.job, std::make_shared<const prompt::Generation>(std::move(shared)));
 }
 
@@ -62,9 +77,10 @@ void EngineLink::query(std::string path, std::shared_ptr<const std::string> body
 void EngineLink::on_engine_ready(const engine::EngineInfo& info) {
   info_ = info;
   ready_ = true;
+  const bool has_returned = std::exchange(is_set_aside_, false);
   absence_ = {};
   ready_at_ = loop_.now();
-  metrics_.engine_ready();
+  if (!has_returned) { metrics_.engine_ready(); }
   spdlog::info("engine ready: {} ({:.1f} M parameters, context {})", info.model,
                static_cast<double>(info.parameters) * 1e-6, info.context_tokens);
   if (info.sees) { spdlog::info("the model sees pictures"); }

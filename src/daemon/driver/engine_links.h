@@ -30,6 +30,9 @@ class EngineLink final : public engine::EngineSink {
   /// Makes the jobs wait for another engine, or end. Those that already generate something end with
   /// this engine.
   void detach(const Sentence& reason);
+  /// Makes new jobs wait while other models need the memory. Running ones go on.
+  void set_aside();
+  [[nodiscard]] bool is_set_aside() const { return is_set_aside_; }
   /// Says that no engine will be ready soon, so that no job waits for one.
   void do_without(const Sentence& reason);
   /// Names a model that is not ready yet, so that a request for it learns why.
@@ -41,10 +44,11 @@ class EngineLink final : public engine::EngineSink {
   void set_offered(std::uint32_t mebibytes) { offered_mebibytes_ = mebibytes; }
 
   [[nodiscard]] const ModelHashes& hashes() const { return hashes_; }
-  /// Sets the function that fills in the partners and guessers of a job.
-  void find_partners_with(std::function<void(prompt::ChatGeneration&)> find) {
-    find_partners_ = std::move(find);
-  }
+  /// Fills in the partners and the guessers for a job of this engine.
+  using FindPartners =
+      std::function<void(const EngineLink& writer, std::string& partners, std::string& guessers)>;
+  void find_partners_with(FindPartners find) { find_partners_ = std::move(find); }
+  void find_partners_as(const EngineLink& other) { find_partners_ = other.find_partners_; }
 
   void perform(const node::StartJob& start);
   void perform(const node::CancelJob& cancel) { engine_->cancel(cancel.job); }
@@ -70,11 +74,12 @@ class EngineLink final : public engine::EngineSink {
   NodeMetrics& metrics_;
   engine::Engine* engine_ = nullptr;
   ModelHashes hashes_;
-  std::function<void(prompt::ChatGeneration&)> find_partners_;
+  FindPartners find_partners_;
   std::uint32_t offered_mebibytes_ = 0;
   engine::EngineInfo info_;
   Sentence absence_;  // the reason of do_without(), until an engine is ready
   bool ready_ = false;
+  bool is_set_aside_ = false;
   Instant ready_at_{Duration::zero()};
 };
 

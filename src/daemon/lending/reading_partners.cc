@@ -41,14 +41,13 @@ class ReadingPartners::Impl {
             if (const auto it = self.lock()) { it->on_call(ticket); }
           });
         });
-    driver_.engine().find_partners_with([self](prompt::ChatGeneration& job) {
-      if (const auto it = self.lock()) { it->find_for(job); }
+    driver_.engine().find_partners_with([self](const EngineLink& writer, auto&... tickets) {
+      if (const auto it = self.lock()) { it->find_for(writer, tickets...); }
     });
   }
 
  private:
   static constexpr std::size_t kPartnersMax = 3;
-  static constexpr std::uint32_t kGuessedMin = 8;  // tokens
   /// A writer's next call may come before its last one has quite ended.
   static constexpr std::size_t kCallsMax = 2;
 
@@ -71,9 +70,9 @@ class ReadingPartners::Impl {
   }
 
   /// Gossip's news of load is seconds old, so a busy member is still asked, and refuses.
-  void find_for(prompt::ChatGeneration& job) {
-    const engine::EngineInfo& own = driver_.engine().info();
-    const std::string& hash = driver_.engine().hashes().whole;
+  void find_for(const EngineLink& writer, std::string& partners, std::string& guessers) {
+    const engine::EngineInfo& own = writer.info();
+    const std::string& hash = writer.hashes().whole;
     std::vector<LivingMember> members = lending_.members();
     std::erase_if(members, [this](const LivingMember& it) { return !can_help(it); });
     // A relative guesses best, and its name begins like the writer's.
@@ -92,14 +91,13 @@ class ReadingPartners::Impl {
     for (const LivingMember& it : members) {
       if (own.reads_together && !hash.empty() && it.meta.weights_hash == hash &&
           it.meta.engine_generation == membership::kEngineGeneration) {
-        add(job.partners, it.member);
+        add(partners, it.member);
       }
       if (own.guesses &&
           may_guess(it.meta.guessing, it.meta.parameters, own.parameters + kRounding)) {
-        add(job.guessers, it.member);
+        add(guessers, it.member);
       }
     }
-    if (job.sampling.max_tokens.value_or(kGuessedMin) < kGuessedMin) { job.guessers.clear(); }
     exchange_->allow(std::move(allowed));
   }
 

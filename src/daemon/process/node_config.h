@@ -26,6 +26,8 @@ inline constexpr std::string_view kWorkForSelf = "self";
 inline constexpr std::string_view kGuesserAuto = "auto";
 inline constexpr std::string_view kGuesserOff = "off";
 
+inline constexpr std::string_view kWithholdAll = "all";
+
 // Values of NodeConfig::share_with that are not names.
 inline constexpr std::string_view kShareWithAll = "all";
 inline constexpr std::string_view kShareWithNone = "none";
@@ -79,6 +81,7 @@ struct NodeConfig {
   std::string work_for;            ///< kWorkForSelf; anything else: it also works for its peers
   /// The names of the devices that may see its prompts, or one of the two words; empty: all.
   std::vector<std::string> share_with;
+  std::vector<std::string> withheld;  ///< models that cannot be asked by name, or kWithholdAll
   bool no_exam = false;            ///< it examines neither its own model nor those of its peers
   moa::Plan plan;                  ///< for requests that set nothing else
 

@@ -33,6 +33,7 @@
 #include "daemon/jobs/node_jobs.h"
 #include "daemon/lending/node_lending.h"
 #include "daemon/lending/reading_partners.h"
+#include "daemon/named/named_models.h"
 #include "daemon/process/give_up.h"
 #include "daemon/process/log_format.h"
 #include "daemon/process/running_nodes.h"
@@ -71,6 +72,10 @@ net::PeerConfig peer_config(const PeerOption& peer, const moa::Plan& plan) {
 constexpr int kStopped = 0;
 constexpr int kMayStartLater = 1;
 constexpr int kCannotStart = 2;
+
+int exit_code_for(const Error& error) {
+  return error.kind == Error::Kind::Busy ? kMayStartLater : kCannotStart;
+}
 
 void log_escape(const char* what) { spdlog::critical("an exception escaped: {}", what); }
 
@@ -126,7 +131,7 @@ class NodeProcess {
   /// port in use is reported at once.
   Result<void> prepare() {
     if (const Result<void> prepared = model_.prepare(); !prepared) { return prepared; }
-    driver_.reranker().attach(reranker_, [this] { return device_.reranker_path(); });
+    equip(driver_.reranker());
     for (std::size_t i = 0; i < plan_.peers.size(); ++i) {
       const PeerOption& peer = plan_.peers[i];
       driver_.peers().attach(peer_id(i), std::make_unique<net::PeerClient>(
@@ -144,6 +149,16 @@ class NodeProcess {
     return listen_to_users();
   }
 
+  void equip(RerankerLink& link) {
+    link.attach(reranker_, [this] { return device_.reranker_path(); });
+  }
+
+  [[nodiscard]] NodeLending::OwnUse own_use() {
+    NodeLending::OwnUse use = model_.own_use();
+    use.reserved_bytes += named_.guests().reserved_bytes();
+    return use;
+  }
+
   [[nodiscard]] Chores::Device device_for_chores() {
     return {.name = config_.name,
             .threads = config_.threads,
@@ -155,7 +170,7 @@ class NodeProcess {
 
   void prepare_lending() {
     lending_.emplace(driver_.loop(), *cluster_, config_,
-                     NodeLending::Process{.own_use = [this] { return model_.own_use(); },
+                     NodeLending::Process{.own_use = [this] { return own_use(); },
                                           .speeds = [this] { return model_.speeds().measured(); }});
     model_.borrow_from(*lending_, cluster_->fingerprint(), cluster_->data_folder());
     device_.lend_through(*lending_);
@@ -181,6 +196,7 @@ class NodeProcess {
     server.limits.held_bytes_in_all =
         std::max(server.limits.held_bytes_in_all, 2 * config_.body_bytes_max);
     server.on_escape = log_escape;
+    server.on_failed = [](const std::string& line) { spdlog::info("{}", printable(line)); };
     server.device = &device_;
     if (!server.proposals_only) { server.documents = &documents_; }
     if (!server.proposals_only) { jobs_.serve_at(server); }
@@ -233,7 +249,8 @@ class NodeProcess {
   }
 
   asio::awaitable<void> use_model(std::string path, std::function<void(Result<void>)> done) {
-    Result<void> changed = co_await model_.use(std::move(path));
+    Result<void> changed = co_await named_.guests().use_as_own(std::move(path));
+    named_.refresh(false, [] {});
     if (changed) {
       write_itself_down();
       note_start(LastStart::of(config_));
@@ -285,7 +302,9 @@ class NodeProcess {
 
   asio::awaitable<void> stop_when_idle(Duration idle_max) {
     asio::steady_timer timer(io_);
-    const auto idle_for = [&] { return std::min(driver_.clients().idle_for(), jobs_.idle_for()); };
+    const auto idle_for = [&] {
+      return std::min({driver_.clients().idle_for(), jobs_.idle_for(), named_.idle_for()});
+    };
     while (!stopping_ && idle_for() < idle_max) {
       timer.expires_after(idle_max - idle_for());
       co_await timer.async_wait(net::kNoThrow);
@@ -334,9 +353,10 @@ class NodeProcess {
     if (cluster_ != nullptr && !stopping_) {
       // Not earlier: a failed start must not leave a cluster behind.
       const auto kept = cluster_->keep(LastStart::of(config_));
-      if (!kept) { co_return give_up(kept.error()); }
+      if (!kept) { co_return give_up(kept.error(), exit_code_for(kept.error())); }
       if (!driver_.gossip().has_entered()) { enter_cluster(); }
     }
+    named_.refresh(false, [] {});
     jobs_.start();
     std::printf("listening on %s\n", url().c_str());
     if (page_ != nullptr) {
@@ -359,6 +379,7 @@ class NodeProcess {
     GossipLink& link = driver_.gossip();
     link.enter(peer_server_->port());
     lending_->start();
+    named_.join(*cluster_, *lending_);
     sharing_.emplace(io_.get_executor(), *lending_, *cluster_, config_, models_folder(config_));
     tasks_.spawn(sharing_->run());
     watch_.emplace(io_.get_executor(), config_.name, *cluster_, link, driver_.admin(),
@@ -465,6 +486,7 @@ class NodeProcess {
       (*server)->stop();
       co_await (*server)->drained();
     }
+    co_await named_.guests().stop();
     co_await model_.stop();
     co_await reranker_.stop();
     co_await embedder_.stop();
@@ -484,6 +506,7 @@ class NodeProcess {
   std::optional<ModelSharing> sharing_;  // set once the node has entered its cluster
   std::optional<ReadingPartners> partners_;
   OwnModel model_{io_.get_executor(), config_, plan_, driver_.engine()};
+  NamedModels named_{{config_, plan_, driver_, model_}, [this](RerankerLink& it) { equip(it); }};
   DeviceControl device_;
   engine::LlamaReranker embedder_;
   DocumentStore documents_;
@@ -509,7 +532,7 @@ int run_node(const NodeConfig& config, MakeRoom make_room, FirstPull first_pull,
   std::unique_ptr<Cluster> cluster;
   const auto say = [](const Error& error) {
     std::fprintf(stderr, "murmur: %s\n", error.message.text().c_str());
-    return kCannotStart;
+    return exit_code_for(error);
   };
   if (config.cluster.enabled) {
     auto opened = Cluster::open(io.get_executor(), config.cluster, log_escape);

@@ -154,6 +154,7 @@ void each_setting(auto& start, const auto& visit) {
   visit("memory", start.memory_bytes);
   visit("work_for", start.work_for);
   visit("share_with", start.share_with);
+  visit("withhold", start.withheld);
 }
 
 std::string setting_text(const std::string& text) { return text; }
@@ -205,7 +206,8 @@ LastStart LastStart::of(const NodeConfig& config) {
           .share_with = config.share_with,
           .memory_bytes = config.memory_bytes,
           .engine_program = config.engine_program,
-          .is_context_set = config.is_context_set ? 1U : 0U};
+          .is_context_set = config.is_context_set ? 1U : 0U,
+          .withheld = config.withheld};
 }
 
 NodeConfig LastStart::engine_config() const {

@@ -77,6 +77,7 @@ struct LastStart {
   std::optional<std::uint64_t> memory_bytes = {};  ///< as in NodeConfig
   std::string engine_program = {};                 ///< as in NodeConfig
   std::uint32_t is_context_set = 0;                ///< as in NodeConfig; 0 or 1
+  std::vector<std::string> withheld = {};          ///< as in NodeConfig
 
   /// Takes everything but the address and port of gossip from a configuration.
   [[nodiscard]] static LastStart of(const NodeConfig& config);

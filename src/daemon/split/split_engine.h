@@ -43,6 +43,8 @@ class MemoryRoom {
   /// Returns the memory that the present model needs although the system counts it as free.
   [[nodiscard]] std::uint64_t reserved_bytes() const { return needed_ - taken(); }
 
+  [[nodiscard]] std::uint64_t needed_bytes() const { return needed_; }
+
   void begin_loading(std::uint64_t needed_bytes);
   void raise_need(std::uint64_t needed_bytes) { needed_ = std::max(needed_, needed_bytes); }
   void end_loading() { taken_ = taken(); }

@@ -49,6 +49,7 @@ struct PullView {
   std::uint64_t whole = 0;  ///< 0: not known yet
   Sentence error;           ///< why it ended without the model; empty: it did not
   std::string from = {};    ///< the member that sends it; empty: the hub
+  bool was_stopped = false;
 
   friend bool operator==(const PullView&, const PullView&) = default;
 };
@@ -118,6 +119,8 @@ class DeviceService {
   virtual void measure_speed() {}
   /// Downloads a model that `murmur pull` knows; models() shows the progress.
   [[nodiscard]] virtual Result<void> pull_model(const std::string& name) = 0;
+  /// Returns whether a name is in the catalogue, or says plainly that it is one on the hub.
+  [[nodiscard]] virtual bool can_pull(const std::string& /*name*/) const { return false; }
   virtual void stop_pull() = 0;
   /// Answers with this model from now on. Calls `done` once it is loaded. If that fails, the node
   /// returns to the model that it had.

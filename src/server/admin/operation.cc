@@ -14,6 +14,7 @@
 #include "server/admin/cluster_json.h"
 #include "server/admin/rename_operation.h"
 #include "server/chat/engine_routes.h"
+#include "server/chat/model_name.h"
 #include "server/http/gate.h"
 
 namespace murmur::http {
@@ -138,9 +139,17 @@ Response take_new_key(const Request& request, ClusterService& cluster) {
 
 void start_query(Request request, NodeService& service, const std::shared_ptr<Outbox>& out) {
   const openai::ApiFormat api_format = error_format(request.path);
+  NodeService* target = &service;
   if (request.method == "POST") {  // engines need not cope with NUL and broken UTF-8
     const auto read = openai::RequestBody(request.body).head();
     if (!read) { return out->end(error_response(read.error(), api_format)); }
+    const NodeService::Status status = service.status();
+    const std::string name = listed_name(read->model, api_format, status);
+    const auto* const model = on_demand(offer_of(name, status) ? name : "local", status);
+    if (model != nullptr && is_about_text(request.path)) {
+      using enum ModelService::Reach;
+      target = &service.for_model(*model, model->name == status.local_model ? Here : Anywhere);
+    }
   }
   if (api_format == openai::ApiFormat::Messages) {
     auto readable = openai::with_readable_blocks(std::move(request.body));
@@ -149,7 +158,7 @@ void start_query(Request request, NodeService& service, const std::shared_ptr<Ou
   }
   const bool is_get = request.method != "POST";
   auto body = is_get ? nullptr : std::make_shared<const std::string>(std::move(request.body));
-  service.query(std::move(request.path), std::move(body),
+  target->query(std::move(request.path), std::move(body),
                 [weak = std::weak_ptr(out), api_format](const auto& reply) {
                   const auto waiting = weak.lock();
                   if (!waiting) { return; }

@@ -13,6 +13,7 @@
 #include "base/text.h"
 #include "server/chat/chat.h"
 #include "server/chat/engine_routes.h"
+#include "server/chat/member_routes.h"
 
 namespace murmur::http {
 
@@ -186,6 +187,7 @@ std::size_t body_bytes_max(const Request& request, const ServerContext& context)
   if (context.documents != nullptr && takes_a_file(request.path)) {
     return std::min(with_files, DocumentService::kFileBytesMax);
   }
+  if (context.proposals_only && asks_for_job(request)) { return with_files; }
   if (request.is_proposal && context.service.status().sees) {
     return limits.body_bytes + (prompt::kPictureBytesMax / 3 * 4);  // in base64
   }

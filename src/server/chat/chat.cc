@@ -10,6 +10,7 @@
 #include "api/attachments/reading_json.h"
 #include "api/chat/chat_request.h"
 #include "api/chat/chat_translation.h"
+#include "api/chat/member_job.h"
 #include "api/chat/plan_options.h"
 #include "api/chat/request_fields.h"
 #include "api/json/json_writer.h"
@@ -47,7 +48,7 @@ Result<ActiveChat, Response> start_proposal(const Request& request, const ChatPl
   wire::Propose propose;
   const Result<void> headers = wire::decode_headers(request.propose, propose);
   if (!headers) { return bad_request(headers.error().message, ""); }
-  auto asked = openai::RequestBody(request.body).chat(place.service.status().sees);
+  auto asked = openai::RequestBody(request.body).chat(place.service->status().sees);
   if (!asked) { return error_response(asked.error()); }
   propose.prompt = {.conversation = std::move(asked->chat.prompt.conversation),
                     .proposals = std::move(asked->murmur.proposals)};
@@ -62,7 +63,7 @@ Result<ActiveChat, Response> start_proposal(const Request& request, const ChatPl
   active.reply = asked->head.stream
                      ? make_proposal_stream(place.out, std::move(head), propose, place.limits)
                      : make_whole(place.out, std::move(head), place.limits);
-  active.request = place.service.submit_proposal(std::move(propose), *active.reply);
+  active.request = place.service->submit_proposal(std::move(propose), *active.reply);
   return active;
 }
 
@@ -115,11 +116,12 @@ void submit_run(openai::ChatRequest asked, const moa::Plan& plan, bool reads_lon
   asked.chat.prompt.conversation = without_sources(asked.chat.prompt.conversation);
   const bool may_read = !place.files.empty() || reads_long_input || plan.strategy.reads_documents;
   if (place.documents == nullptr || !may_read) {
-    active.request = place.service.submit_prompt(std::move(asked.chat), plan, *active.reply);
+    active.service = place.service;
+    active.request = place.service->submit_prompt(std::move(asked.chat), plan, *active.reply);
     return;
   }
   active.run = std::make_unique<ChatRun>(
-      place.service, *place.documents, *active.reply,
+      *place.service, *place.documents, *active.reply,
       ChatRun::Order{.chat = std::move(asked.chat),
                      .plan = plan,
                      .reads_long_input = reads_long_input,
@@ -142,7 +144,7 @@ Result<ActiveChat, Response> start_run(openai::RequestBody& body, const ClientAp
                            .code = {}},
                           api.api_format);
   }
-  moa::Plan plan = named.value_or(place.service.default_plan());
+  moa::Plan plan = named.value_or(place.service->default_plan());
   if (model == "murmur") { plan = openai::with_implied_strategy(plan, asked->murmur); }
   if (const auto unused = named ? openai::unused_option(plan, asked->murmur)
                                 : openai::unused_by_local(asked->murmur)) {
@@ -167,9 +169,61 @@ Result<ActiveChat, Response> start_run(openai::RequestBody& body, const ClientAp
   return active;
 }
 
-RequestId submit_for_client(prompt::PlainGeneration plain, Reply& reply, const ChatPlace& place) {
+void submit_for_client(openai::PlainRequest request, std::size_t generations, ActiveChat& active,
+                       const ChatPlace& place) {
+  request.keep_alive = place.keep_alive;
+  prompt::PlainGeneration plain = wrapped(std::move(request), generations);
   plain.client = place.client;
-  return place.service.submit_plain(std::move(plain), reply);
+  active.service = place.service;
+  active.request = place.service->submit_plain(std::move(plain), *active.reply);
+}
+
+/// Answers a request of Ollama's API that only loads or unloads its model.
+Result<ActiveChat, Response> start_loading(std::string answer, const ChatPlace& place) {
+  const NodeService::Status status = place.service->status();
+  const bool is_for_ollama = status.engine_cuts_messages && place.keep_alive;
+  if (!status.loads_on_demand && !is_for_ollama) { return Response{.body = std::move(answer)}; }
+  ActiveChat active;
+  active.reply = make_load_reply(place.out, std::move(answer));
+  submit_for_client({"{}", openai::ApiFormat::Whole, std::string(openai::kLoadPath)}, 1, active,
+                    place);
+  return active;
+}
+
+/// Turns `place` to the model that a request names, unless the node's own engine is ready for that.
+/// Returns the model's name in the list.
+Result<std::string, openai::ApiError> turn_to_model(const std::string& named,
+                                                    const openai::Field& body,
+                                                    openai::ApiFormat api_format,
+                                                    ChatPlace& place) {
+  using enum ModelService::Reach;
+  const NodeService::Status status = place.service->status();
+  std::string name = listed_name(named, api_format, status);
+  const auto keep_alive = openai::keep_alive_in(body);
+  if (keep_alive) { place.keep_alive = *keep_alive; }
+  const wire::ModelOffer* const model = on_demand(name, status);
+  const ModelService* const models = place.service->models();
+  if (model == nullptr && models != nullptr && models->is_away(name) && !is_listed(name, status)) {
+    return openai::to_api_error({FailureKind::EngineUnavailable, say("model_away", name)});
+  }
+  if (model == nullptr) { return name; }
+  const bool is_own = model->name == status.local_model;
+  if (!keep_alive && !is_own) { return keep_alive.error(); }
+  const bool wants_text =
+      api_format != openai::ApiFormat::Whole && api_format != openai::ApiFormat::OllamaEmbeddings &&
+      !(openai::is_ollama(api_format) && openai::answer_to_load(api_format, body, 0));
+  if (wants_text && model->kind != "chat") {
+    return openai::ApiError{.message = say("model_cannot_chat", name), .param = "model"};
+  }
+  const bool stays = is_own || std::ranges::any_of(place.files, &openai::AttachedFile::stays_here);
+  const wire::ModelOffer* const chosen = stays ? offer_of(model->name, status, true) : model;
+  if (chosen == nullptr) {
+    return openai::ApiError{.message = say("files_stay_here", name), .param = "model"};
+  }
+  const bool is_run = !place.files.empty() || body.child("n").if_number() > 1.0;
+  if (is_own && is_run) { return name; }
+  place.service = &place.service->for_model(*chosen, stays ? Here : Anywhere);
+  return name;
 }
 
 /// `stream_options` is set if the client wants a stream.
@@ -182,8 +236,7 @@ ActiveChat submit_plain(openai::PlainRequest request, std::size_t generations,
   if (api.api_format == openai::ApiFormat::Messages) {
     tell_of_attachments(*active.reply, openai::count_attachment_words(request.body), api);
   }
-  active.request =
-      submit_for_client(wrapped(std::move(request), generations), *active.reply, place);
+  submit_for_client(std::move(request), generations, active, place);
   return active;
 }
 
@@ -197,8 +250,11 @@ openai::ApiError no_run_here(const std::string& path) {
 
 Result<ActiveChat, Response> start_plain(std::string body, const openai::RequestHead& asked,
                                          const ChatPlace& place) {
-  const PlainStreamOptions stream_options{.usage = asked.include_usage,
-                                          .prefill_progress = asks_for_progress(body)};
+  PlainStreamOptions stream_options{.usage = asked.include_usage,
+                                    .prefill_progress = asks_for_progress(body)};
+  if (stream_options.prefill_progress || text_after(body, "\"trace\"") == "stream") {
+    stream_options.progress_head = head_of(place, asked.model);
+  }
   return submit_plain({std::move(body)}, asked.generations,
                       asked.stream ? std::optional(stream_options) : std::nullopt, place);
 }
@@ -211,7 +267,8 @@ bool is_local(std::string_view model, const NodeService::Status& status) {
 /// model gets the node's default.
 std::string meant_model(const std::string& named, const NodeService::Status& status,
                         const std::string& unknown_model) {
-  const bool is_here = plan_named(named, {}) || is_local(named, status);
+  const bool is_here =
+      plan_named(named, {}) || is_local(named, status) || offer_of(named, status) != nullptr;
   if (!is_here && !unknown_model.empty()) { return unknown_model; }
   return named.empty() ? "murmur" : named;
 }
@@ -220,7 +277,7 @@ std::string meant_model(const std::string& named, const NodeService::Status& sta
 /// llama-server refuses that, but a run without proposals writes one answer after the other.
 Result<ActiveChat, Response> start_in_turn(std::string_view json, std::string model,
                                            ChatPlace& place) {
-  moa::Plan alone = place.service.default_plan();
+  moa::Plan alone = place.service->default_plan();
   alone.layers = 0;
   openai::RequestBody body(openai::MemberEdit().remove("murmur").apply(json));
   return start_run(body, {.quoted_words = openai::count_attachment_words(json)}, alone,
@@ -281,24 +338,25 @@ std::optional<Result<ActiveChat, Response>> start_translated(const Request& requ
                                                              const std::string& model,
                                                              ChatPlace& place) {
   const openai::ApiFormat api_format = api.api_format;
-  auto plan = plan_named(model, place.service.default_plan());
+  auto plan = plan_named(model, place.service->default_plan());
   const bool is_always =
-      is_always_translated(api_format) || place.service.status().engine_cuts_messages;
-  const bool is_here = is_local(model, place.service.status());
+      is_always_translated(api_format) || place.service->status().engine_cuts_messages;
+  const bool is_here = is_local(model, place.service->status());
   const bool runs = plan || (is_here && !place.files.empty());
   // Only a chat completion can have a budget for thoughts that leaves room for the answer.
-  const bool may_think = place.service.status().thinks;
+  const bool may_think = place.service->status().thinks;
   if (!runs && !(is_here && (is_always || may_think || may_need_translation(request.body)))) {
     return std::nullopt;
   }
   if (openai::is_ollama(api_format)) {
     auto loaded = openai::answer_to_load(api_format, sent.root(), place.now_s);
-    if (loaded) { return Response{.body = *std::move(loaded)}; }
+    if (loaded && plan) { return Response{.body = *std::move(loaded)}; }
+    if (loaded) { return start_loading(*std::move(loaded), place); }
   }
   // In the other APIs, clients send their wish for thoughts to any model.
   const openai::Field think = sent.root().child("think");
   if (openai::is_ollama(api_format) && (think.json() == "true" || think.is_text()) && !may_think) {
-    const NodeService::Status status = place.service.status();
+    const NodeService::Status status = place.service->status();
     if (plan && status.peer_thinks) {
       plan->needs_thinker = true;
     } else if (status.lacks_thoughts) {
@@ -332,7 +390,7 @@ std::optional<Result<ActiveChat, Response>> start_translated(const Request& requ
   plain.needs_thoughts =
       api_format == openai::ApiFormat::OllamaChat && sent.root().child("think").json() == "true";
   if (!is_chat) { plain.path = format == openai::ApiFormat::Text ? "/v1/completions" : "/infill"; }
-  active.request = submit_for_client(wrapped(std::move(plain)), *active.reply, place);
+  submit_for_client(std::move(plain), 1, active, place);
   return active;
 }
 
@@ -342,7 +400,7 @@ Result<ActiveChat, Response> start_ollama_embeddings(const Request& request,
                                                      const ChatPlace& place) {
   constexpr auto kFormat = openai::ApiFormat::OllamaEmbeddings;
   if (auto loaded = openai::answer_to_load(kFormat, sent, place.now_s)) {
-    return Response{.body = *std::move(loaded)};
+    return start_loading(*std::move(loaded), place);
   }
   auto body = openai::to_embeddings_body(request.body);
   if (!body) { return error_response(body.error(), kFormat); }
@@ -351,8 +409,7 @@ Result<ActiveChat, Response> start_ollama_embeddings(const Request& request,
   ActiveChat active;
   active.reply = make_plain_whole(place.out, kFormat, request.body);
   openai::PlainRequest plain{*std::move(body), openai::ApiFormat::Whole, "/v1/embeddings"};
-  active.request =
-      submit_for_client(wrapped(std::move(plain), asked->generations), *active.reply, place);
+  submit_for_client(std::move(plain), asked->generations, active, place);
   return active;
 }
 
@@ -387,10 +444,11 @@ Result<ActiveChat, Response> start_chat(Request request, ChatPlace place) {
   openai::RequestBody body(request.body);
   const auto asked = body.head();
   if (!asked) { return error_response(asked.error()); }
-  const NodeService::Status status = place.service.status();
-  const std::string model = meant_model(listed_name(asked->model, openai::ApiFormat::Chat, status),
-                                        status, place.unknown_model);
-  const auto plan = plan_named(model, place.service.default_plan());
+  const auto named = turn_to_model(asked->model, body.root(), openai::ApiFormat::Chat, place);
+  if (!named) { return error_response(named.error()); }
+  const NodeService::Status status = place.service->status();
+  const std::string model = meant_model(*named, status, place.unknown_model);
+  const auto plan = plan_named(model, place.service->default_plan());
   if (plan || (is_local(model, status) && !place.files.empty())) {
     const ClientApi api{.quoted_words = openai::count_attachment_words(request.body),
                         .reads_long_input = openai::reads_long_input(body.root())};
@@ -419,8 +477,10 @@ Result<ActiveChat, Response> start_relay(Request request, ChatPlace place) {
   }
   const ClientApi api{api_format, request.body, quoted_words,
                       openai::reads_long_input(body.root())};
-  const NodeService::Status status = place.service.status();
-  const std::string named = listed_name(asked->model, api_format, status);
+  const auto listed = turn_to_model(asked->model, body.root(), api_format, place);
+  if (!listed) { return error_response(listed.error(), api_format); }
+  const NodeService::Status status = place.service->status();
+  const std::string& named = *listed;
   if (has_chat(api_format)) {
     const std::string model =
         named.empty() ? "local" : meant_model(named, status, place.unknown_model);
@@ -432,6 +492,10 @@ Result<ActiveChat, Response> start_relay(Request request, ChatPlace place) {
   const bool is_here = named.empty() || is_local(named, status);
   if (!is_here && place.unknown_model.empty()) {
     return error_response(model_not_found(status), api_format);
+  }
+  if (!is_here && !has_chat(api_format)) {  // vectors carry the name that the request has
+    const std::string own = openai::JsonWriter().value(status.local_model).take();
+    request.body = openai::MemberEdit().set("model", own).apply(request.body);
   }
   if (openai::is_ollama(api_format)) {
     return start_ollama_embeddings(request, body.root(), place);

@@ -17,7 +17,7 @@ namespace murmur::http {
 
 /// The context of a chat completion: where it goes, and where its answer is written.
 struct ChatPlace {
-  NodeService& service;
+  NodeService* service;  ///< not null
   Outbox& out;
   const Limits& limits;
   const std::string& unknown_model;
@@ -29,6 +29,7 @@ struct ChatPlace {
   std::function<void()> on_files_read = [] {};
   ClientId client = {};  ///< start_chat() and start_relay() take it from the request
   std::string owner = {};  ///< see Request::owner
+  std::optional<Duration> keep_alive = {};  ///< start_chat() and start_relay() set it
 };
 
 /// A chat completion that the node has accepted. `reply` must live until the outbox has ended or
@@ -38,6 +39,7 @@ struct ActiveChat {
   RequestId request;
   /// If set, it submits the request and abandons it, and `request` has no meaning.
   std::unique_ptr<ChatRun> run;
+  NodeService* service = nullptr;  ///< that has `request`; null: the node's own
 };
 
 /// Returns whether this API of start_relay() can name a plan and demand tool calls.
@@ -61,6 +63,7 @@ struct ActiveChat {
 /// plan, changed by the body's `murmur` object;
 /// - `local` or the local model's own name: to the engine, with its body unchanged (the engine
 /// ignores what it does not support, such as a `murmur` object);
+/// - one of Status::models: likewise, to a device that has it;
 /// - another model, or none: as if it had named `unknown_model`. If that is empty, none means
 /// `murmur`, and another model gets a 404 that lists the available ones.
 /// With files, the local model answers in a run that stays on this device.

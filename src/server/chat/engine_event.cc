@@ -31,6 +31,11 @@ bool is_progress_event(std::string_view json) {
   return !value_after(json, "prompt_progress\"").empty();
 }
 
+std::string_view text_after(std::string_view json, std::string_view name) {
+  const std::string_view value = value_after(json, name);
+  return value.starts_with('"') ? value.substr(1, value.find('"', 1) - 1) : "";
+}
+
 bool asks_for_progress(std::string_view body) {
   return value_after(body, "return_progress\"").starts_with("true");
 }

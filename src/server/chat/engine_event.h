@@ -15,5 +15,7 @@ namespace murmur::http {
 [[nodiscard]] bool is_progress_event(std::string_view json);
 /// Returns whether a request's body asks for progress itself.
 [[nodiscard]] bool asks_for_progress(std::string_view body);
+/// Returns the text after the first member with this name in quotes, at any depth, and unread.
+[[nodiscard]] std::string_view text_after(std::string_view json, std::string_view name);
 
 }  // namespace murmur::http

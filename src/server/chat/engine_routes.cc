@@ -56,7 +56,7 @@ struct Refused {
   std::string_view why;
 };
 constexpr std::string_view kOneModel =
-    "a node runs one model at a time; choose another under Models on its page";
+    "a node loads a model when a request names it; choose its own under Models on its page";
 constexpr std::string_view kWebPage =
     "it is part of llama-server's web page, which a node does not have";
 constexpr std::string_view kAudio = "a node does not transcribe or speak";
@@ -95,6 +95,11 @@ std::optional<ApiFormat> relay_format(std::string_view path) {
 }
 
 const QueryRoute* query_route(std::string_view path) { return find(kQueries, path); }
+
+bool is_about_text(std::string_view path) {
+  const QueryRoute* const route = query_route(path);
+  return route != nullptr && route->allow == "POST" && !path.ends_with("/control");
+}
 
 std::optional<openai::ApiError> refused_route(std::string_view method, std::string_view path) {
   const auto* const found =

@@ -29,4 +29,7 @@ struct QueryRoute {
 /// Returns the API whose form errors on this path have.
 [[nodiscard]] openai::ApiFormat error_format(std::string_view path);
 
+/// Returns whether a query only turns the client's text into tokens, or back.
+[[nodiscard]] bool is_about_text(std::string_view path);
+
 }  // namespace murmur::http

@@ -20,6 +20,7 @@
 #include "net/crypto/sha256.h"
 #include "server/admin/page.h"
 #include "server/chat/model_name.h"
+#include "server/http/server_context.h"
 
 namespace murmur::http {
 namespace {
@@ -28,7 +29,7 @@ namespace json = boost::json;
 
 std::string_view condition(const NodeService::Status& status) {
   if (status.draining) { return "draining"; }
-  if (status.engine_ready) { return "ok"; }
+  if (status.engine_ready || status.loads_on_demand) { return "ok"; }
   if (!status.why_no_model.empty()) { return "no_model"; }
   return status.local_model.empty() ? "loading" : "engine_lost";
 }
@@ -46,7 +47,36 @@ json::array to_array(const std::vector<std::string>& names) {
   return array;
 }
 
-/// Returns a model's object with the members of both OpenAI's and Anthropic's, and for the local
+/// Returns a model's abilities in Ollama's words.
+std::vector<std::string> abilities_of(const wire::ModelOffer& model) {
+  // A chat model embeds, too. But with "embedding" here, `ollama run` prints a vector.
+  if (model.kind != "chat") { return {model.kind}; }
+  std::vector<std::string> abilities{"completion"};
+  if (model.takes_tools) { abilities.emplace_back("tools"); }
+  if (model.thinks) { abilities.emplace_back("thinking"); }
+  if (model.sees) { abilities.emplace_back("vision"); }
+  return abilities;
+}
+
+/// Describes any listed name. A plan has no size, and the abilities of all who may write for it.
+wire::ModelOffer facts_of(const std::string& name, const NodeService::Status& status) {
+  const wire::ModelOffer* const offer = offer_of(name, status);
+  const bool is_plan = name != "local" && name != status.local_model;
+  if (offer != nullptr && is_plan) { return *offer; }
+  wire::ModelOffer facts = offer != nullptr ? *offer : wire::ModelOffer();
+  const auto strategy = moa::strategy_from(name.substr(name.find(':') + 1));
+  const bool peer_may_write =
+      is_plan && (!strategy || strategy->chooses_members || !status.why_no_model.empty());
+  if (!is_plan && status.parameters > 0) { facts.parameters = status.parameters; }
+  facts.context_tokens = status.context_tokens;
+  facts.takes_tools = !status.lacks_tools || (peer_may_write && status.peer_takes_tools);
+  facts.thinks = status.thinks || (is_plan && status.peer_thinks);
+  facts.sees = status.sees || (is_plan && status.peer_sees);
+  facts.is_loaded = name == status.local_model && status.engine_ready;
+  return facts;
+}
+
+/// Returns a model's object with the members of both OpenAI's and Anthropic's, and for a real
 /// model with what is known of it, in llama-server's form.
 json::object model_object(const std::string& name, const NodeService::Status& status,
                           std::int64_t created_s) {
@@ -57,9 +87,19 @@ json::object model_object(const std::string& name, const NodeService::Status& st
   model["created_at"] = openai::ollama_time(created_s);
   model["lifecycle"] = "active";
   const bool is_local = name == "local" || name == status.local_model;
-  if (is_local && status.context_tokens > 0) {
-    model["meta"] = json::object{{"n_ctx", status.context_tokens}, {"n_params", status.parameters}};
+  const wire::ModelOffer facts = facts_of(name, status);
+  if ((is_local || !facts.name.empty()) && facts.context_tokens > 0) {
+    model["meta"] = json::object{{"n_ctx", facts.context_tokens}, {"n_params", facts.parameters}};
   }
+  if (facts.name != name) { return model; }
+  json::array devices;
+  for (const wire::ModelOffer& it : *status.models) {
+    if (it.name != name) { continue; }
+    devices.push_back(json::object{{"name", it.member}, {"loaded", it.is_loaded}});
+  }
+  model["murmur"] = json::object{{"bytes", facts.bytes},
+                                 {"capabilities", to_array(abilities_of(facts))},
+                                 {"devices", std::move(devices)}};
   return model;
 }
 
@@ -83,6 +123,10 @@ std::vector<std::string> model_names(const NodeService::Status& status) {
   }
   names.emplace_back("local");
   if (!status.local_model.empty()) { names.push_back(status.local_model); }
+  for (const wire::ModelOffer& it : *status.models) {
+    const bool is_first = offer_of(it.name, status) == &it;
+    if (is_first && it.name != status.local_model) { names.push_back(it.name); }
+  }
   return names;
 }
 
@@ -152,12 +196,8 @@ using openai::JsonWriter;
 /// The first version of Ollama with /v1/responses and /v1/messages. Clients such as Codex compare
 /// it with the oldest one that they need.
 constexpr std::string_view kOllamaVersion = "0.14.0";
-/// When a model leaves the memory. Clients expect a time, but a node keeps its model.
+/// When a model leaves the memory. Clients expect a time, but a node keeps its own one.
 constexpr std::int64_t kNeverS = 10'000'000'000;  // in the year 2286
-
-bool is_own_model(const std::string& name, const NodeService::Status& status) {
-  return name == "local" || name == status.local_model;
-}
 
 /// Returns "494.0M" or "1.5B"; empty if the number is not known.
 std::string size_in_words(std::uint64_t parameters) {
@@ -169,106 +209,101 @@ std::string size_in_words(std::uint64_t parameters) {
   return text.data();
 }
 
-void write_details(JsonWriter& out, const std::string& name, const NodeService::Status& status) {
-  out.key("details").begin_object().member("parent_model", "").member("format", "gguf");
-  out.member("family", "murmur").key("families").raw(R"(["murmur"])");
-  out.member("parameter_size",
-             is_own_model(name, status) ? size_in_words(status.parameters) : std::string());
-  out.member("quantization_level", "").end_object();
+std::string family_of(const wire::ModelOffer& it) {
+  return it.family.empty() ? "murmur" : it.family;
 }
 
-/// Clients tell models apart by this hash. Ollama's is that of the model's files.
+void write_details(JsonWriter& out, const wire::ModelOffer& model) {
+  out.key("details").begin_object().member("parent_model", "").member("format", "gguf");
+  out.member("family", family_of(model));
+  out.key("families").begin_array().value(family_of(model)).end_array();
+  out.member("parameter_size", size_in_words(model.parameters));
+  out.member("quantization_level", model.quant).end_object();
+}
+
+std::string modified_at(const wire::ModelOffer& model, std::int64_t started_s) {
+  const bool is_known = model.modified_s > 0 && model.modified_s < kNeverS;
+  return openai::ollama_time(is_known ? static_cast<std::int64_t>(model.modified_s) : started_s);
+}
+
+/// Returns the answer of /api/tags or, with `only_loaded`, that of /api/ps.
+std::string list_json(const NodeService::Status& status, std::int64_t started_s, bool only_loaded) {
+  JsonWriter out;
+  out.begin_object().key("models").begin_array();
+  for (const std::string& name : model_names(status)) {
+    const wire::ModelOffer model = facts_of(name, status);
+    if (only_loaded && !model.is_loaded) { continue; }
+    const std::string tagged = openai::to_ollama_name(name);
+    out.begin_object().member("name", tagged).member("model", tagged);
+    out.member("size", only_loaded ? model.memory_bytes : model.bytes);
+    out.member("digest", digest_of(name));
+    write_details(out, model);
+    if (only_loaded) {
+      const auto end = model.expires_in ? unix_time_s() + (*model.expires_in / 1s) : kNeverS;
+      out.member("expires_at", openai::ollama_time(end));
+      out.member("size_vram", model.on_gpu ? model.memory_bytes : 0);
+      out.member("context_length", model.context_tokens);
+    } else {
+      out.member("modified_at", modified_at(model, started_s));
+    }
+    out.end_object();
+  }
+  return out.end_array().end_object().take();
+}
+
+std::string show_json(const wire::ModelOffer& model, std::int64_t started_s) {
+  JsonWriter out;
+  out.begin_object().member("modelfile", "").member("parameters", "").member("template", "");
+  out.member("modified_at", modified_at(model, started_s));
+  write_details(out, model);
+  const std::string family = family_of(model);
+  out.key("model_info").begin_object().member("general.architecture", family);
+  if (model.parameters > 0) { out.member("general.parameter_count", model.parameters); }
+  if (model.context_tokens > 0) {
+    out.member("murmur.context_length", model.context_tokens);
+    if (family != "murmur") { out.member(family + ".context_length", model.context_tokens); }
+  }
+  out.end_object().key("capabilities").raw(json::serialize(to_array(abilities_of(model))));
+  return out.end_object().take();
+}
+
+}  // namespace
+
 std::string digest_of(const std::string& name) {
   crypto::Sha256 hash;
   hash.add(name);
   return to_hex(hash.finish());
 }
 
-/// Writes the members that a model has in both lists.
-void write_listed(JsonWriter& out, const std::string& name, const NodeService::Status& status) {
-  out.member("name", openai::to_ollama_name(name)).member("model", openai::to_ollama_name(name));
-  out.member("size", std::uint64_t{0}).member("digest", digest_of(name));
-  write_details(out, name, status);
+std::string ollama_model_in(const openai::Field& body) {
+  // Ollama's own client sends an empty `model` beside the older `name`.
+  const openai::Field model = body[body["model"].text().value_or("").empty() ? "name" : "model"];
+  return std::string(model.text().value_or(""));
 }
-
-std::string tags_json(const NodeService::Status& status, std::int64_t started_s) {
-  JsonWriter out;
-  out.begin_object().key("models").begin_array();
-  for (const std::string& name : model_names(status)) {
-    out.begin_object().member("modified_at", openai::ollama_time(started_s));
-    write_listed(out, name, status);
-    out.end_object();
-  }
-  out.end_array().end_object();
-  return out.take();
-}
-
-std::string ps_json(const NodeService::Status& status) {
-  JsonWriter out;
-  out.begin_object().key("models").begin_array();
-  if (status.engine_ready && !status.local_model.empty()) {
-    out.begin_object().member("expires_at", openai::ollama_time(kNeverS));
-    write_listed(out, status.local_model, status);
-    out.member("size_vram", std::uint64_t{0}).member("context_length", status.context_tokens);
-    out.end_object();
-  }
-  out.end_array().end_object();
-  return out.take();
-}
-
-std::string show_json(const std::string& name, const NodeService::Status& status,
-                      std::int64_t started_s) {
-  JsonWriter out;
-  out.begin_object().member("modelfile", "").member("parameters", "").member("template", "");
-  out.member("modified_at", openai::ollama_time(started_s));
-  write_details(out, name, status);
-  out.key("model_info").begin_object().member("general.architecture", "murmur");
-  if (is_own_model(name, status) && status.parameters > 0) {
-    out.member("general.parameter_count", status.parameters);
-  }
-  // With a plan, too, this node's model reads the question and writes the answer.
-  if (status.context_tokens > 0) { out.member("murmur.context_length", status.context_tokens); }
-  out.end_object();
-  // The local model embeds, too. But with "embedding" here, `ollama run` prints a vector.
-  out.key("capabilities").begin_array().value("completion");
-  const bool is_plan = !is_own_model(name, status);
-  const auto strategy = moa::strategy_from(name.substr(name.find(':') + 1));
-  const bool peer_may_write =
-      is_plan && (!strategy || strategy->chooses_members || !status.why_no_model.empty());
-  if (!status.lacks_tools || (peer_may_write && status.peer_takes_tools)) { out.value("tools"); }
-  if (status.thinks || (is_plan && status.peer_thinks)) { out.value("thinking"); }
-  if (status.sees || (is_plan && status.peer_sees)) { out.value("vision"); }
-  out.end_array().end_object();
-  return out.take();
-}
-
-}  // namespace
 
 Response ollama_info(const Request& request, const NodeService::Status& status,
                      const std::string& unknown_model, std::int64_t started_s) {
   if (request.path == "/api/version") {
     return {.body = R"({"version":")" + std::string(kOllamaVersion) + "\"}"};
   }
-  if (request.path == "/api/tags") { return {.body = tags_json(status, started_s)}; }
-  if (request.path == "/api/ps") { return {.body = ps_json(status)}; }
+  if (request.path == "/api/tags") { return {.body = list_json(status, started_s, false)}; }
+  if (request.path == "/api/ps") { return {.body = list_json(status, started_s, true)}; }
 
   openai::JsonReader reader(request.body, {});
-  const openai::Field body = reader.root();
-  // Ollama's own client sends an empty `model` beside the older `name`.
-  const openai::Field model = body[body["model"].text().value_or("").empty() ? "name" : "model"];
   const std::string name =
-      listed_name(std::string(model.text().value_or("")), openai::ApiFormat::OllamaChat, status);
+      listed_name(ollama_model_in(reader.root()), openai::ApiFormat::OllamaChat, status);
   if (const auto& problem = reader.problem()) {
     return error_response({.message = problem->message, .param = problem->path, .code = {}},
                           openai::ApiFormat::OllamaChat);
   }
   const std::vector<std::string> names = model_names(status);
   if (std::find(names.begin(), names.end(), name) == names.end() && unknown_model.empty()) {
-    return error_response(model_not_found(status), openai::ApiFormat::OllamaChat);
+    openai::ApiError error = model_not_found(status);
+    if (request.path == "/api/pull") { error.message = say("cannot_pull", error.message); }
+    return error_response(error, openai::ApiFormat::OllamaChat);
   }
-  // Some clients pull a model before each use. Only `murmur pull` gets new ones.
   if (request.path == "/api/pull") { return {.body = "{\"status\":\"success\"}\n"}; }
-  return {.body = show_json(name, status, started_s)};
+  return {.body = show_json(facts_of(name, status), started_s)};
 }
 
 }  // namespace murmur::http

@@ -12,7 +12,7 @@
 namespace murmur::http {
 
 /// Returns the models that a client can name: the plans, `local`, and the local model's own name
-/// once it is known.
+/// once it is known, and then those of Status::models.
 [[nodiscard]] std::vector<std::string> model_names(const NodeService::Status& status);
 /// Returns a few lines for a client that opens the node's address: what it is, and the URLs for
 /// other clients. Browsers get the page (page.h), if the build has one. `address` is the URL as it
@@ -38,5 +38,9 @@ inline constexpr std::string_view kModelPrefix = "/v1/models/";
 /// time.
 [[nodiscard]] Response ollama_info(const Request& request, const NodeService::Status& status,
                                    const std::string& unknown_model, std::int64_t started_s);
+/// Returns the model that the body of such a POST names.
+[[nodiscard]] std::string ollama_model_in(const openai::Field& body);
+/// Returns a hash by which Ollama's clients tell models apart.
+[[nodiscard]] std::string digest_of(const std::string& name);
 
 }  // namespace murmur::http

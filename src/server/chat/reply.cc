@@ -69,6 +69,7 @@ void Reply::event(std::string_view before, std::string_view json, std::string_vi
 
 void Reply::end_with(const Failure& failure) {
   failure_ = failure.kind;
+  cause_ = failure.message;
   fail(failure);
 }
 
@@ -266,7 +267,28 @@ class PlainWhole final : public Reply {
   std::optional<Error> bad_event_;
 };
 
+class LoadReply final : public Reply {
+ public:
+  LoadReply(Outbox& out, std::string answer) : Reply(out), answer_(std::move(answer)) {}
+  [[nodiscard]] bool streams() const override { return false; }
+
+ private:
+  void add(const prompt::Delta&) override {}
+  void finish(const prompt::GenerationEnd&, const moa::RunTrace*) override {
+    out_.end({.body = std::move(answer_)});
+  }
+  void fail(const Failure& failure) override {
+    out_.end(failure_response(failure, openai::ApiFormat::OllamaChat));
+  }
+
+  std::string answer_;
+};
+
 }  // namespace
+
+std::unique_ptr<Reply> make_load_reply(Outbox& out, std::string answer) {
+  return std::make_unique<LoadReply>(out, std::move(answer));
+}
 
 std::unique_ptr<Reply> make_whole(Outbox& out, openai::CompletionHead head, const Limits& limits) {
   return std::make_unique<Whole>(out, std::move(head), limits);

@@ -43,6 +43,7 @@ class Reply : public ReplySink {
   [[nodiscard]] bool ended() const { return ended_; }
   /// Returns why the answer has ended with an error, which may be after the node's success.
   [[nodiscard]] std::optional<FailureKind> failure() const { return failure_; }
+  [[nodiscard]] const Sentence& cause() const { return cause_; }
   /// Returns the header lines that tell what is known so far about the answer.
   [[nodiscard]] std::string header_lines() const;
   /// Returns whether the answer is an event stream; if not, it comes in one piece.
@@ -68,6 +69,7 @@ class Reply : public ReplySink {
   [[nodiscard]] const moa::ReadingReport* reading() const {
     return reading_ ? &*reading_ : nullptr;
   }
+  [[nodiscard]] const prompt::Truncated& truncated() const { return truncated_; }
   /// Returns a chunk or a whole completion with that report beside its trace.
   [[nodiscard]] std::string with_reading(std::string json, const moa::RunTrace* trace) const;
   void event(std::string_view json) { event("data: ", json, "\n\n"); }
@@ -82,6 +84,7 @@ class Reply : public ReplySink {
   prompt::Truncated told_;  // in an event
   std::optional<moa::ReadingReport> reading_;
   std::optional<FailureKind> failure_;
+  Sentence cause_;  // of that failure
   bool ended_ = false;
 };
 
@@ -95,6 +98,8 @@ struct PlainStreamOptions {
   openai::ApiFormat api_format = openai::ApiFormat::Chat;
   bool usage = false;  ///< for ApiFormat::Chat; the other APIs always have it
   bool prefill_progress = false;
+  /// Set if the client is told that its model is being loaded.
+  std::optional<openai::CompletionHead> progress_head = {};
 };
 [[nodiscard]] std::unique_ptr<Reply> make_plain_stream(Outbox& out,
                                                        PlainStreamOptions stream_options);
@@ -112,6 +117,9 @@ struct PlainStreamOptions {
 /// engine's events.
 [[nodiscard]] std::unique_ptr<Reply> make_plain_whole(Outbox& out, openai::ApiFormat api_format,
                                                       std::string_view body);
+
+/// Sends `answer` once the job that loads a model has ended, or else an error in Ollama's form.
+[[nodiscard]] std::unique_ptr<Reply> make_load_reply(Outbox& out, std::string answer);
 
 /// Answers a request that was translated into a chat completion, in its original API:
 /// ApiFormat::Messages, Responses, OllamaChat or OllamaPrompt. `request` is its valid body;

@@ -29,6 +29,10 @@ class PlainStream final : public Reply {
     pass_on(delta.event_name, json);
   }
 
+  void on_progress(const moa::Progress& it) override {
+    if (options_.progress_head) { event(openai::progress_chunk(*options_.progress_head, it)); }
+  }
+
  private:
   [[nodiscard]] bool is_message() const {
     return options_.api_format == openai::ApiFormat::Messages;

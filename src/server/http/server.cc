@@ -118,7 +118,8 @@ class Server::Impl {
                           .started_s = unix_time_s(),
                           .ids = Rng(random_seed()),
                           .jobs = config.jobs,
-                          .families = config.families})) {
+                          .families = config.families,
+                          .on_failed = config.on_failed})) {
     if (config.documents != nullptr) { context_->worker = worker_.emplace(1).get_executor(); }
     if (config.jobs != nullptr) { context_->families.push_back(&job_routes_); }
     if (config.tls) {

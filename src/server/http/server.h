@@ -56,6 +56,8 @@ struct ServerConfig {
   net::AdoptBulk adopt_bulk;  ///< with `tls`; empty: bulk connections are refused
   /// Called when an exception escapes from a connection: a bug of ours, to be logged.
   std::function<void(const char* what)> on_escape = [](const char*) {};
+  /// Gets one line for the log about each POST that fails.
+  std::function<void(const std::string& line)> on_failed = [](const std::string&) {};
 };
 
 /// Returns the error of Server::listen() for a port that another socket has.

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <set>
 #include <string>
@@ -91,6 +92,7 @@ struct ServerContext {
   Rng ids;
   JobService* jobs = nullptr;  ///< null: it stores nothing
   std::vector<RouteFamily*> families = {};
+  std::function<void(const std::string& line)> on_failed = [](const std::string&) {};
 
   bool stopping = false;
   /// Set by Server::give_up(), which wakes the families: they end their answers with it.

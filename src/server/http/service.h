@@ -17,6 +17,7 @@
 #include "base/ids.h"
 #include "node/wire/headers.h"
 #include "node/wire/load.h"
+#include "node/wire/model_offer.h"
 
 namespace murmur::http {
 
@@ -32,6 +33,33 @@ class ReplySink {
   /// `trace` is null if it was not requested.
   virtual void on_end(const std::variant<prompt::GenerationEnd, Failure>& end,
                       const moa::RunTrace* trace = nullptr) = 0;
+};
+
+class NodeService;
+
+/// The offers of all devices, by name, and the best one of each name first.
+using ModelList = std::vector<wire::ModelOffer>;
+using ModelListPtr = std::shared_ptr<const ModelList>;
+
+/// The models that a client can name, on this device and on members.
+class ModelService {
+ public:
+  /// The devices that may answer. The last two mean this one, for its user or for a member.
+  enum class Reach : std::uint8_t { Anywhere, Here, ForMember };
+
+  virtual ~ModelService() = default;
+  /// Brings list() up to date, and then calls `done`, but not from inside this call.
+  virtual void refresh(bool with_members, std::function<void()> done) = 0;
+  [[nodiscard]] virtual ModelListPtr list() const = 0;
+  /// Returns whether the node has started so recently that the list may lack models.
+  [[nodiscard]] virtual bool is_incomplete() const = 0;
+  /// Returns whether a name that is not listed belongs to a member that has gone away.
+  [[nodiscard]] virtual bool is_away(const std::string& name) const = 0;
+  [[nodiscard]] virtual ModelList offers_to_members() const = 0;
+  /// Returns a service whose local model is this one. It lives as long as the node.
+  [[nodiscard]] virtual NodeService& service_for(const wire::ModelOffer& model, Reach reach) = 0;
+  /// Ends every open request of those services with this failure.
+  virtual void end_all(const Failure& failure) = 0;
 };
 
 /// The node, as its HTTP server asks it; ClusterService administers it. The daemon implements it
@@ -81,9 +109,18 @@ class NodeService {
     bool lacks_tools = false;  ///< the local model does
     bool peer_takes_tools = false;
     bool lacks_thoughts = false;  ///< it is known that the local model has none
+    bool loads_on_demand = false;  ///< the local model may be out of memory until a job needs it
+    ModelListPtr models = std::make_shared<const ModelList>();
     [[nodiscard]] bool any_member_sees() const { return sees || peer_sees; }
   };
   [[nodiscard]] virtual Status status() const = 0;
+  /// Returns null if it has no model but the local one.
+  [[nodiscard]] virtual ModelService* models() { return nullptr; }
+  /// Returns the service for a request that has named one of Status::models.
+  [[nodiscard]] virtual NodeService& for_model(const wire::ModelOffer& model,
+                                               ModelService::Reach reach) {
+    return models()->service_for(model, reach);
+  }
   /// Returns the metrics in Prometheus' text format.
   [[nodiscard]] virtual std::string metrics() const = 0;
   /// Returns the node's current load, for the peers that it answers.

@@ -5,17 +5,23 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <utility>
 
+#include "api/chat/member_job.h"
 #include "base/result.h"
+#include "base/text.h"
 #include "node/wire/headers.h"
 #include "node/wire/load.h"
 #include "server/admin/cluster_json.h"
+#include "server/admin/ollama_pull.h"
 #include "server/admin/operation.h"
 #include "server/admin/page.h"
 #include "server/admin/rename_operation.h"
 #include "server/attachments/file_loader.h"
 #include "server/chat/chat.h"
+#include "server/chat/engine_event.h"
 #include "server/chat/engine_routes.h"
 #include "server/chat/info.h"
+#include "server/chat/member_routes.h"
+#include "server/chat/model_name.h"
 #include "server/chat/verdict.h"
 #include "server/http/client_identity.h"
 #include "server/http/gate.h"
@@ -44,6 +50,20 @@ void keep_pace(Outbox& outbox, Reply& reply, Clock::time_point silence_ends) {
   if (silence_ends <= now && outbox.empty() && !outbox.ended()) {
     outbox.append(reply.stream_form().sign_of_life);
   }
+}
+
+/// Returns whether a request lists the models, or seems to name one that is not listed.
+bool needs_fresh_models(const Request& request, NodeService& service) {
+  if (service.models() == nullptr || request.is_proposal) { return false; }
+  const auto endpoint = route(request);
+  if (!endpoint) { return request.method == "POST" && request.path == "/v1/batches"; }
+  if (*endpoint == Endpoint::Chat || *endpoint == Endpoint::Relay || *endpoint == Endpoint::Query) {
+    const std::string name(text_after(request.body, "\"model\"").substr(0, 256));
+    return !name.empty() && name != "murmur" && name != "local" &&
+           !is_listed(name, service.status());
+  }
+  return *endpoint == Endpoint::Models || *endpoint == Endpoint::Model ||
+         (*endpoint == Endpoint::Ollama && request.path != "/api/version");
 }
 
 }  // namespace
@@ -154,6 +174,12 @@ void Session::stamp(Framing& framing) const {
 asio::awaitable<bool> Session::answer(Request request) {
   Framing framing = framing_of(request);
   const openai::ApiFormat api_format = error_format(request.path);
+  const bool offers_models = context_->proposals_only && context_->service.models() != nullptr;
+  // Whoever asks for spare time expects refusals.
+  const bool is_logged = request.method == "POST" && request.propose.spare.empty() &&
+                         request.propose.background.empty();
+  logged_as_ =
+      is_logged ? "request " + framing.request_id + " to " + request.path.substr(0, 80) : "";
   Response response;
   if (const auto refused =
           refusal(request, context_->on_loopback, context_->origins, context_->host_names)) {
@@ -164,12 +190,38 @@ asio::awaitable<bool> Session::answer(Request request) {
     response = take_new_key(request, context_->cluster);
   } else if (context_->proposals_only && is_new_name(request)) {
     response = take_new_name(request, context_->cluster);
+  } else if (offers_models && asks_for_offers(request)) {
+    co_await look_for_models(request);
+    response.body = openai::offers_json(context_->service.models()->offers_to_members());
+  } else if (offers_models && asks_for_job(request)) {
+    co_return co_await converse(Endpoint::Relay, std::move(request), std::move(framing));
   } else if (context_->proposals_only && !asks_for_proposal(request)) {
     response = error_response(proposals_only());
   } else {
+    if (needs_fresh_models(request, context_->service)) { co_await look_for_models(request); }
     co_return co_await dispatch(std::move(request), std::move(framing), 0);
   }
   co_return co_await respond(std::move(response), std::move(framing));
+}
+
+asio::awaitable<void> Session::look_for_models(const Request& request) {
+  ModelService& models = *context_->service.models();
+  // With --unknown-model, every question may have an unknown name.
+  const bool is_routine = !context_->unknown_model.empty() && request.method == "POST";
+  if (is_routine) { models.refresh(true, [] {}); }
+  const auto signal = std::make_shared<Outbox>(stream_.get_executor(), 0, [] {});
+  models.refresh(!asks_for_offers(request) && !is_routine, [signal] { signal->end(); });
+  co_await signal->wait(Clock::now() + (models.is_incomplete() ? 30s : 3s));
+}
+
+void Session::note_failure(const std::string& cause) {
+  if (logged_as_.empty()) { return; }
+  context_->on_failed(std::exchange(logged_as_, {}) + " failed: " + cause);
+}
+
+void Session::note_failure(const Response& response) {
+  if (response.status < 400 || logged_as_.empty()) { return; }
+  note_failure(openai::to_failure(response.status, response.body, "").message);
 }
 
 asio::awaitable<bool> Session::dispatch(Request request, Framing framing, std::size_t family) {
@@ -183,6 +235,9 @@ asio::awaitable<bool> Session::dispatch(Request request, Framing framing, std::s
     response = endpoint.error();
   } else if (*endpoint == Endpoint::Chat || *endpoint == Endpoint::Relay) {
     co_return co_await converse(*endpoint, std::move(request), std::move(framing));
+  } else if (request.path == "/api/pull" && context_->device != nullptr) {
+    FamilyConnection connection(*this, std::move(framing), family);
+    co_return co_await answer_pull(std::move(request), connection, visitor_.from_this_machine);
   } else if (*endpoint == Endpoint::Upload) {
     co_return co_await upload(std::move(request), std::move(framing));
   } else if (*endpoint == Endpoint::Query || *endpoint == Endpoint::Verdict) {
@@ -251,6 +306,7 @@ Response Session::tell(Endpoint endpoint, const Request& request) const {
 }
 
 asio::awaitable<bool> Session::respond(Response response, Framing framing) {
+  note_failure(response);
   stamp(framing);
   if (has_unread_body()) { framing.keep_alive = false; }
   // Keep one copy, not two: a client may take long to read it.
@@ -261,7 +317,8 @@ asio::awaitable<bool> Session::respond(Response response, Framing framing) {
 }
 
 asio::awaitable<bool> Session::converse(Endpoint endpoint, Request request, Framing framing) {
-  const Duration first_silence = first_silence_for(request, *context_);
+  const Duration first_silence =
+      asks_for_job(request) ? context_->limits.sign_of_life : first_silence_for(request, *context_);
   FileMemory memory(*context_);
   usage_.enter(Phase::Waits);
   auto files = co_await take_files(request, *context_, memory);
@@ -275,7 +332,7 @@ asio::awaitable<bool> Session::converse(Endpoint endpoint, Request request, Fram
   if (!files || files->empty()) { memory.release(); }
   if (!files) { co_return co_await respond(files.error(), std::move(framing)); }
   Outbox outbox(stream_.get_executor(), context_->limits.unsent_bytes, [this] { close(); });
-  ChatPlace place{.service = context_->service,
+  ChatPlace place{.service = &context_->service,
                   .out = outbox,
                   .limits = context_->limits,
                   .unknown_model = context_->unknown_model,
@@ -286,6 +343,7 @@ asio::awaitable<bool> Session::converse(Endpoint endpoint, Request request, Fram
                   .on_files_read = [&memory] { memory.release(); },
                   .owner = request.owner};
   auto active = endpoint == Endpoint::Chat ? start_chat(std::move(request), std::move(place))
+                : asks_for_job(request)    ? start_member_job(request, place)
                                            : start_relay(std::move(request), std::move(place));
   if (!active) { co_return co_await respond(active.error(), std::move(framing)); }
   begin_exchange(outbox);
@@ -297,7 +355,9 @@ asio::awaitable<bool> Session::converse(Endpoint endpoint, Request request, Fram
     go_on = co_await deliver_whole(outbox, *active->reply, std::move(framing));
   }
   end_exchange();
-  if (!active->run && !active->reply->ended()) { context_->service.abandon(active->request); }
+  if (active->reply->failure()) { note_failure(active->reply->cause()); }
+  NodeService& service = active->service != nullptr ? *active->service : context_->service;
+  if (!active->run && !active->reply->ended()) { service.abandon(active->request); }
   co_return go_on;
 }
 
@@ -421,6 +481,7 @@ asio::awaitable<bool> Session::deliver_whole(Outbox& outbox, const Reply& reply,
   }
   Response response = std::move(*outbox.whole());
   if (!head_sent) { co_return co_await respond(std::move(response), std::move(framing)); }
+  note_failure(response);
   bytes.clear();
   const std::string body = std::exchange(response.body, {});
   if (!body.empty()) { append_stream_data(bytes, body, framing); }
@@ -434,6 +495,8 @@ asio::awaitable<void> Session::turn_away(ReceiveFailure failure) {
   Framing framing{.request_id = wire::to_hex(RunId{context_->ids.next()}),
                   .keep_alive = false,
                   .cross_origin = std::move(failure.cross_origin)};
+  // A stranger without a key must not be able to fill the log.
+  logged_as_ = context_->keys.needed() ? "" : "request " + framing.request_id;
   co_await respond(std::move(*failure.answer), std::move(framing));
   co_await linger();
 }

@@ -65,6 +65,11 @@ class Session : public std::enable_shared_from_this<Session> {
   [[nodiscard]] asio::awaitable<bool> await_first_byte();
   /// These return whether the connection can continue.
   [[nodiscard]] asio::awaitable<bool> answer(Request request);
+  /// Brings the list of models up to date if the request depends on it.
+  [[nodiscard]] asio::awaitable<void> look_for_models(const Request& request);
+  /// Logs why the current request has failed, unless that was done.
+  void note_failure(const std::string& cause);
+  void note_failure(const Response& response);
   /// Answers by the first family from `family` on that takes the request, or by an own route.
   [[nodiscard]] asio::awaitable<bool> dispatch(Request request, Framing framing,
                                                std::size_t family);
@@ -111,6 +116,7 @@ class Session : public std::enable_shared_from_this<Session> {
   Outbox* outbox_ = nullptr;    // for the current answer
   Reply* reply_ = nullptr;      // which writes into it; null if it is no chat
   openai::ApiFormat error_format_ = openai::ApiFormat::Chat;  // of the current request
+  std::string logged_as_;  // the current request; empty: its failure needs no line
   std::uint64_t exchange_ = 0;  // counts answers, so that a watch notices that its own is over
 };
 

@@ -28,7 +28,7 @@ class ServiceTap final : public NodeService, private ReplySink {
  public:
   /// Without `background`, requests pass unchanged. The service must outlive it.
   ServiceTap(NodeService& service, std::optional<moa::Background> background)
-      : service_(service),
+      : service_(&service),
         background_(std::move(background)) {}
 
   /// Returns the end of the last request, if that succeeded.
@@ -40,20 +40,25 @@ class ServiceTap final : public NodeService, private ReplySink {
   RequestId submit_prompt(prompt::ChatGeneration chat, moa::Plan plan, ReplySink& sink) override;
   RequestId submit_plain(prompt::PlainGeneration plain, ReplySink& sink) override;
   RequestId submit_proposal(wire::Propose propose, ReplySink& sink) override {
-    return service_.submit_proposal(std::move(propose), sink);
+    return service_->submit_proposal(std::move(propose), sink);
   }
-  void abandon(RequestId request) override { service_.abandon(request); }
+  void abandon(RequestId request) override { service_->abandon(request); }
   void judge(RunId run, std::optional<bool> is_right,
              std::function<void(std::optional<Failure>)> done) override {
-    service_.judge(run, is_right, std::move(done));
+    service_->judge(run, is_right, std::move(done));
   }
-  [[nodiscard]] Status status() const override { return service_.status(); }
-  [[nodiscard]] std::string metrics() const override { return service_.metrics(); }
-  [[nodiscard]] wire::Load load() const override { return service_.load(); }
-  [[nodiscard]] moa::Plan default_plan() const override { return service_.default_plan(); }
+  ModelService* models() override { return service_->models(); }
+  NodeService& for_model(const wire::ModelOffer& model, ModelService::Reach reach) override {
+    service_ = &service_->for_model(model, reach);
+    return *this;
+  }
+  [[nodiscard]] Status status() const override { return service_->status(); }
+  [[nodiscard]] std::string metrics() const override { return service_->metrics(); }
+  [[nodiscard]] wire::Load load() const override { return service_->load(); }
+  [[nodiscard]] moa::Plan default_plan() const override { return service_->default_plan(); }
   void query(std::string path, std::shared_ptr<const std::string> body,
              std::function<void(std::variant<openai::EngineReply, Failure>)> done) override {
-    service_.query(std::move(path), std::move(body), std::move(done));
+    service_->query(std::move(path), std::move(body), std::move(done));
   }
 
  private:
@@ -67,7 +72,7 @@ class ServiceTap final : public NodeService, private ReplySink {
   void on_end(const std::variant<prompt::GenerationEnd, Failure>& end,
               const moa::RunTrace* trace) override;
 
-  NodeService& service_;
+  NodeService* service_;
   std::optional<moa::Background> background_;
   ReplySink* sink_ = nullptr;
   bool hides_trace_ = false;  // it was requested only to find the writer
@@ -108,14 +113,14 @@ RequestId ServiceTap::submit_prompt(prompt::ChatGeneration chat, moa::Plan plan,
     hides_trace_ = true;
   }
   if (background_ && background_->members.size() == 1) { writer_ = background_->members.front(); }
-  return service_.submit_prompt(std::move(chat), std::move(plan), *this);
+  return service_->submit_prompt(std::move(chat), std::move(plan), *this);
 }
 
 RequestId ServiceTap::submit_plain(prompt::PlainGeneration plain, ReplySink& sink) {
   begin(sink);
   plain.is_background = background_.has_value();
-  writer_ = service_.status().node;
-  return service_.submit_plain(std::move(plain), *this);
+  writer_ = service_->status().node;
+  return service_->submit_plain(std::move(plain), *this);
 }
 
 void ServiceTap::on_end(const std::variant<prompt::GenerationEnd, Failure>& end,
@@ -169,6 +174,11 @@ class OpenAnswer final : public PendingAnswer {
     auto started = start(std::move(order));
     if (started) {
       active_ = *std::move(started);
+    } else if (const ModelService* models = place_.service.models();
+               started.error().status == 404 && models != nullptr && models->is_incomplete()) {
+      // Stored work resumes before the node has met the member that has its model.
+      outbox_.end(failure_response({FailureKind::EngineUnavailable, say("models_unknown_yet"), 1s},
+                                   api_format_));
     } else {
       outbox_.end(started.error());
     }
@@ -212,7 +222,7 @@ class OpenAnswer final : public PendingAnswer {
     request.path = std::move(order.path);
     request.body = std::move(order.body);
     request.client = order.client;
-    ChatPlace place{.service = tap_,
+    ChatPlace place{.service = &tap_,
                     .out = outbox_,
                     .limits = place_.limits,
                     .unknown_model = place_.unknown_model,

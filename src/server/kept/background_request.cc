@@ -20,7 +20,7 @@ constexpr std::int64_t kUnstoredSeconds = 600;
 /// Describes the node as it is, but answers every request at once with nothing.
 class Rehearsal final : public NodeService {
  public:
-  explicit Rehearsal(const NodeService& node) : node_(node) {}
+  explicit Rehearsal(NodeService& node) : node_(&node) {}
 
   RequestId submit_prompt(prompt::ChatGeneration /*chat*/, moa::Plan /*plan*/,
                           ReplySink& sink) override {
@@ -41,10 +41,15 @@ class Rehearsal final : public NodeService {
              std::function<void(std::variant<openai::EngineReply, Failure>)> done) override {
     done(Failure{});
   }
-  [[nodiscard]] Status status() const override { return node_.status(); }
-  [[nodiscard]] std::string metrics() const override { return node_.metrics(); }
-  [[nodiscard]] wire::Load load() const override { return node_.load(); }
-  [[nodiscard]] moa::Plan default_plan() const override { return node_.default_plan(); }
+  ModelService* models() override { return node_->models(); }
+  NodeService& for_model(const wire::ModelOffer& model, ModelService::Reach reach) override {
+    node_ = &node_->for_model(model, reach);
+    return *this;
+  }
+  [[nodiscard]] Status status() const override { return node_->status(); }
+  [[nodiscard]] std::string metrics() const override { return node_->metrics(); }
+  [[nodiscard]] wire::Load load() const override { return node_->load(); }
+  [[nodiscard]] moa::Plan default_plan() const override { return node_->default_plan(); }
 
  private:
   static RequestId answer(ReplySink& sink) {
@@ -52,7 +57,7 @@ class Rehearsal final : public NodeService {
     return {};
   }
 
-  const NodeService& node_;
+  NodeService* node_;
 };
 
 /// Returns the error that the request would get at once, or else a response without output.
@@ -61,7 +66,7 @@ Response rehearse(Request request, bool has_files, const std::string& id,
   Rehearsal node(context.service);
   Outbox out(executor, 0, [] {});
   const auto started = start_relay(std::move(request),
-                                   {.service = node,
+                                   {.service = &node,
                                     .out = out,
                                     .limits = context.limits,
                                     .unknown_model = context.unknown_model,

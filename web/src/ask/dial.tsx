@@ -2,6 +2,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import {
   choseToStay,
+  chosenModel,
   chosenPlan,
   fanOut,
   hasDocuments,
@@ -16,7 +17,7 @@ import {
 } from '../asking.ts';
 import { ownName } from '../devices/cluster.ts';
 import { words } from '../language.ts';
-import { type Kind, planNames } from '../node.ts';
+import { type Kind, offeredNames } from '../node.ts';
 import { current } from '../chats.ts';
 import { pictures } from './draft.ts';
 import { SystemField } from './system_prompt.tsx';
@@ -66,9 +67,12 @@ const choice = (name: string) => (
     <input
       type="radio"
       name="effort"
-      checked={plan.value === name && !staysHere.value}
+      checked={plan.value === name && !staysHere.value && !chosenModel.value}
       disabled={staysHere.value}
-      onChange={() => (chosenPlan.value = name)}
+      onChange={() => {
+        chosenPlan.value = name;
+        chosenModel.value = '';
+      }}
     />
     <span>{titleOf(name)}</span>
   </label>
@@ -91,10 +95,31 @@ const number = (label: string, value: typeof layers, max: number, applies: boole
   </label>
 );
 
-function OtherPlans() {
+function ModelChoice({ offered }: { offered: string[] }) {
   const w = words.value;
-  const [offered, setOffered] = useState<string[]>([]);
-  useEffect(() => void planNames().then(setOffered), []);
+  // A model whose device has gone stays chosen, so that no other answers in its name.
+  const names = [...new Set(['', ...offered, chosenModel.value])];
+  if (offered.length < 2 && !chosenModel.value) return null;
+  return (
+    <label>
+      <b>{w.modelChoice}</b>{' '}
+      <select
+        value={chosenModel.value}
+        disabled={staysHere.value}
+        onChange={(event) => (chosenModel.value = event.currentTarget.value)}
+      >
+        {names.map((name) => (
+          <option key={name} value={name}>
+            {name || w.anyModel}
+          </option>
+        ))}
+      </select>
+    </label>
+  );
+}
+
+function OtherPlans({ offered }: { offered: string[] }) {
+  const w = words.value;
   const others = offered.filter((name) => !(name in knownPlans()) && name !== 'auto');
   const isPaper = plan.value === 'moa';
   return (
@@ -147,9 +172,13 @@ function KindChoice() {
 
 export function Dial() {
   const w = words.value;
+  const [offered, setOffered] = useState({ plans: [] as string[], models: [] as string[] });
+  const look = () => void offeredNames().then(setOffered);
+  useEffect(look, []);
+  const model = staysHere.value ? '' : chosenModel.value;
   // The folded settings name those that change the next answer.
   const title = usualPlans.includes(plan.value) || staysHere.value ? w.more : titleOf(plan.value);
-  const kind = staysHere.value ? '' : statedKind.value;
+  const kind = staysHere.value || model ? '' : statedKind.value;
   return (
     <div class="dial">
       <fieldset>
@@ -157,14 +186,15 @@ export function Dial() {
         {usualPlans.map(choice)}
       </fieldset>
       <StayHere />
-      <details>
+      <details onToggle={(event) => event.currentTarget.open && look()}>
         <summary>
-          {title} {kind && <b class="stated">{w.statedKinds[kind]}</b>}
+          {model || title} {kind && <b class="stated">{w.statedKinds[kind]}</b>}
         </summary>
         <div class="settings">
+          <ModelChoice offered={offered.models} />
           <SystemField />
           <KindChoice />
-          <OtherPlans />
+          <OtherPlans offered={offered.plans} />
         </div>
       </details>
     </div>

@@ -48,6 +48,7 @@ function doing(answer: Answer): string {
   const joins = answer.joins && nameOf(answer.joins);
   if (answer.text) return w.writes(joins ?? namesOf(pending)[0] ?? ownName.value);
   if (answer.thoughts) return w.thinks(joins ?? ownName.value, true);
+  if (answer.delay === 'loading') return w.loadsModel(joins ?? ownName.value);
   const readers =
     answer.reading?.readers.filter((it) => it.now.length).map((it) => nameOf(it.node)) ?? [];
   if (joins && readers.length === 1 && readers[0] === joins) {

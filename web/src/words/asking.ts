@@ -79,6 +79,8 @@ export const en = {
     choice: 'Multiple choice',
     open: 'An open question',
   },
+  modelChoice: 'Model',
+  anyModel: 'Let Murmur choose',
   otherPlans: 'Other plans',
   planNames: {} as Record<string, string>,
 };
@@ -155,6 +157,8 @@ export const hant: typeof en = {
     choice: '選擇題',
     open: '開放式問題',
   },
+  modelChoice: '模型',
+  anyModel: '由 Murmur 選擇',
   otherPlans: '其他方案',
   planNames: { select: '從提案中選出一個' },
 };
@@ -231,6 +235,8 @@ export const hans: typeof en = {
     choice: '选择题',
     open: '开放式问题',
   },
+  modelChoice: '模型',
+  anyModel: '由 Murmur 选择',
   otherPlans: '其他方案',
   planNames: { select: '从提案中选出一个' },
 };

@@ -97,6 +97,26 @@ export const hant = {
   own_work_only: '它的擁有者不讓它替其他裝置工作',
   udp_blocked:
     'UDP 無法連到位於 {address} 的 {node}，只有 TCP 可以，叢集的更新會因此延遲。請在兩個節點之間的防火牆或路由器開放 UDP 連接埠 {port}',
+  tcp_blocked:
+    '{node} 在線上，但不接受連線，因此無法協助。請在它的防火牆開放 TCP 連接埠 {port}',
+  seed_unreachable:
+    '{seed} 沒有成員回應。裝置只在一個網路上監聽：若要透過 VPN 連到它，請用 --gossip {address} 啟動它',
+  guest_too_big:
+    '{model} 需要 {needed} MB，而 {node} 只有 {room} MB 的空間；請關閉其他程式、提高 --memory，或把它設為裝置自己的模型，以便分散到多台裝置',
+  model_away:
+    '目前沒有裝置提供 {model}；請開啟有這個模型的裝置，或改選其他模型',
+  embedders_differ:
+    '各裝置上名為 {model} 的檔案並不相同，它們的向量不能混用；請移除其中一個或為它改名',
+  model_set_aside:
+    '這個模型已把記憶體讓給另一個模型，下次提問時會重新載入',
+  models_unknown_yet:
+    '節點剛啟動，還不知道所有模型；請過幾秒再試',
+  model_cannot_chat:
+    '{model} 用於文字的向量化或排序，不能撰寫文字；請選擇語言模型',
+  files_stay_here:
+    '這些檔案必須留在這台裝置，而它沒有 {model}；請選擇它自己的模型',
+  cannot_pull:
+    '{reason}；它可以下載 murmur pull 列出的模型，以及 hf.co/OWNER/NAME[:QUANT]',
   key_changed:
     '位於 {address} 的裝置換了金鑰。可能是它加入了新的叢集，也可能是這台裝置已被移除或錯過了金鑰更換。要重新和它連上，請在這裡先執行 murmur leave，再執行 ' +
     'murmur join',
@@ -202,6 +222,26 @@ export const hans: typeof hant = {
   own_work_only: '它的所有者不让它替其他设备工作',
   udp_blocked:
     'UDP 无法连到位于 {address} 的 {node}，只有 TCP 可以，集群的更新会因此延迟。请在两个节点之间的防火墙或路由器开放 UDP 端口 {port}',
+  tcp_blocked:
+    '{node} 在线，但不接受连接，因此无法协助。请在它的防火墙开放 TCP 端口 {port}',
+  seed_unreachable:
+    '{seed} 没有成员响应。设备只在一个网络上监听：若要通过 VPN 连到它，请用 --gossip {address} 启动它',
+  guest_too_big:
+    '{model} 需要 {needed} MB，而 {node} 只有 {room} MB 的空间；请关闭其他程序、提高 --memory，或把它设为设备自己的模型，以便分散到多台设备',
+  model_away:
+    '目前没有设备提供 {model}；请开启有这个模型的设备，或改选其他模型',
+  embedders_differ:
+    '各设备上名为 {model} 的文件并不相同，它们的向量不能混用；请移除其中一个或为它改名',
+  model_set_aside:
+    '这个模型已把内存让给另一个模型，下次提问时会重新加载',
+  models_unknown_yet:
+    '节点刚启动，还不知道所有模型；请过几秒再试',
+  model_cannot_chat:
+    '{model} 用于文本的向量化或排序，不能撰写文字；请选择语言模型',
+  files_stay_here:
+    '这些文件必须留在这台设备，而它没有 {model}；请选择它自己的模型',
+  cannot_pull:
+    '{reason}；它可以下载 murmur pull 列出的模型，以及 hf.co/OWNER/NAME[:QUANT]',
   key_changed:
     '位于 {address} 的设备换了密钥。可能是它加入了新的集群，也可能是这台设备已被移除或错过了密钥更换。要重新和它连上，请在这里先运行 murmur leave，再运行 ' +
     'murmur join',

@@ -1,0 +1,12 @@
+#pragma once
+
+#include "server/http/route_family.h"
+
+namespace murmur::http {
+
+/// Answers Ollama's POST /api/pull. It downloads a model that no device has, if the client is on
+/// this machine, and stops that if the client hangs up. Returns whether the connection can go on.
+[[nodiscard]] asio::awaitable<bool> answer_pull(Request request, Connection& connection,
+                                                bool from_this_machine);
+
+}  // namespace murmur::http
