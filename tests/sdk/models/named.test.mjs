@@ -302,3 +302,13 @@ test('a pull downloads, and no other request does', async (t) => {
   assert.equal((await chat(node, model, { max_tokens: 2 })).model, 'x-Q8_0');
   assert.equal((await send(node, '/api/pull', { model: 'hf.co/acme/absent' })).status, 502);
 });
+
+test('a context takes memory only as it fills', async (t) => {
+  const model = familyModel(t, 'llama', { 'llama.context_length': 2 ** 19 });
+  const flags = ['--model', model, '--ctx', `${2 ** 19}`, '--gpu', 'off'];
+  const node = await startNodeAt(t, 0, flags, { XDG_DATA_HOME: scratch(t) });
+  await chat(node, 'local', { max_tokens: 2 });
+  const words = ['-o', 'rss=', '--ppid', node.child.pid];
+  const usedBytes = 1024 * Number(execFileSync('ps', words));
+  assert.ok(usedBytes > 0 && usedBytes < 2 ** 27, `${usedBytes} bytes, with a cache of over 2^28`);
+});
