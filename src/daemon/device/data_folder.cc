@@ -130,7 +130,7 @@ bool in_use(const std::string& folder) {
 
 Result<void> DataFolder::write(const char* name, std::string_view text) {
   const Result<void> written = write_private_file(file(name), text);
-  if (!written) { return with_cure(written.error().message); }
+  if (!written) { return Error{with_cure(written.error().message).message, written.error().kind}; }
   return {};
 }
 

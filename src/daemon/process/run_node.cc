@@ -532,7 +532,7 @@ int run_node(const NodeConfig& config, MakeRoom make_room, FirstPull first_pull,
   std::unique_ptr<Cluster> cluster;
   const auto say = [](const Error& error) {
     std::fprintf(stderr, "murmur: %s\n", error.message.text().c_str());
-    return exit_code_for(error);
+    return kCannotStart;
   };
   if (config.cluster.enabled) {
     auto opened = Cluster::open(io.get_executor(), config.cluster, log_escape);

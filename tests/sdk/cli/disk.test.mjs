@@ -74,7 +74,9 @@ test('who cannot write to its data folder says so in one line and ends', { skip 
   const known = await gossipNode(t, 'b', ['join', token], source, disk);
   assert.equal(await known.stop(), 0);
   fill(disk);
-  await refuses(disk, /incarnation: No space left/);
+  const again = await gossipNode(t, 'b', ['up'], source, disk);
+  assert.equal((await again.health()).status, 'ok', 'a member starts with a full disk');
+  assert.equal(await again.stop(), 0);
 
   execute('mount', '-o', 'remount,bind,ro', disk);
   await refuses(disk, /Read-only/);

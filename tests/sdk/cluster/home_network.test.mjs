@@ -53,3 +53,19 @@ test('a phone gets the page with one click, and a key', { skip: why || skip }, a
   await page.getByRole('button', { name: 'Close it again' }).click();
   await there.getByText('scan its code again').waitFor();
 });
+
+test('a firewall before the port for peers is named', { skip: why }, async (t) => {
+  const rule = ['pref', '1', 'ipproto', 'tcp', 'sport', '8499', 'blackhole'];
+  execute('ip', 'rule', 'add', 'pref', '2', 'table', 'local');
+  execute('ip', 'rule', 'del', 'pref', '0');
+  execute('ip', 'rule', 'add', ...rule);
+  const flags = [...source(t), '--port', '0'];
+  const desk = await memberNode(t, 'desk', ['up'], [...flags, '--peer-port', '8499']);
+  const pi = await memberNode(t, 'pi', ['join', desk.token], flags);
+  const isTold = async (node) =>
+    (await (await fetch(`${node.url}/murmur/peers`)).text()).includes('Allow TCP port');
+  await eventually(() => isTold(pi), 'the port is named');
+  assert.ok(!(await isTold(desk)));
+  execute('ip', 'rule', 'del', ...rule);
+  await eventually(async () => !(await isTold(pi)), 'the advice goes with its cause');
+});
