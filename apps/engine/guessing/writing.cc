@@ -52,7 +52,7 @@ std::vector<float> logits_after(llama_context* context, const std::vector<std::s
 bool has_gpu() {
   for (std::size_t i = 0; i < ggml_backend_reg_count(); ++i) {
     const std::string_view name = ggml_backend_reg_name(ggml_backend_reg_get(i));
-    if (name != "CPU" && name != "RPC") { return true; }
+    if (name != "CPU" && !name.starts_with("RPC")) { return true; }
   }
   return false;
 }

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test as anyTest } from 'node:test';
 import { families, familyModel } from '../support/families.mjs';
-import { logged } from '../support/lending.mjs';
+import { bigModel, headFlags, lender, logged, standing } from '../support/lending.mjs';
 import { ask, eventually, gossipNode, run, tinyModel } from '../support/murmur.mjs';
 
 // Other processors round by the size of a step, so they take no guesses for these requests.
@@ -124,6 +124,32 @@ test('only members that may see a text guess for it, and only if the request all
   assert.equal((await answer(desk)).help, '');
   const [open] = await household(t, { desk: [model, always], attic: helper });
   assert.equal((await answer(open, { murmur: { trace: true, fan_out: 0 } })).help, '');
+});
+
+test("another device's model gets guesses by name, and the asked device's does not", async (t) => {
+  const model = deep(t, 'llama');
+  const [desk, attic] = await household(t, {
+    desk: [model, always, '--engine-arg=--alias', '--engine-arg=best'],
+    attic: [model, '--guesser', model],
+  });
+  const named = { model: (await desk.health()).model, murmur: undefined, cache_prompt: false };
+  const { tokens } = await answer(desk, named);
+  assert.doesNotMatch(attic.log.join(''), /a writer has called/);
+  assert.deepEqual((await answer(attic, named)).tokens, tokens);
+  await logged(attic, /guessing: a writer has called/, 20_000);
+});
+
+test('a split model takes guesses at temperature 0, and gives the same text', async (t) => {
+  const model = bigModel(t, '--type', 'q8_0');
+  const head = await gossipNode(t, 'desk', ['up'], [...headFlags(model), always]);
+  await lender(t, 'attic', head, '200M');
+  await standing(head);
+  const more = { grammar: 'root ::= "abcd "{40}', cache_prompt: false };
+  const helped = await alone(head, more);
+  assert.ok(helped.timings.draft_n_accepted > 0, JSON.stringify(helped.timings));
+  const plain = await alone(head, { ...more, post_sampling_probs: true }); // it gets no guesses
+  const words = ({ tokens }) => tokens.map(([token]) => token);
+  assert.deepEqual(words(helped), words(plain));
 });
 
 test('a guesser that is no model is refused at the start', async () => {

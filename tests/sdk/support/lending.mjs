@@ -7,11 +7,11 @@ export const slow = 90_000;
 export const engineFlags = ['--ctx', '512', '--threads', '1', '--gpu', 'off', '--no-exam'];
 
 /** Writes a model of 8 layers and 67 MB that never ends an answer. */
-export function bigModel(t) {
+export function bigModel(t, ...more) {
   const path = join(scratch(t), 'big.gguf');
   const shape = ['--layers', '8', '--embd', '512', '--heads', '8', '--ffn', '2048'];
   const tool = join(buildDir, 'bin', 'murmur-tiny-gguf');
-  execFileSync(tool, ['--out', path, '--name', 'big', '--endless', ...shape]);
+  execFileSync(tool, ['--out', path, '--name', 'big', '--endless', ...shape, ...more]);
   return path;
 }
 
