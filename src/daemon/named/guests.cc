@@ -247,6 +247,9 @@ asio::awaitable<void> Guests::load(Order order) {
     Guest& guest = *guests_.at(name);
     guest.config = config_for_guest(host_.config, guest.source);
     guest.config.memory_bytes = order.room_bytes;
+    // The smallest prompt cache would exceed a tight limit.
+    constexpr std::uint64_t kTightBytes = 256U << 20U;
+    if (order.room_bytes < bytes_of(name) + kTightBytes) { guest.config.prompt_cache_mib = 0; }
     // The own engine has already found no GPU worth using, which takes time.
     if (host_.driver.engine().info().reads_together) { guest.config.gpu = "off"; }
     spdlog::info("loading {} for a client", printable(name));
