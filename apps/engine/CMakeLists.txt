@@ -39,9 +39,11 @@ endfunction()
 
 if(MURMUR_VULKAN_DIR)
   # The second one is there because the first refers to it; it is not used.
-  set(vulkan_files ${MURMUR_VULKAN_DIR}/libggml-vulkan.so ${MURMUR_VULKAN_DIR}/libggml-base.so)
-  file(COPY ${vulkan_files} DESTINATION ${CMAKE_BINARY_DIR}/lib/murmur)
-  install(FILES ${vulkan_files} DESTINATION lib/murmur)
+  foreach(name libggml-vulkan.so libggml-base.so)
+    # npm gives every version the same date, so file(COPY) and install() would keep an older one.
+    configure_file(${MURMUR_VULKAN_DIR}/${name} ${CMAKE_BINARY_DIR}/lib/murmur/${name} COPYONLY)
+    install(FILES ${CMAKE_BINARY_DIR}/lib/murmur/${name} DESTINATION lib/murmur)
+  endforeach()
 endif()
 
 if(MURMUR_BUNDLED_ENGINE)
