@@ -67,7 +67,9 @@ std::optional<Residence::Order> Residence::next(Instant now, const Room& room) {
   deadline_ = Instant::never();
   if (auto order = next_to_leave(now)) { return order; }
   std::vector<std::pair<Instant, std::string>> wanted;
+  std::uint64_t leaving = 0;
   for (const auto& [name, it] : models_) {
+    leaving += it.phase == Phase::Closed ? it.use.bytes : 0;
     // Free memory says little while a model comes or goes.
     if (is_vacating_ || it.phase == Phase::Loading || it.phase == Phase::Unloading) { return {}; }
     if (it.phase == Phase::Absent && it.use.waiting > 0) { wanted.emplace_back(it.since, name); }
@@ -79,7 +81,7 @@ std::optional<Residence::Order> Residence::next(Instant now, const Room& room) {
   }
   if (wanted.empty()) { return {}; }
   const std::uint64_t all = room();
-  const std::uint64_t left = all - std::min(all, used_bytes());
+  std::uint64_t left = all - std::min(all, used_bytes());
   for (const auto& [since, name] : wanted) {
     Model& it = models_.at(name);
     const bool is_first = name == wanted.front().second;
@@ -92,6 +94,8 @@ std::optional<Residence::Order> Residence::next(Instant now, const Room& room) {
     }
     if (!is_first || it.use.waiting == 0) { continue; }
     if (auto order = make_room(now, name, all)) { return order; }
+    // Later models must not take the room that is being made for this one.
+    if (leaving > 0) { left -= std::min(left, it.use.bytes - std::min(it.use.bytes, leaving)); }
   }
   return {};
 }
