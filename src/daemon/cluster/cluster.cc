@@ -93,9 +93,10 @@ Result<void> Cluster::keep(LastStart start) {
     members_kept_ = is_kept(folder_.save_known_members(remembered_));
   }
   const Result<void> saved = folder_.save_last_start(start);
-  // A full disk loses nothing if the settings are those of the last start.
-  const bool is_as_saved = last_start_in(folder_.path()).to_lines() == start.to_lines();
-  if (!is_as_saved) { return saved; }
+  // With a full disk, the node can run if the last start has saved the same settings.
+  LastStart before = last_start_in(folder_.path());
+  before.gossip_port = start.gossip_port;
+  if (before.to_lines() != start.to_lines()) { return saved; }
   (void)is_kept(saved);
   return {};
 }

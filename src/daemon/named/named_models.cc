@@ -72,6 +72,7 @@ struct NamedModels::Job final : http::ReplySink, std::enable_shared_from_this<Jo
   std::set<std::string> tried;
   std::uint64_t conversation = 0;
   bool has_output = false;
+  bool has_searched = false;
   std::function<void()> abandon = [] {};
   std::function<void(const prompt::Delta&)> pass_piece;
   std::function<void(const moa::Progress&)> pass_progress = [](const moa::Progress&) {};
@@ -367,6 +368,10 @@ void NamedModels::try_next(const JobPtr& job, const Failure& last) {
     return job->finish(Failure{FailureKind::BadRequest, say("embedders_differ", job->model.name)});
   }
   std::erase_if(able, [&](const wire::ModelOffer& it) { return job->tried.contains(it.member); });
+  if (able.empty() && job->reach == Reach::Anywhere && !std::exchange(job->has_searched, true)) {
+    // Another member may have got the model since the last look.
+    return refresh(true, [this, job, last] { try_next(job, last); });
+  }
   if (able.empty()) { return job->finish(last); }
   node::rank_offers(able, job->member);
   if (!job->tried.empty()) {

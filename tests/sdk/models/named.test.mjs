@@ -193,7 +193,9 @@ test('every model of two devices answers at either address', async (t) => {
 
   await t.test('a client that hangs up frees the member', async () => {
     writeFileSync(fileOf(desk.data, 'endless'), readFileSync(endlessModel));
-    for await (const _ of await chat(pi, 'endless', { stream: true })) break;
+    for await (const chunk of await chat(pi, 'endless', { stream: true })) {
+      if (chunk.choices[0].delta.content) break;
+    }
     assert.equal((await chat(pi, 'endless', { max_tokens: 2 })).usage.completion_tokens, 2);
   });
 
