@@ -191,6 +191,21 @@ test('every model of two devices answers at either address', async (t) => {
     await assert.rejects(chat(pi, 'sense'), /400 sense embeds or ranks/);
   });
 
+  await t.test('two copies of an embedder serve one name, and different files do not', async () => {
+    const embed = async () => {
+      await listed(pi);
+      return post(pi, '/v1/embeddings', { model: 'sense', input: 'the cat' });
+    };
+    writeFileSync(fileOf(pi.data, 'sense'), readFileSync(fileOf(desk.data, 'sense')));
+    assert.equal((await embed()).data.length, 1);
+    rmSync(fileOf(pi.data, 'sense'));
+    const elsewhere = { data: scratch(t) }; // a member's pull would copy the same file
+    await pull(t, elsewhere, 'sense', embedderFiles('roberta'));
+    writeFileSync(fileOf(pi.data, 'sense'), readFileSync(fileOf(elsewhere.data, 'sense')));
+    assert.match((await embed()).error.message, /different files called sense/);
+    rmSync(fileOf(pi.data, 'sense'));
+  });
+
   await t.test('a client that hangs up frees the member', async () => {
     writeFileSync(fileOf(desk.data, 'endless'), readFileSync(endlessModel));
     for await (const chunk of await chat(pi, 'endless', { stream: true })) {
