@@ -1,148 +1,153 @@
 #!/usr/bin/env python3
-"""The paper's table on longer texts: prompts of IFEval, whose rules code can check.
+"""The paper's Table II on prompts of AlpacaEval, judged blind.
 
-    research/open_answers.py ifeval.jsonl A.gguf B.gguf C.gguf D.gguf --out texts.jsonl
+    research/open_answers.py alpaca_eval.json A.gguf B.gguf C.gguf D.gguf --large E.gguf \\
+        --out texts.jsonl --marks marks.jsonl --judge https://api.openai.com/v1#MODEL
 
-The models are those of four devices, the strongest first. Each text is drawn once, and serves every
-row and household that needs it. The same command resumes, or only prints the table.
-The rules are checked by the package lm_eval: pip install "lm_eval[ifeval]==0.4.13".
+The first file has AlpacaEval's instructions with their reference outputs. Each text is drawn once,
+and serves every row that needs it. The same command resumes; with all texts drawn, it opens no
+model. The judge's key is OPENAI_API_KEY. docs/research/plans.md has the method.
 """
 
 import argparse
-import concurrent.futures
-import contextlib
-import hashlib
-import importlib
-import os
+import functools
+import json
 import pathlib
 import random
 import re
-import statistics
-import threading
-from collections.abc import Callable, Iterator
+import sys
+from collections.abc import Callable, Iterable, Iterator
+from statistics import fmean
 
-from support.plans.open_rows import ROWS, Call, Household
-from support.recordings.lines import read_lines
-from testbed.api import Api, Json
-from testbed.records import append, read_records
-from testbed.servers import ALL_THREADS, engine_only
+from support.plans.judge import Judge
+from support.plans.open_rows import SETTINGS, Answer, Call, Household, NotDrawnError
+from support.plans.open_texts import Texts
+from support.plans.trials import TEMPERATURE
+from testbed.api import Json
 from testbed.statistics import estimate
 from testbed.tables import print_table
+from testbed.waiting import LabError
 
-SLOTS = 20
-QUESTION_TOKENS = 512
-# Most of these need more room than a text gets, or data that NLTK would have to download.
-RULES_LEFT_OUT = re.compile("number_words|number_sentences|capital_word_frequency")
-
-
-class NotDrawnError(Exception):
-    """A text needs a model that is not running."""
+Row = Callable[[Household], Answer]
+Answers = dict[str, list[Answer]]
+REFERENCE_CHARS_MIN = 150  # shorter ones are mostly single words, which need no judge
 
 
-class Texts:
-    """All texts so far, by the hash of the call that drew them."""
-
-    def __init__(self, path: pathlib.Path) -> None:
-        self.path = path
-        self.known: dict[str, str] = {it["trial"]: it["text"] for it in read_records(path)}
-        self.lock = threading.Lock()
-
-    def writer(self, engines: dict[str, Api], slot: int = 0) -> Callable[[Call], str]:
-        def write(call: Call) -> str:
-            trial = hashlib.sha256(repr(tuple(call)).encode()).hexdigest()[:16]
-            if trial in self.known:
-                return self.known[trial]
-            if call.model not in engines:
-                raise NotDrawnError(call.model)
-            body: Json = {"messages": [{"role": "user", "content": call.prompt}], "id_slot": slot}
-            body |= {"temperature": call.temperature, "seed": call.seed, "max_tokens": call.tokens}
-            body["chat_template_kwargs"] = {"enable_thinking": False}
-            choice = engines[call.model].json("/v1/chat/completions", body)["choices"][0]
-            record = {"trial": trial, "model": call.model, "end": choice["finish_reason"]}
-            with self.lock:
-                self.known[trial] = choice["message"]["content"]
-                append(self.path, record | {"text": self.known[trial]})
-            return self.known[trial]
-
-        return write
+def choose_prompts(args: argparse.Namespace) -> list[Json]:
+    usable = [
+        it
+        for number, it in enumerate(json.loads(args.prompts.read_text(encoding="utf-8")))
+        if REFERENCE_CHARS_MIN <= len(it["output"]) <= args.chars
+        and len(it["instruction"]) <= args.chars
+        and number not in args.skip
+    ]
+    if len(usable) < args.count:
+        raise LabError(f"only {len(usable)} prompts are short enough; raise --chars")
+    random.Random(1).shuffle(usable)
+    return usable[: args.count]
 
 
-def share_kept(prompt: Json, text: str) -> float:
-    """Returns the share of the prompt's rules that a text keeps, by IFEval's strict check."""
-    os.environ["LOCAL_RANK"] = "1"  # only rank 0 downloads NLTK's data
-    rules = importlib.import_module("lm_eval.tasks.ifeval.utils")
-    importlib.import_module("langdetect").DetectorFactory.seed = 0
-    marks = rules.test_instruction_following_strict(rules.InputExample(**prompt), text)
-    return statistics.fmean(marks.follow_instruction_list)
+def rows_of(models: list[str], large: str) -> dict[str, Row]:
+    rows: dict[str, Row] = {"M=0": lambda it: it.alone(it.seats()[0], TEMPERATURE)}
+    rows["M=0 at 0"] = lambda it: it.alone(it.seats()[0])
+    for m, k in SETTINGS:
+        rows[f"M={m},k={k}"] = functools.partial(Household.moa, layers=m, fan_out=k)
+    for model in models:
+        rows[model] = functools.partial(Household.alone, model=model, temperature=TEMPERATURE)
+    for model in [*models, large]:
+        rows[f"{model} at 0"] = functools.partial(Household.alone, model=model)
+    return rows
 
 
-def answers(args: argparse.Namespace, prompt: Json, write: Callable[[Call], str]) -> Household:
-    models = [it.stem for it in args.models]
-    return Household(models, args.prompts.index(prompt), prompt["prompt"], args.tokens, write)
+def missing_calls(rows: Iterable[Row], turns: list[Household]) -> set[Call]:
+    calls: set[Call] = set()
+    for row in rows:
+        for turn in turns:
+            try:
+                row(turn)
+            except NotDrawnError as missing:
+                calls.update(missing.args)
+    return calls
 
 
-def draw(args: argparse.Namespace, texts: Texts, model: str) -> None:
-    """Draws what this model can write now. A prompt keeps its slot, so that the cache holds."""
-    file = next(it for it in args.models if it.stem == model)
-    left = iter(args.prompts)
-    with (
-        engine_only(file, SLOTS, QUESTION_TOKENS + 5 * args.tokens, ALL_THREADS) as engine,
-        concurrent.futures.ThreadPoolExecutor(SLOTS) as pool,
-    ):
-
-        def work(slot: int) -> None:
-            for prompt in left:
-                household = answers(args, prompt, texts.writer({model: engine}, slot))
-                household.propose_with(model)
-                for row in args.rows:
-                    with contextlib.suppress(NotDrawnError):
-                        ROWS[row](household)
-
-        list(pool.map(work, range(SLOTS)))
+def draw(rows: dict[str, Row], turns: list[Household], texts: Texts) -> Answers:
+    while calls := missing_calls(rows.values(), turns):
+        for model in texts.files:
+            if own := {it for it in calls if it.model == model}:
+                texts.draw(model, own)
+    answers = {name: list(map(row, turns)) for name, row in rows.items()}
+    return answers | {"auto": texts.by_auto(turns)}
 
 
-def table(args: argparse.Namespace, texts: Texts) -> Iterator[list[str]]:
-    households = [answers(args, it, texts.writer({})) for it in args.prompts]
-    written = {row: list(map(ROWS[row], households)) for row in args.rows}
-    kept = {row: list(map(share_kept, args.prompts, its)) for row, its in written.items()}
-    cut = {it["text"] for it in read_records(texts.path) if it["end"] == "length"}
-    for row, shares in kept.items():
-        cells = [row, str(sum(it in cut for it in written[row])), str(shares.count(1))]
-        cells.append(f"{100 * statistics.fmean(shares):.0f}")
-        for other in ("alone", "best at 0"):
-            pairs = zip(shares, kept[other], strict=True)
-            mean, low, high = estimate(100 * (ours - theirs) for ours, theirs in pairs)
-            cells.append("" if row == other else f"{mean:+.0f} [{low:+.0f}..{high:+.0f}]")
-        yield cells
+def export(folder: pathlib.Path, prompts: list[Json], answers: Answers) -> None:
+    folder.mkdir(parents=True, exist_ok=True)
+    (folder / "reference.json").write_text(json.dumps(prompts))
+    for row, its in answers.items():
+        name = re.sub("[=,]", "", row).replace(" ", "_")
+        pairs = zip(prompts, its, strict=True)
+        outputs = [prompt | {"output": it.text, "generator": name} for prompt, it in pairs]
+        (folder / f"{name}.json").write_text(json.dumps(outputs))
+
+
+def difference(ours: list[float], theirs: list[float]) -> str:
+    mean, low, high = estimate(a - b for a, b in zip(ours, theirs, strict=True))
+    return "" if ours is theirs else f"{mean:+.1f} [{low:+.1f}..{high:+.1f}]"
+
+
+def report(answers: Answers, turns: list[Household], speeds: dict[str, Json], judge: Judge) -> None:
+    sheets = [judge.mark(t.question, (it[t.turn].text for it in answers.values())) for t in turns]
+    marks = {row: [sheets[i][it.text] for i, it in enumerate(its)] for row, its in answers.items()}
+    models = turns[0].models
+    mean_device = [fmean(marks[it][turn.turn] for it in models) for turn in turns]
+    best = max((f"{it} at 0" for it in models), key=lambda it: fmean(marks[it]))
+
+    def lines() -> Iterator[list[str]]:
+        for row, its in answers.items():
+            yield [
+                row,
+                f"{fmean(marks[row]):.1f}",
+                *(difference(marks[row], it) for it in (marks["M=0"], mean_device, marks[best])),
+                f"{fmean(it.seconds(speeds) for it in its):.0f}",
+                f"{fmean(it.bytes_sent for it in its) / 1e3:.1f}",
+                str(sum(it.is_cut for it in its)),
+            ]
+
+    against = ["over M=0", f"over the mean device ({fmean(mean_device):.1f})", f"over {best}"]
+    print_table(["", "mark", *against, "seconds", "kB of text", "cut off"], lines())
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
-    parser.add_argument("ifeval", type=pathlib.Path)
-    parser.add_argument("models", nargs=4, type=pathlib.Path)
-    parser.add_argument("--out", type=pathlib.Path, required=True, help="the file of texts")
-    parser.add_argument("--rows", nargs="+", choices=ROWS, default=list(ROWS), metavar="ROW")
-    parser.add_argument("--count", type=int, default=60, help="of prompts; default: 60")
-    parser.add_argument("--tokens", type=int, default=128, help="of a text; default: 128")
+    add = parser.add_argument
+    add("prompts", type=pathlib.Path)
+    add("models", nargs=4, type=pathlib.Path, help="those of four devices")
+    add("--large", type=pathlib.Path, required=True, help="a model that answers alone")
+    add("--out", type=pathlib.Path, required=True, help="the file of texts")
+    add("--marks", type=pathlib.Path, required=True, help="the file of one judge's marks")
+    add("--judge", default="", metavar="URL#MODEL", help="any server with OpenAI's API")
+    add("--alpaca-eval", type=pathlib.Path, metavar="FOLDER", help="gets each row's outputs")
+    add("--count", type=int, default=40, help="of prompts; default: 40")
+    add("--chars", type=int, default=500, help="most in a prompt or reference; default: 500")
+    add("--skip", type=int, nargs="+", default=[], help="numbers of prompts, from 0")
+    add("--tokens", type=int, default=384, help="of a text; default: 384")
     args = parser.parse_args()
-    args.rows = [it for it in ROWS if it in ("alone", "best at 0", *args.rows)]
-    prompts = read_lines(args.ifeval)
-    random.Random(1).shuffle(prompts)
-    usable = [it for it in prompts if not RULES_LEFT_OUT.search(str(it["instruction_id_list"]))]
-    args.prompts = usable[: args.count]
-    share_kept(usable[0], "")  # a missing package fails now, and not after the work
-    texts = Texts(args.out)
-    heads = ["", "cut off", "keep all rules", "% of rules", "over alone", "over best at 0"]
-    while True:
-        try:
-            print_table(heads, list(table(args, texts)))
-        except NotDrawnError as missing:
-            draw(args, texts, str(missing))
-        else:
-            return
+    models = [it.stem for it in args.models]
+    if len(set(models)) < len(models):
+        parser.error("the four models need different file names")
+    judge = Judge(args.judge, args.marks)
+    prompts = choose_prompts(args)
+    texts = Texts(args.out, [*args.models, args.large], args.tokens)
+    turns = [Household(models, i, it["instruction"], texts.find) for i, it in enumerate(prompts)]
+    answers = draw(rows_of(models, args.large.stem), turns, texts)
+    if args.alpaca_eval:
+        export(args.alpaca_eval, prompts, answers)
+    report(answers, turns, {it: texts.speed_of(it) for it in texts.files}, judge)
 
 
 if __name__ == "__main__":
-    main()
+    try:
+        main()
+    except LabError as error:
+        sys.exit(str(error))

@@ -29,6 +29,7 @@ from testbed.tables import print_table
 from testbed.waiting import LabError
 
 CONTEXT_TOKENS = 4096
+RPC_MODES = ("layer", "tensor")
 LOAD_TIMEOUT_S = 600
 CLAUSES = (
     "Die Miete für Raum {} beträgt {} Euro im Monat.",
@@ -90,16 +91,18 @@ def ask(lab: Lab, api: Api, model: str, text: str) -> Json:
     }
 
 
-def start_rpc(setup: Setup, lab: Lab) -> Api:
+def start_rpc(setup: Setup, lab: Lab, mode: str = "layer") -> Api:
+    """Each of llama.cpp's modes of splitting has its own workers."""
+    port = RPC_PORT + RPC_MODES.index(mode)
     for host in lab.hosts:
-        flags = ["--host", host.address, "--port", RPC_PORT, "--threads", 1]
+        flags = ["--host", host.address, "--port", port, "--threads", 1]
         host.start([setup.murmur, "engine", "--rpc-worker", *flags], setup.log(host))
-        host.wait_for_port(RPC_PORT)
+        host.wait_for_port(port)
     head = lab.hosts[0]
-    api = Api(head.api.port + 1, head.connect)
+    api = Api(head.api.port + 1 + RPC_MODES.index(mode), head.connect)
     words = [setup.murmur, "engine", "--model", setup.model, "--port", api.port, "--threads", 1]
     words += ["--ctx-size", CONTEXT_TOKENS, "--parallel", 1, "--cache-ram", 0, "--ubatch-size", 128]
-    words += ["--rpc", ",".join(f"{it.address}:{RPC_PORT}" for it in lab.hosts)]
+    words += ["--rpc", ",".join(f"{it.address}:{port}" for it in lab.hosts), "--split-mode", mode]
     head.start(words, setup.log(head))
     head.wait_until(api.is_ready, "llama.cpp's server", LOAD_TIMEOUT_S)
     return api

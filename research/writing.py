@@ -3,7 +3,7 @@
 
     research/writing.py WRITER.gguf GUESSER.gguf --out writing.jsonl
     research/writing.py WRITER.gguf GUESSER.gguf --out writing.jsonl --own --cases one-device
-    research/writing.py WRITER.gguf GUESSER.gguf --out writing.jsonl --cases near --draft --rpc
+    research/writing.py WRITER.gguf GUESSER.gguf --out writing.jsonl --cases near --rpc layer
 
 The cases take turns on the same emulated devices. Run it as root. The same command resumes.
 docs/research/writing.md has the method.
@@ -27,7 +27,7 @@ from testbed.say import say
 from testbed.statistics import figure
 from testbed.tables import print_table
 from testbed.waiting import LabError
-from waiting import CONTEXT_TOKENS, LOAD_TIMEOUT_S, start_ollama, start_rpc
+from waiting import CONTEXT_TOKENS, LOAD_TIMEOUT_S, RPC_MODES, start_ollama, start_rpc
 
 PROMPTS = {
     "tune": (
@@ -47,6 +47,10 @@ PROMPTS = {
         "Schreibe eine Rede zum Abschied einer Kollegin, die in Rente geht.",
         "Write a Python function that merges overlapping intervals, and explain it.",
         "Beschreibe, wie aus einer Raupe ein Schmetterling wird.",
+    ),
+    "sums": (
+        "A baker makes 14 trays of 12 rolls and sells three quarters. How many rolls are left?",
+        "Lena spart 6 Wochen lang je 15 Euro und gibt dann 38 Euro aus. Wie viel bleibt übrig?",
     ),
     "edits": (
         "Correct the spelling, and give only the text:\n\nDear neighbours, next Saturday we will "
@@ -82,6 +86,7 @@ class Case:
     is_greedy: bool = True
     is_busy: bool = False
     guesses: bool = True
+    has_trace: bool = True  # only then may the helper give a second opinion
 
 
 PLAIN = "without guesses"
@@ -91,6 +96,7 @@ CASES = {
     "far": Case(link=FAR),
     "half-as-fast": Case(helper_cores=0.5),
     "busy": Case(is_busy=True),
+    "no-opinion": Case(has_trace=False),
     "one-device": Case("local"),
 }
 
@@ -99,7 +105,7 @@ def request(case: Case, text: str, tokens: int) -> Json:
     body: Json = {"model": case.model, "messages": [{"role": "user", "content": text}]}
     body |= {"max_tokens": tokens, "stream": True, "stream_options": {"include_usage": True}}
     body |= {"temperature": 0} if case.is_greedy else {}
-    body |= {"murmur": {"trace": True}} if case.model == "murmur" else {}
+    body |= {"murmur": {"trace": case.has_trace}} if case.model == "murmur" else {}
     # The engine checks no guesses for such a request, and without logprobs it changes nothing else.
     body |= {} if case.guesses else {"post_sampling_probs": True}
     return body | {"chat_template_kwargs": {"enable_thinking": False}}
@@ -132,7 +138,7 @@ def ask(lab: Lab, api: Api, case: Case, text: str, tokens: int) -> Json:
 
 def start_with_draft(setup: Setup, lab: Lab, guesser: pathlib.Path) -> Api:
     host = lab.hosts[0]
-    api = Api(host.api.port + 2, host.connect)
+    api = Api(host.api.port - 1, host.connect)
     words = [setup.murmur, "engine", "--model", setup.model, "--port", api.port, "--threads", 1]
     words += ["--ctx-size", CONTEXT_TOKENS, "--parallel", 1, "--model-draft", guesser]
     host.start([*words, "--spec-type", "draft-simple", "--spec-draft-n-max", 3], setup.log(host))
@@ -156,8 +162,8 @@ def start_systems(args: argparse.Namespace, setup: Setup, lab: Lab) -> dict[str,
     systems |= {it: (writer.api, CASES[it]) for it in args.cases}
     if args.draft:
         systems["llama.cpp's draft"] = (start_with_draft(setup, lab, guesser), Case("any"))
-    if args.rpc:
-        systems["llama.cpp RPC"] = (start_rpc(setup, lab), Case("any"))
+    for mode in args.rpc:
+        systems[f"llama.cpp RPC by {mode}s"] = (start_rpc(setup, lab, mode), Case("any"))
     if args.ollama:
         systems["Ollama"] = (start_ollama(setup, lab, args.ollama), Case("same"))
     return systems
@@ -171,7 +177,7 @@ def measure(trials: dict[str, str], args: argparse.Namespace, setup: Setup) -> N
             list(lab.hosts[0].api.chunks(request(Case(), text, 8), LOAD_TIMEOUT_S))
             answers = {}
             for name in list(systems)[:: -1 if number % 2 else 1]:
-                is_steady = name in (PLAIN, "Ollama", "llama.cpp RPC")
+                is_steady = name.startswith((PLAIN, "Ollama", "llama.cpp RPC"))
                 tokens = args.plain_tokens if is_steady else args.tokens
                 it = answers[name] = ask(lab, *systems[name], text, tokens)
                 say(f"{trial}, {name}: {it['tokens_per_s']:.2f} tokens/s {it['help']}")
@@ -198,7 +204,7 @@ def main() -> None:
     add("writer", type=pathlib.Path, help="a GGUF file")
     add("guesser", type=pathlib.Path, help="the second device's")
     add("--out", type=pathlib.Path, required=True, help="the file of raw results")
-    add("--cases", nargs="+", choices=CASES, default=CASES, help="default: all")
+    add("--cases", nargs="*", choices=CASES, default=CASES, help="default: all")
     add("--prompts", choices=PROMPTS, default="prose", help="default: prose")
     add("--count", type=int, help="of prompts; default: all")
     add("--tokens", type=int, default=128, help="of an answer; default: 128")
@@ -206,12 +212,13 @@ def main() -> None:
     add("--own", action="store_true", help="load the guesser on the writer's device too")
     add("--split", action="store_true", help="split the writer over both, for --cases far")
     add("--draft", action="store_true", help="measure llama.cpp's own speculation too")
-    add("--rpc", action="store_true", help="measure llama.cpp's RPC too")
+    add("--rpc", nargs="+", choices=RPC_MODES, default=[], help="measure llama.cpp's RPC too")
     add("--ollama", metavar="PROGRAM", help="measure it too, on one device")
+    add("--label", default="", help="keeps this run apart from others in the file")
     args = parser.parse_args()
     enter_namespaces([sys.executable, *sys.argv])
     label = f"{args.writer.stem}, {'own ' * args.own}{args.guesser.stem}, {args.prompts}"
-    label += ", split" * args.split
+    label += ", split" * args.split + (args.label and f", {args.label}")
     prompts = enumerate(PROMPTS[args.prompts][: args.count])
     done = finished_in(args.out)
     if trials := {f"{label}/{i}": text for i, text in prompts if f"{label}/{i}" not in done}:

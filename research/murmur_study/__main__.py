@@ -27,6 +27,7 @@ EXPERIMENTS = {
     "split": "A split model",
     "peers": "Speed and network",
     "larger": "A larger model",
+    "guessing": "A device that guesses",
     "poor_link": "A poor link",
     "context": "Effective context",
     "document": "A long document",
@@ -78,6 +79,7 @@ def parse():
         help="questions for the quality of answers, as for murmur eval; repeatable")  # fmt: skip
     add("--recorded", type=pathlib.Path, action="append", default=[], metavar="FILE",
         help="recorded answers of models, as from murmur eval --record; repeatable")  # fmt: skip
+    add("--writing", type=pathlib.Path, metavar="FILE", help="results of writing.py, to show")
     add("--judge", metavar="URL#MODEL", help="an OpenAI-compatible judge for AlpacaEval 2.0")
     add("--reference", type=pathlib.Path, metavar="FILE", help="AlpacaEval's reference outputs")
     add("--seed", type=int, default=1, help="for all random choices")
@@ -95,6 +97,7 @@ def parse():
         options.leader,
         options.peers,
         options.reference,
+        options.writing,
         *(options.dataset or []),
         *options.recorded,
     ):
@@ -147,6 +150,7 @@ def study_of(options):
         recorded=options.recorded,
         judge=options.judge,
         reference=options.reference,
+        writing=options.writing,
         murmur=pathlib.Path(os.environ.get("MURMUR", program.MURMUR)),
     )
 

@@ -43,6 +43,7 @@ class Study:
     judge: str | None  # URL#MODEL
     reference: pathlib.Path | None  # AlpacaEval's
     murmur: pathlib.Path
+    writing: pathlib.Path | None = None  # the answers that writing.py has timed
     devices: int = 4
     slots: int = 1  # requests that an engine works on at the same time
 

@@ -1,72 +1,81 @@
-"""The plans `moa` and `select` as calls of models, so that several plans can share a text."""
+"""The plan `moa` as calls of models, so that several rows can share a text."""
 
-import functools
-import re
-from collections.abc import Callable
-from dataclasses import dataclass
+import dataclasses
+import hashlib
+import random
+from collections.abc import Callable, Mapping
 from typing import NamedTuple
 
-from support.plans.template import joining, selecting
+from support.plans.template import joining
 from support.plans.trials import TEMPERATURE
+from testbed.api import Json
 
-CHOICE_TOKENS = 64
+SETTINGS = ((1, 1), (1, 3), (2, 3))  # the paper's M and k
+
+
+def key_of(*parts: object) -> str:
+    return hashlib.sha256(repr(parts).encode()).hexdigest()[:16]
 
 
 class Call(NamedTuple):
     model: str
     prompt: str
-    tokens: int
     temperature: float = 0
     seed: int = 0
 
 
-@dataclass(frozen=True)
-class Household:
-    """Devices and one question. They take turns at being asked, and the next ones help."""
+class NotDrawnError(Exception):
+    """Its arguments are the calls that a row waits for."""
 
-    models: list[str]  # the strongest first
+
+@dataclasses.dataclass(frozen=True)
+class Answer:
+    """The generations of a step run side by side. Each has a `model`, and the tokens that it
+    `read` and `wrote`."""
+
+    text: str
+    is_cut: bool
+    steps: list[list[Json]]
+    bytes_sent: int = 0
+
+    def seconds(self, speeds: Mapping[str, Json]) -> float:
+        def of(it: Json) -> float:
+            return float(sum(it[work] / speeds[it["model"]][work] for work in ("read", "wrote")))
+
+        return sum(max(map(of, step)) for step in self.steps if step)
+
+
+@dataclasses.dataclass(frozen=True)
+class Household:
+    """Devices and one question. They take turns at being asked, and draw their neighbours."""
+
+    models: list[str]
     turn: int
     question: str
-    tokens: int
-    write: Callable[[Call], str]
+    find: Callable[[Call], Json | None]
 
-    def model_at(self, seat: int) -> str:
-        return self.models[(self.turn + seat) % len(self.models)]
+    def seats(self) -> list[str]:
+        others = list(self.models)
+        asked = others.pop(self.turn % len(others))
+        return [asked, *random.Random(self.turn).sample(others, len(others))]
 
-    def proposal(self, seat: int, prompt: str) -> str:
-        seed = len(self.models) * self.turn + seat
-        return self.write(Call(self.model_at(seat), prompt, self.tokens, TEMPERATURE, seed))
+    def step(self, models: list[str], prompt: str, temperature: float) -> list[Json]:
+        calls = [Call(it, prompt, temperature, self.turn) for it in models]
+        if missing := [it for it in calls if not self.find(it)]:
+            raise NotDrawnError(*missing)
+        return list(filter(None, map(self.find, calls)))
 
-    def propose_with(self, model: str) -> None:
-        for seat in range(len(self.models)):
-            if self.model_at(seat) == model:
-                self.proposal(seat, self.question)
+    def alone(self, model: str, temperature: float = 0) -> Answer:
+        (it,) = self.step([model], self.question, temperature)
+        return Answer(it["text"], it["is_cut"], [[it]])
 
-    def likeliest(self, model: str, layers: int = 0, fan_out: int = 0) -> str:
-        prompt = self.question
+    def moa(self, layers: int, fan_out: int) -> Answer:
+        seats = self.seats()[: fan_out + 1]
+        prompt, steps, sent = self.question, [], 0
         for _ in range(layers):
-            prompt = joining(self.question, [self.proposal(i, prompt) for i in range(fan_out + 1)])
-        return self.write(Call(model, prompt, self.tokens))
-
-    def moa(self, layers: int, fan_out: int) -> str:
-        return self.likeliest(self.model_at(0), layers, fan_out)
-
-    def select(self) -> str:
-        texts = [self.proposal(seat, self.question) for seat in range(len(self.models))]
-        reply = self.write(Call(self.model_at(0), selecting(self.question, texts), CHOICE_TOKENS))
-        number = int(found.group()) if (found := re.search("[0-9]+", reply)) else 0
-        return texts[number - 1] if 1 <= number <= len(texts) else texts[0]
-
-
-# Neighbours in this order have the beginning of a prompt in common.
-ROWS: dict[str, Callable[[Household], str]] = {
-    "alone": lambda it: it.proposal(0, it.question),
-    "alone at 0": lambda it: it.likeliest(it.model_at(0)),
-    "best at 0": lambda it: it.likeliest(it.models[0]),
-    **{
-        f"M={layers},k={fan_out}": functools.partial(Household.moa, layers=layers, fan_out=fan_out)
-        for layers, fan_out in ((1, 1), (1, 2), (1, 3), (2, 3), (2, 2), (2, 1))
-    },
-    "strongest joins": lambda it: it.likeliest(it.models[0], 1, 3),
-    "select": Household.select,
-}
+            steps.append(self.step(seats, prompt, TEMPERATURE))
+            texts = [it["text"] for it in steps[-1]]
+            sent += sum(len((prompt + it).encode()) for it in texts[1:])
+            prompt = joining(self.question, texts)
+        (last,) = self.step(seats[:1], prompt, 0)
+        return Answer(last["text"], last["is_cut"], [*steps, [last]], sent)

@@ -1,31 +1,43 @@
 import unittest
 
-from support.plans.open_rows import ROWS, Household
+from support.plans.open_rows import Household, NotDrawnError
+
+MODELS = ["a", "b", "c", "d"]
 
 
-def play(row, reply=None):
-    calls = []
+def play(layers, fan_out, turn=3):
+    drawn = {}
 
-    def write(call):
-        calls.append(call)
-        return reply if reply and call.temperature == 0 else f"text {len(calls)}."
+    def find(call):
+        text = f"This is the text number {len(drawn) + 1}."
+        record = {"model": call.model, "text": text, "is_cut": False, "read": 20, "wrote": 10}
+        return drawn.setdefault(call, record)
 
-    return ROWS[row](Household(["a", "b", "c", "d"], 3, "Why?", 128, write)), calls
+    return Household(MODELS, turn, "Why?", find).moa(layers, fan_out), list(drawn)
 
 
 class OpenRows(unittest.TestCase):
     def test_a_layer_sees_only_the_one_before_and_the_asked_device_joins(self):
-        answer, calls = play("M=2,k=1")
-        self.assertEqual(answer, "text 5.")
-        self.assertEqual([it.model for it in calls], ["d", "a", "d", "a", "d"])
+        answer, calls = play(2, 1)
+        self.assertIn("number 5.", answer.text)
+        self.assertEqual([it.model == "d" for it in calls], [1, 0, 1, 0, 1])
         self.assertEqual([it.temperature for it in calls], [0.7] * 4 + [0])
-        self.assertEqual(["text 2." in it.prompt for it in calls], [0, 0, 1, 1, 0])
-        self.assertIn("text 4.", calls[-1].prompt)
+        self.assertEqual(["number 2." in it.prompt for it in calls], [0, 0, 1, 1, 0])
+        self.assertIn("number 4.", calls[-1].prompt)
 
-    def test_rows_share_their_proposals(self):
-        self.assertEqual(play("select")[1][:4], play("strongest joins")[1][:4])
-        self.assertEqual(play("strongest joins")[1][4].model, "a")
+    def test_rows_share_their_first_proposals(self):
+        self.assertEqual(play(1, 1)[1][:2], play(2, 3)[1][:2])
 
-    def test_select_keeps_the_own_text_if_no_other_is_named(self):
-        self.assertEqual(play("select", "[3] is best")[0], "text 3.")
-        self.assertEqual(play("select", "In 1999")[0], "text 1.")
+    def test_a_device_meets_every_neighbour(self):
+        self.assertEqual({play(1, 1, turn)[1][1].model for turn in range(0, 40, 4)}, set("bcd"))
+
+    def test_a_layer_takes_as_long_as_its_slowest_and_the_own_text_is_not_sent(self):
+        answer, _ = play(1, 3)
+        speeds = {it: {"read": 20, "wrote": 2 if it == "a" else 10} for it in MODELS}
+        self.assertEqual(answer.seconds(speeds), 6 + 2)
+        self.assertEqual(answer.bytes_sent, 3 * len("Why?This is the text number 2."))
+
+    def test_a_row_names_all_texts_that_can_be_drawn_now(self):
+        with self.assertRaises(NotDrawnError) as missing:
+            Household(MODELS, 0, "Why?", lambda _: None).moa(2, 3)
+        self.assertCountEqual([it.model for it in missing.exception.args], MODELS)

@@ -1,0 +1,46 @@
+import json
+import pathlib
+import re
+import tempfile
+import unittest
+
+from support.plans.judge import Judge, marks_in
+from testbed.waiting import LabError
+
+TEXTS = ["x" * length for length in range(1, 9)]
+
+
+class ByLength(Judge):
+    def __init__(self, path):
+        super().__init__("http://127.0.0.1#length", path)
+        self.orders = []
+
+    def ask(self, text):
+        shown = re.findall(r"<answer (\d+)>\n(x+)", text)
+        self.orders.append([it for _, it in shown])
+        return "My marks: " + json.dumps({number: len(it) for number, it in shown})
+
+
+class Judging(unittest.TestCase):
+    def setUp(self):
+        self.path = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "marks.jsonl"
+
+    def test_marks_return_to_their_texts_from_shuffled_sheets(self):
+        judge = ByLength(self.path)
+        self.assertEqual(judge.mark("Why?", TEXTS * 2), {it: len(it) for it in TEXTS})
+        first, second = judge.orders
+        self.assertCountEqual(first, TEXTS)
+        self.assertNotEqual(first, second)
+
+    def test_kept_marks_serve_only_the_same_texts_and_judge(self):
+        marks = ByLength(self.path).mark("Why?", TEXTS)
+        self.assertEqual(Judge("", self.path).mark("Why?", TEXTS), marks)
+        with self.assertRaisesRegex(LabError, "add --judge"):
+            Judge("", self.path).mark("Why?", TEXTS[1:])
+        with self.assertRaisesRegex(LabError, "another judge"):
+            Judge("http://127.0.0.1#other", self.path)
+
+    def test_a_missing_or_impossible_mark_is_an_error(self):
+        for reply in ("None", '{"1": 5}', '{"1": 5, "2": 11}', '{"1": 5, "2": null}'):
+            with self.subTest(reply), self.assertRaises(LabError):
+                marks_in(reply, 2)
