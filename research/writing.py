@@ -141,6 +141,7 @@ def start_with_draft(setup: Setup, lab: Lab, guesser: pathlib.Path) -> Api:
     api = Api(host.api.port - 1, host.connect)
     words = [setup.murmur, "engine", "--model", setup.model, "--port", api.port, "--threads", 1]
     words += ["--ctx-size", CONTEXT_TOKENS, "--parallel", 1, "--model-draft", guesser]
+    words += ["--load-mode", "none"]  # as a node does
     host.start([*words, "--spec-type", "draft-simple", "--spec-draft-n-max", 3], setup.log(host))
     host.wait_until(api.is_ready, "llama.cpp's server", LOAD_TIMEOUT_S)
     return api

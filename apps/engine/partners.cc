@@ -46,6 +46,7 @@ struct Server {
   bool guesses = false;
   bool takes_guesses_back = false;
   std::string small_model_path;
+  llama_load_mode load_mode = LLAMA_LOAD_MODE_AUTO;
   std::int32_t threads = 1;
   guessing::Workshop shop;  // without a model if nothing is guessed
   std::pair<int, std::shared_ptr<Writing>> unhelped{-1, {}};  // the last task without members
@@ -72,6 +73,7 @@ void make_room(common_params& params) {
   it.guesses = it.guesses && params.sleep_idle_seconds <= 0 && !params.speculative.has_dft() &&
                std::min(params.n_batch, params.n_ubatch) >= kStep;
   if (!it.guesses) { return; }
+  it.load_mode = params.load_mode;
   params.n_outputs_max = std::max(params.n_outputs_max, kStep);
   params.n_outputs_max_per_seq = std::max(params.n_outputs_max_per_seq, kStep);
   hooks::recurrent_guesses = engine::kRecurrentGuesses;
@@ -81,6 +83,7 @@ void load_small_model(Server& it) {
   static std::array<ggml_backend_dev_t, 1> no_devices{};
   llama_model_params settings = llama_model_default_params();
   settings.devices = no_devices.data();
+  settings.load_mode = it.load_mode;
   it.shop.small_model.reset(llama_model_load_from_file(it.small_model_path.c_str(), settings));
   if (it.shop.small_model) {
     it.shop.guesser = guessing::Guesser::create(it.shop.small_model.get(), it.threads);

@@ -242,6 +242,12 @@ std::vector<std::string> engine_arguments(const EngineConfig& config, const Gguf
     // Otherwise llama.cpp would use a GPU whose backend was compiled in. It treats workers as
     // devices too.
     arguments.insert(arguments.end(), {"--device", "none"});
+    // Weights that stay mapped from their file can be much slower to multiply. But only those can
+    // be dropped when memory is short.
+    if (config.stock_program.empty() && !config.memory_bytes &&
+        2 * model.bytes < free_bytes.value_or(0)) {
+      arguments.insert(arguments.end(), {"--load-mode", "none"});
+    }
   }
   arguments.insert(arguments.end(), config.extra_arguments.begin(), config.extra_arguments.end());
   return arguments;

@@ -34,6 +34,18 @@ TEST(Launch, SizesThePromptCacheFromWhatTheModelLeavesFree) {
   EXPECT_EQ(cache({.prompt_cache_mib = 0}, 4384 * kMiB), "0");
 }
 
+TEST(Launch, CopiesTheWeightsOnlyWhereMemoryIsPlentiful) {
+  const auto mode = [](const EngineConfig& config, std::optional<std::uint64_t> free_bytes) {
+    return value_of(engine_arguments(config, {.bytes = 1000}, "/s.sock", false, free_bytes),
+                    "--load-mode");
+  };
+  EXPECT_EQ(mode({}, 2100), "none");
+  EXPECT_EQ(mode({}, 1900), "absent");
+  EXPECT_EQ(mode({}, std::nullopt), "absent");
+  EXPECT_EQ(mode({.memory_bytes = 1500}, 9000), "absent");
+  EXPECT_EQ(mode({.lent = {{"/a.sock", 3}}}, 9000), "absent");
+}
+
 TEST(Launch, PutsTheLastLayersOnTheLendersAndKeepsNoPrompts) {
   const EngineConfig config{.lent = {{"/a.sock", 3}, {"/b.sock", 5}}};
   const auto arguments = engine_arguments(config, {}, "/s.sock");

@@ -56,7 +56,7 @@ class Texts:
         flags = ["--model", self.files[model], "--threads", ALL_THREADS, "--parallel", SLOTS]
         flags += ["--kv-unified", "--ctx-size", SLOTS * CONTEXT_TOKENS // 2, "--cache-ram", 0]
         with (
-            start_node(["engine", *flags]) as engine,
+            start_node(["engine", *flags, "--load-mode", "none"]) as engine,
             concurrent.futures.ThreadPoolExecutor(SLOTS) as pool,
         ):
 
