@@ -226,6 +226,8 @@ TEST_F(Exam, AQuestionInAnotherScriptStartsAnExamInIt) {
 }
 
 TEST_F(Exam, ItIsNoLoadAndGivesWayToAUser) {
+  EXPECT_TRUE(std::get<prompt::ChatGeneration>(*jobs_.front().generation).is_background)
+      << "so that the engine stops in the middle of a step";
   EXPECT_TRUE(node_->idle());
   EXPECT_EQ(node_->load(now_).free_slots, 1U);
   EXPECT_EQ(out_.notices.size(), 1U) << "only that it has begun";

@@ -49,6 +49,8 @@ std::variant<JobId, Failure> JobDispatcher::start_spare(Instant now, JobOwner ow
   if (!engine_is_ready() || !has_slot || generations > 1) {
     return no_spare_time();
   }
+  // So a user does not wait until a large model has read the question.
+  std::visit([](auto& some) { some.is_background = true; }, generation);
   const JobId id = ids_.next();
   jobs_.emplace(id, Job{owner, queueing::JobClass::Propose, nullptr, now, now, std::nullopt, now});
   spare_.insert(id);
