@@ -368,7 +368,11 @@ Ending SecondOpinion::judged(Ending ending, const RunView& run, const TaskState&
   if (!has_answer(*opinion_)) { return ending; }
   const std::optional<bool> agrees = say_the_same(writer.text, opinion_->text, run);
   const auto gist = [&](std::string_view text) { return is_fact ? opening_of(text) : text; };
-  if (agrees == true && answer->remarks.empty() &&
+  const bool is_doubted = std::ranges::any_of(answer->remarks, [](const Sentence& it) {
+    constexpr SentenceCode<2> kCorrected = "number_corrected";
+    return it.coded() == nullptr || it.coded()->wording != kCorrected.wording;
+  });
+  if (agrees == true && !is_doubted &&
       !may_take_sides({gist(writer.text), gist(opinion_->text)}, run)) {
     answer->checks.push_back(say("second_agrees", opinion_->node));
   }

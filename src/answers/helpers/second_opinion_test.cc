@@ -44,6 +44,16 @@ TEST(SecondOpinions, AgreeOrSayWhatTheyGot) {
             "! node-2 answered differently: It is by Hesse.");
 }
 
+TEST(SecondOpinions, AgreeWithACorrectedResult) {
+  test::TestRun run = run_on_twins({{.content = "What is 347 * 286?"}});
+  run.cluster.all[0].runs_own_engine = false;  // so its text is not started again
+  run.act({});
+  run.say(0, "347 * 286 = 97118");
+  run.say(1, "It is 99242.");
+  const std::string verdict = verdict_in(run);
+  EXPECT_NE(verdict.find("same answer! the model wrote 97118"), std::string::npos) << verdict;
+}
+
 TEST(SecondOpinions, ASharedDetailIsNoAgreement) {
   const std::vector<std::array<const char*, 3>> cases{
       {kNovel, "Nabokov wrote it in 1995.", "Fitzgerald wrote it in 1995."},
