@@ -7,6 +7,7 @@
 #include "cli/ask/ask_input.h"
 #include "cli/ask/ask_node.h"
 #include "cli/ask/ask_options.h"
+#include "cli/ask/reading_view.h"
 #include "cli/ask/views.h"
 #include "cli/command.h"
 #include "cli/demo/local_nodes.h"
@@ -25,7 +26,7 @@ const char* const kDemoExample =
     "murmur demo --models a.gguf,b.gguf,c.gguf -M 2 -k 2 --json \"Why do rivers bend?\"";
 // The first of the bundled models cannot sort; two of the others can.
 const char* const kDefaultPrompt = "Sort from small to large: 52, 17, 88, 31.";
-const char* const kRealPrompt = "Why is the sky blue? Answer in two sentences.";
+const char* const kRealPrompt = "A ticket costs 14.85 euros. How much do 37 tickets cost?";
 const char* const kToysNotice =
     "\nThe bundled models are toys of 1 MB. They know a few exercises, such as sorting numbers,\n"
     "and answer anything else with nonsense. For a real model:\n"
@@ -136,6 +137,7 @@ void show(const Answer& answer, const DemoOptions& demo, Output& output) {
     output.write(printable_json(json) + "\n");
     return;
   }
+  for (const Sentence& remark : remarks_on(answer)) { output.write("(" + one_line(remark) + ")\n"); }
   const std::string alone = alone_line(answer);
   output.write((alone.empty() ? "" : "\n" + alone + "\n") + "\n" +
                report_table(answer, output.table_columns()) + summary_line(answer) + "\n");
