@@ -30,7 +30,7 @@ def method(about: Json, remark: str) -> list[str]:
     """Returns the paragraphs of the last section."""
     settings = about["settings"]
     text = (
-        f"All figures are from {settings['build']}, on {about['cores']} cores of an "
+        f"The measurements are from {settings['build']}, on {about['cores']} cores of an "
         f"{about['processor']}. A device has {settings['cores of a device']:.2f} cores and no GPU, "
         f"and a link has {settings['network']['mbit_per_s']:g} Mbit/s. Unless a section says "
         f"otherwise, the model is {settings['split']}, with {settings['prompts']} prompts and "
