@@ -1,8 +1,8 @@
-// Makes docs/page.png: two nodes with a real model answer two questions on the page.
-// After scripts/test and `murmur pull smollm3-3b`, run it from the root of the clone:
+// Makes docs/page.png: a large model answers two questions on the page, and a small one guesses.
+// After scripts/test, pull granite-3.3-8b and granite-3.3-2b, and run it from the clone's root:
 //
 //   MURMUR=build/release/bin/murmur MURMUR_BUILD_DIR=build/release \
-//     node tests/sdk/readme_picture.mjs ~/.local/share/murmur/models/SmolLM3-3B.gguf
+//     node tests/sdk/readme_picture.mjs LARGE.gguf SMALL.gguf
 //
 // It has the form of a test because the helpers stop nodes and browser when a test ends.
 import assert from 'node:assert/strict';
@@ -14,12 +14,12 @@ import { eventually, gossipNode } from './support/murmur.mjs';
 const picture = fileURLToPath(new URL('../../docs/page.png', import.meta.url));
 delete process.env.MURMUR_NO_EXAM; // default settings
 const timeout = 300_000;
-const questions = ['What is 17.5% of 2,349.80?', 'Who wrote the novel The Blue Flower?'];
+const questions = ['Write a short note that asks my neighbour to water my plants.', 'What is 17.5% of 2,349.80?'];
 
 test('the picture shows what code and a second device say about two answers', async (t) => {
-  const model = ['--model', process.argv[2], '--threads', '1'];
-  const desk = await gossipNode(t, 'desk', ['up'], model);
-  await gossipNode(t, 'laptop', ['join', desk.token], model);
+  const [large, small] = process.argv.slice(2).map((it) => ['--model', it, '--threads', '1']);
+  const desk = await gossipNode(t, 'desk', ['up'], large);
+  await gossipNode(t, 'laptop', ['join', desk.token], small);
   const bothAreReady = async () => {
     const { members } = await (await fetch(`${desk.url}/murmur/peers`)).json();
     return members.filter((member) => member.model).length === 2;
