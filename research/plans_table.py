@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Prints the tables of docs/research/plans.md from the answers that research/plans.py has recorded.
 
-  research/plans_table.py docs/research/plans/equal.jsonl
+  research/plans_table.py answers.jsonl
 """
 
 import argparse

@@ -91,7 +91,8 @@ class Texts:
         if missing := [it for it in trials if it not in self.known]:
             say(f"auto answers {len(missing)} prompts")
             flags = ["--no-exam", "--guesser", "off", "--ctx", CONTEXT_TOKENS]
-            with household([["--model", self.files[it], *flags] for it in turns[0].models]) as nodes:
+            devices = [["--model", self.files[it], *flags] for it in turns[0].models]
+            with household(devices) as nodes:
                 for trial in missing:
                     it = trials[trial]
                     body = request(it.question, self.tokens, seed=it.turn, murmur={"trace": True})
