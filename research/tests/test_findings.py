@@ -147,6 +147,10 @@ def all_rows():
         "quality": [replay | {"dataset": name} for name in sets],
         "joining": joining_rows(),
         "paper": paper_rows(),
+        "guessing": [
+            {"writer": "large", "system": "Ollama", "ratio": it, "bytes_per_token": 0}
+            for it in (0.5, 0.6)
+        ],
     }
 
 

@@ -14,7 +14,10 @@ import { eventually, gossipNode } from './support/murmur.mjs';
 const picture = fileURLToPath(new URL('../../docs/page.png', import.meta.url));
 delete process.env.MURMUR_NO_EXAM; // default settings
 const timeout = 300_000;
-const questions = ['Write a short note that asks my neighbour to water my plants.', 'What is 17.5% of 2,349.80?'];
+const questions = [
+  'Write a short note that asks my neighbour to water my plants.',
+  'What is 17.5% of 2,349.80?',
+];
 
 test('the picture shows what code and a second device say about two answers', async (t) => {
   const [large, small] = process.argv.slice(2).map((it) => ['--model', it, '--threads', '1']);

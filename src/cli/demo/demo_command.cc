@@ -137,7 +137,9 @@ void show(const Answer& answer, const DemoOptions& demo, Output& output) {
     output.write(printable_json(json) + "\n");
     return;
   }
-  for (const Sentence& remark : remarks_on(answer)) { output.write("(" + one_line(remark) + ")\n"); }
+  for (const Sentence& remark : remarks_on(answer)) {
+    output.write("(" + one_line(remark) + ")\n");
+  }
   const std::string alone = alone_line(answer);
   output.write((alone.empty() ? "" : "\n" + alone + "\n") + "\n" +
                report_table(answer, output.table_columns()) + summary_line(answer) + "\n");
