@@ -29,7 +29,7 @@ export const callerModel = join(buildDir, 'models', 'test', 'caller.gguf');
 export const noBytesModel = join(buildDir, 'models', 'test', 'no-bytes.gguf');
 
 const startTimeoutMs = 60_000;
-const stopTimeoutMs = 8_000; // a node gives its engine 5 s to end
+const stopTimeoutMs = 5_000;
 
 /**
  * Creates a folder for one test's files. It is removed when the process exits, because a stopping
