@@ -98,21 +98,25 @@ def report(answers: Answers, turns: list[Household], speeds: dict[str, Json], ju
     sheets = [judge.mark(t.question, (it[t.turn].text for it in answers.values())) for t in turns]
     marks = {row: [sheets[i][it.text] for i, it in enumerate(its)] for row, its in answers.items()}
     models = turns[0].models
-    mean_device = [fmean(marks[it][turn.turn] for it in models) for turn in turns]
-    best = max((f"{it} at 0" for it in models), key=lambda it: fmean(marks[it]))
+    greedy = [f"{it} at 0" for it in models]
+    best = max(greedy, key=lambda it: fmean(marks[it]))
+    baselines = {
+        name: [fmean(marks[row][it.turn] for row in rows) for it in turns]
+        for name, rows in (("the mean device", models), ("the mean device at 0", greedy))
+    } | {best: marks[best]}
 
     def lines() -> Iterator[list[str]]:
         for row, its in answers.items():
             yield [
                 row,
                 f"{fmean(marks[row]):.1f}",
-                *(difference(marks[row], it) for it in (marks["M=0"], mean_device, marks[best])),
+                *(difference(marks[row], it) for it in baselines.values()),
                 f"{fmean(it.seconds(speeds) for it in its):.0f}",
                 f"{fmean(it.bytes_sent for it in its) / 1e3:.1f}",
                 str(sum(it.is_cut for it in its)),
             ]
 
-    against = ["over M=0", f"over the mean device ({fmean(mean_device):.1f})", f"over {best}"]
+    against = [f"over {name} ({fmean(its):.1f})" for name, its in baselines.items()]
     print_table(["", "mark", *against, "seconds", "kB of text", "cut off"], lines())
 
 
@@ -149,5 +153,5 @@ def main() -> None:
 if __name__ == "__main__":
     try:
         main()
-    except LabError as error:
+    except (LabError, OSError) as error:
         sys.exit(str(error))

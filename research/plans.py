@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Asks four real nodes short questions with every plan, for the table of docs/research/plans.md.
+"""Asks four real nodes short questions with every plan (docs/research/plans.md).
 
   research/plans.py A.gguf B.gguf C.gguf D.gguf --out answers.jsonl
 

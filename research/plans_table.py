@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Prints the tables of docs/research/plans.md from the answers that research/plans.py has recorded.
+"""Compares the plans by the answers that research/plans.py has recorded.
 
   research/plans_table.py answers.jsonl
 """

@@ -6,6 +6,7 @@ import pathlib
 import random
 import re
 import statistics
+import urllib.error
 import urllib.request
 from collections.abc import Iterable
 
@@ -15,6 +16,7 @@ from testbed.records import append, read_records
 from testbed.waiting import LabError
 
 READINGS = 2
+SHOWN_CHARS = 300
 WORST, BEST = 1, 10
 TASK = (
     f"Mark each answer from {WORST} (useless) to {BEST} (cannot be improved), as the person who "
@@ -36,7 +38,8 @@ def marks_in(reply: str, count: int) -> list[float]:
     except (LookupError, TypeError, ValueError):
         marks = []
     if not marks or not all(WORST <= it <= BEST for it in marks):
-        raise LabError(f"the judge did not give {count} marks; try a larger one: {reply[-300:]}")
+        end = reply[-SHOWN_CHARS:]
+        raise LabError(f"the judge did not give {count} marks; try a larger one: {end}")
     return marks
 
 
@@ -63,8 +66,13 @@ class Judge:
         try:
             with urllib.request.urlopen(request, timeout=ANSWER_TIMEOUT_S) as response:
                 return str(json.load(response)["choices"][0]["message"]["content"])
+        except urllib.error.HTTPError as error:
+            cause = f"{error}: {error.read(SHOWN_CHARS).decode(errors='replace')}"
         except OSError as error:
-            raise LabError(f"{url}: {error}; check --judge and OPENAI_API_KEY") from error
+            cause = str(error)
+        except (LookupError, TypeError, ValueError):
+            cause = "the reply is not a chat completion"
+        raise LabError(f"{url}: {cause}; check --judge and OPENAI_API_KEY, and run again to resume")
 
     def read(self, question: str, texts: set[str], reading: int) -> dict[str, float]:
         shown = random.Random(key_of(question, reading)).sample(sorted(texts), len(texts))

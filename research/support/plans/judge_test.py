@@ -1,7 +1,9 @@
+import http.server
 import json
 import pathlib
 import re
 import tempfile
+import threading
 import unittest
 
 from support.plans.judge import Judge, marks_in
@@ -19,6 +21,15 @@ class ByLength(Judge):
         shown = re.findall(r"<answer (\d+)>\n(x+)", text)
         self.orders.append([it for _, it in shown])
         return "My marks: " + json.dumps({number: len(it) for number, it in shown})
+
+
+class Server(http.server.BaseHTTPRequestHandler):
+    def do_POST(self):
+        self.rfile.read(int(self.headers["content-length"]))
+        status, body = self.server.replies.pop(0)
+        self.send_response_only(status)
+        self.end_headers()
+        self.wfile.write(body.encode())
 
 
 class Judging(unittest.TestCase):
@@ -44,3 +55,18 @@ class Judging(unittest.TestCase):
         for reply in ("None", '{"1": 5}', '{"1": 5, "2": 11}', '{"1": 5, "2": null}'):
             with self.subTest(reply), self.assertRaises(LabError):
                 marks_in(reply, 2)
+
+    def test_a_servers_fault_is_named_and_the_next_run_resumes(self):
+        def mark(value):
+            content = json.dumps({"1": value})
+            return 200, json.dumps({"choices": [{"message": {"content": content}}]})
+
+        server = self.enterContext(http.server.HTTPServer(("127.0.0.1", 0), Server))
+        server.replies = [mark(4), (429, "no credit"), (200, "<html>"), mark(6)]
+        threading.Thread(target=server.serve_forever).start()
+        self.addCleanup(server.shutdown)
+        address = f"http://127.0.0.1:{server.server_port}/v1#large"
+        for cause in ("429.*no credit", "not a chat completion"):
+            with self.assertRaisesRegex(LabError, cause):
+                Judge(address, self.path).mark("Why?", ["x"])
+        self.assertEqual(Judge(address, self.path).mark("Why?", ["x"]), {"x": 5})

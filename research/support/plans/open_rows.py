@@ -31,7 +31,7 @@ class NotDrawnError(Exception):
 @dataclasses.dataclass(frozen=True)
 class Answer:
     """The generations of a step run side by side. Each has a `model`, and the tokens that it
-    `read` and `wrote`."""
+    `read` and `wrote`. The text has no outer blanks, which would give its model away."""
 
     text: str
     is_cut: bool
@@ -67,7 +67,7 @@ class Household:
 
     def alone(self, model: str, temperature: float = 0) -> Answer:
         (it,) = self.step([model], self.question, temperature)
-        return Answer(it["text"], it["is_cut"], [[it]])
+        return Answer(it["text"].strip(), it["is_cut"], [[it]])
 
     def moa(self, layers: int, fan_out: int) -> Answer:
         seats = self.seats()[: fan_out + 1]
@@ -76,6 +76,6 @@ class Household:
             steps.append(self.step(seats, prompt, TEMPERATURE))
             texts = [it["text"] for it in steps[-1]]
             sent += sum(len((prompt + it).encode()) for it in texts[1:])
-            prompt = joining(self.question, texts)
+            prompt = joining(self.question, [it for it in texts if it.strip()])
         (last,) = self.step(seats[:1], prompt, 0)
-        return Answer(last["text"], last["is_cut"], [*steps, [last]], sent)
+        return Answer(last["text"].strip(), last["is_cut"], [*steps, [last]], sent)

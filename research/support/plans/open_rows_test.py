@@ -1,6 +1,7 @@
 import unittest
 
 from support.plans.open_rows import Household, NotDrawnError
+from support.plans.template import joining
 
 MODELS = ["a", "b", "c", "d"]
 
@@ -41,3 +42,15 @@ class OpenRows(unittest.TestCase):
         with self.assertRaises(NotDrawnError) as missing:
             Household(MODELS, 0, "Why?", lambda _: None).moa(2, 3)
         self.assertCountEqual([it.model for it in missing.exception.args], MODELS)
+
+    def test_a_blank_proposal_is_not_shown_and_an_answer_has_no_outer_blanks(self):
+        prompts = []
+
+        def find(call):
+            prompts.append(call.prompt)
+            return {"text": "" if call.model == "b" else "\nBecause.", "is_cut": False}
+
+        household = Household(MODELS, 0, "Why?", find)
+        self.assertEqual(household.moa(1, 3).text, "Because.")
+        self.assertEqual(prompts[-1], joining("Why?", ["\nBecause."] * 3))
+        self.assertEqual(household.alone("a").text, "Because.")

@@ -7,10 +7,11 @@ import threading
 
 from support.plans.open_rows import Answer, Call, Household, key_of
 from testbed.api import Api, Json
-from testbed.clusters import household
+from testbed.clusters import household, members_ready
 from testbed.records import append, read_records
 from testbed.say import say
 from testbed.servers import ALL_THREADS, engine_only, start_node
+from testbed.waiting import wait_until
 
 CHAT = "/v1/chat/completions"
 SLOTS = 16
@@ -93,24 +94,19 @@ class Texts:
             flags = ["--no-exam", "--guesser", "off", "--ctx", CONTEXT_TOKENS]
             devices = [["--model", self.files[it], *flags] for it in turns[0].models]
             with household(devices) as nodes:
+                wait_until(lambda: min(map(members_ready, nodes)) == len(nodes), "all members")
                 for trial in missing:
                     it = trials[trial]
                     body = request(it.question, self.tokens, seed=it.turn, murmur={"trace": True})
                     reply = nodes[it.turn % len(nodes)].json(CHAT, body | {"model": "murmur"})
-                    self.keep(trial, text_of(reply) | cost_in(reply["murmur"], it.question))
-        records = [self.known[it] for it in trials]
-        return [Answer(it["text"], it["is_cut"], it["steps"], it["bytes_sent"]) for it in records]
+                    self.keep(trial, text_of(reply) | {"trace": reply["murmur"]})
+        return [answer_in(self.known[trial], it.question) for trial, it in trials.items()]
 
 
-def cost_in(trace: Json, question: str) -> Json:
-    steps = [it["proposals"] for it in trace["layers"]] + [[it] for it in trace["aggregations"]]
-    remote = [it for step in steps for it in step if not it.get("own", True)]
-    return {
-        "path": trace["path"],
-        "steps": [
-            [{"model": it["model"], "read": it["prompt_tokens"], "wrote": it["tokens"]} for it in s]
-            for s in steps
-        ],
-        "bytes_sent": sum(len((question + it.get("text", "")).encode()) for it in remote),
-        "bytes_with_framing": trace["bytes_sent"] + trace["bytes_received"],
-    }
+def answer_in(record: Json, question: str) -> Answer:
+    """`auto` merges nothing, so its texts are written side by side."""
+    trace = record["trace"]
+    texts = [it for layer in trace["layers"] for it in layer["proposals"]] + trace["aggregations"]
+    step = [{"model": x["model"], "read": x["prompt_tokens"], "wrote": x["tokens"]} for x in texts]
+    sent = [question + it.get("text", "") for it in texts if not it.get("own", True)]
+    return Answer(record["text"].strip(), record["is_cut"], [step], len("".join(sent).encode()))
