@@ -63,6 +63,6 @@ def show(_study: Study, records: Records) -> Section:
             f"The devices read a generated logbook of {records.rows[0]['words']:,} words, as with "
             "`murmur ask --file`, over loopback. One of them writes the answer alone, which bounds "
             "the gain. The summary is not graded. Devices can also share the reading of one "
-            "prompt: [Waiting](../waiting.md) has its times and bytes, beside RPC and Ollama."
+            "prompt: [Waiting](../waiting.md) has its times and bytes."
         )
     return section

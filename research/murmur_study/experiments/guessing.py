@@ -46,6 +46,6 @@ def show(_study: Study, records: Records) -> Section:
     )
     section.notes.append(
         "These are recorded answers of `research/writing.py`, with their own build and machine. "
-        "Each device has a whole core."
+        "Each device has a whole core. Figures are geometric means, not medians."
     )
     return section
