@@ -201,7 +201,7 @@ struct Judgement {
   std::string correction = {};  ///< empty: it is fair, or ambiguous
   Figure written = {};
   bool follows_slip = false;  ///< it was right until code corrected one of its numbers
-  bool is_explained = false;  ///< see has_fair_reading()
+  bool may_be_meant = false;  ///< it is too far off for a slip, or has_fair_reading()
 };
 
 }  // namespace
@@ -374,8 +374,9 @@ class Checker::State {
     }
     const double meant = value_of(calculation, uncorrected) * scale;
     const bool follows_slip = is_fair(*written, meant, false);
-    const bool is_own_slip = std::abs(written->value - value) > doubt &&
-                             (is_slip(claim, *written, value) || is_slip(claim, *written, meant));
+    const bool is_near = is_slip(claim, *written, value) || is_slip(claim, *written, meant);
+    const bool is_own_slip =
+        std::abs(written->value - value) > doubt && (is_near || is_bare_and_given(claim));
     if (value < 0 || (!follows_slip && !is_own_slip)) { return {}; }
     const bool needs_cents =
         !claim.is_rough && written->decimals < 2 &&
@@ -389,8 +390,16 @@ class Checker::State {
         others.push_back(figure->value);
       }
     }
+    const bool may_be_meant = !is_near || has_fair_reading(calculation, numbers, *written, others);
     return {false,    value,        written->with(value, needs_cents ? 2 : written->decimals),
-            *written, follows_slip, has_fair_reading(calculation, numbers, *written, others)};
+            *written, follows_slip, may_be_meant};
+  }
+
+  /// Returns whether it has only the conversation's numbers, and no words that explain its result.
+  [[nodiscard]] bool is_bare_and_given(const Claim& claim) const {
+    return !claim.has_words && std::ranges::all_of(claim.calculation, [&](const Term& it) {
+      return it.kind != Number || is_given(it.text);
+    });
   }
 
   [[nodiscard]] static bool is_slip(const Claim& claim, const Figure& written, double value) {
@@ -432,7 +441,7 @@ class Checker::State {
         return figure;
       }
       const std::string_view before(text_.data(), calculation[0].text.data());
-      const bool stays = !may_correct_ || judged.is_explained || may_be_wrong_on_purpose(before);
+      const bool stays = !may_correct_ || judged.may_be_meant || may_be_wrong_on_purpose(before);
       if (stays && !judged.follows_slip) {
         equation.is_doubted = true;
       } else {

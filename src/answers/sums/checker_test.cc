@@ -237,5 +237,21 @@ TEST(Sums, ASlipBeforeItsEquationIsNamed) {
             "the 716.45 in this answer is wrong: 41.5 × 17.30 = 717.95");
 }
 
+TEST(Sums, AFarResultOfTheUsersBareNumbersGetsARemark) {
+  const auto remarks_on = [](const char* text) {
+    moa::test::TestRun run({}, {}, "What is 37.5 * 18.46?");
+    run.act({});
+    run.say(0, text);
+    run.act({});
+    EXPECT_EQ(run.seen, text);
+    EXPECT_TRUE(run.trace().checks.empty());
+    return run.trace().remarks;
+  };
+  EXPECT_EQ(remarks_on("37.5 * 18.46 = 65.885").at(0).text(),
+            "the answer has 65.885, but read literally, 37.5 × 18.46 = 692.250");
+  EXPECT_TRUE(remarks_on("37.5 minutes * 18.46 = 11.54 hours").empty());
+  EXPECT_TRUE(remarks_on("37.5 * 12 = 125").empty());
+}
+
 }  // namespace
 }  // namespace murmur::sums
