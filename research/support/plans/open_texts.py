@@ -104,9 +104,13 @@ class Texts:
 
 
 def answer_in(record: Json, question: str) -> Answer:
-    """`auto` merges nothing, so its texts are written side by side."""
+    """`auto` merges nothing: an own answer is written beside the last layer."""
     trace = record["trace"]
-    texts = [it for layer in trace["layers"] for it in layer["proposals"]] + trace["aggregations"]
-    step = [{"model": x["model"], "read": x["prompt_tokens"], "wrote": x["tokens"]} for x in texts]
-    sent = [question + it.get("text", "") for it in texts if not it.get("own", True)]
-    return Answer(record["text"].strip(), record["is_cut"], [step], len("".join(sent).encode()))
+    *earlier, last = [it["proposals"] for it in trace["layers"]] or [[]]
+    layers = [*earlier, last + trace["aggregations"]]
+    steps = [
+        [{"model": it["model"], "read": it["prompt_tokens"], "wrote": it["tokens"]} for it in layer]
+        for layer in layers
+    ]
+    sent = [question + it.get("text", "") for layer in layers for it in layer if not it["own"]]
+    return Answer(record["text"].strip(), record["is_cut"], steps, len("".join(sent).encode()))

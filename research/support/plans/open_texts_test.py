@@ -26,3 +26,8 @@ class CostOfAuto(unittest.TestCase):
     def test_the_texts_of_a_vote_are_written_side_by_side(self):
         (step,) = answer_in(first_by("vote"), "Why?").steps
         self.assertGreater(len(step), 1)
+
+    def test_the_rounds_of_a_vote_follow_each_other(self):
+        record = first_by("vote")
+        record["trace"]["layers"] *= 2
+        self.assertEqual(len(answer_in(record, "Why?").steps), 2)
