@@ -200,11 +200,11 @@ def extracted(path: pathlib.Path) -> list[tuple[str, str]]:
     if not packed[0]:
         return []
     at, fields = 1, []
-    for item_bytes, after in ((1, 0), (4, 0), (8, 1), (1, 0), (16, 0)):  # see documents/pack.cc
+    for item_bytes, after in ((1, 0), (4, 0), (8, 1), (1, 0), (20, 0)):  # see documents/pack.cc
         end = at + 8 + item_bytes * struct.unpack_from("Q", packed, at)[0]
         fields.append(packed[at + 8 : end])
         at = end + after
-    text, tables = fields[0], list(struct.iter_unpack("4I", fields[4]))
+    text, tables = fields[0], list(struct.iter_unpack("4I4x", fields[4]))
     lines = []
     for line in re.finditer(rb"[^\n]+", text):
         headers = [text[a:b] for a, b, begin, end in tables if begin <= line.start() < end]
