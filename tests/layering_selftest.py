@@ -71,6 +71,14 @@ class Layering(unittest.TestCase):
         self.expect_violation("src/answers/votes/a.cc", '#include "answers/run.h"\n', "above")
         self.expect_clean("src/answers/votes/a_test.cc", '#include "answers/run.h"\n')
 
+    def test_the_folders_of_daemon_include_only_those_below(self):
+        daemon = {"src/daemon/CMakeLists.txt": "murmur_module(daemon)\n",
+                  "src/daemon/settings/start.h": "",
+                  "src/daemon/process/run.h": '#include "daemon/settings/start.h"\n'}
+        self.assertEqual(self.check(daemon)[0], 0)
+        upwards = {"src/daemon/cluster/a.cc": '#include "daemon/process/run.h"\n'}
+        self.assertIn("stands above", self.check(daemon | upwards)[1])
+
     def test_only_platform_uses_the_system(self):
         for header in ("unistd.h", "sys/socket.h", "windows.h", "boost/asio/posix/descriptor.hpp"):
             for path in ("src/net/a.cc", "apps/engine/a.cc"):

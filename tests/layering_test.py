@@ -22,9 +22,11 @@ from pathlib import Path
 # These may not use I/O, clocks, threads, randomness or JSON, nor depend on a module that does.
 PURE = {"base", "wire", "gossip", "prompt", "language", "queueing", "answers", "membership",
         "node", "batch", "split", "sim"}
-# Each of these folders includes only those before it.
+# In each list, a folder includes only those before it.
 ANSWERS = [f"answers/{name}" for name in "prompt language kind votes sums trace trust exam run "
            "helpers reading/table reading strategies".split()] + ["answers"]
+DAEMON = [f"daemon/{name}" for name in
+          "settings core cluster driver lending split indexing device named jobs process".split()]
 
 IMPURE_HEADER = re.compile(
     r"boost/(asio|beast|json|url|thread|filesystem|random|process|unordered)(/|\.hpp|_)"
@@ -214,9 +216,10 @@ class Checker:
 
     def check_folder_order(self, path, line, header):
         folders = [str(it.parent) for it in (path.relative_to(self.root / "src"), Path(header))]
-        if path.stem.endswith(("_test", "test_support")) or not set(folders) <= set(ANSWERS):
+        order = DAEMON if folders[0] in DAEMON else ANSWERS
+        if path.stem.endswith(("_test", "test_support")) or not set(folders) <= set(order):
             return
-        if ANSWERS.index(folders[0]) < ANSWERS.index(folders[1]) and header != "answers/tuning.h":
+        if order.index(folders[0]) < order.index(folders[1]) and header != "answers/tuning.h":
             self.report(path, line, f'includes "{header}", whose folder stands above its own')
 
     def check_include(self, path, line, quote, header, module):

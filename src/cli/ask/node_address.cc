@@ -5,7 +5,7 @@
 
 #include "base/text_decoder.h"
 #include "cli/ask/node_request.h"
-#include "daemon/device/user_access.h"
+#include "daemon/settings/user_access.h"
 #include "net/endpoint.h"
 #include "platform/text_files.h"
 #include "server/http/gate.h"

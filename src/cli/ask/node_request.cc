@@ -15,7 +15,7 @@
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
 #include "cli/options/options.h"
-#include "daemon/device/data_folder.h"
+#include "daemon/settings/data_folder.h"
 #include "models/names.h"
 #include "platform/file.h"
 

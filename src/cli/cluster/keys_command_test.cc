@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <optional>
 
-#include "daemon/device/data_folder.h"
+#include "daemon/settings/data_folder.h"
 #include "net/crypto/identity.h"
 
 namespace murmur::cli {

@@ -12,7 +12,7 @@
 #include "cli/command.h"
 #include "cli/options/options.h"
 #include "cli/terminal/output.h"
-#include "daemon/device/data_folder.h"
+#include "daemon/settings/data_folder.h"
 #include "platform/file.h"
 #include "server/admin/cluster_json.h"
 

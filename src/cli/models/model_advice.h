@@ -4,7 +4,7 @@
 
 #include "base/result.h"
 #include "cli/terminal/command_context.h"
-#include "daemon/process/node_config.h"
+#include "daemon/settings/node_config.h"
 #include "server/admin/device_service.h"
 
 namespace murmur::cli {

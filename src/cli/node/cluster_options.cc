@@ -6,7 +6,7 @@
 #include "base/result.h"
 #include "base/text_decoder.h"
 #include "cli/models/find_model.h"
-#include "daemon/device/data_folder.h"
+#include "daemon/settings/data_folder.h"
 #include "net/endpoint.h"
 #include "platform/text_files.h"
 

@@ -6,7 +6,7 @@
 #include "base/result.h"
 #include "cli/options/options.h"
 #include "cluster/gossip/join_token.h"
-#include "daemon/cluster/cluster_config.h"
+#include "daemon/settings/cluster_config.h"
 
 namespace murmur::cli {
 

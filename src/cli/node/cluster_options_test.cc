@@ -7,7 +7,7 @@
 #include <fstream>
 
 #include "cli/node/serve_options.h"
-#include "daemon/device/data_folder.h"
+#include "daemon/settings/data_folder.h"
 
 // How `serve`, `up` and `join` handle the cluster flags.
 namespace murmur::cli {

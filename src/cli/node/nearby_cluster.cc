@@ -10,8 +10,8 @@
 
 #include "cli/options/options.h"
 #include "daemon/cluster/cluster_search.h"
-#include "daemon/device/data_folder.h"
 #include "daemon/process/running_nodes.h"
+#include "daemon/settings/data_folder.h"
 #include "net/own_networks.h"
 #include "net/pairing/pairing.h"
 #include "platform/file.h"

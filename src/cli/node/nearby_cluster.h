@@ -5,7 +5,7 @@
 
 #include "base/result.h"
 #include "cluster/gossip/join_token.h"
-#include "daemon/process/node_config.h"
+#include "daemon/settings/node_config.h"
 
 namespace murmur::cli {
 

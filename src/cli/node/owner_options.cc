@@ -5,9 +5,9 @@
 #include <string_view>
 
 #include "base/text.h"
-#include "daemon/cluster/peer_option.h"
-#include "daemon/device/data_folder.h"
-#include "daemon/process/start.h"
+#include "daemon/settings/data_folder.h"
+#include "daemon/settings/peer_option.h"
+#include "daemon/settings/start.h"
 
 namespace murmur::cli {
 namespace {

@@ -2,7 +2,7 @@
 
 #include "base/result.h"
 #include "cli/options/options.h"
-#include "daemon/process/node_config.h"
+#include "daemon/settings/node_config.h"
 
 namespace murmur::cli {
 

@@ -4,7 +4,7 @@
 
 #include "cli/command.h"
 #include "cli/options/options.h"
-#include "daemon/process/node_config.h"
+#include "daemon/settings/node_config.h"
 
 namespace murmur::cli {
 

@@ -9,8 +9,8 @@
 #include "cli/models/find_model.h"
 #include "cli/options/options.h"
 #include "cli/terminal/output.h"
-#include "daemon/device/data_folder.h"
 #include "daemon/process/running_nodes.h"
+#include "daemon/settings/data_folder.h"
 #include "platform/desktop.h"
 #include "platform/process.h"
 

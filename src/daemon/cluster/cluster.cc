@@ -10,7 +10,7 @@
 #include "base/result.h"
 #include "base/version/version.h"
 #include "daemon/cluster/cluster_start.h"
-#include "daemon/process/start.h"
+#include "daemon/settings/start.h"
 #include "engine/device_facts.h"
 #include "net/endpoint.h"
 #include "platform/machine.h"

@@ -17,7 +17,7 @@
 #include "daemon/cluster/join_requests.h"
 #include "daemon/cluster/key_operations.h"
 #include "daemon/cluster/owner_limits.h"
-#include "daemon/driver/core_loop.h"
+#include "daemon/core/core_loop.h"
 #include "net/own_address.h"
 #include "server/admin/cluster_service.h"
 

@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "daemon/device/data_folder.h"
-#include "daemon/process/start.h"
+#include "daemon/settings/data_folder.h"
+#include "daemon/settings/start.h"
 #include "net/asio.h"
 #include "net/crypto/aes_gcm.h"
 #include "net/crypto/key_agreement.h"

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "base/time.h"
-#include "daemon/process/node_config.h"
+#include "daemon/settings/node_config.h"
 #include "net/own_address.h"
 #include "net/pairing/pairing.h"
 #include "net/peer/pairing_sockets.h"

@@ -15,8 +15,8 @@
 #include "base/time.h"
 #include "cluster/gossip/endpoint.h"
 #include "cluster/gossip/keyring.h"
-#include "daemon/cluster/cluster_config.h"
-#include "daemon/device/data_folder.h"
+#include "daemon/settings/cluster_config.h"
+#include "daemon/settings/data_folder.h"
 
 namespace murmur::daemon {
 
@@ -77,11 +77,5 @@ class ClusterSeeker {
   std::size_t next_ = 0;                        // index of the next seed
   std::map<std::string, std::string> trouble_;  // by seed: the last message about it
 };
-
-/// Writes a keyring in the format of Serf's agents (-keyring-file): a JSON array of the keys in
-/// base64, with the primary key first.
-[[nodiscard]] std::string to_json(const gossip::Keyring& keyring);
-/// Reads such a keyring. The error says what is wrong, without repeating a key.
-[[nodiscard]] Result<gossip::Keyring> keyring_from_json(std::string_view text);
 
 }  // namespace murmur::daemon

@@ -12,7 +12,7 @@
 #include "base/say.h"
 #include "base/text.h"
 #include "cluster/membership/device_facts.h"
-#include "daemon/process/start.h"
+#include "daemon/settings/start.h"
 #include "server/admin/cluster_json.h"
 
 namespace murmur::daemon {

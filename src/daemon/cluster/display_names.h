@@ -6,7 +6,7 @@
 
 #include "base/result.h"
 #include "daemon/cluster/cluster.h"
-#include "daemon/driver/core_loop.h"
+#include "daemon/core/core_loop.h"
 #include "net/task_group.h"
 #include "server/admin/cluster_view.h"
 

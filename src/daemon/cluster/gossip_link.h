@@ -16,7 +16,7 @@
 #include "base/time.h"
 #include "cluster/membership/events.h"
 #include "daemon/cluster/cluster.h"
-#include "daemon/driver/core_loop.h"
+#include "daemon/core/core_loop.h"
 #include "net/peer/gossip_transport.h"
 
 namespace murmur::daemon {

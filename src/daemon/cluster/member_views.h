@@ -6,7 +6,7 @@
 
 #include "cluster/membership/device_facts.h"
 #include "cluster/membership/node_meta.h"
-#include "daemon/driver/core_loop.h"
+#include "daemon/core/core_loop.h"
 #include "server/admin/cluster_view.h"
 
 namespace murmur::daemon {

@@ -9,8 +9,8 @@
 #include <utility>
 
 #include "base/text.h"
-#include "daemon/device/data_folder.h"
-#include "daemon/process/start.h"
+#include "daemon/settings/data_folder.h"
+#include "daemon/settings/start.h"
 #include "net/asio.h"
 #include "net/endpoint.h"
 #include "net/own_networks.h"

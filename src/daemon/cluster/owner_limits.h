@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "base/say.h"
-#include "daemon/driver/core_loop.h"
+#include "daemon/core/core_loop.h"
 #include "server/admin/cluster_view.h"
 
 // Reports the two limits that an owner can set: --work-for and --share-with.

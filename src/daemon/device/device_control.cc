@@ -8,7 +8,7 @@
 #include "base/say.h"
 #include "daemon/device/own_model.h"
 #include "daemon/lending/node_lending.h"
-#include "daemon/process/node_config.h"
+#include "daemon/settings/node_config.h"
 #include "models/catalogue.h"
 #include "models/store.h"
 

@@ -14,7 +14,7 @@
 #include <utility>
 
 #include "base/encoding.h"
-#include "daemon/device/data_folder.h"
+#include "daemon/settings/data_folder.h"
 #include "engine/gguf_check.h"
 #include "engine/llama_engine.h"
 #include "engine/remote_engine.h"

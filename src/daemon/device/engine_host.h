@@ -6,8 +6,8 @@
 #include <string>
 
 #include "base/result.h"
-#include "daemon/process/node_config.h"
-#include "daemon/process/start.h"
+#include "daemon/settings/node_config.h"
+#include "daemon/settings/start.h"
 #include "engine/engine.h"
 #include "engine/launch.h"
 #include "engine/remote_engine.h"

@@ -8,7 +8,7 @@
 #include <thread>
 
 #include "base/result.h"
-#include "daemon/process/first_pull.h"
+#include "daemon/device/first_pull.h"
 #include "server/admin/device_service.h"
 
 namespace murmur::daemon {

@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "base/say.h"
-#include "daemon/device/data_folder.h"
 #include "daemon/device/engine_host.h"
+#include "daemon/settings/data_folder.h"
 #include "engine/gguf_shape.h"
 #include "engine/launch.h"
 #include "models/members/shared_models.h"

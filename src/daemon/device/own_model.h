@@ -9,10 +9,10 @@
 #include <string>
 
 #include "base/result.h"
+#include "daemon/core/engine_links.h"
 #include "daemon/device/engine_host.h"
-#include "daemon/driver/engine_links.h"
 #include "daemon/lending/node_lending.h"
-#include "daemon/process/node_config.h"
+#include "daemon/settings/node_config.h"
 #include "daemon/split/split_engine.h"
 
 namespace murmur::daemon {

@@ -8,7 +8,7 @@
 #include "base/result.h"
 #include "cluster/gossip/join_token.h"
 #include "daemon/cluster/cluster_search.h"
-#include "daemon/process/node_config.h"
+#include "daemon/settings/node_config.h"
 #include "server/admin/device_service.h"
 
 namespace murmur::daemon {

@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "daemon/cluster/cluster.h"
-#include "daemon/driver/core_loop.h"
-#include "daemon/driver/engine_links.h"
-#include "daemon/driver/node_metrics.h"
+#include "daemon/core/core_loop.h"
+#include "daemon/core/engine_links.h"
+#include "daemon/core/node_metrics.h"
 #include "server/http/service.h"
 
 namespace murmur::daemon {

@@ -13,10 +13,10 @@
 #include "daemon/cluster/cluster.h"
 #include "daemon/cluster/cluster_admin.h"
 #include "daemon/cluster/gossip_link.h"
+#include "daemon/core/core_loop.h"
+#include "daemon/core/engine_links.h"
+#include "daemon/core/node_metrics.h"
 #include "daemon/driver/client_link.h"
-#include "daemon/driver/core_loop.h"
-#include "daemon/driver/engine_links.h"
-#include "daemon/driver/node_metrics.h"
 #include "net/peer/peer_client.h"
 
 namespace murmur::daemon {

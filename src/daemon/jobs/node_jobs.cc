@@ -13,10 +13,10 @@
 
 #include "batches/jobs/batch_work.h"
 #include "batches/jobs/store.h"
-#include "daemon/device/data_folder.h"
-#include "daemon/driver/node_metrics.h"
+#include "daemon/core/node_metrics.h"
 #include "daemon/jobs/pump_loop.h"
-#include "daemon/process/node_config.h"
+#include "daemon/settings/data_folder.h"
+#include "daemon/settings/node_config.h"
 #include "server/http/server_context.h"
 
 namespace murmur::daemon {

@@ -17,7 +17,7 @@
 #include "daemon/driver/node_driver.h"
 #include "daemon/jobs/pump_loop.h"
 #include "daemon/jobs/stage.h"
-#include "daemon/process/node_config.h"
+#include "daemon/settings/node_config.h"
 #include "server/admin/cluster_service.h"
 #include "server/attachments/library.h"
 #include "server/http/server.h"

@@ -12,7 +12,7 @@
 #include "base/say.h"
 #include "base/text.h"
 #include "daemon/cluster/cluster.h"
-#include "daemon/driver/core_loop.h"
+#include "daemon/core/core_loop.h"
 #include "lending/lender.h"
 #include "net/asio.h"
 #include "net/task_group.h"

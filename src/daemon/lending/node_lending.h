@@ -11,7 +11,7 @@
 
 #include "base/result.h"
 #include "cluster/membership/node_meta.h"
-#include "daemon/process/node_config.h"
+#include "daemon/settings/node_config.h"
 #include "engine/device_facts.h"
 #include "lending/borrower.h"
 #include "lending/bulk_network.h"

@@ -2,7 +2,7 @@
 
 #include <memory>
 
-#include "daemon/process/node_config.h"
+#include "daemon/settings/node_config.h"
 
 namespace murmur::daemon {
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "daemon/process/node_config.h"
+#include "daemon/settings/node_config.h"
 #include "node/wire/model_offer.h"
 
 namespace murmur::daemon {

@@ -37,7 +37,7 @@
 #include "daemon/process/give_up.h"
 #include "daemon/process/log_format.h"
 #include "daemon/process/running_nodes.h"
-#include "daemon/process/start.h"
+#include "daemon/settings/start.h"
 #include "engine/llama_reranker.h"
 #include "net/asio.h"
 #include "net/endpoint.h"

@@ -7,8 +7,8 @@
 
 #include "cluster/gossip/endpoint.h"
 #include "cluster/gossip/keyring.h"
-#include "daemon/process/first_pull.h"
-#include "daemon/process/node_config.h"
+#include "daemon/device/first_pull.h"
+#include "daemon/settings/node_config.h"
 
 namespace murmur::daemon {
 

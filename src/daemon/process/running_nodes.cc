@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "api/json/json_reader.h"
-#include "daemon/device/data_folder.h"
-#include "daemon/process/node_config.h"
+#include "daemon/settings/data_folder.h"
+#include "daemon/settings/node_config.h"
 #include "platform/files.h"
 
 namespace murmur::daemon {

@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "daemon/driver/engine_links.h"
+#include "daemon/core/engine_links.h"
 #include "daemon/split/split_planner.h"
 #include "engine/device_facts.h"
 #include "engine/llama_engine.h"

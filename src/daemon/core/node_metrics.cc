@@ -1,4 +1,4 @@
-#include "daemon/driver/node_metrics.h"
+#include "daemon/core/node_metrics.h"
 
 #include <algorithm>
 #include <array>

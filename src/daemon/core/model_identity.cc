@@ -1,4 +1,4 @@
-#include "daemon/driver/model_identity.h"
+#include "daemon/core/model_identity.h"
 
 #include <spdlog/spdlog.h>
 

@@ -1,4 +1,4 @@
-#include "daemon/driver/engine_links.h"
+#include "daemon/core/engine_links.h"
 
 #include <spdlog/spdlog.h>
 

@@ -12,7 +12,7 @@
 #include "cluster/gossip/endpoint.h"
 #include "cluster/gossip/keyring.h"
 #include "cluster/membership/name_book.h"
-#include "daemon/process/start.h"
+#include "daemon/settings/start.h"
 #include "net/crypto/identity.h"
 #include "platform/files.h"
 

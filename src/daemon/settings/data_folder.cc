@@ -1,16 +1,17 @@
-#include "daemon/device/data_folder.h"
+#include "daemon/settings/data_folder.h"
 
 #include <algorithm>
+#include <boost/json/parse.hpp>
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
 #include <limits>
 #include <optional>
 
+#include "base/encoding.h"
 #include "base/numbers.h"
 #include "base/text.h"
 #include "cluster/membership/device_facts.h"
-#include "daemon/cluster/cluster_start.h"
 #include "net/endpoint.h"
 #include "platform/files.h"
 #include "platform/process.h"
@@ -19,6 +20,7 @@ namespace murmur::daemon {
 namespace {
 
 namespace fs = std::filesystem;
+namespace json = boost::json;
 
 constexpr std::size_t kFileBytesMax = 64U << 10U;
 constexpr const char* kLock = "/lock";
@@ -102,6 +104,41 @@ std::optional<gossip::Endpoint> endpoint_from(std::string_view text) {
   const auto read = net::parse_host_port(text);
   if (!read || !read->port) { return std::nullopt; }
   return net::gossip_endpoint(read->host, *read->port);
+}
+
+std::optional<gossip::Key> key_of(const json::value& value) {
+  const json::string* const text = value.if_string();
+  if (text == nullptr) { return std::nullopt; }
+  const auto bytes = from_base64({text->data(), text->size()});
+  if (!bytes) { return std::nullopt; }
+  const auto key = gossip::Key::from_bytes(*bytes);
+  return key ? std::optional(*key) : std::nullopt;
+}
+
+/// Writes a keyring in the format of Serf's agents (-keyring-file): a JSON array of the keys in
+/// base64, with the primary key first.
+std::string to_json(const gossip::Keyring& keyring) {
+  std::string text = "[";
+  for (const gossip::Key& key : keyring.keys()) {
+    if (text.size() > 1) { text += ','; }
+    text += "\n  \"" + to_base64(key.bytes()) + '"';
+  }
+  return text + "\n]\n";
+}
+
+/// Reads such a keyring. The error says what is wrong, without repeating a key.
+Result<gossip::Keyring> keyring_from_json(std::string_view text) {
+  boost::system::error_code ec;
+  const json::value parsed = json::parse({text.data(), text.size()}, ec);
+  const json::array* const listed = ec ? nullptr : parsed.if_array();
+  if (listed == nullptr) { return Error{"it is truncated or not a JSON array of keys"}; }
+  gossip::Keyring keyring;
+  for (const json::value& value : *listed) {
+    const auto key = key_of(value);
+    if (!key) { return Error{"one of its keys is not 16, 24 or 32 bytes in base64"}; }
+    if (const Result<void> added = keyring.add(*key); !added) { return added.error(); }
+  }
+  return keyring;
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-#include "daemon/cluster/peer_option.h"
+#include "daemon/settings/peer_option.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "daemon/driver/core_loop.h"
+#include "daemon/core/core_loop.h"
 
 #include <boost/asio/post.hpp>
 #include <utility>

@@ -7,9 +7,9 @@
 #include <variant>
 
 #include "base/say.h"
-#include "daemon/driver/core_loop.h"
-#include "daemon/driver/model_identity.h"
-#include "daemon/driver/node_metrics.h"
+#include "daemon/core/core_loop.h"
+#include "daemon/core/model_identity.h"
+#include "daemon/core/node_metrics.h"
 #include "engine/engine.h"
 #include "engine/reranker.h"
 #include "node/events.h"

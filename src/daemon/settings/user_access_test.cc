@@ -1,4 +1,4 @@
-#include "daemon/device/user_access.h"
+#include "daemon/settings/user_access.h"
 
 #include <gtest/gtest.h>
 #include <sys/stat.h>

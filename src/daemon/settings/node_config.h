@@ -10,7 +10,7 @@
 
 #include "answers/run/strategy.h"
 #include "base/time.h"
-#include "daemon/cluster/cluster_config.h"
+#include "daemon/settings/cluster_config.h"
 
 namespace murmur::daemon {
 

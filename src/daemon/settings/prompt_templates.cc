@@ -1,4 +1,4 @@
-#include "daemon/device/prompt_templates.h"
+#include "daemon/settings/prompt_templates.h"
 
 #include <string>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "daemon/device/data_folder.h"
+#include "daemon/settings/data_folder.h"
 
 #include <gtest/gtest.h>
 #include <sys/stat.h>

@@ -4,7 +4,7 @@
 
 #include "answers/prompt/prompt_template.h"
 #include "base/result.h"
-#include "daemon/process/node_config.h"
+#include "daemon/settings/node_config.h"
 #include "engine/gguf_check.h"
 
 namespace murmur::daemon {

@@ -1,4 +1,4 @@
-#include "daemon/cluster/cluster_config.h"
+#include "daemon/settings/cluster_config.h"
 
 #include "net/endpoint.h"
 

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "daemon/process/node_config.h"
+#include "daemon/settings/node_config.h"
 #include "net/tls_certificate.h"
 #include "server/http/gate.h"
 #include "server/http/server.h"

@@ -1,4 +1,4 @@
-#include "daemon/process/start.h"
+#include "daemon/settings/start.h"
 
 #include <algorithm>
 #include <array>

@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "base/result.h"
-#include "daemon/cluster/peer_option.h"
-#include "daemon/device/prompt_templates.h"
-#include "daemon/device/user_access.h"
-#include "daemon/process/node_config.h"
+#include "daemon/settings/node_config.h"
+#include "daemon/settings/peer_option.h"
+#include "daemon/settings/prompt_templates.h"
+#include "daemon/settings/user_access.h"
 #include "node/node_core.h"
 
 namespace murmur::daemon {
