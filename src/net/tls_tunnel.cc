@@ -25,6 +25,8 @@ namespace {
 constexpr Duration kStallMax = std::chrono::seconds(30);
 /// How long the other side may take to close after we have.
 constexpr Duration kFarewellMax = std::chrono::seconds(5);
+/// The same for an idle connection at a stop. Its other side may be asleep.
+constexpr Duration kHastyFarewellMax = std::chrono::milliseconds(100);
 /// How much to read from a refused client, so that closing does not reset the connection and lose
 /// our alert. A client sends no more than that before it reads the alert.
 constexpr std::size_t kDismissedBytesMax = 64U << 10U;
@@ -113,6 +115,8 @@ class TlsTunnel::Impl {
 
   void end_after(Duration grace) { grace_.start(grace); }
 
+  void hasten() { farewell_max_ = kHastyFarewellMax; }
+
   void close() {
     closed_ = true;
     watchdog_.stop();
@@ -166,10 +170,13 @@ class TlsTunnel::Impl {
     if (self.closed_) { co_return; }
     error_code ignored;
     self.local_.close(ignored);
-    self.watchdog_.start(kFarewellMax);
+    self.watchdog_.start(self.farewell_max_);
+    // A read after the end of the stream may never complete, so the shutdown must not try one.
+    if (self.heard_farewell_) {
+      ::SSL_set_shutdown(self.stream_.native_handle(), SSL_RECEIVED_SHUTDOWN);
+    }
     co_await self.stream_.async_shutdown(kNoThrow);  // also waits for the other side's close_notify
     self.socket().shutdown(asio::socket_base::shutdown_send, ignored);
-    self.said_farewell_ = true;
     if (self.heard_farewell_) { self.close(); }
   }
 
@@ -203,7 +210,7 @@ class TlsTunnel::Impl {
     local_.shutdown(platform::kHasUnixSockets ? Ends::shutdown_both : Ends::shutdown_send, ignored);
     heard_farewell_ = true;
     if (has_nothing_to_wait_for()) { local_.cancel(ignored); }
-    if (said_farewell_) { close(); }
+    if (!local_.is_open()) { close(); }  // everything was sent
   }
 
   std::shared_ptr<const void> owner_;
@@ -216,8 +223,8 @@ class TlsTunnel::Impl {
   Watchdog grace_;
   TaskGroup tasks_;
   std::string trouble_;
+  Duration farewell_max_ = kFarewellMax;
   bool opened_ = false;
-  bool said_farewell_ = false;
   bool heard_farewell_ = false;
   bool closed_ = false;
 };
@@ -257,6 +264,11 @@ std::string TlsTunnel::peer_fingerprint() const { return impl_->peer_fingerprint
 std::function<void(Duration)> TlsTunnel::ender() const {
   return [watched = std::weak_ptr<Impl>(impl_)](Duration grace) {
     if (const auto tunnel = watched.lock()) { tunnel->end_after(grace); }
+  };
+}
+std::function<void()> TlsTunnel::hastener() const {
+  return [watched = std::weak_ptr<Impl>(impl_)] {
+    if (const auto tunnel = watched.lock()) { tunnel->hasten(); }
   };
 }
 const std::string& TlsTunnel::trouble() const { return impl_->trouble(); }

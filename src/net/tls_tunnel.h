@@ -70,6 +70,9 @@ class TlsTunnel {
   /// Returns a function that closes the connection after `grace` at the latest, even with unsent
   /// data. It may outlive the tunnel.
   [[nodiscard]] std::function<void(Duration grace)> ender() const;
+  /// Returns a function after which closing hardly waits for the other side, once everything is
+  /// sent. It may outlive the tunnel.
+  [[nodiscard]] std::function<void()> hastener() const;
   /// Returns what is wrong with the other side, as text for users; empty while nothing is.
   [[nodiscard]] const std::string& trouble() const;
   /// Ends when the connection has ended. Call it after open().

@@ -104,6 +104,16 @@ class TlsTest : public ::testing::Test {
     EXPECT_FALSE(bobs_);
   }
 
+  /// Returns whether Bob's connection ends before a timer that is due well before the usual limit
+  /// of a farewell. A busy machine delays both alike.
+  bool bob_ends_soon() {
+    asio::steady_timer limit(loop_.io(), 3s);
+    const auto is_late = std::make_shared<bool>(false);
+    limit.async_wait([is_late](error_code /*ec*/) { *is_late = true; });
+    loop_.run(ends(bobs_->drained()));
+    return !*is_late;
+  }
+
   static asio::awaitable<void> answer_all(TlsTest& self) {
     for (;;) {
       auto [ec, socket] = co_await self.acceptor_.async_accept(kNoThrow);
@@ -251,6 +261,26 @@ TEST_F(TlsTest, AHangUpOfTheServerReachesTheClient) {
   bob_side_.close();
   EXPECT_EQ(loop_.run(read_to_end(alice_side_)), "");
   EXPECT_EQ(alices_->trouble(), "");
+}
+
+TEST_F(TlsTest, AFarewellEndsWhenTheOtherSideClosesWithoutOne) {
+  ASSERT_FALSE(ask_for(bob_));
+  loop_.run_until([&] { return bobs_.has_value(); });
+  bob_side_.close();
+  loop_.settle();
+  alices_->close();
+  EXPECT_TRUE(bob_ends_soon());
+}
+
+TEST_F(TlsTest, AHastyFarewellSendsEverythingButDoesNotWaitForASleeper) {
+  ASSERT_FALSE(ask_for(bob_));
+  loop_.run_until([&] { return bobs_.has_value(); });
+  ASSERT_FALSE(loop_.run(write_all(bob_side_, "last words")));
+  bobs_->hastener()();
+  bob_side_.close();
+  EXPECT_TRUE(bob_ends_soon());
+  ASSERT_FALSE(alices_->open(alice_side_));
+  EXPECT_EQ(loop_.run(read_to_end(alice_side_)), "last words");
 }
 
 TEST_F(TlsTest, ALostConnectionIsNoticed) {
