@@ -22,6 +22,7 @@ batch::Reach reach_of(http::LineNeeds::Kind kind) {
   switch (kind) {
     case http::LineNeeds::Kind::OneMember: return batch::Reach::OneMember;
     case http::LineNeeds::Kind::Several: return batch::Reach::AllMembers;
+    case http::LineNeeds::Kind::Named: return batch::Reach::Named;
     case http::LineNeeds::Kind::OwnModel: break;
   }
   return batch::Reach::OwnModel;
@@ -169,7 +170,8 @@ void PumpLoop::arm_timer() {
 }
 
 void PumpLoop::perform(const batch::ListMembers& order) {
-  tell(batch::MembersListed{order.batch, list_members_(batches_.at(order.batch).topic)});
+  tell(batch::MembersListed{order.batch, list_members_(batches_.at(order.batch).topic),
+                            place_.service.status().node});
 }
 
 // A line's number for the pump is its position plus 1.

@@ -37,6 +37,10 @@ void Batch::on(Instant now, const MembersListed& listed) {
   is_listing_ = false;
   for (const moa::Member& member : listed.members) { workers_.list(member.name, member.slots); }
   roster_.list(now, listed.members);
+  if (listed.own.empty() || !window_.has_seen(Reach::Named)) { return; }
+  Seat& own = roster_.add(listed.own);
+  own.is_own = own.passes_on = true;
+  workers_.list(own.name, own.slots);
 }
 
 void Batch::on(Instant now, const WriteEnded& ended) {

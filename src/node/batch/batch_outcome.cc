@@ -172,7 +172,7 @@ void describe_agreement(const Agreement& agreement, const std::string& best, Sha
 
 Share Batch::share_of(Instant now, const Seat& seat) const {
   Share share{seat.name, seat.model_name, seat.lines, MemberState::Working};
-  const bool has_own_lines = window_.has_seen(Reach::OwnModel);
+  const bool has_own_lines = window_.has_seen(Reach::OwnModel) || window_.has_seen(Reach::Named);
   const bool has_single_lines = window_.has_seen(Reach::OneMember);
   const bool has_common_lines = window_.has_seen(Reach::AllMembers);
   const Agreement* const agreement = roster_.samples().agreement(seat.model);
@@ -193,7 +193,7 @@ Share Batch::share_of(Instant now, const Seat& seat) const {
   if (seat.is_failing()) {
     share.state = MemberState::LeftOut;
     share.reason = say("batch_member_fails", seat.last_failure);
-  } else if (!seat.is_present) {
+  } else if (!seat.is_present && !seat.passes_on) {
     share.state = MemberState::Away;
     share.reason = {};
   } else if (!ending_ && workers_.is_busy(now, seat.name)) {
@@ -207,14 +207,14 @@ Sentence Batch::trouble(Instant now) const {
   if (!writes_.failure().empty()) { return say("batch_cannot_store", writes_.failure()); }
   if (ending_ || !roster_.is_listed()) { return {}; }
   if (!window_.failure().empty()) { return say("batch_cannot_read", window_.failure()); }
-  const auto has_open = [&](bool for_own_model) {
+  const auto has_open = [&](Reach reach) {
     return std::ranges::any_of(window_.entries(), [&](const auto& it) {
-      return it.second.state == Entry::State::Open &&
-             (it.second.line.reach == Reach::OwnModel) == for_own_model;
+      return it.second.state == Entry::State::Open && it.second.line.reach == reach;
     });
   };
-  const bool needs_own = has_open(true);
-  const bool needs_permitted = has_open(false);
+  const bool has_named = has_open(Reach::Named);
+  const bool needs_own = has_named || has_open(Reach::OwnModel);
+  const bool needs_permitted = has_open(Reach::OneMember) || has_open(Reach::AllMembers);
   if (!needs_own && !needs_permitted) { return {}; }
   const Seat* failing = nullptr;
   bool is_any_busy = false;
@@ -223,7 +223,7 @@ Sentence Batch::trouble(Instant now) const {
     if (!is_needed) { continue; }
     if (seat.is_failing()) {
       failing = &seat;
-    } else if (seat.is_present) {
+    } else if (seat.is_present || (seat.passes_on && has_named)) {
       if (!workers_.is_busy(now, seat.name) && !rest_of_all_.held_within(now, 1s)) { return {}; }
       is_any_busy = true;
     }
@@ -275,6 +275,8 @@ constexpr double kLineSecondsMin = 0.05;
 }  // namespace
 
 bool Batch::may_answer(const Seat& seat, Reach reach) const {
+  if (reach == Reach::Named) { return seat.is_own; }
+  if (!seat.is_present) { return false; }
   if (reach == Reach::OwnModel) { return seat.is_own; }
   // After a restart, the batch must know the model that its results so far rest on.
   if (durable_best_ != roster_.best() || !roster_.permits(seat)) { return false; }
@@ -315,7 +317,8 @@ Entry* Batch::next_line(Instant now, const Seat& seat) {
   };
   // By Reach.
   const std::array may{may_answer(seat, Reach::OneMember), may_answer(seat, Reach::OwnModel),
-                       may_answer(seat, Reach::AllMembers) && !rest_of_all_.holds(now)};
+                       may_answer(seat, Reach::AllMembers) && !rest_of_all_.holds(now),
+                       may_answer(seat, Reach::Named)};
   if (std::ranges::count(may, true) == 0) { return nullptr; }
   Entry* next = nullptr;
   for (auto& [number, entry] : window_.entries()) {
@@ -366,9 +369,9 @@ Entry* Batch::line_to_repeat(Instant now, const Seat& seat) {
 }
 
 std::optional<Batch::Attempt> Batch::next_attempt(Instant now, const Seat& seat) {
-  if (seat.model.empty() && roster_.models() != Models::Any) {
+  if (seat.is_present && seat.model.empty() && roster_.models() != Models::Any) {
     const auto any = std::ranges::find_if(window_.entries(), [&](const auto& it) {
-      return it.second.line.reach != Reach::OwnModel &&
+      return it.second.line.reach != Reach::OwnModel && it.second.line.reach != Reach::Named &&
              std::ranges::count(seat.failed, it.first) == 0;
     });
     if (seat.is_probed || seat.open > 0 || any == window_.entries().end()) { return std::nullopt; }
@@ -376,7 +379,7 @@ std::optional<Batch::Attempt> Batch::next_attempt(Instant now, const Seat& seat)
   }
   const Entry* entry = next_line(now, seat);
   // A spot check is of use only while there are lines left to give.
-  const bool may_sample = roster_.permits(seat) == (entry != nullptr);
+  const bool may_sample = seat.is_present && roster_.permits(seat) == (entry != nullptr);
   if (const auto reference = may_sample ? roster_.samples().take(seat.model) : std::nullopt) {
     return Attempt{.line = reference->line,
                    .purpose = Purpose::Sample,
@@ -403,7 +406,8 @@ std::vector<std::string> Batch::members_for_plan(const Seat& first) const {
 bool Batch::start_line(Instant now, const std::string& member, std::uint64_t turn, Orders& out) {
   if (ending_ || !writes_.failure().empty() || writes_.size() >= kWritesOpenMax) { return false; }
   Seat* const seat = roster_.find(member);
-  if (seat == nullptr || !seat->is_present || seat->rest.holds(now)) { return false; }
+  if (seat == nullptr || seat->rest.holds(now)) { return false; }
+  if (!seat->is_present && !seat->passes_on) { return false; }
   if (seat->is_failing() && seat->open > 0) { return false; }
   std::optional<Attempt> attempt = next_attempt(now, *seat);
   if (!attempt) { return false; }

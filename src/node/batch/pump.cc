@@ -94,7 +94,8 @@ class Pump::State {
     std::vector<std::string> members;
     for (const auto& [id, batch] : batches_) {
       for (const Seat& seat : batch.roster().seats()) {
-        const bool takes = seat.is_present && workers_.takes(now, seat.name, ahead);
+        const bool takes =
+            (seat.is_present || seat.passes_on) && workers_.takes(now, seat.name, ahead);
         if (takes && std::ranges::count(members, seat.name) == 0) { members.push_back(seat.name); }
       }
     }

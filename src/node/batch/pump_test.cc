@@ -169,6 +169,19 @@ TEST(Pump, APeerThatIsLostWithEveryLineBurnsNone) {
   EXPECT_TRUE(file.results.empty());
 }
 
+TEST(Pump, ANodeWithoutAModelPassesOnOnlyTheLinesThatNameOne) {
+  for (const Models models : {Models::Any, Models::Best, Models::Agreeing}) {
+    Rig rig({{"attic"}, {.name = "desk", .model = "", .is_own = true}});
+    const File& file = rig.open({.lines = 40, .models = models, .reach = [](LineNumber line) {
+                                   return line % 4 == 0 ? Reach::Named : Reach::OneMember;
+                                 }});
+    rig.run();
+    EXPECT_EQ(file.answers_of("attic"), 30U);
+    EXPECT_EQ(file.answers_of("desk"), 10U);
+    EXPECT_EQ(rig.devices[1].asked, 10U);
+  }
+}
+
 TEST(Pump, APlanOfSeveralMembersDoesWithoutBusyOnesButWaitsForTheBest) {
   Rig rig({{.name = "a", .jobs = 1}, {.name = "b", .jobs = 1}, {"c"}});
   rig.open({.lines = 1, .reach = [](LineNumber) { return Reach::AllMembers; }});

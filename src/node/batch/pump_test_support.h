@@ -28,8 +28,8 @@ inline Outcome fails(FailureKind kind) { return Failure{kind, "it went wrong"}; 
 /// A member whose answers a test decides.
 struct Device {
   std::string name;
-  std::string model = "large";
-  Duration line_time = 1s;  ///< a failure takes 10 ms
+  std::string model = "large";  ///< empty: it has none
+  Duration line_time = 1s;      ///< a failure takes 10 ms
   std::uint32_t slots = 1;
   std::uint32_t context_tokens = 0;
   std::function<Outcome(LineNumber)> reply = [](LineNumber) { return says("yes"); };
@@ -158,7 +158,8 @@ class Rig {
   void perform(const ListMembers& order) {
     MembersListed listed{order.batch, {}};
     for (const Device& device : devices) {
-      if (!device.is_present) { continue; }
+      if (device.is_own) { listed.own = device.name; }
+      if (!device.is_present || device.model.empty()) { continue; }
       listed.members.push_back({.name = device.name,
                                 .own = device.is_own,
                                 .model = device.is_model_known ? device.model : device.name,

@@ -31,7 +31,8 @@ struct Seat {
   std::uint32_t slots = 1;
   bool is_own = false;
   bool is_present = false;
-  bool has_work = false;  ///< other than lines of batches, as far as this node has heard
+  bool passes_on = false;  ///< it takes the lines of Reach::Named, even while it is not present
+  bool has_work = false;   ///< other than lines of batches, as far as this node has heard
   std::optional<Instant> seen_at = {};  ///< when it was last listed
   bool is_probed = false;               ///< it has answered, so its model will be known
 

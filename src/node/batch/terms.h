@@ -40,6 +40,7 @@ enum class Reach {
   OneMember,   ///< any one that the batch's policy permits: `murmur`, `murmur:fast`
   OwnModel,    ///< this node's, whatever the policy: `local`, embeddings, completions
   AllMembers,  ///< its plan chooses among all permitted ones: `murmur:best`, `murmur:moa`
+  Named,       ///< this node, which passes it to a device with the model that it names
 };
 
 /// A line that has no result yet. Its text stays with the driver.
@@ -109,6 +110,8 @@ struct BatchRemoved {
 struct MembersListed {
   BatchId batch;
   std::vector<moa::Member> members;  ///< from NodeCore::background_members(): the best first
+  /// The name of this node. It takes the lines of Reach::Named, even if it has no model.
+  std::string own = {};
 };
 
 /// Answers ReadLines. The driver keeps the request of each of these lines until ForgetLine. If it

@@ -9,6 +9,7 @@
 #include "api/chat/chat_translation.h"
 #include "api/chat/plan_options.h"
 #include "server/chat/chat.h"
+#include "server/chat/model_name.h"
 
 namespace murmur::http {
 namespace {
@@ -52,11 +53,15 @@ LineNeeds line_needs(std::string_view path, std::string_view body,
                      const NodeService::Status& status, const moa::Plan& default_plan,
                      const std::string& unknown_model) {
   const auto api_format = openai::batch_format(path).value_or(openai::ApiFormat::Whole);
-  if (api_format != openai::ApiFormat::Chat && !has_chat(api_format)) { return {}; }
   const auto head = openai::RequestBody(body).head(api_format);
   if (!head) { return {}; }
   const auto named = plan_for(head->model, api_format, status, unknown_model, default_plan);
-  if (!named) { return {}; }
+  if (!named) {
+    const std::string name = listed_name(head->model, api_format, status);
+    const bool is_own = name.empty() || name == "local" || name == status.local_model;
+    return {.kind = is_own ? LineNeeds::Kind::OwnModel : LineNeeds::Kind::Named};
+  }
+  if (api_format != openai::ApiFormat::Chat && !has_chat(api_format)) { return {}; }
   const std::optional<PlannedLine> line = planned_line(body, api_format);
   if (!line) { return {}; }
   const openai::RunOptions& options = line->request.murmur;

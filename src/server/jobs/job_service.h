@@ -34,10 +34,11 @@ struct LineNeeds {
     /// Also a request that will be refused.
     OwnModel,
     Several,  ///< any other plan, which combines the members that it is given
+    Named,    ///< it names another model than this node's own, which any device may have
   };
   Kind kind = Kind::OwnModel;
-  moa::Topic topic = {};  ///< for NodeCore::background_members(); not set for OwnModel
-  /// The request's question as the node reads it, to compare answers; not set for OwnModel.
+  moa::Topic topic = {};  ///< for NodeCore::background_members(); set only for plans
+  /// The request's question as the node reads it, to compare answers; set only for plans.
   moa::Asked asked = {};
 };
 

@@ -26,14 +26,20 @@ TEST(LineNeeds, ThePlanDecidesHowManyMembersAnswer) {
 
 TEST(LineNeeds, ALineThatAsksNoPeerStaysHere) {
   for (const std::string members :
-       {R"("model":"local")", R"("model":"TINY")", R"("model":"gpt")", R"("n":2)",
-        R"("murmur":{"layers":0})", R"("murmur":{"fan_out":0})", R"("temperature":"hot")"}) {
+       {R"("model":"local")", R"("model":"TINY")", R"("n":2)", R"("murmur":{"layers":0})",
+        R"("murmur":{"fan_out":0})", R"("temperature":"hot")"}) {
     EXPECT_EQ(needs_of_chat(members).kind, LineNeeds::Kind::OwnModel) << members;
   }
   EXPECT_EQ(line_needs("/v1/embeddings", R"({"input":"a"})", {}, {}, "murmur").kind,
             LineNeeds::Kind::OwnModel);
   EXPECT_EQ(line_needs("/v1/responses", R"({"input":"a"})", {}, {}, "").kind,
             LineNeeds::Kind::OwnModel);
+}
+
+TEST(LineNeeds, ALineThatNamesAnotherModelGoesToAnyDeviceThatHasIt) {
+  EXPECT_EQ(needs_of_chat(R"("model":"elm")").kind, LineNeeds::Kind::Named);
+  EXPECT_EQ(line_needs("/v1/embeddings", R"({"model":"sense","input":"a"})", {}, {}, "").kind,
+            LineNeeds::Kind::Named);
 }
 
 TEST(LineNeeds, TheTopicIsThatOfTheQuestionUnlessTheLineStatesIt) {
