@@ -78,6 +78,17 @@ Result<FileLock> wait_for_turn(const std::string& command, const std::string& te
 
 }  // namespace
 
+std::vector<std::string> nodes_that_run(const std::string& path) {
+  std::vector<std::string> urls;
+  const Result<std::string> folder = daemon::running_nodes_folder();
+  if (!folder) { return urls; }
+  for (const daemon::RunningNode& node : daemon::running_nodes(*folder)) {
+    std::error_code gone;
+    if (std::filesystem::equivalent(node.source, path, gone)) { urls.push_back(node.url); }
+  }
+  return urls;
+}
+
 Result<std::string> find_model(const std::string& text, const std::string& data_folder) {
   using Found = Result<std::string>;
   Found file = model_file(text, data_folder);

@@ -23,6 +23,9 @@ namespace murmur::cli {
                                                     const std::string& data_folder,
                                                     const models::PullWatch& watch = {});
 
+/// Returns the URLs of the nodes on this device whose own model is this file.
+[[nodiscard]] std::vector<std::string> nodes_that_run(const std::string& path);
+
 /// Returns the *.gguf files in the models folder of a binary in `binary_folder`, sorted by name:
 /// ../models for a build, or ../share/murmur-models for an installation. The error names both.
 [[nodiscard]] Result<std::vector<std::string>> find_models(

@@ -299,8 +299,16 @@ Result<std::string> remove(models::Store& store, const std::string& name) {
   if (!*lock) {
     return Error{"another murmur process is pulling " + stored + "; wait for it, or stop it"};
   }
+  const auto model = store.find(stored);
+  const auto users = model ? nodes_that_run(model->path) : std::vector<std::string>();
   const auto bytes = store.remove(stored);
   if (!bytes) { return bytes.error(); }
+  for (const std::string& url : users) {
+    std::fprintf(stderr,
+                 "murmur rm: warning: %s is the own model of the node at %s, which cannot load it "
+                 "again; pull it again, or choose another one under Models on its page\n",
+                 stored.c_str(), url.c_str());
+  }
   const std::string freed =
       *bytes == 0 ? " from the list" : "; " + bytes_text(*bytes) + " are free again";
   return Result<std::string>(boost::system::in_place_value, "removed " + stored + freed);
@@ -343,8 +351,8 @@ int rm_command(const CommandLine& line) {
   std::string data_folder;
   Options options(
       {"rm",
-       "Removes pulled models, including unfinished ones. A node that is running one continues\n"
-       "with it.",
+       "Removes pulled models, including unfinished ones. Nodes unload them, but a node keeps\n"
+       "its own model for as long as that stays loaded.",
        "[FLAGS] NAME...", "murmur rm qwen3-0.6b"});
   options.add({"--data", "FOLDER", kDataHelp}, text_into(data_folder));
   const Result<Arguments, Stop> arguments = options.parse(line);

@@ -147,6 +147,10 @@ void tell(Output& output, const models::Pulled& pulled, const models::Store& sto
   }
   output.write(model.name + " (" + bytes_text(model.bytes()) + ") is " +
                (pulled.was_there ? "already here" : "ready") + "; " + use + "\n");
+  if (pulled.was_there) { return; }
+  for (const std::string& url : nodes_that_run(store.path_of(model.files.front().name))) {
+    output.write("The node at " + url + " is running the old file; restart it to use this one.\n");
+  }
 }
 
 /// Only a command can name a folder; a node's API cannot. A folder that has no model does not hide
