@@ -16,6 +16,7 @@
 #include "net/watchdog.h"
 #include "platform/confinement.h"
 #include "platform/files.h"
+#include "platform/machine.h"
 
 namespace murmur::lending {
 namespace {

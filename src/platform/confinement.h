@@ -35,7 +35,5 @@ void make_threads_small(std::size_t stack_bytes);
 [[nodiscard]] File split_off(const std::function<void(int socket)>& serve);
 /// Writes a file's pages to the disk, and takes them out of memory.
 void drop_pages(const File& file);
-/// Returns the memory that a process holds, without that of files, which counts as free.
-[[nodiscard]] std::uint64_t own_memory_of(int process);
 
 }  // namespace murmur::platform

@@ -16,6 +16,8 @@ namespace murmur::platform {
 [[nodiscard]] std::optional<std::uint64_t> free_memory_bytes();
 /// Returns the memory of the device, or the limit of this process's container if that is lower.
 [[nodiscard]] std::optional<std::uint64_t> total_memory_bytes();
+/// Returns how much the free memory would rise if a process ended; 0 if that is not known.
+[[nodiscard]] std::uint64_t own_memory_of(int process);
 
 /// The cores that this process may use.
 struct Cores {

@@ -144,11 +144,6 @@ void drop_pages(const File& file) {
   ::posix_fadvise(file.descriptor(), 0, 0, POSIX_FADV_DONTNEED);
 }
 
-std::uint64_t own_memory_of(int process) {
-  const Pages pages = pages_of(std::to_string(process));
-  return pages.resident - std::min(pages.resident, pages.of_files);
-}
-
 Result<void> confine(std::uint64_t more_bytes) {
   if (auto limited = limit_memory(more_bytes); !limited) { return limited; }
   return filter_system_calls();

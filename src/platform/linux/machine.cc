@@ -204,6 +204,11 @@ Pages pages_of(const std::string& process) {
   return {pages.all * bytes, pages.resident * bytes, pages.of_files * bytes};
 }
 
+std::uint64_t own_memory_of(int process) {
+  const Pages pages = pages_of(std::to_string(process));
+  return pages.resident - std::min(pages.resident, pages.of_files);
+}
+
 Cores own_cores() {
   std::vector<std::size_t> allowed = allowed_cores();
   const std::uint32_t whole = std::max(1U, count_without_siblings(allowed));

@@ -1,5 +1,6 @@
 #include "platform/machine.h"
 
+#include <libproc.h>
 #include <mach/mach.h>
 #include <sys/sysctl.h>
 #include <unistd.h>
@@ -68,6 +69,12 @@ std::optional<std::uint64_t> free_memory_bytes() {
 std::optional<std::uint64_t> total_memory_bytes() {
   const std::uint64_t bytes = kernel_number("hw.memsize");
   return bytes > 0 ? std::optional(bytes) : std::nullopt;
+}
+
+std::uint64_t own_memory_of(int process) {
+  rusage_info_v2 use{};
+  ::proc_pid_rusage(process, RUSAGE_INFO_V2, reinterpret_cast<rusage_info_t*>(&use));
+  return use.ri_phys_footprint;
 }
 
 Cores own_cores() {

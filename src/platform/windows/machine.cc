@@ -4,6 +4,8 @@
 
 #include "platform/process.h"
 #include "platform/windows/win32.h"
+// This needs the headers of Windows.
+#include <psapi.h>
 
 namespace murmur::platform {
 namespace {
@@ -39,6 +41,14 @@ std::optional<std::uint64_t> free_memory_bytes() {
 std::optional<std::uint64_t> total_memory_bytes() {
   const auto status = memory_status();
   return status ? std::optional(status->ullTotalPhys) : std::nullopt;
+}
+
+std::uint64_t own_memory_of(int process) {
+  const Handle handle =
+      owned(::OpenProcess(PROCESS_QUERY_LIMITED_INFORMATION, 0, static_cast<DWORD>(process)));
+  PROCESS_MEMORY_COUNTERS use{};
+  if (handle) { ::K32GetProcessMemoryInfo(handle.get(), &use, sizeof(use)); }
+  return use.WorkingSetSize;  // with mapped files, which do not count as free while they are in use
 }
 
 // Of this process's group of processors, which has up to 64 threads.
