@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/text.h"
 #include "batches/jobs/batch_work.h"
 #include "batches/jobs/store.h"
 #include "daemon/core/node_metrics.h"
@@ -122,7 +123,8 @@ moa::Topic first_topic(jobs::Database& database, const jobs::BatchRecord& record
   constexpr std::size_t kBytesMax = 16 << 10;
   for (const jobs::LineRecord& line : jobs::read_lines(database, record.id, 0, kBytesMax)) {
     const http::LineNeeds needs = read_needs(record.endpoint, line.input);
-    if (needs.kind != http::LineNeeds::Kind::OwnModel) { return needs.topic; }
+    using enum http::LineNeeds::Kind;
+    if (needs.kind == OneMember || needs.kind == Several) { return needs.topic; }
   }
   return {};
 }
@@ -157,7 +159,8 @@ NodeJobs::NodeJobs(const boost::asio::any_io_executor& executor, const NodeConfi
              driver.clients(),
              &documents,
              config.unknown_model,
-             {.body_bytes = config.body_bytes_max}},
+             {.body_bytes = config.body_bytes_max},
+             [](const std::string& line) { spdlog::info("{}", printable(line)); }},
       cluster_(driver.cluster_service()),
       timer_(executor),
       store_(with_callbacks(store_place(config))),

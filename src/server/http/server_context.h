@@ -93,6 +93,8 @@ struct ServerContext {
   JobService* jobs = nullptr;  ///< null: it stores nothing
   std::vector<RouteFamily*> families = {};
   std::function<void(const std::string& line)> on_failed = [](const std::string&) {};
+  /// When the next request that lacks a valid key may be logged.
+  std::chrono::steady_clock::time_point logs_stranger_at = {};
 
   bool stopping = false;
   /// Set by Server::give_up(), which wakes the families: they end their answers with it.

@@ -30,6 +30,7 @@ struct AnswerPlace {
   DocumentService* documents = nullptr;  ///< null: a request cannot bring files
   std::string unknown_model = {};        ///< as in ServerConfig
   Limits limits = {};
+  std::function<void(const std::string& line)> on_failed = [](const std::string&) {};  ///< likewise
 };
 
 struct AnswerOrder {

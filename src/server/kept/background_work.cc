@@ -291,8 +291,9 @@ void BackgroundWork::on_events(Job& job, std::string_view bytes) {
     job.log->add(job.parser.event_name(), json, unix_time_s());
   });
   if (!parsed || job.log->bytes() > kResponseLogBytesMax) {
-    job.log->fail(
-        response_failure(say("response_too_long", kResponseLogBytesMax >> 20U), "answer_too_long"));
+    const Sentence why = say("response_too_long", kResponseLogBytesMax >> 20U);
+    place_.on_failed(job.record.id + " failed: " + why);
+    job.log->fail(response_failure(why, "answer_too_long"));
   }
   if (job.has_ended()) {
     job.attempt.reset();
@@ -321,6 +322,7 @@ void BackgroundWork::on_answered(Job& job, const Answered& answered) {
   openai::ApiError error = job.error ? *job.error : error_in_json(answered.response.body, 500);
   error.status = job.lacked_room ? 503 : openai::to_api_error({.kind = kind}).status;
   if (job.lacked_room) { error.message = say("response_waited", error.message); }
+  place_.on_failed(job.record.id + " failed: " + error.message);
   job.log->fail(error);
   write(job);
 }

@@ -265,7 +265,9 @@ void KeyedAnswers::on_answered(const Answer& answer, Answered answered) {
   jobs::KeyRecord& record = answer->record;
   const bool has_streamed = !record.answer.empty();
   if (has_streamed) {
-    record.header_lines = answer->pending->reply()->header_lines();
+    const Reply& reply = *answer->pending->reply();
+    record.header_lines = reply.header_lines();
+    if (answered.failure) { place_.on_failed("a keyed stream failed: " + reply.cause()); }
   } else if (answered.response.status == 200) {
     record.header_lines = std::move(answered.response.more_headers);
     record.answer = std::move(answered.response.body);
