@@ -13,6 +13,7 @@
 #include "giving_way.h"
 #include "hooks.h"
 #include "partners.h"
+#include "text_pairs.h"
 
 namespace murmur {
 namespace {
@@ -51,6 +52,7 @@ Handler blaming_the_client(Handler handler) {
 }
 
 void adapt_routes(server_routes& routes) {
+  take_pair_limits_of(routes);
   for (const auto member : kReadingBodies) {
     routes.*member = blaming_the_client(std::move(routes.*member));
   }

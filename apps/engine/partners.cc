@@ -219,37 +219,45 @@ server_http_res_ptr write(const server_http_req& request,
   return response;
 }
 
-void answer(const together::Channel& channel, together::Progress& progress) {
+/// Returns the reply for the node. If it cannot guess, that has the free memory that it would need;
+/// 0 if memory would not help.
+std::string answer(const together::Channel& channel, together::Progress& progress) {
   Server& it = server();
   const auto greeting = channel.receive(together::Kind::Hello, 0, together::kHelloBytesMax);
   if (it.model.weights != nullptr && greeting == it.model.signature()) {
-    return together::help_to_read(it.model, channel, progress);
+    together::help_to_read(it.model, channel, progress);
+    return "{}";
   }
   const std::unique_lock lock(it.shop.guesser_mutex, std::try_to_lock);
-  if (it.shop.model == nullptr || greeting != guessing::kGreeting || !lock) { return; }
+  if (it.shop.model == nullptr || greeting != guessing::kGreeting || !lock) { return "{}"; }
   if (!it.shop.guesser && it.small_model_path.empty()) {
     it.shop.guesser = guessing::Guesser::create(it.shop.model, it.threads);
   }
-  if (!it.shop.guesser) { return; }
+  if (!it.shop.guesser) {
+    const std::uint64_t bytes = it.small_model_path.empty() ? llama_model_size(it.shop.model) : 0;
+    return R"({"guesser_needs":)" + std::to_string(bytes) + "}";
+  }
   it.shop.guesser_task = -1;
   std::fputs("guessing: a writer has called\n", stderr);
   guessing::answer_call(*it.shop.guesser, channel, [&] { progress.note(); });
+  return "{}";
 }
 
 server_http_res_ptr help(const server_http_req& request) {
+  auto response = std::make_unique<server_http_res>();
+  response->data = "{}";
   if (const Tickets writer = tickets_in(request, "Murmur-Writer"); writer.words.size() == 1) {
     const together::Channel channel(writer.place, writer.words[0]);
     together::Progress progress;
-    const auto done = std::async(std::launch::async, [&] { answer(channel, progress); });
+    auto done = std::async(std::launch::async, [&] { return answer(channel, progress); });
     while (done.wait_for(std::chrono::milliseconds(20)) != std::future_status::ready) {
       if (request.should_stop() || progress.is_stuck()) {
         progress.is_stopped = true;
         channel.hang_up();
       }
     }
+    response->data = done.get();
   }
-  auto response = std::make_unique<server_http_res>();
-  response->data = "{}";
   return response;
 }
 

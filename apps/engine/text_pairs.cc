@@ -3,6 +3,7 @@
 
 #include <murmur_hooks.h>
 #include <server-common.h>
+#include <server-context.h>
 
 #include <algorithm>
 #include <array>
@@ -23,6 +24,9 @@ std::size_t& pair_limit() {
   return limit;
 }
 
+/// The same for the request that this thread answers.
+thread_local std::size_t pair_limit_of_request = 0;
+
 /// Gives the second text its token type, in a model that Murmur converted: such a file has each
 /// token a second time (src/models/convert/encoder_tokenizer.h).
 void mark_second_text(const llama_model* model, const llama_vocab* vocab, server_tokens& tokens) {
@@ -41,8 +45,8 @@ void mark_second_text(const llama_model* model, const llama_vocab* vocab, server
 }
 
 /// Shortens a text of a pair that has too many tokens, by half at most.
-void shorten(std::string& text, std::size_t tokens) {
-  const std::size_t bytes = std::max(text.size() / 2, text.size() * pair_limit() / tokens);
+void shorten(std::string& text, std::size_t tokens, std::size_t limit) {
+  const std::size_t bytes = std::max(text.size() / 2, text.size() * limit / tokens);
   text.resize(utf8_prefix(text, bytes).size());
 }
 
@@ -58,9 +62,11 @@ server_tokens tokenize_pair(const llama_model* model, const llama_vocab* vocab, 
   };
   server_tokens tokens = tokenize();
   if (!query_files.empty() || !text_files.empty()) { return tokens; }  // a cut may lose their marks
-  const std::size_t limit = pair_limit();
+  const auto trained = static_cast<std::size_t>(llama_model_n_ctx_train(model));
+  const std::size_t limit =
+      pair_limit_of_request > 0 ? std::min(pair_limit_of_request, trained - 1) : pair_limit();
   while (limit > 0 && tokens.size() > limit && !(first.empty() && second.empty())) {
-    shorten(first.size() > second.size() ? first : second, tokens.size());
+    shorten(first.size() > second.size() ? first : second, tokens.size(), limit);
     tokens = tokenize();
   }
   mark_second_text(model, vocab, tokens);
@@ -82,6 +88,14 @@ bool take_pair_limit(int& argc, char** argv) {
   std::rotate(flag, flag + 2, end);
   argc -= 2;
   return true;
+}
+
+void take_pair_limits_of(server_routes& routes) {
+  routes.post_rerank = [handler = std::move(routes.post_rerank)](const server_http_req& request) {
+    const int limit = json_value(json::parse(request.body), "cut_pairs_at", 0);
+    pair_limit_of_request = static_cast<std::size_t>(std::max(limit, 0));
+    return handler(request);
+  };
 }
 
 void install_pair_hook() { hooks::tokenize_pair.set(tokenize_pair); }

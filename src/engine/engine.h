@@ -45,6 +45,9 @@ struct EngineInfo {
   /// Set if the server has learned this from the template; otherwise the node guesses it.
   std::optional<openai::ThinkingControl> thinking = {};
   std::uint64_t extra_bytes = 0;  ///< the most that its prompt cache, projector and guesser take
+  bool chats = true;              ///< it is no embedder or reranker
+  int process = 0;                ///< of a server that the node has started; otherwise 0
+  std::string props = {};         ///< such a server's answer to GET /props
 };
 
 /// A request to an engine that generates nothing, for example for a text's tokens or its

@@ -293,7 +293,10 @@ class EngineSupervisor::Impl {
     if (!loaded) { co_return loaded.error(); }
     auto info = co_await fetch_info(client_);
     if (!info) { co_return info.error(); }
+    if (!child_) { co_return Error{why_it_ended()}; }  // stop() has come meanwhile
     if (gpu_) { info->gpu = gpu_->name; }
+    info->process = child_->pid();
+    info->chats = model_.pooling == Pooling::None && !model_.is_reranker;
     info->context_is_automatic = config_.context_may_grow;
     info->reads_together = !stock_ && !gpu_ && config_.lent.empty() && config_.rpc_workers.empty();
     // The help needs a cache of its own, for which an owner's limit has no room.

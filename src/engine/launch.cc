@@ -219,10 +219,7 @@ std::vector<std::string> engine_arguments(const EngineConfig& config, const Gguf
   if (seeing.empty() && config.stock_program.empty() && model.is_reranker) {
     arguments.emplace_back("--no-picture-urls");  // llama.cpp would fetch them, and then fail
   }
-  if (config.reranks) {
-    arguments.insert(arguments.end(), {"--cut-pairs-at", std::to_string(context - 1)});
-  }
-  const Pooling pooling = config.reranks ? Pooling::Rank : model.pooling;
+  const Pooling pooling = model.is_reranker ? Pooling::Rank : model.pooling;
   const auto embedding = embedding_arguments(pooling, context, config.slots);
   arguments.insert(arguments.end(), embedding.begin(), embedding.end());
   if (config.guesses && pooling == Pooling::None) {

@@ -53,7 +53,6 @@ struct EngineConfig {
   GpuUse gpu = GpuUse::Off;
   /// The memory for prompts that have left their slot; empty: see prompt_cache_mib().
   std::optional<std::uint32_t> prompt_cache_mib = {};
-  bool reranks = false;                  ///< for the node itself: texts that are too long are cut
   std::vector<std::string> rpc_workers;  ///< HOST:PORT of devices that compute a part of the model
   std::vector<LentLayers> lent = {};     ///< the model's last layers, in their order
   /// The most memory that the prompt cache may count on, with the model; empty: all that is free.
@@ -64,7 +63,7 @@ struct EngineConfig {
   /// Run as `PROGRAM engine ARGUMENTS...`: this binary also contains the server.
   std::string program = platform::program_to_restart();
   /// The absolute path of a llama-server to run instead (stock_program.h); empty: none. Requires
-  /// that nothing is lent, and that it does not rerank for the node.
+  /// that nothing is lent.
   std::string stock_program = {};
   bool context_may_grow = false;  ///< see grown_context()
   bool guesses = false;

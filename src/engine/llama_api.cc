@@ -6,6 +6,7 @@
 
 #include "api/chat/chat_request.h"
 #include "base/text.h"
+#include "engine/reranker.h"
 
 namespace murmur::engine {
 namespace json = boost::json;
@@ -72,6 +73,7 @@ Result<EngineInfo> read_info(const json::value& models, const json::value& props
                      .is_off_at_first = ability("thinks_unasked") == false,
                      .is_always_on = *thinks && !switches};
   }
+  info.props = json::serialize(props);
   if (info.model.empty() || info.context_tokens == 0) {
     return Error{"the engine does not report its model's name and context size"};
   }
@@ -123,6 +125,37 @@ Result<std::vector<double>> read_scores(const json::value& answer, std::size_t c
     scores[index] = score->to_number<double>();
   }
   return scores;
+}
+
+Result<std::vector<double>> read_vectors(const json::value& answer, std::size_t count) {
+  const Error incomplete{"the engine did not embed every text"};
+  const json::value* const data = at(&answer, "data");
+  if (data == nullptr || !data->is_array() || data->get_array().size() != count) {
+    return incomplete;
+  }
+  std::vector<double> numbers;
+  for (const json::value& entry : data->get_array()) {
+    const json::value* const vector = at(&entry, "embedding");
+    if (vector == nullptr || !vector->is_array()) { return incomplete; }
+    for (const json::value& it : vector->get_array()) {
+      numbers.push_back(it.is_number() ? it.to_number<double>() : 0);
+    }
+  }
+  return numbers;
+}
+
+std::string rankable(std::string_view text) {
+  constexpr std::size_t kBytesMax = 32 * std::size_t{kPairTokensMax};
+  return std::string(utf8_prefix(to_valid_utf8(text.substr(0, kBytesMax + 4)), kBytesMax));
+}
+
+/// Shortens a text to embed, so that it surely fits the model. A character is a token at most.
+std::string within_context(std::string_view text) {
+  std::size_t end = 0;
+  for (std::size_t count = 0; count < kPairTokensMax - 32; ++count) {
+    end += first_code_point(text.substr(end)).size;
+  }
+  return std::string(text.substr(0, end));
 }
 
 template <class Reader>
@@ -192,36 +225,21 @@ boost::asio::awaitable<Result<std::uint32_t>> count_rendered(net::HttpClient& cl
   co_return static_cast<std::uint32_t>(tokens->get_array().size());
 }
 
-boost::asio::awaitable<Result<std::vector<double>>> rerank(net::HttpClient& client,
-                                                           std::string query,
-                                                           std::vector<std::string> texts) {
-  const json::value body = {{"query", query}, {"documents", json::value_from(texts)}};
-  net::HttpRequest request = post("/v1/rerank", body);
-  const auto answer = co_await fetch_json(client, std::move(request));
-  if (!answer) { co_return answer.error(); }
-  co_return read_scores(*answer, texts.size());
+openai::PlainRequest reranking_request(std::string_view query,
+                                       const std::vector<std::string>& texts) {
+  json::array documents;
+  for (const std::string& text : texts) { documents.emplace_back(rankable(text)); }
+  const json::value body = {{"query", rankable(query)},
+                            {"documents", std::move(documents)},
+                            {"cut_pairs_at", kPairTokensMax - 1}};  // see apps/engine/text_pairs.h
+  return {json::serialize(body), openai::ApiFormat::Whole, "/v1/rerank"};
 }
 
-boost::asio::awaitable<Result<std::vector<double>>> embed(net::HttpClient& client,
-                                                          std::vector<std::string> texts) {
-  const json::value body = {{"input", json::value_from(texts)}, {"encoding_format", "float"}};
-  net::HttpRequest request = post("/v1/embeddings", body);
-  const auto answer = co_await fetch_json(client, std::move(request));
-  if (!answer) { co_return answer.error(); }
-  const Error incomplete{"the engine did not embed every text"};
-  const json::value* const data = at(&*answer, "data");
-  if (data == nullptr || !data->is_array() || data->get_array().size() != texts.size()) {
-    co_return incomplete;
-  }
-  std::vector<double> numbers;
-  for (const json::value& entry : data->get_array()) {
-    const json::value* const vector = at(&entry, "embedding");
-    if (vector == nullptr || !vector->is_array()) { co_return incomplete; }
-    for (const json::value& it : vector->get_array()) {
-      numbers.push_back(it.is_number() ? it.to_number<double>() : 0);
-    }
-  }
-  co_return numbers;
+openai::PlainRequest embedding_request(const std::vector<std::string>& texts) {
+  json::array input;
+  for (const std::string& text : texts) { input.emplace_back(within_context(rankable(text))); }
+  const json::value body = {{"input", std::move(input)}, {"encoding_format", "float"}};
+  return {json::serialize(body), openai::ApiFormat::Whole, "/v1/embeddings"};
 }
 
 boost::asio::awaitable<Result<std::uint32_t>> count_busy_slots(net::HttpClient& client) {
@@ -252,6 +270,14 @@ Result<EngineInfo> parse_info(std::string_view models_json, std::string_view pro
 
 Result<std::vector<std::string>> parse_tokens(std::string_view text) {
   return parse_and(text, read_tokens);
+}
+
+Result<std::vector<double>> parse_scores(std::string_view text, std::size_t count) {
+  return parse_and(text, [&](const json::value& answer) { return read_scores(answer, count); });
+}
+
+Result<std::vector<double>> parse_vectors(std::string_view text, std::size_t count) {
+  return parse_and(text, [&](const json::value& answer) { return read_vectors(answer, count); });
 }
 
 Result<std::uint32_t> parse_busy_slots(std::string_view text) {

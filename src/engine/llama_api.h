@@ -35,13 +35,11 @@ namespace murmur::engine {
 [[nodiscard]] boost::asio::awaitable<Result<std::uint32_t>> count_rendered(net::HttpClient& client,
                                                                            std::string chat);
 
-/// Returns a reranker's score for each text, in their order. Requires at least one text.
-[[nodiscard]] boost::asio::awaitable<Result<std::vector<double>>> rerank(
-    net::HttpClient& client, std::string query, std::vector<std::string> texts);
-
-/// Returns the embeddings of the texts, one after the other.
-[[nodiscard]] boost::asio::awaitable<Result<std::vector<double>>> embed(
-    net::HttpClient& client, std::vector<std::string> texts);
+/// Returns a request for a reranker's scores. Texts that are too long for the model are cut.
+[[nodiscard]] openai::PlainRequest reranking_request(std::string_view query,
+                                                     const std::vector<std::string>& texts);
+/// Does the same for embeddings.
+[[nodiscard]] openai::PlainRequest embedding_request(const std::vector<std::string>& texts);
 
 /// Returns how many slots are busy.
 [[nodiscard]] boost::asio::awaitable<Result<std::uint32_t>> count_busy_slots(
@@ -57,6 +55,10 @@ namespace murmur::engine {
                                             std::string_view props_json);
 [[nodiscard]] Result<std::vector<std::string>> parse_tokens(std::string_view json);
 [[nodiscard]] Result<std::uint32_t> parse_busy_slots(std::string_view json);
+/// Returns the score of each of `count` texts, in their order.
+[[nodiscard]] Result<std::vector<double>> parse_scores(std::string_view json, std::size_t count);
+/// Returns their embeddings, one after the other.
+[[nodiscard]] Result<std::vector<double>> parse_vectors(std::string_view json, std::size_t count);
 
 /// Returns the pause before the next count_busy_slots(), after waiting so long for a cancelled job.
 /// llama-server notices the closed connection of a silent job only after a second without any

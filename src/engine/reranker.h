@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <string>
 #include <vector>
@@ -7,6 +8,8 @@
 #include "base/result.h"
 
 namespace murmur::engine {
+
+inline constexpr std::uint32_t kPairTokensMax = 512;  ///< cross-encoders are trained with no more
 
 /// Texts to score by how well each answers a query.
 struct Ranking {

@@ -136,8 +136,8 @@ struct EngineLost {
   bool is_lasting = false;
   bool is_set_aside = false;  ///< nothing has failed, so jobs wait however often this comes
 };
-/// The device has this many jobs for models other than its own.
-struct GuestJobsChanged {
+/// Users have this many jobs at the device's other models. Background work gives way to them.
+struct JobsBesideChanged {
   std::size_t jobs = 0;
 };
 
@@ -204,7 +204,7 @@ using Input =
                  ProposalEnded, ProposalRefused, PeerLoad, PeerFailed, Generated, JobEnded,
                  EngineReady, EngineLost, ClusterEntered, ClusterMoved, GossipHeard, DrainStarted,
                  DeadlineReached, RerankerChanged, TextsRanked, VerdictGiven, DeviceRenamed,
-                 LendingChanged, SplitChanged, GuestJobsChanged>;
+                 LendingChanged, SplitChanged, JobsBesideChanged>;
 
 // The output of a node: orders for the driver, and news for observers.
 

@@ -70,7 +70,7 @@ std::variant<JobId, Failure> JobDispatcher::offer_background(Instant now, JobOwn
   // The jobs of this node's own runs are few, and refusing one would void its run's other work.
   const bool has_room = std::holds_alternative<AttemptOfRun>(owner) ||
                         queue_.could_hold(bytes, background_.size() + 1);
-  if (!engine_is_ready() || !idle() || !has_room) { return no_spare_time(); }
+  if (!takes_jobs() || !idle() || !has_room) { return no_spare_time(); }
   std::visit([](auto& some) { some.is_background = true; }, generation);
   const JobId id = ids_.next();
   jobs_.emplace(id, Job{.owner = owner,

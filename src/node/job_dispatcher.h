@@ -61,7 +61,7 @@ class JobDispatcher {
                                                          prompt::Generation&& generation,
                                                          Effects& out);
   /// Takes a job of a batch, or returns why it cannot now. It is like a spare one, but waits for a
-  /// slot behind others of its kind.
+  /// slot behind others of its kind, and for an engine that is set aside.
   [[nodiscard]] std::variant<JobId, Failure> offer_background(Instant now, JobOwner owner,
                                                               queueing::JobClass job_class,
                                                               prompt::Generation&& generation);
@@ -130,6 +130,10 @@ class JobDispatcher {
   /// Returns whether it has no jobs but spare ones and those of batches.
   [[nodiscard]] bool idle() const { return jobs_.size() == spare_.size() + background_.size(); }
   [[nodiscard]] bool has_background() const { return background_count_ > 0; }
+  [[nodiscard]] std::size_t background_waiting() const { return background_.size(); }
+  [[nodiscard]] std::size_t background_running() const {
+    return background_count_ - background_.size();
+  }
 
  private:
   enum class EngineState { Starting, Ready, Aside, Lost, Gone };  // Gone: no quick restart follows

@@ -62,11 +62,11 @@ void NodeCore::step(Instant now, const Input& input, Effects& out) {
 
 void NodeCore::use_spare_time(Instant now, Effects& out) {
   const bool had_work = has_work_;
-  const bool is_needed = !dispatcher_.idle() || draining_ || guest_jobs_ > 0;
+  const bool is_needed = !dispatcher_.idle() || draining_ || jobs_beside_ > 0;
   has_work_ = runs_.size() > 0 || is_needed || dispatcher_.has_background();
   if (!had_work && !has_work_) { return examiner_.settle(now, out); }
   examiner_.give_way(now, out);
-  const bool needs_engine = is_needed || !dispatcher_.engine_is_ready();
+  const bool needs_engine = is_needed || !dispatcher_.takes_jobs();
   bool has_stopped = false;
   while (const std::optional<JobOwner> owner = dispatcher_.stop_spare(needs_engine, out)) {
     deliver_end(now, {*owner}, no_spare_time(), out);
@@ -87,7 +87,7 @@ Deadline NodeCore::next_deadline() const {
 }
 
 bool NodeCore::idle() const {
-  return requests_.empty() && runs_.size() == 0 && dispatcher_.idle() && guest_jobs_ == 0;
+  return requests_.empty() && runs_.size() == 0 && dispatcher_.idle() && jobs_beside_ == 0;
 }
 
 void NodeCore::check_invariants() const {
@@ -205,7 +205,13 @@ void NodeCore::on(Instant /*now*/, const EngineReady& input, Effects& /*out*/) {
 }
 
 void NodeCore::on(Instant now, const EngineLost& input, Effects& out) {
-  if (input.is_set_aside) { return dispatcher_.pause(); }
+  if (input.is_set_aside) {
+    dispatcher_.pause();
+    while (const std::optional<JobOwner> owner = dispatcher_.stop_spare(false, out)) {
+      deliver_end(now, {*owner}, no_spare_time(), out);
+    }
+    return;
+  }
   const std::vector<JobOwner> waiting =
       dispatcher_.engine_lost(input.reason, out, input.is_lasting);
   if (!dispatcher_.engine_is_gone()) { return; }

@@ -64,6 +64,9 @@ class NodeCore {
   /// stop.
   [[nodiscard]] bool idle() const;
   [[nodiscard]] const queueing::JobQueue& queue() const { return dispatcher_.queue(); }
+  // The queue does not know the jobs of batches.
+  [[nodiscard]] std::size_t background_waiting() const { return dispatcher_.background_waiting(); }
+  [[nodiscard]] std::size_t background_running() const { return dispatcher_.background_running(); }
   /// Returns why the node has no model for the time being (EngineLost::is_lasting), or null.
   [[nodiscard]] const Sentence* why_no_model() const { return dispatcher_.lasting_loss(); }
   [[nodiscard]] const PeerTable& peers() const { return peers_; }
@@ -116,8 +119,8 @@ class NodeCore {
     reranker_ = input.model;
   }
   void on(Instant /*now*/, const TextsRanked& input, Effects& /*out*/) { runs_.on(input); }
-  void on(Instant /*now*/, const GuestJobsChanged& input, Effects& /*out*/) {
-    guest_jobs_ = input.jobs;
+  void on(Instant /*now*/, const JobsBesideChanged& input, Effects& /*out*/) {
+    jobs_beside_ = input.jobs;
   }
   void on(Instant now, const DrainStarted& input, Effects& out);
   void on(Instant now, const DeadlineReached& input, Effects& out);
@@ -159,7 +162,7 @@ class NodeCore {
   std::unique_ptr<ClusterState> cluster_;  // large, and thousands of simulated nodes have none
   std::map<NodeId, membership::RecordPtr> found_;  // the records of peers that gossip found
   bool draining_ = false;
-  std::size_t guest_jobs_ = 0;
+  std::size_t jobs_beside_ = 0;
   EngineReady engine_;  // its newest state
   membership::MemoryFacts memory_;
   std::string reranker_;

@@ -131,8 +131,8 @@ wire::Load NodeCore::load(Instant now) const {
   const queueing::JobQueue& queue = dispatcher_.queue();
   wire::Load load;
   load.waiting = static_cast<std::uint32_t>(queue.waiting());
-  load.running = static_cast<std::uint32_t>(queue.running() + guest_jobs_);
-  const bool takes_jobs = dispatcher_.engine_is_ready() && !draining_ && guest_jobs_ == 0;
+  load.running = static_cast<std::uint32_t>(queue.running() + jobs_beside_);
+  const bool takes_jobs = dispatcher_.engine_is_ready() && !draining_ && jobs_beside_ == 0;
   load.free_slots = takes_jobs ? static_cast<std::uint32_t>(queue.slots() - queue.running()) : 0;
   load.wait_estimate = queue.wait_estimate() + queue.overrun(now);
   load.offered_load = queue.measured_load(now);

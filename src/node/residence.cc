@@ -5,13 +5,60 @@
 #include <utility>
 
 namespace murmur::node {
+namespace {
+
+using Why = Residence::Order::Why;
+
+constexpr int kLoadsInTurn = 4;
+/// An eviction also costs a chat its prompt cache, so a batch waits until the chat seems over.
+constexpr int kLoadsInChatPause = 10;
+/// Background work that has waited this long also takes the short pauses of a chat.
+constexpr Duration kDeferredMax = std::chrono::minutes(2);
+constexpr double kLoadedBytesPerSecond = 1e9;  // until a model's load has been timed
+
+}  // namespace
+
+/// Memory that is still free.
+struct Residence::Budget {
+  std::uint64_t room = 0;
+  std::uint64_t for_search = kSearchBytes;
+
+  [[nodiscard]] std::uint64_t bytes_for(const Use& use) const {
+    return room + (use.is_search ? std::min(for_search, use.bytes) : 0);
+  }
+  [[nodiscard]] bool fits(const Use& use) const { return use.bytes <= bytes_for(use); }
+  void take(const Use& use) {
+    const std::uint64_t allowed = bytes_for(use) - room;
+    for_search -= allowed;
+    room -= std::min(room, use.bytes - allowed);
+  }
+};
+
+Why Residence::Model::demand() const {
+  if (use.users.waiting > 0) { return Why::User; }
+  return use.background.waiting > 0 ? Why::Background : Why::Idle;
+}
 
 void Residence::note(Instant now, const std::string& model, Use use) {
   Model& it = models_[model];
-  if (it.phase != Phase::Loading && it.use.waiting == 0) { it.since = now; }
+  if (it.use.users.waiting == 0) { it.since = now; }
+  if (it.use.users.all() + use.users.all() > 0) { it.user_left_at = now; }
+  if (use.version != it.use.version) {
+    it.retry = Model().retry;
+    // Batches and members know the own model by its hash, so only its owner replaces it.
+    if (model != kOwn && (it.phase == Phase::Open || it.phase == Phase::Loading)) {
+      it.leaving = {Order::What::Close, model, use.version == 0 ? Why::Removed : Why::Replaced};
+    }
+  }
   const bool was_busy = it.is_busy();
   it.use = use;
   if (was_busy || it.is_busy()) { it.used_at = now; }
+  // A batch keeps its place in line while users' jobs cancel its own.
+  if (use.background.running > 0) {
+    it.deferred_since.reset();
+  } else if (use.background.waiting > 0 && it.phase == Phase::Absent && !it.deferred_since) {
+    it.deferred_since = now;
+  }
 }
 
 void Residence::keep(Instant now, const std::string& model, std::optional<Duration> stay) {
@@ -23,21 +70,22 @@ void Residence::keep(Instant now, const std::string& model, std::optional<Durati
 
 void Residence::loaded(Instant now, const std::string& model) {
   Model& it = models_.at(model);
-  if (it.phase == Phase::Loading) { it.load_time = now - it.since; }
+  if (it.phase == Phase::Loading) { it.load_time = now - it.load_began; }
   it.phase = Phase::Open;
-  // A small model that comes and goes beside the others must not prolong their turn.
-  if (begins_turn_) { turn_began_ = now; }
+  it.retry.succeed();
+  if (std::exchange(it.begins_turn, false)) { turn_began_ = now; }
 }
 
 void Residence::failed(Instant now, const std::string& model) {
+  Model& it = models_.at(model);
+  if (!it.leaving) { it.retry.fail(now); }  // otherwise it has another file by now
   unloaded(model);
-  models_.at(model).retry_at = now + kTurnMin;
 }
 
-void Residence::unloaded(const std::string& model) { models_.at(model).phase = Phase::Absent; }
-
-void Residence::dismiss(const std::string& model) {
-  if (phase(model) == Phase::Open) { models_.at(model).must_leave = true; }
+void Residence::unloaded(const std::string& model) {
+  Model& it = models_.at(model);
+  it.phase = Phase::Absent;
+  it.leaving.reset();
 }
 
 bool Residence::has_come(Instant now, Instant at) {
@@ -45,91 +93,189 @@ bool Residence::has_come(Instant now, Instant at) {
   return now >= at;
 }
 
-std::optional<Residence::Order> Residence::next_to_leave(Instant now) {
-  for (auto& [name, it] : models_) {
-    if (it.phase == Phase::Closed && it.use.running == 0) {
-      it.phase = Phase::Unloading;
-      it.since = now;  // its waiting jobs go behind those of other models
-      return Order{Order::What::Unload, name};
-    }
-    if (it.phase != Phase::Open) { continue; }
-    const bool may_expire = !it.is_busy() && it.stay >= Duration::zero();
-    if (std::exchange(it.must_leave, false) ||
-        (name != kOwn && (is_vacating_ || (may_expire && has_come(now, it.used_at + it.stay))))) {
-      it.phase = Phase::Closed;
-      return Order{Order::What::Close, name};
-    }
+Residence::Budget Residence::left_of(std::uint64_t room,
+                                     const std::function<bool(const Model&)>& counts) const {
+  Budget left{room};
+  for (const auto& [name, it] : models_) {
+    if (it.phase != Phase::Absent && counts(it)) { left.take(it.use); }
+  }
+  return left;
+}
+
+bool Residence::fits(const Use& use, std::uint64_t room) const {
+  return left_of(room, [](const Model&) { return true; }).fits(use);
+}
+
+std::optional<Why> Residence::reason_to_leave(Instant now, const Model& guest) {
+  if (is_vacating_ && !guest.use.is_search) { return Why::Vacating; }
+  if (guest.is_busy()) { return std::nullopt; }
+  if (guest.stay >= 0s && has_come(now, guest.used_at + guest.stay)) { return Why::Idle; }
+  const Budget left = left_of(room_, [](const Model&) { return true; });
+  const bool is_tight = is_vacating_ || kSearchBytes - left.for_search > left.room;
+  if (guest.use.is_search && is_tight && has_come(now, guest.used_at + kTightStay)) {
+    return Why::Tight;
   }
   return std::nullopt;
+}
+
+std::optional<Residence::Order> Residence::next_to_leave(Instant now) {
+  for (auto& [name, it] : models_) {
+    if (it.phase == Phase::Open && !it.leaving && name != kOwn) {
+      if (const auto why = reason_to_leave(now, it)) {
+        it.leaving = {Order::What::Close, name, *why};
+      }
+    }
+    if (!it.leaving || it.phase == Phase::Unloading) { continue; }
+    if (it.phase == Phase::Open) {
+      it.phase = Phase::Closed;
+      return it.leaving;
+    }
+    if (it.use.users.running + it.use.background.running > 0) { continue; }
+    it.leaving->what = it.phase == Phase::Loading ? Order::What::Abort : Order::What::Unload;
+    it.phase = Phase::Unloading;
+    if (it.leaving->why == Why::User) { it.since = now; }  // it has had its turn
+    return it.leaving;
+  }
+  return std::nullopt;
+}
+
+std::vector<std::string> Residence::wanted_models(Instant now) {
+  std::vector<std::string> names;
+  for (const auto& [name, it] : models_) {
+    if (it.phase == Phase::Absent && it.demand() != Why::Idle) { names.push_back(name); }
+  }
+  std::ranges::stable_sort(names, {}, [&](const std::string& name) {
+    const Model& it = models_.at(name);
+    return std::pair(it.demand(),
+                     it.demand() == Why::User ? it.since : it.deferred_since.value_or(now));
+  });
+  const Model& own = models_.at(kOwn);
+  if (names.empty() && own.phase == Phase::Absent && own.use.version != 0 &&
+      (!own.retry.holds(now) || has_come(now, own.retry.end(now)))) {
+    names.emplace_back(kOwn);
+  }
+  return names;
 }
 
 std::optional<Residence::Order> Residence::next(Instant now, const Room& room) {
   deadline_ = Instant::never();
   if (auto order = next_to_leave(now)) { return order; }
-  std::vector<std::pair<Instant, std::string>> wanted;
-  std::uint64_t leaving = 0;
-  for (const auto& [name, it] : models_) {
-    leaving += it.phase == Phase::Closed ? it.use.bytes : 0;
-    // Free memory says little while a model comes or goes.
-    if (is_vacating_ || it.phase == Phase::Loading || it.phase == Phase::Unloading) { return {}; }
-    if (it.phase == Phase::Absent && it.use.waiting > 0) { wanted.emplace_back(it.since, name); }
-  }
-  std::ranges::sort(wanted);
-  const Model& own = models_.at(kOwn);
-  if (wanted.empty() && own.phase == Phase::Absent && has_come(now, own.retry_at)) {
-    wanted.emplace_back(now, kOwn);
-  }
+  const std::vector<std::string> wanted = wanted_models(now);
   if (wanted.empty()) { return {}; }
-  const std::uint64_t all = room();
-  std::uint64_t left = all - std::min(all, used_bytes());
-  for (const auto& [since, name] : wanted) {
+  room_ = room();
+  bool is_held = is_vacating_;
+  bool is_swapping = false;  // free memory says little meanwhile
+  for (const auto& [name, it] : models_) {
+    is_held = is_held || it.use.is_changing;
+    is_swapping = is_swapping || (!it.use.is_search &&
+                                  (it.phase == Phase::Loading || it.phase == Phase::Unloading));
+  }
+  Budget left = left_of(room_, [](const Model&) { return true; });
+  const Model* first = nullptr;  // in the line of all but search models
+  for (const std::string& name : wanted) {
     Model& it = models_.at(name);
-    const bool is_first = name == wanted.front().second;
-    // The own model has run here before, even if it seems too big.
-    if (it.use.bytes <= left || (name == kOwn && used_bytes() == 0)) {
-      it.phase = Phase::Loading;
-      it.since = now;
-      begins_turn_ = is_first;
-      return Order{Order::What::Load, name, left};
+    const bool is_in_line = !it.use.is_search;
+    if (is_in_line && (is_held || (first != nullptr && first->demand() != it.demand()))) {
+      continue;
     }
-    if (!is_first || it.use.waiting == 0) { continue; }
-    if (auto order = make_room(now, name, all)) { return order; }
+    if (auto order = refusal(now, name)) { return order; }
+    if (is_in_line && first == nullptr) { first = &it; }
+    if (is_in_line && is_swapping) {
+      if (auto order = abort_for(now, name)) { return order; }
+      continue;
+    }
+    // The own model has run here before, even if it seems too big.
+    if (left.fits(it.use) || (name == kOwn && left.room == room_)) {
+      it.phase = Phase::Loading;
+      it.load_began = now;
+      // A small model that comes and goes beside the others must not prolong their turn.
+      it.begins_turn = first == &it;
+      return Order{Order::What::Load, name, it.demand(), name, left.bytes_for(it.use)};
+    }
+    if ((is_in_line && first != &it) || it.demand() == Why::Idle) { continue; }
+    if (auto order = make_room(now, name)) { return order; }
     // Later models must not take the room that is being made for this one.
-    if (leaving > 0) { left -= std::min(left, it.use.bytes - std::min(it.use.bytes, leaving)); }
+    Budget later = left_of(room_, [](const Model& other) { return !other.leaving; });
+    if (later.fits(it.use)) {
+      later.take(it.use);
+      left.room = std::min(left.room, later.room);
+    }
   }
   return {};
 }
 
-std::optional<Residence::Order> Residence::make_room(Instant now, const std::string& name,
-                                                     std::uint64_t room) {
+std::optional<Residence::Order> Residence::refusal(Instant now, const std::string& name) const {
   const Model& wanted = models_.at(name);
-  std::vector<Model*> others;
-  for (auto& [other, it] : models_) {
-    if (it.phase == Phase::Closed) { return {}; }  // that may already make enough
-    if (it.phase != Phase::Open || it.use.bytes == 0) { continue; }
-    it.use.is_fixed ? void(room -= std::min(room, it.use.bytes)) : others.push_back(&it);
+  if (wanted.use.version == 0) { return Order{Order::What::Refuse, name, Why::Removed}; }
+  if (wanted.retry.holds(now) && !fits(wanted.use, room_)) {
+    return Order{Order::What::Refuse, name, Why::Failed};
   }
-  if (wanted.use.bytes > room && name != kOwn) { return Order{Order::What::Refuse, name, room}; }
-  room -= std::min(room, wanted.use.bytes);
+  const Budget most = left_of(room_, [&](const Model& it) { return !may_evict(wanted, it); });
+  if (most.fits(wanted.use) || name == kOwn) { return std::nullopt; }
+  return Order{Order::What::Refuse, name, Why::TooBig, name, most.bytes_for(wanted.use)};
+}
+
+/// Ends a load that no user waits for, if one waits for this model.
+std::optional<Residence::Order> Residence::abort_for(Instant now, const std::string& name) {
+  if (models_.at(name).demand() != Why::User) { return std::nullopt; }
+  for (auto& [other, it] : models_) {
+    if (it.phase == Phase::Loading && !it.use.is_search && it.demand() != Why::User) {
+      it.leaving = {Order::What::Close, other, Why::User, name};
+    }
+  }
+  return next_to_leave(now);
+}
+
+std::optional<Residence::Order> Residence::make_room(Instant now, const std::string& name) {
+  const Model& wanted = models_.at(name);
+  Budget left = left_of(room_, [&](const Model& it) { return !may_evict(wanted, it); });
+  left.take(wanted.use);
+  std::vector<std::string> rivals;
+  for (const auto& [other, it] : models_) {
+    if (it.phase != Phase::Absent && !it.leaving && may_evict(wanted, it)) {
+      rivals.push_back(other);
+    }
+  }
   // Those with the best claim stay, as far as they fit.
-  std::ranges::stable_sort(others, std::greater(), [own = &models_.at(kOwn)](const Model* it) {
-    return std::tuple(it->is_busy(), it == own, it->used_at);
+  std::ranges::stable_sort(rivals, std::greater(), [&](const std::string& other) {
+    const Model& it = models_.at(other);
+    return std::tuple(it.use.users.all() > 0, it.is_busy(), other == kOwn, it.used_at);
   });
-  std::erase_if(others, [&](const Model* it) {
-    const bool stays = it->use.bytes <= room;
-    if (stays) { room -= it->use.bytes; }
+  std::erase_if(rivals, [&](const std::string& other) {
+    const bool stays = left.fits(models_.at(other).use);
+    if (stays) { left.take(models_.at(other).use); }
     return stays;
   });
-  const bool may_swap = std::ranges::all_of(others, [&](const Model* it) {
-    const Duration cost = std::max(it->load_time, wanted.load_time);
-    const Duration turn = std::max(kTurnMin, kLoadsInTurn * cost);
-    // A client that has just got an answer may ask again at once.
-    const Duration pause = std::clamp<Duration>(cost, 1s, 5s);
-    return has_come(now, std::max(wanted.since, turn_began_) + turn) ||
-           (!it->is_busy() && has_come(now, it->used_at + pause));
-  });
-  for (Model* it : others) { it->must_leave = may_swap; }
+  const auto yields = [&](const auto& other) { return must_yield(now, models_.at(other), wanted); };
+  if (!std::ranges::all_of(rivals, yields)) { return std::nullopt; }
+  for (const std::string& other : rivals) {
+    models_.at(other).leaving = {Order::What::Close, other, wanted.demand(), name};
+  }
   return next_to_leave(now);
+}
+
+bool Residence::must_yield(Instant now, const Model& rival, const Model& wanted) {
+  if (wanted.demand() == Why::User && rival.use.is_search && !wanted.use.is_search) { return true; }
+  if (rival.phase == Phase::Loading) { return false; }
+  const auto cost_of = [](const Model& it) {
+    const double estimate_s = static_cast<double>(it.use.bytes) / kLoadedBytesPerSecond;
+    return it.load_time > 0s ? it.load_time : from_seconds(estimate_s);
+  };
+  const Duration cost = std::max(cost_of(rival), cost_of(wanted));
+  const auto is_turn_over = [&](Instant since) {
+    return has_come(now, std::max(since, turn_began_) + std::max(kTurnMin, kLoadsInTurn * cost));
+  };
+  const auto has_no_user_for = [&](Duration time) {
+    return rival.use.users.all() == 0 &&
+           (!rival.user_left_at || has_come(now, *rival.user_left_at + time));
+  };
+  // A client that has just got an answer may ask again at once.
+  const Duration pause = std::clamp<Duration>(cost, 1s, 5s);
+  if (wanted.demand() == Why::User) { return is_turn_over(wanted.since) || has_no_user_for(pause); }
+  const Instant since = wanted.deferred_since.value_or(now);
+  const Duration chat_pause = std::clamp<Duration>(kLoadsInChatPause * cost, 3s, 60s);
+  return has_no_user_for(rival.user_left_at >= since + kDeferredMax ? pause : chat_pause) &&
+         (is_turn_over(since) || (!rival.is_busy() && has_come(now, rival.used_at + pause)));
 }
 
 Residence::Phase Residence::phase(const std::string& model) const {
@@ -143,15 +289,10 @@ std::optional<Duration> Residence::expires_in(Instant now, const std::string& mo
   return it.is_busy() ? it.stay : std::max(it.used_at + it.stay, now) - now;
 }
 
-std::uint64_t Residence::used_bytes() const {
-  std::uint64_t bytes = 0;
-  for (const auto& [name, it] : models_) { bytes += it.phase == Phase::Absent ? 0 : it.use.bytes; }
-  return bytes;
-}
-
 bool Residence::is_vacant() const {
   return std::ranges::all_of(models_, [](const auto& it) {
-    return it.second.phase == Phase::Absent || (it.first == kOwn && it.second.phase == Phase::Open);
+    return it.second.phase == Phase::Absent || it.second.use.is_search ||
+           (it.first == kOwn && it.second.phase == Phase::Open);
   });
 }
 

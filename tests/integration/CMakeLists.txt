@@ -1,5 +1,5 @@
 # The engine adapter with the bundled llama.cpp server.
-add_executable(integration_engine_test engine_test.cc reranker_test.cc)
+add_executable(integration_engine_test engine_test.cc)
 target_link_libraries(integration_engine_test PRIVATE murmur_flags murmur_engine GTest::gtest_main)
 add_dependencies(integration_engine_test murmur tiny_models)
 add_test(NAME integration_engine COMMAND integration_engine_test)

@@ -102,7 +102,7 @@ std::string job_text(const NamedJob& job) {
   out.begin_object().member("model", job.model);
   if (const auto* const propose = std::get_if<wire::Propose>(&job.work)) {
     out.member("choices", prompt::generations_in(propose->form));
-    out.member("share", propose->sampling.may_share);
+    out.member("share", propose->sampling.may_share).member("background", propose->is_background);
     return out.end_object().take() + '\n' + proposal_body(*propose);
   }
   const auto& plain = std::get<prompt::PlainGeneration>(job.work);
@@ -143,6 +143,7 @@ Result<NamedJob, ApiError> read_job(std::string_view text, FormatOfPath format_o
   prompt::ChatGeneration& chat = asked->chat;
   chat.prompt.proposals = asked->murmur.proposals;
   chat.sampling.may_share = may_share;
+  chat.is_background = head["background"].boolean().value_or(false);
   if (choices > 1) {
     prompt::AnswerForm form = chat.form ? *chat.form : prompt::AnswerForm();
     form.choices = static_cast<std::uint32_t>(choices);
@@ -157,7 +158,8 @@ wire::Propose as_proposal(const prompt::ChatGeneration& chat) {
           .sampling = chat.sampling,
           .time_left = std::chrono::hours(24),
           .is_answer = true,
-          .form = chat.form};
+          .form = chat.form,
+          .is_background = chat.is_background};
 }
 
 std::string news_line(const JobNews& news) {

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "api/json/json_writer.h"
 #include "base/say.h"
 #include "base/text.h"
 #include "models/names.h"
@@ -13,10 +14,10 @@
 namespace murmur::daemon {
 namespace {
 
-membership::Guessing guessing_of(const engine::EngineInfo& info) {
+membership::Guessing guessing_of(const engine::EngineInfo& info, bool can_guess) {
   using enum membership::Guessing;
   if (!info.guesses) { return None; }
-  if (!info.helps_members) { return Takes; }
+  if (!info.helps_members || !can_guess) { return Takes; }
   return info.has_guesser ? HasSmallModel : Gives;
 }
 
@@ -63,6 +64,11 @@ void EngineLink::perform(const node::StartJob& start) {
 
 void EngineLink::query(std::string path, std::shared_ptr<const std::string> body,
                        std::function<void(std::variant<openai::EngineReply, Failure>)> done) {
+  // Polling must not cause a load. A llama-server that sleeps answers likewise.
+  if (is_set_aside_ && path == "/props" && !info_.props.empty()) {
+    return done(openai::EngineReply{
+        200, openai::MemberEdit().set("is_sleeping", "true").apply(info_.props)});
+  }
   if (!ready_) {
     const char* const usual =
         info_.model.empty() ? "the engine is still loading" : "the engine is being restarted";
@@ -76,7 +82,7 @@ void EngineLink::query(std::string path, std::shared_ptr<const std::string> body
 
 void EngineLink::on_engine_ready(const engine::EngineInfo& info) {
   info_ = info;
-  ready_ = true;
+  ready_ = can_guess_ = true;
   const bool has_returned = std::exchange(is_set_aside_, false);
   absence_ = {};
   ready_at_ = loop_.now();
@@ -85,7 +91,7 @@ void EngineLink::on_engine_ready(const engine::EngineInfo& info) {
                static_cast<double>(info.parameters) * 1e-6, info.context_tokens);
   if (info.sees) { spdlog::info("the model sees pictures"); }
   if (!info.gpu.empty()) { spdlog::info("the engine uses the GPU {}", info.gpu); }
-  if (info.chat_template.empty() && info.parameters > 0) {  // a script has neither
+  if (info.chats && info.chat_template.empty() && info.parameters > 0) {  // a script has neither
     spdlog::warn("{} has no chat template: using llama.cpp's default", info.model);
   }
   tell_ready();
@@ -97,6 +103,10 @@ void EngineLink::set_hashes(ModelHashes hashes) {
   if (ready_) { tell_ready(); }
 }
 
+void EngineLink::set_can_guess(bool can_guess) {
+  if (std::exchange(can_guess_, can_guess) != can_guess && ready_) { tell_ready(); }
+}
+
 void EngineLink::tell_ready() {
   const engine::EngineInfo& info = info_;
   const std::uint64_t parameters =
@@ -104,7 +114,7 @@ void EngineLink::tell_ready() {
   loop_.tell(node::EngineReady{info.model, info.context_tokens, parameters, hashes_.key,
                                info.selection_mode, !info.gpu.empty(), info.aggregates,
                                info.reads_ahead, info.can_think, offered_mebibytes_, info.sees,
-                               info.lacks_tools, hashes_.whole, guessing_of(info)});
+                               info.lacks_tools, hashes_.whole, guessing_of(info, can_guess_)});
 }
 
 void EngineLink::on_engine_lost(const Sentence& reason) {

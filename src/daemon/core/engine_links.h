@@ -42,6 +42,8 @@ class EngineLink final : public engine::EngineSink {
   /// Sets the hashes by which other nodes recognise equal models, also while the engine runs.
   void set_hashes(ModelHashes hashes);
   void set_offered(std::uint32_t mebibytes) { offered_mebibytes_ = mebibytes; }
+  /// Withdraws or renews the offer to guess for members. Each start of an engine renews it.
+  void set_can_guess(bool can_guess);
 
   [[nodiscard]] const ModelHashes& hashes() const { return hashes_; }
   /// Fills in the partners and the guessers for a job of this engine.
@@ -80,6 +82,7 @@ class EngineLink final : public engine::EngineSink {
   Sentence absence_;  // the reason of do_without(), until an engine is ready
   bool ready_ = false;
   bool is_set_aside_ = false;
+  bool can_guess_ = true;
   Instant ready_at_{Duration::zero()};
 };
 

@@ -61,13 +61,15 @@ class NodeMetrics {
   void note(const node::JobFinished& finished, Instant now);
   void note(const node::RunEnded& ended);
 
+  /// Counts requests and tokens in the node's metrics from now on. Those must outlive it.
+  void count_in(NodeMetrics& of_node) { sums_ = &of_node; }
   /// A request has ended, with an answer or with a failure.
-  void request_answered(RequestKind kind) { ++answered_[index(kind)]; }
+  void request_answered(RequestKind kind) { ++sums_->answered_[index(kind)]; }
   void request_failed(RequestKind kind, FailureKind why) {
-    ++failed_[index(kind)][static_cast<std::size_t>(why)];
+    ++sums_->failed_[index(kind)][static_cast<std::size_t>(why)];
   }
-  void generated(std::uint32_t tokens) { completion_tokens_ += tokens; }
-  void prompt_read(std::uint32_t tokens) { prompt_tokens_ += tokens; }
+  void generated(std::uint32_t tokens) { sums_->completion_tokens_ += tokens; }
+  void prompt_read(std::uint32_t tokens) { sums_->prompt_tokens_ += tokens; }
   void engine_ready() { ++engine_starts_; }
 
   /// The current state, in addition to the counters.
@@ -103,6 +105,7 @@ class NodeMetrics {
   template <class T>
   using ByFailure = std::array<T, kFailureKinds.size()>;
 
+  NodeMetrics* sums_ = this;
   std::map<JobId, Instant> running_;  // when each job started; at most as many as slots
   ByClass<DurationCounts> queue_waits_;
   ByClass<DurationCounts> service_times_;

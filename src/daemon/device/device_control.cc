@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/say.h"
-#include "daemon/device/own_model.h"
+#include "daemon/device/hosted_model.h"
 #include "daemon/lending/node_lending.h"
 #include "daemon/settings/node_config.h"
 #include "models/catalogue.h"
@@ -106,7 +106,7 @@ http::OwnLendingView own_lending_view(const LendingStatus& status) {
 }  // namespace
 
 DeviceControl::DeviceControl(const boost::asio::any_io_executor& executor,
-                             std::string models_folder, std::string reranker, OwnModel& own,
+                             std::string models_folder, std::string reranker, HostedModel& own,
                              Process process)
     : models_(executor, std::move(models_folder), std::move(reranker)),
       own_(own),
@@ -133,9 +133,9 @@ void DeviceControl::measure_speed() {
 }
 
 ModelRoom DeviceControl::room() {
-  ModelRoom room{own_.room_bytes(), std::bind_front(&OwnModel::tokens, &own_)};
+  ModelRoom room{own_.room_bytes(), std::bind_front(&HostedModel::tokens, &own_)};
   // A preview starts the measurement.
-  if (predicts_) { room.place = std::bind_front(&OwnModel::preview, &own_); }
+  if (predicts_) { room.place = std::bind_front(&HostedModel::preview, &own_); }
   return room;
 }
 

@@ -55,7 +55,7 @@ class DeviceModels {
 };
 
 class NodeLending;
-class OwnModel;
+class HostedModel;
 
 /// Changes the model, lends memory and opens the page to phones, while the node runs. One thread.
 class DeviceControl final : public http::DeviceService {
@@ -69,7 +69,7 @@ class DeviceControl final : public http::DeviceService {
 
   /// `reranker` is as in NodeConfig. `own` must outlive it.
   DeviceControl(const boost::asio::any_io_executor& executor, std::string models_folder,
-                std::string reranker, OwnModel& own, Process process);
+                std::string reranker, HostedModel& own, Process process);
 
   /// Connects the lending switch, for a node in a cluster. `lending` must outlive it.
   void lend_through(NodeLending& lending) { lending_ = &lending; }
@@ -102,7 +102,7 @@ class DeviceControl final : public http::DeviceService {
   void show_own_model(http::ModelView& model) const;
 
   DeviceModels models_;
-  OwnModel& own_;
+  HostedModel& own_;
   NodeLending* lending_ = nullptr;  // null: the node is in no cluster
   bool predicts_ = false;           // somebody has asked for speeds
   bool was_measuring_ = true;       // at the last view

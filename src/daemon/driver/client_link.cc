@@ -204,6 +204,8 @@ std::string ClientLink::metrics() const {
   const Status state = status();
   const net::GossipTraffic traffic =
       cluster_ == nullptr ? net::GossipTraffic() : cluster_->transport().traffic();
+  std::string more;
+  for (const auto& text_of : more_metrics_) { more += text_of(); }
   return metrics_.text({.core = loop_.core(),
                         .now = loop_.now(),
                         .node = state.node,
@@ -214,7 +216,7 @@ std::string ClientLink::metrics() const {
                         .peers_down = state.peers_down.size(),
                         .gossip_bytes_sent = traffic.bytes_sent,
                         .gossip_bytes_received = traffic.bytes_received}) +
-         more_metrics_();
+         more;
 }
 
 }  // namespace murmur::daemon

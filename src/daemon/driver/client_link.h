@@ -38,7 +38,6 @@ class ClientLink final : public http::NodeService {
   /// Does the same for one request, unless it has ended.
   void end(RequestId request, const Failure& failure);
   [[nodiscard]] bool is_open(RequestId request) const { return askers_.contains(request); }
-  [[nodiscard]] std::size_t open_requests() const { return askers_.size(); }
   /// `models` must outlive the last request.
   void name_models_by(http::ModelService& models) { models_ = &models; }
   [[nodiscard]] http::ModelService* models() override { return models_; }
@@ -52,7 +51,7 @@ class ClientLink final : public http::NodeService {
     return loop_.core().background_members(loop_.now(), topic);
   }
   /// Appends the text of `more` to metrics().
-  void add_metrics(std::function<std::string()> more) { more_metrics_ = std::move(more); }
+  void add_metrics(std::function<std::string()> more) { more_metrics_.push_back(std::move(more)); }
 
   RequestId submit_prompt(prompt::ChatGeneration chat, moa::Plan plan,
                           http::ReplySink& sink) override;
@@ -86,7 +85,7 @@ class ClientLink final : public http::NodeService {
   EngineLink& engine_;
   RerankerLink& reranker_;
   NodeMetrics& metrics_;
-  std::function<std::string()> more_metrics_ = [] { return std::string(); };
+  std::vector<std::function<std::string()>> more_metrics_;
   Cluster* cluster_;
   http::ModelService* models_ = nullptr;
   moa::Plan default_plan_;

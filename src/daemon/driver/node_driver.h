@@ -61,6 +61,7 @@ class NodeDriver {
 
   [[nodiscard]] CoreLoop& loop() { return loop_; }
   [[nodiscard]] EngineLink& engine() { return engine_; }
+  [[nodiscard]] NodeMetrics& metrics() { return metrics_; }
   [[nodiscard]] PeerLinks& peers() { return peers_; }
   [[nodiscard]] RerankerLink& reranker() { return reranker_; }
   [[nodiscard]] ClientLink& clients() { return clients_; }

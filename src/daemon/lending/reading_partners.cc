@@ -1,7 +1,10 @@
 #include "daemon/lending/reading_partners.h"
 
+#include <spdlog/spdlog.h>
+
 #include <algorithm>
 #include <boost/asio/post.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <list>
 #include <map>
 #include <string>
@@ -9,6 +12,7 @@
 #include <utility>
 
 #include "api/chat/chat_request.h"
+#include "api/json/json_reader.h"
 #include "base/encoding.h"
 #include "daemon/cluster/cluster.h"
 #include "daemon/driver/node_driver.h"
@@ -16,6 +20,7 @@
 #include "engine/worker_protocol.h"
 #include "lending/engine_exchange.h"
 #include "models/names.h"
+#include "platform/machine.h"
 #include "platform/sockets.h"
 
 namespace murmur::daemon {
@@ -52,13 +57,38 @@ class ReadingPartners::Impl {
   static constexpr std::size_t kCallsMax = 2;
 
   struct Call final : http::ReplySink {
-    void on_piece(const prompt::Delta& /*delta*/) override {}
+    explicit Call(Impl& its_owner) : owner(its_owner) {}
+    void on_piece(const prompt::Delta& reply) override {
+      if (!reply.event) { return; }
+      const auto needed = openai::JsonReader(*reply.event, {}).root()["guesser_needs"].if_number();
+      if (needed) { owner.stop_guessing(static_cast<std::uint64_t>(*needed)); }
+    }
     void on_end(const std::variant<prompt::GenerationEnd, Failure>& /*end*/,
                 const moa::RunTrace* /*trace*/) override {
       std::exchange(hang_up, nullptr)();
     }
+    Impl& owner;
     std::function<void()> hang_up;  // null once its job has ended
   };
+
+  /// `needed_bytes` of free memory would let the engine guess; 0: its draft model has failed.
+  void stop_guessing(std::uint64_t needed_bytes) {
+    driver_.engine().set_can_guess(false);
+    if (needed_bytes == 0) {
+      return spdlog::warn("cannot guess for members: the model of --guesser could not be loaded");
+    }
+    spdlog::warn("cannot guess for members until {} MB are free", needed_bytes / 1'000'000 + 1);
+    guess_again_with(needed_bytes);
+  }
+
+  void guess_again_with(std::uint64_t needed_bytes) {
+    memory_timer_.expires_after(10s);
+    memory_timer_.async_wait([this, needed_bytes](const boost::system::error_code& cancelled) {
+      if (cancelled) { return; }
+      const bool is_short = platform::free_memory_bytes().value_or(UINT64_MAX) < needed_bytes;
+      is_short ? guess_again_with(needed_bytes) : driver_.engine().set_can_guess(true);
+    });
+  }
 
   [[nodiscard]] bool can_help(const LivingMember& it) const {
     // Without --threads, this engine already has all cores of its machine.
@@ -105,10 +135,10 @@ class ReadingPartners::Impl {
   void on_call(const std::string& ticket) {
     calls_.remove_if([](const Call& it) { return !it.hang_up; });
     if (calls_.size() == kCallsMax || !driver_.engine().info().helps_members ||
-        config_.work_for == kWorkForSelf) {
+        !driver_.engine().ready() || config_.work_for == kWorkForSelf) {
       return exchange_->end_call(ticket);
     }
-    calls_.emplace_back().hang_up = [this, ticket] { exchange_->end_call(ticket); };
+    calls_.emplace_back(*this).hang_up = [this, ticket] { exchange_->end_call(ticket); };
     prompt::PlainGeneration help = openai::wrapped({"{}", openai::ApiFormat::Whole});
     help.is_background = true;
     help.writer = to_base64(place_) + " " + ticket;
@@ -122,6 +152,7 @@ class ReadingPartners::Impl {
   std::string place_;
   std::unique_ptr<lending::EngineExchange> exchange_;
   std::list<Call> calls_;
+  boost::asio::steady_timer memory_timer_{driver_.loop().executor()};
 };
 
 ReadingPartners::ReadingPartners(NodeDriver& driver, NodeLending& lending, const Cluster& cluster,

@@ -34,6 +34,17 @@ std::uint64_t conversation_of(const std::string& model, const openai::PlainReque
   return hash.value();
 }
 
+/// Keeps one file for each name, so that a request gets the same weights wherever it runs: that of
+/// the first offer, which is this device's if it has one. Embedders that differ are refused
+/// instead.
+void leave_out_namesakes(std::vector<wire::ModelOffer>& offers) {
+  std::map<std::string, std::string> digests;
+  std::erase_if(offers, [&](const wire::ModelOffer& it) {
+    return it.kind != "embedding" && !it.digest.empty() &&
+           digests.emplace(it.name, it.digest).first->second != it.digest;
+  });
+}
+
 }  // namespace
 
 /// A job on its way, at one device after the other.
@@ -92,6 +103,13 @@ class NamedModels::Service final : public http::NodeService, private engine::Eng
 
   [[nodiscard]] bool is_busy() const { return !jobs_.empty(); }
 
+  void keep(Duration stay) {
+    submit(
+        {model_.name, openai::wrapped({"{}", openai::ApiFormat::Whole,
+                                       std::string(openai::kLoadPath), false, stay})},
+        [](const prompt::Delta&) {}, [](const JobEnding&) {});
+  }
+
   void end_all(const Failure& failure) {
     if (reader_) { reader_->clients().end_all(failure); }
     while (!jobs_.empty()) { break_off(jobs_.begin()->first, failure); }
@@ -122,7 +140,7 @@ class NamedModels::Service final : public http::NodeService, private engine::Eng
                                            .model_hash = model_.is_at_ollama ? "" : model_.digest,
                                            .sees = model_.sees,
                                            .lacks_tools = !model_.takes_tools});
-    plan.background.reset();
+    if (plan.background) { plan.background->members = {model_.member}; }
     if (!model_.is_loaded && plan.trace == moa::TraceLevel::Stream) {
       sink.on_progress({.layer = 0, .node = model_.member, .loading = true});
     }
@@ -235,11 +253,11 @@ class NamedModels::Service final : public http::NodeService, private engine::Eng
   std::uint64_t last_request_ = UINT64_MAX;  // the reader counts upwards
 };
 
-NamedModels::NamedModels(const Guests::Host& host, std::function<void(RerankerLink&)> equip)
+NamedModels::NamedModels(const ModelTable::Host& host, std::function<void(RerankerLink&)> equip)
     : host_(host),
       equip_(std::move(equip)),
       shelf_(host.config),
-      guests_(host, shelf_),
+      table_(host, shelf_),
       list_(std::make_shared<const http::ModelList>()),
       tasks_(host.driver.loop().executor(), net::stop_for_bug) {
   host_.driver.clients().name_models_by(*this);
@@ -299,7 +317,7 @@ std::vector<wire::ModelOffer> NamedModels::offers_to_members() const {
 }
 
 std::vector<wire::ModelOffer> NamedModels::offers(Reach reach) const {
-  std::vector<wire::ModelOffer> all = guests_.offers();
+  std::vector<wire::ModelOffer> all = table_.offers();
   std::erase_if(all, [&](const wire::ModelOffer& it) {
     return reach == Reach::ForMember && (host_.config.work_for == kWorkForSelf ||
                                          shelf_.withholds(it) || shelf_.is_only_linked(it.name));
@@ -313,8 +331,14 @@ std::vector<wire::ModelOffer> NamedModels::offers(Reach reach) const {
   }
   if (reach == Reach::Anywhere && members_) {
     std::ranges::move(members_->offers(), std::back_inserter(all));
+    leave_out_namesakes(all);
   }
   return all;
+}
+
+void NamedModels::keep(const wire::ModelOffer& model, Reach reach, Duration stay) {
+  std::ignore = service_for(model, reach);
+  services_.at({model.name, model.member, reach})->keep(stay);
 }
 
 http::NodeService& NamedModels::service_for(const wire::ModelOffer& model, Reach reach) {
@@ -374,7 +398,8 @@ void NamedModels::try_next(const JobPtr& job, const Failure& last) {
   }
   if (able.empty()) { return job->finish(last); }
   node::rank_offers(able, job->member);
-  if (!job->tried.empty()) {
+  if (!job->tried.empty() &&
+      !std::visit([](const auto& it) { return it.is_background; }, job->order.work)) {
     spdlog::info("{} takes over a request for {}: {}", printable(able.front().member),
                  printable(job->model.name), printable(last.message));
   }
@@ -385,7 +410,7 @@ void NamedModels::try_next(const JobPtr& job, const Failure& last) {
   if (able.front().is_here) {
     // As with the own model, such a prompt never leaves the device.
     if (able.front().is_loaded && job->reach == Reach::Anywhere) { job->reach = Reach::Here; }
-    job->abandon = guests_.start(job->order, *job);
+    job->abandon = table_.start(job->order, *job);
     return;
   }
   // The member does not know whom this node's owner has excluded.

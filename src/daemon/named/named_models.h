@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/named/guests.h"
 #include "daemon/named/member_models.h"
+#include "daemon/named/model_table.h"
 
 namespace murmur::daemon {
 
@@ -19,15 +19,15 @@ namespace murmur::daemon {
 /// best. If that device fails before its first word, the next one gets the job.
 class NamedModels final : public http::ModelService {
  public:
-  /// `equip` gives a core that reads documents the node's reranker.
-  NamedModels(const Guests::Host& host, std::function<void(RerankerLink&)> equip);
+  /// `equip` attaches the node's reranker to each core that reads documents.
+  NamedModels(const ModelTable::Host& host, std::function<void(RerankerLink&)> equip);
   ~NamedModels() override;
   NamedModels(const NamedModels&) = delete;
   NamedModels& operator=(const NamedModels&) = delete;
 
   /// Adds the members' models. The references must outlive it.
   void join(const Cluster& cluster, const NodeLending& lending);
-  [[nodiscard]] Guests& guests() { return guests_; }
+  [[nodiscard]] ModelTable& table() { return table_; }
   [[nodiscard]] Duration idle_for() const;
 
   void refresh(bool with_members, std::function<void()> done) override;
@@ -38,6 +38,7 @@ class NamedModels final : public http::ModelService {
   [[nodiscard]] bool is_incomplete() const override;
   [[nodiscard]] std::vector<wire::ModelOffer> offers_to_members() const override;
   [[nodiscard]] http::NodeService& service_for(const wire::ModelOffer& model, Reach reach) override;
+  void keep(const wire::ModelOffer& model, Reach reach, Duration stay) override;
   void end_all(const Failure& failure) override;
 
  private:
@@ -52,10 +53,10 @@ class NamedModels final : public http::ModelService {
   void submit(const JobPtr& job);
   void try_next(const JobPtr& job, const Failure& last);
 
-  Guests::Host host_;
+  ModelTable::Host host_;
   std::function<void(RerankerLink&)> equip_;
   Shelf shelf_;
-  Guests guests_;
+  ModelTable table_;
   std::optional<MemberModels> members_;
   http::ModelListPtr list_;
   Instant last_end_;

@@ -26,7 +26,7 @@
 #include "daemon/cluster/cluster_start.h"
 #include "daemon/cluster/network_watch.h"
 #include "daemon/device/device_control.h"
-#include "daemon/device/own_model.h"
+#include "daemon/device/hosted_model.h"
 #include "daemon/device/page_start.h"
 #include "daemon/driver/node_driver.h"
 #include "daemon/indexing/document_store.h"
@@ -34,11 +34,11 @@
 #include "daemon/lending/node_lending.h"
 #include "daemon/lending/reading_partners.h"
 #include "daemon/named/named_models.h"
+#include "daemon/named/search_model.h"
 #include "daemon/process/give_up.h"
 #include "daemon/process/log_format.h"
 #include "daemon/process/running_nodes.h"
 #include "daemon/settings/start.h"
-#include "engine/llama_reranker.h"
 #include "net/asio.h"
 #include "net/endpoint.h"
 #include "net/own_address.h"
@@ -79,8 +79,6 @@ int exit_code_for(const Error& error) {
 
 void log_escape(const char* what) { spdlog::critical("an exception escaped: {}", what); }
 
-void log_reranker(const std::string& line) { spdlog::debug("reranker: {}", line); }
-
 /// The lifetime of one node: listen, start the engine, serve, drain, stop; in that order, on one
 /// thread.
 class NodeProcess {
@@ -98,10 +96,7 @@ class NodeProcess {
         driver_(io_.get_executor(), setup(), config_.plan, cluster),
         device_(io_.get_executor(), models_folder(config_), config_.reranker, model_,
                 device_functions()),
-        embedder_(io_.get_executor(),
-                  {.threads = config_.threads, .on_line = log_reranker, .embeds = true}),
         documents_(io_.get_executor(), {.device = device_for_chores()}),
-        reranker_(io_.get_executor(), {.threads = config_.threads, .on_line = log_reranker}),
         signals_(io_, SIGINT, SIGTERM) {}
 
   int run(FirstPull first_pull) {
@@ -154,9 +149,7 @@ class NodeProcess {
   }
 
   [[nodiscard]] NodeLending::OwnUse own_use() {
-    NodeLending::OwnUse use = model_.own_use();
-    use.reserved_bytes += named_.guests().reserved_bytes();
-    return use;
+    return {named_.table().reserved_bytes(), model_.is_head()};
   }
 
   [[nodiscard]] Chores::Device device_for_chores() {
@@ -249,7 +242,7 @@ class NodeProcess {
   }
 
   asio::awaitable<void> use_model(std::string path, std::function<void(Result<void>)> done) {
-    Result<void> changed = co_await named_.guests().use_as_own(std::move(path));
+    Result<void> changed = co_await named_.table().use_as_own(std::move(path));
     named_.refresh(false, [] {});
     if (changed) {
       write_itself_down();
@@ -486,10 +479,7 @@ class NodeProcess {
       (*server)->stop();
       co_await (*server)->drained();
     }
-    co_await named_.guests().stop();
-    co_await model_.stop();
-    co_await reranker_.stop();
-    co_await embedder_.stop();
+    co_await named_.table().stop();
     io_.stop();
   }
 
@@ -505,12 +495,12 @@ class NodeProcess {
   std::optional<NodeLending> lending_;   // set in a cluster; outlives the model's leases
   std::optional<ModelSharing> sharing_;  // set once the node has entered its cluster
   std::optional<ReadingPartners> partners_;
-  OwnModel model_{io_.get_executor(), config_, plan_, driver_.engine()};
+  HostedModel model_{io_.get_executor(), config_, plan_, driver_.engine()};
   NamedModels named_{{config_, plan_, driver_, model_}, [this](RerankerLink& it) { equip(it); }};
   DeviceControl device_;
-  engine::LlamaReranker embedder_;
+  SearchModel embedder_{io_.get_executor(), named_.table(), true};
   DocumentStore documents_;
-  engine::LlamaReranker reranker_;
+  SearchModel reranker_{io_.get_executor(), named_.table(), false};
   NodeJobs jobs_{io_.get_executor(), config_, driver_, documents_};
   std::optional<http::Server> server_;
   std::optional<http::Server> peer_server_;  // set in a cluster

@@ -48,7 +48,7 @@ Result<void> keep_placement(const std::string& data_folder, const std::string& m
 
 }  // namespace
 
-std::uint64_t MemoryRoom::bytes() const { return limit_ ? *limit_ : free_now() + taken(); }
+std::uint64_t MemoryRoom::bytes() const { return limit_ ? *limit_ : free_now() + taken_bytes(); }
 
 void MemoryRoom::begin_loading(std::uint64_t needed_bytes) {
   needed_ = needed_bytes;
@@ -61,8 +61,9 @@ std::uint64_t MemoryRoom::free_now() const {
   return free_().value_or(kPlenty);
 }
 
-std::uint64_t MemoryRoom::taken() const {
-  if (taken_) { return std::min(*taken_, needed_); }
+std::uint64_t MemoryRoom::taken_bytes() const {
+  if (needed_ == 0) { return 0; }
+  if (taken_) { return std::max(std::min(*taken_, needed_), engine_bytes_()); }
   return std::min(free_before_ - std::min(free_before_, free_now()), needed_);
 }
 

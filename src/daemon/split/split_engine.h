@@ -24,37 +24,42 @@
 
 namespace murmur::daemon {
 
-/// The memory that a node's own model may take, and the part of it that the model has taken.
+/// The memory that a model may take, and the part of it that the model has taken.
 ///
 /// The system counts weights that are mapped from a file as free, and the model's other memory as
-/// used. This class tells them apart by how far the free memory falls while the model loads.
+/// used. This class tells them apart by the engine's present size, and by how far the free memory
+/// has fallen during the load, which also shows what a driver or a further process has taken.
 class MemoryRoom {
  public:
   using Free = std::function<std::optional<std::uint64_t>()>;
 
-  /// `limit` is the owner's --memory.
-  explicit MemoryRoom(
-      std::optional<std::uint64_t> limit, Free free = [] { return platform::free_memory_bytes(); })
+  /// `limit` is the owner's --memory. `engine_bytes` measures the engine once it is loaded.
+  MemoryRoom(std::optional<std::uint64_t> limit, std::function<std::uint64_t()> engine_bytes,
+             Free free = platform::free_memory_bytes)
       : limit_(limit),
+        engine_bytes_(std::move(engine_bytes)),
         free_(std::move(free)) {}
 
   /// Returns the most that a model may take, in place of the present one.
   [[nodiscard]] std::uint64_t bytes() const;
   /// Returns the memory that the present model needs although the system counts it as free.
-  [[nodiscard]] std::uint64_t reserved_bytes() const { return needed_ - taken(); }
-
+  [[nodiscard]] std::uint64_t reserved_bytes() const {
+    return needed_ - std::min(needed_, taken_bytes());
+  }
+  /// Returns the memory that would be free without the present model, and is not.
+  [[nodiscard]] std::uint64_t taken_bytes() const;
   [[nodiscard]] std::uint64_t needed_bytes() const { return needed_; }
 
   void begin_loading(std::uint64_t needed_bytes);
   void raise_need(std::uint64_t needed_bytes) { needed_ = std::max(needed_, needed_bytes); }
-  void end_loading() { taken_ = taken(); }
+  void end_loading() { taken_ = taken_bytes(); }
   void unload() { needed_ = 0; }
 
  private:
   [[nodiscard]] std::uint64_t free_now() const;
-  [[nodiscard]] std::uint64_t taken() const;
 
   std::optional<std::uint64_t> limit_;
+  std::function<std::uint64_t()> engine_bytes_;
   Free free_;
   std::uint64_t needed_ = 0;
   std::uint64_t free_before_ = 0;

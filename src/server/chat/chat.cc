@@ -114,6 +114,7 @@ prompt::ConversationPtr without_sources(prompt::ConversationPtr conversation) {
 void submit_run(openai::ChatRequest asked, const moa::Plan& plan, bool reads_long_input,
                 ActiveChat& active, ChatPlace& place) {
   asked.chat.prompt.conversation = without_sources(asked.chat.prompt.conversation);
+  active.afterwards = place.afterwards;
   const bool may_read = !place.files.empty() || reads_long_input || plan.strategy.reads_documents;
   if (place.documents == nullptr || !may_read) {
     active.service = place.service;
@@ -174,6 +175,7 @@ void submit_for_client(openai::PlainRequest request, std::size_t generations, Ac
   request.keep_alive = place.keep_alive;
   prompt::PlainGeneration plain = wrapped(std::move(request), generations);
   plain.client = place.client;
+  active.afterwards = place.afterwards;
   active.service = place.service;
   active.request = place.service->submit_plain(std::move(plain), *active.reply);
 }
@@ -190,6 +192,15 @@ Result<ActiveChat, Response> start_loading(std::string answer, const ChatPlace& 
   return active;
 }
 
+/// Applies `keep_alive` after the answer. A run has many jobs, and Ollama's route for OpenAI's
+/// embeddings ignores the field.
+void keep_afterwards(const wire::ModelOffer& model, ModelService::Reach reach, ChatPlace& place) {
+  if (!place.keep_alive) { return; }
+  place.afterwards = [models = place.service->models(), model, reach, stay = *place.keep_alive] {
+    models->keep(model, reach, stay);
+  };
+}
+
 /// Turns `place` to the model that a request names, unless the node's own engine is ready for that.
 /// Returns the model's name in the list.
 Result<std::string, openai::ApiError> turn_to_model(const std::string& named,
@@ -203,6 +214,12 @@ Result<std::string, openai::ApiError> turn_to_model(const std::string& named,
   if (keep_alive) { place.keep_alive = *keep_alive; }
   const wire::ModelOffer* const model = on_demand(name, status);
   const ModelService* const models = place.service->models();
+  const bool is_run = !place.files.empty() || body.child("n").if_number() > 1.0;
+  const bool embeds =
+      api_format == openai::ApiFormat::Whole || api_format == openai::ApiFormat::OllamaEmbeddings;
+  if (const auto* own = offer_of(name, status); model == nullptr && own != nullptr) {
+    if (own->is_at_ollama && (is_run || embeds)) { keep_afterwards(*own, Here, place); }
+  }
   if (model == nullptr && models != nullptr && models->is_away(name) && !is_listed(name, status)) {
     return openai::to_api_error({FailureKind::EngineUnavailable, say("model_away", name)});
   }
@@ -210,8 +227,7 @@ Result<std::string, openai::ApiError> turn_to_model(const std::string& named,
   const bool is_own = model->name == status.local_model;
   if (!keep_alive && !is_own) { return keep_alive.error(); }
   const bool wants_text =
-      api_format != openai::ApiFormat::Whole && api_format != openai::ApiFormat::OllamaEmbeddings &&
-      !(openai::is_ollama(api_format) && openai::answer_to_load(api_format, body, 0));
+      !embeds && !(openai::is_ollama(api_format) && openai::answer_to_load(api_format, body, 0));
   if (wants_text && model->kind != "chat") {
     return openai::ApiError{.message = say("model_cannot_chat", name), .param = "model"};
   }
@@ -220,9 +236,10 @@ Result<std::string, openai::ApiError> turn_to_model(const std::string& named,
   if (chosen == nullptr) {
     return openai::ApiError{.message = say("files_stay_here", name), .param = "model"};
   }
-  const bool is_run = !place.files.empty() || body.child("n").if_number() > 1.0;
   if (is_own && is_run) { return name; }
-  place.service = &place.service->for_model(*chosen, stays ? Here : Anywhere);
+  const ModelService::Reach reach = stays ? Here : Anywhere;
+  if (is_run || (embeds && chosen->is_at_ollama)) { keep_afterwards(*chosen, reach, place); }
+  place.service = &place.service->for_model(*chosen, reach);
   return name;
 }
 

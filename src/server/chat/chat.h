@@ -30,6 +30,7 @@ struct ChatPlace {
   ClientId client = {};  ///< start_chat() and start_relay() take it from the request
   std::string owner = {};  ///< see Request::owner
   std::optional<Duration> keep_alive = {};  ///< start_chat() and start_relay() set it
+  std::function<void()> afterwards = [] {};  ///< likewise; see ActiveChat
 };
 
 /// A chat completion that the node has accepted. `reply` must live until the outbox has ended or
@@ -40,6 +41,8 @@ struct ActiveChat {
   /// If set, it submits the request and abandons it, and `request` has no meaning.
   std::unique_ptr<ChatRun> run;
   NodeService* service = nullptr;  ///< that has `request`; null: the node's own
+  /// Call it once the answer is complete. It applies a `keep_alive` that the jobs could not carry.
+  std::function<void()> afterwards = [] {};
 };
 
 /// Returns whether this API of start_relay() can name a plan and demand tool calls.

@@ -215,6 +215,7 @@ class Server::Impl {
     visitor.still_welcome = tunnel->still_trusted();
     visitor.fingerprint = tunnel->peer_fingerprint();
     visitor.end_tunnel = tunnel->ender();
+    visitor.hasten_tunnel = tunnel->hastener();
     self.admit(std::move(plain), std::move(visitor));
     co_await tunnel->drained();
   }

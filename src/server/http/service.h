@@ -58,6 +58,8 @@ class ModelService {
   [[nodiscard]] virtual ModelList offers_to_members() const = 0;
   /// Returns a service whose local model is this one. It lives as long as the node.
   [[nodiscard]] virtual NodeService& service_for(const wire::ModelOffer& model, Reach reach) = 0;
+  /// Sets how long the model stays loaded on the device that has it, as a request's `keep_alive`.
+  virtual void keep(const wire::ModelOffer& model, Reach reach, Duration stay) = 0;
   /// Ends every open request of those services with this failure.
   virtual void end_all(const Failure& failure) = 0;
 };

@@ -57,6 +57,7 @@ bool needs_fresh_models(const Request& request, NodeService& service) {
   if (service.models() == nullptr || request.is_proposal) { return false; }
   const auto endpoint = route(request);
   if (!endpoint) { return request.method == "POST" && request.path == "/v1/batches"; }
+  if (request.path == "/props") { return !query_value(request.query, "model").empty(); }
   if (*endpoint == Endpoint::Chat || *endpoint == Endpoint::Relay || *endpoint == Endpoint::Query) {
     const std::string name(text_after(request.body, "\"model\"").substr(0, 256));
     return !name.empty() && name != "murmur" && name != "local" &&
@@ -89,6 +90,7 @@ bool Session::owes_nothing() const {
 }
 
 void Session::close() {
+  if (context_->stopping && usage_.phase() == Phase::Idle) { visitor_.hasten_tunnel(); }
   usage_.enter(Phase::Gone);
   if (outbox_ != nullptr) { outbox_->break_off(); }
   stream_.close();
@@ -356,6 +358,7 @@ asio::awaitable<bool> Session::converse(Endpoint endpoint, Request request, Fram
   }
   end_exchange();
   if (active->reply->failure()) { note_failure(active->reply->cause()); }
+  if (active->reply->ended() && !active->reply->failure()) { active->afterwards(); }
   NodeService& service = active->service != nullptr ? *active->service : context_->service;
   if (!active->run && !active->reply->ended()) { service.abandon(active->request); }
   co_return go_on;
@@ -496,7 +499,9 @@ asio::awaitable<void> Session::turn_away(ReceiveFailure failure) {
                   .keep_alive = false,
                   .cross_origin = std::move(failure.cross_origin)};
   // A stranger without a key must not be able to fill the log.
-  logged_as_ = context_->keys.needed() ? "" : "request " + framing.request_id;
+  const bool is_logged = !context_->keys.needed() || Clock::now() >= context_->logs_stranger_at;
+  if (is_logged) { context_->logs_stranger_at = Clock::now() + 10s; }
+  logged_as_ = is_logged ? "request " + framing.request_id : "";
   co_await respond(std::move(*failure.answer), std::move(framing));
   co_await linger();
 }

@@ -29,6 +29,7 @@ struct Visitor {
   /// If the session's socket is a TLS tunnel's: closes that tunnel after `grace`, even with unsent
   /// data.
   std::function<void(Duration grace)> end_tunnel = [](Duration) {};
+  std::function<void()> hasten_tunnel = [] {};  ///< see net::TlsTunnel::hastener()
 };
 
 /// One connection: answers each request before it reads the next. Its coroutines own it.

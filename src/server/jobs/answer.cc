@@ -270,6 +270,7 @@ class OpenAnswer final : public PendingAnswer {
     }
     answered.failure = active_.reply->failure();  // in a stream, after the node's success
     if (answered.failure) { return answered; }
+    active_.afterwards();
     answered.member = tap_.writer();
     answered.model = tap_.end()->model;
     answered.usage = api_format_ == openai::ApiFormat::Whole ? usage_of_embeddings(response.body)

@@ -1,10 +1,11 @@
 // A member or a small model guesses ahead, and the answer stays the writer's own, bit for bit.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test as anyTest } from 'node:test';
 import { families, familyModel } from '../support/families.mjs';
 import { bigModel, headFlags, lender, logged, standing } from '../support/lending.mjs';
-import { ask, eventually, gossipNode, run, tinyModel } from '../support/murmur.mjs';
+import { ask, eventually, gossipNode, run, scratch, tinyModel } from '../support/murmur.mjs';
 
 // Other processors round by the size of a step, so they take no guesses for these requests.
 const skip = !readFileSync('/proc/cpuinfo', 'utf8').includes(' avx2') && 'it needs AVX2';
@@ -155,4 +156,17 @@ test('a split model takes guesses at temperature 0, and gives the same text', as
 test('a guesser that is no model is refused at the start', async () => {
   const { stderr } = await run(['serve', '--model', tinyModel(1), '--guesser', process.execPath]);
   assert.match(stderr, /--guesser: .*GGUF/);
+});
+
+test('a member that cannot guess says so, and withdraws its offer', async (t) => {
+  const model = deep(t, 'llama');
+  const broken = join(scratch(t), 'broken.gguf');
+  writeFileSync(broken, readFileSync(model, 'latin1').replaceAll('llama', 'llamb'), 'latin1');
+  const [desk, attic] = await household(t, { desk: [model], attic: [model, '--guesser', broken] });
+  const offers = async () => /guess/.test((await membersOf(desk)).find(isAttic).adds);
+  const isAttic = (it) => it.name === 'attic';
+  await eventually(offers, 'attic offers to guess');
+  await answer(desk, { max_tokens: 3000, cache_prompt: false });
+  await logged(attic, /cannot guess for members: the model of --guesser/, 20_000);
+  await eventually(async () => !(await offers()), 'the offer is gone');
 });

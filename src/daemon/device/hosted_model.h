@@ -17,13 +17,13 @@
 
 namespace murmur::daemon {
 
-/// The node's own model through its life: starts its engine on this device if it fits, and split
-/// over lenders otherwise, and replaces it by another one. Call it on the node's thread.
-class OwnModel {
+/// One model through its life: starts its engine on this device if it fits, and split over lenders
+/// otherwise, and replaces it by another one. Call it on the node's thread.
+class HostedModel {
  public:
   /// The references must outlive it. The model in `config` changes with use().
-  OwnModel(boost::asio::any_io_executor executor, NodeConfig& config, const StartPlan& plan,
-           EngineLink& link);
+  HostedModel(boost::asio::any_io_executor executor, NodeConfig& config, const StartPlan& plan,
+              EngineLink& link);
 
   /// Lets it split models over the members of a cluster. Call it before start().
   void borrow_from(NodeLending& lending, std::string own_fingerprint, std::string data_folder);
@@ -37,7 +37,7 @@ class OwnModel {
   /// Loads another model file, and returns when it is ready. If that fails, the node has the model
   /// that it had before.
   [[nodiscard]] boost::asio::awaitable<Result<void>> use(std::string path);
-  /// Ends the engine, to make room for another model.
+  /// Ends the engine, to make room for another model. A bring_in() that is under way then fails.
   [[nodiscard]] boost::asio::awaitable<void> unload();
   /// Starts an engine for the configured model. Requires that none runs.
   [[nodiscard]] boost::asio::awaitable<Result<void>> bring_in();
@@ -62,7 +62,10 @@ class OwnModel {
   [[nodiscard]] std::uint64_t room_bytes() const { return room_.bytes(); }
   [[nodiscard]] const MemoryRoom& room() const { return room_; }
   [[nodiscard]] bool is_split() const { return split_ != nullptr; }
-  [[nodiscard]] NodeLending::OwnUse own_use() const;
+  /// Returns whether it borrows memory, or waits for some.
+  [[nodiscard]] bool is_head() const;
+  /// Returns the memory that loading its file would take; 0 if it has no usable one.
+  [[nodiscard]] std::uint64_t estimated_bytes() const;
   [[nodiscard]] SpeedMeter& speeds() { return meter_; }
 
  private:
@@ -70,6 +73,7 @@ class OwnModel {
   struct Sized {
     WantedModel model;
     bool may_need_less = false;  ///< its cache may be smaller than the shape says
+    std::uint64_t projector_bytes = 0;
   };
 
   /// The reason to start a model on this device alone, although it seems too big.
@@ -83,6 +87,7 @@ class OwnModel {
   [[nodiscard]] boost::asio::awaitable<Result<void>> load_whole(std::uint64_t bytes);
   [[nodiscard]] Result<void> load_split(WantedModel model);
   [[nodiscard]] boost::asio::awaitable<Result<void>> replace(std::string path);
+  void identify();
   /// Keeps the hashes in the link up to date.
   void watch_identity();
 

@@ -1,4 +1,4 @@
-#include "daemon/device/own_model.h"
+#include "daemon/device/hosted_model.h"
 
 #include <spdlog/spdlog.h>
 
@@ -34,24 +34,24 @@ std::uint32_t offered_mebibytes(const NodeConfig& config) {
 
 }  // namespace
 
-OwnModel::OwnModel(asio::any_io_executor executor, NodeConfig& config, const StartPlan& plan,
-                   EngineLink& link)
+HostedModel::HostedModel(asio::any_io_executor executor, NodeConfig& config, const StartPlan& plan,
+                         EngineLink& link)
     : executor_(std::move(executor)),
       config_(config),
       plan_(plan),
       link_(link),
-      room_(config.memory_bytes),
+      room_(config.memory_bytes, [&link] { return platform::own_memory_of(link.info().process); }),
       meter_(executor_, config.threads),
       tasks_(executor_, net::stop_for_bug) {}
 
-void OwnModel::borrow_from(NodeLending& lending, std::string own_fingerprint,
-                           std::string data_folder) {
+void HostedModel::borrow_from(NodeLending& lending, std::string own_fingerprint,
+                              std::string data_folder) {
   lending_ = &lending;
   planner_.emplace(config_.name, std::move(own_fingerprint), lending, meter_);
   data_folder_ = std::move(data_folder);
 }
 
-Result<void> OwnModel::prepare() {
+Result<void> HostedModel::prepare() {
   if (config_.has_no_model) { return {}; }
   auto host = EngineHost::create(executor_, config_, plan_, link_);
   if (!host) { return host.error(); }
@@ -60,29 +60,19 @@ Result<void> OwnModel::prepare() {
   return {};
 }
 
-asio::awaitable<Result<void>> OwnModel::start() {
+asio::awaitable<Result<void>> HostedModel::start() {
   Result<void> loaded = co_await load();
   loading_ = false;
   co_return loaded;
 }
 
-asio::awaitable<Result<void>> OwnModel::load() {
+asio::awaitable<Result<void>> HostedModel::load() {
   if (config_.has_no_model) {
     link_.expect("");
     link_.do_without(say("no_model"));
     co_return Result<void>();
   }
-  // Only members compare hashes. The stored batches of other nodes know their model by its name.
-  if (config_.cluster.enabled) {
-    const std::string sample = hash_of_model_source(config_);
-    link_.set_hashes({sample, ""});
-    if (!sample.empty() && !config_.model_path.empty() && lending_ != nullptr) {
-      identity_ = std::make_shared<ModelIdentity>(config_.model_path, sample, data_folder_);
-      link_.set_hashes(identity_->hashes({}));
-      watch_identity();
-    }
-    link_.set_offered(offered_mebibytes(config_));
-  }
+  identify();
   if (config_.memory_bytes && !config_.rpc_workers.empty()) {
     spdlog::warn("--memory does not limit a model with --rpc, whose layers llama.cpp places");
   }
@@ -105,7 +95,20 @@ asio::awaitable<Result<void>> OwnModel::load() {
   co_return load_split(file->model);
 }
 
-void OwnModel::watch_identity() {
+void HostedModel::identify() {
+  // Only members compare hashes. The stored batches of other nodes know their model by its name.
+  if (!config_.cluster.enabled) { return; }
+  const std::string sample = hash_of_model_source(config_);
+  link_.set_hashes({sample, ""});
+  if (!sample.empty() && !config_.model_path.empty() && lending_ != nullptr) {
+    identity_ = std::make_shared<ModelIdentity>(config_.model_path, sample, data_folder_);
+    link_.set_hashes(identity_->hashes({}));
+    watch_identity();
+  }
+  link_.set_offered(offered_mebibytes(config_));
+}
+
+void HostedModel::watch_identity() {
   const bool is_reading = link_.hashes().whole.empty();
   identity_timer_.expires_after(std::chrono::milliseconds(is_reading ? 50 : 2000));
   identity_timer_.async_wait([this, watched = std::weak_ptr(identity_)](const auto& cancelled) {
@@ -120,7 +123,7 @@ void OwnModel::watch_identity() {
   });
 }
 
-asio::awaitable<OwnModel::Hope> OwnModel::hope_for(Sized file) {
+asio::awaitable<HostedModel::Hope> HostedModel::hope_for(Sized file) {
   if (config_.memory_bytes) { co_return Hope::None; }
   if (!can_split()) { co_return Hope::Processor; }  // it may run from the disk, slowly
   if (file.may_need_less && split::whole_bytes(file.model.shape, 0) <= room_.bytes()) {
@@ -132,7 +135,7 @@ asio::awaitable<OwnModel::Hope> OwnModel::hope_for(Sized file) {
   co_return gpu && gpu->is_worth_using() ? Hope::Gpu : Hope::None;
 }
 
-asio::awaitable<Result<void>> OwnModel::load_whole(std::uint64_t bytes) {
+asio::awaitable<Result<void>> HostedModel::load_whole(std::uint64_t bytes) {
   if (stopping_) { co_return Error{say("node_stopping")}; }
   const std::shared_ptr<EngineHost> host = host_;
   room_.begin_loading(bytes);
@@ -147,7 +150,7 @@ asio::awaitable<Result<void>> OwnModel::load_whole(std::uint64_t bytes) {
   co_return info.error();
 }
 
-Result<void> OwnModel::load_split(WantedModel model) {
+Result<void> HostedModel::load_split(WantedModel model) {
   auto engine = engine_config_of(config_, plan_);
   if (!engine) { return engine.error(); }
   auto folder = ScratchFolder::make();
@@ -160,7 +163,7 @@ Result<void> OwnModel::load_split(WantedModel model) {
   return {};
 }
 
-asio::awaitable<Result<void>> OwnModel::use(std::string path) {
+asio::awaitable<Result<void>> HostedModel::use(std::string path) {
   if (stopping_) { co_return Error{say("node_stopping")}; }
   if (loading_) { co_return Error{say("model_loading")}; }
   NodeConfig next = config_;
@@ -192,7 +195,7 @@ asio::awaitable<Result<void>> OwnModel::use(std::string path) {
   co_return changed;
 }
 
-asio::awaitable<Result<void>> OwnModel::replace(std::string path) {
+asio::awaitable<Result<void>> HostedModel::replace(std::string path) {
   link_.detach(say("other_model_loading"));
   identity_.reset();
   co_await unload();
@@ -203,7 +206,7 @@ asio::awaitable<Result<void>> OwnModel::replace(std::string path) {
   co_return co_await load();
 }
 
-asio::awaitable<void> OwnModel::unload() {
+asio::awaitable<void> HostedModel::unload() {
   const std::shared_ptr<SplitEngine> split = split_;
   const std::shared_ptr<EngineHost> host = host_;
   if (split) { co_await split->stop(); }
@@ -212,41 +215,45 @@ asio::awaitable<void> OwnModel::unload() {
   room_.unload();
 }
 
-asio::awaitable<Result<void>> OwnModel::bring_in() {
+asio::awaitable<Result<void>> HostedModel::bring_in() {
   Result<void> loaded = prepare();
   if (!loaded) { co_return loaded; }
+  identify();  // the file may have been replaced meanwhile
   const std::optional<Sized> file = sized(config_);
   loaded = co_await load_whole(file ? file->model.whole_bytes() : 0);
   if (!loaded) { co_await unload(); }
   co_return loaded;
 }
 
-void OwnModel::begin_stop() {
+void HostedModel::begin_stop() {
   stopping_ = true;
   if (split_) { split_->wind_down(); }
 }
 
-asio::awaitable<void> OwnModel::stop() {
+asio::awaitable<void> HostedModel::stop() {
   stopping_ = true;
   identity_.reset();
   identity_timer_.cancel();
   co_await unload();
 }
 
-Result<std::string> OwnModel::path() const {
+Result<std::string> HostedModel::path() const {
   if (config_.model_path.empty() && !config_.has_no_model) { return Error{say("no_own_model")}; }
   return Result<std::string>(boost::system::in_place_value,
                              config_.has_no_model ? "" : model_source(config_));
 }
 
-bool OwnModel::is_loading() const {
+bool HostedModel::is_loading() const {
   return loading_ || (split_ && split_->standing().placement && !link_.ready());
 }
 
-ModelStanding OwnModel::placement() const { return split_ ? split_->standing() : ModelStanding(); }
+ModelStanding HostedModel::placement() const {
+  return split_ ? split_->standing() : ModelStanding();
+}
 
-Result<split::Placement> OwnModel::preview(const std::string& name, const split::ModelShape& shape,
-                                           std::uint64_t trained_tokens) {
+Result<split::Placement> HostedModel::preview(const std::string& name,
+                                              const split::ModelShape& shape,
+                                              std::uint64_t trained_tokens) {
   const WantedModel model{name, shape, tokens(trained_tokens)};
   const std::uint64_t room = room_.bytes();
   if (model.whole_bytes() <= room) {
@@ -260,30 +267,35 @@ Result<split::Placement> OwnModel::preview(const std::string& name, const split:
   return *std::move(placed);
 }
 
-std::uint64_t OwnModel::tokens(std::uint64_t trained_tokens) const {
+std::uint64_t HostedModel::tokens(std::uint64_t trained_tokens) const {
   const std::uint64_t wanted = config_.context_tokens;
   return config_.slots * (trained_tokens > 0 ? std::min(wanted, trained_tokens) : wanted);
 }
 
-NodeLending::OwnUse OwnModel::own_use() const {
+bool HostedModel::is_head() const {
   const ModelStanding standing = placement();
-  const bool is_whole = standing.placement && !standing.placement->is_split();
-  return {room_.reserved_bytes(), split_ != nullptr && !is_whole};
+  return split_ != nullptr && (!standing.placement || standing.placement->is_split());
 }
 
-std::optional<OwnModel::Sized> OwnModel::sized(const NodeConfig& config) const {
+std::uint64_t HostedModel::estimated_bytes() const {
+  const std::optional<Sized> file = sized(config_);
+  return file ? file->model.whole_bytes() + engine::memory_to_see(file->projector_bytes) : 0;
+}
+
+std::optional<HostedModel::Sized> HostedModel::sized(const NodeConfig& config) const {
   if (config.model_path.empty() || !config.rpc_workers.empty()) { return std::nullopt; }
   const auto summary = engine::check_gguf(config.model_path);
   auto shape = engine::read_shape(config.model_path, config.slots);
   if (!summary || !shape || !summary->accessory.empty()) { return std::nullopt; }  // reported later
   return Sized{{std::filesystem::path(config.model_path).stem().string(), *std::move(shape),
                 tokens(summary->context_tokens)},
-               summary->has_sliding_window || !config.engine_arguments.empty()};
+               summary->has_sliding_window || !config.engine_arguments.empty(),
+               summary->projector_bytes};
 }
 
-bool OwnModel::can_split() const { return planner_ && config_.engine_program.empty(); }
+bool HostedModel::can_split() const { return planner_ && config_.engine_program.empty(); }
 
-Sentence OwnModel::lack_of(const WantedModel& model) const {
+Sentence HostedModel::lack_of(const WantedModel& model) const {
   return too_big(model, room_.bytes(),
                  planner_ || !config_.engine_program.empty() ? say("split_not_possible")
                                                              : say("split_needs_cluster"));

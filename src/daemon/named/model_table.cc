@@ -1,0 +1,452 @@
+#include "daemon/named/model_table.h"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <ranges>
+#include <utility>
+
+#include "base/hash.h"
+#include "base/text.h"
+#include "daemon/device/model_list.h"
+#include "engine/reranker.h"
+#include "net/asio.h"
+#include "platform/file.h"
+
+namespace murmur::daemon {
+namespace asio = boost::asio;
+using node::Residence;
+namespace {
+
+enum class JobSource : std::uint8_t { User, Batch, Search };
+
+/// Returns the node's settings without those that concern its own model or its cluster.
+NodeConfig config_for_guest(NodeConfig config, const ShelvedModel& model) {
+  config.model_path = model.path;
+  config.engine_model = model.offer.name;
+  if (!model.path.empty()) { config.engine_url.clear(); }
+  config.script_path.clear();
+  config.has_no_model = false;
+  config.rpc_workers.clear();
+  config.engine_arguments.clear();
+  config.cluster.enabled = false;
+  if (config.guesser != kGuesserOff) { config.guesser = kGuesserAuto; }
+  config.prompt_cache_mib.reset();
+  if (model.offer.kind == "chat") { return config; }
+  config.prompt_cache_mib = 0;
+  config.context_tokens = std::max(config.context_tokens, engine::kPairTokensMax);
+  // Only the bundled engine cuts long pairs, and marks the second text for a converted reranker.
+  if (model.offer.kind == "reranking") { config.engine_program.clear(); }
+  return config;
+}
+
+/// Returns the absolute path of a guest's file, or Ollama's name for it.
+std::string guest_key(const ShelvedModel& model) {
+  std::error_code ignored;
+  if (model.path.empty()) { return model.offer.name; }
+  return std::filesystem::absolute(model.path, ignored).lexically_normal().string();
+}
+
+/// See Residence::Use::version.
+std::uint64_t version_of_file(const std::string& path) {
+  if (path.empty()) { return 1; }
+  const auto status = platform::status_of(path);
+  if (!status) { return 0; }
+  TraceHash hash;
+  hash.add(status->identity + ' ' + status->changed);
+  return hash.value() | 1U;
+}
+
+}  // namespace
+
+/// The parts that the node has once more for each model but its own.
+struct ModelTable::Guest {
+  Guest(const Host& host, ShelvedModel file)
+      : source(std::move(file)),
+        config(config_for_guest(host.config, source)),
+        driver(host.driver.loop().executor(),
+               {.self = {NodeId{1}, host.config.name},
+                .queue_limits = host.driver.loop().core().queue().limits(),
+                .slots = host.config.slots},
+               {}, nullptr),
+        model(driver.loop().executor(), config, host.plan, driver.engine()) {
+    driver.engine().find_partners_as(host.driver.engine());
+    driver.engine().set_aside();
+    driver.metrics().count_in(host.driver.metrics());
+  }
+
+  ShelvedModel source;
+  NodeConfig config;
+  NodeDriver driver;
+  HostedModel model;
+};
+
+struct ModelTable::Entry : Host {
+  [[nodiscard]] std::string name() const {
+    return guest ? guest->source.offer.name : driver.engine().info().model;
+  }
+  [[nodiscard]] std::size_t searches() const {
+    return static_cast<std::size_t>(std::ranges::count_if(started, [&](const auto& it) {
+      return it.second == JobSource::Search && driver.clients().is_open(it.first);
+    }));
+  }
+  /// Leaves out searches, because a batch's own lines may need them.
+  [[nodiscard]] std::size_t users_jobs() const {
+    return use.users.all() - std::min(use.users.all(), searches());
+  }
+  void remember(RequestId request, JobSource source) {
+    std::erase_if(started, [&](const auto& it) { return !driver.clients().is_open(it.first); });
+    started.emplace(request, source);
+  }
+  void end_started(const Sentence& why) {
+    // The newest first, so that none starts in the place of an older one.
+    const auto all = std::exchange(started, {});
+    for (const auto& [request, source] : std::views::reverse(all)) {
+      // A batch would wait for ever for an engine that is only unavailable.
+      const bool fails = source == JobSource::Batch && guest;
+      driver.clients().end(
+          request, {fails ? FailureKind::EngineFailed : FailureKind::EngineUnavailable, why});
+    }
+  }
+
+  std::string key;
+  std::unique_ptr<Guest> guest = nullptr;  // null: the own model
+  Residence::Use use = {.version = 0};
+  std::uint64_t bytes_to_load = 0;
+  std::map<RequestId, JobSource> started = {};  // by name; some may have ended
+  std::size_t jobs_beside = 0;                  // as its core was told
+  std::uint64_t loads = 0;
+  Sentence failure = {};  // of its last load
+};
+
+ModelTable::ModelTable(const Host& host, const Shelf& shelf)
+    : host_(host),
+      shelf_(shelf),
+      timer_(host.driver.loop().executor()),
+      tasks_(host.driver.loop().executor(), net::stop_for_bug) {
+  entries_[Residence::kOwn] = std::make_unique<Entry>(Entry{host, Residence::kOwn});
+  host_.driver.loop().after_steps([this] { note(own()); });
+  host_.driver.clients().add_metrics([this] { return metrics(); });
+  tasks_.spawn(watch());
+}
+
+ModelTable::~ModelTable() {
+  host_.driver.loop().after_steps([] {});
+}
+
+void ModelTable::describe(const Entry& entry, wire::ModelOffer& offer) const {
+  offer.jobs = static_cast<std::uint32_t>(entry.use.users.all());
+  offer.expires_in = residence_.expires_in(host_.driver.loop().now(), entry.key);
+  if (!offer.is_at_ollama) {
+    const Residence::Phase phase = residence_.phase(entry.key);
+    offer.is_loaded = phase == Residence::Phase::Open || phase == Residence::Phase::Loading;
+    offer.memory_bytes = std::max(entry.use.bytes, planned_bytes(entry));
+  }
+  if (!offer.is_own && !entry.driver.engine().ready()) { return; }
+  const engine::EngineInfo& info = entry.driver.engine().info();
+  offer.context_tokens = info.context_tokens;
+  if (info.parameters > 0) { offer.parameters = info.parameters; }
+  offer.takes_tools = !info.lacks_tools;
+  offer.thinks = info.thinks;
+  offer.sees = info.sees;
+  offer.on_gpu = offer.on_gpu || !info.gpu.empty();
+}
+
+std::vector<wire::ModelOffer> ModelTable::offers() const {
+  const engine::EngineInfo& info = host_.driver.engine().info();
+  wire::ModelOffer of_own{.name = {}, .is_at_ollama = info.cuts_messages, .is_own = true};
+  std::vector<wire::ModelOffer> offers;
+  for (const ShelvedModel& model : shelf_.models()) {
+    if (model.offer.is_own) {
+      of_own = model.offer;
+    } else if (model.offer.name != info.model && !shelf_.withholds(model.offer)) {
+      offers.push_back(model.offer);
+      const auto entry = entries_.find(guest_key(model));
+      if (entry != entries_.end()) { describe(*entry->second, offers.back()); }
+    }
+  }
+  of_own.name = info.model;
+  describe(own(), of_own);
+  if (!of_own.name.empty() && !is_changing_own_ &&
+      host_.driver.loop().core().why_no_model() == nullptr) {
+    offers.push_back(std::move(of_own));
+  }
+  const std::uint64_t room = room_bytes();
+  for (wire::ModelOffer& it : offers) {
+    it.slots = host_.config.slots;
+    it.fits_beside = it.is_loaded || residence_.fits({.bytes = it.memory_bytes}, room);
+    if (!it.is_loaded) { it.on_gpu = !info.gpu.empty(); }
+  }
+  return offers;
+}
+
+std::string ModelTable::metrics() const {
+  PrometheusText out;
+  const auto add = [&](const char* name, const char* type, const char* help, const auto& value_of) {
+    out.family(name, type, help);
+    for (const auto& [key, it] : entries_) {
+      if (it->name().empty()) { continue; }
+      out.sample({{"model", it->name()}}, static_cast<double>(value_of(*it)));
+    }
+  };
+  add("murmur_model_loaded", "gauge", "1 while the model's engine accepts jobs.",
+      [](const Entry& it) { return it.driver.engine().ready(); });
+  add("murmur_model_memory_bytes", "gauge", "Memory that the model takes, or would take.",
+      [](const Entry& it) { return it.use.bytes; });
+  add("murmur_model_jobs", "gauge", "The model's jobs that wait or run, with those of batches.",
+      [](const Entry& it) { return it.use.users.all() + it.use.background.all(); });
+  add("murmur_model_loads_total", "counter", "Loads of the model on demand.",
+      [](const Entry& it) { return it.loads; });
+  return out.take();
+}
+
+ModelTable::Entry& ModelTable::entry_for(const ShelvedModel& model) {
+  const std::string key = guest_key(model);
+  std::unique_ptr<Entry>& entry = entries_[key];
+  if (!entry) {
+    auto guest = std::make_unique<Guest>(host_, model);
+    const Host parts{guest->config, host_.plan, guest->driver, guest->model};
+    entry = std::make_unique<Entry>(Entry{parts, key, std::move(guest)});
+    entry->driver.loop().after_steps([this, it = entry.get()] { note(*it); });
+  }
+  entry->guest->source = model;
+  // The job must not start with a file that has been replaced.
+  for (const auto& [any_key, it] : entries_) { measure(*it); }
+  settle();
+  return *entry;
+}
+
+std::function<void()> ModelTable::start(openai::NamedJob job, http::ReplySink& sink) {
+  const auto shelved = std::ranges::find(shelf_.models(), job.model,
+                                         [](const ShelvedModel& it) { return it.offer.name; });
+  Entry& entry = job.model == own().name() ? own() : entry_for(*shelved);
+  auto* const plain = std::get_if<prompt::PlainGeneration>(&job.work);
+  const auto stay = plain != nullptr ? plain->request->keep_alive : std::nullopt;
+  residence_.keep(host_.driver.loop().now(), entry.key, stay);
+  note(entry);
+  const bool is_ready = entry.driver.engine().ready();
+  if (plain != nullptr && plain->request->path == openai::kLoadPath) {
+    const bool is_at_ollama =
+        entry.guest ? shelved->path.empty() : entry.driver.engine().info().cuts_messages;
+    if (!is_at_ollama && (is_ready || stay == Duration::zero())) {
+      sink.on_end(prompt::GenerationEnd());
+      return [] {};
+    }
+    if (!is_at_ollama) {
+      *plain = openai::wrapped({R"({"content":""})", openai::ApiFormat::Whole, "/tokenize"});
+    } else if (shelved != shelf_.models().end() && shelved->offer.kind != "chat") {
+      *plain = openai::wrapped({"{}", openai::ApiFormat::Whole, "/api/embed", false, stay});
+    }
+  }
+  if (!is_ready) { sink.on_progress({.layer = 0, .loading = true}); }
+  ClientLink& clients = entry.driver.clients();
+  const bool is_batch = std::visit([](const auto& it) { return it.is_background; }, job.work);
+  const RequestId request = plain != nullptr
+                                ? clients.submit_plain(std::move(*plain), sink)
+                                : clients.submit_proposal(std::get<wire::Propose>(job.work), sink);
+  entry.remember(request, is_batch ? JobSource::Batch : JobSource::User);
+  return [&clients, request] { clients.abandon(request); };
+}
+
+void ModelTable::search(const ShelvedModel& model, prompt::PlainGeneration job,
+                        http::ReplySink& sink) {
+  Entry& entry = is_same_file(model.path, host_.config.model_path) ? own() : entry_for(model);
+  residence_.keep(host_.driver.loop().now(), entry.key, std::nullopt);
+  entry.remember(entry.driver.clients().submit_plain(std::move(job), sink), JobSource::Search);
+  note(entry);
+}
+
+std::uint64_t ModelTable::planned_bytes(const Entry& entry) const {
+  const std::uint64_t needed = entry.model.room().needed_bytes();
+  if (needed == 0) { return entry.driver.engine().ready() ? 0 : entry.bytes_to_load; }
+  // An owner's limit must hold when the caches are full, too.
+  return needed + (host_.config.memory_bytes ? entry.driver.engine().info().extra_bytes : 0);
+}
+
+std::uint64_t ModelTable::room_bytes() const {
+  std::uint64_t room = host_.model.room_bytes();
+  if (host_.config.memory_bytes) { return room; }
+  for (const auto& [key, it] : entries_) { room += it->guest ? it->model.room().taken_bytes() : 0; }
+  return room;
+}
+
+std::uint64_t ModelTable::reserved_bytes() const {
+  std::uint64_t bytes = 0;
+  for (const auto& [key, it] : entries_) { bytes += it->model.room().reserved_bytes(); }
+  return bytes;
+}
+
+void ModelTable::measure(Entry& entry) {
+  const std::uint64_t version = version_of_file(entry.config.model_path);
+  const bool has_changed = std::exchange(entry.use.version, version) != version;
+  if (has_changed && (entry.guest || residence_.phase(entry.key) != Residence::Phase::Open)) {
+    entry.bytes_to_load = entry.model.estimated_bytes();
+  }
+  entry.use.bytes = std::max(planned_bytes(entry), entry.model.room().taken_bytes());
+  note(entry);
+}
+
+void ModelTable::note(Entry& entry) {
+  const node::NodeCore& core = entry.driver.loop().core();
+  Residence::Use& use = entry.use;
+  use.users = {core.queue().waiting(), core.queue().running()};
+  use.background = {core.background_waiting(), core.background_running()};
+  if (entry.guest) {
+    use.is_search = entry.guest->source.offer.kind != "chat" &&
+                    (use.bytes <= Residence::kSearchBytes || entry.searches() > 0);
+  } else {
+    use.is_fixed = entry.model.is_split() || use.version == 0;  // it could not come back
+    use.is_changing = entry.model.is_loading() &&
+                      (host_.config.memory_bytes || entry.model.room().needed_bytes() > 0);
+  }
+  const Instant now = host_.driver.loop().now();
+  residence_.note(now, entry.key, use);
+  if (entries_.size() > 1) { settle_at(now); }
+}
+
+/// Follows what no step of a core reports: files, memory, and the end of the own model's start.
+asio::awaitable<void> ModelTable::watch() {
+  asio::steady_timer pause(timer_.get_executor());
+  while (!is_stopping_) {
+    for (const auto& [key, entry] : entries_) { measure(*entry); }
+    pause.expires_after(own().model.is_loading() && entries_.size() > 1 ? 100ms : 1000ms);
+    co_await pause.async_wait(net::kNoThrow);
+  }
+}
+
+void ModelTable::settle_at(Instant at) {
+  if (at == Instant::never()) { return; }
+  timer_.expires_after(at - host_.driver.loop().now());
+  timer_.async_wait([this](const boost::system::error_code& cancelled) {
+    if (!cancelled) { settle(); }
+  });
+}
+
+void ModelTable::settle() {
+  if (is_stopping_) { return; }
+  std::size_t jobs = 0;
+  for (const auto& [key, it] : entries_) { jobs += it->users_jobs(); }
+  for (const auto& [key, it] : entries_) {
+    // An owner who changes the model is a user, too.
+    const std::size_t beside = jobs - it->users_jobs() + (is_changing_own_ && it->guest ? 1 : 0);
+    if (std::exchange(it->jobs_beside, beside) != beside) {
+      it->driver.loop().tell(node::JobsBesideChanged{beside});
+    }
+  }
+  const CoreLoop& loop = host_.driver.loop();
+  while (const auto order = residence_.next(loop.now(), [this] { return room_bytes(); })) {
+    obey(*order);
+  }
+  settle_at(residence_.deadline());
+}
+
+void ModelTable::obey(const Order& order) {
+  using enum Order::What;
+  Entry& entry = *entries_.at(order.model);
+  if (order.what == Close || order.what == Abort) {
+    spdlog::info("unloading {}: {}", printable(entry.name()), printable(reason_to_leave(order)));
+  }
+  switch (order.what) {
+    case Load: return tasks_.spawn(load(entry, order));
+    case Abort: return tasks_.spawn(entry.model.unload());  // load() does the rest
+    case Close: return entry.driver.engine().set_aside();
+    case Unload: return tasks_.spawn(unload(entry));
+    case Refuse: break;
+  }
+  if (order.why == Order::Why::Failed) { return refuse(entry, entry.failure); }
+  if (order.why == Order::Why::Removed) {
+    return refuse(entry, say("model_not_here", entry.name()));
+  }
+  refuse(entry, say("guest_too_big", entry.name(), entry.use.bytes / 1'000'000, host_.config.name,
+                    order.room_bytes / 1'000'000));
+}
+
+std::string ModelTable::reason_to_leave(const Order& order) const {
+  using enum Order::Why;
+  switch (order.why) {
+    case User: return "a request for " + entries_.at(order.wanted)->name() + " goes first";
+    case Background: return "a batch needs the memory for " + entries_.at(order.wanted)->name();
+    case Tight: return "it is idle, and memory is short";
+    case Vacating: return "the device's own model is being changed";
+    case Replaced: return "its file was replaced";
+    case Removed: return "its file was removed";
+    default: return "it has been idle for its keep_alive time";
+  }
+}
+
+void ModelTable::refuse(Entry& entry, const Sentence& why) {
+  entry.guest ? entry.end_started(why) : entry.driver.engine().do_without(why);
+}
+
+asio::awaitable<void> ModelTable::load(Entry& entry, Order order) {
+  const char* purpose = order.why == Order::Why::Background ? "for a batch" : "for a client";
+  if (entry.searches() > 0) { purpose = "for a search"; }
+  spdlog::info("loading {} {}", printable(entry.name()), entry.guest ? purpose : "again");
+  if (Guest* const guest = entry.guest.get()) {
+    guest->config = config_for_guest(host_.config, guest->source);
+    guest->config.memory_bytes = order.room_bytes;
+    // The smallest prompt cache would exceed a tight limit.
+    constexpr std::uint64_t kTightBytes = 256U << 20U;
+    if (order.room_bytes < entry.use.bytes + kTightBytes) { guest->config.prompt_cache_mib = 0; }
+    // Measuring a GPU takes time. The own engine may have found none, and a search is small.
+    if (host_.driver.engine().info().reads_together || entry.searches() > 0) {
+      guest->config.gpu = "off";
+    }
+  }
+  const auto is_aborted = [&] { return residence_.phase(entry.key) != Residence::Phase::Loading; };
+  Result<void> loaded;
+  if (!is_aborted()) { loaded = co_await entry.model.bring_in(); }
+  if (is_aborted()) { co_return co_await unload(entry); }
+  if (loaded) {
+    ++entry.loads;
+    residence_.loaded(host_.driver.loop().now(), entry.key);
+    for (const auto& [request, source] : entry.started) {
+      entry.driver.clients().perform(node::ReplyProgress{request, {}});
+    }
+  } else if (!is_stopping_) {
+    entry.failure = loaded.error().message;
+    spdlog::warn("{}", printable(entry.failure));
+    residence_.failed(host_.driver.loop().now(), entry.key);
+    refuse(entry, entry.failure);
+  }
+  measure(entry);
+}
+
+asio::awaitable<void> ModelTable::unload(Entry& entry) {
+  // A guest's caches are sized for the room that it gets, but the own model's stay as they are.
+  if (!entry.guest) {
+    entry.bytes_to_load = std::max(planned_bytes(entry), entry.model.estimated_bytes());
+  }
+  entry.driver.engine().set_aside();  // it may have been restarted since it was closed
+  co_await entry.model.unload();
+  residence_.unloaded(entry.key);
+  measure(entry);
+}
+
+asio::awaitable<Result<void>> ModelTable::use_as_own(std::string path) {
+  if (std::exchange(is_changing_own_, true)) { co_return Error{say("model_loading")}; }
+  residence_.vacate(true);
+  settle();
+  asio::steady_timer pause(timer_.get_executor());
+  while (!residence_.is_vacant() && !is_stopping_) {
+    pause.expires_after(50ms);
+    co_await pause.async_wait(net::kNoThrow);
+  }
+  own().end_started(say("other_model_loading"));  // the new model must not answer in its name
+  Result<void> changed = co_await host_.model.use(std::move(path));
+  if (changed || host_.driver.engine().ready()) {
+    own().bytes_to_load = 0;
+    residence_.loaded(host_.driver.loop().now(), Residence::kOwn);
+  }
+  residence_.vacate(is_changing_own_ = false);
+  measure(own());
+  co_return changed;
+}
+
+asio::awaitable<void> ModelTable::stop() {
+  is_stopping_ = true;
+  for (const auto& [key, it] : entries_) { co_await it->model.stop(); }
+}
+
+}  // namespace murmur::daemon
