@@ -142,6 +142,7 @@ const values = {
   ...{ samples: 4, aggregator: 'strongest', 'no-exam': true, 'store-mb': 64 },
   ...{ 'temporary-store': true, 'work-for': 'self', 'share-with': 'none', lend: '0' },
   ...{ memory: 'auto', 'prompt-cache-mb': 64, reranker: 'none' },
+  ...{ guesser: 'off', withhold: 'all' },
 };
 /** Other ways to write a value. */
 const spellings = [

@@ -135,7 +135,8 @@ test("the exam's results and the owner's settings, if it has an exam", async (t)
   const peers = await desk.get('/murmur/peers');
   const { lending } = await desk.get('/murmur/models');
   for (const node of [desk, attic]) assert.equal(await node.stop(), 0);
-  const limited = await program.member('attic', [...b, '--work-for', 'self'], {
+  const withheld = (await offers(program, 'up', '--withhold')) ? ['--withhold', 'secret'] : [];
+  const limited = await program.member('attic', [...b, '--work-for', 'self', ...withheld], {
     gossipPort: household[1].gossipPort,
   });
   assert.equal(await limited.stop(), 0);
@@ -150,6 +151,7 @@ test("the exam's results and the owner's settings, if it has an exam", async (t)
     desk: pick(peers, 'answers', 'restricts_prompts', 'share_with'),
     lending: pick(lending, 'bytes'),
     attic: { own_work_only: true },
+    withheld: withheld.slice(1),
     members,
   });
 });

@@ -1,5 +1,6 @@
 // Finds out what a node offers over HTTP: routes, statuses, fields, error codes and metrics. Each
 // function calls note(probe, facts) for every probe.
+import { copyFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { CrossEncoder } from '../sdk/support/cross_encoder.mjs';
 import { Hub } from '../sdk/support/hub.mjs';
@@ -104,6 +105,7 @@ const ofEngine = [
   ['/v1/messages', chat('local', { stream: true }), 'stream'],
   ['/v1/messages', chat('local', { tools: [anthropicTool], ...noThinking }), 'translated'],
   ['/api/chat', { ...ollama, messages, logprobs: true, top_logprobs: 2 }, 'logprobs'],
+  ['/api/generate', { model: 'local', keep_alive: '1h' }, 'keep_alive'],
   ['/api/chat', { ...ollama, messages, tools: [tool], think: false }, 'tools'],
   ['/api/generate', { ...ollama, prompt: '3, 1', raw: true }, 'raw'],
   ['/tokenize', { content: '3, 1' }],
@@ -135,6 +137,19 @@ async function send(node, probes, note, { mayFail = false } = {}) {
   }
 }
 
+/** Listing a model, and unloading one that is not loaded, need no engine. */
+async function namedModels(node, note) {
+  const folder = join(node.program.home, node.name, 'models');
+  mkdirSync(folder, { recursive: true });
+  copyFileSync(tinyModel(1), join(folder, 'elm.gguf'));
+  const probes = [
+    ['/v1/models/elm'],
+    ['/api/show', { model: 'elm' }, 'by name'],
+    ['/api/generate', { model: 'elm', keep_alive: 0 }, 'unload by name'],
+  ];
+  await send(node, probes, note);
+}
+
 export async function routes(program, note) {
   const rules = [{ when: 'Fail', fail: 'out of memory' }, ...shed.rules, { answer: '42' }];
   const scripted = (name) => [program, program.script(name, rules)];
@@ -145,6 +160,7 @@ export async function routes(program, note) {
     await probes(desk, note);
   }
   note('GET /metrics', metricsIn(await (await fetch(`${desk.url}/metrics`)).text()));
+  await namedModels(desk, note);
   await send(desk, [['/murmur/leave', '']], note);
 }
 

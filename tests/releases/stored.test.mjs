@@ -7,7 +7,7 @@ import test from 'node:test';
 import { ended, upload } from '../sdk/support/batch_api.mjs';
 import { assertAllAnswered, nodeOn, sql, storeIn } from '../sdk/support/batch_store.mjs';
 import { put, skip } from '../sdk/support/browser.mjs';
-import { binary, eventually, scratch } from '../sdk/support/murmur.mjs';
+import { binary, eventually, scratch, tinyModel } from '../sdk/support/murmur.mjs';
 import { openWith } from './browser_state.mjs';
 import { valuesIn } from './facts.mjs';
 import {
@@ -117,6 +117,12 @@ async function ownersFolders(t, release) {
   assertContains(peers, said.desk, 'desk');
   assertContains(await attic.get('/murmur/peers'), said.attic, 'attic');
   assertContains((await desk.get('/murmur/models')).lending, said.lending, 'lending');
+  for (const name of said.withheld ?? []) {
+    const folder = join(program.home, 'owners', 'attic', 'models');
+    for (const it of [name, 'open']) cpSync(tinyModel(1), join(folder, `${it}.gguf`));
+    const listed = (await attic.get('/v1/models')).data.map(({ id }) => id);
+    assert.ok(listed.includes('open') && !listed.includes(name), `${listed}`);
+  }
 }
 
 /** The model answers otherwise now, so equal answers are the stored ones. */
