@@ -238,7 +238,7 @@ void BackgroundWork::on_loaded(Job& job, Result<Loaded, jobs::Fault> loaded) {
   }
   if (job.is_cancelled) { job.log->cancel(); }
   if (loaded->starts > kResponseStartsMax) {
-    job.log->fail(response_failure(say("response_interrupted", kResponseStartsMax), "interrupted"));
+    fail(job, response_failure(say("response_interrupted", kResponseStartsMax), "interrupted"));
   }
   if (job.has_ended()) { return write(job); }
   submit(job, std::move(loaded->request));
@@ -291,9 +291,8 @@ void BackgroundWork::on_events(Job& job, std::string_view bytes) {
     job.log->add(job.parser.event_name(), json, unix_time_s());
   });
   if (!parsed || job.log->bytes() > kResponseLogBytesMax) {
-    const Sentence why = say("response_too_long", kResponseLogBytesMax >> 20U);
-    place_.on_failed(job.record.id + " failed: " + why);
-    job.log->fail(response_failure(why, "answer_too_long"));
+    fail(job, response_failure(say("response_too_long", kResponseLogBytesMax >> 20U),
+                               "answer_too_long"));
   }
   if (job.has_ended()) {
     job.attempt.reset();
@@ -322,9 +321,13 @@ void BackgroundWork::on_answered(Job& job, const Answered& answered) {
   openai::ApiError error = job.error ? *job.error : error_in_json(answered.response.body, 500);
   error.status = job.lacked_room ? 503 : openai::to_api_error({.kind = kind}).status;
   if (job.lacked_room) { error.message = say("response_waited", error.message); }
-  place_.on_failed(job.record.id + " failed: " + error.message);
-  job.log->fail(error);
+  fail(job, error);
   write(job);
+}
+
+void BackgroundWork::fail(Job& job, const openai::ApiError& error) const {
+  place_.on_failed("resp_" + job.record.id + " failed: " + error.message);
+  job.log->fail(error);
 }
 
 /// Includes the events of writes that are under way, because those may fail.

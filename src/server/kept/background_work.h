@@ -97,6 +97,7 @@ class BackgroundWork {
   void renew_waits(ClientId client);
   void on_events(Job& job, std::string_view bytes);
   void on_answered(Job& job, const Answered& answered);
+  void fail(Job& job, const openai::ApiError& error) const;
   void write(Job& job);
   void on_written(Job& job, std::size_t events, bool is_last, std::optional<jobs::Fault> fault);
 
