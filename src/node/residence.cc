@@ -273,7 +273,7 @@ bool Residence::must_yield(Instant now, const Model& rival, const Model& wanted)
   const Duration pause = std::clamp<Duration>(cost, 1s, 5s);
   if (wanted.demand() == Why::User) { return is_turn_over(wanted.since) || has_no_user_for(pause); }
   const Instant since = wanted.deferred_since.value_or(now);
-  const Duration chat_pause = std::clamp<Duration>(kLoadsInChatPause * cost, 3s, 60s);
+  const Duration chat_pause = std::clamp<Duration>(kLoadsInChatPause * cost, 3s, kTurnMin);
   return has_no_user_for(rival.user_left_at >= since + kDeferredMax ? pause : chat_pause) &&
          (is_turn_over(since) || (!rival.is_busy() && has_come(now, rival.used_at + pause)));
 }
