@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/io_context.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <chrono>
 #include <csignal>
 #include <exception>
@@ -31,6 +32,16 @@ Result<std::string, AskFailure> conclude(const Response& response) {
 }
 
 }  // namespace
+
+void pause(AskPlace place, Duration time) {
+  bool is_over = false;
+  boost::asio::steady_timer timer(place.context, time);
+  timer.async_wait([&is_over](const boost::system::error_code&) { is_over = true; });
+  while (!is_over) {
+    if (place.interrupt.raised()) { timer.cancel(); }
+    place.context.run_one();
+  }
+}
 
 Result<net::HttpResponse> fetch(AskPlace place, net::HttpClient& client, net::HttpRequest request) {
   return run_exchange(place, client, client.fetch(std::move(request)));

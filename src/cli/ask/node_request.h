@@ -18,6 +18,9 @@ namespace murmur::cli {
 /// The longest wait for an operation; the node itself gives up after two minutes.
 inline constexpr Duration kOperationPatience = std::chrono::seconds(150);
 
+/// Runs the context for that long, or until a signal arrives.
+void pause(AskPlace place, Duration time);
+
 /// Does one exchange with a node, and runs the context until its end. A signal, or the end of the
 /// output's reader, breaks it off.
 [[nodiscard]] Result<net::HttpResponse> fetch(AskPlace place, net::HttpClient& client,

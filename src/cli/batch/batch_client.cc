@@ -1,7 +1,6 @@
 #include "cli/batch/batch_client.h"
 
 #include <algorithm>
-#include <boost/asio/steady_timer.hpp>
 #include <boost/url/encode.hpp>
 #include <boost/url/rfc/unreserved_chars.hpp>
 #include <chrono>
@@ -231,16 +230,6 @@ BatchClient::BatchClient(AskPlace place, NodeAddress node,
       client_(client_of(place.context, node_, {.silence = kOperationPatience})),
       note_(std::move(note)) {}
 
-void BatchClient::pause(Duration time) {
-  boost::asio::steady_timer timer(place_.context, time);
-  bool is_over = false;
-  timer.async_wait([&is_over](boost::system::error_code) { is_over = true; });
-  while (!is_over) {
-    if (place_.interrupt.raised()) { timer.cancel(); }
-    place_.context.run_one();
-  }
-}
-
 BatchReply<std::string> BatchClient::call_once(const net::HttpRequest& request,
                                                const net::HttpTransfer& transfer) {
   if (place_.interrupt.raised()) { return AskFailure{"interrupted"}; }
@@ -261,7 +250,7 @@ BatchReply<std::string> BatchClient::patiently(const std::function<Reply<std::st
         " minutes for the node: " + reply.error().message);
   const auto end = std::chrono::steady_clock::now() + kRestartPatience;
   while (!reply && may_pass(reply.error()) && std::chrono::steady_clock::now() < end) {
-    pause(std::chrono::milliseconds(500));
+    pause(place_, std::chrono::milliseconds(500));
     reply = call();
   }
   if (reply) { note_("the node is back"); }

@@ -64,9 +64,6 @@ class BatchClient {
   [[nodiscard]] Reply<LargeFile> results(const std::string& id);
   [[nodiscard]] Reply<LargeFile> file_content(const std::string& file_id);
 
-  /// Waits for this time, or until a signal comes.
-  void pause(Duration time);
-
  private:
   [[nodiscard]] Reply<std::string> call_once(const net::HttpRequest& request,
                                              const net::HttpTransfer& transfer = {});

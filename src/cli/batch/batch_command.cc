@@ -202,7 +202,7 @@ class BatchRun {
     for (Duration time = kBetweenLooksMax / 16; !batch.has_ended();
          time = std::min(2 * time, kBetweenLooksMax)) {
       view_.show(batch);
-      client_.pause(time);
+      pause({command_.context, command_.interrupt, command_.output}, time);
       BatchClient::Reply<BatchStatus> newer = client_.get(batch.id);
       if (!newer) { return failed(newer.error()); }
       batch = *std::move(newer);

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <chrono>
 #include <cstdlib>
 #include <ctime>
@@ -549,16 +548,6 @@ class PeersView {
   http::ClusterView before_;
   std::string silence_;
 };
-
-void pause(AskPlace place, Duration duration) {
-  bool over = false;
-  boost::asio::steady_timer timer(place.context, duration);
-  timer.async_wait([&over](const boost::system::error_code&) { over = true; });
-  while (!over) {
-    if (place.interrupt.raised()) { timer.cancel(); }
-    place.context.run_one();
-  }
-}
 
 /// The node to query, and the view for its answers.
 struct PeersLooker {

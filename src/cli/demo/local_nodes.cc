@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <boost/asio/ip/tcp.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <chrono>
 #include <filesystem>
 #include <string>
@@ -90,13 +89,6 @@ bool knows_all(const std::string& json, std::size_t nodes) {
   return view && std::count_if(view->members.begin(), view->members.end(), [](const auto& member) {
                    return member.state == "alive" && member.trusted && !member.model.empty();
                  }) == static_cast<std::ptrdiff_t>(nodes);
-}
-
-void pause(CommandContext& command, Duration time) {
-  boost::asio::steady_timer timer(command.context, time);
-  bool over = false;
-  timer.async_wait([&over](const boost::system::error_code&) { over = true; });
-  while (!over) { command.context.run_one(); }
 }
 
 /// Adds the size of the prompt cache. Each engine would take its part of all free memory, so it
@@ -324,19 +316,19 @@ Result<void> wait_until_ready(CommandContext& command, const LocalNodes& nodes) 
 }
 
 Result<void> wait_until_met(CommandContext& command, const LocalNodes& nodes) {
+  const AskPlace place{command.context, command.interrupt, command.output};
   const Clock::time_point began = Clock::now();
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     net::HttpClient client(command.context.get_executor(), nodes.endpoint(i));
     for (bool met = false; !met;) {
-      const auto json = fetch_json({command.context, command.interrupt, command.output}, client,
-                                   {.method = "GET", .target = "/murmur/peers"});
+      const auto json = fetch_json(place, client, {.method = "GET", .target = "/murmur/peers"});
       if (command.broken_off()) { return Error{"interrupted"}; }
       if (!json) { return Error{json.error().message}; }
       met = knows_all(*json, nodes.size());
       if (!met && Clock::now() - began > kMeetMax) {
         return Error{"the nodes did not find each other in time"};
       }
-      if (!met) { pause(command, kLookAgain); }
+      if (!met) { pause(place, kLookAgain); }
     }
   }
   return {};

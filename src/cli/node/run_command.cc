@@ -1,5 +1,4 @@
 
-#include <boost/asio/steady_timer.hpp>
 #include <cerrno>
 #include <chrono>
 #include <cstdint>
@@ -131,13 +130,6 @@ NodeHealth health_at(const std::string& url, AskPlace place) {
   return node ? fetch_health(place, *node) : NodeHealth();
 }
 
-void pause(AskPlace place) {
-  bool over = false;
-  boost::asio::steady_timer timer(place.context, kTickPeriod);
-  timer.async_wait([&over](const boost::system::error_code&) { over = true; });
-  while (!over) { place.context.run_one(); }
-}
-
 /// Returns the address of a ready node on this device that runs the model file. If there is none,
 /// starts one in the background, at the usual port, or at any free one if that is taken; it
 /// outlives this process. Shows on the terminal that it waits. The error says why there is no node,
@@ -162,7 +154,7 @@ Result<std::string> node_with(const std::string& model_path,
   std::optional<BackgroundNode> started;
   Output errors(platform::kErrors);
   ProgressLine progress(errors);
-  for (const Clock::time_point began = Clock::now();; pause(place)) {
+  for (const Clock::time_point began = Clock::now();; pause(place, kTickPeriod)) {
     const Duration waited = Clock::now() - began;
     if (place.interrupt.raised() || place.output.closed()) {
       if (started) { started->terminate(); }
