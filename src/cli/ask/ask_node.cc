@@ -3,11 +3,11 @@
 #include <boost/asio/co_spawn.hpp>
 #include <chrono>
 #include <exception>
-#include <optional>
 #include <utility>
 
 #include "base/text.h"
 #include "cli/ask/answer_reader.h"
+#include "cli/ask/node_request.h"
 #include "cli/ask/question.h"
 #include "cli/terminal/command_context.h"
 #include "net/http_client.h"
@@ -65,30 +65,14 @@ Result<Answer, AskFailure> ask_node(AskPlace place, const NodeAddress& node,
   AnswerReader reader(view, elapsed);
   net::HttpClient client = client_of(place.context, node, {.silence = kNodeSilenceMax});
 
-  std::optional<Response> response;
-  std::exception_ptr escaped;
   net::HttpClient::OnEvent on_event = [&](std::string_view data) {
     return reader.take(data) && !place.output.closed();
   };
-  boost::asio::co_spawn(place.context,
-                        client.stream(with_key(chat_request(question), node), std::move(on_event)),
-                        [&](std::exception_ptr exception, Response ended) {
-                          escaped = std::move(exception);
-                          response = std::move(ended);
-                        });
-  {
-    const Ticker ticker(place.context, kTickPeriod, [&] { view.on_tick(elapsed()); });
-    for (bool aborted = false; !response;) {
-      place.context.run_one();
-      if (!aborted && (place.interrupt.raised() || place.output.closed())) {
-        client.abort();
-        aborted = true;
-      }
-    }
-  }
+  const Ticker ticker(place.context, kTickPeriod, [&] { view.on_tick(elapsed()); });
+  const Response response = run_exchange(
+      place, client, client.stream(with_key(chat_request(question), node), std::move(on_event)));
   view.on_end();
-  if (escaped) { std::rethrow_exception(escaped); }
-  return conclude(*response, reader);
+  return conclude(response, reader);
 }
 
 net::HttpClient ask_in_background(AskPlace place, const NodeAddress& node,

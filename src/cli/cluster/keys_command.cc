@@ -277,17 +277,9 @@ int keys_command(const CommandLine& line) {
   if (const auto found = complete(*keys); !found) {
     return report("keys", found.error().message, kUsage);
   }
-  const Result<NodeAddress> node = node_address(keys->node);
-  if (!node) { return report("keys", node.error().message, kUsage); }
-
-  boost::asio::io_context context;
-  const Interrupt interrupt(context);
+  const Result<std::string, int> json = fetch_for("keys", keys->node, request_for(keys->word));
+  if (!json) { return json.error(); }
   Output output(platform::kOutput);
-  net::HttpClient client = client_of(context, *node, {.silence = kOperationPatience});
-  const Result<std::string, AskFailure> json =
-      fetch_json({context, interrupt, output}, client, with_key(request_for(keys->word), *node));
-  if (interrupt.raised()) { return killed_by(interrupt.signal()); }
-  if (!json) { return report("keys", json.error()); }
   const int code = show(*keys, *json, output);
   return output.closed() ? output.exit_code_of_closed() : code;
 }

@@ -38,12 +38,10 @@ bool make_room(std::uint16_t port) {
   if (!folder) { return false; }
   for (const daemon::RunningNode& node : daemon::running_nodes(*folder)) {
     if (!node.stops_when_idle || !node.url.ends_with(":" + std::to_string(port))) { continue; }
-    const Result<NodeAddress> address = node_address({.url = node.url});
     boost::asio::io_context context;
     const Interrupt interrupt(context);
     Output output(platform::kOutput);
-    const NodeHealth health =
-        address ? fetch_health({context, interrupt, output}, *address) : NodeHealth();
+    const NodeHealth health = health_of({context, interrupt, output}, node);
     // A node that is still loading has a user who waits for it.
     const bool is_idle = health.status == "ok" && health.jobs == 0;
     if (!is_idle) { return false; }

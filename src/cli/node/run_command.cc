@@ -125,11 +125,6 @@ Result<void> stop_if_too_short(const std::string& source, std::uint32_t context_
   return is_gone ? Result<void>() : stopped;
 }
 
-NodeHealth health_at(const std::string& url, AskPlace place) {
-  const Result<NodeAddress> node = node_address({.url = url});
-  return node ? fetch_health(place, *node) : NodeHealth();
-}
-
 /// Returns the address of a ready node on this device that runs the model file. If there is none,
 /// starts one in the background, at the usual port, or at any free one if that is taken; it
 /// outlives this process. Shows on the terminal that it waits. The error says why there is no node,
@@ -166,7 +161,7 @@ Result<std::string> node_with(const std::string& model_path,
       turn = *std::move(taken);
     }
     const auto node = running_node_with(source, context_min, *folder);
-    const NodeHealth health = node ? health_at(node->url, place) : NodeHealth();
+    const NodeHealth health = node ? health_of(place, *node) : NodeHealth();
     if (health.status == "no_model" && !started) {
       return Error{"the node at " + node->url + " cannot run " + name +
                    " now: " + one_line(health.why_no_model)};
