@@ -162,10 +162,13 @@ void look_around(const std::function<void(AskPlace)>& look) {
 
 }  // namespace
 
-std::vector<daemon::RunningNode> nodes_here(AskPlace place) {
+std::vector<daemon::RunningNode> own_nodes() {
   const Result<std::string> folder = daemon::running_nodes_folder();
-  std::vector<daemon::RunningNode> nodes;
-  if (folder) { nodes = daemon::running_nodes(*folder); }
+  return folder ? daemon::running_nodes(*folder) : std::vector<daemon::RunningNode>();
+}
+
+std::vector<daemon::RunningNode> nodes_here(AskPlace place) {
+  std::vector<daemon::RunningNode> nodes = own_nodes();
   if (std::any_of(nodes.begin(), nodes.end(), is_at_default)) { return nodes; }
   const Result<NodeAddress> usual = node_address({.url = kDefaultNode});
   if (!usual) { return nodes; }  // MURMUR_API_KEY is wrong, which the command itself will say

@@ -57,6 +57,8 @@ struct NodeHealth {
 };
 [[nodiscard]] NodeHealth fetch_health(AskPlace place, const NodeAddress& node);
 
+/// Returns this user's nodes, without asking any of them.
+[[nodiscard]] std::vector<daemon::RunningNode> own_nodes();
 /// Returns this user's nodes, and the one at the default address, which may belong to another user
 /// or the system: its `pid` is 0, and its data folder is unknown.
 [[nodiscard]] std::vector<daemon::RunningNode> nodes_here(AskPlace place);

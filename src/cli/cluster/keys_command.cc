@@ -208,9 +208,7 @@ Result<void> complete(KeysOptions& keys) {
     keys.data_folder = usual->data_folder;
     return {};
   }
-  const Result<std::string> list = daemon::running_nodes_folder();
-  for (const auto& node :
-       list ? daemon::running_nodes(*list) : std::vector<daemon::RunningNode>()) {
+  for (const auto& node : own_nodes()) {
     std::error_code ignored;
     if (keys.data_folder.empty() && node.url == full_url(keys.node.url)) {
       keys.data_folder = node.data_folder;

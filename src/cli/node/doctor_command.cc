@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/byte_text.h"
+#include "cli/ask/node_request.h"
 #include "cli/command.h"
 #include "cli/models/find_model.h"
 #include "cli/options/options.h"
@@ -150,8 +151,7 @@ void check_network(Checkup& checkup, std::uint16_t page_port) {
               own.empty() ? "no address, so no other device can be reached"
                           : own.front().address + " (" + own.front().interface + ")",
               own.empty() ? "connect to your Wi-Fi or a cable" : "");
-  const Result<std::string> folder = daemon::running_nodes_folder();
-  const auto nodes = folder ? daemon::running_nodes(*folder) : std::vector<daemon::RunningNode>();
+  const auto nodes = own_nodes();
   const std::string page = std::to_string(page_port);
   const auto ours =
       std::ranges::find_if(nodes, [&](const auto& it) { return it.url.ends_with(":" + page); });

@@ -8,6 +8,7 @@
 #include <span>
 #include <utility>
 
+#include "cli/ask/node_request.h"
 #include "cli/options/options.h"
 #include "daemon/cluster/cluster_search.h"
 #include "daemon/process/running_nodes.h"
@@ -150,10 +151,8 @@ Result<void> check_ready_to_join(const daemon::NodeConfig& config) {
         path + " first. A second node on this device needs its own --data and --port"};
   }
   if (const auto folder = daemon::DataFolder::open(path); !folder) { return folder.error(); }
-  const Result<std::string> entries = daemon::running_nodes_folder();
-  if (!entries) { return {}; }
   const std::string port = std::to_string(config.port);
-  for (const daemon::RunningNode& node : daemon::running_nodes(*entries)) {
+  for (const daemon::RunningNode& node : own_nodes()) {
     if (!node.stops_when_idle && node.url.ends_with(":" + port)) {
       return Error{"another node has port " + port + "; choose another with --port"};
     }

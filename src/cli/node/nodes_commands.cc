@@ -34,9 +34,7 @@ Result<void> stop_node(const daemon::RunningNode& node) {
 }
 
 bool make_room(std::uint16_t port) {
-  const Result<std::string> folder = daemon::running_nodes_folder();
-  if (!folder) { return false; }
-  for (const daemon::RunningNode& node : daemon::running_nodes(*folder)) {
+  for (const daemon::RunningNode& node : own_nodes()) {
     if (!node.stops_when_idle || !node.url.ends_with(":" + std::to_string(port))) { continue; }
     boost::asio::io_context context;
     const Interrupt interrupt(context);

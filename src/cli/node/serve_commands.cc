@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/numbers.h"
+#include "cli/ask/node_request.h"
 #include "cli/command.h"
 #include "cli/models/find_model.h"
 #include "cli/models/model_advice.h"
@@ -139,9 +140,7 @@ void show_page(const std::string& url) {
 
 /// Returns the address of the node that has this data folder, or is still choosing at this port.
 std::optional<std::string> running_page(const daemon::NodeConfig& config) {
-  const Result<std::string> folder = daemon::running_nodes_folder();
-  for (const auto& node :
-       folder ? daemon::running_nodes(*folder) : std::vector<daemon::RunningNode>()) {
+  for (const auto& node : own_nodes()) {
     std::error_code missing;
     const bool is_choosing =
         node.source == daemon::kNoModel && node.url.ends_with(":" + std::to_string(config.port));
