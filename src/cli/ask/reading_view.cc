@@ -60,7 +60,7 @@ void ReadingBoard::note_writer(const ProposalProgress& progress) {
 std::string ReadingBoard::headline(Duration elapsed) const {
   std::string line = spinner_frame(to_seconds(elapsed));
   line += last_.parts_read > 0 ? " read " + std::to_string(last_.parts_read) + " of " : " reading ";
-  line += std::to_string(last_.parts_planned) + (last_.parts_planned == 1 ? " part" : " parts");
+  line += counted(last_.parts_planned, "part");
   if (last_.parts_planned < last_.parts) {
     line += " (" + std::to_string(last_.parts) + " in all)";
   }
@@ -154,8 +154,8 @@ std::string indented(const std::string& text, std::size_t columns) {
 
 std::string supervisor_line(const moa::Supervision& it) {
   return one_line("Supervised by " + it.node + " (" + it.model + ") in " +
-                  std::to_string(it.rounds) + (it.rounds == 1 ? " round" : " rounds") +
-                  "; it read " + std::to_string(it.usage.prompt_tokens) + " tokens and wrote " +
+                  counted(it.rounds, "round") + "; it read " +
+                  std::to_string(it.usage.prompt_tokens) + " tokens and wrote " +
                   std::to_string(it.usage.completion_tokens)) +
          ".\n";
 }

@@ -12,6 +12,7 @@
 #include "cli/terminal/command_context.h"
 #include "cli/terminal/layout.h"
 #include "cli/terminal/output.h"
+#include "cli/terminal/units.h"
 #include "server/http/document_service.h"
 
 namespace murmur::cli {
@@ -78,12 +79,9 @@ Result<Receipt, UploadFailure> upload_file(AskPlace place, const NodeAddress& no
 }
 
 std::string receipt_line(const AttachedFile& file, const Receipt& receipt) {
-  const auto count = [](std::uint32_t number, const std::string& noun) {
-    return std::to_string(number) + " " + noun + (number == 1 ? "" : "s");
-  };
   std::string line = file.name + ": ";
-  if (receipt.pages > 0) { line += count(receipt.pages, "page") + ", "; }
-  line += count(receipt.parts, "part");
+  if (receipt.pages > 0) { line += counted(receipt.pages, "page") + ", "; }
+  line += counted(receipt.parts, "part");
   for (const std::string& note : receipt.notes) { line += "; " + note; }
   return one_line(line);
 }

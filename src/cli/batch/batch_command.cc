@@ -18,6 +18,7 @@
 #include "cli/terminal/command_context.h"
 #include "cli/terminal/layout.h"
 #include "cli/terminal/output.h"
+#include "cli/terminal/units.h"
 #include "platform/file.h"
 
 namespace murmur::cli {
@@ -85,12 +86,8 @@ void BatchView::show_shares(const BatchStatus& batch) {
 /// The results are written, but some records have none.
 constexpr int kSomeRecordsFailed = 3;
 
-std::string counted_records(std::uint64_t count) {
-  return std::to_string(count) + (count == 1 ? " record" : " records");
-}
-
 std::string input_summary(const BatchInput& input) {
-  std::string text = input.name + ": " + counted_records(input.requests + input.bad.count);
+  std::string text = input.name + ": " + counted(input.requests + input.bad.count, "record");
   if (input.bad.count > 0) { text += ", " + std::to_string(input.bad.count) + " bad"; }
   // Shows a table without a header, whose first row is no request.
   for (std::size_t i = 0; i < input.columns.size(); ++i) {

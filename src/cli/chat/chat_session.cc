@@ -17,6 +17,7 @@
 #include "cli/chat/conversation.h"
 #include "cli/options/options.h"
 #include "cli/terminal/layout.h"
+#include "cli/terminal/units.h"
 #include "platform/file.h"
 #include "platform/terminal.h"
 
@@ -120,10 +121,6 @@ std::string chat_help() {
 namespace {
 
 const char* const kTheNodes = "the node's default";
-
-std::string turns_text(std::size_t turns) {
-  return std::to_string(turns) + (turns == 1 ? " turn" : " turns");
-}
 
 }  // namespace
 
@@ -270,7 +267,8 @@ void ChatSession::note_unread(const Answer& answer, std::size_t turns_not_sent) 
   const std::size_t turns = turns_not_sent + dropped;
   if (std::exchange(turns_not_read_, turns) == turns || turns == 0) { return; }
   note("the model's context is full, so it has not read the oldest " +
-       (turns == 1 ? "turn" : turns_text(turns)) + "; a node with a larger --ctx remembers more");
+       (turns == 1 ? "turn" : counted(turns, "turn")) +
+       "; a node with a larger --ctx remembers more");
 }
 
 /// Says the remarks on an answer; one on the cluster only when it is new.
@@ -443,7 +441,7 @@ void ChatSession::save(const std::string& path, bool replaces) {
     fail(saved.error().message);
     return;
   }
-  note("saved " + turns_text(conversation_.turns().size()) + " in " + path);
+  note("saved " + counted(conversation_.turns().size(), "turn") + " in " + path);
 }
 
 void ChatSession::load(const std::string& path) {
@@ -456,7 +454,7 @@ void ChatSession::load(const std::string& path) {
   reading_ahead_.reset();
   turns_not_read_ = 0;
   last_answer_.reset();
-  note("loaded " + turns_text(conversation_.turns().size()) + " from " + path);
+  note("loaded " + counted(conversation_.turns().size(), "turn") + " from " + path);
   check_loaded_files();
 }
 

@@ -172,15 +172,10 @@ std::vector<PeerView> in_order(std::vector<PeerView> members, const PeersLook& l
   return members;
 }
 
-std::string counted(std::size_t count, const char* one, const char* many) {
-  return std::to_string(count) + " " + (count == 1 ? one : many);
-}
-
 std::string headline(const ClusterView& view, const PeersLook& look) {
   const auto self = std::ranges::find(view.members, true, &PeerView::is_self);
   const std::string own = self == view.members.end() ? view.self : name_in(look, *self);
-  std::string text =
-      "cluster of " + own + ": " + counted(view.members.size(), "member", "members");
+  std::string text = "cluster of " + own + ": " + counted(view.members.size(), "member");
   for (const State& state : kStates) {
     const auto count = std::count_if(view.members.begin(), view.members.end(),
                                      [&](const PeerView& it) { return it.state == state.name; });
@@ -193,7 +188,7 @@ std::string headline(const ClusterView& view, const PeersLook& look) {
   text += "; gossip " + bytes_text(view.bytes_sent) + " sent, " + bytes_text(view.bytes_received) +
           " received";
   if (view.datagrams_dropped > 0) {
-    text += ", " + counted(view.datagrams_dropped, "datagram", "datagrams") + " not understood";
+    text += ", " + counted(view.datagrams_dropped, "datagram") + " not understood";
   }
   if (view.awareness > 0) { text += "; this node has recently missed replies from others"; }
   return one_line(text);

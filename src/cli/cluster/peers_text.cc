@@ -8,10 +8,6 @@
 namespace murmur::cli {
 namespace {
 
-std::string layers_text(std::uint64_t layers) {
-  return std::to_string(layers) + (layers == 1 ? " layer" : " layers");
-}
-
 class LendingText {
  public:
   LendingText(const http::ClusterView& view, bool for_programs)
@@ -27,7 +23,7 @@ class LendingText {
     std::string parts;
     for (const http::ShareView& share : head.stands_on) {
       parts += (parts.empty() ? "" : ", ") + name_of(share.member) + " (" +
-               layers_text(share.layers) + ")";
+               counted(share.layers, "layer") + ")";
     }
     return parts.empty() ? parts : model + " stands on " + parts;
   }
@@ -40,7 +36,7 @@ class LendingText {
              " of memory";
     }
     return name_of(lender.name) + " lends " + bytes_text(lease->bytes) + " to " +
-           name_of(lease->member) + " for " + layers_text(lease->layers);
+           name_of(lease->member) + " for " + counted(lease->layers, "layer");
   }
 
  private:

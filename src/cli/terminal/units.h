@@ -18,5 +18,7 @@ namespace murmur::cli {
 
 /// Returns the value with this many digits after the decimal point.
 [[nodiscard]] std::string decimal(double value, int digits);
+/// Returns "1 part" or "2 parts". Requires a noun whose plural adds an s.
+[[nodiscard]] std::string counted(std::uint64_t count, const std::string& noun);
 
 }  // namespace murmur::cli
