@@ -1,12 +1,12 @@
 #include "cli/ask/node_address.h"
 
-#include <cstdlib>
 #include <utility>
 
 #include "base/text_decoder.h"
 #include "cli/ask/node_request.h"
 #include "daemon/settings/user_access.h"
 #include "net/endpoint.h"
+#include "platform/process.h"
 #include "platform/text_files.h"
 #include "server/http/gate.h"
 
@@ -32,8 +32,7 @@ Result<std::string> api_key(const std::string& path) {
     if (!keys) { return Error{"--api-key-file: " + keys.error().message}; }
     return Result<std::string>(boost::system::in_place_value, std::move(keys->front()));
   }
-  const char* const set = std::getenv("MURMUR_API_KEY");  // NOLINT(concurrency-mt-unsafe)
-  std::string key = set == nullptr ? "" : set;
+  std::string key = platform::variable("MURMUR_API_KEY");
   const Result<void> good = key.empty() ? Result<void>() : http::check_api_key(key);
   if (!good) { return Error{"MURMUR_API_KEY: " + good.error().message}; }
   return Result<std::string>(boost::system::in_place_value, std::move(key));

@@ -7,6 +7,7 @@
 
 #include "base/time.h"
 #include "cli/ask/answer_reader.h"
+#include "cli/terminal/output.h"
 
 namespace murmur::cli {
 
@@ -32,10 +33,7 @@ class ProposalBoard {
   /// Records that a proposer started or ended; for layer 0, which node reads the proposals now.
   void note(const ProposalProgress& progress, Duration elapsed);
 
-  struct Size {
-    std::size_t columns = 80;
-    std::size_t rows = 24;
-  };
+  using Size = Output::Size;
   /// Returns the lines during a layer: at most `rows`, each narrower than `columns`, with the ends
   /// of the texts. `elapsed` counts from the question.
   [[nodiscard]] std::vector<std::string> lines(Size size, Duration elapsed) const;

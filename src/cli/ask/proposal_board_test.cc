@@ -30,7 +30,7 @@ TEST(ProposalBoard, ATextGrowsOnItsProposersLine) {
 TEST(ProposalBoard, ALongTextShowsItsEndWithinTheTerminal) {
   ProposalBoard board(1, 1);
   board.add(piece(1, 0, "node-1", std::string(500, 'x') + " 川 and so on"), 1s);
-  for (const std::size_t columns : {20U, 40U, 80U}) {
+  for (const unsigned columns : {20U, 40U, 80U}) {
     const auto lines = board.lines({columns, 24}, 1s);
     for (const auto& line : lines) { EXPECT_LT(display_width(line), columns); }
   }

@@ -42,13 +42,11 @@ void LiveView::draw(Duration elapsed) {
         block_.draw({cut_end(line, std::max<std::size_t>(output_.size().columns, 2) - 1)}));
     return;
   }
-  const Output::Size size = output_.size();
-  output_.write(block_.draw(board_.lines({size.columns, size.rows}, elapsed)));
+  output_.write(block_.draw(board_.lines(output_.size(), elapsed)));
 }
 
 void LiveView::close_layer(Duration elapsed) {
-  const Output::Size size = output_.size();
-  output_.write(block_.draw(board_.final_lines({size.columns, size.rows}, elapsed)));
+  output_.write(block_.draw(board_.final_lines(output_.size(), elapsed)));
   block_.keep();
 }
 

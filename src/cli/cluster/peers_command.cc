@@ -4,7 +4,6 @@
 #include <array>
 #include <boost/asio/io_context.hpp>
 #include <chrono>
-#include <cstdlib>
 #include <ctime>
 #include <map>
 #include <string>
@@ -462,8 +461,7 @@ Result<PeersOptions, Stop> parse_peers(const CommandLine& line) {
 
 bool wants_colours(const Output& output) {
   // https://no-color.org
-  const char* const no_color = std::getenv("NO_COLOR");  // NOLINT(concurrency-mt-unsafe)
-  return output.is_terminal() && (no_color == nullptr || *no_color == '\0');
+  return output.is_terminal() && platform::variable("NO_COLOR").empty();
 }
 
 std::string wall_clock() {

@@ -5,7 +5,6 @@
 #include <cctype>
 #include <cstddef>
 #include <cstdio>
-#include <cstdlib>
 #include <map>
 #include <optional>
 #include <string>
@@ -16,6 +15,7 @@
 #include "base/result.h"
 #include "cli/options/flat_toml.h"
 #include "cli/terminal/layout.h"
+#include "platform/process.h"
 #include "platform/text_files.h"
 
 namespace murmur::cli {
@@ -137,12 +137,6 @@ std::string environment_name(const std::string& long_name) {
         letter == '-' ? '_' : static_cast<char>(std::toupper(static_cast<unsigned char>(letter)));
   }
   return name;
-}
-
-std::string from_environment(const std::string& name) {
-  const char* value =
-      std::getenv(name.c_str());  // NOLINT(concurrency-mt-unsafe): before any thread
-  return value == nullptr ? "" : value;
 }
 
 /// Splits "a,b" into two parts and "a,,b" into three. Without a separator, returns the whole text.
@@ -318,7 +312,8 @@ class Options::Impl {
       if (!flags) { return flags.error(); }
       std::vector<std::string> words;
       for (const FlagInFile& flag : *flags) {
-        const bool is_in_environment = !from_environment(flag.option->get_envname()).empty();
+        const bool is_in_environment =
+            !platform::variable(flag.option->get_envname().c_str()).empty();
         if (is_given(*flag.option, given)) { continue; }
         if (is_in_environment && file->kind == FlagFileKind::Configuration) { continue; }
         if (!flag.words) { return Error{flag.place + flag.words.error().message}; }
@@ -341,7 +336,7 @@ class Options::Impl {
 
   void note_environment(const std::vector<std::string>& given) {
     for (const CLI::Option* option : app_.get_options()) {
-      const std::string value = from_environment(option->get_envname());
+      const std::string value = platform::variable(option->get_envname().c_str());
       if (value.empty() || option->count() == 0 || is_given(*option, given)) { continue; }
       const bool is_switch = option->get_items_expected_max() == 0;
       if (is_switch && !option->as<bool>()) { continue; }
@@ -368,7 +363,7 @@ class Options::Impl {
     const std::size_t begin = names.find("--");
     const std::string name = names.substr(begin, names.find(',', begin) - begin);
     const std::string variable = environment_name(name.substr(2));
-    const bool is_from_there = !text.empty() && from_environment(variable) == text;
+    const bool is_from_there = !text.empty() && platform::variable(variable.c_str()) == text;
     const std::string from = is_from_there ? " (from " + variable + ")" : "";
     throw CLI::ValidationError(name + from + " " + error.message + ", not \"" + text + "\"");
   }
@@ -422,7 +417,7 @@ Result<Arguments, Stop> Options::parse(const std::vector<std::string>& arguments
 Stop Options::wrong_usage(const std::string& message) const { return impl_->wrong_usage(message); }
 
 std::string value_in(const std::vector<std::string>& arguments, const std::string& flag) {
-  std::string value = from_environment(environment_name(flag.substr(2)));
+  std::string value = platform::variable(environment_name(flag.substr(2)).c_str());
   for (auto word = arguments.begin(); word != arguments.end() && *word != "--"; ++word) {
     if (*word == flag && word + 1 != arguments.end()) { value = *(word + 1); }
     if (word->starts_with(flag + "=")) { value = word->substr(flag.size() + 1); }

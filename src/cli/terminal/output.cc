@@ -5,7 +5,6 @@
 #include <cctype>
 #include <cerrno>
 #include <cstddef>
-#include <cstdlib>
 #include <iostream>
 #include <string_view>
 #include <system_error>
@@ -49,8 +48,7 @@ int Output::exit_code_of_closed() const {
 }
 
 bool Output::is_terminal() const {
-  const char* const term = std::getenv("TERM");  // NOLINT(concurrency-mt-unsafe): nobody changes it
-  const bool is_dumb = term != nullptr && std::string_view(term) == "dumb";
+  const bool is_dumb = platform::variable("TERM") == "dumb";
   return !is_dumb && platform::is_terminal(descriptor_);
 }
 
@@ -59,10 +57,7 @@ std::size_t Output::table_columns() const {
   return is_terminal() ? size().columns : kUnlimited;
 }
 
-Output::Size Output::size() const {
-  const platform::TerminalSize size = platform::terminal_size(descriptor_);
-  return {size.columns, size.rows};
-}
+Output::Size Output::size() const { return platform::terminal_size(descriptor_); }
 
 namespace {
 

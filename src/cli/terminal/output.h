@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "platform/file.h"
+#include "platform/terminal.h"
 
 namespace murmur::cli {
 
@@ -29,10 +30,7 @@ class Output {
   /// shows them as text, as Emacs' shell does.
   [[nodiscard]] bool is_terminal() const;
 
-  struct Size {
-    unsigned columns = 80;
-    unsigned rows = 24;
-  };
+  using Size = platform::TerminalSize;
   /// Returns the terminal's current size, or a default one if it is unknown or there is no
   /// terminal.
   [[nodiscard]] Size size() const;
