@@ -86,22 +86,22 @@ inline constexpr std::string_view kCutOff =
 /// Says why an answer has no text, and what helps.
 [[nodiscard]] std::string why_empty(const Answer& answer);
 
-/// Shows an answer as it arrives. `elapsed` counts from the question.
+/// Shows an answer as it arrives; this base shows nothing. `elapsed` counts from the question.
 class AnswerView {
  public:
   virtual ~AnswerView() = default;
-  virtual void on_proposal(const ProposalPiece& piece, Duration elapsed) = 0;
+  virtual void on_proposal(const ProposalPiece& /*piece*/, Duration /*elapsed*/) {}
   virtual void on_progress(const ProposalProgress& /*progress*/, Duration /*elapsed*/) {}
   virtual void on_reading(const moa::ReadingProgress& /*progress*/, Duration /*elapsed*/) {}
   /// Called for each piece of a thinking model's thoughts.
   virtual void on_thought(Duration /*elapsed*/) {}
   /// Erases what it shows while it waits, because another view draws there now.
   virtual void make_room() {}
-  virtual void on_text(std::string_view text, Duration elapsed) = 0;
+  virtual void on_text(std::string_view /*text*/, Duration /*elapsed*/) {}
   /// Called several times a second, so that the screen never looks frozen.
-  virtual void on_tick(Duration elapsed) = 0;
+  virtual void on_tick(Duration /*elapsed*/) {}
   /// Ends the view, and leaves the terminal at the start of a line.
-  virtual void on_end() = 0;
+  virtual void on_end() {}
 };
 
 /// Assembles an Answer from the events of a stream, and shows them as they arrive.

@@ -48,15 +48,6 @@ class LiveView : public AnswerView {
   Duration text_at_{0};  // when the last piece of the answer came
 };
 
-/// Shows nothing, for commands that ask thousands of questions.
-class NoView final : public AnswerView {
- public:
-  void on_proposal(const ProposalPiece&, Duration) override {}
-  void on_text(std::string_view, Duration) override {}
-  void on_tick(Duration) override {}
-  void on_end() override {}
-};
-
 /// For outputs other than a terminal, without a live display. Writes a layer's proposals after it
 /// has ended, if requested, and then the streamed answer.
 class PlainView : public AnswerView {
@@ -66,7 +57,6 @@ class PlainView : public AnswerView {
 
   void on_proposal(const ProposalPiece& piece, Duration elapsed) override;
   void on_text(std::string_view text, Duration elapsed) override;
-  void on_tick(Duration /*elapsed*/) override {}
   void on_end() override;
 
  private:
@@ -85,9 +75,7 @@ class QuietView : public AnswerView {
   /// `errors` must outlive this object.
   explicit QuietView(Output& errors) : errors_(errors) {}
 
-  void on_proposal(const ProposalPiece& /*piece*/, Duration /*elapsed*/) override {}
   void make_room() override { on_end(); }
-  void on_text(std::string_view /*text*/, Duration /*elapsed*/) override {}
   void on_tick(Duration elapsed) override;
   void on_end() override;
 

@@ -17,7 +17,6 @@
 #include "base/result.h"
 #include "base/rng.h"
 #include "cli/ask/answer_reader.h"
-#include "cli/ask/views.h"
 #include "cli/demo/local_nodes.h"
 #include "cli/options/flag_value.h"
 #include "cli/options/options.h"
@@ -95,7 +94,7 @@ net::HttpRequest CalibrationJobs::next_request(std::uint32_t numbers, std::uint3
 }
 
 boost::asio::awaitable<void> CalibrationJobs::ask(net::HttpRequest request, JobMarks& marks) {
-  cli::NoView view;
+  cli::AnswerView view;
   cli::AnswerReader reader(view, [] { return Duration::zero(); });
   net::HttpClient client(command_.context.get_executor(), nodes_.endpoint(0),
                          {.silence = kJobSilenceMax});

@@ -5,7 +5,6 @@
 #include "api/chat/run_report.h"
 #include "cli/ask/answer_reader.h"
 #include "cli/ask/question.h"
-#include "cli/ask/views.h"
 
 namespace murmur::study {
 namespace {
@@ -88,7 +87,7 @@ net::HttpRequest LoadUsers::next_request() {
 }
 
 boost::asio::awaitable<PromptEnd> LoadUsers::ask(std::size_t node) {
-  cli::NoView view;
+  cli::AnswerView view;
   cli::AnswerReader reader(view, [] { return Duration::zero(); });
   net::HttpClient client(command_.context.get_executor(), nodes_.endpoint(node),
                          {.silence = kUserSilenceMax});

@@ -16,7 +16,6 @@
 #include "base/rng.h"
 #include "cli/ask/answer_reader.h"
 #include "cli/ask/question.h"
-#include "cli/ask/views.h"
 #include "cli/terminal/command_context.h"
 #include "lab/commands/progress.h"
 #include "net/http_client.h"
@@ -235,7 +234,7 @@ class Trials {
   /// the question, which is asked again when the evaluation continues.
   asio::awaitable<std::optional<eval::Trial>> run_trial(net::HttpClient& client,
                                                         const eval::TrialKey& key) {
-    cli::NoView view;
+    cli::AnswerView view;
     const Clock::time_point asked_at = Clock::now();
     cli::AnswerReader reader(view, [asked_at] { return Duration(Clock::now() - asked_at); });
     net::HttpRequest request = request_for(key);

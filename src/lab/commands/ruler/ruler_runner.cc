@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "api/json/json_members.h"
+#include "cli/ask/answer_reader.h"
 #include "cli/ask/ask_input.h"
 #include "cli/ask/node_request.h"
-#include "cli/ask/views.h"
 #include "cli/terminal/command_context.h"
 #include "lab/commands/progress.h"
 
@@ -99,7 +99,7 @@ class RulerRunner {
     question.max_tokens = answer_tokens;
     question.temperature = 0;
     question.sources_apart = key.system != "local";  // a quotation must not earn the score
-    cli::NoView view;
+    cli::AnswerView view;
     const auto answer = cli::ask_node(place_, node_, question, view);
     if (place_.interrupt.raised() || place_.output.closed()) { return Error{"stopped"}; }
     eval::RulerTrial trial{.key = key, .expected = sample.answers};
