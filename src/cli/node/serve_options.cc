@@ -339,13 +339,8 @@ void add_limit_flags(Options& options, daemon::NodeConfig& config) {
   const queueing::QueueLimits usual;
   const auto queue_limit = [](std::optional<std::size_t>& into, std::size_t unit,
                               std::uint64_t largest, std::size_t of_each_client) {
-    const auto set = [&into, unit, largest](const std::string& text) -> Result<void> {
-      const Result<std::uint64_t> number = parse_integer(text, 1, largest);
-      if (!number) { return number.error(); }
-      into = *number * unit;
-      return {};
-    };
-    return FlagValue{set, std::to_string(of_each_client / unit)};
+    const auto store = [&into, unit](std::uint64_t number) { into = number * unit; };
+    return integer_flag(store, 1, largest, std::to_string(of_each_client / unit));
   };
   options.add({"--queue-jobs", "N",
                "Maximum number of generations in the queue, waiting and running; if not set, "

@@ -134,14 +134,20 @@ FlagValue size_into(std::optional<std::uint64_t>& into) {
           ""};
 }
 
-FlagValue mebibytes_into(std::size_t& into, std::uint64_t smallest, std::uint64_t largest) {
-  return {[&into, smallest, largest](const std::string& text) -> Result<void> {
+FlagValue integer_flag(std::function<void(std::uint64_t)> store, std::uint64_t smallest,
+                       std::uint64_t largest, std::string default_text) {
+  return {[store = std::move(store), smallest, largest](const std::string& text) -> Result<void> {
             const Result<std::uint64_t> number = parse_integer(text, smallest, largest);
             if (!number) { return number.error(); }
-            into = static_cast<std::size_t>(*number) << 20U;
+            store(*number);
             return {};
           },
-          std::to_string(into >> 20U)};
+          std::move(default_text)};
+}
+
+FlagValue mebibytes_into(std::size_t& into, std::uint64_t smallest, std::uint64_t largest) {
+  const auto store = [&into](std::uint64_t size) { into = static_cast<std::size_t>(size) << 20U; };
+  return integer_flag(store, smallest, largest, std::to_string(into >> 20U));
 }
 
 std::vector<std::string> plan_names() {

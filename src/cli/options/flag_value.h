@@ -35,6 +35,11 @@ struct FlagValue {
 /// Writes a number with no more digits than necessary: "0.5", "20".
 [[nodiscard]] std::string short_text(double number);
 
+/// Calls `store` with each value that is within the bounds.
+[[nodiscard]] FlagValue integer_flag(std::function<void(std::uint64_t)> store,
+                                     std::uint64_t smallest, std::uint64_t largest,
+                                     std::string default_text);
+
 // The functions that take `into` keep a reference: it must outlive the parsing.
 
 [[nodiscard]] FlagValue text_into(std::string& into);
@@ -52,26 +57,16 @@ template <class T>
 [[nodiscard]] FlagValue integer_into(T& into, std::uint64_t smallest, std::uint64_t largest) {
   static_assert(std::is_unsigned_v<T>);
   MURMUR_ASSERT(largest <= std::numeric_limits<T>::max());
-  return {[&into, smallest, largest](const std::string& text) -> Result<void> {
-            const Result<std::uint64_t> number = parse_integer(text, smallest, largest);
-            if (!number) { return number.error(); }
-            into = static_cast<T>(*number);
-            return {};
-          },
-          std::to_string(into)};
+  return integer_flag([&into](std::uint64_t number) { into = static_cast<T>(number); }, smallest,
+                      largest, std::to_string(into));
 }
 template <class T>
 [[nodiscard]] FlagValue integer_into(std::optional<T>& into, std::uint64_t smallest,
                                      std::uint64_t largest) {
   static_assert(std::is_unsigned_v<T>);
   MURMUR_ASSERT(largest <= std::numeric_limits<T>::max());
-  return {[&into, smallest, largest](const std::string& text) -> Result<void> {
-            const Result<std::uint64_t> number = parse_integer(text, smallest, largest);
-            if (!number) { return number.error(); }
-            into = static_cast<T>(*number);
-            return {};
-          },
-          into ? std::to_string(*into) : ""};
+  return integer_flag([&into](std::uint64_t number) { into = static_cast<T>(number); }, smallest,
+                      largest, into ? std::to_string(*into) : "");
 }
 /// As parse_size().
 [[nodiscard]] FlagValue size_into(std::optional<std::uint64_t>& into);
