@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "cli/ask/node_request.h"
+#include "cli/options/flag_value.h"
 #include "cli/options/options.h"
 #include "daemon/cluster/cluster_search.h"
 #include "daemon/process/running_nodes.h"
@@ -24,16 +25,6 @@ namespace {
 namespace asio = boost::asio;
 
 using pairing::FoundCluster;
-
-std::string names_of(const FoundCluster& cluster) {
-  std::string names;
-  for (std::size_t i = 0; i < cluster.members.size(); ++i) {
-    const bool is_last = i + 1 == cluster.members.size();
-    if (i > 0) { names += is_last ? " and " : ", "; }
-    names += cluster.members[i];
-  }
-  return names;
-}
 
 std::string spaced(const std::string& digits) {
   return digits.substr(0, 3) + " " + digits.substr(3);
@@ -97,7 +88,8 @@ class AdmissionDialog {
     std::string text = "\n";
     for (std::size_t i = 0; i < found.size(); ++i) {
       const std::string number = found.size() > 1 ? std::to_string(i + 1) + ".  " : "";
-      text += "    " + number + spaced(found[i].digits) + "    (" + names_of(found[i]) + ")\n";
+      const std::string names = alternatives(found[i].members, " and ");
+      text += "    " + number + spaced(found[i].digits) + "    (" + names + ")\n";
     }
     text += "\nMurmur's page on one of these devices now says that " + search_.name() +
             " wants to join; so does murmur admit in a terminal.\nIf it shows the same digits, "

@@ -166,11 +166,11 @@ std::string plan_summaries() {
   return text;
 }
 
-std::string alternatives(const std::vector<std::string>& words) {
+std::string alternatives(const std::vector<std::string>& words, const char* before_last) {
   std::string text;
   for (std::size_t i = 0; i < words.size(); ++i) {
     const bool last = i + 1 == words.size();
-    text.append(i == 0 ? "" : last ? " or " : ", ").append(words[i]);
+    text.append(i == 0 ? "" : last ? before_last : ", ").append(words[i]);
   }
   return text;
 }

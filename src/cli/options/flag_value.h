@@ -87,6 +87,7 @@ inline constexpr const char* kAggregatorHelp =
     "Who joins the proposals of moa: own (the asked node) or strongest (the most reliable member)";
 
 /// Returns the words as in a sentence: "auto, best or fast".
-[[nodiscard]] std::string alternatives(const std::vector<std::string>& words);
+[[nodiscard]] std::string alternatives(const std::vector<std::string>& words,
+                                       const char* before_last = " or ");
 
 }  // namespace murmur::cli
