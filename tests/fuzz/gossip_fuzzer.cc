@@ -121,9 +121,9 @@ void checked_datagram(std::string_view bytes) {
 void stream(std::string_view bytes, const Keyring& ring) {
   constexpr StreamLimits kLimits{.bytes_max = 1U << 16U};
   test::ToyAead aead;
-  StreamReader whole(ring, aead, Plaintext::Accept, kLimits);
+  StreamReader whole(ring, aead, kLimits);
   const auto at_once = whole.feed(bytes);
-  StreamReader parts(ring, aead, Plaintext::Accept, kLimits);
+  StreamReader parts(ring, aead, kLimits);
   Decoded<StreamMessage> in_pieces = DecodeError::Truncated;
   for (std::size_t step = 1; !bytes.empty(); ++step) {
     const std::string_view piece = bytes.substr(0, step);
@@ -145,11 +145,11 @@ void sealed(std::string_view bytes) {
   test::ToyAead aead;
   test::CountingNonces nonces;
   std::string buffer;
-  (void)open_datagram(ring, aead, Plaintext::Refuse, bytes, buffer);
+  (void)open_datagram(ring, aead, bytes, buffer);
   for (const SealVersion version : {SealVersion::Padded, SealVersion::Plain}) {
     std::string once;
     seal_datagram(ring, aead, nonces, bytes, once, version);
-    MURMUR_ASSERT(open_datagram(ring, aead, Plaintext::Refuse, once, buffer).value() == bytes);
+    MURMUR_ASSERT(open_datagram(ring, aead, once, buffer).value() == bytes);
     std::string framed;
     seal_stream(ring, aead, nonces, bytes, framed, version);
     stream(framed, ring);

@@ -159,7 +159,7 @@ TEST(GoldenDatagrams, AreDecryptedAndEncryptedToIdenticalBytes) {
   for (const GoldenPacket& packet : golden_packets()) {
     if (!packet.is_datagram() || packet.key.empty()) { continue; }
     const Keyring ring = ring_for(packet);
-    const auto opened = open_datagram(ring, aead, Plaintext::Refuse, packet.bytes, buffer);
+    const auto opened = open_datagram(ring, aead, packet.bytes, buffer);
     ASSERT_TRUE(opened.has_value()) << packet.content;
     EXPECT_EQ(*opened, packet.plain);
     RecordedNonce nonce(packet.bytes);
@@ -225,7 +225,7 @@ TEST(GoldenStreams, AreReadByteByByteAndEncodedToIdenticalBytes) {
   for (const GoldenPacket& packet : golden_packets()) {
     if (packet.is_datagram()) { continue; }
     const Keyring ring = ring_for(packet);
-    StreamReader reader(ring, aead, Plaintext::Refuse);
+    StreamReader reader(ring, aead);
     for (std::size_t i = 0; i + 1 < packet.bytes.size(); ++i) {
       ASSERT_EQ(reader.feed(packet.bytes.substr(i, 1)).error(), DecodeError::Truncated) << i;
     }
@@ -310,7 +310,7 @@ TEST(GoldenStreams, DamagedOnesCauseNoCrash) {
   for (const GoldenPacket& packet : golden_packets()) {
     if (packet.is_datagram()) { continue; }
     damage(packet, [&](std::string_view bytes) {
-      StreamReader reader(none, aead, Plaintext::Refuse);
+      StreamReader reader(none, aead);
       const auto message = reader.feed(bytes);
       if (bytes.size() < packet.unsealed().size()) {
         EXPECT_EQ(message.error(), DecodeError::Truncated);
@@ -330,7 +330,7 @@ TEST(GoldenPackets, DamagedEncryptedOnesCauseNoCrash) {
   const Keyring ring = ring_for(*sealed);
   const GoldenPacket raw{.transport = "udp", .bytes = sealed->bytes};
   damage(raw, [&](std::string_view bytes) {
-    EXPECT_TRUE(open_datagram(ring, aead, Plaintext::Refuse, bytes, buffer).has_error());
+    EXPECT_TRUE(open_datagram(ring, aead, bytes, buffer).has_error());
   });
 }
 
@@ -344,7 +344,7 @@ TEST(OpensslCipher, AcceptsEveryKeyLength) {
     for (const SealVersion version : {SealVersion::Plain, SealVersion::Padded}) {
       std::string sealed;
       seal_datagram(ring, aead, nonces, "some text", sealed, version);
-      const auto opened = open_datagram(ring, aead, Plaintext::Refuse, sealed, buffer);
+      const auto opened = open_datagram(ring, aead, sealed, buffer);
       EXPECT_EQ(opened.value(), "some text");
     }
   }

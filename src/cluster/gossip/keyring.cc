@@ -107,12 +107,10 @@ void seal_datagram(const Keyring& ring, Aead& aead, NonceSource& nonces, std::st
   append_payload(ring, aead, nonces, {}, plaintext, out, version);
 }
 
-Decoded<std::string_view> open_datagram(const Keyring& ring, Aead& aead, Plaintext plaintext,
-                                        std::string_view datagram, std::string& buffer) {
+Decoded<std::string_view> open_datagram(const Keyring& ring, Aead& aead, std::string_view datagram,
+                                        std::string& buffer) {
   if (ring.empty()) { return datagram; }
-  const Decoded<std::string_view> opened = open_payload(ring, aead, {}, datagram, buffer);
-  if (!opened && plaintext == Plaintext::Accept) { return datagram; }
-  return opened;
+  return open_payload(ring, aead, {}, datagram, buffer);
 }
 
 void seal_stream(const Keyring& ring, Aead& aead, NonceSource& nonces, std::string_view plaintext,

@@ -96,19 +96,13 @@ class NonceSource {
 /// Padded fills the plaintext up to 16 bytes (PKCS7); only protocol level 1 needs that.
 enum class SealVersion : std::uint8_t { Padded = 0, Plain = 1 };
 
-/// How plaintext is handled if there is a key. Accept is for the time in which a cluster without a
-/// key gets one.
-enum class Plaintext : std::uint8_t { Refuse, Accept };
-
 /// Appends the encrypted form of `plaintext` to `out`. Requires a ring that is not empty.
 void seal_datagram(const Keyring& ring, Aead& aead, NonceSource& nonces, std::string_view plaintext,
                    std::string& out, SealVersion version = SealVersion::Plain);
 
 /// Returns the plaintext of a datagram, as a view of `buffer`, which is overwritten. Returns
-/// `datagram` itself if the ring is empty, or if no key opens it and plaintext is accepted: nothing
-/// marks an encrypted datagram. CannotDecrypt.
+/// `datagram` itself if the ring is empty. CannotDecrypt.
 [[nodiscard]] Decoded<std::string_view> open_datagram(const Keyring& ring, Aead& aead,
-                                                      Plaintext plaintext,
                                                       std::string_view datagram,
                                                       std::string& buffer);
 

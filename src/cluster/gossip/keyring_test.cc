@@ -71,9 +71,8 @@ class Sealing : public testing::Test {
     return out;
   }
 
-  Decoded<std::string_view> opened(const Keyring& ring, std::string_view datagram,
-                                   Plaintext plaintext = Plaintext::Refuse) {
-    return open_datagram(ring, aead_, plaintext, datagram, buffer_);
+  Decoded<std::string_view> opened(const Keyring& ring, std::string_view datagram) {
+    return open_datagram(ring, aead_, datagram, buffer_);
   }
 
   /// A Padded datagram whose padded text is `text`.
@@ -152,12 +151,9 @@ TEST_F(Sealing, ChecksThePaddingToItsLastByte) {
   }
 }
 
-TEST_F(Sealing, AcceptsPlaintextOnlyIfAllowed) {
+TEST_F(Sealing, AcceptsPlaintextOnlyWithoutAKey) {
   EXPECT_EQ(opened(Keyring(), "plain").value(), "plain");
   EXPECT_EQ(opened(ring_of("a"), "plain").error(), DecodeError::CannotDecrypt);
-  EXPECT_EQ(opened(ring_of("a"), "plain", Plaintext::Accept).value(), "plain");
-  const std::string datagram = sealed(ring_of("a"), "secret");
-  EXPECT_EQ(opened(ring_of("a"), datagram, Plaintext::Accept).value(), "secret");
 }
 
 TEST_F(Sealing, FramesAStreamAndAuthenticatesTheFrame) {

@@ -60,11 +60,9 @@ Decoded<std::size_t> StreamScanner::scan_push_pull(std::string_view stream) {
   return stream.size() - rest.size();
 }
 
-StreamReader::StreamReader(const Keyring& ring, Aead& aead, Plaintext plaintext,
-                           StreamLimits limits)
+StreamReader::StreamReader(const Keyring& ring, Aead& aead, StreamLimits limits)
     : ring_(ring),
       aead_(aead),
-      plaintext_(plaintext),
       bytes_max_(limits.bytes_max) {
   MURMUR_ASSERT(limits.bytes_max <= kStreamBytesHardMax);
 }
@@ -88,9 +86,7 @@ Decoded<StreamMessage> StreamReader::try_read() {
   if (received_.empty()) { return DecodeError::Truncated; }
   const bool encrypted = static_cast<MessageType>(received_[0]) == MessageType::Encrypt;
   if (encrypted && ring_.empty()) { return DecodeError::NoKey; }
-  if (!encrypted && !ring_.empty() && plaintext_ == Plaintext::Refuse) {
-    return DecodeError::NotEncrypted;
-  }
+  if (!encrypted && !ring_.empty()) { return DecodeError::NotEncrypted; }
   if (encrypted) {
     const Decoded<std::string_view> opened = try_open();
     if (!opened) { return opened.error(); }

@@ -43,7 +43,7 @@ struct StreamLimits {
 /// The ring and the cipher must outlive it.
 class StreamReader {
  public:
-  StreamReader(const Keyring& ring, Aead& aead, Plaintext plaintext, StreamLimits limits = {});
+  StreamReader(const Keyring& ring, Aead& aead, StreamLimits limits = {});
 
   /// Takes the next bytes and returns the message once it is complete, as a view of this reader,
   /// until the next feed(). Truncated means that more bytes are needed (so a stream that ends now
@@ -60,7 +60,6 @@ class StreamReader {
 
   const Keyring& ring_;
   Aead& aead_;
-  Plaintext plaintext_;
   std::size_t bytes_max_;
   StreamScanner scanner_;
   std::string received_;

@@ -38,13 +38,9 @@ class StreamReading : public testing::Test {
     return out;
   }
 
-  StreamReader with_key(Plaintext plaintext = Plaintext::Refuse, StreamLimits limits = {}) {
-    return StreamReader(ring_, aead_, plaintext, limits);
-  }
+  StreamReader with_key(StreamLimits limits = {}) { return StreamReader(ring_, aead_, limits); }
 
-  StreamReader without_key(StreamLimits limits = {}) {
-    return StreamReader(none_, aead_, Plaintext::Refuse, limits);
-  }
+  StreamReader without_key(StreamLimits limits = {}) { return StreamReader(none_, aead_, limits); }
 
   Keyring ring_ = ring_of("a");
   Keyring none_;
@@ -104,10 +100,6 @@ TEST_F(StreamReading, RefusesPlaintextAtTheFirstByteWhileThereIsAKey) {
   StreamReader strict = with_key();
   EXPECT_EQ(strict.feed("\x06").error(), DecodeError::NotEncrypted);
   EXPECT_EQ(strict.feed("\x06").error(), DecodeError::NotEncrypted);  // the error is returned again
-  StreamReader lenient = with_key(Plaintext::Accept);
-  EXPECT_TRUE(lenient.feed(push_pull(1, "")).has_value());
-  StreamReader lenient_too = with_key(Plaintext::Accept);
-  EXPECT_TRUE(lenient_too.feed(sealed(push_pull(1, ""))).has_value());
 }
 
 TEST_F(StreamReading, RefusesAnEncryptedStreamAtTheFirstByteWithoutAKey) {
@@ -125,9 +117,9 @@ TEST_F(StreamReading, RefusesAStrangersKey) {
 TEST_F(StreamReading, RefusesALengthBeyondItsLimitBeforeTheBytesCome) {
   StreamReader keyed = with_key();
   EXPECT_EQ(keyed.feed(bytes("0a 00400001")).error(), DecodeError::TooLong);
-  StreamReader widest = with_key(Plaintext::Refuse, {.bytes_max = kStreamBytesHardMax});
+  StreamReader widest = with_key({.bytes_max = kStreamBytesHardMax});
   EXPECT_EQ(widest.feed(bytes("0a 01400000")).error(), DecodeError::Truncated);
-  StreamReader beyond = with_key(Plaintext::Refuse, {.bytes_max = kStreamBytesHardMax});
+  StreamReader beyond = with_key({.bytes_max = kStreamBytesHardMax});
   EXPECT_EQ(beyond.feed(bytes("0a 01400001")).error(), DecodeError::TooLong);
   StreamReader plain = without_key();
   EXPECT_EQ(plain.feed(bytes("08 81 aa557365724d73674c656e ce00400000")).error(),

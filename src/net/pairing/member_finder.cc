@@ -127,8 +127,7 @@ std::optional<Beacon> open_beacon(std::string_view datagram, const gossip::Keyri
   crypto::AesGcm aead;
   std::string buffer;
   for (const gossip::Key& key : cluster_keys.keys()) {
-    const auto bytes =
-        gossip::open_datagram(beacon_ring(key), aead, gossip::Plaintext::Refuse, datagram, buffer);
+    const auto bytes = gossip::open_datagram(beacon_ring(key), aead, datagram, buffer);
     if (bytes) { return read_beacon(*bytes); }
   }
   return std::nullopt;

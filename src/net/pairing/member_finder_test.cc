@@ -285,8 +285,7 @@ TEST_F(BeaconTest, IsRefusedIfItIsChangedOrCut) {
 TEST_F(BeaconTest, CannotBePassedOffAsGossip) {
   crypto::AesGcm aead;
   std::string buffer;
-  EXPECT_FALSE(
-      gossip::open_datagram(ring("a"), aead, gossip::Plaintext::Refuse, sealed(longest()), buffer));
+  EXPECT_FALSE(gossip::open_datagram(ring("a"), aead, sealed(longest()), buffer));
 }
 
 }  // namespace

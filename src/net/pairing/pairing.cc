@@ -170,8 +170,7 @@ void Joiner::take(const Admitted& admitted) {
     const auto key = token_key(offers_[i], reveal_, key_, offers_[i].public_key);
     if (!key) { continue; }
     std::string buffer;
-    const auto text =
-        open_datagram(*key, aead, gossip::Plaintext::Refuse, admitted.sealed_token, buffer);
+    const auto text = open_datagram(*key, aead, admitted.sealed_token, buffer);
     if (!text) { continue; }
     if (auto token = gossip::parse_join_token(*text)) { found_[i].token = *std::move(token); }
     crypto::wipe(buffer);

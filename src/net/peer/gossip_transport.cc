@@ -131,7 +131,7 @@ class GossipTransport::Impl : public std::enable_shared_from_this<Impl> {
 
   void perform(const membership::SendDatagram& order) {
     const std::string* bytes = &order.bytes;
-    if (seals()) {
+    if (!ring_.empty()) {
       sealed_.clear();
       gossip::seal_datagram(ring_, aead_, nonces_, order.bytes, sealed_);
       bytes = &sealed_;
@@ -173,7 +173,6 @@ class GossipTransport::Impl : public std::enable_shared_from_this<Impl> {
     std::string reply;
   };
 
-  [[nodiscard]] bool seals() const { return config_.seals && !ring_.empty(); }
   /// Returns the address in the form that this socket takes: an IPv6 socket needs mapped IPv4.
   [[nodiscard]] asio::ip::address reachable(const gossip::Endpoint& endpoint) const {
     const asio::ip::address address = address_of(endpoint);
@@ -205,7 +204,7 @@ class GossipTransport::Impl : public std::enable_shared_from_this<Impl> {
     std::string compressed;
     gossip::append_compressed(message, compressed);
     const std::string& bytes = compressed.size() < message.size() ? compressed : message;
-    if (!seals()) { return bytes; }
+    if (ring_.empty()) { return bytes; }
     std::string sealed;
     gossip::seal_stream(ring_, aead_, nonces_, bytes, sealed);
     return sealed;
@@ -243,7 +242,7 @@ class GossipTransport::Impl : public std::enable_shared_from_this<Impl> {
   void heard(const udp::endpoint& from, std::string_view datagram) {
     ++traffic_.datagrams_received;
     traffic_.bytes_received += datagram.size();
-    const auto opened = gossip::open_datagram(ring_, aead_, config_.plaintext, datagram, opened_);
+    const auto opened = gossip::open_datagram(ring_, aead_, datagram, opened_);
     if (!opened) { return traffic_.dropped.add(opened.error()); }
     const std::span<const gossip::Message> messages = decoder_.decode(*opened);
     traffic_.dropped.add(decoder_.dropped());
@@ -282,7 +281,7 @@ class GossipTransport::Impl : public std::enable_shared_from_this<Impl> {
 
   /// Reads the visitor's message and answers it. Answers an invalid message with an error.
   static asio::awaitable<void> serve(Self self, VisitId visit, TimedStreamPtr stream) {
-    gossip::StreamReader reader(self->ring_, self->aead_, self->config_.plaintext);
+    gossip::StreamReader reader(self->ring_, self->aead_);
     const Heard heard = co_await hear(self, stream, reader);
     std::string reply;
     if (heard.message && self->sink_ != nullptr) {
@@ -314,7 +313,7 @@ class GossipTransport::Impl : public std::enable_shared_from_this<Impl> {
     const auto [unsent, sent] = co_await asio::async_write(stream->socket, data, kNoThrow);
     self->traffic_.bytes_sent += sent;
     if (unsent) { co_return self->fail({call, unsent.message()}, *stream); }
-    gossip::StreamReader reader(self->ring_, self->aead_, self->config_.plaintext);
+    gossip::StreamReader reader(self->ring_, self->aead_);
     const Heard heard = co_await hear(self, stream, reader);
     if (!heard.message) { co_return self->fail({call, heard.fault}, *stream); }
     stream->close();

@@ -29,11 +29,6 @@ class GossipSink {
 struct GossipTransportConfig {
   std::string address = "127.0.0.1";  ///< a numeric address of this machine
   std::uint16_t port = 7946;          ///< for datagrams and streams; 0: any free port
-  /// Whether unencrypted messages are accepted while there is a key. To encrypt a running cluster
-  /// without a gap, give the key to all nodes with Accept and `seals` false, then with `seals`
-  /// true, then with Refuse.
-  gossip::Plaintext plaintext = gossip::Plaintext::Refuse;
-  bool seals = true;  ///< whether it encrypts what it sends, while there is a key
   Duration visit_time_max = std::chrono::seconds(10);
   /// Reports exceptions, which are bugs.
   std::function<void(const char* what)> on_escape = [](const char*) {};
