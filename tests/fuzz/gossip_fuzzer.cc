@@ -146,14 +146,17 @@ void sealed(std::string_view bytes) {
   test::CountingNonces nonces;
   std::string buffer;
   (void)open_datagram(ring, aead, bytes, buffer);
-  for (const SealVersion version : {SealVersion::Padded, SealVersion::Plain}) {
-    std::string once;
-    seal_datagram(ring, aead, nonces, bytes, once, version);
-    MURMUR_ASSERT(open_datagram(ring, aead, once, buffer).value() == bytes);
-    std::string framed;
-    seal_stream(ring, aead, nonces, bytes, framed, version);
-    stream(framed, ring);
-  }
+  std::string once;
+  seal_datagram(ring, aead, nonces, bytes, once);
+  MURMUR_ASSERT(open_datagram(ring, aead, once, buffer).value() == bytes);
+  std::string framed;
+  seal_stream(ring, aead, nonces, bytes, framed);
+  stream(framed, ring);
+  // The bytes as the text of a padded datagram, which only other agents send.
+  const Nonce nonce = nonces.next();
+  std::string padded = '\0' + std::string(nonce.data(), nonce.size());
+  aead.seal(ring.primary(), nonce, {}, bytes, padded);
+  (void)open_datagram(ring, aead, padded, buffer);
   stream(bytes, ring);
 }
 

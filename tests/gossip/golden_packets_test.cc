@@ -341,12 +341,9 @@ TEST(OpensslCipher, AcceptsEveryKeyLength) {
   for (const std::size_t size : {16U, 24U, 32U}) {
     Keyring ring;
     ASSERT_TRUE(ring.add(key_of('k', size)).has_value());
-    for (const SealVersion version : {SealVersion::Plain, SealVersion::Padded}) {
-      std::string sealed;
-      seal_datagram(ring, aead, nonces, "some text", sealed, version);
-      const auto opened = open_datagram(ring, aead, sealed, buffer);
-      EXPECT_EQ(opened.value(), "some text");
-    }
+    std::string sealed;
+    seal_datagram(ring, aead, nonces, "some text", sealed);
+    EXPECT_EQ(open_datagram(ring, aead, sealed, buffer).value(), "some text");
   }
 }
 

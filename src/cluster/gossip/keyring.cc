@@ -47,26 +47,17 @@ Result<void> Keyring::remove(const Key& key) {
 
 namespace {
 
+/// Padded fills the plaintext up to 16 bytes (PKCS7). Only agents at protocol level 1 send that.
+enum class SealVersion : std::uint8_t { Padded = 0, Plain = 1 };
+
 constexpr std::size_t kBlockBytes = 16;
 
-std::size_t sealed_size(std::size_t plaintext, SealVersion version) {
-  if (version == SealVersion::Padded) { plaintext += kBlockBytes - plaintext % kBlockBytes; }
-  return kSealBytes + plaintext;
-}
-
 void append_payload(const Keyring& ring, Aead& aead, NonceSource& nonces,
-                    std::string_view associated, std::string_view plaintext, std::string& out,
-                    SealVersion version) {
+                    std::string_view associated, std::string_view plaintext, std::string& out) {
   const Nonce nonce = nonces.next();
-  out.push_back(static_cast<char>(version));
+  out.push_back(static_cast<char>(SealVersion::Plain));
   out.append(nonce.data(), nonce.size());
-  if (version == SealVersion::Plain) {
-    return aead.seal(ring.primary(), nonce, associated, plaintext, out);
-  }
-  const std::size_t padding = kBlockBytes - plaintext.size() % kBlockBytes;
-  std::string padded(plaintext);
-  padded.append(padding, static_cast<char>(padding));
-  aead.seal(ring.primary(), nonce, associated, padded, out);
+  aead.seal(ring.primary(), nonce, associated, plaintext, out);
 }
 
 /// Returns `text` without its PKCS7 padding. memberlist trusts the last byte; here, a wrong one
@@ -81,8 +72,10 @@ Decoded<std::string_view> without_padding(std::string_view text) {
   return text.substr(0, text.size() - padding);
 }
 
-Decoded<std::string_view> open_payload(const Keyring& ring, Aead& aead, std::string_view associated,
-                                       std::string_view payload, std::string& buffer) {
+}  // namespace
+
+Decoded<std::string_view> open_frame(const Keyring& ring, Aead& aead, std::string_view frame,
+                                     std::string_view payload, std::string& buffer) {
   if (payload.size() < kSealBytes) { return DecodeError::CannotDecrypt; }
   const auto version = static_cast<SealVersion>(payload[0]);
   if (version != SealVersion::Padded && version != SealVersion::Plain) {
@@ -93,41 +86,34 @@ Decoded<std::string_view> open_payload(const Keyring& ring, Aead& aead, std::str
   const std::string_view sealed = payload.substr(1 + kNonceBytes);
   for (const Key& key : ring.keys()) {
     buffer.clear();
-    if (!aead.open(key, nonce, associated, sealed, buffer)) { continue; }
+    if (!aead.open(key, nonce, frame, sealed, buffer)) { continue; }
     return version == SealVersion::Padded ? without_padding(buffer)
                                           : Decoded<std::string_view>(buffer);
   }
   return DecodeError::CannotDecrypt;
 }
 
-}  // namespace
-
 void seal_datagram(const Keyring& ring, Aead& aead, NonceSource& nonces, std::string_view plaintext,
-                   std::string& out, SealVersion version) {
-  append_payload(ring, aead, nonces, {}, plaintext, out, version);
+                   std::string& out) {
+  append_payload(ring, aead, nonces, {}, plaintext, out);
 }
 
 Decoded<std::string_view> open_datagram(const Keyring& ring, Aead& aead, std::string_view datagram,
                                         std::string& buffer) {
   if (ring.empty()) { return datagram; }
-  return open_payload(ring, aead, {}, datagram, buffer);
+  return open_frame(ring, aead, {}, datagram, buffer);
 }
 
 void seal_stream(const Keyring& ring, Aead& aead, NonceSource& nonces, std::string_view plaintext,
-                 std::string& out, SealVersion version) {
-  const std::size_t length = sealed_size(plaintext.size(), version);
+                 std::string& out) {
+  const std::size_t length = kSealBytes + plaintext.size();
   MURMUR_ASSERT(length <= UINT32_MAX);
   std::array<char, kFrameBytes> frame{static_cast<char>(MessageType::Encrypt)};
   for (std::size_t i = 1; i < kFrameBytes; ++i) {
     frame[i] = static_cast<char>(length >> (8 * (kFrameBytes - 1 - i)));
   }
   out.append(frame.data(), frame.size());
-  append_payload(ring, aead, nonces, {frame.data(), frame.size()}, plaintext, out, version);
-}
-
-Decoded<std::string_view> open_frame(const Keyring& ring, Aead& aead, std::string_view frame,
-                                     std::string_view payload, std::string& buffer) {
-  return open_payload(ring, aead, frame, payload, buffer);
+  append_payload(ring, aead, nonces, {frame.data(), frame.size()}, plaintext, out);
 }
 
 }  // namespace murmur::gossip

@@ -93,12 +93,9 @@ class NonceSource {
   [[nodiscard]] virtual Nonce next() = 0;
 };
 
-/// Padded fills the plaintext up to 16 bytes (PKCS7); only protocol level 1 needs that.
-enum class SealVersion : std::uint8_t { Padded = 0, Plain = 1 };
-
 /// Appends the encrypted form of `plaintext` to `out`. Requires a ring that is not empty.
 void seal_datagram(const Keyring& ring, Aead& aead, NonceSource& nonces, std::string_view plaintext,
-                   std::string& out, SealVersion version = SealVersion::Plain);
+                   std::string& out);
 
 /// Returns the plaintext of a datagram, as a view of `buffer`, which is overwritten. Returns
 /// `datagram` itself if the ring is empty. CannotDecrypt.
@@ -108,10 +105,10 @@ void seal_datagram(const Keyring& ring, Aead& aead, NonceSource& nonces, std::st
 
 /// Does the same for everything that is sent over one direction of a stream.
 void seal_stream(const Keyring& ring, Aead& aead, NonceSource& nonces, std::string_view plaintext,
-                 std::string& out, SealVersion version = SealVersion::Plain);
+                 std::string& out);
 
 /// Returns the plaintext of a frame's payload, as a view of `buffer`, which is overwritten. `frame`
-/// is the type and the length before the payload. CannotDecrypt.
+/// is the type and the length before the payload; a datagram has none. CannotDecrypt.
 [[nodiscard]] Decoded<std::string_view> open_frame(const Keyring& ring, Aead& aead,
                                                    std::string_view frame, std::string_view payload,
                                                    std::string& buffer);

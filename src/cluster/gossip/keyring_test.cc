@@ -64,10 +64,9 @@ TEST(Keyring, HasALimit) {
 
 class Sealing : public testing::Test {
  protected:
-  std::string sealed(const Keyring& ring, std::string_view plaintext,
-                     SealVersion version = SealVersion::Plain) {
+  std::string sealed(const Keyring& ring, std::string_view plaintext) {
     std::string out;
-    seal_datagram(ring, aead_, nonces_, plaintext, out, version);
+    seal_datagram(ring, aead_, nonces_, plaintext, out);
     return out;
   }
 
@@ -89,7 +88,7 @@ class Sealing : public testing::Test {
   std::string buffer_;
 };
 
-TEST_F(Sealing, RoundTripsInBothVersions) {
+TEST_F(Sealing, SealsPlainAndOpensBothVersions) {
   const Keyring ring = ring_of("a");
   for (std::size_t size = 0; size < 40; ++size) {
     const std::string text(size, 't');
@@ -97,9 +96,8 @@ TEST_F(Sealing, RoundTripsInBothVersions) {
     EXPECT_EQ(plain.size(), size + kSealBytes);
     EXPECT_EQ(plain[0], 1);
     EXPECT_EQ(opened(ring, plain).value(), text);
-    const std::string padded = sealed(ring, text, SealVersion::Padded);
-    EXPECT_EQ(padded.size(), size + 16 - size % 16 + kSealBytes);
-    EXPECT_EQ(padded[0], 0);
+    const std::size_t padding = 16 - size % 16;
+    const std::string padded = padded_as(text + std::string(padding, static_cast<char>(padding)));
     EXPECT_EQ(opened(ring, padded).value(), text);
   }
 }
