@@ -1,7 +1,6 @@
 #include "cluster/gossip/msgpack.h"
 
 #include <array>
-#include <bit>
 
 namespace murmur::gossip {
 namespace {
@@ -10,11 +9,6 @@ namespace {
 std::uint64_t sign_extended(std::uint64_t value, std::size_t bytes) {
   const std::size_t unused = 64 - 8 * bytes;
   return static_cast<std::uint64_t>(static_cast<std::int64_t>(value << unused) >> unused);
-}
-
-std::uint64_t double_bits_of_float(std::uint64_t bits) {
-  const auto value = std::bit_cast<float>(static_cast<std::uint32_t>(bits));
-  return std::bit_cast<std::uint64_t>(static_cast<double>(value));
 }
 
 }  // namespace
@@ -64,7 +58,7 @@ MsgpackReader::Head MsgpackReader::read_long_head(std::uint8_t tag) {
     case 0xc7:
     case 0xc8:
     case 0xc9: return {Kind::Extension, big_endian(size_after(0xc7)) + 1};
-    case 0xca: return {Kind::Float, double_bits_of_float(big_endian(4))};
+    case 0xca: return {Kind::Float, big_endian(4)};
     case 0xcb: return {Kind::Float, big_endian(8)};
     case 0xcc:
     case 0xcd:
@@ -122,21 +116,6 @@ bool MsgpackReader::read(bool& into) {
   const Head head = read_head();
   into = head.kind == Kind::Bool && head.number != 0;
   if (head.kind != Kind::Bool && head.kind != Kind::Nil) { fail(DecodeError::WrongKind); }
-  return true;
-}
-
-bool MsgpackReader::read(double& into) {
-  const Head head = read_head();
-  into = 0;
-  if (head.kind == Kind::Float) {
-    into = std::bit_cast<double>(head.number);
-  } else if (head.kind == Kind::Unsigned) {
-    into = static_cast<double>(head.number);
-  } else if (head.kind == Kind::Signed) {
-    into = static_cast<double>(static_cast<std::int64_t>(head.number));
-  } else if (head.kind != Kind::Nil) {
-    fail(DecodeError::WrongKind);
-  }
   return true;
 }
 

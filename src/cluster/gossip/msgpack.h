@@ -42,7 +42,6 @@ class MsgpackReader {
   }
   bool read(std::int64_t& into);
   bool read(bool& into);
-  bool read(double& into);
   /// Reads the bytes of a raw, string or binary, as a view of the reader's input.
   bool read(std::string_view& into);
 
@@ -58,7 +57,7 @@ class MsgpackReader {
  private:
   enum class Kind : std::uint8_t { Nil, Bool, Unsigned, Signed, Float, Raw, Extension, Array, Map };
   /// A value's tag and number: of a Raw or Extension its bytes, of an Array or Map its count, of a
-  /// Float the bits of the double.
+  /// Float its bits.
   struct Head {
     Kind kind = Kind::Nil;
     std::uint64_t number = 0;

@@ -79,20 +79,15 @@ TEST(MsgpackReader, ReadsNilAsTheZeroOfEveryKind) {
   EXPECT_EQ(text_of("c0"), "");
   EXPECT_EQ(read_one<std::uint32_t>("c0"), 0U);
   EXPECT_EQ(read_one<std::int64_t>("c0"), 0);
-  EXPECT_EQ(read_one<double>("c0"), 0.0);
   EXPECT_FALSE(read_one<bool>("c0"));
   MsgpackReader list("\xc0");
   EXPECT_EQ(list.read_array(), 0U);
   EXPECT_TRUE(list.ok());
 }
 
-TEST(MsgpackReader, ReadsBooleansAndFloats) {
+TEST(MsgpackReader, ReadsBooleans) {
   EXPECT_TRUE(read_one<bool>("c3"));
   EXPECT_FALSE(read_one<bool>("c2"));
-  EXPECT_EQ(read_one<double>("cb3ff8000000000000"), 1.5);
-  EXPECT_EQ(read_one<double>("ca3fc00000"), 1.5);
-  EXPECT_EQ(read_one<double>("03"), 3.0);
-  EXPECT_EQ(read_one<double>("ff"), -1.0);
 }
 
 TEST(MsgpackReader, RefusesAValueOfAnotherKind) {
@@ -101,7 +96,6 @@ TEST(MsgpackReader, RefusesAValueOfAnotherKind) {
   EXPECT_EQ(error_of<std::string_view>("01"), DecodeError::WrongKind);
   EXPECT_EQ(error_of<std::string_view>("9101"), DecodeError::WrongKind);
   EXPECT_EQ(error_of<bool>("01"), DecodeError::WrongKind);
-  EXPECT_EQ(error_of<double>("c3"), DecodeError::WrongKind);
   EXPECT_EQ(error_of<std::int64_t>("c1"), DecodeError::WrongKind);
 }
 

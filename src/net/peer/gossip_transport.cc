@@ -140,7 +140,6 @@ class GossipTransport::Impl : public std::enable_shared_from_this<Impl> {
     const udp::endpoint to(reachable(order.to), order.to.port());
     datagrams_.send_to(asio::buffer(*bytes), to, 0, ec);
     if (ec) { return; }
-    ++traffic_.datagrams_sent;
     traffic_.bytes_sent += bytes->size();
   }
 
@@ -240,7 +239,6 @@ class GossipTransport::Impl : public std::enable_shared_from_this<Impl> {
   }
 
   void heard(const udp::endpoint& from, std::string_view datagram) {
-    ++traffic_.datagrams_received;
     traffic_.bytes_received += datagram.size();
     const auto opened = gossip::open_datagram(ring_, aead_, datagram, opened_);
     if (!opened) { return traffic_.dropped.add(opened.error()); }

@@ -36,8 +36,6 @@ struct GossipTransportConfig {
 
 /// Counts what was sent, received and dropped.
 struct GossipTraffic {
-  std::uint64_t datagrams_sent = 0;
-  std::uint64_t datagrams_received = 0;
   std::uint64_t bytes_sent = 0;  ///< of datagrams and streams, without IP headers
   std::uint64_t bytes_received = 0;
   gossip::DropCounts dropped;

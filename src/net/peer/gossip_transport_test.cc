@@ -113,7 +113,7 @@ TEST_F(GossipTransportTest, ADatagramArrives) {
   left_->perform(news(right_, "alice"));
   ASSERT_TRUE(run_until([&] { return !right_.heard.empty(); }));
   EXPECT_EQ(right_.heard[0], "alice");
-  EXPECT_EQ(left_->traffic().datagrams_sent, 1U);
+  EXPECT_GT(left_->traffic().bytes_sent, 0U);
   EXPECT_EQ(right_->traffic().bytes_received, left_->traffic().bytes_sent);
 }
 
