@@ -6,6 +6,7 @@
 
 #include "answers/kind/code_points.h"
 #include "answers/kind/kind.h"
+#include "base/big_endian.h"
 #include "base/hash.h"
 
 namespace murmur::moa {
@@ -126,11 +127,7 @@ constexpr std::size_t kWeightRowBytes = sizeof(Feature) + kIntentCount;
 
 Feature feature_in_row(std::string_view rows, std::size_t row,
                        std::size_t row_bytes = kWeightRowBytes) {
-  Feature feature = 0;
-  for (const char byte : rows.substr(row * row_bytes, sizeof(Feature))) {
-    feature = (feature << 8U) | static_cast<unsigned char>(byte);
-  }
-  return feature;
+  return static_cast<Feature>(from_big_endian(rows.substr(row * row_bytes, sizeof(Feature))));
 }
 
 /// Returns the weights of a feature; none if it is unknown.
@@ -165,9 +162,7 @@ std::optional<SentenceModel> SentenceModel::from_bytes(std::string_view bytes) {
 std::string SentenceModel::to_bytes(const std::map<Feature, Weights>& weights) {
   std::string bytes;
   for (const auto& [feature, row] : weights) {
-    for (const unsigned shift : {24U, 16U, 8U, 0U}) {
-      bytes += static_cast<char>(feature >> shift);
-    }
+    append_big_endian(feature, sizeof(Feature), bytes);
     for (const std::int8_t weight : row) { bytes += static_cast<char>(weight); }
   }
   return bytes;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstddef>
 
+#include "base/big_endian.h"
 #include "cluster/gossip/codec.h"
 #include "cluster/gossip/lzw.h"
 #include "cluster/gossip/messages.h"
@@ -15,16 +16,6 @@ namespace {
 constexpr std::size_t kChecksumBytes = 5;
 constexpr std::size_t kCompoundBytes = 2;
 constexpr std::size_t kLengthBytes = 2;
-
-std::uint32_t big_endian(std::string_view bytes) {
-  std::uint32_t value = 0;
-  for (const char byte : bytes) { value = value << 8U | static_cast<unsigned char>(byte); }
-  return value;
-}
-
-void append_big_endian(std::uint32_t value, std::size_t bytes, std::string& out) {
-  for (std::size_t i = bytes; i-- > 0;) { out.push_back(static_cast<char>(value >> (8 * i))); }
-}
 
 bool is_type(std::string_view bytes, MessageType type) {
   return static_cast<MessageType>(bytes[0]) == type;
@@ -44,7 +35,7 @@ std::span<const Message> DatagramDecoder::decode(std::string_view datagram) {
   const bool has_checksum =
       datagram.size() >= kChecksumBytes && is_type(datagram, MessageType::Checksum);
   if (has_checksum) {
-    const std::uint32_t announced = big_endian(datagram.substr(1, kChecksumBytes - 1));
+    const std::uint64_t announced = from_big_endian(datagram.substr(1, kChecksumBytes - 1));
     datagram.remove_prefix(kChecksumBytes);
     if (crc32(datagram) != announced) {
       dropped_.add(DecodeError::BadChecksum);
@@ -77,7 +68,7 @@ void DatagramDecoder::take_compound(std::string_view body, std::size_t wrappers)
   std::string_view lengths = body.substr(0, parts * kLengthBytes);
   body.remove_prefix(lengths.size());
   for (; !lengths.empty(); lengths.remove_prefix(kLengthBytes)) {
-    const std::size_t length = big_endian(lengths.substr(0, kLengthBytes));
+    const std::size_t length = from_big_endian(lengths.substr(0, kLengthBytes));
     if (length > body.size()) {
       const std::size_t cut_off = lengths.size() / kLengthBytes;
       return dropped_.add(DecodeError::Truncated, static_cast<std::uint32_t>(cut_off));

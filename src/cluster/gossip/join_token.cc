@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 
+#include "base/big_endian.h"
 #include "base/result.h"
 #include "base/text.h"
 #include "cluster/gossip/datagram.h"
@@ -61,11 +62,6 @@ std::optional<std::string> from_base32(std::string_view text) {
   return bytes;
 }
 
-void append_checksum(std::string& bytes) {
-  const std::uint32_t sum = crc32(bytes);
-  for (int shift = 24; shift >= 0; shift -= 8) { bytes += static_cast<char>(sum >> shift & 255U); }
-}
-
 bool starts_with_prefix(std::string_view text) {
   if (text.size() < kPrefix.size()) { return false; }
   for (std::size_t i = 0; i < kPrefix.size(); ++i) {
@@ -91,8 +87,8 @@ std::optional<Endpoint> take_endpoint(std::string_view& from) {
   const std::string_view address = take(from, octet_at(size, 0));
   const std::string_view port = take(from, 2);
   if (address.empty() || port.empty()) { return std::nullopt; }
-  const auto endpoint = Endpoint::from_bytes(
-      address, static_cast<std::uint16_t>(octet_at(port, 0) << 8U | octet_at(port, 1)));
+  const auto endpoint =
+      Endpoint::from_bytes(address, static_cast<std::uint16_t>(from_big_endian(port)));
   return endpoint ? std::optional(*endpoint) : std::nullopt;
 }
 
@@ -113,10 +109,9 @@ std::string to_text(const JoinToken& token) {
   for (const Endpoint& seed : token.seeds) {
     bytes += static_cast<char>(seed.address().size());
     bytes += seed.address();
-    bytes += static_cast<char>(seed.port() >> 8U);
-    bytes += static_cast<char>(seed.port() & 255U);
+    append_big_endian(seed.port(), 2, bytes);
   }
-  append_checksum(bytes);
+  append_big_endian(crc32(bytes), kTokenChecksumBytes, bytes);
   return std::string(kPrefix) + to_base32(bytes);
 }
 
@@ -130,7 +125,7 @@ Result<JoinToken> parse_join_token(std::string_view text) {
   if (!decoded || decoded->size() < kHeadBytes + kTokenChecksumBytes) { return mistyped(); }
   std::string summed = decoded->substr(0, decoded->size() - kTokenChecksumBytes);
   std::string_view rest = std::string_view(*decoded).substr(0, summed.size());
-  append_checksum(summed);
+  append_big_endian(crc32(summed), kTokenChecksumBytes, summed);
   if (summed != *decoded) { return mistyped(); }
 
   const std::string_view head = take(rest, kHeadBytes);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/big_endian.h"
 #include "cluster/gossip/messages.h"
 
 namespace murmur::gossip {
@@ -108,12 +109,10 @@ void seal_stream(const Keyring& ring, Aead& aead, NonceSource& nonces, std::stri
                  std::string& out) {
   const std::size_t length = kSealBytes + plaintext.size();
   MURMUR_ASSERT(length <= UINT32_MAX);
-  std::array<char, kFrameBytes> frame{static_cast<char>(MessageType::Encrypt)};
-  for (std::size_t i = 1; i < kFrameBytes; ++i) {
-    frame[i] = static_cast<char>(length >> (8 * (kFrameBytes - 1 - i)));
-  }
-  out.append(frame.data(), frame.size());
-  append_payload(ring, aead, nonces, {frame.data(), frame.size()}, plaintext, out);
+  std::string frame(1, static_cast<char>(MessageType::Encrypt));
+  append_big_endian(length, kFrameBytes - 1, frame);
+  out += frame;
+  append_payload(ring, aead, nonces, frame, plaintext, out);
 }
 
 }  // namespace murmur::gossip

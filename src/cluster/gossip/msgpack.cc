@@ -2,6 +2,8 @@
 
 #include <array>
 
+#include "base/big_endian.h"
+
 namespace murmur::gossip {
 namespace {
 
@@ -28,11 +30,7 @@ std::string_view MsgpackReader::take(std::uint64_t bytes) {
   return taken;
 }
 
-std::uint64_t MsgpackReader::big_endian(std::size_t bytes) {
-  std::uint64_t value = 0;
-  for (const char byte : take(bytes)) { value = value << 8U | static_cast<unsigned char>(byte); }
-  return value;
-}
+std::uint64_t MsgpackReader::big_endian(std::size_t bytes) { return from_big_endian(take(bytes)); }
 
 MsgpackReader::Head MsgpackReader::read_head() {
   const auto tag = static_cast<std::uint8_t>(big_endian(1));
@@ -185,7 +183,7 @@ Decoded<std::string_view> split_value(std::string_view& bytes) {
 
 void MsgpackWriter::tagged(unsigned tag, std::uint64_t value, std::size_t bytes) {
   byte(tag);
-  for (std::size_t i = bytes; i-- > 0;) { byte(static_cast<unsigned>(value >> (8 * i) & 0xffU)); }
+  append_big_endian(value, bytes, into_);
 }
 
 void MsgpackWriter::map(std::size_t pairs) {

@@ -1,5 +1,6 @@
 #include "cluster/gossip/stream_reader.h"
 
+#include "base/big_endian.h"
 #include "cluster/gossip/codec.h"
 #include "cluster/gossip/lzw.h"
 #include "cluster/gossip/messages.h"
@@ -100,10 +101,7 @@ Decoded<StreamMessage> StreamReader::try_read() {
 Decoded<std::string_view> StreamReader::try_open() {
   if (received_.size() < kFrameBytes) { return DecodeError::Truncated; }
   const std::string_view frame = std::string_view(received_).substr(0, kFrameBytes);
-  std::size_t length = 0;
-  for (const char byte : frame.substr(1)) {
-    length = length << 8U | static_cast<unsigned char>(byte);
-  }
+  const std::size_t length = from_big_endian(frame.substr(1));
   if (length > bytes_max_) { return DecodeError::TooLong; }
   if (length < kSealBytes) { return DecodeError::CannotDecrypt; }
   if (received_.size() - kFrameBytes < length) { return DecodeError::Truncated; }

@@ -4,6 +4,7 @@
 #include <array>
 #include <span>
 
+#include "base/big_endian.h"
 #include "base/encoding.h"
 #include "base/numbers.h"
 #include "base/text.h"
@@ -99,17 +100,11 @@ constexpr std::uint64_t kSizeStep = 1U << 20U;
 constexpr std::uint64_t kSpeedStep = 10'000'000;
 
 void put_number(std::string& bytes, std::uint64_t number, std::size_t width) {
-  number = std::min(number, (std::uint64_t{1} << (8 * width)) - 1);
-  for (std::size_t i = width; i > 0; --i) {
-    bytes += static_cast<char>((number >> (8 * (i - 1))) & 0xffU);
-  }
+  append_big_endian(std::min(number, (std::uint64_t{1} << (8 * width)) - 1), width, bytes);
 }
 
 std::uint64_t take_number(std::string_view& bytes, std::size_t width) {
-  std::uint64_t number = 0;
-  for (const char byte : bytes.substr(0, width)) {
-    number = (number << 8U) | static_cast<unsigned char>(byte);
-  }
+  const std::uint64_t number = from_big_endian(bytes.substr(0, width));
   bytes.remove_prefix(width);
   return number;
 }

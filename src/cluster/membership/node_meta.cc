@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <vector>
 
+#include "base/big_endian.h"
 #include "base/encoding.h"
 #include "base/numbers.h"
 #include "base/result.h"
@@ -215,19 +216,14 @@ void add_front(std::vector<Tag>& tags, std::string_view key, std::string_view te
 std::string stamp_text(const Stamp& stamp) {
   const std::uint64_t numbers = (std::uint64_t{stamp.incarnation} << 16U) | stamp.endpoint.port();
   std::string bytes;
-  for (std::size_t i = kStampNumberBytes; i > 0; --i) {
-    bytes += static_cast<char>((numbers >> (8 * (i - 1))) & 0xffU);
-  }
+  append_big_endian(numbers, kStampNumberBytes, bytes);
   return to_base64(bytes.append(stamp.endpoint.address()));
 }
 
 std::optional<Stamp> read_stamp(std::string_view text) {
   const std::optional<std::string> bytes = from_base64(text);
   if (!bytes || bytes->size() < kStampNumberBytes) { return std::nullopt; }
-  std::uint64_t numbers = 0;
-  for (std::size_t i = 0; i < kStampNumberBytes; ++i) {
-    numbers = (numbers << 8U) | static_cast<unsigned char>((*bytes)[i]);
-  }
+  const std::uint64_t numbers = from_big_endian(bytes->substr(0, kStampNumberBytes));
   const auto endpoint = gossip::Endpoint::from_bytes(bytes->substr(kStampNumberBytes),
                                                      static_cast<std::uint16_t>(numbers & 0xffffU));
   if (!endpoint) { return std::nullopt; }

@@ -5,6 +5,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/big_endian.h"
 #include "base/result.h"
 #include "cluster/gossip/messages.h"
 #include "net/crypto/aes_gcm.h"
@@ -27,18 +28,14 @@ gossip::Keyring beacon_ring(const gossip::Key& cluster_key) {
   return ring;
 }
 
-void append_number(std::uint64_t number, std::size_t bytes, std::string& out) {
-  while (bytes-- > 0) { out += static_cast<char>(number >> (8 * bytes)); }
-}
-
 void append_counted(std::string_view bytes, std::string& out) {
-  append_number(bytes.size(), 1, out);
+  append_big_endian(bytes.size(), 1, out);
   out += bytes;
 }
 
 void append_endpoint(const gossip::Endpoint& endpoint, std::string& out) {
   append_counted(endpoint.address(), out);
-  append_number(endpoint.port(), 2, out);
+  append_big_endian(endpoint.port(), 2, out);
 }
 
 /// Takes fields from the front of a beacon. After a bad field, the others are meaningless.
@@ -46,11 +43,7 @@ class BeaconReader {
  public:
   explicit BeaconReader(std::string_view bytes) : rest_(bytes) {}
 
-  std::uint64_t number(std::size_t bytes) {
-    std::uint64_t number = 0;
-    for (const char byte : take(bytes)) { number = number << 8U | static_cast<std::uint8_t>(byte); }
-    return number;
-  }
+  std::uint64_t number(std::size_t bytes) { return from_big_endian(take(bytes)); }
   std::size_t count(std::size_t max) {
     const std::size_t count = number(1);
     is_good_ = is_good_ && count <= max;
@@ -104,15 +97,16 @@ std::string seal_beacon(const Beacon& beacon, const gossip::Key& cluster_key,
   MURMUR_ASSERT(beacon.former.size() <= Beacon::kFormerMax);
   MURMUR_ASSERT(beacon.echoes.size() <= Beacon::kEchoesMax);
   std::string bytes;
-  append_number((beacon.is_home ? kHomeFlag : 0) | (beacon.searches ? kSearchFlag : 0), 1, bytes);
-  append_number(beacon.company, 2, bytes);
-  append_number(beacon.challenge, 8, bytes);
+  append_big_endian((beacon.is_home ? kHomeFlag : 0) | (beacon.searches ? kSearchFlag : 0), 1,
+                    bytes);
+  append_big_endian(beacon.company, 2, bytes);
+  append_big_endian(beacon.challenge, 8, bytes);
   append_counted(beacon.name, bytes);
   append_endpoint(beacon.endpoint, bytes);
-  append_number(beacon.former.size(), 1, bytes);
+  append_big_endian(beacon.former.size(), 1, bytes);
   for (const gossip::Endpoint& former : beacon.former) { append_endpoint(former, bytes); }
-  append_number(beacon.echoes.size(), 1, bytes);
-  for (const std::uint64_t echo : beacon.echoes) { append_number(echo, 8, bytes); }
+  append_big_endian(beacon.echoes.size(), 1, bytes);
+  for (const std::uint64_t echo : beacon.echoes) { append_big_endian(echo, 8, bytes); }
   MURMUR_ASSERT(bytes.size() <= kBeaconBytes);
   bytes.resize(kBeaconBytes);
 

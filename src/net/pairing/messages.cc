@@ -8,6 +8,7 @@
 #include <initializer_list>
 #include <utility>
 
+#include "base/big_endian.h"
 #include "base/overloaded.h"
 #include "base/text.h"
 #include "net/crypto/aes_gcm.h"
@@ -143,11 +144,7 @@ std::string commitment_to(const Reveal& reveal) {
 
 std::string digits_of(const Offer& offer, const Reveal& reveal) {
   constexpr std::uint64_t kCodes = 1'000'000;
-  const std::string hash = hash_of(offer, reveal);
-  std::uint64_t number = 0;
-  for (const char c : std::string_view(hash).substr(0, sizeof(number))) {
-    number = number << 8U | static_cast<std::uint8_t>(c);
-  }
+  const std::uint64_t number = from_big_endian(hash_of(offer, reveal).substr(0, 8));
   std::array<char, 8> text{};
   std::snprintf(text.data(), text.size(), "%06u", static_cast<unsigned>(number % kCodes));
   return text.data();

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/big_endian.h"
 #include "base/overloaded.h"
 #include "base/say.h"
 #include "cluster/gossip/keyring.h"
@@ -15,7 +16,7 @@ namespace {
 /// Returns the salt for what the cluster derives from its key for one device.
 std::string salt_for(const std::string& commitment, std::uint64_t period) {
   std::string salt = commitment;
-  for (int shift = 56; shift >= 0; shift -= 8) { salt += static_cast<char>(period >> shift); }
+  append_big_endian(period, sizeof period, salt);
   return salt;
 }
 
