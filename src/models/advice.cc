@@ -4,6 +4,7 @@
 #include <tuple>
 #include <vector>
 
+#include "base/mime.h"
 #include "base/result.h"
 #include "engine/gguf_shape.h"
 
@@ -24,10 +25,7 @@ auto merit_of(const Candidate& candidate, std::string_view language) {
 
 std::vector<std::string> codes_in(std::string_view list) {
   std::vector<std::string> codes;
-  while (!list.empty()) {
-    codes.emplace_back(list.substr(0, list.find(' ')));
-    list.remove_prefix(std::min(list.size(), codes.back().size() + 1));
-  }
+  while (!list.empty()) { codes.emplace_back(take_before(list, " ")); }
   return codes;
 }
 

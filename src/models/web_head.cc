@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/mime.h"
 #include "base/numbers.h"
 #include "base/text.h"
 #include "models/names.h"
@@ -9,18 +10,11 @@
 namespace murmur::models {
 namespace {
 
-/// Removes the text up to the first separator, and that too. Returns it without white space.
-std::string_view take_until(char separator, std::string_view& text) {
-  const std::string_view part = text.substr(0, text.find(separator));
-  text.remove_prefix(std::min(text.size(), part.size() + 1));
-  return trimmed(part);
-}
-
 /// Returns the number in a parameter of `item;key=1;other=2` (RFC 9651 3.1.2).
 std::optional<std::uint64_t> parameter(std::string_view item, std::string_view key) {
   while (!item.empty()) {
-    std::string_view pair = take_until(';', item);
-    if (take_until('=', pair) == key) { return as_number<std::uint64_t>(pair); }
+    std::string_view pair = trimmed(take_before(item, ";"));
+    if (trimmed(take_before(pair, "=")) == key) { return as_number<std::uint64_t>(pair); }
   }
   return std::nullopt;
 }
@@ -64,7 +58,7 @@ std::optional<ContentRange> content_range(const WebHead& head) {
 std::optional<std::uint64_t> seconds_until_quota(const WebHead& head) {
   std::optional<std::uint64_t> longest;
   for (std::string_view quotas = head.field("ratelimit"); !quotas.empty();) {
-    const std::string_view quota = take_until(',', quotas);
+    const std::string_view quota = take_before(quotas, ",");
     const auto seconds = parameter(quota, "t");
     if (parameter(quota, "r") != 0U || !seconds) { continue; }
     // With t=0 a fraction of a second may be left.

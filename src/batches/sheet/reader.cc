@@ -11,6 +11,7 @@
 
 #include "api/json/json_reader.h"
 #include "base/csv.h"
+#include "base/mime.h"
 #include "base/result.h"
 #include "base/say.h"
 #include "base/text.h"
@@ -96,11 +97,7 @@ std::vector<std::string> properties_of(const std::string& schema) {
 
 std::size_t lines_with_text(std::string_view text) {
   std::size_t count = 0;
-  for (std::size_t from = 0; from < text.size();) {
-    const std::size_t end = text.find('\n', from);
-    count += trimmed(text.substr(from, end - from)).empty() ? 0U : 1U;
-    from = end + 1;
-  }
+  while (!text.empty()) { count += trimmed(take_before(text, "\n")).empty() ? 0U : 1U; }
   return count;
 }
 

@@ -14,6 +14,7 @@
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
 #include "base/key_spelling.h"
+#include "base/mime.h"
 #include "base/result.h"
 #include "cli/terminal/layout.h"
 #include "platform/files.h"
@@ -131,9 +132,7 @@ std::string nth(std::size_t index) { return "message " + std::to_string(index + 
 Result<json::array> parse_lines(std::string_view text) {
   json::array messages;
   while (!text.empty()) {
-    const std::size_t end = text.find('\n');
-    const std::string_view line = text.substr(0, end);
-    text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
+    const std::string_view line = take_before(text, "\n");
     if (line.find_first_not_of(kSpace) == std::string_view::npos) { continue; }
     boost::system::error_code broken;
     messages.push_back(json::parse(line, broken));

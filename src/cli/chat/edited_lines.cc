@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <utility>
 
+#include "base/mime.h"
 #include "base/text.h"
 #include "cli/chat/line_source.h"
 #include "platform/files.h"
@@ -42,11 +43,7 @@ std::string unescaped(std::string_view line) {
 }  // namespace
 
 LineHistory::LineHistory(std::string_view text) {
-  while (!text.empty()) {
-    const std::size_t end = text.find('\n');
-    add(unescaped(text.substr(0, end)));
-    text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
-  }
+  while (!text.empty()) { add(unescaped(take_before(text, "\n"))); }
 }
 
 bool LineHistory::add(std::string_view entry) {

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <tuple>
 
+#include "base/mime.h"
 #include "cli/ask/node_request.h"
 #include "cli/cluster/peers_text.h"
 #include "cli/command.h"
@@ -208,13 +209,9 @@ std::string row_with_colours(const std::string& row, const PeerView& peer) {
   return row.substr(0, at) + coloured(cell, kStates[place].colour) + row.substr(at + cell.size());
 }
 
-std::vector<std::string> lines_of(const std::string& text, std::size_t columns) {
+std::vector<std::string> lines_of(std::string_view text, std::size_t columns) {
   std::vector<std::string> lines;
-  for (std::size_t begin = 0; begin < text.size();) {
-    const std::size_t end = text.find('\n', begin);
-    lines.push_back(cut_end(text.substr(begin, end - begin), columns));
-    begin = end + 1;
-  }
+  while (!text.empty()) { lines.push_back(cut_end(take_before(text, "\n"), columns)); }
   return lines;
 }
 

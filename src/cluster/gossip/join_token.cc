@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "base/big_endian.h"
+#include "base/mime.h"
 #include "base/result.h"
 #include "base/text.h"
 #include "cluster/gossip/datagram.h"
@@ -62,16 +63,6 @@ std::optional<std::string> from_base32(std::string_view text) {
   return bytes;
 }
 
-bool starts_with_prefix(std::string_view text) {
-  if (text.size() < kPrefix.size()) { return false; }
-  for (std::size_t i = 0; i < kPrefix.size(); ++i) {
-    const char c = text[i];
-    const char lower = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-    if (lower != kPrefix[i]) { return false; }
-  }
-  return true;
-}
-
 /// Removes bytes from the front of `from` and returns them. If there are too few, `from` becomes
 /// empty and the result is empty.
 std::string_view take(std::string_view& from, std::size_t size) {
@@ -117,7 +108,7 @@ std::string to_text(const JoinToken& token) {
 
 Result<JoinToken> parse_join_token(std::string_view text) {
   text = trimmed(text);
-  if (!starts_with_prefix(text)) {
+  if (header_token(text.substr(0, kPrefix.size())) != kPrefix) {
     return Error{
         "this is not a join token: a token starts with murmur-, and `murmur up` prints it"};
   }

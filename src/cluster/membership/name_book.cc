@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/encoding.h"
+#include "base/mime.h"
 #include "base/numbers.h"
 #include "cluster/gossip/messages.h"
 
@@ -14,13 +15,6 @@ namespace {
 
 constexpr std::string_view kNameLine = "name";
 constexpr std::string_view kHandoverLine = "handover";
-
-/// Removes the text up to the next `separator`, and returns it.
-std::string_view take_until(std::string_view& text, char separator) {
-  const std::string_view front = text.substr(0, text.find(separator));
-  text.remove_prefix(std::min(front.size() + 1, text.size()));
-  return front;
-}
 
 }  // namespace
 
@@ -95,21 +89,21 @@ std::string NameBook::to_text() const {
 
 NameBook NameBook::from_text(std::string_view text) {
   NameBook book;
-  while (!text.empty()) { book.read_line(take_until(text, '\n')); }
+  while (!text.empty()) { book.read_line(take_before(text, "\n")); }
   book.changes_ = 0;
   return book;
 }
 
 void NameBook::read_line(std::string_view line) {
-  const std::string_view kind = take_until(line, ' ');
-  const std::optional<std::string> first = from_base64(take_until(line, ' '));
+  const std::string_view kind = take_before(line, " ");
+  const std::optional<std::string> first = from_base64(take_before(line, " "));
   if (!first) { return; }
   if (kind == kHandoverLine) {
     const std::optional<Note> note = decode_note(*first);
     if (const auto* handover = note ? std::get_if<Handover>(&*note) : nullptr) { keep(*handover); }
     return;
   }
-  const std::optional<std::string> key = from_base64(take_until(line, ' '));
+  const std::optional<std::string> key = from_base64(take_before(line, " "));
   const auto incarnation = take_leading<std::uint32_t>(line);
   const bool is_valid = kind == kNameLine && gossip::is_node_name(*first) && key &&
                         key->size() == kPublicKeyBytes && incarnation;
