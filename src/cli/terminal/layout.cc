@@ -134,21 +134,6 @@ std::string without_controls(std::string_view text) {
   return clean;
 }
 
-namespace {
-
-std::size_t character_bytes(std::string_view text) {
-  constexpr unsigned char kContinues = 0x80;
-  constexpr unsigned char kContinuesMask = 0xC0;
-  std::size_t bytes = 1;
-  while (bytes < text.size() &&
-         (static_cast<unsigned char>(text[bytes]) & kContinuesMask) == kContinues) {
-    ++bytes;
-  }
-  return bytes;
-}
-
-}  // namespace
-
 void WordWrap::end_word(std::size_t columns, std::string& out) {
   if (word_.empty()) { return; }
   const std::size_t width = display_width(word_);
@@ -172,7 +157,7 @@ void WordWrap::end_word(std::size_t columns, std::string& out) {
 std::string WordWrap::add(std::string_view text, std::size_t columns) {
   std::string out;
   while (!text.empty()) {
-    const std::string_view character = text.substr(0, character_bytes(text));
+    const std::string_view character = text.substr(0, first_code_point(text).size);
     text.remove_prefix(character.size());
     if (character == "\n") {
       end_word(columns, out);

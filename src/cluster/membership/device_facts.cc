@@ -53,13 +53,6 @@ bool is_among(std::span<const Characters> ranges, std::string_view character) {
   });
 }
 
-/// Requires well-formed UTF-8 that is not empty.
-std::string_view first_character(std::string_view text) {
-  std::size_t bytes = 1;
-  while (utf8_prefix(text, bytes).empty()) { ++bytes; }
-  return text.substr(0, bytes);
-}
-
 }  // namespace
 
 Result<std::string, NameFault> to_display_name(std::string_view text) {
@@ -68,7 +61,7 @@ Result<std::string, NameFault> to_display_name(std::string_view text) {
   std::size_t bytes = 0;  // without the spaces at the end
   bool is_visible = false;
   while (!text.empty()) {
-    const std::string_view character = first_character(text);
+    const std::string_view character = text.substr(0, first_code_point(text).size);
     text.remove_prefix(character.size());
     if (is_among(kHidden, character)) { return NameFault::NotPrintable; }
     const bool is_space = is_among(kSpaces, character);
