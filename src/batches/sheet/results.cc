@@ -181,11 +181,6 @@ std::optional<std::string> label_of(const Task& task, const std::string& text) {
 
 }  // namespace
 
-Answer answer_of_body(std::string_view body) {
-  openai::JsonReader json(body, kAnswerLimits);
-  return answer_in(json.root());
-}
-
 Answer answer_of_result_line(std::string_view line) {
   openai::JsonReader json(line, kAnswerLimits);
   const openai::Field body = json.root().child("response").child("body");

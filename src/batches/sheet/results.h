@@ -18,9 +18,6 @@ struct Answer {
   std::string model = {};
 };
 
-/// Reads the body of a response of /v1/chat/completions: a completion, or {"error": ...}.
-[[nodiscard]] Answer answer_of_body(std::string_view body);
-
 /// Reads a line of a batch's output file or error file.
 [[nodiscard]] Answer answer_of_result_line(std::string_view line);
 

@@ -299,7 +299,7 @@ TEST(SheetResults, AnswersAreReadFromResultLines) {
   EXPECT_EQ(cut.text + cut.model, "xm");
   EXPECT_EQ(answer_of_result_line(R"({"response":{"body":{"error":{"message":"a"}}}})").text, "a");
   EXPECT_EQ(answer_of_result_line(R"({"response":null,"error":{"message":"b"}})").text, "b");
-  EXPECT_EQ(answer_of_body("<html>").state, State::Failed);
+  EXPECT_EQ(answer_of_result_line("<html>").state, State::Failed);
 }
 
 }  // namespace
