@@ -126,11 +126,8 @@ constexpr std::string_view kNamesKey = "key1";
 }  // namespace
 
 std::string nonce_for(std::string_view public_key, std::string_view identity) {
-  crypto::Sha256 hash;
-  hash.add("murmur pairing identity");
-  hash.add(public_key);
-  hash.add(identity);
-  return (std::string(kNamesKey) + hash.finish()).substr(0, kPairingNonceBytes);
+  const std::string hash = hash_of({"murmur pairing identity", public_key, identity});
+  return (std::string(kNamesKey) + hash).substr(0, kPairingNonceBytes);
 }
 
 bool may_sign_with(const Reveal& reveal, std::string_view identity) {
