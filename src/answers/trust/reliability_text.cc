@@ -6,11 +6,11 @@
 //   since    TOPIC  NODE  MODEL  PARAMETERS  0      ANSWERS THAT MAKE UP FOR WRONG ONES
 //
 // A TOPIC is "number", or "number/chinese" in another script than Latin.
-#include <algorithm>
 #include <string>
 #include <utility>
 
 #include "answers/trust/reliability.h"
+#include "base/mime.h"
 #include "base/numbers.h"
 
 namespace murmur::moa {
@@ -37,25 +37,17 @@ std::optional<Topic> stored_topic(std::string_view name) {
   return std::nullopt;
 }
 
-/// Removes the text up to the next separator, and returns it.
-std::string_view next_part(std::string_view& text, char separator) {
-  const std::size_t end = std::min(text.find(separator), text.size());
-  const std::string_view part = text.substr(0, end);
-  text.remove_prefix(std::min(end + 1, text.size()));
-  return part;
-}
-
 template <class Number>
 bool read_field(std::string_view& line, Number& number) {
-  std::string_view field = next_part(line, '\t');
+  std::string_view field = take_before(line, "\t");
   const auto read = take_leading<Number>(field);
   number = read.value_or(number);
   return read.has_value();
 }
 
 bool read_field(std::string_view& line, Source& source) {
-  source.node = next_part(line, '\t');
-  source.model = next_part(line, '\t');
+  source.node = take_before(line, "\t");
+  source.model = take_before(line, "\t");
   return read_field(line, source.parameters);
 }
 
@@ -101,9 +93,9 @@ std::string Reliability::to_text() const {
 Reliability Reliability::from_text(std::string_view text) {
   Reliability reliability;
   while (!text.empty()) {
-    std::string_view line = next_part(text, '\n');
-    const std::string_view name = next_part(line, '\t');
-    const std::optional<Topic> topic = stored_topic(next_part(line, '\t'));
+    std::string_view line = take_before(text, "\n");
+    const std::string_view name = take_before(line, "\t");
+    const std::optional<Topic> topic = stored_topic(take_before(line, "\t"));
     if (!topic) { continue; }
     if (name == kComparisonLine) { reliability.read_comparison(*topic, line); }
     if (name == kExamLine) { reliability.read_score(&Results::exam, *topic, line); }
@@ -119,7 +111,7 @@ void Reliability::read_comparison(Topic topic, std::string_view fields) {
   while (!fields.empty()) {
     Opinion& opinion = question.emplace_back();
     if (!read_field(fields, opinion.source)) { return; }
-    opinion.answer = next_part(fields, '\t');
+    opinion.answer = take_before(fields, "\t");
   }
   add(topic, std::move(question));
 }

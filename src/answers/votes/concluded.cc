@@ -12,6 +12,7 @@
 #include "answers/votes/plain_text.h"
 #include "answers/votes/sentence.h"
 #include "answers/votes/wording.h"
+#include "base/mime.h"
 #include "base/text.h"
 
 namespace murmur::moa {
@@ -44,9 +45,7 @@ std::optional<std::string> as_equation(std::string_view text, std::string_view g
 std::string without_numbers_of(const Asked& asked, std::string_view sentence) {
   std::string rest;
   while (!sentence.empty()) {
-    const std::size_t end = std::min(sentence.find(' '), sentence.size());
-    const std::string_view word = sentence.substr(0, end);
-    sentence.remove_prefix(std::min(end + 1, sentence.size()));
+    const std::string_view word = take_before(sentence, " ");
     const std::string spaced = " " + std::string(without_punctuation(word)) + " ";
     const bool repeats =
         as_number(without_punctuation(word)) && asked.words.find(spaced) != std::string::npos;

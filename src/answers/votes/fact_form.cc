@@ -13,6 +13,7 @@
 #include "answers/votes/plain_text.h"
 #include "answers/votes/sentence.h"
 #include "answers/votes/wording.h"
+#include "base/mime.h"
 #include "base/text.h"
 
 namespace murmur::moa {
@@ -102,13 +103,6 @@ std::vector<StatedWord> clause_words(std::string_view clause, std::span<const st
   return words;
 }
 
-/// Removes the first clause from a sentence, and returns it.
-std::string_view take_clause(std::string_view& sentence) {
-  const std::string_view clause = sentence.substr(0, sentence.find(", "));
-  sentence.remove_prefix(std::min(clause.size() + 2, sentence.size()));
-  return clause;
-}
-
 /// Returns how many half words a word counts. ICU's dictionaries split unknown names into pieces.
 std::size_t half_words_in(std::string_view word) {
   return is_unspaced(first_code_point(word).code) && is_particle_sized(word) ? 1 : 2;
@@ -148,7 +142,7 @@ void add_clauses(std::string_view sentence, std::span<const std::string> questio
   bool may_end = false;
   while (!sentence.empty()) {
     const std::vector<StatedWord> clause =
-        clause_words(take_clause(sentence), question, is_english);
+        clause_words(take_before(sentence, ", "), question, is_english);
     const std::size_t size = statement.size();
     statement.insert(statement.end(), clause.begin(), clause.end());
     const bool is_denied = has_denial(without_case(clause.empty() ? "" : clause[0].text));
