@@ -1,6 +1,5 @@
 #include "answers/kind/code_points.h"
 
-#include <unicode/normalizer2.h>
 #include <unicode/uchar.h>
 #include <unicode/unistr.h>
 #include <unicode/uscript.h>
@@ -8,20 +7,12 @@
 #include <cstdint>
 
 #include "answers/language/numbers.h"
-#include "base/result.h"
+#include "answers/language/words.h"
 
 namespace murmur::moa::code_points {
 namespace {
 
 UChar32 code_of(char32_t c) { return static_cast<UChar32>(c); }
-
-std::u32string characters_of(const icu::UnicodeString& text) {
-  std::u32string characters;
-  for (std::int32_t at = 0; at < text.length(); at = text.moveIndex32(at, 1)) {
-    characters += static_cast<char32_t>(text.char32At(at));
-  }
-  return characters;
-}
 
 UScriptCode script_code_of(char32_t c) {
   UErrorCode error = U_ZERO_ERROR;
@@ -35,8 +26,13 @@ bool has_numeric_value(char32_t c) {
 }  // namespace
 
 std::u32string decoded(std::string_view text) {
-  return characters_of(
-      icu::UnicodeString::fromUTF8({text.data(), static_cast<std::int32_t>(text.size())}));
+  const auto units =
+      icu::UnicodeString::fromUTF8({text.data(), static_cast<std::int32_t>(text.size())});
+  std::u32string characters;
+  for (std::int32_t at = 0; at < units.length(); at = units.moveIndex32(at, 1)) {
+    characters += static_cast<char32_t>(units.char32At(at));
+  }
+  return characters;
 }
 
 std::string encoded(std::u32string_view text) {
@@ -47,12 +43,7 @@ std::string encoded(std::u32string_view text) {
 }
 
 std::u32string folded(std::u32string_view text) {
-  icu::UnicodeString units;
-  for (const char32_t c : text) { units.append(code_of(c)); }
-  UErrorCode error = U_ZERO_ERROR;
-  const icu::Normalizer2* folding = icu::Normalizer2::getNFKCCasefoldInstance(error);
-  MURMUR_ASSERT(U_SUCCESS(error));
-  return characters_of(folding->normalize(units, error));
+  return decoded(document::comparable(encoded(text)));
 }
 
 bool is_letter(char32_t c) { return u_isalpha(code_of(c)) != 0 || is_accent(c); }

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "answers/language/characters.h"
 #include "answers/language/markup.h"
 #include "answers/language/sentences.h"
 #include "answers/language/words.h"
@@ -50,11 +51,6 @@ std::size_t marks_size(std::string_view line) {
       is_number || word == "•" || (!word.empty() && word.find_first_not_of("#>*+-") == word.npos);
   size += word.size();
   return is_mark && size < line.size() ? size + marks_size(line.substr(size)) : size - word.size();
-}
-
-std::size_t letters_in(std::string_view text) {
-  return static_cast<std::size_t>(std::ranges::count_if(
-      text, [](char c) { return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U; }));
 }
 
 /// Returns the stretches of markup, with the spaces between neighbours.
@@ -196,7 +192,7 @@ class PieceCutter {
     std::string text(line());
     std::string its_roles(roles(at_, text.size()));
     auto end = static_cast<std::uint32_t>(at_ + text.size());
-    for (std::size_t last = letters_in(text);
+    for (std::size_t last = moa::code_point_count(text);
          source_.has_lines && !is_heading && last >= kWrappedLettersMin;) {
       const std::string_view next = trimmed(line(end + 1));
       if (!has_words(next) || marks_size(next) > 0 || !has_prose(end + 1) ||
@@ -208,7 +204,7 @@ class PieceCutter {
       text.append(" ").append(next);
       its_roles.append(1, kProse).append(
           roles(static_cast<std::size_t>(next.data() - source_.text.data()), next.size()));
-      last = letters_in(line(end + 1));
+      last = moa::code_point_count(line(end + 1));
       end += static_cast<std::uint32_t>(line(end + 1).size() + 1);
     }
     add_sentences(text, its_roles);
