@@ -100,14 +100,15 @@ bool is_the_call(common_chat_session session, const std::string& text) {
   try {
     const common_chat_msg& answer = session.finish(common_chat_input(text));
     return answer.tool_calls.size() == 1 && answer.tool_calls[0].name == "sky" &&
-           string_strip(answer.content).empty() &&
+           string_strip(answer.content + answer.reasoning_content).empty() &&
            common_json::parse(answer.tool_calls[0].arguments).dump() == R"({"town":"Graz"})";
   } catch (const std::exception&) { return false; }
 }
 
 /// A model writes the part of `turn` that follows its prompt and ends before its end token. Without
 /// its vocabulary, any tag may be that token. The part must keep the tag in front of a call.
-bool has_readable_call(const common_chat_session& session, const std::string& turn) {
+/// Returns the longest such part that is read as the call, or an empty text.
+std::string readable_call(const common_chat_session& session, const std::string& turn) {
   const std::string prompt = session.prompt().str();
   const std::string given = prompt.substr(prompt.rfind("Coat?") + 5);
   auto same = static_cast<std::size_t>(std::ranges::mismatch(turn, given).in1 - turn.begin());
@@ -115,16 +116,26 @@ bool has_readable_call(const common_chat_session& session, const std::string& tu
     same = std::max(same, at + session.generation_prompt().size());
   }
   std::vector<std::string> openings = session.thinking_end_tags();
-  openings.emplace_back();
+  openings.emplace(openings.begin());
   for (std::size_t start = turn.find_first_not_of('\n', same) + 1; start-- > 0;) {
-    for (std::size_t end = turn.find("Graz"); end < turn.size(); ++end) {
-      const auto works = [&](const std::string& opening) {
-        return is_the_call(session, opening + turn.substr(start, end - start));
-      };
-      if (holds("<[\n", {turn[end]}) && std::ranges::any_of(openings, works)) { return true; }
+    for (std::size_t end = turn.size(); end > turn.find("Graz"); --end) {
+      if (end < turn.size() && !holds("<[\n", {turn[end]})) { continue; }
+      for (const std::string& opening : openings) {
+        std::string text = opening + turn.substr(start, end - start);
+        if (is_the_call(session, text)) { return text; }
+      }
     }
   }
-  return false;
+  return {};
+}
+
+/// Returns a call in the template's own form, or an empty text.
+std::string call_of(const Shipped& model) {
+  const common_chat_session session = model.chat({kAsks}, kTools);
+  std::string turn = stretch(model.prompt({kAsks, kCalls, kResult}, kTools), "Coat?", "sleet");
+  if (std::string call = readable_call(session, turn); !call.empty()) { return call; }
+  string_replace_all(turn, R"(, "id": "call00001")", "");  // a grammar may forbid an id
+  return readable_call(session, turn);
 }
 
 TEST(EveryTemplate, ReturnsACallAsACallOrTakesNoTools) {
@@ -134,14 +145,8 @@ TEST(EveryTemplate, ReturnsACallAsACallOrTakesNoTools) {
       without.insert(name);
       continue;
     }
-    const common_chat_session session = model.chat({kAsks}, kTools);
-    EXPECT_TRUE(holds(session.prompt().str(), "Looks out.")) << name;
-    const std::string turn =
-        stretch(model.prompt({kAsks, kCalls, kResult}, kTools), "Coat?", "sleet");
-    std::string bare = turn;  // a grammar may keep the model from writing an id
-    string_replace_all(bare, R"(, "id": "call00001")", "");
-    EXPECT_TRUE(has_readable_call(session, turn) || has_readable_call(session, bare))
-        << name << ": " << turn;
+    EXPECT_TRUE(holds(model.prompt({kAsks}, kTools), "Looks out.")) << name;
+    EXPECT_NE(call_of(model), "") << name;
   }
   // These show the model no `tools`. SmolLM3's maker has mended its template since.
   EXPECT_EQ(without, (std::set<std::string>{
@@ -150,6 +155,201 @@ TEST(EveryTemplate, ReturnsACallAsACallOrTakesNoTools) {
                          "fireworks-ai-llama-3-firefunction-v2", "google-gemma-2-2b-it",
                          "google-translategemma-4b-it", "llama-cpp-rwkv-world",
                          "microsoft-Phi-3.5-mini-instruct"}));
+}
+
+/// Returns what a model writes before the text of an answer.
+std::string opening_of(const Shipped& model) {
+  const common_chat_session session = model.chat({kAsks}, kTools);
+  const std::string turn = stretch(model.prompt({kAsks, R"({"role":"assistant","content":"Yes."})",
+                                                 R"({"role":"user","content":"Hat?"})"}),
+                                   "Coat?", "Yes.");
+  std::vector<std::string> openings{"", "[BEGIN FINAL RESPONSE]"};  // the latter is Apriel's
+  std::ranges::copy(session.thinking_end_tags(), std::back_inserter(openings));
+  for (std::size_t start = 0; start <= turn.size(); ++start) {
+    for (const std::string& tag : openings) {
+      std::string opening = tag + turn.substr(start);
+      const common_chat_msg answer =
+          common_chat_session(session).finish(common_chat_input(opening + "Yes."));
+      if (answer.content == "Yes." && answer.reasoning_content.empty()) { return opening; }
+    }
+  }
+  return {};
+}
+
+bool is_inside_character(const std::string& text, std::size_t at) {
+  return (static_cast<unsigned char>(text[at]) & 0xc0U) == 0x80U;
+}
+
+/// Returns what the client of a stream has in the end, if the model writes pieces of that many
+/// bytes. Its calls are like "sky{...}", and follow its thoughts and its text.
+std::string streamed(common_chat_session session, const std::string& text, std::size_t piece) {
+  common_chat_msg before;
+  std::string content;
+  std::map<std::size_t, common_chat_tool_call> calls;
+  const auto send = [&](const common_chat_msg& now) {
+    for (const common_chat_msg_diff& diff : common_chat_msg_diff::compute_diffs(before, now)) {
+      content += diff.reasoning_content_delta + diff.content_delta;
+      if (diff.tool_call_index == std::string::npos) { continue; }
+      common_chat_tool_call& call = calls[diff.tool_call_index];
+      if (call.name.empty()) { call.name = diff.tool_call_delta.name; }
+      call.arguments += diff.tool_call_delta.arguments;
+    }
+    before = now;
+  };
+  try {
+    for (std::size_t at = 0, end = 0; at < text.size(); at = end) {
+      end = std::min(at + piece, text.size());
+      while (end < text.size() && is_inside_character(text, end)) { ++end; }
+      send(session.feed(common_chat_input(text.substr(at, end - at))));
+    }
+    send(session.finish());
+  } catch (const std::exception& error) { return std::string("error: ") + error.what(); }
+  for (const auto& [index, call] : calls) {
+    const common_json json = common_json::parse_no_throw(call.arguments);
+    content += call.name + (json.is_object() ? json.dump() : call.arguments);
+  }
+  return content;
+}
+
+/// A model that takes tools, and is offered `sky`.
+struct Caller {
+  std::string name;
+  common_chat_session session;
+  std::string opening;  ///< of a text
+  std::string call;     ///< in its own form
+
+  /// Expects the same of a stream.
+  [[nodiscard]] std::string reads(const std::string& text) const {
+    std::string whole = streamed(session, text, text.size());
+    EXPECT_EQ(streamed(session, text, 3), whole) << name << " streams " << text;
+    return whole;
+  }
+};
+
+const std::vector<Caller>& all_callers() {
+  static const auto kAll = [] {
+    std::vector<Caller> all;
+    for (const auto& [name, model] : all_shipped()) {
+      if (!model.lists("takes_tools")) { continue; }
+      all.push_back({name, model.chat({kAsks}, kTools), opening_of(model), call_of(model)});
+    }
+    return all;
+  }();
+  return kAll;
+}
+
+constexpr const char* kSky = R"(sky{"town":"Graz"})";
+
+TEST(EveryTemplate, KeepsEachCharacterOfATextThatIsNoCall) {
+  for (const Caller& model : all_callers()) {
+    for (const char* text :
+         {R"({"river": "Rhein", "km": 1233})", "{}", R"({"a": 1} 是一个字典)", "Schön {", R"({"na)",
+          "int main() { return 0; }", R"({"name": "sea", "parameters": {"town": "Graz"}})",
+          R"({"name": "sky", "colour": "blue"})", R"({"name": "sky", "parameters": {"town": "Gr)",
+          R"({"name": "sky", "arguments": "Graz"})", R"({"tools": [{"name": "sky"}]})",
+          "```json\n[1, 2]\n```", "a <b"}) {
+      EXPECT_EQ(model.reads(model.opening + text), text) << model.name;
+    }
+  }
+}
+
+TEST(EveryTemplate, ReadsPlainJsonThatNamesAToolAsACall) {
+  const std::string call = R"({"name": "sky", "parameters": {"town": "Graz"}})";
+  const std::pair<std::string, std::string> forms[]{
+      {call, kSky},
+      {R"({"arguments": {"town": "Graz"}, "name": "sky"})", kSky},
+      {R"({"name": "sky", "arguments": "{\"town\": \"東京\"}"})", R"(sky{"town":"東京"})"},
+      {R"({"type": "function", "function": )" + call + "}", kSky},
+      {R"({"name": "sky", "parameters": {"town": "Graz"})", kSky},
+      {"```json\n" + call + "\n```", kSky},
+      {R"({"name": "sky"})", "sky{}"},
+      {call + "; " + call + ";", std::string(kSky) + kSky}};
+  for (const Caller& model : all_callers()) {
+    for (const auto& [text, calls] : forms) {
+      EXPECT_EQ(model.reads(model.opening + text), calls) << model.name << ": " << text;
+    }
+  }
+}
+
+TEST(EveryTemplate, KeepsACallAndTheTextThatFollowsIt) {
+  for (const Caller& model : all_callers()) {
+    // These templates write no calls, and plain JSON in a text is none.
+    if (model.name == "LFM2-8B-A1B" || model.name == "LFM2.5-Instruct") { continue; }
+    for (const std::string after : {"Gleich weiß ich es.", R"({"km": 3})"}) {
+      const std::string answer = model.reads(model.call + "\n" + after);
+      EXPECT_TRUE(answer.ends_with(after + kSky)) << model.name << ": " << answer;
+    }
+  }
+}
+
+TEST(EveryTemplate, ReturnsACallOfAnUnknownToolAsText) {
+  for (const Caller& model : all_callers()) {
+    std::string call = model.call;
+    string_replace_all(call, "sky", "sea");
+    const std::string answer = model.reads(call);
+    EXPECT_TRUE(holds(answer, "sea") && holds(answer, "Graz")) << model.name << ": " << answer;
+  }
+}
+
+TEST(EveryTemplate, EndsWithoutAnErrorWhereverACallIsCutOffOrBroken) {
+  for (const Caller& model : all_callers()) {
+    // Its parser takes a broken call back. Its grammar lets no model write one.
+    if (model.name == "inclusionai-ling-3.0-flash") { continue; }
+    for (std::size_t size = model.call.find("sky") + 1; size < model.call.size(); size += 5) {
+      if (is_inside_character(model.call, size)) { continue; }
+      const std::string begun = model.call.substr(0, size);
+      for (const std::string& text : {begun, begun + "\n§§"}) {
+        const std::string answer = streamed(model.session, text, size);
+        EXPECT_FALSE(answer.starts_with("error: ")) << model.name << ": " << text << "\n" << answer;
+        EXPECT_EQ(holds(answer, "Graz"), holds(text, "Graz")) << model.name << ": " << text << "\n"
+                                                              << answer;
+      }
+    }
+  }
+}
+
+TEST(ChatManners, TextAroundTaggedCallsStaysWithoutTheirTags) {
+  for (const char* name :
+       {"Qwen-Qwen2.5-7B-Instruct", kGranite, "Mistral-Small-3.2-24B-Instruct-2506"}) {
+    const Shipped model(name);
+    const Caller caller{.name = name, .session = model.chat({kAsks}, kTools)};
+    const std::string call(string_strip(call_of(model)));
+    EXPECT_EQ(caller.reads("Erst." + call + "Dann." + call + "完成。"),
+              std::string("Erst.Dann.完成。") + kSky + kSky)
+        << call;
+  }
+}
+
+TEST(ChatManners, Llama3CallsToolsAnywhereInItsText) {
+  const Caller llama{.session = Shipped("meta-llama-Llama-3.2-3B-Instruct").chat({kAsks}, kTools)};
+  const std::string call = R"({"name": "sky", "parameters": {"town": "Graz"}})";
+  EXPECT_EQ(llama.reads("Für {x}: " + call + " und " + call + "\nFertig."),
+            std::string("Für {x}: und Fertig.") + kSky + kSky);
+  EXPECT_EQ(llama.reads("{a\xff}"), "{a\ufffd}");
+  EXPECT_EQ(llama.reads("So:\n```json\n" + call + "\n```"), std::string("So:\n") + kSky);
+  EXPECT_EQ(llama.reads(call + R"(; {"name": "sky", "par)"),
+            std::string(R"(; {"name": "sky", "par)") + kSky);
+}
+
+TEST(ChatManners, Llama3StreamsALongCallAndALongTextWithBraces) {
+  const common_chat_session session =
+      Shipped("meta-llama-Llama-3.2-3B-Instruct").chat({kAsks}, kTools);
+  const std::string town(3'000, 'z');
+  const std::string begun = R"({"name": "sky", "parameters": {"town": ")" + town;
+  EXPECT_EQ(common_chat_session(session).feed(common_chat_input(begun)).tool_calls.size(), 1U);
+  EXPECT_EQ(streamed(session, begun + "\"}} Done.", 7), R"( Done.sky{"town":")" + town + "\"}");
+  EXPECT_EQ(common_chat_session(session).feed(common_chat_input("f() { g")).content, "f() { g");
+}
+
+TEST(ChatManners, AContinuedAnswerDoesNotRepeatItsBeginning) {
+  const Shipped llama("meta-llama-Llama-3.2-3B-Instruct");
+  for (const char* begun : {R"({\"river\": )", "```json\\n", "{"}) {
+    const std::string turn = R"({"role":"assistant","content":")" + std::string(begun) + "\"}";
+    common_chat_session session = llama.chat({kAsks, turn}, kTools);
+    const std::size_t given = session.msg().content.size();
+    EXPECT_EQ(session.finish(common_chat_input("{\"a\": 1}")).content.substr(given), "{\"a\": 1}")
+        << begun;
+  }
 }
 
 common_reasoning_budget_state budget_after(const common_chat_session& session,

@@ -309,21 +309,28 @@ using Builder = common_chat_peg_builder;
 /// The node kills an engine that is silent for too long, so a longer text is not held back.
 constexpr std::size_t kTextBytesMax = 2'000;
 
-/// Returns a parser for calls like {"name": "read", "arguments": {}}: one or several, also as an
-/// array or in a Markdown block.
-common_peg_arena build_calls_parser() {
-  return build_chat_peg_parser([](Builder& p) {
-    const auto name = p.literal("\"") + p.tool_name(p.string_content('"')) + "\"";
-    const auto call = p.tool_open(p.literal("{"))
-                      << p.json_member("name", name) << ","
-                      << p.json_member("arguments", p.tool_args(p.json_object()))
-                      << p.tool_close(p.literal("}"));
-    const auto one = (p.literal("{") + call + "}") | call;  // some models double the braces
-    const auto next = p.space() + p.optional(p.literal(",")) + p.space() + one;
-    const auto calls = one + p.zero_or_more(next);
-    const auto json = ("[" << calls << "]") | calls;
-    const auto block = (p.literal("```json") | "```") << json << "```";
-    return p.space() + (block | json) + p.space() + p.end();
+/// Returns a parser for a call like {"name": "read", "arguments": {}} and the separators around it.
+/// Several may be in an array or a Markdown block.
+common_peg_arena build_calls_parser(const std::vector<std::string>& tools) {
+  return build_chat_peg_parser([&](Builder& p) {
+    auto names = p.choice();
+    for (const std::string& tool : tools) { names |= p.tool_name(p.literal(tool)) + "\""; }
+    const auto name = p.json_member("name", "\"" + names);
+    const auto value = p.tool_args(p.json_object() | p.json_string()) | "null";
+    const auto args = p.json_member("arguments", value) | p.json_member("parameters", value);
+    const auto label =
+        p.json_member("type", p.literal("\"function\"")) | p.json_member("id", p.json_string());
+    const auto open = p.literal("{") << p.zero_or_more(label << ("," + p.space()));
+    const auto close = p.zero_or_more((p.space() + ",") << label) << "}";
+    const auto both = (name << "," << args) | (args << "," << name);
+    const auto call = p.tool(open + ((both + (close | (p.space() + p.end()))) | (name + close)));
+    // Some models double the braces, or write OpenAI's form.
+    const auto one = call | (open + (p.json_member("function", call) | call) + close);
+    const auto gap = p.space() + p.optional(p.literal(",") | ";") + p.space();
+    const auto calls = one + p.zero_or_more(gap + one);
+    const auto list = "[" << calls << "]";
+    const auto block = (p.literal("```json") | "```") << (list | calls) << "```";
+    return gap + (block | list | one) + ((gap + p.end()) | p.space());
   });
 }
 
@@ -339,34 +346,56 @@ std::vector<std::string> tool_names(const common_peg_arena& parser) {
   return names;
 }
 
-/// Returns whether there are tools, and each call is of one of them.
-bool are_offered(const std::vector<common_chat_tool_call>& calls,
-                 const std::vector<std::string>& tools) {
-  return !tools.empty() && std::all_of(calls.begin(), calls.end(), [&](const auto& call) {
-    return std::find(tools.begin(), tools.end(), call.name) != tools.end();
+/// Moves the calls at the start of `text` to `calls`. Returns whether there are any, or may be once
+/// more has come; then it takes all of the text.
+bool take_calls(std::string_view& text, bool is_partial, const common_peg_arena& parser,
+                std::vector<common_chat_tool_call>& calls) {
+  common_peg_parse_context context(std::string(text.substr(0, kTextBytesMax)));
+  if (is_partial && text.size() < kTextBytesMax) { context.flags = COMMON_PEG_PARSE_FLAG_LENIENT; }
+  const common_peg_parse_result parsed = parser.parse(context);
+  if (parsed.need_more_input()) { text = {}; }
+  if (!parsed.success()) { return !parsed.fail(); }
+  std::vector<common_chat_tool_call> found;
+  context.ast.visit(parsed, [&](const common_peg_ast_node& node) {
+    if (node.tag == Builder::TOOL) { found.emplace_back().arguments = "{}"; }
+    if (node.tag == Builder::TOOL_NAME) { found.back().name = node.text; }
+    if (node.tag != Builder::TOOL_ARGS) { return; }
+    const auto json = common_json::parse_no_throw(std::string(node.text));
+    found.back().arguments = json.is_string() ? json.get<std::string>() : std::string(node.text);
   });
+  for (const common_chat_tool_call& call : found) {
+    if (!common_json::parse_no_throw(call.arguments).is_object()) { return false; }
+  }
+  calls.insert(calls.end(), found.begin(), found.end());
+  text.remove_prefix(parsed.end);
+  return true;
 }
 
-/// Finds tool calls without the tags that the model's template asks for: small models often leave
-/// them out. If the whole text of `answer` is such calls, as JSON, returns them as tool calls.
-/// While more may come (`is_partial`), holds back a text that may still become calls. `format` is
-/// that of the answer; its parser has the names of the request's tools.
-common_chat_msg with_untagged_calls(common_chat_msg answer, bool is_partial,
-                                    const common_chat_parser_params& format) {
-  static const common_peg_arena parser = build_calls_parser();
-  if (!answer.tool_calls.empty()) { return answer; }
-  if (answer.content.size() > kTextBytesMax) { return answer; }
-  common_peg_parse_context context(
-      answer.content, is_partial ? COMMON_PEG_PARSE_FLAG_LENIENT : COMMON_PEG_PARSE_FLAG_NONE);
-  const common_peg_parse_result parsed = parser.parse(context);
-  if (parsed.fail()) { return answer; }
-  common_chat_msg found;
-  common_chat_peg_mapper(found).from_ast(context.ast, parsed);
-  if (!are_offered(found.tool_calls, tool_names(format.parser))) { return answer; }
-  // The client already has the beginning of an answer that is continued.
-  if (!common_chat_parse({}, true, format).content.empty()) { return answer; }
-  answer.content.clear();
-  if (!is_partial) { answer.tool_calls = std::move(found.tool_calls); }
+/// Finds calls that are plain JSON in the text of `answer`, after the first `given` bytes. Unless
+/// they may be anywhere, they must be the whole text: small models often leave out the tags. While
+/// more may come (`is_partial`), holds back a text that may still become calls.
+common_chat_msg with_untagged_calls(common_chat_msg answer, std::size_t given, bool is_partial,
+                                    bool may_be_anywhere, const std::vector<std::string>& tools) {
+  const bool may_be_whole =
+      given == 0 && answer.tool_calls.empty() && answer.content.size() <= kTextBytesMax;
+  if (tools.empty() || !(may_be_anywhere || may_be_whole)) { return answer; }
+  const common_peg_arena parser = build_calls_parser(tools);
+  std::string text = answer.content.substr(0, given);
+  std::string_view rest = std::string_view(answer.content).substr(text.size());
+  std::vector<common_chat_tool_call> calls = answer.tool_calls;
+  int depth = 0;  // within other JSON or code, a call is only quoted
+  for (bool follows_text = false; !rest.empty();) {
+    const bool may_begin = !follows_text || (depth == 0 && std::strchr("{[`", rest[0]) != nullptr);
+    follows_text = !may_begin || !take_calls(rest, is_partial, parser, calls);
+    if (!follows_text) { continue; }
+    if (!may_be_anywhere) { return answer; }
+    if (rest[0] == '{' || rest[0] == '[') { ++depth; }
+    if ((rest[0] == '}' || rest[0] == ']') && depth > 0) { --depth; }
+    text += rest[0];
+    rest.remove_prefix(1);
+  }
+  answer.content = std::move(text);
+  if (may_be_anywhere || !is_partial) { answer.tool_calls = std::move(calls); }
   return answer;
 }
 
@@ -549,55 +578,88 @@ common_json render_chat(const llama_vocab* vocab, common_json& body,
   return rendered;
 }
 
-/// Returns nothing if the text does not have the form that the template defines.
-std::optional<common_chat_msg> read(const common_chat_input& text,
-                                    const common_chat_parser_params& format) {
-  try {
-    return common_chat_parse(text, false, format);
-  } catch (const std::runtime_error&) { return std::nullopt; }
+/// How far the template's parser gets in a text. Places are bytes of that text.
+struct Parse {
+  bool is_whole = false;  ///< it takes all of the text, which may end anywhere
+  std::size_t end = 0;    ///< where it stops otherwise
+  std::size_t calls_start = std::string::npos;     ///< with their tags
+  std::size_t arguments_end = 0;                   ///< of the last call
+  common_chat_msg answer = {.role = "assistant"};  ///< empty unless `is_whole`
+};
+
+Parse parse_of(const common_chat_input& text, bool is_partial,
+               const common_chat_parser_params& format) {
+  common_chat_input all = text;
+  all.prepend(format.generation_prompt);
+  const std::size_t skipped = format.generation_prompt.size();
+  common_peg_parse_context context(all.text, all.tokens, COMMON_PEG_PARSE_FLAG_LENIENT);
+  if (!is_partial) { context.flags |= COMMON_PEG_PARSE_FLAG_COMPLETE; }
+  const common_peg_parse_result result = format.parser.parse(context);
+  Parse parse{.end = std::max(result.end, skipped) - skipped};
+  context.ast.visit(result, [&](const common_peg_ast_node& node) {
+    if (node.rule.find("tool-") != std::string::npos) {
+      parse.calls_start = std::min(parse.calls_start, std::max(node.start, skipped) - skipped);
+    } else if (node.tag.starts_with(Builder::TOOL_ARG) || node.tag == Builder::TOOL_CLOSE) {
+      parse.arguments_end = std::max(parse.arguments_end + skipped, node.end) - skipped;
+    }
+  });
+  // Some parsers stop without an error, rightly so before the token that ends a turn.
+  const std::string_view rest = std::string_view(text.text).substr(parse.end);
+  const bool is_end = rest.empty() || (rest.starts_with("<|") && rest.find('>') >= rest.size() - 1);
+  const bool has_no_calls = parse.calls_start == std::string::npos;
+  parse.is_whole = result.need_more_input() || (result.success() && (is_end || has_no_calls));
+  if (parse.is_whole) { parse.answer = common_chat_parse(text, is_partial, format); }
+  // A stream cannot take a call back, so a name alone does not count yet.
+  std::erase_if(parse.answer.tool_calls, [](const auto& it) { return it.arguments.size() < 2; });
+  return parse;
 }
 
-/// Returns the length of the part that can be parsed.
-std::size_t readable_bytes(const common_chat_input& text,
-                           const common_chat_parser_params& format) {
+/// Parses the longest beginning of a text that has the template's form.
+Parse readable_part(const common_chat_input& text, const common_chat_parser_params& format) {
   std::size_t readable = 0;
   for (std::size_t unreadable = text.size(); unreadable - readable > 1;) {
     const std::size_t middle = readable + (unreadable - readable) / 2;
-    (read(text.substr(0, middle), format) ? readable : unreadable) = middle;
+    (parse_of(text.substr(0, middle), true, format).is_whole ? readable : unreadable) = middle;
   }
-  const auto is_inside = [&](std::size_t at) {  // inside a character
-    return (static_cast<unsigned char>(text.text[at]) & 0xc0U) == 0x80U;
-  };
-  while (readable > 0 && is_inside(readable)) { --readable; }
-  return readable;
+  return parse_of(text.substr(0, readable), true, format);
 }
 
-/// Parses an answer that does not have the template's form: returns the part that can be parsed,
-/// and the rest as text. An incomplete tool call cannot be recovered.
-std::optional<common_chat_msg> read_with_rest(const common_chat_input& input,
-                                              const common_chat_parser_params& format) {
-  const std::string& text = input.text;
-  const std::size_t readable = readable_bytes(input, format);
-  auto answer = read(input.substr(0, readable), format);
-  if (!answer) { answer.emplace().role = "assistant"; }
-  if (!answer->tool_calls.empty()) { return std::nullopt; }
-  const std::size_t said = answer->content.empty() ? text.npos : text.rfind(answer->content);
-  const std::size_t rest = said == text.npos ? readable : said + answer->content.size();
-  answer->content += text.substr(rest);
+/// Returns the thoughts and calls that have the template's form, and all the rest as text.
+common_chat_msg read_answer(const common_chat_input& text, bool is_partial, bool has_no_tags,
+                            const common_chat_parser_params& format) {
+  const Parse all = parse_of(text, is_partial, format);
+  const Parse part = all.is_whole ? all : readable_part(text, format);
+  const std::vector<common_chat_tool_call>& calls = part.answer.tool_calls;
+  // with_untagged_calls() knows more forms of plain JSON, but cannot hold a long call back.
+  const auto is_long = [](const auto& it) { return it.arguments.size() > kTextBytesMax / 2; };
+  const bool has_calls = has_no_tags ? std::ranges::any_of(calls, is_long) : !calls.empty();
+  const bool has_begun = part.calls_start < text.size() && (has_no_tags || !is_partial);
+  if (all.is_whole && (has_calls || !has_begun)) { return all.answer; }
+  if (!has_calls || part.arguments_end == 0) {
+    const std::size_t rest = part.calls_start < text.size() ? part.calls_start : all.end;
+    common_chat_msg answer = parse_of(text.substr(0, rest), false, format).answer;
+    answer.content += common_chat_parse(text.substr(rest), is_partial, {}).content;  // as UTF-8
+    return answer;
+  }
+  // The text goes on after the calls, so it is read again without them.
+  common_chat_input others = text.substr(0, part.calls_start);
+  others.append(text.substr(std::max(part.arguments_end, all.end)));
+  common_chat_msg answer = read_answer(others, is_partial, has_no_tags, format);
+  answer.tool_calls.insert(answer.tool_calls.begin(), calls.begin(), calls.end());
   return answer;
 }
 
-/// Without this, llama.cpp's server drops a whole answer if it cannot parse the end, and returns
-/// tool calls without tags as text.
+/// Without this, llama.cpp's server drops an answer or its end if it cannot parse that, and returns
+/// tool calls without tags as text. As a text grows, its result must only grow, for streams.
 common_chat_msg parse_answer(const common_chat_input& text, bool is_partial,
-                          const common_chat_parser_params& format) {
-  try {
-    return with_untagged_calls(common_chat_parse(text, is_partial, format), is_partial, format);
-  } catch (const std::runtime_error&) {
-    if (is_partial) { return {}; }  // more may come, and the end is then parsed again
-    if (auto answer = read_with_rest(text, format)) { return *std::move(answer); }
-    throw;
-  }
+                             const common_chat_parser_params& format) {
+  if (format.parser.empty()) { return common_chat_parse(text, is_partial, format); }
+  // The client already has the beginning of an answer that is continued.
+  const std::size_t given = parse_of({}, true, format).answer.content.size();
+  // Llama 3's own calls have no tags, so any brace may begin one.
+  const bool has_no_tags = parse_of(common_chat_input("{"), true, format).calls_start == 0;
+  return with_untagged_calls(read_answer(text, is_partial, has_no_tags, format), given, is_partial,
+                             has_no_tags, tool_names(format.parser));
 }
 
 void check_download() {

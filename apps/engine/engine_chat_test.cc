@@ -198,8 +198,8 @@ TEST(EngineChat, AToolCallWithoutTheTemplatesTagsIsAToolCall) {
 TEST(EngineChat, AnyOtherJsonIsText) {
   for (const std::string& text :
        {std::string(R"({"name": "write", "arguments": {}})"),
-        std::string(R"({"name": "read", "arguments": "a"})"), std::string(R"({"name": "read"})"),
-        "Like this: " + kUntagged, kUntagged + " reads a file.", "```json\n" + kUntagged,
+        std::string(R"({"name": "read", "arguments": "a"})"), "Like this: " + kUntagged,
+        kUntagged + " reads a file.", "```json\n" + kUntagged,
         R"({"name": "read", "arguments": {"file": ")" + std::string(2'000, 'a') + "\"}}"}) {
     const common_chat_msg answer = answer_of(kTagged, text);
     EXPECT_TRUE(answer.tool_calls.empty()) << text;
