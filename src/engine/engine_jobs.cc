@@ -18,8 +18,6 @@
 #include "answers/prompt/deadly_request.h"
 #include "api/chat/api_error.h"
 #include "api/chat/chat_request.h"
-#include "api/chat/chat_translation.h"
-#include "api/chat/request_fields.h"
 #include "api/embeddings/embeddings.h"
 #include "base/failure.h"
 #include "base/say.h"
@@ -101,19 +99,6 @@ constexpr Duration kWholeSilenceMax = std::chrono::minutes(15);
 
 const Failure kNotAgain{FailureKind::BadRequest, say("engine_died_twice")};
 static_assert(find_wording("engine_died_twice")->english.starts_with(prompt::kEngineDiedTwice));
-
-/// Refuses tools that the model would never see.
-std::optional<Failure> beyond_model(const prompt::Generation& generation, const EngineInfo& info) {
-  const openai::PlainRequest* const plain = openai::plain_request_of(generation);
-  if (!info.lacks_tools) { return std::nullopt; }
-  const auto* const chat = std::get_if<prompt::ChatGeneration>(&generation);
-  const bool needs_tools =
-      chat != nullptr ? chat->form && chat->form->offers_tools
-                      : openai::offers_tools(
-                            openai::JsonReader(plain->body, openai::kTranslationLimits).root());
-  if (!needs_tools) { return std::nullopt; }
-  return Failure{FailureKind::BadRequest, say("model_lacks_tools", info.model)};
-}
 
 Failure broke_off(const Error& error) {
   return {FailureKind::EngineFailed, say("engine_request_failed", error.message)};
@@ -262,12 +247,12 @@ class EngineJobs::Impl {
       end(*job, *refusal);
       co_return;
     }
-    if (const auto lack = beyond_model(*job->generation, *info_)) { co_return end(*job, *lack); }
     co_await write_choice(job);
   }
 
   asio::awaitable<void> write_choice(JobPtr job) {
-    const FittingContext context{templates_, info_->context_tokens, template_tokens_};
+    const FittingContext context{templates_, info_->context_tokens, template_tokens_,
+                                 info_->lacks_tools};
     auto body = co_await body_for(*job, traits_, context);
     if (job->ended) { co_return; }
     if (job->starts_over) {
@@ -423,7 +408,7 @@ class EngineJobs::Impl {
   asio::awaitable<void> conclude(JobPtr job) {
     JobEnd how = job->reader.end();
     if (auto* const done = std::get_if<prompt::GenerationEnd>(&how)) {
-      done->prompt_cut = job->proposals_cut || job->truncated.any();
+      done->prompt_cut = job->proposals_cut || job->truncated.messages > 0;
       done->truncated = job->truncated;
       if (!job->reader.has_usage() && !std::exchange(told_no_usage_, true)) {
         callbacks_.on_line(traits_.kind +

@@ -99,6 +99,17 @@ class EngineJobsTest : public ::testing::Test {
                    }}};
 };
 
+TEST_F(EngineJobsTest, TheServerOfAModelWithoutToolsDoesNotGetThem) {
+  ServerTraits traits;
+  traits.counting = Counting::Estimate;
+  jobs_.became_ready({.model = "m", .context_tokens = 1024, .lacks_tools = true}, traits);
+  const auto* const done = run(1, R"({"messages":[],"tools":[{},{}],"tool_choice":"auto"})").done();
+  ASSERT_NE(done, nullptr);
+  EXPECT_EQ(done->truncated, prompt::Truncated{.tools = 2});
+  EXPECT_FALSE(done->prompt_cut);
+  EXPECT_FALSE(server_.requests().back().says("tool"));
+}
+
 TEST_F(EngineJobsTest, ARequestThatKilledTheServerTwiceIsNotTriedAgain) {
   die_over([&] { start(1, kDeadly); });
   die_over([&] { be_ready(); });  // the job had sent nothing yet, so it starts over by itself

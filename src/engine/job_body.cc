@@ -9,7 +9,10 @@
 
 #include "answers/prompt/token_estimate.h"
 #include "api/chat/chat_request.h"
+#include "api/chat/chat_translation.h"
+#include "api/chat/request_fields.h"
 #include "api/chat/truncation.h"
+#include "api/json/json_writer.h"
 
 namespace murmur::engine {
 namespace {
@@ -47,6 +50,16 @@ prompt::ConversationPtr without_oldest(const prompt::Conversation& messages, std
   return kept;
 }
 
+/// Removes the tools that a request only offers, and notes them in the job. Some servers would
+/// refuse them for a model that has none, and they would count as a part of the prompt.
+std::string without_tools(std::string json, EngineJob& job) {
+  openai::JsonReader reader(json, openai::kTranslationLimits);
+  if (!openai::offers_tools(reader.root())) { return json; }
+  job.truncated.tools = static_cast<std::uint32_t>(reader.root()["tools"].size());
+  openai::MemberEdit edit;
+  return edit.remove("tools").remove("tool_choice").remove("parallel_tool_calls").apply(json);
+}
+
 BodyOrFailure without_control_names(std::string body, const ServerTraits& traits) {
   if (!traits.control_names) { return body; }
   auto safe = traits.control_names->broken_up_request(std::move(body));
@@ -70,6 +83,9 @@ boost::asio::awaitable<BodyOrFailure> plain_body(EngineJob& job, TokenCounter& c
                                                  const FittingContext& context) {
   const openai::PlainRequest& plain = *plain_of(job);
   BodyOrFailure body = openai::streaming_body(plain.body, plain.api_format, traits.fields);
+  if (context.lacks_tools && (is_chat(job) || plain.api_format == openai::ApiFormat::Messages)) {
+    body = without_tools(*std::move(body), job);
+  }
   if (!is_whole(*job.generation)) { body = without_control_names(*std::move(body), traits); }
   if (!body || !may_be_truncated(job)) { co_return body; }
   const openai::TruncatableChat chat(*body);
@@ -83,6 +99,11 @@ boost::asio::awaitable<BodyOrFailure> composed_body(EngineJob& job, TokenCounter
                                                     const ServerTraits& traits,
                                                     const FittingContext& context) {
   prompt::ChatGeneration generation = *chat_of(job);
+  if (context.lacks_tools && generation.form) {
+    const std::string json = without_tools('{' + generation.form->fields + '}', job);
+    const prompt::AnswerForm rest{json.substr(1, json.size() - 2), generation.form->choices};
+    generation.form = std::make_shared<const prompt::AnswerForm>(rest);
+  }
   if (traits.control_names) { break_up_names(generation.prompt, *traits.control_names); }
   prompt::Sampling& sampling = generation.sampling;
   const bool reads = only_reads(*job.generation);

@@ -68,6 +68,7 @@ struct FittingContext {
   std::uint32_t context_tokens = 0;  ///< per slot
   /// Tokens of the chat template itself, for an empty conversation. Empty: unknown.
   std::optional<std::uint32_t> template_tokens;
+  bool lacks_tools = false;
 };
 
 /// The prompt for the model.

@@ -111,7 +111,9 @@ std::vector<moa::Member> KnownMembers::for_background(Instant now, moa::Topic to
     if (member.model == model_key(engine_.model, "")) { member.model = own_source().model; }
   }
   moa::defer_to_larger(members, reliability_, topic.script);
-  return moa::by_strength(std::move(members), topic.kind);
+  members = moa::by_strength(std::move(members), topic.kind);
+  if (topic.has_tools) { std::ranges::stable_sort(members, {}, &moa::Member::lacks_tools); }
+  return members;
 }
 
 void KnownMembers::forget_call(NodeId peer, Instant begun_at) {
@@ -190,6 +192,9 @@ moa::Member KnownMembers::describe(Instant now, const Candidate& node, std::size
   // A peer of which nothing is known yet is told from others by its name.
   member.model = traits.model.empty() ? model_key(member.name, "") : traits.model;
   member.is_model_known = member.own || !traits.model.empty();
+  // Earlier releases announce nothing about tools.
+  member.lacks_tools =
+      member.model == own_source().model ? engine_.lacks_tools : traits.lacks_tools;
   member.parameters = traits.parameters;
   member.context_tokens = traits.context_tokens;
   const double speed =

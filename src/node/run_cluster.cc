@@ -48,14 +48,8 @@ std::vector<moa::Member> RunCluster::members() {
     if (asker_.run.plan().needs_sight && !sees) { return true; }
     return !it.own && (needs_own_model || !node_.peers.may_get(it.node, needed));
   });
-  // If no member takes tools, the one that is asked refuses them with its model's name.
-  const auto lacks_tools = [&](const moa::Member& it) {
-    // Earlier releases announce nothing about tools.
-    if (it.own || it.model == model_key(node_.engine.model, node_.engine.model_hash)) {
-      return node_.engine.lacks_tools;
-    }
-    return node_.peers.traits(it.node).lacks_tools;
-  };
+  // If no member takes tools, the one that is asked answers without them.
+  const auto lacks_tools = [](const moa::Member& it) { return it.lacks_tools; };
   if (asker_.form && asker_.form->offers_tools && !std::ranges::all_of(members, lacks_tools)) {
     std::erase_if(members, lacks_tools);
   }

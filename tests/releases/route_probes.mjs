@@ -4,7 +4,7 @@ import { copyFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { CrossEncoder } from '../sdk/support/cross_encoder.mjs';
 import { Hub } from '../sdk/support/hub.mjs';
-import { binary, foreignServer, tinyModel, toolTemplate } from '../sdk/support/murmur.mjs';
+import { binary, foreignServer, tinyModel } from '../sdk/support/murmur.mjs';
 import { metricsIn, responseFacts } from './facts.mjs';
 import { shed } from './inputs.mjs';
 import { ownership } from './owner_probes.mjs';
@@ -178,9 +178,7 @@ export async function engineRoutes(program, note) {
     const { url } = await foreignServer(program.t, ['--model', model, ...flags]);
     return ['--engine', url];
   };
-  // A model whose template drops tools would refuse them.
-  const tools = toolTemplate(program.t).map((it) => it.replace('--engine-arg=', ''));
-  const writes = await engine(tinyModel(1), '--ctx-size', '2048', '--parallel', '1', ...tools);
+  const writes = await engine(tinyModel(1), '--ctx-size', '2048', '--parallel', '1');
   const [desk] = await startPair([program, writes], [program, writes]);
   await send(desk, ofEngine, note);
   const embeds = await engine(tinyModel(1), '--embeddings', '--pooling', 'mean');

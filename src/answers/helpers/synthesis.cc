@@ -58,9 +58,14 @@ class Synthesising final : public Machine {
       tried_ = 1;
     }
     if (!writers.empty()) { return; }
-    if (run.cluster.own_model().is_gone) { add_substitutes(run); }
+    const bool is_gone = run.cluster.own_model().is_gone;
+    // The members leave out a model that lacks the client's tools, if another one has them.
+    const bool yields =
+        run.plan.formed && std::ranges::none_of(run.cluster.members(), &Member::own);
+    if (is_gone || yields) { add_substitutes(run); }
     if (writers.empty()) { return writers.push_back(run.cluster.own()); }
-    synthesis_.reason = say("written_for_node", run.cluster.own().name, writers.front().name);
+    synthesis_.reason = is_gone ? say("written_for_node", run.cluster.own().name, writers[0].name)
+                                : say("best_for_forms", writers[0].name);
   }
 
   /// Adds the best members that are not writers yet, once, if the plan asks other members at all.

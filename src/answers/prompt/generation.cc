@@ -52,6 +52,7 @@ void Truncated::add(const Truncated& other) {
   messages = std::max(messages, other.messages);
   tokens = std::max(tokens, other.tokens);
   attachments = std::max(attachments, other.attachments);
+  tools = std::max(tools, other.tools);
 }
 
 std::size_t text_bytes(const Prompt& prompt) {

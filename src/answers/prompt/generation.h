@@ -167,6 +167,7 @@ struct Truncated {
   std::uint32_t messages = 0;     ///< the oldest of a conversation, for want of room in the context
   std::uint32_t tokens = 0;       ///< the ends of texts to embed, likewise
   std::uint32_t attachments = 0;  ///< pictures and files of earlier turns that it cannot read
+  std::uint32_t tools = 0;        ///< those offered to a model that cannot call any
 
   [[nodiscard]] bool any() const { return *this != Truncated{}; }
   /// Adds what another model of the same run did not get: keeps the larger of each number.

@@ -39,6 +39,7 @@ struct Member {
   std::uint32_t jobs = 0;        ///< like other_jobs, with those of other nodes that it reports
   bool can_think = false;        ///< its model thinks first if it is told to
   bool runs_own_engine = false;  ///< so it can continue a text, and report probabilities
+  bool lacks_tools = false;      ///< it is known that its model cannot call any
 
   [[nodiscard]] Source source() const { return {own ? "" : name, model, parameters}; }
   /// Sets its skills in a script, and its claim, to what this node (`self`) has learned.

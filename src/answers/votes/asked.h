@@ -37,6 +37,7 @@ struct Asked {
 struct Topic {
   Wanted kind = Wanted::Anything;
   document::Script script = document::Script::Latin;
+  bool has_tools = false;  ///< a batch offers tools; nothing is estimated for that
 
   friend auto operator<=>(const Topic&, const Topic&) = default;
 };

@@ -54,6 +54,7 @@ constexpr auto kPieceMembers = [](auto& piece, const auto& member) {
 constexpr auto kCutMembers = [](auto& truncated, const auto& member) {
   member("cut_messages", truncated.messages);
   member("cut_tokens", truncated.tokens);
+  member("cut_tools", truncated.tools);
 };
 
 Failure failure_in(const Field& line) {

@@ -13,7 +13,8 @@ namespace {
 
 constexpr std::array kTruncatedParts{std::pair{"messages", &prompt::Truncated::messages},
                                      std::pair{"tokens", &prompt::Truncated::tokens},
-                                     std::pair{"attachments", &prompt::Truncated::attachments}};
+                                     std::pair{"attachments", &prompt::Truncated::attachments},
+                                     std::pair{"tools", &prompt::Truncated::tools}};
 
 std::size_t tokens_of_json(const Field& field) {
   return field.exists() ? prompt::estimated_tokens(field.json()) : 0;

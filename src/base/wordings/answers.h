@@ -74,9 +74,6 @@ inline constexpr auto kAnswerWordings = std::to_array<Wording>({
     {"gave_no_answer", "{node} gave no answer"},
     {"continued_text", "{node} continued the text of a member that failed"},
     {"sees_pictures", "{node} has a model that sees pictures"},
-    {"model_lacks_tools", "{model} does not support tools; leave them out, or ask murmur:auto "
-                          "while a device runs a model that does, such as granite-3.3-2b"},
-    {"model_lacks_thoughts", "{model} does not support thinking; leave the field think out"},
     {"nobody_sees", "no device whose model sees pictures could answer"},
     {"pictures_unfit", "send at most {count} pictures at once, as JPEG, PNG, GIF or WebP, with at "
                        "most {megabytes} MB together"},

@@ -177,7 +177,6 @@ http::NodeService::Status ClientLink::status() const {
   status.thinks = engine_.info().thinks;
   status.sees = engine_.info().sees && status.why_no_model.empty();
   status.lacks_tools = engine_.info().lacks_tools || !status.why_no_model.empty();
-  status.lacks_thoughts = engine_.info().thinking && !status.thinks;
   status.draining = loop_.draining();
   status.queue_waiting = core.queue().waiting();
   status.queue_running = core.queue().running();

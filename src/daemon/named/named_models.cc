@@ -177,7 +177,6 @@ class NamedModels::Service final : public http::NodeService, private engine::Eng
             .thinks = model_.thinks,
             .sees = model_.sees,
             .lacks_tools = !model_.takes_tools,
-            .lacks_thoughts = !model_.thinks,
             .loads_on_demand = true};
   }
   void judge(RunId run, std::optional<bool> is_right,

@@ -372,15 +372,9 @@ std::optional<Result<ActiveChat, Response>> start_translated(const Request& requ
   }
   // In the other APIs, clients send their wish for thoughts to any model.
   const openai::Field think = sent.root().child("think");
-  if (openai::is_ollama(api_format) && (think.json() == "true" || think.is_text()) && !may_think) {
-    const NodeService::Status status = place.service->status();
-    if (plan && status.peer_thinks) {
-      plan->needs_thinker = true;
-    } else if (status.lacks_thoughts) {
-      return error_response(
-          {.message = say("model_lacks_thoughts", status.local_model), .param = "think"},
-          api_format);
-    }
+  const bool demands_thoughts = think.json() == "true" || think.is_text();
+  if (plan && openai::is_ollama(api_format) && demands_thoughts && !may_think) {
+    plan->needs_thinker = place.service->status().peer_thinks;
   }
   auto chat = openai::to_chat_body(api_format, request.body,
                                    runs ? openai::Attachments::Told : openai::Attachments::Kept);

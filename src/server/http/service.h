@@ -110,7 +110,6 @@ class NodeService {
     bool peer_sees = false;
     bool lacks_tools = false;  ///< the local model does
     bool peer_takes_tools = false;
-    bool lacks_thoughts = false;  ///< it is known that the local model has none
     bool loads_on_demand = false;  ///< the local model may be out of memory until a job needs it
     ModelListPtr models = std::make_shared<const ModelList>();
     [[nodiscard]] bool any_member_sees() const { return sees || peer_sees; }

@@ -71,7 +71,8 @@ LineNeeds line_needs(std::string_view path, std::string_view body,
   if (needs.kind == LineNeeds::Kind::OwnModel) { return needs; }
   needs.asked =
       moa::asked_by(prompt::question_of(*line->request.chat.prompt.conversation), plan.kind);
-  needs.topic = {needs.asked.wanted, needs.asked.script};
+  const prompt::AnswerFormPtr& form = line->request.chat.form;
+  needs.topic = {needs.asked.wanted, needs.asked.script, form && form->offers_tools};
   return needs;
 }
 

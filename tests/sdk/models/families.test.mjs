@@ -120,20 +120,20 @@ for (const family of Object.keys(families)) {
         stream: false,
         options: { num_predict: 4 },
       });
-      if (thinkers.includes(family)) await post(node, '/api/chat', body);
-      else await assert.rejects(post(node, '/api/chat', body), /does not support thinking/);
+      await post(node, '/api/chat', body);
     });
 
-    await t.test('it offers tools only if it sees them, and refuses them otherwise', async () => {
+    await t.test('it offers tools only if it sees them, or else leaves them out', async () => {
       for (const model of ['local', 'murmur']) {
         const { capabilities } = await post(node, '/api/show', { model });
         assert.equal(capabilities.includes('tools'), !withoutTools.includes(family));
-        const length = async (more) =>
-          (await chat(node, 'Hi', { model, ...more })).usage.prompt_tokens;
-        if (capabilities.includes('tools')) assert.ok((await length({ tools })) > (await length()));
-        else
-          await assert.rejects(length({ tools }), new RegExp(`${family} does not support tools`));
-        await length({ tools, tool_choice: 'none' });
+        const plain = await chat(node, 'Hi', { model });
+        const offered = await chat(node, 'Hi', { model, tools });
+        const sees = capabilities.includes('tools');
+        assert.equal(offered.usage.prompt_tokens > plain.usage.prompt_tokens, sees);
+        assert.deepEqual(offered.murmur_truncated, sees ? undefined : { tools: 1 });
+        const forbidden = await chat(node, 'Hi', { model, tools, tool_choice: 'none' });
+        assert.equal(forbidden.murmur_truncated, undefined);
       }
     });
   });
