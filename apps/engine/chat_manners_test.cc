@@ -98,9 +98,11 @@ std::string stretch(const std::string& text, const std::string& after, const std
 
 bool is_the_call(common_chat_session session, const std::string& text) {
   try {
+    const std::string thoughts = session.feed({}).reasoning_content;  // a template may begin them
     const common_chat_msg& answer = session.finish(common_chat_input(text));
     return answer.tool_calls.size() == 1 && answer.tool_calls[0].name == "sky" &&
-           string_strip(answer.content + answer.reasoning_content).empty() &&
+           string_strip(answer.content).empty() &&
+           string_strip(answer.reasoning_content) == string_strip(thoughts) &&
            common_json::parse(answer.tool_calls[0].arguments).dump() == R"({"town":"Graz"})";
   } catch (const std::exception&) { return false; }
 }
@@ -163,6 +165,7 @@ std::string opening_of(const Shipped& model) {
   const std::string turn = stretch(model.prompt({kAsks, R"({"role":"assistant","content":"Yes."})",
                                                  R"({"role":"user","content":"Hat?"})"}),
                                    "Coat?", "Yes.");
+  const std::string thoughts = common_chat_session(session).feed({}).reasoning_content;
   std::vector<std::string> openings{"", "[BEGIN FINAL RESPONSE]"};  // the latter is Apriel's
   std::ranges::copy(session.thinking_end_tags(), std::back_inserter(openings));
   for (std::size_t start = 0; start <= turn.size(); ++start) {
@@ -170,7 +173,7 @@ std::string opening_of(const Shipped& model) {
       std::string opening = tag + turn.substr(start);
       const common_chat_msg answer =
           common_chat_session(session).finish(common_chat_input(opening + "Yes."));
-      if (answer.content == "Yes." && answer.reasoning_content.empty()) { return opening; }
+      if (answer.content == "Yes." && answer.reasoning_content == thoughts) { return opening; }
     }
   }
   return {};
@@ -183,7 +186,7 @@ bool is_inside_character(const std::string& text, std::size_t at) {
 /// Returns what the client of a stream has in the end, if the model writes pieces of that many
 /// bytes. Its calls are like "sky{...}", and follow its thoughts and its text.
 std::string streamed(common_chat_session session, const std::string& text, std::size_t piece) {
-  common_chat_msg before;
+  common_chat_msg before = session.feed({});
   std::string content;
   std::map<std::size_t, common_chat_tool_call> calls;
   const auto send = [&](const common_chat_msg& now) {
@@ -320,6 +323,12 @@ TEST(ChatManners, TextAroundTaggedCallsStaysWithoutTheirTags) {
   }
 }
 
+TEST(ChatManners, GemmaKeepsTheTextAfterAStrayEndOfThoughts) {
+  const Caller gemma{.session = Shipped("google-gemma-4-31B-it").chat({kAsks}, kTools)};
+  EXPECT_EQ(gemma.reads("Hm.<channel|>Yes."), "Hm.<channel|>Yes.");
+  EXPECT_EQ(gemma.reads("Yes.<channel|>"), "Yes.");
+}
+
 TEST(ChatManners, Llama3CallsToolsAnywhereInItsText) {
   const Caller llama{.session = Shipped("meta-llama-Llama-3.2-3B-Instruct").chat({kAsks}, kTools)};
   const std::string call = R"({"name": "sky", "parameters": {"town": "Graz"}})";
@@ -337,7 +346,7 @@ TEST(ChatManners, Llama3StreamsALongCallAndALongTextWithBraces) {
   const std::string town(3'000, 'z');
   const std::string begun = R"({"name": "sky", "parameters": {"town": ")" + town;
   EXPECT_EQ(common_chat_session(session).feed(common_chat_input(begun)).tool_calls.size(), 1U);
-  EXPECT_EQ(streamed(session, begun + "\"}} Done.", 7), R"( Done.sky{"town":")" + town + "\"}");
+  EXPECT_EQ(streamed(session, begun + "\"}} Done.", 7), R"(Done.sky{"town":")" + town + "\"}");
   EXPECT_EQ(common_chat_session(session).feed(common_chat_input("f() { g")).content, "f() { g");
 }
 

@@ -597,7 +597,8 @@ Parse parse_of(const common_chat_input& text, bool is_partial,
   const common_peg_parse_result result = format.parser.parse(context);
   Parse parse{.end = std::max(result.end, skipped) - skipped};
   context.ast.visit(result, [&](const common_peg_ast_node& node) {
-    if (node.rule.find("tool-") != std::string::npos) {
+    // Gemma's rule "scan-to-toolcall" skips a stray end of thoughts, and any text after it.
+    if (node.rule.find("tool") != std::string::npos && trimmed(node.text) != "<channel|>") {
       parse.calls_start = std::min(parse.calls_start, std::max(node.start, skipped) - skipped);
     } else if (node.tag.starts_with(Builder::TOOL_ARG) || node.tag == Builder::TOOL_CLOSE) {
       parse.arguments_end = std::max(parse.arguments_end + skipped, node.end) - skipped;
