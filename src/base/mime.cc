@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "base/key_spelling.h"
 #include "base/text.h"
 
 namespace murmur {
@@ -42,13 +43,7 @@ constexpr auto kDigitValues = [] {
 
 }  // namespace
 
-std::string header_token(std::string_view text) {
-  std::string token(trimmed(text));
-  for (char& c : token) {
-    if (c >= 'A' && c <= 'Z') { c = static_cast<char>(c - 'A' + 'a'); }
-  }
-  return token;
-}
+std::string header_token(std::string_view text) { return lowered(trimmed(text)); }
 
 std::string_view take_before(std::string_view& rest, std::string_view end) {
   const std::string_view text = rest.substr(0, rest.find(end));

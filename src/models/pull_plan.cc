@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <filesystem>
 #include <initializer_list>
 #include <iterator>
@@ -11,6 +10,7 @@
 
 #include "api/json/json_reader.h"
 #include "base/hash.h"
+#include "base/key_spelling.h"
 #include "base/text.h"
 #include "engine/gguf_check.h"
 #include "engine/quants.h"
@@ -38,10 +38,7 @@ bool is_model_file(std::string_view path) {
 }
 
 bool has_any(const std::string& stem, std::initializer_list<std::string_view> words) {
-  std::string lower = stem;
-  for (char& letter : lower) {
-    letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
-  }
+  const std::string lower = lowered(stem);
   return std::any_of(words.begin(), words.end(),
                      [&](std::string_view word) { return lower.find(word) != std::string::npos; });
 }

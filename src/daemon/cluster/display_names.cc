@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "api/chat/api_error.h"
+#include "base/key_spelling.h"
 #include "base/say.h"
 #include "base/text.h"
 #include "cluster/membership/device_facts.h"
@@ -20,16 +21,8 @@ namespace {
 
 using http::PeerView;
 
-std::string without_capitals(std::string_view name) {
-  std::string small(name);
-  for (char& c : small) {
-    if (c >= 'A' && c <= 'Z') { c = static_cast<char>(c - 'A' + 'a'); }
-  }
-  return small;
-}
-
 bool are_alike(std::string_view one, std::string_view other) {
-  return without_capitals(one) == without_capitals(other);
+  return lowered(one) == lowered(other);
 }
 
 bool is_present(const PeerView& member) {
@@ -63,11 +56,9 @@ auto all_members(View& view) {
 /// Notes which members lay claim to which names.
 class NameClaims {
  public:
-  void add(std::string_view name, const PeerView& by) {
-    claims_[without_capitals(name)].insert(&by);
-  }
+  void add(std::string_view name, const PeerView& by) { claims_[lowered(name)].insert(&by); }
   [[nodiscard]] bool has_rival(const PeerView& member) const {
-    const auto found = claims_.find(without_capitals(member.display_name));
+    const auto found = claims_.find(lowered(member.display_name));
     return found != claims_.end() && found->second.size() > found->second.count(&member);
   }
 

@@ -4,6 +4,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/key_spelling.h"
 #include "base/text.h"
 
 // The functions on characters accept damaged UTF-8, whose stray bytes count as U+FFFD.
@@ -26,14 +27,6 @@ char32_t take_character(std::string_view& rest);
 [[nodiscard]] std::string cleaned(std::string_view text);
 
 // Helpers for the keywords and numbers of file formats.
-
-[[nodiscard]] inline std::string lowered(std::string_view text) {
-  std::string lower(text);
-  for (char& c : lower) {
-    if (c >= 'A' && c <= 'Z') { c = static_cast<char>(c - 'A' + 'a'); }
-  }
-  return lower;
-}
 
 [[nodiscard]] inline bool contains(std::string_view text, std::string_view part) {
   return text.find(part) != std::string_view::npos;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/encoding.h"
+#include "base/key_spelling.h"
 #include "base/say.h"
 #include "base/text.h"
 #include "net/crypto/sha256.h"
@@ -76,14 +77,6 @@ bool ApiKeys::hold(std::string_view key) const {
 
 namespace {
 
-std::string lower(std::string_view text) {
-  std::string out(text);
-  for (char& c : out) {
-    if (c >= 'A' && c <= 'Z') { c = static_cast<char>(c - 'A' + 'a'); }
-  }
-  return out;
-}
-
 bool may_stand_in_authority(char c) {
   return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') ||
          std::string_view("-._~:[]").find(c) != std::string_view::npos;
@@ -92,7 +85,7 @@ bool may_stand_in_authority(char c) {
 }  // namespace
 
 Result<std::string> parse_origin(std::string_view text) {
-  std::string origin = lower(text);
+  std::string origin = lowered(text);
   const auto scheme = origin.find("://");
   if (scheme == origin.npos || scheme == 0) {
     return Error{"an origin must have the form https://host or http://host:port"};
@@ -105,7 +98,7 @@ Result<std::string> parse_origin(std::string_view text) {
 }
 
 bool AllowedOrigins::hold(std::string_view origin) const {
-  return std::find(origins_.begin(), origins_.end(), lower(origin)) != origins_.end();
+  return std::find(origins_.begin(), origins_.end(), lowered(origin)) != origins_.end();
 }
 
 std::string cross_origin_lines(const Request& request, const AllowedOrigins& allowed) {
@@ -210,10 +203,7 @@ bool is_json(std::string_view content_type) {
 
 Result<std::string> parse_host_name(std::string_view text) {
   constexpr std::size_t kNameBytesMax = 253;  // of a DNS name
-  std::string name(text);
-  for (char& c : name) {
-    if (c >= 'A' && c <= 'Z') { c = static_cast<char>(c - 'A' + 'a'); }
-  }
+  std::string name = lowered(text);
   const bool is_name = !name.empty() && name.size() <= kNameBytesMax &&
                        std::all_of(name.begin(), name.end(), may_stand_in_name);
   if (!is_name) {
