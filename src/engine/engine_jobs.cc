@@ -94,8 +94,6 @@ using JobPtr = std::shared_ptr<Job>;
 
 /// Limits an answer in one piece, such as the embeddings of many texts.
 constexpr std::size_t kWholeBytesMax = 16U << 20U;
-/// A server is silent while it works on such an answer.
-constexpr Duration kWholeSilenceMax = std::chrono::minutes(15);
 
 const Failure kNotAgain{FailureKind::BadRequest, say("engine_died_twice")};
 static_assert(find_wording("engine_died_twice")->english.starts_with(prompt::kEngineDiedTwice));
@@ -126,8 +124,7 @@ class EngineJobs::Impl {
                [this](const char* what) { callbacks_.on_line(std::string("engine: ") + what); }) {}
 
   void start(JobId id, std::shared_ptr<const prompt::Generation> generation) {
-    net::HttpClient client = client_for(*generation);
-    const auto job = std::make_shared<Job>(executor_, id, std::move(generation), std::move(client));
+    const auto job = std::make_shared<Job>(executor_, id, std::move(generation), job_client());
     jobs_.emplace(id, job);
     tasks_.spawn(run(job));
   }
@@ -324,7 +321,7 @@ class EngineJobs::Impl {
     const bool learned = learn_from(*job, response);
     if (!learned && refuses_stream(*job, response)) {
       job->asks_whole = true;
-      job->client = callbacks_.connect(kWholeSilenceMax);
+      job->client = job_client();
       job->reader = EventReader(*job->generation);
       co_await write_choice(job);
       co_return;
@@ -377,8 +374,14 @@ class EngineJobs::Impl {
   bool pass_on(Job& job, std::string_view name, std::string_view data) {
     ++events_;
     if (job.ended || job.cancelled) { return false; }
+    const bool was_reading = !job.reader.has_text();
     auto delta = job.forced_call ? job.reader.read(name, job.forced_call->translate(data))
                                  : job.reader.read(name, data);
+    // Other servers than llama.cpp's may hold a tool call back until it is complete.
+    if (was_reading && job.reader.has_text() &&
+        (traits_.dialect.kind == openai::ServerKind::Llama || !mentions(job, "\"tools\""))) {
+      job.client.allow_silence(silence_max_);
+    }
     if (job.truncated.any() && !std::exchange(job.told_truncated, true)) {
       sink_.on_generated(job.id, {.truncated = job.truncated});
       if (job.ended || job.cancelled) { return false; }
@@ -453,7 +456,7 @@ class EngineJobs::Impl {
     }
     if (job->cancelled) { end(*job, Failure{FailureKind::Cancelled, "cancelled"}); }
     if (job->ended) { co_return; }
-    job->client = client_for(*job->generation);
+    job->client = job_client();
     job->reader = EventReader(*job->generation);
     co_await begin(job);
   }
@@ -504,9 +507,9 @@ class EngineJobs::Impl {
     beside_.abort_all();
   }
 
-  [[nodiscard]] net::HttpClient client_for(const prompt::Generation& generation) const {
-    const Duration least = is_whole(generation) ? kWholeSilenceMax : Duration::zero();
-    return callbacks_.connect(std::max(least, silence_max_));
+  /// Many servers are silent while they read a prompt, or work on an answer in one piece.
+  [[nodiscard]] net::HttpClient job_client() const {
+    return callbacks_.connect(kSilencesToRead * silence_max_);
   }
 
   asio::any_io_executor executor_;
@@ -525,7 +528,7 @@ class EngineJobs::Impl {
   DeathRecord deaths_;
   bool told_no_usage_ = false;
   net::TaskGroup tasks_;
-  SharedRequests shared_{executor_, tasks_, [this] { return callbacks_.connect(silence_max_); }};
+  SharedRequests shared_{executor_, tasks_, [this] { return job_client(); }};
 };
 
 EngineJobs::EngineJobs(asio::any_io_executor executor, prompt::PromptTemplates templates,

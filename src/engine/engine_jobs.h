@@ -34,7 +34,10 @@ class EngineJobs {
     std::function<void(const std::string& line)> on_line = [](const std::string&) {};  ///< a log
   };
 
-  /// `silence_max` is the longest silence of a job's stream before it is broken off.
+  static constexpr int kSilencesToRead = 12;
+
+  /// `silence_max` is the longest silence within a job's text before it is broken off. Before the
+  /// text, the limit is kSilencesToRead times that.
   EngineJobs(boost::asio::any_io_executor executor, prompt::PromptTemplates templates,
              Duration silence_max, EngineSink& sink, Callbacks callbacks);
   ~EngineJobs();  ///< Requires that drained() has ended, or that the executor runs no more.

@@ -21,7 +21,7 @@ struct RemoteConfig {
   RemoteOptions options;
   std::string key;  ///< sent in the Authorization header only; empty: none
   prompt::PromptTemplates templates;
-  /// A server may load its model at the first request, and is silent while it reads a prompt.
+  /// Within an answer (see EngineJobs). The health checks find a dead server much sooner.
   Duration silence_max = std::chrono::minutes(5);
   /// A server that was started together with the node may not listen yet, or its name or network
   /// may be missing.

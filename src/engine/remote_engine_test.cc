@@ -128,6 +128,7 @@ class RemoteEngineTest : public ::testing::Test {
     config.options = std::move(options);
     config.key = key;
     if (!server_) { config.starting_max = Duration::zero(); }
+    config.silence_max = silence_max_;
     config.look_every = std::chrono::milliseconds(50);
     engine_.emplace(io_.get_executor(), std::move(config), sink_,
                     [this](const std::string& line) { log_ += line + "\n"; });
@@ -163,6 +164,7 @@ class RemoteEngineTest : public ::testing::Test {
   std::optional<FakeServer> server_;
   std::optional<RemoteEngine> engine_;
   std::string log_;
+  Duration silence_max_ = RemoteConfig().silence_max;
 };
 
 TEST_F(RemoteEngineTest, RecognisesOllamaAndUsesItsModelName) {
@@ -385,6 +387,42 @@ TEST_F(RemoteEngineTest, CancelsByClosingTheConnection) {
   run_until([&] { return sink_.jobs[kFirst].ended() && server_->hang_ups() > 0; });
   EXPECT_EQ(sink_.jobs[kFirst].failure()->kind, FailureKind::Cancelled);
   EXPECT_TRUE(sink_.lost.empty());
+}
+
+TEST_F(RemoteEngineTest, AServerMayBeSilentMuchLongerBeforeItsTextThanWithinIt) {
+  serve([](const FakeRequest& request) {
+    if (!request.is("POST /v1/chat/")) { return ollama(request); }
+    constexpr const char* kRole = R"({"choices":[{"index":0,"delta":{"role":"assistant"}}]})";
+    FakeReply begun = events({request.says("Write") ? kHello : kRole});
+    begun.bytes.resize(begun.bytes.size() - 5);  // without its end
+    begun.hangs = true;
+    return begun;
+  });
+  silence_max_ = 300ms;
+  ASSERT_EQ(launch(), "");
+  const auto began = std::chrono::steady_clock::now();
+  engine_->start(kFirst, chat("Read"));
+  ASSERT_NE(run(kSecond, chat("Write")).failure(), nullptr);
+  EXPECT_FALSE(sink_.jobs[kFirst].ended());
+  run_until([&] { return sink_.jobs[kFirst].ended(); });
+  EXPECT_GE(std::chrono::steady_clock::now() - began, 12 * silence_max_);
+  EXPECT_EQ(sink_.jobs[kFirst].failure()->kind, FailureKind::EngineFailed);
+}
+
+TEST_F(RemoteEngineTest, OllamaGetsOnlyTheSamplingThatAClientHasChosen) {
+  serve([](const FakeRequest& request) {
+    return request.is("GET /api/version ") ? ok(R"({"version":"0.24.0"})") : ollama(request);
+  });
+  ASSERT_EQ(launch(), "");
+  for (const bool is_default : {true, false}) {
+    auto generation = std::make_shared<prompt::Generation>(*chat("Hi"));
+    prompt::Sampling& sampling = std::get<prompt::ChatGeneration>(*generation).sampling;
+    sampling.temperature = 0.7;
+    sampling.is_default_temperature = is_default;
+    run(is_default ? kFirst : kSecond, generation);
+    EXPECT_EQ(server_->last("POST /api/chat ")->says("temperature"), !is_default);
+    EXPECT_FALSE(server_->last("POST /api/chat ")->says("top_p"));
+  }
 }
 
 /// Lists its slots once, when the node discovers it, and answers no later query.

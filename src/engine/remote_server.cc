@@ -230,6 +230,7 @@ class Discovery {
   asio::awaitable<void> be_ollama(bool is_older) {
     found_.traits.kind = "Ollama";
     found_.traits.dialect.kind = is_older ? ServerKind::OlderOllama : ServerKind::Ollama;
+    if (!is_older) { found_.traits.habits.sampling = "{}"; }  // the Modelfile's
     found_.info.cuts_messages = true;
     found_.traits.forces_calls = false;
     openai::JsonWriter name;

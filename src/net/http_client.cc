@@ -131,6 +131,7 @@ class HttpClient::Impl {
   }
 
   void authorize(std::string authorization) { authorization_ = std::move(authorization); }
+  void allow_silence(Duration silence_max) { connection_.allow_silence(silence_max); }
 
   [[nodiscard]] ByteCount bytes() const { return connection_.bytes(); }
 
@@ -316,6 +317,7 @@ void HttpClient::authorize(std::string authorization) {
   impl_->authorize(std::move(authorization));
 }
 
+void HttpClient::allow_silence(Duration silence_max) { impl_->allow_silence(silence_max); }
 void HttpClient::abort() { impl_->abort(); }
 
 ByteCount HttpClient::bytes() const { return impl_->bytes(); }

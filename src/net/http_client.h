@@ -72,6 +72,8 @@ class HttpClient {
 
   /// Sets the Authorization header of all further requests. Errors never contain its value.
   void authorize(std::string authorization);
+  /// Replaces HttpTimeouts::silence for the rest of the current response.
+  void allow_silence(Duration silence_max);
 
   /// Returns the whole response, with at most `body_bytes_max` of body. The error is text for
   /// users.

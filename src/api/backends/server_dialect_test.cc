@@ -165,7 +165,7 @@ TEST_F(ServerAdapterTest, OllamaIsAskedInItsOwnApi) {
       {"role":"assistant","content":"","thinking":"hm","tool_calls":[
         {"id":"t","function":{"name":"look","arguments":{"at":1}}}]},
       {"role":"tool","content":"a cat","tool_call_id":"t","tool_name":"look"}],
-      "options":{"temperature":1,"top_p":1,"top_k":3,"num_predict":2,"stop":["END"]},
+      "options":{"top_k":3,"num_predict":2,"stop":["END"]},
       "format":"json","think":false,"stream":true,"truncate":false,"shift":false})"));
 }
 

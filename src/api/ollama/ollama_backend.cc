@@ -89,12 +89,10 @@ void write_ollama_message(JsonWriter& out, const Field& message, CalledTools& ca
 
 void write_options_for_ollama(JsonWriter& out, const Field& body) {
   out.key("options").begin_object();
-  // The defaults of OpenAI's API, as in Ollama's own translation.
-  for (const std::string_view name : {"temperature", "top_p"}) {
-    out.key(name).raw(body[name].exists() ? body[name].json() : "1");
-  }
-  for (const std::string_view name : {"seed", "top_k", "min_p", "typical_p", "repeat_last_n",
-                                      "repeat_penalty", "presence_penalty", "frequency_penalty"}) {
+  // For an option that is missing, Ollama takes the Modelfile's.
+  for (const std::string_view name :
+       {"temperature", "top_p", "seed", "top_k", "min_p", "typical_p", "repeat_last_n",
+        "repeat_penalty", "presence_penalty", "frequency_penalty"}) {
     if (body[name].exists()) { out.key(name).raw(body[name].json()); }
   }
   if (body["max_tokens"].exists()) { out.key("num_predict").raw(body["max_tokens"].json()); }
