@@ -473,7 +473,9 @@ void Run::start(const StatePtr& state, bool is_scheduled, Instant now, Commands&
     }
   }
   note_reading(*state, now, out);
-  const Instant due = std::min({state->task.due, deadline_, now + plan_.layer_deadline});
+  Instant due = std::min(state->task.due, deadline_);
+  const bool names_its_time = state->is_shown() && state->task.due != Instant::never();
+  if (!names_its_time) { due = std::min(due, now + plan_.layer_deadline); }
   out.emplace_back(StartAttempt{id, state, std::max<Duration>(due - now, 1ms)});
 }
 

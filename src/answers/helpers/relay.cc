@@ -5,12 +5,18 @@
 #include <memory>
 #include <utility>
 
+#include "answers/prompt/token_estimate.h"
 #include "answers/votes/repetition.h"
 #include "base/result.h"
 #include "base/say.h"
 
 namespace murmur::moa {
 namespace {
+
+/// Many engines show nothing while they read a prompt, which a slow device does at this pace.
+constexpr Duration kSlowReadingPerToken = 250ms;
+/// Nothing is gained by giving up on the last member. If it dies, its connection shows that.
+constexpr Duration kLastWriterPause = 1h;
 
 /// Makes the task go on from the end of `text`, with the tokens that are left.
 void continue_text(Task& task, const std::string& text) {
@@ -49,6 +55,14 @@ TaskPtr Relay::start(const RunView& run, Orders& orders, Task task, Duration sta
   }
   task.gate->hold_while(doubt_);
   starts_within_ = starts_within;
+  pause_max_ = run.plan.layer_deadline;
+  const bool is_patient = pause_max_ >= Plan().layer_deadline;  // a shorter one means a hurry
+  const std::size_t tokens = is_patient ? prompt::estimated_tokens(*task.prompt.conversation) : 0;
+  reading_max_ = tokens * kSlowReadingPerToken;
+  if (++writers_ >= run.cluster.members().size() && is_patient && pause_max_ < kLastWriterPause) {
+    pause_max_ = kLastWriterPause;
+    task.due = run.now + pause_max_;  // so its queue takes the task, too
+  }
   writer_ = orders.start(std::move(task));
   orders.wake_at(gives_up_at(run));
   return writer_;
@@ -56,13 +70,13 @@ TaskPtr Relay::start(const RunView& run, Orders& orders, Task task, Duration sta
 
 Instant Relay::gives_up_at(const RunView& run) const {
   if (writer_->own) { return run.deadline; }
-  const Duration pause = run.plan.layer_deadline;
   if (!writer_->worked_at) {
-    return std::min(run.deadline, writer_->asked_at + std::min(pause, starts_within_));
+    return std::min(run.deadline, writer_->asked_at + std::min(pause_max_, starts_within_));
   }
+  const Duration pause = writer_->wrote_at ? pause_max_ : std::max(pause_max_, reading_max_);
   const Instant limit = std::min(run.deadline, *writer_->worked_at + pause);
   if (writer_->output_at == writer_->worked_at) { return limit; }
-  return std::min(limit, writer_->asked_at + time_believed(run.plan));
+  return std::min(limit, writer_->asked_at + std::max(time_believed(run.plan), pause));
 }
 
 /// Late peers may just be slow, and a dead one shows by its connection. But a peer that kept a

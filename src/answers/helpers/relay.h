@@ -16,7 +16,8 @@ class Relay {
  public:
   /// Starts a writer, and sets the task's gate. Requires Task::member, and that the one before has
   /// ended and can_continue(). A peer is cancelled if it shows no sign of work within
-  /// `starts_within`, or pauses for longer than the layer deadline.
+  /// `starts_within`, or pauses for longer than the layer deadline. It gets more time to read a
+  /// long prompt, and if no other member is left.
   TaskPtr start(const RunView& run, Orders& orders, Task task,
                 Duration starts_within = Duration::max());
   /// Gives the gates of further writers AnswerGate::hold_while().
@@ -39,6 +40,9 @@ class Relay {
   TaskPtr writer_;
   AnswerGate::Doubt doubt_ = nullptr;
   Duration starts_within_ = Duration::max();
+  Duration pause_max_{0};
+  Duration reading_max_{0};  // if longer, it is the limit until the writer has text
+  std::size_t writers_ = 0;  // so far
 };
 
 /// Returns whether a shown task has failed, or has ended without any text.

@@ -241,6 +241,31 @@ TEST_F(AutoAmongMembers, AMemberThatOnlySaysThatItWorksIsBelievedForAWhile) {
   EXPECT_FALSE(waits(at(600s)));
 }
 
+TEST_F(AutoAmongMembers, AMemberMayReadALongPromptInSilenceButNotPauseInItsText) {
+  std::string question;
+  while (question.size() < 30'000) { question += "Explain why rivers bend. "; }
+  ask(question.c_str(), {0.3, 0.7, 0.5});
+  for (Member& member : members_) { member.context_tokens = 32'768; }
+  ASSERT_EQ(open(), "node-2");
+  note_work(at(1s));
+  EXPECT_TRUE(waits(at(20min)));
+  note_work(at(20min));
+  run_->send(run_->seats[0], {.text = "Water ", .tokens = 1});
+  EXPECT_TRUE(waits(at(21min)));
+  EXPECT_EQ(open(at(22min)), "node-3");
+}
+
+TEST_F(AutoAmongMembers, TheLastMemberGetsAnHourUnlessSomebodyIsInAHurry) {
+  for (const bool hurries : {false, true}) {
+    ask(kEssay, {0.3, 0.7}, hurries ? Plan{.layer_deadline = 30s} : Plan());
+    members_.erase(members_.begin());  // the node has no model
+    ASSERT_EQ(open(), "node-2");
+    EXPECT_EQ(run_->time_left, hurries ? Duration(30s) : 1h);
+    EXPECT_EQ(waits(at(59min)), !hurries);
+    if (!hurries) { EXPECT_FALSE(waits(at(61min))); }
+  }
+}
+
 TEST_F(AutoAmongMembers, ToolsAreForTheStrongestFromTheQuestionAlone) {
   ask_for_tools();
   ASSERT_EQ(open(), "node-2");
