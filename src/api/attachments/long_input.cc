@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "answers/prompt/token_estimate.h"
+#include "base/key_spelling.h"
+#include "base/mime.h"
 #include "base/say.h"
 #include "base/text.h"
 
@@ -114,30 +116,76 @@ std::vector<MessageSize> sizes_of(const prompt::Conversation& conversation,
   return sizes;
 }
 
-/// Returns whether the client is an agent whose system message describes its tools, with the markup
-/// for a call. That message then opens by speaking of tools, or the model has used one of its
-/// marks.
+/// Returns whether a text has one of these phrases, which are parted by "|".
+bool has_phrase(std::string_view text, std::string_view phrases) {
+  while (!phrases.empty()) {
+    if (text.find(take_before(phrases, "|")) != std::string_view::npos) { return true; }
+  }
+  return false;
+}
+
+/// Returns whether a system message, as JSON in lower case, shows how to write a call. Handbooks
+/// have markup too, and speak of tools. So a tag or a key needs two signs: its name, or the words
+/// that lead to it.
+bool shows_call(std::string_view text) {
+  constexpr std::string_view kSureSigns =
+      "<function=|[tool_|```tool|action input:|<<<<<<< search|*** begin patch|\"arguments\\\":|"
+      "tool call |tool calls|call a tool|invoke a tool|invoke any of|a tool, reply|a tool, respond|"
+      "one bash code|</tool_call|</read_file|</write_|</edit_file|</run_command|</execute";
+  constexpr std::string_view kOrders =
+      "answer with|reply with|respond with|respond in|respond only|reply only|your response must|"
+      " emit |usage:|you have these tools|you have access to|available tools|to use a tool|"
+      "antworte |réponds |responde |rispondi |responda |отвечай|回复|応答";
+  constexpr std::string_view kTools =
+      " tool|\"tool|, write|, output|werkzeug|outil|herramienta|工具";
+  constexpr std::string_view kCallNames =
+      "_tool_|_function|_invoke|_action|_command|_cmd|_exec|_call|_bash|_shell|_run|_read|_write|"
+      "_edit|_search|_args|_parameters";
+  constexpr std::string_view kProse =
+      " a b i p em h1 h2 h3 li ol ul td tr div pre span code strong answer think thinking quote ";
+  constexpr std::size_t kNearBytes = 800;
+  for (const std::string_view mark : {">", "\\\":"}) {
+    for (auto end = text.find(mark); end != text.npos; end = text.find(mark, end + 1)) {
+      std::string_view lead = text.substr(0, end).substr(end - std::min(end, kNearBytes));
+      const std::string name(lead.substr(lead.find_last_of(" </\"") + 1));
+      const bool is_tag = lead.ends_with("</" + name) && lead.find('<' + name) != lead.npos;
+      if ((mark == ">" && !is_tag) || kProse.find(' ' + name + ' ') != kProse.npos) { continue; }
+      if (is_tag) { lead = lead.substr(0, lead.rfind('<' + name)); }
+      const std::string_view sentence = lead.substr(lead.rfind('.') + 1);
+      const bool is_call = has_phrase('_' + name + '_', kCallNames);
+      const bool speaks_of_tools = name != "tool" && has_phrase(sentence, kTools);
+      if (is_call ? speaks_of_tools || has_phrase(lead, kOrders)
+                  : (is_tag || speaks_of_tools) && has_phrase(sentence, kOrders)) {
+        return true;
+      }
+    }
+  }
+  return has_phrase(text, kSureSigns);
+}
+
+/// Returns whether the client is an agent: it adds tools in a turn, its system message shows a
+/// call, or the model has used a mark from that message.
 bool describes_tools(const Field& body) {
-  constexpr std::size_t kOpeningBytes = 2000;
   constexpr std::size_t kMarkBytesMax = 40;
+  constexpr std::size_t kSearchedBytesMax = 128U << 10U;
   constexpr std::array kMarks{std::pair{"</", ">"}, std::pair{R"({\")", ":"},
                               std::pair{"Action", ":"}, std::pair{"<<<", " "}};
   std::string system = body.child("system").json() + body.child("instructions").json();
   std::string answer;
   const Field turns = body.child(body.child("input").is_list() ? "input" : "messages");
   for (const Field& turn : turns.is_list() ? turns.items(turns.size()) : std::vector<Field>()) {
+    if (turn.child("tools").size() > 0) { return true; }
     const Field name = turn.child("role");
     const auto role = prompt::role_from(name.is_text() ? *name.text() : "");
     if (role == Role::System) { system += turn.child("content").json(); }
     if (role == Role::Assistant) { answer = turn.child("content").json(); }
   }
-  const bool names_tools = std::min(system.find(" tools"), system.find("TOOL")) < kOpeningBytes;
+  if (shows_call(lowered(system.substr(0, kSearchedBytesMax)))) { return true; }
   return std::ranges::any_of(kMarks, [&](const auto& mark) {
-    const std::string& text = names_tools ? system : answer;
-    const std::size_t begin = text.find(mark.first);
-    const std::size_t bytes = text.find(mark.second, begin) - begin;
-    return begin != text.npos && bytes < kMarkBytesMax &&
-           system.find(text.substr(begin, bytes + 1)) != system.npos;
+    const std::size_t begin = answer.find(mark.first);
+    const std::size_t bytes = answer.find(mark.second, begin) - begin;
+    return begin != answer.npos && bytes < kMarkBytesMax &&
+           system.find(answer.substr(begin, bytes + 1)) != system.npos;
   });
 }
 

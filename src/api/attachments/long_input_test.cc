@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "api/json/json_writer.h"
+
 namespace murmur::openai {
 namespace {
 
@@ -96,6 +98,58 @@ TEST(LongInput, AnAgentGetsTheErrorByWhichItShortensItsConversation) {
   EXPECT_FALSE(reads("Write Thought: and then Action: NAME", "Action: search"));
   EXPECT_TRUE(reads("You sell garden tools.", "Please paste the list."));
   EXPECT_TRUE(reads("You are a tool for summaries. <style>brief</style>", "<b>Go on.</b>"));
+}
+
+/// Returns whether a first request may be read, whose long system message has `text` within it.
+bool reads_system(std::string_view text) {
+  std::string filler;
+  while (filler.size() < 5000) { filler += "Be kind to the people who ask.\n"; }
+  JsonWriter body;
+  body.begin_object().member("system", filler + std::string(text) + "\n" + filler).end_object();
+  const std::string json = body.take();
+  return reads_long_input(JsonReader(json, {}).root());
+}
+
+TEST(LongInput, AnAgentIsKnownBeforeItsFirstCall) {
+  for (const char* agent : {
+           "## ls\nLists a folder.\nUsage:\n<ls>\n<path>here</path>\n</ls>",
+           "To look at a file, write <read><path>P</path></read>.",
+           "<read_file><path>P</path></read_file>",
+           "Return <tool_call>{...}</tool_call> for each function.",
+           "<function=NAME><parameter=KEY>VALUE</parameter></function>",
+           "Functions take this form: {\"name\": NAME, \"arguments\": {...}}",
+           "Respond in JSON. An example:\n{\n  \"thought\": \"...\",\n  \"command\": \"ls\"\n}",
+           "Reply with {\"tool\": \"ls\", \"input\": \".\"} and wait.",
+           "Each tool is used like this: {\"action\": \"open\", \"path\": \"a\"}",
+           "Thought: why\nAction: the name\nAction Input: its input\nObservation: the result",
+           "a.py\n<<<<<<< SEARCH\nold\n=======\nnew\n>>>>>>> REPLACE",
+           "Your response must have exactly ONE bash code block.",
+           "To use a tool, reply with the line CALL name(arguments).",
+           "Antworte mit <lies>DATEI</lies>, um eine Datei zu sehen.",
+           "你可以使用工具：<search>关键词</search>",
+       }) {
+    EXPECT_FALSE(reads_system(agent)) << agent;
+  }
+  JsonReader adds(R"({"input":[{"type":"additional_tools","tools":[{"name":"ls"}]}]})", {});
+  EXPECT_FALSE(reads_long_input(adds.root()));
+}
+
+TEST(LongInput, AHandbookIsReadDespiteItsToolsAndMarkup) {
+  for (const char* handbook : {
+           "We sell garden tools: <ul><li>rakes</li><li><b>spades</b></li></ul>",
+           "Answer with the section's number.\n<section><title>Tools</title>Clean them.</section>",
+           "Our tools: [{\"tool\": \"rake\", \"price\": 9}, {\"tool\": \"spade\", \"price\": 12}]",
+           "Our tools: <tool>rake</tool><tool>spade</tool>",
+           "Fault: the tool is hot.\nAction: switch it off.",
+           "If you borrow a tool, return it. There is a tool called a dibber.",
+           "Send {\"action\": \"create\", \"id\": 3}. The server responds with {\"ok\": true}.",
+           "Install the following tools:\n```bash\napt install git\n```",
+           "Reply with <answer>...</answer> after <think>...</think>.",
+           "Reply with {\"section\": 3, \"text\": \"...\"}.",
+           "Set <read_timeout>30</read_timeout> in the file.",
+       }) {
+    EXPECT_TRUE(reads_system(handbook)) << handbook;
+  }
 }
 
 }  // namespace
