@@ -69,7 +69,7 @@ set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS_PRIVATE_DIRS ${CMAKE_BINARY_DIR}/lib/murmur)
 # useradd, for the service's user; pdftotext, and its tables for Asian fonts.
 set(CPACK_DEBIAN_PACKAGE_DEPENDS "passwd, poppler-utils")
-set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "ca-certificates, poppler-data")
+set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "ca-certificates, libheif1, libwebp7, poppler-data")
 set(CPACK_DEBIAN_PACKAGE_SUGGESTS "tesseract-ocr")
 set(CPACK_DEBIAN_PACKAGE_SUGGESTS mesa-vulkan-drivers)  # where the desktop has not brought them
 set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA ${CMAKE_CURRENT_SOURCE_DIR}/conffiles

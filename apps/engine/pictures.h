@@ -8,7 +8,7 @@ namespace murmur {
 enum class Detail : std::uint8_t { Low, Full };
 
 /// Makes a picture what a person sees, where llama.cpp would not: turned as its Exif tag says, and
-/// on a ground if it is transparent. Also reads WebP, and shrinks a picture that has more pixels
+/// on a ground if it is transparent. Also reads WebP and HEIC, and shrinks one that has more pixels
 /// than models use. The result is a PPM file. Leaves any other file as it is. Throws
 /// std::invalid_argument, as llama.cpp does for a bad request, if a picture is not whole.
 void prepare_picture(std::vector<std::uint8_t>& picture, Detail detail);

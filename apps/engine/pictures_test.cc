@@ -40,6 +40,17 @@ TEST(Pictures, PngAndWebpAreTurnedByTheirTags) {
   EXPECT_EQ(prepared(picture_file("turned-dot.webp")), upright);
 }
 
+TEST(Pictures, HeicIsTurnedOnceAndADamagedOneIsRefused) {
+  const std::string file = picture_file("turned-half.heic");
+  EXPECT_THROW(prepared(file.substr(0, file.size() / 2)), std::invalid_argument);
+  if (!platform::kCanConfine) { GTEST_SKIP() << "HEIC needs Linux"; }
+  const std::string head = "P6 34 66 255\n";
+  const std::string upright = prepared(file);
+  ASSERT_TRUE(upright.starts_with(head));
+  EXPECT_LT(static_cast<std::uint8_t>(upright[head.size() + 99]), 32) << "black at the top right";
+  EXPECT_GT(static_cast<std::uint8_t>(upright[upright.size() - 102]), 224) << "white below";
+}
+
 TEST(Pictures, TheEndOfAThumbnailIsNotThatOfThePhoto) {
   const std::string plain = picture_file("orientation-1.jpg");
   const std::string photo = std::string(plain).insert(2, "\xFF\xE1\0\x06\xFF\xD8\xFF\xD9"s);

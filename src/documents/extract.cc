@@ -19,6 +19,7 @@
 #include "documents/text/markdown.h"
 #include "documents/text/text_builder.h"
 #include "platform/desktop.h"
+#include "platform/pictures.h"
 
 namespace murmur::extract {
 namespace {
@@ -207,7 +208,7 @@ Result<document::Source> read_any(std::string_view bytes, const Hint& hint, int 
   }
   constexpr std::size_t kLogoPixelsMax = 100'000;
   if (is_pdf(bytes) || (is_scannable(bytes) && hint.format != Format::Sheet &&
-                        (depth == 0 || pixels_in(bytes) > kLogoPixelsMax))) {
+                        (depth == 0 ? is_readable(bytes) : pixels_in(bytes) > kLogoPixelsMax))) {
     return depth == 0 ? read_pages(bytes, scans.recognised) : read_attached_pages(bytes, scans);
   }
   if (const auto refusal = unsupported_format(bytes)) { return *refusal; }
@@ -284,13 +285,11 @@ struct Signature {
 };
 
 /// A text may begin with the letters of these, so they count only for bytes that are no text.
-constexpr std::array<Signature, 17> kBinarySignatures{{
+constexpr std::array<Signature, 15> kBinarySignatures{{
     {0, "\x89PNG", kPicture},
-    {0, "\xFF\xD8\xFF", kPicture},
     {0, "GIF8", kPicture},
     {0, "II*\0"sv, kPicture},
     {0, "MM\0*"sv, kPicture},
-    {8, "WEBP", kPicture},
     {4, "ftyp", kRecording},
     {0, "RIFF", kRecording},
     {0, "ID3", kRecording},
@@ -322,9 +321,7 @@ bool is_pdf(std::string_view bytes) {
          (contains(bytes.substr(0, 1024), "%PDF-") && trimmed(tail).ends_with("%%EOF"));
 }
 
-bool is_scannable(std::string_view bytes) {
-  return bytes.starts_with("\x89PNG\r\n\x1A\n") || bytes.starts_with("\xFF\xD8\xFF");
-}
+bool is_scannable(std::string_view bytes) { return !platform::picture_type_of(bytes).empty(); }
 
 std::string with_words(const std::map<std::uint32_t, std::string>& tables, std::string_view file) {
   std::string all;
@@ -346,6 +343,7 @@ std::optional<Error> unsupported_format(std::string_view bytes) {
   if (bytes.starts_with("\xD0\xCF\x11\xE0")) { return compound_file(bytes); }
   if (bytes.starts_with("{\\rtf")) { return Error{say("file_rtf")}; }
   if (!contains(bytes.substr(0, 1024), "\0"sv) && is_valid_utf8(bytes)) { return std::nullopt; }
+  if (is_scannable(bytes)) { return Error{say(kPicture)}; }
   for (const Signature& signature : kBinarySignatures) {
     if (bytes.substr(std::min(signature.offset, bytes.size())).starts_with(signature.bytes)) {
       return Error{say(signature.reason)};

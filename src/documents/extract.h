@@ -79,7 +79,7 @@ inline constexpr std::string_view kOnlyScans = "[scan]";
                                      std::string_view file);
 
 // The first bytes by which files show their format.
-[[nodiscard]] bool is_scannable(std::string_view bytes);  ///< PNG or JPEG
+[[nodiscard]] bool is_scannable(std::string_view bytes);  ///< a picture
 
 [[nodiscard]] bool is_pdf(std::string_view bytes);
 [[nodiscard]] bool is_zip(std::string_view bytes);

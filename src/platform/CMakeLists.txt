@@ -17,7 +17,7 @@ if(WIN32)
 elseif(APPLE)
   target_link_libraries(murmur_platform PRIVATE libedit)
 else()
-  target_link_libraries(murmur_platform PRIVATE libedit seccomp_library)
+  target_link_libraries(murmur_platform PRIVATE libedit seccomp_library ${CMAKE_DL_LIBS})
 endif()
 
 if(MURMUR_TESTS AND LINUX AND CMAKE_CROSSCOMPILING_EMULATOR)

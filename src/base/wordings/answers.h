@@ -75,8 +75,8 @@ inline constexpr auto kAnswerWordings = std::to_array<Wording>({
     {"continued_text", "{node} continued the text of a member that failed"},
     {"sees_pictures", "{node} has a model that sees pictures"},
     {"nobody_sees", "no device whose model sees pictures could answer"},
-    {"pictures_unfit", "send at most {count} pictures at once, as JPEG, PNG, GIF or WebP, with at "
-                       "most {megabytes} MB together"},
+    {"pictures_unfit", "send at most {count} pictures at once, as JPEG, PNG, GIF, WebP or HEIC, "
+                       "with at most {megabytes} MB together"},
     {"files_unseen", "earlier files that the model did not get: {count}; attach one again to ask "
                      "about it"},
     {"no_other_node", "no other node can be asked"},

@@ -105,7 +105,8 @@ inline constexpr auto kDocumentWordings = std::to_array<Wording>({
     {"file_binary", "is binary data or damaged, and not a document that Murmur knows; export it as "
                     "text, PDF, DOCX or XLSX"},
     {"file_encoding_unknown", "is in an encoding that cannot be recognised; save it as UTF-8"},
-    {"file_picture", "is a picture that cannot be read here; give it as a JPEG or PNG file"},
+    {"file_picture", "is a picture that cannot be read here; use a photo viewer to export it as "
+                     "a JPEG or PNG file"},
     {"file_recording", "is a picture, sound or video; give its text or a transcript"},
     {"file_archive", "is a compressed file or an archive; unpack it first"},
     {"file_zip", "is a ZIP archive; unpack it, and give the files in it"},

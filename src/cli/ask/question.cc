@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "api/json/json_writer.h"
+#include "base/key_spelling.h"
 
 namespace murmur::cli {
 namespace {
@@ -61,8 +62,9 @@ void write_run_options(JsonWriter& out, const Question& question) {
 }
 
 bool is_named_as_picture(const AttachedFile& file) {
-  constexpr std::array kEndings{".jpg", ".JPG", ".jpeg", ".JPEG", ".png", ".PNG"};
-  return std::ranges::any_of(kEndings, [&](const char* it) { return file.name.ends_with(it); });
+  constexpr std::array kEndings{".jpg", ".jpeg", ".png", ".gif", ".webp", ".heic", ".heif"};
+  const std::string name = lowered(file.name);
+  return std::ranges::any_of(kEndings, [&](const char* it) { return name.ends_with(it); });
 }
 
 // An empty plan means the node's default.

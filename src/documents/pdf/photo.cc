@@ -2,6 +2,7 @@
 
 #define STB_IMAGE_IMPLEMENTATION
 #define STB_IMAGE_STATIC
+#define STBI_ONLY_GIF
 #define STBI_ONLY_JPEG
 #define STBI_ONLY_PNG
 #define STBI_NO_STDIO
@@ -11,37 +12,15 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
-#include <memory>
 #include <numeric>
+
+#include "platform/pictures.h"
 
 namespace murmur::extract {
 namespace {
 
 /// A larger photo is reduced. An A4 page then has at least 210 dpi.
 constexpr std::size_t kPixelsMax = 17'000'000;
-
-/// Returns the value of EXIF's tag Orientation: 1 to 8.
-std::size_t orientation_of(std::string_view picture) {
-  using std::string_view_literals::operator""sv;
-  const std::string_view mark = picture.starts_with('\xFF') ? "Exif\0\0"sv : "eXIf"sv;
-  const std::size_t begin = picture.substr(0, 1U << 17U).find(mark);
-  if (begin == picture.npos) { return 1; }
-  const std::string_view tiff = picture.substr(begin + mark.size());
-  const auto number = [&](std::size_t at, std::size_t size) {
-    std::size_t value = 0;
-    for (std::size_t i = 0; i < size && at + size <= tiff.size(); ++i) {
-      value = (value << 8U) |
-              static_cast<unsigned char>(tiff[at + (tiff[0] == 'M' ? i : size - 1 - i)]);
-    }
-    return value;
-  };
-  const std::size_t list = number(4, 4);
-  for (std::size_t i = 0; i < number(list, 2); ++i) {
-    const std::size_t entry = list + 2 + (12 * i);
-    if (number(entry, 2) == 0x112) { return number(entry + 8, 2); }
-  }
-  return 1;
-}
 
 Photo painted(std::size_t width, std::size_t height, const auto& grey_at) {
   Photo photo{width, height, std::vector<std::uint8_t>(width * height)};
@@ -124,35 +103,40 @@ Photo rotated(const Photo& photo, double angle) {
 }  // namespace
 
 std::size_t pixels_in(std::string_view picture) {
-  int width = 0;
-  int height = 0;
+  platform::Pixels pixels = platform::decode_with_library(picture);
   stbi_info_from_memory(reinterpret_cast<const stbi_uc*>(picture.data()),
-                        static_cast<int>(picture.size()), &width, &height, nullptr);
-  return static_cast<std::size_t>(width) * static_cast<std::size_t>(height);
+                        static_cast<int>(picture.size()), &pixels.columns, &pixels.rows, nullptr);
+  return static_cast<std::size_t>(pixels.count());
+}
+
+bool is_readable(std::string_view picture) {
+  const std::string_view type = platform::picture_type_of(picture);
+  return type == "image/png" || type == "image/jpeg" || pixels_in(picture) > 0;
 }
 
 std::optional<Photo> decoded_photo(std::string_view picture) {
-  int width = 0;
-  int height = 0;
-  const std::unique_ptr<stbi_uc, void (*)(void*)> pixels(
-      stbi_load_from_memory(reinterpret_cast<const stbi_uc*>(picture.data()),
-                            static_cast<int>(picture.size()), &width, &height, nullptr,
-                            STBI_grey_alpha),
-      stbi_image_free);
-  if (!pixels) { return std::nullopt; }
-  const auto across = static_cast<std::size_t>(width);
-  const auto down = static_cast<std::size_t>(height);
+  platform::Pixels pixels{.channels = STBI_grey_alpha};
+  pixels.bytes.reset(stbi_load_from_memory(reinterpret_cast<const stbi_uc*>(picture.data()),
+                                           static_cast<int>(picture.size()), &pixels.columns,
+                                           &pixels.rows, nullptr, pixels.channels));
+  if (!pixels.bytes) { pixels = platform::decode_with_library(picture); }
+  if (!pixels.bytes) { return std::nullopt; }
+  const auto across = static_cast<std::size_t>(pixels.columns);
+  const auto down = static_cast<std::size_t>(pixels.rows);
   std::size_t step = 1;
   while (across * down > kPixelsMax * step * step) { ++step; }
-  const std::size_t orientation = orientation_of(picture);
+  const std::size_t orientation = platform::orientation_of(picture);
   const bool is_mirrored =
       orientation == 2 || orientation == 4 || orientation == 5 || orientation == 7;
   Photo photo = painted(across / step, down / step, [&](std::size_t x, std::size_t y) {
     const std::size_t left = is_mirrored ? across - ((x + 1) * step) : x * step;
     std::size_t ink = 0;
     for (std::size_t row = y * step; row < (y + 1) * step; ++row) {
-      const stbi_uc* it = pixels.get() + (2 * ((row * across) + left));
-      for (std::size_t i = 0; i < step; ++i, it += 2) { ink += (255U - it[0]) * it[1] / 255U; }
+      const stbi_uc* it = pixels.at(static_cast<std::ptrdiff_t>((row * across) + left));
+      for (std::size_t i = 0; i < step; ++i, it += pixels.channels) {
+        const unsigned grey = pixels.channels == 2 ? it[0] : (it[0] + (2U * it[1]) + it[2]) / 4;
+        ink += (255U - grey) * it[pixels.channels - 1] / 255U;
+      }
     }
     return 255 - (step == 1 ? ink : ink / (step * step));
   });

@@ -17,9 +17,11 @@ struct Photo {
   std::vector<std::uint8_t> grey = {};  ///< row by row; 255 is white
 };
 
-/// Returns 0 unless the bytes begin like a PNG or JPEG file.
+/// Returns 0 unless the bytes begin like a picture that can be read here.
 [[nodiscard]] std::size_t pixels_in(std::string_view picture);
-/// Returns a PNG or JPEG file as viewers show it, by its EXIF orientation.
+/// Returns whether it is such a picture, or any PNG or JPEG file, which Tesseract reads itself.
+[[nodiscard]] bool is_readable(std::string_view picture);
+/// Returns such a file as viewers show it, by its EXIF orientation.
 [[nodiscard]] std::optional<Photo> decoded_photo(std::string_view picture);
 
 /// Returns it without shadows, the colour of its paper, and a slight tilt.

@@ -379,8 +379,8 @@ class Recogniser {
 
 Result<std::string> recognise(std::string_view picture, const std::string& language) {
   // Tesseract would take any other bytes for a list of paths.
-  if (!is_scannable(picture) || picture.size() < 16) {
-    return Error{say("not_recognised", "it is neither PNG nor JPEG")};
+  if (!is_readable(picture) || picture.size() < 16) {
+    return Error{say("not_recognised", "it is no picture that can be read here")};
   }
   const Result<std::string> listed = run_tesseract({"--list-langs"}, {});
   if (!listed) { return listed.error(); }

@@ -2,21 +2,13 @@
 
 #include <algorithm>
 #include <memory>
-#include <string_view>
 #include <utility>
 
 #include "base/encoding.h"
+#include "platform/pictures.h"
 
 namespace murmur::http {
 namespace {
-
-/// Returns the type of a picture that engines read; empty for any other file.
-std::string picture_type_of(std::string_view bytes) {
-  if (bytes.starts_with("\xFF\xD8\xFF")) { return "image/jpeg"; }
-  if (bytes.starts_with("\x89PNG")) { return "image/png"; }
-  if (bytes.starts_with("RIFF") && bytes.find("WEBP") == 8) { return "image/webp"; }
-  return bytes.starts_with("GIF87a") || bytes.starts_with("GIF89a") ? "image/gif" : "";
-}
 
 /// Returns the user's message that a file came with; null if there is none.
 prompt::Message* message_of(const openai::AttachedFile& file, prompt::Conversation& messages) {
@@ -45,7 +37,7 @@ Illustrated with_pictures(const prompt::Conversation& conversation,
     const openai::AttachedFile& file = files[i];
     const auto upload = file.bytes.empty() ? uploads.find(owner, file.id) : nullptr;
     const std::string& bytes = upload && upload->picture ? *upload->picture : file.bytes;
-    const std::string type = picture_type_of(bytes);
+    const std::string type(platform::picture_type_of(bytes));
     prompt::Message* const message = message_of(file, *messages);
     if (type.empty() || message == nullptr || shown == prompt::kPicturesMax ||
         bytes.size() > room) {

@@ -1,7 +1,7 @@
 // Pictures and scanned PDFs are read with the real Tesseract, by the members that may see them.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { existsSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { askAbout, assertCites, deskAndPi, reader, shed } from '../support/document_nodes.mjs';
@@ -32,6 +32,14 @@ const roses = 'The tenant waters the roses in the garden behind the house.';
 const lines = [roses, shed, rent];
 const png = { 'note.png': pictureOf(lines, '-png') };
 const noTesseract = { message: /note\.png is a picture or a scan.* murmur doctor says there$/ };
+
+test('a node reads the text of HEIC, WebP and GIF files', async (t) => {
+  const desk = await reader(t, 'desk', { facts: [shed] });
+  for (const name of ['note.heic', 'note.webp', 'note.gif']) {
+    const bytes = readFileSync(new URL(`../../data/pictures/${name}`, import.meta.url));
+    assert.match(JSON.stringify(await askAbout(desk, { [name]: bytes })), /shed is 7391/, name);
+  }
+});
 
 test('a node reads pictures and scans, and says that it recognised them', async (t) => {
   const desk = await reader(t, 'desk', { facts: [shed, rent] });

@@ -124,8 +124,21 @@ test('pictures in a cluster', async (t) => {
       const answer = await post(laptop, path, { ...body, murmur: { trace: true } });
       assert.match(JSON.stringify(answer), /desk has a model that sees/, path);
     }
-    const asked = await run(['ask', '--node', laptop.url, '--file', pathOf('other.png'), 'What?']);
-    assert.match(asked.stdout, /^[a-z]{8}\n/, asked.stderr);
+    for (const name of ['other.png', 'note.heic', 'note.webp', 'note.gif']) {
+      const asked = await run(['ask', '--node', laptop.url, '--file', pathOf(name), 'What?']);
+      assert.match(asked.stdout, /^[a-z]{8}\n/, asked.stderr);
+      assert.doesNotMatch(asked.stderr, /recognis/, name);
+      const inline = showing(urlOf(readFileSync(pathOf(name))));
+      assert.notEqual(await impression(laptop, inline), upright);
+    }
+  });
+
+  await t.test('the page sends a photo that the browser cannot read', { skip }, async (t2) => {
+    const page = await open(t2, laptop);
+    await page.locator('input[accept^="image"]').setInputFiles(pathOf('note.heic'));
+    await page.getByText('note.heic').waitFor();
+    await put(page, 'What is this?');
+    await page.getByText('desk wrote this').waitFor();
   });
 
   await t.test('so does the page', { skip }, async (t2) => {

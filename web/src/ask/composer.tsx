@@ -136,7 +136,13 @@ export function Composer() {
         {canSee.value && (
           <label class="attach" title={w.attach}>
             <span aria-hidden="true">＋</span>
-            <input type="file" accept="image/*" multiple aria-label={w.attach} onChange={add} />
+            <input
+              type="file"
+              accept="image/*,.heic,.heif"
+              multiple
+              aria-label={w.attach}
+              onChange={add}
+            />
           </label>
         )}
         {isBusy() ? (

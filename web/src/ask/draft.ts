@@ -15,6 +15,11 @@ export const canSee = signal(false);
 export async function addPictures(files: File[]) {
   const read = await Promise.all(files.map(readPicture));
   const good = read.filter((url) => url !== undefined);
+  // Only Safari reads an iPhone's photos. In other browsers the node gets the files themselves.
+  if (files.some((it, i) => !read[i] && /[./]hei[cf]\b/i.test(`${it.name} ${it.type}`))) {
+    for (const file of files) attach(file.name, file);
+    return;
+  }
   if (good.length < read.length) trouble.value = words.value.tooBig;
   pictures.value = [...pictures.value, ...good];
 }

@@ -24,7 +24,7 @@ export const isLong = (text: string) => new TextEncoder().encode(text).length > 
 const shortTokens = 3000;
 /** Returns whether the files are texts that a model is likely to read whole. */
 export const areShort = (files: ChatFile[]) =>
-  !files.some((it) => isLibrary(it) || /\.(jpe?g|png)$/i.test(it.name)) &&
+  !files.some((it) => isLibrary(it) || /\.(jpe?g|png|gif|webp|hei[cf])$/i.test(it.name)) &&
   files.reduce((sum, it) => sum + (it.tokens ?? 0), 0) <= shortTokens;
 
 /** Returns the files of the turns, each once. */
