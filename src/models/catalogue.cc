@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/key_spelling.h"
 #include "models/names.h"
 
 namespace murmur::models {
@@ -129,9 +130,9 @@ std::string_view guesser_for(std::string_view model) {
 const KnownModel* find_known(std::string_view name) {
   if (is_same_name(kKnownReranker.name, name)) { return &kKnownReranker; }
   if (is_same_name(kKnownEmbedder.name, name)) { return &kKnownEmbedder; }
-  const auto* const found =
-      std::find_if(kKnown.begin(), kKnown.end(),
-                   [&](const KnownModel& model) { return is_same_name(model.name, name); });
+  const auto* const found = std::ranges::find_if(kKnown, [&](const KnownModel& model) {
+    return is_same_name(model.name, name) || is_tag_for(name, model.name);
+  });
   return found == kKnown.end() ? nullptr : &*found;
 }
 

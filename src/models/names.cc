@@ -102,10 +102,7 @@ std::string quant_of(std::string_view stem) {
   return found;
 }
 
-bool is_same_name(std::string_view a, std::string_view b) {
-  return std::equal(a.begin(), a.end(), b.begin(), b.end(),
-                    [](char x, char y) { return upper(x) == upper(y); });
-}
+bool is_same_name(std::string_view a, std::string_view b) { return upper_case(a) == upper_case(b); }
 
 bool is_safe_path(std::string_view path) {
   constexpr std::size_t kPathBytesMax = 1024;
@@ -193,7 +190,12 @@ Result<Reference> parse_reference(std::string_view given) {
     return Reference(
         MemberReference{std::string(text.substr(0, at)), std::string(text.substr(at + 1))});
   }
-  const std::size_t colon = text.find(':');
+  // In Ollama's names the size follows the colon, and a quant follows that: "qwen3:4b-q8_0".
+  const std::size_t hyphen = text.rfind('-');
+  const bool has_quant = hyphen != text.npos && !quant_of(text.substr(hyphen + 1)).empty();
+  const std::string_view sized = has_quant ? text.substr(0, hyphen) : text;
+  const bool is_tagged = sized.find(':') != text.npos && find_known(sized) != nullptr;
+  const std::size_t colon = !is_tagged ? text.find(':') : has_quant ? hyphen : text.npos;
   const std::string_view place = text.substr(0, colon);
   const std::string quant(colon == text.npos ? "" : text.substr(colon + 1));
   const bool quant_missing = colon != text.npos && quant.empty();

@@ -74,8 +74,8 @@ struct FolderReference {
 using Reference = std::variant<HubReference, FileReference, MemberReference, FolderReference>;
 
 /// Parses a user's reference to a model: OWNER/NAME[:QUANT], optionally after the hub's URL; a
-/// catalogue name with or without another quant; a file's URL; or MODEL@MEMBER. The error lists
-/// these forms.
+/// catalogue name, also as Ollama writes it, with or without another quant; a file's URL; or
+/// MODEL@MEMBER. The error lists these forms.
 [[nodiscard]] Result<Reference> parse_reference(std::string_view text);
 
 }  // namespace murmur::models

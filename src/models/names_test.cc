@@ -87,6 +87,25 @@ TEST(Reference, MayBeAShortName) {
   EXPECT_EQ(hub("llama-3.2-1b-instruct:Q8_0"), "bartowski/Llama-3.2-1B-Instruct-GGUF Q8_0");
 }
 
+TEST(Reference, MayHaveItsSizeAsATag) {
+  for (const auto& [tagged, name] : {std::pair{"qwen3.5:4b", "qwen3.5-4b"},
+                                     {"Qwen3:4B", "qwen3-4b"},
+                                     {"qwen3:30b", "qwen3-30b-a3b"},
+                                     {"qwen3:30b-a3b", "qwen3-30b-a3b"},
+                                     {"llama3.2:1b", "llama-3.2-1b-instruct"},
+                                     {"gemma4:e2b", "gemma-4-e2b-it"},
+                                     {"granite3.3:8b", "granite-3.3-8b"},
+                                     {"qwen3.5:4b-q8_0", "qwen3.5-4b:q8_0"},
+                                     {"qwen2.5:3b-instruct-q4_0", "qwen2.5-3b-instruct:q4_0"}}) {
+    EXPECT_NE(hub(tagged), "refused") << tagged;
+    EXPECT_EQ(hub(tagged), hub(name));
+  }
+  for (const char* const other : {"qwen3:1b", "qwen:34b", "qwen3:4b-instruct", "qwen3:4b-thinking",
+                                  "qwen3.5", "qwen3.5:", "gemma3:1b-pt"}) {
+    EXPECT_EQ(hub(other), "refused") << other;
+  }
+}
+
 TEST(Reference, MayBeTheUrlOfAFile) {
   const auto reference = parse_reference("https://h/a/x.gguf?download=true");
   ASSERT_TRUE(reference);

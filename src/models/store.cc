@@ -9,6 +9,7 @@
 #include <system_error>
 
 #include "api/json/json_reader.h"
+#include "base/key_spelling.h"
 #include "base/say.h"
 #include "engine/gguf_check.h"
 #include "models/catalogue.h"
@@ -196,7 +197,7 @@ std::optional<StoredModel> Store::find(std::string_view name) const {
   std::vector<StoredModel> all = models();
   const std::string wanted = stem_of(name);
   const auto by_name = std::find_if(all.begin(), all.end(), [&](const StoredModel& model) {
-    return is_same_name(model.name, wanted);
+    return is_same_name(model.name, wanted) || is_tag_for(wanted, model.name);
   });
   if (by_name != all.end()) { return std::move(*by_name); }
   const KnownModel* const known = find_known(name);

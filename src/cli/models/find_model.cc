@@ -174,20 +174,6 @@ bool is_path(const std::string& text) {
          (std::filesystem::exists(text, ignored) && !std::filesystem::is_directory(text, ignored));
 }
 
-/// Returns a name without its separators: "gemma3:1b" and "gemma-3-1b" are equal.
-std::string squeezed(std::string name) {
-  std::erase_if(name, [](char c) { return c == '-' || c == ':'; });
-  return name;
-}
-
-/// Suggests a name. It may be longer than the given one, as "gemma-3-1b-it" is for Ollama's
-/// "gemma3:1b".
-std::string suggestion(const std::string& name, const std::vector<std::string>& known) {
-  const auto longer = std::ranges::find_if(
-      known, [&](const std::string& it) { return squeezed(it).starts_with(squeezed(name)); });
-  return did_you_mean(longer == known.end() ? name : *longer, known);
-}
-
 Error not_there(const std::string& name, const models::Store& store) {
   std::vector<std::string> known;
   for (const models::StoredModel& model : store.models()) { known.push_back(model.name); }
@@ -196,7 +182,7 @@ Error not_there(const std::string& name, const models::Store& store) {
     return Error{"the model " + name + " is not here yet; get it with murmur pull " + name};
   }
   return Error{"there is no file " + name + ", and no model of that name" +
-               suggestion(name, known) +
+               did_you_mean(name, known) +
                " (murmur models lists those on this device, murmur pull those to download)"};
 }
 

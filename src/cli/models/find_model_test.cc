@@ -43,9 +43,9 @@ TEST_F(FindModelTest, AnUnknownNameIsAnError) {
   EXPECT_NE(found("own-Q8_1").find("did you mean own-Q8_0?"), std::string::npos);
 }
 
-TEST_F(FindModelTest, SuggestsTheModelThatANameOfOllamaMeans) {
-  EXPECT_NE(found("qwen2.5:1.5b").find("did you mean qwen2.5-1.5b-instruct?"), std::string::npos);
-  EXPECT_NE(found("gemma3:1b").find("did you mean gemma-3-1b-it?"), std::string::npos);
+TEST_F(FindModelTest, ANameOfOllamaIsLeftToPullToo) {
+  EXPECT_EQ(found("qwen2.5:1.5b"), found("qwen2.5-1.5b-instruct"));
+  EXPECT_EQ(found("gemma3:1b"), "");
 }
 
 namespace fs = std::filesystem;
