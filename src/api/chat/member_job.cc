@@ -26,6 +26,7 @@ constexpr auto kOfferMembers = [](auto& offer, const auto& member) {
   member("parameters", offer.parameters);
   member("modified", offer.modified_s);
   member("context_tokens", offer.context_tokens);
+  member("width", offer.width);
   member("slots", offer.slots);
   member("tools", offer.takes_tools);
   member("thinks", offer.thinks);

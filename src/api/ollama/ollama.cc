@@ -14,6 +14,7 @@
 #include "api/ollama/ollama_backend.h"
 #include "api/streams/answer_assembler.h"
 #include "api/streams/answer_writer.h"
+#include "base/key_spelling.h"
 #include "base/numbers.h"
 
 namespace murmur::openai {
@@ -34,12 +35,13 @@ std::string from_ollama_name(std::string_view name) {
 }
 
 bool is_same_model(std::string_view a, std::string_view b) {
-  const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c; };
-  return std::ranges::equal(from_ollama_name(a), from_ollama_name(b), {}, lower, lower);
+  return lowered(from_ollama_name(a)) == lowered(from_ollama_name(b));
 }
 
 bool is_called(const wire::ModelOffer& model, std::string_view name) {
-  const auto is_it = [name](const std::string& it) { return is_same_model(it, name); };
+  const auto is_it = [&](const std::string& it) {
+    return is_same_model(it, name) || (!model.is_at_ollama && is_tag_for(name, it));
+  };
   return is_it(model.name) || std::ranges::any_of(model.aliases, is_it);
 }
 
@@ -90,19 +92,22 @@ std::string to_ollama_json(const ApiError& error) {
 
 std::optional<std::string> answer_to_load(ApiFormat api_format, const Field& body,
                                           std::int64_t now_s) {
-  if (api_format == ApiFormat::OllamaEmbeddings) {
-    if (!body["input"].is_list() || body["input"].size() > 0) { return std::nullopt; }
-    JsonWriter out;
-    out.begin_object().member("model", body["model"].text().value_or(""));
-    return out.key("embeddings").raw("[]").end_object().take();
-  }
-  const bool is_chat = api_format == ApiFormat::OllamaChat;
-  const Field question = body[is_chat ? "messages" : "prompt"];
-  const bool is_empty = !question.exists() || (question.is_text() && question.size() == 0) ||
-                        (question.is_list() && question.size() == 0);
-  if (!is_empty || body["images"].size() > 0 || body["suffix"].size() > 0) { return std::nullopt; }
+  const auto is_empty = [&](std::string_view name) {
+    const Field it = body[name];
+    return !it.exists() || ((it.is_text() || it.is_list()) && it.size() == 0);
+  };
   JsonWriter out;
   out.begin_object().member("model", body["model"].text().value_or(""));
+  if (api_format == ApiFormat::OllamaEmbeddings) {
+    if (!is_empty("input") || !is_empty("prompt")) { return std::nullopt; }
+    // A body without either field does not tell which of the two routes it is for.
+    if (!body["input"].exists()) { out.key("embedding").raw("[]"); }
+    if (!body["prompt"].exists() || body["input"].exists()) { out.key("embeddings").raw("[]"); }
+    return out.end_object().take();
+  }
+  const bool is_chat = api_format == ApiFormat::OllamaChat;
+  const bool asks = !is_empty(is_chat ? "messages" : "prompt");
+  if (asks || body["images"].size() > 0 || body["suffix"].size() > 0) { return std::nullopt; }
   out.member("created_at", ollama_time(now_s));
   if (is_chat) {
     out.key("message").begin_object().member("role", "assistant").member("content", "");
@@ -407,6 +412,7 @@ class OllamaWriter final : public AnswerWriter {
     limit_alternatives(request);
   }
 
+  void show_life() override { send({}); }
   void fail(const ApiError& error) override { emit("", to_ollama_json(error)); }
 
  private:
@@ -570,7 +576,6 @@ Result<std::string, ApiError> to_embeddings_body(std::string_view body) {
   if (root["dimensions"].exists()) { out.key("dimensions").raw(root["dimensions"].json()); }
   if (root["truncate"].boolean().value_or(true)) { out.member("truncate", true); }
   out.end_object();
-  if (!input.exists()) { input.complain("must be text or a list of texts"); }
   if (const auto& problem = reader.problem()) {
     return ApiError{.message = problem->message, .param = problem->path, .code = {}};
   }

@@ -42,6 +42,7 @@ namespace murmur::openai {
 [[nodiscard]] ApiFormat engine_format(ApiFormat api_format, const Field& body);
 
 /// Converts a body of /api/embed or of the older /api/embeddings into one of /v1/embeddings.
+/// Requires that it has no answer_to_load().
 [[nodiscard]] Result<std::string, ApiError> to_embeddings_body(std::string_view body);
 
 /// Reads a request's `keep_alive`: seconds, or a time such as "1h30m". Negative means for ever.
@@ -49,7 +50,7 @@ namespace murmur::openai {
 
 /// Compares two names of models without regard to capitals and to the tag "latest".
 [[nodiscard]] bool is_same_model(std::string_view a, std::string_view b);
-/// Returns whether a model has this name or alias.
+/// Returns whether a model has this name or alias, perhaps with its size as a tag.
 [[nodiscard]] bool is_called(const wire::ModelOffer& model, std::string_view name);
 
 }  // namespace murmur::openai

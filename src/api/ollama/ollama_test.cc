@@ -204,6 +204,13 @@ TEST(Ollama, ARequestWithoutAQuestionOnlyLoadsTheModel) {
   ASSERT_TRUE(prompt);
   EXPECT_EQ(json::parse(*prompt).at("done_reason"), "unload");
   EXPECT_FALSE(loaded(ApiFormat::OllamaPrompt, R"({"prompt":"Hi"})"));
+  constexpr auto kEmbed = ApiFormat::OllamaEmbeddings;
+  EXPECT_EQ(loaded(kEmbed, R"({"model":"m","input":""})"), R"({"model":"m","embeddings":[]})");
+  EXPECT_EQ(loaded(kEmbed, R"({"model":"m","prompt":""})"), R"({"model":"m","embedding":[]})");
+  EXPECT_EQ(loaded(kEmbed, R"({"model":"m"})"), R"({"model":"m","embedding":[],"embeddings":[]})");
+  for (const char* body : {R"({"input":[""]})", R"({"input":7})", R"({"prompt":"a"})"}) {
+    EXPECT_FALSE(loaded(kEmbed, body)) << body;
+  }
 }
 
 TEST(Ollama, AModelWithoutATagIsTheLatest) {
@@ -229,7 +236,6 @@ TEST(Ollama, EmbeddingsAreTranslatedBothWays) {
   const auto older = make_assembler(ApiFormat::OllamaEmbeddings, older_request);
   ASSERT_TRUE(older->add(answer));
   EXPECT_EQ(json::parse(older->finish()), json::parse(R"({"embedding":[0.5,1]})"));
-  EXPECT_EQ(to_embeddings_body("{}").error().param, "input");
 }
 
 TEST(Ollama, APromptWithASuffixIsTranslatedBothWays) {

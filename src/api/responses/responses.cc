@@ -347,10 +347,19 @@ class ResponsesWriter final : public AnswerWriter {
     limit_alternatives(JsonReader(request, kRequestLimits).root());
   }
 
+  /// Clients take `response.in_progress` for the whole state, so it cannot follow an item.
+  void show_life() override {
+    begin_once();
+    if (blocks().empty()) { return send_state("response.in_progress"); }
+    send_delta(blocks().back(), "");
+  }
+
   void fail(const ApiError& error) override {
     JsonWriter out = event("response.failed");
     JsonWriter reason;
-    reason.begin_object().member("code", "server_error").member("message", error.message);
+    const bool overflows = error.code == "context_length_exceeded";  // agents react to this code
+    reason.begin_object().member("code", overflows ? error.code : "server_error");
+    reason.member("message", error.message);
     begin_response(out, "failed", reason.end_object().take());
     out.end_object();
     send("response.failed", out);
@@ -364,19 +373,20 @@ class ResponsesWriter final : public AnswerWriter {
 
  private:
   void begin() override {
-    for (const char* name : {"response.created", "response.in_progress"}) {
-      JsonWriter out = event(name);
-      begin_response(out, "in_progress");
-      out.end_object();
-      send(name, out);
-    }
+    send_state("response.created");
+    send_state("response.in_progress");
   }
 
   void report_progress(const std::string& progress) override {
-    JsonWriter out = event("response.in_progress");
+    send_state("response.in_progress", progress);
+  }
+
+  void send_state(std::string_view name, std::string_view progress = {}) {
+    JsonWriter out = event(name);
     begin_response(out, "in_progress");
-    out.end_object().key("prompt_progress").raw(progress);
-    send("response.in_progress", out);
+    out.end_object();
+    if (!progress.empty()) { out.key("prompt_progress").raw(progress); }
+    send(name, out);
   }
 
   void open(const Block& block) override {
@@ -389,6 +399,10 @@ class ResponsesWriter final : public AnswerWriter {
 
   void grow(const Block& block, std::string_view piece) override {
     if (takes_text(block)) { return; }  // its text is inside of JSON that is still incomplete
+    send_delta(block, piece);
+  }
+
+  void send_delta(const Block& block, std::string_view piece) {
     const std::string name = event_of(block) + ".delta";
     JsonWriter out = event_in(name, block);
     out.member("delta", piece);
@@ -405,16 +419,15 @@ class ResponsesWriter final : public AnswerWriter {
                        block.citations[i]);
       send(kAdded, out);
     }
-    if (takes_text(block)) {
-      send_text_call(block);
-    } else {
-      const std::string name = event_of(block) + ".done";
-      JsonWriter out = event_in(name, block);
-      out.member(block.kind == Kind::Call ? "arguments" : "text", block.text);
-      if (block.kind == Kind::Call) { write_name(out, block); }
-      if (block.kind == Kind::Text) { out.key("logprobs").raw("[" + block.logprobs + "]"); }
-      send(name, out);
-    }
+    const bool is_free_text = takes_text(block);
+    const std::string text = is_free_text ? arguments_as_text(block.text) : block.text;
+    if (is_free_text) { send_delta(block, text); }
+    const std::string name = event_of(block) + ".done";
+    JsonWriter out = event_in(name, block);
+    out.member(is_free_text ? "input" : block.kind == Kind::Call ? "arguments" : "text", text);
+    if (block.kind == Kind::Call && !is_free_text) { write_name(out, block); }
+    if (block.kind == Kind::Text) { out.key("logprobs").raw("[" + block.logprobs + "]"); }
+    send(name, out);
     if (block.kind == Kind::Text) { send_part("response.content_part.done", block, block.text); }
 
     JsonWriter done = event("response.output_item.done");
@@ -433,17 +446,6 @@ class ResponsesWriter final : public AnswerWriter {
     out.end_object();
     if (!timings().empty()) { out.key("timings").raw(timings()); }
     send(name, out);
-  }
-
-  void send_text_call(const Block& block) {
-    const std::string text = arguments_as_text(block.text);
-    for (const std::string_view member : {"delta", "input"}) {
-      const std::string name =
-          std::string("response.custom_tool_call_input.") + (member == "delta" ? "delta" : "done");
-      JsonWriter out = event_in(name, block);
-      out.member(member, text);
-      send(name, out);
-    }
   }
 
   /// Returns null for a plain function, and for blocks that are not calls.
@@ -532,13 +534,14 @@ class ResponsesWriter final : public AnswerWriter {
     out.end_object();
   }
 
-  static std::string event_of(const Block& block) {
+  [[nodiscard]] std::string event_of(const Block& block) const {
     switch (block.kind) {
       case Kind::Notes: return "response.reasoning_text";
       case Kind::Text: return "response.output_text";
       case Kind::Call: break;
     }
-    return "response.function_call_arguments";
+    return takes_text(block) ? "response.custom_tool_call_input"
+                             : "response.function_call_arguments";
   }
 
   [[nodiscard]] std::string id_of(const Block& block) const {

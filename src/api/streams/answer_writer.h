@@ -43,6 +43,8 @@ class AnswerWriter {
     std::vector<NativeCitation> citations = {};
   };
   void end(const End& end);
+  /// Writes an event that adds nothing to the answer, for clients that time their wait for events.
+  virtual void show_life() {}
   /// Ends an incomplete answer with an error.
   virtual void fail(const ApiError& error) = 0;
   /// Returns the answer's size so far.
@@ -85,13 +87,13 @@ class AnswerWriter {
   /// Writes the member `murmur`, if there is a trace or a report of reading.
   static void write_murmur(JsonWriter& out, const End& end);
 
+  void begin_once();
   void emit(std::string_view name, const std::string& json) { on_event_(name, json); }
   [[nodiscard]] const CompletionHead& head() const { return head_; }
   [[nodiscard]] const std::vector<Block>& blocks() const { return blocks_; }
   [[nodiscard]] bool has_calls() const;
 
  private:
-  void begin_once();
   void read_extras(std::string_view chunk);
   [[nodiscard]] bool belongs_to_last(const Block& piece) const;
   void add_piece(Block block, std::string_view piece);

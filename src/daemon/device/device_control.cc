@@ -10,6 +10,7 @@
 #include "daemon/lending/node_lending.h"
 #include "daemon/settings/node_config.h"
 #include "models/catalogue.h"
+#include "models/names.h"
 #include "models/store.h"
 
 namespace murmur::daemon {
@@ -154,8 +155,8 @@ void DeviceControl::show_own_model(http::ModelView& model) const {
 Result<void> DeviceControl::pull_model(const std::string& name) { return models_.pull(name); }
 
 bool DeviceControl::can_pull(const std::string& name) const {
-  return name.starts_with("hf.co/") ||
-         models::find_known(name.substr(0, name.find(':'))) != nullptr;
+  if (name.starts_with("hf.co/")) { return true; }
+  return name.find_first_of("/@") == std::string::npos && models::parse_reference(name);
 }
 
 void DeviceControl::use_model(const std::string& name, std::function<void(Result<void>)> done) {

@@ -38,6 +38,7 @@ class DeviceModels {
   [[nodiscard]] Result<void> pull(const std::string& name) { return pulls_.start(name); }
   void stop_pull() { pulls_.stop(); }
   [[nodiscard]] ModelPull& pulls() { return pulls_; }
+  [[nodiscard]] const std::string& folder() const { return folder_; }
 
  private:
   using Clock = std::chrono::steady_clock;
@@ -85,6 +86,7 @@ class DeviceControl final : public http::DeviceService {
   void measure_speed() override;
   [[nodiscard]] Result<void> pull_model(const std::string& name) override;
   [[nodiscard]] bool can_pull(const std::string& name) const override;
+  [[nodiscard]] std::string pulls_folder() const override { return models_.folder(); }
   void stop_pull() override { models_.stop_pull(); }
   void use_model(const std::string& name, std::function<void(Result<void>)> done) override;
   [[nodiscard]] Result<void> lend(std::uint64_t bytes) override;

@@ -29,7 +29,9 @@ std::vector<std::string> aliases_of(const models::StoredModel& model) {
   std::vector<std::string> names{model.name};
   if (!model.manifest || model.manifest->repo.empty()) { return names; }
   const models::Manifest& source = *model.manifest;
-  names.insert(names.end(), {"hf.co/" + source.repo, "hf.co/" + source.source()});
+  const std::string repo = "hf.co/" + source.repo;
+  names.insert(names.end(), {repo, repo + ':' + source.quant, repo + ':' + model.name,
+                             repo + ':' + source.files.front().name});
   for (const models::KnownModel& known : models::catalogue()) {
     if (is_known(model, known)) { names.emplace_back(known.name); }
     if (known.repo == source.repo || known.weights == source.repo) {
@@ -68,6 +70,7 @@ asio::awaitable<Result<wire::ModelOffer>> read_offer(models::StoredModel model,
     }
   }
   offer.bytes = model.bytes;
+  offer.width = summary->width;
   offer.parameters = summary->parameters * summary->files;
   offer.context_tokens = static_cast<std::uint32_t>(engine::slot_tokens(sizes, *summary));
   offer.memory_bytes =
@@ -128,6 +131,7 @@ wire::ModelOffer offer_of_ollama(const openai::Field& listed, const std::string&
   MemberReader{listed["details"]}("family", offer.family);
   MemberReader{listed["details"]}("quantization_level", offer.quant);
   MemberReader{reader.root()["model_info"]}("general.parameter_count", offer.parameters);
+  MemberReader{reader.root()["model_info"]}(offer.family + ".embedding_length", offer.width);
   return offer;
 }
 

@@ -22,6 +22,7 @@ struct ModelOffer {
   std::uint64_t parameters = 0;
   std::uint64_t modified_s = 0;  ///< Unix time; 0: not known
   std::uint32_t context_tokens = 0;
+  std::uint64_t width = 0;  ///< of its embeddings; 0: not known
   std::uint32_t slots = 1;
   bool takes_tools = false;
   bool thinks = false;

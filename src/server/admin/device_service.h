@@ -121,6 +121,7 @@ class DeviceService {
   [[nodiscard]] virtual Result<void> pull_model(const std::string& name) = 0;
   /// Returns whether a name is in the catalogue, or says plainly that it is one on the hub.
   [[nodiscard]] virtual bool can_pull(const std::string& /*name*/) const { return false; }
+  [[nodiscard]] virtual std::string pulls_folder() const { return {}; }  ///< empty: none
   virtual void stop_pull() = 0;
   /// Answers with this model from now on. Calls `done` once it is loaded. If that fails, the node
   /// returns to the model that it had.

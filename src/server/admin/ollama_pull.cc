@@ -1,10 +1,13 @@
 #include "server/admin/ollama_pull.h"
 
+#include <iterator>
+#include <sstream>
 #include <string>
 #include <utility>
 
 #include "api/json/json_writer.h"
 #include "api/ollama/ollama.h"
+#include "platform/files.h"
 #include "server/admin/operation.h"
 #include "server/chat/info.h"
 #include "server/chat/model_name.h"
@@ -13,6 +16,8 @@ namespace murmur::http {
 namespace {
 
 constexpr auto kPullFormat = openai::ApiFormat::OllamaChat;
+constexpr const char* kPulledNamesFile = "/pulled-names";
+constexpr std::size_t kPulledNamesBytesMax = 4096;  // beyond it, the oldest are dropped
 
 std::string progress_line(const PullView& pull) {
   if (pull.whole == 0) { return "{\"status\":\"pulling manifest\"}\n"; }
@@ -37,7 +42,25 @@ asio::awaitable<PullView> follow_pull(Connection& connection, bool streams) {
   co_return pull;
 }
 
+/// Keeps a name for pulled_names(). If that fails, the model still answers to it.
+void note_name(const std::string& name, const DeviceService& device) {
+  std::string text = name + '\n';
+  for (const std::string& older : pulled_names(device)) {
+    const bool fits = text.size() + older.size() < kPulledNamesBytesMax;
+    if (fits && !openai::is_same_model(older, name)) { text += older + '\n'; }
+  }
+  const std::string folder = device.pulls_folder();
+  if (folder.empty() || !make_private_folders(folder)) { return; }
+  (void)write_private_file(folder + kPulledNamesFile, text);
+}
+
 }  // namespace
+
+std::vector<std::string> pulled_names(const DeviceService& device) {
+  const auto text = read_file(device.pulls_folder() + kPulledNamesFile, kPulledNamesBytesMax);
+  std::istringstream lines(text ? *text : "");
+  return {std::istream_iterator<std::string>(lines), {}};
+}
 
 asio::awaitable<bool> answer_pull(Request request, Connection& connection, bool from_this_machine) {
   ServerContext& context = connection.context();
@@ -49,8 +72,10 @@ asio::awaitable<bool> answer_pull(Request request, Connection& connection, bool 
   if (!request.is_from_browser) { request.content_type = "application/json"; }
   const auto refused = operation_refusal(request, from_this_machine);
   // Some clients pull a model before each use.
-  if (is_listed(name, status) || !context.device->can_pull(name) ||
-      (refused && !context.unknown_model.empty())) {
+  const bool is_there = is_listed(name, status);
+  const bool is_known = is_there || context.device->can_pull(name);
+  if (is_known && !refused) { note_name(name, *context.device); }
+  if (is_there || !is_known || (refused && !context.unknown_model.empty())) {
     Response usual = ollama_info(request, status, context.unknown_model, context.started_s);
     co_return co_await connection.respond(std::move(usual));
   }

@@ -8,5 +8,7 @@ namespace murmur::http {
 /// this machine, and stops that if the client hangs up. Returns whether the connection can go on.
 [[nodiscard]] asio::awaitable<bool> answer_pull(Request request, Connection& connection,
                                                 bool from_this_machine);
+/// Returns the names that clients have pulled, since they then look for those in the list.
+[[nodiscard]] std::vector<std::string> pulled_names(const DeviceService& device);
 
 }  // namespace murmur::http

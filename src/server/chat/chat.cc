@@ -267,11 +267,12 @@ openai::ApiError no_run_here(const std::string& path) {
 
 Result<ActiveChat, Response> start_plain(std::string body, const openai::RequestHead& asked,
                                          const ChatPlace& place) {
-  PlainStreamOptions stream_options{.usage = asked.include_usage,
-                                    .prefill_progress = asks_for_progress(body)};
-  if (stream_options.prefill_progress || text_after(body, "\"trace\"") == "stream") {
-    stream_options.progress_head = head_of(place, asked.model);
-  }
+  PlainStreamOptions stream_options{
+      .usage = asked.include_usage,
+      .prefill_progress = asks_for_progress(body),
+      .tells_of_loading = asks_for_progress(body) || text_after(body, "\"trace\"") == "stream",
+      .head = head_of(place, asked.model),
+      .keeps_id = body.find("\"reasoning_control\"") != std::string::npos};
   return submit_plain({std::move(body)}, asked.generations,
                       asked.stream ? std::optional(stream_options) : std::nullopt, place);
 }
@@ -518,7 +519,8 @@ Result<ActiveChat, Response> start_relay(Request request, ChatPlace place) {
   std::optional<PlainStreamOptions> stream_options;
   if (asked->stream && api_format != openai::ApiFormat::Whole) {
     stream_options = {.api_format = api_format,
-                      .prefill_progress = asks_for_progress(request.body)};
+                      .prefill_progress = asks_for_progress(request.body),
+                      .head = head_of(place, asked->model)};
   }
   return submit_plain({std::move(request.body), api_format, std::move(request.path)},
                       asked->generations, stream_options, place, api);

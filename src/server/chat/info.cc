@@ -68,7 +68,7 @@ wire::ModelOffer facts_of(const std::string& name, const NodeService::Status& st
   const bool peer_may_write =
       is_plan && (!strategy || strategy->chooses_members || !status.why_no_model.empty());
   if (!is_plan && status.parameters > 0) { facts.parameters = status.parameters; }
-  facts.context_tokens = status.context_tokens;
+  facts.context_tokens = is_plan ? status.plan_context_tokens() : status.context_tokens;
   facts.takes_tools = !status.lacks_tools || (peer_may_write && status.peer_takes_tools);
   facts.thinks = status.thinks || (is_plan && status.peer_thinks);
   facts.sees = status.sees || (is_plan && status.peer_sees);
@@ -218,6 +218,8 @@ void write_details(JsonWriter& out, const wire::ModelOffer& model) {
   out.member("family", family_of(model));
   out.key("families").begin_array().value(family_of(model)).end_array();
   out.member("parameter_size", size_in_words(model.parameters));
+  if (model.context_tokens > 0) { out.member("context_length", model.context_tokens); }
+  if (model.width > 0) { out.member("embedding_length", model.width); }
   out.member("quantization_level", model.quant).end_object();
 }
 
@@ -227,16 +229,23 @@ std::string modified_at(const wire::ModelOffer& model, std::int64_t started_s) {
 }
 
 /// Returns the answer of /api/tags or, with `only_loaded`, that of /api/ps.
-std::string list_json(const NodeService::Status& status, std::int64_t started_s, bool only_loaded) {
+std::string list_json(const NodeService::Status& status, std::int64_t started_s, bool only_loaded,
+                      const std::vector<std::string>& pulled) {
+  std::vector<std::string> names = model_names(status);
+  for (const std::string& name : pulled) {
+    const std::string listed = listed_name(name, openai::ApiFormat::OllamaChat, status);
+    if (!openai::is_same_model(listed, name)) { names.push_back(name); }
+  }
   JsonWriter out;
   out.begin_object().key("models").begin_array();
-  for (const std::string& name : model_names(status)) {
-    const wire::ModelOffer model = facts_of(name, status);
+  for (const std::string& name : names) {
+    const std::string listed = listed_name(name, openai::ApiFormat::OllamaChat, status);
+    const wire::ModelOffer model = facts_of(listed, status);
     if (only_loaded && !model.is_loaded) { continue; }
     const std::string tagged = openai::to_ollama_name(name);
     out.begin_object().member("name", tagged).member("model", tagged);
     out.member("size", only_loaded ? model.memory_bytes : model.bytes);
-    out.member("digest", digest_of(name));
+    out.member("digest", digest_of(listed));
     write_details(out, model);
     if (only_loaded) {
       const auto end = model.expires_in ? unix_time_s() + (*model.expires_in / 1s) : kNeverS;
@@ -245,6 +254,7 @@ std::string list_json(const NodeService::Status& status, std::int64_t started_s,
       out.member("context_length", model.context_tokens);
     } else {
       out.member("modified_at", modified_at(model, started_s));
+      out.key("capabilities").raw(json::serialize(to_array(abilities_of(model))));
     }
     out.end_object();
   }
@@ -259,6 +269,7 @@ std::string show_json(const wire::ModelOffer& model, std::int64_t started_s) {
   const std::string family = family_of(model);
   out.key("model_info").begin_object().member("general.architecture", family);
   if (model.parameters > 0) { out.member("general.parameter_count", model.parameters); }
+  if (model.width > 0) { out.member(family + ".embedding_length", model.width); }
   if (model.context_tokens > 0) {
     out.member("murmur.context_length", model.context_tokens);
     if (family != "murmur") { out.member(family + ".context_length", model.context_tokens); }
@@ -282,12 +293,13 @@ std::string ollama_model_in(const openai::Field& body) {
 }
 
 Response ollama_info(const Request& request, const NodeService::Status& status,
-                     const std::string& unknown_model, std::int64_t started_s) {
+                     const std::string& unknown_model, std::int64_t started_s,
+                     const std::vector<std::string>& pulled) {
   if (request.path == "/api/version") {
     return {.body = R"({"version":")" + std::string(kOllamaVersion) + "\"}"};
   }
-  if (request.path == "/api/tags") { return {.body = list_json(status, started_s, false)}; }
-  if (request.path == "/api/ps") { return {.body = list_json(status, started_s, true)}; }
+  if (request.path == "/api/tags") { return {.body = list_json(status, started_s, false, pulled)}; }
+  if (request.path == "/api/ps") { return {.body = list_json(status, started_s, true, {})}; }
 
   openai::JsonReader reader(request.body, {});
   const std::string name =

@@ -35,9 +35,10 @@ inline constexpr std::string_view kModelPrefix = "/v1/models/";
 
 /// Answers Ollama's GET /api/version, /api/tags and /api/ps, and POST /api/show and /api/pull.
 /// `unknown_model` is as in chat.h: unless it is empty, every model can be shown. `started_s`: Unix
-/// time.
+/// time. /api/tags also lists each model under those of the `pulled` names that mean it.
 [[nodiscard]] Response ollama_info(const Request& request, const NodeService::Status& status,
-                                   const std::string& unknown_model, std::int64_t started_s);
+                                   const std::string& unknown_model, std::int64_t started_s,
+                                   const std::vector<std::string>& pulled = {});
 /// Returns the model that the body of such a POST names.
 [[nodiscard]] std::string ollama_model_in(const openai::Field& body);
 /// Returns a hash by which Ollama's clients tell models apart.

@@ -6,6 +6,7 @@
 
 #include "api/json/json_writer.h"
 #include "api/ollama/ollama.h"
+#include "base/key_spelling.h"
 #include "server/chat/info.h"
 
 namespace murmur::http {
@@ -28,6 +29,8 @@ std::string listed_name(const std::string& named, openai::ApiFormat api_format,
       }
     }
   }
+  const std::string& own = status.local_model;  // a tag of its own must be given in full
+  if (own.find(':') == std::string::npos && is_tag_for(named, own)) { return own; }
   return has_tags ? openai::from_ollama_name(named) : named;
 }
 

@@ -51,6 +51,12 @@ void Reply::refuse(const openai::ApiError& error) {
   out_.end(retry_if_busy(error_response(error, client_format_.value_or(openai::ApiFormat::Chat))));
 }
 
+void Reply::show_life() {
+  if (!std::exchange(is_event_due_, !is_event_due_)) { return send_filler(); }
+  if (client_format_ != openai::ApiFormat::Messages) { return send_empty_event(); }
+  out_.append("event: ping\ndata: {\"type\":\"ping\"}\n\n");
+}
+
 std::string Reply::with_reading(std::string json, const moa::RunTrace* trace) const {
   if (!reading_) { return json; }
   return openai::MemberEdit().set("murmur", openai::murmur_json(trace, reading())).apply(json);
@@ -62,6 +68,7 @@ std::string Reply::header_lines() const {
 }
 
 void Reply::event(std::string_view before, std::string_view json, std::string_view after) {
+  is_event_due_ = false;
   if (told_ == truncated_) { return out_.append(before, json, after); }
   told_ = truncated_;
   out_.append(before, openai::with_truncated(json, truncated_), after);
@@ -113,6 +120,8 @@ class TranslatedReply final : public Reply {
   }
 
  private:
+  void send_empty_event() override { writer_->show_life(); }
+
   void on_event(std::string_view name, const std::string& json) {
     if (assembler_) {
       const Result<void> added = assembler_->add(json);

@@ -51,6 +51,9 @@ class Reply : public ReplySink {
   [[nodiscard]] virtual StreamForm stream_form() const { return {}; }
   /// Returns when to call flush(). After a change it wakes the outbox.
   [[nodiscard]] virtual Clock::time_point flush_at() const { return Clock::time_point::max(); }
+  /// Call it whenever a stream has been silent for Limits::sign_of_life. Many clients see only
+  /// events, so every second call sends an empty one in place of StreamForm::sign_of_life.
+  void show_life();
   /// Sends what was held back to form larger pieces.
   virtual void flush() {}
 
@@ -65,6 +68,8 @@ class Reply : public ReplySink {
   /// Notes the failure, and calls fail().
   void end_with(const Failure& failure);
   virtual void show_reading(const moa::ReadingProgress& /*progress*/) {}
+  void send_filler() { out_.append(stream_form().sign_of_life); }
+  virtual void send_empty_event() { send_filler(); }
   /// Returns the report for finish(); null if the answer is not about documents.
   [[nodiscard]] const moa::ReadingReport* reading() const {
     return reading_ ? &*reading_ : nullptr;
@@ -85,6 +90,7 @@ class Reply : public ReplySink {
   std::optional<moa::ReadingReport> reading_;
   std::optional<FailureKind> failure_;
   Sentence cause_;  // of that failure
+  bool is_event_due_ = false;
   bool ended_ = false;
 };
 
@@ -98,8 +104,9 @@ struct PlainStreamOptions {
   openai::ApiFormat api_format = openai::ApiFormat::Chat;
   bool usage = false;  ///< for ApiFormat::Chat; the other APIs always have it
   bool prefill_progress = false;
-  /// Set if the client is told that its model is being loaded.
-  std::optional<openai::CompletionHead> progress_head = {};
+  bool tells_of_loading = false;     ///< the client is told that its model is being loaded
+  openai::CompletionHead head = {};  ///< for the node's own chunks
+  bool keeps_id = false;             ///< the client may need the engine's id to control thoughts
 };
 [[nodiscard]] std::unique_ptr<Reply> make_plain_stream(Outbox& out,
                                                        PlainStreamOptions stream_options);

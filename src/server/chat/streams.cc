@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "api/attachments/reading_json.h"
+#include "api/json/json_writer.h"
 #include "api/streams/answer_assembler.h"
 #include "api/streams/sse.h"
 #include "base/result.h"
@@ -11,11 +12,19 @@
 namespace murmur::http {
 namespace {
 
+/// Returns an engine's first chunk for a client that has the role already, and would join both.
+std::string without_role(std::string chunk) {
+  const std::string_view role = text_after(chunk, "\"role\"");
+  if (role != "assistant") { return chunk; }
+  const auto quote = static_cast<std::size_t>(role.data() - chunk.data()) - 1;
+  return chunk.replace(quote, role.size() + 2, "null");
+}
+
 class PlainStream final : public Reply {
  public:
   PlainStream(Outbox& out, PlainStreamOptions stream_options)
       : Reply(out, stream_options.api_format),
-        options_(stream_options) {}
+        options_(std::move(stream_options)) {}
 
   void add(const prompt::Delta& delta) override {
     MURMUR_ASSERT(delta.event != nullptr);  // a plain generation consists of events
@@ -26,14 +35,29 @@ class PlainStream final : public Reply {
     if (is_first && is_message() && json.find("\"message_start\"") == json.npos) {
       pass_on("message_start", std::string(openai::kMessageStart));
     }
-    pass_on(delta.event_name, json);
+    if (is_first && !was_ahead_) { options_.head.id = text_after(json, "\"id\""); }
+    if (!was_ahead_) { return pass_on(delta.event_name, json); }
+    // Some clients drop a chunk whose id differs from the first one's.
+    openai::MemberEdit edit;
+    if (!options_.keeps_id) { edit.set("id", '"' + options_.head.id + '"'); }
+    pass_on(delta.event_name, edit.apply(is_first ? without_role(json) : json));
   }
 
   void on_progress(const moa::Progress& it) override {
-    if (options_.progress_head) { event(openai::progress_chunk(*options_.progress_head, it)); }
+    if (options_.tells_of_loading) { event(openai::progress_chunk(options_.head, it)); }
   }
 
  private:
+  void send_empty_event() override {
+    if (!says_done()) { return send_filler(); }  // as llama-server does
+    const bool is_first = !has_begun_ && !std::exchange(was_ahead_, true);
+    const std::string chunk = is_first ? role_chunk(options_.head) : delta_chunk(options_.head, {});
+    openai::MemberEdit as_text;
+    as_text.set("object", R"("text_completion")");
+    as_text.set("choices", R"([{"index":0,"text":"","logprobs":null,"finish_reason":null}])");
+    event(is_chat() ? chunk : as_text.apply(chunk));
+  }
+
   [[nodiscard]] bool is_message() const {
     return options_.api_format == openai::ApiFormat::Messages;
   }
@@ -60,31 +84,23 @@ class PlainStream final : public Reply {
     out_.end();
   }
 
-  void pass_on(std::string_view name, const std::string& json) {
-    const std::string before = name.empty() ? "data: " : event_line(name) + "data: ";
-    if (json.find('\n') == json.npos) {
-      event(before, json, "\n\n");
-      return;
-    }
+  void pass_on(std::string_view name, std::string json) {
+    const std::string before = name.empty() ? "data: " : "event: " + std::string(name) + "\ndata: ";
     // Some engines pretty-print their JSON, but a line break would end the event's field. JSON
     // strings contain no line breaks, so a space means the same.
-    std::string line = json;
-    std::replace(line.begin(), line.end(), '\n', ' ');
-    event(before, line, "\n\n");
-  }
-
-  static std::string event_line(std::string_view name) {
-    return "event: " + std::string(name) + "\n";
+    std::ranges::replace(json, '\n', ' ');
+    event(before, json, "\n\n");
   }
 
   PlainStreamOptions options_;
   bool has_begun_ = false;
+  bool was_ahead_ = false;  // the node sent a chunk before the engine's first
 };
 
 }  // namespace
 
 std::unique_ptr<Reply> make_plain_stream(Outbox& out, PlainStreamOptions stream_options) {
-  return std::make_unique<PlainStream>(out, stream_options);
+  return std::make_unique<PlainStream>(out, std::move(stream_options));
 }
 
 namespace {
@@ -180,6 +196,11 @@ class RunStream final : public Reply {
   }
 
  private:
+  void send_empty_event() override {
+    begin();
+    event(openai::delta_chunk(head_, {}));
+  }
+
   void show_reading(const moa::ReadingProgress& progress) override {
     begin();
     event(openai::news_chunk(head_, openai::murmur_json(progress)));
@@ -199,9 +220,10 @@ class RunStream final : public Reply {
 
   /// The engine's own events contain the role and the finish reason of each answer.
   void pass_on(const prompt::Delta& delta) {
-    formed_ = begun_ = true;
     const auto chunk = openai::engine_chunk(head_, *delta.event, delta.choice);
-    if (chunk) { event(*chunk); }
+    if (!chunk) { return; }
+    event(begun_ && !formed_ ? without_role(*chunk) : *chunk);
+    formed_ = begun_ = true;
   }
 
   /// The role is sent with the first chunk, not earlier, so that a request that fails at once gets

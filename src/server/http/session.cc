@@ -47,9 +47,7 @@ constexpr std::size_t kLingerBytes = 64U << 20U;
 void keep_pace(Outbox& outbox, Reply& reply, Clock::time_point silence_ends) {
   const auto now = Clock::now();
   if (reply.flush_at() <= now) { reply.flush(); }
-  if (silence_ends <= now && outbox.empty() && !outbox.ended()) {
-    outbox.append(reply.stream_form().sign_of_life);
-  }
+  if (silence_ends <= now && outbox.empty() && !outbox.ended()) { reply.show_life(); }
 }
 
 /// Returns whether a request lists the models, or seems to name one that is not listed.
@@ -275,7 +273,8 @@ Response Session::tell(Endpoint endpoint, const Request& request) const {
     case Endpoint::Model:
       return model_response(service.status(), context_->started_s, request.path);
     case Endpoint::Ollama:
-      return ollama_info(request, service.status(), context_->unknown_model, context_->started_s);
+      return ollama_info(request, service.status(), context_->unknown_model, context_->started_s,
+                         pulled_names(*context_->device));
     case Endpoint::Metrics:
       return {.body = service.metrics(),
               .content_type = "text/plain; version=0.0.4; charset=utf-8"};

@@ -199,8 +199,7 @@ class OpenAnswer final : public PendingAnswer {
   [[nodiscard]] const Reply* reply() const override { return active_.reply.get(); }
 
   void sign_of_life() override {
-    if (!active_.reply || !active_.reply->streams()) { return; }
-    outbox_.append(active_.reply->stream_form().sign_of_life);
+    if (active_.reply && active_.reply->streams()) { active_.reply->show_life(); }
   }
 
  private:

@@ -69,7 +69,7 @@ class PendingAnswer {
   [[nodiscard]] virtual const Response* refusal() const = 0;
   /// Returns the answer's writer, which knows its form. Null if the route has made none.
   [[nodiscard]] virtual const Reply* reply() const = 0;
-  /// Adds a comment to a stream that has not ended, so that a later failure is an event.
+  /// Adds a sign of life to a stream that has not ended. A later failure is then an event.
   virtual void sign_of_life() = 0;
 };
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "api/streams/sse.h"
 #include "base/say.h"
 #include "server/chat/engine_routes.h"
 #include "server/chat/reply.h"
@@ -76,8 +75,6 @@ asio::awaitable<bool> wait_for_keyed_head(Connection& connection, const KeyedAns
 asio::awaitable<bool> send_keyed_stream(Connection& connection, const KeyedAnswer& answer,
                                         bool is_repeat) {
   const std::string& bytes = answer.record.answer;
-  const std::string_view sign_of_life =
-      answer.record.content_type == kEventStream ? openai::kSseComment : " ";
   const Duration silence = connection.context().limits.sign_of_life;
   const std::string lines = keyed_header_lines(answer, is_repeat);
   bool is_open = co_await connection.begin(answer.record.content_type, lines);
@@ -91,7 +88,10 @@ asio::awaitable<bool> send_keyed_stream(Connection& connection, const KeyedAnswe
     if (piece.empty() && answer.phase == KeyedPhase::Ended && !is_held) {
       co_return co_await connection.end();
     }
-    if (piece.empty() && Clock::now() >= silence_ends) { piece = sign_of_life; }
+    if (piece.empty() && Clock::now() >= silence_ends) {
+      if (answer.pending) { answer.pending->sign_of_life(); }
+      silence_ends = Clock::now() + silence;
+    }
     if (piece.empty()) {
       is_open = co_await connection.wait(next_look(answer, silence_ends));
     } else {

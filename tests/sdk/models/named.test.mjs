@@ -289,6 +289,46 @@ test('a pull downloads, and no other request does', async (t) => {
   assert.equal((await send(node, '/api/pull', { model: 'hf.co/acme/absent' })).status, 502);
 });
 
+test('a model is listed under the name that was pulled, and answers to it', async (t) => {
+  const file = readFileSync(tinyModel(2));
+  const hub = await Hub.start(t, {
+    'acme/x-GGUF': { 'x-Q8_0.gguf': file },
+    'unsloth/Qwen3.5-4B-GGUF': { 'Qwen3.5-4B-Q4_K_M.gguf': file },
+  });
+  const data = scratch(t);
+  shelve(data, 'qwen3-0.6b');
+  const flags = ['--model', tinyModel(1), '--data', data, ...light];
+  const start = () => startNodeAt(t, 0, flags, { HF_ENDPOINT: hub.url, HF_TOKEN: '' });
+  const tags = async (node) => (await get(node, '/api/tags')).models;
+  const pulled = {
+    'hf.co/acme/x-GGUF:x-Q8_0.gguf': 'x-Q8_0',
+    'hf.co/acme/x-GGUF:Q8_0': 'x-Q8_0',
+    'qwen3.5:4b': 'Qwen3.5-4B-Q4_K_M',
+    'qwen3:0.6b': 'qwen3-0.6b',
+  };
+  const node = await start();
+  assert.equal(await said(node, 'qwen3:0.6b'), 'qwen3-0.6b');
+  const before = (await tags(node)).length;
+  for (const [model, stored] of Object.entries(pulled)) {
+    assert.equal((await post(node, '/api/pull', { model })).status, 'success', model);
+    assert.equal((await chat(node, model, { max_tokens: 2 })).model, stored);
+  }
+  for (const model of ['qwen3:1b', 'hf.co/acme/absent']) {
+    assert.notEqual((await post(node, '/api/pull', { model })).status, 'success');
+    await assert.rejects(chat(node, model), { status: 404 });
+  }
+
+  const models = await tags(await start());
+  assert.equal(models.length, before + 2 + 4, 'two more models, and four names');
+  for (const name of Object.keys(pulled)) {
+    const { capabilities, details } = models.find((it) => it.name === name);
+    assert.ok(capabilities.includes('completion'), name);
+    assert.ok(details.context_length > 0 && details.embedding_length > 0, name);
+  }
+  const shown = (await post(node, '/api/show', { model: 'qwen3:0.6b' })).model_info;
+  assert.ok(shown[`${shown['general.architecture']}.embedding_length`] > 0);
+});
+
 test('a context takes memory only as it fills', async (t) => {
   const model = familyModel(t, 'llama', { 'llama.context_length': 2 ** 19 });
   const flags = ['--model', model, '--ctx', `${2 ** 19}`, '--gpu', 'off'];

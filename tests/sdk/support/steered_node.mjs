@@ -65,7 +65,8 @@ export async function steeredEngine(t) {
       return whole({ object: 'list', data: [{ index: 0, embedding: [number, 1] }] });
     }
     const generation = new Generation(body, response, 'messages' in body);
-    const waits = !engine.onPrompt && /\bwait\b/.test(JSON.stringify(body.messages ?? ''));
+    const prompt = JSON.stringify(body.messages ?? body.prompt);
+    const waits = !engine.onPrompt && /\bwait\b/.test(prompt);
     if (waits) return waiting.push(generation);
     engine.onPrompt?.(body);
     return generation.end('Answer ', `${number}.`);
