@@ -636,7 +636,7 @@ common_chat_msg read_answer(const common_chat_input& text, bool is_partial, bool
   const bool has_calls = has_no_tags ? std::ranges::any_of(calls, is_long) : !calls.empty();
   const bool has_begun = part.calls_start < text.size() && (has_no_tags || !is_partial);
   if (all.is_whole && (has_calls || !has_begun)) { return all.answer; }
-  if (!has_calls || part.arguments_end == 0) {
+  if (!has_calls || part.arguments_end == 0 || part.calls_start >= text.size()) {
     const std::size_t rest = part.calls_start < text.size() ? part.calls_start : all.end;
     common_chat_msg answer = parse_of(text.substr(0, rest), false, format).answer;
     answer.content += common_chat_parse(text.substr(rest), is_partial, {}).content;  // as UTF-8

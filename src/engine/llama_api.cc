@@ -12,20 +12,23 @@ namespace murmur::engine {
 namespace json = boost::json;
 namespace {
 
-/// Does an exchange that must return JSON and status 200.
-boost::asio::awaitable<Result<json::value>> fetch_json(net::HttpClient& client,
+/// Does an exchange that must return status 200.
+boost::asio::awaitable<Result<std::string>> fetch_body(net::HttpClient& client,
                                                        net::HttpRequest request) {
   const std::string target = request.target;
-  const auto response = co_await client.fetch(std::move(request));
+  auto response = co_await client.fetch(std::move(request));
   if (!response) { co_return response.error(); }
   if (response->status != 200) {
     co_return Error{"the engine answered " + target + " with status " +
                     std::to_string(response->status) + ": " + response->body.substr(0, 300)};
   }
-  boost::system::error_code error;
-  json::value value = json::parse(response->body, error);
-  if (error) { co_return Error{"the engine's answer to " + target + " is not JSON"}; }
-  co_return value;
+  co_return Result<std::string>(boost::system::in_place_value, std::move(response->body));
+}
+
+/// Returns null for a text that is not JSON.
+json::value json_of(std::string_view text) {
+  boost::system::error_code ignored;
+  return json::parse(json::string_view(text.data(), text.size()), ignored);
 }
 
 net::HttpRequest post(std::string target, const json::value& body) {
@@ -43,7 +46,37 @@ std::uint64_t number(const json::value* value) {
   return error ? 0 : parsed;
 }
 
-Result<EngineInfo> read_info(const json::value& models, const json::value& props) {
+/// Returns a token's text, or its bytes if they are not a whole character.
+std::string read_piece(const json::value& token) {
+  const json::value* const piece = at(&token, "piece");
+  if (piece == nullptr) { return {}; }
+  if (piece->is_string()) { return {piece->get_string().begin(), piece->get_string().end()}; }
+  std::string bytes;
+  if (const json::array* const list = piece->if_array()) {
+    for (const json::value& byte : *list) { bytes += static_cast<char>(number(&byte)); }
+  }
+  return bytes;
+}
+
+std::string rankable(std::string_view text) {
+  constexpr std::size_t kBytesMax = 32 * std::size_t{kPairTokensMax};
+  return std::string(utf8_prefix(to_valid_utf8(text.substr(0, kBytesMax + 4)), kBytesMax));
+}
+
+/// Shortens a text to embed, so that it surely fits the model. A character is a token at most.
+std::string within_context(std::string_view text) {
+  std::size_t end = 0;
+  for (std::size_t count = 0; count < kPairTokensMax - 32; ++count) {
+    end += first_code_point(text.substr(end)).size;
+  }
+  return std::string(text.substr(0, end));
+}
+
+}  // namespace
+
+Result<EngineInfo> parse_info(std::string_view models_json, std::string_view props_json) {
+  const json::value models = json_of(models_json);
+  const json::value props = json_of(props_json);
   const json::value* const data = at(&models, "data");
   const json::array* const list = data == nullptr ? nullptr : data->if_array();
   if (list == nullptr || list->empty()) { return Error{"the engine lists no models"}; }
@@ -73,26 +106,15 @@ Result<EngineInfo> read_info(const json::value& models, const json::value& props
                      .is_off_at_first = ability("thinks_unasked") == false,
                      .is_always_on = *thinks && !switches};
   }
-  info.props = json::serialize(props);
+  info.props = props_json;
   if (info.model.empty() || info.context_tokens == 0) {
     return Error{"the engine does not report its model's name and context size"};
   }
   return info;
 }
 
-/// Returns a token's text, or its bytes if they are not a whole character.
-std::string read_piece(const json::value& token) {
-  const json::value* const piece = at(&token, "piece");
-  if (piece == nullptr) { return {}; }
-  if (piece->is_string()) { return {piece->get_string().begin(), piece->get_string().end()}; }
-  std::string bytes;
-  if (const json::array* const list = piece->if_array()) {
-    for (const json::value& byte : *list) { bytes += static_cast<char>(number(&byte)); }
-  }
-  return bytes;
-}
-
-Result<std::vector<std::string>> read_tokens(const json::value& answer) {
+Result<std::vector<std::string>> parse_tokens(std::string_view text) {
+  const json::value answer = json_of(text);
   const json::value* const tokens = at(&answer, "tokens");
   if (tokens == nullptr || !tokens->is_array()) { return Error{"the engine returned no tokens"}; }
   std::vector<std::string> pieces;
@@ -101,7 +123,8 @@ Result<std::vector<std::string>> read_tokens(const json::value& answer) {
   return pieces;
 }
 
-Result<std::uint32_t> read_busy_slots(const json::value& slots) {
+Result<std::uint32_t> parse_busy_slots(std::string_view text) {
+  const json::value slots = json_of(text);
   if (!slots.is_array()) { return Error{"the engine lists no slots"}; }
   const auto& list = slots.get_array();
   return static_cast<std::uint32_t>(std::count_if(list.begin(), list.end(), [](const auto& slot) {
@@ -111,7 +134,8 @@ Result<std::uint32_t> read_busy_slots(const json::value& slots) {
 }
 
 /// The results are sorted by their scores.
-Result<std::vector<double>> read_scores(const json::value& answer, std::size_t count) {
+Result<std::vector<double>> parse_scores(std::string_view text, std::size_t count) {
+  const json::value answer = json_of(text);
   const Error incomplete{"the engine did not score every text"};
   const json::value* const results = at(&answer, "results");
   if (results == nullptr || !results->is_array() || results->get_array().size() != count) {
@@ -127,7 +151,8 @@ Result<std::vector<double>> read_scores(const json::value& answer, std::size_t c
   return scores;
 }
 
-Result<std::vector<double>> read_vectors(const json::value& answer, std::size_t count) {
+Result<std::vector<double>> parse_vectors(std::string_view text, std::size_t count) {
+  const json::value answer = json_of(text);
   const Error incomplete{"the engine did not embed every text"};
   const json::value* const data = at(&answer, "data");
   if (data == nullptr || !data->is_array() || data->get_array().size() != count) {
@@ -144,30 +169,6 @@ Result<std::vector<double>> read_vectors(const json::value& answer, std::size_t 
   return numbers;
 }
 
-std::string rankable(std::string_view text) {
-  constexpr std::size_t kBytesMax = 32 * std::size_t{kPairTokensMax};
-  return std::string(utf8_prefix(to_valid_utf8(text.substr(0, kBytesMax + 4)), kBytesMax));
-}
-
-/// Shortens a text to embed, so that it surely fits the model. A character is a token at most.
-std::string within_context(std::string_view text) {
-  std::size_t end = 0;
-  for (std::size_t count = 0; count < kPairTokensMax - 32; ++count) {
-    end += first_code_point(text.substr(end)).size;
-  }
-  return std::string(text.substr(0, end));
-}
-
-template <class Reader>
-auto parse_and(std::string_view text, Reader reader) -> decltype(reader(json::value())) {
-  boost::system::error_code error;
-  const json::value value = json::parse(json::string_view(text.data(), text.size()), error);
-  if (error) { return Error{"the engine's answer is not JSON"}; }
-  return reader(value);
-}
-
-}  // namespace
-
 boost::asio::awaitable<bool> is_healthy(net::HttpClient& client) {
   net::HttpRequest request{.target = "/health"};
   const auto response = co_await client.fetch(std::move(request), 4096);
@@ -176,30 +177,31 @@ boost::asio::awaitable<bool> is_healthy(net::HttpClient& client) {
 
 boost::asio::awaitable<Result<EngineInfo>> fetch_info(net::HttpClient& client) {
   net::HttpRequest models_request{.target = "/v1/models"};
-  const auto models = co_await fetch_json(client, std::move(models_request));
+  const auto models = co_await fetch_body(client, std::move(models_request));
   if (!models) { co_return models.error(); }
   net::HttpRequest props_request{.target = "/props"};
-  const auto props = co_await fetch_json(client, std::move(props_request));
+  const auto props = co_await fetch_body(client, std::move(props_request));
   if (!props) { co_return props.error(); }
-  co_return read_info(*models, *props);
+  co_return parse_info(*models, *props);
 }
 
 boost::asio::awaitable<Result<std::vector<std::string>>> tokenize(net::HttpClient& client,
                                                                   std::string text) {
   const json::value body = {{"content", text}, {"with_pieces", true}};
   net::HttpRequest request = post("/tokenize", body);
-  const auto answer = co_await fetch_json(client, std::move(request));
+  const auto answer = co_await fetch_body(client, std::move(request));
   if (!answer) { co_return answer.error(); }
-  co_return read_tokens(*answer);
+  co_return parse_tokens(*answer);
 }
 
 boost::asio::awaitable<Result<std::uint32_t>> count_tokens(net::HttpClient& client,
                                                            std::string chat) {
   net::HttpRequest request{
       .method = "POST", .target = "/v1/chat/completions/input_tokens", .body = std::move(chat)};
-  const auto answer = co_await fetch_json(client, std::move(request));
+  const auto answer = co_await fetch_body(client, std::move(request));
   if (!answer) { co_return answer.error(); }
-  const auto tokens = number(at(&*answer, "input_tokens"));
+  const json::value counted = json_of(*answer);
+  const auto tokens = number(at(&counted, "input_tokens"));
   if (tokens == 0) { co_return Error{"the engine did not count the tokens"}; }
   co_return static_cast<std::uint32_t>(std::min<std::uint64_t>(tokens, UINT32_MAX));
 }
@@ -208,21 +210,20 @@ boost::asio::awaitable<Result<std::uint32_t>> count_rendered(net::HttpClient& cl
                                                              std::string chat) {
   net::HttpRequest template_request{
       .method = "POST", .target = "/apply-template", .body = std::move(chat)};
-  const auto rendered = co_await fetch_json(client, std::move(template_request));
+  const auto rendered = co_await fetch_body(client, std::move(template_request));
   if (!rendered) { co_return rendered.error(); }
-  const json::value* const text = at(&*rendered, "prompt");
+  const json::value prompt = json_of(*rendered);
+  const json::value* const text = at(&prompt, "prompt");
   if (text == nullptr || !text->is_string()) {
     co_return Error{"the engine did not render the prompt"};
   }
   const json::value body = {{"content", *text}, {"add_special", true}};
   net::HttpRequest tokens_request = post("/tokenize", body);
-  const auto answer = co_await fetch_json(client, std::move(tokens_request));
+  const auto answer = co_await fetch_body(client, std::move(tokens_request));
   if (!answer) { co_return answer.error(); }
-  const json::value* const tokens = at(&*answer, "tokens");
-  if (tokens == nullptr || !tokens->is_array()) {
-    co_return Error{"the engine returned no tokens"};
-  }
-  co_return static_cast<std::uint32_t>(tokens->get_array().size());
+  const auto tokens = parse_tokens(*answer);
+  if (!tokens) { co_return tokens.error(); }
+  co_return static_cast<std::uint32_t>(tokens->size());
 }
 
 openai::PlainRequest reranking_request(std::string_view query,
@@ -244,9 +245,9 @@ openai::PlainRequest embedding_request(const std::vector<std::string>& texts) {
 
 boost::asio::awaitable<Result<std::uint32_t>> count_busy_slots(net::HttpClient& client) {
   net::HttpRequest request{.target = "/slots"};
-  const auto answer = co_await fetch_json(client, std::move(request));
+  const auto answer = co_await fetch_body(client, std::move(request));
   if (!answer) { co_return answer.error(); }
-  co_return read_busy_slots(*answer);
+  co_return parse_busy_slots(*answer);
 }
 
 std::string every_kind_of_character() {
@@ -259,29 +260,6 @@ std::string every_kind_of_character() {
     append_character(text, code);
   }
   return text;
-}
-
-Result<EngineInfo> parse_info(std::string_view models_json, std::string_view props_json) {
-  return parse_and(models_json, [&](const json::value& models) -> Result<EngineInfo> {
-    return parse_and(props_json,
-                     [&](const json::value& props) { return read_info(models, props); });
-  });
-}
-
-Result<std::vector<std::string>> parse_tokens(std::string_view text) {
-  return parse_and(text, read_tokens);
-}
-
-Result<std::vector<double>> parse_scores(std::string_view text, std::size_t count) {
-  return parse_and(text, [&](const json::value& answer) { return read_scores(answer, count); });
-}
-
-Result<std::vector<double>> parse_vectors(std::string_view text, std::size_t count) {
-  return parse_and(text, [&](const json::value& answer) { return read_vectors(answer, count); });
-}
-
-Result<std::uint32_t> parse_busy_slots(std::string_view text) {
-  return parse_and(text, read_busy_slots);
 }
 
 }  // namespace murmur::engine

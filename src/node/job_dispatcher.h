@@ -95,7 +95,10 @@ class JobDispatcher {
 
   void engine_ready();
   /// Makes jobs wait until engine_ready().
-  void pause() { engine_ = EngineState::Aside; }
+  void pause() {
+    engine_ = EngineState::Aside;
+    is_loss_lasting_ = false;
+  }
   /// Returns whether the engine is ready, or returns as soon as a job needs it.
   [[nodiscard]] bool takes_jobs() const {
     return engine_is_ready() || engine_ == EngineState::Aside;

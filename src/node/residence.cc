@@ -54,10 +54,10 @@ void Residence::note(Instant now, const std::string& model, Use use) {
   it.use = use;
   if (was_busy || it.is_busy()) { it.used_at = now; }
   // A batch keeps its place in line while users' jobs cancel its own.
-  if (use.background.running > 0) {
+  if (use.background.waiting > 0 && it.phase == Phase::Absent) {
+    it.deferred_since = it.deferred_since.value_or(now);
+  } else if (it.phase != Phase::Absent || now > it.used_at + kUsualStay) {
     it.deferred_since.reset();
-  } else if (use.background.waiting > 0 && it.phase == Phase::Absent && !it.deferred_since) {
-    it.deferred_since = now;
   }
 }
 
@@ -151,7 +151,7 @@ std::vector<std::string> Residence::wanted_models(Instant now) {
   });
   const Model& own = models_.at(kOwn);
   if (names.empty() && own.phase == Phase::Absent && own.use.version != 0 &&
-      (!own.retry.holds(now) || has_come(now, own.retry.end(now)))) {
+      (may_load(now, kOwn) || has_come(now, own.retry.end(now)))) {
     names.emplace_back(kOwn);
   }
   return names;
@@ -167,7 +167,7 @@ std::optional<Residence::Order> Residence::next(Instant now, const Room& room) {
   bool is_swapping = false;  // free memory says little meanwhile
   for (const auto& [name, it] : models_) {
     is_held = is_held || it.use.is_changing;
-    is_swapping = is_swapping || (!it.use.is_search &&
+    is_swapping = is_swapping || (!it.use.is_search && it.use.bytes > 0 &&
                                   (it.phase == Phase::Loading || it.phase == Phase::Unloading));
   }
   Budget left = left_of(room_, [](const Model&) { return true; });
@@ -180,20 +180,18 @@ std::optional<Residence::Order> Residence::next(Instant now, const Room& room) {
     }
     if (auto order = refusal(now, name)) { return order; }
     if (is_in_line && first == nullptr) { first = &it; }
-    if (is_in_line && is_swapping) {
-      if (auto order = abort_for(now, name)) { return order; }
-      continue;
-    }
+    const bool is_blocked = is_in_line && is_swapping && it.use.bytes > 0;
     // The own model has run here before, even if it seems too big.
-    if (left.fits(it.use) || (name == kOwn && left.room == room_)) {
+    if (!is_blocked && (left.fits(it.use) || (name == kOwn && left.room == room_))) {
       it.phase = Phase::Loading;
       it.load_began = now;
+      it.deferred_since.reset();
       // A small model that comes and goes beside the others must not prolong their turn.
       it.begins_turn = first == &it;
       return Order{Order::What::Load, name, it.demand(), name, left.bytes_for(it.use)};
     }
     if ((is_in_line && first != &it) || it.demand() == Why::Idle) { continue; }
-    if (auto order = make_room(now, name)) { return order; }
+    if (auto order = is_blocked ? abort_for(now, name) : make_room(now, name)) { return order; }
     // Later models must not take the room that is being made for this one.
     Budget later = left_of(room_, [](const Model& other) { return !other.leaving; });
     if (later.fits(it.use)) {
@@ -276,6 +274,11 @@ bool Residence::must_yield(Instant now, const Model& rival, const Model& wanted)
   const Duration chat_pause = std::clamp<Duration>(kLoadsInChatPause * cost, 3s, kTurnMin);
   return has_no_user_for(rival.user_left_at >= since + kDeferredMax ? pause : chat_pause) &&
          (is_turn_over(since) || (!rival.is_busy() && has_come(now, rival.used_at + pause)));
+}
+
+bool Residence::may_load(Instant now, const std::string& model) const {
+  const Model& it = models_.at(model);
+  return it.phase == Phase::Absent && it.use.version != 0 && !it.retry.holds(now);
 }
 
 Residence::Phase Residence::phase(const std::string& model) const {

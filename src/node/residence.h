@@ -92,6 +92,8 @@ class Residence {
   [[nodiscard]] Instant deadline() const { return deadline_; }
 
   [[nodiscard]] Phase phase(const std::string& model) const;
+  /// Returns whether a model is absent, and has a file that has not just failed.
+  [[nodiscard]] bool may_load(Instant now, const std::string& model) const;
   [[nodiscard]] std::optional<Duration> expires_in(Instant now, const std::string& model) const;
   /// Returns whether one more model could be loaded without evicting another.
   [[nodiscard]] bool fits(const Use& use, std::uint64_t room) const;

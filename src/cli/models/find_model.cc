@@ -1,3 +1,4 @@
+#include "cli/ask/node_request.h"
 #include "cli/models/find_model.h"
 
 #include <algorithm>
@@ -13,7 +14,6 @@
 #include "base/encoding.h"
 #include "cli/models/pull_model.h"
 #include "cli/options/options.h"
-#include "daemon/process/running_nodes.h"
 #include "daemon/settings/data_folder.h"
 #include "models/catalogue.h"
 #include "models/names.h"
@@ -42,9 +42,7 @@ std::optional<std::string> pulled_from(const std::string& source, const std::str
 
 /// Returns the model file of a node on this device that runs a model of this name.
 std::optional<std::string> running_file(const std::string& name) {
-  const Result<std::string> folder = daemon::running_nodes_folder();
-  if (!folder) { return std::nullopt; }
-  for (const daemon::RunningNode& node : daemon::running_nodes(*folder)) {
+  for (const daemon::RunningNode& node : own_nodes()) {
     const std::string stem = models::stem_of(models::base_name(node.source));
     if (exists(node.source) && models::is_same_name(stem, name)) { return node.source; }
   }
@@ -80,9 +78,7 @@ Result<FileLock> wait_for_turn(const std::string& command, const std::string& te
 
 std::vector<std::string> nodes_that_run(const std::string& path) {
   std::vector<std::string> urls;
-  const Result<std::string> folder = daemon::running_nodes_folder();
-  if (!folder) { return urls; }
-  for (const daemon::RunningNode& node : daemon::running_nodes(*folder)) {
+  for (const daemon::RunningNode& node : own_nodes()) {
     std::error_code gone;
     if (std::filesystem::equivalent(node.source, path, gone)) { urls.push_back(node.url); }
   }

@@ -277,9 +277,11 @@ bool HostedModel::is_head() const {
   return split_ != nullptr && (!standing.placement || standing.placement->is_split());
 }
 
-std::uint64_t HostedModel::estimated_bytes() const {
+std::uint64_t HostedModel::estimated_bytes(std::uint64_t tokens_max) const {
   const std::optional<Sized> file = sized(config_);
-  return file ? file->model.whole_bytes() + engine::memory_to_see(file->projector_bytes) : 0;
+  if (!file) { return 0; }
+  return split::whole_bytes(file->model.shape, std::min(file->model.tokens, tokens_max)) +
+         engine::memory_to_see(file->projector_bytes);
 }
 
 std::optional<HostedModel::Sized> HostedModel::sized(const NodeConfig& config) const {

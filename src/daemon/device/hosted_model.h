@@ -65,7 +65,7 @@ class HostedModel {
   /// Returns whether it borrows memory, or waits for some.
   [[nodiscard]] bool is_head() const;
   /// Returns the memory that loading its file would take; 0 if it has no usable one.
-  [[nodiscard]] std::uint64_t estimated_bytes() const;
+  [[nodiscard]] std::uint64_t estimated_bytes(std::uint64_t tokens_max = UINT64_MAX) const;
   [[nodiscard]] SpeedMeter& speeds() { return meter_; }
 
  private:

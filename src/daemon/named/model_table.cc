@@ -19,7 +19,7 @@ namespace asio = boost::asio;
 using node::Residence;
 namespace {
 
-enum class JobSource : std::uint8_t { User, Batch, Search };
+enum class JobSource : std::uint8_t { User, Batch, Search, Indexing };
 
 /// Returns the node's settings without those that concern its own model or its cluster.
 NodeConfig config_for_guest(NodeConfig config, const ShelvedModel& model) {
@@ -51,10 +51,12 @@ std::string guest_key(const ShelvedModel& model) {
 /// See Residence::Use::version.
 std::uint64_t version_of_file(const std::string& path) {
   if (path.empty()) { return 1; }
+  std::error_code gone;
+  const auto written = std::filesystem::last_write_time(path, gone).time_since_epoch();
   const auto status = platform::status_of(path);
   if (!status) { return 0; }
   TraceHash hash;
-  hash.add(status->identity + ' ' + status->changed);
+  hash.add(status->identity + ' ' + std::to_string(static_cast<std::int64_t>(written.count())));
   return hash.value() | 1U;
 }
 
@@ -86,10 +88,14 @@ struct ModelTable::Entry : Host {
   [[nodiscard]] std::string name() const {
     return guest ? guest->source.offer.name : driver.engine().info().model;
   }
-  [[nodiscard]] std::size_t searches() const {
+  [[nodiscard]] bool chats() const { return !guest || guest->source.offer.kind == "chat"; }
+  [[nodiscard]] std::size_t count(JobSource source) const {
     return static_cast<std::size_t>(std::ranges::count_if(started, [&](const auto& it) {
-      return it.second == JobSource::Search && driver.clients().is_open(it.first);
+      return it.second == source && driver.clients().is_open(it.first);
     }));
+  }
+  [[nodiscard]] std::size_t searches() const {
+    return count(JobSource::Search) + count(JobSource::Indexing);
   }
   /// Leaves out searches, because a batch's own lines may need them.
   [[nodiscard]] std::size_t users_jobs() const {
@@ -186,7 +192,7 @@ std::string ModelTable::metrics() const {
   const auto add = [&](const char* name, const char* type, const char* help, const auto& value_of) {
     out.family(name, type, help);
     for (const auto& [key, it] : entries_) {
-      if (it->name().empty()) { continue; }
+      if (it->name().empty() || (it->guest && it->name() == own().name())) { continue; }
       out.sample({{"model", it->name()}}, static_cast<double>(value_of(*it)));
     }
   };
@@ -249,15 +255,17 @@ std::function<void()> ModelTable::start(openai::NamedJob job, http::ReplySink& s
   return [&clients, request] { clients.abandon(request); };
 }
 
-void ModelTable::search(const ShelvedModel& model, prompt::PlainGeneration job,
+void ModelTable::search(const ShelvedModel& model, prompt::PlainGeneration job, bool is_indexing,
                         http::ReplySink& sink) {
   Entry& entry = is_same_file(model.path, host_.config.model_path) ? own() : entry_for(model);
   residence_.keep(host_.driver.loop().now(), entry.key, std::nullopt);
-  entry.remember(entry.driver.clients().submit_plain(std::move(job), sink), JobSource::Search);
+  entry.remember(entry.driver.clients().submit_plain(std::move(job), sink),
+                 is_indexing ? JobSource::Indexing : JobSource::Search);
   note(entry);
 }
 
 std::uint64_t ModelTable::planned_bytes(const Entry& entry) const {
+  if (!entry.chats()) { return entry.bytes_to_load; }
   const std::uint64_t needed = entry.model.room().needed_bytes();
   if (needed == 0) { return entry.driver.engine().ready() ? 0 : entry.bytes_to_load; }
   // An owner's limit must hold when the caches are full, too.
@@ -281,10 +289,18 @@ void ModelTable::measure(Entry& entry) {
   const std::uint64_t version = version_of_file(entry.config.model_path);
   const bool has_changed = std::exchange(entry.use.version, version) != version;
   if (has_changed && (entry.guest || residence_.phase(entry.key) != Residence::Phase::Open)) {
-    entry.bytes_to_load = entry.model.estimated_bytes();
+    // A search model's context takes memory only if a client sends long texts.
+    entry.bytes_to_load =
+        entry.model.estimated_bytes(entry.chats() ? UINT64_MAX : engine::kPairTokensMax);
   }
   entry.use.bytes = std::max(planned_bytes(entry), entry.model.room().taken_bytes());
   note(entry);
+  // After a refusal, the own model takes jobs again, so that they can ask for its memory.
+  EngineLink& link = entry.driver.engine();
+  if (!link.is_set_aside() && !is_changing_own_ &&
+      residence_.may_load(host_.driver.loop().now(), entry.key)) {
+    link.set_aside();
+  }
 }
 
 void ModelTable::note(Entry& entry) {
@@ -292,10 +308,14 @@ void ModelTable::note(Entry& entry) {
   Residence::Use& use = entry.use;
   use.users = {core.queue().waiting(), core.queue().running()};
   use.background = {core.background_waiting(), core.background_running()};
-  if (entry.guest) {
-    use.is_search = entry.guest->source.offer.kind != "chat" &&
-                    (use.bytes <= Residence::kSearchBytes || entry.searches() > 0);
-  } else {
+  if (!entry.chats() && residence_.phase(entry.key) == Residence::Phase::Absent) {
+    use.is_search =
+        use.bytes <= Residence::kSearchBytes || entry.users_jobs() + use.background.all() == 0;
+  }
+  if (use.users.all() == entry.count(JobSource::Indexing) && use.background.all() == 0) {
+    std::swap(use.users, use.background);
+  }
+  if (!entry.guest) {
     use.is_fixed = entry.model.is_split() || use.version == 0;  // it could not come back
     use.is_changing = entry.model.is_loading() &&
                       (host_.config.memory_bytes || entry.model.room().needed_bytes() > 0);

@@ -39,7 +39,9 @@ class ModelTable {
   /// Requires that offers() has its model.
   [[nodiscard]] std::function<void()> start(openai::NamedJob job, http::ReplySink& sink);
   /// Starts a job of the node's own search, with any embedder or reranker. It evicts no chat model.
-  void search(const ShelvedModel& model, prompt::PlainGeneration job, http::ReplySink& sink);
+  /// Indexing counts as background work.
+  void search(const ShelvedModel& model, prompt::PlainGeneration job, bool is_indexing,
+              http::ReplySink& sink);
   /// Works like HostedModel::use(), once the guests have finished their users' jobs and left.
   [[nodiscard]] boost::asio::awaitable<Result<void>> use_as_own(std::string path);
   /// Returns the memory that its models need although the system counts it as free.

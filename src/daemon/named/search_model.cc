@@ -29,12 +29,13 @@ void SearchModel::rank(engine::Ranking ranking, OnScores on_scores) {
   };
   const wire::ModelOffer offer{.name = models::stem_of(models::base_name(ranking.model_path)),
                                .kind = embeds_ ? "embedding" : "reranking"};
-  auto request = embeds_ ? engine::embedding_request(ranking.texts)
-                         : engine::reranking_request(ranking.query, ranking.texts);
+  const auto request = embeds_ ? engine::embedding_request(ranking.texts)
+                               : engine::reranking_request(ranking.query, ranking.texts);
   // The table may stop an engine, which it must not do inside a step of that engine's core.
-  boost::asio::post(
-      executor_, [this, call, model = ShelvedModel{offer, ranking.model_path},
-                  job = openai::wrapped(std::move(request))] { table_.search(model, job, *call); });
+  const bool is_indexing = embeds_ && ranking.texts.size() > 1;  // a question is one text
+  boost::asio::post(executor_, [=, this, model = ShelvedModel{offer, ranking.model_path}] {
+    table_.search(model, openai::wrapped(request), is_indexing, *call);
+  });
 }
 
 }  // namespace murmur::daemon

@@ -207,7 +207,8 @@ class SwappingDevice {
     // No user may have waited for the end of a load that only background work needed.
     for (const auto& [name, other] : engines) {
       const bool waits = !other.is_search && !other.in_memory && !other.users.empty();
-      EXPECT_FALSE(waits && !it.is_search && it.users.empty()) << name << " " << order.model;
+      EXPECT_FALSE(waits && !it.is_search && it.users.empty() && it.in_memory.value().size > 0)
+          << name << " " << order.model;
     }
     it.is_open = !it.in_memory.value().is_broken;
     if (it.is_open) { return residence_.loaded(now_, order.model); }
@@ -330,6 +331,14 @@ TEST(Swapping, ABatchAdvancesBesideAChatThatNeverEnds) {
   EXPECT_LE(device.engines[""].evictions, 10);
 }
 
+TEST(Swapping, ABatchThatCannotUseAChatsPausesRarelyEvictsIt) {
+  SwappingDevice device(two_rivals(), 15s);
+  device.ask(0s, {"", 15s, 1000});
+  device.batch(1s, "large", 50);
+  device.run_until(20min);
+  EXPECT_LE(device.engines[""].evictions, 10);
+}
+
 TEST(Swapping, TwoBatchesTakeTurnsAndFinishLinesThatOutlastATurn) {
   SwappingDevice device(two_rivals());
   device.batch(0s, "", 10, 100s);
@@ -371,11 +380,12 @@ TEST(Swapping, ASearchWorksBesideAChatModelThatFillsTheRoom) {
   EXPECT_EQ(device.engines[""].evictions, 0);
 }
 
-/// Returns a device with three guests and two search models, whose files change, and two batches.
+/// Returns a device with four guests and two search models, whose files change, and two batches.
 std::unique_ptr<SwappingDevice> random_household(Rng& rng, Duration load_time) {
   std::map<std::string, SwappingDevice::Engine> engines{{"", {{rng.below(11)}}}};
   for (const char* name : {"a", "b", "c"}) { engines[name] = {{rng.below(12), rng.below(9) == 0}}; }
   for (const char* name : {"x", "y"}) { engines[name] = {{rng.below(7), rng.below(9) == 0}, true}; }
+  engines["z"] = {{rng.below(11)}};  // its file never changes
   auto device = std::make_unique<SwappingDevice>(engines, load_time);
   const auto any_of = [&](int first, int count) {
     const auto drawn = static_cast<int>(rng.below(static_cast<std::uint64_t>(count)));
@@ -407,7 +417,8 @@ TEST(Swapping, AUserWaitsForAtMostOneLoadBecauseOfBackgroundWork) {
     SCOPED_TRACE(seed);
     Rng rng(seed);
     const auto device = random_household(rng, kLoad);
-    device->ask(0s, {"", rng.exponential(60s), 20});
+    const std::string model = rng.below(2) == 0 ? "" : "z";
+    device->ask(0s, {model, rng.exponential(60s), 20});
     device->run_until(24h);
     EXPECT_EQ(device->answered + device->lines_done + device->refused, kHouseholdJobs + 20);
     EXPECT_LT(device->longest_wait, 2 * kLoad);

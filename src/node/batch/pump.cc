@@ -87,6 +87,13 @@ class Pump::State {
         members = std::move(served);
       }
     }
+    // A batch without a line at its model would lose that model to another batch.
+    for (auto& [id, batch] : batches_) {
+      for (const Seat& seat : batch.roster().seats()) {
+        if (!seat.passes_on || seat.open > 0 || workers_.is_busy(now, seat.name)) { continue; }
+        turns_ += batch.start_line(now, seat.name, turns_ + 1, out) ? 1U : 0U;
+      }
+    }
     return turns_ > turns_before;
   }
 

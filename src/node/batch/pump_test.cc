@@ -182,6 +182,17 @@ TEST(Pump, ANodeWithoutAModelPassesOnOnlyTheLinesThatNameOne) {
   }
 }
 
+TEST(Pump, EachBatchThatNamesAModelKeepsALineOpen) {
+  Rig rig({{.name = "desk", .line_time = 1h, .is_own = true}});
+  for (int i = 0; i < 3; ++i) {
+    rig.open({.lines = 5, .reach = [](LineNumber) { return Reach::Named; }});
+  }
+  rig.run(1min);
+  std::set<BatchId> batches;
+  for (const StartLine& line : rig.started) { batches.insert(line.batch); }
+  EXPECT_EQ(batches.size(), 3U);
+}
+
 TEST(Pump, APlanOfSeveralMembersDoesWithoutBusyOnesButWaitsForTheBest) {
   Rig rig({{.name = "a", .jobs = 1}, {.name = "b", .jobs = 1}, {"c"}});
   rig.open({.lines = 1, .reach = [](LineNumber) { return Reach::AllMembers; }});

@@ -152,6 +152,16 @@ test('users go before batches, and batches before idle models', async (t) => {
     await assert.rejects(chat(desk, 'elm'), /503 elm needs/);
     assert.equal(await said(desk, 'local'), 'oak');
   });
+
+  await t.test('an own model that was removed while set aside returns with its file', async () => {
+    shelve(desk.data, 'oak');
+    await said(desk, 'elm', { keep_alive: -1 });
+    rmSync(fileOf(desk.data, 'oak'));
+    await assert.rejects(chat(desk, 'local'), /503 /);
+    shelve(desk.data, 'oak', 'again');
+    const answer = () => said(desk, 'local').catch(() => '');
+    await eventually(async () => (await answer()) === 'again', 'it answers');
+  });
 });
 
 test('a search works beside a chat model that fills the memory, and loads once', async (t) => {
