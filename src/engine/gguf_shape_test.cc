@@ -55,7 +55,7 @@ TEST(GgufShape, ATensorOfNoKnownLayerStaysWithTheEnds) {
   const split::ModelShape shape = shape_of(with_tensors(
       {{"blk.2.a", 0, 1, 1}, {"blk.x.a", 0, 1, 2}, {"blk.1", 0, 1, 4}, {"", 0, 1, 8}}));
   EXPECT_EQ(shape.ends.bytes, 15U);
-  EXPECT_EQ(split::weight_bytes(shape), 15U);
+  for (const split::ModelPart& layer : shape.layers) { EXPECT_EQ(layer.bytes, 0U); }
 }
 
 }  // namespace

@@ -61,12 +61,6 @@ std::string alias(const std::string& model_path) {
   return name;
 }
 
-std::string with_commas(const std::vector<std::string>& words) {
-  std::string line;
-  for (const std::string& word : words) { line += (line.empty() ? "" : ",") + word; }
-  return line;
-}
-
 /// Returns the flags for embeddings. An embedding model has its own kind of pooling, which usually
 /// needs the whole text in one batch. It does not chat, so a long batch delays nobody.
 std::vector<std::string> embedding_arguments(Pooling pooling, std::uint64_t context,
@@ -98,8 +92,8 @@ std::vector<std::string> lending_arguments(const std::vector<LentLayers>& lent) 
     shares.push_back(std::to_string(share));
     layers += share;
   }
-  return {"--rpc", with_commas(sockets), "--device", with_commas(devices), "--gpu-layers",
-          std::to_string(layers), "--tensor-split", with_commas(shares), "--fit", "off",
+  return {"--rpc", joined_by(sockets, ","), "--device", joined_by(devices, ","), "--gpu-layers",
+          std::to_string(layers), "--tensor-split", joined_by(shares, ","), "--fit", "off",
           "--override-tensor", "^(output|token_embd|cls)=CPU",
           // A draft model would take the lenders' memory beyond their leases.
           "--device-draft", "none",
@@ -134,6 +128,12 @@ constexpr OwnedFlag kOwnedFlags[] = {
 };
 
 }  // namespace
+
+std::string joined_by(const std::vector<std::string>& words, const char* between) {
+  std::string line;
+  for (const std::string& word : words) { line += (line.empty() ? "" : between) + word; }
+  return line;
+}
 
 Result<void> check_extra_arguments(const std::vector<std::string>& arguments) {
   for (const std::string& argument : arguments) {
@@ -234,7 +234,7 @@ std::vector<std::string> engine_arguments(const EngineConfig& config, const Gguf
     const auto lending = lending_arguments(config.lent);
     arguments.insert(arguments.end(), lending.begin(), lending.end());
   } else if (!config.rpc_workers.empty()) {
-    arguments.insert(arguments.end(), {"--rpc", with_commas(config.rpc_workers)});
+    arguments.insert(arguments.end(), {"--rpc", joined_by(config.rpc_workers, ",")});
   } else if (!on_gpu) {
     // Otherwise llama.cpp would use a GPU whose backend was compiled in. It treats workers as
     // devices too.

@@ -76,6 +76,8 @@ inline constexpr std::uint64_t kGuesserTokens = 4096;
 [[nodiscard]] bool has_room_for_guesser(const EngineConfig& config, const GgufSummary& model,
                                         std::optional<std::uint64_t> free_bytes);
 
+[[nodiscard]] std::string joined_by(const std::vector<std::string>& words, const char* between);
+
 /// Checks extra arguments. The node itself sets where the server listens, whom it answers and how
 /// many slots it has, because it depends on them. The error names the flag to use instead.
 [[nodiscard]] Result<void> check_extra_arguments(const std::vector<std::string>& arguments);

@@ -47,12 +47,6 @@ bool is_emulated(std::string_view gpu) {
   return gpu.starts_with("llvmpipe") || gpu.starts_with("SwiftShader");
 }
 
-std::string joined_by(const std::vector<std::string>& words, const char* between) {
-  std::string line;
-  for (const std::string& word : words) { line += (line.empty() ? "" : between) + word; }
-  return line;
-}
-
 /// Returns why a path cannot be run; empty if it can.
 std::string why_not_runnable(const std::string& path) {
   std::error_code error;

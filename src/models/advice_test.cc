@@ -81,7 +81,9 @@ double share_read_of(std::string_view name) {
 TEST(KnownShape, HasTheBytesOfEachFile) {
   for (const KnownModel& model : catalogue()) {
     const split::ModelShape shape = estimate_shape(model);
-    EXPECT_LT(model.file_bytes - split::weight_bytes(shape), shape.layers.size()) << model.name;
+    std::uint64_t weights = shape.ends.bytes;
+    for (const split::ModelPart& layer : shape.layers) { weights += layer.bytes; }
+    EXPECT_LT(model.file_bytes - weights, shape.layers.size()) << model.name;
     EXPECT_GT(split::cache_bytes(shape), 0U) << model.name;
   }
 }

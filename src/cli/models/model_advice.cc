@@ -16,7 +16,6 @@
 #include "cli/models/find_model.h"
 #include "cli/options/options.h"
 #include "daemon/device/model_list.h"
-#include "daemon/process/running_nodes.h"
 #include "daemon/settings/node_config.h"
 #include "engine/device_facts.h"
 #include "engine/gguf_check.h"
@@ -41,10 +40,9 @@ void announce_measuring(CommandContext& command) {
 /// Returns the address of the member that has this data folder; empty: none runs. A node outside a
 /// cluster knows no more than the command itself.
 std::string member_with_data(const std::string& data_folder) {
-  const Result<std::string> nodes = daemon::running_nodes_folder();
   const Result<std::string> data = data_folder_or_default(data_folder);
-  if (!nodes || !data) { return ""; }
-  for (const daemon::RunningNode& node : daemon::running_nodes(*nodes)) {
+  if (!data) { return ""; }
+  for (const daemon::RunningNode& node : own_nodes()) {
     if (!node.stopping && daemon::is_same_file(node.data_folder, *data)) { return node.url; }
   }
   return "";

@@ -98,6 +98,7 @@ class RerankerLink {
 
   /// `reranker` must outlive the last step.
   void attach(engine::Reranker& reranker, FindModel find_model);
+  void attach_as(const RerankerLink& other) { attach(*other.reranker_, other.find_model_); }
   /// Tells the core if a reranker has been pulled or removed. Call it before a run that may rank.
   void refresh();
   void perform(const node::RankTexts& order);

@@ -3,14 +3,17 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <boost/asio/post.hpp>
 #include <filesystem>
+#include <list>
 #include <ranges>
 #include <utility>
 
 #include "base/hash.h"
 #include "base/text.h"
 #include "daemon/device/model_list.h"
-#include "engine/reranker.h"
+#include "engine/llama_api.h"
+#include "models/names.h"
 #include "net/asio.h"
 #include "platform/file.h"
 
@@ -126,9 +129,62 @@ struct ModelTable::Entry : Host {
   Sentence failure = {};  // of its last load
 };
 
+class ModelTable::Search final : public engine::Reranker {
+ public:
+  Search(ModelTable& table, bool embeds) : table_(table), embeds_(embeds) {}
+
+  void rank(engine::Ranking ranking, OnScores on_scores) override {
+    // The table may stop an engine, which it must not do inside a step of that engine's core.
+    asio::post(table_.timer_.get_executor(),
+               std::bind_front(&Search::start, this, std::move(ranking), std::move(on_scores)));
+  }
+
+ private:
+  struct Call final : http::ReplySink {
+    void on_piece(const prompt::Delta& piece) override { body += piece.event ? *piece.event : ""; }
+    void on_end(const std::variant<prompt::GenerationEnd, Failure>& end,
+                const moa::RunTrace* /*trace*/) override {
+      const auto* const failure = std::get_if<Failure>(&end);
+      done(failure != nullptr ? Error{failure->message} : read(body, texts));
+      done = nullptr;
+    }
+
+    decltype(&engine::parse_scores) read = nullptr;
+    std::size_t texts = 0;
+    OnScores done;  // null once it has ended
+    std::string body;
+  };
+
+  void start(const engine::Ranking& ranking, const OnScores& on_scores) {
+    calls_.remove_if([](const Call& it) { return !it.done; });
+    Call& call = calls_.emplace_back();
+    call.read = embeds_ ? engine::parse_vectors : engine::parse_scores;
+    call.texts = ranking.texts.size();
+    call.done = on_scores;
+    const std::string& path = ranking.model_path;
+    const wire::ModelOffer offer{.name = models::stem_of(models::base_name(path)),
+                                 .kind = embeds_ ? "embedding" : "reranking"};
+    const bool is_own = is_same_file(path, table_.host_.config.model_path);
+    Entry& entry = is_own ? table_.own() : table_.entry_for({offer, path});
+    table_.residence_.keep(table_.host_.driver.loop().now(), entry.key, std::nullopt);
+    auto job = openai::wrapped(embeds_ ? engine::embedding_request(ranking.texts)
+                                       : engine::reranking_request(ranking.query, ranking.texts));
+    const bool is_indexing = embeds_ && call.texts > 1;  // a question is one text
+    entry.remember(entry.driver.clients().submit_plain(std::move(job), call),
+                   is_indexing ? JobSource::Indexing : JobSource::Search);
+    table_.note(entry);
+  }
+
+  ModelTable& table_;
+  bool embeds_;
+  std::list<Call> calls_;
+};
+
 ModelTable::ModelTable(const Host& host, const Shelf& shelf)
     : host_(host),
       shelf_(shelf),
+      reranker_(std::make_unique<Search>(*this, false)),
+      embedder_(std::make_unique<Search>(*this, true)),
       timer_(host.driver.loop().executor()),
       tasks_(host.driver.loop().executor(), net::stop_for_bug) {
   entries_[Residence::kOwn] = std::make_unique<Entry>(Entry{host, Residence::kOwn});
@@ -253,15 +309,6 @@ std::function<void()> ModelTable::start(openai::NamedJob job, http::ReplySink& s
                                 : clients.submit_proposal(std::get<wire::Propose>(job.work), sink);
   entry.remember(request, is_batch ? JobSource::Batch : JobSource::User);
   return [&clients, request] { clients.abandon(request); };
-}
-
-void ModelTable::search(const ShelvedModel& model, prompt::PlainGeneration job, bool is_indexing,
-                        http::ReplySink& sink) {
-  Entry& entry = is_same_file(model.path, host_.config.model_path) ? own() : entry_for(model);
-  residence_.keep(host_.driver.loop().now(), entry.key, std::nullopt);
-  entry.remember(entry.driver.clients().submit_plain(std::move(job), sink),
-                 is_indexing ? JobSource::Indexing : JobSource::Search);
-  note(entry);
 }
 
 std::uint64_t ModelTable::planned_bytes(const Entry& entry) const {

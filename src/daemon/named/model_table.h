@@ -11,6 +11,7 @@
 #include "daemon/device/hosted_model.h"
 #include "daemon/driver/node_driver.h"
 #include "daemon/named/shelf.h"
+#include "engine/reranker.h"
 #include "node/residence.h"
 
 namespace murmur::daemon {
@@ -38,10 +39,10 @@ class ModelTable {
   /// Starts a job, and returns the function that abandons it. The job may end before this returns.
   /// Requires that offers() has its model.
   [[nodiscard]] std::function<void()> start(openai::NamedJob job, http::ReplySink& sink);
-  /// Starts a job of the node's own search, with any embedder or reranker. It evicts no chat model.
-  /// Indexing counts as background work.
-  void search(const ShelvedModel& model, prompt::PlainGeneration job, bool is_indexing,
-              http::ReplySink& sink);
+  /// These search documents with any such model, and evict no chat model for it. The embedder needs
+  /// no query, and gives its vectors in a row.
+  [[nodiscard]] engine::Reranker& reranker() { return *reranker_; }
+  [[nodiscard]] engine::Reranker& embedder() { return *embedder_; }
   /// Works like HostedModel::use(), once the guests have finished their users' jobs and left.
   [[nodiscard]] boost::asio::awaitable<Result<void>> use_as_own(std::string path);
   /// Returns the memory that its models need although the system counts it as free.
@@ -51,6 +52,7 @@ class ModelTable {
  private:
   struct Guest;
   struct Entry;
+  class Search;
   using Order = node::Residence::Order;
 
   [[nodiscard]] Entry& own() const { return *entries_.at(node::Residence::kOwn); }
@@ -76,6 +78,8 @@ class ModelTable {
   const Shelf& shelf_;
   node::Residence residence_;
   std::map<std::string, std::unique_ptr<Entry>> entries_;  // all that were ever asked, by key
+  std::unique_ptr<engine::Reranker> reranker_;
+  std::unique_ptr<engine::Reranker> embedder_;
   bool is_changing_own_ = false;
   bool is_stopping_ = false;
   boost::asio::steady_timer timer_;

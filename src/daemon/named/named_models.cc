@@ -132,7 +132,7 @@ class NamedModels::Service final : public http::NodeService, private engine::Eng
                                   .seed = owner_.host_.plan.seed + owner_.services_.size()},
                       plan, nullptr);
       reader_->engine().attach(*this);
-      owner_.equip_(reader_->reranker());
+      reader_->reranker().attach_as(owner_.host_.driver.reranker());
     }
     reader_->loop().tell(node::EngineReady{.model = model_.name,
                                            .context_tokens = model_.context_tokens,
@@ -252,9 +252,8 @@ class NamedModels::Service final : public http::NodeService, private engine::Eng
   std::uint64_t last_request_ = UINT64_MAX;  // the reader counts upwards
 };
 
-NamedModels::NamedModels(const ModelTable::Host& host, std::function<void(RerankerLink&)> equip)
+NamedModels::NamedModels(const ModelTable::Host& host)
     : host_(host),
-      equip_(std::move(equip)),
       shelf_(host.config),
       table_(host, shelf_),
       list_(std::make_shared<const http::ModelList>()),

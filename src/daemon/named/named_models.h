@@ -19,8 +19,7 @@ namespace murmur::daemon {
 /// best. If that device fails before its first word, the next one gets the job.
 class NamedModels final : public http::ModelService {
  public:
-  /// `equip` attaches the node's reranker to each core that reads documents.
-  NamedModels(const ModelTable::Host& host, std::function<void(RerankerLink&)> equip);
+  explicit NamedModels(const ModelTable::Host& host);
   ~NamedModels() override;
   NamedModels(const NamedModels&) = delete;
   NamedModels& operator=(const NamedModels&) = delete;
@@ -54,7 +53,6 @@ class NamedModels final : public http::ModelService {
   void try_next(const JobPtr& job, const Failure& last);
 
   ModelTable::Host host_;
-  std::function<void(RerankerLink&)> equip_;
   Shelf shelf_;
   ModelTable table_;
   std::optional<MemberModels> members_;

@@ -34,7 +34,6 @@
 #include "daemon/lending/node_lending.h"
 #include "daemon/lending/reading_partners.h"
 #include "daemon/named/named_models.h"
-#include "daemon/named/search_model.h"
 #include "daemon/process/give_up.h"
 #include "daemon/process/log_format.h"
 #include "daemon/process/running_nodes.h"
@@ -126,7 +125,8 @@ class NodeProcess {
   /// port in use is reported at once.
   Result<void> prepare() {
     if (const Result<void> prepared = model_.prepare(); !prepared) { return prepared; }
-    equip(driver_.reranker());
+    driver_.reranker().attach(named_.table().reranker(),
+                              [this] { return device_.reranker_path(); });
     for (std::size_t i = 0; i < plan_.peers.size(); ++i) {
       const PeerOption& peer = plan_.peers[i];
       driver_.peers().attach(peer_id(i), std::make_unique<net::PeerClient>(
@@ -144,26 +144,21 @@ class NodeProcess {
     return listen_to_users();
   }
 
-  void equip(RerankerLink& link) {
-    link.attach(reranker_, [this] { return device_.reranker_path(); });
-  }
-
-  [[nodiscard]] NodeLending::OwnUse own_use() {
-    return {named_.table().reserved_bytes(), model_.is_head()};
-  }
-
   [[nodiscard]] Chores::Device device_for_chores() {
     return {.name = config_.name,
             .threads = config_.threads,
-            .embedder = &embedder_,
+            .embedder = &named_.table().embedder(),
             .embedder_path = [this] { return device_.embedder_path(); },
             .parameters = [this] { return driver_.engine().info().parameters; },
             .is_generating = [this] { return driver_.clients().status().queue_running > 0; }};
   }
 
   void prepare_lending() {
+    const auto own_use = [this] {
+      return NodeLending::OwnUse{named_.table().reserved_bytes(), model_.is_head()};
+    };
     lending_.emplace(driver_.loop(), *cluster_, config_,
-                     NodeLending::Process{.own_use = [this] { return own_use(); },
+                     NodeLending::Process{.own_use = own_use,
                                           .speeds = [this] { return model_.speeds().measured(); }});
     model_.borrow_from(*lending_, cluster_->fingerprint(), cluster_->data_folder());
     device_.lend_through(*lending_);
@@ -496,11 +491,9 @@ class NodeProcess {
   std::optional<ModelSharing> sharing_;  // set once the node has entered its cluster
   std::optional<ReadingPartners> partners_;
   HostedModel model_{io_.get_executor(), config_, plan_, driver_.engine()};
-  NamedModels named_{{config_, plan_, driver_, model_}, [this](RerankerLink& it) { equip(it); }};
+  NamedModels named_{{config_, plan_, driver_, model_}};
   DeviceControl device_;
-  SearchModel embedder_{io_.get_executor(), named_.table(), true};
   DocumentStore documents_;
-  SearchModel reranker_{io_.get_executor(), named_.table(), false};
   NodeJobs jobs_{io_.get_executor(), config_, driver_, documents_};
   std::optional<http::Server> server_;
   std::optional<http::Server> peer_server_;  // set in a cluster

@@ -29,12 +29,6 @@ std::uint64_t bytes_of_layers(const ModelShape& model, std::uint64_t tokens, std
 
 }  // namespace
 
-std::uint64_t weight_bytes(const ModelShape& model) {
-  std::uint64_t bytes = model.ends.bytes;
-  for (const ModelPart& layer : model.layers) { bytes += layer.bytes; }
-  return bytes;
-}
-
 std::uint64_t cache_bytes(const ModelShape& model) {
   std::uint64_t bytes = 0;
   for (const ModelPart& layer : model.layers) { bytes += layer.cache_bytes; }

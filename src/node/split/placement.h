@@ -35,9 +35,6 @@ struct ModelShape {
   }
 };
 
-/// Returns the bytes of all weights.
-[[nodiscard]] std::uint64_t weight_bytes(const ModelShape& model);
-
 /// Returns the bytes that all layers keep for one token of the context.
 [[nodiscard]] std::uint64_t cache_bytes(const ModelShape& model);
 

@@ -140,11 +140,6 @@ Response take_new_key(const Request& request, ClusterService& cluster) {
 void start_query(Request request, NodeService& service, const std::shared_ptr<Outbox>& out) {
   const openai::ApiFormat api_format = error_format(request.path);
   NodeService* target = &service;
-  if (request.path == "/props") {
-    if (auto props = props_of_named(query_value(request.query, "model"), service.status())) {
-      return out->end(*std::move(props));
-    }
-  }
   if (request.method == "POST") {  // engines need not cope with NUL and broken UTF-8
     const auto read = openai::RequestBody(request.body).head();
     if (!read) { return out->end(error_response(read.error(), api_format)); }

@@ -4,7 +4,6 @@
 #include <boost/beast/core/string.hpp>
 #include <vector>
 
-#include "api/json/json_writer.h"
 #include "api/ollama/ollama.h"
 #include "base/key_spelling.h"
 #include "server/chat/info.h"
@@ -54,17 +53,6 @@ const wire::ModelOffer* on_demand(std::string_view name, const NodeService::Stat
   const wire::ModelOffer* const model = offer_of(name, status);
   const bool is_own = model != nullptr && model->name == status.local_model;
   return is_own && !status.loads_on_demand ? nullptr : model;
-}
-
-std::optional<Response> props_of_named(const std::string& named,
-                                       const NodeService::Status& status) {
-  const auto* const model = offer_of(listed_name(named, openai::ApiFormat::Chat, status), status);
-  if (model == nullptr || model->name == status.local_model) { return std::nullopt; }
-  openai::JsonWriter out;
-  out.begin_object().member("model_alias", model->name).member("total_slots", model->slots);
-  out.key("default_generation_settings").begin_object().member("n_ctx", model->context_tokens);
-  out.end_object().key("modalities").begin_object().member("vision", model->sees).end_object();
-  return Response{.body = out.member("is_sleeping", !model->is_loaded).end_object().take()};
 }
 
 }  // namespace murmur::http

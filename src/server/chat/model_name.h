@@ -1,10 +1,8 @@
 #pragma once
 
-#include <optional>
 #include <string>
 
 #include "api/chat/chat_request.h"
-#include "server/http/response.h"
 #include "server/http/service.h"
 
 namespace murmur::http {
@@ -24,10 +22,5 @@ namespace murmur::http {
 /// Does the same, but returns null for the node's own model unless that is set aside.
 [[nodiscard]] const wire::ModelOffer* on_demand(std::string_view name,
                                                 const NodeService::Status& status);
-
-/// Returns llama-server's /props for a listed model other than the node's own, as far as they are
-/// known without loading it. Returns nothing for any other name.
-[[nodiscard]] std::optional<Response> props_of_named(const std::string& named,
-                                                     const NodeService::Status& status);
 
 }  // namespace murmur::http

@@ -55,7 +55,6 @@ bool needs_fresh_models(const Request& request, NodeService& service) {
   if (service.models() == nullptr || request.is_proposal) { return false; }
   const auto endpoint = route(request);
   if (!endpoint) { return request.method == "POST" && request.path == "/v1/batches"; }
-  if (request.path == "/props") { return !query_value(request.query, "model").empty(); }
   if (*endpoint == Endpoint::Chat || *endpoint == Endpoint::Relay || *endpoint == Endpoint::Query) {
     const std::string name(text_after(request.body, "\"model\"").substr(0, 256));
     return !name.empty() && name != "murmur" && name != "local" &&

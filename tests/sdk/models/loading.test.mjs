@@ -111,14 +111,9 @@ test('users go before batches, and batches before idle models', async (t) => {
     const before = await tokens();
     const { usage } = await chat(desk, 'elm');
     assert.ok(usage.completion_tokens > 0 && (await tokens()) > before);
-    for (const [query, name, sleeps] of [
-      ['', 'oak', true],
-      ['?model=elm', 'elm', false],
-    ]) {
-      const props = await get(desk, `/props${query}`);
-      assert.deepEqual([props.model_alias, props.is_sleeping], [name, sleeps]);
-      assert.equal(props.default_generation_settings.n_ctx, 2048);
-    }
+    const props = await get(desk, '/props');
+    assert.deepEqual([props.model_alias, props.is_sleeping], ['oak', true]);
+    assert.equal(props.default_generation_settings.n_ctx, 2048);
     assert.deepEqual(await loaded(desk), ['elm']);
   });
 
