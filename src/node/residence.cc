@@ -106,16 +106,18 @@ bool Residence::fits(const Use& use, std::uint64_t room) const {
   return left_of(room, [](const Model&) { return true; }).fits(use);
 }
 
-std::optional<Why> Residence::reason_to_leave(Instant now, const Model& guest) {
-  if (is_vacating_ && !guest.use.is_search) { return Why::Vacating; }
-  if (guest.is_busy()) { return std::nullopt; }
-  if (guest.stay >= 0s && has_come(now, guest.used_at + guest.stay)) { return Why::Idle; }
+Duration Residence::stay_of(const Model& guest) const {
   const Budget left = left_of(room_, [](const Model&) { return true; });
   const bool is_tight = is_vacating_ || kSearchBytes - left.for_search > left.room;
-  if (guest.use.is_search && is_tight && has_come(now, guest.used_at + kTightStay)) {
-    return Why::Tight;
-  }
-  return std::nullopt;
+  if (!guest.use.is_search || !is_tight) { return guest.stay; }
+  return guest.stay < 0s ? kTightStay : std::min(guest.stay, kTightStay);
+}
+
+std::optional<Why> Residence::reason_to_leave(Instant now, const Model& guest) {
+  if (is_vacating_ && !guest.use.is_search) { return Why::Vacating; }
+  const Duration stay = stay_of(guest);
+  if (guest.is_busy() || stay < 0s || !has_come(now, guest.used_at + stay)) { return std::nullopt; }
+  return stay == guest.stay ? Why::Idle : Why::Tight;
 }
 
 std::optional<Residence::Order> Residence::next_to_leave(Instant now) {
@@ -288,8 +290,9 @@ Residence::Phase Residence::phase(const std::string& model) const {
 
 std::optional<Duration> Residence::expires_in(Instant now, const std::string& model) const {
   const Model& it = models_.at(model);
-  if (model == kOwn || it.stay < Duration::zero()) { return std::nullopt; }
-  return it.is_busy() ? it.stay : std::max(it.used_at + it.stay, now) - now;
+  const Duration stay = stay_of(it);
+  if (model == kOwn || stay < 0s) { return std::nullopt; }
+  return it.is_busy() ? stay : std::max(it.used_at + stay, now) - now;
 }
 
 bool Residence::is_vacant() const {

@@ -126,6 +126,7 @@ class Residence {
   /// Returns what is left of the room beside the loaded models for which `counts` holds.
   [[nodiscard]] Budget left_of(std::uint64_t room,
                                const std::function<bool(const Model&)>& counts) const;
+  [[nodiscard]] Duration stay_of(const Model& guest) const;  ///< when idle; negative: for ever
   [[nodiscard]] std::optional<Order::Why> reason_to_leave(Instant now, const Model& guest);
   [[nodiscard]] std::optional<Order> next_to_leave(Instant now);
   /// Returns the models that should be loaded, in their order.

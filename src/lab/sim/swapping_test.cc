@@ -95,6 +95,8 @@ class SwappingDevice {
     FAIL() << "the device never comes to rest";
   }
 
+  [[nodiscard]] auto expiry_of(const char* name) const { return residence_.expires_in(now_, name); }
+
   std::map<std::string, Engine> engines;
   int answered = 0;
   int lines_done = 0;
@@ -371,8 +373,10 @@ TEST(Swapping, AGuestLeavesWithItsFileAndTheOwnModelStays) {
 
 TEST(Swapping, ASearchWorksBesideAChatModelThatFillsTheRoom) {
   SwappingDevice device({{"", {{10}}}, {"ranker", {{2}, true}}, {"huge", {{5}, true}}});
-  device.ask(0s, {"ranker"});
+  device.ask(0s, {.model = "ranker", .stay = -1s});
   device.ask(0s, {"huge"});
+  device.run_until(6s);
+  EXPECT_EQ(device.expiry_of("ranker"), 9s);
   device.run_until(20s);
   EXPECT_EQ(device.answered, 1);
   EXPECT_EQ(device.refused, 1);
