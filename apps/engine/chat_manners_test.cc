@@ -96,13 +96,13 @@ std::string stretch(const std::string& text, const std::string& after, const std
   return text.substr(start, text.find(before, start) - start);
 }
 
-bool is_the_call(common_chat_session session, const std::string& text) {
+bool is_the_call(common_chat_session session, const std::string& text, const char* thought = "") {
   try {
     const std::string thoughts = session.feed({}).reasoning_content;  // a template may begin them
     const common_chat_msg& answer = session.finish(common_chat_input(text));
     return answer.tool_calls.size() == 1 && answer.tool_calls[0].name == "sky" &&
            string_strip(answer.content).empty() &&
-           string_strip(answer.reasoning_content) == string_strip(thoughts) &&
+           string_strip(answer.reasoning_content) == string_strip(thoughts + thought) &&
            common_json::parse(answer.tool_calls[0].arguments).dump() == R"({"town":"Graz"})";
   } catch (const std::exception&) { return false; }
 }
@@ -463,8 +463,8 @@ TEST(PlainTags, ThoughtsAndToolsGoTogether) {
   fields["reasoning_effort"] = "low";
   common_chat_session session = Shipped(kGranite).chat({kAsks}, fields.dump().c_str());
   EXPECT_TRUE(holds(session.prompt().str(), "between <think>"));
-  EXPECT_TRUE(is_the_call(session, R"(<think>Hm.</think><response><|tool_call|>)"
-                                   R"([{"name": "sky", "arguments": {"town": "Graz"}}])"));
+  const std::string call = R"(<|tool_call|>[{"name": "sky", "arguments": {"town": "Graz"}}])";
+  EXPECT_TRUE(is_the_call(session, "<think>Hm.</think><response>" + call, "Hm."));
   EXPECT_EQ(session.finish(common_chat_input("<think>Hm.</think><response>No.</response>")).content,
             "No.");
 }
