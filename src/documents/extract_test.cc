@@ -86,14 +86,9 @@ TEST(Extract, TheContentDecidesBeforeTheName) {
   EXPECT_EQ(source_of_file("GIF8 is how pictures begin", "a.gif").text,
             "GIF8 is how pictures begin");
   EXPECT_EQ(source_of_file("\x89PNG\r\n\x1a\n", "a.txt").scans, std::vector{1U});
-  EXPECT_TRUE(is_refused(std::string("\0\0\0\x18"
-                                     "ftypheic",
-                                     12),
-                         "JPEG or PNG", "a.heic"));
-  EXPECT_TRUE(is_refused(std::string("\0\0\0\x18"
-                                     "ftypisom",
-                                     12),
-                         "a transcript", "a.mp4"));
+  const std::string box_size = "\0\0\0\x18"s;
+  EXPECT_TRUE(is_refused(box_size + "ftypheic", "JPEG or PNG", "a.heic"));
+  EXPECT_TRUE(is_refused(box_size + "ftypisom", "a transcript", "a.mp4"));
   EXPECT_TRUE(is_refused("GIF89a\xFF", "is a picture", "a.txt"));
 }
 
