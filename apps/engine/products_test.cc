@@ -15,7 +15,7 @@ namespace murmur {
 namespace {
 
 constexpr std::size_t kProductWidth = 512;
-constexpr std::size_t kProductOutputs = 40;
+constexpr std::size_t kProductOutputs = 48;
 constexpr std::size_t kProductTokens = 70;  // a tile, a group of four, and two more
 
 /// The first row has the largest numbers that a type can hold, which would show an overflow.
@@ -28,29 +28,63 @@ std::vector<float> rows_of_numbers(std::size_t rows) {
   return numbers;
 }
 
-/// Returns the products for `count` tokens, as the engine computes them.
-std::vector<float> products_of(ggml_type type, const float* tokens, std::size_t count) {
-  const ggml_context_ptr model(ggml_init({1U << 16U, nullptr, true}));
-  const ggml_context_ptr step(ggml_init({4U << 20U, nullptr, false}));
-  ggml_tensor* weights = ggml_new_tensor_2d(model.get(), type, kProductWidth, kProductOutputs);
-  const bool repacks =
-      (type == GGML_TYPE_Q4_0 || type == GGML_TYPE_Q4_K) && ggml_cpu_has_avx2() != 0;
-  const ggml_backend_buffer_ptr buffer(ggml_backend_alloc_ctx_tensors_from_buft(
-      model.get(),
-      repacks ? ggml_backend_cpu_repack_buffer_type() : ggml_backend_cpu_buffer_type()));
-  std::vector<char> bytes(ggml_nbytes(weights));
-  ggml_quantize_chunk(type, rows_of_numbers(kProductOutputs).data(), bytes.data(), 0,
-                      kProductOutputs, kProductWidth, nullptr);
-  ggml_backend_tensor_set(weights, bytes.data(), 0, bytes.size());
-  ggml_tensor* inputs = ggml_new_tensor_2d(step.get(), GGML_TYPE_F32, kProductWidth,
-                                           static_cast<std::int64_t>(count));
-  std::copy_n(tokens, count * kProductWidth, ggml_get_data_f32(inputs));
-  ggml_tensor* result = ggml_mul_mat(step.get(), weights, inputs);
-  ggml_cgraph* graph = ggml_new_graph(step.get());
-  ggml_build_forward_expand(graph, result);
-  ggml_graph_compute_with_ctx(step.get(), graph, count > 1 ? 2 : 1);
-  return {ggml_get_data_f32(result), ggml_get_data_f32(result) + ggml_nelements(result)};
+std::vector<float> numbers_of(const ggml_tensor* it) {
+  return {ggml_get_data_f32(it), ggml_get_data_f32(it) + ggml_nelements(it)};
 }
+
+std::vector<float> computed(ggml_context* step, ggml_tensor* result, int threads, bool by_ggml) {
+  ggml_cgraph* const graph = ggml_new_graph(step);
+  ggml_build_forward_expand(graph, result);
+  ggml_cplan plan = ggml_graph_plan(graph, threads, nullptr);
+  std::vector<std::uint8_t> work(plan.work_size);
+  plan.work_data = work.data();
+  plan.use_ref = by_ggml;
+  ggml_graph_compute(graph, &plan);
+  return numbers_of(result);
+}
+
+/// Holds weights as the engine does: repacked, if this processor has a layout for them.
+class Matrix {
+ public:
+  Matrix(ggml_type type, std::int64_t rows, std::int64_t experts = 1)
+      : weights_(ggml_new_tensor_3d(model_.get(), type, kProductWidth, rows, experts)) {
+    const std::size_t size = ggml_nbytes(weights_);
+    for (auto* kind : {ggml_backend_cpu_repack_buffer_type(), ggml_backend_cpu_buffer_type()}) {
+      buffer_.reset(ggml_backend_buft_alloc_buffer(kind, size));
+      weights_->data = weights_->buffer = nullptr;
+      ggml_backend_tensor_alloc(buffer_.get(), weights_,
+                                ggml_backend_buffer_get_base(buffer_.get()));
+      if (weights_->extra != nullptr) { break; }
+    }
+    std::vector<char> bytes(size);
+    ggml_quantize_chunk(type, rows_of_numbers(kProductOutputs).data(), bytes.data(), 0,
+                        rows * experts, kProductWidth, nullptr);
+    ggml_backend_tensor_set(weights_, bytes.data(), 0, size);
+  }
+
+  /// Each token has two `choices` of experts, if there are any, and `rows` rows of inputs.
+  [[nodiscard]] std::vector<float> times(const float* tokens, std::size_t count,
+                                         const std::int32_t* choices = nullptr,
+                                         std::int64_t rows = 1) const {
+    const ggml_context_ptr step(ggml_init({4U << 20U, nullptr, false}));
+    const auto length = static_cast<std::int64_t>(count);
+    auto* inputs = ggml_new_tensor_2d(step.get(), GGML_TYPE_F32, kProductWidth, rows * length);
+    std::copy_n(tokens, ggml_nelements(inputs), ggml_get_data_f32(inputs));
+    const int threads = count > 1 ? 2 : 1;
+    if (choices == nullptr) {
+      return computed(step.get(), ggml_mul_mat(step.get(), weights_, inputs), threads, false);
+    }
+    ggml_tensor* const ids = ggml_new_tensor_2d(step.get(), GGML_TYPE_I32, 2, length);
+    std::copy_n(choices, 2 * count, static_cast<std::int32_t*>(ids->data));
+    inputs = ggml_reshape_3d(step.get(), inputs, kProductWidth, rows, length);
+    return computed(step.get(), ggml_mul_mat_id(step.get(), weights_, inputs, ids), threads, false);
+  }
+
+ private:
+  ggml_context_ptr model_{ggml_init({1U << 16U, nullptr, true})};
+  ggml_tensor* weights_;
+  ggml_backend_buffer_ptr buffer_;
+};
 
 /// Returns what ggml's plain functions give.
 float product_by_ggml(ggml_type type, const float* weights, const float* token) {
@@ -67,20 +101,54 @@ float product_by_ggml(ggml_type type, const float* weights, const float* token) 
 TEST(Products, TheyAreWhatGgmlGivesForEachAlone) {
   const std::vector<float> rows = rows_of_numbers(kProductTokens);
   const bool has_vnni = ggml_cpu_has_avx512_vnni() != 0 || ggml_cpu_has_avx_vnni() != 0;
-  for (const ggml_type type : {GGML_TYPE_Q4_0, GGML_TYPE_Q4_K, GGML_TYPE_Q6_K, GGML_TYPE_Q8_0}) {
+  struct Case {
+    ggml_type type;
+    std::uint32_t outputs;
+    bool are_prompts_ours;
+  };
+  for (const auto& [type, outputs, are_prompts_ours] : {Case{GGML_TYPE_Q4_0, 40, !has_vnni},
+                                                        {GGML_TYPE_Q4_K, 48, true},
+                                                        {GGML_TYPE_Q5_K, 48, true},
+                                                        {GGML_TYPE_Q6_K, 48, true},
+                                                        {GGML_TYPE_Q6_K, 41, false},
+                                                        {GGML_TYPE_Q8_0, 40, false}}) {
     for (const std::size_t tokens : {std::size_t{7}, kProductTokens}) {
       SCOPED_TRACE(ggml_type_name(type));
       products::has_run = false;
-      const std::vector<float> all = products_of(type, rows.data(), tokens);
-      const bool is_ours = tokens < kProductTokens || (!has_vnni && type != GGML_TYPE_Q8_0);
+      const std::vector<float> all = Matrix(type, outputs).times(rows.data(), tokens);
+      const bool is_ours = tokens < kProductTokens || are_prompts_ours;
       EXPECT_EQ(products::has_run, ggml_cpu_has_avx2() != 0 && is_ours);
       EXPECT_GT(all[0], 400);
       for (std::size_t i = 0; i < all.size(); ++i) {
         ASSERT_NEAR(all[i],
-                    product_by_ggml(type, &rows[i % kProductOutputs * kProductWidth],
-                                    &rows[i / kProductOutputs * kProductWidth]),
+                    product_by_ggml(type, &rows[i % outputs * kProductWidth],
+                                    &rows[i / outputs * kProductWidth]),
                     0.02);
       }
+    }
+  }
+}
+
+TEST(Products, EachTokenGetsTheProductsOfItsOwnExperts) {
+  const std::vector<float> rows = rows_of_numbers(2 * kProductTokens);
+  std::vector<std::int32_t> choices;  // of every token, most, and a few; -1 is none
+  for (std::size_t i = 0; i < kProductTokens; ++i) { choices.insert(choices.end(), {2, 0}); }
+  choices[3] = choices[8] = choices[99] = 1;
+  choices[5] = -1;
+  for (const ggml_type type : {GGML_TYPE_Q4_0, GGML_TYPE_Q4_K, GGML_TYPE_Q5_K, GGML_TYPE_Q6_K,
+                               GGML_TYPE_IQ4_NL, GGML_TYPE_MXFP4}) {
+    const Matrix experts(type, 16, 3);
+    const auto dense = Matrix(type, kProductOutputs).times(rows.data(), 2 * kProductTokens);
+    for (const std::uint32_t inputs : {1U, 2U}) {
+      const auto all = experts.times(rows.data(), kProductTokens, choices.data(), inputs);
+      for (std::size_t i = 0; i < all.size(); ++i) {
+        const float* const own = &dense[(i / 16 * inputs / 2 * kProductOutputs) + (i % 16)];
+        const std::ptrdiff_t expert = choices[i / 16];
+        ASSERT_NEAR(all[i], expert < 0 ? 0 : own[16 * expert], 0.02) << ggml_type_name(type);
+      }
+      const auto one = experts.times(rows.data(), 1, choices.data(), inputs);
+      const auto few = experts.times(rows.data(), 7, choices.data(), inputs);
+      EXPECT_TRUE(std::equal(one.begin(), one.end(), few.begin())) << ggml_type_name(type);
     }
   }
 }
@@ -88,14 +156,53 @@ TEST(Products, TheyAreWhatGgmlGivesForEachAlone) {
 TEST(Products, AStepOfAFewTokensGivesTheSameBitsAtAnySize) {
   if (ggml_cpu_has_avx2() == 0) { GTEST_SKIP() << "it needs AVX2"; }
   const std::vector<float> tokens = rows_of_numbers(16);
-  for (const ggml_type type : {GGML_TYPE_Q4_0, GGML_TYPE_Q4_K, GGML_TYPE_Q5_0, GGML_TYPE_Q5_K,
-                               GGML_TYPE_Q6_K, GGML_TYPE_Q8_0, GGML_TYPE_F32}) {
-    const std::vector<float> all = products_of(type, tokens.data(), 16);
-    for (std::size_t count = 1; count < 16; ++count) {
-      const auto last = products_of(type, &tokens[(16 - count) * kProductWidth], count);
-      EXPECT_TRUE(std::equal(last.rbegin(), last.rend(), all.rbegin())) << ggml_type_name(type);
+  for (const ggml_type type :
+       {GGML_TYPE_Q4_0, GGML_TYPE_Q4_K, GGML_TYPE_Q5_0, GGML_TYPE_Q5_K, GGML_TYPE_Q6_K,
+        GGML_TYPE_Q8_0, GGML_TYPE_F32, GGML_TYPE_F16, GGML_TYPE_BF16}) {
+    for (const int outputs : {40, 41, 48}) {
+      const Matrix weights(type, outputs);
+      const std::vector<float> all = weights.times(tokens.data(), 16);
+      for (std::size_t count = 1; count < 16; ++count) {
+        const auto last = weights.times(&tokens[(16 - count) * kProductWidth], count);
+        EXPECT_TRUE(std::equal(last.rbegin(), last.rend(), all.rbegin())) << ggml_type_name(type);
+      }
     }
   }
+}
+
+/// Returns the outputs and the last three states of two sequences, whose four heads share two keys.
+std::vector<float> recurrent_layer(int threads, bool by_ggml, bool is_cached) {
+  constexpr std::int64_t kSize = 64;
+  constexpr std::int64_t kState = kSize * kSize * 4;
+  const ggml_context_ptr owner(ggml_init({8U << 20U, nullptr, false}));
+  ggml_context* const step = owner.get();
+  int count = 0;
+  const auto any = [&](std::int64_t a, std::int64_t b, std::int64_t c, std::int64_t d) {
+    ggml_tensor* const it = ggml_new_tensor_4d(step, GGML_TYPE_F32, a, b, c, d);
+    std::generate_n(ggml_get_data_f32(it), ggml_nelements(it),
+                    [&] { return std::sin(static_cast<float>(++count * 37 % 997)) / 4; });
+    return it;
+  };
+  auto* const values = ggml_ssm_conv(step, any(3 + 5, 4 * kSize, 2, 1), any(4, 4 * kSize, 1, 1));
+  ggml_tensor* const all = ggml_gated_delta_net(
+      step, any(kSize, 2, 5, 2), any(kSize, 2, 5, 2), ggml_reshape_4d(step, values, kSize, 4, 5, 2),
+      any(1, 4, 5, 2), any(1, 4, 5, 2), any(kSize, kSize, 4, 2), 3);
+  if (!is_cached) { return computed(step, all, threads, by_ggml); }
+  ggml_tensor* const cache = any(kState, 2, 3, 1);
+  auto* const states =
+      ggml_view_3d(step, all, kState, 2, 3, cache->nb[1], cache->nb[2], ggml_nbytes(values));
+  const auto cached = computed(step, ggml_cpy(step, states, cache), threads, by_ggml);
+  std::vector<float> numbers = numbers_of(all);
+  std::ranges::copy_backward(cached, numbers.end());
+  return numbers;
+}
+
+TEST(Products, ARecurrentLayerIsGgmlsWithTheSameBitsForAnyThreads) {
+  const std::vector<float> all = recurrent_layer(1, false, false);
+  const std::vector<float> expected = recurrent_layer(1, true, false);
+  EXPECT_EQ(all != expected, ggml_cpu_has_avx2() != 0) << "ggml adds in another order";
+  for (std::size_t i = 0; i < all.size(); ++i) { ASSERT_NEAR(all[i], expected[i], 1e-5); }
+  EXPECT_EQ(recurrent_layer(3, false, true), all);
 }
 
 /// Seven heads share each cache, and each token sees one more of its 600 cells.
@@ -118,14 +225,7 @@ std::vector<float> attention_of(int tokens, int threads, bool by_ggml) {
       step.get(), filled(GGML_TYPE_F32, 64, tokens, 14, any),
       filled(GGML_TYPE_F16, 64, 600, 2, any), filled(GGML_TYPE_F16, 48, 600, 2, any),
       filled(GGML_TYPE_F16, 600, tokens, 1, mask), 0.2F, 0, 0);
-  ggml_cgraph* const graph = ggml_new_graph(step.get());
-  ggml_build_forward_expand(graph, result);
-  ggml_cplan plan = ggml_graph_plan(graph, threads, nullptr);
-  std::vector<std::uint8_t> work(plan.work_size);
-  plan.work_data = work.data();
-  plan.use_ref = by_ggml;
-  ggml_graph_compute(graph, &plan);
-  return {ggml_get_data_f32(result), ggml_get_data_f32(result) + ggml_nelements(result)};
+  return computed(step.get(), result, threads, by_ggml);
 }
 
 TEST(Products, AttentionIsGgmlsWithTheSameBitsForAnyStepAndThreads) {

@@ -53,12 +53,6 @@ class Attention {
  private:
   static constexpr std::size_t kCellsAtOnce = 16;
 
-  template <class Number>
-  static Number* row_of(const ggml_tensor& it, std::int64_t a, std::int64_t b, std::int64_t c) {
-    return reinterpret_cast<Number*>(static_cast<char*>(it.data) + (a * it.nb[1]) + (b * it.nb[2]) +
-                                     (c * it.nb[3]));
-  }
-
   const ggml_half* first_cell_of(const ggml_tensor& cache) const {
     return row_of<ggml_half>(cache, 0, head_ / (queries_.ne[2] / cache.ne[2]),
                              stream_ / (queries_.ne[3] / cache.ne[3]));

@@ -7,29 +7,9 @@
 
 #ifdef MURMUR_AVX2
 
-#include <type_traits>
-
 namespace murmur::products {
 
 inline constexpr std::int64_t kFewTokens = 16;
-
-/// Calls `use` with a number from 1 to 4 as a constant, so that its sums can stay in registers.
-template <class Use>
-void with_constant(std::size_t count, Use use) {
-  switch (count) {
-    case 1: return use(std::integral_constant<int, 1>());
-    case 2: return use(std::integral_constant<int, 2>());
-    case 3: return use(std::integral_constant<int, 3>());
-    default: return use(std::integral_constant<int, 4>());
-  }
-}
-
-/// Returns the sum of each of four vectors.
-inline __m128 sums_of(const __m256* four) {
-  const __m256 halves =
-      _mm256_hadd_ps(_mm256_hadd_ps(four[0], four[1]), _mm256_hadd_ps(four[2], four[3]));
-  return _mm_add_ps(_mm256_castps256_ps128(halves), _mm256_extractf128_ps(halves, 1));
-}
 
 /// Gives each part the scale of its block.
 inline Floats scales_of(ggml_half first, ggml_half second) {
@@ -56,10 +36,10 @@ inline void add_block(const Q8Blocks& block, const Q8Blocks::Unpacked* inputs, F
   const Q8Blocks::Unpacked weights = block.unpacked();
   const Ints sizes = MURMUR_WIDE(abs_epi8)(weights.bytes);
   for (int i = 0; i < Tokens; ++i) {
-    const Ints pairs =
-        MURMUR_WIDE(maddubs_epi16)(sizes, with_signs(inputs[i].bytes, weights.bytes));
+    ByteSums sums;
+    sums.add(sizes, with_signs(inputs[i].bytes, weights.bytes));
     totals[i] =
-        MURMUR_WIDE(fmadd_ps)(floats(widened(pairs)), weights.scales * inputs[i].scales, totals[i]);
+        MURMUR_WIDE(fmadd_ps)(floats(sums.whole()), weights.scales * inputs[i].scales, totals[i]);
   }
 }
 
@@ -89,16 +69,14 @@ inline void add_block(const block_q6_K& block, const KInputs* inputs, Floats* to
         _mm256_cvtepi8_epi16(_mm_broadcastq_epi64(_mm_loadu_si64(block.scales + (8 * half)))));
 #pragma GCC unroll 4
     for (int run = 0; run < 4; run += kParts) {
-      const Ints top = run < 2 ? MURMUR_WIDE(slli_epi16)(tops, 4 - (2 * run))
-                               : MURMUR_WIDE(srli_epi16)(tops, (2 * run) - 4);
-      const Ints weights =
-          bits(load(block.ql + (64 * half) + (run % 2 * 32)), run / 2 * 4, 15) | bits(top, 0, 0x30);
+      const Ints weights = bits(load(block.ql + (64 * half) + (run % 2 * 32)), run / 2 * 4, 15) |
+                           bits(tops, (2 * run) - 4, 0x30);
       const Ints factor =
           MURMUR_WIDE(shuffle_epi8)(factors, joined(places_of(run), places_of(run + 1)));
       for (int i = 0; i < Tokens; ++i) {
         const Ints pairs =
             MURMUR_WIDE(maddubs_epi16)(weights, inputs[i].bytes[((4 * half) + run) / kParts]);
-        sums[i] = in_order(MURMUR_WIDE(add_epi32)(sums[i], MURMUR_WIDE(madd_epi16)(pairs, factor)));
+        sums[i] = add_pairs(sums[i], pairs, factor);
       }
     }
   }
@@ -128,7 +106,7 @@ class FewTokens {
 
   void multiply(const block_q4_0x8* all) const {
     by_groups(all, tile_of<block_q8_0>(GGML_TYPE_Q8_0, 32, [](const auto* row, std::size_t run) {
-                return inputs_at<8>(row[run].qs, 8, _cvtsh_ss(row[run].d));
+                return inputs_at(row[run].qs, 8, _cvtsh_ss(row[run].d));
               }));
   }
   void multiply(const Q8Blocks* all) const {
@@ -136,11 +114,6 @@ class FewTokens {
             tile_of<Q8Blocks>(GGML_TYPE_Q8_0, sizeof(Ints), [](const auto* row, std::size_t run) {
               return row[run].unpacked();
             }));
-  }
-  void multiply(const block_q4_Kx8* all) const {
-    by_groups(all, tile_of<block_q8_K>(GGML_TYPE_Q8_K, 32, [](const auto* row, std::size_t run) {
-                return inputs_at<8>(row[run / 8].qs + (run % 8 * 32), 8, row[run / 8].d);
-              }));
   }
   void multiply(const block_q6_K* all) const {
     by_rows(all, tile_of<block_q8_K>(GGML_TYPE_Q8_K, QK_K, [](const auto* row, std::size_t run) {
@@ -159,14 +132,10 @@ class FewTokens {
     auto* const rounded = static_cast<Block*>(thread_->wdata);
     const std::size_t blocks = ggml_row_size(type, from.ne[0]) / sizeof(Block);
     for (std::size_t i = thread_->ith; i < product_.tokens; i += thread_->nth) {
-      const std::size_t plane = i / from.ne[1];
-      const char* const row = static_cast<const char*>(from.data) + (i % from.ne[1] * from.nb[1]) +
-                              (plane % from.ne[2] * from.nb[2]) + (plane / from.ne[2] * from.nb[3]);
-      ggml_get_type_traits_cpu(type)->from_float(reinterpret_cast<const float*>(row),
-                                                 rounded + (i * blocks), from.ne[0]);
+      ggml_get_type_traits_cpu(type)->from_float(row_at(from, i), rounded + (i * blocks),
+                                                 from.ne[0]);
     }
-    if (thread_->ith == 0) { ggml_threadpool_chunk_set(thread_->threadpool, thread_->nth); }
-    ggml_barrier(thread_->threadpool);
+    meet(thread_);
     const std::size_t runs = product_.width / run_width;
     std::vector<Run> tile(runs * product_.tokens);
     for (std::size_t i = 0; i < product_.tokens; ++i) {
@@ -177,25 +146,15 @@ class FewTokens {
     return tile;
   }
 
-  /// A quicker core takes more of the parts.
-  template <class Work>
-  void share(std::size_t count, Work work) const {
-    const std::size_t parts = 4 * thread_->nth;
-    for (std::size_t part = thread_->ith; part < parts;
-         part = ggml_threadpool_chunk_add(thread_->threadpool, 1)) {
-      for (std::size_t i = count * part / parts; i < count * (part + 1) / parts; ++i) { work(i); }
-    }
-  }
-
   template <class Block>
-  void by_groups(const Block* all, const std::vector<Inputs<8>>& tile) const {
+  void by_groups(const Block* all, const std::vector<Inputs>& tile) const {
     const auto weights = weights_in(all, product_.width);
-    share(passes_of(product_), [&](std::size_t pass) {
+    share(thread_, passes_of(product_), [&](std::size_t pass) {
       if (product_.tokens > 4) {
-        return multiply_pass<8, 8>(product_, pass, tile.data(), product_.tokens, weights);
+        return multiply_pass(product_, pass, tile.data(), product_.tokens, weights);
       }
       with_constant(product_.tokens, [&](auto tokens) {
-        multiply_pass<8, 8, decltype(tokens)::value>(product_, pass, tile.data(), tokens, weights);
+        multiply_pass<decltype(tokens)::value>(product_, pass, tile.data(), tokens, weights);
       });
     });
   }
@@ -204,7 +163,7 @@ class FewTokens {
   [[gnu::flatten]] void by_rows(const Block* all, const std::vector<Run>& tile) const {
     const std::size_t blocks = op_->src[0]->nb[1] / sizeof(Block);
     const std::size_t tokens = product_.tokens;
-    share(product_.outputs, [&](std::size_t output) {
+    share(thread_, product_.outputs, [&](std::size_t output) {
       const Block* const row = all + (output * blocks);
       for (std::size_t first = 0; first < tokens; first += 4) {
         with_constant(tokens - first, [&](auto count) {
@@ -213,9 +172,7 @@ class FewTokens {
             fetch_ahead<sizeof(Block)>(row + i);
             add_block<decltype(count)::value>(row[i], &tile[(i * tokens) + first], totals);
           }
-          const __m256 four[]{folded(totals[0]), folded(totals[1]), folded(totals[2]),
-                              folded(totals[3])};
-          const __m128 sums = sums_of(four);
+          const __m128 sums = sums_of_four(totals);
           for (int i = 0; i < count; ++i) {
             product_.result[((first + i) * product_.stride) + output] = sums[i];
           }
@@ -232,14 +189,8 @@ class FewTokens {
 /// Returns false if ggml must compute this product of weights in groups of eight outputs.
 inline bool multiply_repacked(const ggml_compute_params* thread, ggml_tensor* op) {
   const ggml_tensor& weights = *op->src[0];
-  if (!FewTokens::fits(op)) { return false; }
-  if (weights.type == GGML_TYPE_Q4_0) {
-    FewTokens(thread, op).multiply(static_cast<const block_q4_0x8*>(weights.data));
-  } else if (weights.type == GGML_TYPE_Q4_K) {
-    FewTokens(thread, op).multiply(static_cast<const block_q4_Kx8*>(weights.data));
-  } else {
-    return false;
-  }
+  if (!FewTokens::fits(op) || weights.type != GGML_TYPE_Q4_0) { return false; }
+  FewTokens(thread, op).multiply(static_cast<const block_q4_0x8*>(weights.data));
   return true;
 }
 
@@ -251,8 +202,8 @@ inline bool multiply_plain(const ggml_compute_params* thread, ggml_tensor* op) {
     FewTokens(thread, op).multiply(static_cast<const Q8Blocks*>(weights.data));
   } else if (weights.type == GGML_TYPE_Q6_K) {
     FewTokens(thread, op).multiply(static_cast<const block_q6_K*>(weights.data));
-  } else if (weights.type == GGML_TYPE_F16 || weights.type == GGML_TYPE_BF16) {
-    return false;  // they would lose too much of their speed
+  } else if (!ggml_is_quantized(weights.type)) {
+    return false;  // the patch gives a single token the kernel that several have
   } else {
     ggml_compute_params token_by_token = *thread;
     token_by_token.use_ref = true;

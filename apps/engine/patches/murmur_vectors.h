@@ -1,13 +1,23 @@
-// The vectors of Murmur's kernels: 64 bytes with AVX-512, or else 32. This file is C++17.
+// The vectors of Murmur's kernels, which have 64 bytes with AVX-512 or else 32, and how their
+// threads share work. This file is C++17.
 #pragma once
+
+namespace murmur::products {
+/// Lets a test see that ggml still comes here.
+inline thread_local bool has_run = false;
+}  // namespace murmur::products
 
 #if defined(__AVX2__) && defined(__FMA__) && defined(__F16C__)
 #define MURMUR_AVX2
 
+#include <ggml-cpu-impl.h>
 #include <immintrin.h>
 
 #include <cstddef>
+#include <cstdint>
 #include <cstring>
+#include <type_traits>
+#include <utility>
 
 namespace murmur::products {
 
@@ -28,6 +38,10 @@ inline Ints joined(__m256i first, __m256i second) {
 }
 inline Floats from_halves(__m128i first, __m128i second) {
   return _mm512_cvtph_ps(_mm256_set_m128i(second, first));
+}
+inline Floats from_low_halves(Ints words) { return _mm512_cvtph_ps(_mm512_cvtepi32_epi16(words)); }
+inline Ints repeated(__m128i it) {
+  return Ints{it[0], it[1], it[0], it[1], it[0], it[1], it[0], it[1]};
 }
 inline __m256 folded(Floats it) {
   return _mm512_castps512_ps256(it) + _mm512_extractf32x8_ps(it, 1);
@@ -52,6 +66,12 @@ using Floats = __m256;
 
 inline Ints joined(__m256i first, __m256i /*second*/) { return first; }
 inline Floats from_halves(__m128i first, __m128i /*second*/) { return _mm256_cvtph_ps(first); }
+inline Floats from_low_halves(Ints words) {
+  const Ints low = words & _mm256_set1_epi32(0xFFFF);
+  return _mm256_cvtph_ps(
+      _mm_packus_epi32(_mm256_castsi256_si128(low), _mm256_extracti128_si256(low, 1)));
+}
+inline Ints repeated(__m128i it) { return Ints{it[0], it[1], it[0], it[1]}; }
 inline __m256 folded(Floats it) { return it; }
 inline Ints with_signs(Ints bytes, Ints signs) { return _mm256_sign_epi8(bytes, signs); }
 inline void split_groups(const void* first, const void* /*second*/, Ints* halves) {
@@ -65,27 +85,143 @@ inline void split_groups(const void* first, const void* /*second*/, Ints* halves
 
 /// The parts of 32 bytes in a vector.
 inline constexpr std::size_t kParts = sizeof(Ints) / 32;
+inline constexpr std::size_t kLanes = sizeof(Ints) / 4;
 
 inline Ints load(const void* at) {
   Ints bytes;
   std::memcpy(&bytes, at, sizeof bytes);
   return bytes;
 }
+inline Floats floats_at(const float* at) { return MURMUR_WIDE(loadu_ps)(at); }
 inline Ints twice(__m256i part) { return joined(part, part); }
 inline Floats spread(float number) { return MURMUR_WIDE(set1_ps)(number); }
 inline Floats floats(Ints numbers) { return MURMUR_WIDE(cvtepi32_ps)(numbers); }
-inline Ints bits(Ints bytes, int shift, char mask) {
-  return MURMUR_WIDE(srli_epi16)(bytes, shift) & MURMUR_WIDE(set1_epi8)(mask);
+inline Ints spread_word(const void* at) {
+  std::int32_t word;
+  std::memcpy(&word, at, sizeof word);
+  return MURMUR_WIDE(set1_epi32)(word);
 }
-/// Adds each two neighbours of 16 bits.
-inline Ints widened(Ints pairs) {
-  return MURMUR_WIDE(madd_epi16)(pairs, MURMUR_WIDE(set1_epi16)(1));
+/// A negative shift goes to the left.
+inline Ints bits(Ints bytes, int shift, char mask) {
+  return MURMUR_WIDE(set1_epi8)(mask) & (shift < 0 ? MURMUR_WIDE(slli_epi16)(bytes, -shift)
+                                                   : MURMUR_WIDE(srli_epi16)(bytes, shift));
+}
+
+/// Adds bytes that lie in groups of eight, `stride` bytes apart.
+template <int Count>
+int sum_of_bytes(const std::int8_t* bytes, int stride) {
+  __m128i sum = _mm_setzero_si128();
+  for (int i = 0; i < Count; i += 8, bytes += stride) {
+    const __m128i raised = _mm_xor_si128(_mm_loadu_si64(bytes), _mm_set1_epi8(-128));
+    sum = _mm_add_epi32(sum, _mm_sad_epu8(raised, _mm_setzero_si128()));
+  }
+  return _mm_cvtsi128_si32(sum) - (128 * Count);
 }
 
 /// Keeps a compiler from regrouping a sum, for whose terms it would have too few registers.
 inline Ints in_order(Ints sum) {
   __asm__("" : "+v"(sum));
   return sum;
+}
+
+// A test defines MURMUR_VNNI itself, to emulate the instructions.
+#if defined(__AVX512VNNI__)
+#define MURMUR_VNNI(name) MURMUR_WIDE(name##_epi32)
+#elif defined(__AVXVNNI__)
+#define MURMUR_VNNI(name) _mm256_##name##_avx_epi32
+#endif
+
+// Both forms give the same integers:
+// - add_pairs() adds each lane's two products of 16-bit numbers to its sum.
+// - ByteSums adds each lane's four products of unsigned weights and signed inputs. Without VNNI it
+//   keeps two sums of 16 bits, which the caller must not overflow.
+// - as_factor() takes a number that stands in both halves of its lane, for added_to().
+#ifdef MURMUR_VNNI
+
+inline constexpr bool kHasVnni = true;
+inline Ints add_pairs(Ints sum, Ints a, Ints b) { return MURMUR_VNNI(dpwssd)(sum, a, b); }
+inline Ints as_factor(Ints pair) { return MURMUR_WIDE(srai_epi32)(pair, 16); }
+struct ByteSums {
+  Ints sums{};
+  void add(Ints weights, Ints inputs) { sums = MURMUR_VNNI(dpbusd)(sums, weights, inputs); }
+  Ints whole() const { return sums; }
+  Ints added_to(Ints sum, Ints factor) const {
+    return in_order(MURMUR_WIDE(add_epi32)(sum, MURMUR_WIDE(mullo_epi32)(sums, factor)));
+  }
+};
+
+#else
+
+inline constexpr bool kHasVnni = false;
+inline Ints add_pairs(Ints sum, Ints a, Ints b) {
+  return in_order(MURMUR_WIDE(add_epi32)(sum, MURMUR_WIDE(madd_epi16)(a, b)));
+}
+inline Ints as_factor(Ints pair) { return pair; }
+struct ByteSums {
+  Ints sums{};
+  void add(Ints weights, Ints inputs) {
+    sums = in_order(MURMUR_WIDE(add_epi16)(sums, MURMUR_WIDE(maddubs_epi16)(weights, inputs)));
+  }
+  Ints whole() const { return MURMUR_WIDE(madd_epi16)(sums, MURMUR_WIDE(set1_epi16)(1)); }
+  Ints added_to(Ints sum, Ints factor) const { return add_pairs(sum, sums, factor); }
+};
+
+#endif
+
+/// Calls `use` with a number from 1 to 4 as a constant, so that its sums can stay in registers.
+template <class Use>
+void with_constant(std::size_t count, Use use) {
+  switch (count) {
+    case 1: return use(std::integral_constant<int, 1>());
+    case 2: return use(std::integral_constant<int, 2>());
+    case 3: return use(std::integral_constant<int, 3>());
+    default: return use(std::integral_constant<int, 4>());
+  }
+}
+
+/// Returns the sum of each of four vectors.
+inline __m128 sums_of(const __m256* four) {
+  const __m256 halves =
+      _mm256_hadd_ps(_mm256_hadd_ps(four[0], four[1]), _mm256_hadd_ps(four[2], four[3]));
+  return _mm_add_ps(_mm256_castps256_ps128(halves), _mm256_extractf128_ps(halves, 1));
+}
+inline __m128 sums_of_four(const Floats* it) {
+  const __m256 four[]{folded(it[0]), folded(it[1]), folded(it[2]), folded(it[3])};
+  return sums_of(four);
+}
+
+template <class Number>
+Number* row_of(const ggml_tensor& it, std::int64_t a, std::int64_t b, std::int64_t c) {
+  return reinterpret_cast<Number*>(static_cast<char*>(it.data) + (a * it.nb[1]) + (b * it.nb[2]) +
+                                   (c * it.nb[3]));
+}
+/// Counts the rows through all planes.
+inline float* row_at(const ggml_tensor& it, std::int64_t row) {
+  return row_of<float>(it, row % it.ne[1], row / it.ne[1] % it.ne[2], row / it.ne[1] / it.ne[2]);
+}
+
+/// Returns the beginning and the end of a thread's equal share.
+inline auto part_of(const ggml_compute_params* thread, std::int64_t count) {
+  return std::pair(count * thread->ith / thread->nth, count * (thread->ith + 1) / thread->nth);
+}
+
+/// Waits for all threads, which may then call share() once.
+inline void meet(const ggml_compute_params* thread) {
+  if (thread->ith == 0) { ggml_threadpool_chunk_set(thread->threadpool, thread->nth); }
+  ggml_barrier(thread->threadpool);
+}
+
+/// A quicker core takes more of the parts. They shrink, so that all threads end together.
+template <class Work>
+void share(const ggml_compute_params* thread, std::size_t count, Work work) {
+  const std::size_t parts = 6 * thread->nth;
+  const auto start_of = [&](std::size_t part) {
+    return count - (count * (parts - part) * (parts - part) / (parts * parts));
+  };
+  for (std::size_t part = thread->ith; part < parts;
+       part = ggml_threadpool_chunk_add(thread->threadpool, 1)) {
+    for (std::size_t i = start_of(part), end = start_of(part + 1); i < end; ++i) { work(i); }
+  }
 }
 
 /// A processor does not fetch across pages by itself, nor far enough while it computes.
