@@ -521,7 +521,9 @@ class Rendering {
       const auto shaped = openai::messages_in_shape(renamed.dump(), shape);
       if (shaped && try_with(common_json::parse(*shaped), rendered)) { return rendered; }
     }
-    return render_with(incomplete_ ? *incomplete_ : messages_);  // or fails like the first attempt
+    // An error that no shape has cured is the real one, and may not be the template's.
+    if (!incomplete_ && last_error_) { std::rethrow_exception(last_error_); }
+    return render_with(incomplete_ ? *incomplete_ : messages_);
   }
 
  private:
@@ -540,7 +542,10 @@ class Rendering {
         const bool has_any = write_calls_as_text(told, *manners_of(options_.tmpls.get()));
         if (has_any) { rendered = render_with(told); }
       }
-    } catch (const std::exception&) { return false; }
+    } catch (const std::exception&) {
+      last_error_ = std::current_exception();
+      return false;
+    }
     if (has_all_texts(rendered.value("prompt", ""), messages, knows_tools_)) { return true; }
     if (!incomplete_) { incomplete_ = messages; }
     return false;
@@ -554,6 +559,7 @@ class Rendering {
   const common_json messages_;
   const bool knows_tools_;
   std::optional<common_json> incomplete_;  // rendered, but a text is missing
+  std::exception_ptr last_error_;
 };
 
 common_json render_chat(const llama_vocab* vocab, common_json& body,

@@ -103,8 +103,40 @@ json::object without_tools(const json::object& message) {
   return message_of("assistant", std::move(content));
 }
 
-json::array fitted(const json::array& messages, Shape shape) {
+/// A system text after an answer stays in its place, so that the cache before it stays valid. It
+/// joins a tool's result, because a new user message makes templates rewrite the turns before it.
+json::array without_late_system(const json::array& messages) {
+  json::array all;
+  json::value late;
+  const auto place_late = [&](std::string_view next) {
+    if (is_empty(late) || next == "tool") { return; }
+    if (role_of(all.back().as_object()) == "tool") {
+      add_content(all.back().as_object()["content"], std::exchange(late, nullptr));
+    } else {
+      add(all, message_of("user", std::exchange(late, nullptr)));
+    }
+  };
+  bool is_late = false;
+  for (const json::value& each : messages) {
+    const json::object& message = each.as_object();
+    const std::string_view role = role_of(message);
+    if (is_late && role == "system") {
+      add_content(late, content_of(message));
+      continue;
+    }
+    place_late(role);
+    all.push_back(each);
+    is_late = is_late ||
+              (role == "assistant" && (!is_empty(content_of(message)) || calls_tools(message)));
+  }
+  place_late("");
+  return all;
+}
+
+json::array fitted(json::array messages, Shape shape) {
   if (shape == Shape::AsItIs) { return messages; }
+  if (shape != Shape::Alternating) { messages = without_late_system(messages); }
+  if (shape == Shape::EarlySystem) { return messages; }
   json::value system;
   json::array others;
   for (const json::value& each : messages) {
@@ -145,10 +177,11 @@ std::string body_in_shape(std::string body, Shape shape) {
 std::optional<Shape> next_shape(std::string_view body, Shape tried) {
   const std::string messages = messages_of(body);
   const auto before = messages_in_shape(messages, tried);
+  const auto given = messages_in_shape(messages, Shape::AsItIs);
   for (const Shape shape : kFittingShapes) {
     if (shape <= tried) { continue; }
     const auto after = messages_in_shape(messages, shape);
-    if (before && after && *after != *before && *after != "[]") { return shape; }
+    if (before && after && after != before && after != given && *after != "[]") { return shape; }
   }
   return std::nullopt;
 }

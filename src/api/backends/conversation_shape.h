@@ -11,15 +11,16 @@ namespace murmur::openai {
 /// restricted. With a form that it does not support, a template fails or drops texts.
 enum class Shape {
   AsItIs,
-  Alternating,  ///< no two neighbours with the same role, no empty message
-  SystemFirst,  ///< also: all system texts in one message at the start
+  EarlySystem,  ///< system texts after an answer are in the messages of users or tools
+  Alternating,  ///< instead: no two neighbours with the same role, no empty message
+  SystemFirst,  ///< both, and the other system texts in one message at the start
   NoSystem,     ///< also: the system texts are in a user message at the start
   NoTools,      ///< also: tool calls and their results are described in words
 };
 
 /// The forms to try, in this order, if a conversation does not work as it is.
-inline constexpr std::array kFittingShapes{Shape::Alternating, Shape::SystemFirst, Shape::NoSystem,
-                                           Shape::NoTools};
+inline constexpr std::array kFittingShapes{Shape::EarlySystem, Shape::Alternating,
+                                           Shape::SystemFirst, Shape::NoSystem, Shape::NoTools};
 
 /// Converts `messages`, a JSON list as in chat completions, and returns such a list. Returns
 /// nothing if a message has no role or content, or if a call's arguments are not JSON.

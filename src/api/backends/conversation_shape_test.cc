@@ -22,6 +22,21 @@ TEST(ConversationShape, JoinsNeighboursAndMovesSystemTexts) {
             R"([{"role":"user","content":"c\n\na"}])");
 }
 
+TEST(ConversationShape, ASystemTextAfterAnAnswerChangesNothingBeforeIt) {
+  const std::string chat = R"([{"role":"system","content":"s"},{"role":"user","content":"a"},)"
+                           R"({"role":"assistant","content":"b"},)";
+  const std::string late = R"({"role":"developer","content":"late"})";
+  const std::string result = R"({"role":"tool","content":"9"})";
+  const auto shaped = [&](const std::string& rest) {
+    return *messages_in_shape(chat + rest + "]", Shape::SystemFirst);
+  };
+  EXPECT_EQ(shaped(late), chat + R"({"role":"user","content":"late"}])");
+  EXPECT_EQ(shaped(late + R"(,{"role":"user","content":"c"})"),
+            chat + R"({"role":"user","content":"late\n\nc"}])");
+  EXPECT_EQ(shaped(result + "," + late), chat + R"({"role":"tool","content":"9\n\nlate"}])");
+  EXPECT_EQ(shaped(late + "," + result), shaped(result + "," + late));
+}
+
 TEST(ConversationShape, DescribesToolCallsInWords) {
   EXPECT_EQ(*messages_in_shape(
                 R"([{"role":"user","content":"a"},{"role":"assistant","content":null,"tool_calls":)"
