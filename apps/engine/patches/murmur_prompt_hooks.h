@@ -27,6 +27,8 @@ struct WritingStep {
   std::size_t most = 0;            ///< guesses that the step has room for
   bool is_alone = true;            ///< no other request is in the server's slots
   bool is_repeatable = false;      ///< the same request must give the same text
+  std::int32_t sequence = 0;
+  std::int32_t position = 0;  ///< of the last token, which the step reads
 };
 
 /// The tokens that a recurrent state must be able to take back.
