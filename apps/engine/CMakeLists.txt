@@ -71,7 +71,7 @@ if(MURMUR_BUNDLED_ENGINE)
 
   add_library(murmur_engine_partners OBJECT partners.cc
     guessing/call.cc guessing/guesser.cc guessing/guesses.cc guessing/vocabulary.cc
-    guessing/worth.cc guessing/writing.cc
+    guessing/head.cc guessing/sources.cc guessing/worth.cc guessing/writing.cc
     together/graph.cc together/messages.cc together/model.cc together/partner.cc
     together/pipeline.cc together/plan.cc together/writer.cc)
   target_link_libraries(murmur_engine_partners PRIVATE murmur_flags

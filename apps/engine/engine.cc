@@ -7,6 +7,7 @@
 
 #include "base/encoding.h"
 #include "chat_manners.h"
+#include "engine/families.h"
 #include "engine_level.h"
 #include "engine_threads.h"
 #include "gpu.h"
@@ -37,6 +38,7 @@ constexpr const char* kHelp =
     "       murmur engine --lend-worker [FLAGS]: the confined worker of a node that lends\n"
     "       murmur engine --measure-speed [--threads N]: prints the bytes of weights a second\n"
     "       murmur engine --abilities FILE: prints whether a model takes tools, and thinks\n"
+    "       murmur engine --architectures: prints those that are tested, and their limits\n"
     "       murmur engine --quantise FROM TO QUANT: rounds a GGUF file, for murmur pull\n\n"
     "While other programs keep cores busy, it uses fewer threads than --threads N.\n"
     "Murmur adds these flags:\n"
@@ -47,7 +49,9 @@ constexpr const char* kHelp =
     "  --guess           Check guesses from the text itself, and from the node's members\n"
     "  --guesser=FILE    Also let this small model guess\n"
     "  --measure-gpu     Print the GPU's speed as a multiple of the processor's, and exit\n"
+    "  --mtp=FILE        Also guess with the model's MTP head, in this file or its own\n"
     "  --no-picture-urls Refuse a picture or a sound that would have to be downloaded\n"
+    "  --no-text-guesses Take no guesses from the text itself, for measurements\n"
     "  --rpc /PATH       Use the lender's worker behind this Unix socket\n\n"
     "Example:\n"
     "  murmur engine --model tiny.gguf --port 8080\n\n"
@@ -79,6 +83,15 @@ bool listen_on_loopback_instead(int argc, char** argv) {
   return true;
 }
 
+int print_architectures() {
+  for (const engine::Architecture& it : engine::kArchitectures) {
+    std::printf("%s%s%s%s%s\n", std::string(it.name).c_str(), it.is_recurrent ? " recurrent" : "",
+                it.has_large_state ? " large-state" : "",
+                it.has_experts ? " experts" : "", it.has_mtp ? " mtp" : "");
+  }
+  return 0;
+}
+
 }  // namespace
 
 int run_engine(int argc, char** argv) {
@@ -99,6 +112,7 @@ int run_engine(int argc, char** argv) {
   if (first == "--measure-gpu") { return measure_gpu(); }
   if (first == "--measure-speed") { return measure_speed(argc - 3, argv + 3); }
   if (first == "--abilities" && argc == 4) { return print_abilities(argv[3]); }
+  if (first == "--architectures") { return print_architectures(); }
   if (first == "--quantise") { return quantise(argc - 3, argv + 3); }
   if constexpr (platform::kCanConfine) {
     if (first == "--lend-worker") { return lend::run_lend_worker(argc - 3, argv + 3); }

@@ -46,6 +46,7 @@ struct Server {
   bool guesses = false;
   bool takes_guesses_back = false;
   std::string small_model_path;
+  std::string head_path;  // may be the model's own
   llama_load_mode load_mode = LLAMA_LOAD_MODE_AUTO;
   std::int32_t threads = 1;
   guessing::Workshop shop;  // without a model if nothing is guessed
@@ -74,17 +75,34 @@ void make_room(common_params& params) {
                std::min(params.n_batch, params.n_ubatch) >= kStep;
   if (!it.guesses) { return; }
   it.load_mode = params.load_mode;
+  params.load_mtp = params.load_mtp || it.head_path == params.model.path;
   params.n_outputs_max = std::max(params.n_outputs_max, kStep);
   params.n_outputs_max_per_seq = std::max(params.n_outputs_max_per_seq, kStep);
   hooks::recurrent_guesses = engine::kRecurrentGuesses;
 }
 
-void load_small_model(Server& it) {
+llama_model_ptr load_on_processor(const std::string& path) {
   static std::array<ggml_backend_dev_t, 1> no_devices{};
   llama_model_params settings = llama_model_default_params();
   settings.devices = no_devices.data();
-  settings.load_mode = it.load_mode;
-  it.shop.small_model.reset(llama_model_load_from_file(it.small_model_path.c_str(), settings));
+  settings.load_mode = server().load_mode;
+  settings.load_mtp = path == server().head_path;
+  return llama_model_ptr(llama_model_load_from_file(path.c_str(), settings));
+}
+
+void load_head(Server& it, llama_context* target, const common_params& params) {
+  const bool is_apart = it.head_path != params.model.path;
+  if (is_apart) { it.shop.head_file = load_on_processor(it.head_path); }
+  it.shop.head = guessing::Head::create(is_apart ? it.shop.head_file.get() : it.shop.model, target,
+                                        common_context_params_to_llama(params));
+  if (!it.shop.head) {
+    it.shop.head_file.reset();
+    std::fprintf(stderr, "warning: cannot guess with %s\n", it.head_path.c_str());
+  }
+}
+
+void load_small_model(Server& it) {
+  it.shop.small_model = load_on_processor(it.small_model_path);
   if (it.shop.small_model) {
     it.shop.guesser = guessing::Guesser::create(it.shop.small_model.get(), it.threads);
   }
@@ -114,12 +132,17 @@ void note_context(llama_model* weights, llama_context* context, const common_par
   it.takes_guesses_back = llama_n_rs_seq(context) > 0 ||
                           (!llama_model_is_recurrent(weights) && !llama_model_is_hybrid(weights));
   llama_set_embeddings(context, false);
-  it.shop.exact = guessing::exactness_of(context);
+  // Patch 0020 keeps a sliding window's cells in order, unless slots share them or they shift.
+  const bool cells_move = params.kv_unified || params.ctx_shift || params.n_cache_reuse > 0;
+  if (llama_model_n_swa(weights) == 0 || !cells_move) {
+    it.shop.exact_guesses = guessing::exact_guesses_of(context);
+  }
   llama_set_embeddings(context, params.embedding);
   std::fprintf(
       stderr, "guessing: for %s\n",
-      it.shop.exact.guesses > 0 ? "all requests" : "requests without a seed, above temperature 0");
+      it.shop.exact_guesses > 0 ? "all requests" : "requests without a seed, above temperature 0");
   if (!it.small_model_path.empty()) { load_small_model(it); }
+  if (!it.head_path.empty()) { load_head(it, context, params); }
 }
 
 void note_task(int task) {
@@ -136,7 +159,7 @@ std::int32_t plan_step(const hooks::PromptStep& step) {
   const std::int32_t end = it.planned ? it.planned->plan_step(step) : 0;
   // A member that helps to read can guess only afterwards.
   if (const auto writing = helpers.writing.lock(); writing && end == 0 && step.end > 0) {
-    writing->call_member({step.tokens, static_cast<std::size_t>(step.end)});
+    writing->members().call({step.tokens, static_cast<std::size_t>(step.end)});
   }
   return end;
 }
@@ -187,7 +210,7 @@ std::string event_about(Reading& reading) {
 
 std::string event_about(Writing& writing) {
   json list = json::array();
-  for (const auto& [ticket, tokens] : writing.helpers()) {
+  for (const auto& [ticket, tokens] : writing.members().helpers()) {
     list.push_back({{"node", from_base64(ticket).value_or("")}, {"tokens", tokens}});
   }
   return event_with("guessed_by", list);
@@ -273,16 +296,21 @@ void install_hooks() {
 }
 
 void take_flags(int& argc, char** argv) {
-  constexpr std::string_view kGuesser = "--guesser=";
+  const auto take_path = [&](std::string_view name) {
+    std::string path;
+    for (const std::string_view flag : std::vector(argv, argv + argc)) {
+      if (flag.starts_with(name) && take_switch(argc, argv, flag)) {
+        path = flag.substr(name.size());
+      }
+    }
+    return path;
+  };
   Server& it = server();
   it.shop.is_forced = it.experience.is_forced = take_switch(argc, argv, "--always-together");
-  it.guesses = take_switch(argc, argv, "--guess");
-  for (const std::string_view flag : std::vector(argv, argv + argc)) {
-    if (flag.starts_with(kGuesser) && take_switch(argc, argv, flag)) {
-      it.small_model_path = flag.substr(kGuesser.size());
-      it.guesses = true;
-    }
-  }
+  it.shop.guesses_from_text = !take_switch(argc, argv, "--no-text-guesses");
+  it.small_model_path = take_path("--guesser=");
+  it.head_path = take_path("--mtp=");
+  it.guesses = take_switch(argc, argv, "--guess") || !(it.small_model_path + it.head_path).empty();
 }
 
 void adapt(server_routes& routes) {

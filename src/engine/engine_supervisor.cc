@@ -83,7 +83,7 @@ class EngineSupervisor::Impl {
     auto choice = config_.stock_program.empty() ? choose_device() : inspect_stock_program();
     const auto chosen = co_await std::move(choice);
     if (!chosen) { co_return chosen.error(); }
-    if (!model_.projector.empty() && !has_room_to_see()) { leave_projector("too little memory"); }
+    if (!model_.projector.empty() && !has_room(0)) { leave_projector("too little memory"); }
     // The memory of a GPU is not known, and a larger cache would push layers out of it.
     if (config_.context_may_grow && !gpu_) {
       config_.context_tokens = grown_context(config_, model_, platform::free_memory_bytes());
@@ -99,8 +99,17 @@ class EngineSupervisor::Impl {
                       " does not guess beside a GPU, a split model, or with so little memory; "
                       "--guesser loads it all the same";
     }
+    if (!config_.mtp_path.empty() && (gpu_ || !config_.lent.empty() ||
+                                      !config_.rpc_workers.empty() || !has_room(head_bytes()))) {
+      leave_head("it needs the whole model on this processor, and room beside it");
+    }
+    is_on_disk_ = !gpu_ && must_stay_on_disk(config_, model_, platform::free_memory_bytes());
     const std::optional<Gpu> chosen_gpu = gpu_;
     auto info = co_await launch_anywhere();
+    if (!info && !config_.mtp_path.empty() && !stopping_) {
+      leave_head(info.error().message);
+      info = co_await launch_anywhere();
+    }
     if (!info && !model_.projector.empty() && !stopping_) {
       leave_projector(info.error().message);
       gpu_ = chosen_gpu;
@@ -144,16 +153,20 @@ class EngineSupervisor::Impl {
     if (stock_ && !left_gpu_.empty()) { lines.push_back(left_gpu_); }
     if (!left_projector_.empty()) { lines.push_back(left_projector_); }
     if (!left_guesser_.empty()) { lines.push_back(left_guesser_); }
+    if (!left_head_.empty()) { lines.push_back(left_head_); }
+    if (is_on_disk_) { lines.emplace_back("the model runs slowly from disk: free some memory"); }
     return lines;
   }
 
  private:
-  [[nodiscard]] bool has_room_to_see() const {
+  /// Counts the model, its projector, and `more` bytes.
+  [[nodiscard]] bool has_room(std::uint64_t more) const {
     const auto shape = read_shape(config_.model_path, config_.slots);
     const auto room = config_.memory_bytes ? config_.memory_bytes : platform::free_memory_bytes();
     if (!shape || !room || (gpu_ && !config_.memory_bytes)) { return true; }
     const std::uint64_t tokens = slot_tokens(config_, model_) * config_.slots;
-    return split::whole_bytes(*shape, tokens) + memory_to_see(model_.projector_bytes) <= *room;
+    more += memory_to_see(model_.projector_bytes);
+    return split::whole_bytes(*shape, tokens) + more <= *room;
   }
 
   /// A model's shape, and so a lease, leaves out the copies that guesses need. They take less than
@@ -167,6 +180,16 @@ class EngineSupervisor::Impl {
     return config_.lent.empty() && shape &&
            split::whole_bytes(*shape, tokens) + shape->extra_bytes +
                    memory_to_see(model_.projector_bytes) <= room.value_or(UINT64_MAX);
+  }
+
+  /// A head within the model's file counts as one of its layers.
+  [[nodiscard]] std::uint64_t head_bytes() const {
+    const auto head = check_gguf(config_.mtp_path);
+    return head && !head->accessory.empty() ? 2 * head->bytes : 0;
+  }
+
+  void leave_head(const std::string& reason) {
+    left_head_ = "the MTP head in " + std::exchange(config_.mtp_path, {}) + " is off: " + reason;
   }
 
   void leave_projector(const std::string& reason) {
@@ -304,9 +327,12 @@ class EngineSupervisor::Impl {
     info->guesses = config_.guesses;
     info->has_guesser = !config_.guesser_path.empty();
     const std::uint64_t cache = prompt_cache_mib(config_, model_, platform::free_memory_bytes());
-    info->extra_bytes = (cache << 20U) + memory_to_see(model_.projector_bytes);
+    info->extra_bytes = (cache << 20U) + memory_to_see(model_.projector_bytes) + head_bytes();
+    if (model_.is_recurrent || model_.has_sliding_window) {
+      info->extra_bytes += (cache << 20U) / 2;  // see kCheckpoints
+    }
     if (const auto guesser = read_shape(config_.guesser_path)) {
-      info->extra_bytes += split::whole_bytes(*guesser, kGuesserTokens);
+      info->extra_bytes += guesser_bytes(*guesser);
     }
     info->reads_ahead = !stock_ && can_read_ahead(config_, model_);
     std::string anything = every_kind_of_character();
@@ -364,10 +390,12 @@ class EngineSupervisor::Impl {
   asio::steady_timer changed_;  // a condition variable: cancelled at each change
   net::HttpClient client_;
   GgufSummary model_;
+  bool is_on_disk_ = false;
   std::optional<Gpu> gpu_;  // the one that the engine uses
   std::string left_gpu_;    // a line that says why it no longer does
   std::string left_guesser_;
   std::string left_projector_;        // likewise
+  std::string left_head_;             // likewise
   std::optional<StockServer> stock_;  // empty: the server is the bundled one
   std::unique_ptr<ChildProcess> child_;
   std::optional<ChildExit> exit_;

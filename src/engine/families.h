@@ -42,12 +42,12 @@ inline constexpr Family kQwen3{
 inline constexpr Family kQwen35{
     .architecture = "qwen35",
     .claims = {"reasoning code tools", kQwenLanguages, 201},
-    .sampling = R"({"temperature":0.7,"top_p":0.8,"top_k":20,"presence_penalty":1.5})",
-    .thinking_sampling = R"({"temperature":1,"top_p":0.95,"top_k":20,"presence_penalty":1.5})",
+    .sampling = R"({"temperature":0.7,"top_p":0.8,"top_k":20,"answer_penalty":1.5})",
+    .thinking_sampling = R"({"temperature":1,"top_p":0.95,"top_k":20,"answer_penalty":1.5})",
     .thinks_unasked_from = 3'000'000'000};
 inline constexpr Family kLfm25{"lfm2",
                                {"tools extraction documents", "en ar zh fr de ja ko es", 8},
-                               R"({"temperature":0.1,"top_k":50,"repeat_penalty":1.05})"};
+                               R"({"temperature":0.1,"top_p":1,"top_k":50,"repeat_penalty":1.05})"};
 inline constexpr Family kGemma3{"gemma3", {"questions summaries", "en", 1}, kGemmaSampling};
 inline constexpr Family kGemma4{.architecture = "gemma4",
                                 .claims = {"reasoning code tools", "en", 35},
@@ -71,6 +71,51 @@ inline constexpr std::array kAll{kQwen25, kQwen3,   kQwen35,  kLfm25,  kGemma3,
   if (architecture.ends_with("moe")) { architecture.remove_suffix(3); }
   for (const Family& family : families::kAll) {
     if (!architecture.empty() && family.architecture == architecture) { return family; }
+  }
+  return {};
+}
+
+/// Says what an architecture rules out. Apart from that, it keeps its cache, takes and gives
+/// guesses, reads together and splits: tests/sdk/models/catalogue.test.mjs walks the table.
+struct Architecture {
+  std::string_view name;
+  bool is_recurrent = false;  ///< each guess needs a copy of its state, so a step checks three
+  /// Leases have no room for those copies, so it takes no guesses while it is split.
+  bool has_large_state = false;
+  bool has_experts = false;  ///< each guess reads further experts, so guesses gain little
+  bool has_mtp = false;      ///< its makers publish a head for multi-token prediction
+
+  /// Returns how many times as fast it writes with a poor and a good guesser on an equal device;
+  /// zeros if that is not measured. See docs/research/writing.md.
+  [[nodiscard]] constexpr std::array<double, 2> gains_by_guesser() const {
+    if (has_experts || name.empty() || (is_recurrent && !has_large_state)) { return {}; }
+    return is_recurrent ? std::array{1.2, 1.4} : std::array{1.2, 1.6};
+  }
+};
+
+inline constexpr auto kArchitectures = std::to_array<Architecture>({
+    {"gemma3"},
+    {.name = "gemma4", .has_mtp = true},
+    {"granite"},
+    {.name = "lfm2", .is_recurrent = true},
+    {"llama"},
+    {"olmo2"},
+    {"qwen2"},
+    {"qwen3"},
+    {.name = "qwen3moe", .has_experts = true},
+    {.name = "qwen35", .is_recurrent = true, .has_large_state = true, .has_mtp = true},
+    {.name = "qwen35moe",
+     .is_recurrent = true,
+     .has_large_state = true,
+     .has_experts = true,
+     .has_mtp = true},
+    {"smollm3"},
+});
+
+/// Returns one without a name if it is not in the table.
+[[nodiscard]] constexpr Architecture architecture_of(std::string_view name) {
+  for (const Architecture& it : kArchitectures) {
+    if (it.name == name) { return it; }
   }
   return {};
 }

@@ -177,9 +177,20 @@ bool has_room_for_guesser(const EngineConfig& config, const GgufSummary& model,
   const auto guesser = read_shape(config.guesser_path, 1);
   const auto writer = read_shape(config.model_path, config.slots);
   return guesser && writer &&
-         split::whole_bytes(*guesser, kGuesserTokens) + memory_to_see(model.projector_bytes) +
+         guesser_bytes(*guesser) + memory_to_see(model.projector_bytes) +
                  split::whole_bytes(*writer, slot_tokens(config, model) * config.slots) <=
              std::min(*free_bytes, config.memory_bytes.value_or(*free_bytes)) / 2;
+}
+
+bool must_stay_on_disk(const EngineConfig& config, const GgufSummary& model,
+                       std::optional<std::uint64_t> free_bytes) {
+  if (!config.stock_program.empty() || !config.lent.empty() || !config.rpc_workers.empty()) {
+    return false;
+  }
+  const auto shape = read_shape(config.model_path, config.slots);
+  const std::uint64_t tokens = slot_tokens(config, model) * config.slots;
+  // The tables of tokens stay mapped in any case.
+  return shape && free_bytes && split::whole_bytes(*shape, tokens) - shape->ends.bytes > *free_bytes;
 }
 
 std::uint32_t prompt_cache_mib(const EngineConfig& config, const GgufSummary& model,
@@ -225,6 +236,7 @@ std::vector<std::string> engine_arguments(const EngineConfig& config, const Gguf
   if (config.guesses && pooling == Pooling::None) {
     arguments.push_back(config.guesser_path.empty() ? "--guess"
                                                     : "--guesser=" + config.guesser_path);
+    if (!config.mtp_path.empty()) { arguments.push_back("--mtp=" + config.mtp_path); }
   }
   if (config.threads > 0) {
     arguments.insert(arguments.end(), {"--threads", std::to_string(config.threads)});
@@ -244,6 +256,8 @@ std::vector<std::string> engine_arguments(const EngineConfig& config, const Gguf
     if (config.stock_program.empty() && !config.memory_bytes &&
         2 * model.bytes < free_bytes.value_or(0)) {
       arguments.insert(arguments.end(), {"--load-mode", "none"});
+    } else if (must_stay_on_disk(config, model, free_bytes)) {
+      arguments.emplace_back("--no-repack");
     }
   }
   arguments.insert(arguments.end(), config.extra_arguments.begin(), config.extra_arguments.end());
@@ -262,7 +276,8 @@ bool sets_thinking(const EngineConfig& config) {
 
 openai::ModelHabits habits_of(const EngineConfig& config, const GgufSummary& model) {
   constexpr std::array kSamplingFlags{"--temp",  "--temperature",    "--top-p",
-                                      "--top-k", "--repeat-penalty", "--presence-penalty"};
+                                      "--top-k", "--repeat-penalty", "--presence-penalty",
+                                      "--min-p", "--samplers",       "--sampling-seq"};
   const Family family = family_of(model.architecture);
   openai::ModelHabits habits{.thinks_unasked =
                                  model.parameters * model.files >= family.thinks_unasked_from ||

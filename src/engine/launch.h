@@ -12,6 +12,7 @@
 #include "api/backends/server_dialect.h"
 #include "base/result.h"
 #include "engine/gguf_check.h"
+#include "engine/gguf_shape.h"
 #include "platform/process.h"
 
 namespace murmur::engine {
@@ -69,6 +70,7 @@ struct EngineConfig {
   bool guesses = false;
   std::string guesser_path = {};   ///< a small model that guesses; empty: none
   bool is_guesser_chosen = false;  ///< by the owner; otherwise see has_room_for_guesser()
+  std::string mtp_path = {};       ///< the file with the model's MTP head, maybe its own; or empty
 };
 
 inline constexpr std::uint64_t kGuesserTokens = 4096;
@@ -116,5 +118,14 @@ inline constexpr std::uint64_t kGrownContextMax = 16'384;
 /// Returns how the model writes where a request leaves it open: as the owner's arguments say, or
 /// else its family's maker, or else its file.
 [[nodiscard]] openai::ModelHabits habits_of(const EngineConfig& config, const GgufSummary& model);
+
+/// Returns whether the free memory cannot hold the layers, which repacking would copy there.
+[[nodiscard]] bool must_stay_on_disk(const EngineConfig& config, const GgufSummary& model,
+                                     std::optional<std::uint64_t> free_bytes);
+
+/// A recurrent guesser has 12 branches and up to 9 checkpoints, of which its shape counts 5.
+[[nodiscard]] inline std::uint64_t guesser_bytes(const split::ModelShape& shape) {
+  return split::whole_bytes(shape, kGuesserTokens) + (16 * shape.extra_bytes / kCheckpoints);
+}
 
 }  // namespace murmur::engine

@@ -61,6 +61,7 @@ constexpr WeightFormat kFormatQ40{2, 18.0 / 32};
 constexpr WeightFormat kFormatQ50{6, 22.0 / 32};
 constexpr WeightFormat kFormatQ80{8, 34.0 / 32};
 constexpr WeightFormat kFormatQ4K{12, 144.0 / 256};
+constexpr WeightFormat kFormatQ5K{13, 176.0 / 256};
 constexpr WeightFormat kFormatQ6K{14, 210.0 / 256};
 
 /// The formats that llama.cpp's quantizer chooses for a quant.
@@ -81,6 +82,9 @@ QuantRecipe recipe_of(const KnownModel& model) {
   constexpr std::uint32_t kBlockWeights = 256;  // other rows can't have a K format
   if (model.dimensions.width % kBlockWeights != 0) {
     return {kFormatQ50, kFormatQ80, {{kFormatQ50, 0.7}, {kFormatQ6K, 0.18}, {kFormatQ4K, 0.12}}};
+  }
+  if (model.dimensions.state_bytes > 0) {  // the recurrent layers' largest matrices are finer
+    return {kFormatQ4K, kFormatQ6K, {{kFormatQ4K, 0.61}, {kFormatQ5K, 0.24}, {kFormatQ6K, 0.15}}};
   }
   return {kFormatQ4K, kFormatQ6K, {{kFormatQ4K, 0.8}, {kFormatQ6K, 0.2}}};
 }

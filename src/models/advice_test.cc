@@ -102,5 +102,20 @@ TEST(KnownShape, ATokenReadsNeitherIdleExpertsNorWholeTables) {
   EXPECT_NEAR(share_read_of("gemma-4-e2b-it"), 0.53, 0.02);
 }
 
+TEST(Catalogue, EveryModelHasATestedArchitectureAndIsKnownByItsName) {
+  for (const KnownModel& model : catalogue()) {
+    EXPECT_EQ(known_like(model.name), &model);
+    EXPECT_NE(architecture_for(model.name).name, "") << model.name;
+  }
+}
+
+TEST(Catalogue, AFileNeedsNoSizeInItsNameIfItsFamilyHasOnlyOne) {
+  EXPECT_EQ(guesser_for("SmolLM3-Q4_K_M.gguf"), "smollm2-360m-instruct");
+  EXPECT_EQ(guesser_for("Qwen3.5-4B-UD-Q4_K_XL"), "qwen3.5-0.8b");
+  for (const char* other : {"Qwen3.5-Q4_K_M", "gemma-4-E4B-it-Q4_0", "SmolLM3-9B", "Q8_0", ""}) {
+    EXPECT_EQ(known_like(other), nullptr) << other;
+  }
+}
+
 }  // namespace
 }  // namespace murmur::models

@@ -10,6 +10,7 @@ namespace murmur::models {
 
 /// The figures from which a model's shape is estimated before its file is here (advice.h).
 struct Dimensions {
+  std::string_view architecture;  ///< one of engine::kArchitectures
   std::uint32_t layers = 0;
   std::uint32_t width = 0;
   std::uint32_t vocabulary = 0;
@@ -49,6 +50,11 @@ inline constexpr std::uint64_t kKnownRerankerBytes = 810'000'000;
 /// Finds either kind, or the recommended embedding model under the name "embedder",
 /// and ignores case. Returns null if there is no such model.
 [[nodiscard]] const KnownModel* find_known(std::string_view name);
+/// Finds the chat model for a name or file in any quant. The name may lack the size, if the family
+/// has only one. Returns null if there is none.
+[[nodiscard]] const KnownModel* known_like(std::string_view model);
+/// Returns the architecture of known_like(), or one without a name.
+[[nodiscard]] engine::Architecture architecture_for(std::string_view model);
 /// Returns the name of the small model that guesses well for the model or file with this name;
 /// empty: none is known.
 [[nodiscard]] std::string_view guesser_for(std::string_view model);

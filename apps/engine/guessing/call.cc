@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdio>
 #include <utility>
 
 namespace murmur::guessing {
@@ -127,7 +128,10 @@ void answer_call(Guesser& guesser, const Channel& channel, const std::function<v
     if (more) { guesser.confirm(*more); }
     return more.has_value();
   };
-  if (const std::optional<Pieces> prompt = inbox.take(true)) { guesser.start(*prompt); }
+  if (const std::optional<Pieces> prompt = inbox.take(true)) {
+    guesser.start(*prompt);
+    std::fprintf(stderr, "guessing: %zu tokens to read\n", guesser.unread());
+  }
   for (bool has_work = true; listen(!has_work);) {
     has_work = guesser.step(kLanes, [&] { return listen(false); });
     const Tree tree = guesser.tree();

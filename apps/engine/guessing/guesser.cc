@@ -1,5 +1,7 @@
 #include "guesser.h"
 
+#include <murmur_checkpoints.h>
+
 #include <algorithm>
 #include <chrono>
 #include <cmath>
@@ -47,7 +49,8 @@ std::unique_ptr<Guesser> Guesser::create(llama_model* model, std::int32_t thread
 Guesser::Guesser(llama_context_ptr context)
     : context_(std::move(context)),
       cache_(llama_get_memory(context_.get())),
-      vocabulary_(llama_get_model(context_.get())) {
+      vocabulary_(llama_get_model(context_.get())),
+      is_recurrent_(llama_n_seq_max(context_.get()) == kRecurrentSequences) {
   for (llama_seq_id it = 1; std::cmp_less(it, llama_n_seq_max(context_.get())); ++it) {
     unused_.push_back(it);
   }
@@ -55,7 +58,12 @@ Guesser::Guesser(llama_context_ptr context)
 
 void Guesser::start(std::span<const Piece> text) {
   pieces_ = static_cast<std::uint32_t>(text.size());
-  begin_with(vocabulary_.tokens_of(text));
+  constexpr std::size_t kOpeningTokens = 8;  // of an answer and its thoughts
+  const Tokens tokens = vocabulary_.tokens_of(text);
+  const bool skips_first = !text_.empty() && llama_vocab_get_add_bos(vocabulary_.words());
+  const auto read = std::span(text_).subspan(skips_first ? 1 : 0);
+  begin_with({tokens.begin() + start_in_window(read, tokens), tokens.end()});
+  question_end_ = std::max(text_.size(), kOpeningTokens) - kOpeningTokens;
 }
 
 void Guesser::begin_with(Tokens text) {
@@ -67,10 +75,26 @@ void Guesser::begin_with(Tokens text) {
   const auto same = static_cast<std::size_t>(std::ranges::mismatch(text, text_).in1 - text.begin());
   text_ = std::move(text);
   read_ = std::min({read_, same, text_.size() - 1});
-  if (!llama_memory_seq_rm(cache_, root_, static_cast<llama_pos>(read_), -1)) {
-    llama_memory_clear(cache_, false);
-    read_ = 0;
+  checkpoints_.erase(checkpoints_.upper_bound(read_), checkpoints_.end());
+  if (llama_memory_seq_rm(cache_, root_, static_cast<llama_pos>(read_), -1)) { return; }
+  const auto last = checkpoints_.rbegin();
+  const bool is_restored =
+      !checkpoints_.empty() &&
+      last->second.load_tgt(context_.get(), root_, LLAMA_STATE_SEQ_FLAGS_PARTIAL_ONLY);
+  read_ = is_restored ? last->first : 0;
+  llama_memory_seq_rm(cache_, root_, static_cast<llama_pos>(read_), -1);
+}
+
+void Guesser::keep_checkpoint() {
+  std::vector<std::int64_t> positions;
+  for (const auto& it : checkpoints_) { positions.push_back(static_cast<std::int64_t>(it.first)); }
+  const std::int64_t last = positions.empty() ? 0 : positions.back();
+  const std::int64_t here = positions.emplace_back(read_);
+  if (here == last || (read_ != question_end_ && !checkpoints::is_regular(last, here))) { return; }
+  if (const auto surplus = checkpoints::surplus(positions, {}, 1, SIZE_MAX)) {
+    checkpoints_.erase(static_cast<std::size_t>(positions[*surplus]));
   }
+  checkpoints_[read_].update_tgt(context_.get(), root_, LLAMA_STATE_SEQ_FLAGS_PARTIAL_ONLY);
 }
 
 void Guesser::confirm(std::span<const Piece> text) {
@@ -111,6 +135,7 @@ bool Guesser::step(std::size_t lanes, const std::function<bool()>& go_on) {
     begin_with({text_.end() - (kGuesserContext / 8), text_.end()});
   }
   descend();
+  if (is_recurrent_) { keep_checkpoint(); }
   return is_behind() ? read_on(go_on) : extend(best_leaves(lanes), go_on);
 }
 
@@ -118,6 +143,9 @@ bool Guesser::read_on(const std::function<bool()>& go_on) {
   std::vector<Input> inputs;
   for (std::size_t at = read_; at < std::min(text_.size(), read_ + kReadAtOnce); ++at) {
     inputs.push_back({text_[at], at, root_});
+    if (is_recurrent_ && (at + 1 == question_end_ || (at + 1) % checkpoints::kSpacing == 0)) {
+      break;
+    }
   }
   if (!decode(inputs, 1, go_on)) {
     begin_with(text_);  // takes the unfinished step out of the cache
@@ -189,10 +217,9 @@ bool Guesser::decode(std::span<Input> inputs, std::size_t outputs, std::function
     batch.logits[i] = static_cast<std::int8_t>(i + outputs >= inputs.size());
   }
   // Such a step has not moved every recurrent state to its new place, so those never end early.
-  const bool may_end_early = llama_n_seq_max(context_.get()) == kSequences;
   bool is_whole = true;
   const OwnGraphs own([&](ggml_cgraph* graph, ggml_cplan* plan) {
-    if (may_end_early) {
+    if (!is_recurrent_) {
       plan->abort_callback = [](void* it) { return !(*static_cast<decltype(go_on)*>(it))(); };
       plan->abort_callback_data = &go_on;
     }
@@ -207,10 +234,11 @@ bool Guesser::decode(std::span<Input> inputs, std::size_t outputs, std::function
   return is_done;
 }
 
-void Guesser::add_children(const Tokens& path, std::size_t input) {
+std::vector<Guess> likeliest_tokens(llama_context* context, std::int32_t row) {
   constexpr float kNegligible = 7;
-  const std::span logits(llama_get_logits_ith(context_.get(), static_cast<std::int32_t>(input)),
-                         static_cast<std::size_t>(llama_vocab_n_tokens(vocabulary_.words())));
+  const llama_vocab* const words = llama_model_get_vocab(llama_get_model(context));
+  const std::span logits(llama_get_logits_ith(context, row),
+                         static_cast<std::size_t>(llama_vocab_n_tokens(words)));
   const float highest = std::ranges::max(logits);
   std::vector<std::pair<float, Token>> likely;
   float sum = 0;
@@ -222,13 +250,21 @@ void Guesser::add_children(const Tokens& path, std::size_t input) {
   }
   const auto best = std::span(likely).first(std::min(likely.size(), kChildren));
   std::ranges::partial_sort(likely, likely.begin() + std::ssize(best), std::greater<>());
+  std::vector<Guess> guesses;
   for (const auto& [weight, token] : best) {
-    const bool is_likely =
-        token == best[0].second || static_cast<double>(weight / sum) >= kReachMin;
-    if (!is_likely || llama_vocab_is_eog(vocabulary_.words(), token)) { continue; }
+    const auto chance = static_cast<double>(weight / sum);
+    if ((token == best[0].second || chance >= kReachMin) && !llama_vocab_is_eog(words, token)) {
+      guesses.push_back({{token, {}}, chance});
+    }
+  }
+  return guesses;
+}
+
+void Guesser::add_children(const Tokens& path, std::size_t input) {
+  for (const Guess& guess : likeliest_tokens(context_.get(), static_cast<std::int32_t>(input))) {
     Tokens child = path;
-    child.push_back(token);
-    nodes_[child] = {static_cast<double>(weight / sum)};
+    child.push_back(guess.piece.token);
+    nodes_[child] = {guess.chance};
   }
 }
 

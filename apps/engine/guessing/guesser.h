@@ -1,5 +1,6 @@
 #pragma once
 
+#include <common.h>
 #include <llama-cpp.h>
 
 #include <cstddef>
@@ -16,6 +17,9 @@
 
 namespace murmur::guessing {
 
+/// Returns up to three tokens that may follow a row of the last batch, the likeliest first.
+[[nodiscard]] std::vector<Guess> likeliest_tokens(llama_context* context, std::int32_t row);
+
 /// Lets a small model run ahead of a text, along its likeliest continuations. Each guess that the
 /// model has read has its own sequence in the cache, so a recurrent state needs no rolling back.
 class Guesser {
@@ -24,7 +28,8 @@ class Guesser {
   [[nodiscard]] static std::unique_ptr<Guesser> create(llama_model* model, std::int32_t threads);
   explicit Guesser(llama_context_ptr context);
 
-  /// Begins another text. What it shares with the last one is not read again.
+  /// Begins another text. What it shares with the last one is not read again, give or
+  /// take 512 tokens.
   void start(std::span<const Piece> text);
   /// Adds what the writer has written.
   void confirm(std::span<const Piece> text);
@@ -36,6 +41,7 @@ class Guesser {
   /// Is empty while some of the text is unread.
   [[nodiscard]] Tree tree();
   [[nodiscard]] bool is_behind() const { return read_ < text_.size(); }
+  [[nodiscard]] std::size_t unread() const { return text_.size() - read_; }
   [[nodiscard]] const StepCosts& costs() const { return costs_; }
 
  private:
@@ -50,6 +56,7 @@ class Guesser {
   };
 
   void begin_with(Tokens text);
+  void keep_checkpoint();
   void descend();
   void release(llama_seq_id sequence);
   void forget_guesses();
@@ -70,6 +77,9 @@ class Guesser {
   llama_seq_id root_ = 0;
   std::map<Tokens, Node> nodes_;  // by their path from the root, so parents come first
   std::vector<llama_seq_id> unused_;
+  bool is_recurrent_;
+  std::map<std::size_t, common_prompt_checkpoint> checkpoints_;  // by the tokens before them
+  std::size_t question_end_ = 0;  // a template may rewrite all that follows
 };
 
 }  // namespace murmur::guessing

@@ -102,6 +102,20 @@ Line line_from_text(std::span<const Token> text) {
   return line;
 }
 
+std::ptrdiff_t start_in_window(std::span<const Token> read, std::span<const Token> window) {
+  constexpr std::size_t kProbe = 64;
+  constexpr std::ptrdiff_t kReadAgain = 512;
+  if (std::min(read.size(), window.size()) < kProbe) { return 0; }
+  const auto find_start = [](std::span<const Token> of, std::span<const Token> in) {
+    // NOLINTNEXTLINE(modernize-use-ranges): clang 14 cannot compile libstdc++'s subrange
+    return std::search(in.begin(), in.end(), of.begin(), of.begin() + kProbe);
+  };
+  if (const auto at = find_start(read, window); at != window.end()) { return at - window.begin(); }
+  const std::span rest(find_start(window, read), read.end());
+  const std::ptrdiff_t same = std::ranges::mismatch(window, rest).in1 - window.begin();
+  return std::max(same, kReadAgain) - kReadAgain;
+}
+
 std::string bytes_of(std::span<const Piece> pieces) {
   std::string bytes;
   for (const Piece& piece : pieces) { put_piece(bytes, piece); }

@@ -49,6 +49,10 @@ struct Tree {
 [[nodiscard]] Line line_after(const Tree& tree, std::string_view written);
 /// Returns what followed when the end of `text` stood in it before. The guesses have no texts.
 [[nodiscard]] Line line_from_text(std::span<const Token> text);
+/// A writer sends a window of its chat, which moves as the chat grows. Returns where a guesser that
+/// has `read` an earlier window begins: where it did, or else 512 tokens before the new ones.
+[[nodiscard]] std::ptrdiff_t start_in_window(std::span<const Token> read,
+                                             std::span<const Token> window);
 
 [[nodiscard]] std::string bytes_of(std::span<const Piece> pieces);
 [[nodiscard]] std::string bytes_of(const Tree& tree);

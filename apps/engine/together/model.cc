@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "base/time.h"
+#include "engine/families.h"
 #include "engine_threads.h"
 
 namespace murmur::together {
@@ -16,11 +17,6 @@ namespace {
 
 /// Raise it when a message changes, or when llama.cpp changes the content of its cache.
 constexpr int kProtocol = 2;
-
-/// tests/sdk/cluster/together.test.mjs runs each of them.
-constexpr auto kArchitectures =
-    std::to_array<std::string_view>({"llama", "smollm3", "qwen2", "qwen3", "qwen35", "lfm2",
-                                     "gemma3", "gemma4", "granite", "olmo2"});
 
 std::string metadata(const llama_model* weights, const std::string& key) {
   std::array<char, 64> text{};
@@ -49,8 +45,8 @@ double Pace::layer_s() {
 bool can_be_shared(const llama_model* weights) {
   const std::string architecture = metadata(weights, "general.architecture");
   const std::string experts = metadata(weights, architecture + ".expert_count");
-  return std::ranges::count(kArchitectures, architecture) > 0 &&
-         (experts.empty() || experts == "0");
+  const engine::Architecture known = engine::architecture_of(architecture);
+  return !known.name.empty() && (known.has_experts || experts.empty() || experts == "0");
 }
 
 std::string Model::signature() const {

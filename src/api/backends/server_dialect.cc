@@ -508,10 +508,21 @@ std::string with_own_sampling(std::string body, const ModelHabits& habits, bool 
   JsonReader own(sampling, {});
   MemberEdit edit;
   edit.remove("temperature");
+  const auto has = [&](std::initializer_list<std::string_view> names) {
+    return std::ranges::any_of(names, [&](auto name) { return reader.root()[name].exists(); });
+  };
   for (const std::string_view name : own.root().keys()) {
-    const bool is_set = reader.root()[name].exists() ||
-                        (name == "repeat_penalty" && reader.root()["repetition_penalty"].exists());
+    // Calls and code must repeat their words, and Qwen's card has no penalty for code.
+    const bool is_set = has({name}) || (name == "repeat_penalty" && has({"repetition_penalty"})) ||
+                        (name == "answer_penalty" && (has({"presence_penalty", "repeat_last_n"}) ||
+                                                      reader.root()["tools"].size() > 0));
     if (name == "temperature" || !is_set) { edit.set(name, own.root()[name].json()); }
+  }
+  // Makers mean vLLM's sampler, which has no min_p, and applies the temperature before top_p.
+  if (own.root()["top_p"].exists() && !has({"top_p", "min_p", "samplers"})) {
+    edit.set("min_p", "0");
+    edit.set("samplers",
+             R"(["penalties","dry","top_n_sigma","top_k","temperature","typ_p","top_p","xtc"])");
   }
   return edit.apply(body);
 }

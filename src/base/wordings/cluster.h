@@ -21,6 +21,9 @@ inline constexpr auto kClusterWordings = std::to_array<Wording>({
     {"adds_votes", "It votes, and steps in when {node} is away."},
     {"adds_guesses",
      "{role} It guesses ahead for {node}, so that answers come faster."},
+    {"adds_recurrent",
+     "{role} Its model checks at most three guesses a step, and none while it is split."},
+    {"adds_experts", "{role} Its model has experts, so guesses gain little."},
     {"adds_standby", "It steps in when {node} is away."},
     {"could_copy", "With the model of {node}, which fits, it would take about {percent}% of a "
                    "batch, and help to read long texts."},

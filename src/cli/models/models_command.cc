@@ -121,17 +121,18 @@ std::string larger_line(const http::ModelsView& view, const std::string& advised
   return offers.empty() ? "" : "Larger and better: " + with_commas(offers) + "\n";
 }
 
-std::string guesser_line(const std::string& guesser, const http::ModelView* writer) {
+std::string guesser_line(const http::AdviceView& advice, const http::ModelView* writer) {
+  const std::string& guesser = advice.guesser;
   if (guesser.empty() || writer == nullptr) { return ""; }
   const std::string line = "For a second device: " + printable(guesser) + ", which guesses ahead";
-  if (writer->tokens_per_s <= 0) { return line + " for this one\n"; }
+  if (writer->tokens_per_s * advice.guesser_gain_min <= 0) { return line + " for this one\n"; }
   const auto speed = [&](double gain) {
     http::ModelView helped = *writer;
     helped.tokens_per_s *= gain;
     return rating_cells(&helped).speed;
   };
-  // These are the gains of the two pairs in docs/research/writing.md. The page has them too.
-  return line + ": " + speed(1.2) + " to " + speed(1.6) + " tokens/s, if it is as fast\n";
+  return line + ": " + speed(advice.guesser_gain_min) + " to " + speed(advice.guesser_gain_max) +
+         " tokens/s, if it is as fast\n";
 }
 
 /// Returns the recommendations, and the cure for a model that is too big: one that is here, or else
@@ -144,7 +145,7 @@ std::string advice_text(const http::ModelsView& view, const std::string& languag
   if (advice != view.recommended.end()) {
     text = advice_line("this device", find_rated(view, advice->device)) +
            advice_line("the cluster", find_rated(view, advice->cluster)) +
-           guesser_line(advice->guesser, find_rated(view, advice->device)) +
+           guesser_line(*advice, find_rated(view, advice->device)) +
            larger_line(view, advice->device, language, store);
   }
   const auto has_speed = [](const http::ModelView& model) { return model.tokens_per_s > 0; };

@@ -136,6 +136,9 @@ void describe_help(std::span<const Helper> helpers) {
     const bool is_older = generation(helper) < generation(newest);
     if (!has_model(best) && !is_older) { continue; }
     helper.view->adds = what_it_adds(helper, best, helpers);
+    const auto limits = models::architecture_for(&helper == &best ? best.view->model : "");
+    if (limits.has_large_state) { helper.view->adds = say("adds_recurrent", helper.view->adds); }
+    if (limits.has_experts) { helper.view->adds = say("adds_experts", helper.view->adds); }
     if (is_older) {
       helper.view->could_add = say("could_upgrade", newest.view->display_name);
     } else {

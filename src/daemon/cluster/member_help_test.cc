@@ -45,6 +45,16 @@ TEST_F(DeskAndLaptop, TheWeakerOneIsToldWhatTheBetterModelWouldGive) {
   EXPECT_EQ(laptop_.copy_from, "desk-1");
 }
 
+TEST_F(DeskAndLaptop, TheLimitsOfTheBestModelsArchitectureAreNamed) {
+  desk_.model = "Qwen3.5-35B-A3B-Q4_K_M";
+  laptop_.model = "qwen3.5-0.8b";
+  describe();
+  EXPECT_EQ(desk_.adds,
+            "It writes most answers. Its model checks at most three guesses a step, and none while "
+            "it is split. Its model has experts, so guesses gain little.");
+  EXPECT_EQ(laptop_.adds, "It steps in when desk is away.");
+}
+
 TEST_F(DeskAndLaptop, WithOneModelBothShareTheWork) {
   laptop_ = device("laptop", 3'000'000'000, 4);
   helpers_[1] = {&laptop_, "large", 1, 24};

@@ -16,6 +16,7 @@
 #include "base/encoding.h"
 #include "daemon/settings/data_folder.h"
 #include "engine/gguf_check.h"
+#include "engine/gguf_shape.h"
 #include "engine/llama_engine.h"
 #include "engine/remote_engine.h"
 #include "engine/script.h"
@@ -157,6 +158,41 @@ Result<std::unique_ptr<EngineHost>> host_script(asio::any_io_executor executor,
       std::move(executor), *std::move(script), templates_from(plan.templates), sink));
 }
 
+/// Sets the paths of the small model and of the MTP head. The files' contents say what they are.
+void find_guessers(const NodeConfig& config, const engine::GgufSummary& model,
+                   engine::EngineConfig& engine) {
+  const bool has_mtp = engine::architecture_of(model.architecture).has_mtp;
+  const auto is_head = [&](const std::string& path) {
+    const auto file = engine::check_gguf(path);
+    return file && file->architecture == model.architecture + "-assistant" &&
+           std::ranges::any_of(file->tensors, [&](const engine::GgufTensor& it) {
+             return it.name.starts_with("nextn.") && it.rows == model.width;
+           });
+  };
+  for (const engine::GgufTensor& it : model.tensors) {
+    if (has_mtp && it.name.ends_with(".nextn.eh_proj.weight")) {
+      engine.mtp_path = config.model_path;
+    }
+  }
+  if (engine.is_guesser_chosen) {
+    (is_head(config.guesser) ? engine.mtp_path : engine.guesser_path) = config.guesser;
+    return;
+  }
+  std::string_view relative = models::guesser_for(models::base_name(config.model_path));
+  for (const models::KnownModel& it : models::catalogue()) {
+    const models::Dimensions& sizes = it.dimensions;
+    if (sizes.architecture == model.architecture && sizes.layers == model.layers &&
+        sizes.width == model.width && sizes.vocabulary == engine::shape_of(model).vocabulary) {
+      relative = models::guesser_for(it.name);
+    }
+  }
+  const models::Store store(models_folder(config));
+  if (const auto stored = store.find(relative)) { engine.guesser_path = stored->path; }
+  for (const models::StoredModel& it : store.models()) {
+    if (has_mtp && it.name.starts_with("mtp-") && is_head(it.path)) { engine.mtp_path = it.path; }
+  }
+}
+
 }  // namespace
 
 std::string models_folder(const NodeConfig& config) {
@@ -186,13 +222,7 @@ Result<engine::EngineConfig> engine_config_of(const NodeConfig& config, const St
   engine.extra_arguments = config.engine_arguments;
   engine.guesses = config.guesser != kGuesserOff && config.engine_program.empty();
   engine.is_guesser_chosen = engine.guesses && config.guesser != kGuesserAuto;
-  const std::string_view relative = models::guesser_for(models::base_name(config.model_path));
-  if (engine.is_guesser_chosen) {
-    engine.guesser_path = config.guesser;
-  } else if (engine.guesses && !relative.empty()) {
-    const auto stored = models::Store(models_folder(config)).find(relative);
-    engine.guesser_path = stored ? stored->path : "";
-  }
+  if (engine.guesses) { find_guessers(config, *summary, engine); }
   engine.templates = *std::move(templates);
   return engine;
 }

@@ -60,7 +60,12 @@ std::vector<http::AdviceView> advice_views(const std::vector<models::Candidate>&
     const models::Advice advice = models::recommend(candidates, language);
     if (advice != usual) { views.push_back({language, advice.device, advice.cluster}); }
   }
-  for (http::AdviceView& it : views) { it.guesser = models::guesser_for(it.device); }
+  for (http::AdviceView& it : views) {
+    it.guesser = models::guesser_for(it.device);
+    const auto gains = models::architecture_for(it.device).gains_by_guesser();
+    it.guesser_gain_min = gains[0];
+    it.guesser_gain_max = gains[1];
+  }
   return views;
 }
 

@@ -60,6 +60,8 @@ struct AdviceView {
   std::string device;    ///< for this device alone
   std::string cluster;   ///< with the lenders; empty if they allow no better model
   std::string guesser = {};  ///< for another device, to guess for `device`; may be empty
+  double guesser_gain_min = 0;  ///< times as fast; 0: not known
+  double guesser_gain_max = 0;
 
   friend bool operator==(const AdviceView&, const AdviceView&) = default;
 };

@@ -215,6 +215,8 @@ constexpr auto kAdvice = [](auto& advice, const auto& member) {
   member("device", advice.device);
   member("cluster", advice.cluster);
   member("guesser", advice.guesser);
+  member("guesser_gain_min", advice.guesser_gain_min);
+  member("guesser_gain_max", advice.guesser_gain_max);
 };
 
 constexpr auto kOwnLending = [](auto& lending, const auto& member) {

@@ -31,6 +31,8 @@ export interface Model {
 
 export interface Advice {
   guesser?: string;
+  guesser_gain_min?: number;
+  guesser_gain_max?: number;
   /** Empty: for every language without advice of its own. */
   language: string;
   device: string;

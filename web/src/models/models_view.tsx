@@ -43,8 +43,9 @@ function Overview() {
   const all = models.value;
   const advice = adviceFor(all, spoken.value);
   const speed = all.models.find((it) => it.name === advice?.device)?.tokens_per_s ?? 0;
-  // These are the gains of the two pairs in docs/research/writing.md, as in `murmur pull`.
-  const helped = w.speedWithGuesser((1.2 * speed).toFixed(1), (1.6 * speed).toFixed(1));
+  const least = speed * (advice?.guesser_gain_min ?? 0);
+  const most = speed * (advice?.guesser_gain_max ?? 0);
+  const helped = w.speedWithGuesser(least.toFixed(1), most.toFixed(1));
   return (
     <section class="card standing" aria-label={w.onThisDevice}>
       <h3>{w.onThisDevice}</h3>
@@ -55,7 +56,7 @@ function Overview() {
       {all.measuring && <p>{w.measuringSpeed}</p>}
       <Pointer text={w.adviceHere} name={advice?.device} />
       <Pointer text={w.adviceGuesser} name={advice?.guesser} />
-      {advice?.guesser && speed > 0 && <p>{helped}</p>}
+      {advice?.guesser && least > 0 && <p>{helped}</p>}
       <Pointer text={w.adviceTogether} name={advice?.cluster} />
     </section>
   );
