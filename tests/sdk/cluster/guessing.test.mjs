@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test as anyTest } from 'node:test';
-import { families, familyModel } from '../support/families.mjs';
+import { familyModel } from '../support/families.mjs';
 import { bigModel, headFlags, lender, logged, standing } from '../support/lending.mjs';
 import { ask, eventually, gossipNode, run, scratch, tinyModel } from '../support/murmur.mjs';
 
@@ -13,13 +13,7 @@ const test = (name, body) => anyTest(name, { skip }, body);
 
 const engine = ['--threads', '1', '--gpu', 'off', '--ctx', '4096', '--log-level', 'debug'];
 const always = '--engine-arg=--always-together';
-const deep = (t, family) =>
-  familyModel(
-    t,
-    family,
-    family.startsWith('gemma') ? { [`${family}.attention.sliding_window`]: 256 } : {},
-    { isDeep: true },
-  );
+const deep = (t, family) => familyModel(t, family, {}, { isDeep: true });
 const membersOf = async (node) => (await (await fetch(`${node.url}/murmur/peers`)).json()).members;
 
 async function household(t, flags) {
@@ -53,7 +47,8 @@ async function answer(node, more = {}) {
 const alone = (node, more) => answer(node, { ...more, model: 'local', murmur: undefined });
 
 // The guesser has the writer's weights but not its sampling, so it is both right and wrong.
-for (const family of Object.keys(families)) {
+// models/catalogue.test.mjs has every architecture, at temperature 0.
+for (const family of ['llama', 'qwen35', 'gemma4']) {
   test(`${family} gives the same probabilities with guesses`, async (t) => {
     const model = deep(t, family);
     const [desk, attic, plain] = await household(t, {
@@ -90,7 +85,9 @@ test('an answer beyond a sliding window stays the same', async (t) => {
     plain: [model, '--guesser', 'off'],
   });
   const more = { max_tokens: 1200, temperature: 0.5, seed: 7, top_k: 2 };
-  assert.deepEqual((await alone(desk, more)).tokens, (await alone(plain, more)).tokens);
+  const { tokens, timings } = await alone(desk, more);
+  assert.ok(timings.draft_n - timings.draft_n_accepted > 3000, JSON.stringify(timings));
+  assert.deepEqual(tokens, (await alone(plain, more)).tokens);
 });
 
 const engineOf = ({ child: { pid } }) =>

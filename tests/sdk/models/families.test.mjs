@@ -54,7 +54,7 @@ const withoutTools = ['gemma3', 'olmo2', 'smollm3']; // the last only with llama
 const tools = [{ type: 'function', function: { name: 'sky', parameters: { type: 'object' } } }];
 const thinkers = ['granite', 'smollm3', 'qwen3', 'qwen35', 'gemma4'];
 
-for (const family of Object.keys(families)) {
+for (const family of Object.keys(families).filter((it) => !it.endsWith('moe'))) {
   test(family, async (t) => {
     const node = await serve(t, family);
 
@@ -201,6 +201,36 @@ test('the thoughts of Qwen3.5', async (t) => {
     await chat(node, 'What is 3 + 4?', { model: 'murmur', think: true, max_tokens: 60 });
     assert.deepEqual(await lastSampling(node), [1, 1.5, 1]);
   });
+});
+
+test("the penalty of Qwen3.5 counts all of the answer and none of the question", async (t) => {
+  const node = await serve(t, 'qwen35');
+  // The grammar leaves a choice between a and b, after a beginning that it dictates.
+  const oddsOfA = async (question, beginning, more) => {
+    const { choices } = await chat(node, question, {
+      ...{ grammar: `root ::= "${beginning}" [ab]`, max_tokens: beginning.length + 1 },
+      ...{ logprobs: true, top_logprobs: 20, post_sampling_probs: true, top_p: 1, min_p: 0 },
+      ...{ logit_bias: { 97: 20, 98: 20 }, ...more },
+    });
+    const { top_probs: all } = choices[0].logprobs.content.at(-1);
+    const [a, b] = ['a', 'b'].map((letter) => all.find((it) => it.token === letter).prob);
+    return 0.7 * Math.log(a / b);
+  };
+  const penalty = async (question, beginning, more) => {
+    const plain = await oddsOfA(question, beginning, { presence_penalty: 0 });
+    return Math.abs(plain - (await oddsOfA(question, beginning, more))).toFixed(1);
+  };
+  const longAgo = `a${'x'.repeat(80)}`;
+  assert.equal(await penalty('a?', 'x'), '0.0');
+  assert.equal(await penalty('a?', longAgo), '1.5');
+  // A client's own penalty counts the last 64 tokens, wherever they are.
+  assert.equal(await penalty('a?', 'x', { presence_penalty: 1 }), '1.0');
+  assert.equal(await penalty('a?', longAgo, { presence_penalty: 1 }), '0.0');
+  assert.equal(await penalty('a?', longAgo, { frequency_penalty: 1 }), '0.0');
+  await chat(node, 'Hi', { tools });
+  const [{ params }] = await (await fetch(`${node.url}/slots`)).json();
+  assert.deepEqual([params.presence_penalty, params.min_p], [0, 0]);
+  assert.ok(params.samplers.indexOf('temperature') < params.samplers.indexOf('top_p'));
 });
 
 test('the memory of Qwen3.5 stops growing with the turns', async (t) => {

@@ -20,15 +20,15 @@ function typed(value, wholeType = 4) {
   return [9, Buffer.concat([u32(items[0][0]), u64(items.length), ...items.map((it) => it[1])])];
 }
 
-/** `tensors` has [name, shape with the columns first, Float32Array] for each. */
+/** `tensors` has [name, shape with the columns first, values, ggml's type if not F32] for each. */
 export function gguf(metadata, tensors) {
   const entries = Object.entries(metadata);
   const head = [Buffer.from('GGUF'), u32(3), u64(tensors.length), u64(entries.length)];
   for (const [key, value] of entries) head.push(text(key), u32(typed(value)[0]), typed(value)[1]);
   const data = tensors.map(([, , values]) => padded(Buffer.from(values.buffer)));
   let offset = 0;
-  tensors.forEach(([name, shape], i) => {
-    head.push(text(name), u32(shape.length), ...shape.map(u64), u32(0), u64(offset));
+  tensors.forEach(([name, shape, , type = 0], i) => {
+    head.push(text(name), u32(shape.length), ...shape.map(u64), u32(type), u64(offset));
     offset += data[i].length;
   });
   return Buffer.concat([padded(Buffer.concat(head)), ...data]);
@@ -57,9 +57,9 @@ const llamaLayer = { ...attention, ...feeding, ffn_norm: [width] };
 const headNorms = { attn_q_norm: [width], attn_k_norm: [width] };
 const normedLayer = { ...llamaLayer, ...headNorms };
 const gemmaLayer = { ...normedLayer, post_attention_norm: [width], post_ffw_norm: [width] };
-const olmoLayer = Object.fromEntries(
-  Object.entries(gemmaLayer).filter(([name]) => !/^(attn|ffn)_norm/.test(name)),
-);
+const without = (layer, pattern) =>
+  Object.fromEntries(Object.entries(layer).filter(([name]) => !pattern.test(name)));
+const olmoLayer = without(gemmaLayer, /^(attn|ffn)_norm/);
 const stateHeads = 32;
 /** A recurrent layer of this Qwen3.5 keeps as much as one of Qwen3.5-4B. */
 export const stateBytes = stateHeads * 128 * 128 * 4;
@@ -128,6 +128,21 @@ export const families = {
   },
 };
 
+const experts = { ffn_gate_inp: [width, 8] };
+const sharedExpert = { ffn_gate_inp_shexp: [width] };
+for (const name of ['gate', 'up', 'down']) {
+  experts[`ffn_${name}_exps`] = [...square, 8];
+  sharedExpert[`ffn_${name}_shexp`] = square;
+}
+for (const [dense, more] of [['qwen3'], ['qwen35', sharedExpert]]) {
+  const { template, layers, sizes } = families[dense];
+  families[`${dense}moe`] = {
+    template,
+    layers: layers.map((it) => ({ ...without(it, /^ffn_(gate|up|down)/), ...experts, ...more })),
+    sizes: { ...sizes, expert_count: 8, expert_used_count: 2, expert_feed_forward_length: width },
+  };
+}
+
 function tensorOf(name, shape) {
   const values = randomWeights(name, shape);
   if (/norm$|freqs$|ln\d?$/.test(name)) values.fill(1);
@@ -140,9 +155,9 @@ function tensorOf(name, shape) {
   return [/ssm_a$|bias$|break$/.test(name) ? name : `${name}.weight`, shape, values];
 }
 
-const prefixed = (prefix, object) =>
+export const prefixed = (prefix, object) =>
   Object.fromEntries(Object.entries(object).map(([key, value]) => [`${prefix}.${key}`, value]));
-const tensorsOf = (shapes) => Object.entries(shapes).map((it) => tensorOf(...it));
+export const tensorsOf = (shapes) => Object.entries(shapes).map((it) => tensorOf(...it));
 
 /** Repeats both layers three times. Gemma 4 also gets the inputs and shared caches of its E2B. */
 function deepened(architecture) {
@@ -161,9 +176,9 @@ function deepened(architecture) {
 
 /**
  * Writes the model of a family into a folder of its own, and returns its path. In a deep one, the
- * probabilities depend clearly on the whole prompt.
+ * probabilities depend clearly on the whole prompt. `edit` may change the metadata and the tensors.
  */
-export function familyModel(t, architecture, metadata = {}, { isDeep = false } = {}) {
+export function familyModel(t, architecture, metadata = {}, { isDeep = false, edit } = {}) {
   const family = isDeep ? deepened(architecture) : families[architecture];
   const { template, layers, sizes, ends = { output_norm: [width] } } = family;
   const cache = readFileSync(join(buildDir, 'CMakeCache.txt'), 'utf8');
@@ -202,6 +217,7 @@ export function familyModel(t, architecture, metadata = {}, { isDeep = false } =
     values.set(values.map((it) => (Math.abs(it) < 1 ? it * by : it)));
     if (name.includes('attn_q_norm')) values.fill(2.5); // the norm undoes the queries' factor
   }
+  edit?.(all, tensors);
   writeFileSync(path, gguf(all, tensors));
   return path;
 }
