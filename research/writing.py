@@ -87,6 +87,7 @@ class Case:
     is_busy: bool = False
     guesses: bool = True
     has_trace: bool = True  # only then may the helper give a second opinion
+    right: float = 0  # the share of a scripted guesser's token in the answer
 
 
 PLAIN = "without guesses"
@@ -105,6 +106,9 @@ def request(case: Case, text: str, tokens: int) -> Json:
     body: Json = {"model": case.model, "messages": [{"role": "user", "content": text}]}
     body |= {"max_tokens": tokens, "stream": True, "stream_options": {"include_usage": True}}
     body |= {"temperature": 0} if case.is_greedy else {}
+    if case.right:  # XTC takes away the likelier of the two tokens by chance
+        body |= {"logit_bias": [["a", 100], ["b", 60]], "top_k": 2, "top_p": 1, "min_p": 0}
+        body |= {"xtc_probability": 1 - case.right, "xtc_threshold": 0, "seed": len(text)}
     body |= {"murmur": {"trace": case.has_trace}} if case.model == "murmur" else {}
     # The engine checks no guesses for such a request, and without logprobs it changes nothing else.
     body |= {} if case.guesses else {"post_sampling_probs": True}
@@ -155,6 +159,7 @@ def start_systems(args: argparse.Namespace, setup: Setup, lab: Lab) -> dict[str,
     own = ["--guesser", guesser] if args.own else []
     half = f"{int(0.55 * setup.model.stat().st_size / 2**20) + 700}M"  # with context and buffers
     own += ["--memory", half] if args.split else []
+    own += ["--engine-arg=--no-text-guesses"] if args.right else []
     lends = ["--lend", half] if args.split else []
     cluster.add(writer, ["--model", setup.model, *flags, *own], setup.log(writer))
     cluster.add(helper, ["--model", guesser, *flags, *lends], setup.log(helper))
@@ -167,7 +172,10 @@ def start_systems(args: argparse.Namespace, setup: Setup, lab: Lab) -> dict[str,
         systems[f"llama.cpp RPC by {mode}s"] = (start_rpc(setup, lab, mode), Case("any"))
     if args.ollama:
         systems["Ollama"] = (start_ollama(setup, lab, args.ollama), Case("same"))
-    return systems
+    return {
+        name: (api, dataclasses.replace(case, right=args.right))
+        for name, (api, case) in systems.items()
+    }
 
 
 def measure(trials: dict[str, str], args: argparse.Namespace, setup: Setup) -> None:
@@ -215,11 +223,13 @@ def main() -> None:
     add("--draft", action="store_true", help="measure llama.cpp's own speculation too")
     add("--rpc", nargs="+", choices=RPC_MODES, default=[], help="measure llama.cpp's RPC too")
     add("--ollama", metavar="PROGRAM", help="measure it too, on one device")
+    add("--right", type=float, default=0, metavar="SHARE", help="see scripted_guesser.py")
     add("--label", default="", help="keeps this run apart from others in the file")
     args = parser.parse_args()
     enter_namespaces([sys.executable, *sys.argv])
     label = f"{args.writer.stem}, {'own ' * args.own}{args.guesser.stem}, {args.prompts}"
     label += ", split" * args.split + (args.label and f", {args.label}")
+    label += f", right {args.right}" * bool(args.right)
     prompts = enumerate(PROMPTS[args.prompts][: args.count])
     done = finished_in(args.out)
     if trials := {f"{label}/{i}": text for i, text in prompts if f"{label}/{i}" not in done}:
