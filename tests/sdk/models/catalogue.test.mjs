@@ -56,7 +56,7 @@ async function answer(node, messages, more = {}) {
   });
   const [{ logprobs, message }] = reply.choices;
   return {
-    ...{ ...reply.timings, text: message.content },
+    ...{ ...reply.timings, text: message.content.trim() },
     help: reply.murmur?.checks?.map((it) => it.text).join(' ') ?? '',
     odds: logprobs?.content.map((it) => Math.fround(it.logprob)),
   };
@@ -65,11 +65,14 @@ async function answer(node, messages, more = {}) {
 const helped = { model: 'murmur', murmur: { trace: true } };
 const assertEqual = (a, b) => assert.deepEqual([a.text, a.odds], [b.text, b.odds]);
 
-/** Other steps of a prompt round differently, which may decide a tie between two tokens. */
-function assertAlike(a, b) {
-  for (let i = 0; i < b.odds.length && a.text[i - 1] === b.text[i - 1]; i += 1) {
-    assert.ok(Math.abs(a.odds[i] - b.odds[i]) < 0.1, `${a.odds} are not ${b.odds}`);
-  }
+/**
+ * Other steps of a prompt round differently, which may decide a tie between two tokens or experts.
+ * So the plain engine scores the given text, and most tokens must agree.
+ */
+async function assertAlike({ text, odds }, plain, messages, more = {}) {
+  const expected = await answer(plain, messages, { ...more, grammar: `root ::= "${text}"` });
+  const close = odds.filter((it, i) => Math.abs(it - expected.odds[i]) < 0.04);
+  assert.ok(close.length > 12, `${odds} are not ${expected.odds}`);
 }
 
 /** An agent's chat, whose turns come back changed. */
@@ -104,7 +107,7 @@ async function keepsItsCache(node, plain, { editsEarlyTurn = true } = {}) {
   messages[8].content = '[cut]';
   await send('a shortened result');
   const unbound = { tools, tool_choice: 'none' };
-  assertAlike(await answer(node, messages, unbound), await answer(plain, messages, unbound));
+  await assertAlike(await answer(node, messages, unbound), plain, messages, unbound);
 }
 
 async function guessesWithItsHead(t, architecture) {
@@ -160,7 +163,7 @@ for (const [architecture, ...traits] of table.map((it) => it.split(' '))) {
       const messages = [turn('user', 700)];
       const together = await answer(desk, messages, helped);
       assert.match(together.help, /helped to read/);
-      assertAlike(together, await answer(plain, messages));
+      await assertAlike(together, plain, messages);
     });
 
     await t.test('it splits', async () => {
@@ -196,8 +199,9 @@ test('a long answer that comes back changed is read only from the change', async
     post(node, '/completion', { prompt, temperature: 0, ...fewLetters, ...more });
   const { content } = await complete('Tell a story.', { n_predict: 1100 });
   const changed = `Tell a story.${content.slice(0, 1020)}!`;
-  const cached = await complete(changed, { n_predict: 1, n_probs: 1 });
-  const fresh = await complete(changed, { n_predict: 1, n_probs: 1, cache_prompt: false });
+  const next = { n_predict: 1, n_probs: 1, frequency_penalty: 0 };
+  const cached = await complete(changed, next);
+  const fresh = await complete(changed, { ...next, cache_prompt: false });
   assert.ok(cached.timings.cache_n >= 1024, JSON.stringify(cached.timings));
   const [a, b] = [cached, fresh].map((it) => it.completion_probabilities[0].logprob);
   assert.ok(Math.abs(a - b) < 0.05, `${a} is not ${b}`);
