@@ -78,6 +78,7 @@ if(MURMUR_BUNDLED_ENGINE)
     PUBLIC murmur_engine_chat murmur_engine_threads)
   target_compile_definitions(murmur_engine_partners PRIVATE
     $<TARGET_PROPERTY:server-context,COMPILE_DEFINITIONS>)
+  target_include_directories(murmur_engine_partners SYSTEM PRIVATE ${murmur_llama_cpp}/src)
   # Its time goes to ggml and the kernel.
   target_compile_options(murmur_engine_partners PRIVATE $<$<CONFIG:Release>:-O1>)
   murmur_unity_build(murmur_engine_partners)
@@ -119,4 +120,19 @@ if(MURMUR_TESTS AND MURMUR_BUNDLED_ENGINE)
   # A patch may name a test that has been renamed.
   set_tests_properties(engine_chat PROPERTIES FAIL_REGULAR_EXPRESSION "Running 0 tests")
   murmur_test_timeout(120 engine_chat)
+
+  # The kernels give the same bits with VNNI, which this machine need not have.
+  murmur_best_level(best_level)
+  if(best_level MATCHES "^avx")
+    foreach(program products_avx2 products_vnni)
+      add_executable(${program} vnni_test.cc)
+      target_link_libraries(${program} PRIVATE ggml)
+      target_include_directories(${program} SYSTEM PRIVATE ${murmur_patches}
+        ${murmur_llama_cpp}/ggml/include ${murmur_llama_cpp}/ggml/src ${murmur_llama_cpp}/ggml/src/ggml-cpu)
+      target_compile_options(${program} PRIVATE ${murmur_flags_avx2} -O0)
+    endforeach()
+    target_compile_definitions(products_vnni PRIVATE EMULATES_VNNI)
+    add_test(NAME vnni COMMAND sh -c [["$0" >avx2.txt && "$1" >vnni.txt && diff avx2.txt vnni.txt]]
+      $<TARGET_FILE:products_avx2> $<TARGET_FILE:products_vnni>)
+  endif()
 endif()

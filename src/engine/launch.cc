@@ -190,7 +190,8 @@ bool must_stay_on_disk(const EngineConfig& config, const GgufSummary& model,
   const auto shape = read_shape(config.model_path, config.slots);
   const std::uint64_t tokens = slot_tokens(config, model) * config.slots;
   // The tables of tokens stay mapped in any case.
-  return shape && free_bytes && split::whole_bytes(*shape, tokens) - shape->ends.bytes > *free_bytes;
+  return shape && free_bytes &&
+         split::whole_bytes(*shape, tokens) - shape->ends.bytes > *free_bytes;
 }
 
 std::uint32_t prompt_cache_mib(const EngineConfig& config, const GgufSummary& model,

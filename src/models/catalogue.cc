@@ -117,7 +117,8 @@ const KnownModel* known_like(std::string_view model) {
     if (name.starts_with(it.name.substr(0, it.name.find("-i")))) { return &it; }  // -instruct, -it
   }
   const auto is_of_family = [&](const KnownModel& it) { return it.name.starts_with(family); };
-  const bool is_certain = !quant_of(name).empty() && std::ranges::count_if(kKnown, is_of_family) == 1;
+  const bool is_certain =
+      !quant_of(name).empty() && std::ranges::count_if(kKnown, is_of_family) == 1;
   return is_certain ? &*std::ranges::find_if(kKnown, is_of_family) : nullptr;
 }
 

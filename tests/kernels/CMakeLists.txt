@@ -18,18 +18,3 @@ add_test(NAME kernels
   COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/kernels_test.py ${model}
     "$<TARGET_FILE:murmur> engine")
 set_tests_properties(kernels PROPERTIES LABELS engine TIMEOUT 300)
-
-# The kernels give the same bits with VNNI, which this machine need not have.
-murmur_best_level(best_level)
-if(best_level MATCHES "^avx")
-  foreach(program products_avx2 products_vnni)
-    add_executable(${program} print_products.cc)
-    target_link_libraries(${program} PRIVATE ggml)
-    target_include_directories(${program} SYSTEM PRIVATE ${murmur_patches}
-      ${murmur_llama_cpp}/ggml/include ${murmur_llama_cpp}/ggml/src ${murmur_llama_cpp}/ggml/src/ggml-cpu)
-    target_compile_options(${program} PRIVATE ${murmur_flags_avx2} -O0)
-  endforeach()
-  target_compile_definitions(products_vnni PRIVATE EMULATES_VNNI)
-  add_test(NAME vnni COMMAND sh -c [["$0" >avx2.txt && "$1" >vnni.txt && diff avx2.txt vnni.txt]]
-    $<TARGET_FILE:products_avx2> $<TARGET_FILE:products_vnni>)
-endif()

@@ -1,7 +1,7 @@
 #include "head.h"
 
-#include <../src/llama-ext.h>
 #include <common.h>
+#include <llama-ext.h>
 
 #include <cstdint>
 #include <utility>

@@ -46,7 +46,7 @@ template <class Vector>
 
 namespace {
 
-using namespace murmur::products;
+using namespace murmur::products;  // NOLINT(google-build-using-namespace)
 
 constexpr std::int64_t kWidth = 512;
 constexpr std::int64_t kOutputs = 32;
