@@ -22,7 +22,9 @@ option(MURMUR_STUDY "Build murmur-lab, which measures and simulates nodes: eval,
 option(MURMUR_BENCHMARKS "Build the micro-benchmarks" OFF)
 option(MURMUR_FUZZ "Build the fuzzers (clang only)" OFF)
 set(MURMUR_LLAMA_CPP_DIR "" CACHE PATH "llama.cpp's source tree; scripts/setup fetches the pinned one")
-set(MURMUR_VULKAN_DIR "" CACHE PATH "llama.cpp's Vulkan backend, as scripts/setup fetches it; empty: no GPU is used")
+set(MURMUR_SHADERS_DIR "" CACHE PATH "The Vulkan backend's shaders and headers (scripts/gpu.sh); empty: no backend")
+option(MURMUR_GPU "Build that backend with murmur, and install it" ON)
+set(MURMUR_METAL_DIR "" CACHE PATH "The Metal backend for the macOS archive (scripts/gpu.sh)")
 set(MURMUR_SANITIZE "" CACHE STRING "Sanitizers for -fsanitize=, for example address,undefined")
 
 find_program(CCACHE_PROGRAM ccache)

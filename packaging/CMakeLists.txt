@@ -22,7 +22,7 @@ add_custom_command(OUTPUT ${copyright}
   COMMAND ${CMAKE_COMMAND} -DPROJECT=${PROJECT_SOURCE_DIR} -DOUT=${copyright}
     -DLLAMA_CPP=$<$<BOOL:${MURMUR_BUNDLED_ENGINE}>:${MURMUR_LLAMA_CPP_DIR}>
     -DTARGET_DIR=${MURMUR_TARGET_DIR}
-    -DHAS_VULKAN=$<BOOL:${MURMUR_VULKAN_DIR}> -DHAS_PAGE=$<BOOL:${MURMUR_NPM}>
+    -DVULKAN=${MURMUR_SHADERS_DIR} -DMETAL=${MURMUR_METAL_DIR} -DHAS_PAGE=$<BOOL:${MURMUR_NPM}>
     -P ${CMAKE_CURRENT_SOURCE_DIR}/make_copyright.cmake
   DEPENDS murmur ${PROJECT_SOURCE_DIR}/LICENSE ${CMAKE_CURRENT_SOURCE_DIR}/make_copyright.cmake
   VERBATIM)
@@ -70,8 +70,7 @@ set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS_PRIVATE_DIRS ${CMAKE_BINARY_DIR}/lib/murmur)
 # useradd, for the service's user; pdftotext, and its tables for Asian fonts.
 set(CPACK_DEBIAN_PACKAGE_DEPENDS "passwd, poppler-utils")
 set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "ca-certificates, libheif1, libwebp7, poppler-data")
-set(CPACK_DEBIAN_PACKAGE_SUGGESTS "tesseract-ocr")
-set(CPACK_DEBIAN_PACKAGE_SUGGESTS mesa-vulkan-drivers)  # where the desktop has not brought them
+set(CPACK_DEBIAN_PACKAGE_SUGGESTS "mesa-vulkan-drivers, tesseract-ocr")
 set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA ${CMAKE_CURRENT_SOURCE_DIR}/conffiles
   ${CMAKE_CURRENT_SOURCE_DIR}/postinst ${CMAKE_CURRENT_SOURCE_DIR}/prerm)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)

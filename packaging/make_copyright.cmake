@@ -2,9 +2,10 @@
 # that is compiled into its programs or shipped beside them. Each text comes from the source that
 # the build has used, and a source that has lost its notice fails the build.
 #
-#   cmake -DPROJECT=FOLDER -DLLAMA_CPP=FOLDER -DHAS_VULKAN=BOOL -DHAS_PAGE=BOOL -DOUT=FILE -P THIS_FILE
+#   cmake -DPROJECT=FOLDER -DLLAMA_CPP=FOLDER -DHAS_PAGE=BOOL -DOUT=FILE -P THIS_FILE
 #
-# LLAMA_CPP is empty for a build without the engine. -DTARGET_DIR adds the libraries of a release.
+# LLAMA_CPP is empty for a build without the engine. -DTARGET_DIR adds the libraries of a release,
+# and -DVULKAN=FOLDER or -DMETAL=FOLDER a backend for GPUs.
 
 cmake_minimum_required(VERSION 3.25)
 
@@ -34,8 +35,12 @@ endfunction()
 
 function(add_llama_cpp)
   add_file("llama.cpp and ggml" ${LLAMA_CPP}/LICENSE)
-  if(HAS_VULKAN)
-    add_notice("llama.cpp's Vulkan backend (libggml-vulkan.so, libggml-base.so)"
+  if(VULKAN)
+    add_passage("Vulkan's headers" ${VULKAN}/vulkan/vulkan.hpp "// Copyright" "\n\n")
+    add_passage("SPIR-V's headers" ${VULKAN}/spirv/unified1/spirv.hpp "// " "\n\n")
+  endif()
+  if(METAL)
+    add_notice("llama.cpp's Metal backend (libggml-metal.so, libggml-base.dylib)"
       "Built from llama.cpp by the project node-llama-cpp. The licence above applies.")
   endif()
   file(GLOB_RECURSE files RELATIVE ${LLAMA_CPP} ${LLAMA_CPP}/licenses/* ${LLAMA_CPP}/vendor/LICEN*)

@@ -5,36 +5,37 @@
 
 In each round, a node starts with the bundled student and predicts all speeds. Then it uses each
 model in turn. The result is the median of the rounds' ratios, because a machine's speed drifts.
-A prediction should be right within a factor of 1.5. The machine must be idle.
+A prediction should be right within 20%. The machine must be idle.
 """
 
 import argparse
 import pathlib
+import random
 import statistics
 import sys
 import tempfile
 
 from testbed import program
-from testbed.api import Api, Json, writing_speed
+from testbed.api import Api, Json
 from testbed.servers import start_node
 from testbed.statistics import figure
 from testbed.tables import judged, print_table
 from testbed.waiting import LabError, wait_until
 
 TOY = program.ROOT / "models" / "student.gguf"
-FACTOR_MAX = 1.5
-QUESTION = "Explain to a child how a bicycle stays upright."
+ERROR_MAX = 0.2
+PAGE_TOKENS = 600
 
 
-def predictions(node: Api) -> dict[str, float]:
-    """Returns the tokens/s by name, once the node has measured its device."""
+def predictions(node: Api) -> dict[str, Json]:
+    """Returns the models by name, once the node has measured its device."""
 
     def settled() -> Json | None:
         listing = node.json("/murmur/models")
         return None if listing["measuring"] else listing
 
     listing = wait_until(settled, "the node's measurement", every_s=0.5)
-    return {model["name"]: model["tokens_per_s"] for model in listing["models"]}
+    return {model["name"]: model for model in listing["models"]}
 
 
 def one_round(options: argparse.Namespace) -> dict[str, tuple[float, float]]:
@@ -47,19 +48,26 @@ def one_round(options: argparse.Namespace) -> dict[str, tuple[float, float]]:
         for name, file in files.items():
             (store / f"{name}.gguf").symlink_to(file.resolve())
         flags = ["--data", data, "--model", TOY, "--gossip", "127.0.0.1:0", "--peer-port", 0]
-        flags += ["--threads", options.threads, "--gpu", "off", "--ctx", 512]
+        flags += ["--threads", options.threads, "--gpu", "off", "--ctx", 1024, "--guesser", "off"]
         with start_node(["up", *flags]) as node:
             predicted = predictions(node)
             for name in files:
                 node.json("/murmur/models/use", {"model": name})
-                writing_speed(node, QUESTION, 4)  # reads the weights and the prompt
-                speeds[name] = predicted[name], writing_speed(node, QUESTION, options.tokens)
+                node.json("/completion", {"prompt": [100], "n_predict": 2})  # reads the weights
+                for verb, tokens, key, field in (
+                    ("writes", 20, "tokens_per_s", "predicted_per_second"),
+                    ("reads", PAGE_TOKENS, "prompt_tokens_per_s", "prompt_per_second"),
+                ):
+                    body = {"prompt": random.sample(range(300, 9000), tokens), "ignore_eos": True}
+                    body["n_predict"] = options.tokens if verb == "writes" else 1
+                    timings = node.json("/completion", body)["timings"]
+                    speeds[f"{name} {verb}"] = predicted[name][key], timings[field]
     return speeds
 
 
 def row(name: str, rounds: list[tuple[float, float]]) -> list[str]:
     ratios = [predicted / measured for predicted, measured in rounds]
-    is_right = 1 / FACTOR_MAX <= statistics.median(ratios) <= FACTOR_MAX
+    is_right = abs(statistics.median(ratios) - 1) <= ERROR_MAX
     speeds = [figure(list(column), digits=1) for column in zip(*rounds, strict=True)]
     return [name, *speeds, judged(figure(ratios, digits=2), is_right)]
 

@@ -21,11 +21,8 @@ readonly LLAMA_CPP_BUNDLE=package/llama/gitRelease.bundle
 LLAMA_CPP_SHA512=07580cfeb6b95b05c549de347dd88508c0b8f871d8cfed74d3432ea23ec504c7
 LLAMA_CPP_SHA512+=61b12b92c5c6f06d134dbeaf68a6004b61812a32ee99a3d04ffda221ab55c52f
 
-# llama.cpp's Vulkan backend of the same version, for GPUs: Debian 12's shader compiler is too old
-# to build it.
-readonly VULKAN_PACKAGE=@node-llama-cpp/linux-x64-vulkan@$LLAMA_CPP_VERSION
-VULKAN_SHA512=cf5842dfe7859e8410b0563c48341844bc94435456192b6f77ee6fe6de55b8f9
-VULKAN_SHA512+=e0a2ab5b663dc223f09a4ab7662cf4287fc7a2015e533606ef3550e932c68eca
+# shellcheck source=scripts/gpu.sh
+source "$ROOT/scripts/gpu.sh"
 
 # Debian 12 packages by purpose; what cmake/dependencies.cmake looks for is here.
 readonly BUILD_PACKAGES=(g++ cmake ninja-build ccache git ca-certificates
@@ -34,16 +31,16 @@ readonly BUILD_PACKAGES=(g++ cmake ninja-build ccache git ca-certificates
   libicu-dev libxml2-dev libzip-dev libuchardet-dev libseccomp-dev libzstd-dev zlib1g-dev
   libgumbo-dev libmd4c-dev libcld2-dev libstb-dev poppler-utils poppler-data)
 readonly TEST_PACKAGES=(libgtest-dev librapidcheck-dev curl openssl python3 python3-pip
-  mesa-vulkan-drivers chromium-headless-shell tesseract-ocr tesseract-ocr-deu
-  tesseract-ocr-swe libheif1 libwebp7 g++-mingw-w64-x86-64-posix)
+  chromium-headless-shell tesseract-ocr tesseract-ocr-deu
+  tesseract-ocr-swe libheif1 libwebp7)
 readonly ALL_PACKAGES=(clang-14 libclang-rt-14-dev mmdebstrap
   python3-pytest python3-pytest-timeout python3-requests python3-filelock python3-wget)
 readonly CROSS_PACKAGES=(g++-12-aarch64-linux-gnu qemu-user) # not on 64-bit ARM itself
 readonly BENCH_PACKAGES=(libbenchmark-dev iproute2 nftables gnuplot-nox)
 readonly CPACK_PACKAGES=(dpkg-dev file libvulkan1) # to find what the package depends on
 readonly RELEASE_PACKAGES=(python3-venv make perl tcl gperf dpkg-dev binutils xz-utils zip unzip)
-readonly WINDOWS_PACKAGES=(g++-mingw-w64-x86-64-posix wine wine64)
-readonly LINT_PACKAGES=(clang-format-14 clang-tidy-22 shellcheck)
+readonly WINDOWS_PACKAGES=(g++-mingw-w64-x86-64-posix wine wine64 xvfb)
+readonly LINT_PACKAGES=(clang-format-14 clang-tidy-22 shellcheck g++-mingw-w64-x86-64-posix)
 readonly STUDY_PACKAGES=(python3 python3-venv iproute2)
 
 # --- Saying what happens ------------------------------------------------------------------------
@@ -200,10 +197,13 @@ missing_packages() {
 packages_for() {
   printf '%s\n' "${BUILD_PACKAGES[@]}"
   case $1 in
-    test) printf '%s\n' "${TEST_PACKAGES[@]}" "${STUDY_PACKAGES[@]}" "${LINT_PACKAGES[@]}" ;;
+    test) printf '%s\n' "${TEST_PACKAGES[@]}" "${STUDY_PACKAGES[@]}" ;;
+    lint) printf '%s\n' "${LINT_PACKAGES[@]}" ;;
+    gpu) printf '%s\n' mesa-vulkan-drivers ;;
+    macos-arm64) printf '%s\n' llvm-14 ;;
     all)
       printf '%s\n' "${TEST_PACKAGES[@]}" "${STUDY_PACKAGES[@]}" "${LINT_PACKAGES[@]}" \
-        "${ALL_PACKAGES[@]}"
+        "${ALL_PACKAGES[@]}" mesa-vulkan-drivers
       if ! is_aarch64; then
         printf '%s\n' "${CROSS_PACKAGES[@]}" "${RELEASE_PACKAGES[@]}" "${WINDOWS_PACKAGES[@]}" \
           qemu-user-static
@@ -286,35 +286,6 @@ check_sum() {  # check_sum TARBALL SHA512
   [[ ${sum%% *} == "$2" ]] ||
     die 1 "the SHA-512 of ${1##*/} is wrong; the file is not used" \
       "expected $2" "received ${sum%% *}"
-}
-
-vulkan_dir() { printf '%s/vulkan-%s' "$CACHE_DIR" "$LLAMA_CPP_VERSION"; }
-
-# Only there for x86-64.
-fetch_vulkan() {
-  if [[ $(uname -sm) != 'Linux x86_64' || -e $(vulkan_dir)/libggml-vulkan.so ]]; then return; fi
-  local temp package=node-llama-cpp-linux-x64-vulkan-$LLAMA_CPP_VERSION.tgz
-  mkdir -p "$CACHE_DIR"
-  temp=$(mktemp -d "$CACHE_DIR/.fetch-XXXXXX")
-  temp_dirs+=("$temp")
-  run_step vulkan-fetch "Fetching llama.cpp's Vulkan backend, for the GPU (24 MB, once)" \
-    npm pack --ignore-scripts --pack-destination "$temp" "$VULKAN_PACKAGE" || exit 1
-  check_sum "$temp/$package" "$VULKAN_SHA512"
-  mkdir "$temp/files"
-  tar -xzf "$temp/$package" -C "$temp/files" --strip-components=3 \
-    package/bins/linux-x64-vulkan/libggml-{vulkan,base}.so
-  mv -T "$temp/files" "$(vulkan_dir)" 2>/dev/null || true # another run may have been faster
-  rm -rf "$temp"
-}
-
-has_gpu() { compgen -G '/dev/dri/renderD*' >/dev/null || [[ -e /dev/nvidiactl ]]; }
-
-# The options for CMake, where the backend was fetched. A Mac has Metal instead.
-gpu_options() {
-  if is_macos; then printf -- '-DGGML_METAL=ON\n-DGGML_METAL_EMBED_LIBRARY=ON\n'; fi
-  if [[ -e $(vulkan_dir)/libggml-vulkan.so ]]; then
-    printf -- '-DMURMUR_VULKAN_DIR=%s\n' "$(vulkan_dir)"
-  fi
 }
 
 # --- Serf ----------------------------------------------------------------------------------------
@@ -485,7 +456,9 @@ release_options() {  # release_options PURPOSE
 prepare() {
   install_packages "$1"
   fetch_llama_cpp
-  if [[ $1 == test || $1 == all ]] || has_gpu; then fetch_vulkan; fi
+  if has_gpu && ! make_shaders; then
+    say "This build will use the processor only. Mend that and run it again, or take an archive."
+  fi
   # Without it only the tests on arm64 are skipped, and say so.
   if [[ $1 == all ]] && ! is_aarch64; then fetch_aarch64_sysroot || true; fi
   local options

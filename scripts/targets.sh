@@ -280,13 +280,19 @@ prepare_target() {
 
 # configure_target TARGET: all that build/TARGET needs.
 configure_target() {
-  local vulkan=()
+  local gpu
   fetch_llama_cpp
   prepare_target "$1"
-  if [[ $1 == linux-x86-64 ]]; then fetch_vulkan && mapfile -t vulkan < <(gpu_options); fi
+  if [[ $1 == macos-* ]]; then
+    fetch_metal
+    gpu=-DMURMUR_METAL_DIR=$(metal_dir)
+  else
+    make_shaders || exit 1
+    gpu=-DMURMUR_SHADERS_DIR=$(vulkan_dir)
+  fi
   if [[ -e $(sources_dir)/missed ]]; then
     say "Older versions of some libraries are used: $(paste -s -d ';' "$(sources_dir)/missed")"
   fi
-  configure "$1" "-DMURMUR_LLAMA_CPP_DIR=$(llama_cpp_dir)" "${vulkan[@]}" \
+  configure "$1" "-DMURMUR_LLAMA_CPP_DIR=$(llama_cpp_dir)" "$gpu" \
     "-DMURMUR_TARGET_DIR=$(target_dir "$1")" || exit 1
 }

@@ -1,4 +1,5 @@
-# Builds the archives for a tag, and attaches them to a draft release. It has never run.
+# Builds the archives for a tag, tries each on its system, and attaches them to a draft release.
+# It has never run.
 name: release
 
 on:
@@ -34,8 +35,35 @@ jobs:
           path: build/archives/murmur-*
           if-no-files-found: error
 
-  attach:
+  demo:
     needs: archive
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {target: linux-x86-64, system: ubuntu-latest}
+          - {target: linux-arm64, system: ubuntu-24.04-arm}
+          - {target: windows-x86-64, system: windows-latest}
+          - {target: macos-arm64, system: macos-latest}
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 15
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          name: ${{ matrix.target }}
+      - shell: bash
+        run: |
+          if [[ $RUNNER_OS == Windows ]]; then
+            unzip -q murmur-*.zip && program=(murmur-*/murmur.exe)
+          else
+            tar -xf murmur-*.tar.xz && program=(murmur-*/bin/murmur)
+          fi
+          "${program[0]}" doctor
+          "${program[0]}" demo 'What is 3 times 14?' | tee answer.txt
+          grep -q 42 answer.txt
+
+  attach:
+    needs: demo
     runs-on: ubuntu-latest
     permissions:
       contents: write

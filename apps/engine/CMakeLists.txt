@@ -6,10 +6,8 @@ function(murmur_engine_sources target level)
   target_link_libraries(${target} PRIVATE murmur_flags murmur_engine_threads murmur_engine_chat
     murmur_engine_lend murmur_engine_partners llama-server-impl ggml)
   target_compile_definitions(${target} PRIVATE MURMUR_ENGINE_LEVEL="${level}")
-  if(MURMUR_VULKAN_DIR)
-    target_compile_definitions(${target} PRIVATE MURMUR_VULKAN)
-    # The backend takes ggml's functions from the program that loads it.
-    target_link_options(${target} PRIVATE "LINKER:--export-dynamic-symbol=ggml_*,--export-dynamic-symbol=gguf_*")
+  if(MURMUR_SHADERS_DIR AND MURMUR_GPU)
+    add_dependencies(${target} gpu_backend)
   endif()
 endfunction()
 
@@ -37,16 +35,9 @@ function(murmur_engine level)
   add_dependencies(engines engine-${level})
 endfunction()
 
-if(MURMUR_VULKAN_DIR)
-  # The second one is there because the first refers to it; it is not used.
-  foreach(name libggml-vulkan.so libggml-base.so)
-    # npm gives every version the same date, so file(COPY) and install() would keep an older one.
-    configure_file(${MURMUR_VULKAN_DIR}/${name} ${CMAKE_BINARY_DIR}/lib/murmur/${name} COPYONLY)
-    install(FILES ${CMAKE_BINARY_DIR}/lib/murmur/${name} DESTINATION lib/murmur)
-  endforeach()
-endif()
-
 if(MURMUR_BUNDLED_ENGINE)
+  include(${PROJECT_SOURCE_DIR}/cmake/gpu_backend.cmake)
+
   # Every program that links this and computes with ggml leaves busy cores to other programs.
   add_library(murmur_engine_threads OBJECT engine_threads.cc)
   target_link_libraries(murmur_engine_threads PRIVATE murmur_flags PUBLIC murmur_engine)

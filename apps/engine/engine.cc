@@ -45,7 +45,7 @@ constexpr const char* kHelp =
     "  --always-together Let the node's partners help even if that gains nothing, for tests\n"
     "  --cut-pairs-at N  Cut a query and a text to rerank at N tokens, instead of refusing them\n"
     "  --fixed-threads   Always use N threads, for repeatable measurements\n"
-    "  --gpu             Put as much of the model as fits on the GPU, through Vulkan\n"
+    "  --gpu             Put as much of the model as fits on the GPU, through Vulkan or Metal\n"
     "  --guess           Check guesses from the text itself, and from the node's members\n"
     "  --guesser=FILE    Also let this small model guess\n"
     "  --measure-gpu     Print the GPU's speed as a multiple of the processor's, and exit\n"
@@ -109,8 +109,9 @@ int run_engine(int argc, char** argv) {
   partners::take_flags(argc, argv);
   take_no_picture_urls(argc, argv);
   const std::string_view first = argc > 2 ? argv[2] : "";
-  if (first == "--measure-gpu") { return measure_gpu(); }
-  if (first == "--measure-speed") { return measure_speed(argc - 3, argv + 3); }
+  const bool has_details = first.starts_with("--measure-") && take_switch(argc, argv, "--details");
+  if (first == "--measure-gpu") { return measure_gpu(has_details); }
+  if (first == "--measure-speed") { return measure_speed(argc - 3, argv + 3, has_details); }
   if (first == "--abilities" && argc == 4) { return print_abilities(argv[3]); }
   if (first == "--architectures") { return print_architectures(); }
   if (first == "--quantise") { return quantise(argc - 3, argv + 3); }

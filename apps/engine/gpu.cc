@@ -7,11 +7,14 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cmath>
 #include <cstdio>
 #include <cstring>
 #include <filesystem>
 #include <limits>
 #include <memory>
+#include <random>
+#include <string>
 #include <system_error>
 #include <vector>
 
@@ -77,33 +80,67 @@ double seconds_for(ggml_backend_t backend, std::int64_t tokens) {
   return best;
 }
 
-/// Returns how many times as fast as the processor the GPU is.
-double speedup(ggml_backend_t gpu, ggml_backend_t processor) {
-  constexpr double kWorthReading = 0.5;
-  const double own_token = seconds_for(processor, 1);
-  const double token = seconds_for(gpu, 1);
-  // Generation dominates the time. A GPU emulated in software would take minutes to read the
-  // prompt.
-  if (own_token < kWorthReading * token) { return own_token / token; }
-  return (kBatches * seconds_for(processor, kBatch) + kAnswerTokens * own_token) /
-         (kBatches * seconds_for(gpu, kBatch) + kAnswerTokens * token);
+/// Returns the product of always the same random numbers; nothing if the backend fails.
+std::vector<float> sample_product(ggml_backend_t backend, ggml_type type, std::int64_t tokens) {
+  constexpr std::int64_t kColumns = 512;
+  constexpr std::int64_t kRows = 64;
+  const Context context(ggml_init(
+      {.mem_size = 3 * ggml_tensor_overhead() + ggml_graph_overhead(), .no_alloc = true}));
+  ggml_tensor* const weights = ggml_new_tensor_2d(context.get(), type, kColumns, kRows);
+  ggml_tensor* const input = ggml_new_tensor_2d(context.get(), GGML_TYPE_F32, kColumns, tokens);
+  ggml_tensor* const product = ggml_mul_mat(context.get(), weights, input);
+  ggml_cgraph* const graph = ggml_new_graph(context.get());
+  ggml_build_forward_expand(graph, product);
+  const Buffer buffer(ggml_backend_alloc_ctx_tensors(context.get(), backend));
+  if (buffer == nullptr) { return {}; }
+  std::vector<float> numbers(static_cast<std::size_t>(kColumns * (kRows + tokens)));
+  std::minstd_rand random;
+  for (float& it : numbers) { it = std::uniform_real_distribution<float>(-1, 1)(random); }
+  std::vector<char> blocks(ggml_nbytes(weights));
+  ggml_quantize_chunk(type, numbers.data(), blocks.data(), 0, kRows, kColumns, nullptr);
+  ggml_backend_tensor_set(weights, blocks.data(), 0, blocks.size());
+  ggml_backend_tensor_set(input, &numbers[kColumns * kRows], 0, ggml_nbytes(input));
+  if (ggml_backend_graph_compute(backend, graph) != GGML_STATUS_SUCCESS) { return {}; }
+  numbers.resize(static_cast<std::size_t>(kRows * tokens));
+  ggml_backend_tensor_get(product, numbers.data(), 0, ggml_nbytes(product));
+  return numbers;
 }
 
-/// Returns the file of the Vulkan backend; empty if this build has none.
+/// Tries the catalogue's main types. Decoding and prefill have different kernels.
+bool computes_alike(ggml_backend_t gpu, ggml_backend_t processor) {
+  constexpr double kSquaredErrorMax = 2e-3;  // rounding the input to 8 bits gives 2e-5
+  for (const ggml_type type : {GGML_TYPE_Q4_K, GGML_TYPE_Q6_K, GGML_TYPE_Q8_0}) {
+    for (const std::int64_t tokens : {1, 32}) {
+      const std::vector<float> right = sample_product(processor, type, tokens);
+      const std::vector<float> found = sample_product(gpu, type, tokens);
+      if (found.size() != right.size()) { return false; }
+      double margin = 0;
+      for (std::size_t i = 0; i < right.size(); ++i) {
+        margin += kSquaredErrorMax * std::pow(right[i], 2) - std::pow(found[i] - right[i], 2);
+      }
+      if (std::isnan(margin) || margin < 0) { return false; }
+    }
+  }
+  return true;
+}
+
+constexpr bool kIsMac = platform::kSystem == platform::System::MacOs;
+
+/// Returns the file of the backend; empty if this build has none.
 std::filesystem::path gpu_backend() {
-#ifdef MURMUR_VULKAN
+  constexpr bool kIsWindows = platform::kSystem == platform::System::Windows;
   std::error_code error;
   const auto folder = platform::own_program().parent_path();
-  // Separate engines are in the same folder; `murmur` itself is in bin.
-  const auto here =
-      folder.filename() == "murmur" ? folder : folder.parent_path() / "lib" / "murmur";
-  auto file = here / "libggml-vulkan.so";
-  if (std::filesystem::exists(file, error)) { return file; }
-#endif
+  // Separate engines are in the same folder; `murmur` itself is in bin, except on Windows.
+  for (const auto& place : {folder, (kIsWindows ? folder : folder.parent_path()) / "lib/murmur"}) {
+    auto file = place / (kIsMac ? "libggml-metal" : "libggml-vulkan");
+    file += kIsWindows ? ".dll" : ".so";
+    if (place.filename() == "murmur" && std::filesystem::exists(file, error)) { return file; }
+  }
   return {};
 }
 
-/// Loads the Vulkan backend if there is one. Returns the device that llama.cpp will use, which may
+/// Loads the backend if there is one. Returns the device that llama.cpp will use, which may
 /// also belong to a backend that was compiled in; null if there is none.
 ggml_backend_dev_t find_gpu() {
   load_gpu_backend();
@@ -132,15 +169,39 @@ bool take_gpu(int& argc, char** argv) {
   return false;
 }
 
-int measure_gpu() {
+int measure_gpu(bool has_details) {
+  const auto fail = [&](const std::string& why) {
+    std::fprintf(stderr, "%s %s\n", has_details ? "fault" : "no GPU is used:", why.c_str());
+    return 0;
+  };
   ggml_backend_dev_t const device = find_gpu();
-  if (device == nullptr) { return 0; }
+  if (device == nullptr) {
+    return gpu_backend().empty() && has_details ? fail("lib/murmur has no backend for GPUs") : 0;
+  }
+  const std::string name = ggml_backend_dev_description(device);
+  std::size_t free = 0;
+  std::size_t total = 0;
+  ggml_backend_dev_memory(device, &free, &total);
   const Backend gpu(ggml_backend_dev_init(device, nullptr));
   const Backend processor(ggml_backend_cpu_init());
   if (gpu == nullptr || processor == nullptr) { return 1; }
   ggml_backend_cpu_set_n_threads(processor.get(), static_cast<int>(engine::CoreUse().cores()));
-  std::printf("%.2f %s\n", speedup(gpu.get(), processor.get()),
-              ggml_backend_dev_description(device));
+  if (!computes_alike(gpu.get(), processor.get())) { return fail(name + " computes wrongly"); }
+  const double own_token = seconds_for(processor.get(), 1);
+  const double token = seconds_for(gpu.get(), 1);
+  // Generation dominates the time. A GPU emulated in software would take minutes for a batch.
+  const bool is_slow = token > 2 * own_token;
+  const double own_batch = is_slow ? kBatch * own_token : seconds_for(processor.get(), kBatch);
+  const double batch = is_slow ? kBatch * token : seconds_for(gpu.get(), kBatch);
+  if (std::isinf(batch)) { return fail(name + " has too little free memory"); }
+  if (has_details) {
+    const auto bytes = static_cast<double>(ggml_row_size(kWeights, kWidth) * kWidth * kMatrices);
+    std::printf("card %s %zu %d %.0f %.0f ", ggml_backend_dev_name(device), free,
+                kIsMac || ggml_backend_dev_type(device) == GGML_BACKEND_DEVICE_TYPE_IGPU,
+                bytes / token, bytes * kBatch / batch);
+  }
+  const double own_request = kBatches * own_batch + kAnswerTokens * own_token;
+  std::printf("%.2f %s\n", own_request / (kBatches * batch + kAnswerTokens * token), name.c_str());
   return 0;
 }
 

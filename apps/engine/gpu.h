@@ -2,7 +2,7 @@
 
 namespace murmur {
 
-/// Loads llama.cpp's Vulkan backend if this build has it. Idempotent.
+/// Loads llama.cpp's Vulkan or Metal backend if this build has it. Idempotent.
 void load_gpu_backend();
 
 /// Removes the flag --gpu from the engine's arguments. If it was there, loads the backend;
@@ -12,7 +12,8 @@ void load_gpu_backend();
 
 /// Runs `murmur engine --measure-gpu`: compares the GPU with the processor at a language model's
 /// typical operations, and prints "SPEEDUP NAME" to stdout, or nothing if there is no GPU. Runs in
-/// a process of its own, because a driver may crash. Returns the exit status.
-int measure_gpu();
+/// a process of its own, because a driver may crash. Returns the exit status. With
+/// `has_details` it prints a line for engine::Gpu::take() instead.
+int measure_gpu(bool has_details);
 
 }  // namespace murmur

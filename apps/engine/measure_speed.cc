@@ -5,18 +5,21 @@
 #include <ggml-cpu.h>
 
 #include <algorithm>
-#include <cmath>
 #include <cstdio>
 #include <cstring>
 #include <ctime>
+#include <future>
 #include <map>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "engine/core_use.h"
+#include "engine_threads.h"
 #include "flag_number.h"
 #include "lend/lent_backend.h"
+#include "node/split/placement.h"
+#include "platform/machine.h"
 #include "platform/process.h"
 
 namespace murmur {
@@ -30,10 +33,11 @@ constexpr ggml_type kMeasuredTypes[] = {
 
 constexpr std::size_t kWeightsBytes = 96U << 20U;  // beyond the caches of most processors
 constexpr std::int64_t kWidth = 2048;
-constexpr std::int64_t kMatrixRows = 2048;
+constexpr std::int64_t kMatrixRows = 512;
+constexpr std::int64_t kStepTokens = 64;
 /// Only so many rows are quantised, which is slow. They are whole groups in every repacked layout.
 constexpr std::int64_t kDistinctRows = 16;
-constexpr std::size_t kMatricesMax = 128;
+constexpr std::size_t kMatricesMax = 512;
 
 double seconds_on(clockid_t clock) {
   timespec time{};
@@ -43,8 +47,7 @@ double seconds_on(clockid_t clock) {
 
 double wall_seconds() { return seconds_on(CLOCK_MONOTONIC); }
 
-/// This thread computes with the others and spins while it waits for them. So its clock runs like
-/// the wall's, except while a quota or another program stops it.
+/// This thread's clock stands while a quota or another program stops it.
 /// That of Windows moves in steps of 16 ms, which is longer than a pass.
 double running_seconds() {
   constexpr bool kIsCoarse = platform::kSystem == platform::System::Windows;
@@ -54,28 +57,33 @@ double running_seconds() {
 std::vector<float> sample_numbers(std::int64_t count) {
   std::vector<float> numbers(static_cast<std::size_t>(count));
   for (std::size_t i = 0; i < numbers.size(); ++i) {
-    numbers[i] = std::sin(static_cast<float>(i)) / 8;
+    numbers[i] = (static_cast<float>(i * 7919 % 1009) - 504) / 4096;
   }
   return numbers;
 }
 
-/// The products of one token with matrices of one type that fill `bytes`, in an engine's layout.
+/// The products of some tokens with matrices of one type that fill `bytes`, in an engine's layout.
 class Products {
  public:
   Products(ggml_type type, ggml_backend_t processor, ggml_backend_buffer_t weights,
-           std::size_t bytes, const lend::Repacker& repacker)
+           std::size_t bytes, std::int64_t tokens, const lend::Repacker& repacker)
       : processor_(processor),
         context_(ggml_init(
             {.mem_size = (2 * kMatricesMax + 1) * ggml_tensor_overhead() + ggml_graph_overhead(),
              .no_alloc = true})),
         graph_(ggml_new_graph(context_.get())) {
     char* const start = static_cast<char*>(ggml_backend_buffer_get_base(weights));
-    const std::size_t matrix_bytes = ggml_row_size(type, kWidth) * kMatrixRows;
+    // Prefill rounds its input once for a matrix, so that needs a real height.
+    const bool is_common = type == GGML_TYPE_Q4_0 ||
+                           (type >= GGML_TYPE_Q4_K && type <= GGML_TYPE_Q6_K) ||
+                           type == GGML_TYPE_Q8_0;
+    const std::int64_t rows = tokens > 1 && is_common ? kWidth : kMatrixRows;
+    const std::size_t matrix_bytes = ggml_row_size(type, kWidth * rows);
     const std::size_t count = std::clamp<std::size_t>(bytes / matrix_bytes, 1, kMatricesMax);
     bytes_ = count * matrix_bytes;
-    ggml_tensor* const token = ggml_new_tensor_1d(context_.get(), GGML_TYPE_F32, kWidth);
+    ggml_tensor* const token = ggml_new_tensor_2d(context_.get(), GGML_TYPE_F32, kWidth, tokens);
     for (std::size_t i = 0; i < count; ++i) {
-      ggml_tensor* const matrix = ggml_new_tensor_2d(context_.get(), type, kWidth, kMatrixRows);
+      ggml_tensor* const matrix = ggml_new_tensor_2d(context_.get(), type, kWidth, rows);
       ggml_backend_tensor_alloc(weights, matrix, start + i * matrix_bytes);
       ggml_tensor* const product = ggml_mul_mat(context_.get(), matrix, token);
       ggml_build_forward_expand(graph_, product);
@@ -85,7 +93,7 @@ class Products {
     }
     vectors_.reset(ggml_backend_alloc_ctx_tensors(context_.get(), processor));
     GGML_ASSERT(vectors_ != nullptr);
-    ggml_backend_tensor_set(token, sample_numbers(kWidth).data(), 0, ggml_nbytes(token));
+    ggml_backend_tensor_set(token, sample_numbers(kWidth * tokens).data(), 0, ggml_nbytes(token));
   }
 
   /// Computes all products once. Returns the bytes for each second in which this thread ran.
@@ -115,92 +123,85 @@ class Products {
   std::size_t bytes_ = 0;
 };
 
-/// The speed of each pass, by the type of its weights.
-using Passes = std::map<ggml_type, std::vector<double>>;
+/// One thread with weights of its own. Threads that waited for each other would count the time in
+/// which other programs run.
+struct Core {
+  ggml_backend_ptr processor;
+  ggml_backend_buffer_ptr weights;
+};
 
-/// Adds three passes, or fewer on a slow device.
-void add_passes(Products& products, std::vector<double>& speeds) {
-  constexpr double kEnoughSeconds = 0.06;
-  const double began = wall_seconds();
-  for (int pass = 0; pass < 3; ++pass) {
-    speeds.push_back(products.compute());
-    if (wall_seconds() - began > kEnoughSeconds) { break; }
+/// Returns the speed of all cores together: the sum of each one's median pass.
+double speed_of(const std::vector<Core>& cores, ggml_type type, std::size_t bytes,
+                std::int64_t tokens) {
+  const lend::Repacker repacker;
+  std::vector<std::unique_ptr<Products>> products;
+  products.reserve(cores.size());
+  for (const Core& it : cores) {
+    products.push_back(std::make_unique<Products>(type, it.processor.get(), it.weights.get(), bytes,
+                                                  tokens, repacker));
   }
-}
-
-double fastest(const std::vector<double>& speeds) {
-  return *std::max_element(speeds.begin(), speeds.end());
-}
-
-/// Returns how many times as long as the fastest of its type a pass takes, on average. The fastest
-/// passes compare the types well, but other users of the core and the memory make them rare.
-double usual_slowdown(const Passes& passes) {
+  const auto median = [](Products* own) {
+    const OwnGraphs on_this_thread(ggml_graph_compute);
+    std::vector<double> passes;
+    for (const double end = running_seconds() + 0.03; passes.empty() || running_seconds() < end;) {
+      passes.push_back(own->compute());
+    }
+    std::ranges::sort(passes);
+    return passes[passes.size() / 2];
+  };
+  std::vector<std::future<double>> speeds;
+  speeds.reserve(cores.size());
+  for (const auto& it : products) {
+    speeds.push_back(std::async(std::launch::async, median, it.get()));
+  }
   double sum = 0;
-  double count = 0;
-  for (const auto& [type, speeds] : passes) {
-    const double best = fastest(speeds);
-    for (const double speed : speeds) { sum += best / speed; }
-    count += static_cast<double>(speeds.size());
-  }
-  return sum / count;
+  for (auto& it : speeds) { sum += it.get(); }
+  return sum * static_cast<double>(tokens);
 }
 
-/// Returns the part of the time in which the device lets the products run. A window spans several
-/// periods of a control group's quota. The best one counts, because disturbances pass.
-double running_share(Products& products) {
-  constexpr int kWindows = 3;
-  constexpr double kWindowSeconds = 0.4;
-  constexpr double kUndisturbed = 0.97;
-  double best = 0;
-  for (int window = 0; window < kWindows && best < kUndisturbed; ++window) {
-    const double began = wall_seconds();
-    const double had_run = running_seconds();
-    while (wall_seconds() - began < kWindowSeconds) { products.compute(); }
-    best = std::max(best, (running_seconds() - had_run) / (wall_seconds() - began));
-  }
-  return best;
-}
-
-int print_speeds(unsigned threads) {
+int print_speeds(unsigned threads, bool has_details) {
   // The repacking logs each tensor.
   ggml_log_set([](ggml_log_level /*level*/, const char* /*text*/, void* /*context*/) {}, nullptr);
-  const ggml_backend_ptr processor(ggml_backend_cpu_init());
-  ggml_backend_cpu_set_n_threads(processor.get(), static_cast<int>(threads));
-  const ggml_backend_buffer_ptr weights(ggml_backend_alloc_buffer(processor.get(), kWeightsBytes));
-  if (!weights) {
-    std::fputs("murmur engine --measure-speed: it needs 100 MB of free memory\n", stderr);
-    return 1;
-  }
-  const lend::Repacker repacker;
-
-  // A fast device measures each type twice, so that one disturbance spoils none.
-  constexpr double kQuickSeconds = 1.5;
-  const double began = wall_seconds();
-  Passes passes;
-  // A very slow or busy device gets fewer weights, so that it ends before its caller gives up.
-  constexpr double kPassSecondsMax = 0.5;
-  std::size_t bytes = kWeightsBytes;
-  for (int round = 0; round < 2 && wall_seconds() - began < kQuickSeconds; ++round) {
-    for (const ggml_type type : kMeasuredTypes) {
-      Products products(type, processor.get(), weights.get(), bytes, repacker);
-      const double type_began = wall_seconds();
-      add_passes(products, passes[type]);
-      const double pace = static_cast<double>(bytes) / (wall_seconds() - type_began);
-      bytes = static_cast<std::size_t>(std::min<double>(kWeightsBytes, pace * kPassSecondsMax));
+  const platform::Cores own = platform::own_cores();
+  std::vector<Core> cores(threads > 0 ? std::min(threads, own.usable) : own.usable);
+  const std::size_t most = std::max<std::size_t>(kWeightsBytes / cores.size(), 5U << 20U);
+  for (Core& it : cores) {
+    it.processor.reset(ggml_backend_cpu_init());
+    ggml_backend_cpu_set_n_threads(it.processor.get(), 1);
+    it.weights.reset(ggml_backend_alloc_buffer(it.processor.get(), most));
+    if (!it.weights) {
+      std::fputs("murmur engine --measure-speed: it needs 100 MB of free memory\n", stderr);
+      return 1;
     }
   }
-  Products common(GGML_TYPE_Q4_K, processor.get(), weights.get(), bytes, repacker);
-  const double share = running_share(common);
-  const double scale = share / usual_slowdown(passes);
-  for (const auto& [type, speeds] : passes) {
-    std::printf("%d %.0f %s\n", type, fastest(speeds) * scale, ggml_type_name(type));
+  // A very slow or busy device measures less, so that it ends before its caller gives up.
+  const double hurry_at = wall_seconds() + 25;
+  std::map<split::WeightType, std::vector<double>> speeds;
+  const auto measure = [&](ggml_type type) {
+    const bool hurries = wall_seconds() > hurry_at;
+    if (hurries && speeds.contains(type)) { return; }
+    speeds[type].push_back(speed_of(cores, type, hurries ? 0 : most, 1));
+    if (has_details && !hurries) {
+      speeds[split::kPrefill + type].push_back(speed_of(cores, type, 0, kStepTokens));
+    }
+  };
+  // Most weights have these two types, so one disturbance must not spoil them.
+  for (std::size_t i = 0; i < std::size(kMeasuredTypes); ++i) {
+    if (i % 4 == 0) { measure(GGML_TYPE_Q4_K); }
+    if (i % 8 == 0) { measure(GGML_TYPE_Q6_K); }
+    measure(kMeasuredTypes[i]);
+  }
+  for (auto& [type, all] : speeds) {
+    std::ranges::sort(all);
+    std::printf("%u %.0f %s\n", type, all[all.size() / 2] * std::min(own.quota, 1.0),
+                ggml_type_name(static_cast<ggml_type>(type % split::kPrefill)));
   }
   return 0;
 }
 
 }  // namespace
 
-int measure_speed(int argc, char** argv) {
+int measure_speed(int argc, char** argv, bool has_details) {
   unsigned threads = 0;
   std::string trouble = argc == 0 ? "" : "its only flag is --threads N";
   if (argc == 2 && std::string_view(argv[0]) == "--threads") {
@@ -210,7 +211,7 @@ int measure_speed(int argc, char** argv) {
     std::fprintf(stderr, "murmur engine --measure-speed: %s\n", trouble.c_str());
     return 2;
   }
-  return print_speeds(threads > 0 ? threads : engine::CoreUse().cores());
+  return print_speeds(threads, has_details);
 }
 
 }  // namespace murmur

@@ -5,6 +5,7 @@ namespace murmur {
 /// Runs `murmur engine --measure-speed`; `argv` has the flags after that. Prints a line for each
 /// common type of weights: ggml's number, the bytes that one token's products read in a second, and
 /// the name, as in "12 21500000000 q4_K". Takes 2 to 4 s and 100 MB. Returns the exit code.
-int measure_speed(int argc, char** argv);
+/// `has_details` adds the lines for split::kPrefill.
+int measure_speed(int argc, char** argv, bool has_details);
 
 }  // namespace murmur

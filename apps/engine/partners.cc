@@ -1,5 +1,6 @@
 #include "partners.h"
 
+#include <llama-model.h>
 #include <murmur_prompt_hooks.h>
 #include <server-context.h>
 
@@ -42,6 +43,8 @@ struct Server {
   together::Experience experience;
   std::shared_ptr<Reading> planned;  // it has the next step
   std::weak_ptr<Reading> previous;   // it had the last one
+  std::size_t gpu_percent = 0;       // of the weights
+  bool has_lenders = false;
 
   bool guesses = false;
   bool takes_guesses_back = false;
@@ -112,8 +115,26 @@ void load_small_model(Server& it) {
   }
 }
 
+/// Leaves out the tables of tokens, which llama.cpp always keeps on the processor.
+void note_devices(Server& it, const llama_model* weights) {
+  std::size_t all = 0;
+  std::size_t on_gpu = 0;
+  for (const auto& [name, tensor] : weights->tensors_by_name) {
+    if (tensor->buffer == nullptr || name.ends_with("_embd.weight")) { continue; }
+    const std::string_view place = ggml_backend_buffer_name(tensor->buffer);
+    const bool is_lent = place.starts_with("RPC");
+    it.has_lenders = it.has_lenders || is_lent;
+    all += ggml_nbytes(tensor);
+    if (!is_lent && !place.starts_with("CPU") && place != "AMX" && !place.ends_with("_Host")) {
+      on_gpu += ggml_nbytes(tensor);
+    }
+  }
+  it.gpu_percent = on_gpu == 0 ? 0 : ((100 * on_gpu) + all - 1) / all;
+}
+
 void note_context(llama_model* weights, llama_context* context, const common_params& params) {
   Server& it = server();
+  note_devices(it, weights);
   it.is_private = !params.api_keys.empty() ||
                   std::ranges::all_of(params.hostnames,
                                       [](const auto& name) { return name.ends_with(".sock"); });
@@ -137,6 +158,7 @@ void note_context(llama_model* weights, llama_context* context, const common_par
   if (llama_model_n_swa(weights) == 0 || !cells_move) {
     it.shop.exact_guesses = guessing::exact_guesses_of(context);
   }
+  if (it.gpu_percent > 0) { it.shop.costs = guessing::measure_steps(context); }
   llama_set_embeddings(context, params.embedding);
   std::fprintf(
       stderr, "guessing: for %s\n",
@@ -160,6 +182,13 @@ std::int32_t plan_step(const hooks::PromptStep& step) {
   // A member that helps to read can guess only afterwards.
   if (const auto writing = helpers.writing.lock(); writing && end == 0 && step.end > 0) {
     writing->members().call({step.tokens, static_cast<std::size_t>(step.end)});
+  }
+  // Short steps soon give every lender work (patch 0102).
+  if (it.has_lenders && it.gpu_percent == 0 && step.position < step.end) {
+    const auto ends = together::step_ends(static_cast<std::uint32_t>(step.position),
+                                          static_cast<std::uint32_t>(step.end), together::kStepMin,
+                                          step.checkpoints);
+    return static_cast<std::int32_t>(ends.front());
   }
   return end;
 }
@@ -314,6 +343,13 @@ void take_flags(int& argc, char** argv) {
 }
 
 void adapt(server_routes& routes) {
+  routes.get_props = [handler = std::move(routes.get_props)](const server_http_req& request) {
+    server_http_res_ptr response = handler(request);
+    if (response->status == 200 && response->data.starts_with("{\"")) {
+      response->data.insert(1, R"("gpu_percent":)" + std::to_string(server().gpu_percent) + ",");
+    }
+    return response;
+  };
   routes.post_chat_completions =
       [handler = std::move(routes.post_chat_completions)](const server_http_req& request) {
         return request.headers.contains("Murmur-Writer") ? help(request) : write(request, handler);

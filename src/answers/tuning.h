@@ -192,13 +192,13 @@ struct Tuning {
     /// Any number of compared answers count as at most this many of the exam, because models that
     /// share their mistakes confirm each other.
     double agreement_worth = 20;
-    /// Another model counts as better than this node's if it leads by this many standard deviations
-    /// of the lead. More: a worse model answers less often, but so does a better one.
+    /// Until both have done the exam's first round, another model counts as better than this
+    /// node's if it leads by this many standard deviations. Afterwards any lead counts.
     double caution_deviations = 0.6;
-    /// The same if its whole exam is not ahead by `tied_deviations`. A lead in one of several
-    /// topics is then often chance.
-    double caution_if_tied = 1.65;
-    double tied_deviations = 1.65;
+    /// The catalogue's better model is ahead by these log-odds, until it is behind in the exam by
+    /// so many standard deviations.
+    double ranked_ahead = 0.4;
+    double ranked_deviations = 1;
     double caution_max = 0.6;  ///< in log-odds: the lead that 2.5 times the size suggests
     /// So many further answers of a model make up for one that the user has called wrong. Many
     /// users judge only the wrong ones.

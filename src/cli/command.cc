@@ -28,6 +28,7 @@ constexpr auto kCommands = std::to_array<Command>(
      {"admit", "Let a device that wants to join into the cluster", admit_command},
      {"remove", "Take another device out of the cluster for good", remove_command},
      {"rename", "Give a device of the cluster a display name", rename_command},
+     {"arrange", "Find the best use of your devices, and apply it", arrange_command},
      {"copy", "Copy the model of another device, and use it here", copy_command},
      {"leave", "Take the node out of its cluster", leave_command},
      {"peers", "Show the members of the cluster", peers_command},

@@ -39,6 +39,7 @@ struct BuildInfo {
 [[nodiscard]] int admit_command(const CommandLine& line);
 [[nodiscard]] int remove_command(const CommandLine& line);
 [[nodiscard]] int rename_command(const CommandLine& line);
+[[nodiscard]] int arrange_command(const CommandLine& line);
 [[nodiscard]] int copy_command(const CommandLine& line);
 [[nodiscard]] int leave_command(const CommandLine& line);
 [[nodiscard]] int peers_command(const CommandLine& line);

@@ -1,10 +1,12 @@
 #include "engine/device_facts.h"
 
 #include <boost/asio/steady_timer.hpp>
+#include <iomanip>
 #include <optional>
 #include <sstream>
 #include <utility>
 
+#include "base/byte_text.h"
 #include "engine/child_process.h"
 #include "net/asio.h"
 
@@ -22,33 +24,72 @@ void take_speed(const std::string& line, split::Speeds& into) {
   if (words >> type >> bytes_per_s && bytes_per_s > 0) { into[type] = bytes_per_s; }
 }
 
+/// Returns how the command has failed; empty: it has not.
+asio::awaitable<std::string> run_measurement(asio::any_io_executor executor, ChildCommand command,
+                                             OutputLines::OnLine on_line) {
+  std::optional<ChildExit> exit;
+  asio::steady_timer ended(executor, kSpeedMeasuringMax);
+  const auto on_exit = [&](const ChildExit& how) {
+    exit = how;
+    ended.cancel();
+  };
+  const auto child =
+      ChildProcess::start(executor, std::move(command), {std::move(on_line), on_exit});
+  if (!child) { co_return "did not start: " + child.error().message; }
+  co_await ended.async_wait(net::kNoThrow);
+  if (!exit) { co_return "did not finish within a minute"; }
+  if (!exit->by_signal && exit->number == 0) { co_return ""; }
+  const auto& lines = (*child)->last_lines();
+  co_return "ended with " + to_string(*exit) + (lines.empty() ? "" : ": " + lines.back());
+}
+
 }  // namespace
 
 asio::awaitable<Result<split::Speeds>> measure_speeds(asio::any_io_executor executor,
                                                       std::string program, std::uint32_t threads) {
   split::Speeds speeds;
-  std::optional<ChildExit> exit;
-  asio::steady_timer ended(executor, kSpeedMeasuringMax);
-  const auto child = ChildProcess::start(
-      executor,
-      {.program = std::move(program),
-       .arguments = {"engine", "--measure-speed", "--threads", std::to_string(threads)}},
-      {.on_line = [&](const std::string& line) { take_speed(line, speeds); },
-       .on_exit =
-           [&](const ChildExit& how) {
-             exit = how;
-             ended.cancel();
-           }});
-  if (!child) { co_return child.error(); }
-  co_await ended.async_wait(net::kNoThrow);
-  const std::string failure = "cannot measure this device's speed: the engine ";
-  if (!exit) { co_return Error{failure + "did not finish within a minute"}; }
-  if (exit->by_signal || exit->number != 0 || speeds.empty()) {
-    const auto& lines = (*child)->last_lines();
-    co_return Error{failure + "ended with " + to_string(*exit) +
-                    (lines.empty() ? "" : ": " + lines.back())};
-  }
-  co_return speeds;
+  ChildCommand command{.program = std::move(program),
+                       .arguments = {"engine", "--measure-speed", "--threads",
+                                     std::to_string(threads), "--details"}};
+  OutputLines::OnLine take = [&](const std::string& line) { take_speed(line, speeds); };
+  const std::string fault = co_await run_measurement(executor, std::move(command), std::move(take));
+  if (fault.empty() && !speeds.empty()) { co_return speeds; }
+  co_return Error{"cannot measure this device's speed: the engine " +
+                  (fault.empty() ? "printed none" : fault)};
+}
+
+void Gpu::take(const std::string& line) {
+  constexpr std::uint64_t kSpareMax = 1U << 30U;  // for the screen, as llama.cpp leaves it
+  std::istringstream words(line);
+  std::string kind;
+  words >> kind >> std::ws;
+  if (kind == "fault") { std::getline(words, fault); }
+  if (kind != "card") { return; }
+  split::Card it;
+  words >> it.device >> it.bytes >> it.shares_memory >> it.speeds[split::kUsualType] >>
+      it.speeds[split::kPrefill + split::kUsualType] >> speedup >> std::ws;
+  it.spare_bytes = std::min(it.bytes / 4, kSpareMax);
+  it.bytes -= it.spare_bytes;
+  if (std::getline(words, it.name)) { card = std::move(it); }
+}
+
+std::string Gpu::in_words() const {
+  if (!card) { return fault; }
+  std::ostringstream text;
+  text << std::fixed << std::setprecision(1) << card->name << ", with "
+       << rounded_down_size(card->bytes) << " for models, is " << speedup
+       << " times as fast as the processor";
+  return text.str();
+}
+
+asio::awaitable<Gpu> measure_gpu(asio::any_io_executor executor, std::string program) {
+  Gpu gpu;
+  ChildCommand command{.program = std::move(program),
+                       .arguments = {"engine", "--measure-gpu", "--details"}};
+  OutputLines::OnLine take = [&](const std::string& line) { gpu.take(line); };
+  const std::string fault = co_await run_measurement(executor, std::move(command), std::move(take));
+  if (!fault.empty()) { gpu = {.fault = "its test " + fault}; }
+  co_return gpu;
 }
 
 }  // namespace murmur::engine

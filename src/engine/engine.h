@@ -48,6 +48,7 @@ struct EngineInfo {
   bool chats = true;              ///< it is no embedder or reranker
   int process = 0;                ///< of a server that the node has started; otherwise 0
   std::string props = {};         ///< such a server's answer to GET /props
+  double gpu_share = 1;           ///< of the weights, if it uses one; 1 if the server does not say
 };
 
 /// A request to an engine that generates nothing, for example for a text's tokens or its

@@ -80,14 +80,12 @@ class EngineSupervisor::Impl {
                       ": too long for a socket path; use a folder with a shorter path"};
     }
     model_ = *summary;
-    auto choice = config_.stock_program.empty() ? choose_device() : inspect_stock_program();
-    const auto chosen = co_await std::move(choice);
-    if (!chosen) { co_return chosen.error(); }
-    if (!model_.projector.empty() && !has_room(0)) { leave_projector("too little memory"); }
-    // The memory of a GPU is not known, and a larger cache would push layers out of it.
-    if (config_.context_may_grow && !gpu_) {
-      config_.context_tokens = grown_context(config_, model_, platform::free_memory_bytes());
+    gpu_ = config_.card;
+    if (!config_.stock_program.empty()) {
+      const auto inspected = co_await inspect_stock_program();
+      if (!inspected) { co_return inspected.error(); }
     }
+    if (!model_.projector.empty() && !has_room(0)) { leave_projector("too little memory"); }
     if (config_.guesses && !has_room_for_states()) {
       config_.guesses = false;
       config_.guesser_path.clear();
@@ -99,12 +97,20 @@ class EngineSupervisor::Impl {
                       " does not guess beside a GPU, a split model, or with so little memory; "
                       "--guesser loads it all the same";
     }
+    // A stock program's GPU is not measured, and a larger cache might push layers out of it.
+    if (config_.context_may_grow && !(gpu_ && stock_)) {
+      std::optional<std::uint64_t> free = platform::free_memory_bytes();
+      if (const auto guesser = read_shape(config_.guesser_path); guesser && free) {
+        *free -= std::min(*free, 2 * guesser_bytes(*guesser));
+      }
+      config_.context_tokens = grown_context(config_, model_, free);
+    }
     if (!config_.mtp_path.empty() && (gpu_ || !config_.lent.empty() ||
                                       !config_.rpc_workers.empty() || !has_room(head_bytes()))) {
       leave_head("it needs the whole model on this processor, and room beside it");
     }
     is_on_disk_ = !gpu_ && must_stay_on_disk(config_, model_, platform::free_memory_bytes());
-    const std::optional<Gpu> chosen_gpu = gpu_;
+    const std::optional<split::Card> chosen_gpu = gpu_;
     auto info = co_await launch_anywhere();
     if (!info && !config_.mtp_path.empty() && !stopping_) {
       leave_head(info.error().message);
@@ -150,7 +156,7 @@ class EngineSupervisor::Impl {
   }
   [[nodiscard]] std::vector<std::string> lacks() const {
     std::vector<std::string> lines = stock_ ? stock_->report() : std::vector<std::string>();
-    if (stock_ && !left_gpu_.empty()) { lines.push_back(left_gpu_); }
+    if (!left_gpu_.empty()) { lines.push_back(left_gpu_); }
     if (!left_projector_.empty()) { lines.push_back(left_projector_); }
     if (!left_guesser_.empty()) { lines.push_back(left_guesser_); }
     if (!left_head_.empty()) { lines.push_back(left_head_); }
@@ -163,10 +169,14 @@ class EngineSupervisor::Impl {
   [[nodiscard]] bool has_room(std::uint64_t more) const {
     const auto shape = read_shape(config_.model_path, config_.slots);
     const auto room = config_.memory_bytes ? config_.memory_bytes : platform::free_memory_bytes();
-    if (!shape || !room || (gpu_ && !config_.memory_bytes)) { return true; }
+    if (!shape || !room || (gpu_ && !config_.memory_bytes && config_.lent.empty())) { return true; }
     const std::uint64_t tokens = slot_tokens(config_, model_) * config_.slots;
     more += memory_to_see(model_.projector_bytes);
-    return split::whole_bytes(*shape, tokens) + more <= *room;
+    return split::whole_bytes(*shape, tokens) + more <= *room + card_bytes();
+  }
+
+  [[nodiscard]] std::uint64_t card_bytes() const {
+    return gpu_ && !gpu_->shares_memory ? gpu_->bytes : 0;
   }
 
   /// A model's shape, and so a lease, leaves out the copies that guesses need. They take less than
@@ -179,7 +189,7 @@ class EngineSupervisor::Impl {
     const std::uint64_t tokens = slot_tokens(config_, model_) * config_.slots;
     return config_.lent.empty() && shape &&
            split::whole_bytes(*shape, tokens) + shape->extra_bytes +
-                   memory_to_see(model_.projector_bytes) <= room.value_or(UINT64_MAX);
+                   memory_to_see(model_.projector_bytes) <= room.value_or(INT64_MAX) + card_bytes();
   }
 
   /// A head within the model's file counts as one of its layers.
@@ -200,7 +210,7 @@ class EngineSupervisor::Impl {
 
   asio::awaitable<Result<EngineInfo>> launch_anywhere() {
     auto info = co_await launch();
-    if (!info && gpu_) {
+    if (!info && gpu_ && config_.lent.empty()) {  // leases need another plan
       leave_gpu(info.error().message);
       info = co_await launch();
     }
@@ -210,26 +220,8 @@ class EngineSupervisor::Impl {
   asio::awaitable<Result<void>> inspect_stock_program() {
     StockServer& stock = stock_.emplace(config_, model_);
     auto inspected = co_await stock.inspect(executor_);
-    if (inspected && !stock.gpus().empty()) { gpu_ = Gpu{.name = stock.gpus()}; }
+    if (inspected && !stock.gpus().empty()) { gpu_ = split::Card{.name = stock.gpus()}; }
     co_return inspected;
-  }
-
-  /// Fails only if a GPU was requested and there is none.
-  asio::awaitable<Result<void>> choose_device() {
-    if (config_.gpu == GpuUse::Off) { co_return Result<void>(); }
-    auto found = co_await measure_gpu(executor_, config_.program);
-    if (!found && config_.gpu == GpuUse::On) {
-      co_return Error{
-          "--gpu on: found no GPU that llama.cpp can use through Vulkan; is its driver installed?"};
-    }
-    if (!found) { co_return Result<void>(); }
-    const bool use = config_.gpu == GpuUse::On || found->is_worth_using();
-    char times[32];
-    std::snprintf(times, sizeof times, "%.1f", found->speedup);
-    report(found->name + " is " + times + " times as fast as the processor: the engine uses the " +
-           (use ? "GPU" : "processor"));
-    if (use) { gpu_ = std::move(found); }
-    co_return Result<void>();
   }
 
   void leave_gpu(const std::string& reason) {
@@ -317,13 +309,14 @@ class EngineSupervisor::Impl {
     auto info = co_await fetch_info(client_);
     if (!info) { co_return info.error(); }
     if (!child_) { co_return Error{why_it_ended()}; }  // stop() has come meanwhile
-    if (gpu_) { info->gpu = gpu_->name; }
+    if (gpu_ && info->gpu_share > 0) { info->gpu = gpu_->name; }
     info->process = child_->pid();
     info->chats = model_.pooling == Pooling::None && !model_.is_reranker;
     info->context_is_automatic = config_.context_may_grow;
-    info->reads_together = !stock_ && !gpu_ && config_.lent.empty() && config_.rpc_workers.empty();
+    const bool is_whole = !stock_ && config_.lent.empty() && config_.rpc_workers.empty();
+    info->reads_together = is_whole && !gpu_;
     // The help needs a cache of its own, for which an owner's limit has no room.
-    info->helps_members = info->reads_together && !config_.memory_bytes;
+    info->helps_members = is_whole && !config_.memory_bytes;
     info->guesses = config_.guesses;
     info->has_guesser = !config_.guesser_path.empty();
     const std::uint64_t cache = prompt_cache_mib(config_, model_, platform::free_memory_bytes());
@@ -391,7 +384,7 @@ class EngineSupervisor::Impl {
   net::HttpClient client_;
   GgufSummary model_;
   bool is_on_disk_ = false;
-  std::optional<Gpu> gpu_;  // the one that the engine uses
+  std::optional<split::Card> gpu_;  // the one that the engine uses
   std::string left_gpu_;    // a line that says why it no longer does
   std::string left_guesser_;
   std::string left_projector_;        // likewise

@@ -58,6 +58,7 @@ split::ModelShape shape_of(const GgufSummary& summary, std::uint32_t slots) {
     shape.tied_layers =
         std::min<std::size_t>(std::min(summary.layers_sharing, kLayersMax) + 2, layers);
   }
+  shape.share_of_experts = summary.share_of_experts;
   std::vector<LayerRows> rows(layers);
   const bool has_own_output = std::ranges::any_of(
       summary.tensors, [](const GgufTensor& tensor) { return tensor.name == "output.weight"; });
@@ -71,13 +72,15 @@ split::ModelShape shape_of(const GgufSummary& summary, std::uint32_t slots) {
     if (is_words) { shape.vocabulary = tensor.rows; }
     // A token reads one row of a table, unless the table is the output layer too.
     if (name.ends_with("_embd.weight") && (has_own_output || !is_words)) { continue; }
-    const double share =
-        name.find("_exps.") == std::string_view::npos ? 1 : summary.share_of_experts;
+    const bool is_experts = name.find("_exps.") != std::string_view::npos;
+    const double share = is_experts ? summary.share_of_experts : 1;
+    if (is_experts) { part.expert_bytes += tensor.bytes; }
     part.read[tensor.type] += static_cast<std::uint64_t>(static_cast<double>(tensor.bytes) * share);
   }
   for (std::size_t i = 0; i < layers; ++i) {
     shape.layers[i].cache_bytes = cache_of_layer(rows[i], summary.bytes_per_token / layers);
     if (!rows[i].contains("ssm_a")) { continue; }
+    shape.layers[i].state_bytes = summary.state_bytes;
     shape.layers[i].bytes += summary.state_bytes * slots;
     shape.extra_bytes += summary.state_bytes * slots * kCheckpoints;
   }

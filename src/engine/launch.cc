@@ -2,55 +2,14 @@
 
 #include <algorithm>
 #include <array>
-#include <boost/asio/steady_timer.hpp>
 #include <filesystem>
 #include <string_view>
 #include <utility>
 
-#include "base/numbers.h"
-#include "engine/child_process.h"
 #include "engine/families.h"
 #include "engine/gguf_shape.h"
-#include "net/asio.h"
 
 namespace murmur::engine {
-namespace asio = boost::asio;
-namespace {
-
-constexpr Duration kMeasuringMax = std::chrono::minutes(1);  // drivers first compile their programs
-
-}  // namespace
-
-std::optional<Gpu> parse_gpu(std::string_view line) {
-  Gpu gpu;
-  const auto speedup = take_leading<decltype(gpu.speedup)>(line);
-  if (!speedup || line.size() < 2 || line.front() != ' ') { return std::nullopt; }
-  gpu.speedup = *speedup;
-  gpu.name = line.substr(1);
-  return gpu;
-}
-
-asio::awaitable<std::optional<Gpu>> measure_gpu(asio::any_io_executor executor,
-                                                std::string program) {
-  std::optional<Gpu> gpu;
-  asio::steady_timer ended(executor, kMeasuringMax);
-  const auto child = ChildProcess::start(
-      executor, {.program = std::move(program), .arguments = {"engine", "--measure-gpu"}},
-      {.on_line =
-           [&](const std::string& line) {
-             if (auto found = parse_gpu(line)) { gpu = std::move(found); }
-           },
-       .on_exit =
-           [&](const ChildExit& exit) {
-             if (exit.by_signal || exit.number != 0) { gpu.reset(); }
-             ended.cancel();
-           }});
-  if (!child) { co_return std::nullopt; }
-  co_await ended.async_wait(net::kNoThrow);
-  if ((*child)->running()) { co_return std::nullopt; }
-  co_return gpu;
-}
-
 namespace {
 
 /// Returns the model's name for clients, unless an extra argument sets another: the file's name
@@ -78,23 +37,34 @@ std::vector<std::string> embedding_arguments(Pooling pooling, std::uint64_t cont
 }
 
 /// Returns the flags that put the last layers on the lenders, and keep the output layer here: its
-/// scores are far more bytes than its input.
-std::vector<std::string> lending_arguments(const std::vector<LentLayers>& lent) {
+/// scores are far more bytes than its input. A card comes after the lenders, with the output layer.
+std::vector<std::string> lending_arguments(const EngineConfig& config, const GgufSummary& model) {
+  const std::vector<LentLayers>& lent = config.lent;
   std::vector<std::string> sockets;
   std::vector<std::string> devices;
   std::vector<std::string> shares;
   std::uint32_t layers = 0;
   for (const LentLayers& part : lent) {
     // llama.cpp counts the output layer as the last device's last layer.
-    const std::uint32_t share = part.layers + (&part == &lent.back() ? 1 : 0);
+    const std::uint32_t share = part.layers + (&part == &lent.back() && !config.card ? 1 : 0);
     devices.push_back("RPC" + std::to_string(sockets.size()));
     sockets.push_back(part.socket_path);
     shares.push_back(std::to_string(share));
     layers += share;
   }
+  std::string on_processor = config.card ? "^(cls" : "^(output|token_embd|cls";
+  if (config.card) {
+    const split::CardShare& share = config.on_card;
+    devices.push_back(config.card->device);
+    shares.push_back(std::to_string(share.layers + 1));
+    layers += share.layers + 1;
+    for (std::uint32_t i = 0; i < share.without_experts; ++i) {
+      on_processor += "|blk\\." + std::to_string(model.layers - share.layers + i) + "\\..*_exps";
+    }
+  }
   return {"--rpc", joined_by(sockets, ","), "--device", joined_by(devices, ","), "--gpu-layers",
           std::to_string(layers), "--tensor-split", joined_by(shares, ","), "--fit", "off",
-          "--override-tensor", "^(output|token_embd|cls)=CPU",
+          "--override-tensor", on_processor + ")=CPU",
           // A draft model would take the lenders' memory beyond their leases.
           "--device-draft", "none",
           // Workers rearrange their weights at the first token, which no user should wait for.
@@ -160,7 +130,10 @@ std::uint32_t grown_context(const EngineConfig& config, const GgufSummary& model
   const bool is_whole = config.lent.empty() && config.rpc_workers.empty();
   if (!free_bytes || !is_whole || model.pooling != Pooling::None) { return tokens; }
   const auto shape = read_shape(config.model_path, config.slots);
-  const std::uint64_t room = std::min(*free_bytes, config.memory_bytes.value_or(*free_bytes));
+  std::uint64_t room = std::min(*free_bytes, config.memory_bytes.value_or(*free_bytes));
+  if (const auto& card = config.card) {  // all of it is for models
+    room = card->shares_memory ? std::min(room, 2 * card->bytes) : 2 * card->bytes;
+  }
   for (; shape && 2ULL * tokens <= std::min(kGrownContextMax, model.context_tokens); tokens *= 2) {
     const std::uint64_t doubled = 2ULL * tokens * config.slots;
     if (split::whole_bytes(*shape, doubled) + memory_to_see(model.projector_bytes) > room / 2) {
@@ -227,7 +200,9 @@ std::vector<std::string> engine_arguments(const EngineConfig& config, const Gguf
   const auto seeing = seeing_arguments(config, model);
   arguments.insert(arguments.end(), seeing.begin(), seeing.end());
   // llama.cpp would put the projector on any GPU, and takes lenders for GPUs.
-  if (!seeing.empty() && !on_gpu) { arguments.emplace_back("--no-mmproj-offload"); }
+  if (!seeing.empty() && (!on_gpu || !config.lent.empty())) {
+    arguments.emplace_back("--no-mmproj-offload");
+  }
   if (seeing.empty() && config.stock_program.empty() && model.is_reranker) {
     arguments.emplace_back("--no-picture-urls");  // llama.cpp would fetch them, and then fail
   }
@@ -244,10 +219,13 @@ std::vector<std::string> engine_arguments(const EngineConfig& config, const Gguf
   }
   if (on_gpu) { arguments.emplace_back("--gpu"); }
   if (!config.lent.empty()) {
-    const auto lending = lending_arguments(config.lent);
+    const auto lending = lending_arguments(config, model);
     arguments.insert(arguments.end(), lending.begin(), lending.end());
   } else if (!config.rpc_workers.empty()) {
     arguments.insert(arguments.end(), {"--rpc", joined_by(config.rpc_workers, ",")});
+  } else if (on_gpu && config.card) {
+    arguments.insert(arguments.end(),
+                     {"--fit-target", std::to_string(config.card->spare_bytes >> 20U)});
   } else if (!on_gpu) {
     // Otherwise llama.cpp would use a GPU whose backend was compiled in. It treats workers as
     // devices too.

@@ -1,7 +1,5 @@
 #pragma once
 
-#include <boost/asio/any_io_executor.hpp>
-#include <boost/asio/awaitable.hpp>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -24,21 +22,6 @@ enum class GpuUse {
   Off,
 };
 
-struct Gpu {
-  std::string name;    ///< the driver's name for it
-  double speedup = 0;  ///< factor compared with the processor
-
-  /// A GPU that is hardly faster is not worth its memory and its driver.
-  [[nodiscard]] bool is_worth_using() const { return speedup >= 1.2; }
-};
-/// Parses the output of `murmur engine --measure-gpu`: "3.41 NVIDIA GeForce RTX 3060".
-[[nodiscard]] std::optional<Gpu> parse_gpu(std::string_view line);
-
-/// Lets `program` measure the GPU in a separate process, because a driver may crash or hang.
-/// Returns nothing if there is no working GPU. With one it takes a few seconds, at most a minute.
-[[nodiscard]] boost::asio::awaitable<std::optional<Gpu>> measure_gpu(
-    boost::asio::any_io_executor executor, std::string program);
-
 /// The layers that another device holds for the engine.
 struct LentLayers {
   std::string socket_path;  ///< leads to that device's worker
@@ -51,7 +34,7 @@ struct EngineConfig {
   std::uint32_t slots = 1;
   std::uint32_t context_tokens = 4096;  ///< per slot; limited to what the model was trained for
   std::uint32_t threads = 0;            ///< 0: all cores
-  GpuUse gpu = GpuUse::Off;
+  GpuUse gpu = GpuUse::Off;  ///< for a stock program; the bundled one uses `card`
   /// The memory for prompts that have left their slot; empty: see prompt_cache_mib().
   std::optional<std::uint32_t> prompt_cache_mib = {};
   std::vector<std::string> rpc_workers;  ///< HOST:PORT of devices that compute a part of the model
@@ -71,6 +54,8 @@ struct EngineConfig {
   std::string guesser_path = {};   ///< a small model that guesses; empty: none
   bool is_guesser_chosen = false;  ///< by the owner; otherwise see has_room_for_guesser()
   std::string mtp_path = {};       ///< the file with the model's MTP head, maybe its own; or empty
+  std::optional<split::Card> card = {};
+  split::CardShare on_card = {};  ///< these follow the lent layers; without those llama.cpp chooses
 };
 
 inline constexpr std::uint64_t kGuesserTokens = 4096;
@@ -88,7 +73,7 @@ inline constexpr std::uint64_t kGuesserTokens = 4096;
 [[nodiscard]] std::uint64_t slot_tokens(const EngineConfig& config, const GgufSummary& model);
 
 inline constexpr std::uint64_t kGrownContextMax = 16'384;
-/// Returns the context of a slot on the processor, if the owner has set none. It doubles up to
+/// Returns the context of a slot, if the owner has set none. It doubles up to
 /// that limit while the model stays within half of its room, and its cache within an eighth.
 [[nodiscard]] std::uint32_t grown_context(const EngineConfig& config, const GgufSummary& model,
                                           std::optional<std::uint64_t> free_bytes);

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "engine/device_facts.h"
+
 #include <algorithm>
 
 namespace murmur::engine {
@@ -131,16 +133,19 @@ TEST(Launch, TheBatchIsAMultipleOfTheSlots) {
 }
 
 TEST(GpuCheck, ReadsTheSpeedupAndTheName) {
-  const auto gpu = parse_gpu("3.41 NVIDIA GeForce RTX 3060");
-  ASSERT_TRUE(gpu.has_value());
-  EXPECT_DOUBLE_EQ(gpu->speedup, 3.41);
-  EXPECT_EQ(gpu->name, "NVIDIA GeForce RTX 3060");
+  Gpu gpu;
+  gpu.take("card Vulkan0 12073741824 0 300000000000 9000000000000 3.41 NVIDIA GeForce RTX 3060");
+  EXPECT_TRUE(gpu.is_worth_using());
+  EXPECT_EQ(gpu.in_words(), "NVIDIA GeForce RTX 3060, with 11.00 GB for models, is 3.4 times as "
+                            "fast as the processor");
 }
 
 TEST(GpuCheck, IgnoresAllOtherLines) {
   // Other output of drivers and llama.cpp.
-  for (const char* line : {"", "3.41", "3.41 ", "ggml_vulkan: Found 1 Vulkan devices:", "x 2.0"}) {
-    EXPECT_FALSE(parse_gpu(line).has_value()) << line;
+  for (const char* line : {"", "3.41", "card ", "ggml_vulkan: Found 1 Vulkan devices:", "x 2.0"}) {
+    Gpu gpu;
+    gpu.take(line);
+    EXPECT_EQ(gpu.in_words(), "") << line;
   }
 }
 

@@ -106,6 +106,9 @@ Result<EngineInfo> parse_info(std::string_view models_json, std::string_view pro
                      .is_off_at_first = ability("thinks_unasked") == false,
                      .is_always_on = *thinks && !switches};
   }
+  if (const json::value* const percent = at(&props, "gpu_percent")) {
+    info.gpu_share = static_cast<double>(number(percent)) / 100;
+  }
   info.props = props_json;
   if (info.model.empty() || info.context_tokens == 0) {
     return Error{"the engine does not report its model's name and context size"};

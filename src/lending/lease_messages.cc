@@ -42,18 +42,23 @@ std::optional<LeaseTerms> read_terms(const boost::json::object& request) {
 }
 
 boost::json::object offer_answer(const Offer& offer) {
-  boost::json::object speeds;
-  for (const auto& [type, speed] : offer.speeds) { speeds[std::to_string(type)] = speed; }
-  return {{"bytes", offer.bytes}, {"bytes_per_s", std::move(speeds)}};
+  boost::json::object decode;
+  boost::json::object prefill;
+  for (const auto& [type, speed] : offer.speeds) {
+    (type < split::kPrefill ? decode : prefill)[std::to_string(type % split::kPrefill)] = speed;
+  }
+  return {{"bytes", offer.bytes}, {"bytes_per_s", decode}, {"prefill_bytes_per_s", prefill}};
 }
 
 Offer read_offer(const boost::json::object& answer) {
   Offer offer{.bytes = std::min(count_at(answer, "bytes"), kLentBytesMax)};
-  const boost::json::object& speeds = object_at(answer, "bytes_per_s");
-  for (const auto& entry : speeds) {
-    const auto type = as_number<split::WeightType>(entry.key());
-    const double speed = number_at(speeds, entry.key());
-    if (type && speed >= 1 && speed <= kSpeedMax) { offer.speeds[*type] = speed; }
+  for (const split::WeightType phase : {0U, split::kPrefill}) {
+    const auto& speeds = object_at(answer, phase == 0 ? "bytes_per_s" : "prefill_bytes_per_s");
+    for (const auto& entry : speeds) {
+      const auto type = as_number<split::WeightType>(entry.key());
+      const double speed = number_at(speeds, entry.key());
+      if (type && speed >= 1 && speed <= kSpeedMax) { offer.speeds[phase + *type] = speed; }
+    }
   }
   return offer;
 }

@@ -1,7 +1,6 @@
 #include "models/advice.h"
 
 #include <algorithm>
-#include <tuple>
 #include <vector>
 
 #include "base/mime.h"
@@ -12,14 +11,6 @@ namespace murmur::models {
 namespace {
 
 constexpr std::uint32_t kManyLanguages = 100;
-
-/// Returns a key that is greater for the better choice.
-auto merit_of(const Candidate& candidate, std::string_view language) {
-  const bool keeps_up = candidate.is_modest && candidate.tokens_per_s >= kReadingTokensPerS &&
-                        candidate.prompt_tokens_per_s >= kPromptTokensPerS;
-  return std::tuple(has_language(candidate.known->claims, language), candidate.is_modest, keeps_up,
-                    keeps_up ? candidate.known->quality : 0U, candidate.tokens_per_s);
-}
 
 }  // namespace
 
@@ -33,21 +24,6 @@ bool has_language(const Claims& claims, std::string_view language) {
   const std::vector<std::string> named = codes_in(claims.languages);
   return claims.language_count >= kManyLanguages ||
          std::ranges::find(named, language) != named.end();
-}
-
-Advice recommend(std::span<const Candidate> candidates, std::string_view language) {
-  const Candidate* alone = nullptr;
-  const Candidate* of_all = nullptr;
-  for (const Candidate& candidate : candidates) {
-    if (candidate.tokens_per_s <= 0) { continue; }
-    const auto beats = [&](const Candidate* best) {
-      return best == nullptr || merit_of(candidate, language) > merit_of(*best, language);
-    };
-    if (!candidate.is_split && beats(alone)) { alone = &candidate; }
-    if (beats(of_all)) { of_all = &candidate; }
-  }
-  return {.device = alone == nullptr ? "" : alone->name,
-          .cluster = of_all == alone ? "" : of_all->name};
 }
 
 namespace {
@@ -110,20 +86,16 @@ split::ModelShape estimate_shape(const KnownModel& model) {
   for (const QuantRecipe::Part& part : recipe.layer) {
     layer.read[part.format.type] = scaled_bytes(layer.bytes, part.share * sizes.read_share);
   }
+  layer.state_bytes = sizes.state_bytes / sizes.layers;
+  // A token reads the rest of a layer whole, and about as many bytes of its experts.
+  const double dense = sizes.read_share < 1 ? sizes.read_share / 2 : 1;
+  layer.expert_bytes = scaled_bytes(layer.bytes, 1 - dense);
   return {.layers = std::vector(sizes.layers, layer),
           .ends = ends,
           .width = sizes.width,
           .vocabulary = sizes.vocabulary,
-          .extra_bytes = (1 + engine::kCheckpoints) * sizes.state_bytes};
-}
-
-double prompt_speed(const KnownModel& model, double tokens_per_s) {
-  // A prompt's tokens skip the output layer, and share each weight that is fetched.
-  constexpr double kGainOfSharing = 3;
-  const split::ModelShape shape = estimate_shape(model);
-  const split::Speeds any{{0, 1.0}};
-  const double in_output = split::seconds_for(shape.ends, any) * split::tokens_per_s(shape, any);
-  return kGainOfSharing * tokens_per_s / (1 - in_output);
+          .extra_bytes = (1 + engine::kCheckpoints) * sizes.state_bytes,
+          .share_of_experts = dense};
 }
 
 }  // namespace murmur::models

@@ -4,7 +4,9 @@
 #include <array>
 
 #include "base/key_spelling.h"
+#include "base/mime.h"
 #include "models/names.h"
+#include "platform/process.h"
 
 namespace murmur::models {
 namespace {
@@ -58,7 +60,8 @@ constexpr auto kKnown = std::to_array<KnownModel>({
     {"qwen3.5-2b", "unsloth/Qwen3.5-2B-GGUF", "Q4_K_M", 1281 * kMegabyte, 120,
      {"qwen35", 24, 2048, kQwen35Words, cache_of(6, 2, 256), !kOwnOutput, 1, 0, state_of(18, 16)},
      families::kQwen35.claims, 668 * kMegabyte},
-    {"granite-3.3-2b", "ibm-granite/granite-3.3-2b-instruct-GGUF", "Q4_K_M", 1545 * kMegabyte, 95,
+    // Its open answers are better than SmolLM3's (docs/research/plans.md).
+    {"granite-3.3-2b", "ibm-granite/granite-3.3-2b-instruct-GGUF", "Q4_K_M", 1545 * kMegabyte, 117,
      {"granite", 40, 2048, 49'159, cache_of(40, 8, 64)},
      families::kGranite33.claims, 0, "ibm-granite/granite-3.3-2b-instruct"},
     {"qwen3-1.7b", "Qwen/Qwen3-1.7B-GGUF", "Q8_0", 1834 * kMegabyte, 90,
@@ -107,6 +110,23 @@ constexpr KnownModel kKnownEmbedder{"embedder", "ibm-granite/granite-embedding-1
 }  // namespace
 
 std::span<const KnownModel> catalogue() { return kKnown; }
+
+std::vector<KnownModel> allowed_catalogue() {
+  const std::string list = lowered(platform::variable("MURMUR_CATALOGUE"));
+  std::vector<KnownModel> allowed(kKnown.begin(), kKnown.end());
+  std::erase_if(allowed, [&](const KnownModel& it) {
+    for (std::string_view rest = list; !rest.empty();) {
+      if (it.name.starts_with(take_before(rest, ","))) { return false; }
+    }
+    return !list.empty();
+  });
+  return allowed;
+}
+
+std::uint32_t rank_of(std::string_view model) {
+  const KnownModel* const known = known_like(model);
+  return known != nullptr ? known->quality : 0;
+}
 
 const KnownModel& known_reranker() { return kKnownReranker; }
 

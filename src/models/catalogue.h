@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <span>
 #include <string_view>
+#include <vector>
 
 #include "engine/families.h"
 
@@ -41,6 +42,9 @@ struct KnownModel {
 
 /// Returns the models, small ones first.
 [[nodiscard]] std::span<const KnownModel> catalogue();
+/// Returns those that may be recommended: all, unless the variable MURMUR_CATALOGUE has the
+/// beginnings of some names, with commas between them.
+[[nodiscard]] std::vector<KnownModel> allowed_catalogue();
 /// Returns the recommended reranker, which is not among them. It has only a name, a source and the
 /// bytes of its download.
 [[nodiscard]] const KnownModel& known_reranker();
@@ -53,6 +57,8 @@ inline constexpr std::uint64_t kKnownRerankerBytes = 810'000'000;
 /// Finds the chat model for a name or file in any quant. The name may lack the size, if the family
 /// has only one. Returns null if there is none.
 [[nodiscard]] const KnownModel* known_like(std::string_view model);
+/// Returns the quality of known_like(), or 0.
+[[nodiscard]] std::uint32_t rank_of(std::string_view model);
 /// Returns the architecture of known_like(), or one without a name.
 [[nodiscard]] engine::Architecture architecture_for(std::string_view model);
 /// Returns the name of the small model that guesses well for the model or file with this name;

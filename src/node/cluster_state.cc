@@ -45,7 +45,7 @@ double memory_change(const NodeMeta& told, const NodeMeta& wanted) {
 
 auto memory_facts(const NodeMeta& meta) {
   const membership::LendingFacts& lending = meta.memory.lending;
-  return std::tie(lending.lends, lending.lease, meta.memory.split.kept_layers);
+  return std::tie(lending.lends, lending.lease, meta.memory.split.kept_layers, meta.memory.gpu);
 }
 
 bool is_urgent(const NodeMeta& told, const NodeMeta& wanted) {

@@ -178,6 +178,7 @@ struct LendingChanged {
 /// This node's own model is split in another way, or lacks memory. May come before ClusterEntered.
 struct SplitChanged {
   membership::SplitFacts split;
+  membership::GpuFacts gpu = {};
 };
 /// The owner has given this node's device another name for people. Requires ClusterEntered.
 struct DeviceRenamed {

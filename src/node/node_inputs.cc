@@ -54,6 +54,7 @@ void NodeCore::on(Instant /*now*/, const LendingChanged& input, Effects& /*out*/
 
 void NodeCore::on(Instant /*now*/, const SplitChanged& input, Effects& /*out*/) {
   memory_.split = input.split;
+  memory_.gpu = input.gpu;
 }
 
 void NodeCore::on(Instant now, const GossipHeard& input, Effects& out) {

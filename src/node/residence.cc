@@ -22,12 +22,17 @@ constexpr double kLoadedBytesPerSecond = 1e9;  // until a model's load has been 
 struct Residence::Budget {
   std::uint64_t room = 0;
   std::uint64_t for_search = kSearchBytes;
+  std::uint32_t gpu_percent = 100;
 
   [[nodiscard]] std::uint64_t bytes_for(const Use& use) const {
     return room + (use.is_search ? std::min(for_search, use.bytes) : 0);
   }
-  [[nodiscard]] bool fits(const Use& use) const { return use.bytes <= bytes_for(use); }
+  [[nodiscard]] bool fits(const Use& use) const {
+    return use.bytes <= bytes_for(use) && use.gpu_percent <= gpu_percent;
+  }
   void take(const Use& use) {
+    // A model beside one that cannot leave spills to the processor rather than being refused.
+    if (!use.is_fixed) { gpu_percent -= std::min(gpu_percent, use.gpu_percent); }
     const std::uint64_t allowed = bytes_for(use) - room;
     for_search -= allowed;
     room -= std::min(room, use.bytes - allowed);
@@ -199,6 +204,7 @@ std::optional<Residence::Order> Residence::next(Instant now, const Room& room) {
     if (later.fits(it.use)) {
       later.take(it.use);
       left.room = std::min(left.room, later.room);
+      left.gpu_percent = std::min(left.gpu_percent, later.gpu_percent);
     }
   }
   return {};

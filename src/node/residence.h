@@ -40,11 +40,12 @@ class Residence {
   struct Use {
     std::uint64_t bytes = 0;  ///< that it takes, or would take
     Jobs users = {};
-    Jobs background = {};       ///< the caller cancels these while any user has a job
-    std::uint64_t version = 1;  ///< changes with its file; 0: the file is gone
-    bool is_fixed = false;      ///< it cannot be evicted
-    bool is_search = false;     ///< it evicts only other search models
-    bool is_changing = false;   ///< it is being loaded without an order
+    Jobs background = {};           ///< the caller cancels these while any user has a job
+    std::uint64_t version = 1;      ///< changes with its file; 0: the file is gone
+    bool is_fixed = false;          ///< it cannot be evicted
+    bool is_search = false;         ///< it evicts only other search models
+    bool is_changing = false;       ///< it is being loaded without an order
+    std::uint32_t gpu_percent = 0;  ///< of the card, if it were alone there
   };
   struct Order {
     enum class What : std::uint8_t {

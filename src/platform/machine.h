@@ -31,6 +31,7 @@ struct Cores {
   };
   /// Costs some 20 microseconds, and opens no file. Nothing if the system does not say.
   std::function<std::optional<Times>()> times;
+  double quota = 1e6;  ///< the cores' worth of time that a container grants
 };
 [[nodiscard]] Cores own_cores();
 

@@ -15,6 +15,8 @@
 namespace murmur::platform {
 
 [[nodiscard]] bool is_terminal(int descriptor);
+/// Returns whether input and output are a terminal from which this process may read.
+[[nodiscard]] bool is_in_foreground();
 
 struct TerminalSize {
   unsigned columns = 80;

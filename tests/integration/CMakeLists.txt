@@ -5,4 +5,4 @@ add_dependencies(integration_engine_test murmur tiny_models)
 add_test(NAME integration_engine COMMAND integration_engine_test)
 set_tests_properties(integration_engine PROPERTIES LABELS engine TIMEOUT 300
   ENVIRONMENT
-  "MURMUR_TEST_ENGINE=$<TARGET_FILE:murmur>;MURMUR_TEST_MODELS=${CMAKE_BINARY_DIR}/models/test;MURMUR_TEST_VULKAN=${MURMUR_VULKAN_DIR}")
+  "MURMUR_TEST_ENGINE=$<TARGET_FILE:murmur>;MURMUR_TEST_MODELS=${CMAKE_BINARY_DIR}/models/test")

@@ -182,62 +182,12 @@ TEST_F(EngineTest, ReportsWhatItHasLoadedWhenItIsReady) {
   EXPECT_GT(sink_.ready[0].parameters, 10'000U);
 }
 
-/// Uses Mesa's driver that emulates a GPU on the processor, which llama.cpp ignores unless it is
-/// named.
-class GpuTest : public EngineTest {
- protected:
-  void SetUp() override {
-    EngineTest::SetUp();
-    if (!fs::exists(kDriver) || environment("MURMUR_TEST_VULKAN").empty()) {
-      GTEST_SKIP() << "needs mesa-vulkan-drivers and MURMUR_VULKAN_DIR";
-    }
-    ::setenv("VK_ICD_FILENAMES", kDriver, 1);
-    ::setenv("GGML_VK_VISIBLE_DEVICES", "0", 1);
-  }
-  ~GpuTest() override {
-    ::unsetenv("VK_ICD_FILENAMES");
-    ::unsetenv("GGML_VK_VISIBLE_DEVICES");
-  }
-  static EngineConfig with_gpu(GpuUse use) {
-    EngineConfig made = config("tiny-endless.gguf");
-    made.gpu = use;
-    return made;
-  }
-
- private:
-  static constexpr const char* kDriver = "/usr/share/vulkan/icd.d/lvp_icd.x86_64.json";
-};
-
-TEST_F(GpuTest, AnEngineOnTheGpuNamesItAndGenerates) {
-  ASSERT_EQ(launch(with_gpu(GpuUse::On)), "");
-  EXPECT_EQ(sink_.ready[0].gpu.substr(0, 8), "llvmpipe");
-  expect_to_work();
-}
-
-TEST_F(GpuTest, AGpuSlowerThanTheProcessorIsNotUsed) {
-  ASSERT_EQ(launch(with_gpu(GpuUse::Auto)), "");
-  EXPECT_EQ(sink_.ready[0].gpu, "");
-  expect_to_work();
-}
-
-TEST_F(GpuTest, WithoutADriverTheProcessorIsUsed) {
-  ::setenv("VK_ICD_FILENAMES", "/nowhere.json", 1);
-  ASSERT_EQ(launch(with_gpu(GpuUse::Auto)), "");
-  EXPECT_EQ(sink_.ready[0].gpu, "");
-  expect_to_work();
-}
-
-TEST_F(GpuTest, WithoutADriverARequiredGpuIsAnError) {
-  ::setenv("VK_ICD_FILENAMES", "/nowhere.json", 1);
-  EXPECT_EQ(launch(with_gpu(GpuUse::On)).substr(0, 8), "--gpu on");
-}
-
-/// A program that claims to have found a GPU, but computes on the processor.
+/// A program that takes the flag for a GPU, notes that, and computes on the processor.
 std::string program_with_gpu(const std::string& folder) {
   const std::string path = folder + "/engine-with-gpu";
   std::ofstream(path)
       << "#!/bin/sh\n"
-         "if [ \"$2\" = --measure-gpu ]; then echo 3.0 Test GPU; exit; fi\n"
+      << "case \" $* \" in *' --gpu '*) touch \"$0.used\" ;; esac\n"
          "for word; do shift; [ \"$word\" = --gpu ] || set -- \"$@\" \"$word\"; done\n"
       << "exec " << environment("MURMUR_TEST_ENGINE") << " \"$@\" --device none\n";
   fs::permissions(path, fs::perms::owner_all);
@@ -246,14 +196,15 @@ std::string program_with_gpu(const std::string& folder) {
 
 TEST_F(EngineTest, AnEngineThatDiedOnTheGpuContinuesOnTheProcessor) {
   EngineConfig with_gpu = config();
-  with_gpu.gpu = GpuUse::Auto;
+  with_gpu.card = {.name = "Test GPU"};
   with_gpu.program = program_with_gpu(folder_.path());
   ASSERT_EQ(launch(with_gpu), "");
-  EXPECT_EQ(sink_.ready[0].gpu, "Test GPU");
+  EXPECT_TRUE(fs::remove(with_gpu.program + ".used"));
+  EXPECT_EQ(sink_.ready[0].gpu, "") << "no weights have gone there";
   expect_to_work();
   ::kill(engine_pid(folder_.path()), SIGKILL);
   run_until([&] { return sink_.ready.size() == 2; });
-  EXPECT_EQ(sink_.ready[1].gpu, "");
+  EXPECT_FALSE(fs::exists(with_gpu.program + ".used"));
   expect_to_work();
 }
 

@@ -1,6 +1,7 @@
 // The language of the page. Its texts are in words/, each in every language.
 import { computed, signal } from '@preact/signals';
 import * as answers from './words/answers.ts';
+import * as arrangements from './words/arrangements.ts';
 import * as asking from './words/asking.ts';
 import * as batchForm from './words/batch_form.ts';
 import * as batches from './words/batches.ts';
@@ -19,6 +20,7 @@ const wordsIn = (name: 'en' | 'hant' | 'hans') => ({
   ...batches[name],
   ...devices[name],
   ...models[name],
+  ...arrangements[name],
   ...errors[name],
 });
 

@@ -202,6 +202,9 @@ export async function phoneLink(): Promise<string> {
 /** Returns how far the device has come in getting a cluster. Requires isLocal. */
 export const setupState = async (): Promise<unknown> => (await request('/murmur/setup')).json();
 
+export const look = async (path: `/murmur/${string}`): Promise<unknown> =>
+  (await request(path)).json();
+
 /** Returns the models of this device, and its latest download. */
 export const listModels = async (): Promise<unknown> => (await request('/murmur/models')).json();
 

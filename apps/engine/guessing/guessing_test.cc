@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 #include <murmur_checkpoints.h>
 
+#include <cmath>
 #include <cstdlib>
 #include <numeric>
 #include <string>
@@ -87,6 +88,35 @@ TEST(Worth, EachDeviceFindsItsBestStep) {
   EXPECT_EQ(usual_choice({1, 1.8, 2.4, 1.4, 2.2}), 3U);
   EXPECT_EQ(usual_choice({1, 1.1, 2.4, 3.4, 4.2}), 1U);
   EXPECT_EQ(usual_choice({1, 2.5, 4, 5, 6}), 0U);
+}
+
+/// Returns the speed of an answer with guesses that are right so often, against one without.
+double gain_with(StepCosts costs, const std::vector<double>& seconds, double right) {
+  std::vector<double> reach{right};
+  while (reach.size() < kLineMax) { reach.push_back(reach.back() * right); }
+  double tokens = 0;
+  double time = 0;
+  for (int step = 0; step < 200; ++step) {
+    const std::size_t count = costs.choose(reach).count;
+    costs.note(count + 1, seconds[count] * (0.9 + (0.1 * (step % 3))));
+    tokens += (1 - std::pow(right, count + 1)) / (1 - right);
+    time += seconds[count];
+  }
+  return tokens / time;
+}
+
+TEST(Worth, ACardIsNeverSlowerForTrying) {
+  // llama.cpp's issue 25356 gives 2.1 for a step of three tokens with experts, and 6.2 for nine.
+  std::vector<double> seconds;
+  for (double size = 1; seconds.size() <= kLineMax; ++size) {
+    seconds.push_back((0.55 * size) + (size > 8 ? 1.25 : 0.45));
+  }
+  const StepCosts measured(std::vector(seconds.begin(), seconds.begin() + 8));
+  for (const double right : {0.1, 0.3, 0.5, 0.6, 0.7, 0.9, 0.99}) {
+    EXPECT_GE(gain_with(measured, seconds, right), 1) << right;
+  }
+  EXPECT_GT(gain_with(measured, seconds, 0.9), 1.2);
+  EXPECT_LT(gain_with({}, seconds, 0.3), 0.9) << "with a processor's costs";
 }
 
 class SmallModel : public testing::Test {

@@ -33,7 +33,10 @@ std::vector<double> HitRates::reach_of(const Line& line) const {
 /// A small step waits for memory, and a larger one for arithmetic.
 double StepCosts::shape(std::size_t tokens) const {
   const auto size = static_cast<double>(tokens);
-  return std::max(0.87 + (0.13 * size), 0.3 + (0.27 * size)) * std::exp(log_errors_.at(tokens));
+  const double usual = tokens > 0 && tokens <= measured_.size()
+                           ? measured_[tokens - 1] / measured_[0]
+                           : std::max(0.87 + (0.13 * size), 0.3 + (0.27 * size));
+  return usual * std::exp(log_errors_.at(tokens));
 }
 
 void StepCosts::note(std::size_t tokens, double seconds) {
@@ -52,7 +55,8 @@ StepCosts::Choice StepCosts::choose(std::span<const double> reach) const {
   constexpr double kGainMin = 1.02;  // of each further choice; less may be noise
   Choice best;
   double expected = 1;
-  for (std::size_t count = 1; count <= std::min(reach.size(), kLineMax); ++count) {
+  const std::size_t most = measured_.empty() ? kLineMax : measured_.size() - 1;
+  for (std::size_t count = 1; count <= std::min(reach.size(), most); ++count) {
     expected += reach[count - 1];
     const double gain = expected / std::max(shape(count + 1), 1.0);
     if (gain > kGainMin * best.gain) { best = {count, gain}; }

@@ -3,6 +3,7 @@
 #include <array>
 #include <cstddef>
 #include <span>
+#include <utility>
 #include <vector>
 
 #include "guesses.h"
@@ -32,6 +33,11 @@ class HitRates {
 /// Learns how long this device takes for a step of each size, from 1 to kLineMax + 1 tokens.
 class StepCosts {
  public:
+  /// Begins with a processor's usual costs.
+  StepCosts() = default;
+  /// Begins with the seconds of steps of 1, 2, ... tokens, and never chooses a larger step.
+  explicit StepCosts(std::vector<double> measured) : measured_(std::move(measured)) {}
+
   void note(std::size_t tokens, double seconds);
   /// Returns 0 before the first note().
   [[nodiscard]] double seconds(std::size_t tokens) const { return level_ * shape(tokens); }
@@ -46,6 +52,7 @@ class StepCosts {
  private:
   [[nodiscard]] double shape(std::size_t tokens) const;
 
+  std::vector<double> measured_;
   // Other programs and a longer context change the level quickly, but hardly the shape.
   double level_ = 0;
   std::array<double, kLineMax + 2> log_errors_{};  // of the usual shape

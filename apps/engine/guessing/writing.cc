@@ -58,6 +58,25 @@ std::size_t exact_guesses_of(llama_context* context) {
   return has_experts(llama_get_model(context)) ? 6 : kLineMax;
 }
 
+StepCosts measure_steps(llama_context* context) {
+  constexpr std::size_t kStepMax = 8;  // Vulkan's kernels for more are made for prefill
+  constexpr Duration kPatience = std::chrono::seconds(3);
+  const auto time_of = [&](std::size_t size) {
+    const auto began = Clock::now();
+    logits_after(context, {size});
+    return to_seconds(Clock::now() - began);
+  };
+  const std::size_t most = llama_n_rs_seq(context) > 0 ? llama_n_rs_seq(context) + 1 : kStepMax;
+  time_of(1);
+  const auto end = Clock::now() + kPatience;
+  std::vector<double> seconds;
+  for (std::size_t size = 1; size == 1 || (size <= most && Clock::now() < end); ++size) {
+    seconds.push_back(std::min({time_of(size), time_of(size), time_of(size)}));
+  }
+  llama_memory_clear(llama_get_memory(context), false);
+  return StepCosts(std::move(seconds));
+}
+
 Writing::Writing(Workshop& shop, std::string place, std::vector<std::string> tickets)
     : shop_(shop),
       members_(shop, std::move(place), std::move(tickets)),

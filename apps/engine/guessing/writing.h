@@ -13,6 +13,10 @@ namespace murmur::guessing {
 /// Returns Workshop::exact_guesses, by comparing steps of several sizes. Empties the cache.
 [[nodiscard]] std::size_t exact_guesses_of(llama_context* context);
 
+/// Times steps of each size for up to a few seconds, since a GPU changes its kernels with the size.
+/// That also lets its driver compile them before an answer waits. Empties the cache.
+[[nodiscard]] StepCosts measure_steps(llama_context* context);
+
 /// Chooses each step's guesses for one answer, among the drafts of all sources.
 class Writing {
  public:

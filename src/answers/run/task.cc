@@ -42,7 +42,7 @@ void TaskState::begin(const Member& member, Wanted kind, Instant now) {
   parameters = member.parameters;
   votes = task.votes;
   accuracy = member.skills[kind].accuracy;
-  proven = member.skills[kind].in_vote();
+  proven = member.skills[kind].proven();
   expected_seconds = member.seconds;
   busy = member.busy;
   is_stranger = member.is_stranger;

@@ -502,7 +502,7 @@ TEST_F(AutoAmongMembers, NobodyIsCalledTheBestWithoutEvidence) {
   EXPECT_NE(why_alone().find("not tested yet"), std::string::npos);
   ask(kEssay, {0.5, 0.55});
   examine(2);
-  members_[1].skills[Wanted::Anything].caution_to_lead = 1;
+  members_[1].skills[Wanted::Anything].caution = 1;
   EXPECT_TRUE(why_alone().starts_with("no other model has proved better"));
 }
 

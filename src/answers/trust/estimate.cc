@@ -81,15 +81,11 @@ void Regression::solve_upper(std::vector<double>& vector) const {
   }
 }
 
-double Skill::proven() const {
-  return caution_to_lead == 0 ? in_vote() : accuracy_at(log_odds(in_vote()) - caution_to_lead);
-}
-
 double Skill::expected() const {
   return deference == 0 ? accuracy : accuracy_at(log_odds(accuracy) - deference);
 }
 
-double Skill::in_vote() const {
+double Skill::proven() const {
   return caution == 0 ? expected() : accuracy_at(log_odds(expected()) - caution);
 }
 

@@ -79,9 +79,8 @@ struct Skill {
   std::uint32_t checked = 0;  ///< how many of its answers were compared with those of others
   Score exam = {};
   Score verdicts = {};  ///< of the user
-  /// The log-odds by which it must beat this node's own model, because the evidence may be chance.
+  /// The log-odds by which it must beat this node's own model, while only its size speaks for it.
   double caution = 0;
-  double caution_to_lead = 0;      ///< further ones before it answers in that model's place
   bool gains_by_thinking = false;  ///< the exam shows it
   /// The log-odds by which it stands back for a larger model that it has not clearly beaten.
   double deference = 0;
@@ -92,8 +91,6 @@ struct Skill {
   [[nodiscard]] double expected() const;
   /// Returns the accuracy that counts against this node's own model.
   [[nodiscard]] double proven() const;
-  /// Returns the accuracy by which its vote is weighed.
-  [[nodiscard]] double in_vote() const;
 };
 
 /// A member's skills in one script, by the kind of question.

@@ -97,25 +97,34 @@ void Member::rate(const Reliability& reliability, const Source& self, document::
 
 void defer_to_larger(std::span<Member> members, const Reliability& reliability,
                      document::Script script) {
-  std::vector<Member*> by_size;
-  for (Member& member : members) { by_size.push_back(&member); }
-  std::ranges::stable_sort(by_size, std::greater(), &Member::parameters);
-  for (Member* const smaller : by_size) {
-    for (Member* const larger : by_size) {
+  const auto defer = [&](Member& worse, Member& better, double gap, const auto decides) {
+    for (const Wanted kind : kKinds) {
+      if (!(reliability.*decides)(better.source(), worse.source(), {kind, script})) { continue; }
+      Skill& above = better.skills[kind];
+      Skill& below = worse.skills[kind];
+      above.caution = std::min(above.caution, below.caution);
+      below.deference =
+          std::max(below.deference, log_odds(below.accuracy) + gap - log_odds(above.expected()));
+    }
+  };
+  std::vector<std::pair<std::uint32_t, Member*>> all;  // with their ranks
+  for (Member& it : members) { all.emplace_back(reliability.rank_of(it.model_name), &it); }
+  std::ranges::stable_sort(all, std::greater(), [](auto it) { return it.second->parameters; });
+  for (const auto& [rank, smaller] : all) {
+    for (const auto& [its_rank, larger] : all) {
       if (larger->parameters <= smaller->parameters) { break; }
+      if (its_rank > 0 && its_rank < rank) { continue; }
       const double gap = log_odds(expected_accuracy(larger->parameters)) -
                          log_odds(expected_accuracy(smaller->parameters));
-      for (const Wanted kind : kKinds) {
-        if (!reliability.size_decides(larger->source(), smaller->source(), {kind, script})) {
-          continue;
-        }
-        Skill& above = larger->skills[kind];
-        Skill& below = smaller->skills[kind];
-        above.caution = std::min(above.caution, below.caution);
-        above.caution_to_lead = std::min(above.caution_to_lead, below.caution_to_lead);
-        below.deference =
-            std::max(below.deference, log_odds(below.accuracy) + gap - log_odds(above.expected()));
-      }
+      defer(*smaller, *larger, gap, &Reliability::size_decides);
+    }
+  }
+  std::erase_if(all, [](auto it) { return it.first == 0; });
+  std::ranges::stable_sort(all, std::greater(), [](auto it) { return it.first; });
+  for (const auto& [rank, worse] : all) {
+    for (const auto& [its_rank, better] : all) {
+      if (its_rank <= rank) { break; }
+      defer(*worse, *better, kTuning.learning.ranked_ahead, &Reliability::rank_decides);
     }
   }
 }

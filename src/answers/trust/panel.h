@@ -48,6 +48,7 @@ struct Member {
 
 /// Puts each of these rated members behind those for which Reliability::size_decides(), by at least
 /// what their sizes suggest. A few answers in the exam would otherwise decide by chance.
+/// Between two models of the catalogue, its ranking goes before their sizes.
 void defer_to_larger(std::span<Member> members, const Reliability& reliability,
                      document::Script script);
 

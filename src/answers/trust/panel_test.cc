@@ -43,6 +43,39 @@ std::string writer_after(std::uint32_t rounds, std::uint32_t of_small, std::uint
   return members[choose(members, Wanted::Anything).front()].model;
 }
 
+/// Returns the models that write at each of two devices, after an exam of 60 questions a kind.
+std::string writers_after(std::uint32_t of_granite, std::uint32_t of_smol, bool is_ranked) {
+  std::string writers;
+  for (const bool at_smol : {false, true}) {
+    std::vector<Member> members{
+        {.name = "a", .own = !at_smol, .model = "G", .parameters = 2'500'000'000},
+        {.name = "b", .own = at_smol, .model = "S", .parameters = 3'100'000'000}};
+    Reliability reliability;
+    if (is_ranked) {
+      reliability.rank_with([](std::string_view name) { return name == "G" ? 2U : 1U; });
+    }
+    for (Member& it : members) {
+      it.model_name = it.model;
+      for (std::uint32_t i = 0; of_smol > 0 && i < 60 * kWantedCount; ++i) {
+        const bool is_right = i % 60 < (it.model == "G" ? of_granite : of_smol);
+        reliability.record_exam(it.source(), {kKinds[i / 60]}, is_right, i % 60 == 59);
+      }
+    }
+    const Source own = members[at_smol ? 1 : 0].source();
+    for (Member& it : members) { it.rate(reliability, own, document::Script::Latin); }
+    defer_to_larger(members, reliability, document::Script::Latin);
+    writers += members[choose(members, Wanted::Anything).front()].model;
+  }
+  return writers;
+}
+
+TEST(ChoosePanel, EveryDeviceTakesTheModelThatIsLikelierToBeBetter) {
+  EXPECT_EQ(writers_after(30, 32, false), "SS");
+  EXPECT_EQ(writers_after(0, 0, true), "GG");
+  EXPECT_EQ(writers_after(30, 32, true), "GG");
+  EXPECT_EQ(writers_after(30, 40, true), "SS");
+}
+
 TEST(ChoosePanel, SizeDecidesUntilTheEvidenceIsClear) {
   EXPECT_EQ(writer_after(0, 0, 0), "large");
   EXPECT_EQ(writer_after(1, 3, 3), "large");

@@ -257,12 +257,20 @@ void Reliability::add_caution(const Source& source, const Source& own, Topic top
       own.parameters > 0 || source.parameters == 0 || claim_of(own) != Claim::Open;
   skill.caution = learning.caution_deviations * doubt;
   if (sizes_compare) { skill.caution = std::min(skill.caution, learning.caution_max); }
-  const Scores its_exam = exam_of_model(source);
-  const Scores own_exam = exam_of_model(own);
-  const bool are_examined = first_round_done(its_exam) == 1 && first_round_done(own_exam) == 1;
-  if (are_examined && shortfall(own_exam, its_exam) < learning.tied_deviations) {
-    skill.caution_to_lead = (learning.caution_if_tied * doubt) - skill.caution;
+  if (first_round_done(exam_of_model(source)) == 1 && first_round_done(exam_of_model(own)) == 1) {
+    skill.caution = 0;
   }
+}
+
+bool Reliability::rank_decides(const Source& better, const Source& worse, Topic topic) const {
+  if (impostors_.contains(better) || fails_for_its_size(better)) { return false; }
+  if (const auto found = numbers_.find(key_of(better)); found != numbers_.end()) {
+    const Score verdicts = value_for(voters_[found->second].verdicts, topic);
+    if (verdicts.right < verdicts.answers) { return false; }
+  }
+  const std::optional<Lead> upset = lead(worse, better, topic);
+  return upset && (claim_of(better) == Claim::Open || claim_of(worse) == Claim::Open ||
+                   upset->size < kTuning.learning.ranked_deviations * upset->doubt);
 }
 
 bool Reliability::gains_by_thinking(const Source& source, Wanted kind) const {

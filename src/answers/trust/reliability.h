@@ -49,6 +49,14 @@ class Reliability {
   /// Returns whether `larger` has a clearly larger model, and neither the exam nor the user has yet
   /// shown that `smaller` is as good.
   [[nodiscard]] bool size_decides(const Source& larger, const Source& smaller, Topic topic) const;
+  /// Returns whether the evidence still allows that the catalogue's `better` model is better.
+  [[nodiscard]] bool rank_decides(const Source& better, const Source& worse, Topic topic) const;
+  /// Gives the catalogue's rank for a model's name: higher is better, and 0 is not known.
+  using Ranking = std::uint32_t (*)(std::string_view model_name);
+  void rank_with(Ranking ranking) { ranking_ = ranking; }
+  [[nodiscard]] std::uint32_t rank_of(std::string_view model_name) const {
+    return ranking_ != nullptr ? ranking_(model_name) : 0;
+  }
   [[nodiscard]] Claim claim_of(const Source& source) const;
   /// Returns the results of this member itself, with its open round. Skill::exam has those that
   /// count for its model.
@@ -96,6 +104,7 @@ class Reliability {
   std::map<Topic, std::deque<Question>> questions_;  // newest last
   std::map<Source, Results> results_;
   std::uint64_t recorded_ = 0;
+  Ranking ranking_ = nullptr;
 
   // All of these follow from the evidence above.
   std::set<Source> impostors_;

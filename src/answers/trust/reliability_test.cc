@@ -175,7 +175,7 @@ TEST(Reliability, TheExamDecidesBetweenTwoModelsForEachKind) {
   examine(reliability, kOther, {Wanted::Option}, 41, 60);
   EXPECT_FALSE(replaces_own(reliability, kOther, {Wanted::Number}));
   EXPECT_TRUE(replaces_own(reliability, kOther, {Wanted::Fact}));
-  EXPECT_FALSE(replaces_own(reliability, kOther, {Wanted::Option})) << "one more may be chance";
+  EXPECT_TRUE(replaces_own(reliability, kOther, {Wanted::Option})) << "it is likelier to lead";
   EXPECT_NEAR(reliability.accuracy_in_exam(kOwn, {Wanted::Number}), 0.9, 0.04);
 }
 

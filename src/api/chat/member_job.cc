@@ -36,6 +36,7 @@ constexpr auto kOfferMembers = [](auto& offer, const auto& member) {
   member("loaded", offer.is_loaded);
   member("fits_beside", offer.fits_beside);
   member("gpu", offer.on_gpu);
+  member("gpu_bytes", offer.gpu_bytes);
   member("jobs", offer.jobs);
   member("expires_in_ms", offer.expires_in);
 };

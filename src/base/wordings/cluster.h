@@ -31,6 +31,18 @@ inline constexpr auto kClusterWordings = std::to_array<Wording>({
                               "vote, and help to read long texts."},
     {"could_copy_instead",
      "{advice} But it would no longer guess."},
+    {"could_arrange",
+     "These devices could answer better or sooner, with {model}. See murmur arrange, or "
+     "Arrange on the page."},
+    {"arrange_needs_cluster",
+     "this node is in no cluster yet; murmur up or murmur join starts one that is"},
+    {"arrange_measuring",
+     "the devices are still being measured; try again in a moment"},
+    {"arrange_impossible",
+     "{model} is not in the catalogue, or does not fit these devices; murmur arrange shows "
+     "what does"},
+    {"arrange_stopped",
+     "its owner has stopped the download"},
     {"could_guess",
      "With a small model beside its own, it would guess ahead, so that answers come faster. "
      "Run murmur pull {model} there, and start it again."},

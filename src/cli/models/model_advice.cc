@@ -68,18 +68,27 @@ std::optional<http::ModelsView> rated_by_node(CommandContext& command, const std
   }
 }
 
-/// Returns no speeds if the measurement fails or is interrupted.
-split::Speeds measured_here(CommandContext& command) {
+/// Returns nothing if the measurement is interrupted.
+template <class Value>
+std::optional<Value> measured_here(CommandContext& command, boost::asio::awaitable<Value> work) {
+  const auto value = std::make_shared<std::optional<Value>>();  // it may end after Ctrl-C
+  boost::asio::co_spawn(command.context, std::move(work),
+                        [value](const std::exception_ptr& /*escaped*/, Value measured) {
+                          *value = std::move(measured);
+                        });
+  while (!*value && !command.interrupt.raised()) { command.context.run_one(); }
+  return *value;
+}
+
+void measure_device(CommandContext& command, split::Device& device) {
   announce_measuring(command);
-  const auto speeds = std::make_shared<std::optional<split::Speeds>>();  // it may end after Ctrl-C
-  boost::asio::co_spawn(
-      command.context,
-      engine::measure_speeds(command.context.get_executor(), platform::program_to_restart(), 0),
-      [speeds](const std::exception_ptr& escaped, const Result<split::Speeds>& measured) {
-        *speeds = !escaped && measured ? *measured : split::Speeds();
-      });
-  while (!*speeds && !command.interrupt.raised()) { command.context.run_one(); }
-  return speeds->value_or(split::Speeds());
+  const auto executor = command.context.get_executor();
+  const std::string program = platform::program_to_restart();
+  const auto speeds = measured_here(command, engine::measure_speeds(executor, program, 0));
+  if (!speeds || !*speeds) { return; }
+  device.speeds = **speeds;
+  const auto gpu = measured_here(command, engine::measure_gpu(executor, program));
+  if (gpu && gpu->is_worth_using()) { device.card = gpu->card; }
 }
 
 }  // namespace
@@ -93,7 +102,7 @@ http::ModelsView rated_models(CommandContext& command, const std::string& data_f
   if (!folder || command.interrupt.raised()) { return {}; }
   split::Device device;
   device.bytes = platform::free_memory_bytes().value_or(std::numeric_limits<std::uint32_t>::max());
-  if (may_measure) { device.speeds = measured_here(command); }
+  if (may_measure) { measure_device(command, device); }
   return daemon::ModelList(*folder).view(
       daemon::room_alone(std::move(device), daemon::NodeConfig().context_tokens));
 }

@@ -19,6 +19,7 @@
 #include "cli/terminal/printable_json.h"
 #include "cli/terminal/units.h"
 #include "models/advice.h"
+#include "models/arrangement.h"
 #include "models/catalogue.h"
 #include "models/names.h"
 #include "models/rerankers.h"

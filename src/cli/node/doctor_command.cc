@@ -70,15 +70,14 @@ void check_engine(Checkup& checkup) {
   }
   checkup.say(Finding::Ok, "engine",
               "computes; cores for it: " + std::to_string(platform::own_cores().usable));
-  if (const auto gpu = awaited(context, engine::measure_gpu(context.get_executor(), program))) {
-    return checkup.say(
-        Finding::Ok, "GPU",
-        gpu->name + (gpu->is_worth_using()
-                         ? ""
-                         : ", which is not used: it is no faster than the processor"));
+  const engine::Gpu gpu = awaited(context, engine::measure_gpu(context.get_executor(), program));
+  if (gpu.card) {
+    return checkup.say(Finding::Ok, "GPU",
+                       gpu.in_words() + (gpu.is_worth_using() ? "" : ", so it is not used"));
   }
-  const std::string advice = platform::gpu_advice();
-  checkup.say(Finding::Note, "GPU", "none that the engine can use", advice);
+  checkup.say(Finding::Note, "GPU",
+              "none that the engine can use" + (gpu.fault.empty() ? "" : ": " + gpu.fault),
+              platform::gpu_advice());
 }
 
 void check_memory(Checkup& checkup) {

@@ -27,6 +27,7 @@
 #include "models/store.h"
 #include "net/own_address.h"
 #include "platform/desktop.h"
+#include "platform/terminal.h"
 
 namespace murmur::cli {
 namespace {
@@ -110,7 +111,8 @@ daemon::FirstPull put_off_pull(const std::string& command, daemon::NodeConfig& c
 int run_in_place(const std::string& command, daemon::NodeConfig config,
                  daemon::PageStart* page = nullptr) {
   daemon::FirstPull first_pull;
-  if (must_be_pulled(config) && expects_members(config.cluster)) {
+  config.offers_arrangement = config.offers_arrangement && platform::is_in_foreground();
+  if (config.offers_arrangement || (must_be_pulled(config) && expects_members(config.cluster))) {
     first_pull = put_off_pull(command, config);
   }
   if (const auto got = get_model(command, config); !got) { return got.error(); }

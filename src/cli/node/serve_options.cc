@@ -36,8 +36,8 @@ const char* const kServeExample =
     "murmur serve --engine http://127.0.0.1:11434 --engine-model llama3.2\n"
     "murmur serve --model tiny.gguf --gossip 127.0.0.1 --no-key --data /tmp/node-1";
 const char* const kUpExample =
-    "murmur up --model tiny.gguf\n"
     "murmur up\n"
+    "murmur up --model tiny.gguf\n"
     "murmur up --model tiny.gguf --gossip 10.0.0.7 --profile edge";
 const char* const kJoinExample =
     "murmur join murmur-0w8… --model tiny.gguf\n"
@@ -66,17 +66,34 @@ bool keeps_model(const daemon::NodeConfig& config, const daemon::LastStart& last
   return file && std::filesystem::equivalent(*file, last.model, missing);
 }
 
-/// Returns the last start in a cluster, always with a model or an engine; nothing for `serve`.
-std::optional<daemon::LastStart> recall_last_start(const daemon::NodeConfig& config,
-                                                   bool page_asks) {
+/// Returns the last start in a cluster; nothing for `serve`.
+std::optional<daemon::LastStart> recall_last_start(const daemon::NodeConfig& config) {
   const daemon::ClusterConfig& cluster = config.cluster;
   const Result<std::string> folder = data_folder_or_default(cluster.data_folder);
   if (cluster.start == daemon::ClusterConfig::Start::Serve || !folder) { return std::nullopt; }
-  daemon::LastStart last = daemon::last_start_in(*folder);
-  if (last.model.empty() && last.engine_url.empty()) {
-    last.model = first_model(*folder, page_asks || config.lend_bytes.value_or(0) > 0);
-  }
-  return last;
+  return daemon::last_start_in(*folder);
+}
+
+/// Returns whether the flags have `--model auto`, and no model has that name.
+bool wants_any_model(const daemon::NodeConfig& config) {
+  if (config.model_path != "auto") { return false; }
+  const Result<std::string> file = find_model(config.model_path, config.cluster.data_folder);
+  return !file || file->empty();
+}
+
+/// Returns the defaults for the flags, always with a model or an engine.
+daemon::NodeConfig defaults_after(const daemon::LastStart& last, const daemon::NodeConfig& flags,
+                                  bool page_asks) {
+  const bool is_auto = wants_any_model(flags);
+  daemon::NodeConfig it =
+      is_auto && last.model.empty() ? daemon::NodeConfig() : last.engine_config();
+  it.leaves_choice = is_auto || (it.leaves_choice && !names_source(flags));
+  if (names_source(it)) { return it; }
+  const Result<std::string> folder = data_folder_or_default(flags.cluster.data_folder);
+  it.model_path = is_auto ? std::string(daemon::kNoModel)
+                          : first_model(*folder, page_asks || flags.lend_bytes.value_or(0) > 0);
+  it.offers_arrangement = !is_auto && !page_asks && !flags.lend_bytes;
+  return it;
 }
 
 /// Finds a model by its name, and keeps the name of one that must be pulled.
@@ -194,7 +211,8 @@ void add_engine_flags(Options& options, daemon::NodeConfig& config) {
   options.add(
       {"--model", "FILE|NAME",
        "Model to run: a GGUF file, or a name as for murmur pull, which gets the model if it is "
-       "not here; up and join choose one that is here, or a small one; none: only lend and ask"},
+       "not here; auto: the cluster chooses, as up and join offer at their first start; none: only "
+       "lend and ask"},
       text_into(config.model_path));
   options.add({"--engine", "URL",
                "Use a running server instead of --model: llama-server, Ollama, vLLM, LM Studio, "
@@ -235,6 +253,9 @@ void add_engine_flags(Options& options, daemon::NodeConfig& config) {
                "Use the GPU: on, off or auto (if it is faster than the processor; with "
                "--engine-program, if that has one)"},
               choice_into(config.gpu, {"auto", "on", "off"}));
+  options.add({"--gpu-memory", "SIZE",
+               "The most memory that models may take on the GPU; auto (default): nearly all"},
+              memory_into(config.gpu_memory_bytes));
   options.add({"--memory", "SIZE",
                "The most memory that this node's model may take here, such as 6G; a larger model "
                "is split over members that lend theirs; auto (default): what is free"},
@@ -421,11 +442,14 @@ Result<daemon::NodeConfig, Stop> parse_node(
 
   const Result<Arguments, Stop> arguments = options.parse(line);
   if (!arguments) { return arguments.error(); }
-  const auto last = recall_last_start(config, help.name == "open");
-  if (last && !defaults && keeps_model(config, *last)) {
+  const auto last = recall_last_start(config);
+  if (last && !defaults && (wants_any_model(config) || keeps_model(config, *last))) {
     // Parses again, so that flags override the settings of the last model.
-    return parse_node(help, start, line, own_addresses, last->engine_config());
+    return parse_node(help, start, line, own_addresses,
+                      defaults_after(*last, config, help.name == "open"));
   }
+  if (defaults && wants_any_model(config)) { config.model_path = defaults->model_path; }
+  config.language = user_language();
   if (last && !typed.port) { typed.port = last->api_port; }
   config.port = typed.port.value_or(config.port);
   // Valid: it is one of the choices.

@@ -113,7 +113,7 @@ std::uint64_t head_number(std::string_view fingerprint) {
 }  // namespace
 
 std::string encode_memory_facts(const MemoryFacts& facts) {
-  if (facts == MemoryFacts{}) { return {}; }
+  if (facts == MemoryFacts{.gpu = facts.gpu}) { return {}; }
   const LendingFacts& lending = facts.lending;
   const std::uint64_t missing = steps_above(facts.split.missing_bytes, kSizeStep);
   std::string bytes;

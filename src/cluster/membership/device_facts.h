@@ -66,12 +66,21 @@ struct SplitFacts {
   friend bool operator==(const SplitFacts&, const SplitFacts&) = default;
 };
 
-/// The contents of the one tag that carries both.
+/// The GPU that a member uses. Both numbers are 0 if it has none.
+struct GpuFacts {
+  std::uint32_t megabytes = 0;        ///< for models
+  std::uint32_t megabytes_per_s = 0;  ///< of Q4_K weights, while it writes
+
+  friend bool operator==(const GpuFacts&, const GpuFacts&) = default;
+};
+
+/// One tag carries the first two, and another the GPU.
 struct MemoryFacts {
   static constexpr std::size_t kTextBytesMax = 24;
 
   LendingFacts lending = {};
   SplitFacts split = {};
+  GpuFacts gpu = {};
 
   friend bool operator==(const MemoryFacts&, const MemoryFacts&) = default;
 };

@@ -42,6 +42,7 @@ constexpr std::string_view kEngine = "e";
 constexpr std::string_view kWeights = "w";
 constexpr std::string_view kGuessing = "q";
 constexpr std::string_view kTools = "t";
+constexpr std::string_view kGpu = "x";  // MB/MB a second
 constexpr std::string_view kStamp = "i";
 constexpr std::string_view kSignature = "g";
 
@@ -72,10 +73,10 @@ bool read(std::string_view text, Number& into) {
   return number.has_value();
 }
 
-bool read_speeds(std::string_view text, NodeMeta& into) {
+bool read_pair(std::string_view text, std::uint32_t& first, std::uint32_t& second) {
   const std::size_t slash = text.find('/');
-  return slash != text.npos && read(text.substr(0, slash), into.prefill_tokens_per_s) &&
-         read(text.substr(slash + 1), into.decode_tokens_per_s);
+  return slash != text.npos && read(text.substr(0, slash), first) &&
+         read(text.substr(slash + 1), second);
 }
 
 bool read_percent(std::string_view text, std::uint32_t& into) {
@@ -156,7 +157,13 @@ bool read_tag(const Tag& tag, NodeMeta& into) {
   if (tag.key == kParameters) { return read_parameters(tag.value, into.parameters); }
   if (tag.key == kContext) { return read(tag.value, into.context_tokens); }
   if (tag.key == kSlots) { return read(tag.value, into.slots) && into.slots > 0; }
-  if (tag.key == kSpeeds) { return read_speeds(tag.value, into); }
+  if (tag.key == kSpeeds) {
+    return read_pair(tag.value, into.prefill_tokens_per_s, into.decode_tokens_per_s);
+  }
+  GpuFacts gpu = into.memory.gpu;
+  if (tag.key == kGpu && read_pair(tag.value, gpu.megabytes, gpu.megabytes_per_s)) {
+    into.memory.gpu = gpu;
+  }
   if (tag.key == kOwn) { return read_percent(tag.value, into.own_percent); }
   if (tag.key == kLoad) { return read_load(tag.value, into); }
   if (tag.key == kKey) {
@@ -170,7 +177,10 @@ bool read_tag(const Tag& tag, NodeMeta& into) {
     into.guessing =
         static_cast<Guessing>(std::min(level, static_cast<std::uint32_t>(Guessing::HasSmallModel)));
   }
-  if (tag.key == kMemory) { into.memory = decode_memory_facts(tag.value); }
+  if (tag.key == kMemory) {
+    into.memory = decode_memory_facts(tag.value);
+    into.memory.gpu = gpu;
+  }
   if (tag.key == kOffered && !read(tag.value, into.offered_mebibytes)) {
     into.offered_mebibytes = 0;
   }
@@ -285,6 +295,9 @@ std::string encode_node_meta(std::string_view name, const NodeMeta& meta, Signat
   add_if_room(tags, {kDevice, device});
   const std::string offered = std::to_string(meta.offered_mebibytes);
   if (meta.offered_mebibytes > 0) { add_if_room(tags, {kOffered, offered}); }
+  const GpuFacts& gpu = meta.memory.gpu;
+  const auto card = std::to_string(gpu.megabytes) + '/' + std::to_string(gpu.megabytes_per_s);
+  if (gpu != GpuFacts{}) { add_if_room(tags, {kGpu, card}); }
   add_front(tags, kDisplayName, utf8_prefix(meta.device.display_name, DeviceFacts::kNameBytesMax));
   const std::string signature = to_hex(signatures.sign(signed_text(name, encoded(tags))));
   add(kSignature, signature);

@@ -117,6 +117,9 @@ void describe(const membership::NodeMeta& meta, http::PeerView& view) {
   view.context_tokens = meta.context_tokens;
   view.slots = meta.slots;
   view.on_gpu = meta.has_feature(membership::kOnGpu);
+  view.gpu_bytes = meta.memory.gpu.megabytes * std::uint64_t{1'000'000};
+  view.gpu_bytes_per_s = meta.memory.gpu.megabytes_per_s * std::uint64_t{1'000'000};
+  view.weights_hash = meta.weights_hash;
   view.own_work_only = meta.has_feature(membership::kOwnWorkOnly);
   view.accepts_bulk = meta.has_feature(membership::kAcceptsBulk);
   view.prefill_tokens_per_s = meta.prefill_tokens_per_s;
@@ -216,7 +219,8 @@ void show_help(const CoreLoop& loop, http::ClusterView& view) {
                      .own = member.is_self,
                      .model = source.model,
                      .parameters = source.parameters,
-                     .skills = reliability.of(source, own)});
+                     .skills = reliability.of(source, own),
+                     .model_name = member.model});
     helpers.push_back({.view = &member, .model = source.model});
   }
   moa::defer_to_larger(rated, reliability, document::Script::Latin);

@@ -82,6 +82,7 @@ void EngineLink::query(std::string path, std::shared_ptr<const std::string> body
 
 void EngineLink::on_engine_ready(const engine::EngineInfo& info) {
   info_ = info;
+  prefill_paces_ = decode_paces_ = {};
   ready_ = can_guess_ = true;
   const bool has_returned = std::exchange(is_set_aside_, false);
   absence_ = {};
@@ -127,9 +128,27 @@ void EngineLink::on_generated(JobId job, prompt::Delta delta) {
   loop_.tell(node::Generated{job, std::move(delta)});
 }
 
+void EngineLink::note_paces(const prompt::GenerationEnd& end) {
+  const prompt::Usage& usage = end.usage;
+  const auto note = [](std::vector<double>& paces, double pace) {
+    constexpr std::size_t kPacesMax = 16;
+    if (paces.size() == kPacesMax) { paces.erase(paces.begin()); }
+    paces.push_back(pace);
+  };
+  if (usage.prompt_tokens > 1500 || !end.read_with.empty() || !end.guessed_by.empty()) { return; }
+  if (usage.completion_tokens >= 16) { note(decode_paces_, tokens_per_s(usage, end.timings)); }
+  const double prefill_s = to_seconds(end.timings.ttft - end.timings.queue_wait);
+  if (usage.prompt_tokens >= usage.cached_tokens + 128 && prefill_s > 0) {
+    note(prefill_paces_, (usage.prompt_tokens - usage.cached_tokens) / prefill_s);
+  }
+}
+
 void EngineLink::on_job_ended(JobId job, std::variant<prompt::GenerationEnd, Failure> end) {
   const auto* const done = std::get_if<prompt::GenerationEnd>(&end);
-  if (done != nullptr) { metrics_.prompt_read(done->usage.prompt_tokens); }
+  if (done != nullptr) {
+    metrics_.prompt_read(done->usage.prompt_tokens);
+    note_paces(*done);
+  }
   loop_.tell(node::JobEnded{job, std::move(end)});
 }
 

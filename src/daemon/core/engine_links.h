@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 #include <variant>
+#include <vector>
 
 #include "base/say.h"
 #include "daemon/core/core_loop.h"
@@ -38,7 +39,15 @@ class EngineLink final : public engine::EngineSink {
   /// Names a model that is not ready yet, so that a request for it learns why.
   void expect(std::string model) { info_ = {.model = std::move(model)}; }
   /// Tells the members how the model is split, or how much memory it lacks.
-  void announce(const membership::SplitFacts& split) { loop_.tell(node::SplitChanged{split}); }
+  void announce(const membership::SplitFacts& split) {
+    loop_.tell(node::SplitChanged{split, gpu_});
+  }
+  /// Takes effect with the next announce().
+  void set_gpu(const membership::GpuFacts& gpu) { gpu_ = gpu; }
+  /// Returns the tokens a second of this engine's latest jobs that had about a page, and no help.
+  [[nodiscard]] const std::vector<double>& paces(bool of_prefill) const {
+    return of_prefill ? prefill_paces_ : decode_paces_;
+  }
   /// Sets the hashes by which other nodes recognise equal models, also while the engine runs.
   void set_hashes(ModelHashes hashes);
   void set_offered(std::uint32_t mebibytes) { offered_mebibytes_ = mebibytes; }
@@ -71,11 +80,15 @@ class EngineLink final : public engine::EngineSink {
 
  private:
   void tell_ready();
+  void note_paces(const prompt::GenerationEnd& end);
 
   CoreLoop& loop_;
   NodeMetrics& metrics_;
   engine::Engine* engine_ = nullptr;
   ModelHashes hashes_;
+  membership::GpuFacts gpu_;
+  std::vector<double> prefill_paces_;
+  std::vector<double> decode_paces_;
   FindPartners find_partners_;
   std::uint32_t offered_mebibytes_ = 0;
   engine::EngineInfo info_;

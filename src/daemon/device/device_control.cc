@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/say.h"
+#include "daemon/device/arranger.h"
 #include "daemon/device/hosted_model.h"
 #include "daemon/lending/node_lending.h"
 #include "daemon/settings/node_config.h"
@@ -135,8 +136,14 @@ void DeviceControl::measure_speed() {
 
 ModelRoom DeviceControl::room() {
   ModelRoom room{own_.room_bytes(), std::bind_front(&HostedModel::tokens, &own_)};
-  // A preview starts the measurement.
-  if (predicts_) { room.place = std::bind_front(&HostedModel::preview, &own_); }
+  if (!predicts_) { return room; }  // the following starts the measurement
+  room.place = std::bind_front(&HostedModel::preview, &own_);
+  room.device = own_.device();
+  if (lending_ == nullptr) { return room; }
+  for (const LivingMember& it : lending_->members()) {
+    if (!it.meta.memory.lending.lends || !it.may_see_prompts || it.is_suspect) { continue; }
+    room.lenders.emplace_back(housemate_of(it, room.device.speeds)).model.clear();
+  }
   return room;
 }
 
@@ -166,6 +173,10 @@ void DeviceControl::use_model(const std::string& name, std::function<void(Result
   if (!path) { return done(path.error()); }
   if (*path == *now) { return done({}); }
   process_.use_model(*path, std::move(done));
+}
+
+void DeviceControl::arrange(const http::ArrangeRequest& request, const http::OnArranged& done) {
+  arranger_ != nullptr ? arranger_->serve(request, done) : DeviceService::arrange(request, done);
 }
 
 Result<void> DeviceControl::lend(std::uint64_t bytes) {

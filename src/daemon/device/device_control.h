@@ -57,6 +57,7 @@ class DeviceModels {
 
 class NodeLending;
 class HostedModel;
+class Arranger;
 
 /// Changes the model, lends memory and opens the page to phones, while the node runs. One thread.
 class DeviceControl final : public http::DeviceService {
@@ -74,6 +75,7 @@ class DeviceControl final : public http::DeviceService {
 
   /// Connects the lending switch, for a node in a cluster. `lending` must outlive it.
   void lend_through(NodeLending& lending) { lending_ = &lending; }
+  void arrange_through(Arranger& arranger) { arranger_ = &arranger; }  ///< likewise
 
   /// Returns the file of the reranker that the node should use now; empty: none.
   [[nodiscard]] std::string reranker_path() { return models_.reranker_path(); }
@@ -90,6 +92,7 @@ class DeviceControl final : public http::DeviceService {
   void stop_pull() override { models_.stop_pull(); }
   void use_model(const std::string& name, std::function<void(Result<void>)> done) override;
   [[nodiscard]] Result<void> lend(std::uint64_t bytes) override;
+  void arrange(const http::ArrangeRequest& request, const http::OnArranged& done) override;
   [[nodiscard]] Result<http::SetupView> set_up(const std::string& step,
                                                const std::string& digits) override {
     return process_.set_up(step, digits);
@@ -106,6 +109,7 @@ class DeviceControl final : public http::DeviceService {
   DeviceModels models_;
   HostedModel& own_;
   NodeLending* lending_ = nullptr;  // null: the node is in no cluster
+  Arranger* arranger_ = nullptr;
   bool predicts_ = false;           // somebody has asked for speeds
   bool was_measuring_ = true;       // at the last view
   Process process_;

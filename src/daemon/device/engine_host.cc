@@ -215,6 +215,7 @@ Result<engine::EngineConfig> engine_config_of(const NodeConfig& config, const St
   engine.gpu = config.gpu == "auto" ? engine::GpuUse::Auto
                : config.gpu == "on" ? engine::GpuUse::On
                                     : engine::GpuUse::Off;
+  if (config.gpu != "off") { engine.card = config.card; }
   engine.prompt_cache_mib = config.prompt_cache_mib;
   engine.stock_program = config.engine_program;
   engine.rpc_workers = config.rpc_workers;

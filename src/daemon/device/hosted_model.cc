@@ -12,6 +12,7 @@
 #include "engine/gguf_shape.h"
 #include "engine/launch.h"
 #include "models/members/shared_models.h"
+#include "platform/desktop.h"
 #include "platform/process.h"
 
 namespace murmur::daemon {
@@ -61,7 +62,10 @@ Result<void> HostedModel::prepare() {
 }
 
 asio::awaitable<Result<void>> HostedModel::start() {
-  Result<void> loaded = co_await load();
+  Result<void> loaded;
+  if (path()) { loaded = co_await find_card(); }
+  if (loaded && config_.card) { loaded = prepare(); }
+  if (loaded) { loaded = co_await load(); }
   loading_ = false;
   co_return loaded;
 }
@@ -76,16 +80,17 @@ asio::awaitable<Result<void>> HostedModel::load() {
   if (config_.memory_bytes && !config_.rpc_workers.empty()) {
     spdlog::warn("--memory does not limit a model with --rpc, whose layers llama.cpp places");
   }
-  const std::optional<Sized> file = sized(config_);
-  const std::uint64_t bytes = file ? file->model.whole_bytes() : 0;
-  if (!file || bytes <= room_.bytes()) { co_return co_await load_whole(bytes); }
+  std::optional<Sized> file = sized(config_);
+  const std::uint64_t bytes = file ? main_bytes(file->model) : 0;
+  if (!file || file->model.whole_bytes() <= room_.bytes()) { co_return co_await load_whole(bytes); }
   const Sentence lack = lack_of(file->model);
-  const Hope hope = co_await hope_for(*file);
-  if (hope != Hope::None) {
-    spdlog::warn("{} may not fit into the free memory", file->model.name);
+  const bool fits_with_card = file->model.alone_in(room_.bytes()).has_value();
+  const bool may_fit = may_fit_after_all(*file);
+  if (fits_with_card || may_fit) {
+    if (!fits_with_card) { spdlog::warn("{} may not fit into the free memory", file->model.name); }
     Result<void> whole = co_await load_whole(bytes);
-    const bool has_left_gpu = whole && hope == Hope::Gpu && link_.info().gpu.empty();
-    if (stopping_ || (whole && !has_left_gpu)) { co_return whole; }
+    if (stopping_ || (whole && (may_fit || !link_.info().gpu.empty()))) { co_return whole; }
+    if (fits_with_card) { file->model.card.reset(); }
     if (!whole) { spdlog::warn("{}", whole.error().message.text()); }
     link_.do_without(lack);
     co_await unload();
@@ -123,16 +128,71 @@ void HostedModel::watch_identity() {
   });
 }
 
-asio::awaitable<HostedModel::Hope> HostedModel::hope_for(Sized file) {
-  if (config_.memory_bytes) { co_return Hope::None; }
-  if (!can_split()) { co_return Hope::Processor; }  // it may run from the disk, slowly
-  if (file.may_need_less && split::whole_bytes(file.model.shape, 0) <= room_.bytes()) {
-    co_return Hope::Processor;
+bool HostedModel::may_fit_after_all(const Sized& file) const {
+  if (config_.memory_bytes) { return false; }
+  return !can_split() ||  // it may run from the disk, slowly
+         (file.may_need_less && split::whole_bytes(file.model.shape, 0) <= room_.bytes());
+}
+
+asio::awaitable<Result<void>> HostedModel::find_card() {
+  if (config_.gpu == "off" || !config_.engine_program.empty() || config_.is_gpu_measured) {
+    co_return Result<void>();
   }
-  if (config_.gpu != "auto") { co_return config_.gpu == "on" ? Hope::Gpu : Hope::None; }
   std::string program = platform::program_to_restart();
-  const auto gpu = co_await engine::measure_gpu(executor_, std::move(program));
-  co_return gpu && gpu->is_worth_using() ? Hope::Gpu : Hope::None;
+  const engine::Gpu gpu = co_await engine::measure_gpu(executor_, std::move(program));
+  const bool is_required = config_.gpu == "on";
+  if (!gpu.card && is_required && !config_.has_no_model) {
+    co_return Error{"--gpu on: found no GPU that llama.cpp can use; " +
+                    (gpu.fault.empty() ? "is its driver installed?" : gpu.fault)};
+  }
+  config_.is_gpu_measured = true;
+  if (is_required || gpu.is_worth_using()) { config_.card = gpu.card; }
+  const bool is_news = gpu.card || (!gpu.fault.empty() && !platform::gpu_advice().empty());
+  spdlog::log(is_news ? spdlog::level::info : spdlog::level::debug, "GPU: {}; models use the {}",
+              gpu.in_words().empty() ? "none" : gpu.in_words(), config_.card ? "GPU" : "processor");
+  if (std::optional<split::Card>& card = config_.card) {
+    const std::uint64_t most = std::min(card->bytes, config_.gpu_memory_bytes.value_or(UINT64_MAX));
+    card->spare_bytes += std::exchange(card->bytes, most) - most;
+    card->is_required = is_required;
+    link_.set_gpu({static_cast<std::uint32_t>(most / 1'000'000),
+                   static_cast<std::uint32_t>(card->speeds[split::kUsualType] / 1e6)});
+    link_.announce({});
+  }
+  co_return Result<void>();
+}
+
+std::uint64_t HostedModel::main_bytes(const WantedModel& model) {
+  const auto placed = model.alone_in(INT64_MAX);
+  return placed ? placed->shares.front().bytes : model.whole_bytes();
+}
+
+std::uint64_t HostedModel::card_bytes() const {
+  const std::optional<Sized> file = whole_ || !config_.card ? std::nullopt : sized(config_);
+  const WantedModel* const model = whole_ ? &*whole_ : (file ? &file->model : nullptr);
+  return model != nullptr && model->card ? std::min(model->whole_bytes(), model->card->bytes) : 0;
+}
+
+split::Device HostedModel::device() {
+  constexpr double kToyTokensPerS = 300;  // beyond this, the weights do not decide the speed
+  split::Device device{config_.name, INT64_MAX, meter_.known(), 0, config_.card};
+  const auto placed =
+      whole_ ? split::place_alone(whole_->shape, whole_->tokens, device) : std::nullopt;
+  for (const bool is_prefill : {false, true}) {
+    std::vector<double> paces = link_.paces(is_prefill);
+    if (!placed || placed->tokens_per_s <= 0 || placed->tokens_per_s > kToyTokensPerS) { break; }
+    const double predicted = is_prefill ? placed->prompt_tokens_per_s : placed->tokens_per_s;
+    // Far slower answers have shared the device with other work.
+    std::erase_if(paces, [&](double it) { return it < 0.6 * predicted || it > 2 * predicted; });
+    std::ranges::sort(paces);
+    if (paces.size() >= 3) {
+      corrections_.at(is_prefill ? 1 : 0) = paces[paces.size() / 2] / predicted;
+    }
+  }
+  for (auto& [type, speed] : device.card ? device.card->speeds : device.speeds) {
+    speed *= corrections_.at(type < split::kPrefill ? 0 : 1);
+  }
+  device.bytes = room_.bytes();
+  return device;
 }
 
 asio::awaitable<Result<void>> HostedModel::load_whole(std::uint64_t bytes) {
@@ -141,8 +201,10 @@ asio::awaitable<Result<void>> HostedModel::load_whole(std::uint64_t bytes) {
   room_.begin_loading(bytes);
   const auto info = co_await host->start();
   if (const auto file = info ? sized(config_) : std::nullopt) {  // its context may have grown
-    const std::uint64_t tokens = std::uint64_t{config_.slots} * info->context_tokens;
-    room_.raise_need(split::whole_bytes(file->model.shape, tokens));
+    whole_ = file->model;
+    whole_->tokens = std::uint64_t{config_.slots} * info->context_tokens;
+    if (info->gpu.empty()) { whole_->card.reset(); }
+    room_.raise_need(main_bytes(*whole_));
   }
   room_.end_loading();
   if (info) { co_return Result<void>(); }
@@ -169,16 +231,15 @@ asio::awaitable<Result<void>> HostedModel::use(std::string path) {
   NodeConfig next = config_;
   next.model_path = path;
   // The present model goes on if the new one's file is unusable, or if it can't be placed.
-  if (const auto usable = engine_config_of(next, plan_); !usable) { co_return usable.error(); }
+  const auto usable = engine_config_of(next, plan_);
+  if (!usable && !path.empty()) { co_return usable.error(); }
   loading_ = true;
   Result<void> changed;
   if (const std::optional<Sized> file = sized(next)) {
     const auto placed =
         preview(file->model.name, file->model.shape, file->model.tokens / next.slots);
-    if (!placed) {
-      const Hope hope = co_await hope_for(*file);
-      if (hope == Hope::None) { changed = placed.error(); }
-    }
+    const bool may_use_disk = file->model.card && !config_.memory_bytes;
+    if (!placed && !may_use_disk && !may_fit_after_all(*file)) { changed = placed.error(); }
   }
   if (changed) {
     std::string before = config_.model_path;
@@ -212,15 +273,18 @@ asio::awaitable<void> HostedModel::unload() {
   if (split) { co_await split->stop(); }
   if (host) { co_await host->stop(); }
   split_.reset();
+  whole_.reset();
   room_.unload();
 }
 
 asio::awaitable<Result<void>> HostedModel::bring_in() {
-  Result<void> loaded = prepare();
+  Result<void> loaded;
+  if (path()) { loaded = co_await find_card(); }
+  if (loaded) { loaded = prepare(); }
   if (!loaded) { co_return loaded; }
   identify();  // the file may have been replaced meanwhile
   const std::optional<Sized> file = sized(config_);
-  loaded = co_await load_whole(file ? file->model.whole_bytes() : 0);
+  loaded = co_await load_whole(file ? main_bytes(file->model) : 0);
   if (!loaded) { co_await unload(); }
   co_return loaded;
 }
@@ -254,13 +318,9 @@ ModelStanding HostedModel::placement() const {
 Result<split::Placement> HostedModel::preview(const std::string& name,
                                               const split::ModelShape& shape,
                                               std::uint64_t trained_tokens) {
-  const WantedModel model{name, shape, tokens(trained_tokens)};
+  const WantedModel model{name, shape, tokens(trained_tokens), config_.card};
   const std::uint64_t room = room_.bytes();
-  if (model.whole_bytes() <= room) {
-    const auto layers = static_cast<std::uint32_t>(shape.layers.size());
-    return split::Placement{{{config_.name, layers, model.whole_bytes()}},
-                            split::tokens_per_s(shape, meter_.known())};
-  }
+  if (auto alone = split::place_alone(shape, model.tokens, device())) { return *std::move(alone); }
   if (!can_split()) { return Error{lack_of(model)}; }
   auto placed = planner_->preview(model, room);
   if (!placed) { return Error{placed.error().why}; }
@@ -278,10 +338,10 @@ bool HostedModel::is_head() const {
 }
 
 std::uint64_t HostedModel::estimated_bytes(std::uint64_t tokens_max) const {
-  const std::optional<Sized> file = sized(config_);
+  std::optional<Sized> file = sized(config_);
   if (!file) { return 0; }
-  return split::whole_bytes(file->model.shape, std::min(file->model.tokens, tokens_max)) +
-         engine::memory_to_see(file->projector_bytes);
+  file->model.tokens = std::min(file->model.tokens, tokens_max);
+  return main_bytes(file->model) + engine::memory_to_see(file->projector_bytes);
 }
 
 std::optional<HostedModel::Sized> HostedModel::sized(const NodeConfig& config) const {
@@ -290,7 +350,7 @@ std::optional<HostedModel::Sized> HostedModel::sized(const NodeConfig& config) c
   auto shape = engine::read_shape(config.model_path, config.slots);
   if (!summary || !shape || !summary->accessory.empty()) { return std::nullopt; }  // reported later
   return Sized{{std::filesystem::path(config.model_path).stem().string(), *std::move(shape),
-                tokens(summary->context_tokens)},
+                tokens(summary->context_tokens), config.gpu == "off" ? std::nullopt : config.card},
                summary->has_sliding_window || !config.engine_arguments.empty(),
                summary->projector_bytes};
 }

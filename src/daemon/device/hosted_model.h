@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/steady_timer.hpp>
@@ -66,6 +67,13 @@ class HostedModel {
   [[nodiscard]] bool is_head() const;
   /// Returns the memory that loading its file would take; 0 if it has no usable one.
   [[nodiscard]] std::uint64_t estimated_bytes(std::uint64_t tokens_max = UINT64_MAX) const;
+  /// Returns what it would take of the card, if it had all of that.
+  [[nodiscard]] std::uint64_t card_bytes() const;
+  /// Sets the card in the configuration, once. Fails only if a GPU is required and there is none.
+  [[nodiscard]] boost::asio::awaitable<Result<void>> find_card();
+  /// Returns this device with its speeds, as real answers have corrected them. May start to
+  /// measure.
+  [[nodiscard]] split::Device device();
   [[nodiscard]] SpeedMeter& speeds() { return meter_; }
 
  private:
@@ -76,13 +84,13 @@ class HostedModel {
     std::uint64_t projector_bytes = 0;
   };
 
-  /// The reason to start a model on this device alone, although it seems too big.
-  enum class Hope : std::uint8_t { None, Processor, Gpu };
-
   [[nodiscard]] std::optional<Sized> sized(const NodeConfig& config) const;
   [[nodiscard]] bool can_split() const;
   [[nodiscard]] Sentence lack_of(const WantedModel& model) const;
-  [[nodiscard]] boost::asio::awaitable<Hope> hope_for(Sized file);
+  /// Returns whether to start a model on this device alone, although it seems too big.
+  [[nodiscard]] bool may_fit_after_all(const Sized& file) const;
+  /// Returns what the model takes of the main memory.
+  [[nodiscard]] static std::uint64_t main_bytes(const WantedModel& model);
   [[nodiscard]] boost::asio::awaitable<Result<void>> load();
   [[nodiscard]] boost::asio::awaitable<Result<void>> load_whole(std::uint64_t bytes);
   [[nodiscard]] Result<void> load_split(WantedModel model);
@@ -97,6 +105,8 @@ class HostedModel {
   EngineLink& link_;
   MemoryRoom room_;
   SpeedMeter meter_;
+  std::optional<WantedModel> whole_;         // the model that runs here alone
+  std::array<double, 2> corrections_{1, 1};  // of decoding and of prefill
   net::TaskGroup tasks_;
   NodeLending* lending_ = nullptr;  // null: the node is in no cluster
   std::optional<SplitPlanner> planner_;

@@ -1,7 +1,6 @@
 #include "daemon/device/model_list.h"
 
 #include <algorithm>
-#include <variant>
 #include <vector>
 
 #include "base/say.h"
@@ -24,62 +23,62 @@ void rate_model(const split::ModelShape& shape, std::uint64_t trained_tokens, co
   if (room.place) { show_placement(room.place(model.name, shape, trained_tokens), model); }
 }
 
-/// Adds the maker's statements to the view, and returns the model as a candidate.
-models::Candidate describe_model(const models::KnownModel& known, const http::ModelsView& device,
-                                 http::ModelView& model) {
-  model.good_at = models::codes_in(known.claims.good_at);
-  model.languages = models::codes_in(known.claims.languages);
-  model.language_count = known.claims.language_count;
-  const auto is_within = [](std::uint64_t bytes, std::uint64_t limit) {
-    return limit == 0 || bytes <= limit;  // 0: not known
-  };
-  // The owners who lend memory have asked for a large model.
-  const bool is_split = !model.split.empty();
-  const std::uint64_t download = model.here ? 0 : model.bytes;
-  const bool is_small = is_within(model.memory_bytes, device.memory_bytes / 2) &&
-                        download <= models::kFirstDownloadBytesMax;
-  return {.name = model.name,
-          .known = &known,
-          .is_split = is_split,
-          .tokens_per_s = model.tokens_per_s,
-          .is_modest = (is_split || is_small) && is_within(download, device.disk_bytes),
-          .prompt_tokens_per_s = models::prompt_speed(known, model.tokens_per_s)};
-}
-
 /// Returns the advice for a language that no maker names, and for each named one that differs.
-std::vector<http::AdviceView> advice_views(const std::vector<models::Candidate>& candidates) {
-  std::set<std::string> languages;
-  for (const models::Candidate& candidate : candidates) {
-    for (std::string& code : models::codes_in(candidate.known->claims.languages)) {
-      languages.insert(std::move(code));
-    }
+std::vector<http::AdviceView> advice_views(const models::Store& store, const ModelRoom& room,
+                                           const std::map<std::string, std::string>& listed_as) {
+  const std::vector<models::KnownModel> allowed = models::allowed_catalogue();
+  std::set<std::string> languages{""};
+  for (const models::KnownModel& known : allowed) {
+    for (const std::string& it : models::codes_in(known.claims.languages)) { languages.insert(it); }
   }
-  const models::Advice usual = models::recommend(candidates, "");
-  std::vector<http::AdviceView> views{{"", usual.device, usual.cluster}};
+  std::vector<models::Housemate> members = room.lenders;
+  members.push_back(housemate_with(store, room.device, room.tokens(0)));
+  const models::Planner alone({members.back()}, allowed);
+  const models::Planner together(members, allowed);
+  std::vector<http::AdviceView> views;
   for (const std::string& language : languages) {
-    const models::Advice advice = models::recommend(candidates, language);
-    if (advice != usual) { views.push_back({language, advice.device, advice.cluster}); }
-  }
-  for (http::AdviceView& it : views) {
-    it.guesser = models::guesser_for(it.device);
-    const auto gains = models::architecture_for(it.device).gains_by_guesser();
-    it.guesser_gain_min = gains[0];
-    it.guesser_gain_max = gains[1];
+    const auto own = alone.recommend(language);
+    const auto lent = together.recommend(language);
+    const std::string model = own ? own->model : "";
+    const auto [least, most] = models::architecture_for(model).gains_by_guesser();
+    http::AdviceView it{"",
+                        own ? listed_as.at(model) : "",
+                        lent && lent->is_split() ? listed_as.at(lent->model) : "",
+                        std::string(models::guesser_for(model)),
+                        least,
+                        most};
+    if (views.empty() || it != views.front()) { views.emplace_back(it).language = language; }
   }
   return views;
 }
 
 }  // namespace
 
+models::Housemate housemate_with(const models::Store& store, split::Device device,
+                                 std::uint64_t tokens) {
+  const Result<std::uint64_t> free = store.free_bytes();
+  models::Housemate it{std::move(device), platform::total_memory_bytes().value_or(0),
+                       free ? *free : std::uint64_t{1} << 50U, tokens};
+  // The plan that an unfinished download belongs to must still fit.
+  for (const models::UnfinishedModel& part : store.unfinished()) { it.disk_bytes += part.bytes; }
+  for (const models::StoredModel& file : store.models()) {
+    for (const models::KnownModel& known : models::catalogue()) {
+      if (is_known(file, known)) { it.stored.emplace_back(known.name); }
+    }
+    if (is_known(file, *models::find_known("embedder"))) { it.stored.emplace_back("embedder"); }
+  }
+  return it;
+}
+
 ModelRoom room_alone(split::Device device, std::uint64_t context_tokens) {
   ModelRoom room{device.bytes, [context_tokens](std::uint64_t trained) {
                    return trained > 0 ? std::min(trained, context_tokens) : context_tokens;
                  }};
+  room.device = device;
   room.place = [device = std::move(device), tokens = room.tokens](
                    const std::string& name, const split::ModelShape& shape,
                    std::uint64_t trained) -> Result<split::Placement> {
-    const auto placed = split::place(shape, tokens(trained), device, {});
-    if (const auto* const found = std::get_if<split::Placement>(&placed)) { return *found; }
+    if (const auto found = split::place_alone(shape, tokens(trained), device)) { return *found; }
     return Error{too_big({name, shape, tokens(trained)}, device.bytes, say("split_needs_cluster"))};
   };
   return room;
@@ -89,6 +88,7 @@ void show_placement(const Result<split::Placement>& placement, http::ModelView& 
   model.fits = placement && !placement->is_split();
   model.lacks = placement ? Sentence() : placement.error().message;
   model.tokens_per_s = placement ? placement->tokens_per_s : 0;
+  model.prompt_tokens_per_s = placement ? placement->prompt_tokens_per_s : 0;
   model.split.clear();
   if (!placement || !placement->is_split()) { return; }
   for (const split::Share& share : placement->shares) {
@@ -127,20 +127,22 @@ http::ModelsView ModelList::view(const ModelRoom& room, const std::string& used,
     view.models.push_back(view_of_file(file, room));
     view.models.back().in_use = is_same_file(file.path, used);
   }
-  std::vector<models::Candidate> candidates;
+  std::map<std::string, std::string> listed_as;
   for (const models::KnownModel& known : models::catalogue()) {
     const auto file =
         std::ranges::find_if(files, [&](const auto& model) { return is_known(model, known); });
-    if (file != files.end()) {
-      const auto index = static_cast<std::size_t>(file - files.begin());
-      candidates.push_back(describe_model(known, view, view.models[index]));
-      continue;
+    if (file == files.end()) {
+      view.models.push_back({std::string(known.name), known.download_bytes()});
+      rate_model(models::estimate_shape(known), 0, room, view.models.back());
     }
-    view.models.push_back({std::string(known.name), known.download_bytes()});
-    rate_model(models::estimate_shape(known), 0, room, view.models.back());
-    candidates.push_back(describe_model(known, view, view.models.back()));
+    http::ModelView& model =
+        file == files.end() ? view.models.back() : view.models.begin()[file - files.begin()];
+    model.good_at = models::codes_in(known.claims.good_at);
+    model.languages = models::codes_in(known.claims.languages);
+    model.language_count = known.claims.language_count;
+    listed_as.emplace(known.name, model.name);
   }
-  view.recommended = advice_views(candidates);
+  view.recommended = advice_views(store, room, listed_as);
   std::ranges::sort(view.models, {}, &http::ModelView::bytes);
   return view;
 }

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "base/result.h"
+#include "models/arrangement.h"
 #include "models/rerankers.h"
 #include "node/split/placement.h"
 #include "server/admin/device_service.h"
@@ -27,7 +28,13 @@ struct ModelRoom {
   std::function<Result<split::Placement>(const std::string& name, const split::ModelShape& shape,
                                          std::uint64_t trained_tokens)>
       place = {};
+  split::Device device = {};                    ///< without speeds, nothing is recommended
+  std::vector<models::Housemate> lenders = {};  ///< for the cluster's recommendation
 };
+
+/// Returns this device with its memory, its disk and the catalogue's models in `store`.
+[[nodiscard]] models::Housemate housemate_with(const models::Store& store, split::Device device,
+                                               std::uint64_t tokens);
 
 /// Returns the room of a device that is in no cluster, and has one slot.
 [[nodiscard]] ModelRoom room_alone(split::Device device, std::uint64_t context_tokens);

@@ -92,11 +92,11 @@ class ReadingPartners::Impl {
 
   [[nodiscard]] bool can_help(const LivingMember& it) const {
     // Without --threads, this engine already has all cores of its machine.
-    const bool adds_cores = it.member.endpoint.host != cluster_.address() || config_.threads > 0;
+    const bool adds_cores = it.member.endpoint.host != cluster_.address() || config_.threads > 0 ||
+                            it.meta.has_feature(membership::kOnGpu);
     return it.takes_bulk && it.may_see_prompts && !it.is_suspect && adds_cores &&
            it.meta.has_feature(membership::kReadsTogether) &&
-           !it.meta.has_feature(membership::kOwnWorkOnly) &&
-           !it.meta.has_feature(membership::kOnGpu);
+           !it.meta.has_feature(membership::kOwnWorkOnly);
   }
 
   /// Gossip's news of load is seconds old, so a busy member is still asked, and refuses.
@@ -120,7 +120,8 @@ class ReadingPartners::Impl {
     constexpr std::uint64_t kRounding = 500'000;  // members announce whole millions
     for (const LivingMember& it : members) {
       if (own.reads_together && !hash.empty() && it.meta.weights_hash == hash &&
-          it.meta.engine_generation == membership::kEngineGeneration) {
+          it.meta.engine_generation == membership::kEngineGeneration &&
+          !it.meta.has_feature(membership::kOnGpu)) {
         add(partners, it.member);
       }
       if (own.guesses &&

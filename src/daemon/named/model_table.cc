@@ -51,6 +51,11 @@ std::string guest_key(const ShelvedModel& model) {
   return std::filesystem::absolute(model.path, ignored).lexically_normal().string();
 }
 
+std::uint32_t percent_of_card(const NodeConfig& config, std::uint64_t bytes) {
+  if (!config.card || bytes == 0) { return 0; }
+  return 1 + static_cast<std::uint32_t>(99 * bytes / std::max(bytes, config.card->bytes));
+}
+
 /// See Residence::Use::version.
 std::uint64_t version_of_file(const std::string& path) {
   if (path.empty()) { return 1; }
@@ -123,6 +128,7 @@ struct ModelTable::Entry : Host {
   std::unique_ptr<Guest> guest = nullptr;  // null: the own model
   Residence::Use use = {.version = 0};
   std::uint64_t bytes_to_load = 0;
+  std::uint64_t card_bytes = 0;
   std::map<RequestId, JobSource> started = {};  // by name; some may have ended
   std::size_t jobs_beside = 0;                  // as its core was told
   std::uint64_t loads = 0;
@@ -204,6 +210,8 @@ void ModelTable::describe(const Entry& entry, wire::ModelOffer& offer) const {
     const Residence::Phase phase = residence_.phase(entry.key);
     offer.is_loaded = phase == Residence::Phase::Open || phase == Residence::Phase::Loading;
     offer.memory_bytes = std::max(entry.use.bytes, planned_bytes(entry));
+    const std::optional<split::Card>& card = entry.config.card;
+    if (card && !card->shares_memory) { offer.memory_bytes += entry.card_bytes; }
   }
   if (!offer.is_own && !entry.driver.engine().ready()) { return; }
   const engine::EngineInfo& info = entry.driver.engine().info();
@@ -212,7 +220,10 @@ void ModelTable::describe(const Entry& entry, wire::ModelOffer& offer) const {
   offer.takes_tools = !info.lacks_tools;
   offer.thinks = info.thinks;
   offer.sees = info.sees;
-  offer.on_gpu = offer.on_gpu || !info.gpu.empty();
+  if (info.gpu.empty()) { return; }
+  offer.on_gpu = true;
+  offer.gpu_bytes =
+      static_cast<std::uint64_t>(static_cast<double>(offer.memory_bytes) * info.gpu_share);
 }
 
 std::vector<wire::ModelOffer> ModelTable::offers() const {
@@ -237,7 +248,9 @@ std::vector<wire::ModelOffer> ModelTable::offers() const {
   const std::uint64_t room = room_bytes();
   for (wire::ModelOffer& it : offers) {
     it.slots = host_.config.slots;
-    it.fits_beside = it.is_loaded || residence_.fits({.bytes = it.memory_bytes}, room);
+    const Residence::Use use{.bytes = it.memory_bytes,
+                             .gpu_percent = percent_of_card(host_.config, it.memory_bytes)};
+    it.fits_beside = it.is_loaded || residence_.fits(use, room);
     if (!it.is_loaded) { it.on_gpu = !info.gpu.empty(); }
   }
   return offers;
@@ -339,6 +352,11 @@ void ModelTable::measure(Entry& entry) {
     // A search model's context takes memory only if a client sends long texts.
     entry.bytes_to_load =
         entry.model.estimated_bytes(entry.chats() ? UINT64_MAX : engine::kPairTokensMax);
+  }
+  if (entry.chats() &&
+      (has_changed || (entry.driver.engine().ready() && !entry.model.is_split()))) {
+    entry.card_bytes = entry.model.card_bytes();
+    entry.use.gpu_percent = percent_of_card(entry.config, entry.card_bytes);
   }
   entry.use.bytes = std::max(planned_bytes(entry), entry.model.room().taken_bytes());
   note(entry);
@@ -456,10 +474,7 @@ asio::awaitable<void> ModelTable::load(Entry& entry, Order order) {
     // The smallest prompt cache would exceed a tight limit.
     constexpr std::uint64_t kTightBytes = 256U << 20U;
     if (order.room_bytes < entry.use.bytes + kTightBytes) { guest->config.prompt_cache_mib = 0; }
-    // Measuring a GPU takes time. The own engine may have found none, and a search is small.
-    if (host_.driver.engine().info().reads_together || entry.searches() > 0) {
-      guest->config.gpu = "off";
-    }
+    if (entry.searches() > 0) { guest->config.gpu = "off"; }  // a search is small
   }
   const auto is_aborted = [&] { return residence_.phase(entry.key) != Residence::Phase::Loading; };
   Result<void> loaded;

@@ -224,7 +224,8 @@ asio::awaitable<void> Shelf::scan_ollama(std::vector<ShelvedModel>& found, std::
     for (const openai::Field& it : loaded.root()["models"].items(kOllamaLimits.values)) {
       if (it["name"].text() != name) { continue; }
       offer.is_loaded = true;
-      offer.on_gpu = it["size_vram"].if_number() > 0.0;
+      openai::MemberReader{it}("size_vram", offer.gpu_bytes);
+      offer.on_gpu = offer.gpu_bytes > 0;
       openai::MemberReader{it}("size", offer.memory_bytes);
     }
     if (!name.empty()) { found.push_back({std::move(offer)}); }

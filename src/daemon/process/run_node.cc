@@ -25,6 +25,7 @@
 #include "daemon/cluster/cluster.h"
 #include "daemon/cluster/cluster_start.h"
 #include "daemon/cluster/network_watch.h"
+#include "daemon/device/arranger.h"
 #include "daemon/device/device_control.h"
 #include "daemon/device/hosted_model.h"
 #include "daemon/device/page_start.h"
@@ -106,7 +107,11 @@ class NodeProcess {
     device_.phone().resume(file, server_->port());
     wait_for_signal();
     write_itself_down();
-    first_pull.get ? pull_and_start(std::move(first_pull)) : tasks_.spawn(start());
+    if (config_.offers_arrangement) {
+      tasks_.spawn(offer_and_start(std::move(first_pull)));
+    } else {
+      first_pull.get ? pull_and_start(std::move(first_pull)) : tasks_.spawn(start());
+    }
     io_.run();
     return device_.pulls().finish().value_or(exit_code_);
   }
@@ -114,10 +119,11 @@ class NodeProcess {
  private:
   [[nodiscard]] node::Setup setup() const {
     node::Setup setup = core_setup(config_, plan_, config_.name);
+    if (cluster_ != nullptr) { setup.reliability = cluster_->reliability(); }
+    setup.reliability.rank_with(models::rank_of);
     if (cluster_ == nullptr) { return setup; }
     setup.records = &cluster_->records();
     setup.signatures = &cluster_->signatures();
-    setup.reliability = cluster_->reliability();
     return setup;
   }
 
@@ -202,7 +208,7 @@ class NodeProcess {
   [[nodiscard]] DeviceControl::Process device_functions() {
     return {.use_model =
                 [this](std::string path, std::function<void(Result<void>)> done) {
-                  tasks_.spawn(use_model(std::move(path), std::move(done)));
+                  tasks_.spawn(use_model(std::move(path), std::move(done), false));
                 },
             .phone = phone_functions(),
             .set_up = std::bind_front(&PageSetup::take, &setup_)};
@@ -236,10 +242,12 @@ class NodeProcess {
     return open_server(std::move(server));
   }
 
-  asio::awaitable<void> use_model(std::string path, std::function<void(Result<void>)> done) {
+  asio::awaitable<void> use_model(std::string path, std::function<void(Result<void>)> done,
+                                  bool is_arranged) {
     Result<void> changed = co_await named_.table().use_as_own(std::move(path));
     named_.refresh(false, [] {});
     if (changed) {
+      config_.leaves_choice = is_arranged;
       write_itself_down();
       note_start(LastStart::of(config_));
     }
@@ -302,10 +310,22 @@ class NodeProcess {
     begin_stop();
   }
 
+  /// `usual` gets the model for an owner who does not take the recommendation.
+  asio::awaitable<void> offer_and_start(FirstPull usual) {
+    const Result<void> measured = co_await model_.find_card();
+    if (!measured || stopping_) { co_return; }  // it cannot fail without a model
+    enter_cluster();
+    LastStart undecided = LastStart::of(config_);
+    undecided.model.clear();
+    if (config_.cluster.token) { note_start(undecided); }  // an admission must outlast Ctrl-C
+    const bool agrees = co_await arranger_->ask_owner(io_);
+    if (!stopping_) { agrees ? start_with("") : pull_and_start(std::move(usual)); }
+  }
+
   void pull_and_start(FirstPull first_pull) {
     driver_.engine().expect(printable(first_pull.name));
     driver_.engine().do_without(say("still_pulling", printable(first_pull.name)));
-    enter_cluster();
+    if (!arranger_) { enter_cluster(); }
     LastStart resumed = LastStart::of(config_);
     resumed.model = first_pull.name;
     device_.pulls().start(std::move(first_pull),
@@ -343,6 +363,7 @@ class NodeProcess {
       const auto kept = cluster_->keep(LastStart::of(config_));
       if (!kept) { co_return give_up(kept.error(), exit_code_for(kept.error())); }
       if (!driver_.gossip().has_entered()) { enter_cluster(); }
+      arranger_->start();
     }
     named_.refresh(false, [] {});
     jobs_.start();
@@ -370,6 +391,14 @@ class NodeProcess {
     named_.join(*cluster_, *lending_);
     sharing_.emplace(io_.get_executor(), *lending_, *cluster_, config_, models_folder(config_));
     tasks_.spawn(sharing_->run());
+    const auto use = [this](std::string path, std::function<void(Result<void>)> done) {
+      tasks_.spawn(use_model(std::move(path), std::move(done), true));
+    };
+    const auto keep = [this] { note_start(LastStart::of(config_)); };
+    device_.arrange_through(arranger_.emplace(
+        Arranger::Host{config_, driver_, *lending_, model_, device_.pulls(), use, keep},
+        cluster_->data_folder()));
+    driver_.admin().advise_with([this](http::ClusterView& view) { arranger_->advise(view); });
     watch_.emplace(io_.get_executor(), config_.name, *cluster_, link, driver_.admin(),
                    [this](const std::string& address) { return move_to(address); });
     const auto seeks = [&] { return link.is_alone() && !cluster_->config().is_offline(); };
@@ -493,6 +522,7 @@ class NodeProcess {
   HostedModel model_{io_.get_executor(), config_, plan_, driver_.engine()};
   NamedModels named_{{config_, plan_, driver_, model_}};
   DeviceControl device_;
+  std::optional<Arranger> arranger_;  // set once the node has entered its cluster
   DocumentStore documents_;
   NodeJobs jobs_{io_.get_executor(), config_, driver_, documents_};
   std::optional<http::Server> server_;
@@ -570,7 +600,7 @@ std::string up_banner(const gossip::Keyring& ring, std::span<const gossip::Endpo
   return text +
          (is_local ? "For each other node on this machine:"
                    : "On each other device on this network:") +
-         join + kModel +
+         join + (is_local ? kModel : "\n\n") +
          "It shows six digits, and so does this node: let it in here with murmur admit.\n\n" +
          (is_local ? "With a token this is not necessary:"
                    : "From another network, a device needs a token:") +

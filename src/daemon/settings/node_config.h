@@ -11,6 +11,7 @@
 #include "answers/run/strategy.h"
 #include "base/time.h"
 #include "daemon/settings/cluster_config.h"
+#include "node/split/placement.h"
 
 namespace murmur::daemon {
 
@@ -65,6 +66,12 @@ struct NodeConfig {
   std::string engine_program;
   /// The most memory for the node's own model; empty: what is free.
   std::optional<std::uint64_t> memory_bytes;
+  std::optional<std::uint64_t> gpu_memory_bytes;  ///< likewise for the GPU, and all models
+  bool leaves_choice = false;       ///< an arrangement may change its model
+  bool offers_arrangement = false;  ///< nobody has chosen a model yet
+  std::string language = "en";      ///< its owner's
+  bool is_gpu_measured = false;
+  std::optional<split::Card> card;  ///< the result, if the bundled engine is to use it
   /// The most memory that members may use; 0: none; empty: as at the last start.
   std::optional<std::uint64_t> lend_bytes;
   std::optional<std::uint32_t> prompt_cache_mib;  ///< empty: sized from free memory

@@ -155,6 +155,8 @@ void each_setting(auto& start, const auto& visit) {
   visit("work_for", start.work_for);
   visit("share_with", start.share_with);
   visit("withhold", start.withheld);
+  visit("gpu_memory", start.gpu_memory_bytes);
+  visit("leaves_choice", start.leaves_choice);
 }
 
 std::string setting_text(const std::string& text) { return text; }
@@ -207,7 +209,9 @@ LastStart LastStart::of(const NodeConfig& config) {
           .memory_bytes = config.memory_bytes,
           .engine_program = config.engine_program,
           .is_context_set = config.is_context_set ? 1U : 0U,
-          .withheld = config.withheld};
+          .withheld = config.withheld,
+          .gpu_memory_bytes = config.gpu_memory_bytes,
+          .leaves_choice = config.leaves_choice ? std::optional(1U) : std::nullopt};
 }
 
 NodeConfig LastStart::engine_config() const {
@@ -222,7 +226,9 @@ NodeConfig LastStart::engine_config() const {
           .threads = threads,
           .gpu = gpu,
           .engine_program = engine_program,
-          .memory_bytes = memory_bytes};
+          .memory_bytes = memory_bytes,
+          .gpu_memory_bytes = gpu_memory_bytes,
+          .leaves_choice = leaves_choice == 1U};
 }
 
 std::vector<std::string> LastStart::to_lines() const {

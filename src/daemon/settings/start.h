@@ -78,6 +78,8 @@ struct LastStart {
   std::string engine_program = {};                 ///< as in NodeConfig
   std::uint32_t is_context_set = 0;                ///< as in NodeConfig; 0 or 1
   std::vector<std::string> withheld = {};          ///< as in NodeConfig
+  std::optional<std::uint64_t> gpu_memory_bytes = {};  ///< as in NodeConfig
+  std::optional<std::uint32_t> leaves_choice = {};     ///< as in NodeConfig; 1 or empty
 
   /// Takes everything but the address and port of gossip from a configuration.
   [[nodiscard]] static LastStart of(const NodeConfig& config);

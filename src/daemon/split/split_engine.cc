@@ -103,7 +103,6 @@ SplitEngine::SplitEngine(const asio::any_io_executor& executor, Around around, W
       first_attempt_ended_(executor, asio::steady_timer::time_point::max()),
       unloaded_(executor, asio::steady_timer::time_point::max()) {
   config_.socket_directory = folder_.path();
-  config_.gpu = engine::GpuUse::Off;
 }
 
 void SplitEngine::launch() {
@@ -130,16 +129,24 @@ asio::awaitable<void> SplitEngine::stop() {
 
 asio::awaitable<void> SplitEngine::run(std::shared_ptr<SplitEngine> /*kept_alive*/) {
   Duration retry = kRetryFirst;
+  int card_failures = 0;  // in a row
+  // With a card, a part on the disk is bearable. Lenders get the time to be found and measured.
+  const bool may_use_disk = model_.card && !config_.memory_bytes;
+  const Instant disk_from = net::steady_time() + kAskLendersEvery / 2;
   while (!stopping_ && !is_winding_down_) {
     SplitPlanner::Market market = around_.planner.market();
     co_await around_.planner.measure();
     if (stopping_) { break; }
     auto earlier = last_placement(around_.data_folder, model_hash_);
-    const auto plan =
-        co_await around_.planner.plan(model_, around_.room.bytes(), std::move(earlier));
+    auto plan = co_await around_.planner.plan(model_, around_.room.bytes(), std::move(earlier));
     if (stopping_) { break; }
-    if (!plan) {
-      wait_because(plan.error());
+    is_on_disk_ = !plan && may_use_disk && model_.card;
+    if (is_on_disk_ && net::steady_time() >= disk_from) {
+      spdlog::warn("a part of the model runs from the disk: {}", plan.error().why.text());
+      const auto layers = static_cast<std::uint32_t>(model_.shape.layers.size());
+      plan = split::Placement{{{around_.planner.own_name(), layers, around_.room.bytes()}}};
+    } else if (!plan) {
+      if (!is_on_disk_) { wait_because(plan.error()); }
       co_await wait_for_news(std::move(market));
       continue;
     }
@@ -148,6 +155,12 @@ asio::awaitable<void> SplitEngine::run(std::shared_ptr<SplitEngine> /*kept_alive
     co_await serve();
     const bool was_settled = net::steady_time() - ready_at > kAskLendersEvery;
     co_await unload();
+    // A lost lender ends the engine too, and its lease may tell of that a moment later.
+    card_failures = config_.card && has_failed_ && !lender_failed_ ? card_failures + 1 : 0;
+    if (card_failures == 2) {
+      spdlog::warn("the engine switches from the GPU to the processor: {}", loss_.text());
+      model_.card.reset();
+    }
     if (was_settled) { retry = kRetryFirst; }
     if (was_settled || lender_failed_) { continue; }
     co_await pause(retry);
@@ -178,7 +191,7 @@ void SplitEngine::wait_because(const Unplaced& unplaced) {
 
 asio::awaitable<void> SplitEngine::load(split::Placement placement) {
   loss_ = {};
-  lender_failed_ = false;
+  has_failed_ = lender_failed_ = false;
   missing_bytes_ = 0;
   spdlog::info("{}", plan_line(model_.name, placement));
   std::vector<Sentence> devices;
@@ -189,6 +202,8 @@ asio::awaitable<void> SplitEngine::load(split::Placement placement) {
       {.kept_layers = placement.is_split() ? placement.shares.front().layers : 0});
   around_.room.begin_loading(placement.shares.front().bytes);
   config_.lent.clear();
+  config_.on_card = placement.card;
+  config_.card = placement.card.layers > 0 || is_on_disk_ ? model_.card : std::nullopt;
   for (std::size_t i = 1; i < placement.shares.size() && !is_over(); ++i) {
     co_await take_lease(placement.shares[i]);
   }
@@ -226,8 +241,8 @@ asio::awaitable<void> SplitEngine::serve() {
   SplitPlanner::Market judged;
   while (!is_over()) {
     co_await pause(kAskLendersEvery);
-    if (is_over() || jobs_ > 0 || leases_.empty()) { continue; }
-    const bool fits = model_.whole_bytes() <= around_.room.bytes();
+    if (is_over() || jobs_ > 0 || (leases_.empty() && !is_on_disk_)) { continue; }
+    const bool fits = model_.alone_in(around_.room.bytes()).has_value();
     if (!fits && around_.planner.market() == judged) { continue; }
     SplitPlanner::Market market = around_.planner.market();
     const bool is_faster = co_await could_be_faster();
@@ -248,7 +263,7 @@ asio::awaitable<bool> SplitEngine::could_be_faster() {
   const std::uint64_t room = std::max(present.shares.front().bytes, around_.room.bytes() / 10 * 9);
   const auto plan = co_await around_.planner.plan(model_, room, present.shares);
   if (!plan || has_same_layers(*plan, present)) { co_return false; }
-  co_return !plan->is_split() ||
+  co_return !plan->is_split() || is_on_disk_ ||
       (present.tokens_per_s > 0 && plan->tokens_per_s > present.tokens_per_s * kMoveGainMin);
 }
 
@@ -272,6 +287,7 @@ asio::awaitable<void> SplitEngine::pause(Duration time) {
 
 void SplitEngine::lose(const Sentence& why) {
   if (is_over()) { return; }
+  has_failed_ = true;
   loss_ = is_winding_down_ ? say("node_stopping") : say("split_lost", model_.name, why);
   if (!is_winding_down_) { spdlog::error("{}", loss_.text()); }
   around_.link.do_without(loss_);

@@ -136,8 +136,10 @@ class SplitEngine final : public engine::Engine,
   std::uint64_t missing_bytes_ = 0;  // as it was last reported
   std::vector<std::unique_ptr<lending::Lease>> leases_;
   std::shared_ptr<engine::LlamaEngine> engine_;
-  Sentence loss_;               // the reason why the present placement has ended
+  Sentence loss_;  // the reason why the present placement has ended
+  bool has_failed_ = false;
   bool lender_failed_ = false;  // and not the engine
+  bool is_on_disk_ = false;     // no lender could help
   std::size_t jobs_ = 0;
   std::optional<Result<void>> first_outcome_;
   bool is_launching_ = false;

@@ -130,6 +130,12 @@ std::string plan_line(const std::string& model, const split::Placement& placemen
                         share.device, share.layers, share.layers == 1 ? "layer" : "layers",
                         rounded_up_size(share.bytes));
   }
+  if (placement.card.layers > 0) {
+    line += fmt::format("; {} of its own layers on the GPU", placement.card.layers);
+  }
+  if (placement.card.without_experts > 0) {
+    line += fmt::format(", {} without their experts", placement.card.without_experts);
+  }
   if (placement.tokens_per_s <= 0) { return line; }
   return line + fmt::format("; about {:.1f} tokens/s", placement.tokens_per_s);
 }
@@ -138,20 +144,17 @@ namespace {
 
 constexpr Duration kAvoidFirst = std::chrono::seconds(5);
 constexpr Duration kAvoidMax = std::chrono::minutes(5);
-constexpr split::WeightType kGossipedType = 12;  // Q4_K
-constexpr double kHomeRoundTripS = 0.005;
 
-/// Returns a lender's speeds, if they relate to the gossiped one as this device's do.
+}  // namespace
+
 split::Speeds speeds_like(const split::Speeds& own, std::uint64_t gossiped) {
   if (gossiped == 0) { return {}; }
-  const auto measured = own.find(kGossipedType);
-  if (measured == own.end()) { return {{kGossipedType, static_cast<double>(gossiped)}}; }
+  const auto measured = own.find(split::kUsualType);
+  if (measured == own.end()) { return {{split::kUsualType, static_cast<double>(gossiped)}}; }
   split::Speeds speeds = own;
   for (auto& [type, speed] : speeds) { speed *= static_cast<double>(gossiped) / measured->second; }
   return speeds;
 }
-
-}  // namespace
 
 Result<split::Placement, Unplaced> SplitPlanner::preview(const WantedModel& model,
                                                          std::uint64_t room_bytes) {
@@ -235,7 +238,7 @@ Result<split::Placement, Unplaced> SplitPlanner::place(const WantedModel& model,
                                                        const std::vector<split::Device>& lenders,
                                                        const std::vector<split::Share>& earlier,
                                                        std::vector<Sentence> refusals) {
-  const split::Device head{own_name_, room_bytes, meter_.so_far()};
+  const split::Device head{own_name_, room_bytes, meter_.so_far(), 0, model.card};
   auto placed = split::place(model.shape, model.tokens, head, lenders, earlier);
   if (auto* const placement = std::get_if<split::Placement>(&placed)) {
     return std::move(*placement);

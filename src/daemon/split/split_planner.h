@@ -46,13 +46,23 @@ class SpeedMeter {
   net::TaskGroup tasks_;
 };
 
+inline constexpr double kHomeRoundTripS = 0.005;
+/// Returns a member's speeds, if they relate to the gossiped one as this device's do.
+[[nodiscard]] split::Speeds speeds_like(const split::Speeds& own, std::uint64_t gossiped);
+
 /// A model that is to be placed.
 struct WantedModel {
   std::string name;
   split::ModelShape shape;
-  std::uint64_t tokens = 0;  ///< of the context, in all slots together
+  std::uint64_t tokens = 0;              ///< of the context, in all slots together
+  std::optional<split::Card> card = {};  ///< of this device
 
   [[nodiscard]] std::uint64_t whole_bytes() const { return split::whole_bytes(shape, tokens); }
+  [[nodiscard]] std::optional<split::Placement> alone_in(std::uint64_t room_bytes) const {
+    std::optional<split::Card> filled = card;
+    if (filled) { filled->is_required = true; }  // as llama.cpp does
+    return split::place_alone(shape, tokens, {.bytes = room_bytes, .card = filled});
+  }
 };
 
 /// Says how much memory the model needs and how much this device has, and then the cure.
@@ -100,6 +110,7 @@ class SplitPlanner {
   [[nodiscard]] boost::asio::awaitable<Result<split::Placement, Unplaced>> plan(
       const WantedModel& model, std::uint64_t room_bytes, std::vector<split::Share> earlier);
 
+  [[nodiscard]] const std::string& own_name() const { return own_name_; }
   [[nodiscard]] Market market() const;
   /// Leaves a lender that has failed out of the next plans, for longer after each failure in a row.
   void avoid(const std::string& lender, Sentence why);

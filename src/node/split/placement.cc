@@ -47,11 +47,55 @@ std::uint64_t lender_bytes(const ModelShape& model, std::uint64_t tokens, std::s
 
 namespace {
 
-double median_speed(const Speeds& speeds) {
+/// `phase` is 0 or kPrefill. Earlier releases measure no prefill.
+double speed_of(WeightType type, WeightType phase, const Speeds& speeds) {
+  constexpr double kUsualPrefillGain = 3.5;
+  if (speeds.contains(phase + type)) { return speeds.at(phase + type); }
   std::vector<double> all;
-  for (const auto& [type, speed] : speeds) { all.push_back(speed); }
+  for (const auto& [other, speed] : speeds) {
+    if ((other >= kPrefill) == (phase == kPrefill)) { all.push_back(speed); }
+  }
+  if (all.empty()) { return phase == 0 ? 1 : kUsualPrefillGain * speed_of(type, 0, speeds); }
   std::ranges::sort(all);
   return all[all.size() / 2];
+}
+
+std::uint64_t read_bytes(const ModelPart& part) {
+  std::uint64_t sum = 0;
+  for (const auto& [type, bytes] : part.read) { sum += bytes; }
+  return sum;
+}
+
+/// Returns the experts' part of the bytes that a token reads.
+double part_of_experts(const ModelShape& model, const ModelPart& layer) {
+  return std::min(1.0, model.share_of_experts * static_cast<double>(layer.expert_bytes) /
+                           static_cast<double>(read_bytes(layer) + 1));
+}
+
+/// The seconds for one token.
+struct Pace {
+  double decode = 0;
+  double prefill = 0;
+
+  Pace operator+(const Pace& more) const { return {decode + more.decode, prefill + more.prefill}; }
+  Pace operator*(double factor) const { return {decode * factor, prefill * factor}; }
+};
+
+/// The constants are fitted to the models of docs/research/engines.md, in bytes of weights.
+Pace pace_of(const ModelShape& model, const ModelPart& layer, const Speeds& speeds) {
+  constexpr double kPrefillBytesForWidth = 2000;  // attention within a page, and activations
+  constexpr Pace kForStateByte{3, 3};
+  constexpr double kExpertsPrefillCost = 0.5;  // each expert gets few tokens of a step
+  double products = 0;
+  for (const auto& [type, bytes] : layer.read) {
+    products += static_cast<double>(bytes) / speed_of(type, kPrefill, speeds);
+  }
+  const Pace rest =
+      Pace{kLayerOverheadBytes, kPrefillBytesForWidth * static_cast<double>(model.width)} +
+      (kForStateByte * static_cast<double>(layer.state_bytes));
+  return {seconds_for(layer, speeds) + (rest.decode / speed_of(kUsualType, 0, speeds)),
+          (products * (1 + (kExpertsPrefillCost * part_of_experts(model, layer)))) +
+              (rest.prefill / speed_of(kUsualType, kPrefill, speeds))};
 }
 
 }  // namespace
@@ -60,22 +104,9 @@ double seconds_for(const ModelPart& part, const Speeds& speeds) {
   MURMUR_ASSERT(!speeds.empty());
   double seconds = 0;
   for (const auto& [type, bytes] : part.read) {
-    const auto measured = speeds.find(type);
-    seconds += static_cast<double>(bytes) /
-               (measured == speeds.end() ? median_speed(speeds) : measured->second);
+    seconds += static_cast<double>(bytes) / speed_of(type, 0, speeds);
   }
   return seconds;
-}
-
-double seconds_for_layer(const ModelPart& layer, const Speeds& speeds) {
-  return seconds_for(layer, speeds) + kLayerOverheadBytes / median_speed(speeds);
-}
-
-double tokens_per_s(const ModelShape& model, const Speeds& speeds) {
-  if (speeds.empty()) { return 0; }
-  double seconds = seconds_for(model.ends, speeds);
-  for (const ModelPart& layer : model.layers) { seconds += seconds_for_layer(layer, speeds); }
-  return seconds > 0 ? 1 / seconds : 0;
 }
 
 namespace {
@@ -87,58 +118,142 @@ constexpr double kGainOfMoveMin = 1.2;
 /// Stands in for a device that was not measured: slow, so that it is filled last.
 constexpr double kBlindBytesPerS = 1e9;
 
+// Placements are compared by the time for this request.
+constexpr double kPromptTokens = 2 * kPageTokens;
+constexpr double kAnswerTokens = 200;
+constexpr double kPipelineStepTokens = 64;
+
+Speeds or_blind(const Speeds& speeds) {
+  return speeds.empty() ? Speeds{{0, kBlindBytesPerS}} : speeds;
+}
+
 /// The time that a token takes in a device's layers.
 class LayerTimes {
  public:
   LayerTimes(const ModelShape& model, const Device& device) {
-    const Speeds speeds = device.speeds.empty() ? Speeds{{0, kBlindBytesPerS}} : device.speeds;
-    ends_ = seconds_for(model.ends, speeds);
+    const Speeds speeds = or_blind(device.speeds);
     for (const ModelPart& layer : model.layers) {
-      before_.push_back(before_.back() + seconds_for_layer(layer, speeds));
+      before_.push_back(before_.back() + pace_of(model, layer, speeds));
     }
   }
 
-  [[nodiscard]] double ends() const { return ends_; }
-  [[nodiscard]] double of(std::size_t first, std::size_t count) const {
-    return before_[first + count] - before_[first];
+  [[nodiscard]] Pace of(std::size_t first, std::size_t count) const {
+    return before_[first + count] + (before_[first] * -1);
   }
 
  private:
-  double ends_ = 0;
-  std::vector<double> before_{0};  // the sum of all layers before each
+  std::vector<Pace> before_{Pace()};  // the sum of all layers before each
+};
+
+/// The times of devices in a row. They read different steps of a prompt at once, unless the head
+/// waits for each step to give it to its card.
+struct Chain {
+  Pace sum;
+  bool overlaps = true;
+  double slowest_prefill = sum.prefill;
+  double lent_decode = 0;
+
+  [[nodiscard]] Chain with(const Device& lender, const Pace& layers) const {
+    return {sum + layers + Pace{lender.round_trip_s}, overlaps,
+            std::max(slowest_prefill, layers.prefill), lent_decode + layers.decode};
+  }
+  [[nodiscard]] double prefill_s(double tokens) const {
+    const double first = overlaps ? kPipelineStepTokens : tokens;
+    return (first * sum.prefill) + ((tokens - first) * slowest_prefill);
+  }
+  [[nodiscard]] double seconds() const {
+    return prefill_s(kPromptTokens) + (kAnswerTokens * sum.decode);
+  }
+  /// Has a surcharge for the layers that must be sent to lenders.
+  [[nodiscard]] double cost() const {
+    return seconds() + (kAnswerTokens * lent_decode * (kGainOfMoveMin - 1));
+  }
 };
 
 /// The first layers of a model on some devices.
 struct Beginning {
   std::vector<Share> shares;
-  double seconds = 0;  // for a token
-  double cost = 0;     // the same, with a surcharge for the layers that must be sent to lenders
+  Chain chain;
   bool is_measured = true;
 
-  [[nodiscard]] static double cost_of(const Device& lender, double layers_s) {
-    return lender.round_trip_s + layers_s * kGainOfMoveMin;
-  }
-  void add(const Device& lender, Share share, double layers_s) {
+  [[nodiscard]] double cost() const { return chain.cost(); }
+  void add(const Device& lender, Share share, const Pace& layers) {
     shares.push_back(std::move(share));
-    seconds += lender.round_trip_s + layers_s;
-    cost += cost_of(lender, layers_s);
+    chain = chain.with(lender, layers);
     is_measured = is_measured && !lender.speeds.empty();
   }
 };
 
+/// A model without the layers that the head's card has taken.
+struct Remainder {
+  ModelShape model;
+  Pace end;  // of all that follows its layers
+  CardShare card = {};
+};
+
+/// Gives the card the last layer. Returns false, and changes nothing, if there is no room.
+bool move_to_card(Remainder& rest, std::uint64_t tokens, const Device& head, const Card& card,
+                  bool with_experts) {
+  constexpr Pace kLaunch{1e-4};  // assumed for a layer's kernels, and for a change of device
+  if (rest.model.layers.empty()) { return false; }
+  const ModelPart& layer = rest.model.layers.back();
+  const std::uint64_t left = with_experts ? 0 : layer.expert_bytes;
+  const std::uint64_t bytes = layer_bytes(layer, tokens) - left;
+  const std::uint64_t in_memory = left + (card.shares_memory ? bytes : 0);
+  if (rest.card.bytes + bytes > card.bytes ||
+      head_bytes(rest.model, tokens, 0) + in_memory > head.bytes) {
+    return false;
+  }
+  const double part = left > 0 ? part_of_experts(rest.model, layer) : 0;
+  rest.end = rest.end + (pace_of(rest.model, layer, or_blind(card.speeds)) * (1 - part)) +
+             (pace_of(rest.model, layer, or_blind(head.speeds)) * part) +
+             (kLaunch * (left > 0 ? 3 : 1));
+  rest.card = {rest.card.layers + 1, rest.card.without_experts + (with_experts ? 0 : 1),
+               rest.card.bytes + bytes};
+  rest.model.extra_bytes += in_memory;
+  rest.model.layers.pop_back();
+  return true;
+}
+
+/// Returns the ways to fill the head's card, and last the model without it.
+std::vector<Remainder> ways_to_use_card(const ModelShape& model, std::uint64_t tokens,
+                                        const Device& head) {
+  std::vector<Remainder> ways;
+  if (const std::optional<Card>& card = head.card) {
+    Remainder rest{model, {seconds_for(model.ends, or_blind(card->speeds))}};
+    rest.card.bytes = read_bytes(model.ends) + bytes_of_layers(model, tokens, 0, 0);
+    rest.model.tied_layers = 0;
+    for (bool has_room = true; has_room;) {
+      if (model.share_of_experts < 1 && !card->shares_memory) {
+        ways.push_back(rest);
+        while (move_to_card(ways.back(), tokens, head, *card, false)) {}
+      }
+      has_room = move_to_card(rest, tokens, head, *card, true);
+    }
+    ways.push_back(std::move(rest));
+    std::erase_if(ways, [&](const Remainder& it) {
+      return it.card.layers == 0 || !model.may_cut_after(it.model.layers.size());
+    });
+  }
+  ways.push_back({model, {seconds_for(model.ends, or_blind(head.speeds))}});
+  return ways;
+}
+
 /// The fastest beginning for each number of lenders, and within that for each number of layers.
 using Beginnings = std::vector<std::vector<std::optional<Beginning>>>;
 
-std::vector<std::optional<Beginning>> on_head(const ModelShape& model, std::uint64_t tokens,
+std::vector<std::optional<Beginning>> on_head(const Remainder& rest, std::uint64_t tokens,
                                               const Device& head) {
+  const ModelShape& model = rest.model;
   const LayerTimes times(model, head);
   std::vector<std::optional<Beginning>> found(model.layers.size() + 1);
   for (std::uint32_t layers = 0; layers < found.size(); ++layers) {
     const std::uint64_t bytes = head_bytes(model, tokens, layers);
     if (bytes > head.bytes) { break; }
     if (!model.may_cut_after(layers)) { continue; }
-    const double seconds = times.ends() + times.of(0, layers);
-    found[layers] = Beginning{{{head.name, layers, bytes}}, seconds, seconds, !head.speeds.empty()};
+    found[layers] = Beginning{{{head.name, layers + rest.card.layers, bytes}},
+                              {rest.end + times.of(0, layers), rest.card.layers == 0},
+                              !head.speeds.empty()};
   }
   return found;
 }
@@ -159,13 +274,11 @@ void add_lender(const ModelShape& model, std::uint64_t tokens, const Device& len
         bytes += layer_bytes(model.layers[first + count - 1], tokens);
         if (bytes > lender.bytes) { break; }
         if (!model.may_cut_after(first + count)) { continue; }
-        const double layers_s = times.of(first, count);
+        const Pace pace = times.of(first, count);
         std::optional<Beginning>& after = best[lenders][first + count];
-        if (after && after->cost <= before->cost + Beginning::cost_of(lender, layers_s)) {
-          continue;
-        }
+        if (after && after->cost() <= before->chain.with(lender, pace).cost()) { continue; }
         after = before;
-        after->add(lender, {lender.name, count, bytes}, layers_s);
+        after->add(lender, {lender.name, count, bytes}, pace);
       }
     }
   }
@@ -178,18 +291,20 @@ std::optional<Beginning> fewest_that_are_fast(const Beginnings& best) {
     if (const std::optional<Beginning>& all = with_lenders.back()) { whole.push_back(*all); }
   }
   if (whole.empty()) { return std::nullopt; }
-  const double fastest = std::ranges::min_element(whole, {}, &Beginning::cost)->cost;
+  const double fastest = std::ranges::min_element(whole, {}, &Beginning::cost)->cost();
   return *std::ranges::find_if(
-      whole, [&](const Beginning& each) { return each.cost <= fastest * kGainOfDeviceMin; });
+      whole, [&](const Beginning& each) { return each.cost() <= fastest * kGainOfDeviceMin; });
 }
 
 /// Returns the earlier shares with today's sizes and times; nothing if they do not fit any more.
-std::optional<Beginning> repeated(const ModelShape& model, std::uint64_t tokens,
+std::optional<Beginning> repeated(const Remainder& rest, std::uint64_t tokens,
                                   const Beginnings& best, const std::vector<Device>& lenders,
                                   const std::vector<Share>& earlier) {
+  const ModelShape& model = rest.model;
   const std::size_t layers = model.layers.size();
-  if (earlier.empty() || earlier.front().layers > layers) { return std::nullopt; }
-  std::size_t first = earlier.front().layers;
+  if (earlier.empty() || earlier.front().layers < rest.card.layers) { return std::nullopt; }
+  std::size_t first = earlier.front().layers - rest.card.layers;
+  if (first > layers) { return std::nullopt; }
   std::optional<Beginning> all = best.front()[first];
   for (std::size_t i = 1; all && i < earlier.size(); ++i) {
     const std::uint32_t count = earlier[i].layers;
@@ -220,22 +335,44 @@ std::variant<Placement, Shortfall> place(const ModelShape& model, std::uint64_t 
                                          const std::vector<Share>& earlier) {
   const std::uint64_t ends = head_bytes(model, tokens, 0);
   if (ends > head.bytes) { return Shortfall{ends - head.bytes, true}; }
-  Beginnings best{on_head(model, tokens, head)};
-  if (best.front().back()) { lenders.clear(); }
   std::ranges::sort(lenders, {}, &Device::name);  // their order of arrival must not matter
-  for (const Device& lender : lenders) { add_lender(model, tokens, lender, best); }
-  std::optional<Beginning> chosen = fewest_that_are_fast(best);
-  if (!chosen) {
-    const std::size_t placed = most_layers(best);
-    return Shortfall{lender_bytes(model, tokens, placed, model.layers.size() - placed)};
+  std::optional<Placement> fastest;
+  std::pair<bool, double> least;  // whether it is split, and its cost
+  Shortfall shortfall{UINT64_MAX};
+  for (const Remainder& rest : ways_to_use_card(model, tokens, head)) {
+    if (fastest && rest.card.layers == 0 && head.card && head.card->is_required) { break; }
+    Beginnings best{on_head(rest, tokens, head)};
+    for (const Device& lender : lenders) {
+      if (!best.front().back()) { add_lender(rest.model, tokens, lender, best); }
+    }
+    std::optional<Beginning> chosen = fewest_that_are_fast(best);
+    if (!chosen) {
+      const std::size_t placed = most_layers(best);
+      const std::size_t left = rest.model.layers.size() - placed;
+      shortfall.bytes = std::min(shortfall.bytes, lender_bytes(model, tokens, placed, left));
+      continue;
+    }
+    const std::pair cost(chosen->shares.size() > 1, chosen->cost());
+    if (fastest && cost >= least) { continue; }
+    least = cost;
+    const std::optional<Beginning> again = repeated(rest, tokens, best, lenders, earlier);
+    if (again && again->shares.size() <= chosen->shares.size() &&
+        again->chain.seconds() <= chosen->chain.seconds() * kGainOfMoveMin) {
+      chosen = again;
+    }
+    const bool is_known = chosen->is_measured && chosen->chain.sum.prefill > 0;
+    fastest = {chosen->shares, is_known ? 1 / chosen->chain.sum.decode : 0,
+               is_known ? kPageTokens / chosen->chain.prefill_s(kPageTokens) : 0, rest.card};
   }
-  const std::optional<Beginning> again = repeated(model, tokens, best, lenders, earlier);
-  if (again && again->shares.size() <= chosen->shares.size() &&
-      again->seconds <= chosen->seconds * kGainOfMoveMin) {
-    chosen = again;
-  }
-  const bool is_known = chosen->is_measured && chosen->seconds > 0;
-  return Placement{chosen->shares, is_known ? 1 / chosen->seconds : 0};
+  if (fastest) { return *fastest; }
+  return shortfall;
+}
+
+std::optional<Placement> place_alone(const ModelShape& model, std::uint64_t tokens,
+                                     const Device& device) {
+  const auto placed = place(model, tokens, device, {});
+  const auto* const found = std::get_if<Placement>(&placed);
+  return found != nullptr ? std::optional(*found) : std::nullopt;
 }
 
 }  // namespace murmur::split

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -16,7 +17,9 @@ struct ModelPart {
   std::uint64_t bytes = 0;
   /// The bytes that each token reads. With experts, they are fewer than all.
   std::map<WeightType, std::uint64_t> read;
-  std::uint64_t cache_bytes = 0;  ///< for one token of the context
+  std::uint64_t cache_bytes = 0;   ///< for one token of the context
+  std::uint64_t expert_bytes = 0;  ///< among `bytes`
+  std::uint64_t state_bytes = 0;   ///< of a recurrent layer, which each token rewrites
 };
 
 /// The sizes of a model that decide its memory and its speed.
@@ -29,6 +32,7 @@ struct ModelShape {
   std::size_t tied_layers = 0;
   /// The head keeps these beside the weights: copies of recurrent states.
   std::uint64_t extra_bytes = 0;
+  double share_of_experts = 1;  ///< that a token uses
 
   [[nodiscard]] bool may_cut_after(std::size_t count) const {
     return count + tied_layers <= layers.size() || count == layers.size();
@@ -59,6 +63,10 @@ struct ModelShape {
 
 /// The bytes of weights that a device multiplies in a second while it writes, as measured.
 using Speeds = std::map<WeightType, double>;
+/// Added to a type, it names the speed during prefill, where each token counts the weights again.
+inline constexpr WeightType kPrefill = 1000;
+inline constexpr WeightType kUsualType = 12;  ///< Q4_K
+inline constexpr double kPageTokens = 600;
 
 /// Returns the time that a token takes in this part. A type that was not measured counts as the
 /// median of the others. Requires a measured type.
@@ -68,18 +76,33 @@ using Speeds = std::map<WeightType, double>;
 /// prompt that takes about as long as so many bytes of weights, which matters for small models.
 inline constexpr double kLayerOverheadBytes = 2e6;
 
-/// Does the same as seconds_for(), with that overhead.
-[[nodiscard]] double seconds_for_layer(const ModelPart& layer, const Speeds& speeds);
-
-/// Predicts how fast one device writes with the whole model. Returns 0 if no type is measured.
-[[nodiscard]] double tokens_per_s(const ModelShape& model, const Speeds& speeds);
+/// A GPU that the engine uses.
+struct Card {
+  std::string name = {};          ///< the driver's
+  std::string device = {};        ///< llama.cpp's, such as "Vulkan0"
+  std::uint64_t bytes = 0;        ///< the most that models may take
+  std::uint64_t spare_bytes = 0;  ///< stay free beside those
+  Speeds speeds = {};
+  bool shares_memory = false;  ///< with the processor
+  bool is_required = false;    ///< by its owner, even if it is slow
+};
 
 /// A device that can hold a part of a model.
 struct Device {
   std::string name;
-  std::uint64_t bytes = 0;  ///< the most that its part may take
-  Speeds speeds;            ///< empty: not measured
-  double round_trip_s = 0;  ///< from the head
+  std::uint64_t bytes = 0;        ///< the most that its part may take
+  Speeds speeds;                  ///< empty: not measured
+  double round_trip_s = 0;        ///< from the head
+  std::optional<Card> card = {};  ///< counts only on the head
+};
+
+/// The part of the head's share that is on its card: the model's last layers and its output layer.
+struct CardShare {
+  std::uint32_t layers = 0;
+  std::uint32_t without_experts = 0;  ///< the first so many leave their experts to the processor
+  std::uint64_t bytes = 0;
+
+  friend bool operator==(const CardShare&, const CardShare&) = default;
 };
 
 /// The part of a model on one device.
@@ -93,8 +116,10 @@ struct Share {
 
 /// The devices on which a model stands.
 struct Placement {
-  std::vector<Share> shares;  ///< in the order of their layers; the first is the head's
-  double tokens_per_s = 0;    ///< predicted; 0: a device was not measured
+  std::vector<Share> shares;       ///< in the order of their layers; the first is the head's
+  double tokens_per_s = 0;         ///< predicted; 0: a device was not measured
+  double prompt_tokens_per_s = 0;  ///< likewise, for kPageTokens
+  CardShare card = {};
 
   [[nodiscard]] bool is_split() const { return shares.size() > 1; }
   friend bool operator==(const Placement&, const Placement&) = default;
@@ -110,12 +135,15 @@ struct Shortfall {
 };
 
 /// Places a model with a context of `tokens` in all slots together. A model that fits the head
-/// stays there. Otherwise the result has the fewest devices that write nearly as fast as any choice
-/// does. The head always keeps the model's ends. Lenders have the weights of an `earlier`
+/// stays there. Otherwise the result has the fewest devices that read and write nearly as fast as
+/// any choice. The head keeps the model's ends. Lenders have the weights of an `earlier`
 /// placement in their caches, so that one wins if it still fits and is nearly as fast.
 [[nodiscard]] std::variant<Placement, Shortfall> place(const ModelShape& model,
                                                        std::uint64_t tokens, const Device& head,
                                                        std::vector<Device> lenders,
                                                        const std::vector<Share>& earlier = {});
+/// Returns nothing if the device's memory and card cannot hold the model.
+[[nodiscard]] std::optional<Placement> place_alone(const ModelShape& model, std::uint64_t tokens,
+                                                   const Device& device);
 
 }  // namespace murmur::split

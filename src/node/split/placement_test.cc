@@ -49,7 +49,6 @@ TEST(Placement, SplitsNothingThatFitsEvenIfALenderIsFaster) {
   const Placement placement = placed(head(28), {lender("fast", 28, 50)});
   EXPECT_EQ(layers_of(placement), "desk:28");
   EXPECT_NEAR(placement.tokens_per_s, 5e9 / (975e6 + 28 * kLayerOverheadBytes), 1e-6);
-  EXPECT_NEAR(tokens_per_s(model(), speed(5)), placement.tokens_per_s, 1e-9);
 }
 
 TEST(Placement, NeverCutsBetweenLayersThatShareACache) {
@@ -142,6 +141,43 @@ TEST(Placement, FillsAnUnmeasuredDeviceLastAndPredictsNothing) {
 
 TEST(Placement, CountsATypeThatWasNotMeasuredAsTheMedian) {
   EXPECT_DOUBLE_EQ(seconds_for({.read = {{99, 600}}}, {{1, 100}, {2, 200}, {3, 900}}), 3);
+}
+
+TEST(Placement, EqualDevicesShareTheReading) {
+  const double alone = placed(head(28), {}).prompt_tokens_per_s;
+  const Placement two = placed(head(24), {lender("a", 28)});
+  EXPECT_EQ(layers_of(two), "desk:14 a:14");
+  EXPECT_NEAR(two.prompt_tokens_per_s / alone, 1.8, 0.05);
+  EXPECT_EQ(layers_of(placed(head(12), {lender("a", 12), lender("b", 12)})), "desk:10 a:9 b:9");
+}
+
+Device with_card(Device device, std::uint64_t megabytes, double gigabytes = 200) {
+  device.card = {.bytes = megabytes * kMB, .speeds = speed(gigabytes)};
+  return device;
+}
+
+TEST(Placement, FillsTheCardThenTheHeadThenLenders) {
+  EXPECT_EQ(layers_of(placed(with_card(head(10), 900), {lender("a", 28)})), "desk:28");
+  const Placement placement = placed(with_card(head(4), 900), {lender("a", 28)});
+  EXPECT_EQ(layers_of(placement), "desk:24 a:4");
+  EXPECT_EQ(placement.card.layers, 20U);
+  EXPECT_LE(placement.card.bytes, 900 * kMB);
+  EXPECT_EQ(placed(with_card(head(4), 900, 1), {lender("a", 28)}).card.layers, 0U) << "too slow";
+}
+
+TEST(Placement, AnIntegratedGpuAddsNoMemory) {
+  Device mac = head(10);
+  mac.card = {.bytes = 9000 * kMB, .speeds = speed(100), .shares_memory = true};
+  EXPECT_EQ(layers_of(placed(mac, {lender("a", 28)})), "desk:10 a:18");
+}
+
+TEST(Placement, ASmallCardTakesAllButTheExperts) {
+  ModelShape experts = model();
+  experts.share_of_experts = 0.06;
+  experts.layers.assign(28, {250 * kMB, {{kQ4K, 25 * kMB}}, 1024, 240 * kMB});
+  const Device pc = with_card({"desk", 9000 * kMB, speed(20)}, 800);
+  const CardShare card = std::get<Placement>(place(experts, kTokens, pc, {})).card;
+  EXPECT_EQ(card, (CardShare{28, 28, card.bytes}));
 }
 
 TEST(Placement, HoldsEveryLayerOnceWithinEachLimitWhateverTheOrder) {

@@ -33,6 +33,7 @@ struct ModelOffer {
   bool is_loaded = false;  ///< or it is being loaded
   bool fits_beside = true;
   bool on_gpu = false;
+  std::uint64_t gpu_bytes = 0;              ///< among memory_bytes; 0: not known
   std::uint32_t jobs = 0;                   ///< that run or wait
   std::optional<Duration> expires_in = {};  ///< empty: it stays loaded
 

@@ -140,13 +140,12 @@ std::string gpu_advice() {
   constexpr const char* kDevice = "/dev/dri/renderD128";
   if (!status_of(kDevice) && !status_of("/dev/nvidiactl")) { return ""; }
   if (!status_of(own_program().parent_path() / "../lib/murmur/libggml-vulkan.so")) {
-    return "this build has no Vulkan backend; use a llama-server for your GPU with "
-           "--engine-program";
+    return "take an archive, or install micromamba and run scripts/install again";
   }
   if (status_of(kDevice) && !may_write(kDevice)) {
     return "you may not use it; run sudo usermod -aG render $USER, and log in again";
   }
-  return "it needs glibc 2.34 and a Vulkan driver: " + install_command("vulkan");
+  return "it needs a recent Vulkan driver: " + install_command("vulkan");
 }
 
 }  // namespace murmur::platform

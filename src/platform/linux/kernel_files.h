@@ -36,9 +36,8 @@ struct Pages {
 [[nodiscard]] std::optional<Duration> idle_time(std::string_view proc_stat,
                                                 const std::vector<std::size_t>& allowed);
 
-/// Returns the whole cores that a control group grants, at least 1, from cpu.max ("250000 100000"
-/// is 2.5); nothing if there is no limit. With one thread more than the quota, the kernel stops all
-/// of them for a part of the time.
-[[nodiscard]] std::optional<std::uint32_t> granted_cores(std::string_view cpu_max);
+/// Returns the cores that a control group grants, from cpu.max ("250000 100000" is 2.5); nothing if
+/// there is no limit.
+[[nodiscard]] std::optional<double> granted_cores(std::string_view cpu_max);
 
 }  // namespace murmur::platform

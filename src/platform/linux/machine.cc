@@ -125,8 +125,8 @@ std::string quota_in(const std::string& folder) {
 }
 
 /// Returns the smallest quota of this process's control groups and of those above them.
-std::uint32_t granted_here() {
-  std::uint32_t granted = CPU_SETSIZE;
+double granted_here() {
+  double granted = CPU_SETSIZE;
   for (const std::string& folder : control_group_folders("cpu", "")) {
     granted = std::min(granted, granted_cores(quota_in(folder)).value_or(granted));
   }
@@ -161,13 +161,13 @@ std::optional<Duration> idle_time(std::string_view proc_stat,
   return idle * tick;
 }
 
-std::optional<std::uint32_t> granted_cores(std::string_view cpu_max) {
+std::optional<double> granted_cores(std::string_view cpu_max) {
   std::istringstream words{std::string(cpu_max)};
   std::int64_t quota = 0;
   std::int64_t period = 0;
   words >> quota >> period;  // "max" is not a number: no limit
   if (!words || quota <= 0 || period <= 0) { return std::nullopt; }
-  return static_cast<std::uint32_t>(std::max<std::int64_t>(1, quota / period));
+  return static_cast<double>(quota) / static_cast<double>(period);
 }
 
 std::optional<std::uint64_t> free_memory_below(const std::string& root) {
@@ -213,7 +213,9 @@ Cores own_cores() {
   std::vector<std::size_t> allowed = allowed_cores();
   const std::uint32_t whole = std::max(1U, count_without_siblings(allowed));
   Cores cores{.threads = std::max(1U, static_cast<std::uint32_t>(allowed.size())),
-              .usable = std::min(whole, granted_here())};
+              .quota = granted_here()};
+  // With one thread more than the quota, the kernel stops all of them for a part of the time.
+  cores.usable = std::clamp(static_cast<std::uint32_t>(cores.quota), 1U, whole);
   cores.spare = whole - cores.usable;
   // The sum over all cores is more exact than the values for each core.
   if (cores.threads == ::sysconf(_SC_NPROCESSORS_ONLN)) { allowed.clear(); }

@@ -26,9 +26,9 @@ TEST(IdleTime, IsUnknownIfTheKernelDoesNotProvideIt) {
 }
 
 TEST(GrantedCores, AreTheWholeCoresOfTheQuotaButAtLeastOne) {
-  EXPECT_EQ(granted_cores("250000 100000"), 2U);
-  EXPECT_EQ(granted_cores("100000 100000"), 1U);
-  EXPECT_EQ(granted_cores("5000 100000"), 1U);
+  EXPECT_EQ(granted_cores("250000 100000"), 2.5);
+  EXPECT_EQ(granted_cores("100000 100000"), 1.0);
+  EXPECT_EQ(granted_cores("5000 100000"), 0.05);
 }
 
 TEST(GrantedCores, HaveNoLimitWithoutAQuota) {

@@ -84,7 +84,7 @@ std::string firewall_advice(const std::vector<std::string>& /*ports*/) {
 }
 
 std::string gpu_advice() {
-  return "this build has no Metal; scripts/install on this Mac makes one that has";
+  return "the archive needs macOS 14 for Metal; scripts/install builds for this Mac";
 }
 
 }  // namespace murmur::platform

@@ -137,6 +137,8 @@ class Libedit final : public LineEditor {
 
 bool is_terminal(int descriptor) { return ::isatty(descriptor) == 1; }
 
+bool is_in_foreground() { return is_terminal(kOutput) && ::tcgetpgrp(kInput) == ::getpgrp(); }
+
 TerminalSize terminal_size(int descriptor) {
   winsize window{};
   if (::ioctl(descriptor, TIOCGWINSZ, &window) != 0 || window.ws_col == 0 || window.ws_row == 0) {

@@ -76,8 +76,7 @@ std::string firewall_advice(const std::vector<std::string>& /*ports*/) {
 }
 
 std::string gpu_advice() {
-  return "the engine for Windows uses only the processor; for a GPU, run Ollama or llama-server, "
-         "and give its address with --engine URL";
+  return "if this device has a graphics card, install its maker's newest driver, which has Vulkan";
 }
 
 }  // namespace murmur::platform

@@ -44,6 +44,8 @@ bool is_terminal(int descriptor) {
   return ::GetConsoleMode(handle_of(descriptor), &mode) != 0;
 }
 
+bool is_in_foreground() { return is_terminal(kOutput) && is_terminal(kInput); }
+
 TerminalSize terminal_size(int descriptor) {
   CONSOLE_SCREEN_BUFFER_INFO screen{};
   if (::GetConsoleScreenBufferInfo(handle_of(descriptor), &screen) == 0) { return {}; }

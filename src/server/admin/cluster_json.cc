@@ -90,6 +90,9 @@ constexpr auto kPeer = [](auto& peer, const auto& member) {
   member("adds", peer.adds);
   member("could_add", peer.could_add);
   member("copy_from", peer.copy_from);
+  member("weights_hash", peer.weights_hash);
+  member("gpu_bytes", peer.gpu_bytes);
+  member("gpu_bytes_per_s", peer.gpu_bytes_per_s);
 };
 
 constexpr auto kJoinRequest = [](auto& request, const auto& member) {

@@ -97,6 +97,9 @@ struct PeerView {
   std::string copy_from = {};  ///< the member whose model `could_add` advises; else empty
   std::uint32_t engine_generation = 0;  ///< only the node itself knows this of its members
   std::uint8_t guessing = 0;            ///< likewise; a membership::Guessing
+  std::string weights_hash = {};        ///< members with the same one can read together
+  std::uint64_t gpu_bytes = 0;          ///< that models may take
+  std::uint64_t gpu_bytes_per_s = 0;
 
   friend bool operator==(const PeerView&, const PeerView&) = default;
 };

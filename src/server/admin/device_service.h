@@ -37,6 +37,7 @@ struct ModelView {
   std::vector<std::string> good_at = {};
   std::vector<std::string> languages = {};
   std::uint32_t language_count = 0;  ///< may exceed the named ones
+  double prompt_tokens_per_s = 0;    ///< predicted like tokens_per_s
 
   friend bool operator==(const ModelView&, const ModelView&) = default;
 };
@@ -109,6 +110,15 @@ struct SetupView {
   std::vector<Cluster> found = {};
 };
 
+struct ArrangeRequest {
+  std::string language;  ///< empty: the node's
+  /// The plan keeps the models that other owners have chosen. Taking it leaves this device's choice
+  /// to the cluster.
+  bool is_first = false;
+  std::string model = {};  ///< to apply; empty: only look
+};
+using OnArranged = std::function<void(Result<std::string> json)>;
+
 /// Changes this device for its owner: loads another model, lends memory, or opens the page to
 /// phones. All calls are on the node's thread. Errors are for the owner.
 class DeviceService {
@@ -130,6 +140,10 @@ class DeviceService {
   virtual void use_model(const std::string& name, std::function<void(Result<void>)> done) = 0;
   /// Lets members use up to `bytes` of this device's memory from now on; 0: none.
   [[nodiscard]] virtual Result<void> lend(std::uint64_t bytes) = 0;
+  /// Tells of the household's arrangements, once the members have been asked.
+  virtual void arrange(const ArrangeRequest& /*request*/, const OnArranged& done) {
+    done(Error{say("arrange_needs_cluster")});
+  }
 
   /// Takes a step: "create" a cluster, "search" for one, "join" the one with these digits, or go
   /// "back". An empty one only looks.

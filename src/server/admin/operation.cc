@@ -199,6 +199,7 @@ constexpr auto kModel = [](auto& model, const auto& member) {
   member("good_at", model.good_at);
   member("languages", model.languages);
   member("language_count", model.language_count);
+  member("prompt_tokens_per_s", model.prompt_tokens_per_s);
 };
 
 constexpr auto kPull = [](auto& pull, const auto& member) {
@@ -297,6 +298,7 @@ bool is_device_operation(Endpoint endpoint) {
     case Endpoint::PullModel:
     case Endpoint::StopPull:
     case Endpoint::UseModel:
+    case Endpoint::Arrange:
     case Endpoint::Lend:
     case Endpoint::Setup:
     case Endpoint::OpenToPhones:
@@ -327,6 +329,16 @@ void start_device_operation(Endpoint endpoint, const Request& request, DeviceSer
         link_response(Result<std::string>(boost::system::in_place_value, device.phone_link())));
   }
   const auto name = only_field(request.body, "model");
+  if (endpoint == Endpoint::Arrange && (name || request.method != "POST")) {
+    const ArrangeRequest wish{query_value(request.query, "language"),
+                              query_value(request.query, "first") == "true",
+                              request.method == "POST" ? *name : ""};
+    return device.arrange(wish, [weak = std::weak_ptr(out)](const Result<std::string>& json) {
+      if (const auto box = weak.lock()) {
+        box->end(json ? Response{.body = *json} : response_to(json.error()));
+      }
+    });
+  }
   if (!name) { return out->end(error_response(name.error())); }
   if (endpoint == Endpoint::PullModel) { return out->end(response_to(device.pull_model(*name))); }
   device.use_model(*name, answer_into(out));

@@ -250,7 +250,8 @@ std::string list_json(const NodeService::Status& status, std::int64_t started_s,
     if (only_loaded) {
       const auto end = model.expires_in ? unix_time_s() + (*model.expires_in / 1s) : kNeverS;
       out.member("expires_at", openai::ollama_time(end));
-      out.member("size_vram", model.on_gpu ? model.memory_bytes : 0);
+      const std::uint64_t on_gpu = model.gpu_bytes > 0 ? model.gpu_bytes : model.memory_bytes;
+      out.member("size_vram", model.on_gpu ? on_gpu : 0);
       out.member("context_length", model.context_tokens);
     } else {
       out.member("modified_at", modified_at(model, started_s));

@@ -72,6 +72,7 @@ constexpr std::array kRoutes{
     Route{"/murmur/models/pull", Endpoint::PullModel, "POST"},
     Route{"/murmur/models/stop", Endpoint::StopPull, "POST"},
     Route{"/murmur/models/use", Endpoint::UseModel, "POST"},
+    Route{"/murmur/arrangements", Endpoint::Arrange, "GET, HEAD, POST"},
     Route{"/murmur/lend", Endpoint::Lend, "POST"},
     Route{"/murmur/setup", Endpoint::Setup, "GET, HEAD, POST"},
     Route{"/murmur/phone", Endpoint::OpenToPhones, "GET, HEAD, POST"},

@@ -79,6 +79,7 @@ enum class Endpoint {
   PullModel,
   StopPull,
   UseModel,
+  Arrange,
   Lend,          ///< memory, to members
   Setup,         ///< of a device without a cluster
   OpenToPhones,  ///< or, with GET, only tell the link

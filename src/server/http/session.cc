@@ -294,6 +294,7 @@ Response Session::tell(Endpoint endpoint, const Request& request) const {
     case Endpoint::PullModel:
     case Endpoint::StopPull:
     case Endpoint::UseModel:
+    case Endpoint::Arrange:
     case Endpoint::Lend:
     case Endpoint::Setup:
     case Endpoint::OpenToPhones:

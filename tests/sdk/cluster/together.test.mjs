@@ -20,7 +20,8 @@ async function household(t, model, flags) {
   }
   for (const node of nodes) {
     const members = async () => (await get(node, '/murmur/peers')).members;
-    await eventually(async () => (await members()).length === nodes.length, 'all members');
+    const hashed = async () => (await members()).filter((it) => it.weights_hash);
+    await eventually(async () => (await hashed()).length === nodes.length, 'all members');
   }
   return nodes;
 }

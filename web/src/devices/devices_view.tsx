@@ -2,6 +2,7 @@ import { current } from '../chats.ts';
 import { listed, words } from '../language.ts';
 import { isLocal } from '../node.ts';
 import { say } from '../saying.tsx';
+import { Arrange } from './arrangements.tsx';
 import { type Activity, Card, leftBehind } from './card.tsx';
 import { devices, gossips, nameOf, troubles } from './cluster.ts';
 import { isHere } from './device.ts';
@@ -41,6 +42,7 @@ export function DevicesView() {
           <Card key={device.id} device={device} activity={active.get(device.id)} />
         ))}
       </ul>
+      {isLocal && gossips.value && <Arrange />}
       <div class="offers">
         <section>
           <h3>{w.moreDevices}</h3>

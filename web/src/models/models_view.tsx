@@ -1,7 +1,8 @@
 import { useEffect } from 'preact/hooks';
+import { Offers } from '../devices/arrangements.tsx';
 import { isLost } from '../devices/cluster.ts';
 import { spoken, words } from '../language.ts';
-import { askForSpeeds } from '../node.ts';
+import { askForSpeeds, isLocal } from '../node.ts';
 import { say } from '../saying.tsx';
 import { LendingCard } from './lending.tsx';
 import { cardId, ModelCard } from './model_card.tsx';
@@ -66,10 +67,13 @@ export function ModelsView() {
   const w = words.value;
   const { rerankers = [], embedders = [], lending, memory_bytes } = models.value;
   const isConnected = !isLost.value;
+  const hasNone = !models.value.models.some((it) => it.in_use || it.loading);
+  const isUndecided = hasNone && !!models.value.waits && lending?.bytes === 0;
   useEffect(() => void (isConnected && askForSpeeds()), [isConnected]);
   return (
     <main class="devices" tabIndex={0}>
       <h2>{w.models}</h2>
+      {isLocal && isConnected && isUndecided && <Offers isFirst />}
       <div class="overview">
         <Overview />
         {lending && <LendingCard lending={lending} memoryBytes={memory_bytes} />}

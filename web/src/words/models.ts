@@ -4,7 +4,7 @@ export const en = {
   models: 'Models',
   modelsHint:
     'Larger models know more, and write more slowly; people read about 5 tokens a second. ' +
-    'Speeds are predicted for the processor. Strengths and languages are the makers’ statements.',
+    'Speeds are predicted. Strengths and languages are the makers’ statements.',
   size: (gigabytes: string) => `${gigabytes} GB`,
   needs: (gigabytes: string) => `needs ${gigabytes} GB of memory`,
   fitsHere: 'Fits this device',
@@ -82,7 +82,7 @@ export const hant: typeof en = {
   models: '模型',
   modelsHint:
     '較大的模型懂得更多，但寫得較慢；人的閱讀速度約為每秒 5 個詞元。' +
-    '速度是依處理器預估的。擅長項目和語言是模型開發者的說法。',
+    '速度是預估的。擅長項目和語言是模型開發者的說法。',
   size: (gigabytes) => `${gigabytes} GB`,
   needs: (gigabytes) => `需要 ${gigabytes} GB 記憶體`,
   fitsHere: '這台裝置放得下',
@@ -155,7 +155,7 @@ export const hans: typeof en = {
   models: '模型',
   modelsHint:
     '较大的模型懂得更多，但写得较慢；人的阅读速度约为每秒 5 个词元。' +
-    '速度是按处理器预估的。擅长领域和语言是模型开发者的说法。',
+    '速度是预估的。擅长领域和语言是模型开发者的说法。',
   size: (gigabytes) => `${gigabytes} GB`,
   needs: (gigabytes) => `需要 ${gigabytes} GB 内存`,
   fitsHere: '这台设备放得下',

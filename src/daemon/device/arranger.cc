@@ -1,0 +1,410 @@
+#include "daemon/device/arranger.h"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <array>
+#include <cstdio>
+#include <utility>
+
+#include "daemon/device/model_list.h"
+#include "lending/lender.h"
+#include "models/names.h"
+#include "models/store.h"
+#include "platform/confinement.h"
+#include "platform/terminal.h"
+
+namespace murmur::daemon {
+namespace asio = boost::asio;
+namespace {
+
+/// Returns the flags that a device's owner must give for its part; empty: none.
+std::string flags_for(const models::Part& part, const HousemateReport& report) {
+  const models::Housemate& it = report.facts;
+  std::string flags;
+  const bool differs = it.model != part.model || (!part.guesser.empty() && !it.has_guesser);
+  if (differs && !report.leaves_choice) {
+    flags = " --model " + (part.model.empty() ? std::string(kNoModel) : part.model);
+    if (!part.guesser.empty()) { flags += " --guesser " + part.guesser; }
+  }
+  if (part.lent_bytes > it.lend_limit) {  // a tenth more, since the head's free memory varies
+    flags += " --lend " + std::to_string((part.lent_bytes / 90'000'000) + 1) + "00M";
+  }
+  return flags;
+}
+
+}  // namespace
+
+Arranger::Arranger(Host host, const std::string& data_folder)
+    : host_(std::move(host)),
+      order_path_(data_folder + "/arrangement.json"),
+      progress_{host_.config.name},
+      household_(host_.driver.loop(), host_.lending,
+                 {[this] { return report(); }, [this](const auto& order) { hear(order); }}),
+      tasks_(host_.driver.loop().executor(), net::stop_for_bug) {
+  if (!host_.config.leaves_choice) { platform::remove_file(order_path_); }
+  if (const auto kept = read_file(order_path_, 1U << 20U)) { order_ = read_order(*kept); }
+  must_choose_ = host_.config.leaves_choice && order_.number == 0;
+  if (own_part() != nullptr && !order_.is_done) { progress_.step = "waits"; }
+}
+
+// --- Offers
+
+HousemateReport Arranger::report() {
+  const NodeConfig& config = host_.config;
+  const engine::EngineInfo& engine = host_.driver.engine().info();
+  const LendingStatus lends = host_.lending.status();
+  const std::uint64_t lent = lends.lease ? lends.lease->terms.bytes : 0;
+  const models::Store store(models_folder(config));
+  models::Housemate it = housemate_with(store, host_.model.device(), host_.model.tokens());
+  if (!config.memory_bytes) { it.device.bytes += lent; }
+  if (platform::kCanConfine) {
+    const std::uint64_t free =
+        platform::free_memory_bytes().value_or(0) + host_.model.room().taken_bytes() + lent;
+    it.lendable_bytes =
+        lending::offer_bytes({.total_bytes = it.memory_bytes, .free_bytes = free}, UINT64_MAX);
+  }
+  it.lend_limit = lends.limit_bytes;
+  it.keeps_model = !host_.model.path();
+  it.helps = !it.keeps_model && !config.memory_bytes && config.engine_program.empty();
+  it.has_guesser = engine.has_guesser;
+  it.model = it.keeps_model ? engine.model : models::stem_of(models::base_name(config.model_path));
+  if (const auto* const known = models::known_like(it.model)) { it.model = known->name; }
+  const bool is_measuring = it.device.speeds.empty() && host_.model.speeds().is_measuring();
+  return {it, config.leaves_choice, is_measuring, progress_, to_json(order_)};
+}
+
+models::Planner Arranger::planner(Reach reach) const {
+  std::vector<models::Housemate> members;
+  for (const auto& [name, report] : household_.reports()) {
+    models::Housemate& it = members.emplace_back(report.facts);
+    if (reach == Reach::All) { continue; }
+    const bool agrees = report.leaves_choice || name == host_.config.name;
+    it.keeps_model = it.keeps_model || reach == Reach::Nobody || !agrees;
+    if (it.lend_limit == 0) { it.lendable_bytes = 0; }
+  }
+  return {std::move(members), catalogue_};
+}
+
+bool Arranger::is_measuring() const {
+  return std::ranges::any_of(household_.reports(),
+                             [](const auto& it) { return it.second.is_measuring; });
+}
+
+models::Arrangement Arranger::with_commands(models::Arrangement plan) const {
+  for (models::Part& part : plan.parts) {
+    const auto report = household_.reports().find(part.device);
+    if (report == household_.reports().end()) { continue; }
+    const std::string flags = flags_for(part, report->second);
+    part.command = flags.empty() ? "" : "murmur up" + flags;
+  }
+  return plan;
+}
+
+ArrangementsView Arranger::view(Reach reach, const std::string& language) const {
+  ArrangementsView view{.measuring = is_measuring()};
+  if (order_.number > 0) { view.chosen = with_commands(order_.plan); }
+  for (const models::Part& part : order_.plan.parts) { view.progress.push_back(progress_of(part)); }
+  if (view.measuring) { return view; }
+  view.present = planner(Reach::Nobody).with("", language);
+  view.offers = planner(reach).offer(language);
+  for (models::Arrangement& it : view.offers) {
+    if (reach == Reach::All) { it = with_commands(it); }
+  }
+  return view;
+}
+
+void Arranger::serve(http::ArrangeRequest request, http::OnArranged done) {
+  tasks_.spawn(answer(std::move(request), std::move(done)));
+}
+
+asio::awaitable<void> Arranger::answer(http::ArrangeRequest request, http::OnArranged done) {
+  co_await household_.survey();
+  if (request.language.empty()) { request.language = host_.config.language; }
+  const Reach reach = request.is_first ? Reach::ThoseWhoLeftTheChoice : Reach::All;
+  if (!request.model.empty()) {
+    // Half a download takes room, so a new plan could differ from the one to resume.
+    const auto is_open = [&](const models::Part& it) { return progress_of(it).step != "done"; };
+    const auto is_here = [&](const auto& it) { return household_.reports().contains(it.device); };
+    const std::vector<models::Part>& parts = order_.plan.parts;
+    const bool resumes =
+        order_.plan.model == request.model && std::ranges::any_of(parts, is_open) &&
+        std::ranges::all_of(parts, is_here) && parts.size() == household_.reports().size();
+    if (!resumes && is_measuring()) { co_return done(Error{say("arrange_measuring")}); }
+    const auto plan = resumes ? order_.plan : planner(reach).with(request.model, request.language);
+    if (!plan) { co_return done(Error{say("arrange_impossible", request.model)}); }
+    if (request.is_first && host_.model.path()) {
+      host_.config.leaves_choice = true;
+      host_.keep_config();
+    }
+    choose(*plan);
+    co_await household_.survey();
+  }
+  done(Result<std::string>(boost::system::in_place_value, to_json(view(reach, request.language))));
+}
+
+asio::awaitable<std::optional<models::Arrangement>> Arranger::first_recommendation() {
+  const CoreLoop& loop = host_.driver.loop();
+  const Instant arrived_by = loop.now() + (host_.config.cluster.token ? 10s : 1s);
+  asio::steady_timer pause(loop.executor());
+  for (bool waits = true; waits;) {
+    pause.expires_after(300ms);
+    co_await pause.async_wait(net::kNoThrow);
+    co_await household_.survey();
+    waits = is_measuring() || (household_.reports().size() == 1 && loop.now() < arrived_by);
+  }
+  const models::Planner possible = planner(Reach::ThoseWhoLeftTheChoice);
+  // A model that an owner has preferred to the recommended one stays.
+  const auto chosen = order_.number > 0 && !order_.plan.is_recommended
+                          ? possible.with(order_.plan.model, host_.config.language)
+                          : std::nullopt;
+  co_return chosen ? chosen : possible.recommend(host_.config.language);
+}
+
+asio::awaitable<bool> Arranger::ask_owner(asio::io_context& io) {
+  std::puts("measuring, to find the best model");
+  const std::optional<models::Arrangement> plan = co_await first_recommendation();
+  if (!plan) { co_return false; }
+  std::printf(
+      "\nrecommended: %s\nPress Enter to take it, and to leave this device's model to the cluster "
+      "from now on.\nWith n, or in 30 s, it takes a model that is here, or a small one.\n",
+      arrangement_text(*plan).c_str());
+  (void)std::fflush(stdout);
+  const auto patience = std::make_shared<asio::steady_timer>(io, 30s);
+  platform::InputWatch input(io);
+  input.wait([patience] { patience->cancel(); });
+  const auto [has_typed] = co_await patience->async_wait(net::kNoThrow);
+  input.cancel();
+  std::array<char, 256> typed{};
+  if (!has_typed || platform::read_some(platform::kInput, typed) <= 0 ||
+      std::string_view("\r\nyY").find(typed[0]) == std::string_view::npos) {
+    co_return false;
+  }
+  host_.config.leaves_choice = true;
+  choose(*plan);
+  co_return true;
+}
+
+void Arranger::suggest() {
+  constexpr double kGainMin = 1.2;
+  const std::string& language = host_.config.language;
+  const auto present = planner(Reach::Nobody).with("", language);
+  knows_present_ = std::ranges::all_of(household_.reports(), [](const auto& it) {
+    return it.second.facts.model.empty() || models::rank_of(it.second.facts.model) > 0;
+  });
+  const models::Planner possible = planner(Reach::All);
+  std::optional<models::Arrangement> plan = possible.recommend(language);
+  const auto is_here = [&](const auto& it) { return household_.reports().contains(it.device); };
+  const bool has_left = !std::ranges::all_of(order_.plan.parts, is_here);
+  const bool is_as_chosen = !has_left && order_.plan.parts.size() == household_.reports().size();
+  if (present && plan && models::rank_of(plan->model) <= models::rank_of(present->model)) {
+    // A smaller model is suggested only if the present one has lost a helper.
+    if (!has_left) { plan = possible.with(present->model, language); }
+    if (plan && plan->seconds() * kGainMin > present->seconds()) { plan.reset(); }
+  }
+  if (is_as_chosen || !knows_present_) { plan.reset(); }
+  if (plan && (!suggestion_ || suggestion_->model != plan->model)) {
+    spdlog::info("{}", say("could_arrange", plan->model).text());
+  }
+  suggestion_ = plan;
+}
+
+void Arranger::advise(http::ClusterView& view) const {
+  for (http::PeerView& it : view.members) {
+    if (!knows_present_ || it.engine_generation < membership::kEngineGeneration) { continue; }
+    // `murmur copy` without a name still goes by copy_from.
+    it.could_add =
+        suggestion_ && it.is_self ? say("could_arrange", suggestion_->model) : Sentence();
+  }
+}
+
+// --- Orders
+
+void Arranger::choose(models::Arrangement plan) {
+  const auto recommended = planner(Reach::All).recommend(host_.config.language);
+  plan.is_recommended = plan.is_recommended || (recommended && recommended->model == plan.model);
+  must_choose_ = false;
+  adopt({order_.number + 1, std::move(plan)});
+}
+
+void Arranger::hear(const std::string& order) {
+  const ArrangementOrder heard = read_order(order);
+  // Two owners may choose at once. Figures could change in their last digit on the way.
+  const auto key = [](const ArrangementOrder& it) {
+    return std::pair(it.number, to_json(ArrangementOrder{0, {it.plan.model, it.plan.parts}}));
+  };
+  if (key(heard) > key(order_)) { adopt({heard.number, heard.plan}); }
+}
+
+void Arranger::adopt(ArrangementOrder order) {
+  order_ = std::move(order);
+  suggestion_.reset();
+  retry_at_ = {};
+  failed_loads_ = 0;
+  const models::Part* const part = own_part();
+  const std::optional<http::PullView> pull = host_.pulls.view();
+  const bool is_pulling = pull && pull->running && pull->model == pulled_;
+  const bool is_wanted = part != nullptr && std::ranges::count(part->files, pulled_) > 0;
+  if (is_pulling && !is_wanted) { host_.pulls.stop(); }
+  if (!is_pulling || !is_wanted) {
+    pulled_.clear();
+    progress_ = {host_.config.name, part != nullptr ? "waits" : "done", order_.plan.model};
+  }
+  keep_order();
+}
+
+void Arranger::keep_order() {
+  if (!host_.config.leaves_choice || must_choose_) { return; }
+  if (const auto kept = write_private_file(order_path_, to_json(order_)); !kept) {
+    spdlog::warn("the arrangement is not saved: {}", kept.error().message.text());
+  }
+}
+
+asio::awaitable<void> Arranger::watch() {
+  if (must_choose_) {
+    const std::optional<models::Arrangement> plan = co_await first_recommendation();
+    if (plan) { choose(*plan); }
+    std::printf("arranging: %s", plan ? arrangement_text(*plan).c_str() : "no model fits\n");
+    (void)std::fflush(stdout);
+    must_choose_ = false;
+  }
+  asio::steady_timer pause(host_.driver.loop().executor());
+  for (std::string judged;;) {
+    std::string members = host_.config.model_path;
+    const std::vector<LivingMember> others = household_.members();
+    for (const LivingMember& it : others) { members += '\n' + it.member.name + it.meta.model; }
+    // A survey makes all members measure, which is of no use beside other models.
+    const bool cares =
+        host_.config.leaves_choice || models::rank_of(host_.driver.engine().info().model) > 0;
+    const bool is_news = cares && members != judged && !(others.empty() && judged.empty());
+    const auto has_work = [&] { return own_part() != nullptr && !order_.is_done; };
+    if (is_news || has_work()) { co_await household_.survey(); }
+    if (has_work()) { follow(*own_part()); }
+    if (is_news && !is_measuring()) {
+      judged = members;
+      suggest();
+    }
+    knows_present_ = knows_present_ && cares;
+    pause.expires_after(1s);
+    co_await pause.async_wait(net::kNoThrow);
+  }
+}
+
+const models::Part* Arranger::own_part() const {
+  const auto part = std::ranges::find(order_.plan.parts, host_.config.name, &models::Part::device);
+  return part == order_.plan.parts.end() || !host_.config.leaves_choice ? nullptr : &*part;
+}
+
+PartProgress Arranger::progress_of(const models::Part& part) const {
+  const auto found = household_.reports().find(part.device);
+  if (found == household_.reports().end()) { return {part.device, "away"}; }
+  const HousemateReport& it = found->second;
+  if (it.order.empty() && it.is_measuring) { return {part.device, "waits"}; }  // not heard yet
+  if (!flags_for(part, it).empty()) { return {part.device, "owner"}; }
+  if (!it.leaves_choice) { return {part.device}; }
+  if (part.device == host_.config.name) { return progress_; }
+  return read_order(it.order).number < order_.number ? PartProgress{part.device, "away"}
+                                                     : it.progress;
+}
+
+void Arranger::show(std::string step, std::string file, Sentence error, std::uint64_t percent) {
+  const std::string before = progress_text(progress_);
+  progress_ = {host_.config.name, std::move(step), std::move(file), percent, std::move(error)};
+  if (progress_text(progress_) == before) { return; }
+  spdlog::log(progress_.error.empty() ? spdlog::level::info : spdlog::level::err, "{}",
+              progress_text(progress_));
+  if (host_.config.has_no_model && !is_loading_ && progress_.step == "downloads") {
+    host_.driver.engine().do_without(say("still_pulling", progress_.file));
+  } else if (host_.config.has_no_model && !progress_.error.empty()) {
+    host_.driver.engine().do_without(progress_.error);
+  }
+}
+
+/// A pull asks the members before the hub. So if none has the file, only the first who can gets it.
+bool Arranger::may_pull(const std::string& file) const {
+  const auto any = [&](const auto& holds) {
+    return std::ranges::any_of(household_.reports(), [&](const auto& it) {
+      return it.first != host_.config.name && holds(it.second);
+    });
+  };
+  if (any([&](const auto& it) { return it.facts.has(file); })) { return true; }
+  if (any([&](const auto& it) {
+        return it.progress.step == "downloads" && it.progress.file == file;
+      })) {
+    return false;
+  }
+  for (const models::Part& part : order_.plan.parts) {
+    if (part.device == host_.config.name) { break; }
+    const std::string step = progress_of(part).step;
+    const bool is_busy = step == "waits" || step == "downloads";
+    if (is_busy && std::ranges::count(part.files, file) > 0) { return false; }
+  }
+  return true;
+}
+
+/// The writer changes first, so that the others answer meanwhile. Only lenders go before it, once
+/// it has its files, because it needs their memory.
+bool Arranger::may_load(const models::Part& part) const {
+  const auto status = host_.driver.clients().status();
+  if (host_.model.is_loading() || status.queue_running + status.queue_waiting > 0) { return false; }
+  const std::vector<models::Part>& parts = order_.plan.parts;
+  const auto lenders_are = [&](std::string_view step) {
+    return std::ranges::all_of(parts, [&](const models::Part& it) {
+      return it.lent_bytes == 0 || progress_of(it).step == "done" || progress_of(it).step == step;
+    });
+  };
+  if (&part == parts.data()) { return lenders_are("done"); }
+  const std::string writer = progress_of(parts[0]).step;
+  if (part.lent_bytes > 0) {
+    return (writer == "ready" || writer == "done") && lenders_are("ready");
+  }
+  return writer == "done" || host_.config.has_no_model;
+}
+
+void Arranger::follow(const models::Part& part) {
+  const Instant now = host_.driver.loop().now();
+  const std::optional<http::PullView> pull = host_.pulls.view();
+  if (pull && pull->running) {
+    return show("downloads", pull->model, {},
+                100 * pull->done / std::max(pull->whole, pull->done + 1));
+  }
+  if (!std::exchange(pulled_, {}).empty() && pull && (pull->was_stopped || !pull->error.empty())) {
+    retry_at_ = pull->was_stopped ? Instant::never() : now + 60s;
+    show("failed", pull->model, pull->was_stopped ? say("arrange_stopped") : pull->error);
+  }
+  if (is_loading_ || now < retry_at_) { return; }
+  const models::Housemate own = report().facts;
+  std::vector<std::string> files = part.files;
+  std::erase_if(files, [&](const std::string& it) { return own.has(it); });
+  for (const std::string& file : files) {
+    if (!may_pull(file)) { continue; }
+    const Result<void> begun = host_.pulls.start(pulled_ = file);
+    return begun ? show("downloads", file) : show("failed", file, begun.error().message);
+  }
+  if (!files.empty()) { return show("waits", files.front()); }
+  const auto finish = [this, number = order_.number, model = part.model](const Result<void>& used) {
+    constexpr int kLoadsMax = 3;  // gossip may not have brought the lenders' new offers yet
+    is_loading_ = false;
+    if (number != order_.number) { return; }
+    order_.is_done = used.has_value();
+    keep_order();
+    if (used) { return show("done"); }
+    const bool gives_up = ++failed_loads_ >= kLoadsMax;
+    retry_at_ = gives_up ? Instant::never() : host_.driver.loop().now() + 10s;
+    show(gives_up ? "failed" : "ready", model, used.error().message);
+  };
+  if (own.model == part.model && (part.guesser.empty() || own.has_guesser)) { return finish({}); }
+  show("ready", part.model);
+  if (!may_load(part)) { return; }
+  const auto stored = models::Store(models_folder(host_.config)).find(part.model);
+  const bool is_same = own.model == part.model;
+  if (!stored && !is_same && !part.model.empty()) {
+    return finish(Error{say("model_not_here", part.model)});
+  }
+  is_loading_ = true;
+  show("loads", part.model);
+  const std::string path = stored && !part.model.empty() ? stored->path : "";
+  host_.use_model(is_same ? host_.config.model_path : path, finish);
+}
+
+}  // namespace murmur::daemon

@@ -1,0 +1,89 @@
+#pragma once
+
+#include <boost/asio/awaitable.hpp>
+#include <boost/asio/io_context.hpp>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "daemon/device/hosted_model.h"
+#include "daemon/device/household.h"
+#include "daemon/device/model_pull.h"
+#include "daemon/driver/node_driver.h"
+
+namespace murmur::daemon {
+
+/// Offers arrangements, and brings this device to its part in the chosen one. No member leads that:
+/// each stores the order and watches the others, so any of them may sleep or be killed meanwhile.
+/// Call it on the node's thread.
+class Arranger {
+ public:
+  /// The parts of the node, which must outlive it.
+  struct Host {
+    NodeConfig& config;
+    NodeDriver& driver;
+    NodeLending& lending;
+    HostedModel& model;
+    ModelPull& pulls;
+    /// Loads a file as the node's own model; with an empty path, none.
+    std::function<void(std::string path, std::function<void(Result<void>)> done)> use_model;
+    std::function<void()> keep_config;  ///< for the next start
+  };
+
+  /// Requires that the node has entered its cluster.
+  Arranger(Host host, const std::string& data_folder);
+
+  /// Shows the recommendation at the terminal, and returns whether the owner has taken it.
+  [[nodiscard]] boost::asio::awaitable<bool> ask_owner(boost::asio::io_context& io);
+  /// Begins to follow orders. Call it when the node has started.
+  void start() { tasks_.spawn(watch()); }
+  /// Implements http::DeviceService::arrange().
+  void serve(http::ArrangeRequest request, http::OnArranged done);
+  /// Replaces the advice for members if the planner knows the household's best model.
+  void advise(http::ClusterView& view) const;
+
+ private:
+  /// Says whose models a plan may change.
+  enum class Reach : std::uint8_t { Nobody, ThoseWhoLeftTheChoice, All };
+
+  [[nodiscard]] HousemateReport report();
+  [[nodiscard]] models::Planner planner(Reach reach) const;
+  [[nodiscard]] bool is_measuring() const;
+  [[nodiscard]] ArrangementsView view(Reach reach, const std::string& language) const;
+  [[nodiscard]] models::Arrangement with_commands(models::Arrangement plan) const;
+  [[nodiscard]] boost::asio::awaitable<void> answer(http::ArrangeRequest request,
+                                                    http::OnArranged done);
+  [[nodiscard]] boost::asio::awaitable<std::optional<models::Arrangement>> first_recommendation();
+  void choose(models::Arrangement plan);
+  void hear(const std::string& order);
+  void adopt(ArrangementOrder order);
+  void keep_order();
+
+  [[nodiscard]] boost::asio::awaitable<void> watch();
+  void suggest();
+  [[nodiscard]] const models::Part* own_part() const;
+  [[nodiscard]] PartProgress progress_of(const models::Part& part) const;
+  void follow(const models::Part& part);
+  [[nodiscard]] bool may_pull(const std::string& file) const;
+  [[nodiscard]] bool may_load(const models::Part& part) const;
+  void show(std::string step, std::string file = {}, Sentence error = {},
+            std::uint64_t percent = 0);
+
+  Host host_;
+  std::string order_path_;
+  std::vector<models::KnownModel> catalogue_ = models::allowed_catalogue();
+  ArrangementOrder order_;
+  PartProgress progress_;
+  bool must_choose_ = false;  // its owner has just left the choice to the cluster
+  std::string pulled_;        // the file of the pull that it has begun
+  bool is_loading_ = false;
+  int failed_loads_ = 0;
+  Instant retry_at_;
+  bool knows_present_ = false;
+  std::optional<models::Arrangement> suggestion_;
+  Household household_;
+  net::TaskGroup tasks_;
+};
+
+}  // namespace murmur::daemon

@@ -1,0 +1,87 @@
+// A card takes part in everything. MURMUR_LENDER may name the program of an earlier release.
+import assert from 'node:assert/strict';
+import { copyFileSync, mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'node:test';
+import { logged, standing } from '../sdk/support/lending.mjs';
+import * as murmur from '../sdk/support/murmur.mjs';
+import { onLoopback } from '../sdk/support/opening.mjs';
+import { publishedModel } from '../sdk/support/published.mjs';
+import { instead, lavapipe } from './lavapipe.mjs';
+
+Object.assign(process.env, lavapipe);
+const { ask, eventually, gossipNode, run, scratch } = murmur;
+const flags = (model, gpu) => ['--model', model, '--gpu', gpu, '--ctx', '256', '--threads', '1'];
+const get = async (node, path) => (await fetch(node.url + path)).json();
+
+async function odds(node) {
+  const fixed = { grammar: 'root ::= "abcdefg"', max_tokens: 6, logprobs: true, top_logprobs: 1 };
+  fixed.chat_template_kwargs = { enable_thinking: false };
+  const reply = await node.client.chat.completions.create(ask('Grüße', { model: 'local', ...fixed }));
+  return reply.choices[0].logprobs.content.map((it) => it.logprob);
+}
+
+async function shares(node) {
+  const { models } = await get(node, '/api/ps');
+  return Object.fromEntries(models.map((it) => [it.name.split(':')[0], it.size_vram / it.size]));
+}
+
+test('the doctor names a slow card, and a node leaves it alone', async (t) => {
+  const { stdout } = await run(['doctor']);
+  assert.match(stdout, /GPU: llvmpipe.* GB for models, is 0\.\d times as fast.*not used/);
+  assert.match((await run(['engine', '--measure-gpu'])).stdout, /^0\.\d\d llvmpipe[^\n]*\n$/);
+  const node = await gossipNode(t, 'desk', ['up'], flags(murmur.tinyModel(1), 'auto'));
+  assert.deepEqual(await shares(node), { 'tiny-1': 0 });
+});
+
+const splits = {
+  llama: ['7000K', '47000K', /[12] of its own layers on the GPU;/],
+  qwen3moe: ['7000K', '48800K', /on the GPU, \d without their experts/],
+};
+for (const [architecture, [card, memory, plan]] of Object.entries(splits)) {
+  test(`${architecture} on a card, the processor and a lender is as on one device`, async (t) => {
+    const model = publishedModel(t, architecture);
+    const limits = ['--gpu-memory', card, '--memory', memory];
+    const head = await gossipNode(t, 'head', ['up'], [...flags(model, 'on'), ...limits]);
+    const under = process.env.MURMUR_LENDER ? instead(process.env.MURMUR_LENDER) : [];
+    const lends = [...onLoopback, '--lend', '29M', '--threads', '1', '--gpu', 'off'];
+    await murmur.memberNode(t, 'attic', ['join', head.token], lends, { under });
+    const layers = await standing(head);
+    const [line] = await logged(head, /plan: .*/);
+    t.diagnostic(line);
+    assert.match(line, plan);
+    assert.ok(layers.attic > 0);
+    const [share] = Object.values(await shares(head));
+    assert.ok(share > 0 && share < 0.6, `${share}`);
+    const plain = await odds(await gossipNode(t, 'plain', ['up'], flags(model, 'off')));
+    const distance = Math.max(...(await odds(head)).map((it, i) => Math.abs(it - plain[i])));
+    assert.ok(distance > 0 && distance < 0.25, `${distance}`);
+  });
+}
+
+test('a member announces its card, and guesses with it', async (t) => {
+  const always = '--engine-arg=--always-together';
+  const writer = [...flags(publishedModel(t, 'llama'), 'off'), always];
+  const desk = await gossipNode(t, 'desk', ['up'], writer);
+  const small = flags(publishedModel(t, 'llama', { isSmall: true }), 'on');
+  await gossipNode(t, 'pc', ['join', desk.token], [...small, '--gpu-memory', '500M']);
+  const pc = async () => (await get(desk, '/murmur/peers')).members.find((it) => it.name === 'pc');
+  await eventually(async () => (await pc())?.gpu, 'its model is on the GPU');
+  assert.equal((await pc()).gpu_bytes, 500e6);
+  assert.ok((await pc()).gpu_bytes_per_s > 0);
+  const more = { max_tokens: 24, temperature: 0.01, murmur: { trace: true } };
+  more.logit_bias = [...'abcdefgh'].map((it) => [it, 50]);
+  const reply = await desk.client.chat.completions.create(ask('Erzähle eine Geschichte.', more));
+  assert.match(JSON.stringify(reply.murmur.checks), /pc saved time by guessing/);
+});
+
+test('models that do not fit the card together take turns on it', async (t) => {
+  const data = scratch(t);
+  mkdirSync(join(data, 'models'));
+  copyFileSync(murmur.tinyModel(2), join(data, 'models', 'other.gguf'));
+  const own = [...flags(murmur.tinyModel(1), 'on'), '--gpu-memory', '60M'];
+  const node = await gossipNode(t, 'pc', ['up'], own, data);
+  assert.deepEqual(await shares(node), { 'tiny-1': 1 });
+  await node.client.chat.completions.create(ask('Hi', { model: 'other', max_tokens: 2 }));
+  assert.deepEqual(await shares(node), { other: 1 });
+});

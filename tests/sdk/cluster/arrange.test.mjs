@@ -1,0 +1,141 @@
+// Two commands without flags give a household its model. The hub has small files under real names.
+import assert from 'node:assert/strict';
+import { readFileSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'node:test';
+import { open, skip } from '../support/browser.mjs';
+import { Hub } from '../support/hub.mjs';
+import { logged } from '../support/lending.mjs';
+import { ask, eventually, gossipNode, run, scratch, tinyModel } from '../support/murmur.mjs';
+import { onLoopback } from '../support/opening.mjs';
+import { onTerminal } from '../support/terminal.mjs';
+
+const [small, large] = ['smollm2-360m-instruct', 'smollm2-1.7b-instruct'];
+const slow = 120_000;
+
+async function hubWith(t, catalogue) {
+  const [one, two] = [1, 2].map((it) => readFileSync(tinyModel(it)));
+  const hub = await Hub.start(t, {
+    'HuggingFaceTB/SmolLM2-360M-Instruct-GGUF': { [`${small}-q8_0.gguf`]: one },
+    'HuggingFaceTB/SmolLM2-1.7B-Instruct-GGUF': { [`${large}-q4_k_m.gguf`]: two },
+    'Qwen/Qwen2.5-0.5B-Instruct-GGUF': { 'qwen2.5-0.5b-instruct-q4_k_m.gguf': one },
+  });
+  const threads = { MURMUR_THREADS: '1', NO_PROXY: '*', no_proxy: '*' };
+  Object.assign(process.env, { HF_ENDPOINT: hub.url, MURMUR_CATALOGUE: catalogue, ...threads });
+  return hub;
+}
+
+const health = async (node) => (await fetch(`${node.url}/health`)).json();
+const arrange = (node, ...words) => run(['arrange', '--url', node.url, ...words]);
+
+async function runs(node, model) {
+  const isIt = (it) => it.status === 'ok' && it.model.startsWith(model);
+  await eventually(async () => isIt(await health(node)), model, slow).catch((error) => {
+    throw new Error(`${error.message}\n${node.log.join('')}`);
+  });
+}
+
+/** Starts a node on a terminal, and types `answer` at its question. */
+async function atTerminal(t, name, verb, answer, data = scratch(t)) {
+  const terminal = onTerminal(t, [...verb, '--name', name, '--data', data, ...onLoopback]);
+  const node = { name, data, terminal, log: { join: () => terminal.shown } };
+  if (answer !== undefined) await logged(node, /Press Enter to take it/, slow);
+  if (answer) terminal.type(answer);
+  [, node.url] = await logged(node, /listening on (\S+)\s/, slow);
+  return node;
+}
+
+test('Enter takes the recommendation, and the file is downloaded once', async (t) => {
+  const hub = await hubWith(t, small);
+  const desk = await atTerminal(t, 'desk', ['up'], '\r');
+  assert.match(desk.terminal.shown, /recommended: smollm2-360m.* words a second.*downloads 386 MB/);
+  const [token] = await logged(desk, /murmur-[0-9a-z-]{40,}(?= )/);
+  const laptop = await atTerminal(t, 'laptop', ['join', token], '\r');
+  assert.match(laptop.terminal.shown, /─ desk \(smollm2/);
+  for (const node of [desk, laptop]) await runs(node, small);
+  assert.equal(hub.loads.length, 1);
+
+  laptop.terminal.type('\x03');
+  await laptop.terminal.ended;
+  const again = await atTerminal(t, 'laptop', ['up'], undefined, laptop.data);
+  assert.doesNotMatch(again.terminal.shown, /Press Enter/);
+  await runs(again, small);
+});
+
+test('without an answer it starts as before, and keeps its own choice', async (t) => {
+  await hubWith(t, small);
+  const desk = await atTerminal(t, 'desk', ['up'], '');
+  assert.match((await health(desk)).model, /^qwen2.5-0.5b/);
+  const { code, stdout } = await arrange(desk, 'best');
+  assert.equal(code, 0);
+  assert.match(stdout, /murmur up --model smollm2-360m-instruct\n.*needs its owner's command/s);
+  assert.match((await health(desk)).model, /^qwen2.5-0.5b/);
+  assert.match((await arrange(desk, 'gpt-9')).stderr, /gpt-9 is not in the catalogue/);
+});
+
+test('a change outlasts a failed download, a sleeper and a kill, and deletes nothing', async (t) => {
+  const hub = await hubWith(t, small);
+  const auto = ['--model', 'auto'];
+  let desk = await gossipNode(t, 'desk', ['up'], auto);
+  let laptop = await gossipNode(t, 'laptop', ['join', desk.token], auto);
+  for (const node of [desk, laptop]) await runs(node, small);
+  process.env.MURMUR_CATALOGUE = 'smollm2';
+  const restarted = async (node, signal) => {
+    node.signal(signal);
+    await eventually(() => node.child.exitCode !== null || node.child.signalCode, 'its end');
+    const next = await gossipNode(t, node.name, ['up'], [], node.data);
+    const members = async () => (await (await fetch(`${next.url}/murmur/peers`)).json()).members;
+    const isThere = (it) => !it.self && it.state === 'alive';
+    await eventually(async () => (await members()).some(isThere), 'the other device', slow);
+    return next;
+  };
+  desk = await restarted(desk, 'SIGTERM');
+  const answers = (node) => node.client.chat.completions.create(ask('Hallo', { max_tokens: 2 }));
+
+  hub.faults = Array(9).fill({ status: 404 });
+  const failed = await arrange(desk, large);
+  assert.equal(failed.code, 1, failed.stdout);
+  assert.match(failed.stdout + failed.stderr, /has failed with smollm2-1.7b.*same command resumes/s);
+  await answers(desk);
+
+  const stall = () => new Promise(() => {});
+  hub.faults = [{ stallAfter: 50_000, stalled: stall }];
+  await arrange(desk, large, '--json');
+  const hasPart = (node) => readdirSync(join(node.data, 'models')).some((it) => /\.part$/.test(it));
+  await eventually(() => hub.faults.length === 0 && [desk, laptop].some(hasPart), 'a download');
+  await answers(desk);
+  desk = await restarted(desk, 'SIGKILL');
+  laptop = await restarted(laptop, 'SIGKILL');
+  laptop.signal('SIGSTOP');
+  await arrange(desk);
+  laptop.signal('SIGCONT');
+  const isDone = async () => {
+    await answers(desk);
+    const { progress } = JSON.parse((await arrange(desk, '--json')).stdout);
+    return progress.length === 2 && progress.every((it) => it.step === 'done');
+  };
+  await eventually(isDone, 'both are done', slow);
+  assert.match((await arrange(laptop)).stdout, /^now: smollm2-1.7b.*writes.*guesses ahead/s);
+  for (const { data } of [desk, laptop]) {
+    assert.ok(readdirSync(join(data, 'models')).includes(`${small}-q8_0.gguf`));
+  }
+});
+
+test('on the page Enter takes it too, and a new device brings a suggestion', { skip }, async (t) => {
+  await hubWith(t, small);
+  const desk = await gossipNode(t, 'desk', ['up'], ['--model', 'none']);
+  const page = await open(t, desk);
+  await page.locator('nav a[href="#models"]').click();
+  await page.getByRole('button', { name: 'Take it' }).waitFor({ timeout: slow });
+  await eventually(() => page.evaluate('document.activeElement.tagName === "BUTTON"'), 'the focus');
+  await page.keyboard.press('Enter');
+  await runs(desk, small);
+
+  const laptop = await gossipNode(t, 'laptop', ['join', desk.token], ['--model', 'none']);
+  await logged(desk, /could answer better or sooner, with smollm2-360m/, slow);
+  await page.locator('nav a[href="#devices"]').click();
+  await page.getByRole('button', { name: 'Arrange' }).click();
+  await page.getByText(`murmur up --model ${small}`).first().waitFor({ timeout: slow });
+  if (process.env.MURMUR_PICTURE) await page.screenshot({ path: process.env.MURMUR_PICTURE });
+  assert.equal((await health(laptop)).status, 'no_model');
+});

@@ -1,0 +1,152 @@
+// The ways to use the household's devices, with a picture of who does what in each.
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { useAttempt } from '../attempt.ts';
+import { type Failure, failureOf } from '../coded.ts';
+import { spoken, words } from '../language.ts';
+import { gigabytes } from '../models/models.ts';
+import { change, look } from '../node.ts';
+import { Alert } from '../saying.tsx';
+import { seen } from '../visible.ts';
+import { nameOf } from './cluster.ts';
+
+interface Part {
+  device: string;
+  roles: string[];
+  model: string;
+  guesser: string;
+  while_asleep: string;
+  command: string;
+}
+
+interface Arrangement {
+  model: string;
+  recommended: boolean;
+  tokens_per_s: number;
+  page_s: number;
+  download_bytes: number;
+  parts: Part[];
+}
+
+interface Arrangements {
+  measuring: boolean;
+  present: Arrangement | null;
+  offers: Arrangement[];
+  progress: { device: string; step: string; file: string; percent: number; error: string }[];
+}
+
+const wordsPerToken = 0.75;
+
+function Picture({ plan }: { plan: Arrangement }) {
+  const w = words.value;
+  const speed = (plan.tokens_per_s * wordsPerToken).toFixed(1);
+  return (
+    <>
+      <p>
+        {w.arrangedSpeed(speed, Math.ceil(plan.page_s))}{' '}
+        {plan.download_bytes > 0 && w.arrangedDownload(w.size(gigabytes(plan.download_bytes)))}
+      </p>
+      <div class="roles">
+        {plan.parts.map((part) => (
+          <div key={part.device}>
+            <b>{nameOf(part.device)}</b> {part.roles.map((it) => w.partRoles[it] ?? it).join(' · ')}
+            <p>{[part.model, part.guesser].filter(Boolean).join(' + ')}</p>
+            {plan.parts.length > 1 && part.while_asleep !== plan.model && (
+              <p>{part.while_asleep ? w.whileAsleep(part.while_asleep) : w.noneWhileAsleep}</p>
+            )}
+            {part.command && (
+              <p>
+                {w.startItWith} <code>{part.command}</code>
+              </p>
+            )}
+          </div>
+        ))}
+      </div>
+    </>
+  );
+}
+
+function Progress({ steps }: { steps: Arrangements['progress'] }) {
+  return (
+    <div role="status">
+      {steps.map(({ device, step, file, percent, error }) => (
+        <p key={device}>
+          <b>{nameOf(device)}</b> {words.value.partSteps[step] ?? step} {file} {error}
+          {step === 'downloads' && <progress aria-label={file} max={100} value={percent} />}
+        </p>
+      ))}
+    </div>
+  );
+}
+
+/** With `isFirst` it shows only the recommendation, which leaves the choice to the cluster. */
+export function Offers({ isFirst = false }: { isFirst?: boolean }) {
+  const w = words.value;
+  const path = `/murmur/arrangements?language=${spoken.value}&first=${isFirst}` as const;
+  const [view, setView] = useState<Arrangements>();
+  const [lost, setLost] = useState<Failure>();
+  const { attempt, isBusy, failure } = useAttempt();
+  const button = useRef<HTMLButtonElement>(null);
+  useEffect(() => {
+    const shown = new AbortController();
+    const follow = async () => {
+      while (!shown.signal.aborted) {
+        setView((await look(path)) as Arrangements);
+        await new Promise((resolve) => setTimeout(resolve, 2000));
+        await seen();
+      }
+    };
+    follow().catch((error: unknown) => setLost(failureOf(error)));
+    return () => shown.abort();
+  }, [path]);
+  const offers = view?.offers.filter((it) => it.recommended || !isFirst) ?? [];
+  useEffect(() => {
+    if (isFirst && !document.activeElement?.matches('button, input, select')) button.current?.focus();
+  }, [isFirst, offers.length]);
+  if (lost) return isFirst ? null : <Alert failure={lost} />;
+  if (!view || view.measuring) return isFirst ? null : <p>{w.measuringDevices}</p>;
+  const take = (model: string) =>
+    attempt(async () => setView((await change(path, { model })) as Arrangements));
+  const title = (plan: Arrangement, index: number) => {
+    if (plan.recommended) return w.arrangedRecommended;
+    if (index === offers.length - 1) return w.arrangedBest;
+    return index === 0 ? w.arrangedQuick : w.arrangedBetween;
+  };
+  return (
+    <>
+      {view.progress.some((it) => it.step !== 'done') && <Progress steps={view.progress} />}
+      <Alert failure={failure} />
+      {offers.length === 0 && <p>{w.nothingFits}</p>}
+      <div class="cards arrangements">
+        {view.present && !isFirst && (
+          <section class="card">
+            <h3>{w.arrangedNow(view.present.model)}</h3>
+            <Picture plan={view.present} />
+          </section>
+        )}
+        {offers.map((plan, index) => (
+          <section class="card" key={plan.model}>
+            <h3>{title(plan, index)(plan.model)}</h3>
+            <Picture plan={plan} />
+            {isFirst && <p>{w.leavesChoice}</p>}
+            <button ref={button} disabled={isBusy} onClick={() => void take(plan.model)}>
+              {w.takeArrangement}
+            </button>
+          </section>
+        ))}
+      </div>
+    </>
+  );
+}
+
+/** Looking makes all devices measure their speed, so it waits for a click. */
+export function Arrange() {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <div class="arrange">
+      <button aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+        {words.value.arrange}
+      </button>
+      {isOpen && <Offers />}
+    </div>
+  );
+}
