@@ -38,6 +38,12 @@ def predictions(node: Api) -> dict[str, Json]:
     return {model["name"]: model for model in listing["models"]}
 
 
+def is_hashed(node: Api) -> bool:
+    """Hashing a new file takes a core from the engine."""
+    own = node.json("/murmur/peers")["members"][0]
+    return bool(own["weights_hash"]) and own["model"] == node.json("/health")["model"]
+
+
 def one_round(options: argparse.Namespace) -> dict[str, tuple[float, float]]:
     """Returns each model's predicted and measured tokens/s."""
     speeds = {}
@@ -53,6 +59,7 @@ def one_round(options: argparse.Namespace) -> dict[str, tuple[float, float]]:
             predicted = predictions(node)
             for name in files:
                 node.json("/murmur/models/use", {"model": name})
+                wait_until(lambda: is_hashed(node), "the file's hash", every_s=0.5)
                 node.json("/completion", {"prompt": [100], "n_predict": 2})  # reads the weights
                 for verb, tokens, key, field in (
                     ("writes", 20, "tokens_per_s", "predicted_per_second"),

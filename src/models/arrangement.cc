@@ -152,10 +152,15 @@ void Planner::add_readers(Arrangement& plan, const Housemate& writer,
   constexpr double kCostOfReader = 0.2;
   const KnownModel& model = *known(plan.model);
   const KnownModel* const draft = known(guesser_for(model.name));
+  // Readers need the same bytes, and an owner's file of that name may be another quant.
+  const auto is_pulled = [&](const Housemate& it) {
+    return it.model != model.name || std::ranges::count(it.stored, model.name) > 0;
+  };
   std::vector<std::pair<double, const Housemate*>> readers;  // the fastest first
   for (const Housemate& it : members_) {
     const std::optional<split::Placement>& placed = alone(it, model);
     if (placed && &it != &writer && it.helps && !it.device.card &&
+        is_pulled(it) == is_pulled(writer) &&
         holds(it, model, plan.is_modest, &it == guesser ? draft : nullptr)) {
       readers.emplace_back(placed->prompt_tokens_per_s, &it);
     }
@@ -180,7 +185,7 @@ void Planner::add_readers(Arrangement& plan, const Housemate& writer,
 
 /// Returns the memory of a member's present model, if that is in the catalogue.
 std::uint64_t Planner::held_bytes(const Housemate& member) const {
-  const KnownModel* const model = known(member.model);
+  const KnownModel* const model = known_like(member.model);
   return model == nullptr ? 0 : split::whole_bytes(estimate_shape(*model), member.tokens);
 }
 
@@ -270,8 +275,11 @@ Arrangement Planner::completed(Arrangement plan, std::string_view language) cons
     if (&part != plan.parts.data() && !part.model.empty()) { part.roles.emplace_back("take_over"); }
   }
   for (const std::string& file : downloads) {
-    if (std::ranges::none_of(members_, [&](const Housemate& it) { return it.has(file); })) {
-      plan.download_bytes += known(file)->download_bytes();
+    const auto stores = [&](const Housemate& it) {
+      return std::ranges::count(it.stored, file) > 0;
+    };
+    if (std::ranges::none_of(members_, stores)) {
+      plan.download_bytes += find_known(file)->download_bytes();
     }
   }
   for (Part& asleep : plan.parts) {

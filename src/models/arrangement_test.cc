@@ -79,7 +79,8 @@ TEST(Planner, AnEarlierReleaseKeepsItsModelAndStillHelps) {
 TEST(Planner, ThreeDevicesWithSevenGigabytesAreOfferedExpertsButMustAgreeToLend) {
   for (const double speed : {5, 10, 20, 40}) {
     const Planner planner(
-        {housemate("a", 7, speed), housemate("b", 7, speed), housemate("c", 7, speed)}, catalogue());
+        {housemate("a", 7, speed), housemate("b", 7, speed), housemate("c", 7, speed)},
+        catalogue());
     const std::vector<Arrangement> offers = planner.offer("de");
     const auto experts = std::ranges::find(offers, "qwen3-30b-a3b", &Arrangement::model);
     ASSERT_NE(experts, offers.end()) << speed;

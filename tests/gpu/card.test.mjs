@@ -35,8 +35,8 @@ test('the doctor names a slow card, and a node leaves it alone', async (t) => {
 });
 
 const splits = {
-  llama: ['7000K', '47000K', /[12] of its own layers on the GPU;/],
-  qwen3moe: ['7000K', '48800K', /on the GPU, \d without their experts/],
+  llama: ['7M', '47M', /[12] of its own layers on the GPU;/],
+  qwen3moe: ['7M', '48.8M', /on the GPU, \d without their experts/],
 };
 for (const [architecture, [card, memory, plan]] of Object.entries(splits)) {
   test(`${architecture} on a card, the processor and a lender is as on one device`, async (t) => {

@@ -1,4 +1,5 @@
-// A backend for GPUs with the fault that the variable FAULT names. It wraps the one in REAL_BACKEND.
+// A backend for GPUs with the fault that the variable FAULT names. It wraps the one in
+// REAL_BACKEND.
 #include <dlfcn.h>
 #include <ggml-backend-impl.h>
 #include <ggml-impl.h>

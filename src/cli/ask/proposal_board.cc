@@ -180,7 +180,7 @@ std::vector<std::string> ProposalBoard::final_lines(Size size, Duration elapsed)
 std::vector<std::string> ProposalBoard::plain_lines() const {
   std::vector<std::string> lines;
   for (const Seat& seat : seats_) {
-    if (seat.text.empty()) { continue; }
+    if (seat.text.empty() || seat.state == "pending") { continue; }
     lines.push_back("layer " + std::to_string(layer_) + ", " + seat.node + ": " +
                     one_line(seat.text));
   }

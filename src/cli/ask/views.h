@@ -55,6 +55,9 @@ class PlainView : public AnswerView {
   /// `output` must outlive this object.
   PlainView(Output& output, std::uint32_t layers, std::size_t seats);
 
+  void on_progress(const ProposalProgress& progress, Duration elapsed) override {
+    board_.note(progress, elapsed);
+  }
   void on_proposal(const ProposalPiece& piece, Duration elapsed) override;
   void on_text(std::string_view text, Duration elapsed) override;
   void on_end() override;

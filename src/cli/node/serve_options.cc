@@ -90,8 +90,7 @@ daemon::NodeConfig defaults_after(const daemon::LastStart& last, const daemon::N
   it.leaves_choice = is_auto || (it.leaves_choice && !names_source(flags));
   if (names_source(it)) { return it; }
   const Result<std::string> folder = data_folder_or_default(flags.cluster.data_folder);
-  it.model_path = is_auto ? std::string(daemon::kNoModel)
-                          : first_model(*folder, page_asks || flags.lend_bytes.value_or(0) > 0);
+  it.model_path = first_model(*folder, is_auto || page_asks || flags.lend_bytes.value_or(0) > 0);
   it.offers_arrangement = !is_auto && !page_asks && !flags.lend_bytes;
   return it;
 }

@@ -39,6 +39,7 @@ struct HousemateReport {
   bool is_measuring = false;
   PartProgress progress = {};
   std::string order = {};  ///< as JSON
+  bool is_asleep = false;  ///< as the asking node sees it
 };
 
 struct ArrangementsView {

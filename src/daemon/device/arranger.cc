@@ -33,6 +33,17 @@ std::string flags_for(const models::Part& part, const HousemateReport& report) {
   return flags;
 }
 
+/// Returns the first character of the next typed line; 0 if none comes in time.
+asio::awaitable<char> typed_within(asio::io_context& io, Duration time) {
+  const auto patience = std::make_shared<asio::steady_timer>(io, time);
+  platform::InputWatch input(io);
+  input.wait([patience] { patience->cancel(); });
+  const auto [has_typed] = co_await patience->async_wait(net::kNoThrow);
+  input.cancel();
+  std::array<char, 256> typed{};
+  co_return has_typed&& platform::read_some(platform::kInput, typed) > 0 ? typed[0] : '\0';
+}
+
 }  // namespace
 
 Arranger::Arranger(Host host, const std::string& data_folder)
@@ -59,8 +70,10 @@ HousemateReport Arranger::report() {
   models::Housemate it = housemate_with(store, host_.model.device(), host_.model.tokens());
   if (!config.memory_bytes) { it.device.bytes += lent; }
   if (platform::kCanConfine) {
-    const std::uint64_t free =
-        platform::free_memory_bytes().value_or(0) + host_.model.room().taken_bytes() + lent;
+    // The planner cannot tell what a model outside the catalogue takes.
+    const std::uint64_t own =
+        models::rank_of(engine.model) > 0 ? host_.model.room().taken_bytes() : 0;
+    const std::uint64_t free = platform::free_memory_bytes().value_or(0) + own + lent;
     it.lendable_bytes =
         lending::offer_bytes({.total_bytes = it.memory_bytes, .free_bytes = free}, UINT64_MAX);
   }
@@ -78,6 +91,7 @@ models::Planner Arranger::planner(Reach reach) const {
   std::vector<models::Housemate> members;
   for (const auto& [name, report] : household_.reports()) {
     models::Housemate& it = members.emplace_back(report.facts);
+    it.keeps_model = it.keeps_model || report.is_asleep;
     if (reach == Reach::All) { continue; }
     const bool agrees = report.leaves_choice || name == host_.config.name;
     it.keeps_model = it.keeps_model || reach == Reach::Nobody || !agrees;
@@ -123,13 +137,11 @@ asio::awaitable<void> Arranger::answer(http::ArrangeRequest request, http::OnArr
   if (request.language.empty()) { request.language = host_.config.language; }
   const Reach reach = request.is_first ? Reach::ThoseWhoLeftTheChoice : Reach::All;
   if (!request.model.empty()) {
-    // Half a download takes room, so a new plan could differ from the one to resume.
-    const auto is_open = [&](const models::Part& it) { return progress_of(it).step != "done"; };
-    const auto is_here = [&](const auto& it) { return household_.reports().contains(it.device); };
-    const std::vector<models::Part>& parts = order_.plan.parts;
-    const bool resumes =
-        order_.plan.model == request.model && std::ranges::any_of(parts, is_open) &&
-        std::ranges::all_of(parts, is_here) && parts.size() == household_.reports().size();
+    // An order that is under way keeps its roles. One that is stuck is planned again.
+    std::map<std::string, std::size_t> steps;
+    for (const models::Part& it : order_.plan.parts) { ++steps[progress_of(it).step]; }
+    const bool resumes = order_.plan.model == request.model && steps["downloads"] > 0 &&
+                         steps["failed"] + steps["owner"] == 0;
     if (!resumes && is_measuring()) { co_return done(Error{say("arrange_measuring")}); }
     const auto plan = resumes ? order_.plan : planner(reach).with(request.model, request.language);
     if (!plan) { co_return done(Error{say("arrange_impossible", request.model)}); }
@@ -165,21 +177,18 @@ asio::awaitable<bool> Arranger::ask_owner(asio::io_context& io) {
   std::puts("measuring, to find the best model");
   const std::optional<models::Arrangement> plan = co_await first_recommendation();
   if (!plan) { co_return false; }
+  // An Enter from before the question is no consent.
+  for (int line = 0; line < 100; ++line) {
+    const char early = co_await typed_within(io, 50ms);
+    if (early == 0) { break; }
+  }
   std::printf(
       "\nrecommended: %s\nPress Enter to take it, and to leave this device's model to the cluster "
       "from now on.\nWith n, or in 30 s, it takes a model that is here, or a small one.\n",
       arrangement_text(*plan).c_str());
   (void)std::fflush(stdout);
-  const auto patience = std::make_shared<asio::steady_timer>(io, 30s);
-  platform::InputWatch input(io);
-  input.wait([patience] { patience->cancel(); });
-  const auto [has_typed] = co_await patience->async_wait(net::kNoThrow);
-  input.cancel();
-  std::array<char, 256> typed{};
-  if (!has_typed || platform::read_some(platform::kInput, typed) <= 0 ||
-      std::string_view("\r\nyY").find(typed[0]) == std::string_view::npos) {
-    co_return false;
-  }
+  const char answer = co_await typed_within(io, 30s);
+  if (std::string_view("\r\nyY").find(answer) == std::string_view::npos) { co_return false; }
   host_.config.leaves_choice = true;
   choose(*plan);
   co_return true;
@@ -212,9 +221,11 @@ void Arranger::suggest() {
 void Arranger::advise(http::ClusterView& view) const {
   for (http::PeerView& it : view.members) {
     if (!knows_present_ || it.engine_generation < membership::kEngineGeneration) { continue; }
-    // `murmur copy` without a name still goes by copy_from.
-    it.could_add =
-        suggestion_ && it.is_self ? say("could_arrange", suggestion_->model) : Sentence();
+    if (host_.config.leaves_choice) {
+      it.could_add = {};
+      it.copy_from.clear();
+    }
+    if (suggestion_ && it.is_self) { it.could_add = say("could_arrange", suggestion_->model); }
   }
 }
 
@@ -225,6 +236,13 @@ void Arranger::choose(models::Arrangement plan) {
   plan.is_recommended = plan.is_recommended || (recommended && recommended->model == plan.model);
   must_choose_ = false;
   adopt({order_.number + 1, std::move(plan)});
+}
+
+void Arranger::take_choice_back() {
+  if (!std::exchange(host_.config.leaves_choice, false)) { return; }
+  platform::remove_file(order_path_);
+  adopt(order_);  // without a part in it
+  host_.keep_config();
 }
 
 void Arranger::hear(const std::string& order) {
@@ -241,6 +259,9 @@ void Arranger::adopt(ArrangementOrder order) {
   suggestion_.reset();
   retry_at_ = {};
   failed_loads_ = 0;
+  has_loaded_ = false;
+  idle_at_ = host_.driver.loop().now();
+  former_path_ = host_.config.model_path;
   const models::Part* const part = own_part();
   const std::optional<http::PullView> pull = host_.pulls.view();
   const bool is_pulling = pull && pull->running && pull->model == pulled_;
@@ -269,7 +290,8 @@ asio::awaitable<void> Arranger::watch() {
     must_choose_ = false;
   }
   asio::steady_timer pause(host_.driver.loop().executor());
-  for (std::string judged;;) {
+  std::string judged;
+  for (std::uint64_t second = 0;; ++second) {
     std::string members = host_.config.model_path;
     const std::vector<LivingMember> others = household_.members();
     for (const LivingMember& it : others) { members += '\n' + it.member.name + it.meta.model; }
@@ -278,7 +300,11 @@ asio::awaitable<void> Arranger::watch() {
         host_.config.leaves_choice || models::rank_of(host_.driver.engine().info().model) > 0;
     const bool is_news = cares && members != judged && !(others.empty() && judged.empty());
     const auto has_work = [&] { return own_part() != nullptr && !order_.is_done; };
-    if (is_news || has_work()) { co_await household_.survey(); }
+    const bool is_missed =
+        second % 10 == 0 && std::ranges::any_of(order_.plan.parts, [&](auto& part) {
+          return members.find(part.device) != std::string::npos && progress_of(part).step == "away";
+        });
+    if (is_news || is_missed || has_work()) { co_await household_.survey(); }
     if (has_work()) { follow(*own_part()); }
     if (is_news && !is_measuring()) {
       judged = members;
@@ -324,10 +350,12 @@ void Arranger::show(std::string step, std::string file, Sentence error, std::uin
 bool Arranger::may_pull(const std::string& file) const {
   const auto any = [&](const auto& holds) {
     return std::ranges::any_of(household_.reports(), [&](const auto& it) {
-      return it.first != host_.config.name && holds(it.second);
+      return it.first != host_.config.name && !it.second.is_asleep && holds(it.second);
     });
   };
-  if (any([&](const auto& it) { return it.facts.has(file); })) { return true; }
+  if (any([&](const auto& it) { return std::ranges::count(it.facts.stored, file) > 0; })) {
+    return true;
+  }
   if (any([&](const auto& it) {
         return it.progress.step == "downloads" && it.progress.file == file;
       })) {
@@ -342,69 +370,112 @@ bool Arranger::may_pull(const std::string& file) const {
   return true;
 }
 
-/// The writer changes first, so that the others answer meanwhile. Only lenders go before it, once
-/// it has its files, because it needs their memory.
+/// The writer changes first, so that the others answer meanwhile. Those whose memory it may need go
+/// before it, once it has its files: its lenders, and the head of a present split.
 bool Arranger::may_load(const models::Part& part) const {
-  const auto status = host_.driver.clients().status();
-  if (host_.model.is_loading() || status.queue_running + status.queue_waiting > 0) { return false; }
-  const std::vector<models::Part>& parts = order_.plan.parts;
-  const auto lenders_are = [&](std::string_view step) {
-    return std::ranges::all_of(parts, [&](const models::Part& it) {
-      return it.lent_bytes == 0 || progress_of(it).step == "done" || progress_of(it).step == step;
-    });
-  };
-  if (&part == parts.data()) { return lenders_are("done"); }
-  const std::string writer = progress_of(parts[0]).step;
-  if (part.lent_bytes > 0) {
-    return (writer == "ready" || writer == "done") && lenders_are("ready");
+  const Instant now = host_.driver.loop().now();
+  if (host_.model.is_loading() || (now > idle_at_ + 500ms && now < idle_at_ + 300s)) {
+    return false;
   }
-  return writer == "done" || host_.config.has_no_model;
+  const std::vector<models::Part>& parts = order_.plan.parts;
+  const std::optional<LendingStatus::Held> lease = host_.lending.status().lease;
+  bool lenders_are_ready = true;
+  bool lenders_are_done = true;
+  for (const models::Part& it : parts) {
+    const std::string step = progress_of(it).step;
+    const bool will_change = step != "done" && step != "owner" && step != "away";
+    if (lease && lease->head == it.device && will_change && part.lent_bytes == 0) { return false; }
+    if (it.lent_bytes == 0 || step == "done") { continue; }
+    lenders_are_done = false;
+    lenders_are_ready = lenders_are_ready && step == "ready";
+  }
+  if (&part == parts.data()) { return lenders_are_done; }
+  const auto writer = household_.reports().find(parts[0].device);
+  const std::string step = progress_of(parts[0]).step;
+  const bool writes =
+      step == "done" || (step == "owner" && writer->second.facts.model == parts[0].model);
+  const bool makes_room = part.lent_bytes > 0 || host_.model.is_head();
+  return writes || host_.config.has_no_model ||
+         (makes_room && step == "ready" && lenders_are_ready);
 }
 
 void Arranger::follow(const models::Part& part) {
   const Instant now = host_.driver.loop().now();
+  const auto status = host_.driver.clients().status();
+  if (status.queue_running + status.queue_waiting == 0) { idle_at_ = now; }
+  if (is_loading_) { return; }
+  const models::Housemate own = report().facts;
+  const bool has_files = fetch(part, own);
+  const bool runs_it = own.model == part.model && (part.guesser.empty() || own.has_guesser);
+  if (has_files && (runs_it || has_loaded_)) { return finish(part); }
+  if (has_files) { show("ready", part.model); }
+  // A device without a model does not wait for its further files.
+  const bool begins =
+      own.model.empty() && !part.model.empty() && own.has(part.model) && failed_loads_ == 0;
+  if ((has_files || begins) && may_load(part)) { load(part, own); }
+}
+
+bool Arranger::fetch(const models::Part& part, const models::Housemate& own) {
+  const Instant now = host_.driver.loop().now();
   const std::optional<http::PullView> pull = host_.pulls.view();
   if (pull && pull->running) {
-    return show("downloads", pull->model, {},
-                100 * pull->done / std::max(pull->whole, pull->done + 1));
+    show("downloads", pull->model, {}, 100 * pull->done / std::max(pull->whole, pull->done + 1));
+    return false;
   }
   if (!std::exchange(pulled_, {}).empty() && pull && (pull->was_stopped || !pull->error.empty())) {
     retry_at_ = pull->was_stopped ? Instant::never() : now + 60s;
     show("failed", pull->model, pull->was_stopped ? say("arrange_stopped") : pull->error);
   }
-  if (is_loading_ || now < retry_at_) { return; }
-  const models::Housemate own = report().facts;
+  if (now < retry_at_) { return false; }
   std::vector<std::string> files = part.files;
-  std::erase_if(files, [&](const std::string& it) { return own.has(it); });
-  for (const std::string& file : files) {
-    if (!may_pull(file)) { continue; }
-    const Result<void> begun = host_.pulls.start(pulled_ = file);
-    return begun ? show("downloads", file) : show("failed", file, begun.error().message);
+  files.insert(files.end(), {part.model, part.guesser});  // they may have been removed since
+  std::erase_if(files, [&](const auto& it) { return own.has(it) || !models::find_known(it); });
+  const auto next = std::ranges::find_if(files, [&](const auto& it) { return may_pull(it); });
+  if (next != files.end()) {
+    const Result<void> begun = host_.pulls.start(pulled_ = *next);
+    begun ? show("downloads", *next) : show("failed", *next, begun.error().message);
+  } else if (!files.empty()) {
+    show("waits", files.front());
   }
-  if (!files.empty()) { return show("waits", files.front()); }
-  const auto finish = [this, number = order_.number, model = part.model](const Result<void>& used) {
+  return files.empty();
+}
+
+void Arranger::load(const models::Part& part, const models::Housemate& own) {
+  const bool is_whole = progress_.step == "ready";
+  const auto done = [this, number = order_.number, part, is_whole](const Result<void>& used) {
     constexpr int kLoadsMax = 3;  // gossip may not have brought the lenders' new offers yet
     is_loading_ = false;
     if (number != order_.number) { return; }
-    order_.is_done = used.has_value();
-    keep_order();
-    if (used) { return show("done"); }
+    has_loaded_ = used && is_whole;
+    if (used) { return; }
     const bool gives_up = ++failed_loads_ >= kLoadsMax;
     retry_at_ = gives_up ? Instant::never() : host_.driver.loop().now() + 10s;
-    show(gives_up ? "failed" : "ready", model, used.error().message);
+    show(gives_up ? "failed" : "ready", part.model, used.error().message);
   };
-  if (own.model == part.model && (part.guesser.empty() || own.has_guesser)) { return finish({}); }
-  show("ready", part.model);
-  if (!may_load(part)) { return; }
-  const auto stored = models::Store(models_folder(host_.config)).find(part.model);
-  const bool is_same = own.model == part.model;
-  if (!stored && !is_same && !part.model.empty()) {
-    return finish(Error{say("model_not_here", part.model)});
+  std::string path = own.model == part.model ? host_.config.model_path : "";
+  if (path.empty() && !part.model.empty()) {
+    const auto stored = models::Store(models_folder(host_.config)).find(part.model);
+    if (!stored) { return done(Error{say("model_not_here", part.model)}); }
+    path = stored->path;
   }
   is_loading_ = true;
-  show("loads", part.model);
-  const std::string path = stored && !part.model.empty() ? stored->path : "";
-  host_.use_model(is_same ? host_.config.model_path : path, finish);
+  if (is_whole) { show("loads", part.model); }
+  host_.use_model(path, done);
+}
+
+/// A lender takes its former model back if the split does not come about.
+void Arranger::finish(const models::Part& part) {
+  show("done");
+  const std::string writer = part.lent_bytes > 0 ? progress_of(order_.plan.parts[0]).step : "done";
+  if (writer == "done") {
+    order_.is_done = true;
+    keep_order();
+  } else if ((writer == "failed" || writer == "away") && former_path_ != host_.config.model_path &&
+             !former_path_.empty()) {
+    has_loaded_ = false;
+    is_loading_ = true;
+    host_.use_model(former_path_, [this](const Result<void>& /*used*/) { is_loading_ = false; });
+  }
 }
 
 }  // namespace murmur::daemon

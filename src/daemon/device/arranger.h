@@ -38,6 +38,8 @@ class Arranger {
   [[nodiscard]] boost::asio::awaitable<bool> ask_owner(boost::asio::io_context& io);
   /// Begins to follow orders. Call it when the node has started.
   void start() { tasks_.spawn(watch()); }
+  /// The owner has chosen a model.
+  void take_choice_back();
   /// Implements http::DeviceService::arrange().
   void serve(http::ArrangeRequest request, http::OnArranged done);
   /// Replaces the advice for members if the planner knows the household's best model.
@@ -65,6 +67,10 @@ class Arranger {
   [[nodiscard]] const models::Part* own_part() const;
   [[nodiscard]] PartProgress progress_of(const models::Part& part) const;
   void follow(const models::Part& part);
+  /// Begins the next download if it may. Returns whether the part can be loaded.
+  [[nodiscard]] bool fetch(const models::Part& part, const models::Housemate& own);
+  void load(const models::Part& part, const models::Housemate& own);
+  void finish(const models::Part& part);
   [[nodiscard]] bool may_pull(const std::string& file) const;
   [[nodiscard]] bool may_load(const models::Part& part) const;
   void show(std::string step, std::string file = {}, Sentence error = {},
@@ -78,8 +84,11 @@ class Arranger {
   bool must_choose_ = false;  // its owner has just left the choice to the cluster
   std::string pulled_;        // the file of the pull that it has begun
   bool is_loading_ = false;
+  bool has_loaded_ = false;  // its whole part
   int failed_loads_ = 0;
   Instant retry_at_;
+  Instant idle_at_;          // when it last had no job
+  std::string former_path_;  // of the model before this order
   bool knows_present_ = false;
   std::optional<models::Arrangement> suggestion_;
   Household household_;

@@ -171,6 +171,7 @@ void DeviceControl::use_model(const std::string& name, std::function<void(Result
   if (!now) { return done(now.error()); }
   const Result<std::string> path = models_.path_of(name);
   if (!path) { return done(path.error()); }
+  if (arranger_ != nullptr) { arranger_->take_choice_back(); }
   if (*path == *now) { return done({}); }
   process_.use_model(*path, std::move(done));
 }

@@ -145,8 +145,9 @@ asio::awaitable<Result<void>> HostedModel::find_card() {
     co_return Error{"--gpu on: found no GPU that llama.cpp can use; " +
                     (gpu.fault.empty() ? "is its driver installed?" : gpu.fault)};
   }
-  config_.is_gpu_measured = true;
-  if (is_required || gpu.is_worth_using()) { config_.card = gpu.card; }
+  config_.is_gpu_measured = gpu.card || !is_required;
+  config_.card = is_required || gpu.is_worth_using() ? gpu.card : std::nullopt;
+  link_.set_gpu({});
   const bool is_news = gpu.card || (!gpu.fault.empty() && !platform::gpu_advice().empty());
   spdlog::log(is_news ? spdlog::level::info : spdlog::level::debug, "GPU: {}; models use the {}",
               gpu.in_words().empty() ? "none" : gpu.in_words(), config_.card ? "GPU" : "processor");
@@ -156,8 +157,8 @@ asio::awaitable<Result<void>> HostedModel::find_card() {
     card->is_required = is_required;
     link_.set_gpu({static_cast<std::uint32_t>(most / 1'000'000),
                    static_cast<std::uint32_t>(card->speeds[split::kUsualType] / 1e6)});
-    link_.announce({});
   }
+  link_.announce({});
   co_return Result<void>();
 }
 
@@ -175,6 +176,7 @@ std::uint64_t HostedModel::card_bytes() const {
 split::Device HostedModel::device() {
   constexpr double kToyTokensPerS = 300;  // beyond this, the weights do not decide the speed
   split::Device device{config_.name, INT64_MAX, meter_.known(), 0, config_.card};
+  if (whole_ && link_.info().gpu.empty()) { device.card.reset(); }  // it has failed in use
   const auto placed =
       whole_ ? split::place_alone(whole_->shape, whole_->tokens, device) : std::nullopt;
   for (const bool is_prefill : {false, true}) {
@@ -260,9 +262,12 @@ asio::awaitable<Result<void>> HostedModel::replace(std::string path) {
   link_.detach(say("other_model_loading"));
   identity_.reset();
   co_await unload();
-  if (stopping_) { co_return Error{say("node_stopping")}; }
   config_.has_no_model = path.empty();
   config_.model_path = std::move(path);
+  config_.is_gpu_measured = false;  // its driver may have come, or a game may have ended
+  const Result<void> found = co_await find_card();
+  if (stopping_) { co_return Error{say("node_stopping")}; }
+  if (!found) { co_return found; }
   if (const Result<void> prepared = prepare(); !prepared) { co_return prepared; }
   co_return co_await load();
 }

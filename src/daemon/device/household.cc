@@ -54,14 +54,16 @@ models::Housemate housemate_of(const LivingMember& member, const split::Speeds& 
   const std::uint64_t shown = known != nullptr ? known->file_bytes * meta.decode_tokens_per_s : 0;
   const std::uint64_t speed = lends.bytes_per_s > 0 ? lends.bytes_per_s : shown;
   const std::uint64_t memory = std::max(meta.device.memory_bytes, offer);
-  return {.device = {member.member.name, memory, speed > 0 ? speeds_like(own, speed) : own,
-                     kHomeRoundTripS},
-          .lendable_bytes = offer > 0 ? memory : 0,
-          .lend_limit = offer,
-          .helps = meta.guessing >= membership::Guessing::Gives,
-          .keeps_model = true,
-          .model = known != nullptr ? std::string(known->name) : meta.model,
-          .has_guesser = meta.guessing == membership::Guessing::HasSmallModel};
+  return {
+      .device = {member.member.name, memory, speed > 0 ? speeds_like(own, speed) : own,
+                 kHomeRoundTripS},
+      .lendable_bytes = offer > 0 ? memory : 0,
+      .lend_limit = offer,
+      .helps = meta.guessing >= membership::Guessing::Gives,
+      .keeps_model = true,
+      .model = known != nullptr ? std::string(known->name) : meta.model,
+      .has_guesser = meta.guessing == membership::Guessing::HasSmallModel,
+      .stored = {known != nullptr && meta.offered_mebibytes > 0 ? std::string(known->name) : ""}};
 }
 
 Household::Household(CoreLoop& loop, NodeLending& lending, Self self)
@@ -99,6 +101,7 @@ asio::awaitable<void> Household::survey() {
   for (auto& [name, report] : reports_) {
     if (awake.contains(name)) { continue; }
     report.is_measuring = false;
+    report.is_asleep = true;
     if (report.progress.step != "done") { report.progress = {name, "away"}; }
   }
   asio::steady_timer pause(loop_.executor());

@@ -208,7 +208,7 @@ class NodeProcess {
   [[nodiscard]] DeviceControl::Process device_functions() {
     return {.use_model =
                 [this](std::string path, std::function<void(Result<void>)> done) {
-                  tasks_.spawn(use_model(std::move(path), std::move(done), false));
+                  tasks_.spawn(use_model(std::move(path), std::move(done)));
                 },
             .phone = phone_functions(),
             .set_up = std::bind_front(&PageSetup::take, &setup_)};
@@ -242,12 +242,10 @@ class NodeProcess {
     return open_server(std::move(server));
   }
 
-  asio::awaitable<void> use_model(std::string path, std::function<void(Result<void>)> done,
-                                  bool is_arranged) {
+  asio::awaitable<void> use_model(std::string path, std::function<void(Result<void>)> done) {
     Result<void> changed = co_await named_.table().use_as_own(std::move(path));
     named_.refresh(false, [] {});
     if (changed) {
-      config_.leaves_choice = is_arranged;
       write_itself_down();
       note_start(LastStart::of(config_));
     }
@@ -319,7 +317,8 @@ class NodeProcess {
     undecided.model.clear();
     if (config_.cluster.token) { note_start(undecided); }  // an admission must outlast Ctrl-C
     const bool agrees = co_await arranger_->ask_owner(io_);
-    if (!stopping_) { agrees ? start_with("") : pull_and_start(std::move(usual)); }
+    const std::string meanwhile = platform::status_of(usual.name) ? usual.name : "";
+    if (!stopping_) { agrees ? start_with(meanwhile) : pull_and_start(std::move(usual)); }
   }
 
   void pull_and_start(FirstPull first_pull) {
@@ -391,9 +390,7 @@ class NodeProcess {
     named_.join(*cluster_, *lending_);
     sharing_.emplace(io_.get_executor(), *lending_, *cluster_, config_, models_folder(config_));
     tasks_.spawn(sharing_->run());
-    const auto use = [this](std::string path, std::function<void(Result<void>)> done) {
-      tasks_.spawn(use_model(std::move(path), std::move(done), true));
-    };
+    const auto use = device_functions().use_model;
     const auto keep = [this] { note_start(LastStart::of(config_)); };
     device_.arrange_through(arranger_.emplace(
         Arranger::Host{config_, driver_, *lending_, model_, device_.pulls(), use, keep},

@@ -360,8 +360,11 @@ Result<void> DataFolder::forget_cluster() {
     if (auto removed = remove({name.c_str()}); !removed) { return removed; }
   }
   std::filesystem::remove_all(file(kLentWeights), ec);  // only a cache
+  if (LastStart last = last_start_in(path()); std::exchange(last.leaves_choice, std::nullopt)) {
+    if (auto saved = save_last_start(last); !saved) { return saved; }  // it was for this cluster
+  }
   return remove({kPhoneFile, kKeyring, kPastKeys, kMembers, kAnswersFile, kNamesFile,
-                 kSharedWithFile, kLendFile});
+                 kSharedWithFile, kLendFile, "arrangement.json"});
 }
 
 Result<void> DataFolder::remove(std::initializer_list<const char*> names) {

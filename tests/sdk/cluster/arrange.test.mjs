@@ -3,13 +3,15 @@ import assert from 'node:assert/strict';
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { open, skip } from '../support/browser.mjs';
 import { Hub } from '../support/hub.mjs';
 import { logged } from '../support/lending.mjs';
-import { ask, eventually, gossipNode, run, scratch, tinyModel } from '../support/murmur.mjs';
+import * as murmur from '../support/murmur.mjs';
 import { onLoopback } from '../support/opening.mjs';
 import { onTerminal } from '../support/terminal.mjs';
 
+const { ask, eventually, gossipNode, run, scratch, tinyModel } = murmur;
 const [small, large] = ['smollm2-360m-instruct', 'smollm2-1.7b-instruct'];
 const slow = 120_000;
 
@@ -39,6 +41,7 @@ async function runs(node, model) {
 async function atTerminal(t, name, verb, answer, data = scratch(t)) {
   const terminal = onTerminal(t, [...verb, '--name', name, '--data', data, ...onLoopback]);
   const node = { name, data, terminal, log: { join: () => terminal.shown } };
+  terminal.type('\r'); // too early to count
   if (answer !== undefined) await logged(node, /Press Enter to take it/, slow);
   if (answer) terminal.type(answer);
   [, node.url] = await logged(node, /listening on (\S+)\s/, slow);
@@ -76,17 +79,24 @@ test('without an answer it starts as before, and keeps its own choice', async (t
 test('a change outlasts a failed download, a sleeper and a kill, and deletes nothing', async (t) => {
   const hub = await hubWith(t, small);
   const auto = ['--model', 'auto'];
-  let desk = await gossipNode(t, 'desk', ['up'], auto);
-  let laptop = await gossipNode(t, 'laptop', ['join', desk.token], auto);
+  const ports = { desk: await murmur.freePort(), laptop: await murmur.freePort() };
+  const start = (name, verb, flags, data) => {
+    const place = ['--gossip', `127.0.0.1:${ports[name]}`, '--peer-port', '0', '--port', '0'];
+    return murmur.memberNode(t, name, verb, [...place, ...flags], { data });
+  };
+  let desk = await start('desk', ['up'], auto);
+  let laptop = await start('laptop', ['join', desk.token], auto);
   for (const node of [desk, laptop]) await runs(node, small);
   process.env.MURMUR_CATALOGUE = 'smollm2';
   const restarted = async (node, signal) => {
     node.signal(signal);
     await eventually(() => node.child.exitCode !== null || node.child.signalCode, 'its end');
-    const next = await gossipNode(t, node.name, ['up'], [], node.data);
+    const next = await start(node.name, ['up'], [], node.data);
     const members = async () => (await (await fetch(`${next.url}/murmur/peers`)).json()).members;
     const isThere = (it) => !it.self && it.state === 'alive';
-    await eventually(async () => (await members()).some(isThere), 'the other device', slow);
+    await eventually(async () => (await members()).some(isThere), 'the other device', 60_000).catch(
+      () => assert.fail([desk, laptop, next].map((it) => it.log.join('')).join('\n')),
+    );
     return next;
   };
   desk = await restarted(desk, 'SIGTERM');
@@ -111,8 +121,9 @@ test('a change outlasts a failed download, a sleeper and a kill, and deletes not
   laptop.signal('SIGCONT');
   const isDone = async () => {
     await answers(desk);
-    const { progress } = JSON.parse((await arrange(desk, '--json')).stdout);
-    return progress.length === 2 && progress.every((it) => it.step === 'done');
+    await sleep(300);
+    const order = ({ data }) => JSON.parse(readFileSync(join(data, 'arrangement.json'), 'utf8'));
+    return [desk, laptop].map(order).every((it) => it.model === large && it.done);
   };
   await eventually(isDone, 'both are done', slow);
   assert.match((await arrange(laptop)).stdout, /^now: smollm2-1.7b.*writes.*guesses ahead/s);
@@ -136,6 +147,5 @@ test('on the page Enter takes it too, and a new device brings a suggestion', { s
   await page.locator('nav a[href="#devices"]').click();
   await page.getByRole('button', { name: 'Arrange' }).click();
   await page.getByText(`murmur up --model ${small}`).first().waitFor({ timeout: slow });
-  if (process.env.MURMUR_PICTURE) await page.screenshot({ path: process.env.MURMUR_PICTURE });
   assert.equal((await health(laptop)).status, 'no_model');
 });

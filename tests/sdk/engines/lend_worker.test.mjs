@@ -92,6 +92,17 @@ test('a model on a head and two workers', async (t) => {
     }
   });
 
+  await t.test('reads further steps of a prompt while the first worker has one', async () => {
+    lenders[0].child.kill('SIGSTOP');
+    const prompt = 'Kasu beno, tari lumo. '.repeat(20);
+    const body = JSON.stringify({ prompt, n_predict: 1, stream: true, return_progress: true });
+    const signal = AbortSignal.timeout(60_000);
+    const reply = await fetch(`${head.url}/completion`, { method: 'POST', body, signal });
+    for await (const bytes of reply.body) {
+      if (/"processed":\d{3}/.test(Buffer.from(bytes))) lenders[0].child.kill('SIGCONT');
+    }
+  });
+
   await t.test('has confined workers that are the first to be killed for memory', () => {
     const folder = `/proc/${lenders[0].child.pid}`;
     assert.match(readFileSync(`${folder}/status`, 'utf8'), /NoNewPrivs:\s+1\nSeccomp:\s+2/);
