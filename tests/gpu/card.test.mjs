@@ -7,11 +7,12 @@ import { logged, standing } from '../sdk/support/lending.mjs';
 import * as murmur from '../sdk/support/murmur.mjs';
 import { onLoopback } from '../sdk/support/opening.mjs';
 import { publishedModel } from '../sdk/support/published.mjs';
-import { instead, lavapipe } from './lavapipe.mjs';
+import { instead, lavapipe, plainAttention } from './lavapipe.mjs';
 
 Object.assign(process.env, lavapipe);
 const { ask, eventually, gossipNode, run, scratch } = murmur;
-const flags = (model, gpu) => ['--model', model, '--gpu', gpu, '--ctx', '256', '--threads', '1'];
+const engine = ['--ctx', '256', '--threads', '1', ...plainAttention];
+const flags = (model, gpu) => ['--model', model, '--gpu', gpu, ...engine];
 const get = async (node, path) => (await fetch(node.url + path)).json();
 
 async function odds(node) {

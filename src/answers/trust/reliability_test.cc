@@ -356,7 +356,7 @@ TEST(RepeatFilter, SeveralQuestionsMayHaveTheSameAnswer) {
   }
 }
 
-TEST(Reliability, ATiedExamReplacesNobodyThoughOneTopicDiffersByChance) {
+TEST(Reliability, AfterACloseExamEachKindGoesToItsLeader) {
   Reliability reliability;
   const std::array<std::array<int, 2>, kWantedCount> right{
       {{17, 15}, {18, 16}, {14, 20}, {16, 17}}};
@@ -364,7 +364,9 @@ TEST(Reliability, ATiedExamReplacesNobodyThoughOneTopicDiffersByChance) {
     examine(reliability, kOwn, {kKinds.at(i)}, right.at(i)[0], 30);
     examine(reliability, kOther, {kKinds.at(i)}, right.at(i)[1], 30);
   }
-  for (const Wanted kind : kKinds) { EXPECT_FALSE(replaces_own(reliability, kOther, {kind})); }
+  for (std::size_t i = 0; i < kWantedCount; ++i) {
+    EXPECT_EQ(replaces_own(reliability, kOther, {kKinds.at(i)}), right.at(i)[1] > right.at(i)[0]);
+  }
 }
 
 TEST(Reliability, ALeadInEnglishIsBelievedInAScriptThatIsNotExamined) {

@@ -209,7 +209,9 @@ void Arranger::suggest() {
   if (present && plan && models::rank_of(plan->model) <= models::rank_of(present->model)) {
     // A smaller model is suggested only if the present one has lost a helper.
     if (!has_left) { plan = possible.with(present->model, language); }
-    if (plan && plan->seconds() * kGainMin > present->seconds()) { plan.reset(); }
+    const bool has_idle =
+        std::ranges::any_of(present->parts, [](auto& it) { return it.roles.empty(); });
+    if (plan && plan->seconds() * (has_idle ? 1 : kGainMin) >= present->seconds()) { plan.reset(); }
   }
   if (is_as_chosen || !knows_present_) { plan.reset(); }
   if (plan && (!suggestion_ || suggestion_->model != plan->model)) {

@@ -53,12 +53,12 @@ TEST(Placement, SplitsNothingThatFitsEvenIfALenderIsFaster) {
 
 TEST(Placement, NeverCutsBetweenLayersThatShareACache) {
   ModelShape tied = model();
-  tied.tied_layers = 12;
-  EXPECT_EQ(layers_of(placed(head(20), {lender("pi", 14)})), "desk:20 pi:8");
-  EXPECT_EQ(layers_of(std::get<Placement>(place(tied, kTokens, head(20), {lender("pi", 14)}))),
-            "desk:16 pi:12");
+  tied.tied_layers = 16;
+  EXPECT_EQ(layers_of(placed(head(20), {lender("pi", 18)})), "desk:14 pi:14");
+  EXPECT_EQ(layers_of(std::get<Placement>(place(tied, kTokens, head(20), {lender("pi", 18)}))),
+            "desk:12 pi:16");
   EXPECT_EQ(std::get<Shortfall>(place(tied, kTokens, head(20), {lender("pi", 10)})).bytes,
-            lender("pi", 12).bytes);
+            lender("pi", 16).bytes);
 }
 
 TEST(Placement, FillsTheFasterDevice) {
@@ -80,12 +80,11 @@ TEST(Placement, LeavesOutASlowOrDistantLenderThatIsNotNeeded) {
 }
 
 TEST(Placement, TakesAnotherDeviceOnlyIfItPays) {
-  const auto with_small_ones = [](double gigabytes) {
-    return layers_of(placed(
-        head(10), {lender("big", 18), lender("x", 9, gigabytes), lender("y", 9, gigabytes)}));
+  const auto with_third = [](std::size_t layers) {
+    return layers_of(placed(head(10), {lender("big", 18), lender("x", layers)}));
   };
-  EXPECT_EQ(with_small_ones(5.5), "desk:10 big:18");
-  EXPECT_EQ(with_small_ones(10), "desk:10 x:9 y:9");
+  EXPECT_EQ(with_third(2), "desk:10 big:18");
+  EXPECT_EQ(with_third(8), "desk:10 big:10 x:8");
 }
 
 TEST(Placement, SaysHowMuchAnotherLenderMustGive) {
@@ -105,20 +104,20 @@ TEST(Placement, NoLenderHelpsAHeadWithoutRoomForTheOutputLayer) {
             (Shortfall{7 * kMB, true}));
 }
 
-TEST(Placement, SendsNoMoreLayersThanItMustUnlessALenderIsClearlyFaster) {
-  EXPECT_EQ(layers_of(placed(head(20, 5), {lender("a", 20, 5.5)})), "desk:20 a:8");
-  EXPECT_EQ(layers_of(placed(head(20, 5), {lender("a", 20, 6.5)})), "desk:8 a:20");
+TEST(Placement, GivesALenderThatIsALittleFasterALittleMore) {
+  EXPECT_EQ(layers_of(placed(head(20, 5), {lender("a", 20, 5.5)})), "desk:13 a:15");
+  EXPECT_EQ(layers_of(placed(head(20, 5), {lender("a", 20, 6.5)})), "desk:12 a:16");
 }
 
 TEST(Placement, RepeatsTheEarlierOneWhileMeasurementsOnlyWobble) {
   const auto with = [](double a, double b, const std::vector<Share>& earlier = {}) {
     return placed(head(4), {lender("a", 20, a), lender("b", 20, b)}, earlier);
   };
-  const Placement first = with(5.2, 5);
-  ASSERT_EQ(layers_of(first), "desk:4 a:20 b:4");
-  EXPECT_EQ(layers_of(with(5, 5.2)), "desk:4 a:4 b:20");
-  EXPECT_EQ(layers_of(with(5, 5.2, first.shares)), "desk:4 a:20 b:4");
-  EXPECT_EQ(layers_of(with(2, 5, first.shares)), "desk:4 a:4 b:20");
+  const Placement first = with(5.8, 5);
+  ASSERT_EQ(layers_of(first), "desk:4 a:13 b:11");
+  EXPECT_EQ(layers_of(with(5, 5.8)), "desk:4 a:11 b:13");
+  EXPECT_EQ(layers_of(with(5, 5.8, first.shares)), "desk:4 a:13 b:11");
+  EXPECT_EQ(layers_of(with(1, 5, first.shares)), "desk:4 a:4 b:20");
 }
 
 TEST(Placement, DropsAnEarlierOneThatIsNoLongerPossibleOrNeeded) {

@@ -72,7 +72,7 @@ const bytesIn = (folder) => filesIn(folder).reduce((sum, file) => sum + statSync
 
 test('a model on a head and two workers', async (t) => {
   const lenders = [await lender(t), await lender(t)];
-  const head = await foreignServer(t, splitOver(lenders));
+  const head = await foreignServer(t, [...splitOver(lenders), '--cache-ram', '0']);
 
   await t.test('has exactly the log-probabilities of one engine', async () => {
     const alone = await foreignServer(t, [...model, '--device', 'none']);
@@ -92,7 +92,8 @@ test('a model on a head and two workers', async (t) => {
     }
   });
 
-  await t.test('reads further steps of a prompt while the first worker has one', async () => {
+  await t.test('reads further steps of a prompt while the first worker has one', async (own) => {
+    own.after(() => lenders[0].child.kill('SIGCONT'));
     lenders[0].child.kill('SIGSTOP');
     const prompt = 'Kasu beno, tari lumo. '.repeat(20);
     const body = JSON.stringify({ prompt, n_predict: 1, stream: true, return_progress: true });
