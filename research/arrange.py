@@ -104,6 +104,17 @@ def settled(host: Host, count: int) -> Json:
     return host.wait_until(view, "the arrangement", PATIENCE_S)
 
 
+def wait_for_hashes(host: Host) -> None:
+    """Hashing takes a core, and members read together only afterwards."""
+
+    def are_hashed() -> bool:
+        members = host.api.json("/murmur/peers")["members"]
+        return all(it["weights_hash"] or not it["model"] for it in members)
+
+    time.sleep(12)  # gossip tells of the new models
+    host.wait_until(are_hashed, "the files' hashes")
+
+
 def measure_household(name: str, setup: Setup, mirror: pathlib.Path, out: pathlib.Path) -> None:
     shapes = HOUSEHOLDS[name]
     os.environ |= {"HF_ENDPOINT": "http://127.0.0.1:8000", "MURMUR_CATALOGUE": "smollm,granite"}
@@ -121,9 +132,12 @@ def measure_household(name: str, setup: Setup, mirror: pathlib.Path, out: pathli
             if trial in finished_in(out):
                 continue
             plan = first.api.json(ARRANGEMENTS, {"model": offer["model"]})["chosen"]
+            for host, (_, memory, _) in zip(lab.hosts, shapes, strict=True):
+                if any(it["command"] and it["device"] == host.name for it in plan["parts"]):
+                    host.api.json("/murmur/lend", {"bytes": int(memory * 1e9)})  # as its owner
             settled(first, len(shapes))
-            time.sleep(25)  # until the files are hashed, and gossip has told of them
             writer = next(it for it in lab.hosts if it.name == plan["parts"][0]["device"])
+            wait_for_hashes(writer)
             speeds = speeds_of(writer.api, "murmur", PAGE_TOKENS, 64)
             plan["recommended"] = offer["recommended"]
             append(out, {"trial": trial, "plan": plan, **speeds})

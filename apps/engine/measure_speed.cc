@@ -185,15 +185,17 @@ int print_speeds(unsigned threads, bool has_details) {
       speeds[split::kPrefill + type].push_back(speed_of(cores, type, 0, kStepTokens));
     }
   };
-  // Most weights have these two types, so one disturbance must not spoil them.
+  // Most weights have these three types, so one disturbance must not spoil them.
   for (std::size_t i = 0; i < std::size(kMeasuredTypes); ++i) {
     if (i % 4 == 0) { measure(GGML_TYPE_Q4_K); }
     if (i % 8 == 0) { measure(GGML_TYPE_Q6_K); }
+    if (i % 8 == 7) { measure(GGML_TYPE_Q4_0); }
     measure(kMeasuredTypes[i]);
   }
-  for (auto& [type, all] : speeds) {
-    std::ranges::sort(all);
-    std::printf("%u %.0f %s\n", type, all[all.size() / 2] * std::min(own.quota, 1.0),
+  for (const auto& [type, all] : speeds) {
+    double byte_s = 0;  // a core that is shared with another thread is fast and slow in turns
+    for (const double it : all) { byte_s += 1 / (it * static_cast<double>(all.size())); }
+    std::printf("%u %.0f %s\n", type, std::min(own.quota, 1.0) / byte_s,
                 ggml_type_name(static_cast<ggml_type>(type % split::kPrefill)));
   }
   return 0;

@@ -37,7 +37,7 @@ test('the doctor names a slow card, and a node leaves it alone', async (t) => {
 
 const splits = {
   llama: ['7M', '47M', /[12] of its own layers on the GPU;/],
-  qwen3moe: ['7M', '48.8M', /on the GPU, \d without their experts/],
+  qwen3moe: ['7M', '49M', /on the GPU, \d without their experts/],
 };
 for (const [architecture, [card, memory, plan]] of Object.entries(splits)) {
   test(`${architecture} on a card, the processor and a lender is as on one device`, async (t) => {
@@ -45,7 +45,7 @@ for (const [architecture, [card, memory, plan]] of Object.entries(splits)) {
     const limits = ['--gpu-memory', card, '--memory', memory];
     const head = await gossipNode(t, 'head', ['up'], [...flags(model, 'on'), ...limits]);
     const under = process.env.MURMUR_LENDER ? instead(process.env.MURMUR_LENDER) : [];
-    const lends = [...onLoopback, '--lend', '29M', '--threads', '1', '--gpu', 'off'];
+    const lends = [...onLoopback, '--lend', '32M', '--threads', '1', '--gpu', 'off'];
     await murmur.memberNode(t, 'attic', ['join', head.token], lends, { under });
     const layers = await standing(head);
     const [line] = await logged(head, /plan: .*/);
@@ -72,8 +72,12 @@ test('a member announces its card, and guesses with it', async (t) => {
   assert.ok((await pc()).gpu_bytes_per_s > 0);
   const more = { max_tokens: 24, temperature: 0.01, murmur: { trace: true } };
   more.logit_bias = [...'abcdefgh'].map((it) => [it, 50]);
-  const reply = await desk.client.chat.completions.create(ask('Erzähle eine Geschichte.', more));
-  assert.match(JSON.stringify(reply.murmur.checks), /pc saved time by guessing/);
+  // The driver compiles its programs during the first answers.
+  const isHelped = async () => {
+    const reply = await desk.client.chat.completions.create(ask('Erzähle etwas.', more));
+    return /pc saved time by guessing/.test(JSON.stringify(reply.murmur.checks));
+  };
+  await eventually(isHelped, 'its guesses are taken', 120_000);
 });
 
 test('models that do not fit the card together take turns on it', async (t) => {

@@ -71,8 +71,7 @@ http::ClusterView ClusterAdmin::view() const {
   list_members(loop_, cluster_.signatures(), removed_, view);
   settle_display_names(view);
   show_limits(loop_, view);
-  show_help(loop_, view);
-  if (advise_) { advise_(view); }
+  gossip_.advise(view);
   cluster_.answers().fill(view);
   view.missed_key_change = gossip_.troubles().missed_key_change(loop_.now());
   view.troubles = troubles(view.members.size());

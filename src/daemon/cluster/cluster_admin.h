@@ -37,7 +37,6 @@ class ClusterAdmin final : public http::ClusterService {
   /// Sets the function that is called when the owner made the node leave for good; it must stop the
   /// node.
   void when_left(std::function<void()> on_left) { on_left_ = std::move(on_left); }
-  void advise_with(std::function<void(http::ClusterView&)> advise) { advise_ = std::move(advise); }
   /// Hears devices that want to join on these networks.
   void hear_devices(const std::vector<net::OwnAddress>& networks);
   /// Takes every notice of gossip.
@@ -78,7 +77,6 @@ class ClusterAdmin final : public http::ClusterService {
   std::set<std::string> removed_;              // members that have not come back
   std::function<void(Result<void>)> on_forgotten_;  // set while a client waits for leave()
   std::function<void()> on_left_;
-  std::function<void(http::ClusterView&)> advise_;
 };
 
 /// The administration of a node whose peers are configured: it has no members, and refuses every

@@ -224,13 +224,18 @@ const membership::Membership& GossipLink::membership() const {
   return loop_.core().cluster()->membership();
 }
 
+void GossipLink::advise(http::ClusterView& view) const {
+  show_help(loop_, view);
+  if (adviser_) { adviser_(view); }
+}
+
 /// Tells the owner what this device adds, once that is known, and again when the advice changes.
 void GossipLink::log_help() {
   if (gone_) { return; }
   http::ClusterView view;
   list_members(loop_, cluster_.signatures(), {}, view);
   settle_display_names(view);
-  show_help(loop_, view);
+  advise(view);
   const auto self = std::ranges::find(view.members, true, &http::PeerView::is_self);
   if (self == view.members.end() || self->adds.empty() || self->exam == "open") { return; }
   const std::string situation = self->model + " " + self->copy_from;

@@ -18,6 +18,7 @@
 #include "daemon/cluster/cluster.h"
 #include "daemon/core/core_loop.h"
 #include "net/peer/gossip_transport.h"
+#include "server/admin/cluster_view.h"
 
 namespace murmur::daemon {
 
@@ -113,6 +114,11 @@ class GossipLink final : public net::GossipSink {
   void on_visit(membership::VisitId visit, const gossip::StreamMessage& message) override;
   void on_answer(membership::StreamId call, const gossip::StreamMessage& message) override;
   void on_call_failed(const membership::CallFailed& failure) override;
+  /// Says what each member adds and could add. An adviser has the last word on that.
+  void advise(http::ClusterView& view) const;
+  void advise_with(std::function<void(http::ClusterView&)> adviser) {
+    adviser_ = std::move(adviser);
+  }
 
  private:
   [[nodiscard]] const membership::Membership& membership() const;
@@ -133,7 +139,8 @@ class GossipLink final : public net::GossipSink {
   bool members_came_ = false;                // in this step
   std::uint64_t name_changes_ = 0;           // as of the last attempt to save them
   std::vector<Sentence> audience_troubles_;  // as they were logged
-  std::string told_help_;                    // the model and the advice of the last log_help()
+  std::function<void(http::ClusterView&)> adviser_;
+  std::string told_help_;  // the model and the advice of the last log_help()
   bool gone_ = false;
   std::vector<std::function<void()>> on_gone_;
 };

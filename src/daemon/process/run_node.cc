@@ -395,7 +395,7 @@ class NodeProcess {
     device_.arrange_through(arranger_.emplace(
         Arranger::Host{config_, driver_, *lending_, model_, device_.pulls(), use, keep},
         cluster_->data_folder()));
-    driver_.admin().advise_with([this](http::ClusterView& view) { arranger_->advise(view); });
+    link.advise_with([this](http::ClusterView& view) { arranger_->advise(view); });
     watch_.emplace(io_.get_executor(), config_.name, *cluster_, link, driver_.admin(),
                    [this](const std::string& address) { return move_to(address); });
     const auto seeks = [&] { return link.is_alone() && !cluster_->config().is_offline(); };
