@@ -199,11 +199,11 @@ packages_for() {
   case $1 in
     test) printf '%s\n' "${TEST_PACKAGES[@]}" "${STUDY_PACKAGES[@]}" ;;
     lint) printf '%s\n' "${LINT_PACKAGES[@]}" ;;
-    gpu) printf '%s\n' mesa-vulkan-drivers ;;
+    gpu) printf '%s\n' libvulkan1 ;;
     macos-arm64) printf '%s\n' llvm-14 ;;
     all)
       printf '%s\n' "${TEST_PACKAGES[@]}" "${STUDY_PACKAGES[@]}" "${LINT_PACKAGES[@]}" \
-        "${ALL_PACKAGES[@]}" mesa-vulkan-drivers
+        "${ALL_PACKAGES[@]}" libvulkan1
       if ! is_aarch64; then
         printf '%s\n' "${CROSS_PACKAGES[@]}" "${RELEASE_PACKAGES[@]}" "${WINDOWS_PACKAGES[@]}" \
           qemu-user-static

@@ -158,7 +158,9 @@ void note_context(llama_model* weights, llama_context* context, const common_par
   if (llama_model_n_swa(weights) == 0 || !cells_move) {
     it.shop.exact_guesses = guessing::exact_guesses_of(context);
   }
-  if (it.gpu_percent > 0) { it.shop.costs = guessing::measure_steps(context); }
+  if (it.gpu_percent > 0 && !it.shop.is_forced) {
+    it.shop.costs = guessing::measure_steps(context);
+  }
   llama_set_embeddings(context, params.embedding);
   std::fprintf(
       stderr, "guessing: for %s\n",

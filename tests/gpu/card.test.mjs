@@ -7,11 +7,11 @@ import { logged, standing } from '../sdk/support/lending.mjs';
 import * as murmur from '../sdk/support/murmur.mjs';
 import { onLoopback } from '../sdk/support/opening.mjs';
 import { publishedModel } from '../sdk/support/published.mjs';
-import { instead, lavapipe, plainAttention } from './lavapipe.mjs';
+import { instead, lavapipe, fewShaders } from './lavapipe.mjs';
 
 Object.assign(process.env, lavapipe);
 const { ask, eventually, gossipNode, run, scratch } = murmur;
-const engine = ['--ctx', '256', '--threads', '1', ...plainAttention];
+const engine = ['--ctx', '256', '--threads', '1', ...fewShaders];
 const flags = (model, gpu) => ['--model', model, '--gpu', gpu, ...engine];
 const get = async (node, path) => (await fetch(node.url + path)).json();
 
@@ -37,7 +37,7 @@ test('the doctor names a slow card, and a node leaves it alone', async (t) => {
 
 const splits = {
   llama: ['7M', '47M', /[12] of its own layers on the GPU;/],
-  qwen3moe: ['7M', '49M', /on the GPU, \d without their experts/],
+  qwen3moe: ['6500K', '49M', /on the GPU, \d without their experts/],
 };
 for (const [architecture, [card, memory, plan]] of Object.entries(splits)) {
   test(`${architecture} on a card, the processor and a lender is as on one device`, async (t) => {
@@ -61,9 +61,7 @@ for (const [architecture, [card, memory, plan]] of Object.entries(splits)) {
 }
 
 test('a member announces its card, and guesses with it', async (t) => {
-  const always = '--engine-arg=--always-together';
-  const writer = [...flags(publishedModel(t, 'llama'), 'off'), always];
-  const desk = await gossipNode(t, 'desk', ['up'], writer);
+  const desk = await gossipNode(t, 'desk', ['up'], flags(publishedModel(t, 'llama'), 'off'));
   const small = flags(publishedModel(t, 'llama', { isSmall: true }), 'on');
   await gossipNode(t, 'pc', ['join', desk.token], [...small, '--gpu-memory', '500M']);
   const pc = async () => (await get(desk, '/murmur/peers')).members.find((it) => it.name === 'pc');

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
-import { instead, lavapipe, plainAttention } from '../gpu/lavapipe.mjs';
+import { instead, lavapipe, fewShaders } from '../gpu/lavapipe.mjs';
 import { logged } from '../sdk/support/lending.mjs';
 import { eventually, memberNode, required, run, scratch } from '../sdk/support/murmur.mjs';
 import { onLoopback } from '../sdk/support/opening.mjs';
@@ -26,7 +26,7 @@ test('a Windows PC answers on its GPU for a Linux laptop', async (t) => {
   const under = instead(required('MURMUR_LINUX_PROGRAM'));
   const laptop = await memberNode(t, 'laptop', ['up'], [...onLoopback, '--model', 'none'], { under });
   const flags = ['--name', 'pc', '--gpu', 'on', '--ctx', '256', '--guesser', 'off', ...onLoopback];
-  flags.push(...plainAttention);
+  flags.push(...fewShaders);
   const model = `Z:${required('MURMUR_SMOLLM2_135M')}`;
   const child = spawn('wine', [program, 'join', laptop.token, '--model', model, ...flags], { env });
   const pc = { name: 'pc', log: [] };

@@ -34,6 +34,7 @@ async function lender(t, { cache = scratch(t), cacheBytes = 1e8, memory = 1e8 } 
     head.on('close', () => stdin.destroy()).pipe(stdin);
     stdout.on('data', () => it.answers++).pipe(head);
     head.on('close', () => stdout.resume());
+    worker.ended.then(() => head.destroy());
   });
   t.after(() => server.close());
   await once(server.listen(it.path), 'listening');
