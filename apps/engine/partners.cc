@@ -52,6 +52,7 @@ struct Server {
   std::string head_path;  // may be the model's own
   llama_load_mode load_mode = LLAMA_LOAD_MODE_AUTO;
   std::int32_t threads = 1;
+  llama_context_params drafting = llama_context_default_params();
   guessing::Workshop shop;  // without a model if nothing is guessed
   std::pair<int, std::shared_ptr<Writing>> unhelped{-1, {}};  // the last task without members
 
@@ -149,6 +150,10 @@ void note_context(llama_model* weights, llama_context* context, const common_par
     return;
   }
   it.threads = llama_n_threads(context);
+  if (it.gpu_percent > 0) {  // its owner may have set these to avoid a driver's fault
+    it.drafting.flash_attn_type = params.flash_attn_type;
+    it.drafting.n_ubatch = llama_n_ubatch(context);
+  }
   it.shop.model = weights;
   it.takes_guesses_back = llama_n_rs_seq(context) > 0 ||
                           (!llama_model_is_recurrent(weights) && !llama_model_is_hybrid(weights));
@@ -285,7 +290,7 @@ std::string answer(const together::Channel& channel, together::Progress& progres
   const std::unique_lock lock(it.shop.guesser_mutex, std::try_to_lock);
   if (it.shop.model == nullptr || greeting != guessing::kGreeting || !lock) { return "{}"; }
   if (!it.shop.guesser && it.small_model_path.empty()) {
-    it.shop.guesser = guessing::Guesser::create(it.shop.model, it.threads);
+    it.shop.guesser = guessing::Guesser::create(it.shop.model, it.threads, it.drafting);
   }
   if (!it.shop.guesser) {
     const std::uint64_t bytes = it.small_model_path.empty() ? llama_model_size(it.shop.model) : 0;

@@ -37,7 +37,7 @@ test('the doctor names a slow card, and a node leaves it alone', async (t) => {
 
 const splits = {
   llama: ['7M', '47M', /[12] of its own layers on the GPU;/],
-  qwen3moe: ['6500K', '49M', /on the GPU, \d without their experts/],
+  qwen3moe: ['6.5M', '49M', /on the GPU, \d without their experts/],
 };
 for (const [architecture, [card, memory, plan]] of Object.entries(splits)) {
   test(`${architecture} on a card, the processor and a lender is as on one device`, async (t) => {

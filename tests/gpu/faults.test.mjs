@@ -44,7 +44,7 @@ for (const [name, [backend, env, reason]] of Object.entries(faults)) {
     const [doctor, required] = await Promise.all([run('doctor'), run(...serve, '--gpu', 'on')]);
     assert.match(doctor.stdout, reason);
     assert.match(required.stderr, /--gpu on: found no GPU/);
-    const [, url] = await logged({ name, log }, /listening on (\S+)/);
+    const [, url] = await logged({ name, log }, /listening on (http\S+)/);
     assert.match(log.join(''), reason);
     const reply = await new murmur.Node(name, child, url).client.chat.completions.create(question);
     assert.match(reply.choices[0].message.content, /42/);

@@ -28,15 +28,16 @@ Tokens parent_of(const Tokens& path) { return {path.begin(), path.end() - 1}; }
 
 }  // namespace
 
-std::unique_ptr<Guesser> Guesser::create(llama_model* model, std::int32_t threads) {
+std::unique_ptr<Guesser> Guesser::create(llama_model* model, std::int32_t threads,
+                                         llama_context_params settings) {
   // The cache is smaller than the model, and the owner keeps some of the free memory.
   if (platform::free_memory_bytes().value_or(UINT64_MAX) < llama_model_size(model)) {
     return nullptr;
   }
   const bool is_recurrent = llama_model_is_recurrent(model) || llama_model_is_hybrid(model);
-  llama_context_params settings = llama_context_default_params();
   settings.n_ctx = kGuesserContext;
-  settings.n_batch = settings.n_ubatch = kReadAtOnce;
+  settings.n_batch = kReadAtOnce;
+  settings.n_ubatch = std::min(settings.n_ubatch, kReadAtOnce);
   settings.n_seq_max = is_recurrent ? kRecurrentSequences : kSequences;
   settings.n_threads = settings.n_threads_batch = threads;
   settings.kv_unified = true;

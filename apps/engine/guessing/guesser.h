@@ -24,8 +24,11 @@ namespace murmur::guessing {
 /// model has read has its own sequence in the cache, so a recurrent state needs no rolling back.
 class Guesser {
  public:
-  /// Returns null if too little memory is free. The model must outlive it.
-  [[nodiscard]] static std::unique_ptr<Guesser> create(llama_model* model, std::int32_t threads);
+  /// Returns null if too little memory is free. The model must outlive it. `settings` may choose
+  /// the attention's kernel, and smaller steps.
+  [[nodiscard]] static std::unique_ptr<Guesser> create(
+      llama_model* model, std::int32_t threads,
+      llama_context_params settings = llama_context_default_params());
   explicit Guesser(llama_context_ptr context);
 
   /// Begins another text. What it shares with the last one is not read again, give or
