@@ -61,14 +61,15 @@ for (const [architecture, [card, memory, plan]] of Object.entries(splits)) {
 }
 
 test('a member announces its card, and guesses with it', async (t) => {
-  const desk = await gossipNode(t, 'desk', ['up'], flags(publishedModel(t, 'llama'), 'off'));
+  const writer = ['--model', publishedModel(t, 'llama'), '--gpu', 'off', '--threads', '1'];
+  const desk = await gossipNode(t, 'desk', ['up'], [...writer, '--engine-arg=--always-together']);
   const small = flags(publishedModel(t, 'llama', { isSmall: true }), 'on');
   await gossipNode(t, 'pc', ['join', desk.token], [...small, '--gpu-memory', '500M']);
   const pc = async () => (await get(desk, '/murmur/peers')).members.find((it) => it.name === 'pc');
   await eventually(async () => (await pc())?.gpu, 'its model is on the GPU');
   assert.equal((await pc()).gpu_bytes, 500e6);
   assert.ok((await pc()).gpu_bytes_per_s > 0);
-  const more = { max_tokens: 24, temperature: 0.01, murmur: { trace: true } };
+  const more = { max_tokens: 12, temperature: 0.5, frequency_penalty: 2, murmur: { trace: true } };
   more.logit_bias = [...'abcdefgh'].map((it) => [it, 50]);
   // The driver compiles its programs during the first answers.
   const isHelped = async () => {

@@ -13,8 +13,8 @@ export const lavapipe = {
   MESA_SHADER_CACHE_DIR: mesa,
 };
 
-/** The driver takes minutes to compile flash attention, and steps of several tokens. */
-export const fewShaders = ['--flash-attn', 'off', '--ubatch-size', '1', '--always-together'].map(
+/** The driver takes minutes to compile flash attention, and each size of a step. */
+export const fewShaders = ['--flash-attn', 'off', '--ubatch-size', '2', '--always-together'].map(
   (it) => `--engine-arg=${it}`,
 );
 
