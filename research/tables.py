@@ -44,7 +44,15 @@ def household_cases(half: str) -> list[Case]:
     """Reads household_tables. An answer may have several spellings, with | between them."""
     tables = tomllib.loads((HOUSEHOLD / f"{half}.toml").read_text(encoding="utf-8"))["table"]
     return [
-        Case(f"{t['file']} {i}", t["language"], t["file"], t["text"], it["ask"], it.get("answer"))
+        Case(
+            f"{t['file']} {i}",
+            t["language"],
+            t["file"],
+            t["text"],
+            it["ask"],
+            it.get("answer"),
+            (t["second_file"], t["second_text"]) if "second_file" in t else None,
+        )
         for t in tables
         for i, it in enumerate(t["questions"])
     ]
@@ -111,12 +119,13 @@ def print_summary(records: list[Json]) -> None:
 def run(options: argparse.Namespace) -> None:
     """Asks all questions that --out lacks."""
     asked = public_cases(options.public) if options.public else cases(options.half, options.rows)
-    if options.household:
-        asked = household_cases(options.half)
+    half = "exports-" * options.exports + options.half
+    if options.household or options.exports:
+        asked = household_cases(half)
     kept = {it.name for it in sorted(asked, key=lambda it: digest(it.name))[: options.limit]}
     source = options.public.name if options.public else f"{options.half}, {options.rows} rows"
-    if options.household:
-        source = f"household, {options.half}"
+    if options.household or options.exports:
+        source = f"household, {half}"
     finished = finished_in(options.out)
     with cluster(options.models, Setup(4096, options.threads, [])) as node:
         for name in options.systems:
@@ -127,7 +136,7 @@ def run(options: argparse.Namespace) -> None:
                 if trial in finished or case.name not in kept:
                     continue
                 record = {"trial": trial, "setting": setting, "language": case.language}
-                result = timed(system, Text(case.file_name, case.table), case.question)
+                result = timed(system, Text(case.file_name, case.table, case.second), case.question)
                 whole = record | {"question": case.question, "wanted": case.answer} | result
                 append(options.out, whole)
                 print(f"{trial} {whole['seconds']:.1f} s: {mark_of(whole)}", file=sys.stderr)
@@ -143,6 +152,7 @@ def main() -> None:
     add("--half", choices=("tune", "held-out"), default="tune")
     add("--rows", type=int, default=30, help="of each table; at least 30")
     add("--household", action="store_true", help="ask about the tables of household_tables")
+    add("--exports", action="store_true", help="likewise, about its exports of banks and meters")
     add("--threads", type=int, default=0, help="of each node; 0: its own choice")
     add("--public", type=pathlib.Path, help="a folder with questions.jsonl and its CSV files")
     add("--systems", nargs="+", choices=("murmur", "alone"), default=["murmur"])

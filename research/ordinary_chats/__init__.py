@@ -26,6 +26,8 @@ WARNINGS = {
     "table_readings_differ",
     "table_second_declined",
     "table_sum_of_readings",
+    "table_meter_falls",
+    "table_same_query",
     "table_other_reading",
     "table_units_mixed",
     "number_doubted",

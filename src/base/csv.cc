@@ -245,12 +245,20 @@ std::optional<std::size_t> first_with(const Sample& sample, const std::vector<st
   return found;
 }
 
-/// Returns how well a header fits the rows below it; more is better.
+/// Returns how well a header fits the rows below it; more is better. It may be a line about a wider
+/// table further down.
 auto fit_of(const Sample& sample, std::size_t head) {
-  const std::size_t width = sample[head].row.cells.size();
-  const auto rows =
-      std::count_if(sample.begin() + static_cast<std::ptrdiff_t>(head), sample.end(),
-                    [width](const TableHead& other) { return other.row.cells.size() == width; });
+  const auto width_of = [](const TableHead& it) { return it.row.cells.size(); };
+  const std::size_t width = width_of(sample[head]);
+  const auto below = std::span(sample).subspan(head);
+  std::ptrdiff_t rows = 0;
+  for (const TableHead& it : below) {
+    const bool is_header =
+        width_of(it) > width && std::ranges::none_of(it.row.cells, is_mostly_digits);
+    if (&it == below.data() || is_header) {
+      rows = std::max(rows, std::ranges::count(below, width_of(it), width_of));
+    }
+  }
   return std::tuple(width > 1, rows, width);
 }
 
@@ -298,6 +306,11 @@ std::size_t rows_above_header(std::span<const Cells> rows, std::size_t width) {
     if ((has_gap || may_name_groups) && !is_title(rows[i])) { break; }
     // Alone, a cell may name a column of sentences with commas.
     if (begins_figures(rows.subspan(i + 1), std::max<std::size_t>(widest, 2))) { return i + 1; }
+    const auto wider = std::ranges::find_if(
+        rows.subspan(i), [&](const Cells& it) { return filled_cells(it) > widest; });
+    if (rows.end() - wider > wider - rows.begin() && begins_figures({wider, rows.end()}, widest)) {
+      continue;
+    }
     if (widest > 1 && begins_figures(rows.subspan(i), widest - 1) && filled + 1 >= most) { break; }
   }
   return first;

@@ -28,6 +28,7 @@ class Text:
 
     name: str
     content: str
+    second: tuple[str, str] | None = None  # another file's name and content; only for Murmur
 
 
 class System(Protocol):
@@ -126,10 +127,10 @@ class Murmur:
 
     def ask(self, text: Text, question: str) -> Json:
         # A node recognises a document that it has, and may have dropped one that it had.
-        target = "/murmur/documents?name=" + urllib.parse.quote(text.name, safe="")
-        stored = post(self.node, target, text.content.encode(), "text/plain")
-        content = [
-            {"type": "file", "file": {"file_id": stored["id"], "filename": text.name}},
-            {"type": "text", "text": question},
-        ]
+        content: list[Json] = []
+        for name, body in filter(None, [(text.name, text.content), text.second]):
+            target = "/murmur/documents?name=" + urllib.parse.quote(name, safe="")
+            stored = post(self.node, target, body.encode(), "text/plain")
+            content.append({"type": "file", "file": {"file_id": stored["id"], "filename": name}})
+        content.append({"type": "text", "text": question})
         return complete(self.node, content, self.fields)

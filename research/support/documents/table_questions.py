@@ -42,6 +42,7 @@ class Case:
     table: str
     question: str
     answer: list[str] | None
+    second: tuple[str, str] | None = None  # another file's name and text
 
 
 @dataclass(frozen=True)

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <span>
 #include <string>
@@ -107,6 +108,7 @@ struct Vectors;  // vectors.h
 struct ParsedTable {
   std::string key;
   std::shared_ptr<const table::Sheet> sheet;
+  std::map<std::uint64_t, std::string> labels;  ///< of table::Meanings, by the hash of its grammar
 };
 
 /// A file with pages that still need text recognition.

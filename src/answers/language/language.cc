@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <string>
 #include <vector>
 
@@ -25,9 +26,9 @@ constexpr auto kLanguages = std::to_array<Language>({
         " warum welche welcher welches welchem welchen wird hat gibt ich und im von für"
         " viel viele wir haben habe mein meine unser unsere als am auf bei mit noch nicht oder "},
     {"fra", Script::Latin, " le la les un une est sont quel quelle quels qui quand où "
-        "comment combien pourquoi que de du des dans et pour "},
+        "comment combien pourquoi que de du des dans et pour en je ai nous "},
     {"spa", Script::Latin, " el la los las un una es son qué quién cuál cuándo dónde cómo "
-        "cuánto cuántos cuántas de del en y por para "},
+        "cuánto cuántos cuántas de del en y por para que he hemos "},
     {"por", Script::Latin, " o a os as um uma é são que quem qual quando onde como quanto "
         "quantos de do da em no na para "},
     {"ita", Script::Latin, " il lo la le gli un una è sono che chi cosa qual quale quando "
@@ -55,20 +56,22 @@ constexpr auto kLanguages = std::to_array<Language>({
 
 }  // namespace
 
-std::string_view language_of(std::string_view text, std::string_view likely) {
+std::string_view language_of(std::string_view text, std::string_view likely, double lead) {
   constexpr std::size_t kSampleBytes = 4096;
   const Script script = script_of(text);
   const std::string plain = comparable(utf8_prefix(text, kSampleBytes));
   const std::vector<Span> words = atoms_in(plain);
-  return std::ranges::max_element(kLanguages, {},
-                                  [&](const Language& language) -> std::ptrdiff_t {
-                                    if (language.script != script) { return -1; }
-                                    const auto count = std::ranges::count_if(words, [&](Span word) {
-                                      return language.words.find(" " + std::string(word.in(plain)) +
-                                                                 " ") != std::string_view::npos;
-                                    });
-                                    return language.code == likely ? (3 * count / 2) + 2 : count;
-                                  })
+  return std::ranges::max_element(
+             kLanguages, {},
+             [&](const Language& language) -> double {
+               if (language.script != script) { return -1; }
+               const auto count = std::ranges::count_if(words, [&](Span word) {
+                 return language.words.find(" " + std::string(word.in(plain)) + " ") !=
+                        std::string_view::npos;
+               });
+               const auto score = static_cast<double>(count);
+               return language.code == likely ? std::floor(1.5 * score) + lead : score;
+             })
       ->code;
 }
 

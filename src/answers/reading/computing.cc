@@ -8,16 +8,18 @@
 
 #include "answers/helpers/candidates.h"
 #include "answers/helpers/second_opinion.h"
-#include "answers/language/language.h"
 #include "answers/language/words.h"
 #include "answers/reading/choice.h"
 #include "answers/reading/conclusion.h"
 #include "answers/reading/prompts.h"
+#include "answers/reading/table/meanings.h"
 #include "answers/reading/table/question.h"
+#include "answers/reading/table/sense.h"
 #include "answers/reading/table/statement.h"
 #include "answers/reading/table/translations.h"
 #include "answers/reading/transcript.h"
 #include "answers/tuning.h"
+#include "base/hash.h"
 #include "base/text.h"
 
 namespace murmur::moa {
@@ -153,7 +155,8 @@ class Computing final : public Machine {
     reader_.reset();
     // The cells of one file must not outlive it in another.
     if (places_.front().file == places_.back().file) {
-      parsed = {key, std::make_shared<const table::Sheet>(sheet_)};
+      parsed.key = key;
+      parsed.sheet = std::make_shared<const table::Sheet>(sheet_);
     }
     return true;
   }
@@ -164,6 +167,34 @@ class Computing final : public Machine {
       return false;
     }
     if (sheet_.rows.empty()) { return leave(orders); }
+    meanings_.emplace(sheet_);
+    if (meanings_->empty() || !labels().empty()) { return go_on(&Computing::querying); }
+    writing_.start(
+        *inquiry_,
+        task_for(meanings_->conversation(),
+                 {.tokens_max = 2 * kQueryTokens, .form = grammar_form(meanings_->grammar())}),
+        orders);
+    return go_on(&Computing::labelling);
+  }
+
+  /// Returns the labels of the values, which a file keeps for its next questions.
+  std::string& labels() {
+    constexpr std::size_t kKeptMax = 16;
+    auto& kept = inquiry_->collection().files()[places_[0].file].document->parsed->labels;
+    TraceHash hash;
+    hash.add(meanings_->grammar() + inquiry_->leader().model_name);
+    if (kept.size() >= kKeptMax && !kept.contains(hash.value())) { kept.clear(); }
+    return kept[hash.value()];
+  }
+
+  bool labelling(const RunView& run, Orders& orders) {
+    if (writing_.waits(*inquiry_, run, orders)) { return false; }
+    if (writing_.has_reply()) { labels() = meanings_->labels_in(writing_.reply().text); }
+    return go_on(&Computing::querying);
+  }
+
+  bool querying(const RunView& run, Orders& orders) {
+    meanings_->apply(labels(), sheet_);
     const bool continues = inquiry_->wish().continues;
     table::Cues cues = table::cues_in(inquiry_->question());
     cues.refers_back = cues.refers_back || continues;
@@ -171,8 +202,6 @@ class Computing final : public Machine {
     cues.calculates = inquiry_->wish().may_calculate;
     cues_ = cues;
     question_.emplace(inquiry_->question(), chat_so_far(*inquiry_), sheet_, cues);
-    language_ = document::language_of(inquiry_->question());
-    if (cues.refers_back) { language_ = document::language_of(inquiry_->request()); }
     Transcript(*inquiry_, run.cluster.memory()).remember(run.cluster.memory());
     ask(orders);
     if (auto idle =
@@ -196,6 +225,15 @@ class Computing final : public Machine {
     return go_on(&Computing::checking);
   }
 
+  /// Returns whether the previous answer shows this calculation, although its question was another.
+  [[nodiscard]] bool repeats(const table::Verdict& verdict, const RunView& run) const {
+    const prompt::Conversation& chat = *run.conversation;
+    return verdict.fault.empty() && chat.size() > 2 &&
+           !table::stands_in(inquiry_->question(), chat[chat.size() - 3].content) &&
+           table::shows_calculation(chat[chat.size() - 2].content,
+                                    in_words(verdict.formula, sheet_));
+  }
+
   bool checking(const RunView& run, Orders& orders) {
     if (writing_.waits(*inquiry_, run, orders)) { return false; }
     const TaskState& reply = writing_.reply();
@@ -203,8 +241,11 @@ class Computing final : public Machine {
     const table::Verdict verdict = writing_.has_reply()
                                        ? question_->judge(reply.text)
                                        : table::Verdict{say("nobody_could_read", reply.detail)};
-    if (verdict.fault.empty() || !best_) { best_ = verdict; }
-    if (!run.obstacle() && verdict.may_be_stale) {
+    // Without the chat, the model has nothing to copy.
+    const bool is_copied = has_chat_ && !run.obstacle() && repeats(verdict, run);
+    if (!is_copied && (verdict.fault.empty() || !best_)) { best_ = verdict; }
+    if (is_copied || (!run.obstacle() && verdict.may_be_stale)) {
+      has_chat_ = false;
       question_.emplace(inquiry_->question(), "", sheet_, cues_);
       return ask(orders);
     }
@@ -230,10 +271,21 @@ class Computing final : public Machine {
       return false;
     }
     if (opinion_ && opinion_->outcome == ProposalOutcome::Done) {
-      compare(question_->judge(opinion_->text));
+      table::Verdict second = question_->judge(opinion_->text);
+      if (!repeats(second, run)) { compare(std::move(second)); }
     }
     if (opinion_) { orders.cancel(opinion_, CancelReason::Needless); }
     if (!best_->fault.empty()) { return give_up(*best_, run, orders); }
+    if (repeats(*best_, run)) {
+      const std::string asked = document::comparable(inquiry_->question());
+      for (const table::Column& it : sheet_.columns) {
+        if (table::stands_in(document::comparable(it.name), asked) &&
+            !table::stands_in(it.name, in_words(best_->formula, sheet_))) {
+          return refuse(say("table_value_unused", it.name), run, orders);
+        }
+      }
+      inquiry_->note(say("table_same_query"));
+    }
     if (!best_->doubts.empty()) { inquiry_->note(best_->doubts.front()); }
     const table::Statement statement = statement_of(*best_);
     is_worded_ = statement.is_short() && !run.plan.formed && !run.obstacle();
@@ -273,8 +325,7 @@ class Computing final : public Machine {
       }
       if (!has_first) { return; }
       best_->doubts = {say("table_readings_differ")};
-      const Sentence line = say("table_second_reading", other, in_words(second.formula, sheet_));
-      second_reading_ = "\n\n" + table::translated(line, language_) + statement_of(second).arrow();
+      second_reading_.emplace(other, std::move(second));
     }
   }
 
@@ -284,8 +335,18 @@ class Computing final : public Machine {
 
   bool wording(const RunView& run, Orders& orders) {
     if (writing_.waits(*inquiry_, run, orders)) { return false; }
-    Finding finding = finding_of(*best_);
-    finding.opening = finding.opening + second_reading_;
+    const TaskState& reply = writing_.reply();
+    const std::string said = is_worded_ && reply.outcome == ProposalOutcome::Done ? reply.text : "";
+    if (inquiry_->turn_keys().size() == 1) { inquiry_->follow_language(said); }
+    const bool is_apt =
+        table::misnomer_in(document::comparable(said), best_->formula, sheet_).empty();
+    Finding finding = finding_of(*best_, is_apt ? said : "");
+    if (second_reading_) {
+      const auto& [node, second] = *second_reading_;
+      const Sentence line = say("table_second_reading", node, in_words(second.formula, sheet_));
+      finding.opening = finding.opening + "\n\n" + table::translated(line, language_) +
+                        statement_of(second).arrow();
+    }
     finding.reason = say("table_computed", agreeing_);
     end_with(inquiry_, std::move(finding), run, orders);
     return false;
@@ -339,12 +400,13 @@ class Computing final : public Machine {
     return false;
   }
 
-  Finding finding_of(const table::Verdict& verdict) {
+  Finding finding_of(const table::Verdict& verdict, std::string_view said) {
     const table::Sheet& sheet = sheet_;
     const table::Outcome& outcome = verdict.outcome;
     const table::Query& query = verdict.formula.queries.front();
     report_on_tables();
     for (const Sentence& note : outcome.notes) { inquiry_->note(note); }
+    for (const Sentence& note : parts_of(verdict.formula, sheet)) { inquiry_->note(note); }
     const auto unsure = std::ranges::count_if(outcome.rows, [&](std::uint32_t index) {
       const table::Sheet::Row& row = sheet.rows[index];
       const std::vector<document::Span>& words =
@@ -370,9 +432,7 @@ class Computing final : public Machine {
     const table::Statement statement = statement_of(verdict);
     Finding finding{.opening = table::translated(say("table_calculated", words, rows), language_)};
     if (statement.is_short()) {
-      const bool has_words = is_worded_ && writing_.reply().outcome == ProposalOutcome::Done;
-      finding.opening = statement.sentence(has_words ? writing_.reply().text : "") + "\n\n" +
-                        finding.opening + statement.arrow();
+      finding.opening = statement.sentence(said) + "\n\n" + finding.opening + statement.arrow();
     } else {
       finding.items = lines_text(outcome, query, sheet, language_);
     }
@@ -406,13 +466,15 @@ class Computing final : public Machine {
   table::Cues cues_;
   std::optional<table::Question> question_;
   Consultation writing_;
-  std::string_view language_;
-  TaskPtr opinion_;   // the second query
-  Instant patience_;  // with that
-  std::string second_reading_;
+  std::optional<table::Meanings> meanings_;
+  const std::string& language_ = inquiry_->report.language;
+  TaskPtr opinion_;                                                       // the second query
+  Instant patience_;                                                      // with that
+  std::optional<std::pair<std::string, table::Verdict>> second_reading_;  // and its node
   unsigned agreeing_ = 1;
   bool is_worded_ = false;  // the leader was asked for a sentence
   bool was_advised_ = false;
+  bool has_chat_ = true;
   std::optional<table::Verdict> best_;  // the last one with a number, or else the first
 };
 

@@ -184,6 +184,7 @@ class Concluding final : public Machine {
       supervisor->usage.prompt_tokens += writer.usage.prompt_tokens;
       supervisor->usage.completion_tokens += writer.usage.completion_tokens;
     }
+    if (inquiry_->turn_keys().size() == 1) { inquiry_->follow_language(writer.text); }
     answer.reading = std::make_shared<const ReadingReport>(inquiry_->report);
   }
 

@@ -75,6 +75,19 @@ Inquiry::Inquiry(const RunView& run)
     opening_.resize(opening_.rfind('\n') == opening_.npos ? 0 : opening_.rfind('\n'));
   }
   keep_earlier_turns(*run.conversation);
+  std::string chat;
+  for (const prompt::Message& it : earlier_) {
+    if (it.role != prompt::Role::System) {
+      chat.append(utf8_prefix(it.content, kRecalledBytes)) += ' ';
+    }
+  }
+  follow_language(chat);
+}
+
+void Inquiry::follow_language(std::string_view text) {
+  const std::string both = question_ + " " + std::string(text);
+  report.language = document::language_of(question_, document::language_of(both),
+                                          turn_keys_.size() > 1 ? 1.5 : 0.5);
 }
 
 void Inquiry::keep_earlier_turns(const prompt::Conversation& all) {

@@ -77,6 +77,8 @@ class Inquiry {
   [[nodiscard]] prompt::Conversation conversation(std::string_view text,
                                                   std::string_view ask) const;
 
+  /// Sets the report's language to that of a text, unless the question is clearly in another.
+  void follow_language(std::string_view text);
   /// Adds a sentence to the report, unless it is there.
   void note(Sentence sentence);
   ReadingReport report;

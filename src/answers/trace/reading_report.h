@@ -66,6 +66,7 @@ struct ReadingReport {
   Sentence opening = {};                ///< code's own words for the answer; else empty
   std::vector<ResultLine> result = {};  ///< of a calculation on a table
   std::string embedder = {};            ///< the model that searched by meaning; empty: none did
+  std::string language = {};            ///< of the chat, as language_of() names it
 };
 
 /// Comes whenever a node begins or ends some parts, if the client watches (TraceLevel::Stream).

@@ -4,10 +4,12 @@
 #include <array>
 #include <cstdint>
 
+#include "answers/reading/table/translations.h"
 #include "api/attachments/markup_filter.h"
 #include "api/chat/run_report.h"
 #include "api/json/json_members.h"
 #include "api/json/json_writer.h"
+#include "api/json/sentence_json.h"
 #include "base/text.h"
 
 namespace murmur::openai {
@@ -69,6 +71,7 @@ constexpr auto kReadingMembers = [](auto& report, const auto& member) {
   member("opening", report.opening);
   member("result", report.result, kLineMembers);
   member_or_null(member, "embedder", report.embedder);
+  member_or_null(member, "language", report.language);
 };
 /// All but `state` and `at`.
 constexpr auto kProgressMembers = [](auto& progress, const auto& member) {
@@ -85,7 +88,14 @@ constexpr auto kProgressMembers = [](auto& progress, const auto& member) {
 std::string murmur_json(const moa::RunTrace* trace, const moa::ReadingReport* reading) {
   if (reading == nullptr) { return trace == nullptr ? "" : trace_json(*trace); }
   JsonWriter out;
-  MemberWriter{out}.write_object(*reading, kReadingMembers);
+  kReadingMembers(*reading, MemberWriter{out.begin_object()});
+  const std::string& language = reading->language;
+  out.key("translated").begin_object().member("title", title_of_citations(*reading, language));
+  out.member("coverage", coverage_of(*reading, language)).key("places").begin_array();
+  for (const moa::Citation& it : reading->citations) { out.value(place_of(it, language)); }
+  out.end_array().key("notes").begin_array();
+  for (const Sentence& it : reading->notes) { out.value(table::translated(it, language)); }
+  out.end_array().end_object().end_object();
   return MemberEdit()
       .set("reading", out.take())
       .apply(trace == nullptr ? "{}" : trace_json(*trace));
@@ -108,6 +118,10 @@ std::string news_chunk(const CompletionHead& head, std::string_view murmur) {
 moa::ReadingReport read_reading_report(const Field& reading) {
   moa::ReadingReport report;
   kReadingMembers(report, MemberReader{reading});
+  auto note = report.notes.begin();
+  for (const Field& it : reading["notes_coded"].items(report.notes.size())) {
+    *note++ = read_sentence(it);
+  }
   return report;
 }
 
@@ -161,16 +175,22 @@ bool is_sources_text(std::string_view text) {
 
 }  // namespace
 
-std::string place_of(const moa::Citation& citation) {
-  std::string place = citation.heading.empty() ? "" : ", under " + citation.heading;
-  if (citation.line > 0) { place = ", line " + std::to_string(citation.line); }
-  if (citation.page > 0) { place = ", page " + std::to_string(citation.page); }
-  return citation.file + place + (citation.is_unsure ? " (recognition unsure)" : "");
+std::string place_of(const moa::Citation& citation, std::string_view language) {
+  const auto with = [&](std::string_view words, const auto& value) {
+    return table::translated(words, {Sentence(citation.file), sentence_value(value)}, language);
+  };
+  Sentence place =
+      citation.heading.empty() ? citation.file : with("{0}, under {1}", citation.heading);
+  if (citation.line > 0) { place = with("{0}, line {1}", citation.line); }
+  if (citation.page > 0) { place = with("{0}, page {1}", citation.page); }
+  return table::translated(citation.is_unsure ? "{0} (recognition unsure)" : "{0}", {place},
+                           language);
 }
 
-std::string coverage_of(const moa::ReadingReport& report) {
-  std::string text = "Read " + std::to_string(report.parts_read) + " of " +
-                     std::to_string(report.parts) + (report.parts == 1 ? " part" : " parts");
+std::string coverage_of(const moa::ReadingReport& report, std::string_view language) {
+  std::string text =
+      table::translated(report.parts == 1 ? "Read {0} of {1} part" : "Read {0} of {1} parts",
+                        {report.parts_read, report.parts}, language);
   if (report.readers.size() < 2) { return text + '.'; }
   std::string_view separator = ": ";
   for (const moa::ReaderShare& reader : report.readers) {
@@ -180,8 +200,8 @@ std::string coverage_of(const moa::ReadingReport& report) {
   return text + '.';
 }
 
-std::string_view title_of_citations(const moa::ReadingReport& report) {
-  return report.found ? kSourcesTitle : kClosestTitle;
+std::string title_of_citations(const moa::ReadingReport& report, std::string_view language) {
+  return table::translated(report.found ? kSourcesTitle : kClosestTitle, {}, language);
 }
 
 std::string sources_text(const moa::ReadingReport& report) {

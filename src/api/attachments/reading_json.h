@@ -34,11 +34,13 @@ namespace murmur::openai {
 // A report of reading in words, for the end of an answer and for the command line.
 
 /// Returns "report.pdf, page 12", "notes.md, line 40", or only the file's name. Nothing is escaped.
-[[nodiscard]] std::string place_of(const moa::Citation& citation);
+[[nodiscard]] std::string place_of(const moa::Citation& citation, std::string_view language = {});
 /// Returns "Read 5 of 60 parts: laptop 3, phone 2." Nothing is escaped.
-[[nodiscard]] std::string coverage_of(const moa::ReadingReport& report);
+[[nodiscard]] std::string coverage_of(const moa::ReadingReport& report,
+                                      std::string_view language = {});
 /// Returns "Sources:", or "Closest passages:" if nothing was found.
-[[nodiscard]] std::string_view title_of_citations(const moa::ReadingReport& report);
+[[nodiscard]] std::string title_of_citations(const moa::ReadingReport& report,
+                                             std::string_view language = {});
 
 /// Returns the text that follows an answer: an empty line, the citations, the coverage and the
 /// notes. No Markdown or HTML from a document takes effect in it.

@@ -236,6 +236,19 @@ inline constexpr auto kDocumentWordings = std::to_array<Wording>({
     {"table_word_ignored", "The question says “{word}”, but the calculation does not. Check that."},
     {"table_sum_of_readings",
      "{column} rises like the reading of a meter, by {rise}. Check that you mean its sum."},
+    {"table_use", "increase of {column}"},
+    {"table_use_period", "This counts from the reading of {first} to that of {last}."},
+    {"table_meter_falls", "{column} falls from {before} to {after} on {date}, as with a new "
+                          "meter. What was used in that step is unknown. Check that."},
+    {"table_parts", "By {column}: {parts}."},
+    {"table_rows_overlap", "Rows that count once because the files overlap: {count}."},
+    {"table_rows_repeated", "Rows that equal an earlier one, and count too: {count}. Without "
+                            "them, {what} is {result}."},
+    {"table_rows_failed", "Rows left out as not carried out, because their {column} is {values}: "
+                          "{count}."},
+    {"table_refunds", "Paid: {paid}. Came back: {back}. The result is the difference."},
+    {"table_income_apart", "Money that came in is not subtracted: {amount}."},
+    {"table_same_query", "This is the same calculation as for the previous question. Check that."},
     {"table_tie", "Several tie for the last place, so all of them are shown."},
     {"table_no_number", "No number: {cause}."},
     {"numbers_unchecked", "Murmur did not calculate this, so any number is unchecked: {cause}."},

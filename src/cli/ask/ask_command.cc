@@ -48,7 +48,7 @@ void show_sources(const moa::ReadingReport& report, const AskOptions& ask, Outpu
   // A file or a pipe gets only the answer.
   Output& place =
       output.is_terminal() && !errors.is_terminal() && ask.schema_path.empty() ? output : errors;
-  const std::string text = reading_text(report, place.table_columns());
+  const std::string text = reading_text(report, place.table_columns(), place.is_terminal());
   if (!text.empty()) { place.write("\n" + text); }
   if (errors.is_terminal() && misses_reranker(report)) {
     errors.write("(" + std::string(kRerankerHint) + ")\n");

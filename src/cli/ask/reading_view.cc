@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "answers/reading/table/translations.h"
 #include "api/attachments/reading_json.h"
 #include "base/say.h"
 #include "cli/ask/node_request.h"
@@ -162,16 +163,22 @@ std::string supervisor_line(const moa::Supervision& it) {
 
 }  // namespace
 
-std::string reading_text(const moa::ReadingReport& report, std::size_t columns) {
+std::string reading_text(const moa::ReadingReport& report, std::size_t columns,
+                         bool is_for_person) {
+  const std::string language = is_for_person ? report.language : "";
   std::string text;
-  if (!report.citations.empty()) { text.append(openai::title_of_citations(report)).append("\n"); }
+  if (!report.citations.empty()) {
+    text.append(openai::title_of_citations(report, language)).append("\n");
+  }
   for (const moa::Citation& citation : report.citations) {
-    text += "  " + one_line(openai::place_of(citation)) + "\n";
+    text += "  " + one_line(openai::place_of(citation, language)) + "\n";
     text += indented("\"" + citation.quote + "\"", columns);
   }
-  if (report.parts_read > 0) { text += one_line(openai::coverage_of(report)) + "\n"; }
+  if (report.parts_read > 0) { text += one_line(openai::coverage_of(report, language)) + "\n"; }
   if (report.supervisor) { text += supervisor_line(*report.supervisor); }
-  for (const Sentence& note : report.notes) { text += "Note: " + one_line(note) + "\n"; }
+  for (const Sentence& note : report.notes) {
+    text += one_line(table::translated("Note: {0}", {note}, language)) + "\n";
+  }
   return text;
 }
 

@@ -74,8 +74,9 @@ class ReadingView final : public AnswerView {
 };
 
 /// Returns the sources of an answer, how much was read by whom, and the notes. The lines are safe
-/// for a terminal of `columns` columns.
-[[nodiscard]] std::string reading_text(const moa::ReadingReport& report, std::size_t columns);
+/// for a terminal of `columns` columns. They are in English for a program.
+[[nodiscard]] std::string reading_text(const moa::ReadingReport& report, std::size_t columns,
+                                       bool is_for_person = false);
 
 inline constexpr std::string_view kRerankerHint =
     "\"murmur pull reranker\" gets a small model that finds passages better";

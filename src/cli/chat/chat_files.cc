@@ -130,7 +130,8 @@ void ChatSession::check_loaded_files() {
 }
 
 void ChatSession::show_reading(const moa::ReadingReport& report) {
-  const std::string text = reading_text(report, screen_.notes.table_columns());
+  const std::string text =
+      reading_text(report, screen_.notes.table_columns(), screen_.notes.is_terminal());
   if (!text.empty()) { screen_.notes.write("\n" + text); }
   if (screen_.is_live && misses_reranker(report) && !std::exchange(has_hinted_, true)) {
     note(std::string(kRerankerHint));

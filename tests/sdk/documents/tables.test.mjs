@@ -1,9 +1,13 @@
 // Tables from their bytes to a result. The model is a script that writes the right query.
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import test from 'node:test';
+import { open, skip } from '../support/browser.mjs';
 import { askAbout } from '../support/document_nodes.mjs';
 import { entries, ledgerFile, sumOf } from '../support/ledger.mjs';
-import { script, startNode } from '../support/murmur.mjs';
+import { run, scratch, script, startNode } from '../support/murmur.mjs';
+import { onTerminal } from '../support/terminal.mjs';
 import { xlsxOf, zipOf } from '../support/workbook.mjs';
 
 const sum = 'SELECT SUM(Amount) FROM t';
@@ -123,4 +127,38 @@ test('a workbook is calculated by its values, and shown by its looks', async (t)
   const mean = await calculate(zipOf({ 'content.xml': broken }), 'mean');
   assert.equal(mean.value, '1.3');
   assert.match(mean.notes, /cannot be read: 1, such as “#DIV\/0!”/);
+});
+
+test('lines about the account are no table, with any separator', async (t) => {
+  const calculate = await calculator(t);
+  const about = ['Account|Amounts of Ann', 'Bank|Oak', 'Period|01.03.2026 - 04.04.2026'];
+  const rows = ['Date|Text|Amount', ...[14, 15, 17, 23, 29].map((it) => `${it}.3.26|Tea|${it}~10`)];
+  for (const [separator, mark] of [';,', ',.', '\t,']) {
+    for (const gap of [[], [''], ['||']]) {
+      const lines = [...about, ...gap, ...rows].join('\n');
+      const answer = await calculate(lines.replaceAll('|', separator).replaceAll('~', mark));
+      assert.deepEqual([answer.value, answer.notes], ['98.5', ''], `${separator} ${gap.length}`);
+    }
+  }
+});
+
+test('sources and notes are in the language of the question, but not in a pipe', async (t) => {
+  const node = await startNode(t, 'desk', ['--script', script(t, 'm', [{ answer: `${sum};` }])]);
+  const file = join(scratch(t), 'a.csv');
+  writeFileSync(file, 'Type,Amount\nCargo,120\nCargo,33\nAbono,45\n');
+  const question = '¿Cuál es la suma total de los importes?';
+  const words = ['ask', '--url', node.url, '--file', file, question];
+  assert.match((await run(words)).stderr, /Sources:.*Read 1 of 1 part.*Note: By Type: Cargo/s);
+  const spanish = /Cálculo:.*Fuentes:.*a\.csv, línea 2.*Leída 1.*Por Type: Cargo = 153/is;
+  const terminal = onTerminal(t, words);
+  await terminal.ended;
+  assert.match(terminal.shown, spanish);
+  await t.test('on the page', { skip }, async () => {
+    const page = await open(t, node);
+    await page.locator('input[type=file]').first().setInputFiles(file);
+    await page.locator('textarea').first().fill(question);
+    await page.locator('textarea').first().press('Enter');
+    await page.locator('.sources [role=note]').waitFor();
+    assert.match(await page.locator('.turn').innerText(), spanish);
+  });
 });

@@ -31,6 +31,9 @@ export interface Report {
   notes_coded?: Coded[];
   /** The first line of the answer, if the node wrote that and not a model. */
   opening_coded?: Coded;
+  /** The chat's language, and the node's words in it. */
+  language?: string | null;
+  translated?: { title: string; coverage: string; places: string[]; notes: string[] };
 }
 
 /** `murmur.reading_progress` of a piece. Parts are counted from 1. */

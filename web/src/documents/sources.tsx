@@ -5,7 +5,7 @@ import { words } from '../language.ts';
 import type { ChatFile } from './files.ts';
 import { bytesOf } from './kept.ts';
 import type { Citation, Report } from './reading.ts';
-import { account, notesOf, placeOf, sourcesTitle } from './texts.ts';
+import { account, inOwnLanguage, notesOf, placeOf, sourcesTitle } from './texts.ts';
 
 /**
  * The addresses of PDFs, by id. They stay valid, because a tab that shows one may load it again.
@@ -33,13 +33,14 @@ function PdfLink({ id, page }: { id: string; page: number }) {
   );
 }
 
-function Source({ citation, file }: { citation: Citation; file?: ChatFile }) {
+function Source(props: { citation: Citation; file?: ChatFile; place?: string }) {
+  const { citation, file, place = placeOf(citation) } = props;
   const [isOpen, setOpen] = useState(false);
   const { page, heading, before, quote, after } = citation;
   return (
     <details onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary>
-        <bdi class="place">{placeOf(citation)}</bdi> <bdi class="quote">{quote}</bdi>
+        <bdi class="place">{place}</bdi> <bdi class="quote">{quote}</bdi>
       </summary>
       <div class="passage">
         {heading && <b dir="auto">{heading}</b>}
@@ -54,12 +55,17 @@ function Source({ citation, file }: { citation: Citation; file?: ChatFile }) {
   );
 }
 
-function List({ citations, files }: { citations: Citation[]; files: ChatFile[] }) {
+function List(props: { citations: Citation[]; files: ChatFile[]; places?: string[] }) {
+  const { citations, files, places } = props;
   return (
     <ol>
       {citations.map((it, index) => (
         <li key={index}>
-          <Source citation={it} file={files.find((file) => file.name === it.file)} />
+          <Source
+            citation={it}
+            file={files.find((file) => file.name === it.file)}
+            place={places?.[index]}
+          />
         </li>
       ))}
     </ol>
@@ -93,7 +99,11 @@ export function Sources({ report, files }: { report: Report; files: ChatFile[] }
       {citations.length > 0 && (
         <>
           <h2>{sourcesTitle(report)}</h2>
-          <List citations={citations.slice(0, showsAll ? undefined : shownAtFirst)} files={files} />
+          <List
+            citations={citations.slice(0, showsAll ? undefined : shownAtFirst)}
+            files={files}
+            places={inOwnLanguage(report)?.places}
+          />
         </>
       )}
       {citations.length > shownAtFirst && (

@@ -46,16 +46,21 @@ bool counts(Item item) {
 
 class Calculation {
  public:
-  Calculation(const Query& query, const Sheet& sheet) : query_(query), sheet_(sheet) {}
+  Calculation(const Query& query, const Sheet& sheet, std::span<const Query> all = {})
+      : query_(query),
+        sheet_(sheet),
+        all_(all) {}
 
   Outcome run() {
     Rows rows = matching_rows();
     for (const Item item : query_.items) {
-      if (adds_or_compares(item) || sheet_.columns[item.column].is_spending) {
+      if (adds_or_compares(item) || sheet_.columns[item.column].is_spending ||
+          sheet_.columns[item.column].meter) {
         keep_readable(item.column, rows);
       }
     }
     if (query_.order && !query_.order->is_measure()) { keep_readable(query_.order->column, rows); }
+    drop_uncounted(rows);
     std::vector<Line> lines = lines_of(rows);
     for (const Item item : query_.items) {
       if (adds_or_compares(item)) { note_units(item.column, rows); }
@@ -94,6 +99,37 @@ class Calculation {
     return item.is_measure() ? measure(item, outcome.rows) : column.value(outcome.rows[0]);
   }
 
+  std::vector<Sentence> parts() {
+    using enum Item::Function;
+    const Outcome outcome = run();
+    const auto item = std::ranges::find_if(query_.items, [](Item it) {
+      return it.function == Sum || it.function == Count || it.function == Mean;
+    });
+    if (item == query_.items.end() || outcome.mixed_unit) { return {}; }
+    std::vector<Sentence> notes;
+    for (std::size_t i = 0; i < sheet_.columns.size() && notes.size() < kFewValues; ++i) {
+      const Column& column = sheet_.columns[i];
+      if (column.keys.empty() || !column.repeats() || query_.uses(i)) { continue; }
+      const Query by_value{.items = {}, .groups = {i}};
+      const std::vector<Line> lines = Calculation(by_value, sheet_).lines_of(outcome.rows);
+      if (lines.size() < 2 || lines.size() > kFewValues) { continue; }
+      std::vector<Sentence> parts;
+      for (const Line& it : lines) {
+        const std::string text(utf8_prefix(cell_text(column, it.rows[0]), 60));
+        parts.push_back(say("table_compared", text.empty() ? say("table_empty") : Sentence(text),
+                            "=", value_of(*item, it.rows).shown));
+      }
+      notes.push_back(say("table_parts", column.name, parts));
+    }
+    Rows once = outcome.rows;
+    const auto repeats = std::erase_if(once, [&](auto row) { return sheet_.rows[row].is_repeat; });
+    if (repeats > 0 && !once.empty() && !sheet_.columns[item->column].meter) {
+      notes.push_back(say("table_rows_repeated", repeats, in_words(*item, sheet_),
+                          value_of(*item, once).shown));
+    }
+    return notes;
+  }
+
  private:
   struct Line {
     Rows rows;
@@ -103,6 +139,25 @@ class Calculation {
   void note(const Sentence& sentence) {
     if (!sentence.empty() && std::ranges::count(outcome_.notes, sentence) == 0) {
       outcome_.notes.push_back(sentence);
+    }
+  }
+
+  /// Takes out copies, and failed payments unless the query asks about their column.
+  void drop_uncounted(Rows& rows) {
+    const auto copies = std::erase_if(rows, [&](auto row) { return sheet_.rows[row].is_copy; });
+    if (copies > 0) { note(say("table_rows_overlap", copies)); }
+    for (std::size_t i = 0; i < sheet_.columns.size() && !query_.items.empty(); ++i) {
+      const Column& column = sheet_.columns[i];
+      const auto asks = [&](const Query& it) { return it.uses(i, column.failed); };
+      if (column.failed.empty() || asks(query_) || std::ranges::any_of(all_, asks)) { continue; }
+      std::set<std::string> texts;
+      const auto count = std::erase_if(rows, [&](std::uint32_t row) {
+        const bool has_failed = column.failed.contains(column.keys[column.cells[row]]);
+        if (has_failed) { texts.insert(cell_text(column, row)); }
+        return has_failed;
+      });
+      const std::vector<Sentence> values(texts.begin(), texts.end());
+      if (count > 0) { note(say("table_rows_failed", column.name, values, count)); }
     }
   }
 
@@ -116,7 +171,7 @@ class Calculation {
     std::string example;
     std::erase_if(rows, [&](std::uint32_t row) {
       return column.is_spending && column.cells[row] == 0 &&
-             sheet_.columns[column.origin].value(row) >= 0;
+             !std::isnan(sheet_.columns[column.origin].value(row));
     });
     const std::size_t empty =
         std::erase_if(rows, [&](std::uint32_t row) { return column.cells[row] == 0; });
@@ -126,10 +181,7 @@ class Calculation {
       return is_unread;
     });
     const Sentence& name = column.sql.empty() ? column.name : sheet_.columns[column.origin].name;
-    // A gap between a meter's readings changes neither the first nor the last.
-    const bool is_gap = column.rises && query_.where.empty() && column.cells.front() != 0 &&
-                        column.cells.back() != 0;
-    if (empty > 0 && !is_gap) { note(say("table_cells_empty", name, empty)); }
+    if (empty > 0 && !column.meter) { note(say("table_cells_empty", name, empty)); }
     if (unread > 0) { note(say("table_cells_unread", name, unread, example)); }
   }
 
@@ -258,7 +310,7 @@ class Calculation {
         return {text, text};
       }
       const std::string plain = plain_of(column, column.value(rows[0]), column.style.decimals);
-      return {column.origin == item.column
+      return {column.origin == item.column || column.kind == Column::Kind::Day
                   ? text
                   : column.shown(column.value(rows[0]), column.style.decimals),
               plain};
@@ -323,6 +375,7 @@ class Calculation {
 
   const Query& query_;
   const Sheet& sheet_;
+  std::span<const Query> all_;  // of its formula
   Outcome outcome_;
 };
 
@@ -393,7 +446,7 @@ Outcome outcome_of(const Formula& formula, const Sheet& sheet) {
   if (formula.is_one_query()) { return Calculation(formula.queries[0], sheet).run(); }
   Outcome all;
   const auto number_of = [&](const Query& query) {
-    Calculation calculation(query, sheet);
+    Calculation calculation(query, sheet, formula.queries);
     const Outcome part = calculation.run();
     all.rows.insert(all.rows.end(), part.rows.begin(), part.rows.end());
     all.notes.insert(all.notes.end(), part.notes.begin(), part.notes.end());
@@ -424,6 +477,16 @@ Outcome outcome_of(const Formula& formula, const Sheet& sheet) {
       {{look.shown(is_share ? 100 * value : value, decimals), plain_number(value, decimals)}}};
   all.line_count = 1;
   return all;
+}
+
+std::vector<Sentence> parts_of(const Formula& formula, const Sheet& sheet) {
+  std::vector<Sentence> notes;
+  for (const Query& query : formula.queries) {
+    for (const Sentence& it : Calculation(query, sheet, formula.queries).parts()) {
+      notes.push_back(formula.is_one_query() ? it : say("about", in_words(query, sheet), it));
+    }
+  }
+  return notes;
 }
 
 std::vector<Sentence> difference_of(const Outcome& outcome, const Outcome& other) {

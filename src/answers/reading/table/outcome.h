@@ -41,6 +41,10 @@ struct Outcome {
 /// Takes time in proportion to the sheet's size. It has no lines if a term has no single number.
 [[nodiscard]] Outcome outcome_of(const Formula& formula, const Sheet& sheet);
 
+/// Returns what a result is made of: its subtotals by each column of few values that the query does
+/// not use, and the result without repeated rows.
+[[nodiscard]] std::vector<Sentence> parts_of(const Formula& formula, const Sheet& sheet);
+
 /// Returns the first thing that `other` says differently, apart from signs; empty if there is none.
 [[nodiscard]] std::vector<Sentence> difference_of(const Outcome& outcome, const Outcome& other);
 

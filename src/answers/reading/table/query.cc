@@ -6,6 +6,7 @@
 #include <iterator>
 #include <utility>
 
+#include "answers/language/words.h"
 #include "answers/reading/table/outcome.h"
 #include "base/mime.h"
 #include "base/numbers.h"
@@ -62,12 +63,6 @@ strange ::= (where " AND " | " WHERE ") (other | column (" >" | " <" | " BETWEEN
 long ::= items " FROM t" where? group " HAVING"
 )x";
 
-std::string grammar_text(std::string_view text) {
-  std::string quoted = "\"";
-  for (const char c : text) { quoted.append(c == '"' || c == '\\' ? "\\" : "") += c; }
-  return quoted + '"';
-}
-
 bool settle(Query& query);
 
 /// Reads a query. After a fault it takes nothing more.
@@ -100,10 +95,12 @@ class QueryParser {
     has_failed_ = has_failed_ || !settle(query_) || formula_.queries.size() == kTermsMax;
     // Spending leaves out the rows of income, which another measure would then lack.
     const auto is_spending = [&](Item it) { return sheet_.columns[it.column].is_spending; };
-    has_failed_ = has_failed_ || (std::ranges::any_of(query_.items, is_spending) &&
-                                  std::ranges::any_of(query_.items, [&](Item it) {
-                                    return it.is_measure() && !is_spending(it);
-                                  }));
+    has_failed_ = has_failed_ ||
+                  (std::ranges::any_of(query_.items, is_spending) &&
+                   std::ranges::any_of(query_.items, [&](Item it) {
+                     return it.is_measure() &&
+                            it.column != std::ranges::find_if(query_.items, is_spending)->column;
+                   }));
     formula_.queries.push_back(std::exchange(query_, {}));
     formula_.steps += 'q';
   }
@@ -497,6 +494,20 @@ Sentence joined_by(SentenceCode<2> code, std::span<const Sentence> all) {
 }  // namespace
 
 bool Query::measures() const { return std::ranges::any_of(items, &Item::is_measure); }
+
+bool Query::uses(std::size_t column, const std::set<std::string>& failed) const {
+  return std::ranges::count(items, Item{.column = column}) > 0 ||
+         std::ranges::any_of(where, [&](const std::vector<Condition>& it) {
+           return it[0].column == column && (it[0].test != Test::IsNot ||
+                                             !failed.contains(document::comparable(it[0].value)));
+         });
+}
+
+std::string grammar_text(std::string_view text) {
+  std::string quoted = "\"";
+  for (const char c : text) { quoted.append(c == '"' || c == '\\' ? "\\" : "") += c; }
+  return quoted + '"';
+}
 
 bool is_offered(std::size_t column, const Sheet& sheet, Cues cues) {
   const auto spending = std::ranges::find_if(sheet.columns, &Column::is_spending);

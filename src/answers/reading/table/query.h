@@ -32,6 +32,8 @@ struct Condition {
   std::string value;     ///< empty: an empty cell
   double number = 0;     ///< the value, for a column of numbers or dates
   Sentence source = {};  ///< the inner query that gave the value, if one did
+
+  friend bool operator==(const Condition&, const Condition&) = default;
 };
 
 struct Query {
@@ -44,6 +46,8 @@ struct Query {
   std::size_t limit = 0;  ///< 0: none
 
   [[nodiscard]] bool measures() const;
+  /// Returns whether it shows a column, or tests it for more than leaving out failed rows.
+  [[nodiscard]] bool uses(std::size_t column, const std::set<std::string>& failed = {}) const;
 };
 
 /// Arithmetic on queries that give one number each, such as a share or a difference. Most have just
@@ -88,6 +92,9 @@ enum class Shape { Any, Share, Difference, Choice };
 /// beginnings of other calculations, which parse_query() refuses: a model that was forced away from
 /// the one that it wants would give a wrong number.
 [[nodiscard]] std::string grammar_of(const Sheet& sheet, Cues cues, bool has_comment, Shape shape);
+
+/// Returns a text as a literal of such a grammar.
+[[nodiscard]] std::string grammar_text(std::string_view text);
 
 struct ParsedQuery {
   std::optional<Formula> formula = {};  ///< empty: the text is no complete query on this sheet

@@ -13,6 +13,7 @@
 #include "answers/language/months.h"
 #include "answers/language/numbers.h"
 #include "answers/language/words.h"
+#include "answers/reading/table/meters.h"
 #include "answers/reading/table/sense.h"
 #include "answers/reading/table/sides.h"
 #include "answers/votes/asked.h"
@@ -468,12 +469,13 @@ std::vector<std::string> Question::guessed_by(const Query& query) const {
                      return may_stand_for(it, condition.number);
                    });
       }
-      if (column.signs_of && cues_.spending &&
-          sign_named(document::comparable(condition.value)) < 0) {
-        continue;
-      }
+      const std::string key = document::comparable(condition.value);
+      const bool skips_failed =
+          !column.failed.empty() &&
+          column.failed.contains(key) == (condition.test == Condition::Test::IsNot);
+      if (skips_failed || (cues_.spending && column.debits.contains(key))) { continue; }
       // People have many words for "yes" or for an empty cell, but "Who has paid?" is not "no".
-      const auto state = moa::as_yes_or_no(document::comparable(condition.value));
+      const auto state = moa::as_yes_or_no(key);
       const bool names_column = is_named_in(meant_, column.name);
       const bool is_inverted = state == "no" && condition.test == Condition::Test::Is &&
                                stands_in(document::comparable(column.name), now) &&
@@ -584,14 +586,18 @@ void Question::check_operations(Verdict& verdict) const {
   }
   for (const Item item : query.items) {
     const Column& column = sheet_.columns[item.column];
-    if (item.function != Item::Function::Sum || !column.rises) { continue; }
-    const auto at = [&](Item::Function it) {
-      return value_of({{{it, item.column}}, query.where}, sheet_);
-    };
-    const double rise = at(Item::Function::Most) - at(Item::Function::Least);
+    if (item.function != Item::Function::Sum || !column.use) { continue; }
+    const double rise = value_of({{{Item::Function::Sum, *column.use}}, query.where}, sheet_);
+    if (std::isnan(rise)) { continue; }
     notes.push_back(
         say("table_sum_of_readings", column.name, column.shown(rise, column.style.decimals)));
-    verdict.advice = "If " + column.sql + " is a meter, its use is MAX() - MIN().";
+    verdict.advice =
+        "If " + column.sql + " is a meter, take SUM(" + sheet_.columns[*column.use].sql + ").";
+  }
+  if (std::string why = misnomer_in(document::comparable(text_), formula, sheet_); !why.empty()) {
+    verdict.fault = say("table_senseless");
+    verdict.advice = std::move(why);
+    notes.clear();
   }
 }
 
@@ -639,6 +645,10 @@ void Question::advise_shape(Verdict& verdict) const {
 
 void Question::add_doubts(const Query& all, Verdict& verdict) const {
   std::vector<Sentence>& notes = verdict.outcome.notes;
+  for (const Item it : all.items) {
+    std::ranges::copy(meter_notes(it.column, verdict.outcome.rows, sheet_),
+                      std::back_inserter(notes));
+  }
   for (const std::string& name : guessed_by(all)) {
     verdict.doubts.push_back(say("table_name_guessed", name));
   }
@@ -714,6 +724,9 @@ Verdict Question::judge_one_reading(std::string_view reply) const {
   std::vector<Sentence> dropped;
   for (Query& query : verdict.formula.queries) {
     if (cues_.stands_alone && verdict.formula.is_one_query()) { drop_stale(query, dropped); }
+    if (std::ranges::all_of(plain_numbers_in(text_), [](double it) { return it > 31; })) {
+      widen_to_month(query, document::month_named(month_in(text_)), sheet_);
+    }
     for (std::vector<Condition>& list : query.where) {
       for (Condition& condition : list) { widen(condition); }
       all.where.push_back(list);
@@ -725,6 +738,7 @@ Verdict Question::judge_one_reading(std::string_view reply) const {
     check_values(query, verdict);
     if (!verdict.fault.empty()) { return verdict; }
   }
+  apply_meters(verdict.formula, sheet_);
   if (std::string why = nonsense_in(verdict.formula, sheet_); !why.empty()) {
     verdict.fault = say("table_senseless");
     verdict.advice = std::move(why);
@@ -750,6 +764,10 @@ Verdict Question::judge_one_reading(std::string_view reply) const {
     query.groups.push_back(*unit);
     query.items.push_back({.column = *unit});
     verdict.outcome = outcome_of(verdict.formula, sheet_);
+  }
+  if (const Sentence note = subtract_refunds(verdict.formula, sheet_); !note.empty()) {
+    verdict.outcome = outcome_of(verdict.formula, sheet_);
+    verdict.outcome.notes.push_back(note);
   }
   if (verdict.outcome.lines.empty()) {
     verdict.fault = verdict.formula.is_one_query()

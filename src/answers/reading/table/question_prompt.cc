@@ -76,7 +76,7 @@ std::string Question::column_line(std::size_t index, std::size_t texts_max) cons
   const char* const gaps = std::ranges::count(column.cells, 0U) > 0 ? ", NULL" : "";
   if (column.kind != Column::Kind::Text) {
     return column.sql + (column.kind == Column::Kind::Day ? " DATE, -- " : " NUMBER, -- ") +
-           range_of(column) + (column.rises ? ", a meter: the use is MAX() - MIN()" : "");
+           range_of(column) + (column.use ? ", what a meter shows" : "");
   }
   const bool is_long = column.texts.size() - 1 > texts_max;
   std::string list;
@@ -102,13 +102,15 @@ prompt::Conversation Question::conversation(bool is_second, std::string_view adv
     const Column& column = sheet_.columns[i];
     if (!is_offered(i, sheet_, cues_)) { continue; }
     if (column.origin == i) { table += column_line(i, kShownValues) + "\n"; }
-    if (column.is_spending) {
+    if (column.meter) {
+      table += column.sql + " NUMBER, -- its SUM() is how much was used or made\n";
+    }
+    if (column.is_spending && column.sql == R"("spending")") {
       table +=
           column.sql +
           " NUMBER, -- expenses and costs; use this for them, without a condition on the sign\n";
-      if (!cues_.spending) {
-        table += "-- income is " + sheet_.columns[column.origin].sql + " > 0\n";
-      }
+    } else if (column.is_spending && !cues_.spending) {
+      table += column.sql + " NUMBER, -- income and all else that was received\n";
     }
   }
   // These depend on the question, so they follow what an engine has cached.

@@ -142,15 +142,15 @@ TEST(TableQuestion, ReadsABankExport) {
         "2026-06-03,CORNER SHOP 7,-40\n2026-06-09,CINEMA,-9\n",
         "spend " + question, "SELECT " + query + ";");
   };
-  EXPECT_EQ(of("", "SUM(spending) FROM t"), "69.50");
+  EXPECT_EQ(of("", "SUM(spending) FROM t"), "69.50 / Money that came in is not subtracted: 900.");
   EXPECT_EQ(of("most in May", "MAX(spending) FROM t WHERE day LIKE '2026-05%'"), "20.50");
   EXPECT_EQ(of("at Corner", "SUM(spending) FROM t WHERE text = 'CORNER SHOP 7'"), "60.50");
   EXPECT_EQ(of("at Corner", "SUM(spending) FROM t WHERE text = 'Corner'"), "60.50");
   EXPECT_EQ(of("at Corner 7", "SUM(spending) FROM t WHERE text = 'CORNER SHOP 7'"), "40");
   EXPECT_TRUE(of("amount", "SUM(amount), SUM(spending) FROM t").starts_with("! the question"));
   EXPECT_EQ(of("latest", "amount FROM t ORDER BY day DESC LIMIT 1"), "-9");
-  EXPECT_TRUE(
-      of("at Corner", "SUM(spending) FROM t").starts_with("69.50 / Some rows have “CORNER”"));
+  EXPECT_TRUE(of("at Corner", "SUM(spending) FROM t")
+                  .ends_with("“CORNER”, but the calculation does not use it. Check that."));
   EXPECT_TRUE(of("amount", "SUM(amount) FROM t")
                   .starts_with("830.50 / This result nets 900 against -69.50"));
   EXPECT_TRUE(of("amount", "MAX(amount) FROM t WHERE amount < 0").ends_with("that is -40."));
@@ -213,7 +213,7 @@ TEST(TableQuestion, WarnsOfAnOperationOrANameThatTheQueryIgnores) {
     return judged(kOrders, question, "SELECT SUM(amount) FROM t" + where).find(" / ") !=
            std::string::npos;
   };
-  EXPECT_TRUE(warns("the average amount", ""));
+  EXPECT_TRUE(warns("the median amount", ""));
   EXPECT_TRUE(warns("Summe der Beträge unter 40", " WHERE amount > 40"));
   EXPECT_TRUE(warns("all except lamps", " WHERE product = 'Lamp'"));
   EXPECT_TRUE(warns("What did Zoe pay?", ""));

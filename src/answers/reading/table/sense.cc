@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <set>
 
 #include "answers/language/words.h"
 #include "answers/reading/table/outcome.h"
 #include "answers/votes/vocabulary.h"
 #include "base/mime.h"
+#include "base/numbers.h"
 #include "base/text.h"
 
 namespace murmur::table {
@@ -133,10 +135,65 @@ std::string nonsense_in(const Formula& formula, const Sheet& sheet) {
              : "";
 }
 
+void widen_to_month(Query& query, unsigned month, const Sheet& sheet) {
+  const auto is_day = [&](const std::vector<Condition>& it) {
+    return sheet.columns[it[0].column].kind == Column::Kind::Day && it.size() == 1 &&
+           it[0].source.empty() && static_cast<Date>(it[0].number) / 100 % 100 == month;
+  };
+  const auto found = std::ranges::find_if(query.where, is_day);
+  if (found == query.where.end()) { return; }
+  const Condition from = found->front();
+  const auto first = static_cast<Date>(from.number);
+  const double last = std::find_if(query.where.rbegin(), query.where.rend(), is_day)->at(0).number;
+  const bool is_one_day = from.test == Condition::Test::Is && query.measures();
+  if (first % 100 != 1 || (!is_one_day && last < first + 27)) { return; }
+  const Date next = first + (month == 12 ? 8900 : 100);
+  std::erase_if(query.where, is_day);
+  query.where.push_back({{from.column, Condition::Test::AtLeast, from.value, from.number}});
+  query.where.push_back({{from.column, Condition::Test::Below, iso_date(next), 1.0 * next}});
+}
+
+std::string misnomer_in(std::string_view text, const Formula& formula, const Sheet& sheet) {
+  using enum Item::Function;
+  const std::string used = operations_in(formula, sheet);
+  const bool is_mean = names_operation(text, 'A');
+  if ((!is_mean && !names_operation(text, '/')) || used.find('-') != used.npos) { return {}; }
+  const Query& first = formula.queries[0];
+  const Outcome outcome = outcome_of(formula, sheet);
+  if (!first.measures() || outcome.lines.size() != 1) { return {}; }
+  if (!is_mean) {
+    const Query& whole = formula.queries.back();
+    const auto rows = [&](const Query& it) { return outcome_of({"q", {it}}, sheet).rows.size(); };
+    const bool are_nested =
+        (rows(first) == outcome.rows.size()) != (rows(whole) == outcome.rows.size());
+    return are_nested && used.find('/') != used.npos &&
+                   std::abs(value_of(first, sheet) / value_of(whole, sheet)) > 1
+               ? "A share is the part divided by the whole."
+               : "";
+  }
+  // A rate such as "a month" may lie anywhere. The word may also belong to a name or a condition.
+  const Item item = first.items.back();
+  const std::string words = document::comparable(in_words(formula, sheet));
+  const bool is_plain = item.function == Sum ? used.find_first_of("/A") == used.npos
+                                             : item.function == Mean && used.find('*') == used.npos;
+  if (!is_plain || names_operation(words, 'A')) { return {}; }
+  std::vector<double> cells;
+  for (const Query& query : formula.queries) {
+    for (const Item::Function it : {Least, Most}) {
+      const std::size_t column =
+          query.items.back().function == item.function ? query.items.back().column : item.column;
+      cells.push_back(value_of({{{it, column}}, query.where}, sheet));
+    }
+  }
+  const auto [least, most] = std::ranges::minmax(cells);
+  const double value = number_or(outcome.lines[0].back().plain, least);
+  return value < least - 0.01 || value > most + 0.01 ? "A mean needs AVG() alone." : "";
+}
+
 bool names_operation(std::string_view question, char sign) {
   const std::string text = " " + std::string(question) + " ";
   const auto* const it =
-      std::ranges::find(kOperationWords, std::string_view(&sign, 1), &OperationWords::fitting);
+      std::ranges::find(kOperationWords, sign, [](const auto& one) { return one.fitting[0]; });
   for (std::string_view words = it->words; !words.empty();) {
     if (text.find(take_before(words, "|")) != text.npos) { return true; }
   }

@@ -11,7 +11,15 @@ namespace murmur::table {
 /// Returns why no question can mean this calculation, in words for its model; else an empty text.
 [[nodiscard]] std::string nonsense_in(const Formula& formula, const Sheet& sheet);
 
-/// Returns whether a comparable() question has a word for '/', a share, or for '-'.
+/// Takes all of a month where a query has only its first day, or nearly all of it.
+void widen_to_month(Query& query, unsigned month, const Sheet& sheet);
+
+/// Returns why a result cannot be the mean or the share that a comparable() text calls it, in words
+/// for a model; else an empty text.
+[[nodiscard]] std::string misnomer_in(std::string_view text, const Formula& formula,
+                                      const Sheet& sheet);
+
+/// Returns whether a comparable() question has a word for a share ('/'), a mean ('A') or '-'.
 [[nodiscard]] bool names_operation(std::string_view question, char sign);
 
 struct IgnoredWord {

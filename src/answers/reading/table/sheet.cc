@@ -1,6 +1,7 @@
 #include "answers/reading/table/sheet.h"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <optional>
 #include <set>
@@ -8,6 +9,7 @@
 
 #include "answers/language/months.h"
 #include "answers/reading/table/column_kinds.h"
+#include "answers/reading/table/meters.h"
 #include "answers/reading/table/structure.h"
 #include "base/mime.h"
 #include "base/text.h"
@@ -57,6 +59,36 @@ std::vector<std::string> column_names(const document::Source& source,
   return names;
 }
 
+/// Lets a query treat the names of months like dates.
+Column numbers_of_months(const Column& names) {
+  Column date = names;
+  date.keys.clear();
+  std::ranges::transform(names.keys, date.values.begin(),
+                         [](const std::string& it) { return 100.0 * document::month_named(it); });
+  return part_of_date(date, false);
+}
+
+/// Returns whether a table in CSV only has facts about the wider one below it: a
+/// single row, or names with values of which many are no numbers.
+bool is_preamble(const document::Source& source, const document::Table& table) {
+  const auto width = [&](const document::Table& it) {
+    return std::ranges::count_if(column_names(source, it),
+                                 [](auto& name) { return !name.empty(); });
+  };
+  const document::Table& main = source.tables.back();
+  const std::span<const document::Span> rows = rows_within(source, table.rows);
+  if (table.separator == '|' || rows.size() > 2 * kFewValues || width(table) >= width(main)) {
+    return false;
+  }
+  const auto texts = std::ranges::count_if(rows, [&](document::Span row) {
+    const std::vector<std::string> cells = cells_at(source, table, row);
+    return cells.size() < 2 || !(amount_in(cells[1], '.') || amount_in(cells[1], ','));
+  });
+  return rows.size() < 2 || (width(table) <= 2 && 3 * texts >= std::ssize(rows));
+}
+
+}  // namespace
+
 Column part_of_date(const Column& date, bool is_year) {
   Column part = date;
   part.name = is_year ? say("table_year", date.name) : say("table_month", date.name);
@@ -69,43 +101,8 @@ Column part_of_date(const Column& date, bool is_year) {
   return part;
 }
 
-/// Lets a query treat the names of months like dates.
-Column numbers_of_months(const Column& names) {
-  Column date = names;
-  date.keys.clear();
-  std::ranges::transform(names.keys, date.values.begin(),
-                         [](const std::string& it) { return 100.0 * document::month_named(it); });
-  return part_of_date(date, false);
-}
-
 bool is_money(const Amount& style) { return names_currency(trimmed(style.before + style.after)); }
 
-/// Sets Column::rises. Five values are in order by chance in one table of 120. Four are enough if
-/// they rise by little, as an old meter does.
-void find_meters(Sheet& sheet, const Column& time) {
-  for (Column& column : sheet.columns) {
-    if (column.kind != Column::Kind::Number || !column.sql.starts_with('"') ||
-        is_money(column.style)) {
-      continue;
-    }
-    std::vector<double> values;
-    std::size_t steps = 0;
-    std::size_t row = 0;
-    for (std::size_t last = 0; row < sheet.rows.size(); ++row) {
-      if (std::isnan(column.value(row) + time.value(row))) { continue; }
-      const double rise = values.empty() ? 0 : column.value(row) - values.back();
-      if (rise != 0 && rise * (time.value(row) - time.value(last)) <= 0) { break; }
-      steps += rise == 0 ? 0U : 1U;
-      values.push_back(column.value(row));
-      last = row;
-    }
-    if (row < sheet.rows.size() || 2 * steps < values.size() || steps < 3) { continue; }
-    const auto [least, most] = std::minmax(values.front(), values.back());
-    column.rises = column.rises || steps > 3 || most < 2 * least;
-  }
-}
-
-/// Bank exports have spending as negative amounts. Small models get those signs wrong.
 void add_spending(Sheet& sheet) {
   const auto is_mostly_negative = [](const Column& it) {
     const auto negative = std::ranges::count_if(it.cells, [&](std::uint32_t cell) {
@@ -116,18 +113,25 @@ void add_spending(Sheet& sheet) {
   // Of two such columns, one may be the balance of an overdrawn account.
   if (std::ranges::count_if(sheet.columns, is_mostly_negative) != 1) { return; }
   const auto amount = std::ranges::find_if(sheet.columns, is_mostly_negative);
-  const std::string name = R"("spending")";
-  if (std::ranges::count(sheet.columns, name, &Column::sql) > 0) { return; }
-  Column spending = *amount;
-  spending.name = say("table_spending", amount->name);
-  spending.sql = name;
-  spending.is_spending = true;
-  for (std::uint32_t& cell : spending.cells) { cell = spending.values[cell] >= 0 ? 0 : cell; }
-  for (double& value : spending.values) { value = -value; }
-  sheet.columns.push_back(std::move(spending));
+  std::array<Column, 2> sides{*amount, *amount};
+  sides[0].name = say("table_spending", amount->name);
+  sides[0].sql = R"("spending")";
+  for (double& value : sides[0].values) { value = -value; }
+  sides[1].name = say("table_bracket", say("table_compared", amount->name, ">", "0"));
+  sides[1].sql = R"("money in")";
+  for (Column& it : sides) {
+    if (std::ranges::count(sheet.columns, it.sql, &Column::sql) > 0) { return; }
+    it.is_spending = true;
+    for (std::uint32_t& cell : it.cells) { cell = it.values[cell] <= 0 ? 0 : cell; }
+    sheet.columns.push_back(std::move(it));
+  }
 }
 
-}  // namespace
+void Column::set(std::size_t row, double value, std::string text) {
+  cells[row] = static_cast<std::uint32_t>(texts.size());
+  values.push_back(value);
+  texts.push_back(std::move(text));
+}
 
 std::string_view without_ditto(std::string_view cell) {
   return cell.substr(cell.starts_with(document::kDitto) ? document::kDitto.size() : 0);
@@ -167,6 +171,7 @@ Column calculated(const Column& first, char sign, const Column& second) {
               .guess = first.guess.empty() ? second.guess : first.guess,
               .origin = first.origin};
   made.style = style_of(first.style, sign, second.style);
+  made.meter = first.meter;
   made.unit = first.unit ? first.unit : second.unit;
   // Debit and credit each leave the other's cell empty. Elsewhere, an empty cell is not 0.
   const bool takes_turns = (sign == '+' || sign == '-') &&
@@ -225,6 +230,7 @@ std::vector<std::vector<Place>> tables_of(const document::Collection& collection
     for (const document::Table& table : document.source.tables) {
       // A question that names a page or a section gets only those passages.
       if ((table.header.end == 0 && table.separator == '|') ||
+          is_preamble(document.source, table) ||
           table.rows.end <= document.passages.front().span.begin ||
           table.rows.begin >= document.passages.back().span.end) {
         continue;
@@ -326,18 +332,18 @@ void SheetReader::read_rows() {
 
 bool SheetReader::finish() {
   make_records(sheet_, choices_);
-  for (std::size_t i = 0, count = sheet_.columns.size(); i < count; ++i) {
-    sheet_.columns[i].origin = i;
+  const std::size_t count = sheet_.columns.size();
+  for (std::size_t i = 0; i < count; ++i) { sheet_.columns[i].origin = i; }
+  for (std::size_t i = 0; i < count; ++i) {
     const Column& column = sheet_.columns[i];
     if (column.kind == Column::Kind::Number || column.values.size() < 2) { continue; }
-    find_meters(sheet_, column);
     if (column.kind == Column::Kind::Text) {
       sheet_.columns.push_back(numbers_of_months(column));
-      continue;
+    } else {
+      sheet_.columns.insert(sheet_.columns.end(),
+                            {part_of_date(column, true), part_of_date(column, false)});
     }
-    for (const bool is_year : {true, false}) {
-      sheet_.columns.push_back(part_of_date(sheet_.columns[i], is_year));
-    }
+    add_meters(sheet_, i);
   }
   add_spending(sheet_);
   if (result_) {

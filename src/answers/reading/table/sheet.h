@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <span>
@@ -17,6 +18,16 @@
 namespace murmur::table {
 
 [[nodiscard]] std::string_view without_ditto(std::string_view cell);
+
+inline constexpr std::size_t kFewValues = 8;
+
+struct Meter {
+  std::map<std::uint32_t, std::uint32_t> previous;  ///< for a row, that of the reading before it
+  std::vector<std::uint32_t> falls;                 ///< the rows that are below that one
+  std::size_t time = 0;                             ///< a column, as is the next
+  std::size_t use = 0;
+  double total = 0;
+};
 
 /// A column that holds each different text once.
 struct Column {
@@ -35,13 +46,17 @@ struct Column {
   Sentence guess = {};  ///< says how its cells were read, if they can be read in two ways
   /// The column whose cells it shows: itself, or the one from which it is derived.
   std::size_t origin = 0;
-  bool is_spending = false;  ///< it has the negative cells of its origin, without their sign
+  bool is_spending = false;                  ///< it has the sizes of its origin's cells of one sign
   std::optional<std::size_t> signs_of = {};  ///< the column whose amounts it makes negative
   std::vector<double> signed_values = {};    ///< of that one, while a query sees only sizes
   std::optional<std::size_t> unit = {};      ///< the column that has its currency
   std::set<std::string> of_totals =
-      {};              ///< its comparable() texts in the totals that were left out
-  bool rises = false;  ///< with every date, as the readings of a meter do
+      {};                               ///< its comparable() texts in the totals that were left out
+  std::optional<std::size_t> use = {};  ///< if it has readings: the column of their steps
+  std::shared_ptr<const Meter> meter = {};  ///< if it is derived from such steps
+  bool is_meter = false;                    ///< a model says so too
+  std::set<std::string> debits = {};        ///< the keys that mean money out
+  std::set<std::string> failed = {};        ///< the keys that mean "not carried out"
   std::vector<std::string> stored{
       ""};  ///< for each text, as in Source::values; until it has a kind
 
@@ -50,6 +65,9 @@ struct Column {
 
   [[nodiscard]] double value(std::size_t row) const { return values[cells[row]]; }
   [[nodiscard]] const std::string& text(std::size_t row) const { return texts[cells[row]]; }
+  void set(std::size_t row, double value, std::string text);
+  /// Returns whether its texts come often enough to sort rows into kinds.
+  [[nodiscard]] bool repeats() const { return 4 * (texts.size() - 1) <= 3 * cells.size(); }
   /// Returns a number as the column writes its own, with at least so many decimals.
   [[nodiscard]] std::string shown(double number, unsigned decimals) const;
 };
@@ -68,6 +86,8 @@ struct Sheet {
     document::Span span;
     std::size_t place = 0;
     bool is_hidden = false;
+    bool is_copy = false;    ///< another file has it, and agrees in all rows of their common dates
+    bool is_repeat = false;  ///< an earlier row is equal, perhaps by chance
   };
 
   std::vector<Column> columns;
@@ -81,7 +101,14 @@ struct Sheet {
   bool is_mark_sure = false;       ///< some numbers have it, and none has the other
   std::vector<Sheet> others = {};  ///< the less likely readings, one for each kind of doubt
   Guesses guesses = {};            ///< of such a reading: those that it does not follow
+
+  [[nodiscard]] const Meter* meter_of(std::size_t use) const { return columns[use].meter.get(); }
 };
+
+[[nodiscard]] bool is_money(const Amount& style);
+[[nodiscard]] Column part_of_date(const Column& date, bool is_year);
+/// Bank exports have spending as negative amounts. Small models get those signs wrong.
+void add_spending(Sheet& sheet);
 
 /// Returns `first sign second` for one of + - * /, or NaN after a division by 0.
 [[nodiscard]] double calculated(double first, char sign, double second);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "answers/reading/table/outcome.h"
+
 namespace murmur::table {
 
 bool are_debits(const std::vector<std::uint32_t>& rows, const Sheet& sheet) {
@@ -23,6 +25,34 @@ bool parts_sides(const Formula& formula, const Sheet& sheet) {
              return it.size() == 1 && is_side(it[0].column);
            });
   });
+}
+
+Sentence subtract_refunds(Formula& formula, const Sheet& sheet) {
+  const Query& paying = formula.queries[0];
+  if (paying.items.empty() || paying.items.back().function != Item::Function::Sum) { return {}; }
+  Query back{{paying.items.back()}, paying.where};
+  const Column& spending = sheet.columns[back.items[0].column];
+  const Column& amount = sheet.columns[spending.origin];
+  if (!spending.is_spending || spending.sql != R"("spending")" ||
+      (!amount.signed_values.empty() &&
+       std::ranges::none_of(amount.values, [](double it) { return it < 0; }))) {
+    return {};
+  }
+  const bool names_payee = std::ranges::any_of(back.where, [&](const std::vector<Condition>& it) {
+    const Column& column = sheet.columns[it[0].column];
+    return column.keys.size() > 4 && column.values.empty() && column.failed.empty() &&
+           it[0].test != Condition::Test::IsNot;
+  });
+  back.items[0].column = spending.origin;
+  back.where.push_back({{spending.origin, Condition::Test::Above, "0"}});
+  const double paid = formula.is_one_query() ? value_of(paying, sheet) : kUnread;
+  const double got = value_of(back, sheet);
+  const auto shown = [&](double it) { return amount.shown(it, amount.style.decimals); };
+  if (std::isnan(got)) { return {}; }
+  if (!names_payee || !(got <= paid)) { return say("table_income_apart", shown(got)); }
+  formula.queries.push_back(std::move(back));
+  formula.steps = "qq-";
+  return say("table_refunds", shown(paid), shown(got));
 }
 
 void set_signs(Sheet& sheet, bool is_signed) {

@@ -15,6 +15,10 @@ namespace murmur::table {
 /// Returns whether each query filters or groups by the column that has given the amounts signs.
 [[nodiscard]] bool parts_sides(const Formula& formula, const Sheet& sheet);
 
+/// Subtracts refunds from the spending on one of many payees or purposes. Returns a note on them,
+/// or on other money that came in; else nothing.
+[[nodiscard]] Sentence subtract_refunds(Formula& formula, const Sheet& sheet);
+
 /// Gives such amounts their signs, or takes them away.
 void set_signs(Sheet& sheet, bool is_signed);
 

@@ -18,7 +18,7 @@ namespace murmur::table {
 namespace {
 
 constexpr std::size_t kStatedValuesMax = 8;
-constexpr std::size_t kStatedBytesMax = 200;
+constexpr std::size_t kStatedBytesMax = 300;
 constexpr std::array kCurrencySigns{"$", "€", "£", "¥", "￥", "₹"};
 
 /// Returns the column with the most different texts, which usually are names.
@@ -82,7 +82,8 @@ Statement::Statement(std::string question, std::string_view language, const Verd
       const Column& column = sheet.columns[item.column];
       const bool is_other =
           counts || (!verdict.formula.is_one_query() && column.origin != item.column);
-      add(line[i], is_other ? nullptr : &column, i == 0 && line.size() > 1 ? "; " : ", ");
+      add(line[i], is_other ? nullptr : &column, i == 0 && line.size() > 1 ? "; " : ", ",
+          line.size() > 1 ? in_words(item, sheet) : "");
     }
   }
   if (query.items.empty() || values_.size() > kStatedValuesMax ||
@@ -109,7 +110,8 @@ Statement::Statement(std::string question, std::string_view language, const Verd
   }
 }
 
-void Statement::add(Outcome::Value value, const Column* column, const char* joint) {
+void Statement::add(Outcome::Value value, const Column* column, const char* joint,
+                    const Sentence& name) {
   if (value.shown.empty()) { value.shown = translated(say("table_empty"), language_); }
   std::string label;
   if (column != nullptr && column->sql.starts_with("MONTH")) {
@@ -126,7 +128,8 @@ void Statement::add(Outcome::Value value, const Column* column, const char* join
     label = " [" + translated(column->name, language_) + "]";
   }
   facts_.append(facts_.empty() ? "" : joint).append(value.shown) += label;
-  result_.append(result_.empty() ? "" : joint) += value.shown;
+  result_.append(result_.empty() ? "" : joint);
+  result_ += name.empty() ? value.shown : translated(name, language_) + " = " + value.shown;
   values_.push_back(std::move(value));
 }
 

@@ -28,7 +28,7 @@ class Statement {
 
  private:
   /// `column` is null if the value is not of its kind, as a count is not.
-  void add(Outcome::Value value, const Column* column, const char* joint);
+  void add(Outcome::Value value, const Column* column, const char* joint, const Sentence& name);
   void add_name(const std::string& name, const Column& column);
   [[nodiscard]] bool gives_result(std::string_view reply) const;
 

@@ -1,6 +1,7 @@
 #include "answers/reading/table/structure.h"
 
 #include <algorithm>
+#include <bit>
 #include <cmath>
 #include <set>
 
@@ -8,6 +9,7 @@
 #include "answers/language/words.h"
 #include "answers/reading/table/totals.h"
 #include "answers/votes/vocabulary.h"
+#include "base/hash.h"
 #include "base/text.h"
 
 namespace murmur::table {
@@ -64,9 +66,7 @@ std::set<std::uint32_t> debits_in(const Column& side) {
 void negate(Column& amount, const Column& side, const std::set<std::uint32_t>& debits) {
   for (std::size_t row = 0; row < side.cells.size(); ++row) {
     if (!debits.contains(side.cells[row]) || amount.cells[row] == 0) { continue; }
-    amount.values.push_back(-amount.value(row));
-    amount.texts.push_back(amount.text(row));
-    amount.cells[row] = static_cast<std::uint32_t>(amount.texts.size() - 1);
+    amount.set(row, -amount.value(row), amount.text(row));
   }
 }
 
@@ -74,7 +74,7 @@ void negate(Column& amount, const Column& side, const std::set<std::uint32_t>& d
 std::vector<Column*> amounts_beside(const Column& side, Sheet& sheet) {
   std::vector<Column*> all;
   for (Column& it : sheet.columns) {
-    if (is_numeric(it)) { all.push_back(&it); }
+    if (is_numeric(it) && it.name.coded() == nullptr) { all.push_back(&it); }
   }
   std::ranges::stable_sort(all, {}, [&](const Column* it) {
     return std::pair(it->style.decimals == 0, std::abs(it - &side));
@@ -85,32 +85,6 @@ std::vector<Column*> amounts_beside(const Column& side, Sheet& sheet) {
 
 bool has_negative(const Column& column) {
   return std::ranges::any_of(column.values, [](double it) { return it < 0; });
-}
-
-void apply_signs(Sheet& sheet) {
-  constexpr std::size_t kSidesMax = 8;
-  for (Column& side : sheet.columns) {
-    if (side.keys.size() < 2 || side.keys.size() > kSidesMax) { continue; }
-    const std::vector<Column*> near = amounts_beside(side, sheet);
-    if (near.empty()) { continue; }
-    Column* amount = near[0];
-    std::set<std::uint32_t> debits = debits_in(side);
-    for (Column* const candidate : near) {
-      for (const Column* const balance : near) {
-        auto falls = falls_of(side, *candidate, *balance);
-        if (falls.empty()) { continue; }
-        amount = candidate;
-        if (debits.empty() && sheet.rows.size() >= 2 * (side.keys.size() - 1)) {
-          debits = std::move(falls);
-        }
-      }
-    }
-    if (!debits.empty() && !has_negative(*amount)) {
-      amount->guess = say("table_signs_guessed", side.texts[*debits.begin()], side.name);
-      negate(*amount, side, debits);
-      side.signs_of = amount - sheet.columns.data();
-    }
-  }
 }
 
 /// Returns whether a column has currencies, or the two sides that its name sets against each other.
@@ -364,12 +338,83 @@ void order_months(Column& column) {
   column.values = runs_on ? running : months;
 }
 
+/// Sets Row::is_copy and Row::is_repeat in a table with dates.
+void mark_equal_rows(Sheet& sheet) {
+  const auto dates = std::ranges::find(sheet.columns, Column::Kind::Day, &Column::kind);
+  if (dates == sheet.columns.end()) { return; }
+  using Dated = std::multimap<std::pair<double, std::uint64_t>, Sheet::Row*>;  // by date and hash
+  std::map<std::size_t, Dated> files;
+  std::set<std::uint64_t> seen;
+  for (std::size_t row = 0; row < sheet.rows.size(); ++row) {
+    if (std::isnan(dates->value(row))) { continue; }
+    TraceHash hash;
+    for (const Column& it : sheet.columns) {  // a date's value lacks its time
+      const bool is_plain =
+          it.kind != Column::Kind::Text && it.text(row).find(':') == std::string::npos;
+      if (it.name == "sheet") { continue; }
+      hash.add(is_plain ? std::bit_cast<std::uint64_t>(it.value(row)) : it.cells[row]);
+    }
+    sheet.rows[row].is_repeat = !seen.insert(hash.value()).second;
+    files[sheet.rows[row].file].emplace(std::pair(dates->value(row), hash.value()),
+                                        &sheet.rows[row]);
+  }
+  const auto within = [](const Dated& rows, const Dated& other) {
+    return std::vector(rows.lower_bound({other.begin()->first.first, 0}),
+                       rows.upper_bound({other.rbegin()->first.first, UINT64_MAX}));
+  };
+  for (auto later = files.begin(); later != files.end(); ++later) {
+    for (auto it = files.begin(); it != later; ++it) {
+      const auto common = within(later->second, it->second);
+      constexpr auto kKey = &Dated::value_type::first;
+      if (!std::ranges::equal(common, within(it->second, later->second), {}, kKey, kKey)) {
+        continue;
+      }
+      for (const auto& row : common) { row.second->is_copy = true; }
+    }
+  }
+}
+
 }  // namespace
 
+void apply_signs(Column& side, Sheet& sheet) {
+  if (side.keys.size() < 2 || side.keys.size() > kFewValues + 1) { return; }
+  const std::vector<Column*> near = amounts_beside(side, sheet);
+  if (near.empty()) { return; }
+  Column* amount = near[0];
+  std::set<std::uint32_t> debits = debits_in(side);
+  for (std::uint32_t text = 1; text < side.keys.size(); ++text) {
+    if (side.debits.contains(side.keys[text])) { debits.insert(text); }
+  }
+  for (Column* const candidate : near) {
+    for (const Column* const balance : near) {
+      auto falls = falls_of(side, *candidate, *balance);
+      if (falls.empty()) { continue; }
+      amount = candidate;
+      if (debits.empty() && sheet.rows.size() >= 2 * (side.keys.size() - 1)) {
+        debits = std::move(falls);
+      }
+    }
+  }
+  if (debits.empty() || has_negative(*amount)) { return; }
+  std::string names;
+  for (const std::uint32_t text : debits) {
+    side.debits.insert(side.keys[text]);
+    names.append(names.empty() ? "" : ", ") += side.texts[text];
+  }
+  amount->guess = say("table_signs_guessed", names, side.name);
+  negate(*amount, side, debits);
+  side.signs_of = amount - sheet.columns.data();
+}
+
 void make_records(Sheet& sheet, Choices& choices) {
-  apply_signs(sheet);
+  for (Column& side : sheet.columns) { apply_signs(side, sheet); }
   drop_other_rows(sheet, choices);
   fill_groups(sheet, choices);
+  mark_equal_rows(sheet);
+  if (std::ranges::any_of(sheet.rows, &Sheet::Row::is_copy) &&
+      sheet.columns.back().name == "sheet") {
+    sheet.columns.pop_back();  // its files are one account
+  }
   link_units(sheet);
   for (Column& column : sheet.columns) {
     if (column.kind == Column::Kind::Text) { order_months(column); }

@@ -9,4 +9,7 @@ namespace murmur::table {
 /// gets the name of its group, and amounts get their signs and currencies. Requires typed columns.
 void make_records(Sheet& sheet, Choices& choices);
 
+/// Makes unsigned amounts negative where Column::debits, a known word or a balance says so.
+void apply_signs(Column& side, Sheet& sheet);
+
 }  // namespace murmur::table

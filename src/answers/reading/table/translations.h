@@ -9,6 +9,12 @@ namespace murmur::table {
 
 /// Returns words about a calculation in a language of language_of(), or else in English.
 [[nodiscard]] std::string translated(const Sentence& sentence, std::string_view language);
+/// Does the same for words without a code, such as "{0}, page {1}".
+[[nodiscard]] std::string translated(std::string_view words,
+                                     const std::vector<SentenceValue>& values,
+                                     std::string_view language);
+
+[[nodiscard]] bool shows_calculation(std::string_view answer, const Sentence& query);
 
 /// Returns an answer without the line on its calculation and the rows below that. A model would
 /// imitate them, and so make its own guess look checked.

@@ -174,6 +174,19 @@ export const hant = {
   table_readings_differ: '這個問題有兩種理解，請確認你要哪一種。',
   table_second_declined: '{node} 認為表格無法回答這個問題，請核對計算方式。',
   table_word_ignored: '問題提到「{word}」，但計算沒有照做，請核對。',
+  table_use: '{column} 的增量',
+  table_use_period: '從 {first} 的讀數算到 {last} 的讀數。',
+  table_meter_falls:
+    '{column} 在 {date} 從 {before} 降到 {after}，像是換了新錶。這一段的用量不明，請核對。',
+  table_parts: '依 {column} 分：{parts}。',
+  table_rows_overlap: '檔案有重疊，只算一次的列數：{count}。',
+  table_rows_repeated:
+    '與前面某列相同、也已計入的列數：{count}。不計這些列，{what}是 {result}。',
+  table_rows_failed:
+    '因 {column} 是 {values}、視為未執行而未計入的列數：{count}。',
+  table_refunds: '已付 {paid}，退回 {back}，結果是兩者之差。',
+  table_income_apart: '未扣除的收入或退款：{amount}。',
+  table_same_query: '這與上一個問題的計算相同，請核對。',
   table_sum_of_readings: '{column} 像錶的讀數一樣持續增加，共增加 {rise}。請確認你要的是總和。',
   table_tie: '最後一名有並列，所以全部列出。',
   table_no_number: '無法給出數字：{cause}。',
@@ -388,6 +401,19 @@ export const hans: typeof hant = {
   table_readings_differ: '这个问题有两种理解，请确认你要哪一种。',
   table_second_declined: '{node} 认为表格无法回答这个问题，请核对计算方式。',
   table_word_ignored: '问题提到“{word}”，但计算没有照做，请核对。',
+  table_use: '{column} 的增量',
+  table_use_period: '从 {first} 的读数算到 {last} 的读数。',
+  table_meter_falls:
+    '{column} 在 {date} 从 {before} 降到 {after}，像是换了新表。这一段的用量不明，请核对。',
+  table_parts: '按 {column} 分：{parts}。',
+  table_rows_overlap: '文件有重叠，只算一次的行数：{count}。',
+  table_rows_repeated:
+    '与前面某行相同、也已计入的行数：{count}。不计这些行，{what}是 {result}。',
+  table_rows_failed:
+    '因 {column} 是 {values}、视为未执行而未计入的行数：{count}。',
+  table_refunds: '已付 {paid}，退回 {back}，结果是两者之差。',
+  table_income_apart: '未扣除的收入或退款：{amount}。',
+  table_same_query: '这与上一个问题的计算相同，请核对。',
   table_sum_of_readings: '{column} 像表的读数一样持续增加，共增加 {rise}。请确认你要的是总和。',
   table_tie: '最后一名有并列，所以全部列出。',
   table_no_number: '无法给出数字：{cause}。',

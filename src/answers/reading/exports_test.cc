@@ -1,0 +1,220 @@
+// Exports of banks and meters, from the question to the notes.
+#include <gtest/gtest.h>
+
+#include "answers/reading/reading_test_support.h"
+#include "answers/reading/table/translations.h"
+
+namespace murmur::moa::test {
+namespace {
+
+Plan plan_on_exports(const std::vector<std::string>& tables) {
+  Documents all;
+  for (const std::string& it : tables) {
+    all.files.push_back(document::test::named(std::string(all.files.size() + 1, 'x'),
+                                              document::test::table_of(it)));
+  }
+  Plan plan = plan_to_read("auto", "x");
+  plan.documents = std::make_shared<const Documents>(all);
+  return plan;
+}
+
+/// Returns the answer's first line, and the notes.
+std::string told_of(const std::vector<std::string>& tables, const std::string& about,
+                    const std::string& query, const std::string& labels = "?") {
+  ReadingRun run(plan_on_exports(tables), "What is the total " + about + "?", 1);
+  const std::string text = run.play([&](const Seen& it) {
+    return Reply{it.has("CREATE TABLE") ? "SELECT " + query : it.has("money out") ? labels : "?"};
+  });
+  return text.substr(0, text.find('\n')) + " " + run.notes();
+}
+
+testing::AssertionResult tells(const std::string& text, const std::vector<std::string>& parts) {
+  const bool has_all =
+      std::ranges::all_of(parts, [&](auto& it) { return text.find(it) != text.npos; });
+  return testing::AssertionResult(has_all) << text;
+}
+
+constexpr const char* kCardExport =
+    "day,shop,way,amount,state\n2026-03-02,Nova,meno,120,ok\n2026-03-05,Sol,meno,33,ok\n"
+    "2026-03-09,Nova,tulo,45,ok\n2026-03-12,Atlas,tulo,1900,ok\n2026-03-15,Lux,meno,61,ok\n"
+    "2026-03-16,Nova,meno,7,hylätty\n";
+constexpr const char* kCardLabels =
+    "way: direction\nmeno = money out\ntulo = money in\n\nstate: status\nok = done\nhylätty = not "
+    "carried out";
+
+TEST(Exports, ATotalShowsItsPartsEvenIfNobodyKnowsTheirMeaning) {
+  EXPECT_TRUE(
+      tells(told_of({kCardExport}, "for Nova", "SUM(amount) FROM t WHERE shop = 'Nova'"),
+            {"is 172.", "By way: meno = 127, tulo = 45.", "By state: ok = 165, hylätty = 7."}));
+}
+
+TEST(Exports, CodeAppliesTheMeaningsAndSaysSo) {
+  const auto of = [](const char* about, const char* query) {
+    return told_of({kCardExport}, about, query, kCardLabels);
+  };
+  EXPECT_TRUE(tells(
+      of("for Nova", "SUM(spending) FROM t WHERE shop = 'Nova'"),
+      {"is 75.", "“meno” in way count as negative", "their state is hylätty: 1", "Came back: 45"}));
+  EXPECT_TRUE(tells(of("not ok", "COUNT(*) FROM t WHERE state <> 'ok'"), {"is 1."}));
+  EXPECT_TRUE(tells(of("spending", "SUM(spending) FROM t"), {"is 214.", "not subtracted: 1945"}));
+  EXPECT_TRUE(tells(of("for hylätty", "SUM(spending) FROM t WHERE state = 'hylätty'"), {"is 7."}));
+  EXPECT_TRUE(tells(told_of({kCardExport}, "amount", "SUM(amount) FROM t",
+                            "way: direction\nmeno = money out\ntulo = money out\n\nstate: "
+                            "status\nok = not carried out"),
+                    {"is 2166."}));
+}
+
+TEST(Exports, AsksForTheMeaningsOnce) {
+  const Plan plan = plan_on_exports({kCardExport});
+  int asked = 0;
+  for (int turn = 0; turn < 2; ++turn) {
+    ReadingRun run(plan, "What is the total spending?", 1);
+    const std::string text = run.play([&](const Seen& it) {
+      asked += it.has("money out") ? 1 : 0;
+      return Reply{it.has("money out") ? kCardLabels : "SELECT SUM(spending) FROM t"};
+    });
+    EXPECT_TRUE(tells(text, {"is 214."}));
+  }
+  EXPECT_EQ(asked, 1);
+}
+
+TEST(Exports, RowsCountOnceOnlyIfTwoFilesAgreeOnAllTheirCommonDays) {
+  const std::string head = "day,text,amount\n";
+  const std::string both = "2026-03-02,Tea,4\n2026-03-02,Tea,4\n2026-03-09,Jam,31\n";
+  const auto with = [&](const std::string& rows) {
+    return told_of({head + "2026-02-20,Oil,700\n" + both, head + rows + both}, "amount",
+                   "SUM(amount) FROM t");
+  };
+  EXPECT_TRUE(tells(with("2026-03-20,Ink,10\n"), {"is 749.", "overlap: 3", "amount is 745."}));
+  EXPECT_TRUE(tells(with("2026-03-05,Ink,10\n"), {"is 788.", "too: 4", "amount is 745."}));
+}
+
+constexpr const char* kMeterUse = "MAX(kwh) - MIN(kwh) FROM t";
+
+TEST(Exports, AMonthsUseIsWholeWhicheverDayTheMeterIsRead) {
+  for (const char* rows :
+       {"2026-01-01,9210\n2026-02-01,9530\n2026-03-01,9815\n2026-04-01,10080\n",
+        "2026-04-30,10300\n2026-03-31,10080\n2026-02-28,9815\n2026-01-31,9530\n",
+        "2026-02-15,9700\n2026-03-01,9815\n2026-03-09,\n2026-03-15,9940\n2026-04-01,10080\n"}) {
+    EXPECT_TRUE(tells(told_of({std::string("day,kwh\n") + rows}, "in March",
+                              std::string(kMeterUse) + " WHERE MONTH(day) = 3"),
+                      {"is 265.", "This counts from the reading"}));
+  }
+}
+
+TEST(Exports, OnlyAModelsWordMakesTheSumOfARisingColumnItsUse) {
+  const auto of = [](const char* label) {
+    return told_of({"day,n\n2026-01-01,910\n2026-02-01,930\n2026-03-01,945\n2026-04-01,980\n"},
+                   "in March", "SUM(n) FROM t WHERE day = '2026-03-01'", label);
+  };
+  EXPECT_TRUE(tells(of("n: meter reading"), {"is 35."}));
+  EXPECT_TRUE(tells(of("n: amount"), {"is 945.", "Check that you mean its sum"}));
+}
+
+TEST(Exports, RandomPaymentsAreNoMeter) {
+  std::uint64_t state = 1;
+  int meters = 0;
+  for (int table = 0; table < 200; ++table) {
+    std::string rows = "day,shop,n\n";
+    for (int day = 10; day < 18 + (table % 10); ++day) {
+      state = state * 48271 % 2147483647;
+      rows += "2026-03-" + std::to_string(day) + (state % 3 == 0 ? ",A," : ",B,") +
+              (table % 2 == 0 ? "-" : "") + std::to_string((state % 41) * (state % 37)) + "\n";
+    }
+    meters += tells(told_of({rows}, "n", "SUM(n) FROM t"), {"meter"}) ? 1 : 0;
+  }
+  EXPECT_LE(meters, 1);
+}
+
+TEST(Exports, EachMeterCountsByItselfAndAFallIsNamed) {
+  const std::string rows =
+      "day,name,kwh\n2026-01-01,old,9210\n2026-02-01,old,9530\n2026-03-01,old,9815\n2026-03-20,old,"
+      "9990\n"
+      "2026-03-20,@,3\n2026-04-01,@,90\n2026-05-01,@,310\n2026-06-01,@,503\n";
+  EXPECT_TRUE(tells(told_of({rows}, "use", kMeterUse), {"is 1280.", "old = 780, @ = 500"}));
+  std::string unnamed = rows;
+  while (unnamed.find('@') != unnamed.npos) { unnamed.replace(unnamed.find('@'), 1, "old"); }
+  EXPECT_TRUE(tells(told_of({unnamed}, "use", kMeterUse), {"is 1280.", "falls from 9990 to 3"}));
+  const std::string slip =
+      "day,kwh\n2026-01-01,910\n2026-01-02,915\n2026-01-03,0\n2026-01-04,916\n2026-01-05,921\n";
+  EXPECT_TRUE(tells(told_of({slip}, "use", kMeterUse), {"is 11.", "falls from 915 to 0"}));
+  const std::string weather =
+      "day,kwh\n2026-01-01,4\n2026-01-02,9\n2026-01-03,12\n2026-01-04,7\n2026-01-05,8\n2026-01-06,"
+      "14\n";
+  EXPECT_EQ(told_of({weather}, "range", kMeterUse), "The result is 10. ");
+}
+
+TEST(Exports, StatesNoMeanBeyondItsCellsAndNoPartBeyondItsWhole) {
+  const auto is_stated = [](const char* about, const char* query) {
+    return told_of({kCardExport}, about, query).starts_with("The result");
+  };
+  EXPECT_FALSE(is_stated("average", "SUM(amount) FROM t"));
+  EXPECT_FALSE(is_stated("average for Sol", "AVG(amount) / 2 FROM t WHERE shop = 'Sol'"));
+  EXPECT_FALSE(is_stated("percentage of Sol",
+                         "SUM(amount) / (SELECT SUM(amount) FROM t WHERE shop = 'Sol') FROM t"));
+  EXPECT_TRUE(is_stated("average", "AVG(amount) FROM t"));
+  EXPECT_TRUE(is_stated("average for a day", "SUM(amount) / 365 FROM t"));
+}
+
+TEST(Exports, AResultNamesBothOfItsColumns) {
+  EXPECT_TRUE(tells(told_of({kCardExport}, "amount", "COUNT(*), SUM(amount) FROM t"),
+                    {"Number of rows = 6, Sum of amount = 2166."}));
+}
+
+TEST(Exports, AnotherQuestionDoesNotGetThePreviousQuery) {
+  using enum prompt::Role;
+  const auto told = [](bool is_stubborn) {
+    ReadingRun run(plan_on_exports({"flat,power,gas\nA,40,7\nB,31,2\n"}),
+                   {{User, "What is the total of power?"},
+                    {Assistant, "71.\n\nCalculated: Sum of power (2 rows) → 71"},
+                    {User, "And the total of gas?"}},
+                   2);
+    const std::string text = run.play([&](const Seen& it) {
+      return Reply{is_stubborn || it.has("total of power") ? "SELECT SUM(power) FROM t"
+                                                           : "SELECT SUM(gas) FROM t"};
+    });
+    return text.substr(0, text.find('\n')) + run.notes();
+  };
+  EXPECT_EQ(told(false), "The result is 9.");
+  EXPECT_TRUE(tells(told(true), {"No number: the model left “gas” out"}));
+}
+
+TEST(Exports, TheModelsSentenceSettlesTheLanguageOfAChat) {
+  using enum prompt::Role;
+  const auto language = [](const prompt::Conversation& chat, const char* sentence) {
+    ReadingRun run(plan_on_exports({"alumno,nota\nAna,4\nLuz,7\n"}), chat, 1);
+    run.play([&](const Seen& it) {
+      return Reply{it.has("Result: 11") ? sentence : "SELECT SUM(nota) FROM t"};
+    });
+    return run.report().language;
+  };
+  const char* const spanish = "El total de las notas es 11.";
+  EXPECT_EQ(language({{User, "Total de la nota?"}}, spanish), "spa");
+  EXPECT_EQ(language({{User, "Total de la nota?"}, {Assistant, spanish}, {User, "La suma?"}}, "11"),
+            "spa");
+  EXPECT_EQ(language({{User, "Wie hoch ist die Summe?"}}, "The sum of the marks is 11."), "deu");
+}
+
+TEST(Exports, EveryNoteOnATableHasAllItsValuesInEveryLanguage) {
+  // These have only signs, are no notes, or come only from earlier releases.
+  constexpr std::string_view kExcused =
+      "table_bracket table_compared table_result table_listing table_computed table_not_computed "
+      "table_disagree table_nobody ";
+  for (const Wording& it : kWordings) {
+    if (!it.code.starts_with("table_") ||
+        kExcused.find(std::string(it.code) + " ") != kExcused.npos ||
+        std::ranges::count(kDocumentWordings, it.code, &Wording::code) == 0) {
+      continue;
+    }
+    const Sentence sentence(
+        CodedSentence{&it, std::vector<SentenceValue>(value_names(it).size(), Sentence("@"))});
+    for (const char* language : {"deu", "fra", "spa", "chi_sim", "chi_tra"}) {
+      const std::string text = table::translated(sentence, language);
+      EXPECT_NE(text, sentence.text());
+      EXPECT_EQ(std::ranges::count(text, '@'), std::ranges::count(it.english, '{')) << text;
+    }
+  }
+}
+
+}  // namespace
+}  // namespace murmur::moa::test
