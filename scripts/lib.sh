@@ -119,18 +119,18 @@ trap 'interrupted 143' TERM
 trap 'interrupted 129' HUP
 trap clean_up EXIT
 
-# "[120/480] 60 s, about 3 min 0 s left" from ninja's own counter, else the time alone.
+# Only a first build has an estimate, from the `unbuilt` objects. A unit is like seven single files.
 progress_of() {  # progress_of LOG SECONDS
-  local last
-  last=$(tail -n 100 "$1" 2>/dev/null | grep -a '^\[[0-9]' | tail -n 1) || true
-  if [[ $last =~ ^\[([0-9]+)/([0-9]+)\] ]]; then
-    local finished=${BASH_REMATCH[1]} total=${BASH_REMATCH[2]}
-    printf '[%d/%d] %s' "$finished" "$total" "$(in_words "$2")"
-    if ((finished >= 10 && $2 >= 10)); then
-      printf ', about %s left' "$(in_words $(($2 * (total - finished) / finished)))"
-    fi
-  else
-    printf '%s' "$(in_words "$2")"
+  local last object weight finished=0 total=0
+  last=$(tail -n 100 "$1" 2>/dev/null | grep -ao '^\[[0-9]*/[0-9]*\] ' | tail -n 1) || true
+  printf '%s%s' "$last" "$(in_words "$2")"
+  for object in ${unbuilt[@]+"${unbuilt[@]}"}; do
+    if [[ $object == *.cxx.o* ]]; then weight=7; else weight=1; fi
+    total=$((total + weight))
+    if [[ -e $object ]]; then finished=$((finished + weight)); fi
+  done
+  if ((total >= 300 && 10 * finished >= total && $2 >= 60)); then
+    printf ' of about %d min' $((($2 * total / finished + 59) / 60))
   fi
 }
 
@@ -425,9 +425,12 @@ configure() {
 }
 
 build() {  # build PRESET TARGET...
-  local preset=$1 jobs
+  local preset=$1 jobs object unbuilt=()
   jobs=$(build_jobs)
   shift
+  while read -r _ object; do
+    [[ -e $ROOT/build/$preset/$object ]] || unbuilt+=("$ROOT/build/$preset/$object")
+  done < <(ninja -C "$ROOT/build/$preset" -t commands "$@" 2>&1 | grep -oE ' -o [^ ]+\.o(bj)? ')
   run_step "build-$preset" "Building build/$preset with $jobs jobs (only what changed)" \
     cmake --build "$ROOT/build/$preset" --parallel "$jobs" --target "$@"
 }
