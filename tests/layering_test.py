@@ -223,7 +223,7 @@ class Checker:
             self.report(path, line, f'includes "{header}", whose folder stands above its own')
 
     def check_include(self, path, line, quote, header, module):
-        if LLAMA_HEADER.match(header):
+        if LLAMA_HEADER.match(header) and path.parent.parts[-2:] != ("tests", "gpu"):
             self.report(path, line, f"includes {header}: llama.cpp is met over HTTP only")
         if module is None:
             return

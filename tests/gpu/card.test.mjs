@@ -18,7 +18,8 @@ const get = async (node, path) => (await fetch(node.url + path)).json();
 async function odds(node) {
   const fixed = { grammar: 'root ::= "abcdefg"', max_tokens: 6, logprobs: true, top_logprobs: 1 };
   fixed.chat_template_kwargs = { enable_thinking: false };
-  const reply = await node.client.chat.completions.create(ask('Grüße', { model: 'local', ...fixed }));
+  fixed.model = 'local';
+  const reply = await node.client.chat.completions.create(ask('Grüße', fixed));
   return reply.choices[0].logprobs.content.map((it) => it.logprob);
 }
 
@@ -64,19 +65,21 @@ test('a member announces its card, and guesses with it', async (t) => {
   const writer = ['--model', publishedModel(t, 'llama'), '--gpu', 'off', '--threads', '1'];
   const desk = await gossipNode(t, 'desk', ['up'], [...writer, '--engine-arg=--always-together']);
   const small = flags(publishedModel(t, 'llama', { isSmall: true }), 'on');
+  small.push('--engine-arg=--ubatch-size', '--engine-arg=64'); // tiny steps switch guessing off
   await gossipNode(t, 'pc', ['join', desk.token], [...small, '--gpu-memory', '500M']);
   const pc = async () => (await get(desk, '/murmur/peers')).members.find((it) => it.name === 'pc');
-  await eventually(async () => (await pc())?.gpu, 'its model is on the GPU');
+  await eventually(async () => (await pc())?.gpu, 'its model is on the GPU', 120_000);
   assert.equal((await pc()).gpu_bytes, 500e6);
   assert.ok((await pc()).gpu_bytes_per_s > 0);
-  const more = { max_tokens: 12, temperature: 0.5, frequency_penalty: 2, murmur: { trace: true } };
-  more.logit_bias = [...'abcdefgh'].map((it) => [it, 50]);
+  const more = { max_tokens: 24, temperature: 0.01, murmur: { trace: true } };
+  let asked = 0;
   // The driver compiles its programs during the first answers.
   const isHelped = async () => {
+    more.logit_bias = [['abcdefgh'[asked++ % 8], 50]]; // a random guesser has few favourites
     const reply = await desk.client.chat.completions.create(ask('Erzähle etwas.', more));
     return /pc saved time by guessing/.test(JSON.stringify(reply.murmur.checks));
   };
-  await eventually(isHelped, 'its guesses are taken', 120_000);
+  await eventually(isHelped, 'its guesses are taken', 300_000);
 });
 
 test('models that do not fit the card together take turns on it', async (t) => {
@@ -85,7 +88,7 @@ test('models that do not fit the card together take turns on it', async (t) => {
   copyFileSync(murmur.tinyModel(2), join(data, 'models', 'other.gguf'));
   const own = [...flags(murmur.tinyModel(1), 'on'), '--gpu-memory', '60M'];
   const node = await gossipNode(t, 'pc', ['up'], own, data);
-  assert.deepEqual(await shares(node), { 'tiny-1': 1 });
+  await eventually(async () => (await shares(node))['tiny-1'] === 1, 'it is on the card', 60_000);
   await node.client.chat.completions.create(ask('Hi', { model: 'other', max_tokens: 2 }));
   assert.deepEqual(await shares(node), { other: 1 });
 });

@@ -56,7 +56,8 @@ test('a card that passes its test and crashes in use is given up, also in a spli
   const start = (name, ...flags) =>
     murmur.memberNode(t, name, ['up'], [...onLoopback, '--gpu', 'on', ...flags], { under });
   const desk = await start('desk', '--model', student);
-  assert.match((await desk.client.chat.completions.create(question)).choices[0].message.content, /42/);
+  const { choices } = await desk.client.chat.completions.create(question);
+  assert.match(choices[0].message.content, /42/);
   await logged(desk, /switches from the GPU to the processor/);
 
   const limits = ['--ctx', '512', '--memory', '75M', '--gpu-memory', '30M'];

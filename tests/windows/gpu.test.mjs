@@ -17,14 +17,15 @@ test('a Windows PC answers on its GPU for a Linux laptop', async (t) => {
   const screen = spawn('Xvfb', ['-displayfd', '1', '-nolisten', 'tcp']); // Wine's Vulkan needs one
   t.after(() => screen.kill());
   const DISPLAY = `:${parseInt(await once(screen.stdout, 'data'), 10)}`;
-  const wine = { WINEPREFIX: scratch(t), WINEDEBUG: '-all', LC_ALL: 'C.UTF-8' };
-  const env = { ...process.env, ...lavapipe, ...wine, DISPLAY, WINEDLLOVERRIDES: 'mscoree,mshtml=' };
+  const wine = { WINEPREFIX: scratch(t), WINEDEBUG: '-all', LC_ALL: 'C.UTF-8', DISPLAY };
+  const env = { ...process.env, ...lavapipe, ...wine, WINEDLLOVERRIDES: 'mscoree,mshtml=' };
   execFileSync('wineserver', ['--persistent'], { env, stdio: 'ignore' });
   t.after(() => execFileSync('wineserver', ['--kill'], { env }));
   execFileSync('wine', ['wineboot'], { env, stdio: 'ignore' });
 
   const under = instead(required('MURMUR_LINUX_PROGRAM'));
-  const laptop = await memberNode(t, 'laptop', ['up'], [...onLoopback, '--model', 'none'], { under });
+  const empty = [...onLoopback, '--model', 'none'];
+  const laptop = await memberNode(t, 'laptop', ['up'], empty, { under });
   const flags = ['--name', 'pc', '--gpu', 'on', '--ctx', '256', '--guesser', 'off', ...onLoopback];
   flags.push(...fewShaders);
   const model = `Z:${required('MURMUR_SMOLLM2_135M')}`;

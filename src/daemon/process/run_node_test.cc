@@ -26,7 +26,7 @@ TEST(UpBanner, HasTheCompleteCommandForOtherDevices) {
   const std::vector<gossip::Endpoint> members(9, at("\xc0\xa8\x01\x07"));
   const std::string banner = up_banner(ring(), members);
   EXPECT_TRUE(banner.starts_with("gossiping at 192.168.1.7:7946\n")) << banner;
-  EXPECT_NE(banner.find("\n  murmur join --model MODEL\n"), std::string::npos) << banner;
+  EXPECT_NE(banner.find("\n  murmur join\n"), std::string::npos) << banner;
   const auto token = gossip::parse_join_token(token_in(banner));
   ASSERT_TRUE(token) << banner;
   EXPECT_EQ(token->key, ring().primary());

@@ -76,7 +76,7 @@ test('without an answer it starts as before, and keeps its own choice', async (t
   assert.match((await arrange(desk, 'gpt-9')).stderr, /gpt-9 is not in the catalogue/);
 });
 
-test('a change outlasts a failed download, a sleeper and a kill, and deletes nothing', async (t) => {
+test('a change outlasts a failed download, a sleeper and a kill, deleting nothing', async (t) => {
   const hub = await hubWith(t, small);
   const auto = ['--model', 'auto'];
   const ports = { desk: await murmur.freePort(), laptop: await murmur.freePort() };
@@ -105,7 +105,7 @@ test('a change outlasts a failed download, a sleeper and a kill, and deletes not
   hub.faults = Array(9).fill({ status: 404 });
   const failed = await arrange(desk, large);
   assert.equal(failed.code, 1, failed.stdout);
-  assert.match(failed.stdout + failed.stderr, /has failed with smollm2-1.7b.*same command resumes/s);
+  assert.match(failed.stdout + failed.stderr, /failed with smollm2-1.7b.*same command resumes/s);
   await answers(desk);
 
   const stall = () => new Promise(() => {});
@@ -132,7 +132,7 @@ test('a change outlasts a failed download, a sleeper and a kill, and deletes not
   }
 });
 
-test('on the page Enter takes it too, and a new device brings a suggestion', { skip }, async (t) => {
+test('on the page Enter takes it, and a new device brings a suggestion', { skip }, async (t) => {
   await hubWith(t, small);
   const desk = await gossipNode(t, 'desk', ['up'], ['--model', 'none']);
   const page = await open(t, desk);
