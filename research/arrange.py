@@ -73,7 +73,8 @@ def timed(api: Api, model: str, text: str, tokens: int) -> Json:
     body |= {"max_tokens": tokens, "temperature": 0, "stream": True}
     body |= {"stream_options": {"include_usage": True}}
     body |= {"chat_template_kwargs": {"enable_thinking": False}}
-    began, times, usage = time.monotonic(), [], {}
+    usage: Json = {}
+    began, times = time.monotonic(), []
     for chunk in api.chunks(body):
         usage = chunk.get("usage") or usage
         times += [time.monotonic()] * bool(text_in(chunk))

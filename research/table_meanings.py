@@ -13,6 +13,7 @@ import http.server
 import json
 import os
 import pathlib
+import re
 import tempfile
 import threading
 import tomllib
@@ -25,6 +26,7 @@ from testbed.servers import ALL_THREADS, Server, engine_only, start_node
 from testbed.tables import print_table
 
 COLUMNS = pathlib.Path(__file__).with_name("household_tables") / "meanings.toml"
+SOURCE = COLUMNS.parents[2] / "src/answers/reading/table/meanings.cc"
 FACTORS = {"out": -1, "failed": 0}
 SYSTEMS = ("list", "model", "both")
 
@@ -50,7 +52,7 @@ class Relay(http.server.BaseHTTPRequestHandler):
     def do_POST(self) -> None:
         body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
         said = 'SELECT SUM("amount") FROM t;'
-        if self.passes and "money out" in body.get("grammar", ""):
+        if self.passes and "withdrawal" in body.get("grammar", ""):
             asked = json.dumps(body | NO_THOUGHTS | {"stream": False}).encode()
             reply = post(self.engine, self.path, asked)
             said = Relay.labels = reply["choices"][0]["message"]["content"]
@@ -59,10 +61,15 @@ class Relay(http.server.BaseHTTPRequestHandler):
 
 
 def factor_of(value: str, labels: str) -> int:
-    """Returns what the model's labels alone would make of a value."""
-    if f"\n{value} = not carried out" in labels:
-        return 0
-    return -1 if f"\n{value} = money out" in labels and "= money in" in labels else 1
+    """Returns what the model's labels alone would make of a value, by the rules of meanings.cc."""
+    words = dict(re.findall(r'k(\w+)Labels =\s+"(.*)"', SOURCE.read_text(encoding="utf-8")))
+    kinds = {word: kind for kind, listed in words.items() for word in listed.split(", ")}
+    said = {text: kinds.get(it, it) for text, it in re.findall(r"(.+) = (.+)", labels)}
+    if {"name", "category"} & {*said.values()}:
+        return 1
+    has_in = "In" in said.values() or ("Vague" in said.values() and not [*said][3:])
+    has_sides = has_in and "Unsigned" not in said.values()
+    return {"Failed": 0, "Out": -1 if has_sides else 1}.get(said.get(value, ""), 1)
 
 
 def measure(column: Json, node: Server) -> Json:

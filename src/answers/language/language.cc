@@ -1,5 +1,6 @@
 #include "answers/language/language.h"
 
+#include <unicode/uloc.h>
 #include <algorithm>
 #include <array>
 #include <cmath>
@@ -8,6 +9,11 @@
 
 #include "answers/language/words.h"
 #include "base/text.h"
+
+#ifndef MURMUR_WITHOUT_CLD2  // its headers need those of the standard library first
+#include <cld2/public/compact_lang_det.h>
+#include <cld2/public/encodings.h>
+#endif
 
 namespace murmur::document {
 namespace {
@@ -73,6 +79,36 @@ std::string_view language_of(std::string_view text, std::string_view likely, dou
                return language.code == likely ? std::floor(1.5 * score) + lead : score;
              })
       ->code;
+}
+
+std::string language_in(const std::string& text, [[maybe_unused]] bool may_guess,
+                        [[maybe_unused]] const char* likely) {
+#ifdef MURMUR_WITHOUT_CLD2
+  return std::string(language_of(text, "eng"));
+#else
+  std::array<CLD2::Language, 3> languages{};
+  std::array<int, 3> percents{};
+  std::array<double, 3> scores{};
+  int bytes = 0;
+  bool is_reliable = false;
+  const CLD2::CLDHints hints{likely, nullptr, CLD2::UNKNOWN_ENCODING, CLD2::UNKNOWN_LANGUAGE};
+  const CLD2::Language found =
+      CLD2::ExtDetectLanguageSummary(text.c_str(), static_cast<int>(text.size()), true, &hints,
+                                     may_guess ? CLD2::kCLDFlagBestEffort : 0, languages.data(),
+                                     percents.data(), scores.data(), nullptr, &bytes, &is_reliable);
+  if (found == CLD2::UNKNOWN_LANGUAGE || !(may_guess || is_reliable)) { return {}; }
+  if (found == CLD2::CHINESE) { return "chi_sim"; }
+  if (found == CLD2::CHINESE_T) { return "chi_tra"; }
+  // Tesseract's data is for one script, and some of its names are not those of ISO 639.
+  std::string code = uloc_getISO3Language(CLD2::LanguageCode(found));
+  const bool is_cyrillic = script_of(text) == Script::Cyrillic;
+  if (is_cyrillic && (code == "aze" || code == "uzb")) { return code + "_cyrl"; }
+  if (!is_cyrillic && code == "srp") { return code + "_latn"; }
+  for (const auto& [iso, name] : {std::pair("tgl", "fil"), {"kur", "kmr"}, {"nno", "nor"}}) {
+    if (code == iso) { return name; }
+  }
+  return code;
+#endif
 }
 
 }  // namespace murmur::document

@@ -23,7 +23,7 @@ std::string told_of(const std::vector<std::string>& tables, const std::string& a
                     const std::string& query, const std::string& labels = "?") {
   ReadingRun run(plan_on_exports(tables), "What is the total " + about + "?", 1);
   const std::string text = run.play([&](const Seen& it) {
-    return Reply{it.has("CREATE TABLE") ? "SELECT " + query : it.has("money out") ? labels : "?"};
+    return Reply{it.has("CREATE TABLE") ? "SELECT " + query : it.has("closest") ? labels : "?"};
   });
   return text.substr(0, text.find('\n')) + " " + run.notes();
 }
@@ -39,8 +39,7 @@ constexpr const char* kCardExport =
     "2026-03-09,Nova,tulo,45,ok\n2026-03-12,Atlas,tulo,1900,ok\n2026-03-15,Lux,meno,61,ok\n"
     "2026-03-16,Nova,meno,7,hylätty\n";
 constexpr const char* kCardLabels =
-    "way: direction\nmeno = money out\ntulo = money in\n\nstate: status\nok = done\nhylätty = not "
-    "carried out";
+    "way:\nmeno = expense\ntulo = income\n\nstate:\nok = completed\nhylätty = declined";
 
 TEST(Exports, ATotalShowsItsPartsEvenIfNobodyKnowsTheirMeaning) {
   EXPECT_TRUE(
@@ -58,10 +57,13 @@ TEST(Exports, CodeAppliesTheMeaningsAndSaysSo) {
   EXPECT_TRUE(tells(of("not ok", "COUNT(*) FROM t WHERE state <> 'ok'"), {"is 1."}));
   EXPECT_TRUE(tells(of("spending", "SUM(spending) FROM t"), {"is 214.", "not subtracted: 1945"}));
   EXPECT_TRUE(tells(of("for hylätty", "SUM(spending) FROM t WHERE state = 'hylätty'"), {"is 7."}));
-  EXPECT_TRUE(tells(told_of({kCardExport}, "amount", "SUM(amount) FROM t",
-                            "way: direction\nmeno = money out\ntulo = money out\n\nstate: "
-                            "status\nok = not carried out"),
-                    {"is 2166."}));
+  for (const char* labels : {"way:\nmeno = fee\ntulo = debit\n\nstate:\nok = failed",
+                             "shop:\nNova = debit\nSol = refund\nAtlas = cash\nLux = other",
+                             "shop:\nNova = fee\nSol = deposit\nAtlas = expense\nLux = fee",
+                             "state:\nok = credit\nhylätty = debit",
+                             "shop:\nNova = fee\nSol = failed\nAtlas = income\nLux = name"}) {
+    EXPECT_TRUE(tells(told_of({kCardExport}, "amount", "SUM(amount) FROM t", labels), {"2166."}));
+  }
 }
 
 TEST(Exports, AsksForTheMeaningsOnce) {
@@ -70,8 +72,8 @@ TEST(Exports, AsksForTheMeaningsOnce) {
   for (int turn = 0; turn < 2; ++turn) {
     ReadingRun run(plan, "What is the total spending?", 1);
     const std::string text = run.play([&](const Seen& it) {
-      asked += it.has("money out") ? 1 : 0;
-      return Reply{it.has("money out") ? kCardLabels : "SELECT SUM(spending) FROM t"};
+      asked += it.has("closest") ? 1 : 0;
+      return Reply{it.has("closest") ? kCardLabels : "SELECT SUM(spending) FROM t"};
     });
     EXPECT_TRUE(tells(text, {"is 214."}));
   }
@@ -191,6 +193,8 @@ TEST(Exports, TheModelsSentenceSettlesTheLanguageOfAChat) {
   const char* const spanish = "El total de las notas es 11.";
   EXPECT_EQ(language({{User, "Total de la nota?"}}, spanish), "spa");
   EXPECT_EQ(language({{User, "Total de la nota?"}, {Assistant, spanish}, {User, "La suma?"}}, "11"),
+            "spa");
+  EXPECT_EQ(language({{User, "¿Cuánta nota sumamos en total?"}}, "En total sumamos 11 de nota."),
             "spa");
   EXPECT_EQ(language({{User, "Wie hoch ist die Summe?"}}, "The sum of the marks is 11."), "deu");
 }

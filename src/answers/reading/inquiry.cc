@@ -86,7 +86,8 @@ Inquiry::Inquiry(const RunView& run)
 
 void Inquiry::follow_language(std::string_view text) {
   const std::string both = question_ + " " + std::string(text);
-  report.language = document::language_of(question_, document::language_of(both),
+  const std::string likely = document::language_in(to_valid_utf8(both), true, "en,de,fr,es");
+  report.language = document::language_of(question_, document::language_of(both, likely, 0.5),
                                           turn_keys_.size() > 1 ? 1.5 : 0.5);
 }
 

@@ -1,7 +1,6 @@
 #include "documents/pdf/scan.h"
 
 #include <unicode/uchar.h>
-#include <unicode/uloc.h>
 #include <unicode/unistr.h>
 #include <algorithm>
 #include <array>
@@ -19,11 +18,6 @@
 #include "documents/program.h"
 #include "documents/text/characters.h"
 #include "documents/text/grid.h"
-
-#ifndef MURMUR_WITHOUT_CLD2  // its headers need those of the standard library first
-#include <cld2/public/compact_lang_det.h>
-#include <cld2/public/encodings.h>
-#endif
 
 namespace murmur::extract {
 namespace {
@@ -248,36 +242,6 @@ RecognisedPage page_of_scan(std::string_view table) {
   return result;
 }
 
-/// Returns Tesseract's name for the language of a text, or an empty text.
-std::string language_in(const std::string& text, [[maybe_unused]] bool may_guess) {
-#ifdef MURMUR_WITHOUT_CLD2
-  return std::string(document::language_of(text, "eng"));
-#else
-  std::array<CLD2::Language, 3> languages{};
-  std::array<int, 3> percents{};
-  std::array<double, 3> scores{};
-  int bytes = 0;
-  bool is_reliable = false;
-  const CLD2::CLDHints hints{nullptr, nullptr, CLD2::UNKNOWN_ENCODING, CLD2::UNKNOWN_LANGUAGE};
-  const CLD2::Language found =
-      CLD2::ExtDetectLanguageSummary(text.c_str(), static_cast<int>(text.size()), true, &hints,
-                                     may_guess ? CLD2::kCLDFlagBestEffort : 0, languages.data(),
-                                     percents.data(), scores.data(), nullptr, &bytes, &is_reliable);
-  if (found == CLD2::UNKNOWN_LANGUAGE || !(may_guess || is_reliable)) { return {}; }
-  if (found == CLD2::CHINESE) { return "chi_sim"; }
-  if (found == CLD2::CHINESE_T) { return "chi_tra"; }
-  // Tesseract's data is for one script, and some of its names are not those of ISO 639.
-  std::string code = uloc_getISO3Language(CLD2::LanguageCode(found));
-  const bool is_cyrillic = document::script_of(text) == document::Script::Cyrillic;
-  if (is_cyrillic && (code == "aze" || code == "uzb")) { return code + "_cyrl"; }
-  if (!is_cyrillic && code == "srp") { return code + "_latn"; }
-  for (const auto& [iso, name] : {std::pair("tgl", "fil"), {"kur", "kmr"}, {"nno", "nor"}}) {
-    if (code == iso) { return name; }
-  }
-  return code;
-#endif
-}
-
 /// Runs Tesseract on one picture until it has found the language, the orientation and the layout.
 class Recogniser {
  public:
@@ -296,9 +260,9 @@ class Recogniser {
     std::string lacking = is_sure() ? "" : try_other_scripts();
     if (best_.confidence < kNoisePage || (!lacking.empty() && lacking != "eng")) {
       best_.table.clear();
-    } else if (const std::string guess = language_in(best_.text, true); has(guess)) {
+    } else if (const std::string guess = document::language_in(best_.text, true); has(guess)) {
       if (guess != best_.language) { try_language(guess, best_.mode, 3); }
-    } else if (const std::string found = language_in(best_.text, false);
+    } else if (const std::string found = document::language_in(best_.text, false);
                !has(found) && best_.text.size() > 80) {
       lacking = found;
     }

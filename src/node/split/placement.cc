@@ -81,7 +81,7 @@ struct Pace {
   Pace operator*(double factor) const { return {decode * factor, prefill * factor}; }
 };
 
-/// The constants are fitted to the models of docs/research/engines.md, in bytes of weights.
+/// The constants are estimates, in bytes of weights. research/predictions.py checks them.
 Pace pace_of(const ModelShape& model, const ModelPart& layer, const Speeds& speeds) {
   constexpr double kPrefillBytesForWidth = 2000;  // attention within a page, and activations
   constexpr Pace kForStateByte{3, 3};

@@ -241,8 +241,12 @@ Amount usual_style(const Column& column, const Amounts& amounts) {
 void read_numbers(Column& column, const Readings& numbers, const Sheet& sheet, Choices& choices) {
   column.kind = Column::Kind::Number;
   column.mark = numbers.favours_first(sheet.mark == '.') ? '.' : ',';
+  // Beside 412 and 803, "1.171" has thousands.
+  const auto hundreds = std::ranges::count_if(column.texts, [](const std::string& it) {
+    return it.size() == 3 && as_number_within(it, 100, 999);
+  });
   if (const auto it = amount_in(numbers.differing, column.mark);
-      it && numbers.is_open() && !sheet.is_mark_sure &&
+      it && numbers.is_open() && !sheet.is_mark_sure && (hundreds < 2 || it->decimals > 0) &&
       !choices.follows(Doubt::Mark,
                        read_as(column, numbers.differing, plain_number(it->value, it->decimals)),
                        column.name)) {

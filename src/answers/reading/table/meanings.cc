@@ -10,6 +10,32 @@
 #include "base/text.h"
 
 namespace murmur::table {
+namespace {
+
+// A small model finds a value's English word far more often than its class.
+constexpr std::string_view kInLabels = "income, refund, transfer received";
+// Among four values, one category may get these by mistake.
+constexpr std::string_view kVagueLabels = "credit, deposit";
+constexpr std::string_view kOutLabels =
+    "expense, debit, purchase, payment, charge, withdrawal, fee, transfer sent";
+constexpr std::string_view kFailedLabels = "declined, cancelled, failed, reverted";
+constexpr std::string_view kUnsignedLabels = "credit card, debit card, cash, transfer";
+
+std::string all_labels() {
+  return std::string(kInLabels) + ", " + std::string(kVagueLabels) + ", " +
+         std::string(kOutLabels) + ", " + std::string(kFailedLabels) +
+         ", completed, pending, unpaid, " + std::string(kUnsignedLabels) + ", other";
+}
+
+bool gives_label(std::string_view lines, const std::string& start, std::string_view labels) {
+  while (!labels.empty()) {
+    const std::string line = start + " = " + std::string(take_before(labels, ", ")) + "\n";
+    if (lines.find(line) != lines.npos) { return true; }
+  }
+  return false;
+}
+
+}  // namespace
 
 Meanings::Meanings(const Sheet& sheet) {
   constexpr std::size_t kValuesMax = 20;
@@ -38,44 +64,44 @@ Meanings::Meanings(const Sheet& sheet) {
   for (const auto& [size, column] : by_size) {
     if (size > kFewValues || values_.size() + size > kValuesMax) { break; }
     asked_ += column->name + ":";
-    std::string ways;
-    std::string states;
+    grammar_ += " " + grammar_text(column->name + ":");
     for (std::size_t i = 1; i <= size; ++i) {
       const std::string text = folded(utf8_prefix(column->texts[i], 40));
       values_.push_back({column->name, column->keys[i], text});
       asked_.append(i == 1 ? " " : "; ") += text;
-      ways += R"( "\n" )" + grammar_text(text + " =") + " way";
-      states += R"( "\n" )" + grammar_text(text + " =") + " state";
+      grammar_ += R"( "\n" )" + grammar_text(text + " = ");
+      grammar_ += R"( ("name" | "category" | label)";  // the first two end the column
     }
     asked_ += '\n';
-    grammar_.append(" ")
-        .append(grammar_text(column->name + ":"))
-        .append(R"( (other | " direction")");
-    grammar_.append(ways).append(R"( | " status")").append(states) += R"() "\n\n")";
+    grammar_ += std::string(size, ')') + R"( "\n\n")";
   }
 }
 
 prompt::Conversation Meanings::conversation() const {
   using enum prompt::Role;
-  return {{System, "Say what each column of a table has."},
+  return {{System,
+           "These are columns of a table. Give each value the closest of these words: category, "
+           "name, " +
+               all_labels() + ". Say of numbers whether they are what a meter shows."},
           {User,
-           "Omzet: 310; 420; 455\nMätarställning: 5120; 5188; 5270\nBetaalwijze: Pin; Contant; "
-           "Creditcard\nRodzaj: Wpłata; Zakup; Zwrot\nLoja: Lidl; Orlen\nGrupp: Mat; "
-           "Resor\nStatus: Voltooid; Geweigerd; In behandeling\n"},
+           "Omzet: 310; 420; 455\nStatus: Voltooid; Geweigerd; Open\nVatten (m3): 5120; 5188; "
+           "5270\nBetaalwijze: Pinpas; iDEAL\nRodzaj: Wpłata; Zakup; Zwrot\nLoja: Lidl; Orlen\n"
+           "Af/Bij: A; B\nGrupp: Mat; Hyra\n"},
           {Assistant,
-           "Omzet: amount\n\nMätarställning: meter reading\n\nBetaalwijze: payment "
-           "method\n\nRodzaj: direction\nWpłata = money in\nZakup = money out\nZwrot = money "
-           "in\n\nLoja: name\n\nGrupp: category\n\n"
-           "Status: status\nVoltooid = done\nGeweigerd = not carried out\nIn behandeling = "
-           "pending\n\n"},
+           "Omzet: amount\n\nStatus:\nVoltooid = completed\nGeweigerd = declined\nOpen = unpaid\n\n"
+           "Vatten (m3): meter reading\n\nBetaalwijze:\nPinpas = debit card\niDEAL = other\n\n"
+           "Rodzaj:\nWpłata = deposit\nZakup = purchase\nZwrot = refund\n\nLoja:\nLidl = name\n\n"
+           "Af/Bij:\nA = debit\nB = credit\n\nGrupp:\nMat = category\n\n"},
           {User, asked_}};
 }
 
 std::string Meanings::grammar() const {
-  return "root ::=" + grammar_ + R"(
-other ::= " payment method" | " category" | " name"
-way ::= " money in" | " money out" | " neither"
-state ::= " not carried out" | " done" | " pending")";
+  std::string grammar = "root ::=" + grammar_ + "\nlabel ::= ";
+  const std::string all = all_labels();
+  for (std::string_view rest = all; !rest.empty(); grammar += rest.empty() ? "" : " | ") {
+    grammar += grammar_text(take_before(rest, ", "));
+  }
+  return grammar;
 }
 
 std::string Meanings::labels_in(std::string_view reply) const {
@@ -84,12 +110,14 @@ std::string Meanings::labels_in(std::string_view reply) const {
   for (const Value& it : values_) {
     std::string_view rest = lines;
     take_before(rest, "\n" + it.column + ":");
-    const std::string_view own = take_before(rest, "\n\n");
-    const auto says = [&](const char* label) {
-      return own.find("\n" + it.text + " = " + label) != own.npos;
-    };
-    const char sign = says("money out") && own.find("= money in") != own.npos ? '-' : ' ';
-    labels += says("not carried out") ? 'x' : sign;
+    const std::string own = std::string(take_before(rest, "\n\n")) + '\n';
+    const bool has_sides =
+        (gives_label(own, "", kInLabels) ||
+         (gives_label(own, "", kVagueLabels) && std::ranges::count(own, '\n') <= 4)) &&
+        !gives_label(own, "", kUnsignedLabels);
+    const char sign = has_sides && gives_label(own, "\n" + it.text, kOutLabels) ? '-' : ' ';
+    labels += gives_label(own, "\n" + it.text, kFailedLabels) ? 'x' : sign;
+    if (gives_label(own, "", "name, category")) { labels.back() = ' '; }
     if (own.starts_with(" meter")) { labels.back() = 'm'; }
   }
   return labels;
@@ -105,10 +133,14 @@ void Meanings::apply(std::string_view labels, Sheet& sheet) const {
     if (labels[i] == 'x') { column->failed.insert(values_[i].key); }
     if (labels[i] == '-' && !column->signs_of) { column->debits.insert(values_[i].key); }
     if (i + 1 < labels.size() && values_[i + 1].column == values_[i].column) { continue; }
-    const auto failed = std::ranges::count_if(
-        column->cells, [&](std::uint32_t it) { return column->failed.contains(column->keys[it]); });
-    if (2 * failed > std::ssize(column->cells)) { column->failed.clear(); }  // most payments work
-    if (!column->debits.empty() && !column->signs_of) { apply_signs(*column, sheet); }
+    const auto rows_with = [&](const std::set<std::string>& keys) {
+      return std::ranges::count_if(column->cells,
+                                   [&](auto it) { return keys.contains(column->keys[it]); });
+    };
+    // Most payments work, and many go out. Otherwise the labels are likely the wrong way round.
+    const auto rows = std::ssize(column->cells);
+    if (2 * rows_with(column->failed) > rows) { column->failed.clear(); }
+    if (3 * rows_with(column->debits) >= rows && !column->signs_of) { apply_signs(*column, sheet); }
   }
   add_spending(sheet);
   for (Sheet& other : sheet.others) { apply(labels, other); }

@@ -29,7 +29,7 @@ Meter steps_of(const Column& reading, const Column* names, std::span<const std::
   std::ptrdiff_t needed = (2 * std::ssize(last)) + (meter.total < reading.value(rows[0]) ? 1 : 2);
   for (const std::uint32_t row : meter.falls) {  // a new meter falls far
     const double before = reading.value(meter.previous[row]);
-    if (before - reading.value(row) > 2 * meter.total) { continue; }
+    if (before - reading.value(row) > 4 * meter.total) { continue; }
     needed += 20 * reading.value(row) < before && meter.falls.size() == 1 ? 1 : 4;
   }
   return rises >= needed && 2 * rises >= std::ssize(rows) ? meter : Meter();

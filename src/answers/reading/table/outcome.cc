@@ -332,7 +332,7 @@ class Calculation {
 
   void note_units(std::size_t amount, const Rows& rows) {
     const std::optional<std::size_t> unit = sheet_.columns[amount].unit;
-    if (!unit) { return; }
+    if (!unit || sheet_.columns[*unit].signs_of) { return; }
     std::set<std::string> names;
     for (const std::uint32_t row : rows) { names.insert(cell_text(sheet_.columns[*unit], row)); }
     if (names.size() < 2) { return; }

@@ -645,9 +645,16 @@ void Question::advise_shape(Verdict& verdict) const {
 
 void Question::add_doubts(const Query& all, Verdict& verdict) const {
   std::vector<Sentence>& notes = verdict.outcome.notes;
-  for (const Item it : all.items) {
+  for (const Item it : verdict.formula.queries[0].items) {
     std::ranges::copy(meter_notes(it.column, verdict.outcome.rows, sheet_),
                       std::back_inserter(notes));
+  }
+  const auto nets = [](auto& it) {
+    return it.coded() && it.coded()->wording->code == "table_both_signs";
+  };
+  if (cues_.spending && std::ranges::any_of(sheet_.columns, &Column::is_spending) &&
+      std::ranges::any_of(notes, nets)) {
+    verdict.advice = R"(Use the column "spending" or "income".)";
   }
   for (const std::string& name : guessed_by(all)) {
     verdict.doubts.push_back(say("table_name_guessed", name));
@@ -685,6 +692,7 @@ Verdict Question::judge(std::string_view reply) const {
   set_signs(sheet_, true);
   Verdict verdict = judge_one_reading(reply);
   const bool ignores_size = std::ranges::all_of(verdict.formula.queries, [&](const Query& query) {
+    if (query.measures() && sheet_.columns[query.items.back().column].is_spending) { return false; }
     return !query.order && std::ranges::none_of(query.where, [&](const auto& it) {
       return !sheet_.columns[it[0].column].signed_values.empty();
     });

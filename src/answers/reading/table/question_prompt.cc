@@ -102,6 +102,7 @@ prompt::Conversation Question::conversation(bool is_second, std::string_view adv
     const Column& column = sheet_.columns[i];
     if (!is_offered(i, sheet_, cues_)) { continue; }
     if (column.origin == i) { table += column_line(i, kShownValues) + "\n"; }
+    if (!column.failed.empty()) { table += "-- " + column.sql + " needs no condition\n"; }
     if (column.meter) {
       table += column.sql + " NUMBER, -- its SUM() is how much was used or made\n";
     }
@@ -109,8 +110,8 @@ prompt::Conversation Question::conversation(bool is_second, std::string_view adv
       table +=
           column.sql +
           " NUMBER, -- expenses and costs; use this for them, without a condition on the sign\n";
-    } else if (column.is_spending && !cues_.spending) {
-      table += column.sql + " NUMBER, -- income and all else that was received\n";
+    } else if (column.is_spending) {
+      table += column.sql + " NUMBER, -- all money that came in\n";
     }
   }
   // These depend on the question, so they follow what an engine has cached.

@@ -118,7 +118,7 @@ void add_spending(Sheet& sheet) {
   sides[0].sql = R"("spending")";
   for (double& value : sides[0].values) { value = -value; }
   sides[1].name = say("table_bracket", say("table_compared", amount->name, ">", "0"));
-  sides[1].sql = R"("money in")";
+  sides[1].sql = R"("income")";
   for (Column& it : sides) {
     if (std::ranges::count(sheet.columns, it.sql, &Column::sql) > 0) { return; }
     it.is_spending = true;
