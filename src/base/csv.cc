@@ -301,6 +301,7 @@ std::size_t rows_above_header(std::span<const Cells> rows, std::size_t width) {
     const bool has_gap = std::ranges::count(std::span(rows[i]).first(filled), "") > 0;
     widest = std::max(widest, filled);
     const bool may_name_groups = i == first && filled + 1 == width && filled > 1 &&
+                                 (filled_cells(rows[i + 1]) != filled || rows[i + 1][0].empty()) &&
                                  !rows[i][0].ends_with(':') &&
                                  std::ranges::none_of(rows[i], is_mostly_digits);
     if ((has_gap || may_name_groups) && !is_title(rows[i])) { break; }

@@ -132,7 +132,7 @@ test('a workbook is calculated by its values, and shown by its looks', async (t)
 test('lines about the account are no table, with any separator', async (t) => {
   const calculate = await calculator(t);
   const about = ['Account|Amounts of Ann', 'Bank|Oak', 'Period|01.03.2026 - 04.04.2026'];
-  const rows = ['Date|Text|Amount', ...[14, 15, 17, 23, 29].map((it) => `${it}.3.26|Tea|${it}~10`)];
+  const rows = ['Date|Text|Amount', ...[23, 15, 29, 14, 17].map((n, i) => `2${i}.3.26|T|${n}~10`)];
   for (const [separator, mark] of [';,', ',.', '\t,']) {
     for (const gap of [[], [''], ['||']]) {
       const lines = [...about, ...gap, ...rows].join('\n');
@@ -155,7 +155,7 @@ test('sources and notes are in the language of the question, but not in a pipe',
   assert.match(terminal.shown, spanish);
   await t.test('on the page', { skip }, async () => {
     const page = await open(t, node);
-    await page.locator('input[type=file]').first().setInputFiles(file);
+    await page.locator('.composer input[type=file]').setInputFiles(file);
     await page.locator('textarea').first().fill(question);
     await page.locator('textarea').first().press('Enter');
     await page.locator('.sources [role=note]').waitFor();
