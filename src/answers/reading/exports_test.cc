@@ -96,6 +96,7 @@ constexpr const char* kMeterUse = "MAX(kwh) - MIN(kwh) FROM t";
 TEST(Exports, AMonthsUseIsWholeWhicheverDayTheMeterIsRead) {
   for (const char* rows :
        {"2026-01-01,9210\n2026-02-01,9530\n2026-03-01,9815\n2026-04-01,10080\n",
+        "01/01/2026,9210\n01/02/2026,9530\n01/03/2026,9815\n01/04/2026,10080\n",
         "2026-04-30,10300\n2026-03-31,10080\n2026-02-28,9815\n2026-01-31,9530\n",
         "2026-02-15,9700\n2026-03-01,9815\n2026-03-09,\n2026-03-15,9940\n2026-04-01,10080\n"}) {
     EXPECT_TRUE(tells(told_of({std::string("day,kwh\n") + rows}, "in March",
@@ -111,6 +112,12 @@ TEST(Exports, OnlyAModelsWordMakesTheSumOfARisingColumnItsUse) {
   };
   EXPECT_TRUE(tells(of("n: meter reading"), {"is 35."}));
   EXPECT_TRUE(tells(of("n: amount"), {"is 945.", "Check that you mean its sum"}));
+}
+
+TEST(Exports, ARunningBalanceHasNoSum) {
+  const std::string table = "n,left\n-12,488\n-30,458\n200,658\n-7,651\n-41,610\n";
+  EXPECT_FALSE(tells(told_of({table}, "paid", R"(SUM("left") FROM t)"), {"2865"}));
+  EXPECT_TRUE(tells(told_of({table}, "paid", "SUM(n) FROM t"), {"is 110."}));
 }
 
 TEST(Exports, RandomPaymentsAreNoMeter) {

@@ -135,6 +135,13 @@ void read_dates(Column& column, const Readings& dates, Sheet& sheet, Choices& ch
   const bool has_points = dates.differing.find('.') != std::string::npos;
   bool is_day_first = dates.favours_first(has_points || sheet.mark == ',' || sheet.is_day_first);
   if (dates.is_open() && !has_points) {
+    // The first of each month is likelier than only the first days of January.
+    for (const bool order : {true, false}) {
+      const auto is_first = [&](auto& it) { return date_in(it, order).value_or(1) % 100 == 1; };
+      if (column.texts.size() > 3 && std::ranges::all_of(column.texts, is_first)) {
+        is_day_first = order;
+      }
+    }
     const std::string date = iso_date(date_in(dates.differing, is_day_first).value_or(0));
     is_day_first =
         is_day_first ==

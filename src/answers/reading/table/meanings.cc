@@ -129,9 +129,9 @@ void Meanings::apply(std::string_view labels, Sheet& sheet) const {
         std::ranges::find(sheet.columns, Sentence(values_[i].column), &Column::name);
     if (column == sheet.columns.end()) { continue; }
     column->is_meter = labels[i] == 'm' && column->use;
-    if (column->keys.empty()) { continue; }
+    if (column->keys.empty() || column->signs_of) { continue; }
     if (labels[i] == 'x') { column->failed.insert(values_[i].key); }
-    if (labels[i] == '-' && !column->signs_of) { column->debits.insert(values_[i].key); }
+    if (labels[i] == '-') { column->debits.insert(values_[i].key); }
     if (i + 1 < labels.size() && values_[i + 1].column == values_[i].column) { continue; }
     const auto rows_with = [&](const std::set<std::string>& keys) {
       return std::ranges::count_if(column->cells,
@@ -140,7 +140,7 @@ void Meanings::apply(std::string_view labels, Sheet& sheet) const {
     // Most payments work, and many go out. Otherwise the labels are likely the wrong way round.
     const auto rows = std::ssize(column->cells);
     if (2 * rows_with(column->failed) > rows) { column->failed.clear(); }
-    if (3 * rows_with(column->debits) >= rows && !column->signs_of) { apply_signs(*column, sheet); }
+    if (3 * rows_with(column->debits) >= rows) { apply_signs(*column, sheet); }
   }
   add_spending(sheet);
   for (Sheet& other : sheet.others) { apply(labels, other); }

@@ -91,10 +91,38 @@ std::set<std::size_t> columns_tested(const Query& query) {
   return columns;
 }
 
+/// Returns whether a column mostly changes by the amount in another one.
+bool is_balance(const Column& column, const Sheet& sheet) {
+  const std::size_t rows = std::min<std::size_t>(sheet.rows.size(), 200);
+  return column.kind == Column::Kind::Number && std::ranges::any_of(sheet.columns, [&](auto& by) {
+           if (by.kind != Column::Kind::Number || by.name.coded() || by.origin == column.origin) {
+             return false;
+           }
+           std::set<double> sizes;  // a few small numbers fit by chance
+           std::size_t steps = 0;
+           for (std::size_t row = 1; row < rows; ++row) {
+             const double step = column.value(row) - column.value(row - 1);
+             if (std::abs(step - by.value(row)) < 1e-4 ||
+                 std::abs(step + by.value(row - 1)) < 1e-4) {
+               sizes.insert(std::abs(step));
+               ++steps;
+             }
+           }
+           return sizes.size() > 3 && 3 * steps > 2 * rows;
+         });
+}
+
 }  // namespace
 
 std::string nonsense_in(const Formula& formula, const Sheet& sheet) {
   for (const Query& query : formula.queries) {
+    for (const Item it : query.items) {
+      const Column& column = sheet.columns[it.column];
+      if (it.function == Item::Function::Sum && is_balance(column, sheet) &&
+          outcome_of({"q", {query}}, sheet).rows.size() > 1) {
+        return column.sql + " is a running balance. Sum another column.";
+      }
+    }
     for (const std::vector<Condition>& low : query.where) {
       if (std::ranges::any_of(query.where, [&](const std::vector<Condition>& high) {
             return low.size() + high.size() == 2 && exclude_each_other(low[0], high[0], sheet);
