@@ -45,6 +45,7 @@ LINK = Link(5, mbit_per_s=1000)
 ARRANGEMENTS = "/murmur/arrangements"
 PAGE_TOKENS = 600
 PATIENCE_S = 1800
+HEADS = ["household", "model", "the others", "s for a page: predicted / measured", "tokens/s"]
 
 
 def write_mirror(models: pathlib.Path, mirror: pathlib.Path) -> None:
@@ -210,8 +211,7 @@ def main() -> None:
         rows = [row for it in records if "rounds" in it for row in split_rows(it)]
         print_table(["plan", "reads, against one device", "writes"], rows)
     else:
-        heads = ["household", "model", "the others", "s for a page: predicted / measured"]
-        print_table([*heads, "tokens/s"], [household_row(it) for it in records if "plan" in it])
+        print_table(HEADS, [household_row(it) for it in records if "plan" in it])
 
 
 if __name__ == "__main__":

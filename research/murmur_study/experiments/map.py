@@ -2,10 +2,14 @@
 
 import matplotlib.pyplot as plt
 import numpy
+import pandas
 
+import arrange
 from murmur_study import abstract
 from murmur_study.experiments import peers
 from murmur_study.section import Section, svg
+from testbed.program import ROOT
+from testbed.records import read_records
 from testbed.statistics import Estimate
 
 READING_TOKENS_PER_S = 5.0  # about 230 words a minute, as fast as people read
@@ -51,8 +55,12 @@ def show(study, records):
         "different things. The borders are calculated from one small model: one that needs n "
         "devices takes n times as long for a token, and waits for the network. Dashed lines take "
         "both costs at the ends of their intervals; 3 devices are interpolated. Together is priced "
-        "as the plan `moa`, which is slower than a vote."
+        "as the plan `moa`, which is slower than a vote. `murmur arrange` decides for real "
+        "devices; the table has its offers to three households, recorded by `research/arrange.py`."
     )
+    offers = read_records(ROOT / "docs/research/arranging/households.jsonl")
+    rows = [arrange.household_row(it) for it in offers if "plan" in it]
+    section.tables["Predicted and measured offers"] = pandas.DataFrame(rows, columns=arrange.HEADS)
     return section
 
 
