@@ -20,7 +20,7 @@ ggml_status compute(ggml_backend_t backend, ggml_cgraph* graph) {
   const std::string_view fault = variable("FAULT");
   const bool is_model = graph->n_nodes > 8;
   if (fault == "crash" || (fault == "crash-in-use" && is_model)) { std::abort(); }
-  // NOLINTNEXTLINE(concurrency-mt-unsafe): no thread changes the environment by now
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): it only stops this thread
   if (fault == "hang") { ::sleep(600); }
   const ggml_status status = real_compute(backend, graph);
   backend->iface.synchronize(backend);
