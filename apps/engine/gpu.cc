@@ -20,6 +20,7 @@
 
 #include "engine/core_use.h"
 #include "gpu_choice.h"
+#include "lend/lent_backend.h"
 #include "platform/process.h"
 
 namespace murmur {
@@ -64,6 +65,11 @@ double seconds_for(ggml_backend_t backend, std::int64_t tokens) {
   const Buffer buffer(ggml_backend_alloc_ctx_tensors(context.get(), backend));
   if (buffer == nullptr) { return std::numeric_limits<double>::infinity(); }
   ggml_backend_buffer_clear(buffer.get(), 0);
+  const lend::Repacker repacker;  // the engine's kernels need it, and zeros stay as they are
+  for (int i = 0; i < kMatrices && ggml_backend_is_cpu(backend); ++i) {
+    ggml_tensor& product = *ggml_graph_node(graph, i);
+    if (repacker.suits(product)) { repacker.mark(*product.src[0]); }
+  }
 
   // The first run compiles the GPU's programs; the others are measured for a while.
   constexpr double kMeasured = 0.2;
@@ -109,7 +115,8 @@ std::vector<float> sample_product(ggml_backend_t backend, ggml_type type, std::i
 /// Tries the catalogue's main types. Decoding and prefill have different kernels.
 bool computes_alike(ggml_backend_t gpu, ggml_backend_t processor) {
   constexpr double kSquaredErrorMax = 2e-3;  // rounding the input to 8 bits gives 2e-5
-  for (const ggml_type type : {GGML_TYPE_Q4_K, GGML_TYPE_Q6_K, GGML_TYPE_Q8_0}) {
+  for (const ggml_type type :
+       {GGML_TYPE_Q4_0, GGML_TYPE_Q4_K, GGML_TYPE_Q5_K, GGML_TYPE_Q6_K, GGML_TYPE_Q8_0}) {
     for (const std::int64_t tokens : {1, 32}) {
       const std::vector<float> right = sample_product(processor, type, tokens);
       const std::vector<float> found = sample_product(gpu, type, tokens);

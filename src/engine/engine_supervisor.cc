@@ -119,6 +119,7 @@ class EngineSupervisor::Impl {
     if (!info && !model_.projector.empty() && !stopping_) {
       leave_projector(info.error().message);
       gpu_ = chosen_gpu;
+      if (!stock_) { config_.card = gpu_; }
       info = co_await launch_anywhere();
     }
     if (!info) { co_return info.error(); }
@@ -228,6 +229,7 @@ class EngineSupervisor::Impl {
     left_gpu_ = "the engine switches from the GPU to the processor: " + reason;
     report(left_gpu_);
     gpu_.reset();
+    if (config_.lent.empty()) { config_.card.reset(); }
   }
 
   void report(const std::string& line) {

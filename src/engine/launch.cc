@@ -177,9 +177,12 @@ std::uint32_t prompt_cache_mib(const EngineConfig& config, const GgufSummary& mo
   if (!free_bytes) { return kBlindMiB; }
   free_bytes = std::min(*free_bytes, config.memory_bytes.value_or(*free_bytes));
   const auto tokens = static_cast<double>(slot_tokens(config, model) * config.slots);
-  const double loaded = static_cast<double>(model.bytes + memory_to_see(model.projector_bytes) +
-                                            shape_of(model, config.slots).extra_bytes) +
+  const std::uint64_t on_card = config.card && !config.card->shares_memory ? config.card->bytes : 0;
+  const double layers = static_cast<double>(model.bytes) - static_cast<double>(on_card) +
                         tokens * static_cast<double>(model.bytes_per_token);
+  const double loaded = std::max(layers, 0.0) +
+                        static_cast<double>(memory_to_see(model.projector_bytes) +
+                                            shape_of(model, config.slots).extra_bytes);
   const double left_mib = (static_cast<double>(*free_bytes) - loaded) / kMiB - kBuffersMiB;
   return static_cast<std::uint32_t>(std::clamp(left_mib / 3, 32.0, 8192.0));
 }
@@ -224,8 +227,9 @@ std::vector<std::string> engine_arguments(const EngineConfig& config, const Gguf
   } else if (!config.rpc_workers.empty()) {
     arguments.insert(arguments.end(), {"--rpc", joined_by(config.rpc_workers, ",")});
   } else if (on_gpu && config.card) {
-    arguments.insert(arguments.end(),
-                     {"--fit-target", std::to_string(config.card->spare_bytes >> 20U)});
+    // llama.cpp would also use further cards, which nothing has checked or counted.
+    arguments.insert(arguments.end(), {"--device", config.card->device, "--fit-target",
+                                       std::to_string(config.card->spare_bytes >> 20U)});
   } else if (!on_gpu) {
     // Otherwise llama.cpp would use a GPU whose backend was compiled in. It treats workers as
     // devices too.

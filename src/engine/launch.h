@@ -80,8 +80,9 @@ inline constexpr std::uint64_t kGrownContextMax = 16'384;
 
 /// Returns the limit of the prompt cache: the configured one, or a third of what remains of
 /// `free_bytes` once the model and its slots are loaded, from 32 MiB to 8 GiB. Other programs keep
-/// the rest. The cache takes its memory only as it fills. A model with lent layers has none,
-/// because each prompt would cross the network to get there.
+/// the rest. What a graphics card holds does not count.
+/// The cache takes its memory only as it fills. A model with lent layers has none, because each
+/// prompt would cross the network to get there.
 [[nodiscard]] std::uint32_t prompt_cache_mib(const EngineConfig& config, const GgufSummary& model,
                                              std::optional<std::uint64_t> free_bytes);
 

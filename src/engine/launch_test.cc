@@ -34,6 +34,16 @@ TEST(Launch, SizesThePromptCacheFromWhatTheModelLeavesFree) {
   EXPECT_EQ(cache({}, std::nullopt), "256");
   EXPECT_EQ(cache({.memory_bytes = 4384 * kMiB}, 90'000 * kMiB), "1000");
   EXPECT_EQ(cache({.prompt_cache_mib = 0}, 4384 * kMiB), "0");
+  const auto beside = [&](const split::Card& card) { return cache({.card = card}, 1456 * kMiB); };
+  EXPECT_EQ(beside({.bytes = 8000 * kMiB}), "400");
+  EXPECT_EQ(beside({.bytes = 828 * kMiB}), "300");
+  EXPECT_EQ(beside({.bytes = 8000 * kMiB, .shares_memory = true}), "32");
+}
+
+TEST(Launch, UsesOnlyTheCardThatWasChecked) {
+  const EngineConfig config{.card = split::Card{.device = "Vulkan1"}};
+  EXPECT_EQ(value_of(engine_arguments(config, {}, "/s.sock", true), "--device"), "Vulkan1");
+  EXPECT_EQ(value_of(engine_arguments(config, {}, "/s.sock", false), "--device"), "none");
 }
 
 TEST(Launch, CopiesTheWeightsOnlyWhereMemoryIsPlentiful) {
