@@ -135,10 +135,13 @@ void EngineLink::note_paces(const prompt::GenerationEnd& end) {
     if (paces.size() == kPacesMax) { paces.erase(paces.begin()); }
     paces.push_back(pace);
   };
-  if (usage.prompt_tokens > 1500 || !end.read_with.empty() || !end.guessed_by.empty()) { return; }
-  if (usage.completion_tokens >= 16) { note(decode_paces_, tokens_per_s(usage, end.timings)); }
+  if (usage.prompt_tokens > 1500) { return; }
+  // A member's help says nothing about this device.
+  if (usage.completion_tokens >= 16 && end.guessed_by.empty()) {
+    note(decode_paces_, tokens_per_s(usage, end.timings));
+  }
   const double prefill_s = to_seconds(end.timings.ttft - end.timings.queue_wait);
-  if (usage.prompt_tokens >= usage.cached_tokens + 128 && prefill_s > 0) {
+  if (usage.prompt_tokens >= usage.cached_tokens + 128 && prefill_s > 0 && end.read_with.empty()) {
     note(prefill_paces_, (usage.prompt_tokens - usage.cached_tokens) / prefill_s);
   }
 }

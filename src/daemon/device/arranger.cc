@@ -50,7 +50,7 @@ Arranger::Arranger(Host host, const std::string& data_folder)
     : host_(std::move(host)),
       order_path_(data_folder + "/arrangement.json"),
       progress_{host_.config.name},
-      household_(host_.driver.loop(), host_.lending,
+      household_(host_.driver.loop(), host_.lending, host_.config.work_for == kWorkForSelf,
                  {[this] { return report(); }, [this](const auto& order) { hear(order); }}),
       tasks_(host_.driver.loop().executor(), net::stop_for_bug) {
   if (!host_.config.leaves_choice) { platform::remove_file(order_path_); }
@@ -242,6 +242,7 @@ void Arranger::choose(models::Arrangement plan) {
 
 void Arranger::take_choice_back() {
   if (!std::exchange(host_.config.leaves_choice, false)) { return; }
+  must_choose_ = false;
   platform::remove_file(order_path_);
   adopt(order_);  // without a part in it
   host_.keep_config();
@@ -263,7 +264,7 @@ void Arranger::adopt(ArrangementOrder order) {
   failed_loads_ = 0;
   has_loaded_ = false;
   idle_at_ = host_.driver.loop().now();
-  former_path_ = host_.config.model_path;
+  if (!host_.config.has_no_model) { former_path_ = host_.config.model_path; }
   const models::Part* const part = own_part();
   const std::optional<http::PullView> pull = host_.pulls.view();
   const bool is_pulling = pull && pull->running && pull->model == pulled_;
@@ -284,16 +285,19 @@ void Arranger::keep_order() {
 }
 
 asio::awaitable<void> Arranger::watch() {
-  if (must_choose_) {
-    const std::optional<models::Arrangement> plan = co_await first_recommendation();
-    if (plan) { choose(*plan); }
-    std::printf("arranging: %s", plan ? arrangement_text(*plan).c_str() : "no model fits\n");
-    (void)std::fflush(stdout);
-    must_choose_ = false;
-  }
   asio::steady_timer pause(host_.driver.loop().executor());
   std::string judged;
   for (std::uint64_t second = 0;; ++second) {
+    if (must_choose_ && second % 10 == 0) {  // memory, disk or a lender may come later
+      const std::optional<models::Arrangement> plan = co_await first_recommendation();
+      if (plan && must_choose_) {
+        choose(*plan);
+        std::printf("arranging: %s", arrangement_text(*plan).c_str());
+      } else if (!plan && second == 0) {
+        std::puts("arranging: no model fits yet; free some memory or disk space");
+      }
+      (void)std::fflush(stdout);
+    }
     std::string members = host_.config.model_path;
     const std::vector<LivingMember> others = household_.members();
     for (const LivingMember& it : others) { members += '\n' + it.member.name + it.meta.model; }
@@ -349,7 +353,9 @@ void Arranger::show(std::string step, std::string file, Sentence error, std::uin
 }
 
 /// A pull asks the members before the hub. So if none has the file, only the first who can gets it.
-bool Arranger::may_pull(const std::string& file) const {
+/// If that one goes away, it has a minute to come back and resume.
+bool Arranger::may_pull(const std::string& file) {
+  const Instant now = host_.driver.loop().now();
   const auto any = [&](const auto& holds) {
     return std::ranges::any_of(household_.reports(), [&](const auto& it) {
       return it.first != host_.config.name && !it.second.is_asleep && holds(it.second);
@@ -361,8 +367,13 @@ bool Arranger::may_pull(const std::string& file) const {
   if (any([&](const auto& it) {
         return it.progress.step == "downloads" && it.progress.file == file;
       })) {
+    awaited_[file] = now + 60s;
     return false;
   }
+  const auto is_away = [&](const models::Part& it) {
+    return std::ranges::count(it.files, file) > 0 && progress_of(it).step == "away";
+  };
+  if (now < awaited_[file] && std::ranges::any_of(order_.plan.parts, is_away)) { return false; }
   for (const models::Part& part : order_.plan.parts) {
     if (part.device == host_.config.name) { break; }
     const std::string step = progress_of(part).step;
@@ -401,6 +412,17 @@ bool Arranger::may_load(const models::Part& part) const {
          (makes_room && step == "ready" && lenders_are_ready);
 }
 
+/// Returns whether the model stands on all lenders of the order, if this device is to write.
+bool Arranger::has_its_lenders(const models::Part& part) const {
+  const std::optional<split::Placement> placed = host_.model.placement().placement;
+  const auto is_missing = [&](const models::Part& it) {
+    return it.lent_bytes > 0 &&
+           std::ranges::count(placed->shares, it.device, &split::Share::device) == 0;
+  };
+  return &part != order_.plan.parts.data() || !placed ||
+         std::ranges::none_of(order_.plan.parts, is_missing);
+}
+
 void Arranger::follow(const models::Part& part) {
   const Instant now = host_.driver.loop().now();
   const auto status = host_.driver.clients().status();
@@ -408,7 +430,8 @@ void Arranger::follow(const models::Part& part) {
   if (is_loading_) { return; }
   const models::Housemate own = report().facts;
   const bool has_files = fetch(part, own);
-  const bool runs_it = own.model == part.model && (part.guesser.empty() || own.has_guesser);
+  const bool runs_it =
+      own.model == part.model && (part.guesser.empty() || own.has_guesser) && has_its_lenders(part);
   if (has_files && (runs_it || has_loaded_)) { return finish(part); }
   if (has_files) { show("ready", part.model); }
   // A device without a model does not wait for its further files.

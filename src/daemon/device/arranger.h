@@ -3,6 +3,7 @@
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/io_context.hpp>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -71,7 +72,8 @@ class Arranger {
   [[nodiscard]] bool fetch(const models::Part& part, const models::Housemate& own);
   void load(const models::Part& part, const models::Housemate& own);
   void finish(const models::Part& part);
-  [[nodiscard]] bool may_pull(const std::string& file) const;
+  [[nodiscard]] bool may_pull(const std::string& file);
+  [[nodiscard]] bool has_its_lenders(const models::Part& part) const;
   [[nodiscard]] bool may_load(const models::Part& part) const;
   void show(std::string step, std::string file = {}, Sentence error = {},
             std::uint64_t percent = 0);
@@ -87,6 +89,7 @@ class Arranger {
   bool has_loaded_ = false;  // its whole part
   int failed_loads_ = 0;
   Instant retry_at_;
+  std::map<std::string, Instant> awaited_;  // files that a member has begun, and until when
   Instant idle_at_;          // when it last had no job
   std::string former_path_;  // of the model before this order
   bool knows_present_ = false;

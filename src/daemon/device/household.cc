@@ -53,22 +53,24 @@ models::Housemate housemate_of(const LivingMember& member, const split::Speeds& 
   const std::uint64_t offer = std::max(lends.offer_bytes, lends.lease ? lends.lease->bytes : 0);
   const std::uint64_t shown = known != nullptr ? known->file_bytes * meta.decode_tokens_per_s : 0;
   const std::uint64_t speed = lends.bytes_per_s > 0 ? lends.bytes_per_s : shown;
+  const bool on_gpu = meta.has_feature(membership::kOnGpu);
   const std::uint64_t memory = std::max(meta.device.memory_bytes, offer);
   return {
       .device = {member.member.name, memory, speed > 0 ? speeds_like(own, speed) : own,
                  kHomeRoundTripS},
       .lendable_bytes = offer > 0 ? memory : 0,
       .lend_limit = offer,
-      .helps = meta.guessing >= membership::Guessing::Gives,
+      .helps = meta.guessing >= membership::Guessing::Gives && !on_gpu,
       .keeps_model = true,
       .model = known != nullptr ? std::string(known->name) : meta.model,
       .has_guesser = meta.guessing == membership::Guessing::HasSmallModel,
       .stored = {known != nullptr && meta.offered_mebibytes > 0 ? std::string(known->name) : ""}};
 }
 
-Household::Household(CoreLoop& loop, NodeLending& lending, Self self)
+Household::Household(CoreLoop& loop, NodeLending& lending, bool works_alone, Self self)
     : loop_(loop),
       lending_(lending),
+      works_alone_(works_alone),
       self_(std::make_shared<Self>(std::move(self))),
       tasks_(loop.executor(), net::stop_for_bug) {
   lending_.network().serve(kArrangeService,
@@ -76,6 +78,7 @@ Household::Household(CoreLoop& loop, NodeLending& lending, Self self)
 }
 
 std::vector<LivingMember> Household::members() const {
+  if (works_alone_) { return {}; }
   std::vector<LivingMember> members = lending_.members();
   std::erase_if(members, [](const LivingMember& it) {
     return !it.may_see_prompts || it.is_suspect || it.meta.has_feature(membership::kOwnWorkOnly);

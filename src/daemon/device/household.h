@@ -28,8 +28,9 @@ class Household {
     std::function<void(const std::string& order)> hear;
   };
 
-  /// `loop` and `lending` must outlive it.
-  Household(CoreLoop& loop, NodeLending& lending, Self self);
+  /// `loop` and `lending` must outlive it. The others leave out a device that `works_alone`, so it
+  /// must not plan for them either.
+  Household(CoreLoop& loop, NodeLending& lending, bool works_alone, Self self);
 
   /// Asks all members, and waits a moment for their answers.
   [[nodiscard]] boost::asio::awaitable<void> survey();
@@ -43,6 +44,7 @@ class Household {
 
   CoreLoop& loop_;
   NodeLending& lending_;
+  bool works_alone_;
   std::shared_ptr<Self> self_;
   std::map<std::string, HousemateReport> reports_;
   std::map<std::string, Instant> met_at_;

@@ -132,6 +132,26 @@ test('a change outlasts a failed download, a sleeper and a kill, deleting nothin
   }
 });
 
+test('a device on which nothing fits goes on when a lender comes', async (t) => {
+  await hubWith(t, small);
+  const desk = await gossipNode(t, 'desk', ['up'], ['--model', 'auto', '--memory', '400M']);
+  await logged(desk, /no model fits yet/, slow);
+  await gossipNode(t, 'attic', ['join', desk.token], ['--lend', '2G']);
+  await logged(desk, /arranging: smollm2-360m.*attic \(no model\) lends memory/s, slow);
+  await runs(desk, small);
+});
+
+test('a device that works only for itself plans for nobody else', async (t) => {
+  await hubWith(t, small);
+  const desk = await gossipNode(t, 'desk', ['up'], ['--model', 'auto']);
+  await runs(desk, small);
+  const own = ['--model', 'auto', '--work-for', 'self'];
+  const laptop = await gossipNode(t, 'laptop', ['join', desk.token], own);
+  await runs(laptop, small);
+  assert.doesNotMatch((await arrange(laptop)).stdout, /desk/);
+  assert.doesNotMatch((await arrange(desk)).stdout, /laptop/);
+});
+
 test('on the page Enter takes it, and a new device brings a suggestion', { skip }, async (t) => {
   await hubWith(t, small);
   const desk = await gossipNode(t, 'desk', ['up'], ['--model', 'none']);

@@ -99,8 +99,16 @@ export function Offers({ isFirst = false }: { isFirst?: boolean }) {
     return () => shown.abort();
   }, [path]);
   const offers = view?.offers.filter((it) => it.recommended || !isFirst) ?? [];
+  // Somebody who is using the keyboard means the next key for something else.
+  const hasTyped = useRef(false);
   useEffect(() => {
-    if (isFirst && !document.activeElement?.matches('button, input, select')) button.current?.focus();
+    const note = () => (hasTyped.current = true);
+    addEventListener('keydown', note);
+    return () => removeEventListener('keydown', note);
+  }, []);
+  useEffect(() => {
+    const isElsewhere = hasTyped.current || document.activeElement?.matches('button, input, select');
+    if (isFirst && !isElsewhere) button.current?.focus();
   }, [isFirst, offers.length]);
   if (lost) return isFirst ? null : <Alert failure={lost} />;
   if (!view || view.measuring) return isFirst ? null : <p>{w.measuringDevices}</p>;
