@@ -7,10 +7,10 @@ import { logged, standing } from '../sdk/support/lending.mjs';
 import * as murmur from '../sdk/support/murmur.mjs';
 import { onLoopback } from '../sdk/support/opening.mjs';
 import { publishedModel } from '../sdk/support/published.mjs';
-import { instead, lavapipe, fewShaders } from './lavapipe.mjs';
+import { lavapipe, fewShaders } from './lavapipe.mjs';
 
 Object.assign(process.env, lavapipe);
-const { ask, eventually, gossipNode, run, scratch } = murmur;
+const { ask, eventually, gossipNode, instead, run, scratch } = murmur;
 const engine = ['--ctx', '256', '--threads', '1', ...fewShaders];
 const flags = (model, gpu) => ['--model', model, '--gpu', gpu, ...engine];
 const get = async (node, path) => (await fetch(node.url + path)).json();

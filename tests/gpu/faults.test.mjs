@@ -7,7 +7,7 @@ import test from 'node:test';
 import { bigModel, lender, logged, standing } from '../sdk/support/lending.mjs';
 import * as murmur from '../sdk/support/murmur.mjs';
 import { onLoopback } from '../sdk/support/opening.mjs';
-import { instead, lavapipe } from './lavapipe.mjs';
+import { lavapipe } from './lavapipe.mjs';
 
 const REAL_BACKEND = join(murmur.buildDir, 'lib/murmur/libggml-vulkan.so');
 const faulty = join(murmur.buildDir, 'tests/gpu/libfaulty_backend.so');
@@ -52,7 +52,7 @@ for (const [name, [backend, env, reason]] of Object.entries(faults)) {
 }
 
 test('a card that passes its test and crashes in use is given up, also in a split', async (t) => {
-  const under = ['env', 'FAULT=crash-in-use', ...instead(installed(t, faulty))];
+  const under = ['env', 'FAULT=crash-in-use', ...murmur.instead(installed(t, faulty))];
   const start = (name, ...flags) =>
     murmur.memberNode(t, name, ['up'], [...onLoopback, '--gpu', 'on', ...flags], { under });
   const desk = await start('desk', '--model', student);

@@ -17,6 +17,3 @@ export const lavapipe = {
 export const fewShaders = ['--flash-attn', 'off', '--ubatch-size', '2', '--always-together'].map(
   (it) => `--engine-arg=${it}`,
 );
-
-/** Returns the words that start another program in place of this build's, for memberNode(). */
-export const instead = (program) => ['sh', '-c', 'shift; exec "$0" "$@"', program];

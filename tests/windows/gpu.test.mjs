@@ -5,9 +5,9 @@ import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
-import { instead, lavapipe, fewShaders } from '../gpu/lavapipe.mjs';
+import { lavapipe, fewShaders } from '../gpu/lavapipe.mjs';
 import { logged } from '../sdk/support/lending.mjs';
-import { eventually, memberNode, required, run, scratch } from '../sdk/support/murmur.mjs';
+import { eventually, instead, memberNode, required, run, scratch } from '../sdk/support/murmur.mjs';
 import { onLoopback } from '../sdk/support/opening.mjs';
 
 test('a Windows PC answers on its GPU for a Linux laptop', async (t) => {

@@ -185,6 +185,9 @@ export async function memberNode(t, name, verb, args, { data = scratch(t), under
   return node;
 }
 
+/** Returns the words that start another program in place of this build's, for memberNode(). */
+export const instead = (program) => ['sh', '-c', 'shift; exec "$0" "$@"', program];
+
 async function launch(t, name, [file, ...args], env = {}) {
   const stdio = ['ignore', 'pipe', 'pipe'];
   const child = spawn(file, args, { stdio, env: { ...process.env, ...env } });

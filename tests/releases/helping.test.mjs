@@ -1,0 +1,70 @@
+// The engines of two releases work on one answer, whichever of them writes it.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { familyModel } from '../sdk/support/families.mjs';
+import { bigModel, headFlags, standing } from '../sdk/support/lending.mjs';
+import { ask, binary, eventually, instead, memberNode } from '../sdk/support/murmur.mjs';
+import { onLoopback } from '../sdk/support/opening.mjs';
+import { programOf } from './releases.mjs';
+
+const old = programOf('c13eabf5-engine');
+const engine = ['--threads', '1', '--gpu', 'off', '--engine-arg=--always-together'];
+
+async function pair(t, [writer, helper], own, others) {
+  const start = (name, program, verb, flags) =>
+    memberNode(t, name, verb, [...onLoopback, ...flags], { under: instead(program) });
+  const desk = await start('desk', writer, ['up'], own);
+  await start('attic', helper, ['join', desk.token], others);
+  return desk;
+}
+
+async function answer(node, text, more) {
+  const shown = { logprobs: true, top_logprobs: 1, murmur: { trace: true } };
+  const reply = await node.client.chat.completions.create(ask(text, { ...shown, ...more }));
+  const odds = reply.choices[0].logprobs.content.map((it) => it.logprob);
+  return { odds, checks: JSON.stringify(reply.murmur?.checks), text: reply.choices[0].message };
+}
+
+function assertAlike(a, b, margin) {
+  assert.deepEqual(a.text, b.text);
+  const distance = Math.max(...a.odds.map((it, i) => Math.abs(it - b.odds[i])));
+  assert.ok(distance < margin, `${a.odds} are not ${b.odds}`);
+}
+
+async function areHashed(node) {
+  const { members } = await (await fetch(`${node.url}/murmur/peers`)).json();
+  return members.filter((it) => it.weights_hash).length === 2;
+}
+
+const alone = { model: 'local', murmur: undefined, cache_prompt: false };
+const fixed = { max_tokens: 6, grammar: 'root ::= "abcdefg"', temperature: 0 };
+const roles = { 'c13eabf5 helps this build': [binary, old], 'it helps c13eabf5': [old, binary] };
+
+for (const [who, programs] of Object.entries(roles)) {
+  test(`${who} to write, and to read`, async (t) => {
+    const model = familyModel(t, 'llama', {}, { isDeep: true });
+    const flags = ['--model', model, '--ctx', '4096', ...engine];
+    const desk = await pair(t, programs, flags, [...flags, '--guesser', model]);
+    await eventually(() => areHashed(desk), 'both members');
+    const free = { max_tokens: 60, temperature: 0.5, seed: 7, top_k: 2 };
+    free.grammar = 'root ::= [ -~]+ "\\U0010FFFD"';
+    const guessed = await answer(desk, 'Erzähle etwas.', free);
+    assert.match(guessed.checks, /attic saved time by guessing/);
+    assertAlike(guessed, await answer(desk, 'Erzähle etwas.', { ...free, ...alone }), 0.015);
+
+    const long = Array.from({ length: 200 }, (_, i) => (i * 7919) % 997).join(' ');
+    const read = await answer(desk, long, fixed);
+    assert.match(read.checks, /helped to read/);
+    assertAlike(read, await answer(desk, long, { ...fixed, ...alone }), 0.015);
+  });
+
+  test(`${who} with its memory`, async (t) => {
+    const model = bigModel(t);
+    const desk = await pair(t, programs, headFlags(model), ['--lend', '200M', '--threads', '1']);
+    assert.ok((await standing(desk)).attic > 0);
+    const whole = await memberNode(t, 'pc', ['up'], [...onLoopback, '--model', model, ...engine]);
+    const text = 'Grüße aus dem Dachboden. '.repeat(12); // several steps, which overlap
+    const more = { ...fixed, ...alone };
+    assertAlike(await answer(desk, text, more), await answer(whole, text, more), 0.1);
+  });
+}
