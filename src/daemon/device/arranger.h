@@ -90,8 +90,8 @@ class Arranger {
   int failed_loads_ = 0;
   Instant retry_at_;
   std::map<std::string, Instant> awaited_;  // files that a member has begun, and until when
-  Instant idle_at_;          // when it last had no job
-  std::string former_path_;  // of the model before this order
+  Instant idle_at_;                         // when it last had no job
+  std::string former_path_;                 // of the model before this order
   bool knows_present_ = false;
   std::optional<models::Arrangement> suggestion_;
   Household household_;

@@ -107,8 +107,8 @@ export function Offers({ isFirst = false }: { isFirst?: boolean }) {
     return () => removeEventListener('keydown', note);
   }, []);
   useEffect(() => {
-    const isElsewhere = hasTyped.current || document.activeElement?.matches('button, input, select');
-    if (isFirst && !isElsewhere) button.current?.focus();
+    const isInUse = hasTyped.current || document.activeElement?.matches('button, input, select');
+    if (isFirst && !isInUse) button.current?.focus();
   }, [isFirst, offers.length]);
   if (lost) return isFirst ? null : <Alert failure={lost} />;
   if (!view || view.measuring) return isFirst ? null : <p>{w.measuringDevices}</p>;
