@@ -46,6 +46,7 @@ constexpr const char* kHelp =
     "  --cut-pairs-at N  Cut a query and a text to rerank at N tokens, instead of refusing them\n"
     "  --fixed-threads   Always use N threads, for repeatable measurements\n"
     "  --gpu             Put as much of the model as fits on the GPU, through Vulkan or Metal\n"
+    "  --gpu=BYTES       The same, as if at most so much of its memory were free\n"
     "  --guess           Check guesses from the text itself, and from the node's members\n"
     "  --guesser=FILE    Also let this small model guess\n"
     "  --measure-gpu     Print the GPU's speed as a multiple of the processor's, and exit\n"

@@ -9,15 +9,16 @@
 #include <chrono>
 #include <cmath>
 #include <cstdio>
-#include <cstring>
 #include <filesystem>
 #include <limits>
 #include <memory>
 #include <random>
 #include <string>
+#include <string_view>
 #include <system_error>
 #include <vector>
 
+#include "base/numbers.h"
 #include "engine/core_use.h"
 #include "gpu_choice.h"
 #include "lend/lent_backend.h"
@@ -166,14 +167,27 @@ void load_gpu_backend() {
 }
 
 bool take_gpu(int& argc, char** argv) {
-  char** const end = std::remove_if(
-      argv, argv + argc, [](const char* argument) { return std::strcmp(argument, "--gpu") == 0; });
+  static std::size_t bytes_max = SIZE_MAX;
+  char** const end = std::remove_if(argv, argv + argc, [](std::string_view it) {
+    if (!it.starts_with("--gpu=")) { return it == "--gpu"; }
+    const auto bytes = as_number_within<std::size_t>(it.substr(it.find('=') + 1), 0, SIZE_MAX);
+    if (bytes) { bytes_max = *bytes; }
+    return bytes.has_value();  // llama.cpp refuses the others
+  });
   if (end == argv + argc) { return true; }
   argc = static_cast<int>(end - argv);
   argv[argc] = nullptr;
-  if (find_gpu() != nullptr) { return true; }
-  std::fputs("murmur engine: --gpu: llama.cpp finds no GPU here\n", stderr);
-  return false;
+  ggml_backend_dev_t const device = find_gpu();
+  if (device == nullptr) {
+    std::fputs("murmur engine: --gpu: llama.cpp finds no GPU here\n", stderr);
+    return false;
+  }
+  static const auto real_memory = device->iface.get_memory;
+  device->iface.get_memory = [](ggml_backend_dev_t own, std::size_t* free, std::size_t* total) {
+    real_memory(own, free, total);
+    *free = std::min(*free, bytes_max);
+  };
+  return true;
 }
 
 int measure_gpu(bool has_details) {

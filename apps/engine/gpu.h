@@ -6,8 +6,8 @@ namespace murmur {
 void load_gpu_backend();
 
 /// Removes the flag --gpu from the engine's arguments. If it was there, loads the backend;
-/// llama.cpp then puts as much of the model on the GPU as fits. Returns false, with an error on
-/// stderr, if there is no GPU.
+/// llama.cpp then puts as much of the model on the GPU as fits. With --gpu=BYTES it sees at most so
+/// much free memory there. Returns false, with an error on stderr, if there is no GPU.
 [[nodiscard]] bool take_gpu(int& argc, char** argv);
 
 /// Runs `murmur engine --measure-gpu`: compares the GPU with the processor at a language model's

@@ -220,7 +220,11 @@ std::vector<std::string> engine_arguments(const EngineConfig& config, const Gguf
   if (config.threads > 0) {
     arguments.insert(arguments.end(), {"--threads", std::to_string(config.threads)});
   }
-  if (on_gpu) { arguments.emplace_back("--gpu"); }
+  if (on_gpu && config.card) {  // a margin alone would shift with other programs' use
+    arguments.push_back("--gpu=" + std::to_string(config.card->bytes + config.card->spare_bytes));
+  } else if (on_gpu) {
+    arguments.emplace_back("--gpu");
+  }
   if (!config.lent.empty()) {
     const auto lending = lending_arguments(config, model);
     arguments.insert(arguments.end(), lending.begin(), lending.end());

@@ -41,7 +41,8 @@ TEST(Launch, SizesThePromptCacheFromWhatTheModelLeavesFree) {
 }
 
 TEST(Launch, UsesOnlyTheCardThatWasChecked) {
-  const EngineConfig config{.card = split::Card{.device = "Vulkan1"}};
+  const EngineConfig config{.card = {{.device = "Vulkan1", .bytes = 400, .spare_bytes = 30}}};
+  EXPECT_EQ(std::ranges::count(engine_arguments(config, {}, "/s.sock", true), "--gpu=430"), 1);
   EXPECT_EQ(value_of(engine_arguments(config, {}, "/s.sock", true), "--device"), "Vulkan1");
   EXPECT_EQ(value_of(engine_arguments(config, {}, "/s.sock", false), "--device"), "none");
 }

@@ -29,9 +29,10 @@ async function shares(node) {
 }
 
 test('the doctor names a slow card, and a node leaves it alone', async (t) => {
+  // This comes first, because it has no time limit, and the driver keeps what it has compiled.
+  assert.match((await run(['engine', '--measure-gpu'])).stdout, /^0\.\d\d llvmpipe[^\n]*\n$/);
   const { stdout } = await run(['doctor']);
   assert.match(stdout, /GPU: llvmpipe.* GB for models, is 0\.\d times as fast.*not used/);
-  assert.match((await run(['engine', '--measure-gpu'])).stdout, /^0\.\d\d llvmpipe[^\n]*\n$/);
   const node = await gossipNode(t, 'desk', ['up'], flags(murmur.tinyModel(1), 'auto'));
   assert.deepEqual(await shares(node), { 'tiny-1': 0 });
 });

@@ -153,7 +153,7 @@ asio::awaitable<Result<void>> HostedModel::find_card() {
               gpu.in_words().empty() ? "none" : gpu.in_words(), config_.card ? "GPU" : "processor");
   if (std::optional<split::Card>& card = config_.card) {
     const std::uint64_t most = std::min(card->bytes, config_.gpu_memory_bytes.value_or(UINT64_MAX));
-    card->spare_bytes += std::exchange(card->bytes, most) - most;
+    card->bytes = most;
     card->is_required = is_required;
     link_.set_gpu({static_cast<std::uint32_t>(most / 1'000'000),
                    static_cast<std::uint32_t>(card->speeds[split::kUsualType] / 1e6)});

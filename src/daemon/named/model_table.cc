@@ -475,6 +475,9 @@ asio::awaitable<void> ModelTable::load(Entry& entry, Order order) {
     constexpr std::uint64_t kTightBytes = 256U << 20U;
     if (order.room_bytes < entry.use.bytes + kTightBytes) { guest->config.prompt_cache_mib = 0; }
     if (entry.searches() > 0) { guest->config.gpu = "off"; }  // a search is small
+    if (auto& card = guest->config.card; card && own().use.is_fixed) {
+      card->bytes -= std::min(card->bytes, own().card_bytes);
+    }
   }
   const auto is_aborted = [&] { return residence_.phase(entry.key) != Residence::Phase::Loading; };
   Result<void> loaded;
