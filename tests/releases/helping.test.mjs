@@ -25,15 +25,18 @@ async function answer(node, text, more) {
   return { odds, checks: JSON.stringify(reply.murmur?.checks), text: reply.choices[0].message };
 }
 
+/** Asks until gossip has told the node of its helper. */
+async function helped(node, text, more, how) {
+  let reply;
+  const isHelped = async () => how.test((reply = await answer(node, text, more)).checks);
+  await eventually(isHelped, `${how}`, 60_000);
+  return reply;
+}
+
 function assertAlike(a, b, margin) {
   assert.deepEqual(a.text, b.text);
   const distance = Math.max(...a.odds.map((it, i) => Math.abs(it - b.odds[i])));
   assert.ok(distance < margin, `${a.odds} are not ${b.odds}`);
-}
-
-async function areHashed(node) {
-  const { members } = await (await fetch(`${node.url}/murmur/peers`)).json();
-  return members.filter((it) => it.weights_hash).length === 2;
 }
 
 const alone = { model: 'local', murmur: undefined, cache_prompt: false };
@@ -45,16 +48,13 @@ for (const [who, programs] of Object.entries(roles)) {
     const model = familyModel(t, 'llama', {}, { isDeep: true });
     const flags = ['--model', model, '--ctx', '4096', ...engine];
     const desk = await pair(t, programs, flags, [...flags, '--guesser', model]);
-    await eventually(() => areHashed(desk), 'both members');
     const free = { max_tokens: 60, temperature: 0.5, seed: 7, top_k: 2 };
     free.grammar = 'root ::= [ -~]+ "\\U0010FFFD"';
-    const guessed = await answer(desk, 'Erzähle etwas.', free);
-    assert.match(guessed.checks, /attic saved time by guessing/);
+    const guessed = await helped(desk, 'Erzähle etwas.', free, /attic saved time by guessing/);
     assertAlike(guessed, await answer(desk, 'Erzähle etwas.', { ...free, ...alone }), 0.015);
 
     const long = Array.from({ length: 200 }, (_, i) => (i * 7919) % 997).join(' ');
-    const read = await answer(desk, long, fixed);
-    assert.match(read.checks, /helped to read/);
+    const read = await helped(desk, long, { ...fixed, cache_prompt: false }, /helped to read/);
     assertAlike(read, await answer(desk, long, { ...fixed, ...alone }), 0.015);
   });
 
