@@ -15,6 +15,7 @@
 #include "answers/reading/table/meanings.h"
 #include "answers/reading/table/question.h"
 #include "answers/reading/table/sense.h"
+#include "answers/reading/table/sides.h"
 #include "answers/reading/table/statement.h"
 #include "answers/reading/table/translations.h"
 #include "answers/reading/transcript.h"
@@ -276,6 +277,7 @@ class Computing final : public Machine {
     }
     if (opinion_) { orders.cancel(opinion_, CancelReason::Needless); }
     if (!best_->fault.empty()) { return give_up(*best_, run, orders); }
+    table::set_signs(sheet_, best_->has_signs);  // another query may have been judged last
     if (repeats(*best_, run)) {
       const std::string asked = document::comparable(inquiry_->question());
       for (const table::Column& it : sheet_.columns) {

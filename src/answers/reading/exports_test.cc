@@ -66,6 +66,25 @@ TEST(Exports, CodeAppliesTheMeaningsAndSaysSo) {
   }
 }
 
+TEST(Exports, AQuestionMayNameTheRefundsThatCodeSubtracts) {
+  const auto of = [](const char* about) {
+    return told_of({kCardExport}, about, "SUM(spending) FROM t WHERE shop = 'Nova'", kCardLabels);
+  };
+  EXPECT_TRUE(tells(of("for Nova after tulo"), {"is 75.", "Came back: 45"}));
+  EXPECT_FALSE(tells(of("for Nova and Atlas"), {"is 75."}));
+}
+
+TEST(Exports, ThePartsHaveTheSignOfTheirTotalWhateverTheSecondQueryIs) {
+  ReadingRun run(plan_on_exports({kCardExport}), "What is the total of meno?", 1);
+  int queries = 0;
+  run.play([&](const Seen& it) {
+    if (!it.has("CREATE TABLE")) { return Reply{it.has("closest") ? kCardLabels : "?"}; }
+    return Reply{queries++ == 0 ? "SELECT SUM(amount) FROM t WHERE way = 'meno'" : "NONE"};
+  });
+  EXPECT_EQ(queries, 2);
+  EXPECT_TRUE(tells(run.notes(), {"Nova = 120"}));
+}
+
 TEST(Exports, AsksForTheMeaningsOnce) {
   const Plan plan = plan_on_exports({kCardExport});
   int asked = 0;
@@ -203,6 +222,8 @@ TEST(Exports, TheModelsSentenceSettlesTheLanguageOfAChat) {
             "spa");
   EXPECT_EQ(language({{User, "¿Cuánta nota sumamos en total?"}}, "En total sumamos 11 de nota."),
             "spa");
+  EXPECT_EQ(language({{User, "Combien y a-t-il de nota au total ?"}}, "Il y a 11 points au total."),
+            "fra");
   EXPECT_EQ(language({{User, "Wie hoch ist die Summe?"}}, "The sum of the marks is 11."), "deu");
 }
 

@@ -85,9 +85,14 @@ Inquiry::Inquiry(const RunView& run)
 }
 
 void Inquiry::follow_language(std::string_view text) {
+  const auto guess = [](std::string_view it) {
+    return document::language_in(to_valid_utf8(it), true, "en,de,fr,es");
+  };
+  // Two texts that agree outweigh frequent words, which languages share.
+  report.language = guess(text);
+  if (!report.language.empty() && report.language == guess(question_)) { return; }
   const std::string both = question_ + " " + std::string(text);
-  const std::string likely = document::language_in(to_valid_utf8(both), true, "en,de,fr,es");
-  report.language = document::language_of(question_, document::language_of(both, likely, 0.5),
+  report.language = document::language_of(question_, document::language_of(both, guess(both), 0.5),
                                           turn_keys_.size() > 1 ? 1.5 : 0.5);
 }
 

@@ -702,6 +702,7 @@ Verdict Question::judge(std::string_view reply) const {
       (cues_.spending && ignores_size && are_debits(verdict.outcome.rows, sheet_))) {
     set_signs(sheet_, false);
     verdict = judge_one_reading(reply);
+    verdict.has_signs = false;
   }
   // A model may also make up a column because it has lost its way.
   if (!verdict.is_declined || trimmed(reply).ends_with('"')) { advise_shape(verdict); }
@@ -753,13 +754,13 @@ Verdict Question::judge_one_reading(std::string_view reply) const {
   }
   check_constants(verdict);
   if (!verdict.fault.empty()) { return verdict; }
-  std::string numbers;
+  std::string used = values_subtracted(verdict.formula, sheet_);
   for (const auto* some : {&verdict.formula.numbers, &verdict.formula.factors}) {
     for (const double number : *some) {
-      for (const double it : forms_of(number)) { numbers += plain_number(it, 6) + "\n"; }
+      for (const double it : forms_of(number)) { used += plain_number(it, 6) + "\n"; }
     }
   }
-  if (const std::string unused = unused_by(all, numbers); !unused.empty()) {
+  if (const std::string unused = unused_by(all, used); !unused.empty()) {
     verdict.fault = say("table_value_unused", unused);
     verdict.advice = "The query must also use " + unused + ".";
     return verdict;

@@ -28,6 +28,7 @@ struct Verdict {
   bool may_be_stale = false;  ///< a condition may come from an earlier question
   bool is_declined = false;   ///< the model asks for something that the sheet lacks
   Shape shape = Shape::Any;   ///< for the second attempt
+  bool has_signs = true;      ///< see set_signs()
 };
 
 /// A question about a sheet, with all that code can find in it: the values, numbers and months that

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <set>
 
 #include "answers/reading/table/outcome.h"
 
@@ -53,6 +54,27 @@ Sentence subtract_refunds(Formula& formula, const Sheet& sheet) {
   formula.queries.push_back(std::move(back));
   formula.steps = "qq-";
   return say("table_refunds", shown(paid), shown(got));
+}
+
+std::string values_subtracted(Formula formula, const Sheet& sheet) {
+  if (!formula.is_one_query() || subtract_refunds(formula, sheet).empty() ||
+      formula.is_one_query()) {
+    return {};
+  }
+  const Query& back = formula.queries.back();
+  const Column& amount = sheet.columns[back.items[0].column];
+  const std::vector<std::uint32_t> rows = outcome_of({"q", {back}}, sheet).rows;
+  std::string values;
+  for (const Column& column : sheet.columns) {
+    if (column.keys.empty()) { continue; }
+    std::set<std::uint32_t> texts;
+    for (const std::uint32_t row : rows) { texts.insert(column.cells[row]); }
+    for (std::size_t row = 0; row < sheet.rows.size(); ++row) {
+      if (amount.value(row) < 0) { texts.erase(column.cells[row]); }
+    }
+    for (const std::uint32_t text : texts) { values += column.keys[text] + "\n"; }
+  }
+  return values;
 }
 
 void set_signs(Sheet& sheet, bool is_signed) {

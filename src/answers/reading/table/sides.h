@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <vector>
 
 #include "answers/reading/table/query.h"
@@ -18,6 +19,10 @@ namespace murmur::table {
 /// Subtracts refunds from the spending on one of many payees or purposes. Returns a note on them,
 /// or on other money that came in; else nothing.
 [[nodiscard]] Sentence subtract_refunds(Formula& formula, const Sheet& sheet);
+
+/// Returns the comparable() texts, a line each, that the refunds subtracted there have and no
+/// payment has. A question may name them although its query does not.
+[[nodiscard]] std::string values_subtracted(Formula formula, const Sheet& sheet);
 
 /// Gives such amounts their signs, or takes them away.
 void set_signs(Sheet& sheet, bool is_signed);
