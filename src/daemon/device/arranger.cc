@@ -175,6 +175,7 @@ asio::awaitable<std::optional<models::Arrangement>> Arranger::first_recommendati
 
 asio::awaitable<bool> Arranger::ask_owner(asio::io_context& io) {
   std::puts("measuring, to find the best model");
+  is_asking_ = true;
   const std::optional<models::Arrangement> plan = co_await first_recommendation();
   if (!plan) { co_return false; }
   // An Enter from before the question is no consent.
@@ -222,6 +223,7 @@ void Arranger::suggest() {
 
 void Arranger::advise(http::ClusterView& view) const {
   for (http::PeerView& it : view.members) {
+    if (is_asking_ && it.is_self) { it.adds = {}; }  // the recommendation says more
     if (!knows_present_ || it.engine_generation < membership::kEngineGeneration) { continue; }
     if (host_.config.leaves_choice) {
       it.could_add = {};
@@ -285,6 +287,7 @@ void Arranger::keep_order() {
 }
 
 asio::awaitable<void> Arranger::watch() {
+  is_asking_ = false;
   asio::steady_timer pause(host_.driver.loop().executor());
   std::string judged;
   for (std::uint64_t second = 0;; ++second) {
