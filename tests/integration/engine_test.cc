@@ -187,16 +187,16 @@ std::string program_with_gpu(const std::string& folder) {
   const std::string path = folder + "/engine-with-gpu";
   std::ofstream(path)
       << "#!/bin/sh\n"
-      << "case \" $* \" in *' --gpu '*) touch \"$0.used\" ;; esac\n"
-         "for word; do shift; [ \"$word\" = --gpu ] || set -- \"$@\" \"$word\"; done\n"
-      << "exec " << environment("MURMUR_TEST_ENGINE") << " \"$@\" --device none\n";
+      << "case \" $* \" in *' --gpu='*) touch \"$0.used\" ;; esac\n"
+         "for word; do shift; [ \"${word%%=*}\" = --gpu ] || set -- \"$@\" \"$word\"; done\n"
+      << "exec " << environment("MURMUR_TEST_ENGINE") << " \"$@\"\n";
   fs::permissions(path, fs::perms::owner_all);
   return path;
 }
 
 TEST_F(EngineTest, AnEngineThatDiedOnTheGpuContinuesOnTheProcessor) {
   EngineConfig with_gpu = config();
-  with_gpu.card = {.name = "Test GPU"};
+  with_gpu.card = {.name = "Test GPU", .device = "none"};
   with_gpu.program = program_with_gpu(folder_.path());
   ASSERT_EQ(launch(with_gpu), "");
   EXPECT_TRUE(fs::remove(with_gpu.program + ".used"));
