@@ -60,7 +60,7 @@ def household_cases(half: str) -> list[Case]:
 
 def states(text: str, wanted: str) -> bool:
     """Returns whether a text has one spelling of an answer. A number may have either mark."""
-    figures = re.findall(r"\d(?:[\d.,]*\d)?", text)
+    figures = re.findall(r"\d(?:[\d.,]*\d)?", re.sub(r"(?<=\d)\s(?=\d{3}\b)", "", text))
     plain = [it.replace(",", "") for it in figures]
     plain += [it.replace(".", "").replace(",", ".") for it in figures]
     return any(

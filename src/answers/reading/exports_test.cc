@@ -74,6 +74,61 @@ TEST(Exports, AQuestionMayNameTheRefundsThatCodeSubtracts) {
   EXPECT_FALSE(tells(of("for Nova and Atlas"), {"is 75."}));
 }
 
+TEST(Exports, CodeSubtractsTheRefundsThatAModelTriesTo) {
+  const auto of = [](const std::string& formula, const std::string& shop) {
+    return told_of({kCardExport}, "for " + shop,
+                   formula + " FROM t WHERE shop = '" + shop + "' AND way = 'meno'", kCardLabels);
+  };
+  EXPECT_TRUE(tells(of("SUM(spending) - SUM(amount) * COUNT(*)", "Nova"), {"is 75.", "back: 45"}));
+  EXPECT_TRUE(tells(told_of({kCardExport}, "spending for Nova less that for Sol",
+                            "(SELECT SUM(spending) FROM t WHERE shop = 'Nova') - "
+                            "(SELECT SUM(spending) FROM t WHERE shop = 'Sol')",
+                            kCardLabels),
+                    {"is 87."}));
+}
+
+TEST(Exports, ARefundedOrderIsLeftOutOnlyWhereNoMoneyComesIn) {
+  const auto with = [](const std::string& minus) {
+    return told_of({"day,n,state\n2026-03-02," + minus + "120,ok\n2026-03-05," + minus +
+                    "33,ok\n2026-03-09,45,retour\n2026-03-11," + minus + "9,ok\n"},
+                   "n", "SUM(n) FROM t", "state:\nok = completed\nretour = refund");
+  };
+  EXPECT_TRUE(tells(with(""), {"is 162.", "their state is retour: 1"}));
+  EXPECT_TRUE(tells(with("-"), {"is -117."}));
+}
+
+TEST(Exports, TheBalanceOfAPeriodIsItsLastInEitherOrderOfRows) {
+  std::vector<std::string> rows{"2026-02-20,Oil,12,-,488\n",  "2026-03-02,Tea,30,-,458\n",
+                                "2026-03-09,Pay,-,200,658\n", "2026-03-30,Jam,7,-,651\n",
+                                "2026-03-30,Ink,41,-,610\n",  "2026-04-02,Rye,3,-,607\n"};
+  for (int order = 0; order < 2; ++order, std::ranges::reverse(rows)) {
+    std::string table = "day,text,paid,got,rest\n";
+    for (const std::string& it : rows) { table += it; }
+    for (const std::string end : {"", " ORDER BY day DESC LIMIT 1"}) {
+      EXPECT_TRUE(tells(told_of({table}, "rest in March", "rest FROM t WHERE MONTH(day) = 3" + end),
+                        {"is 610 (2026-03-30)."}));
+    }
+    EXPECT_TRUE(tells(told_of({table}, "change", "SUM(got - paid) FROM t"), {"is 107."}));
+    EXPECT_TRUE(
+        tells(told_of({table}, "paid in March", "paid FROM t WHERE MONTH(day) = 3"), {"30"}));
+  }
+}
+
+TEST(Exports, AValueMayJoinTheTablesWordWithTheQuestions) {
+  const char* const table = "text,n\nATM Quay,50\nRent,700\nATM Mill,80\nHome insurance,9\n";
+  EXPECT_TRUE(
+      tells(told_of({table}, "at the cashpoint", "SUM(n) FROM t WHERE text LIKE '%ATM cashpoint%'"),
+            {"is 130."}));
+  EXPECT_FALSE(
+      tells(told_of({table}, "for the car", "SUM(n) FROM t WHERE text = 'Boat Rent'"), {"700"}));
+}
+
+TEST(Exports, AnExtremeWithoutANameHasItsDay) {
+  EXPECT_TRUE(tells(
+      told_of({"day,n\n2026-05-04,148\n2026-05-15,152\n2026-05-20,131\n"}, "peak", "MAX(n) FROM t"),
+      {"is 152 (2026-05-15)."}));
+}
+
 TEST(Exports, ThePartsHaveTheSignOfTheirTotalWhateverTheSecondQueryIs) {
   ReadingRun run(plan_on_exports({kCardExport}), "What is the total of meno?", 1);
   int queries = 0;

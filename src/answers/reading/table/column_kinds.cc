@@ -243,6 +243,9 @@ Amount usual_style(const Column& column, const Amounts& amounts) {
   return is_rare && !is_currency(style.after) ? Amount() : style;
 }
 
+/// Accountants put one into an empty cell.
+bool is_dash(std::string_view text) { return text == "-" || text == "–" || text == "—"; }
+
 /// Amounts in another currency or unit than most count as unread. So do merged cells, whose amount
 /// would count twice.
 void read_numbers(Column& column, const Readings& numbers, const Sheet& sheet, Choices& choices) {
@@ -258,6 +261,9 @@ void read_numbers(Column& column, const Readings& numbers, const Sheet& sheet, C
                        read_as(column, numbers.differing, plain_number(it->value, it->decimals)),
                        column.name)) {
     column.mark = column.mark == '.' ? ',' : '.';
+  }
+  for (std::uint32_t& cell : column.cells) {
+    if (is_dash(column.texts[cell])) { cell = 0; }
   }
   Amounts amounts(column.texts.size());
   for (std::size_t i = 1; i < amounts.size(); ++i) { amounts[i] = amount_at(column, i); }
@@ -307,7 +313,8 @@ void find_kind(Column& column, Sheet& sheet, Choices& choices) {
   if ((3 * dates.readable() > count && dates.readable() >= numbers.readable()) ||
       (2 * packed > count && packed == numbers.readable())) {
     read_dates(column, dates, sheet, choices);
-  } else if (2 * numbers.readable() > count) {
+  } else if (2 * numbers.readable() + (std::ranges::any_of(column.texts, is_dash) ? 1 : 0) >
+             count) {
     read_numbers(column, numbers, sheet, choices);
   } else {
     for (const std::string& text : column.texts) {

@@ -117,6 +117,9 @@ std::string Meanings::labels_in(std::string_view reply) const {
         !gives_label(own, "", kUnsignedLabels);
     const char sign = has_sides && gives_label(own, "\n" + it.text, kOutLabels) ? '-' : ' ';
     labels += gives_label(own, "\n" + it.text, kFailedLabels) ? 'x' : sign;
+    if (gives_label(own, "", "completed") && gives_label(own, "\n" + it.text, "refund")) {
+      labels.back() = 'r';
+    }
     if (gives_label(own, "", "name, category")) { labels.back() = ' '; }
     if (own.starts_with(" meter")) { labels.back() = 'm'; }
   }
@@ -124,13 +127,21 @@ std::string Meanings::labels_in(std::string_view reply) const {
 }
 
 void Meanings::apply(std::string_view labels, Sheet& sheet) const {
+  // Where no money comes in, a refund is the state of an order that was undone.
+  const bool has_one_side =
+      labels.find('-') == labels.npos && std::ranges::none_of(sheet.columns, [](const Column& it) {
+        return std::ranges::any_of(it.values, [](double value) { return value < 0; }) ||
+               (it.kind == Column::Kind::Number && std::ranges::count(it.cells, 0U) > 0);
+      });
   for (std::size_t i = 0; i < labels.size(); ++i) {
     const auto column =
         std::ranges::find(sheet.columns, Sentence(values_[i].column), &Column::name);
     if (column == sheet.columns.end()) { continue; }
     column->is_meter = labels[i] == 'm' && column->use;
     if (column->keys.empty() || column->signs_of) { continue; }
-    if (labels[i] == 'x') { column->failed.insert(values_[i].key); }
+    if (labels[i] == 'x' || (labels[i] == 'r' && has_one_side)) {
+      column->failed.insert(values_[i].key);
+    }
     if (labels[i] == '-') { column->debits.insert(values_[i].key); }
     if (i + 1 < labels.size() && values_[i + 1].column == values_[i].column) { continue; }
     const auto rows_with = [&](const std::set<std::string>& keys) {

@@ -287,6 +287,8 @@ class Calculation {
     for (Line& line : lines) {
       line.key = order.is_measure() ? SortKey{measure(order, line.rows), ""}
                                     : key_at(sheet_.columns[order.column], line.rows[0]);
+      line.key.first +=
+          query_.row_order * 0.5 * line.rows[0] / static_cast<double>(sheet_.rows.size());
     }
     std::ranges::stable_sort(lines, [&](const Line& a, const Line& b) {
       return query_.descends ? b.key < a.key : a.key < b.key;

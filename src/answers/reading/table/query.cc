@@ -28,6 +28,7 @@ whole ::= " FROM t" where? ";"
 difference ::= "(SELECT " single ") - (SELECT " single ");"
 single ::= (column | measure) " FROM t" (" WHERE " condition (" AND " condition)?)? (order " LIMIT 1")?
 pair ::= " IN (" (text ", " text | number ", " number) ")" (" AND " condition)?
+alike ::= "SUM(" cell "), SUM(" cell ")" | "AVG(" cell "), AVG(" cell ")" | "MAX(" cell "), MAX(" cell ")"
 winner ::= " ORDER BY " measure (" DESC" | " ASC") " LIMIT 1;"
 query ::= items " FROM t" where? group? order? (" LIMIT " [1-9] [0-9]?)?
 items ::= "*" | "DISTINCT " column | item (", " item){0,3}
@@ -525,7 +526,7 @@ std::string grammar_of(const Sheet& sheet, Cues cues, bool has_comment, Shape sh
   constexpr std::array kRules{"free", "share", "difference", "choice"};  // by Shape
   grammar.append(R"(reply ::= "NONE" | "SELECT " )")
       .append(kRules.at(static_cast<std::size_t>(shape))) += '\n';
-  std::string choices = R"(measure ", " measure whole)";
+  std::string choices = "alike whole";
   std::string columns;
   std::string conditions = "column of-any";
   for (std::size_t i = 0; i < sheet.columns.size(); ++i) {

@@ -44,6 +44,7 @@ struct Query {
   std::optional<Item> order;
   bool descends = false;
   std::size_t limit = 0;  ///< 0: none
+  int row_order = 0;      ///< within a day, 1: later rows are newer; -1: older; 0: they tie
 
   [[nodiscard]] bool measures() const;
   /// Returns whether it shows a column, or tests it for more than leaving out failed rows.

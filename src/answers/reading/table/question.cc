@@ -151,48 +151,6 @@ bool shares_figure(std::string_view text, std::string_view question) {
                              [&](double it) { return std::ranges::count(asked, it) > 0; });
 }
 
-/// Returns whether a condition has this month, or ends a range just beside it in a month that is
-/// not `named` itself.
-bool uses_month(const Query& query, unsigned month, const std::set<unsigned>& named,
-                const Sheet& sheet) {
-  return std::ranges::any_of(query.where, [&](const std::vector<Condition>& list) {
-    return std::ranges::any_of(list, [&](const Condition& it) {
-      const Column& column = sheet.columns[it.column];
-      const bool is_date = column.kind == Column::Kind::Day;
-      if (!is_date && !column.sql.starts_with("MONTH")) { return false; }
-      const auto its = static_cast<unsigned>(
-          std::abs(is_date ? std::fmod(it.number / 100, 100) : std::fmod(it.number, 100)));
-      const bool is_beside = (its % 12) + 1 == month || (month % 12) + 1 == its;
-      return its == month || (is_beside && !named.contains(its) && it.test != Condition::Test::Is &&
-                              it.test != Condition::Test::IsNot);
-    });
-  });
-}
-
-/// Returns a condition on a date whose year the model has chosen, unless that is the sheet's only
-/// one; else null.
-const Condition* with_unnamed_year(const Query& query, const std::vector<double>& named,
-                                   const Sheet& sheet) {
-  for (const std::vector<Condition>& list : query.where) {
-    for (const Condition& condition : list) {
-      const Column& column = sheet.columns[condition.column];
-      const double year = std::floor(condition.number / 10000);
-      // A range may end on the first day of the next year.
-      const auto is_near = [year](double it) { return std::abs(it - year) <= 1; };
-      if (column.kind != Column::Kind::Day || year == 0 || !condition.source.empty() ||
-          std::ranges::any_of(named, is_near)) {
-        continue;
-      }
-      if (std::ranges::any_of(column.values, [year](double it) {
-            return !std::isnan(it) && std::floor(it / 10000) != year;
-          })) {
-        return &condition;
-      }
-    }
-  }
-  return nullptr;
-}
-
 /// Returns a column of numbers that the question names although the query only counts rows, or
 /// null.
 const Column* counted_instead(const Query& query, std::string_view question, const Sheet& sheet) {
@@ -210,16 +168,14 @@ const Column* counted_instead(const Query& query, std::string_view question, con
   return nullptr;
 }
 
-/// Returns whether some conditions on one column leave out no row.
-bool holds_everywhere(const std::vector<Condition>& list, const Sheet& sheet) {
-  const Column& column = sheet.columns[list[0].column];
-  std::vector<bool> fits(column.texts.size());
-  for (const Condition& it : list) {
-    if (it.column != list[0].column) { return false; }
-    const std::vector<bool> its = texts_that_fit(it, sheet);
-    for (std::size_t i = 0; i < fits.size(); ++i) { fits[i] = fits[i] || its[i]; }
-  }
-  return std::ranges::all_of(column.cells, [&](std::uint32_t cell) -> bool { return fits[cell]; });
+/// Removes some conditions from a query if the others give the same rows, and says whether it did.
+bool drop_if_idle(const std::vector<Condition>& list, Query& query, const Sheet& sheet) {
+  Query without = query;
+  std::erase(without.where, list);
+  const std::vector<std::uint32_t> rows = outcome_of({"q", {query}}, sheet).rows;
+  if (rows.empty() || rows != outcome_of({"q", {without}}, sheet).rows) { return false; }
+  query = std::move(without);
+  return true;
 }
 
 Verdict without_query(const ParsedQuery& parsed, const Sheet& sheet) {
@@ -360,6 +316,15 @@ void Question::widen(Condition& condition) const {
   } else if (!wider.empty() && !shares_figure(key, text_)) {
     const Condition narrowest = std::ranges::min(wider, {}, texts);
     if (texts(narrowest) > texts(condition)) { condition = narrowest; }
+  } else if (texts(condition) == 0) {
+    // It may join the table's word for a thing with the question's. The former is then a guess.
+    std::vector<std::string_view> own = words_of_key(condition.value);
+    const auto asked = std::erase_if(own, [&](auto it) { return is_named_in(key_, it); });
+    const auto has_it = [&](const auto& it) { return stands_in(document::comparable(own[0]), it); };
+    if (asked > 0 && own.size() == 1 && own[0].size() > 2 &&
+        std::ranges::any_of(column.keys, has_it)) {
+      condition = {condition.column, Condition::Test::Contains, std::string(own[0])};
+    }
   }
 }
 
@@ -384,7 +349,11 @@ std::string Question::unknown_name() const {
                          !moa::is_capital(moa::last_code_point(word).code) &&
                          words[i - 1].end() + 1 == word.begin() &&
                          (!is_german || std::ranges::count(kBeforeNames, words[i - 1]) > 0);
-    if (is_name && !names_currency(word) && document::month_named(word) == 0 &&
+    // A word just before a month belongs to the date.
+    const bool is_date =
+        document::month_named(word) > 0 ||
+        (is_german && i + 1 < words.size() && document::month_named(words[i + 1]) > 0);
+    if (is_name && !names_currency(word) && !is_date &&
         (!is_named_in(known, word) || is_other_name(document::comparable(word), known))) {
       return std::string(word);
     }
@@ -449,8 +418,10 @@ std::string Question::unused_by(const Query& query, std::string used) const {
 std::vector<std::string> Question::guessed_by(const Query& query) const {
   std::vector<std::string> guessed;
   const std::vector<double> numbers = plain_numbers_in(meant_);
+  Query needed{query.items, query.where};
   for (const std::vector<Condition>& list : query.where) {
-    if (!list[0].source.empty() || holds_everywhere(list, sheet_)) { continue; }
+    if (!list[0].source.empty()) { continue; }
+    const std::size_t before = guessed.size();
     // A follow-up keeps or replaces a condition. It rarely adds an alternative to an earlier one.
     const std::string now = document::comparable(text_);
     const bool is_new_list = std::ranges::any_of(list, [&](const Condition& it) {
@@ -486,6 +457,7 @@ std::vector<std::string> Question::guessed_by(const Query& query) const {
         guessed.push_back(condition.value);
       }
     }
+    if (guessed.size() > before && drop_if_idle(list, needed, sheet_)) { guessed.resize(before); }
   }
   return guessed;
 }
@@ -649,13 +621,6 @@ void Question::add_doubts(const Query& all, Verdict& verdict) const {
     std::ranges::copy(meter_notes(it.column, verdict.outcome.rows, sheet_),
                       std::back_inserter(notes));
   }
-  const auto nets = [](auto& it) {
-    return it.coded() && it.coded()->wording->code == "table_both_signs";
-  };
-  if (cues_.spending && std::ranges::any_of(sheet_.columns, &Column::is_spending) &&
-      std::ranges::any_of(notes, nets)) {
-    verdict.advice = R"(Use the column "spending" or "income".)";
-  }
   for (const std::string& name : guessed_by(all)) {
     verdict.doubts.push_back(say("table_name_guessed", name));
   }
@@ -748,13 +713,17 @@ Verdict Question::judge_one_reading(std::string_view reply) const {
     if (!verdict.fault.empty()) { return verdict; }
   }
   apply_meters(verdict.formula, sheet_);
+  leave_refunds_to_code(verdict.formula, meant_, sheet_);
+  for (Query& query : verdict.formula.queries) {
+    take_last_balance(query, cues_.calculates, sheet_);
+  }
   if (std::string why = nonsense_in(verdict.formula, sheet_); !why.empty()) {
     verdict.fault = say("table_senseless");
     verdict.advice = std::move(why);
   }
   check_constants(verdict);
   if (!verdict.fault.empty()) { return verdict; }
-  std::string used = values_subtracted(verdict.formula, sheet_);
+  std::string used = values_subtracted(verdict.formula, meant_, sheet_);
   for (const auto* some : {&verdict.formula.numbers, &verdict.formula.factors}) {
     for (const double number : *some) {
       for (const double it : forms_of(number)) { used += plain_number(it, 6) + "\n"; }
@@ -774,7 +743,7 @@ Verdict Question::judge_one_reading(std::string_view reply) const {
     query.items.push_back({.column = *unit});
     verdict.outcome = outcome_of(verdict.formula, sheet_);
   }
-  if (const Sentence note = subtract_refunds(verdict.formula, sheet_); !note.empty()) {
+  if (const Sentence note = subtract_refunds(verdict.formula, meant_, sheet_); !note.empty()) {
     verdict.outcome = outcome_of(verdict.formula, sheet_);
     verdict.outcome.notes.push_back(note);
   }
@@ -787,6 +756,15 @@ Verdict Question::judge_one_reading(std::string_view reply) const {
     return verdict;
   }
   verdict.outcome.notes.insert(verdict.outcome.notes.end(), dropped.begin(), dropped.end());
+  const auto nets = [](auto& it) {
+    return it.coded() && it.coded()->wording->code == "table_both_signs";
+  };
+  // The model's comment may say what it was looking for.
+  if ((cues_.spending || stands_in("income", reply)) &&
+      std::ranges::any_of(sheet_.columns, &Column::is_spending) &&
+      std::ranges::any_of(verdict.outcome.notes, nets)) {
+    verdict.advice = R"(Use the column "spending" or "income".)";
+  }
   add_doubts(all, verdict);
   check_operations(verdict);
   return verdict;

@@ -57,6 +57,13 @@ TEST(TableQuestion, DoubtsWhatOnlyAnEarlierTurnNames) {
                   .starts_with("The question does not name “Assam”"));
 }
 
+TEST(TableQuestion, DoubtsOnlyTheGuessesThatLeaveOutRows) {
+  const std::string usa =
+      R"(SELECT SUM("amount") FROM t WHERE "region" = 'USA' AND "product" = 'Chair';)";
+  EXPECT_EQ(judged(kOrders, "What did we sell to the USA?", usa), "$0.10");
+  EXPECT_TRUE(judged(kOrders, "What did we sell?", usa).find("does not name") != std::string::npos);
+}
+
 TEST(TableQuestion, Calculates) {
   EXPECT_EQ(
       judged(kOrders, "amount for North", kSumForNorth),

@@ -7,6 +7,7 @@
 
 #include "answers/language/words.h"
 #include "answers/reading/table/outcome.h"
+#include "answers/reading/table/sides.h"
 #include "answers/votes/vocabulary.h"
 #include "base/mime.h"
 #include "base/numbers.h"
@@ -91,36 +92,15 @@ std::set<std::size_t> columns_tested(const Query& query) {
   return columns;
 }
 
-/// Returns whether a column mostly changes by the amount in another one.
-bool is_balance(const Column& column, const Sheet& sheet) {
-  const std::size_t rows = std::min<std::size_t>(sheet.rows.size(), 200);
-  return column.kind == Column::Kind::Number && std::ranges::any_of(sheet.columns, [&](auto& by) {
-           if (by.kind != Column::Kind::Number || by.name.coded() || by.origin == column.origin) {
-             return false;
-           }
-           std::set<double> sizes;  // a few small numbers fit by chance
-           std::size_t steps = 0;
-           for (std::size_t row = 1; row < rows; ++row) {
-             const double step = column.value(row) - column.value(row - 1);
-             if (std::abs(step - by.value(row)) < 1e-4 ||
-                 std::abs(step + by.value(row - 1)) < 1e-4) {
-               sizes.insert(std::abs(step));
-               ++steps;
-             }
-           }
-           return sizes.size() > 3 && 3 * steps > 2 * rows;
-         });
-}
-
 }  // namespace
 
 std::string nonsense_in(const Formula& formula, const Sheet& sheet) {
   for (const Query& query : formula.queries) {
     for (const Item it : query.items) {
       const Column& column = sheet.columns[it.column];
-      if (it.function == Item::Function::Sum && is_balance(column, sheet) &&
+      if (it.function == Item::Function::Sum && balance_order(column, sheet) != 0 &&
           outcome_of({"q", {query}}, sheet).rows.size() > 1) {
-        return column.sql + " is a running balance. Sum another column.";
+        return column.sql + " is a running balance. Take it without SUM, or sum another column.";
       }
     }
     for (const std::vector<Condition>& low : query.where) {
@@ -161,6 +141,44 @@ std::string nonsense_in(const Formula& formula, const Sheet& sheet) {
   return compares && is_same_value && columns_tested(one) == columns_tested(other)
              ? "The two parts of the calculation need different rows."
              : "";
+}
+
+bool uses_month(const Query& query, unsigned month, const std::set<unsigned>& named,
+                const Sheet& sheet) {
+  return std::ranges::any_of(query.where, [&](const std::vector<Condition>& list) {
+    return std::ranges::any_of(list, [&](const Condition& it) {
+      const Column& column = sheet.columns[it.column];
+      const bool is_date = column.kind == Column::Kind::Day;
+      if (!is_date && !column.sql.starts_with("MONTH")) { return false; }
+      const auto its = static_cast<unsigned>(
+          std::abs(is_date ? std::fmod(it.number / 100, 100) : std::fmod(it.number, 100)));
+      const bool is_beside = (its % 12) + 1 == month || (month % 12) + 1 == its;
+      return its == month || (is_beside && !named.contains(its) && it.test != Condition::Test::Is &&
+                              it.test != Condition::Test::IsNot);
+    });
+  });
+}
+
+const Condition* with_unnamed_year(const Query& query, const std::vector<double>& named,
+                                   const Sheet& sheet) {
+  for (const std::vector<Condition>& list : query.where) {
+    for (const Condition& condition : list) {
+      const Column& column = sheet.columns[condition.column];
+      const double year = std::floor(condition.number / 10000);
+      // A range may end on the first day of the next year.
+      const auto is_near = [year](double it) { return std::abs(it - year) <= 1; };
+      if (column.kind != Column::Kind::Day || year == 0 || !condition.source.empty() ||
+          std::ranges::any_of(named, is_near)) {
+        continue;
+      }
+      if (std::ranges::any_of(column.values, [year](double it) {
+            return !std::isnan(it) && std::floor(it / 10000) != year;
+          })) {
+        return &condition;
+      }
+    }
+  }
+  return nullptr;
 }
 
 void widen_to_month(Query& query, unsigned month, const Sheet& sheet) {

@@ -1,7 +1,9 @@
 #pragma once
 
+#include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "answers/reading/table/query.h"
 
@@ -10,6 +12,17 @@ namespace murmur::table {
 
 /// Returns why no question can mean this calculation, in words for its model; else an empty text.
 [[nodiscard]] std::string nonsense_in(const Formula& formula, const Sheet& sheet);
+
+/// Returns whether a condition has this month, or ends a range just beside it in a month that is
+/// not `named` itself.
+[[nodiscard]] bool uses_month(const Query& query, unsigned month, const std::set<unsigned>& named,
+                              const Sheet& sheet);
+
+/// Returns a condition on a date whose year the model has chosen, unless that is the sheet's only
+/// one; else null.
+[[nodiscard]] const Condition* with_unnamed_year(const Query& query,
+                                                 const std::vector<double>& named,
+                                                 const Sheet& sheet);
 
 /// Takes all of a month where a query has only its first day, or nearly all of it.
 void widen_to_month(Query& query, unsigned month, const Sheet& sheet);

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <set>
 
+#include "answers/language/words.h"
 #include "answers/reading/table/outcome.h"
 
 namespace murmur::table {
@@ -28,7 +29,28 @@ bool parts_sides(const Formula& formula, const Sheet& sheet) {
   });
 }
 
-Sentence subtract_refunds(Formula& formula, const Sheet& sheet) {
+void leave_refunds_to_code(Formula& formula, std::string_view question, const Sheet& sheet) {
+  const Query& first = formula.queries[0];
+  const auto spending = std::ranges::find_if(sheet.columns, &Column::is_spending);
+  const auto is_alike = [&](const Query& it) {
+    return it.where == first.where && it.items.size() == 1 &&
+           (it.items[0].function == Item::Function::Count ||
+            (it.items[0].function == Item::Function::Sum &&
+             sheet.columns[it.items[0].column].origin == spending->origin));
+  };
+  if (spending == sheet.columns.end() || !formula.steps.ends_with('-') ||
+      !formula.numbers.empty() || !std::ranges::all_of(formula.queries, is_alike)) {
+    return;
+  }
+  const auto column = static_cast<std::size_t>(spending - sheet.columns.begin());
+  const Formula plain{"q", {{{{Item::Function::Sum, column}}, first.where}}};
+  Formula tried = plain;
+  if (!subtract_refunds(tried, question, sheet).empty() && !tried.is_one_query()) {
+    formula = plain;
+  }
+}
+
+Sentence subtract_refunds(Formula& formula, std::string_view question, const Sheet& sheet) {
   const Query& paying = formula.queries[0];
   if (paying.items.empty() || paying.items.back().function != Item::Function::Sum) { return {}; }
   Query back{{paying.items.back()}, paying.where};
@@ -39,10 +61,18 @@ Sentence subtract_refunds(Formula& formula, const Sheet& sheet) {
        std::ranges::none_of(amount.values, [](double it) { return it < 0; }))) {
     return {};
   }
+  constexpr std::size_t kKindsMax = 4;  // with the empty cell
   const bool names_payee = std::ranges::any_of(back.where, [&](const std::vector<Condition>& it) {
     const Column& column = sheet.columns[it[0].column];
-    return column.keys.size() > 4 && column.values.empty() && column.failed.empty() &&
+    return column.keys.size() > kKindsMax && column.values.empty() && column.failed.empty() &&
            it[0].test != Condition::Test::IsNot;
+  });
+  // A model adds the kind or the state of payments by itself, and refunds have another one.
+  std::erase_if(back.where, [&](const std::vector<Condition>& it) {
+    const Column& column = sheet.columns[it[0].column];
+    return names_payee && it.size() == 1 && !column.keys.empty() && column.values.empty() &&
+           (column.keys.size() <= kKindsMax || !column.failed.empty()) &&
+           question.find(document::comparable(it[0].value)) == question.npos;
   });
   back.items[0].column = spending.origin;
   back.where.push_back({{spending.origin, Condition::Test::Above, "0"}});
@@ -56,8 +86,8 @@ Sentence subtract_refunds(Formula& formula, const Sheet& sheet) {
   return say("table_refunds", shown(paid), shown(got));
 }
 
-std::string values_subtracted(Formula formula, const Sheet& sheet) {
-  if (!formula.is_one_query() || subtract_refunds(formula, sheet).empty() ||
+std::string values_subtracted(Formula formula, std::string_view question, const Sheet& sheet) {
+  if (!formula.is_one_query() || subtract_refunds(formula, question, sheet).empty() ||
       formula.is_one_query()) {
     return {};
   }
@@ -75,6 +105,43 @@ std::string values_subtracted(Formula formula, const Sheet& sheet) {
     for (const std::uint32_t text : texts) { values += column.keys[text] + "\n"; }
   }
   return values;
+}
+
+int balance_order(const Column& column, const Sheet& sheet) {
+  const std::size_t rows = std::min<std::size_t>(sheet.rows.size(), 200);
+  for (const int order : {1, -1}) {
+    std::multiset<double> sizes;
+    for (std::size_t row = 1; row < rows && column.kind == Column::Kind::Number; ++row) {
+      const double size = std::abs(column.value(row) - column.value(row - 1));
+      const auto explains = [&](const Column& by) {  // debits and credits may have a column each
+        return by.kind == Column::Kind::Number && !by.name.coded() && by.origin != column.origin &&
+               std::abs(size - std::abs(by.value(order > 0 ? row : row - 1))) < 1e-4;
+      };
+      if (size > 0 && std::ranges::any_of(sheet.columns, explains)) { sizes.insert(size); }
+    }
+    // A few small numbers fit by chance.
+    if (3 * sizes.size() > 2 * rows && std::set(sizes.begin(), sizes.end()).size() > 3) {
+      return order;
+    }
+  }
+  return 0;
+}
+
+void take_last_balance(Query& query, bool wants_one, const Sheet& sheet) {
+  const auto dates = std::ranges::find(sheet.columns, Column::Kind::Day, &Column::kind);
+  if (query.items.size() != 1 || query.measures() || !query.groups.empty() ||
+      dates == sheet.columns.end()) {
+    return;
+  }
+  const int order = balance_order(sheet.columns[query.items[0].column], sheet);
+  if (order != 0 && wants_one && !query.order && outcome_of({"q", {query}}, sheet).line_count > 1) {
+    query.order = {.column = dates->origin};
+    query.descends = true;
+    query.limit = 1;
+  }
+  if (query.order && sheet.columns[query.order->column].kind == Column::Kind::Day) {
+    query.row_order = order;
+  }
 }
 
 void set_signs(Sheet& sheet, bool is_signed) {

@@ -27,8 +27,9 @@ const Column& names_in(const Sheet& sheet) {
                                    [](const Column& it) { return it.keys.size(); });
 }
 
-/// Returns the names of the rows that have a least or greatest number, because "who" may be asked.
-std::set<std::string> holders_of(const Verdict& verdict, const Sheet& sheet) {
+/// Returns the labels of the rows that have a least or greatest number, because "who" or "when"
+/// may be asked.
+std::set<std::string> holders_of(const Verdict& verdict, const Column& labels, const Sheet& sheet) {
   const Query& query = verdict.formula.queries[0];
   const std::vector<std::uint32_t>& rows = verdict.outcome.rows;
   if (!verdict.formula.is_one_query() || query.items.size() != 1) { return {}; }
@@ -36,8 +37,11 @@ std::set<std::string> holders_of(const Verdict& verdict, const Sheet& sheet) {
                               ? rows.size() > 1
                               : query.order == query.items[0] && query.limit == 1;
   const Column& column = sheet.columns[query.items[0].column];
-  const Column& labels = names_in(sheet);
-  if (!is_extreme || column.kind == Column::Kind::Text || labels.keys.empty()) { return {}; }
+  const bool is_dated_balance = query.row_order != 0 && labels.kind == Column::Kind::Day;
+  if (!(is_extreme || is_dated_balance) || column.kind == Column::Kind::Text ||
+      column.kind == labels.kind) {
+    return {};
+  }
   std::set<std::string> names;
   for (const std::uint32_t row : rows) {
     if (column.value(row) == column.value(rows[0])) {
@@ -95,18 +99,25 @@ Statement::Statement(std::string question, std::string_view language, const Verd
     }
     return;
   }
-  for (const std::string& holder : holders_of(verdict, sheet)) {
+  for (const std::string& holder : holders_of(verdict, names_in(sheet), sheet)) {
     const bool is_asked =
         verdict.outcome.is_extreme && std::ranges::all_of(verdict.outcome.rows, [&](auto row) {
           return names_in(sheet).text(row) == holder;
         });
     if (is_asked || moa::as_yes_or_no(document::comparable(holder)) || holder.empty() ||
-        holder.size() > kStatedBytesMax) {
+        holder.size() > kStatedBytesMax || names_in(sheet).keys.empty()) {
       continue;
     }
     add_name(holder, names_in(sheet));
     result_.append(" (").append(holder) += ')';
     facts_.insert(0, holder + ", ");
+  }
+  const auto dates = std::ranges::find(sheet.columns, Column::Kind::Day, &Column::kind);
+  if (!names_.empty() || dates == sheet.columns.end()) { return; }
+  for (const std::string& day : holders_of(verdict, *dates, sheet)) {
+    if (day.empty()) { continue; }
+    result_.append(" (").append(day) += ')';
+    facts_.insert(0, day + ", ");
   }
 }
 
