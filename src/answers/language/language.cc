@@ -1,6 +1,8 @@
 #include "answers/language/language.h"
 
+#include <unicode/ucnv.h>
 #include <unicode/uloc.h>
+#include <unicode/uniset.h>
 #include <algorithm>
 #include <array>
 #include <cmath>
@@ -60,6 +62,18 @@ constexpr auto kLanguages = std::to_array<Language>({
 });
 // clang-format on
 
+/// Returns whether a text has a Han character that the simplified script's standard lacks. CLD2
+/// takes many short texts without one for traditional.
+[[maybe_unused]] bool has_traditional_character(const std::string& text) {
+  UErrorCode status = U_ZERO_ERROR;
+  const icu::LocalUConverterPointer converter(ucnv_open("GB2312", &status));
+  icu::UnicodeSet simplified;
+  ucnv_getUnicodeSet(converter.getAlias(), simplified.toUSet(), UCNV_ROUNDTRIP_SET, &status);
+  return icu::UnicodeSet(U'一', U'鿿')
+             .removeAll(simplified)
+             .containsSome(icu::UnicodeString::fromUTF8(text)) != 0;
+}
+
 }  // namespace
 
 std::string_view language_of(std::string_view text, std::string_view likely, double lead) {
@@ -98,7 +112,7 @@ std::string language_in(const std::string& text, [[maybe_unused]] bool may_guess
                                      percents.data(), scores.data(), nullptr, &bytes, &is_reliable);
   if (found == CLD2::UNKNOWN_LANGUAGE || !(may_guess || is_reliable)) { return {}; }
   if (found == CLD2::CHINESE) { return "chi_sim"; }
-  if (found == CLD2::CHINESE_T) { return "chi_tra"; }
+  if (found == CLD2::CHINESE_T) { return has_traditional_character(text) ? "chi_tra" : "chi_sim"; }
   // Tesseract's data is for one script, and some of its names are not those of ISO 639.
   std::string code = uloc_getISO3Language(CLD2::LanguageCode(found));
   const bool is_cyrillic = script_of(text) == Script::Cyrillic;

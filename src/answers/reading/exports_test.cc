@@ -22,8 +22,9 @@ Plan plan_on_exports(const std::vector<std::string>& tables) {
 std::string told_of(const std::vector<std::string>& tables, const std::string& about,
                     const std::string& query, const std::string& labels = "?") {
   ReadingRun run(plan_on_exports(tables), "What is the total " + about + "?", 1);
+  const std::string reply = query.starts_with("--") ? query : "SELECT " + query;
   const std::string text = run.play([&](const Seen& it) {
-    return Reply{it.has("CREATE TABLE") ? "SELECT " + query : it.has("closest") ? labels : "?"};
+    return Reply{it.has("CREATE TABLE") ? reply : it.has("closest") ? labels : "?"};
   });
   return text.substr(0, text.find('\n')) + " " + run.notes();
 }
@@ -108,6 +109,9 @@ TEST(Exports, TheBalanceOfAPeriodIsItsLastInEitherOrderOfRows) {
       EXPECT_TRUE(tells(told_of({table}, "rest in March", "rest FROM t WHERE MONTH(day) = 3" + end),
                         {"is 610 (2026-03-30)."}));
     }
+    const std::string least = "\nSELECT MIN(rest) FROM t WHERE MONTH(day) = 3";
+    EXPECT_TRUE(tells(told_of({table}, "rest in March", "-- at the end" + least), {"is 610"}));
+    EXPECT_TRUE(tells(told_of({table}, "rest in March", "-- lowest" + least), {"is 458"}));
     EXPECT_TRUE(tells(told_of({table}, "change", "SUM(got - paid) FROM t"), {"is 107."}));
     EXPECT_TRUE(
         tells(told_of({table}, "paid in March", "paid FROM t WHERE MONTH(day) = 3"), {"30"}));
@@ -121,6 +125,37 @@ TEST(Exports, AValueMayJoinTheTablesWordWithTheQuestions) {
             {"is 130."}));
   EXPECT_FALSE(
       tells(told_of({table}, "for the car", "SUM(n) FROM t WHERE text = 'Boat Rent'"), {"700"}));
+}
+
+TEST(Exports, TakesAColumnInLowerCaseAndSpendingWithItsSignTurned) {
+  EXPECT_TRUE(
+      tells(told_of({"Text,Paid out\nTea,4\nJam,31\n"}, "paid", R"(SUM("paid out") FROM t)"),
+            {"is 35."}));
+  EXPECT_TRUE(
+      tells(told_of({kCardExport}, "spending", R"(MAX(ABS("spending")) FROM t)", kCardLabels),
+            {"is 120"}));
+  EXPECT_TRUE(tells(told_of({"N,n\n1,4\n2,31\n"}, "n", R"(SUM("n") FROM t)"), {"is 35."}));
+  EXPECT_TRUE(tells(told_of({kCardExport}, "spending", "SUM(spending * -1) FROM t", kCardLabels),
+                    {"is 214."}));
+}
+
+TEST(Exports, AModelMayMendTheSlipsThatItsOwnCommentShows) {
+  const auto is_advised = [](const std::string& reply, const char* advice) {
+    ReadingRun run(
+        plan_on_exports({"day,n,rest\n2026-03-01,-12,488\n2026-03-02,-30,458\n2026-03-03,"
+                         "200,658\n2026-03-04,-7,651\n2026-03-05,-41,610\n"}),
+        "What is the total?", 1);
+    bool has_advice = false;
+    run.play([&](const Seen& it) {
+      has_advice = has_advice || it.has(advice);
+      return Reply{it.has("CREATE TABLE") ? reply + " FROM t" : "?"};
+    });
+    return has_advice;
+  };
+  EXPECT_TRUE(is_advised("-- last time\nSELECT MIN(day)", "needs MAX()"));
+  EXPECT_FALSE(is_advised("-- first time last year\nSELECT MIN(day)", "needs MAX()"));
+  EXPECT_TRUE(is_advised("-- income\nSELECT SUM(n)", "Use the column"));
+  EXPECT_FALSE(is_advised("-- change\nSELECT SUM(n)", "Use the column"));
 }
 
 TEST(Exports, AnExtremeWithoutANameHasItsDay) {
@@ -280,6 +315,8 @@ TEST(Exports, TheModelsSentenceSettlesTheLanguageOfAChat) {
   EXPECT_EQ(language({{User, "Combien y a-t-il de nota au total ?"}}, "Il y a 11 points au total."),
             "fra");
   EXPECT_EQ(language({{User, "Wie hoch ist die Summe?"}}, "The sum of the marks is 11."), "deu");
+  EXPECT_EQ(language({{User, "我一共收到了多少退款？"}}, "你一共收到了11的退款。"), "chi_sim");
+  EXPECT_EQ(language({{User, "水費一共是多少？"}}, "水費一共是11。"), "chi_tra");
 }
 
 TEST(Exports, EveryNoteOnATableHasAllItsValuesInEveryLanguage) {

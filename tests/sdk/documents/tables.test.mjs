@@ -140,6 +140,10 @@ test('lines about the account are no table, with any separator', async (t) => {
       assert.deepEqual([answer.value, answer.notes], ['98.5', ''], `${separator} ${gap.length}`);
     }
   }
+  const balances = ['Name:,Everyday', 'Balance:,£2406.63', 'Available:,£2400.00', ''];
+  const table = rows.map((it) => it.replaceAll('|', ',').replace('~', '.'));
+  const answer = await calculate([...balances, ...table].join('\n'));
+  assert.deepEqual([answer.value, answer.notes], ['98.5', '']);
 });
 
 test('sources and notes are in the language of the question, but not in a pipe', async (t) => {

@@ -8,6 +8,7 @@
 
 #include "answers/language/words.h"
 #include "answers/reading/table/outcome.h"
+#include "answers/votes/plain_text.h"
 #include "base/mime.h"
 #include "base/numbers.h"
 #include "base/text.h"
@@ -65,6 +66,16 @@ long ::= items " FROM t" where? group " HAVING"
 )x";
 
 bool settle(Query& query);
+
+/// Returns what else models write for a column: its name in the lower case of the examples, unless
+/// another column is called so, or the size of what is a size already.
+std::string other_name(std::size_t column, const Sheet& sheet) {
+  const std::string& own = sheet.columns[column].sql;
+  if (sheet.columns[column].is_spending) { return "ABS(" + own + ")"; }
+  const std::size_t quote = std::min(own.find('"'), own.size());
+  const std::string lower = own.substr(0, quote) + moa::without_case(own.substr(quote));
+  return std::ranges::count(sheet.columns, lower, &Column::sql) > 0 ? own : lower;
+}
 
 /// Reads a query. After a fault it takes nothing more.
 class QueryParser {
@@ -221,7 +232,8 @@ class QueryParser {
     std::size_t found = 0;
     std::string longest;
     for (std::size_t i = 0; i < sheet_.columns.size(); ++i) {
-      for (const std::string& name : {sheet_.columns[i].sql, sheet_.columns[i].bare_sql()}) {
+      const Column& it = sheet_.columns[i];
+      for (const std::string& name : {it.sql, it.bare_sql(), other_name(i, sheet_)}) {
         if (name.size() > longest.size() && rest_.starts_with(name)) {
           longest = name;
           found = i;
@@ -267,7 +279,9 @@ class QueryParser {
       require(it->kind == Column::Kind::Number && !it->style.after.ends_with('%'), it->origin);
     }
     has_failed_ = has_failed_ || ++derived_ > 3 * kTermsMax;
-    if (has_failed_) { return index; }
+    // Spending has sizes already, though a model may turn their signs to get those.
+    const bool is_size = sheet_.columns[index].is_spending && sign == '*' && second.name == "-1";
+    if (has_failed_ || is_size) { return index; }
     Column made = calculated(sheet_.columns[index], sign, second);
     index = static_cast<std::size_t>(std::ranges::find(sheet_.columns, made.name, &Column::name) -
                                      sheet_.columns.begin());
@@ -532,7 +546,10 @@ std::string grammar_of(const Sheet& sheet, Cues cues, bool has_comment, Shape sh
   for (std::size_t i = 0; i < sheet.columns.size(); ++i) {
     constexpr std::array kTests{" of-text", " of-number", " of-date"};  // by Column::Kind
     if (!is_offered(i, sheet, cues)) { continue; }
-    const std::string name = grammar_text(sheet.columns[i].sql);
+    std::string name = grammar_text(sheet.columns[i].sql);
+    if (const std::string lower = grammar_text(other_name(i, sheet)); lower != name) {
+      name.insert(0, "(").append(" | ").append(lower) += ')';
+    }
     columns += (columns.empty() ? "" : " | ") + name;
     conditions += " | " + name + kTests.at(static_cast<std::size_t>(sheet.columns[i].kind));
     if (sheet.columns[sheet.columns[i].origin].kind == Column::Kind::Number ||

@@ -525,7 +525,7 @@ void Question::check_constants(Verdict& verdict) const {
                            (formula.queries.size() > 1 && formula.steps.find('/') != key_.npos);
   for (const auto* numbers : {&formula.numbers, &formula.factors}) {
     for (const double number : *numbers) {
-      if (number == 1 || (number == 100 && has_percent) ||
+      if (std::abs(number) == 1 || (number == 100 && has_percent) ||
           std::ranges::any_of(named, [&](double it) {
             return std::ranges::any_of(forms_of(number),
                                        [&](double form) { return std::abs(it - form) < 1e-9; });
@@ -694,6 +694,8 @@ Verdict Question::judge_one_reading(std::string_view reply) const {
   ParsedQuery parsed = parse_query(reply, sheet_);
   if (!parsed.formula) { return without_query(parsed, sheet_); }
   Verdict verdict{.formula = *std::move(parsed.formula)};
+  // It says in English what the model looked for, in whatever language that was asked.
+  const std::string_view comment = reply.substr(0, reply.find("SELECT"));
   Query all;  // what any of the queries uses
   std::vector<Sentence> dropped;
   for (Query& query : verdict.formula.queries) {
@@ -715,7 +717,7 @@ Verdict Question::judge_one_reading(std::string_view reply) const {
   apply_meters(verdict.formula, sheet_);
   leave_refunds_to_code(verdict.formula, meant_, sheet_);
   for (Query& query : verdict.formula.queries) {
-    take_last_balance(query, cues_.calculates, sheet_);
+    take_last_balance(query, cues_.calculates, comment, sheet_);
   }
   if (std::string why = nonsense_in(verdict.formula, sheet_); !why.empty()) {
     verdict.fault = say("table_senseless");
@@ -756,15 +758,7 @@ Verdict Question::judge_one_reading(std::string_view reply) const {
     return verdict;
   }
   verdict.outcome.notes.insert(verdict.outcome.notes.end(), dropped.begin(), dropped.end());
-  const auto nets = [](auto& it) {
-    return it.coded() && it.coded()->wording->code == "table_both_signs";
-  };
-  // The model's comment may say what it was looking for.
-  if ((cues_.spending || stands_in("income", reply)) &&
-      std::ranges::any_of(sheet_.columns, &Column::is_spending) &&
-      std::ranges::any_of(verdict.outcome.notes, nets)) {
-    verdict.advice = R"(Use the column "spending" or "income".)";
-  }
+  verdict.advice = likely_slip(comment, verdict, cues_, sheet_);
   add_doubts(all, verdict);
   check_operations(verdict);
   return verdict;

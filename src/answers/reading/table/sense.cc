@@ -236,6 +236,26 @@ std::string misnomer_in(std::string_view text, const Formula& formula, const She
   return value < least - 0.01 || value > most + 0.01 ? "A mean needs AVG() alone." : "";
 }
 
+std::string likely_slip(std::string_view comment, const Verdict& verdict, Cues cues,
+                        const Sheet& sheet) {
+  const auto nets = [](auto& it) {
+    return it.coded() && it.coded()->wording->code == "table_both_signs";
+  };
+  if ((cues.spending || stands_in("income", comment)) &&
+      std::ranges::any_of(sheet.columns, &Column::is_spending) &&
+      std::ranges::any_of(verdict.outcome.notes, nets)) {
+    return R"(Use the column "spending" or "income".)";
+  }
+  if (!verdict.outcome.is_extreme) { return verdict.advice; }
+  const Item item = verdict.formula.queries[0].items[0];
+  const Column& column = sheet.columns[item.column];
+  if (column.kind == Column::Kind::Day && item.function == Item::Function::Least &&
+      stands_in("last", comment) && !stands_in("first", comment)) {
+    return "The last time needs MAX().";
+  }
+  return verdict.advice;
+}
+
 bool names_operation(std::string_view question, char sign) {
   const std::string text = " " + std::string(question) + " ";
   const auto* const it =

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "answers/reading/table/query.h"
+#include "answers/reading/table/question.h"
 
 // Checks the operations of a query. They reject or doubt one, and never choose another.
 namespace murmur::table {
@@ -30,6 +30,11 @@ void widen_to_month(Query& query, unsigned month, const Sheet& sheet);
 /// Returns why a result cannot be the mean or the share that a comparable() text calls it, in words
 /// for a model; else an empty text.
 [[nodiscard]] std::string misnomer_in(std::string_view text, const Formula& formula,
+                                      const Sheet& sheet);
+
+/// Returns advice if a query does not do what the question or the model's comment says; else the
+/// verdict's own.
+[[nodiscard]] std::string likely_slip(std::string_view comment, const Verdict& verdict, Cues cues,
                                       const Sheet& sheet);
 
 /// Returns whether a comparable() question has a word for a share ('/'), a mean ('A') or '-'.

@@ -6,6 +6,7 @@
 
 #include "answers/language/words.h"
 #include "answers/reading/table/outcome.h"
+#include "answers/reading/table/question.h"
 
 namespace murmur::table {
 
@@ -127,14 +128,19 @@ int balance_order(const Column& column, const Sheet& sheet) {
   return 0;
 }
 
-void take_last_balance(Query& query, bool wants_one, const Sheet& sheet) {
+void take_last_balance(Query& query, bool wants_one, std::string_view comment, const Sheet& sheet) {
+  using enum Item::Function;
   const auto dates = std::ranges::find(sheet.columns, Column::Kind::Day, &Column::kind);
-  if (query.items.size() != 1 || query.measures() || !query.groups.empty() ||
-      dates == sheet.columns.end()) {
-    return;
-  }
-  const int order = balance_order(sheet.columns[query.items[0].column], sheet);
-  if (order != 0 && wants_one && !query.order && outcome_of({"q", {query}}, sheet).line_count > 1) {
+  if (query.items.size() != 1 || !query.groups.empty() || dates == sheet.columns.end()) { return; }
+  Item& item = query.items[0];
+  const bool is_for_end =
+      (item.function == Least || item.function == Most) && stands_in("end", comment);
+  const int order =
+      is_for_end || item.function == None ? balance_order(sheet.columns[item.column], sheet) : 0;
+  if (order == 0) { return; }
+  item.function = None;
+  if ((wants_one || is_for_end) && !query.order &&
+      outcome_of({"q", {query}}, sheet).line_count > 1) {
     query.order = {.column = dates->origin};
     query.descends = true;
     query.limit = 1;

@@ -35,8 +35,9 @@ void leave_refunds_to_code(Formula& formula, std::string_view question, const Sh
 /// oldest row is first, and -1 if the newest is.
 [[nodiscard]] int balance_order(const Column& column, const Sheet& sheet);
 
-/// Lets a query for the balance of several rows give the one at their end.
-void take_last_balance(Query& query, bool wants_one, const Sheet& sheet);
+/// Lets a query for the balance of several rows give the one at their end. So does one for the
+/// least or greatest, if the model's comment says that it looked for the end.
+void take_last_balance(Query& query, bool wants_one, std::string_view comment, const Sheet& sheet);
 
 /// Gives amounts the signs that another column says, or takes them away.
 void set_signs(Sheet& sheet, bool is_signed);
