@@ -67,6 +67,14 @@ TEST(Exports, CodeAppliesTheMeaningsAndSaysSo) {
   }
 }
 
+TEST(Exports, AColumnOfDebitsGetsNoSigns) {
+  EXPECT_EQ(told_of({"day,text,paid,got\n2026-03-02,Nova,120,\n2026-03-05,Nova,33,\n"
+                     "2026-03-09,Pay,,900\n2026-03-12,Nova,8,\n2026-03-19,Pay,,70\n"},
+                    "paid to Nova", "SUM(paid) FROM t WHERE text = 'Nova'",
+                    "text:\nNova = purchase\nPay = income"),
+            "The result is 161. ");
+}
+
 TEST(Exports, AQuestionMayNameTheRefundsThatCodeSubtracts) {
   const auto of = [](const char* about) {
     return told_of({kCardExport}, about, "SUM(spending) FROM t WHERE shop = 'Nova'", kCardLabels);

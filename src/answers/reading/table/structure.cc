@@ -395,7 +395,11 @@ void apply_signs(Column& side, Sheet& sheet) {
       }
     }
   }
-  if (debits.empty() || has_negative(*amount)) { return; }
+  // Where credits have a column of their own, no amount is left to be one.
+  const bool has_only_debits =
+      std::ranges::equal(side.cells, amount->cells,
+                         [&](auto text, auto cell) { return cell == 0 || debits.contains(text); });
+  if (debits.empty() || has_only_debits || has_negative(*amount)) { return; }
   std::string names;
   for (const std::uint32_t text : debits) {
     side.debits.insert(side.keys[text]);
