@@ -96,6 +96,19 @@ TEST(Exports, CodeSubtractsTheRefundsThatAModelTriesTo) {
                     {"is 87."}));
 }
 
+TEST(Exports, ADeclinedRefundAndThatOfAnotherAccountAreNotSubtracted) {
+  EXPECT_TRUE(
+      tells(told_of({kCardExport + std::string("2026-03-20,Nova,tulo,30,hylätty\n")}, "for Nova",
+                    "SUM(spending) FROM t WHERE shop = 'Nova' AND state = 'ok'", kCardLabels),
+            {"is 75."}));
+  EXPECT_TRUE(tells(
+      told_of({"shop,card,n\nNova,Firm account,-120\nSol,Own account,-33\nNova,Own account,45\n"
+               "Lux,Firm account,-61\nOak,Own account,-9\n"},
+              "for Nova on the firm's card",
+              "SUM(spending) FROM t WHERE shop = 'Nova' AND card = 'Firm account'"),
+      {"is 120."}));
+}
+
 TEST(Exports, ARefundedOrderIsLeftOutOnlyWhereNoMoneyComesIn) {
   const auto with = [](const std::string& minus) {
     return told_of({"day,n,state\n2026-03-02," + minus + "120,ok\n2026-03-05," + minus +
@@ -119,10 +132,14 @@ TEST(Exports, TheBalanceOfAPeriodIsItsLastInEitherOrderOfRows) {
     }
     const std::string least = "\nSELECT MIN(rest) FROM t WHERE MONTH(day) = 3";
     EXPECT_TRUE(tells(told_of({table}, "rest in March", "-- at the end" + least), {"is 610"}));
-    EXPECT_TRUE(tells(told_of({table}, "rest in March", "-- lowest" + least), {"is 458"}));
-    EXPECT_TRUE(tells(told_of({table}, "change", "SUM(got - paid) FROM t"), {"is 107."}));
     EXPECT_TRUE(
-        tells(told_of({table}, "paid in March", "paid FROM t WHERE MONTH(day) = 3"), {"30"}));
+        tells(told_of({table}, "rest in March", "-- lowest to the end" + least), {"is 458"}));
+    EXPECT_FALSE(tells(told_of({table}, "rest in March",
+                               "-- at the start\nSELECT rest FROM t WHERE MONTH(day) = 3"),
+                       {"is 610 ("}));
+    EXPECT_TRUE(tells(told_of({table}, "change", "SUM(got - paid) FROM t"), {"is 107."}));
+    EXPECT_TRUE(tells(told_of({table}, "paid in March", "paid FROM t WHERE MONTH(day) = 3"),
+                      {order == 0 ? "is 30, " : "is 41, 7"}));
   }
 }
 
@@ -131,8 +148,8 @@ TEST(Exports, AValueMayJoinTheTablesWordWithTheQuestions) {
   EXPECT_TRUE(
       tells(told_of({table}, "at the cashpoint", "SUM(n) FROM t WHERE text LIKE '%ATM cashpoint%'"),
             {"is 130."}));
-  EXPECT_FALSE(
-      tells(told_of({table}, "for the car", "SUM(n) FROM t WHERE text = 'Boat Rent'"), {"700"}));
+  EXPECT_TRUE(tells(told_of({table}, "for the car", "SUM(n) FROM t WHERE text = 'car insurance'"),
+                    {"says “car”"}));
 }
 
 TEST(Exports, TakesAColumnInLowerCaseAndSpendingWithItsSignTurned) {
@@ -142,6 +159,9 @@ TEST(Exports, TakesAColumnInLowerCaseAndSpendingWithItsSignTurned) {
   EXPECT_TRUE(
       tells(told_of({kCardExport}, "spending", R"(MAX(ABS("spending")) FROM t)", kCardLabels),
             {"is 120"}));
+  EXPECT_TRUE(
+      tells(told_of({kCardExport}, "net", "SUM(income) + SUM(spending * -1) FROM t", kCardLabels),
+            {"is 1731."}));
   EXPECT_TRUE(tells(told_of({"N,n\n1,4\n2,31\n"}, "n", R"(SUM("n") FROM t)"), {"is 35."}));
   EXPECT_TRUE(tells(told_of({kCardExport}, "spending", "SUM(spending * -1) FROM t", kCardLabels),
                     {"is 214."}));

@@ -127,11 +127,12 @@ std::string Meanings::labels_in(std::string_view reply) const {
 }
 
 void Meanings::apply(std::string_view labels, Sheet& sheet) const {
-  // Where no money comes in, a refund is the state of an order that was undone.
+  // Where no column can hold money that came in, a refund is the state of an order that was undone.
   const bool has_one_side =
       labels.find('-') == labels.npos && std::ranges::none_of(sheet.columns, [](const Column& it) {
-        return std::ranges::any_of(it.values, [](double value) { return value < 0; }) ||
-               (it.kind == Column::Kind::Number && std::ranges::count(it.cells, 0U) > 0);
+        const auto is_no_price = [&](std::uint32_t cell) { return !(it.values[cell] > 0); };
+        return it.kind == Column::Kind::Number && it.name.coded() == nullptr &&
+               std::ranges::any_of(it.cells, is_no_price);
       });
   for (std::size_t i = 0; i < labels.size(); ++i) {
     const auto column =

@@ -91,6 +91,7 @@ class QueryParser {
       rest_ = start;
       formula_ = {};
       derived_ = 0;
+      is_arithmetic_ = true;
       arithmetic();
     }
     return has_ended() && !formula_.queries.empty() ? ParsedQuery{formula_} : failure_;
@@ -280,7 +281,8 @@ class QueryParser {
     }
     has_failed_ = has_failed_ || ++derived_ > 3 * kTermsMax;
     // Spending has sizes already, though a model may turn their signs to get those.
-    const bool is_size = sheet_.columns[index].is_spending && sign == '*' && second.name == "-1";
+    const bool is_size =
+        !is_arithmetic_ && sheet_.columns[index].is_spending && sign == '*' && second.name == "-1";
     if (has_failed_ || is_size) { return index; }
     Column made = calculated(sheet_.columns[index], sign, second);
     index = static_cast<std::size_t>(std::ranges::find(sheet_.columns, made.name, &Column::name) -
@@ -443,6 +445,7 @@ class QueryParser {
   ParsedQuery failure_;
   std::size_t derived_ = 0;
   bool has_failed_ = false;
+  bool is_arithmetic_ = false;
 };
 
 /// Gives one meaning to the queries that SQL leaves open. Returns false if there is none.

@@ -288,7 +288,7 @@ void Question::find_parts() {
 }
 
 /// A model copies one whole cell, or the question's word, where all cells with that word are meant.
-void Question::widen(Condition& condition) const {
+void Question::widen(Condition& condition, std::vector<Sentence>& notes) const {
   const Column& column = sheet_.columns[condition.column];
   const std::string key = document::comparable(condition.value);
   const bool selects =
@@ -319,11 +319,15 @@ void Question::widen(Condition& condition) const {
   } else if (texts(condition) == 0) {
     // It may join the table's word for a thing with the question's. The former is then a guess.
     std::vector<std::string_view> own = words_of_key(condition.value);
-    const auto asked = std::erase_if(own, [&](auto it) { return is_named_in(key_, it); });
+    const auto is_asked = [&](std::string_view it) { return is_named_in(key_, it); };
+    const auto found = std::ranges::find_if(own, is_asked);
+    const std::string asked(found == own.end() ? "" : *found);
+    std::erase_if(own, is_asked);
     const auto has_it = [&](const auto& it) { return stands_in(document::comparable(own[0]), it); };
-    if (asked > 0 && own.size() == 1 && own[0].size() > 2 &&
+    if (!asked.empty() && own.size() == 1 && own[0].size() > 2 &&
         std::ranges::any_of(column.keys, has_it)) {
       condition = {condition.column, Condition::Test::Contains, std::string(own[0])};
+      notes.push_back(say("table_word_ignored", asked));
     }
   }
 }
@@ -349,7 +353,7 @@ std::string Question::unknown_name() const {
                          !moa::is_capital(moa::last_code_point(word).code) &&
                          words[i - 1].end() + 1 == word.begin() &&
                          (!is_german || std::ranges::count(kBeforeNames, words[i - 1]) > 0);
-    // A word just before a month belongs to the date.
+    // In German, a noun just before a month belongs to the date: "Anfang Juli".
     const bool is_date =
         document::month_named(word) > 0 ||
         (is_german && i + 1 < words.size() && document::month_named(words[i + 1]) > 0);
@@ -615,14 +619,17 @@ void Question::advise_shape(Verdict& verdict) const {
   }
 }
 
-void Question::add_doubts(const Query& all, Verdict& verdict) const {
+void Question::add_doubts(const Query& all, const std::vector<Query>& written,
+                          Verdict& verdict) const {
   std::vector<Sentence>& notes = verdict.outcome.notes;
   for (const Item it : verdict.formula.queries[0].items) {
     std::ranges::copy(meter_notes(it.column, verdict.outcome.rows, sheet_),
                       std::back_inserter(notes));
   }
-  for (const std::string& name : guessed_by(all)) {
-    verdict.doubts.push_back(say("table_name_guessed", name));
+  for (const Query& query : written) {
+    for (const std::string& name : guessed_by(query)) {
+      verdict.doubts.push_back(say("table_name_guessed", name));
+    }
   }
   if (const std::string name = unknown_name(); !name.empty()) {
     notes.push_back(say("table_word_ignored", name));
@@ -704,7 +711,7 @@ Verdict Question::judge_one_reading(std::string_view reply) const {
       widen_to_month(query, document::month_named(month_in(text_)), sheet_);
     }
     for (std::vector<Condition>& list : query.where) {
-      for (Condition& condition : list) { widen(condition); }
+      for (Condition& condition : list) { widen(condition, dropped); }
       all.where.push_back(list);
     }
     all.items.insert(all.items.end(), query.items.begin(), query.items.end());
@@ -714,8 +721,9 @@ Verdict Question::judge_one_reading(std::string_view reply) const {
     check_values(query, verdict);
     if (!verdict.fault.empty()) { return verdict; }
   }
+  leave_refunds_to_code(verdict.formula, sheet_);
+  const std::vector<Query> written = verdict.formula.queries;
   apply_meters(verdict.formula, sheet_);
-  leave_refunds_to_code(verdict.formula, meant_, sheet_);
   for (Query& query : verdict.formula.queries) {
     take_last_balance(query, cues_.calculates, comment, sheet_);
   }
@@ -725,7 +733,7 @@ Verdict Question::judge_one_reading(std::string_view reply) const {
   }
   check_constants(verdict);
   if (!verdict.fault.empty()) { return verdict; }
-  std::string used = values_subtracted(verdict.formula, meant_, sheet_);
+  std::string used = values_subtracted(verdict.formula, sheet_);
   for (const auto* some : {&verdict.formula.numbers, &verdict.formula.factors}) {
     for (const double number : *some) {
       for (const double it : forms_of(number)) { used += plain_number(it, 6) + "\n"; }
@@ -745,7 +753,7 @@ Verdict Question::judge_one_reading(std::string_view reply) const {
     query.items.push_back({.column = *unit});
     verdict.outcome = outcome_of(verdict.formula, sheet_);
   }
-  if (const Sentence note = subtract_refunds(verdict.formula, meant_, sheet_); !note.empty()) {
+  if (const Sentence note = subtract_refunds(verdict.formula, sheet_); !note.empty()) {
     verdict.outcome = outcome_of(verdict.formula, sheet_);
     verdict.outcome.notes.push_back(note);
   }
@@ -759,7 +767,7 @@ Verdict Question::judge_one_reading(std::string_view reply) const {
   }
   verdict.outcome.notes.insert(verdict.outcome.notes.end(), dropped.begin(), dropped.end());
   verdict.advice = likely_slip(comment, verdict, cues_, sheet_);
-  add_doubts(all, verdict);
+  add_doubts(all, written, verdict);
   check_operations(verdict);
   return verdict;
 }

@@ -70,12 +70,12 @@ class Question {
   void take_words(std::string text, std::string earlier);
   void find_mentions();
   void find_parts();
-  void widen(Condition& condition) const;
+  void widen(Condition& condition, std::vector<Sentence>& notes) const;
   /// Sets the fault if one query cannot be meant.
   void check_values(const Query& query, Verdict& verdict) const;
   /// Removes the conditions on texts that only earlier turns name, with a note for each.
   void drop_stale(Query& query, std::vector<Sentence>& notes) const;
-  void add_doubts(const Query& all, Verdict& verdict) const;
+  void add_doubts(const Query& all, const std::vector<Query>& written, Verdict& verdict) const;
   void check_operations(Verdict& verdict) const;
   void advise_shape(Verdict& verdict) const;
   void check_constants(Verdict& verdict) const;

@@ -62,6 +62,9 @@ TEST(TableQuestion, DoubtsOnlyTheGuessesThatLeaveOutRows) {
       R"(SELECT SUM("amount") FROM t WHERE "region" = 'USA' AND "product" = 'Chair';)";
   EXPECT_EQ(judged(kOrders, "What did we sell to the USA?", usa), "$0.10");
   EXPECT_TRUE(judged(kOrders, "What did we sell?", usa).find("does not name") != std::string::npos);
+  const std::string share = R"(SELECT SUM(CASE WHEN "region" = 'USA' THEN "amount" ELSE 0 END) / )"
+                            R"(SUM("amount") FROM t WHERE "product" = 'Chair';)";
+  EXPECT_TRUE(judged(kOrders, "What went to the USA?", share).find("“Chair”") != std::string::npos);
 }
 
 TEST(TableQuestion, Calculates) {

@@ -69,8 +69,8 @@ Column numbers_of_months(const Column& names) {
 }
 
 /// Returns whether a table in CSV only has facts about the wider one below it: a
-/// single row, or names with values of which many are no numbers. A first line that is such a pair
-/// itself tells it too.
+/// single row, or names with values of which many are no numbers. So does one whose header ends its
+/// first cell with a colon.
 bool is_preamble(const document::Source& source, const document::Table& table) {
   const auto width = [&](const document::Table& it) {
     return std::ranges::count_if(column_names(source, it),
@@ -86,9 +86,7 @@ bool is_preamble(const document::Source& source, const document::Table& table) {
     return cells.size() < 2 || !(amount_in(cells[1], '.') || amount_in(cells[1], ','));
   });
   const std::vector<std::string> first = column_names(source, table);
-  const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
-  const bool is_pair = first.size() > 1 && (first[0].ends_with(':') || first[0].ends_with("：") ||
-                                            std::ranges::count_if(first[1], is_digit) > 4);
+  const bool is_pair = !first.empty() && (first[0].ends_with(':') || first[0].ends_with("："));
   return rows.size() < 2 || (width(table) <= 2 && (is_pair || 3 * texts >= std::ssize(rows)));
 }
 

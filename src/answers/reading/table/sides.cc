@@ -4,11 +4,26 @@
 #include <cmath>
 #include <set>
 
-#include "answers/language/words.h"
 #include "answers/reading/table/outcome.h"
 #include "answers/reading/table/question.h"
 
 namespace murmur::table {
+namespace {
+
+/// Returns for each text of a column whether a row with a negative amount has it.
+std::vector<bool> texts_of_payments(const Column& column, const Column& amount) {
+  std::vector<bool> found(column.texts.size());
+  for (std::size_t row = 0; row < column.cells.size(); ++row) {
+    if (amount.value(row) < 0) { found[column.cells[row]] = true; }
+  }
+  return found;
+}
+
+bool has_any(std::string_view comment, std::initializer_list<std::string_view> words) {
+  return std::ranges::any_of(words, [&](std::string_view it) { return stands_in(it, comment); });
+}
+
+}  // namespace
 
 bool are_debits(const std::vector<std::uint32_t>& rows, const Sheet& sheet) {
   return !rows.empty() && std::ranges::any_of(sheet.columns, [&](const Column& side) {
@@ -30,7 +45,7 @@ bool parts_sides(const Formula& formula, const Sheet& sheet) {
   });
 }
 
-void leave_refunds_to_code(Formula& formula, std::string_view question, const Sheet& sheet) {
+void leave_refunds_to_code(Formula& formula, const Sheet& sheet) {
   const Query& first = formula.queries[0];
   const auto spending = std::ranges::find_if(sheet.columns, &Column::is_spending);
   const auto is_alike = [&](const Query& it) {
@@ -46,12 +61,10 @@ void leave_refunds_to_code(Formula& formula, std::string_view question, const Sh
   const auto column = static_cast<std::size_t>(spending - sheet.columns.begin());
   const Formula plain{"q", {{{{Item::Function::Sum, column}}, first.where}}};
   Formula tried = plain;
-  if (!subtract_refunds(tried, question, sheet).empty() && !tried.is_one_query()) {
-    formula = plain;
-  }
+  if (!subtract_refunds(tried, sheet).empty() && !tried.is_one_query()) { formula = plain; }
 }
 
-Sentence subtract_refunds(Formula& formula, std::string_view question, const Sheet& sheet) {
+Sentence subtract_refunds(Formula& formula, const Sheet& sheet) {
   const Query& paying = formula.queries[0];
   if (paying.items.empty() || paying.items.back().function != Item::Function::Sum) { return {}; }
   Query back{{paying.items.back()}, paying.where};
@@ -68,13 +81,19 @@ Sentence subtract_refunds(Formula& formula, std::string_view question, const She
     return column.keys.size() > kKindsMax && column.values.empty() && column.failed.empty() &&
            it[0].test != Condition::Test::IsNot;
   });
-  // A model adds the kind or the state of payments by itself, and refunds have another one.
-  std::erase_if(back.where, [&](const std::vector<Condition>& it) {
-    const Column& column = sheet.columns[it[0].column];
-    return names_payee && it.size() == 1 && !column.keys.empty() && column.values.empty() &&
-           (column.keys.size() <= kKindsMax || !column.failed.empty()) &&
-           question.find(document::comparable(it[0].value)) == question.npos;
-  });
+  // A model adds the kind or the state of payments by itself, and refunds have their own.
+  for (std::vector<Condition>& list : back.where) {
+    const Column& column = sheet.columns[list[0].column];
+    if (!names_payee || !column.values.empty() || list[0].test != Condition::Test::Is ||
+        (column.keys.size() > kKindsMax && column.failed.empty())) {
+      continue;
+    }
+    const std::vector<bool> is_paid = texts_of_payments(column, amount);
+    for (std::size_t text = 1; text < column.keys.size(); ++text) {
+      if (is_paid[text] || column.failed.contains(column.keys[text])) { continue; }
+      list.push_back({list[0].column, Condition::Test::Is, column.texts[text]});
+    }
+  }
   back.items[0].column = spending.origin;
   back.where.push_back({{spending.origin, Condition::Test::Above, "0"}});
   const double paid = formula.is_one_query() ? value_of(paying, sheet) : kUnread;
@@ -87,8 +106,8 @@ Sentence subtract_refunds(Formula& formula, std::string_view question, const She
   return say("table_refunds", shown(paid), shown(got));
 }
 
-std::string values_subtracted(Formula formula, std::string_view question, const Sheet& sheet) {
-  if (!formula.is_one_query() || subtract_refunds(formula, question, sheet).empty() ||
+std::string values_subtracted(Formula formula, const Sheet& sheet) {
+  if (!formula.is_one_query() || subtract_refunds(formula, sheet).empty() ||
       formula.is_one_query()) {
     return {};
   }
@@ -98,31 +117,35 @@ std::string values_subtracted(Formula formula, std::string_view question, const 
   std::string values;
   for (const Column& column : sheet.columns) {
     if (column.keys.empty()) { continue; }
-    std::set<std::uint32_t> texts;
-    for (const std::uint32_t row : rows) { texts.insert(column.cells[row]); }
-    for (std::size_t row = 0; row < sheet.rows.size(); ++row) {
-      if (amount.value(row) < 0) { texts.erase(column.cells[row]); }
+    const std::vector<bool> is_paid = texts_of_payments(column, amount);
+    for (const std::uint32_t row : rows) {
+      if (!is_paid[column.cells[row]]) { values += column.keys[column.cells[row]] + "\n"; }
     }
-    for (const std::uint32_t text : texts) { values += column.keys[text] + "\n"; }
   }
   return values;
 }
 
 int balance_order(const Column& column, const Sheet& sheet) {
   const std::size_t rows = std::min<std::size_t>(sheet.rows.size(), 200);
-  for (const int order : {1, -1}) {
-    std::multiset<double> sizes;
-    for (std::size_t row = 1; row < rows && column.kind == Column::Kind::Number; ++row) {
-      const double size = std::abs(column.value(row) - column.value(row - 1));
-      const auto explains = [&](const Column& by) {  // debits and credits may have a column each
-        return by.kind == Column::Kind::Number && !by.name.coded() && by.origin != column.origin &&
-               std::abs(size - std::abs(by.value(order > 0 ? row : row - 1))) < 1e-4;
-      };
-      if (size > 0 && std::ranges::any_of(sheet.columns, explains)) { sizes.insert(size); }
+  for (const Column& by : sheet.columns) {
+    if (column.kind != Column::Kind::Number || by.kind != Column::Kind::Number || by.name.coded() ||
+        by.origin == column.origin) {
+      continue;
     }
-    // A few small numbers fit by chance.
-    if (3 * sizes.size() > 2 * rows && std::set(sizes.begin(), sizes.end()).size() > 3) {
-      return order;
+    for (const int order : {1, -1}) {
+      std::set<double> sizes;   // a few small numbers fit by chance
+      std::size_t amounts = 0;  // debits and credits may have a column each
+      std::size_t steps = 0;
+      for (std::size_t row = 1; row < rows; ++row) {
+        const double size = std::abs(by.value(order > 0 ? row : row - 1));
+        amounts += size > 0 ? 1 : 0;
+        if (size > 0 &&
+            std::abs(std::abs(column.value(row) - column.value(row - 1)) - size) < 1e-4) {
+          sizes.insert(size);
+          ++steps;
+        }
+      }
+      if (sizes.size() > 3 && 4 * steps > 3 * amounts) { return order; }
     }
   }
   return 0;
@@ -134,14 +157,20 @@ void take_last_balance(Query& query, bool wants_one, std::string_view comment, c
   if (query.items.size() != 1 || !query.groups.empty() || dates == sheet.columns.end()) { return; }
   Item& item = query.items[0];
   const bool is_for_end =
-      (item.function == Least || item.function == Most) && stands_in("end", comment);
+      (item.function == Least || item.function == Most) && stands_in("end", comment) &&
+      !has_any(comment, {"highest", "lowest", "max", "min", "maximum", "minimum"});
   const int order =
       is_for_end || item.function == None ? balance_order(sheet.columns[item.column], sheet) : 0;
   if (order == 0) { return; }
   item.function = None;
   if ((wants_one || is_for_end) && !query.order &&
+      !has_any(comment, {"start", "beginning", "opening", "first"}) &&
       outcome_of({"q", {query}}, sheet).line_count > 1) {
     query.order = {.column = dates->origin};
+    for (const std::vector<Condition>& list : query.where) {  // there may be two dates
+      const std::size_t tested = sheet.columns[list[0].column].origin;
+      if (sheet.columns[tested].kind == Column::Kind::Day) { query.order->column = tested; }
+    }
     query.descends = true;
     query.limit = 1;
   }

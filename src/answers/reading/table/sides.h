@@ -19,17 +19,15 @@ namespace murmur::table {
 
 /// Replaces a model's own attempt to subtract refunds by the plain spending, of which
 /// subtract_refunds() takes them. Such a formula subtracts from the very rows that it has summed.
-void leave_refunds_to_code(Formula& formula, std::string_view question, const Sheet& sheet);
+void leave_refunds_to_code(Formula& formula, const Sheet& sheet);
 
 /// Subtracts refunds from the spending on one of many payees or purposes. Returns a note on them,
-/// or on other money that came in; else nothing. Requires the comparable() question.
-[[nodiscard]] Sentence subtract_refunds(Formula& formula, std::string_view question,
-                                        const Sheet& sheet);
+/// or on other money that came in; else nothing.
+[[nodiscard]] Sentence subtract_refunds(Formula& formula, const Sheet& sheet);
 
 /// Returns the comparable() texts, a line each, that the refunds subtracted there have and no
 /// payment has. A question may name them although its query does not.
-[[nodiscard]] std::string values_subtracted(Formula formula, std::string_view question,
-                                            const Sheet& sheet);
+[[nodiscard]] std::string values_subtracted(Formula formula, const Sheet& sheet);
 
 /// Returns 0 unless a column mostly changes by the amount in another one. Then it is 1 if the
 /// oldest row is first, and -1 if the newest is.
