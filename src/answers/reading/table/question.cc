@@ -178,6 +178,23 @@ bool drop_if_idle(const std::vector<Condition>& list, Query& query, const Sheet&
   return true;
 }
 
+/// Sets the outcome, and adds to the formula what that shows to be missing.
+void calculate(Verdict& verdict, const Sheet& sheet) {
+  verdict.outcome = outcome_of(verdict.formula, sheet);
+  // Euros and yen get a line each.
+  Query& query = verdict.formula.queries[0];
+  if (const auto unit = verdict.outcome.mixed_unit;
+      unit && !query.order && std::ranges::count(query.groups, *unit) == 0) {
+    query.groups.push_back(*unit);
+    query.items.push_back({.column = *unit});
+    verdict.outcome = outcome_of(verdict.formula, sheet);
+  }
+  if (const Sentence note = subtract_refunds(verdict.formula, sheet); !note.empty()) {
+    verdict.outcome = outcome_of(verdict.formula, sheet);
+    verdict.outcome.notes.push_back(note);
+  }
+}
+
 Verdict without_query(const ParsedQuery& parsed, const Sheet& sheet) {
   if (parsed.unfit_column) {
     const Column& column = sheet.columns[sheet.columns[*parsed.unfit_column].origin];
@@ -744,19 +761,7 @@ Verdict Question::judge_one_reading(std::string_view reply) const {
     verdict.advice = "The query must also use " + unused + ".";
     return verdict;
   }
-  verdict.outcome = outcome_of(verdict.formula, sheet_);
-  // Euros and yen get a line each.
-  Query& query = verdict.formula.queries[0];
-  if (const auto unit = verdict.outcome.mixed_unit;
-      unit && !query.order && std::ranges::count(query.groups, *unit) == 0) {
-    query.groups.push_back(*unit);
-    query.items.push_back({.column = *unit});
-    verdict.outcome = outcome_of(verdict.formula, sheet_);
-  }
-  if (const Sentence note = subtract_refunds(verdict.formula, sheet_); !note.empty()) {
-    verdict.outcome = outcome_of(verdict.formula, sheet_);
-    verdict.outcome.notes.push_back(note);
-  }
+  calculate(verdict, sheet_);
   if (verdict.outcome.lines.empty()) {
     verdict.fault = verdict.formula.is_one_query()
                         ? say("table_no_rows", in_words(verdict.formula, sheet_))
