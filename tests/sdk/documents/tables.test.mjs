@@ -127,6 +127,9 @@ test('a workbook is calculated by its values, and shown by its looks', async (t)
   const mean = await calculate(zipOf({ 'content.xml': broken }), 'mean');
   assert.equal(mean.value, '1.3');
   assert.match(mean.notes, /cannot be read: 1, such as “#DIV\/0!”/);
+  const dash = row(cell('Jam') + cell('-', 'value-type="float" value="0"'));
+  const withZero = content.replace('</table>', `${dash}</table>`);
+  assert.equal((await calculate(zipOf({ 'content.xml': withZero }), 'mean')).value, '0.87');
 });
 
 test('lines about the account are no table, with any separator', async (t) => {

@@ -263,7 +263,8 @@ void read_numbers(Column& column, const Readings& numbers, const Sheet& sheet, C
     column.mark = column.mark == '.' ? ',' : '.';
   }
   for (std::uint32_t& cell : column.cells) {
-    if (is_dash(column.texts[cell])) { cell = 0; }
+    // A workbook may show a stored 0 as a dash.
+    if (is_dash(column.texts[cell]) && column.stored[cell].empty()) { cell = 0; }
   }
   Amounts amounts(column.texts.size());
   for (std::size_t i = 1; i < amounts.size(); ++i) { amounts[i] = amount_at(column, i); }
