@@ -143,6 +143,21 @@ TEST(Exports, TheBalanceOfAPeriodIsItsLastInEitherOrderOfRows) {
   }
 }
 
+TEST(Exports, TheRulesForRefundsAndBalancesLeaveOtherCalculationsAlone) {
+  EXPECT_TRUE(tells(told_of({kCardExport}, "net for Nova",
+                            "SUM(income) - SUM(spending) FROM t WHERE shop = 'Nova'", kCardLabels),
+                    {"is -75."}));
+  EXPECT_TRUE(tells(told_of({"day,n,back,state\n2026-03-02,120,0,ok\n2026-03-05,33,0,ok\n"
+                             "2026-03-09,45,45,retour\n2026-03-11,9,0,ok\n"},
+                            "back", "SUM(back) FROM t", "state:\nok = completed\nretour = refund"),
+                    {"is 45."}));
+  EXPECT_TRUE(tells(told_of({"bought,posted,n,rest\n2026-02-20,2026-02-20,-12,488\n"
+                             "2026-03-02,2026-03-02,-30,458\n2026-03-09,2026-03-09,200,658\n"
+                             "2026-03-30,2026-03-30,-7,651\n2026-03-28,2026-03-31,-41,610\n"},
+                            "rest in March", "rest FROM t WHERE MONTH(posted) = 3"),
+                    {"is 610"}));
+}
+
 TEST(Exports, AValueMayJoinTheTablesWordWithTheQuestions) {
   const char* const table = "text,n\nATM Quay,50\nRent,700\nATM Mill,80\nHome insurance,9\n";
   EXPECT_TRUE(

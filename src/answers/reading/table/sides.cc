@@ -59,6 +59,12 @@ void leave_refunds_to_code(Formula& formula, const Sheet& sheet) {
     return;
   }
   const auto column = static_cast<std::size_t>(spending - sheet.columns.begin());
+  // Income less spending has the other sign, and a factor belongs to another calculation.
+  const Item lead = first.items[0];
+  if (lead.function != Item::Function::Sum || !formula.factors.empty() ||
+      (lead.column != column && lead.column != spending->origin)) {
+    return;
+  }
   const Formula plain{"q", {{{{Item::Function::Sum, column}}, first.where}}};
   Formula tried = plain;
   if (!subtract_refunds(tried, sheet).empty() && !tried.is_one_query()) { formula = plain; }
