@@ -260,7 +260,7 @@ libraries_of() {  # libraries_of TARGET
 
 in_folder() { cd "$1" && "$2"; }
 
-# prepare_target TARGET: compilers and libraries, about 7 minutes on 2 cores, once. Remove
+# prepare_target TARGET: compilers and libraries, about 15 minutes on 2 cores, once. Remove
 # $CACHE_DIR/targets to take Debian's newest versions.
 prepare_target() {
   local target=$1 prefix sources library work
