@@ -120,6 +120,7 @@ trap 'interrupted 129' HUP
 trap clean_up EXIT
 
 # Only a first build has an estimate, from the `unbuilt` objects. A unit is like seven single files.
+# Before a quarter is done, a few large units would nearly double it.
 progress_of() {  # progress_of LOG SECONDS
   local last object weight finished=0 total=0
   last=$(tail -n 100 "$1" 2>/dev/null | grep -ao '^\[[0-9]*/[0-9]*\] ' | tail -n 1) || true
@@ -129,7 +130,7 @@ progress_of() {  # progress_of LOG SECONDS
     total=$((total + weight))
     if [[ -e $object ]]; then finished=$((finished + weight)); fi
   done
-  if ((total >= 300 && 10 * finished >= total && $2 >= 60)); then
+  if ((total >= 300 && 4 * finished >= total && $2 >= 60)); then
     printf ' of about %d min' $((($2 * total / finished + 59) / 60))
   fi
 }
@@ -467,7 +468,7 @@ prepare() {
   local options
   mapfile -t options < <(release_options "$1")
   if [[ ! -e $ROOT/build/release/build.ninja ]]; then
-    say "The first build also compiles llama.cpp, which takes about 10 minutes on 2 cores"
+    say "The first build includes llama.cpp, and takes 10 to 20 minutes on 2 cores"
   fi
   configure release "${options[@]}"
 }
