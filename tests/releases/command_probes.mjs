@@ -49,6 +49,7 @@ const toNode = [
   'rename --reset',
   'keys list',
   'keys rotate',
+  'arrange --json',
 ];
 const alone = [
   'version',

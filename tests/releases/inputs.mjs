@@ -1,5 +1,7 @@
 // What a release is given when its files are recorded, and this build when it opens them.
+import { readFileSync } from 'node:fs';
 import { Hub } from '../sdk/support/hub.mjs';
+import { tinyModel } from '../sdk/support/murmur.mjs';
 import { readingMock } from '../sdk/support/reading_mock.mjs';
 
 const number = (value, bytes) => Buffer.from([value, ...Array(bytes - 1).fill(0)]);
@@ -29,6 +31,14 @@ export const startHub = (t) =>
     'test/whole': { 'whole-Q8_0.gguf': modelBytes },
     'test/half': { 'half-Q8_0.gguf': modelBytes },
   });
+
+export const arranged = 'smollm2-360m-instruct';
+/** Starts a hub with that model alone. Resolves with it, and the variables that lead a node there. */
+export async function startCatalogue(t) {
+  const files = { [`${arranged}-q8_0.gguf`]: readFileSync(tinyModel(1)) };
+  const hub = await Hub.start(t, { 'HuggingFaceTB/SmolLM2-360M-Instruct-GGUF': files });
+  return { hub, env: { HF_ENDPOINT: hub.url, MURMUR_CATALOGUE: arranged } };
+}
 
 export const system = 'Be brief.';
 export const questions = ['Grüße, 世界: is "\\" a 😀?', 'What is 6 * 7?'];

@@ -45,4 +45,6 @@ export async function ownership(node, note) {
   for (const [name, body, status] of probes) await probe(`POST /murmur/${name}`, { body, status });
   await probe('GET /murmur/phone');
   await probe('GET /murmur/setup');
+  await probe('GET /murmur/arrangements');
+  await probe('POST /murmur/arrangements (unknown)', { body: { model: 'absent' }, status: 409 });
 }

@@ -23,12 +23,13 @@ import {
   ruler,
   serveReader,
   shed,
+  startCatalogue,
   startHub,
   system,
   voter,
 } from './inputs.mjs';
 import { observe, parts } from './interface.mjs';
-import { Program, meet, tokenOf } from './program.mjs';
+import { Program, meet, place, tokenOf } from './program.mjs';
 import { recorded } from './releases.mjs';
 
 const release = required('RELEASE');
@@ -189,6 +190,21 @@ test('a model store with a whole and a half pull', async (t) => {
   const listed = await program.output(['models', '--json', '--data', 'store']);
   keep(program, 'store');
   saveJson('store.json', JSON.parse(listed.replaceAll(`${program.home}/`, '')));
+});
+
+test('an arrangement whose download has not ended, if it makes any', async (t) => {
+  const program = new Program(t, file);
+  if (!(await offers(program, 'help', 'arrange'))) return;
+  const { hub, env } = await startCatalogue(t);
+  hub.faults = [{ stallAfter: 0, stalled: () => new Promise(() => {}) }];
+  const flags = ['--name=desk', ...place('arranged', household[0].gossipPort), '--model=auto'];
+  const ended = program.run(['up', ...flags], { env });
+  await eventually(() => hub.loads.length > 0, 'the download begins', 120_000);
+  await program.output(['stop']);
+  await ended;
+  fs.rmSync(join(program.home, 'arranged/models'), { recursive: true });
+  fs.rmSync(join(program.home, 'arranged/jobs'), { recursive: true, force: true });
+  keep(program, 'arranged');
 });
 
 test('a saved chat', async (t) => {

@@ -11,6 +11,7 @@ import { binary, eventually, scratch, tinyModel } from '../sdk/support/murmur.mj
 import { openWith } from './browser_state.mjs';
 import { valuesIn } from './facts.mjs';
 import {
+  arranged,
   batch,
   evaluation,
   evaluationOfPlans,
@@ -23,6 +24,7 @@ import {
   ruler,
   serveReader,
   shed,
+  startCatalogue,
   startHub,
   system,
   voter,
@@ -168,6 +170,17 @@ async function modelStore(t, release) {
   assert.ok(!readdirSync(folder).some((name) => name.startsWith('whole')));
 }
 
+async function arrangement(t, release) {
+  const program = withCopies(t, release, 'arranged');
+  const { env } = await startCatalogue(t);
+  const node = await program.start(['up', ...place('arranged', 0)], env);
+  assert.ok((await node.get('/health')).model.startsWith(arranged));
+  const order = (folder) => readJson(join(folder, 'arranged', 'arrangement.json'));
+  await eventually(() => order(program.home).done, 'the order is done');
+  const { number, model, parts } = order(recorded(release));
+  assertContains(order(program.home), { number, model, parts });
+}
+
 async function savedChat(t, release) {
   const program = withCopies(t, release, 'chat.jsonl');
   const node = await program.start(['serve', '--port', '0', ...voter(program, 'a')]);
@@ -288,6 +301,7 @@ for (const release of releases) {
   if (has('page.json')) it("the page's chats open and continue", pageChats, { skip });
   if (has('owners')) it("the exam's results, names and the owner's settings hold", ownersFolders);
   if (has('work')) it("a repeated request and a command's batch get what is stored", storedWork);
+  if (has('arranged')) it('an unfinished arrangement goes on', arrangement);
   if (has('chat_with_file.jsonl')) it('a saved chat keeps its file', savedChatWithFile);
   if (has('plans')) it('an evaluation of plans with settings is not asked again', plansFolder);
   if (has('ruler')) it('a folder of RULER gives its scores without asking again', rulerFolder);
