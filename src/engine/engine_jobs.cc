@@ -173,13 +173,14 @@ class EngineJobs::Impl {
     });
   }
 
-  void died(const Sentence& reason) {
-    if (info_) {  // otherwise a restart failed, during which nothing was running
+  void died(const Sentence& reason, bool blames_requests) {
+    if (info_ && blames_requests) {  // nothing runs while a restart fails
       std::vector<std::uint64_t> under_way(asked_.begin(), asked_.end());
       for (const auto& [id, job] : jobs_) { under_way.push_back(job->fingerprint); }
       deaths_.note_death(under_way);
     }
     was_lost(reason);
+    for (const auto& [id, job] : jobs_) { job->was_lost = job->was_lost && blames_requests; }
   }
 
   void stop(const Sentence& reason) {
@@ -332,6 +333,8 @@ class EngineJobs::Impl {
         (!traits_.fits_conversations && may_take_another_shape(*job, status, failure))) {
       job->reader = EventReader(*job->generation);
       co_await write_choice(job);
+    } else if (callbacks_.on_unable) {
+      co_await fail(job, std::move(failure));
     } else {
       end(*job, std::move(failure));
     }
@@ -438,6 +441,7 @@ class EngineJobs::Impl {
         !job->starts_over) {
       callbacks_.on_broken();
       co_await sleep(job->pause, kVerdictMax);
+      if (callbacks_.on_unable) { co_await examine_server(job, failure.message); }
       co_await slot_freed(job);  // if the answer took too long, the server still works on it
     }
     if (job->starts_over) {
@@ -446,6 +450,19 @@ class EngineJobs::Impl {
     }
     if (job->cancelled) { failure = {FailureKind::Cancelled, "cancelled"}; }
     end(*job, std::move(failure));
+  }
+
+  /// Tells a request that the server cannot take from a server that can take none, by a trial in
+  /// the slot of the job that has failed.
+  asio::awaitable<void> examine_server(JobPtr job, Sentence failure) {
+    const auto is_open = [&] { return !job->ended && !job->cancelled && !job->starts_over; };
+    // A GPU that is short of memory may still pass the trial.
+    if (is_open() && !is_about_computing(failure)) {
+      job->client = job_client();
+      const bool answers = co_await passes_trial(job->client, info_->chats);
+      if (answers) { co_return; }
+    }
+    if (is_open()) { callbacks_.on_unable(say("about", "the engine cannot answer", failure)); }
   }
 
   /// Restarts a job, of which nothing was passed on yet, when the engine is back.
@@ -548,7 +565,9 @@ void EngineJobs::became_ready(const EngineInfo& info, ServerTraits traits) {
   impl_->became_ready(info, std::move(traits));
 }
 void EngineJobs::was_lost(const Sentence& reason) { impl_->was_lost(reason); }
-void EngineJobs::died(const Sentence& reason) { impl_->died(reason); }
+void EngineJobs::died(const Sentence& reason, bool blames_requests) {
+  impl_->died(reason, blames_requests);
+}
 void EngineJobs::stop(const Sentence& reason) { impl_->stop(reason); }
 asio::awaitable<void> EngineJobs::drained() { return impl_->drained(); }
 Awaited EngineJobs::awaited() const { return impl_->awaited(); }

@@ -31,6 +31,9 @@ class EngineJobs {
     /// Called when a job's exchange broke. If the server is gone, was_lost() must follow within a
     /// second.
     std::function<void()> on_broken = [] {};
+    /// Called when a job has failed and the server is at fault, for it to be killed. Null: the
+    /// server is not ours, and is not examined.
+    std::function<void(const Sentence& reason)> on_unable = nullptr;
     std::function<void(const std::string& line)> on_line = [](const std::string&) {};  ///< a log
   };
 
@@ -50,9 +53,9 @@ class EngineJobs {
   void became_ready(const EngineInfo& info, ServerTraits traits);
   /// Ends all jobs with EngineFailed, except those that start over.
   void was_lost(const Sentence& reason);
-  /// Does the same after the server died. A request that was running at two deaths is refused from
-  /// then on.
-  void died(const Sentence& reason);
+  /// Does the same after the server died. A request that is blamed for two deaths is refused from
+  /// then on. One that is not blamed may start over again.
+  void died(const Sentence& reason, bool blames_requests);
   /// Ends all jobs and accepts no new ones until became_ready().
   void stop(const Sentence& reason);
   [[nodiscard]] boost::asio::awaitable<void> drained();

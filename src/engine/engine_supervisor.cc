@@ -4,6 +4,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <chrono>
 #include <cstdio>
+#include <filesystem>
 #include <optional>
 #include <utility>
 
@@ -19,6 +20,7 @@
 #include "net/asio.h"
 #include "net/http_client.h"
 #include "net/task_group.h"
+#include "platform/files.h"
 #include "platform/machine.h"
 
 namespace murmur::engine {
@@ -36,6 +38,9 @@ constexpr Duration kLoadingMax = std::chrono::minutes(15);  // for a large model
 constexpr Duration kLendingMax = std::chrono::hours(12);
 constexpr Duration kStopGrace = std::chrono::seconds(5);
 constexpr Duration kKilledMax = std::chrono::seconds(5);
+constexpr Duration kLookAtSocketEvery = std::chrono::seconds(1);
+constexpr Duration kGpuResetTime = std::chrono::seconds(3);  // a driver needs it to come back
+constexpr Duration kGpuForgiven = std::chrono::minutes(10);
 
 /// Returns the line that explains a failure best: the first error, otherwise the last line.
 std::string telling_line(const std::deque<std::string>& lines) {
@@ -44,6 +49,10 @@ std::string telling_line(const std::deque<std::string>& lines) {
   });
   if (error != lines.end()) { return *error; }
   return lines.empty() ? "it wrote nothing" : lines.back();
+}
+
+std::string socket_in(const std::string& folder) {
+  return folder + "/engine-" + std::to_string(platform::own_process_id()) + ".sock";
 }
 
 net::Endpoint unix_endpoint(const std::string& path) {
@@ -60,8 +69,7 @@ class EngineSupervisor::Impl {
       : executor_(executor),
         config_(std::move(config)),
         handlers_(std::move(handlers)),
-        socket_path_(config_.socket_directory + "/engine-" +
-                     std::to_string(platform::own_process_id()) + ".sock"),
+        socket_path_(socket_in(config_.socket_directory)),
         changed_(executor),
         client_(executor, unix_endpoint(socket_path_)),
         tasks_(executor, [this](const char* what) {
@@ -84,6 +92,11 @@ class EngineSupervisor::Impl {
     if (!config_.stock_program.empty()) {
       const auto inspected = co_await inspect_stock_program();
       if (!inspected) { co_return inspected.error(); }
+    }
+    if (model_.projector.empty() && !model_.doubtful_projector.empty()) {
+      left_projector_ = "the model sees no pictures; if " + model_.doubtful_projector +
+                        " is its projector, rename that to " +
+                        projector_file(std::filesystem::path(config_.model_path).stem().string());
     }
     if (!model_.projector.empty() && !has_room(0)) { leave_projector("too little memory"); }
     if (config_.guesses && !has_room_for_states()) {
@@ -227,24 +240,32 @@ class EngineSupervisor::Impl {
 
   void leave_gpu(const std::string& reason) {
     left_gpu_ = "the engine switches from the GPU to the processor: " + reason;
-    report(left_gpu_);
     gpu_.reset();
     if (config_.lent.empty()) { config_.card.reset(); }
   }
 
-  void report(const std::string& line) {
-    if (handlers_.on_line) { handlers_.on_line(line); }
+  /// Reports a loss, with what becomes of the GPU.
+  void report_loss(Sentence loss, bool is_engines_fault) {
+    const bool blames_gpu = is_engines_fault && gpu_;
+    const Instant now = net::steady_time();
+    if (blames_gpu && gpu_failed_at_ && now - *gpu_failed_at_ < kGpuForgiven) {
+      leave_gpu("it has failed there twice; the next start of the node tries the GPU again");
+      loss = say("about", loss, left_gpu_);
+    } else if (blames_gpu) {
+      gpu_failed_at_ = now;
+      loss = say("about", loss, "the GPU gets another try");
+    }
+    handlers_.on_lost(loss, is_engines_fault && !blames_gpu);
   }
 
   asio::awaitable<void> supervise() {
     Duration pause = kPauseFirst;
     while (!stopping_) {
       const auto ready_at = std::chrono::steady_clock::now();
-      co_await child_ended();
+      const bool had_socket = co_await child_ended();
       if (stopping_) { co_return; }
       if (std::chrono::steady_clock::now() - ready_at > kSettled) { pause = kPauseFirst; }
-      if (gpu_) { leave_gpu(why_it_ended()); }
-      handlers_.on_lost(say("engine_restarts", why_it_ended()));
+      report_loss(say("engine_restarts", why_it_ended()), had_socket);
       co_await restart(pause);
     }
   }
@@ -252,17 +273,21 @@ class EngineSupervisor::Impl {
   /// Tries until it succeeds or the supervisor is stopped. Increases `pause` for the next time.
   asio::awaitable<void> restart(Duration& pause) {
     while (!stopping_) {
-      co_await wait(pause);
+      const Duration least = gpu_ ? kGpuResetTime : Duration::zero();
+      co_await wait(std::max(pause, least));
       pause = next_pause(pause, {}, kPauseMax);
       if (stopping_) { co_return; }
+      if (const auto file = check_gguf(config_.model_path); !file) {  // its disk may come back
+        report_loss(say("engine_not_restarted", file.error().message), false);
+        continue;
+      }
       const auto info = co_await launch();
       if (stopping_) { co_return; }
       if (info) {
         handlers_.on_ready(*info);
         co_return;
       }
-      if (gpu_) { leave_gpu(info.error().message); }
-      handlers_.on_lost(say("engine_not_restarted", info.error().message));
+      report_loss(say("engine_not_restarted", info.error().message), true);
     }
   }
 
@@ -288,7 +313,22 @@ class EngineSupervisor::Impl {
             .dropped_environment = "LLAMA_"};
   }
 
+  /// Moves the socket to a new folder if its own was removed. Another user may have taken the name.
+  Result<void> mend_folder() {
+    const auto status = platform::status_of(config_.socket_directory);
+    if (status && status->is_own) { return {}; }
+    (void)make_private_folders(
+        std::filesystem::path(config_.socket_directory).parent_path().string());
+    auto folder = ScratchFolder::make();
+    if (!folder) { return folder.error(); }
+    config_.socket_directory = new_folder_.emplace(*std::move(folder)).path();
+    socket_path_ = socket_in(config_.socket_directory);
+    client_ = net::HttpClient(executor_, unix_endpoint(socket_path_));
+    return {};
+  }
+
   asio::awaitable<Result<EngineInfo>> launch_once() {
+    if (const Result<void> mended = mend_folder(); !mended) { co_return mended.error(); }
     platform::remove_file(socket_path_);  // left by an earlier run; the server could not bind to it
     exit_.reset();
     kill_reason_ = {};
@@ -357,11 +397,18 @@ class EngineSupervisor::Impl {
   }
 
   /// Returns when the child has ended, or was killed and can't end because a driver holds it.
-  asio::awaitable<void> child_ended() {
-    while (!exit_ && kill_reason_.empty()) { co_await wait(std::chrono::hours(1)); }
-    if (exit_ || stopping_) { co_return; }
+  /// Returns false if it was killed because its socket is gone.
+  asio::awaitable<bool> child_ended() {
+    bool has_socket = true;
+    while (!exit_ && kill_reason_.empty()) {
+      co_await wait(kLookAtSocketEvery);
+      has_socket = exit_ || stopping_ || platform::status_of(socket_path_);
+      if (!has_socket) { kill("the engine's socket " + socket_path_ + " was removed"); }
+    }
+    if (exit_ || stopping_) { co_return has_socket; }
     co_await wait(kKilledMax);
     if (!stopping_) { child_.reset(); }
+    co_return has_socket;
   }
 
   /// Waits for a change, at most for `time`. The caller must check for changes before it waits.
@@ -387,6 +434,8 @@ class EngineSupervisor::Impl {
   GgufSummary model_;
   bool is_on_disk_ = false;
   std::optional<split::Card> gpu_;  // the one that the engine uses
+  std::optional<Instant> gpu_failed_at_;
+  std::optional<ScratchFolder> new_folder_;  // in place of a removed one
   std::string left_gpu_;    // a line that says why it no longer does
   std::string left_guesser_;
   std::string left_projector_;        // likewise

@@ -178,6 +178,14 @@ boost::asio::awaitable<bool> is_healthy(net::HttpClient& client) {
   co_return response.has_value() && response->status == 200;
 }
 
+boost::asio::awaitable<bool> passes_trial(net::HttpClient& client, bool chats) {
+  // Rerankers take this route for embeddings, too.
+  net::HttpRequest request{.method = "POST", .target = chats ? "/completion" : "/embedding"};
+  request.body = chats ? R"({"prompt":"a","n_predict":1})" : R"({"content":"a"})";
+  const auto response = co_await client.fetch(std::move(request));
+  co_return response.has_value() && response->status != 500;
+}
+
 boost::asio::awaitable<Result<EngineInfo>> fetch_info(net::HttpClient& client) {
   net::HttpRequest models_request{.target = "/v1/models"};
   const auto models = co_await fetch_body(client, std::move(models_request));

@@ -18,6 +18,14 @@ namespace murmur::engine {
 /// Returns whether it has loaded its model; also false if no server listens.
 [[nodiscard]] boost::asio::awaitable<bool> is_healthy(net::HttpClient& client);
 
+/// Returns false if the server fails at the smallest request that makes its model compute.
+[[nodiscard]] boost::asio::awaitable<bool> passes_trial(net::HttpClient& client, bool chats);
+
+/// Returns whether an error of the server says that its backend has failed in a step.
+[[nodiscard]] inline bool is_about_computing(std::string_view error) {
+  return error.starts_with("Compute error") || error.starts_with("decode() failed");
+}
+
 /// Returns the model's name and parameters and the context of a slot, from GET /v1/models and GET
 /// /props.
 [[nodiscard]] boost::asio::awaitable<Result<EngineInfo>> fetch_info(net::HttpClient& client);

@@ -4,6 +4,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <chrono>
 #include <cmath>
+#include <functional>
 #include <string>
 #include <utility>
 
@@ -36,7 +37,7 @@ class LlamaEngine::Impl {
         jobs_(executor, config.templates, kJobSilenceMax, sink, callbacks(on_line)),
         supervisor_(executor, std::move(config),
                     {.on_ready = [this](const EngineInfo& info) { become_ready(info); },
-                     .on_lost = [this](const Sentence& reason) { be_lost(reason); },
+                     .on_lost = std::bind_front(&Impl::be_lost, this),
                      .on_line = on_line}),
         tasks_(executor, [on_line](const char* what) {
           if (on_line) { on_line(std::string("engine: ") + what); }
@@ -74,6 +75,7 @@ class LlamaEngine::Impl {
       endpoint.socket_path = supervisor_.socket_path();
       return net::HttpClient(executor_, std::move(endpoint), {.silence = silence_max});
     };
+    around.on_unable = [this](const Sentence& reason) { supervisor_.kill(reason); };
     if (on_line) { around.on_line = on_line; }
     return around;
   }
@@ -84,9 +86,9 @@ class LlamaEngine::Impl {
     jobs_.became_ready(info, supervisor_.traits());
   }
 
-  void be_lost(const Sentence& reason) {
+  void be_lost(const Sentence& reason, bool blames_requests) {
     is_ready_ = false;
-    jobs_.died(reason);
+    jobs_.died(reason, blames_requests);
   }
 
   asio::awaitable<void> watch_for_silence() {

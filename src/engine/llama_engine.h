@@ -21,7 +21,8 @@ namespace murmur::engine {
 /// socket, with one connection per running job. Always requests streams with progress, which makes
 /// jobs cancellable: a job is cancelled by closing its connection, and has ended once the server
 /// lists its slot as idle (a decoding one within 0.05 s, a prefilling one at the next batch). When
-/// the server dies, on_engine_lost() is called, its jobs fail, and it is restarted.
+/// the server dies or cannot answer, on_engine_lost() is called, its jobs fail, and it is
+/// restarted.
 class LlamaEngine final : public Engine {
  public:
   /// `on_line` gets the server's output and the supervisor's messages, for the log.

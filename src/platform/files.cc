@@ -133,7 +133,9 @@ void remove_left_over(const fs::path& parent) {
 }  // namespace
 
 Result<ScratchFolder> ScratchFolder::make() {
-  const fs::path parent = fs::temp_directory_path();
+  std::error_code missing;
+  const fs::path parent = fs::temp_directory_path(missing);
+  if (missing) { return Error{"there is no folder for temporary files; check TMPDIR"}; }
   remove_left_over(parent);
   std::string path;
   do {

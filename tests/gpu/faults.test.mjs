@@ -1,7 +1,7 @@
 // A backend that is missing, crashes, hangs or computes wrongly costs nothing but speed.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { copyFileSync, mkdirSync } from 'node:fs';
+import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { bigModel, lender, logged, standing } from '../sdk/support/lending.mjs';
@@ -48,6 +48,21 @@ for (const [name, [backend, env, reason]] of Object.entries(faults)) {
     assert.match(log.join(''), reason);
     const reply = await new murmur.Node(name, child, url).client.chat.completions.create(question);
     assert.match(reply.choices[0].message.content, /42/);
+  });
+}
+
+// Vulkan throws after a reset, and Metal returns a failure.
+for (const fault of ['reset-throws', 'reset-fails']) {
+  test(`${fault}: the engine is restarted on the card, and answers`, async (t) => {
+    const reset = join(murmur.scratch(t), 'reset');
+    const under = ['env', `FAULT=${fault}`, `RESET=${reset}`, ...murmur.instead(installed(t, faulty))];
+    const flags = [...onLoopback, '--gpu', 'on', '--model', student];
+    const desk = await murmur.memberNode(t, 'desk', ['up'], flags, { under });
+    writeFileSync(reset, '');
+    const { choices } = await desk.client.chat.completions.create(question);
+    assert.match(choices[0].message.content, /42/);
+    await logged(desk, /cannot answer.*the GPU gets another try.*the engine uses the GPU/s);
+    assert.doesNotMatch(desk.log.join(''), /to the processor/);
   });
 }
 

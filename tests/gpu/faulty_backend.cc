@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <cstdlib>
+#include <stdexcept>
 #include <string_view>
 
 namespace {
@@ -20,6 +21,11 @@ ggml_status compute(ggml_backend_t backend, ggml_cgraph* graph) {
   const std::string_view fault = variable("FAULT");
   const bool is_model = graph->n_nodes > 8;
   if (fault == "crash" || (fault == "crash-in-use" && is_model)) { std::abort(); }
+  // A reset comes when the file in RESET appears, and lasts as long as the process.
+  static bool is_lost = false;
+  is_lost = is_lost || (fault.starts_with("reset") && is_model && ::unlink(variable("RESET")) == 0);
+  if (is_lost && fault == "reset-throws") { throw std::runtime_error("ErrorDeviceLost"); }
+  if (is_lost) { return GGML_STATUS_FAILED; }
   // NOLINTNEXTLINE(concurrency-mt-unsafe): it only stops this thread
   if (fault == "hang") { ::sleep(600); }
   const ggml_status status = real_compute(backend, graph);

@@ -19,7 +19,8 @@ function shellProgram(t, text, mode = 0o755) {
 function fakeProgram(t) {
   const file = join(scratch(t), 'starts');
   const path = shellProgram(t, `exec '${process.execPath}' '${fake}' '${file}' "$@"`);
-  return { path, starts: () => readFileSync(file, 'utf8').trim().split('\n').map(JSON.parse) };
+  const starts = () => readFileSync(file, 'utf8').trim().split('\n').map(JSON.parse);
+  return { path, starts, fail: (error) => writeFileSync(`${file}.fault`, error) };
 }
 
 const logged = (node, line) => eventually(() => line.test(node.log.join('')), `the log: ${line}`);
@@ -79,6 +80,35 @@ test('a server from PATH that fails on its GPU goes on with the processor', asyn
   const env = { PATH, MURMUR_ENGINE_PROGRAM: 'llama-server' };
   const node = await startNodeAt(t, 0, ['--model', student, '--', '--fail-on-gpu'], env);
   await logged(node, /switches from the GPU to the processor: .*out of memory/);
+});
+
+test('a server that lives and cannot answer is restarted, and the question answered', async (t) => {
+  const program = fakeProgram(t);
+  const node = await startNodeAt(t, 0, ['--model', student, '--engine-program', program.path]);
+  const answer = (text) => node.client.chat.completions.create(ask(text, { model: 'local' }));
+  const usesGpu = () => !program.starts().at(-1).args.join(' ').includes('--device none');
+  const before = program.starts().length;
+
+  await assert.rejects(answer('unparsable'), /Failed to parse input/);
+  assert.equal(program.starts().length, before, "one request's fault restarts nothing");
+
+  program.fail('a fault that nobody has seen before');
+  await answer('Hallo');
+  await logged(node, /cannot answer: a fault that nobody.*the GPU gets another try/);
+  assert.deepEqual([program.starts().length, usesGpu()], [before + 1, true]);
+
+  program.fail('Compute error. On the GPU');
+  await answer('Hallo');
+  await logged(node, /Compute error.*switches from the GPU to the processor/);
+  assert.deepEqual([program.starts().length, usesGpu()], [before + 2, false]);
+});
+
+test('a question is not blamed for a GPU that fails at every try', async (t) => {
+  const program = fakeProgram(t);
+  const node = await startNodeAt(t, 0, ['--model', student, '--engine-program', program.path]);
+  program.fail('decode() failed: vk::Queue::submit: ErrorDeviceLost on the GPU');
+  await node.client.chat.completions.create(ask('Hallo', { model: 'local' }));
+  await logged(node, /another try.*switches from the GPU to the processor/s);
 });
 
 test('a program that cannot be used gets one line and status 2', async (t) => {

@@ -1,13 +1,18 @@
 // Imitates a llama-server of mid-2025 that has a GPU. It answers a chat with the messages that it
 // got, and refuses flags that its help does not list.
 // Usage: node fake_llama_server.mjs FILE [FLAGS]; each start of a server adds a line to FILE.
-import { appendFileSync } from 'node:fs';
+// FILE.fault holds an error for all that computes. Each start removes it, unless it ends with "GPU":
+// then it lasts, and spares the processor.
+import { appendFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 
 const [startsFile, ...args] = process.argv.slice(2);
 const withValue = ['model', 'alias', 'parallel', 'ctx-size', 'device', 'gpu-layers', 'threads'];
 const switches = ['embeddings', 'log-colors', 'list-devices', 'version', 'jinja', 'fail-on-gpu'];
 const valueOf = (flag) => args[args.indexOf(flag) + 1];
+
+const faultFile = `${startsFile}.fault`;
+const fault = () => (existsSync(faultFile) ? readFileSync(faultFile, 'utf8') : '');
 
 function help() {
   const entries = [
@@ -34,6 +39,11 @@ async function answer(request, response) {
   for await (const piece of request.setEncoding('utf8')) body += piece;
   const send = (status, json) => response.writeHead(status).end(JSON.stringify(json));
   if (request.url.includes('completion') && args.includes('--embeddings')) return send(501, {});
+  const isSpared = fault().endsWith('GPU') && valueOf('--device') === 'none';
+  const message = body.includes('unparsable') ? 'Failed to parse input' : !isSpared && fault();
+  if (request.url.endsWith('completion') || request.url.endsWith('completions')) {
+    if (message) return send(500, { error: { code: 500, message } });
+  }
   if (request.url === '/v1/chat/completions') return chat(response, JSON.parse(body));
   const known = {
     '/health': {},
@@ -47,6 +57,7 @@ async function answer(request, response) {
 
 function serve() {
   appendFileSync(startsFile, `${JSON.stringify({ args, folder: process.cwd() })}\n`);
+  if (!fault().endsWith('GPU')) rmSync(faultFile, { force: true });
   for (let i = 0; i < args.length; i++) {
     const name = args[i].slice(2);
     if ([...withValue, 'host'].includes(name)) i++;
