@@ -7,9 +7,11 @@
 #include <fstream>
 #include <map>
 #include <optional>
+#include <set>
 #include <string_view>
 #include <system_error>
 #include <utility>
+#include <vector>
 
 #include "base/say.h"
 
@@ -235,7 +237,7 @@ class HeadParser {
   void note_shape() {
     summary_.files = files_;
     summary_.layers = size_of(".block_count");
-    summary_.width = size_of(".embedding_length");
+    summary_.width = size_of(".embedding_length", size_of(".vision.projection_dim"));
     summary_.state_bytes = size_of(".ssm.inner_size") * sizeof(float) *
                            (size_of(".ssm.state_size") + size_of(".ssm.conv_kernel"));
     summary_.layers_sharing = size_of(".attention.shared_kv_layers");
@@ -314,18 +316,53 @@ std::optional<Error> obstacle(const std::string& path) {
   return std::nullopt;
 }
 
-/// Looks beside the model, and beside the file that it links to.
+/// Looks for a projector under any name with "mmproj", as makers give them. It counts if it has the
+/// model's width, and the folder has no other model than this one in other quants.
+void find_makers_projector(const std::filesystem::path& model, GgufSummary& summary) {
+  const std::string stem = model.stem().string().substr(0, model.stem().string().find("-00001-"));
+  const std::string family = stem.substr(0, stem.find_last_of("-."));
+  std::set<std::filesystem::path> projectors;
+  bool is_alone = true;
+  std::error_code error;
+  for (std::filesystem::directory_iterator it(model.parent_path(), error), end; !error && it != end;
+       it.increment(error)) {
+    const std::string name = it->path().filename().string();
+    if (!name.ends_with(".gguf")) { continue; }
+    const bool projects = name.find("mmproj") != std::string::npos;
+    is_alone = is_alone && (projects || name.starts_with(family));
+    if (projects && it->path() != model) { projectors.insert(it->path()); }
+  }
+  for (const std::filesystem::path& file : projectors) {
+    const std::string name = file.filename().string();
+    const bool is_anothers =
+        name.starts_with(kProjectorPrefix) &&
+        exists(file.parent_path() / name.substr(kProjectorPrefix.size()), error);
+    std::ifstream in(file, std::ios::binary);
+    const auto head = HeadParser(in, file_size(file, error)).run();
+    if (!head || (is_anothers && !is_alone)) { continue; }
+    const bool is_certain = is_alone && !is_anothers && head->width == summary.width;
+    (is_certain ? summary.projector : summary.doubtful_projector) = file.string();
+    if (is_certain) { return; }
+  }
+}
+
+/// Looks beside the model, and beside each file on the way of its links.
 void find_projector(const std::filesystem::path& model, GgufSummary& summary) {
-  std::error_code missing;
-  for (std::filesystem::path file : {model, std::filesystem::canonical(model, missing)}) {
+  std::error_code error;
+  std::vector way{absolute(model, error)};
+  while (is_symlink(way.back(), error)) {  // the file was opened, so the links end
+    way.push_back(way.back().parent_path() / read_symlink(way.back(), error));
+  }
+  for (std::filesystem::path file : way) {
     const std::string stem = file.stem().string();
     file.replace_filename(projector_file(stem.substr(0, stem.rfind("-00001-of-"))));
-    const std::uint64_t bytes = std::filesystem::file_size(file, missing);
-    if (missing) { continue; }
-    summary.projector = std::filesystem::absolute(file, missing).string();
-    summary.projector_bytes = bytes;
-    return;
+    if (summary.projector.empty() && exists(file, error)) { summary.projector = file.string(); }
   }
+  for (const std::filesystem::path& file : way) {
+    if (summary.projector.empty()) { find_makers_projector(file, summary); }
+  }
+  const std::uint64_t bytes = std::filesystem::file_size(summary.projector, error);
+  summary.projector_bytes = error ? 0 : bytes;
 }
 
 }  // namespace

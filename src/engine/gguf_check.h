@@ -46,15 +46,16 @@ struct GgufSummary {
   std::string aggregate_template;
   std::string select_template;
   bool has_temperature = false;  ///< llama.cpp takes it if a request has none
-  /// The path of the projector_file() beside it, with which it sees; empty: there is none.
+  /// The path of the projector beside it, with which it sees; empty: there is none.
   std::string projector;
+  std::string doubtful_projector;  ///< one beside it that may be another model's
   std::uint64_t projector_bytes = 0;
   std::uint64_t file_type = 0;  ///< see quants.h
 
   // For gguf_shape.h.
   std::uint64_t files = 1;
   std::uint64_t layers = 0;
-  std::uint64_t width = 0;
+  std::uint64_t width = 0;          ///< of a projector: that of the models that it fits
   std::uint64_t state_bytes = 0;    ///< of one state-space layer, for each slot
   double share_of_experts = 1;      ///< that a token uses
   std::uint64_t layers_sharing = 0;  ///< the last ones, which use the cache of earlier layers

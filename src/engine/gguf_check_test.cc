@@ -7,6 +7,8 @@
 #include <fstream>
 #include <sstream>
 
+#include "platform/files.h"
+
 namespace murmur::engine {
 namespace {
 
@@ -97,6 +99,40 @@ TEST(GgufCheck, DistinguishesAModelFromAnAccessory) {
   EXPECT_EQ(accessory_of("general.architecture", "dflash"), "a drafter");
   EXPECT_EQ(accessory_of("general.architecture", "gemma4-assistant"), "a drafter");
   EXPECT_EQ(accessory_of("general.name", "x", 0), "a vocabulary without a model");
+}
+
+/// Writes a model or a projector of this width, without tensors of any use.
+void write_of_width(const std::filesystem::path& file, std::uint32_t width) {
+  const bool projects = file.string().find("mmproj") != std::string::npos;
+  Bytes bytes = head(1, 2);
+  bytes.text("general.architecture").number(8U).text(projects ? "clip" : "llama");
+  bytes.text(projects ? "clip.vision.projection_dim" : "llama.embedding_length");
+  bytes.number(4U).number(width).text("weight").number(1U).number(std::uint64_t{8});
+  bytes.number(0U).number(std::uint64_t{0}).pad(32).raw(std::string(32, '\0'));
+  std::ofstream(file, std::ios::binary) << bytes.data();
+}
+
+TEST(GgufCheck, TakesAMakersProjectorOnlyIfItCanBeNoOtherModels) {
+  const ScratchFolder scratch = ScratchFolder::make().value();
+  const std::filesystem::path folder = scratch.path();
+  const auto owl = [&] { return check_gguf((folder / "Owl-4B-Q4_K_M.gguf").string()).value(); };
+  const std::string projector = (folder / "mmproj-F16.gguf").string();
+  write_of_width(folder / "Owl-4B-Q4_K_M.gguf", 64);
+  write_of_width(folder / "Owl-4B-Q8_0.gguf", 64);
+  write_of_width(projector, 64);
+  EXPECT_EQ(owl().projector, projector);
+
+  write_of_width(projector, 128);
+  EXPECT_EQ(owl().projector, "");
+  EXPECT_EQ(owl().doubtful_projector, projector);
+
+  write_of_width(projector, 64);
+  write_of_width(folder / "Lark-4B-Q8_0.gguf", 64);
+  EXPECT_EQ(owl().projector, "");
+  EXPECT_EQ(owl().doubtful_projector, projector);
+
+  std::filesystem::rename(projector, folder / "mmproj-Lark-4B-Q8_0.gguf");
+  EXPECT_EQ(owl().projector + owl().doubtful_projector, "");
 }
 
 TEST(GgufCheck, RecognisesRecurrentLayersByTheirSizes) {
