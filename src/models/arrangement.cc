@@ -59,7 +59,7 @@ bool Housemate::has(std::string_view file) const {
 
 Planner::Planner(std::vector<Housemate> members, std::span<const KnownModel> models)
     : members_(std::move(members)),
-      models_(models) {
+      models_(models.begin(), models.end()) {
   std::ranges::sort(members_, {}, [](const Housemate& it) { return it.device.name; });
   for (const Housemate& member : members_) {
     for (const KnownModel& model : models_) {
@@ -279,7 +279,8 @@ Arrangement Planner::completed(Arrangement plan, std::string_view language) cons
       return std::ranges::count(it.stored, file) > 0;
     };
     if (std::ranges::none_of(members_, stores)) {
-      plan.download_bytes += find_known(file)->download_bytes();
+      const KnownModel* const model = known(file);
+      plan.download_bytes += (model != nullptr ? model : find_known(file))->download_bytes();
     }
   }
   for (Part& asleep : plan.parts) {

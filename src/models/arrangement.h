@@ -73,7 +73,7 @@ struct Arrangement {
 
 class Planner {
  public:
-  /// Members without speeds get no work. The models must outlive it.
+  /// Members without speeds get no work.
   Planner(std::vector<Housemate> members, std::span<const KnownModel> models);
 
   /// Returns the best modest one that reads and writes fast enough, or else the fastest. Any model
@@ -105,7 +105,7 @@ class Planner {
   void list_files(const Housemate& member, Part& part) const;
 
   std::vector<Housemate> members_;  // by name
-  std::span<const KnownModel> models_;
+  std::vector<KnownModel> models_;
   std::vector<std::optional<split::Placement>> alone_;  // by member, and within that by model
   std::vector<Arrangement> ways_;  // the best for each model that can run, the best model first
 };

@@ -36,8 +36,11 @@ struct KnownModel {
   Claims claims = {};
   std::uint64_t projector_bytes = 0;  ///< 0: it cannot see
   std::string_view weights = {};      ///< the maker's repository, if Murmur can convert it
+  std::uint64_t hub_bytes = 0;        ///< of its download, by the hub's word; 0: not known
 
-  [[nodiscard]] std::uint64_t download_bytes() const { return file_bytes + projector_bytes; }
+  [[nodiscard]] std::uint64_t download_bytes() const {
+    return hub_bytes > 0 ? hub_bytes : file_bytes + projector_bytes;
+  }
 };
 
 /// Returns the models, small ones first.

@@ -17,6 +17,7 @@
 #include "models/members/shared_models.h"
 #include "models/names.h"
 #include "models/pull_plan.h"
+#include "models/supply.h"
 #include "models/url.h"
 #include "models/web_client.h"
 
@@ -51,6 +52,8 @@ class Pull {
         callbacks_(callbacks) {}
 
   [[nodiscard]] Result<Pulled> run();
+  /// Implements download_size(), for the model that the request names.
+  [[nodiscard]] std::optional<std::uint64_t> size_of(const KnownModel& model);
 
  private:
   [[nodiscard]] Result<Pulled> pull_from(const FileReference& wanted);
@@ -122,7 +125,29 @@ class Pull {
 };
 
 Result<Pulled> Pull::run() {
-  return std::visit([this](const auto& wanted) { return pull_from(wanted); }, request_.what);
+  auto pulled = std::visit([this](const auto& wanted) { return pull_from(wanted); }, request_.what);
+  const auto* const wanted = std::get_if<HubReference>(&request_.what);
+  for (const KnownModel& it : catalogue()) {
+    const bool is_it = wanted != nullptr && it.repo == wanted->repo && it.quant == wanted->quant;
+    if (is_it && !pulled && hub_lacks_model_ && !stopped_) {
+      note_supply(store_, hub_, it.name, 0);
+    }
+  }
+  return pulled;
+}
+
+std::optional<std::uint64_t> Pull::size_of(const KnownModel& model) {
+  for (const std::string_view repo : {model.repo, model.weights}) {
+    if (repo.empty()) { break; }
+    hub_lacks_model_ = false;
+    const HubReference wanted{std::string(repo), std::string(model.quant)};
+    const auto listed = quick_listing(wanted.repo);
+    hub_deadline_ = Clock::now() + kQuickAnswer;
+    const auto planned = listed ? plan(wanted, *listed) : listed.error();
+    if (planned) { return planned->bytes().value_or(model.download_bytes()); }
+    if (!hub_lacks_model_) { return std::nullopt; }
+  }
+  return 0;
 }
 
 Result<Pulled> Pull::pull_from(const FileReference& wanted) {
@@ -166,6 +191,7 @@ Result<Pulled> Pull::pull_from(const HubReference& wanted) {
   if (pulled || stopped_ || !hub_lacks_model_ || wanted.weights.empty()) { return pulled; }
   callbacks_.say("the hub does not offer " + wanted.repo + ":" + wanted.quant +
                  "; asking for the maker's own weights, which are larger");
+  hub_lacks_model_ = false;
   return pull_from_repository(of_maker);
 }
 
@@ -234,9 +260,10 @@ Result<Pulled> Pull::carry_out(PullPlan plan) {
   if (!*lock) { return Error{say("pulled_elsewhere", name)}; }
   if (auto other = conflict(store_, plan)) { return *std::move(other); }
   if (is_there(store_, plan)) { return Pulled{*store_.find(name)->manifest, true}; }
-  if (const auto room = make_sure_of_room(plan); !room) { return room.error(); }
-  progress_ = {.files = plan.files.size(), .whole = plan.bytes()};
+  progress_ = {.files = plan.files.size(), .whole = plan.bytes(), .converts = plan.converts()};
   pulling_ = plan.manifest;
+  if (!report_progress()) { return Error{"stopped"}; }  // its size is told before it begins
+  if (const auto room = make_sure_of_room(plan); !room) { return room.error(); }
   return plan.converts() ? load_and_convert(std::move(plan)) : load(std::move(plan));
 }
 
@@ -251,6 +278,7 @@ Result<PullPlan> Pull::plan(const HubReference& wanted, const Listing& listed) {
       }
     }
     if (stopped_) { return Error{"stopped"}; }
+    hub_lacks_model_ = false;
     return plan_conversion(hub_, wanted, sized, request_.name);
   }
   const auto model = choose(listed, wanted.repo, wanted.quant);
@@ -493,6 +521,7 @@ Result<void> Pull::with_retries(const Attempt& attempt) {
     const std::optional<TransferError> error = attempt();
     if (!error) { return {}; }
     if (stopped_) { return Error{"stopped"}; }
+    hub_lacks_model_ = hub_lacks_model_ || error->is_refusal;
     if (!error->may_pass) { return Error{error->message}; }
     retry_policy.take(client_.received() - before);
     const auto wait = retry_policy.after_failure(error->asked);
@@ -527,6 +556,13 @@ bool Pull::report_progress() {
 Result<Pulled> pull(const PullRequest& request, const Hub& hub, Store store,
                     const PullCallbacks& callbacks) {
   return Pull(request, hub, store, callbacks).run();
+}
+
+std::optional<std::uint64_t> download_size(const KnownModel& model, const Hub& hub, Store store) {
+  const PullRequest request{.retries = 0};
+  const PullCallbacks callbacks{[](const std::string&) {},
+                                [](const PullProgress&) { return true; }};
+  return Pull(request, hub, store, callbacks).size_of(model);
 }
 
 void RetryPolicy::take(std::uint64_t bytes) {

@@ -46,6 +46,11 @@ struct Pulled {
 [[nodiscard]] Result<Pulled> pull(const PullRequest& request, const Hub& hub, Store store,
                                   const PullCallbacks& callbacks);
 
+/// Asks the hub how many bytes a pull of this model would download. Returns 0 if the hub refuses
+/// it, and nothing if there is no answer within seconds.
+[[nodiscard]] std::optional<std::uint64_t> download_size(const KnownModel& model, const Hub& hub,
+                                                         Store store);
+
 /// Decides how often, and after which pauses, a failed request is retried. Does not use a clock.
 class RetryPolicy {
  public:

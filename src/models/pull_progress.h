@@ -19,6 +19,7 @@ struct PullProgress {
   std::uint64_t received = 0;          ///< bytes that this pull received over the network
   std::string from = {};               ///< the member that sends the file; empty: none does
   double share = 0;                    ///< of Converting or Quantising, from 0 to 1
+  bool converts = false;               ///< the files are weights, from which a smaller one is made
 };
 
 /// Is told the state of a pull. Returning false stops the pull.

@@ -63,7 +63,7 @@ struct UnfinishedModel {
 
 /// The models folder: a file NAME.gguf for each model, or NAME-00001-of-00003.gguf and so on;
 /// mmproj-NAME.gguf if it sees; NAME.json if it was pulled; FILE.part and FILE.part.json during a
-/// pull; and locks. Errors are one line that names the path.
+/// pull; locks; and `hub` (supply.h). Errors are one line that names the path.
 class Store {
  public:
   explicit Store(std::string folder) : folder_(std::move(folder)) {}

@@ -10,6 +10,7 @@ namespace murmur::models {
 TransferError transfer_error_of(const Hub& hub, const WebHead& head, const std::string& what) {
   constexpr std::uint64_t kSecondsMax = 100'000;
   TransferError error{refusal(hub, head, what), may_pass(head.status), std::nullopt};
+  error.is_refusal = !error.may_pass && head.status / 100 == 4;
   // Retry-After may also be a date (RFC 9110 10.2.3), which is ignored.
   std::optional<std::uint64_t> seconds = head.number("retry-after");
   if (!seconds) { seconds = seconds_until_quota(head); }

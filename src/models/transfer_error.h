@@ -14,6 +14,7 @@ struct TransferError {
   Sentence message;  ///< one line
   bool may_pass = false;
   std::optional<Duration> asked;  ///< the pause that the server asks for
+  bool is_refusal = false;        ///< the server lacks the file, or does not give it to us
 };
 
 /// For an unsuccessful status in the answer to a request for `what`, a URL.

@@ -73,7 +73,7 @@ std::string arrangements_text(const daemon::ArrangementsView& view) {
   }
   return text +
          (view.offers.empty()
-              ? "\nNo model fits these devices; free some memory or disk.\n"
+              ? "\nNo model fits these devices; free some memory or disk, or try another hub.\n"
               : "\nSpeeds are predicted. To choose: murmur arrange best, or a model's name\n");
 }
 
@@ -120,6 +120,7 @@ int arrange_command(const CommandLine& line) {
     if (is_offer_called(view, it, arrange->choice)) { model = it.model; }
   }
   if (!model.empty()) {
+    tell_whose_node("arrange", arrange->node);
     json = fetch_for("arrange", arrange->node, owner_post(arrange->target(), "model", model));
     if (!json) { return json.error(); }
     if (!arrange->json) { return follow_arrangement(*arrange, daemon::read_arrangements(*json)); }

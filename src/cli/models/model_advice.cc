@@ -22,6 +22,7 @@
 #include "engine/gguf_shape.h"
 #include "models/rerankers.h"
 #include "models/store.h"
+#include "models/supply.h"
 #include "platform/machine.h"
 #include "platform/process.h"
 #include "server/admin/operation.h"
@@ -103,8 +104,16 @@ http::ModelsView rated_models(CommandContext& command, const std::string& data_f
   split::Device device;
   device.bytes = platform::free_memory_bytes().value_or(std::numeric_limits<std::uint32_t>::max());
   if (may_measure) { measure_device(command, device); }
-  return daemon::ModelList(*folder).view(
-      daemon::room_alone(std::move(device), daemon::NodeConfig().context_tokens));
+  const auto room = daemon::room_alone(std::move(device), daemon::NodeConfig().context_tokens);
+  const models::Store store(*folder);
+  const models::Housemate own = daemon::housemate_with(store, room.device, room.tokens(0));
+  for (bool asks = may_measure; asks;) {  // until the hub has the recommended one
+    const auto plan = models::Planner({own}, models::obtainable_models(store, own.stored))
+                          .recommend(user_language());
+    const auto* const model = plan ? models::first_unasked(store, plan->parts[0].files) : nullptr;
+    asks = model != nullptr && models::ask_hub(store, *model);
+  }
+  return daemon::ModelList(*folder).view(room);
 }
 
 std::string user_language() {

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/use_awaitable.hpp>
 #include <cstdio>
 #include <utility>
 
@@ -11,6 +13,7 @@
 #include "lending/lender.h"
 #include "models/names.h"
 #include "models/store.h"
+#include "models/supply.h"
 #include "platform/confinement.h"
 #include "platform/terminal.h"
 
@@ -44,6 +47,10 @@ asio::awaitable<char> typed_within(asio::io_context& io, Duration time) {
   co_return has_typed&& platform::read_some(platform::kInput, typed) > 0 ? typed[0] : '\0';
 }
 
+asio::awaitable<bool> hub_answers(models::Store store, const models::KnownModel* model) {
+  co_return models::ask_hub(store, *model);
+}
+
 }  // namespace
 
 Arranger::Arranger(Host host, const std::string& data_folder)
@@ -55,7 +62,9 @@ Arranger::Arranger(Host host, const std::string& data_folder)
       tasks_(host_.driver.loop().executor(), net::stop_for_bug) {
   if (!host_.config.leaves_choice) { platform::remove_file(order_path_); }
   if (const auto kept = read_file(order_path_, 1U << 20U)) { order_ = read_order(*kept); }
-  must_choose_ = host_.config.leaves_choice && order_.number == 0;
+  const bool has_lost_model = host_.config.has_no_model && host_.config.missing_model.empty() &&
+                              order_.is_done && own_part() != nullptr && !own_part()->model.empty();
+  must_choose_ = host_.config.leaves_choice && (order_.number == 0 || has_lost_model);
   if (own_part() != nullptr && !order_.is_done) { progress_.step = "waits"; }
 }
 
@@ -66,8 +75,7 @@ HousemateReport Arranger::report() {
   const engine::EngineInfo& engine = host_.driver.engine().info();
   const LendingStatus lends = host_.lending.status();
   const std::uint64_t lent = lends.lease ? lends.lease->terms.bytes : 0;
-  const models::Store store(models_folder(config));
-  models::Housemate it = housemate_with(store, host_.model.device(), host_.model.tokens());
+  models::Housemate it = housemate_with(store_, host_.model.device(), host_.model.tokens());
   if (!config.memory_bytes) { it.device.bytes += lent; }
   if (platform::kCanConfine) {
     // The planner cannot tell what a model outside the catalogue takes.
@@ -87,17 +95,43 @@ HousemateReport Arranger::report() {
   return {it, config.leaves_choice, is_measuring, progress_, to_json(order_)};
 }
 
-models::Planner Arranger::planner(Reach reach) const {
+models::Planner Arranger::planner(Reach reach, const std::string& wanted) const {
   std::vector<models::Housemate> members;
+  std::vector<std::string> held;
+  if (models::is_refused(store_, wanted) || models::first_unasked(store_, {wanted}) != nullptr) {
+    held.push_back(wanted);
+  }
   for (const auto& [name, report] : household_.reports()) {
     models::Housemate& it = members.emplace_back(report.facts);
+    held.insert(held.end(), it.stored.begin(), it.stored.end());
+    held.push_back(it.model);
     it.keeps_model = it.keeps_model || report.is_asleep;
     if (reach == Reach::All) { continue; }
     const bool agrees = report.leaves_choice || name == host_.config.name;
     it.keeps_model = it.keeps_model || reach == Reach::Nobody || !agrees;
     if (it.lend_limit == 0) { it.lendable_bytes = 0; }
   }
-  return {std::move(members), catalogue_};
+  return {std::move(members), models::obtainable_models(store_, held)};
+}
+
+asio::awaitable<void> Arranger::confirm_offers(Reach reach, std::string language,
+                                               bool only_recommended) {
+  while (!is_measuring() && host_.driver.loop().now() >= ask_hub_at_) {
+    std::vector<models::Arrangement> offers = planner(reach).offer(language);
+    std::ranges::stable_partition(offers, &models::Arrangement::is_recommended);
+    std::vector<std::string> files;
+    for (const models::Arrangement& plan : offers) {
+      if (plan.download_bytes == 0 || (only_recommended && !plan.is_recommended)) { continue; }
+      for (const models::Part& it : plan.parts) {
+        files.insert(files.end(), it.files.begin(), it.files.end());
+      }
+    }
+    const models::KnownModel* const model = models::first_unasked(store_, files);
+    if (model == nullptr) { co_return; }
+    auto asking = hub_answers(store_, model);
+    const bool answers = co_await asio::co_spawn(asker_, std::move(asking), asio::use_awaitable);
+    if (!answers) { ask_hub_at_ = host_.driver.loop().now() + 60s; }
+  }
 }
 
 bool Arranger::is_measuring() const {
@@ -136,20 +170,24 @@ asio::awaitable<void> Arranger::answer(http::ArrangeRequest request, http::OnArr
   co_await household_.survey();
   if (request.language.empty()) { request.language = host_.config.language; }
   const Reach reach = request.is_first ? Reach::ThoseWhoLeftTheChoice : Reach::All;
-  if (!request.model.empty()) {
+  if (request.model.empty()) {
+    co_await confirm_offers(reach, request.language, false);
+  } else {
     // An order that is under way keeps its roles. One that is stuck is planned again.
     std::map<std::string, std::size_t> steps;
     for (const models::Part& it : order_.plan.parts) { ++steps[progress_of(it).step]; }
     const bool resumes = order_.plan.model == request.model && steps["downloads"] > 0 &&
                          steps["failed"] + steps["owner"] == 0;
     if (!resumes && is_measuring()) { co_return done(Error{say("arrange_measuring")}); }
-    const auto plan = resumes ? order_.plan : planner(reach).with(request.model, request.language);
+    const auto plan =
+        resumes ? order_.plan : planner(reach, request.model).with(request.model, request.language);
     if (!plan) { co_return done(Error{say("arrange_impossible", request.model)}); }
     if (request.is_first && host_.model.path()) {
       host_.config.leaves_choice = true;
       host_.keep_config();
     }
     choose(*plan);
+    is_named_ = !request.is_first;
     co_await household_.survey();
   }
   done(Result<std::string>(boost::system::in_place_value, to_json(view(reach, request.language))));
@@ -165,6 +203,7 @@ asio::awaitable<std::optional<models::Arrangement>> Arranger::first_recommendati
     co_await household_.survey();
     waits = is_measuring() || (household_.reports().size() == 1 && loop.now() < arrived_by);
   }
+  co_await confirm_offers(Reach::ThoseWhoLeftTheChoice, host_.config.language, true);
   const models::Planner possible = planner(Reach::ThoseWhoLeftTheChoice);
   // A model that an owner has preferred to the recommended one stays.
   const auto chosen = order_.number > 0 && !order_.plan.is_recommended
@@ -262,6 +301,7 @@ void Arranger::hear(const std::string& order) {
 void Arranger::adopt(ArrangementOrder order) {
   order_ = std::move(order);
   suggestion_.reset();
+  is_named_ = false;
   retry_at_ = {};
   failed_loads_ = 0;
   has_loaded_ = false;
@@ -293,11 +333,12 @@ asio::awaitable<void> Arranger::watch() {
   for (std::uint64_t second = 0;; ++second) {
     if (must_choose_ && second % 10 == 0) {  // memory, disk or a lender may come later
       const std::optional<models::Arrangement> plan = co_await first_recommendation();
+      const bool was_told = std::exchange(nothing_fits_, !plan);
       if (plan && must_choose_) {
         choose(*plan);
         std::printf("arranging: %s", arrangement_text(*plan).c_str());
-      } else if (!plan && second == 0) {
-        std::puts("arranging: no model fits yet; free some memory or disk space");
+      } else if (!plan && !was_told) {
+        std::printf("arranging: %s\n", why_no_model().text().c_str());
       }
       (void)std::fflush(stdout);
     }
@@ -348,11 +389,20 @@ void Arranger::show(std::string step, std::string file, Sentence error, std::uin
   if (progress_text(progress_) == before) { return; }
   spdlog::log(progress_.error.empty() ? spdlog::level::info : spdlog::level::err, "{}",
               progress_text(progress_));
-  if (host_.config.has_no_model && !is_loading_ && progress_.step == "downloads") {
-    host_.driver.engine().do_without(say("still_pulling", progress_.file));
-  } else if (host_.config.has_no_model && !progress_.error.empty()) {
-    host_.driver.engine().do_without(progress_.error);
+}
+
+Sentence Arranger::why_no_model() const {
+  if (must_choose_ && nothing_fits_) {
+    return models::obtainable_models(store_).size() < models::allowed_catalogue().size()
+               ? "no model fits yet that the hub lets this device have; name a file with --model, "
+                 "or another hub in HF_ENDPOINT"
+               : "no model fits yet; free some memory or disk space";
   }
+  if (is_asking_ || must_choose_) { return say("arrange_measuring"); }
+  if (!progress_.error.empty()) { return progress_.error; }
+  const models::Part* const part = own_part();
+  const bool is_coming = part != nullptr && !part->model.empty() && progress_.step != "done";
+  return is_coming ? say("still_pulling", part->model) : say("no_model");
 }
 
 /// A pull asks the members before the hub. So if none has the file, only the first who can gets it.
@@ -453,6 +503,9 @@ bool Arranger::fetch(const models::Part& part, const models::Housemate& own) {
   if (!std::exchange(pulled_, {}).empty() && pull && (pull->was_stopped || !pull->error.empty())) {
     retry_at_ = pull->was_stopped ? Instant::never() : now + 60s;
     show("failed", pull->model, pull->was_stopped ? say("arrange_stopped") : pull->error);
+    // The hub may list a file and then refuse it.
+    must_choose_ = host_.config.has_no_model && order_.plan.is_recommended && !is_named_ &&
+                   !pull->was_stopped && models::is_refused(store_, pull->model);
   }
   if (now < retry_at_) { return false; }
   std::vector<std::string> files = part.files;
@@ -482,7 +535,7 @@ void Arranger::load(const models::Part& part, const models::Housemate& own) {
   };
   std::string path = own.model == part.model ? host_.config.model_path : "";
   if (path.empty() && !part.model.empty()) {
-    const auto stored = models::Store(models_folder(host_.config)).find(part.model);
+    const auto stored = store_.find(part.model);
     if (!stored) { return done(Error{say("model_not_here", part.model)}); }
     path = stored->path;
   }

@@ -2,6 +2,7 @@
 
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/io_context.hpp>
+#include <boost/asio/thread_pool.hpp>
 #include <functional>
 #include <map>
 #include <optional>
@@ -12,6 +13,7 @@
 #include "daemon/device/household.h"
 #include "daemon/device/model_pull.h"
 #include "daemon/driver/node_driver.h"
+#include "models/store.h"
 
 namespace murmur::daemon {
 
@@ -41,6 +43,8 @@ class Arranger {
   void start() { tasks_.spawn(watch()); }
   /// The owner has chosen a model.
   void take_choice_back();
+  /// Returns why the device has no model, while it downloads none.
+  [[nodiscard]] Sentence why_no_model() const;
   /// Implements http::DeviceService::arrange().
   void serve(http::ArrangeRequest request, http::OnArranged done);
   /// Replaces the advice for members if the planner knows the household's best model.
@@ -51,7 +55,12 @@ class Arranger {
   enum class Reach : std::uint8_t { Nobody, ThoseWhoLeftTheChoice, All };
 
   [[nodiscard]] HousemateReport report();
-  [[nodiscard]] models::Planner planner(Reach reach) const;
+  /// With `wanted`, it also plans with that model if the hub has refused it.
+  [[nodiscard]] models::Planner planner(Reach reach, const std::string& wanted = {}) const;
+  /// Asks the hub about the downloads of the offers, or only of the recommended one, until the
+  /// answers change nothing more.
+  [[nodiscard]] boost::asio::awaitable<void> confirm_offers(Reach reach, std::string language,
+                                                            bool only_recommended);
   [[nodiscard]] bool is_measuring() const;
   [[nodiscard]] ArrangementsView view(Reach reach, const std::string& language) const;
   [[nodiscard]] models::Arrangement with_commands(models::Arrangement plan) const;
@@ -80,10 +89,13 @@ class Arranger {
 
   Host host_;
   std::string order_path_;
-  std::vector<models::KnownModel> catalogue_ = models::allowed_catalogue();
+  models::Store store_{models_folder(host_.config)};
+  Instant ask_hub_at_;  // a silent one is left alone for a while
   ArrangementOrder order_;
   PartProgress progress_;
   bool must_choose_ = false;  // its owner has just left the choice to the cluster
+  bool nothing_fits_ = false;
+  bool is_named_ = false;     // an owner has asked here for the order's model
   std::string pulled_;        // the file of the pull that it has begun
   bool is_asking_ = false;    // at the terminal, until the node has started
   bool is_loading_ = false;
@@ -97,6 +109,7 @@ class Arranger {
   std::optional<models::Arrangement> suggestion_;
   Household household_;
   net::TaskGroup tasks_;
+  boost::asio::thread_pool asker_{1};  // of the hub
 };
 
 }  // namespace murmur::daemon

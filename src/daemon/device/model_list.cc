@@ -11,6 +11,7 @@
 #include "models/advice.h"
 #include "models/catalogue.h"
 #include "models/store.h"
+#include "models/supply.h"
 #include "platform/machine.h"
 
 namespace murmur::daemon {
@@ -26,13 +27,14 @@ void rate_model(const split::ModelShape& shape, std::uint64_t trained_tokens, co
 /// Returns the advice for a language that no maker names, and for each named one that differs.
 std::vector<http::AdviceView> advice_views(const models::Store& store, const ModelRoom& room,
                                            const std::map<std::string, std::string>& listed_as) {
-  const std::vector<models::KnownModel> allowed = models::allowed_catalogue();
+  const models::Housemate own_device = housemate_with(store, room.device, room.tokens(0));
+  const auto allowed = models::obtainable_models(store, own_device.stored);
   std::set<std::string> languages{""};
   for (const models::KnownModel& known : allowed) {
     for (const std::string& it : models::codes_in(known.claims.languages)) { languages.insert(it); }
   }
   std::vector<models::Housemate> members = room.lenders;
-  members.push_back(housemate_with(store, room.device, room.tokens(0)));
+  members.push_back(own_device);
   const models::Planner alone({members.back()}, allowed);
   const models::Planner together(members, allowed);
   std::vector<http::AdviceView> views;
@@ -128,11 +130,14 @@ http::ModelsView ModelList::view(const ModelRoom& room, const std::string& used,
     view.models.back().in_use = is_same_file(file.path, used);
   }
   std::map<std::string, std::string> listed_as;
+  const std::vector<models::KnownModel> asked = models::obtainable_models(store);
   for (const models::KnownModel& known : models::catalogue()) {
     const auto file =
         std::ranges::find_if(files, [&](const auto& model) { return is_known(model, known); });
     if (file == files.end()) {
-      view.models.push_back({std::string(known.name), known.download_bytes()});
+      const auto sized = std::ranges::find(asked, known.name, &models::KnownModel::name);
+      view.models.push_back(
+          {std::string(known.name), (sized == asked.end() ? known : *sized).download_bytes()});
       rate_model(models::estimate_shape(known), 0, room, view.models.back());
     }
     http::ModelView& model =

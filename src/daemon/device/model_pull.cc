@@ -6,13 +6,16 @@
 #include <boost/asio/post.hpp>
 #include <utility>
 
+#include "base/byte_text.h"
 #include "base/say.h"
+#include "base/text.h"
 #include "models/pull.h"
 
 namespace murmur::daemon {
 
 struct ModelPull::Pull {
   http::PullView view;             // on the executor's thread
+  bool converts = false;           // likewise
   std::atomic<bool> stop = false;  // the only thing that both threads use
 };
 
@@ -30,6 +33,16 @@ std::optional<int> ModelPull::finish() {
 
 std::optional<http::PullView> ModelPull::view() const {
   return pull_ == nullptr ? std::nullopt : std::optional(pull_->view);
+}
+
+Sentence ModelPull::progress() const {
+  if (pull_ == nullptr || !pull_->view.running) { return {}; }
+  const http::PullView& it = pull_->view;
+  const Sentence pulling = say("still_pulling", printable(it.model));
+  if (it.whole == 0) { return pulling; }
+  const std::string share = std::to_string(100 * it.done / it.whole) + "%";
+  return say("about", pulling,
+             share + (pull_->converts ? " converted" : " of " + rounded_up_size(it.whole)));
 }
 
 Result<void> ModelPull::start(const std::string& name) {
@@ -51,25 +64,25 @@ Result<void> ModelPull::start(const std::string& name) {
 }
 
 void ModelPull::start(FirstPull first, FirstHandlers handlers) {
-  launch(first.name,
-         [this, get = first.get, handlers = std::move(handlers)](const models::PullWatch& watch) {
-           bool has_bytes = false;
-           bool goes_on = true;
-           const Result<std::string, int> path = get([&](const models::PullProgress& progress) {
-             if (progress.done > 0 && !std::exchange(has_bytes, true)) {
-               boost::asio::post(executor_, handlers.on_first_bytes);
-             }
-             goes_on = watch(progress);
-             return goes_on;
-           });
-           if (path) {
-             boost::asio::post(executor_, std::bind_front(handlers.on_done, *path));
-           } else {
-             exit_code_ = path.error();
-             boost::asio::post(executor_, goes_on ? handlers.on_failed : handlers.on_stopped);
-           }
-           return Sentence();
-         });
+  launch(first.name, [this, first, handlers = std::move(handlers)](const models::PullWatch& watch) {
+    bool has_bytes = false;
+    bool goes_on = true;
+    const Result<std::string, int> path =
+        first.get(first.name, [&](const models::PullProgress& progress) {
+          if (progress.done > 0 && !std::exchange(has_bytes, true)) {
+            boost::asio::post(executor_, handlers.on_first_bytes);
+          }
+          goes_on = watch(progress);
+          return goes_on;
+        });
+    if (path) {
+      boost::asio::post(executor_, std::bind_front(handlers.on_done, *path));
+    } else {
+      exit_code_ = path.error();
+      boost::asio::post(executor_, goes_on ? handlers.on_failed : handlers.on_stopped);
+    }
+    return Sentence();
+  });
 }
 
 void ModelPull::forgive() {
@@ -89,7 +102,8 @@ void ModelPull::launch(const std::string& name,
         pull->view.whole = progress.whole.value_or(0);
         pull->view.from = progress.from;
         using enum models::PullProgress::Step;
-        if (progress.step == Converting || progress.step == Quantising) {  // the bar fills again
+        pull->converts = progress.step == Converting || progress.step == Quantising;
+        if (pull->converts) {  // the bar fills again
           const auto whole = static_cast<double>(pull->view.whole);
           pull->view.done = static_cast<std::uint64_t>(progress.share * whole);
         }

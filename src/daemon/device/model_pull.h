@@ -43,6 +43,8 @@ class ModelPull {
   [[nodiscard]] std::optional<int> finish();
   /// Returns the latest pull; nothing if there was none.
   [[nodiscard]] std::optional<http::PullView> view() const;
+  /// Says how far the running pull has come; empty if none runs.
+  [[nodiscard]] Sentence progress() const;
 
  private:
   struct Pull;

@@ -4,7 +4,7 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { open, skip } from '../support/browser.mjs';
+import { open, put, skip } from '../support/browser.mjs';
 import { Hub } from '../support/hub.mjs';
 import { logged } from '../support/lending.mjs';
 import * as murmur from '../support/murmur.mjs';
@@ -51,7 +51,7 @@ async function atTerminal(t, name, verb, answer, data = scratch(t)) {
 test('Enter takes the recommendation, and the file is downloaded once', async (t) => {
   const hub = await hubWith(t, small);
   const desk = await atTerminal(t, 'desk', ['up'], '\r');
-  assert.match(desk.terminal.shown, /recommended: smollm2-360m.* words a second.*downloads 386 MB/);
+  assert.match(desk.terminal.shown, /recommended: smollm2-360m.* words a second.*downloads 1 MB/);
   const [token] = await logged(desk, /murmur-[0-9a-z-]{40,}(?= )/);
   const laptop = await atTerminal(t, 'laptop', ['join', token], '\r');
   assert.match(laptop.terminal.shown, /─ desk \(smollm2/);
@@ -74,6 +74,67 @@ test('without an answer it starts as before, and keeps its own choice', async (t
   assert.match(stdout, /murmur up --model smollm2-360m-instruct\n.*needs its owner's command/s);
   assert.match((await health(desk)).model, /^qwen2.5-0.5b/);
   assert.match((await arrange(desk, 'gpt-9')).stderr, /gpt-9 is not in the catalogue/);
+});
+
+const askedFor = (hub) => hub.requests.map((it) => it.url).filter((it) => it.startsWith('/api/'));
+
+test('only what the hub has is offered, after a few requests, and once', async (t) => {
+  const hub = await hubWith(t, '');
+  delete hub.repos['HuggingFaceTB/SmolLM2-1.7B-Instruct-GGUF'];
+  delete hub.repos['Qwen/Qwen2.5-0.5B-Instruct-GGUF'];
+  hub.unknown = 403;
+  const desk = await atTerminal(t, 'desk', ['up'], '\r');
+  assert.match(desk.terminal.shown, /recommended: smollm2-360m/);
+  await runs(desk, small);
+  await arrange(desk);
+  const asked = askedFor(hub);
+  assert.ok(asked.length <= 14, `${asked}`);
+  assert.equal(new Set(asked).size, asked.length - 1, 'only the pull repeats a request');
+
+  desk.terminal.type('\x03');
+  await desk.terminal.ended;
+  const { stdout } = await arrange(await gossipNode(t, 'desk', ['up'], [], desk.data));
+  assert.deepEqual(new Set(stdout.match(/(?<=: )[\w.-]+(?=,)/g)), new Set([small]), stdout);
+  assert.deepEqual(askedFor(hub), asked);
+});
+
+test('a recommendation whose file is refused gives way to another', async (t) => {
+  const hub = await hubWith(t, `${small},qwen2.5-0.5b`);
+  hub.faults = [{ status: 403 }];
+  const desk = await gossipNode(t, 'desk', ['up'], ['--model', 'auto']);
+  const [, refused] = await logged(desk, /has failed with (\S+):/, slow);
+  await runs(desk, refused === small ? 'qwen2.5-0.5b' : small);
+});
+
+test('without a terminal the smallest model replaces the default, and no named one', async (t) => {
+  const hub = await hubWith(t, '');
+  delete hub.repos['Qwen/Qwen2.5-0.5B-Instruct-GGUF'];
+  const flags = ['--data', scratch(t), ...onLoopback];
+  assert.equal((await run(['up', '--model', 'qwen2.5-0.5b-instruct', ...flags])).code, 1);
+  assert.equal(hub.loads.length, 0);
+  await runs(await gossipNode(t, 'desk', ['up'], []), small);
+});
+
+test('people wait for the first download, and programs learn of it', { skip }, async (t) => {
+  const hub = await hubWith(t, small);
+  let goOn;
+  hub.faults = [{ stallAfter: 50_000, stalled: () => new Promise((resolve) => (goOn = resolve)) }];
+  const desk = await gossipNode(t, 'desk', ['up'], ['--model', 'auto']);
+  const terminal = onTerminal(t, ['ask', '--node', desk.url, '--max-tokens', '2', 'Hallo']);
+  await eventually(() => goOn, 'the download begins', slow);
+  const progress = /smollm2-360m-instruct is still being pulled: \d+% of 1 MB/;
+  await logged({ name: 'ask', log: { join: () => terminal.shown } }, progress);
+  const refusal = { status: 503, code: 'engine_unavailable', message: progress };
+  await assert.rejects(desk.client.chat.completions.create(ask('Hallo')), refusal);
+  const piped = await run(['ask', '--node', desk.url, 'Hallo']);
+  assert.deepEqual([piped.code, progress.test(piped.stderr)], [1, true], piped.stderr);
+  const page = await open(t, desk);
+  await put(page, 'Hallo');
+  await page.locator('.working').getByText(progress).waitFor();
+
+  goOn();
+  assert.equal(await terminal.ended, 0, terminal.shown);
+  await page.locator('.turn .document').waitFor({ timeout: slow });
 });
 
 test('a change outlasts a failed download, a sleeper and a kill, deleting nothing', async (t) => {

@@ -1,0 +1,37 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "models/catalogue.h"
+#include "models/hub.h"
+#include "models/store.h"
+
+// Which of the catalogue's models the hub gives to this device. A mirror or a firewall may let only
+// some through. The file `hub` in the models folder keeps each answer for a day.
+
+namespace murmur::models {
+
+/// Notes the size of the model's download; 0 means that the hub refuses it.
+void note_supply(const Store& store, const Hub& hub, std::string_view model, std::uint64_t bytes);
+
+// These go by the hub that the environment names.
+
+[[nodiscard]] bool is_refused(const Store& store, std::string_view model);
+
+/// Returns allowed_catalogue() with the true sizes of downloads, and without the models that the
+/// hub refuses or probably would. Those in `held` need no hub.
+[[nodiscard]] std::vector<KnownModel> obtainable_models(const Store& store,
+                                                        const std::vector<std::string>& held = {});
+
+/// Returns the first of these models that the hub has not been asked about; null if there is none.
+[[nodiscard]] const KnownModel* first_unasked(const Store& store,
+                                              const std::vector<std::string>& models);
+
+/// Asks the hub, and notes its answer. Blocks for some seconds at most. Returns false if there was
+/// no answer, or it could not be noted.
+[[nodiscard]] bool ask_hub(const Store& store, const KnownModel& model);
+
+}  // namespace murmur::models
