@@ -6,6 +6,11 @@ const node = 'http://127.0.0.1:8411';
 // The node serves index.html at / and everything else below /page/.
 export default defineConfig(({ command }) => ({
   base: command === 'build' ? '/page/' : '/',
+  // A proxy may offer the node below a path.
+  experimental: {
+    renderBuiltUrl: (file, { hostType }) =>
+      hostType === 'html' ? `page/${file}` : { relative: true },
+  },
   server: { proxy: { '^/(v1|murmur|props)': { target: node, changeOrigin: true, headers: { Origin: node } } } },
   esbuild: { jsx: 'automatic', jsxImportSource: 'preact' },
   build: {

@@ -236,6 +236,11 @@ std::optional<openai::ApiError> refusal(const Request& request, bool on_loopback
   return std::nullopt;
 }
 
+bool came_by_proxy(const Request& request, const std::vector<std::string>& own_names) {
+  const std::string name = lowered(without_port(request.host));
+  return request.is_forwarded || (!is_private(name) && std::ranges::count(own_names, name) > 0);
+}
+
 bool shows_key(const Request& request, const ApiKeys& keys) {
   if (!keys.needed()) { return true; }
   return keys.hold(bearer_of(request.authorization)) || keys.hold(request.api_key);

@@ -88,6 +88,10 @@ class AllowedOrigins {
     const Request& request, bool on_loopback, const AllowedOrigins& allowed = {},
     const std::vector<std::string>& own_names = {});
 
+/// Returns whether a proxy or a tunnel has passed the request on, whatever its socket says. The
+/// owner gives `own_names` for just those.
+[[nodiscard]] bool came_by_proxy(const Request& request, const std::vector<std::string>& own_names);
+
 /// Returns whether the request has a valid key, as `Authorization: Bearer KEY` or `X-Api-Key: KEY`,
 /// or needs none.
 [[nodiscard]] bool shows_key(const Request& request, const ApiKeys& keys);

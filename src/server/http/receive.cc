@@ -15,6 +15,7 @@
 
 #include "api/batches/batch_line.h"
 #include "api/json/json_writer.h"
+#include "base/key_spelling.h"
 #include "base/say.h"
 #include "net/watchdog.h"
 #include "server/attachments/file_loader.h"
@@ -104,6 +105,18 @@ std::string header(const Head& head, std::string_view name) {
   return text_of(head[beast::string_view(name.data(), name.size())]);
 }
 
+bool is_forwarded(const Head& head) {
+  // Without any setting, nginx adds no header, but speaks HTTP/1.0 and asks to close.
+  if (head.version() < 11 && beast::iequals(head[bhttp::field::connection], "close")) {
+    return true;
+  }
+  return std::any_of(head.begin(), head.end(), [](const auto& field) {
+    const std::string name = lowered(text_of(field.name_string()));
+    // Such as X-Forwarded-For, X-Real-IP and CF-Connecting-IP.
+    return name == "via" || name.find("forwarded") != std::string::npos || name.ends_with("-ip");
+  });
+}
+
 /// Converts everything but the body.
 Request to_request(const Head& head) {
   Request request;
@@ -135,6 +148,7 @@ Request to_request(const Head& head) {
                      .client = header(head, wire::kClientHeader),
                      .share = header(head, wire::kShareHeader)};
   request.user_agent = text_of(head[bhttp::field::user_agent]);
+  request.is_forwarded = is_forwarded(head);
   request.is_anthropic = head.count("Anthropic-Version") > 0;
   request.is_proposal =
       head.count(beast::string_view(wire::kRunHeader.data(), wire::kRunHeader.size())) > 0;

@@ -46,6 +46,7 @@ struct Request {
   /// Idempotency-Key. Empty without that header.
   std::string work_id = {};
   bool is_anthropic = false;  ///< has Anthropic-Version
+  bool is_forwarded = false;  ///< its head shows that a proxy has passed it on
 };
 
 /// Returns the path of a request target in origin form ("/a?b") or absolute form ("http://host/a"),

@@ -230,13 +230,14 @@ asio::awaitable<bool> Session::dispatch(Request request, Framing framing, std::s
     co_return co_await context_->families[family]->answer(std::move(request), connection);
   }
   Response response;
+  const bool is_here = visitor_.from_this_machine && !came_by_proxy(request, context_->host_names);
   if (const auto endpoint = route(request); !endpoint) {
     response = endpoint.error();
   } else if (*endpoint == Endpoint::Chat || *endpoint == Endpoint::Relay) {
     co_return co_await converse(*endpoint, std::move(request), std::move(framing));
   } else if (request.path == "/api/pull" && context_->device != nullptr) {
     FamilyConnection connection(*this, std::move(framing), family);
-    co_return co_await answer_pull(std::move(request), connection, visitor_.from_this_machine);
+    co_return co_await answer_pull(std::move(request), connection, is_here);
   } else if (*endpoint == Endpoint::Upload) {
     co_return co_await upload(std::move(request), std::move(framing));
   } else if (*endpoint == Endpoint::Query || *endpoint == Endpoint::Verdict) {
@@ -244,7 +245,7 @@ asio::awaitable<bool> Session::dispatch(Request request, Framing framing, std::s
   } else if (*endpoint == Endpoint::Events && !framing.head_only) {
     co_return co_await tell_events(std::move(framing));
   } else if (is_operation(*endpoint)) {
-    const auto not_done = operation_refusal(request, visitor_.from_this_machine);
+    const auto not_done = operation_refusal(request, is_here);
     if (!not_done) {
       co_return co_await operate(*endpoint, std::move(request), std::move(framing));
     }
