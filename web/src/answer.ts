@@ -26,6 +26,8 @@ export interface Answer {
   joins?: string;
   /** Why that device has no text yet: it has other work, or has read this share of the prompt. */
   delay?: 'busy' | 'loading' | number;
+  /** How far the node is with the model for which the question waits. */
+  awaited?: Coded;
   /**
    * How it was made: "strongest", "vote" ... as in docs/dev/api_internals.md; undefined until it
    * has ended.

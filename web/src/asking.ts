@@ -11,7 +11,7 @@ import {
   sweepFiles,
   type Turn,
 } from './chats.ts';
-import { failureOf } from './coded.ts';
+import { type Coded, failureOf } from './coded.ts';
 import { devices } from './devices/cluster.ts';
 import { attachments, isUploading } from './documents/attachments.ts';
 import { areShort, type ChatFile, filesOf, substitute } from './documents/files.ts';
@@ -20,6 +20,7 @@ import { type Accepted, idAtNode, isForgotten, restore } from './documents/uploa
 import {
   ask,
   type ChatMessage,
+  comingModel,
   type ContentPart,
   type Kind,
   type PlanOptions,
@@ -236,6 +237,16 @@ export function putWith(added: Accepted[], index: number) {
 /** Milliseconds between two pictures of a growing answer: reading all of it takes a while. */
 const showEvery = 100;
 
+/** Waits while the node gets its model, and tells how far it is. Returns whether it has waited. */
+async function waitsForModel(signal: AbortSignal, tell: (progress: Coded) => void) {
+  for (let hasWaited = false; ; hasWaited = true) {
+    const progress = await comingModel(signal).catch(() => undefined);
+    if (!progress) return hasWaited;
+    tell(progress);
+    await new Promise((resolve) => setTimeout(resolve, 500));
+  }
+}
+
 /** Gets the answer to `asked`. */
 async function answerIn(chat: string, before: Turn[], asked: Turn, given: Given): Promise<void> {
   let turn = asked;
@@ -258,12 +269,18 @@ async function answerIn(chat: string, before: Turn[], asked: Turn, given: Given)
   } catch (cause) {
     const failure = failureOf(cause);
     const brokeOff = !failure.message && (failure.status ?? 0) < 400;
+    const hasWaited =
+      failure.code === 'engine_unavailable' &&
+      (await waitsForModel(abort.signal, (awaited) => {
+        turn = { ...asked, answer: { ...nothingYet, awaited } };
+        show();
+      }));
     if (abort.signal.aborted) {
       turn = { ...turn, stopped: true };
     } else if (cause instanceof FilesGone) {
       turn = { ...turn, failure: '', missing: cause.files };
-    } else if (brokeOff && wasHiddenSince(begun)) {
-      await seen();
+    } else if (hasWaited || (brokeOff && wasHiddenSince(begun))) {
+      if (!hasWaited) await seen();
       clearTimeout(timer);
       void changeLast(chat, before.length, asked, false);
       return answerIn(chat, before, asked, given);

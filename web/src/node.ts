@@ -27,12 +27,15 @@ function refusal(status: number, body: unknown): NodeError {
   return new NodeError((body as { error?: ErrorBody } | null | undefined)?.error ?? {}, status);
 }
 
+/** A proxy may offer the node below a path, so its routes are relative to the page. */
+const besidePage = (path: string) => `.${path}`;
+
 /** Returns the response, whatever its status. */
 function respond(path: string, options: RequestInit = {}): Promise<Response> {
   const key = localStorage.getItem(keptKey);
   const headers = new Headers(options.headers);
   if (key) headers.set('Authorization', `Bearer ${key}`);
-  return fetch(path, { ...options, headers }).catch((cause: unknown) => {
+  return fetch(besidePage(path), { ...options, headers }).catch((cause: unknown) => {
     if (options.signal?.aborted) throw cause;
     throw new NodeError();
   });
@@ -124,7 +127,7 @@ function send<Reply>(path: string, body: Blob | FormData, { signal, onProgress }
   return new Promise<Reply>((resolve, reject) => {
     if (signal?.aborted) return reject(signal.reason);
     const call = new XMLHttpRequest();
-    call.open('POST', path);
+    call.open('POST', besidePage(path));
     call.responseType = 'json';
     // Browsers guess types badly: TypeScript is a video to them. The node goes by name and content.
     if (body instanceof Blob) call.setRequestHeader('Content-Type', 'application/octet-stream');
@@ -262,6 +265,16 @@ export async function listBatches(limit: number, after?: string) {
   const query = new URLSearchParams({ limit: String(limit), ...(after && { after }) });
   const response = await request(`/v1/batches?${query}`);
   return (await response.json()) as { data: Batch[]; has_more: boolean };
+}
+
+/** Returns how far the node is with getting its model, if one is on its way. */
+export async function comingModel(signal: AbortSignal): Promise<Coded | undefined> {
+  const response = await respond('/health', { signal });
+  const health = (await response.json()) as {
+    model_is_coming?: boolean;
+    why_no_model_coded?: Coded;
+  };
+  return health.model_is_coming ? health.why_no_model_coded : undefined;
 }
 
 /** Returns why the node cannot store batches now, if so. */

@@ -4,6 +4,7 @@
 #include <array>
 #include <boost/url/encode.hpp>
 #include <boost/url/rfc/unreserved_chars.hpp>
+#include <chrono>
 #include <string_view>
 #include <utility>
 
@@ -92,6 +93,18 @@ bool lacks_reading(const AskFailure& failure, const Question& question) {
          (failure.param == "murmur.sources" || failure.param == "murmur.long_input");
 }
 
+/// Waits while the node gets its model, and shows how far it is. Returns whether to ask again.
+bool waits_for_model(AskPlace place, const NodeAddress& node, Output& notes) {
+  ProgressLine progress(notes);
+  for (bool has_waited = false;; has_waited = true) {
+    const NodeHealth health = fetch_health(place, node);
+    if (place.interrupt.raised() || place.output.closed()) { return false; }
+    if (!health.model_is_coming) { return has_waited; }
+    progress.show("your question waits: " + one_line(health.why_no_model));
+    pause(place, std::chrono::milliseconds(500));
+  }
+}
+
 }  // namespace
 
 void note_skipped(const std::vector<std::string>& skipped, Output& notes) {
@@ -136,6 +149,10 @@ Result<Answer, AskFailure> ask_with_files(AskPlace place, const NodeAddress& nod
     return ask_node(place, node, question, view);
   };
   Result<Answer, AskFailure> answer = attempt();
+  while (!answer && answer.error().code == "engine_unavailable" && notes.is_terminal() &&
+         waits_for_model(place, node, notes)) {
+    answer = attempt();
+  }
   if (answer) { return answer; }
   if (lacks_reading(answer.error(), question)) {
     question.sources_apart = false;

@@ -18,6 +18,7 @@
 #include "cli/terminal/output.h"
 #include "cli/terminal/printable_json.h"
 #include "cli/terminal/units.h"
+#include "daemon/settings/data_folder.h"
 #include "models/advice.h"
 #include "models/arrangement.h"
 #include "models/catalogue.h"
@@ -335,6 +336,8 @@ int models_command(const CommandLine& line) {
   const Result<std::string> folder = models_folder(data_folder);
   if (!folder) { return report("models", folder.error().message, kUsage); }
   const models::Store store(*folder);
+  const std::string last = daemon::last_start_in(*data_folder_or_default(data_folder)).model;
+  if (daemon::is_missing(last)) { (void)report("models", daemon::missing_model_text(last), kDone); }
   CommandContext command;
   if (json) {
     command.output.write(printable_json(models_json(store)) + "\n");

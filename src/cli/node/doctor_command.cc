@@ -94,6 +94,9 @@ void check_memory(Checkup& checkup) {
 void check_folder(Checkup& checkup, const Result<std::string>& folder) {
   if (!folder) { return checkup.say(Finding::Blocked, "data folder", folder.error().message); }
   std::error_code error;
+  if (const std::string last = daemon::last_start_in(*folder).model; daemon::is_missing(last)) {
+    checkup.say(Finding::Note, "model", daemon::missing_model_text(last));
+  }
   std::filesystem::path there = std::filesystem::absolute(*folder, error);
   if (exists(there, error) && !daemon::in_use(*folder)) {
     const auto opened = daemon::DataFolder::open(*folder);  // its errors have their cures

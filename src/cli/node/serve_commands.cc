@@ -88,18 +88,25 @@ bool must_be_pulled(const daemon::NodeConfig& config) {
   return file && file->empty();
 }
 
-bool expects_members(const daemon::ClusterConfig& cluster) {
-  if (!cluster.enabled) { return false; }
-  if (cluster.token || !cluster.seeds.empty()) { return true; }
-  const auto known = daemon::known_members_in(cluster.data_folder);
-  return known && !known->empty();
+/// Warns of what this start lacks, compared with the last one.
+void tell_of_losses(const std::string& command, const daemon::NodeConfig& config) {
+  if (!config.missing_model.empty()) {
+    (void)report(command, daemon::missing_model_text(config.missing_model), kDone);
+  }
+  const std::string keys = daemon::last_start_in(config.cluster.data_folder).api_key_path;
+  if (config.cluster.enabled && config.api_key_path.empty() && !keys.empty()) {
+    (void)report(command, "clients need no key now; the last start had --api-key-file " + keys,
+                 kDone);
+  }
 }
 
 /// Takes the model out of `config`, for the node to get it once it can ask its members.
 daemon::FirstPull put_off_pull(const std::string& command, daemon::NodeConfig& config) {
-  const auto get = [command, wanted = config](const models::PullWatch& watch) {
+  const auto get = [command, wanted = config](const std::string& name,
+                                              const models::PullWatch& watch) {
     using Path = Result<std::string, int>;
     daemon::NodeConfig found = wanted;
+    found.model_path = name;
     const Result<void, int> got = get_model(command, found, watch);
     return got ? Path(boost::system::in_place_value, found.model_path) : Path(got.error());
   };
@@ -111,9 +118,12 @@ daemon::FirstPull put_off_pull(const std::string& command, daemon::NodeConfig& c
 int run_in_place(const std::string& command, daemon::NodeConfig config,
                  daemon::PageStart* page = nullptr) {
   daemon::FirstPull first_pull;
-  config.offers_arrangement = config.offers_arrangement && platform::is_in_foreground();
-  if (config.offers_arrangement || (must_be_pulled(config) && expects_members(config.cluster))) {
+  tell_of_losses(command, config);
+  const bool is_default = config.offers_arrangement;
+  config.offers_arrangement = is_default && platform::is_in_foreground();
+  if (config.offers_arrangement || (must_be_pulled(config) && config.cluster.enabled)) {
     first_pull = put_off_pull(command, config);
+    first_pull.is_default = is_default;
   }
   if (const auto got = get_model(command, config); !got) { return got.error(); }
   if (const auto got = get_guesser(command, config); !got) { return got.error(); }

@@ -1,5 +1,6 @@
 #include "cli/node/serve_options.h"
 
+#include <algorithm>
 #include <cstdlib>
 #include <filesystem>
 #include <limits>
@@ -19,6 +20,7 @@
 #include "daemon/settings/peer_option.h"
 #include "daemon/settings/start.h"
 #include "engine/stock_program.h"
+#include "models/names.h"
 #include "net/endpoint.h"
 #include "node/queueing/demand.h"
 #include "node/wire/headers.h"
@@ -81,6 +83,34 @@ bool wants_any_model(const daemon::NodeConfig& config) {
   return !file || file->empty();
 }
 
+/// Returns a file or folder that the node needs, and whose disk may not be mounted yet: the last
+/// start has used it, or a link leads to it. Returns an empty text if there is none.
+std::string late_file(const daemon::NodeConfig& config, const daemon::LastStart& last,
+                      bool has_run_before) {
+  namespace fs = std::filesystem;
+  std::error_code error;
+  const fs::path folder = fs::absolute(*data_folder_or_default(config.cluster.data_folder), error);
+  for (fs::path it = folder; it.has_relative_path(); it = it.parent_path()) {
+    if (fs::is_symlink(it, error) && !fs::exists(it, error)) { return it.string(); }
+  }
+  if (has_run_before && !fs::exists(folder / "lock", error)) { return folder.string(); }
+  const bool is_last =
+      models::is_same_name(config.model_path, fs::path(last.model).stem().string()) &&
+      !find_model(config.model_path, config.cluster.data_folder);
+  for (const auto& [wanted, used] :
+       {std::pair(is_last ? last.model : config.model_path, last.model),
+        {config.api_key_path, last.api_key_path},
+        {config.tls_certificate_path, last.tls_certificate_path},
+        {config.tls_key_path, last.tls_key_path},
+        {config.engine_key_path, last.engine_key_path},
+        {config.engine_program, last.engine_program}}) {
+    if (daemon::is_missing(used) && !wanted.empty() && fs::absolute(wanted, error) == used) {
+      return used;
+    }
+  }
+  return "";
+}
+
 /// Returns the defaults for the flags, always with a model or an engine.
 daemon::NodeConfig defaults_after(const daemon::LastStart& last, const daemon::NodeConfig& flags,
                                   bool page_asks) {
@@ -88,8 +118,16 @@ daemon::NodeConfig defaults_after(const daemon::LastStart& last, const daemon::N
   daemon::NodeConfig it =
       is_auto && last.model.empty() ? daemon::NodeConfig() : last.engine_config();
   it.leaves_choice = is_auto || (it.leaves_choice && !names_source(flags));
-  if (names_source(it)) { return it; }
   const Result<std::string> folder = data_folder_or_default(flags.cluster.data_folder);
+  if (daemon::is_missing(it.model_path)) {
+    if (!is_auto) { it.missing_model = it.model_path; }
+    // Another one answers meanwhile, unless its owner may have kept it from the members.
+    const bool withholds =
+        std::ranges::any_of(flags.withheld.empty() ? last.withheld : flags.withheld,
+                            [](const auto& name) { return name != "none"; });
+    it.model_path = withholds ? std::string(daemon::kNoModel) : first_model(*folder, true);
+  }
+  if (names_source(it)) { return it; }
   it.model_path = first_model(*folder, is_auto || page_asks || flags.lend_bytes.value_or(0) > 0);
   it.offers_arrangement = !is_auto && !page_asks && !flags.lend_bytes;
   return it;
@@ -394,6 +432,7 @@ struct Typed {
   PlanWords plan;
   ClusterFlags cluster;
   TokenSource token;
+  bool has_run_before = false;
 };
 
 /// Leaves the token out if there is none: the device then has to be admitted.
@@ -436,6 +475,11 @@ Result<daemon::NodeConfig, Stop> parse_node(
   add_plan_flags(options, config, typed.plan);
   add_user_flags(options, config);
   add_limit_flags(options, config);
+  if (start == daemon::ClusterConfig::Start::Up) {
+    options.add_switch("--existing-data", typed.has_run_before,
+                       "End with status 1 if no node has used the data folder, as when its disk "
+                       "is not mounted yet");
+  }
 
   options.show_first({"--model", "--name", "--port", "--data", "--lend"});
 
@@ -448,6 +492,12 @@ Result<daemon::NodeConfig, Stop> parse_node(
                       defaults_after(*last, config, help.name == "open"));
   }
   if (defaults && wants_any_model(config)) { config.model_path = defaults->model_path; }
+  if (const std::string late = last ? late_file(config, *last, typed.has_run_before) : "";
+      !late.empty()) {
+    return Stop{
+        kFailed,
+        options.wrong_usage("there is no " + late + " now; mount its disk, or name another").text};
+  }
   config.language = user_language();
   if (last && !typed.port) { typed.port = last->api_port; }
   config.port = typed.port.value_or(config.port);

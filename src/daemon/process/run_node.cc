@@ -39,6 +39,7 @@
 #include "daemon/process/log_format.h"
 #include "daemon/process/running_nodes.h"
 #include "daemon/settings/start.h"
+#include "models/supply.h"
 #include "net/asio.h"
 #include "net/endpoint.h"
 #include "net/own_address.h"
@@ -107,6 +108,7 @@ class NodeProcess {
     device_.phone().resume(file, server_->port());
     wait_for_signal();
     write_itself_down();
+    tasks_.spawn(watch_model());
     if (config_.offers_arrangement) {
       tasks_.spawn(offer_and_start(std::move(first_pull)));
     } else {
@@ -246,6 +248,7 @@ class NodeProcess {
     Result<void> changed = co_await named_.table().use_as_own(std::move(path));
     named_.refresh(false, [] {});
     if (changed) {
+      config_.missing_model.clear();
       write_itself_down();
       note_start(LastStart::of(config_));
     }
@@ -327,12 +330,55 @@ class NodeProcess {
     if (!arranger_) { enter_cluster(); }
     LastStart resumed = LastStart::of(config_);
     resumed.model = first_pull.name;
-    device_.pulls().start(std::move(first_pull),
+    device_.pulls().start(first_pull,
                           // An admission must outlast a long download that is interrupted.
                           {.on_first_bytes = [this, resumed] { note_start(resumed); },
                            .on_done = [this](const std::string& path) { start_with(path); },
                            .on_stopped = [this] { start_with(""); },
-                           .on_failed = [this] { begin_stop(); }});
+                           .on_failed = [this, first_pull] { pull_another(first_pull); }});
+  }
+
+  /// Takes the smallest model that can be had, if the hub has refused one that nobody has named.
+  void pull_another(FirstPull failed) {
+    const models::Store store(models_folder(config_));
+    const std::vector<models::KnownModel> others = models::obtainable_models(store);
+    if (stopping_ || !failed.is_default || !models::is_refused(store, failed.name) ||
+        others.empty() || others.front().file_bytes > model_.room_bytes()) {
+      return begin_stop();
+    }
+    device_.pulls().forgive();
+    failed.name = others.front().name;
+    spdlog::info("trying {} instead", failed.name);
+    pull_and_start(std::move(failed));
+  }
+
+  /// Keeps the reason for having no model up to date.
+  void explain_absence() {
+    if (!config_.has_no_model || stopping_) { return; }
+    Sentence why = device_.pulls().progress();
+    if (why.empty() && !config_.missing_model.empty()) {
+      why = missing_model_text(config_.missing_model);
+    }
+    if (why.empty()) { why = arranger_ ? arranger_->why_no_model() : say("no_model"); }
+    const Sentence* const told = driver_.loop().core().why_no_model();
+    if (told == nullptr || *told != why) { driver_.engine().do_without(why); }
+  }
+
+  asio::awaitable<void> watch_model() {
+    asio::steady_timer timer(io_);
+    std::string tried;  // the state of the missing file, when it came and did not load
+    while (!stopping_) {
+      timer.expires_after(1s);
+      co_await timer.async_wait(net::kNoThrow);
+      if (arranger_ || !model_.is_loading()) { explain_absence(); }
+      const auto file = platform::status_of(config_.missing_model);
+      if (!file || model_.is_loading() || jobs() > 0) { continue; }
+      if (std::exchange(tried, file->changed) == file->changed) { continue; }
+      spdlog::info("{} is back", config_.missing_model);
+      tasks_.spawn(use_model(config_.missing_model, [](const Result<void>& used) {
+        if (!used) { spdlog::error("{}", used.error().message.text()); }
+      }));
+    }
   }
 
   /// Goes on after the first pull; without a model if its owner has stopped that on the page.
@@ -364,6 +410,7 @@ class NodeProcess {
       if (!driver_.gossip().has_entered()) { enter_cluster(); }
       arranger_->start();
     }
+    explain_absence();
     named_.refresh(false, [] {});
     jobs_.start();
     std::printf("listening on %s\n", url().c_str());

@@ -173,6 +173,13 @@ Result<void> DataFolder::write(const char* name, std::string_view text) {
 
 Result<crypto::Identity> DataFolder::identity() {
   if (is_there(file(kIdentity))) { return identity_in(path_); }
+  // The members know the names as those of the old identity, which a copied disk's original keeps.
+  if (const auto members = known_members(); members && !members->empty()) {
+    LastStart last = last_start_in(path_);
+    last.name.clear();
+    if (const auto saved = save_last_start(last); !saved) { return saved.error(); }
+    if (const auto removed = remove({kDisplayNameFile}); !removed) { return removed.error(); }
+  }
   crypto::Identity made = crypto::Identity::generate();
   if (const Result<void> kept = write(kIdentity, made.to_pem()); !kept) { return kept.error(); }
   return made;
@@ -300,7 +307,16 @@ Result<void> DataFolder::save_incarnation(std::uint32_t incarnation) {
 LastStart last_start_in(const std::string& folder) {
   const Result<std::string> text = read_file(folder + "/" + kLastStart, kFileBytesMax);
   const auto lines = text ? from_lines(*text) : std::nullopt;
-  return lines ? LastStart::from_lines(*lines) : LastStart();
+  LastStart start = lines ? LastStart::from_lines(*lines) : LastStart();
+  // The folder may have moved, with the files in it.
+  const auto follow = [&](std::string& path, const fs::path& place) {
+    std::error_code ec;
+    const fs::path moved = fs::absolute(place / fs::path(path).filename(), ec);
+    if (is_missing(path) && is_there(moved.string())) { path = moved.string(); }
+  };
+  follow(start.model, fs::path(folder) / "models");
+  follow(start.engine_key_path, folder);
+  return start;
 }
 
 Result<void> DataFolder::save_last_start(const LastStart& start) {

@@ -69,6 +69,8 @@ struct NodeConfig {
   std::optional<std::uint64_t> gpu_memory_bytes;  ///< likewise for the GPU, and all models
   bool leaves_choice = false;       ///< an arrangement may change its model
   bool offers_arrangement = false;  ///< nobody has chosen a model yet
+  /// The last start's model file, while it is not there. The node goes back to it when it is.
+  std::string missing_model;
   std::string language = "en";      ///< its owner's
   bool is_gpu_measured = false;
   std::optional<split::Card> card;  ///< the result, if the bundled engine is to use it

@@ -16,6 +16,7 @@
 #include "cluster/gossip/messages.h"
 #include "engine/launch.h"
 #include "net/endpoint.h"
+#include "platform/file.h"
 
 namespace murmur::daemon {
 namespace {
@@ -157,6 +158,12 @@ void each_setting(auto& start, const auto& visit) {
   visit("withhold", start.withheld);
   visit("gpu_memory", start.gpu_memory_bytes);
   visit("leaves_choice", start.leaves_choice);
+  visit("host", start.host);
+  visit("api_key_file", start.api_key_path);
+  visit("tls_cert", start.tls_certificate_path);
+  visit("tls_key", start.tls_key_path);
+  visit("host_name", start.host_names);
+  visit("allow_origin", start.allowed_origins);
 }
 
 std::string setting_text(const std::string& text) { return text; }
@@ -191,10 +198,21 @@ std::string absolute_or_empty(const std::string& path) {
 
 }  // namespace
 
+bool is_missing(const std::string& path) {
+  return std::filesystem::path(path).is_absolute() && !platform::status_of(path);
+}
+
+std::string missing_model_text(const std::string& path) {
+  return "the model " + printable(path) +
+         " is not there; the node takes it when it is back. To choose another one for good, use "
+         "Models on its page, or start with --model NAME or --model auto";
+}
+
 LastStart LastStart::of(const NodeConfig& config) {
-  const std::string& path = config.model_path;
+  const std::string path =
+      config.has_no_model ? std::string(kNoModel) : absolute_or_empty(config.model_path);
   return {.name = config.name,
-          .model = config.has_no_model ? std::string(kNoModel) : absolute_or_empty(path),
+          .model = config.missing_model.empty() ? path : config.missing_model,
           .api_port = config.port,
           .engine_url = config.engine_url,
           .engine_model = config.engine_model,
@@ -211,7 +229,13 @@ LastStart LastStart::of(const NodeConfig& config) {
           .is_context_set = config.is_context_set ? 1U : 0U,
           .withheld = config.withheld,
           .gpu_memory_bytes = config.gpu_memory_bytes,
-          .leaves_choice = config.leaves_choice ? std::optional(1U) : std::nullopt};
+          .leaves_choice = config.leaves_choice ? std::optional(1U) : std::nullopt,
+          .host = config.listen_address == NodeConfig().listen_address ? "" : config.listen_address,
+          .api_key_path = absolute_or_empty(config.api_key_path),
+          .tls_certificate_path = absolute_or_empty(config.tls_certificate_path),
+          .tls_key_path = absolute_or_empty(config.tls_key_path),
+          .host_names = config.host_names,
+          .allowed_origins = config.allowed_origins};
 }
 
 NodeConfig LastStart::engine_config() const {

@@ -49,6 +49,11 @@ inline constexpr NodeId kSelf{1};
 [[nodiscard]] node::Setup core_setup(const NodeConfig& config, const StartPlan& plan,
                                      std::string name);
 
+/// Returns whether a path that the last start has noted leads nowhere.
+[[nodiscard]] bool is_missing(const std::string& path);
+/// Says that the last start's model file is not there, and what the owner can do.
+[[nodiscard]] std::string missing_model_text(const std::string& path);
+
 /// Holds the settings with which a node comes back as it was.
 struct LastStart {
   std::string name;  ///< empty: not known
@@ -80,6 +85,14 @@ struct LastStart {
   std::vector<std::string> withheld = {};          ///< as in NodeConfig
   std::optional<std::uint64_t> gpu_memory_bytes = {};  ///< as in NodeConfig
   std::optional<std::uint32_t> leaves_choice = {};     ///< as in NodeConfig; 1 or empty
+
+  // As in NodeConfig, for `murmur service install`. Earlier releases have noted none of these.
+  std::string host = {};  ///< empty: the default
+  std::string api_key_path = {};
+  std::string tls_certificate_path = {};
+  std::string tls_key_path = {};
+  std::vector<std::string> host_names = {};
+  std::vector<std::string> allowed_origins = {};
 
   /// Takes everything but the address and port of gossip from a configuration.
   [[nodiscard]] static LastStart of(const NodeConfig& config);

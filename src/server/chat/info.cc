@@ -4,6 +4,7 @@
 #include <array>
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
+#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include <cstdio>
 #include <optional>
@@ -12,6 +13,7 @@
 #include "answers/run/strategy.h"
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
+#include "api/json/sentence_json.h"
 #include "api/ollama/ollama.h"
 #include "base/encoding.h"
 #include "base/percent.h"
@@ -39,6 +41,15 @@ unsigned health_status(const NodeService::Status& status) {
   const bool asks_others =
       condition(status) == "no_model" && status.local_model.empty() && !status.peers_up.empty();
   return condition(status) == "ok" || asks_others ? 200 : 503;
+}
+
+/// Returns whether this reason for having no model ends without anybody's doing.
+bool ends_with_a_model(const Sentence& reason) {
+  const CodedSentence* const coded = reason.coded();
+  const std::string_view code = coded == nullptr ? "" : coded->wording->code;
+  if (code == "about") { return ends_with_a_model(std::get<Sentence>(coded->values.front())); }
+  return code == "still_pulling" || code == "arrange_measuring" || code == "other_model_loading" ||
+         code == "split_loading";
 }
 
 json::array to_array(const std::vector<std::string>& names) {
@@ -180,7 +191,13 @@ Response health_response(const NodeService::Status& status) {
       {"queue", json::object{{"waiting", status.queue_waiting}, {"running", status.queue_running}}},
       {"peers",
        json::object{{"up", to_array(status.peers_up)}, {"down", to_array(status.peers_down)}}}};
-  if (condition(status) == "no_model") { body["why_no_model"] = status.why_no_model.text(); }
+  if (condition(status) == "no_model") {
+    openai::JsonWriter coded;
+    openai::write_sentence(coded, status.why_no_model);
+    body["why_no_model"] = status.why_no_model.text();
+    body["why_no_model_coded"] = json::parse(coded.take());
+    body["model_is_coming"] = ends_with_a_model(status.why_no_model);
+  }
   return {.status = health_status(status), .body = json::serialize(body)};
 }
 

@@ -44,6 +44,7 @@ const namesOf = (proposals: Proposal[]) => [...new Set(proposals.map((it) => it.
 /** Says in one line what happens now. */
 function doing(answer: Answer): string {
   const w = words.value;
+  if (answer.awaited) return say(answer.awaited);
   const pending = answer.proposals.filter((it) => it.state === 'pending');
   const joins = answer.joins && nameOf(answer.joins);
   if (answer.text) return w.writes(joins ?? namesOf(pending)[0] ?? ownName.value);
