@@ -105,6 +105,7 @@ int ask_command(const CommandLine& line) {
   if (!ask) { return report(ask.error()); }
   const Result<NodeAddress> node = node_address(ask->node);
   if (!node) { return report("ask", node.error().message, kUsage); }
+  if (!ask->file_paths.empty()) { tell_whose_node("ask", ask->node); }
   std::optional<UnreadInputNotice> unread;
   if (!ask->reads_stdin && !has_piped_file(*ask)) { unread.emplace("ask", kAddDash); }
   return ask_once(*std::move(ask), [&node](AskPlace) { return node; });

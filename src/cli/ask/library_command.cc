@@ -237,6 +237,7 @@ int add_library(LibraryOptions options, const std::string& path) {
   const Result<FoundFiles> found = find_files_below(folder.string(), http::Libraries::kFilesMax);
   const Result<NodeAddress> node = found ? node_address(options.node) : found.error();
   if (!node) { return report("library", node.error().message, kUsage); }
+  tell_whose_node("library", options.node);
   return LibraryUpdate(options, *node).run(*found, folder);
 }
 
@@ -262,6 +263,7 @@ int library_command(const CommandLine& line) {
   if (words.size() != 2 || words[0] != "rm") {
     return report(options.wrong_usage("say add FOLDER or rm NAME"));
   }
+  if (!may_destroy("library", library.node)) { return kFailed; }
   const auto removed =
       fetch_for("library", library.node, {.method = "DELETE", .target = library_target(words[1])});
   if (!removed) { return removed.error(); }

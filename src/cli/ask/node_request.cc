@@ -1,6 +1,7 @@
 #include "cli/ask/node_request.h"
 
 #include <algorithm>
+#include <array>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
@@ -15,10 +16,13 @@
 
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
+#include "base/text.h"
 #include "cli/options/options.h"
 #include "daemon/settings/data_folder.h"
+#include "daemon/settings/node_config.h"
 #include "models/names.h"
 #include "platform/file.h"
+#include "platform/terminal.h"
 
 namespace murmur::cli {
 namespace {
@@ -120,6 +124,7 @@ NodeHealth fetch_health(AskPlace place, const NodeAddress& node) {
   NodeHealth found{text_at(*health, "status"), text_at(*health, "model")};
   found.name = text_at(*health, "node");
   found.why_no_model = text_at(*health, "why_no_model");
+  found.model_is_coming = flag_at(*health, "model_is_coming");
   found.context_tokens = count_at(*health, "context_tokens");
   const boost::json::object& queue = object_at(*health, "queue");
   found.jobs = count_at(queue, "waiting") + count_at(queue, "running");
@@ -210,6 +215,44 @@ std::vector<daemon::RunningNode> nodes_here() {
 Result<daemon::RunningNode> find_usual_node() {
   const Result<std::string> device_folder = daemon::default_data_folder();
   return choose_usual_node(nodes_here(), device_folder ? *device_folder : "");
+}
+
+std::optional<platform::OtherAccount> owner_of_usual_node() {
+  const std::vector<daemon::RunningNode> nodes = nodes_here();
+  const Result<std::string> device_folder = daemon::default_data_folder();
+  const auto usual = choose_usual_node(nodes, device_folder ? *device_folder : "");
+  const bool is_unlisted = usual && usual->pid == 0 && !nodes.empty() && nodes.back().pid == 0;
+  return is_unlisted ? platform::other_account_at(daemon::NodeConfig().port) : std::nullopt;
+}
+
+std::string belongs_to(const platform::OtherAccount& owner) {
+  return std::string("the node at ") + kDefaultNode + " belongs to " +
+         (owner.is_service ? "the system's service" : "another account") +
+         (owner.name.empty() ? "" : " (" + printable(owner.name) + ")");
+}
+
+void tell_whose_node(const std::string& command, const NodeFlags& flags) {
+  if (const auto owner = flags.url.empty() ? owner_of_usual_node() : std::nullopt) {
+    (void)report(command, belongs_to(*owner), kDone);
+  }
+}
+
+bool may_destroy(const std::string& command, const NodeFlags& flags) {
+  const auto owner = flags.url.empty() ? owner_of_usual_node() : std::nullopt;
+  if (!owner) { return true; }
+  (void)report(command, belongs_to(*owner), kDone);
+  if (owner->is_service || platform::is_root()) { return true; }
+  if (platform::is_in_foreground()) {
+    Output(platform::kErrors).write("This cannot be undone there. Type yes to go on: ");
+    std::array<char, 64> typed{};
+    (void)platform::read_some(platform::kInput, std::span(typed).first(typed.size() - 1));
+    if (trimmed(typed.data()) == "yes") { return true; }
+  }
+  (void)report(
+      command,
+      std::string("nothing was changed; if you mean that node, add --node ") + kDefaultNode,
+      kFailed);
+  return false;
 }
 
 NodeHealth health_of(AskPlace place, const daemon::RunningNode& node) {

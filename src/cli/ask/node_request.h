@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -12,6 +13,7 @@
 #include "cli/ask/node_address.h"
 #include "daemon/process/running_nodes.h"
 #include "net/http_client.h"
+#include "platform/accounts.h"
 
 namespace murmur::cli {
 
@@ -54,6 +56,7 @@ struct NodeHealth {
   std::uint64_t jobs = 0;  ///< running and waiting
   std::uint64_t context_tokens = 0;  ///< 0: unknown
   std::string why_no_model = {};     ///< only with the status "no_model"
+  bool model_is_coming = false;      ///< likewise: it is being chosen, downloaded or loaded
 };
 [[nodiscard]] NodeHealth fetch_health(AskPlace place, const NodeAddress& node);
 
@@ -81,5 +84,15 @@ struct NodeHealth {
 
 /// Looks for that node on this device.
 [[nodiscard]] Result<daemon::RunningNode> find_usual_node();
+
+/// Returns whose the node is that a command without --node comes upon; nothing if it is the user's.
+[[nodiscard]] std::optional<platform::OtherAccount> owner_of_usual_node();
+/// Returns "the node at URL belongs to ...".
+[[nodiscard]] std::string belongs_to(const platform::OtherAccount& owner);
+/// Says so if the command has come upon another account's node. Call it before storing there.
+void tell_whose_node(const std::string& command, const NodeFlags& flags);
+/// Does the same before what cannot be undone, and asks whether to go on. Root is not asked, nor
+/// are the users of the system's service. Returns false after it has reported the refusal.
+[[nodiscard]] bool may_destroy(const std::string& command, const NodeFlags& flags);
 
 }  // namespace murmur::cli

@@ -281,6 +281,10 @@ int batch_command(const CommandLine& line) {
   }
   const Result<NodeAddress> node = node_address(options->node);
   if (!node) { return report("batch", node.error().message, kUsage); }
+  using enum BatchOptions::Action;
+  if (options->action == Run) { tell_whose_node("batch", options->node); }
+  const bool destroys = options->action == Cancel || options->action == Delete;
+  if (destroys && !may_destroy("batch", options->node)) { return kFailed; }
   switch (options->action) {
     case BatchOptions::Action::List: return BatchRun(*options, *node).list();
     case BatchOptions::Action::Resume:

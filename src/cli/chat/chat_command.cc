@@ -9,6 +9,7 @@
 #include "base/text_decoder.h"
 #include "cli/ask/ask_input.h"
 #include "cli/ask/ask_options.h"
+#include "cli/ask/node_request.h"
 #include "cli/ask/talk.h"
 #include "cli/chat/chat_session.h"
 #include "cli/chat/edited_lines.h"
@@ -170,6 +171,7 @@ int chat_command(const CommandLine& line) {
   if (!options) { return report(options.error()); }
   const Result<NodeAddress> node = node_address(options->node);
   if (!node) { return report("chat", node.error().message, kUsage); }
+  tell_whose_node("chat", options->node);  // files may be attached at any time
   return chat(*std::move(options), [&node](AskPlace) { return node; });
 }
 

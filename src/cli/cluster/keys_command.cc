@@ -272,9 +272,12 @@ int show(const KeysOptions& keys, const std::string& json, Output& output) {
 int keys_command(const CommandLine& line) {
   Result<KeysOptions, Stop> keys = parse_keys(line);
   if (!keys) { return report(keys.error()); }
+  const NodeFlags named = keys->node;
   if (const auto found = complete(*keys); !found) {
     return report("keys", found.error().message, kUsage);
   }
+  const bool came_upon_it = keys->word == "rotate" && keys->node.url == kDefaultNode;
+  if (came_upon_it && !may_destroy("keys", named)) { return kFailed; }
   const Result<std::string, int> json = fetch_for("keys", keys->node, request_for(keys->word));
   if (!json) { return json.error(); }
   Output output(platform::kOutput);

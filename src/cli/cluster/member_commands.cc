@@ -61,6 +61,7 @@ int admit_command(const CommandLine& line) {
   const Result<AdmitOptions, Stop> admit = parse_admit(line);
   if (!admit) { return report(admit.error()); }
 
+  if (!admit->digits.empty() && !may_destroy("admit", admit->node)) { return kFailed; }
   net::HttpRequest request{.target = "/murmur/peers"};
   if (!admit->digits.empty()) { request = owner_post("/murmur/admit", "digits", admit->digits); }
   const Result<std::string, int> json = fetch_for("admit", admit->node, std::move(request));
@@ -121,6 +122,7 @@ std::string removal_text(const http::Removal& removal) {
 int remove_command(const CommandLine& line) {
   const Result<RemoveOptions, Stop> remove = parse_remove(line);
   if (!remove) { return report(remove.error()); }
+  if (!may_destroy("remove", remove->node)) { return kFailed; }
 
   const Result<std::string, int> json =
       fetch_for("remove", remove->node, owner_post("/murmur/remove", "member", remove->member));
@@ -261,6 +263,7 @@ int leave_command(const CommandLine& line) {
     if (is_outside && folder) {
       return leave_folder(*folder, "no running node is in a cluster, and ");
     }
+    if (!may_destroy("leave", leave->node)) { return kFailed; }
     leave->node.url = usual->url;
   }
   const Result<NodeAddress> node = node_address(leave->node);

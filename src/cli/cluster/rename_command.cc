@@ -54,6 +54,7 @@ Result<RenameOptions, Stop> parse_rename(const CommandLine& line) {
 int rename_command(const CommandLine& line) {
   const Result<RenameOptions, Stop> rename = parse_rename(line);
   if (!rename) { return report(rename.error()); }
+  tell_whose_node("rename", rename->node);
 
   net::HttpRequest request = owner_post("/murmur/rename");
   request.body = to_json(rename->wish);

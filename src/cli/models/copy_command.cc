@@ -71,6 +71,7 @@ int copy_command(const CommandLine& line) {
   if (!copy) { return report(copy.error()); }
   const Result<std::string> folder = models_folder(copy->data_folder);
   if (!folder) { return report("copy", folder.error().message, kUsage); }
+  tell_whose_node("copy", copy->node);
   const Result<std::string, int> json = fetch_for("copy", copy->node, {.target = "/murmur/peers"});
   if (!json) { return json.error(); }
   const Result<http::ClusterView> view = http::read_cluster(*json);

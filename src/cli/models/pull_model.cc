@@ -4,6 +4,8 @@
 #include <optional>
 #include <utility>
 
+#include "base/byte_text.h"
+#include "cli/ask/node_request.h"
 #include "cli/command.h"
 #include "cli/models/find_model.h"
 #include "cli/models/model_advice.h"
@@ -11,12 +13,16 @@
 #include "cli/options/options.h"
 #include "cli/terminal/command_context.h"
 #include "cli/terminal/units.h"
+#include "daemon/device/model_list.h"
+#include "daemon/settings/node_config.h"
 #include "engine/gguf_check.h"
+#include "models/advice.h"
 #include "models/hub.h"
 #include "models/names.h"
 #include "models/pull.h"
 #include "models/store.h"
 #include "platform/file.h"
+#include "platform/machine.h"
 
 namespace murmur::cli {
 namespace {
@@ -169,6 +175,39 @@ Result<models::Reference> reference_or_folder(const std::string& text) {
   return reference;
 }
 
+/// Returns a warning if the model of this pull would not fit into the free memory; else nothing.
+std::string lack_of_memory(const std::string& name, const PullProgress& progress) {
+  constexpr std::uint64_t kShrinkingMax = 3;  // from 16 bits a weight to about 5
+  const models::KnownModel* const known = models::find_known(name);
+  const std::uint64_t needed =
+      known != nullptr && known->quality > 0
+          ? split::whole_bytes(models::estimate_shape(*known), daemon::NodeConfig().context_tokens)
+          : progress.whole.value_or(0) / (progress.converts ? kShrinkingMax : 1);
+  const std::uint64_t free = platform::free_memory_bytes().value_or(UINT64_MAX);
+  if (needed <= free) { return ""; }
+  return "warning: this model needs about " + rounded_up_size(needed) + " of memory, and " +
+         rounded_down_size(free) +
+         " are free, so it runs very slowly unless members lend theirs; " +
+         "Ctrl-C stops the download, and murmur pull lists the models that fit";
+}
+
+/// Says how the device's running node would get the model, if that has another models folder.
+void tell_of_other_folder(const std::string& name, const std::string& folder) {
+  const Result<daemon::RunningNode> node = find_usual_node();
+  std::string line;
+  if (const auto owner = owner_of_usual_node()) {
+    line =
+        belongs_to(*owner) + ", and does not get this model; pull it on its page" +
+        (owner->is_service ? ", or run: sudo -u murmur murmur pull --data /var/lib/murmur " + name
+                           : "");
+  } else if (node && !node->data_folder.empty() &&
+             !daemon::is_same_file(node->data_folder + "/models", folder)) {
+    line = "the node at " + node->url +
+           " has another folder; it gets the model if you add --data " + node->data_folder;
+  }
+  if (!line.empty()) { (void)report("pull", line, kDone); }
+}
+
 std::string stopped_text(const models::PullProgress& progress) {
   if (progress.done == 0) { return "stopped"; }
   const std::string of = progress.whole ? " of " + bytes_text(*progress.whole) : "";
@@ -187,7 +226,12 @@ Result<models::Pulled, int> pull_model(const PullOptions& options, const std::st
   PullProgressView view(command.errors);
   models::PullProgress progress;
   bool is_called_off = false;
+  std::string warning;
   const auto on_progress = [&](const models::PullProgress& now) {
+    if (warning.empty() && now.whole != progress.whole) {
+      warning = lack_of_memory(options.what, now);
+      if (!warning.empty()) { view.say(warning); }
+    }
     progress = now;
     view.tick(now);
     is_called_off = options.watch && !options.watch(now);
@@ -218,6 +262,7 @@ int pull_command(const CommandLine& line) {
   if (!folder) { return report("pull", folder.error().message, kUsage); }
   Output output(platform::kOutput);
   if (!options->what.empty()) {
+    if (options->data_folder.empty()) { tell_of_other_folder(options->what, *folder); }
     const Result<models::Pulled, int> pulled = pull_model(*options, *folder);
     if (pulled) { tell(output, *pulled, models::Store(*folder)); }
     return pulled ? kDone : pulled.error();

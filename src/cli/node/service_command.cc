@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <chrono>
 #include <filesystem>
 #include <optional>
@@ -5,21 +6,59 @@
 #include <thread>
 #include <vector>
 
+#include "base/key_spelling.h"
 #include "cli/command.h"
 #include "cli/models/find_model.h"
+#include "cli/options/flat_toml.h"
 #include "cli/options/options.h"
 #include "cli/terminal/output.h"
 #include "daemon/process/running_nodes.h"
 #include "daemon/settings/data_folder.h"
 #include "platform/desktop.h"
 #include "platform/process.h"
+#include "platform/text_files.h"
 
 namespace murmur::cli {
 namespace {
 
+/// Returns the flags that give the service the access of the last start, except those that its
+/// settings have. Adds a line about that access to `told`.
+Result<std::vector<std::string>> access_flags(const daemon::LastStart& last,
+                                              const std::string& settings, std::string& told) {
+  Result<std::vector<Setting>> given = std::vector<Setting>();
+  if (!settings.empty()) {
+    const Result<std::string> text = read_text_file(settings, 1U << 20U);
+    given = text ? parse_flat_toml(*text) : text.error();
+  }
+  if (!given) { return Error{"--settings " + settings + ": " + given.error().message}; }
+  const auto is_given = [&](const char* key) {
+    return std::ranges::any_of(*given, [&](const Setting& it) { return is_same_key(it.key, key); });
+  };
+  std::vector<std::string> flags;
+  const auto keep = [&](const char* key, const std::string& value) {
+    if (value.empty() || is_given(key)) { return; }
+    flags.insert(flags.end(), {std::string("--") + key, value});
+    told += "it keeps --" + std::string(key) + " " + value + " of the last start\n";
+  };
+  keep("host", last.host);
+  keep("api-key-file", last.api_key_path);
+  keep("tls-cert", last.tls_certificate_path);
+  keep("tls-key", last.tls_key_path);
+  for (const std::string& name : last.host_names) { keep("host-name", name); }
+  for (const std::string& origin : last.allowed_origins) { keep("allow-origin", origin); }
+  if (last.host.empty() && !last.api_address.empty() && !is_given("host")) {
+    told +=
+        "it drops --host " + last.api_address + ", whose keys an earlier release has not noted\n";
+  }
+  if (last.api_key_path.empty() && last.tls_key_path.empty() && settings.empty()) {
+    told += "it has no API keys and no certificate; --settings FILE can give it those\n";
+  }
+  return flags;
+}
+
 /// Returns the command of the service. It gets neither this shell's folder nor its variables.
 Result<std::vector<std::string>> service_line(const std::string& data_folder,
-                                              const std::string& settings) {
+                                              const std::string& settings, std::string& told) {
   const Result<std::string> folder = data_folder_or_default(data_folder);
   if (!folder) { return folder.error(); }
   if (const auto keys = daemon::keyring_in(*folder); keys && keys->empty()) {
@@ -30,11 +69,15 @@ Result<std::vector<std::string>> service_line(const std::string& data_folder,
     return Error{"its node runs now; stop that first with murmur stop"};
   }
   std::error_code error;
-  std::vector<std::string> words{platform::own_program().string(), "up", "--data",
-                                 std::filesystem::absolute(*folder, error).string()};
-  if (settings.empty()) { return words; }
-  words.insert(words.end(), {"--config", std::filesystem::canonical(settings, error).string()});
-  if (error) { return Error{"--settings " + settings + ": " + error.message()}; }
+  std::vector<std::string> words{platform::own_program().string(), "up", "--existing-data",
+                                 "--data", std::filesystem::absolute(*folder, error).string()};
+  if (!settings.empty()) {
+    words.insert(words.end(), {"--config", std::filesystem::canonical(settings, error).string()});
+    if (error) { return Error{"--settings " + settings + ": " + error.message()}; }
+  }
+  const auto access = access_flags(daemon::last_start_in(*folder), settings, told);
+  if (!access) { return access.error(); }
+  words.insert(words.end(), access->begin(), access->end());
   return words;
 }
 
@@ -69,11 +112,10 @@ int await_node(const std::string& data_folder) {
 int service_command(const CommandLine& line) {
   Options options(
       {"service",
-       "Makes this device's node start by itself, as murmur up does, with the model, name and "
-       "port\n"
-       "of its last start. On Linux it starts with the machine; on macOS and Windows, when you "
-       "log\n"
-       "in. It needs no administrator. uninstall keeps the cluster, the models and all other data.",
+       "Makes this device's node start by itself, as murmur up does, with the model, name,\n"
+       "address, keys and certificate of its last start. On Linux it starts with the machine; on\n"
+       "macOS and Windows, when you log in. It needs no administrator. uninstall keeps the\n"
+       "cluster, the models and all other data.",
        "install|uninstall [FLAGS]", "murmur service install\nmurmur service uninstall"});
   std::string data_folder;
   std::string settings;
@@ -86,14 +128,15 @@ int service_command(const CommandLine& line) {
   if (verb != "install" && verb != "uninstall") {
     return report(options.wrong_usage("say install or uninstall"));
   }
+  std::string told;
   const auto words =
-      verb == "install" ? service_line(data_folder, settings) : std::vector<std::string>();
+      verb == "install" ? service_line(data_folder, settings, told) : std::vector<std::string>();
   if (!words) { return report("service", words.error().message, kUsage); }
   const Result<std::string> done =
       words->empty() ? platform::uninstall_service() : platform::install_service(*words);
   if (!done) { return report("service", done.error().message, kFailed); }
-  Output(platform::kOutput).write(*done);
-  return words->empty() ? kDone : await_node(words->at(3));
+  Output(platform::kOutput).write(*done + told);
+  return words->empty() ? kDone : await_node(words->at(4));
 }
 
 }  // namespace murmur::cli

@@ -1,5 +1,6 @@
 #include "platform/desktop.h"
 
+#include "platform/accounts.h"
 #include "platform/windows/win32.h"
 // It needs that one first.
 #include <shellapi.h>
@@ -23,6 +24,9 @@ bool shell_opens(const std::wstring& what, const std::wstring& arguments, int sh
 }
 
 }  // namespace
+
+std::optional<OtherAccount> other_account_at(std::uint16_t /*port*/) { return OtherAccount(); }
+bool is_root() { return false; }
 
 bool has_own_console() {
   std::array<DWORD, 2> processes{};
