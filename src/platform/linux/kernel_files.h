@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/time.h"
+#include "platform/machine.h"
 
 // Reads /proc and /sys. `root` stands before all paths.
 
@@ -21,6 +22,9 @@ inline constexpr int kCloseRangeCall = 436;
 [[nodiscard]] std::optional<std::uint64_t> free_memory_below(const std::string& root);
 [[nodiscard]] std::optional<std::uint64_t> total_memory_below(const std::string& root);
 [[nodiscard]] std::string device_type_below(const std::string& root);
+/// Counts the `allowed` hardware threads, with a `quota` as in Cores. Leaves Cores::times empty.
+[[nodiscard]] Cores cores_below(const std::string& root, const std::vector<std::size_t>& allowed,
+                                double quota);
 
 /// The memory of a process, in bytes; 0 if it is not known.
 struct Pages {

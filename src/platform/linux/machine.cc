@@ -13,6 +13,7 @@
 #include <set>
 #include <sstream>
 
+#include "platform/core_choice.h"
 #include "platform/file.h"
 #include "platform/linux/kernel_files.h"
 
@@ -103,18 +104,6 @@ std::vector<std::size_t> allowed_cores() {
     if (CPU_ISSET(core, &set)) { cores.push_back(core); }
   }
   return cores;
-}
-
-/// Two threads on one core compute no faster than one.
-std::uint32_t count_without_siblings(const std::vector<std::size_t>& cores) {
-  std::set<std::string> siblings;
-  for (const std::size_t core : cores) {
-    const std::string name = "cpu" + std::to_string(core);
-    const std::string list =
-        first_line("/sys/devices/system/cpu/" + name + "/topology/thread_siblings_list");
-    siblings.insert(list.empty() ? name : list);
-  }
-  return static_cast<std::uint32_t>(siblings.size());
 }
 
 /// Returns "QUOTA PERIOD" of the control group in this folder. Version 1 has a file for each.
@@ -209,14 +198,29 @@ std::uint64_t own_memory_of(int process) {
   return pages.resident - std::min(pages.resident, pages.of_files);
 }
 
+Cores cores_below(const std::string& root, const std::vector<std::size_t>& allowed, double quota) {
+  std::set<std::string> whole;  // two threads on one core compute no faster than one
+  std::vector<std::uint64_t> capacities;
+  std::vector<std::uint64_t> clocks;
+  for (const std::size_t core : allowed) {
+    const std::string folder = root + "/sys/devices/system/cpu/cpu" + std::to_string(core);
+    const std::string siblings = first_line(folder + "/topology/thread_siblings_list");
+    if (!whole.insert(siblings.empty() ? folder : siblings).second) { continue; }
+    // ARM's little cores differ most in capacity. On x86 that is often the same for all cores.
+    capacities.push_back(number_after(folder + "/cpu_capacity").value_or(0));
+    clocks.push_back(number_after(folder + "/cpufreq/cpuinfo_max_freq").value_or(0));
+  }
+  const std::uint32_t fast = std::min(cores_worth_using(capacities), cores_worth_using(clocks));
+  Cores cores{.threads = std::max(1U, static_cast<std::uint32_t>(allowed.size())), .quota = quota};
+  // With one thread more than the quota, the kernel stops all of them for a part of the time.
+  cores.usable = std::clamp(static_cast<std::uint32_t>(quota), 1U, fast);
+  cores.spare = std::max(1U, static_cast<std::uint32_t>(whole.size())) - cores.usable;
+  return cores;
+}
+
 Cores own_cores() {
   std::vector<std::size_t> allowed = allowed_cores();
-  const std::uint32_t whole = std::max(1U, count_without_siblings(allowed));
-  Cores cores{.threads = std::max(1U, static_cast<std::uint32_t>(allowed.size())),
-              .quota = granted_here()};
-  // With one thread more than the quota, the kernel stops all of them for a part of the time.
-  cores.usable = std::clamp(static_cast<std::uint32_t>(cores.quota), 1U, whole);
-  cores.spare = whole - cores.usable;
+  Cores cores = cores_below("", allowed, granted_here());
   // The sum over all cores is more exact than the values for each core.
   if (cores.threads == ::sysconf(_SC_NPROCESSORS_ONLN)) { allowed.clear(); }
   const auto stat = std::make_shared<File>(File::open("/proc/stat", File::kRead));

@@ -38,6 +38,76 @@ TEST(GrantedCores, HaveNoLimitWithoutAQuota) {
   EXPECT_FALSE(granted_cores("100000"));
 }
 
+/// Cores of one kind, with the numbers that Linux shows for them; 0: it has no such file.
+struct CoreKind {
+  std::size_t cores = 0;
+  std::size_t threads_each = 1;
+  int megahertz = 0;
+  int capacity = 0;
+};
+
+// These layouts are written from public descriptions of the processors, and their capacities are
+// approximate. None was recorded on a machine of ours.
+Cores cores_of(const std::vector<CoreKind>& kinds, double quota = 1024) {
+  const ScratchFolder root = *ScratchFolder::make();
+  std::vector<std::size_t> threads;
+  for (const CoreKind& kind : kinds) {
+    const std::size_t start = threads.size();
+    for (std::size_t i = 0; i < kind.cores * kind.threads_each; ++i) {
+      threads.push_back(start + i);
+      const std::string cpu =
+          root.path() + "/sys/devices/system/cpu/cpu" + std::to_string(start + i);
+      std::filesystem::create_directories(cpu + "/topology");
+      std::filesystem::create_directories(cpu + "/cpufreq");
+      const std::size_t first = start + i - (i % kind.threads_each);
+      std::ofstream(cpu + "/topology/thread_siblings_list")
+          << first << (kind.threads_each > 1 ? "-" + std::to_string(first + 1) : "") << "\n";
+      if (kind.megahertz > 0) {
+        std::ofstream(cpu + "/cpufreq/cpuinfo_max_freq") << kind.megahertz << "000\n";
+      }
+      if (kind.capacity > 0) { std::ofstream(cpu + "/cpu_capacity") << kind.capacity << "\n"; }
+    }
+  }
+  return cores_below(root.path(), threads, quota);
+}
+
+TEST(UsableCores, IncludeIntelsEfficientCores) {
+  EXPECT_EQ(cores_of({{2, 2, 4400}, {8, 1, 3300}}).usable, 10U) << "Core i5-1235U";
+  EXPECT_EQ(cores_of({{8, 2, 5000}, {4, 1, 3800}}).usable, 12U) << "Core i7-12700K";
+  EXPECT_EQ(cores_of({{4, 1, 4800, 1024}, {4, 1, 3700, 680}}).usable, 8U) << "Core Ultra 7 258V";
+}
+
+TEST(UsableCores, LeaveIntelsLowPowerCoresToOtherPrograms) {
+  const Cores cores = cores_of({{6, 2, 4800, 1024}, {8, 1, 3800, 1024}, {2, 1, 2500, 1024}});
+  EXPECT_EQ(cores.usable, 14U) << "Core Ultra 7 155H";
+  EXPECT_EQ(cores.spare, 2U);
+  EXPECT_EQ(cores.threads, 22U);
+  EXPECT_EQ(cores_of({{2, 2, 4300}, {8, 1, 3600}, {2, 1, 2100}}).usable, 10U) << "Ultra 5 125U";
+}
+
+TEST(UsableCores, CountTwoThreadsOfACoreOnce) {
+  EXPECT_EQ(cores_of({{8, 2, 4400}}).usable, 8U) << "Ryzen 7 5800H";
+  EXPECT_EQ(cores_of({{4, 2, 5100}, {8, 2, 3300}}).usable, 12U) << "Ryzen AI 9 HX 370";
+}
+
+TEST(UsableCores, IncludeArmsLittleCoresOnlyWhereThatIsFaster) {
+  EXPECT_EQ(cores_of({{4, 1, 1800, 400}, {4, 1, 2400, 1024}}).usable, 4U) << "RK3588";
+  EXPECT_EQ(cores_of({{4, 1, 1416, 380}, {2, 1, 1800, 1024}}).usable, 6U) << "RK3399";
+  EXPECT_EQ(cores_of({{4, 1, 2400, 1024}}).usable, 4U) << "Raspberry Pi 5";
+}
+
+TEST(UsableCores, AreAllIfTheKernelShowsNoSpeedsAndAtLeastOne) {
+  EXPECT_EQ(cores_of({{6}}).usable, 6U);
+  EXPECT_EQ(cores_of({}).usable, 1U);
+  EXPECT_EQ(cores_of({}).spare, 0U);
+}
+
+TEST(UsableCores, StayWithinTheQuota) {
+  const Cores cores = cores_of({{2, 2, 4400}, {8, 1, 3300}}, 2.5);
+  EXPECT_EQ(cores.usable, 2U);
+  EXPECT_EQ(cores.spare, 8U);
+}
+
 class FreeMemory : public ::testing::Test {
  protected:
   void write(const std::string& path, const std::string& text) {

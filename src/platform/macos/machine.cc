@@ -78,12 +78,18 @@ std::uint64_t own_memory_of(int process) {
 }
 
 Cores own_cores() {
-  const auto count = [](const char* name) {
-    return static_cast<std::uint32_t>(kernel_number(name));
+  const auto count = [](const std::string& name) {
+    return static_cast<std::uint32_t>(kernel_number(name.c_str()));
   };
   const std::uint32_t all = std::max(1U, count("hw.physicalcpu"));
-  // The engine's threads wait for each other, so the slow kind of cores would hold up the fast one.
-  const std::uint32_t fast = std::min(all, count("hw.perflevel0.physicalcpu"));
+  // The engine's threads wait for each other, so "Efficiency" cores would hold up the others. The
+  // M5 Pro and Max have "Super" cores above their "Performance" cores.
+  std::uint32_t fast = 0;
+  for (std::uint32_t i = 0; i < count("hw.nperflevels"); ++i) {
+    const std::string level = "hw.perflevel" + std::to_string(i);
+    if (i > 0 && kernel_words((level + ".name").c_str()) != "Performance") { break; }
+    fast = std::min(all, fast + count(level + ".physicalcpu"));
+  }
   const std::uint32_t usable = fast > 0 ? fast : all;
   return {std::max(1U, count("hw.logicalcpu")), usable, all - usable, core_times};
 }

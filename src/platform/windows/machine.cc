@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "platform/core_choice.h"
 #include "platform/process.h"
 #include "platform/windows/win32.h"
 // This needs the headers of Windows.
@@ -58,12 +59,23 @@ Cores own_cores() {
   std::vector<SYSTEM_LOGICAL_PROCESSOR_INFORMATION> parts(
       size / sizeof(SYSTEM_LOGICAL_PROCESSOR_INFORMATION));
   if (::GetLogicalProcessorInformation(parts.data(), &size) == 0) { parts.clear(); }
-  const auto cores = std::ranges::count(parts, RelationProcessorCore,
-                                        &SYSTEM_LOGICAL_PROCESSOR_INFORMATION::Relationship);
+  ULONG_PTR with_level_3 = 0;
+  for (const auto& it : parts) {
+    if (it.Relationship == RelationCache && it.Cache.Level == 3) {
+      with_level_3 |= it.ProcessorMask;
+    }
+  }
+  // Intel's low-power cores lack that cache, and run at little more than half of the clock.
+  std::vector<std::uint64_t> speeds;
+  for (const auto& it : parts) {
+    if (it.Relationship != RelationProcessorCore) { continue; }
+    speeds.push_back((it.ProcessorMask & with_level_3) != 0 ? 100 : 55);
+  }
   SYSTEM_INFO system{};
   ::GetSystemInfo(&system);
-  return {system.dwNumberOfProcessors, std::max(1U, static_cast<std::uint32_t>(cores)), 0,
-          system_times};
+  const std::uint32_t usable = cores_worth_using(speeds);
+  const std::uint32_t all = std::max(1U, static_cast<std::uint32_t>(speeds.size()));
+  return {system.dwNumberOfProcessors, usable, all - usable, system_times};
 }
 
 std::string device_type() {
