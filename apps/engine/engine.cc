@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
+#include <span>
 #include <string>
 
 #include "base/encoding.h"
@@ -84,6 +85,15 @@ bool listen_on_loopback_instead(int argc, char** argv) {
   return true;
 }
 
+/// Gives a flag of llama.cpp a default of ours. llama.cpp warns if its variable is set too.
+void set_default(std::span<char*> arguments, std::initializer_list<std::string_view> flag,
+                 const char* variable, const std::string& value) {
+  const bool has_flag = std::ranges::find_first_of(arguments, flag) != arguments.end();
+  if (!has_flag && platform::variable(variable).empty()) {
+    platform::set_variable(variable, value);
+  }
+}
+
 int print_architectures() {
   for (const engine::Architecture& it : engine::kArchitectures) {
     std::printf("%s%s%s%s%s\n", std::string(it.name).c_str(), it.is_recurrent ? " recurrent" : "",
@@ -126,11 +136,13 @@ int run_engine(int argc, char** argv) {
   if (!platform::kHasUnixSockets && !listen_on_loopback_instead(argc, argv)) {
     return kCannotRunHere;
   }
+  const std::span<char*> arguments(argv, argv + argc);
   // llama.cpp's own default has changed since earlier releases.
-  const bool has_port = std::count(argv, argv + argc, std::string_view("--port")) > 0;
-  if (!has_port && platform::variable("LLAMA_ARG_PORT").empty()) {
-    platform::set_variable("LLAMA_ARG_PORT", "8080");
-  }
+  set_default(arguments, {"--port"}, "LLAMA_ARG_PORT", "8080");
+  // These are the cores that --measure-speed measures. llama.cpp would take two of a hybrid Intel
+  // laptop's ten, and half of those on Windows.
+  set_default(arguments, {"--threads", "-t"}, "LLAMA_ARG_THREADS",
+              std::to_string(engine::CoreUse().cores()));
   static char name[] = "murmur engine";
   argv[1] = name;
   return llama_server(argc - 1, argv + 1);
