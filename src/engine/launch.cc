@@ -85,6 +85,14 @@ std::vector<std::string> seeing_arguments(const EngineConfig& config, const Gguf
   return {"--mmproj", model.projector, "--no-picture-urls"};
 }
 
+/// Weights that stay mapped from their file can be much slower to multiply. But only those can be
+/// dropped when memory is short.
+bool copies_weights(const EngineConfig& config, const GgufSummary& model,
+                    std::optional<std::uint64_t> free_bytes) {
+  return config.stock_program.empty() && !config.memory_bytes &&
+         2 * model.bytes < free_bytes.value_or(0);
+}
+
 struct OwnedFlag {
   std::string_view flag;
   std::string_view instead;
@@ -203,9 +211,10 @@ std::vector<std::string> engine_arguments(const EngineConfig& config, const Gguf
   const auto seeing = seeing_arguments(config, model);
   arguments.insert(arguments.end(), seeing.begin(), seeing.end());
   // llama.cpp would put the projector on any GPU, and takes lenders for GPUs.
-  if (!seeing.empty() && (!on_gpu || !config.lent.empty())) {
-    arguments.emplace_back("--no-mmproj-offload");
-  }
+  const std::uint64_t to_see = seeing.empty() ? 0 : memory_to_see(model.projector_bytes);
+  const bool sees_on_gpu =
+      on_gpu && config.lent.empty() && (!config.card || to_see <= config.card->bytes / 2);
+  if (!seeing.empty() && !sees_on_gpu) { arguments.emplace_back("--no-mmproj-offload"); }
   if (seeing.empty() && config.stock_program.empty() && model.is_reranker) {
     arguments.emplace_back("--no-picture-urls");  // llama.cpp would fetch them, and then fail
   }
@@ -231,17 +240,16 @@ std::vector<std::string> engine_arguments(const EngineConfig& config, const Gguf
   } else if (!config.rpc_workers.empty()) {
     arguments.insert(arguments.end(), {"--rpc", joined_by(config.rpc_workers, ",")});
   } else if (on_gpu && config.card) {
-    // llama.cpp would also use further cards, which nothing has checked or counted.
+    // llama.cpp would also use further cards, which nothing has checked or counted. It books the
+    // projector on the wrong device if the backend was loaded after the processor's.
+    const std::uint64_t margin = config.card->spare_bytes + (sees_on_gpu ? to_see : 0);
     arguments.insert(arguments.end(), {"--device", config.card->device, "--fit-target",
-                                       std::to_string(config.card->spare_bytes >> 20U)});
+                                       std::to_string(margin >> 20U)});
   } else if (!on_gpu) {
     // Otherwise llama.cpp would use a GPU whose backend was compiled in. It treats workers as
     // devices too.
     arguments.insert(arguments.end(), {"--device", "none"});
-    // Weights that stay mapped from their file can be much slower to multiply. But only those can
-    // be dropped when memory is short.
-    if (config.stock_program.empty() && !config.memory_bytes &&
-        2 * model.bytes < free_bytes.value_or(0)) {
+    if (copies_weights(config, model, free_bytes)) {
       arguments.insert(arguments.end(), {"--load-mode", "none"});
     } else if (must_stay_on_disk(config, model, free_bytes)) {
       arguments.emplace_back("--no-repack");

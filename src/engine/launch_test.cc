@@ -47,6 +47,19 @@ TEST(Launch, UsesOnlyTheCardThatWasChecked) {
   EXPECT_EQ(value_of(engine_arguments(config, {}, "/s.sock", false), "--device"), "none");
 }
 
+TEST(Launch, LeavesRoomForTheProjectorOnTheCardOrKeepsItOff) {
+  constexpr std::uint64_t kMiB = 1U << 20U;
+  const GgufSummary model{.projector = "/m/eyes.gguf", .projector_bytes = 900 * kMiB};
+  const auto on_card_of = [&](std::uint64_t mib) {
+    const EngineConfig config{.card = {{.bytes = mib * kMiB, .spare_bytes = 100 * kMiB}}};
+    return engine_arguments(config, model, "/s.sock", true);
+  };
+  EXPECT_EQ(value_of(on_card_of(6000), "--fit-target"), "1238");
+  EXPECT_EQ(std::ranges::count(on_card_of(6000), "--no-mmproj-offload"), 0);
+  EXPECT_EQ(value_of(on_card_of(2000), "--fit-target"), "100");
+  EXPECT_EQ(std::ranges::count(on_card_of(2000), "--no-mmproj-offload"), 1);
+}
+
 TEST(Launch, CopiesTheWeightsOnlyWhereMemoryIsPlentiful) {
   const auto mode = [](const EngineConfig& config, std::optional<std::uint64_t> free_bytes) {
     return value_of(engine_arguments(config, {.bytes = 1000}, "/s.sock", false, free_bytes),
