@@ -19,9 +19,8 @@
 #include <vector>
 
 #include "base/numbers.h"
-#include "engine/core_use.h"
 #include "gpu_choice.h"
-#include "lend/lent_backend.h"
+#include "measure_speed.h"
 #include "platform/process.h"
 
 namespace murmur {
@@ -48,7 +47,7 @@ using Backend = std::unique_ptr<ggml_backend, Free<ggml_backend_free>>;
 using Context = std::unique_ptr<ggml_context, Free<ggml_free>>;
 using Buffer = std::unique_ptr<ggml_backend_buffer, Free<ggml_backend_buffer_free>>;
 
-/// Returns the time that `backend` needs to multiply this many tokens by the matrices: the best of
+/// Returns the time that a GPU needs to multiply this many tokens by the matrices: the best of
 /// several tries, or infinity if it fails.
 double seconds_for(ggml_backend_t backend, std::int64_t tokens) {
   const std::size_t tensors = 2 * kMatrices + 1;
@@ -66,11 +65,6 @@ double seconds_for(ggml_backend_t backend, std::int64_t tokens) {
   const Buffer buffer(ggml_backend_alloc_ctx_tensors(context.get(), backend));
   if (buffer == nullptr) { return std::numeric_limits<double>::infinity(); }
   ggml_backend_buffer_clear(buffer.get(), 0);
-  const lend::Repacker repacker;  // the engine's kernels need it, and zeros stay as they are
-  for (int i = 0; i < kMatrices && ggml_backend_is_cpu(backend); ++i) {
-    ggml_tensor& product = *ggml_graph_node(graph, i);
-    if (repacker.suits(product)) { repacker.mark(*product.src[0]); }
-  }
 
   // The first run compiles the GPU's programs; the others are measured for a while.
   constexpr double kMeasured = 0.2;
@@ -206,17 +200,19 @@ int measure_gpu(bool has_details) {
   const Backend gpu(ggml_backend_dev_init(device, nullptr));
   const Backend processor(ggml_backend_cpu_init());
   if (gpu == nullptr || processor == nullptr) { return 1; }
-  ggml_backend_cpu_set_n_threads(processor.get(), static_cast<int>(engine::CoreUse().cores()));
+  ggml_backend_cpu_set_n_threads(processor.get(), 1);
   if (!computes_alike(gpu.get(), processor.get())) { return fail(name + " computes wrongly"); }
-  const double own_token = seconds_for(processor.get(), 1);
+  const auto own = measure_usual_speeds();
+  if (!own) { return fail("its test needs 100 MB of free memory"); }
+  const auto bytes = static_cast<double>(ggml_row_size(kWeights, kWidth) * kWidth * kMatrices);
+  const double own_token = bytes / own->decode;
   const double token = seconds_for(gpu.get(), 1);
   // Generation dominates the time. A GPU emulated in software would take minutes for a batch.
   const bool is_slow = token > 2 * own_token;
-  const double own_batch = is_slow ? kBatch * own_token : seconds_for(processor.get(), kBatch);
+  const double own_batch = kBatch * (is_slow ? own_token : bytes / own->prefill);
   const double batch = is_slow ? kBatch * token : seconds_for(gpu.get(), kBatch);
   if (std::isinf(batch)) { return fail(name + " has too little free memory"); }
   if (has_details) {
-    const auto bytes = static_cast<double>(ggml_row_size(kWeights, kWidth) * kWidth * kMatrices);
     std::printf("card %s %zu %d %.0f %.0f ", ggml_backend_dev_name(device), free,
                 kIsMac || ggml_backend_dev_type(device) == GGML_BACKEND_DEVICE_TYPE_IGPU,
                 bytes / token, bytes * kBatch / batch);

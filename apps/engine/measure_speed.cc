@@ -159,21 +159,30 @@ double speed_of(const std::vector<Core>& cores, ggml_type type, std::size_t byte
   return sum * static_cast<double>(tokens);
 }
 
-int print_speeds(unsigned threads, bool has_details) {
+/// Returns so many cores, or all usable ones for 0. Returns none if memory is short.
+std::vector<Core> make_cores(unsigned threads) {
   // The repacking logs each tensor.
   ggml_log_set([](ggml_log_level /*level*/, const char* /*text*/, void* /*context*/) {}, nullptr);
-  const platform::Cores own = platform::own_cores();
-  std::vector<Core> cores(threads > 0 ? std::min(threads, own.usable) : own.usable);
-  const std::size_t most = std::max<std::size_t>(kWeightsBytes / cores.size(), 5U << 20U);
+  const unsigned usable = platform::own_cores().usable;
+  std::vector<Core> cores(threads > 0 ? std::min(threads, usable) : usable);
+  const std::size_t bytes = std::max<std::size_t>(kWeightsBytes / cores.size(), 5U << 20U);
   for (Core& it : cores) {
     it.processor.reset(ggml_backend_cpu_init());
     ggml_backend_cpu_set_n_threads(it.processor.get(), 1);
-    it.weights.reset(ggml_backend_alloc_buffer(it.processor.get(), most));
-    if (!it.weights) {
-      std::fputs("murmur engine --measure-speed: it needs 100 MB of free memory\n", stderr);
-      return 1;
-    }
+    it.weights.reset(ggml_backend_alloc_buffer(it.processor.get(), bytes));
+    if (!it.weights) { return {}; }
   }
+  return cores;
+}
+
+int print_speeds(unsigned threads, bool has_details) {
+  const platform::Cores own = platform::own_cores();
+  const std::vector<Core> cores = make_cores(threads);
+  if (cores.empty()) {
+    std::fputs("murmur engine --measure-speed: it needs 100 MB of free memory\n", stderr);
+    return 1;
+  }
+  const std::size_t most = ggml_backend_buffer_get_size(cores[0].weights.get());
   // A very slow or busy device measures less, so that it ends before its caller gives up.
   const double hurry_at = wall_seconds() + 25;
   std::map<split::WeightType, std::vector<double>> speeds;
@@ -202,6 +211,19 @@ int print_speeds(unsigned threads, bool has_details) {
 }
 
 }  // namespace
+
+std::optional<UsualSpeeds> measure_usual_speeds() {
+  const std::vector<Core> cores = make_cores(0);
+  if (cores.empty()) { return std::nullopt; }
+  const std::size_t most = ggml_backend_buffer_get_size(cores[0].weights.get());
+  const double share = std::min(platform::own_cores().quota, 1.0);
+  UsualSpeeds best;
+  for (int i = 0; i < 3; ++i) {  // other programs can only slow it down
+    best.decode = std::max(best.decode, share * speed_of(cores, GGML_TYPE_Q4_K, most, 1));
+    best.prefill = std::max(best.prefill, share * speed_of(cores, GGML_TYPE_Q4_K, 0, kStepTokens));
+  }
+  return best;
+}
 
 int measure_speed(int argc, char** argv, bool has_details) {
   unsigned threads = 0;
