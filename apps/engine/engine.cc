@@ -7,6 +7,7 @@
 #include <string>
 
 #include "base/encoding.h"
+#include "base/numbers.h"
 #include "chat_manners.h"
 #include "engine/families.h"
 #include "engine_level.h"
@@ -121,7 +122,10 @@ int run_engine(int argc, char** argv) {
   take_no_picture_urls(argc, argv);
   const std::string_view first = argc > 2 ? argv[2] : "";
   const bool has_details = first.starts_with("--measure-") && take_switch(argc, argv, "--details");
-  if (first == "--measure-gpu") { return measure_gpu(has_details); }
+  if (first == "--measure-gpu") {
+    const auto rank = as_number_within<std::size_t>(argc > 3 ? argv[3] : "", 0, SIZE_MAX);
+    return measure_gpu(rank.value_or(0), has_details);
+  }
   if (first == "--measure-speed") { return measure_speed(argc - 3, argv + 3, has_details); }
   if (first == "--abilities" && argc == 4) { return print_abilities(argv[3]); }
   if (first == "--architectures") { return print_architectures(); }

@@ -11,6 +11,7 @@
 #include <cstdio>
 #include <filesystem>
 #include <limits>
+#include <map>
 #include <memory>
 #include <random>
 #include <string>
@@ -142,16 +143,19 @@ std::filesystem::path gpu_backend() {
   return {};
 }
 
-/// Loads the backend if there is one. Returns the device that llama.cpp will use, which may
-/// also belong to a backend that was compiled in; null if there is none.
-ggml_backend_dev_t find_gpu() {
+/// Loads the backend if there is one. Returns the GPUs, the most promising first. They may also
+/// belong to a backend that was compiled in.
+std::vector<ggml_backend_dev_t> find_gpus() {
   load_gpu_backend();
-  std::vector<DeviceType> types;
+  std::vector<GpuFacts> devices;
   for (std::size_t i = 0; i < ggml_backend_dev_count(); ++i) {
-    types.push_back(ggml_backend_dev_type(ggml_backend_dev_get(i)));
+    GpuFacts& it = devices.emplace_back(GpuFacts{ggml_backend_dev_type(ggml_backend_dev_get(i))});
+    std::size_t free = 0;
+    ggml_backend_dev_memory(ggml_backend_dev_get(i), &free, &it.total_bytes);
   }
-  const auto used = used_gpu(types);
-  return used ? ggml_backend_dev_get(*used) : nullptr;
+  std::vector<ggml_backend_dev_t> gpus;
+  for (const std::size_t i : ranked_gpus(devices)) { gpus.push_back(ggml_backend_dev_get(i)); }
+  return gpus;
 }
 
 }  // namespace
@@ -171,28 +175,33 @@ bool take_gpu(int& argc, char** argv) {
   if (end == argv + argc) { return true; }
   argc = static_cast<int>(end - argv);
   argv[argc] = nullptr;
-  ggml_backend_dev_t const device = find_gpu();
-  if (device == nullptr) {
+  const std::vector<ggml_backend_dev_t> gpus = find_gpus();
+  if (gpus.empty()) {
     std::fputs("murmur engine: --gpu: llama.cpp finds no GPU here\n", stderr);
     return false;
   }
-  static const auto real_memory = device->iface.get_memory;
-  device->iface.get_memory = [](ggml_backend_dev_t own, std::size_t* free, std::size_t* total) {
-    real_memory(own, free, total);
-    *free = std::min(*free, bytes_max);
-  };
+  static std::map<ggml_backend_dev_t, decltype(ggml_backend_device_i::get_memory)> real_memory;
+  for (ggml_backend_dev_t const device : gpus) {
+    real_memory[device] = device->iface.get_memory;
+    device->iface.get_memory = [](ggml_backend_dev_t own, std::size_t* free, std::size_t* total) {
+      real_memory.at(own)(own, free, total);
+      *free = std::min(*free, bytes_max);
+    };
+  }
   return true;
 }
 
-int measure_gpu(bool has_details) {
+int measure_gpu(std::size_t rank, bool has_details) {
   const auto fail = [&](const std::string& why) {
     std::fprintf(stderr, "%s %s\n", has_details ? "fault" : "no GPU is used:", why.c_str());
     return 0;
   };
-  ggml_backend_dev_t const device = find_gpu();
-  if (device == nullptr) {
+  const std::vector<ggml_backend_dev_t> gpus = find_gpus();
+  if (rank >= gpus.size()) {
     return gpu_backend().empty() && has_details ? fail("lib/murmur has no backend for GPUs") : 0;
   }
+  if (has_details && rank + 1 < gpus.size()) { std::fputs("more GPUs\n", stderr); }
+  ggml_backend_dev_t const device = gpus[rank];
   const std::string name = ggml_backend_dev_description(device);
   std::size_t free = 0;
   std::size_t total = 0;

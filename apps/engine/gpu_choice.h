@@ -4,21 +4,32 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <optional>
+#include <functional>
+#include <utility>
 #include <vector>
 
 namespace murmur {
 
 using DeviceType = enum ggml_backend_dev_type;
 
-/// Returns the device on which llama.cpp puts a model: the first discrete GPU, or else the first
-/// integrated one. Nothing if there is neither.
-inline std::optional<std::size_t> used_gpu(const std::vector<DeviceType>& devices) {
-  for (const auto type : {GGML_BACKEND_DEVICE_TYPE_GPU, GGML_BACKEND_DEVICE_TYPE_IGPU}) {
-    const auto found = std::find(devices.begin(), devices.end(), type);
-    if (found != devices.end()) { return static_cast<std::size_t>(found - devices.begin()); }
+struct GpuFacts {
+  DeviceType type;
+  std::size_t total_bytes = 0;
+};
+
+/// Returns the indexes of the GPUs in the order in which to try them: graphics cards before
+/// integrated ones, and the larger first.
+inline std::vector<std::size_t> ranked_gpus(const std::vector<GpuFacts>& devices) {
+  std::vector<std::size_t> ranked;
+  for (const auto type : {GGML_BACKEND_DEVICE_TYPE_IGPU, GGML_BACKEND_DEVICE_TYPE_GPU}) {
+    for (std::size_t i = 0; i < devices.size(); ++i) {
+      if (devices[i].type == type) { ranked.push_back(i); }
+    }
   }
-  return std::nullopt;
+  std::ranges::stable_sort(ranked, std::greater(), [&](std::size_t i) {
+    return std::pair(devices[i].type == GGML_BACKEND_DEVICE_TYPE_GPU, devices[i].total_bytes);
+  });
+  return ranked;
 }
 
 }  // namespace murmur

@@ -8,10 +8,13 @@ namespace {
 constexpr auto kCard = GGML_BACKEND_DEVICE_TYPE_GPU;
 constexpr auto kInProcessor = GGML_BACKEND_DEVICE_TYPE_IGPU;
 
-TEST(GpuChoice, ADiscreteGpuIsPreferredToAnIntegratedOne) {
-  EXPECT_EQ(used_gpu({kInProcessor, kCard, kCard}), 1U);
-  EXPECT_EQ(used_gpu({kInProcessor}), 0U);
-  EXPECT_EQ(used_gpu({}), std::nullopt);
+using Order = std::vector<std::size_t>;
+
+TEST(GpuChoice, TheLargestCardIsTriedFirstAndAnIntegratedGpuLast) {
+  EXPECT_EQ(ranked_gpus({{kInProcessor, 16}, {kCard, 2}, {kCard, 12}, {kCard, 12}}),
+            (Order{2, 3, 1, 0}));
+  EXPECT_EQ(ranked_gpus({{GGML_BACKEND_DEVICE_TYPE_CPU, 32}, {kInProcessor, 16}}), Order{1});
+  EXPECT_EQ(ranked_gpus({}), Order());
 }
 
 }  // namespace

@@ -83,13 +83,24 @@ std::string Gpu::in_words() const {
 }
 
 asio::awaitable<Gpu> measure_gpu(asio::any_io_executor executor, std::string program) {
-  Gpu gpu;
-  ChildCommand command{.program = std::move(program),
-                       .arguments = {"engine", "--measure-gpu", "--details"}};
-  OutputLines::OnLine take = [&](const std::string& line) { gpu.take(line); };
-  const std::string fault = co_await run_measurement(executor, std::move(command), std::move(take));
-  if (!fault.empty()) { gpu = {.fault = "its test " + fault}; }
-  co_return gpu;
+  constexpr int kGpusMax = 4;
+  Gpu best;
+  bool has_more = true;
+  for (int rank = 0; has_more && rank < kGpusMax && !best.is_worth_using(); ++rank) {
+    has_more = false;
+    Gpu gpu;
+    ChildCommand command{
+        .program = program,
+        .arguments = {"engine", "--measure-gpu", std::to_string(rank), "--details"}};
+    OutputLines::OnLine take = [&](const std::string& line) {
+      has_more = has_more || line == "more GPUs";
+      gpu.take(line);
+    };
+    const auto fault = co_await run_measurement(executor, std::move(command), std::move(take));
+    if (!fault.empty()) { gpu = {.fault = "its test " + fault}; }
+    if (rank == 0 || (gpu.card && (!best.card || gpu.speedup > best.speedup))) { best = gpu; }
+  }
+  co_return best;
 }
 
 }  // namespace murmur::engine

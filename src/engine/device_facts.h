@@ -30,7 +30,8 @@ struct Gpu {
 };
 
 /// Lets `program` check and measure the GPU in a separate process, because a driver may crash or
-/// hang. With a GPU it takes a few seconds, at most a minute.
+/// hang. If it fails or is not worth using, the next one is tried. Each takes a few seconds, at
+/// most a minute.
 [[nodiscard]] boost::asio::awaitable<Gpu> measure_gpu(boost::asio::any_io_executor executor,
                                                       std::string program);
 
