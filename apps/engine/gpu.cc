@@ -22,6 +22,8 @@
 #include "base/numbers.h"
 #include "gpu_choice.h"
 #include "measure_speed.h"
+#include "platform/gpu_memory.h"
+#include "platform/machine.h"
 #include "platform/process.h"
 
 namespace murmur {
@@ -158,6 +160,24 @@ std::vector<ggml_backend_dev_t> find_gpus() {
   return gpus;
 }
 
+struct GpuMemory {
+  std::size_t free_bytes = 0;
+  bool is_shared = false;  ///< with the processor
+};
+
+GpuMemory memory_of(ggml_backend_dev_t device) {
+  ggml_backend_dev_props it{};
+  ggml_backend_dev_get_props(device, &it);
+  if (it.type != GGML_BACKEND_DEVICE_TYPE_IGPU) { return {it.memory_free, kIsMac}; }
+  const auto reserved = platform::reserved_gpu_bytes(it.device_id != nullptr ? it.device_id : "");
+  if (!keeps_to_reserve(reserved, platform::total_memory_bytes().value_or(0))) {
+    return {it.memory_free, true};
+  }
+  // ggml adds up the reserve and the main memory that the driver may borrow.
+  const std::uint64_t used = std::min<std::uint64_t>(reserved, it.memory_total - it.memory_free);
+  return {std::min<std::size_t>(it.memory_free, reserved - used), false};
+}
+
 }  // namespace
 
 void load_gpu_backend() {
@@ -203,9 +223,7 @@ int measure_gpu(std::size_t rank, bool has_details) {
   if (has_details && rank + 1 < gpus.size()) { std::fputs("more GPUs\n", stderr); }
   ggml_backend_dev_t const device = gpus[rank];
   const std::string name = ggml_backend_dev_description(device);
-  std::size_t free = 0;
-  std::size_t total = 0;
-  ggml_backend_dev_memory(device, &free, &total);
+  const GpuMemory memory = memory_of(device);
   const Backend gpu(ggml_backend_dev_init(device, nullptr));
   const Backend processor(ggml_backend_cpu_init());
   if (gpu == nullptr || processor == nullptr) { return 1; }
@@ -222,9 +240,8 @@ int measure_gpu(std::size_t rank, bool has_details) {
   const double batch = is_slow ? kBatch * token : seconds_for(gpu.get(), kBatch);
   if (std::isinf(batch)) { return fail(name + " has too little free memory"); }
   if (has_details) {
-    std::printf("card %s %zu %d %.0f %.0f ", ggml_backend_dev_name(device), free,
-                kIsMac || ggml_backend_dev_type(device) == GGML_BACKEND_DEVICE_TYPE_IGPU,
-                bytes / token, bytes * kBatch / batch);
+    std::printf("card %s %zu %d %.0f %.0f ", ggml_backend_dev_name(device), memory.free_bytes,
+                memory.is_shared, bytes / token, bytes * kBatch / batch);
   }
   const double own_request = kBatches * own_batch + kAnswerTokens * own_token;
   std::printf("%.2f %s\n", own_request / (kBatches * batch + kAnswerTokens * token), name.c_str());

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <utility>
 #include <vector>
@@ -30,6 +31,12 @@ inline std::vector<std::size_t> ranked_gpus(const std::vector<GpuFacts>& devices
     return std::pair(devices[i].type == GGML_BACKEND_DEVICE_TYPE_GPU, devices[i].total_bytes);
   });
   return ranked;
+}
+
+/// Returns whether an integrated GPU should keep to the memory that the firmware has reserved for
+/// it, like a card. Drivers lend it half of the main memory, so only a smaller reserve is ignored.
+inline bool keeps_to_reserve(std::uint64_t reserved_bytes, std::uint64_t main_bytes) {
+  return reserved_bytes > 0 && reserved_bytes >= main_bytes / 2;
 }
 
 }  // namespace murmur

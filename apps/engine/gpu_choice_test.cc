@@ -17,5 +17,12 @@ TEST(GpuChoice, TheLargestCardIsTriedFirstAndAnIntegratedGpuLast) {
   EXPECT_EQ(ranked_gpus({}), Order());
 }
 
+TEST(GpuChoice, ALargeReserveMakesAnIntegratedGpuACard) {
+  EXPECT_TRUE(keeps_to_reserve(16'000, 15'500));
+  EXPECT_TRUE(keeps_to_reserve(96'000, 31'000));
+  EXPECT_FALSE(keeps_to_reserve(2'000, 13'500));
+  EXPECT_FALSE(keeps_to_reserve(0, 0));
+}
+
 }  // namespace
 }  // namespace murmur

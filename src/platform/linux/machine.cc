@@ -15,6 +15,7 @@
 
 #include "platform/core_choice.h"
 #include "platform/file.h"
+#include "platform/gpu_memory.h"
 #include "platform/linux/kernel_files.h"
 
 namespace murmur::platform {
@@ -185,6 +186,10 @@ std::optional<std::uint64_t> total_memory_below(const std::string& root) {
 
 std::optional<std::uint64_t> free_memory_bytes() { return free_memory_below(""); }
 std::optional<std::uint64_t> total_memory_bytes() { return total_memory_below(""); }
+
+std::uint64_t reserved_gpu_bytes(const std::string& address) {
+  return number_after("/sys/bus/pci/devices/" + address + "/mem_info_vram_total").value_or(0);
+}
 
 Pages pages_of(const std::string& process) {
   Pages pages;

@@ -9,6 +9,8 @@
 #include <array>
 #include <ctime>
 
+#include "platform/gpu_memory.h"
+
 namespace murmur::platform {
 namespace {
 
@@ -70,6 +72,8 @@ std::optional<std::uint64_t> total_memory_bytes() {
   const std::uint64_t bytes = kernel_number("hw.memsize");
   return bytes > 0 ? std::optional(bytes) : std::nullopt;
 }
+
+std::uint64_t reserved_gpu_bytes(const std::string& /*address*/) { return 0; }
 
 std::uint64_t own_memory_of(int process) {
   rusage_info_v2 use{};

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "platform/core_choice.h"
+#include "platform/gpu_memory.h"
 #include "platform/process.h"
 #include "platform/windows/win32.h"
 // This needs the headers of Windows.
@@ -42,6 +43,14 @@ std::optional<std::uint64_t> free_memory_bytes() {
 std::optional<std::uint64_t> total_memory_bytes() {
   const auto status = memory_status();
   return status ? std::optional(status->ullTotalPhys) : std::nullopt;
+}
+
+// This is what the Task Manager calls "hardware reserved".
+std::uint64_t reserved_gpu_bytes(const std::string& /*address*/) {
+  ULONGLONG kibibytes = 0;
+  if (::GetPhysicallyInstalledSystemMemory(&kibibytes) == 0) { return 0; }
+  const std::uint64_t installed = kibibytes * 1024;
+  return installed - std::min(installed, total_memory_bytes().value_or(installed));
 }
 
 std::uint64_t own_memory_of(int process) {
