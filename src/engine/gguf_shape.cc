@@ -69,7 +69,10 @@ split::ModelShape shape_of(const GgufSummary& summary, std::uint32_t slots) {
     part.bytes += tensor.bytes;
     if (layer < layers) { rows[layer][name] = tensor.rows; }
     const bool is_words = name == "token_embd.weight";
-    if (is_words) { shape.vocabulary = tensor.rows; }
+    if (is_words) {
+      shape.vocabulary = tensor.rows;
+      shape.has_tied_output = !has_own_output;
+    }
     // A token reads one row of a table, unless the table is the output layer too.
     if (name.ends_with("_embd.weight") && (has_own_output || !is_words)) { continue; }
     const bool is_experts = name.find("_exps.") != std::string_view::npos;

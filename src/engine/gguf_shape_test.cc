@@ -14,8 +14,10 @@ GgufSummary with_tensors(std::vector<GgufTensor> tensors) {
 TEST(GgufShape, ATokenReadsTheTableOfTokensOnlyIfThatIsTheOutputLayer) {
   GgufSummary summary = with_tensors({{"token_embd.weight", 12, 300, 1000}});
   EXPECT_EQ(shape_of(summary).ends.read, (BytesByType{{12, 1000}}));
+  EXPECT_TRUE(shape_of(summary).has_tied_output);
   summary.tensors.push_back({"output.weight", 14, 300, 1500});
   const split::ModelShape shape = shape_of(summary);
+  EXPECT_FALSE(shape.has_tied_output);
   EXPECT_EQ(shape.ends.read, (BytesByType{{14, 1500}}));
   EXPECT_EQ(shape.ends.bytes, 2500U);
   EXPECT_EQ(shape.vocabulary, 300U);

@@ -8,6 +8,7 @@
 
 #include "engine/families.h"
 #include "engine/gguf_shape.h"
+#include "platform/processor.h"
 
 namespace murmur::engine {
 namespace {
@@ -89,6 +90,8 @@ std::vector<std::string> seeing_arguments(const EngineConfig& config, const Gguf
 /// dropped when memory is short.
 bool copies_weights(const EngineConfig& config, const GgufSummary& model,
                     std::optional<std::uint64_t> free_bytes) {
+  // These kernels rearrange a copy of the output layer, so its table would be in memory twice.
+  if (platform::has_arm_feature("DotProd") && shape_of(model).has_tied_output) { return false; }
   return config.stock_program.empty() && !config.memory_bytes &&
          2 * model.bytes < free_bytes.value_or(0);
 }

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "engine/device_facts.h"
+#include "platform/processor.h"
 
 #include <algorithm>
 
@@ -70,6 +71,12 @@ TEST(Launch, CopiesTheWeightsOnlyWhereMemoryIsPlentiful) {
   EXPECT_EQ(mode({}, std::nullopt), "absent");
   EXPECT_EQ(mode({.memory_bytes = 1500}, 9000), "absent");
   EXPECT_EQ(mode({.lent = {{"/a.sock", 3}}}, 9000), "absent");
+}
+
+TEST(Launch, LeavesATableMappedThatArmsKernelsCopyAnyway) {
+  const GgufSummary tied{.bytes = 1000, .tensors = {{"token_embd.weight"}}};
+  EXPECT_EQ(value_of(engine_arguments({}, tied, "/s.sock", false, 9000), "--load-mode"),
+            platform::has_arm_feature("DotProd") ? "absent" : "none");
 }
 
 TEST(Launch, PutsTheLastLayersOnTheLendersAndKeepsNoPrompts) {

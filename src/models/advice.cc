@@ -95,7 +95,8 @@ split::ModelShape estimate_shape(const KnownModel& model) {
           .width = sizes.width,
           .vocabulary = sizes.vocabulary,
           .extra_bytes = (1 + engine::kCheckpoints) * sizes.state_bytes,
-          .share_of_experts = dense};
+          .share_of_experts = dense,
+          .has_tied_output = !sizes.has_own_output};
 }
 
 }  // namespace murmur::models

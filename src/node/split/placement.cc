@@ -223,6 +223,10 @@ std::vector<Remainder> ways_to_use_card(const ModelShape& model, std::uint64_t t
     Remainder rest{model, {seconds_for(model.ends, or_blind(card->speeds))}};
     rest.card.bytes = read_bytes(model.ends) + bytes_of_layers(model, tokens, 0, 0);
     rest.model.tied_layers = 0;
+    // The GPU gets a copy of that table, and the processor keeps its own.
+    if (card->shares_memory && model.has_tied_output) {
+      rest.model.extra_bytes += read_bytes(model.ends);
+    }
     for (bool has_room = true; has_room;) {
       if (model.share_of_experts < 1 && !card->shares_memory) {
         ways.push_back(rest);

@@ -170,6 +170,18 @@ TEST(Placement, AnIntegratedGpuAddsNoMemory) {
   EXPECT_EQ(layers_of(placed(mac, {lender("a", 28)})), "desk:10 a:18");
 }
 
+TEST(Placement, AnIntegratedGpuNeedsASecondTableIfThatIsTheOutputLayer) {
+  ModelShape tied = model();
+  tied.has_tied_output = true;
+  const auto growth = [&](bool shares_memory) {
+    Device pc = with_card({"desk", 9000 * kMB, speed(5)}, 9000);
+    pc.card->shares_memory = shares_memory;
+    return place_alone(tied, kTokens, pc)->shares[0].bytes - placed(pc, {}).shares[0].bytes;
+  };
+  EXPECT_EQ(growth(true), 191 * kMB);
+  EXPECT_EQ(growth(false), 0U);
+}
+
 TEST(Placement, ASmallCardTakesAllButTheExperts) {
   ModelShape experts = model();
   experts.share_of_experts = 0.06;
