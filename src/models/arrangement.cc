@@ -129,6 +129,8 @@ std::optional<Arrangement> Planner::whole(const KnownModel& model, const Housema
   if (!placed || !holds(writer, model, is_modest)) { return std::nullopt; }
   Arrangement plan = written_by(model, *placed, is_modest);
   if (guesser != nullptr) {
+    // Many default answers have temperature 0, at which a GPU takes no guesses either.
+    if (writer.refuses_guesses || writer.device.card) { return std::nullopt; }
     const KnownModel* const draft = known(guesser_for(model.name));
     if (draft == nullptr || guesser == &writer || !guesser->helps) { return std::nullopt; }
     const std::optional<split::Placement>& drafting = alone(*guesser, *draft);

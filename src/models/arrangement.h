@@ -34,6 +34,7 @@ struct Housemate {
   std::string model = {};  ///< empty: none
   bool has_guesser = false;
   std::vector<std::string> stored = {};
+  bool refuses_guesses = false;  ///< as a writer on its processor, at temperature 0
 
   [[nodiscard]] bool has(std::string_view file) const;
 };

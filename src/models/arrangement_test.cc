@@ -60,6 +60,19 @@ TEST(Planner, CountsTheCardAndTheProjector) {
   EXPECT_LT(rank_of(recommended_for({housemate("a", 3, 60)}).model), rank_of("qwen3.5-2b"));
 }
 
+TEST(Planner, CountsNoGuessesForAWriterThatTakesNone) {
+  const auto roles = [](const Housemate& desk) {
+    return roles_with({desk, housemate("lap", 5, 7)}, "granite-3.3-8b");
+  };
+  Housemate desk = housemate("desk", 15, 9);
+  EXPECT_NE(roles(desk).find("guess"), std::string::npos);
+  desk.refuses_guesses = true;
+  EXPECT_EQ(roles(desk).find("guess"), std::string::npos);
+  desk.refuses_guesses = false;
+  desk.device.card = {.bytes = 11 * kGB, .speeds = {{split::kUsualType, 11e9}}};
+  EXPECT_EQ(roles(desk).find("guess"), std::string::npos);
+}
+
 TEST(Planner, RolesCombineWhereMemoryAllows) {
   const auto with = [](std::uint64_t free_gb) {
     return roles_with({housemate("desk", 15, 9), housemate("lap", free_gb, 7)}, "granite-3.3-8b");

@@ -31,4 +31,13 @@ namespace murmur::platform {
 #endif
 }
 
+/// Returns whether this is an x86 processor with AVX2.
+[[nodiscard]] inline bool has_avx2() {
+#if defined(__x86_64__)
+  return __builtin_cpu_supports("avx2") != 0;
+#else
+  return false;
+#endif
+}
+
 }  // namespace murmur::platform

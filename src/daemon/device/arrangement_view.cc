@@ -69,6 +69,7 @@ constexpr auto kHousemateMembers = [](auto& report, const auto& member) {
   member("model", report.facts.model);
   member("has_guesser", report.facts.has_guesser);
   member("stored", report.facts.stored);
+  member("refuses_guesses", report.facts.refuses_guesses);
   member("leaves_choice", report.leaves_choice);
   member("measuring", report.is_measuring);
   member("order", report.order);

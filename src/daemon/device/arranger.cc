@@ -89,6 +89,8 @@ HousemateReport Arranger::report() {
   it.keeps_model = !host_.model.path();
   it.helps = !it.keeps_model && !config.memory_bytes && config.engine_program.empty();
   it.has_guesser = engine.has_guesser;
+  it.refuses_guesses |= config.guesser == kGuesserOff || !config.engine_program.empty() ||
+                        (it.keeps_model && !engine.guesses);
   it.model = it.keeps_model ? engine.model : models::stem_of(models::base_name(config.model_path));
   if (const auto* const known = models::known_like(it.model)) { it.model = known->name; }
   const bool is_measuring = it.device.speeds.empty() && host_.model.speeds().is_measuring();

@@ -13,6 +13,7 @@
 #include "models/store.h"
 #include "models/supply.h"
 #include "platform/machine.h"
+#include "platform/processor.h"
 
 namespace murmur::daemon {
 namespace {
@@ -61,6 +62,7 @@ models::Housemate housemate_with(const models::Store& store, split::Device devic
   const Result<std::uint64_t> free = store.free_bytes();
   models::Housemate it{std::move(device), platform::total_memory_bytes().value_or(0),
                        free ? *free : std::uint64_t{1} << 50U, tokens};
+  it.refuses_guesses = !platform::has_avx2();  // other kernels round by the size of a step
   // The plan that an unfinished download belongs to must still fit.
   for (const models::UnfinishedModel& part : store.unfinished()) { it.disk_bytes += part.bytes; }
   for (const models::StoredModel& file : store.models()) {

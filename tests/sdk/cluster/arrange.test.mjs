@@ -187,7 +187,10 @@ test('a change outlasts a failed download, a sleeper and a kill, deleting nothin
     return [desk, laptop].map(order).every((it) => it.model === large && it.done);
   };
   await eventually(isDone, 'both are done', slow);
-  assert.match((await arrange(laptop)).stdout, /^now: smollm2-1.7b.*writes.*guesses ahead/s);
+  const { stdout: now } = await arrange(laptop);
+  assert.match(now, /^now: smollm2-1.7b.*writes/s);
+  const takesGuesses = /kernels for avx/.test((await run(['version'])).stdout);
+  assert.equal(/writes.*guesses ahead/s.test(now), takesGuesses, now);
   for (const { data } of [desk, laptop]) {
     assert.ok(readdirSync(join(data, 'models')).includes(`${small}-q8_0.gguf`));
   }
