@@ -78,7 +78,7 @@ Result<std::string> install_service(const std::vector<std::string>& command) {
       "[Unit]\nDescription=Murmur\nStartLimitIntervalSec=0\n\n"
       "[Service]\nExecStart=" +
       start +
-      "\nKillMode=mixed\nRestart=on-failure\nRestartSec=5\n"
+      "\nKillMode=mixed\nOOMPolicy=continue\nRestart=on-failure\nRestartSec=5\n"
       "RestartPreventExitStatus=2\n\n[Install]\nWantedBy=default.target\n";
   Result<void> done = make_private_folders(unit_folder());
   if (done) { done = write_private_file(path, unit); }

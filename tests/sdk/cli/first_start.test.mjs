@@ -128,6 +128,7 @@ test('service install has systemd start the node, and uninstall takes that back'
   assert.match(stderr, /may not get HF_TOKEN/);
   const start = /^ExecStart=(.*)$/m.exec(readFileSync(unit, 'utf8'))[1];
   assert.ok(start.endsWith(String.raw`/100%% \"my\" $$data"`), start);
+  assert.match(readFileSync(unit, 'utf8'), /^OOMPolicy=continue$/m);
   assert.match(readFileSync(calls, 'utf8'), /--user enable murmur.service\n.*--user restart/);
   assert.deepEqual([(await service('uninstall')).code, existsSync(unit)], [0, false]);
   assert.match((await service('uninstall')).stderr, /no service is installed/);
