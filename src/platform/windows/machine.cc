@@ -6,8 +6,9 @@
 #include "platform/gpu_memory.h"
 #include "platform/process.h"
 #include "platform/windows/win32.h"
-// This needs the headers of Windows.
+// These need the headers of Windows.
 #include <psapi.h>
+#include <tlhelp32.h>
 
 namespace murmur::platform {
 namespace {
@@ -33,6 +34,13 @@ std::optional<Cores::Times> system_times() {
   return Cores::Times{duration_of(idle), duration_of(in_kernel) + duration_of(in_program)};
 }
 
+std::uint64_t working_set_of(DWORD process) {
+  const Handle handle = owned(::OpenProcess(PROCESS_QUERY_LIMITED_INFORMATION, 0, process));
+  PROCESS_MEMORY_COUNTERS use{};
+  if (handle) { ::K32GetProcessMemoryInfo(handle.get(), &use, sizeof(use)); }
+  return use.WorkingSetSize;  // with mapped files, which do not count as free while they are in use
+}
+
 }  // namespace
 
 std::optional<std::uint64_t> free_memory_bytes() {
@@ -54,11 +62,20 @@ std::uint64_t reserved_gpu_bytes(const std::string& /*address*/) {
 }
 
 std::uint64_t own_memory_of(int process) {
-  const Handle handle =
-      owned(::OpenProcess(PROCESS_QUERY_LIMITED_INFORMATION, 0, static_cast<DWORD>(process)));
-  PROCESS_MEMORY_COUNTERS use{};
-  if (handle) { ::K32GetProcessMemoryInfo(handle.get(), &use, sizeof(use)); }
-  return use.WorkingSetSize;  // with mapped files, which do not count as free while they are in use
+  if (process <= 0) { return 0; }
+  std::uint64_t bytes = working_set_of(static_cast<DWORD>(process));
+  // After become(), the process only waits for the engine that suits the processor.
+  const Handle all = owned(::CreateToolhelp32Snapshot(TH32CS_SNAPPROCESS, 0));
+  PROCESSENTRY32W it{.dwSize = sizeof(it)};
+  for (BOOL found = ::Process32FirstW(all.get(), &it); found != 0;
+       found = ::Process32NextW(all.get(), &it)) {
+    // Another program may name an earlier parent with the same number.
+    const bool is_engine = std::wstring_view(std::data(it.szExeFile)).starts_with(L"engine-");
+    if (is_engine && it.th32ParentProcessID == static_cast<DWORD>(process)) {
+      bytes += working_set_of(it.th32ProcessID);
+    }
+  }
+  return bytes;
 }
 
 // Of this process's group of processors, which has up to 64 threads.
