@@ -175,7 +175,7 @@ void check_network(Checkup& checkup, std::uint16_t page_port) {
   }
   const std::string advice = platform::firewall_advice(
       {gossip + "/udp", gossip + "/tcp", std::to_string(daemon::kPeerPort) + "/tcp",
-       std::to_string(net::kPairingPort) + "/udp"});
+       std::to_string(net::kPairingPort) + "/udp", page + "/tcp"});  // the last is for phones
   if (!advice.empty()) {
     checkup.say(Finding::Note, "firewall", "it may keep other devices out", advice);
   }

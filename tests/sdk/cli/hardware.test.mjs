@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import { logged } from '../support/lending.mjs';
 import { binary, run, scratch, tinyModel } from '../support/murmur.mjs';
+import { fakePrograms } from '../support/opening.mjs';
 
 const skip = process.platform !== 'linux';
 
@@ -25,4 +26,10 @@ test('the engine computes on the cores that are measured', { skip }, async (t) =
   const [first] = /(?<=Cpus_allowed_list:\s+)\d+/.exec(readFileSync('/proc/self/status', 'utf8'));
   assert.equal(await threadsOf(t, ['taskset', '-c', first]), '1');
   assert.equal(await threadsOf(t, [], '-t', '3'), '3');
+});
+
+test('the cure for a firewall lets phones in too', { skip }, async (t) => {
+  const { PATH } = fakePrograms(t, { systemctl: '' });
+  const { stdout } = await run(['doctor', '--port', '18411'], { env: { PATH } });
+  assert.match(stdout, /cure: sudo (ufw|firewall-cmd) .*8412\/tcp.*18411\/tcp/);
 });
