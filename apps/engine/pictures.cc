@@ -106,9 +106,15 @@ void prepare_picture(std::vector<std::uint8_t>& picture, Detail detail) {
                                            pixels.channels));
   if (!pixels.bytes) { pixels = platform::decode_with_library(file); }
   if (!pixels.bytes && (type == "image/webp" || type == "image/heic")) {
-    throw std::invalid_argument(
-        "a WebP or HEIC file is damaged or animated, or needs Linux with libwebp or libheif; open "
-        "it in a photo viewer and export it as JPEG, PNG or GIF");
+    std::string why = "a WebP file is damaged or animated, or needs Linux with libwebp; ";
+    if (type == "image/heic") {
+      why = "a HEIC file cannot be read; ";
+      for (const std::string& it : {pixels.refusal, platform::heic_trouble()}) {
+        if (!it.empty()) { why += it + "; "; }
+      }
+    }
+    throw std::invalid_argument(why +
+                                "open it in a photo viewer and export it as JPEG, PNG or GIF");
   }
   if (!pixels.bytes || pixels.count() == 0) { return; }  // a sound, or llama.cpp reports it
   const double side = std::ceil(std::sqrt(static_cast<double>(pixels.count()) / pixels_max));

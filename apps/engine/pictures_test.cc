@@ -9,6 +9,7 @@
 #include <string>
 
 #include "platform/confinement.h"
+#include "platform/pictures.h"
 
 namespace murmur {
 namespace {
@@ -49,6 +50,19 @@ TEST(Pictures, HeicIsTurnedOnceAndADamagedOneIsRefused) {
   ASSERT_TRUE(upright.starts_with(head));
   EXPECT_LT(static_cast<std::uint8_t>(upright[head.size() + 99]), 32) << "black at the top right";
   EXPECT_GT(static_cast<std::uint8_t>(upright[upright.size() - 102]), 224) << "white below";
+}
+
+TEST(Pictures, ARefusedHeicFileGetsTheLibrarysReason) {
+  if (!platform::kCanConfine) { GTEST_SKIP() << "HEIC needs Linux"; }
+  const std::string half = picture_file("turned-half.heic").substr(0, 400);
+  const std::string reason = platform::decode_with_library(half).refusal;
+  ASSERT_FALSE(reason.empty());
+  try {
+    prepared(half);
+    ADD_FAILURE() << "it was read";
+  } catch (const std::invalid_argument& error) {
+    EXPECT_NE(std::string_view(error.what()).find(reason), std::string::npos) << error.what();
+  }
 }
 
 TEST(Pictures, TheEndOfAThumbnailIsNotThatOfThePhoto) {

@@ -32,11 +32,15 @@ Pixels decode_heic(std::string_view file) {
     const char* message;
   };
   enum : int { Rgb = 1, Interleaved = 10, Rgba = 11 };  // NOLINT(performance-enum-size)
-  const auto succeeds = [](auto... call) { return call_library<Status>(call...).code == 0; };
+  Pixels pixels;
+  const auto succeeds = [&](auto... call) {
+    const auto status = call_library<Status>(call...);
+    if (status.code != 0 && status.message != nullptr) { pixels.refusal = status.message; }
+    return status.code == 0;
+  };
   void* const context = call_library<void*>("heif_context_alloc");
   void* handle = nullptr;
   void* image = nullptr;
-  Pixels pixels;
   if (succeeds("heif_context_read_from_memory", context, file.data(), file.size(), nullptr) &&
       succeeds("heif_context_get_primary_image_handle", context, &handle) &&
       succeeds("heif_decode_image", handle, &image, Rgb, Rgba, nullptr)) {
@@ -111,6 +115,22 @@ Pixels decode_with_library(std::string_view file) {
                                                    &pixels.columns, &pixels.rows));
   }
   return pixels.bytes ? std::move(pixels) : Pixels();
+}
+
+std::string heic_trouble(std::uint32_t version, bool has_decoder) {
+  if (!has_decoder) { return "libheif lacks its decoder, the package libheif-plugin-libde265"; }
+  if (version >= 0x01'12'00'00U) { return ""; }
+  return "HDR photos from iOS 18 on need libheif 1.18, and this is 1." +
+         std::to_string((version >> 16U) & 0xFFU);
+}
+
+std::string heic_trouble() {
+  constexpr int kHevc = 1;
+  if (!load_library("libheif.so.1")) { return "HEIC needs Linux with the package libheif1"; }
+  void* const context = call_library<void*>("heif_context_alloc");  // this loads the plugins
+  const bool has_decoder = call_library<int>("heif_have_decoder_for_format", kHevc) != 0;
+  call_library("heif_context_free", context);
+  return heic_trouble(call_library<std::uint32_t>("heif_get_version_number"), has_decoder);
 }
 
 }  // namespace murmur::platform

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <cstdlib>
 #include <memory>
+#include <string>
 #include <string_view>
 
 namespace murmur::platform {
@@ -19,6 +20,7 @@ struct Pixels {
   int rows = 0;
   int channels = 4;  ///< red, green, blue, and perhaps opacity
   std::unique_ptr<std::uint8_t, void (*)(void*)> bytes{nullptr, std::free};
+  std::string refusal{};  ///< libheif's reason for giving no bytes
 
   [[nodiscard]] std::ptrdiff_t count() const { return std::ptrdiff_t{columns} * rows; }
   [[nodiscard]] const std::uint8_t* at(std::ptrdiff_t index) const {
@@ -29,5 +31,10 @@ struct Pixels {
 /// Decodes WebP or HEIC with the system's library. Returns no bytes without one, or for other or
 /// damaged files. Files are not trusted, so only a child of the node may call this.
 [[nodiscard]] Pixels decode_with_library(std::string_view file);
+
+/// Returns why some or all HEIC photos cannot be read here; empty if all can.
+[[nodiscard]] std::string heic_trouble();
+/// Returns the same for a libheif of this version, whose bytes are major, minor, patch and 0.
+[[nodiscard]] std::string heic_trouble(std::uint32_t version, bool has_decoder);
 
 }  // namespace murmur::platform

@@ -26,6 +26,7 @@
 #include "net/own_networks.h"
 #include "platform/desktop.h"
 #include "platform/machine.h"
+#include "platform/pictures.h"
 #include "platform/process.h"
 #include "platform/sockets.h"
 
@@ -128,6 +129,10 @@ void check_helpers(Checkup& checkup) {
     checkup.say(path ? Finding::Ok : Finding::Missing, program, path.value_or(loss),
                 path ? "" : platform::install_command(package));
   }
+  const std::string heic = platform::heic_trouble();
+  checkup.say(heic.empty() ? Finding::Ok : Finding::Note, "iPhone photos",
+              heic.empty() ? "libheif reads them" : heic,
+              heic.empty() ? "" : "install that if your system has it, or export them as JPEG");
   boost::asio::ssl::context tls(boost::asio::ssl::context::tls_client);
   const bool trusts = platform::trust_system_authorities(tls.native_handle());
   checkup.say(trusts ? Finding::Ok : Finding::Missing, "certificates",

@@ -97,6 +97,7 @@ test('doctor names what is missing or blocked, each with its cure', async (t) =>
   assert.match(stdout, /^ok +engine: /m);
   assert.match(stdout, /memory: .* of .* are free/);
   assert.match(stdout, / GPU: /);
+  assert.match(stdout, / iPhone photos: .*libheif/);
 
   server.close();
   assert.equal((await run(['doctor', '--port', port])).code, 0);
