@@ -74,9 +74,12 @@ std::string language_command(const std::string& language) {
 }
 
 std::string firewall_advice(const std::vector<std::string>& /*ports*/) {
-  return "mark your network as private in Settings, and run as administrator: netsh advfirewall "
-         "firewall add rule name=Murmur dir=in action=allow profile=private program=\"" +
-         own_program().string() + "\"";
+  const std::string rule = "\n           netsh advfirewall firewall ";
+  const std::string program = " dir=in program=\"" + own_program().string() + "\"";
+  // A cancelled prompt leaves blocking rules, which win over any that allows.
+  return "mark your network as private in Settings, and run both as administrator:" + rule +
+         "delete rule name=all" + program + rule +
+         "add rule name=Murmur action=allow profile=private" + program;
 }
 
 std::string gpu_advice() {
