@@ -59,8 +59,12 @@ Result<std::string> install_service(const std::vector<std::string>& command) {
   if (!done) {
     return Error{done.error().message + ". The service starts when you log in at the Mac's screen"};
   }
+  const std::string permission =
+      "from macOS 15, it reaches other devices only with a permission of its own: allow murmur in "
+      "System Settings > Privacy & Security > Local Network. If it is not listed and murmur peers "
+      "shows nobody else, run murmur service uninstall, and start it in Terminal\n";
   return {boost::system::in_place_value,
-          "the node starts now, and when you log in\nits log: " + log + "\n"};
+          "the node starts now, and when you log in\n" + permission + "its log: " + log + "\n"};
 }
 
 Result<std::string> uninstall_service() {
