@@ -73,8 +73,14 @@ main() {
   mkdir "$temp/new"
   tar -xJf "$temp/archive" -C "$temp/new" --strip-components=1 ||
     fail "cannot unpack $name; that needs the program xz, and 250 MB in $prefix"
+  needs='glibc 2.28 or later'
+  if [ "$target" = macos-arm64 ]; then
+    needs='macOS 13.3 or later'
+    # The files inherit the mark of a browser's download, and are not notarised.
+    xattr -dr com.apple.quarantine "$temp/new" 2>/dev/null || true
+  fi
   version=$("$temp/new/bin/murmur" version) ||
-    fail "the program does not run here, so nothing is installed; it needs glibc 2.28 or later," \
+    fail "the program does not run here, so nothing is installed; it needs $needs," \
       "and a folder from which programs may run"
 
   # Not moved aside: a node that runs looks for its engines where its own program was.
