@@ -4,6 +4,7 @@
 #include <array>
 #include <boost/json.hpp>
 
+#include "api/json/exact_json.h"
 #include "engine/gguf_check.h"
 
 namespace murmur::engine {
@@ -25,17 +26,14 @@ class NameBreaker {
  public:
   explicit NameBreaker(const ControlNames& names) : names_(names) {}
 
-  [[nodiscard]] static boost::json::value parse(std::string_view text,
-                                                boost::system::error_code& error) {
-    boost::json::parse_options options;
-    options.max_depth = kDepthMax;
-    return boost::json::parse({text.data(), text.size()}, error, {}, options);
+  [[nodiscard]] static openai::ExactJson parse(std::string_view text) {
+    return openai::parse_exactly(text, kDepthMax);
   }
 
   /// Visits the member `key` of some object.
   // NOLINTNEXTLINE(misc-no-recursion): at most twice kDepthMax deep
   void visit(boost::json::value& value, std::string_view key, bool is_followed) {
-    if (value.is_string()) {
+    if (value.is_string() && !openai::kept_number(value)) {
       if (key == "arguments" && !is_in_arguments_) { visit_arguments(value); }
       const boost::json::string& text = value.get_string();
       value = broken_up({text.data(), text.size()}, is_followed);
@@ -71,15 +69,14 @@ class NameBreaker {
   /// The arguments of a call are JSON in a text. The server decodes their escapes for the template.
   // NOLINTNEXTLINE(misc-no-recursion): once
   void visit_arguments(boost::json::value& text) {
-    boost::system::error_code error;
-    auto arguments = parse({text.get_string().data(), text.get_string().size()}, error);
+    auto [arguments, error, parsed_bytes] = parse(text.get_string());
     is_too_deep_ = is_too_deep_ || error == boost::json::error::too_deep;
     if (error) { return; }
     const std::size_t before = found_;
     is_in_arguments_ = true;
     visit(arguments, "", false);
     is_in_arguments_ = false;
-    if (found_ > before) { text = boost::json::serialize(arguments); }
+    if (found_ > before) { text = openai::write_exactly(arguments); }
   }
 
   const ControlNames& names_;
@@ -209,8 +206,7 @@ std::string ControlNames::broken_up(std::string_view text, bool is_followed) con
 }
 
 Result<std::string> ControlNames::broken_up_request(std::string body) const {
-  boost::system::error_code error;
-  boost::json::value request = NameBreaker::parse(body, error);
+  auto [request, error, parsed_bytes] = NameBreaker::parse(body);
   if (error || !request.is_object()) { return Error{"the request is not a JSON object"}; }
   NameBreaker breaker(*this);
   for (const char* const key : {"messages", "system"}) {
@@ -221,7 +217,7 @@ Result<std::string> ControlNames::broken_up_request(std::string body) const {
   if (breaker.is_too_deep()) {
     return Error{"messages: the arguments of a tool call are nested too deeply"};
   }
-  if (breaker.has_found()) { body = boost::json::serialize(request); }
+  if (breaker.has_found()) { body = openai::write_exactly(request); }
   return Result<std::string>(boost::system::in_place_value, std::move(body));
 }
 

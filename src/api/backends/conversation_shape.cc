@@ -2,8 +2,10 @@
 
 #include <boost/json.hpp>
 #include <exception>
+#include <stdexcept>
 #include <utility>
 
+#include "api/json/exact_json.h"
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
 
@@ -13,9 +15,9 @@ namespace {
 namespace json = boost::json;
 
 json::value value_of(json::string_view text) {
-  json::parse_options options;
-  options.max_depth = 128;  // the input was checked before
-  return json::parse(text, {}, options);
+  ExactJson parsed = parse_exactly(text, 128);  // the input was checked before
+  if (parsed.error) { throw std::invalid_argument("no JSON"); }
+  return std::move(parsed.value);
 }
 
 /// Returns "null" if there are none.
@@ -93,11 +95,11 @@ json::object without_tools(const json::object& message) {
   for (const json::value& call : message.at("tool_calls").as_array()) {
     const json::object& function = call.as_object().at("function").as_object();
     json::value arguments = function.at("arguments");
-    if (arguments.is_string()) { arguments = value_of(arguments.get_string()); }
+    if (arguments.is_string() && !kept_number(arguments)) {
+      arguments = value_of(arguments.get_string());
+    }
     json::string told = "I call the tool ";
-    told.append(function.at("name").as_string())
-        .append(" with ")
-        .append(json::serialize(arguments));
+    told.append(function.at("name").as_string()).append(" with ").append(write_exactly(arguments));
     add_content(content, std::move(told));
   }
   return message_of("assistant", std::move(content));
@@ -164,7 +166,7 @@ json::array fitted(json::array messages, Shape shape) {
 std::optional<std::string> messages_in_shape(std::string_view messages, Shape shape) {
   try {
     const json::value given = value_of({messages.data(), messages.size()});
-    return json::serialize(fitted(given.as_array(), shape));
+    return write_exactly(fitted(given.as_array(), shape));
   } catch (const std::exception&) { return std::nullopt; }
 }
 

@@ -396,7 +396,9 @@ void refuse_unread(const Field& body, ApiFormat api_format, const DialectRules& 
       api_format == ApiFormat::Chat ? rules.reads_in_chats : rules.reads_in_texts;
   for (const auto& [name, neutral] : kEffective) {
     if (is_listed(name, rules.reads) || is_listed(name, reads_here)) { continue; }
-    if (!body[name].exists() || is_listed(body[name].json(), neutral)) { continue; }
+    const std::optional<double> number = body[name].if_number();  // 1.0 is as neutral as 1
+    const std::string given = number ? JsonWriter().value(*number).take() : body[name].json();
+    if (!body[name].exists() || is_listed(given, neutral)) { continue; }
     body[name].complain("is not supported by this node's engine (" + std::string(rules.name) +
                         "), which would ignore it; leave it out");
   }

@@ -4,12 +4,11 @@
 #include <boost/json/array.hpp>
 #include <boost/json/monotonic_resource.hpp>
 #include <boost/json/parse.hpp>
-#include <boost/json/parser.hpp>
 #include <boost/json/value.hpp>
 #include <cmath>
 #include <utility>
 
-#include "api/json/json_writer.h"
+#include "api/json/exact_json.h"
 #include "base/numbers.h"
 #include "base/text.h"
 
@@ -89,17 +88,11 @@ JsonReader::JsonReader(std::string_view text, const Limits& limits)
     whole.complain("must not hold more than " + std::to_string(limits.values) + " values");
     return;
   }
-  json::parse_options options;
-  options.max_depth = limits.depth;
-  std::array<unsigned char, kSmallBytes> scratch;
-  json::parser parser(&document_->resource, options, scratch.data(), scratch.size());
-  json::error_code ec;
-  const std::size_t parsed = parser.write(text.data(), text.size(), ec);
-  if (ec) {
-    whole.complain(explain(ec, text, parsed, limits.depth));
+  auto [value, error, parsed] = parse_exactly(text, limits.depth, &document_->resource);
+  if (error) {
+    whole.complain(explain(error, text, parsed, limits.depth));
     return;
   }
-  json::value value = parser.release();
   if (!value.is_object()) {
     whole.complain("must be a JSON object");
     return;
@@ -184,6 +177,14 @@ std::string plain(double number) {
   return text;
 }
 
+std::optional<double> as_real(const json::value& value) {
+  if (const auto text = kept_number(value)) {
+    if (const auto number = as_number<double>(*text)) { return number; }
+    return json::parse(*text).to_number<double>();  // beyond a double's range: infinite or 0
+  }
+  return value.is_number() ? std::optional(value.to_number<double>()) : std::nullopt;
+}
+
 /// Accepts 5, and also 5.0 and 5e0, which some JSON writers produce.
 std::optional<std::uint64_t> as_whole(const json::value& value) {
   if (const auto* number = value.if_uint64()) { return *number; }
@@ -192,42 +193,10 @@ std::optional<std::uint64_t> as_whole(const json::value& value) {
     return std::nullopt;
   }
   constexpr double kExactMax = 9007199254740992.0;  // 2^53
-  const auto* number = value.if_double();
-  if (number == nullptr || !(*number >= 0 && *number <= kExactMax)) { return std::nullopt; }
+  const std::optional<double> number = as_real(value);
+  if (!number || !(*number >= 0 && *number <= kExactMax)) { return std::nullopt; }
   if (std::trunc(*number) != *number) { return std::nullopt; }
   return static_cast<std::uint64_t>(*number);
-}
-
-std::optional<double> as_real(const json::value& value) {
-  if (const auto* number = value.if_double()) { return *number; }
-  if (const auto* number = value.if_int64()) { return static_cast<double>(*number); }
-  if (const auto* number = value.if_uint64()) { return static_cast<double>(*number); }
-  return std::nullopt;
-}
-
-/// Replaces json::serialize(), which writes 0.7 as 7E-1.
-void write(JsonWriter& out, const json::value& value) {
-  switch (value.kind()) {
-    case json::kind::null: out.null(); return;
-    case json::kind::bool_: out.value(value.get_bool()); return;
-    case json::kind::int64: out.value(value.get_int64()); return;
-    case json::kind::uint64: out.value(value.get_uint64()); return;
-    case json::kind::double_: out.value(value.get_double()); return;
-    case json::kind::string: out.value(std::string_view(value.get_string())); return;
-    case json::kind::array:
-      out.begin_array();
-      for (const json::value& entry : value.get_array()) { write(out, entry); }
-      out.end_array();
-      return;
-    case json::kind::object:
-      out.begin_object();
-      for (const auto& member : value.get_object()) {
-        out.key(member.key());
-        write(out, member.value());
-      }
-      out.end_object();
-      return;
-  }
 }
 
 }  // namespace
@@ -238,7 +207,7 @@ Field::Field(const json::value* value, std::string path, std::optional<JsonProbl
       problem_(&problem) {}
 
 bool Field::exists() const { return value_ != nullptr; }
-bool Field::is_text() const { return exists() && value_->is_string(); }
+bool Field::is_text() const { return exists() && value_->is_string() && !kept_number(*value_); }
 bool Field::is_list() const { return exists() && value_->is_array(); }
 bool Field::is_object() const { return exists() && value_->is_object(); }
 
@@ -276,9 +245,7 @@ Field Field::operator[](std::string_view key) const {
 
 std::optional<std::string_view> Field::text() const {
   if (!exists()) { return std::nullopt; }
-  if (const json::string* string = value_->if_string()) {
-    return std::string_view(string->data(), string->size());
-  }
+  if (is_text()) { return std::string_view(value_->get_string()); }
   complain("must be text");
   return std::nullopt;
 }
@@ -336,12 +303,7 @@ Field Field::first() const {
   return item(0);
 }
 
-std::string Field::json() const {
-  if (!exists()) { return "null"; }
-  JsonWriter out;
-  write(out, *value_);
-  return out.take();
-}
+std::string Field::json() const { return exists() ? write_exactly(*value_) : "null"; }
 
 std::vector<std::string_view> Field::keys() const {
   std::vector<std::string_view> names;

@@ -99,6 +99,31 @@ TEST(JsonReader, WritesAValueAsJson) {
   EXPECT_EQ(reader.root()["c"].json(), "null");
 }
 
+TEST(JsonReader, ANumberKeepsItsText) {
+  for (const std::string number :
+       {"-3.4809672832489014", "-122.41941550000001", "89490200001234567891", "200000.00", "19.99",
+        "-9223372036854775809", "18446744073709551615", "1E+2", "0.00001", "-0", "-0.0", "1e999"}) {
+    JsonReader reader(R"({ "a": [ )" + number + R"( , {"b":)" + number + "}]}", {});
+    EXPECT_EQ(reader.root()["a"].json(), "[" + number + R"(,{"b":)" + number + "}]");
+  }
+}
+
+TEST(JsonReader, ANumberHasTheNearestDoubleAsItsValue) {
+  JsonReader reader(R"({"a":-3.4809672832489014,"huge":-1e999,"tiny":1e-999})", {});
+  EXPECT_EQ(reader.root()["a"].if_number(), -3.4809672832489014);
+  EXPECT_LT(reader.root()["huge"].if_number().value_or(0), -1e308);
+  EXPECT_EQ(reader.root()["tiny"].if_number(), 0.0);
+}
+
+TEST(JsonReader, ANumberIsNoTextAndATextIsNoNumber) {
+  JsonReader reader(R"({"number":1.5,"text":"\u00ff1.5"})", {});
+  EXPECT_FALSE(reader.root()["text"].if_number());
+  EXPECT_EQ(reader.root()["number"].size(), 0U);
+  EXPECT_FALSE(reader.root()["number"].text());
+  EXPECT_EQ(reader.problem()->message, "number: must be text");
+  EXPECT_TRUE(JsonReader("{\"a\":\"\xff-1.5\"}", {}).problem());
+}
+
 TEST(JsonReader, APathWithAClientsNamesStaysShort) {
   const std::string name(100'000, 'x');
   EXPECT_LT(json_problem("{\"" + name + R"(":"\u0000"})").size(), 300U);

@@ -116,7 +116,8 @@ void write_form_for_ollama(JsonWriter& out, const Field& body) {
   const Field alternatives = body[body["logprobs"].if_number() ? "logprobs" : "top_logprobs"];
   if (body["logprobs"].if_number() || body["logprobs"].boolean().value_or(false)) {
     out.member("logprobs", true);
-    if (alternatives.exists()) { out.key("top_logprobs").raw(alternatives.json()); }
+    // Ollama refuses 2.0 here.
+    if (const auto count = alternatives.if_number()) { out.member("top_logprobs", *count); }
   }
 }
 

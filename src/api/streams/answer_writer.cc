@@ -17,9 +17,9 @@ constexpr std::uint64_t kCallsMax = 128;
 /// Writes the members that a token has in the log-probabilities of every API.
 void write_token(JsonWriter& out, const Field& token) {
   // llama-server writes the logarithm of 0 as null. OpenAI's number for it is this one.
-  constexpr double kImpossible = -9999;
+  constexpr const char* kImpossible = "-9999";
   out.member("token", token["token"].text().value_or(""));
-  out.member("logprob", token["logprob"].if_number().value_or(kImpossible));
+  out.key("logprob").raw(token["logprob"].if_number() ? token["logprob"].json() : kImpossible);
   out.key("bytes").raw(token["bytes"].is_list() ? token["bytes"].json() : "[]");
 }
 

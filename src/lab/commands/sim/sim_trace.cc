@@ -91,6 +91,7 @@ struct InputWriter {
   void operator()(const node::LendingChanged&) const { out.member("event", "lending_changed"); }
   void operator()(const node::SplitChanged&) const { out.member("event", "split_changed"); }
   void operator()(const node::JobsBesideChanged&) const { out.member("event", "guest_jobs"); }
+  void operator()(const node::PowerChanged&) const { out.member("event", "power_changed"); }
   void operator()(const node::GossipHeard&) const { out.member("event", "gossip_heard"); }
   void operator()(const node::DrainStarted&) const { out.member("event", "drain_started"); }
   void operator()(const node::DeadlineReached&) const { out.member("event", "deadline_reached"); }
