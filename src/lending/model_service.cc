@@ -25,6 +25,7 @@
 #include "models/members/shared_models.h"
 #include "net/asio.h"
 #include "net/crypto/sha256.h"
+#include "platform/power.h"
 
 namespace murmur::lending {
 namespace {
@@ -173,6 +174,7 @@ class ModelService::Impl {
         sent = co_await stream.send(std::string_view(*piece).substr(at, kModelSendBytes));
       }
       offset += piece->size();
+      platform::has_worked = true;
     }
     co_return sent;
   }

@@ -6,6 +6,7 @@
 
 #include "lending/frames.h"
 #include "net/asio.h"
+#include "platform/power.h"
 
 namespace murmur::lending {
 namespace asio = boost::asio;
@@ -17,6 +18,7 @@ asio::awaitable<void> relay_out(std::shared_ptr<Relay> relay, std::function<void
   while (!relay->stream.has_ended()) {
     const auto [ec, n] = co_await relay->socket.async_read_some(asio::buffer(piece), net::kNoThrow);
     if (ec) { break; }
+    platform::has_worked = true;
     const Result<void> sent = co_await relay->stream.send({piece.data(), n});
     if (!sent) { break; }
   }
@@ -27,6 +29,7 @@ asio::awaitable<void> relay_in(std::shared_ptr<Relay> relay) {
   for (;;) {
     const Result<std::string_view> piece = co_await relay->stream.receive();
     if (!piece || piece->empty()) { co_return; }
+    platform::has_worked = true;
     // After an error it drops the rest; relay_out() reports the hangup.
     co_await asio::async_write(relay->socket, asio::buffer(*piece), net::kNoThrow);
   }

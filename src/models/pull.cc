@@ -20,6 +20,7 @@
 #include "models/supply.h"
 #include "models/url.h"
 #include "models/web_client.h"
+#include "platform/power.h"
 
 namespace murmur::models {
 namespace {
@@ -555,6 +556,7 @@ bool Pull::report_progress() {
 
 Result<Pulled> pull(const PullRequest& request, const Hub& hub, Store store,
                     const PullCallbacks& callbacks) {
+  const std::shared_ptr<void> awake = platform::stay_awake();
   return Pull(request, hub, store, callbacks).run();
 }
 

@@ -140,6 +140,10 @@ struct EngineLost {
 struct JobsBesideChanged {
   std::size_t jobs = 0;
 };
+/// While the device runs on a battery, the node neither asks nor answers the exam.
+struct PowerChanged {
+  bool on_battery = false;
+};
 
 // From the reranker.
 
@@ -205,7 +209,7 @@ using Input =
                  ProposalEnded, ProposalRefused, PeerLoad, PeerFailed, Generated, JobEnded,
                  EngineReady, EngineLost, ClusterEntered, ClusterMoved, GossipHeard, DrainStarted,
                  DeadlineReached, RerankerChanged, TextsRanked, VerdictGiven, DeviceRenamed,
-                 LendingChanged, SplitChanged, JobsBesideChanged>;
+                 LendingChanged, SplitChanged, JobsBesideChanged, PowerChanged>;
 
 // The output of a node: orders for the driver, and news for observers.
 

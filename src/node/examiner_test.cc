@@ -246,6 +246,30 @@ TEST_F(Exam, ItIsNoLoadAndGivesWayToAUser) {
   EXPECT_EQ(jobs_.size() + calls_.size(), 2U);
 }
 
+TEST_F(Exam, ItWaitsWhileTheDeviceRunsOnABattery) {
+  tell(PowerChanged{.on_battery = true});
+  ASSERT_TRUE(ordered<CancelJob>() && ordered<CancelCall>());
+  own_says("yes");
+  calls_.clear();
+  wait(1h);
+  peer_examines();
+  EXPECT_EQ(std::get<Failure>(ordered<ReplyEnd>()->end).kind, FailureKind::QueueFull);
+  EXPECT_TRUE(jobs_.empty() && calls_.empty());
+  tell(PowerChanged{.on_battery = false});
+  wait(4s);
+  EXPECT_EQ(jobs_.size() + calls_.size(), 2U);
+}
+
+TEST_F(Exam, ItIsNoWorkButAUsersQuestionOnABatteryIs) {
+  EXPECT_FALSE(node_->has_work());
+  tell(PowerChanged{.on_battery = true});
+  own_says("yes");
+  tell(PlainSubmitted{requests_.next(), {}});
+  EXPECT_TRUE(node_->has_work());
+  own_says("The user's answer.");
+  EXPECT_FALSE(node_->has_work());
+}
+
 TEST_F(Exam, ALongAnswerGoesOnAfterAUsersQuestion) {
   const JobId interrupted = jobs_.front().job;
   jobs_.clear();

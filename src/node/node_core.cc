@@ -64,7 +64,7 @@ void NodeCore::use_spare_time(Instant now, Effects& out) {
   const bool had_work = has_work_;
   const bool is_needed = !dispatcher_.idle() || draining_ || jobs_beside_ > 0;
   has_work_ = runs_.size() > 0 || is_needed || dispatcher_.has_background();
-  if (!had_work && !has_work_) { return examiner_.settle(now, out); }
+  if (!had_work && !has_work_ && !on_battery_) { return examiner_.settle(now, out); }
   examiner_.give_way(now, out);
   const bool needs_engine = is_needed || !dispatcher_.takes_jobs();
   bool has_stopped = false;
@@ -77,7 +77,7 @@ void NodeCore::use_spare_time(Instant now, Effects& out) {
 
 Deadline NodeCore::next_deadline() const {
   Deadline next = runs_.next_deadline();
-  if (!has_work_ && examiner_.next_deadline() < next.at) {
+  if (!has_work_ && !on_battery_ && examiner_.next_deadline() < next.at) {
     next = {examiner_.next_deadline(), "exam"};
   }
   if (cluster_ && cluster_->next_deadline() < next.at) {

@@ -63,6 +63,9 @@ class NodeCore {
   /// Returns whether nothing is queued, running or being answered, so that a draining node may
   /// stop.
   [[nodiscard]] bool idle() const;
+  /// Returns whether it works for a user or a member, also in the background. The exam is no work.
+  [[nodiscard]] bool has_work() const { return has_work_; }
+  [[nodiscard]] bool on_battery() const { return on_battery_; }
   [[nodiscard]] const queueing::JobQueue& queue() const { return dispatcher_.queue(); }
   // The queue does not know the jobs of batches.
   [[nodiscard]] std::size_t background_waiting() const { return dispatcher_.background_waiting(); }
@@ -122,6 +125,9 @@ class NodeCore {
   void on(Instant /*now*/, const JobsBesideChanged& input, Effects& /*out*/) {
     jobs_beside_ = input.jobs;
   }
+  void on(Instant /*now*/, const PowerChanged& input, Effects& /*out*/) {
+    on_battery_ = input.on_battery;
+  }
   void on(Instant now, const DrainStarted& input, Effects& out);
   void on(Instant now, const DeadlineReached& input, Effects& out);
 
@@ -162,6 +168,7 @@ class NodeCore {
   std::unique_ptr<ClusterState> cluster_;  // large, and thousands of simulated nodes have none
   std::map<NodeId, membership::RecordPtr> found_;  // the records of peers that gossip found
   bool draining_ = false;
+  bool on_battery_ = false;
   std::size_t jobs_beside_ = 0;
   EngineReady engine_;  // its newest state
   membership::MemoryFacts memory_;

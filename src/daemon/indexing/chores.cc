@@ -14,6 +14,7 @@
 #include "base/mime.h"
 #include "base/text.h"
 #include "platform/files.h"
+#include "platform/power.h"
 #include "platform/process.h"
 #include "server/http/document_service.h"
 
@@ -204,6 +205,7 @@ void Chores::find_workers(bool may_share, bool is_fresh,
 }
 
 void Chores::run(const Worker& worker, Chore chore, Done done) {
+  if (chore.kind != Chore::Kind::Offer) { platform::has_worked = true; }
   const std::uint64_t call = ++count_;
   calls_[call] = std::move(done);
   Done deliver = [executor = executor_, weak = std::weak_ptr(self_),
@@ -218,6 +220,7 @@ void Chores::run(const Worker& worker, Chore chore, Done done) {
 }
 
 void Chores::perform(const Chore& chore, const Done& done) {
+  if (chore.kind != Chore::Kind::Offer) { platform::has_worked = true; }
   if (chore.kind == Chore::Kind::Vectors) { return embed(chore, done); }
   const Worker self = own();
   if (chore.kind == Chore::Kind::Offer) {

@@ -44,6 +44,7 @@
 #include "net/endpoint.h"
 #include "net/own_address.h"
 #include "net/task_group.h"
+#include "platform/power.h"
 #include "platform/process.h"
 #include "platform/terminal.h"
 #include "server/http/server.h"
@@ -107,6 +108,7 @@ class NodeProcess {
     const auto file = cluster_ == nullptr ? phone_file_at(config_.port) : cluster_->phone_file();
     device_.phone().resume(file, server_->port());
     wait_for_signal();
+    tasks_.spawn(watch_power());
     write_itself_down();
     tasks_.spawn(watch_model());
     if (config_.offers_arrangement) {
@@ -309,6 +311,28 @@ class NodeProcess {
     if (stopping_) { co_return; }
     spdlog::info("stopping: there were no requests for a while");
     begin_stop();
+  }
+
+  /// Keeps the device awake while it works, and tells the core whether it runs on a battery.
+  asio::awaitable<void> watch_power() {
+    // A device whose idle time is up would fall asleep in any gap of its work.
+    constexpr std::int64_t kSecondsAfterJob = 5;
+    constexpr std::int64_t kSecondsAfterStep = 60;  // a lender waits while the others compute
+    CoreLoop& loop = driver_.loop();
+    asio::steady_timer timer(io_);
+    std::shared_ptr<void> awake;
+    bool on_battery = false;
+    for (std::int64_t second = 0, seconds_left = 0;; ++second, --seconds_left) {
+      if (second % 5 == 0) { on_battery = platform::runs_on_battery(); }  // firmware may be slow
+      if (on_battery != loop.core().on_battery()) { loop.tell(node::PowerChanged{on_battery}); }
+      const bool has_job = loop.core().has_work() || named_.idle_for() == 0s;
+      seconds_left = std::max({seconds_left, has_job ? kSecondsAfterJob : 0,
+                               platform::has_worked.exchange(false) ? kSecondsAfterStep : 0});
+      if (seconds_left == 0) { awake.reset(); }
+      if (seconds_left > 0 && !awake) { awake = platform::stay_awake(); }
+      timer.expires_after(1s);
+      co_await timer.async_wait(net::kNoThrow);
+    }
   }
 
   /// `usual` gets the model for an owner who does not take the recommendation.

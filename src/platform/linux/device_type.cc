@@ -8,6 +8,7 @@
 
 #include "base/text.h"
 #include "platform/machine.h"
+#include "platform/power.h"
 
 namespace murmur::platform {
 namespace {
@@ -64,13 +65,13 @@ bool is_virtual(const std::string& root) {
          kernel_text(root + kDeviceTree + "compatible") == "linux,dummy-virt";
 }
 
-/// Ignores the batteries of mice and the like.
-bool has_battery(const std::string& root) {
+/// Returns whether a file of some power supply has this text. Ignores those of mice and the like.
+bool has_supply(const std::string& root, const char* file, std::string_view text) {
   std::error_code ec;
   for (std::filesystem::directory_iterator it(root + "/sys/class/power_supply", ec), end;
        !ec && it != end; it.increment(ec)) {
-    const bool is_battery = kernel_text(it->path() / "type") == "Battery";
-    if (is_battery && kernel_text(it->path() / "scope") != "Device") { return true; }
+    if (kernel_text(it->path() / "scope") == "Device") { continue; }
+    if (kernel_text(it->path() / file) == text) { return true; }
   }
   return false;
 }
@@ -94,10 +95,17 @@ std::string device_type_below(const std::string& root) {
   std::string type = type_of_chassis(has_tree ? root + kDeviceTree + "chassis-type"
                                               : root + kFirmwareTable + "chassis_type");
   if (!type.empty()) { return type; }
-  if (has_battery(root)) { return "laptop"; }
+  if (has_supply(root, "type", "Battery")) { return "laptop"; }
   return has_tree ? "board" : "";
 }
 
 std::string device_type() { return device_type_below(""); }
+
+// Some batteries report "Discharging" on the mains, to stay below a limit of their charge.
+bool runs_on_battery_below(const std::string& root) {
+  return !has_supply(root, "online", "1") && has_supply(root, "status", "Discharging");
+}
+
+bool runs_on_battery() { return runs_on_battery_below(""); }
 
 }  // namespace murmur::platform

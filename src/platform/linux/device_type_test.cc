@@ -15,14 +15,31 @@ constexpr const char* kChassisFile = "/sys/class/dmi/id/chassis_type";
 constexpr const char* kModelFile = "/sys/firmware/devicetree/base/model";
 constexpr const char* kBatteryFile = "/sys/class/power_supply/BAT0/type";
 
-std::string type_with(const std::map<std::string, std::string>& files) {
-  const ScratchFolder root = ScratchFolder::make().value();
+ScratchFolder root_with(const std::map<std::string, std::string>& files) {
+  ScratchFolder root = ScratchFolder::make().value();
   for (const auto& [path, text] : files) {
     const std::filesystem::path file = root.path() + path;
     std::filesystem::create_directories(file.parent_path());
     std::ofstream(file) << text;
   }
-  return device_type_below(root.path());
+  return root;
+}
+
+std::string type_with(const std::map<std::string, std::string>& files) {
+  return device_type_below(root_with(files).path());
+}
+
+TEST(Battery, ADeviceRunsOnItOnlyIfItsOwnDischargesWithoutTheMains) {
+  const std::string folder = "/sys/class/power_supply/";
+  const auto runs_on_it = [&](const char* status, const std::string& file, const char* text) {
+    return runs_on_battery_below(
+        root_with({{folder + "BAT0/status", status}, {folder + file, text}}).path());
+  };
+  EXPECT_TRUE(runs_on_it("Discharging\n", "AC/online", "0\n"));
+  EXPECT_FALSE(runs_on_it("Discharging\n", "AC/online", "1\n"));
+  EXPECT_FALSE(runs_on_it("Discharging\n", "BAT0/scope", "Device\n"));
+  EXPECT_FALSE(runs_on_it("Not charging\n", "AC/online", "0\n"));
+  EXPECT_FALSE(runs_on_battery_below(root_with({}).path()));
 }
 
 TEST(DeviceType, IsThatOfTheChassis) {

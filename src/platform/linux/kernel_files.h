@@ -25,6 +25,7 @@ inline constexpr int kCloseRangeCall = 436;
 /// Counts the `allowed` hardware threads, with a `quota` as in Cores. Leaves Cores::times empty.
 [[nodiscard]] Cores cores_below(const std::string& root, const std::vector<std::size_t>& allowed,
                                 double quota);
+[[nodiscard]] bool runs_on_battery_below(const std::string& root);
 
 /// The memory of a process, in bytes; 0 if it is not known.
 struct Pages {

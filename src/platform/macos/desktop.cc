@@ -1,5 +1,6 @@
 #include "platform/desktop.h"
 
+#include <dlfcn.h>
 #include <unistd.h>
 
 #include <thread>
@@ -7,6 +8,7 @@
 #include "platform/file.h"
 #include "platform/files.h"
 #include "platform/posix/desktop.h"
+#include "platform/power.h"
 #include "platform/process.h"
 
 namespace murmur::platform {
@@ -89,6 +91,14 @@ std::string firewall_advice(const std::vector<std::string>& /*ports*/) {
 
 std::string gpu_advice() {
   return "the archive needs macOS 14 for Metal; scripts/install builds for this Mac";
+}
+
+bool runs_on_battery() {
+  constexpr double kUnlimited = -2;  // kIOPSTimeRemainingUnlimited
+  // Loaded when needed, so that a build needs no framework of Apple's.
+  static void* const kKit = ::dlopen("/System/Library/Frameworks/IOKit.framework/IOKit", RTLD_LAZY);
+  void* const left = kKit == nullptr ? nullptr : ::dlsym(kKit, "IOPSGetTimeRemainingEstimate");
+  return left != nullptr && reinterpret_cast<double (*)()>(left)() != kUnlimited;
 }
 
 }  // namespace murmur::platform

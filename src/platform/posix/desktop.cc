@@ -1,8 +1,13 @@
 #include "platform/desktop.h"
 
+#include <sys/wait.h>
+
+#include <cerrno>
+
 #include "base/text.h"
 #include "platform/file.h"
 #include "platform/posix/desktop.h"
+#include "platform/power.h"
 #include "platform/process.h"
 
 namespace murmur::platform {
@@ -35,6 +40,29 @@ bool open_in_browser(const std::string& url) {
   // Not reaped: it may last as long as the browser.
   return opener &&
          Child::start({.program = *opener, .arguments = {url}, .niceness = 0, .outlives_us = true});
+}
+
+// The system's tool holds the lock while `cat` reads our pipe, which even a kill closes. It runs in
+// the background of a shell that ends at once, so there is no child to wait for later.
+std::shared_ptr<void> stay_awake() {
+  constexpr bool kIsMac = kSystem == System::MacOs;
+  // Desktops obey "sleep". Without a login, logind usually grants only "idle".
+  constexpr const char* kScript =
+      kIsMac ? R"(exec 3<&0; "$0" -i cat <&3 &)" : R"(exec 3<&0; for what in idle:sleep idle; do
+                    "$0" --what=$what --who=Murmur --why="It is working" cat && break; done <&3 &)";
+  const auto tool = find_on_path(kIsMac ? "caffeinate" : "systemd-inhibit");
+  auto [its_end, our_end] = File::pipe();
+  // A container's first process would inherit the tool.
+  if (!tool || !our_end || own_process_id() == 1) { return nullptr; }
+  const Result<Child> shell = Child::start({.program = "/bin/sh",
+                                            .arguments = {"-c", kScript, *tool},
+                                            .niceness = 0,
+                                            .input = its_end.descriptor(),
+                                            .outlives_us = true,
+                                            .shares_session = true});
+  // reap() would kill the tool.
+  while (shell && ::waitpid(shell->id(), nullptr, 0) < 0 && errno == EINTR) {}
+  return std::make_shared<File>(std::move(our_end));
 }
 
 }  // namespace murmur::platform

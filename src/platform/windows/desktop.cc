@@ -8,6 +8,7 @@
 #include <array>
 #include <system_error>
 
+#include "platform/power.h"
 #include "platform/process.h"
 
 namespace murmur::platform {
@@ -84,6 +85,17 @@ std::string firewall_advice(const std::vector<std::string>& /*ports*/) {
 
 std::string gpu_advice() {
   return "if this device has a graphics card, install its maker's newest driver, which has Vulkan";
+}
+
+std::shared_ptr<void> stay_awake() {
+  static char held = 0;
+  ::SetThreadExecutionState(ES_CONTINUOUS | ES_SYSTEM_REQUIRED);
+  return {&held, [](void* /*held*/) { ::SetThreadExecutionState(ES_CONTINUOUS); }};
+}
+
+bool runs_on_battery() {
+  SYSTEM_POWER_STATUS power{};
+  return ::GetSystemPowerStatus(&power) != 0 && power.ACLineStatus == AC_LINE_OFFLINE;
 }
 
 }  // namespace murmur::platform
