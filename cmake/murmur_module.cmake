@@ -98,11 +98,13 @@ function(murmur_write_units target most)
   set_target_properties(${target} PROPERTIES SOURCES "${sources}")
 endfunction()
 
-# murmur_test_timeout(SECONDS TEST...): on the processor itself. An emulator or a sanitizer takes many
-# times as long.
+# murmur_test_timeout(SECONDS TEST...): on a quiet processor. CTest cannot see progress, so its limit
+# allows for a busy one, and only ends a hang. An emulator or a sanitizer takes many times as long.
 function(murmur_test_timeout seconds)
   if(CMAKE_CROSSCOMPILING_EMULATOR OR MURMUR_SANITIZE)
-    math(EXPR seconds "${seconds} * 15")
+    math(EXPR seconds "${seconds} * 30")
+  else()
+    math(EXPR seconds "${seconds} * 10")
   endif()
   set_tests_properties(${ARGN} PROPERTIES TIMEOUT ${seconds})
 endfunction()

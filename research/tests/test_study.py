@@ -14,7 +14,7 @@ LEAST = ["--quick", "--prompts", "2", "--tokens", "4", "--round-trips", "0,40"]
 class StudyTest(unittest.TestCase):
     def run_study(self, *flags):
         command = [sys.executable, "-m", "murmur_study", *LEAST, *flags]
-        done = subprocess.run(command, capture_output=True, text=True, cwd=ROOT, timeout=250)
+        done = subprocess.run(command, capture_output=True, text=True, cwd=ROOT, timeout=2500)
         if done.returncode == 2:
             self.skipTest(done.stderr.strip())
         self.assertEqual(done.returncode, 0, done.stderr)

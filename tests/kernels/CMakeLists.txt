@@ -17,4 +17,5 @@ add_dependencies(kernels_model murmur)
 add_test(NAME kernels
   COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/kernels_test.py ${model}
     "$<TARGET_FILE:murmur> engine")
-set_tests_properties(kernels PROPERTIES LABELS engine TIMEOUT 300)
+set_tests_properties(kernels PROPERTIES LABELS engine)
+murmur_test_timeout(300 kernels)

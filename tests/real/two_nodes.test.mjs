@@ -50,7 +50,7 @@ async function isIdle(node) {
   );
 }
 
-test('SmolLM2-360M on two nodes', { timeout: 300_000 }, async (t) => {
+test('SmolLM2-360M on two nodes', async (t) => {
   const data = scratch(t);
   const pulled = await run([
     'pull',

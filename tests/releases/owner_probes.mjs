@@ -1,4 +1,5 @@
 // Finds out what a member offers its owner below /murmur. Calls note(probe, facts) for every probe.
+import { atTheLatest } from '../sdk/support/patience.mjs';
 import { fieldsIn } from './facts.mjs';
 import { prober } from './work_probes.mjs';
 
@@ -20,7 +21,8 @@ async function firstEvents(response) {
 /** Requires that the other member is `attic`. */
 export async function ownership(node, note) {
   const probe = prober(node, note);
-  const events = await fetch(`${node.url}/murmur/events`, { signal: AbortSignal.timeout(60_000) });
+  const signal = AbortSignal.timeout(atTheLatest(60_000));
+  const events = await fetch(`${node.url}/murmur/events`, { signal });
   note('GET /murmur/events', events.ok ? await firstEvents(events) : [], events.ok);
 
   const messages = [{ role: 'user', content: 'Sum?' }];

@@ -4,12 +4,22 @@
 // nodes find no other file's nodes, and no port is taken. Where namespaces are not allowed, the
 // files run in turn. Prints each file's report when it ends; the last line is the total.
 import { spawn } from 'node:child_process';
-import { closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
+import {
+  closeSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+} from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
 import { fault } from './support/namespaces.mjs';
+import { whenStuck } from './support/patience.mjs';
 
 // The stories mostly wait, so more of them run than there are cores.
 const filesAtOnce = Math.min(2 * availableParallelism(), 12);
@@ -29,9 +39,16 @@ const makeNetwork = `PATH=$PATH:/usr/sbin:/sbin
   ip address add 10.254.0.1/24 dev eth0 && ip link set nowhere up && ip link set eth0 up &&
   exec "$@"`;
 
+// On a battery the exam waits, so the files must not see a laptop's.
+const supplies = '/sys/class/power_supply';
+const hideSupplies =
+  existsSync(supplies) && readdirSync(supplies).length > 0
+    ? ['unshare', '--mount', 'sh', '-c', `mount -t tmpfs none ${supplies}; exec "$@"`, 'sh']
+    : [];
+
 /** Returns the words that start a program in a new network, as the same user. */
 function inOwnNetwork() {
-  const start = ['sh', '-c', makeNetwork, 'sh'];
+  const start = ['sh', '-c', makeNetwork, 'sh', ...hideSupplies];
   if (process.getuid() === 0) return ['unshare', '--net', ...start];
   const user = ['--user', '--map-current-user', '--keep-caps'];
   const dropRights = ['setpriv', '--inh-caps=-all', '--ambient-caps=-all'];
@@ -62,15 +79,16 @@ async function runToEnd([program, ...args], home, report) {
   closeSync(output);
   running.add(child);
   let late = false;
-  const timer = setTimeout(() => {
+  const giveUp = () => {
     late = true;
     signalAll(child, 'SIGKILL');
-  }, fileTimeoutMs);
+  };
+  const endWatch = whenStuck(fileTimeoutMs, giveUp, child.pid);
   const [code, signal] = await new Promise((ended) => child.once('exit', (...how) => ended(how)));
-  clearTimeout(timer);
+  endWatch();
   running.delete(child);
   signalAll(child, 'SIGKILL');
-  if (late) return `did not end within ${fileTimeoutMs / 1000} s`;
+  if (late) return 'did not end';
   return code === 0 ? null : `ended with ${signal ?? `status ${code}`}`;
 }
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { Agent, request } from 'node:http';
 import test from 'node:test';
-import { ask, script, startNode } from '../support/murmur.mjs';
+import { ask, eventually, script, startNode } from '../support/murmur.mjs';
 import { steeredEngine } from '../support/steered_node.mjs';
 
 const clients = 1000;
@@ -38,10 +38,7 @@ function peakMemoryMiB(pid) {
 }
 
 /** Waits like eventually(), but without a pause, because it takes only a moment. */
-async function soon(condition, what) {
-  const end = Date.now() + 25_000;
-  while (!(await condition())) assert.ok(Date.now() < end, `never happened: ${what}`);
-}
+const soon = (condition, what) => eventually(condition, what, 25_000, 0);
 
 const queue = ['--queue-jobs', `${clients + 10}`, '--log-level', 'warn'];
 

@@ -5,6 +5,7 @@ import { hostname, totalmem } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
 import { ask, eventually, gossipNode, run, script, unnamedNode } from '../support/murmur.mjs';
+import { stuckSignal } from '../support/patience.mjs';
 
 const source = (t, name) => ['--script', script(t, `of-${name}`, [{ answer: `I am ${name}.` }])];
 const peersOf = async (node) => (await fetch(`${node.url}/murmur/peers`)).json();
@@ -84,7 +85,7 @@ test('another member can be renamed, and removed by that name', async (t) => {
 
 test('the events tell of a new name', async (t) => {
   const { desk, pi } = await deskAndPi(t);
-  const events = await fetch(`${desk.url}/murmur/events`, { signal: AbortSignal.timeout(20_000) });
+  const events = await fetch(`${desk.url}/murmur/events`, { signal: stuckSignal(t, 20_000) });
   await rename(pi, 'Küche');
   let text = '';
   for await (const piece of events.body.pipeThrough(new TextDecoderStream())) {

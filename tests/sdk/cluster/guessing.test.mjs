@@ -90,6 +90,12 @@ test('an answer beyond a sliding window stays the same', async (t) => {
   assert.deepEqual(tokens, (await alone(plain, more)).tokens);
 });
 
+// A plan cuts a loop, and rounding decides whether random weights fall into one. Numbered parts
+// cannot repeat.
+const parts = Array.from({ length: 40 }, (_, i) => `part "${i}"`).join(' ');
+const grammar = `root ::= ${parts}\npart ::= [ -~]{100}`;
+const long = { max_tokens: 3000, cache_prompt: false, grammar };
+
 const engineOf = ({ child: { pid } }) =>
   parseInt(readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8'), 10);
 const mishaps = {
@@ -102,11 +108,10 @@ for (const [what, befall] of Object.entries(mishaps)) {
   test(`if the guesser ${what}, the writer goes on to the same answer`, async (t) => {
     const model = deep(t, 'llama');
     const [desk, attic] = await household(t, { desk: [model], attic: [model, '--guesser', model] });
-    const more = { max_tokens: 3000, cache_prompt: false };
-    const asked = answer(desk, more);
+    const asked = answer(desk, long);
     await logged(attic, /guessing: a writer has called/, 20_000);
     await befall(attic);
-    assert.deepEqual((await asked).tokens, (await alone(desk, more)).tokens);
+    assert.deepEqual((await asked).tokens, (await alone(desk, long)).tokens);
   });
 }
 
@@ -163,7 +168,7 @@ test('a member that cannot guess says so, and withdraws its offer', async (t) =>
   const offers = async () => /guess/.test((await membersOf(desk)).find(isAttic).adds);
   const isAttic = (it) => it.name === 'attic';
   await eventually(offers, 'attic offers to guess');
-  await answer(desk, { max_tokens: 3000, cache_prompt: false });
+  await answer(desk, long);
   await logged(attic, /cannot guess for members: the model of --guesser/, 20_000);
   await eventually(async () => !(await offers()), 'the offer is gone');
 });

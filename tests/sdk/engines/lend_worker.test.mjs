@@ -7,6 +7,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import test from 'node:test';
 import { binary, buildDir, foreignServer, run, scratch } from '../support/murmur.mjs';
+import { stuckSignal } from '../support/patience.mjs';
 
 // Three layers of 256 numbers, with types of weights that the kernels repack and others.
 const model = ['--model', join(buildDir, 'models', 'test', 'kernels.gguf'), '--ctx-size', '1024'];
@@ -98,7 +99,7 @@ test('a model on a head and two workers', async (t) => {
     lenders[0].child.kill('SIGSTOP');
     const prompt = 'Kasu beno, tari lumo. '.repeat(20);
     const body = JSON.stringify({ prompt, n_predict: 1, stream: true, return_progress: true });
-    const signal = AbortSignal.timeout(60_000);
+    const signal = stuckSignal(own, 60_000);
     const reply = await fetch(`${head.url}/completion`, { method: 'POST', body, signal });
     for await (const bytes of reply.body) {
       if (/"processed":\d{3}/.test(Buffer.from(bytes))) lenders[0].child.kill('SIGCONT');

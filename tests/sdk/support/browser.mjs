@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import test from 'node:test';
 import { chromium } from 'playwright-core';
+import { atTheLatest, unlessStuck } from './patience.mjs';
 
 const program = '/usr/bin/chromium-headless-shell';
 /** Why tests with a browser are skipped, or false. */
@@ -10,13 +11,32 @@ export const skip = existsSync(program) ? false : 'needs chromium-headless-shell
 let browser;
 test.after(() => browser?.close());
 
+const limitMs = 25_000;
+const patientKinds = new Set();
+
+/** Makes the waits of all objects of this kind follow patience.mjs instead of the clock. */
+function makePatient(object) {
+  const kind = Object.getPrototypeOf(object);
+  if (patientKinds.has(kind)) return;
+  patientKinds.add(kind);
+  for (const [name, { value: method }] of Object.entries(Object.getOwnPropertyDescriptors(kind))) {
+    if (method?.constructor.name !== 'AsyncFunction' || name.startsWith('_')) continue;
+    kind[name] = function patiently(...args) {
+      const ownLimitMs = args.at(-1)?.timeout;
+      if (ownLimitMs) args.push({ ...args.pop(), timeout: atTheLatest(ownLimitMs) });
+      return unlessStuck(method.apply(this, args), `${name} of ${this}`, ownLimitMs ?? limitMs);
+    };
+  }
+}
+
 /** Opens a node's page in a new browser profile. Tests look at `page.complaints`. */
 export async function open(t, node, options = {}) {
   browser ??= await chromium.launch({ executablePath: program });
   const context = await browser.newContext({ locale: 'en-GB', ...options });
   t.after(() => context.close());
   const page = await context.newPage();
-  page.setDefaultTimeout(25_000);
+  page.setDefaultTimeout(atTheLatest(limitMs));
+  makePatient(page.locator('body'));
   page.complaints = [];
   page.on('pageerror', (error) => page.complaints.push(error.message));
   page.on('console', (message) => {

@@ -174,6 +174,12 @@ function deepened(architecture) {
   return { ...deep, ends: { ...deep.ends, ...projection } };
 }
 
+/** Gives a template one day for ever. Random weights write anew for each prompt. */
+const withoutClock = (jinja) =>
+  jinja
+    .replaceAll(/strftime_now\(.*?\)/g, '"26 Jul 2024"')
+    .replaceAll(/\b(date_string|datetime)\b/g, 'own_$1'); // llama.cpp sets these to today
+
 /**
  * Writes the model of a family into a folder of its own, and returns its path. In a deep one, the
  * probabilities depend clearly on the whole prompt. `edit` may change the metadata and the tensors.
@@ -204,7 +210,7 @@ export function familyModel(t, architecture, metadata = {}, { isDeep = false, ed
       token_type: [...plain.map(() => 1), ...controls.map(() => 3), ...added.map(() => 4)],
       ...{ bos_token_id: plain.length, eos_token_id: plain.length + 1 },
     }),
-    'tokenizer.chat_template': jinja,
+    'tokenizer.chat_template': withoutClock(jinja),
     ...metadata,
   };
   const path = join(scratch(t), `${architecture}.gguf`);

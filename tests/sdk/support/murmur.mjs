@@ -6,9 +6,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import OpenAI from 'openai';
+import { eventually, whenStuck } from './patience.mjs';
 import { freePort } from './ports.mjs';
 
-export { freePort };
+export { eventually, freePort };
 
 process.setMaxListeners(0); // one for each scratch folder
 // Tests count an engine's requests, and their models only claim a size. exam.test.mjs turns it on.
@@ -137,9 +138,9 @@ export class Node {
     const ended = new Promise((resolve) => this.child.once('exit', resolve));
     this.child.kill('SIGCONT');
     this.child.kill('SIGTERM');
-    const timer = setTimeout(() => this.child.kill('SIGKILL'), stopTimeoutMs);
+    const endWatch = whenStuck(stopTimeoutMs, () => this.child.kill('SIGKILL'), this.child.pid);
     const code = await ended;
-    clearTimeout(timer);
+    endWatch();
     return code;
   }
 }
@@ -255,12 +256,12 @@ export async function foreignServer(t, args, port) {
 function listeningUrl(name, child, log) {
   return new Promise((resolve, reject) => {
     const fail = (why) => reject(new Error(`${name} ${why}\n${log.join('')}`));
-    const timer = setTimeout(() => {
+    const endWatch = whenStuck(startTimeoutMs, () => {
       child.kill('SIGKILL');
       fail('did not start in time');
-    }, startTimeoutMs);
+    });
     child.once('exit', (code) => {
-      clearTimeout(timer);
+      endWatch();
       fail(`ended with code ${code}`);
     });
     let output = '';
@@ -268,7 +269,7 @@ function listeningUrl(name, child, log) {
       output += text;
       const found = output.match(/listening on (https?:\S+)/);
       if (!found) return;
-      clearTimeout(timer);
+      endWatch();
       resolve(found[1]);
     });
   });
@@ -316,16 +317,6 @@ export async function cluster(t, rules, originArgs = []) {
     ...originArgs,
   ]);
   return nodes;
-}
-
-/** Waits until `condition()` holds; checks every 20 ms, for at most `timeoutMs`. */
-export async function eventually(condition, what, timeoutMs = 25_000) {
-  const end = Date.now() + timeoutMs;
-  while (Date.now() < end) {
-    if (await condition()) return;
-    await new Promise((resolve) => setTimeout(resolve, 20));
-  }
-  throw new Error(`never happened: ${what}`);
 }
 
 export const ask = (content, more = {}) => ({

@@ -1,6 +1,7 @@
 // Namespaces for tests that mount file systems or create networks. Everything in them is removed
 // when the process ends, even if it is killed.
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { atTheLatest } from './patience.mjs';
 
 const inside = 'MURMUR_TEST_INSIDE';
 const lastLine = (text) => text.trim().split('\n').pop();
@@ -10,7 +11,8 @@ export const execute = (...words) =>
 
 /** Returns why a command fails; null if it succeeds. */
 export function fault(file, ...args) {
-  const { error, status, stderr } = spawnSync(file, args, { encoding: 'utf8', timeout: 10_000 });
+  const timeout = atTheLatest(10_000);
+  const { error, status, stderr } = spawnSync(file, args, { encoding: 'utf8', timeout });
   if (error?.code === 'ENOENT') return `${file} is not installed`;
   return error || status !== 0 ? lastLine(stderr ?? '') || 'no reason given' : null;
 }
