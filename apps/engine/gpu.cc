@@ -1,6 +1,7 @@
 #include "gpu.h"
 
 #include <ggml-alloc.h>
+#include <ggml-backend-impl.h>
 #include <ggml-backend.h>
 #include <ggml-cpu.h>
 #include <ggml.h>

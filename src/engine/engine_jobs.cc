@@ -174,7 +174,8 @@ class EngineJobs::Impl {
   }
 
   void died(const Sentence& reason, bool blames_requests) {
-    if (info_ && blames_requests) {  // nothing runs while a restart fails
+    if (!info_) { return was_lost(reason); }  // a restart has failed, during which nothing ran
+    if (blames_requests) {
       std::vector<std::uint64_t> under_way(asked_.begin(), asked_.end());
       for (const auto& [id, job] : jobs_) { under_way.push_back(job->fingerprint); }
       deaths_.note_death(under_way);

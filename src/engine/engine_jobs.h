@@ -55,7 +55,7 @@ class EngineJobs {
   void was_lost(const Sentence& reason);
   /// Does the same after the server died. A request that is blamed for two deaths is refused from
   /// then on. One that is not blamed may start over again.
-  void died(const Sentence& reason, bool blames_requests);
+  void died(const Sentence& reason, bool blames_requests = true);
   /// Ends all jobs and accepts no new ones until became_ready().
   void stop(const Sentence& reason);
   [[nodiscard]] boost::asio::awaitable<void> drained();

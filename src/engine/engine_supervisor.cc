@@ -131,8 +131,7 @@ class EngineSupervisor::Impl {
     }
     if (!info && !model_.projector.empty() && !stopping_) {
       leave_projector(info.error().message);
-      gpu_ = chosen_gpu;
-      if (!stock_) { config_.card = gpu_; }
+      take_gpu(chosen_gpu);
       info = co_await launch_anywhere();
     }
     if (!info) { co_return info.error(); }
@@ -238,6 +237,12 @@ class EngineSupervisor::Impl {
     co_return inspected;
   }
 
+  void take_gpu(std::optional<split::Card> gpu) {
+    gpu_ = std::move(gpu);
+    if (!stock_) { config_.card = gpu_; }
+    left_gpu_.clear();
+  }
+
   void leave_gpu(const std::string& reason) {
     left_gpu_ = "the engine switches from the GPU to the processor: " + reason;
     gpu_.reset();
@@ -249,9 +254,11 @@ class EngineSupervisor::Impl {
     const bool blames_gpu = is_engines_fault && gpu_;
     const Instant now = net::steady_time();
     if (blames_gpu && gpu_failed_at_ && now - *gpu_failed_at_ < kGpuForgiven) {
+      spare_gpu_ = gpu_;
       leave_gpu("it has failed there twice; the next start of the node tries the GPU again");
       loss = say("about", loss, left_gpu_);
-    } else if (blames_gpu) {
+    } else if (blames_gpu || (is_engines_fault && spare_gpu_)) {
+      if (!blames_gpu) { take_gpu(std::exchange(spare_gpu_, {})); }  // so the fault was not its own
       gpu_failed_at_ = now;
       loss = say("about", loss, "the GPU gets another try");
     }
@@ -281,6 +288,9 @@ class EngineSupervisor::Impl {
         report_loss(say("engine_not_restarted", file.error().message), false);
         continue;
       }
+      if (!model_.projector.empty() && !platform::status_of(model_.projector)) {
+        leave_projector("it is gone");
+      }
       const auto info = co_await launch();
       if (stopping_) { co_return; }
       if (info) {
@@ -293,8 +303,11 @@ class EngineSupervisor::Impl {
 
   /// Starts the server, and waits until it is ready. After an error no child is left.
   asio::awaitable<Result<EngineInfo>> launch() {
-    while (true) {
+    for (int lost_sockets = 0;;) {
       auto info = co_await launch_once();
+      if (!info && info.error().kind == Error::Kind::Unreachable && ++lost_sockets < 3) {
+        continue;
+      }
       if (!info || !stock_) { co_return info; }
       const auto verdict = co_await stock_->examine(client_);
       if (verdict && *verdict == StockServer::Verdict::Ready) { co_return info; }
@@ -383,7 +396,12 @@ class EngineSupervisor::Impl {
     const auto give_up_at =
         std::chrono::steady_clock::now() + (config_.lent.empty() ? kLoadingMax : kLendingMax);
     Duration pause = kPollFirst;
-    while (!exit_ && !stopping_) {
+    for (bool had_socket = false; !exit_ && !stopping_;) {
+      const bool has_socket = platform::status_of(socket_path_).has_value();
+      if (!has_socket && (had_socket || !platform::status_of(config_.socket_directory))) {
+        co_return Error{socket_is_gone(), Error::Kind::Unreachable};
+      }
+      had_socket = has_socket;
       const bool healthy = co_await is_healthy(client_);
       if (healthy) { co_return Result<void>(); }
       if (std::chrono::steady_clock::now() > give_up_at) {
@@ -396,6 +414,10 @@ class EngineSupervisor::Impl {
     co_return Error{say("engine_start_failed", why_it_ended(), telling_line(child_->last_lines()))};
   }
 
+  [[nodiscard]] std::string socket_is_gone() const {
+    return "the engine's socket " + socket_path_ + " was removed";
+  }
+
   /// Returns when the child has ended, or was killed and can't end because a driver holds it.
   /// Returns false if it was killed because its socket is gone.
   asio::awaitable<bool> child_ended() {
@@ -403,7 +425,7 @@ class EngineSupervisor::Impl {
     while (!exit_ && kill_reason_.empty()) {
       co_await wait(kLookAtSocketEvery);
       has_socket = exit_ || stopping_ || platform::status_of(socket_path_);
-      if (!has_socket) { kill("the engine's socket " + socket_path_ + " was removed"); }
+      if (!has_socket) { kill(socket_is_gone()); }
     }
     if (exit_ || stopping_) { co_return has_socket; }
     co_await wait(kKilledMax);
@@ -434,6 +456,7 @@ class EngineSupervisor::Impl {
   GgufSummary model_;
   bool is_on_disk_ = false;
   std::optional<split::Card> gpu_;  // the one that the engine uses
+  std::optional<split::Card> spare_gpu_;  // one that has worked, and was left
   std::optional<Instant> gpu_failed_at_;
   std::optional<ScratchFolder> new_folder_;  // in place of a removed one
   std::string left_gpu_;    // a line that says why it no longer does

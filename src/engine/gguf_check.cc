@@ -337,9 +337,10 @@ void find_makers_projector(const std::filesystem::path& model, GgufSummary& summ
     const bool is_anothers =
         name.starts_with(kProjectorPrefix) &&
         exists(file.parent_path() / name.substr(kProjectorPrefix.size()), error);
+    if (is_anothers && !is_alone) { continue; }
     std::ifstream in(file, std::ios::binary);
     const auto head = HeadParser(in, file_size(file, error)).run();
-    if (!head || (is_anothers && !is_alone)) { continue; }
+    if (!head) { continue; }
     const bool is_certain = is_alone && !is_anothers && head->width == summary.width;
     (is_certain ? summary.projector : summary.doubtful_projector) = file.string();
     if (is_certain) { return; }

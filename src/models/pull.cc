@@ -130,8 +130,8 @@ Result<Pulled> Pull::run() {
   const auto* const wanted = std::get_if<HubReference>(&request_.what);
   for (const KnownModel& it : catalogue()) {
     const bool is_it = wanted != nullptr && it.repo == wanted->repo && it.quant == wanted->quant;
-    if (is_it && !pulled && hub_lacks_model_ && !stopped_) {
-      note_supply(store_, hub_, it.name, 0);
+    if (is_it && (pulled ? is_refused(store_, it.name) : hub_lacks_model_ && !stopped_)) {
+      note_supply(store_, hub_, it.name, pulled ? progress_.whole.value_or(it.file_bytes) : 0);
     }
   }
   return pulled;

@@ -14,44 +14,54 @@ namespace {
 
 struct HubAnswer {
   std::uint64_t bytes = 0;
-  std::int64_t hour = 0;  ///< since 1970
+  std::int64_t minute = 0;  ///< since 1970
 };
 using HubAnswers = std::map<std::string, HubAnswer, std::less<>>;
 
-std::int64_t present_hour() {
-  return std::chrono::system_clock::now().time_since_epoch() / std::chrono::hours(1);
+std::int64_t present_minute() {
+  return std::chrono::system_clock::now().time_since_epoch() / std::chrono::minutes(1);
 }
 
 /// Another server, or a token, may give other answers.
 std::uint64_t mark_of(const Hub& hub) {
   TraceHash hash;
-  hash.add(hub.endpoint + (hub.token.empty() ? "" : " with a token"));
+  hash.add(hub.endpoint + " " + hub.token);
   return hash.value();
 }
 
-/// The file has the hub's mark, and then a line "MODEL BYTES HOUR" for each answer.
-HubAnswers answers_of(const Store& store, const Result<Hub>& hub = find_hub(process_environment)) {
-  constexpr std::int64_t kHoursKept = 24;
+/// The file has the hub's mark, and then a line "MODEL BYTES MINUTE" for each answer.
+HubAnswers answers_of(const Store& store, const Hub& hub) {
   std::ifstream file(store.path_of("hub"));
   HubAnswers answers;
   std::uint64_t mark = 0;
-  if (!hub || !(file >> mark) || mark != mark_of(*hub)) { return answers; }
+  if (!(file >> mark) || mark != mark_of(hub)) { return answers; }
   HubAnswer answer;
-  for (std::string model; file >> model >> answer.bytes >> answer.hour;) {
-    const std::int64_t now = present_hour();
-    if (answer.hour <= now && answer.hour > now - kHoursKept) { answers[model] = answer; }
+  bool has_granted = false;
+  for (std::string model; file >> model >> answer.bytes >> answer.minute;) {
+    answers[model] = answer;
+    has_granted = has_granted || answer.bytes > 0;
   }
+  // A hub that refuses everything may be a portal's page or a proxy's, which soon passes.
+  const std::int64_t now = present_minute();
+  const std::int64_t oldest = now - (has_granted ? 24 * 60 : 15);
+  std::erase_if(answers,
+                [&](auto& it) { return it.second.minute < oldest || it.second.minute > now; });
   return answers;
+}
+
+HubAnswers answers_of(const Store& store) {
+  const Result<Hub> hub = find_hub(process_environment);
+  return hub ? answers_of(store, *hub) : HubAnswers();
 }
 
 }  // namespace
 
 void note_supply(const Store& store, const Hub& hub, std::string_view model, std::uint64_t bytes) {
   HubAnswers answers = answers_of(store, hub);
-  answers[std::string(model)] = {bytes, present_hour()};
+  answers[std::string(model)] = {bytes, present_minute()};
   std::string text = std::to_string(mark_of(hub)) + "\n";
   for (const auto& [name, it] : answers) {
-    text += name + " " + std::to_string(it.bytes) + " " + std::to_string(it.hour) + "\n";
+    text += name + " " + std::to_string(it.bytes) + " " + std::to_string(it.minute) + "\n";
   }
   if (make_private_folders(store.folder())) {
     (void)write_private_file(store.path_of("hub"), text);

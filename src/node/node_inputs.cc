@@ -207,10 +207,10 @@ void NodeCore::on(Instant now, const ProposalAsked& input, Effects& out) {
       out.actions.emplace_back(ReplyEnd{input.request, kept->end});
       return;
     }
-    auto started = runs_.size() > 0 || on_battery_
-                       ? no_spare_time()
-                       : exam_answers_.start(now, AnswerOfRequest{input.request}, std::move(chat),
-                                             out);
+    auto started =
+        runs_.size() > 0 || on_battery_
+            ? no_spare_time()
+            : exam_answers_.start(now, AnswerOfRequest{input.request}, std::move(chat), out);
     return await(input.request, std::move(started), out);
   }
   const auto job_class = propose.is_answer   ? queueing::JobClass::Aggregate

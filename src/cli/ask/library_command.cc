@@ -90,6 +90,11 @@ class LibraryUpdate {
                         "; give this one its own --name, or first run: murmur library rm " + name,
                     kUsage);
     }
+    if (stamps_.empty()) {
+      tell_whose_node("library", options_.node);
+    } else if (!may_destroy("library", options_.node)) {
+      return kFailed;
+    }
     if (done) { done = note_folder(folder); }
     note_skipped(found.skipped, errors_);
     for (std::size_t i = 0; done && i < found.files.size(); ++i) {
@@ -237,7 +242,6 @@ int add_library(LibraryOptions options, const std::string& path) {
   const Result<FoundFiles> found = find_files_below(folder.string(), http::Libraries::kFilesMax);
   const Result<NodeAddress> node = found ? node_address(options.node) : found.error();
   if (!node) { return report("library", node.error().message, kUsage); }
-  tell_whose_node("library", options.node);
   return LibraryUpdate(options, *node).run(*found, folder);
 }
 

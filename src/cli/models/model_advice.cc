@@ -139,14 +139,11 @@ bool fits_this_device(const std::string& path) {
 
 }  // namespace
 
-std::string first_model(const std::string& data_folder, bool lends) {
-  auto models = models::Store(data_folder + "/models").models();
-  std::erase_if(models, [](const auto& model) {
-    return models::is_reranker(model.path) || models::is_embedder(model.path) ||
-           !fits_this_device(model.path);
-  });
-  const auto largest = std::ranges::max_element(models, {}, &models::StoredModel::bytes);
-  if (largest != models.end()) { return largest->path; }
+std::string first_model(const std::string& data_folder, bool lends,
+                        const std::vector<std::string>& withheld) {
+  const auto fits = [](const models::StoredModel& it) { return fits_this_device(it.path); };
+  std::string largest = daemon::stand_in(data_folder + "/models", withheld, fits);
+  if (!largest.empty()) { return largest; }
   return lends ? std::string(daemon::kNoModel) : "qwen2.5-0.5b-instruct";
 }
 

@@ -20,7 +20,8 @@ namespace murmur::cli {
 
 /// Returns the value of --model for a device that never had one: the largest model that is here and
 /// fits. Otherwise it is a small one, which is then pulled, or none for a device that `lends`.
-[[nodiscard]] std::string first_model(const std::string& data_folder, bool lends);
+[[nodiscard]] std::string first_model(const std::string& data_folder, bool lends,
+                                      const std::vector<std::string>& withheld = {});
 
 /// Replaces the name in `config.reranker` by its file, which it pulls if necessary. The error is
 /// the exit code, and was reported.

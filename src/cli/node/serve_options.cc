@@ -1,6 +1,5 @@
 #include "cli/node/serve_options.h"
 
-#include <algorithm>
 #include <cstdlib>
 #include <filesystem>
 #include <limits>
@@ -120,12 +119,12 @@ daemon::NodeConfig defaults_after(const daemon::LastStart& last, const daemon::N
   it.leaves_choice = is_auto || (it.leaves_choice && !names_source(flags));
   const Result<std::string> folder = data_folder_or_default(flags.cluster.data_folder);
   if (daemon::is_missing(it.model_path)) {
-    if (!is_auto) { it.missing_model = it.model_path; }
-    // Another one answers meanwhile, unless its owner may have kept it from the members.
-    const bool withholds =
-        std::ranges::any_of(flags.withheld.empty() ? last.withheld : flags.withheld,
-                            [](const auto& name) { return name != "none"; });
-    it.model_path = withholds ? std::string(daemon::kNoModel) : first_model(*folder, true);
+    // The cluster chooses again for an owner who has left it the choice, unless the disk is late.
+    const bool is_deleted =
+        !daemon::is_missing(std::filesystem::path(last.model).parent_path().string());
+    if (!is_auto && !(it.leaves_choice && is_deleted)) { it.missing_model = it.model_path; }
+    it.model_path =
+        first_model(*folder, true, flags.withheld.empty() ? last.withheld : flags.withheld);
   }
   if (names_source(it)) { return it; }
   it.model_path = first_model(*folder, is_auto || page_asks || flags.lend_bytes.value_or(0) > 0);

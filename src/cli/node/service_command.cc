@@ -41,9 +41,15 @@ Result<std::vector<std::string>> access_flags(const daemon::LastStart& last,
     told += "it keeps --" + std::string(key) + " " + value + " of the last start\n";
   };
   keep("host", last.host);
-  keep("api-key-file", last.api_key_path);
-  keep("tls-cert", last.tls_certificate_path);
-  keep("tls-key", last.tls_key_path);
+  for (const auto& [key, path] : {std::pair("api-key-file", last.api_key_path),
+                                  {"tls-cert", last.tls_certificate_path},
+                                  {"tls-key", last.tls_key_path}}) {
+    if (daemon::is_missing(path) && !is_given(key)) {
+      return Error{"the last start had --" + std::string(key) + " " + path +
+                   ", which is gone; start the node once as the service should run"};
+    }
+    keep(key, path);
+  }
   for (const std::string& name : last.host_names) { keep("host-name", name); }
   for (const std::string& origin : last.allowed_origins) { keep("allow-origin", origin); }
   if (last.host.empty() && !last.api_address.empty() && !is_given("host")) {
@@ -69,8 +75,9 @@ Result<std::vector<std::string>> service_line(const std::string& data_folder,
     return Error{"its node runs now; stop that first with murmur stop"};
   }
   std::error_code error;
-  std::vector<std::string> words{platform::own_program().string(), "up", "--existing-data",
-                                 "--data", std::filesystem::absolute(*folder, error).string()};
+  std::vector<std::string> words{platform::own_program().string(), "up", "--data",
+                                 std::filesystem::absolute(*folder, error).string(),
+                                 "--existing-data"};
   if (!settings.empty()) {
     words.insert(words.end(), {"--config", std::filesystem::canonical(settings, error).string()});
     if (error) { return Error{"--settings " + settings + ": " + error.message()}; }
@@ -136,7 +143,7 @@ int service_command(const CommandLine& line) {
       words->empty() ? platform::uninstall_service() : platform::install_service(*words);
   if (!done) { return report("service", done.error().message, kFailed); }
   Output(platform::kOutput).write(*done + told);
-  return words->empty() ? kDone : await_node(words->at(4));
+  return words->empty() ? kDone : await_node(words->at(3));
 }
 
 }  // namespace murmur::cli

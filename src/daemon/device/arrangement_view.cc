@@ -55,6 +55,7 @@ constexpr auto kArrangementsMembers = [](auto& view, const auto& member) {
 constexpr auto kOrderMembers = [](auto& order, const auto& member) {
   member("number", order.number);
   kArrangementMembers(order.plan, member);
+  member("named", order.is_named);
   member("done", order.is_done);
 };
 

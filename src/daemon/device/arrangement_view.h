@@ -29,6 +29,7 @@ struct PartProgress {
 struct ArrangementOrder {
   std::uint64_t number = 0;  ///< 0: there is none
   models::Arrangement plan = {};
+  bool is_named = false;  ///< an owner has asked for this model, so no other will do
   bool is_done = false;  ///< on this device
 };
 

@@ -188,8 +188,7 @@ asio::awaitable<void> Arranger::answer(http::ArrangeRequest request, http::OnArr
       host_.config.leaves_choice = true;
       host_.keep_config();
     }
-    choose(*plan);
-    is_named_ = !request.is_first;
+    choose(*plan, !request.is_first);
     co_await household_.survey();
   }
   done(Result<std::string>(boost::system::in_place_value, to_json(view(reach, request.language))));
@@ -276,11 +275,11 @@ void Arranger::advise(http::ClusterView& view) const {
 
 // --- Orders
 
-void Arranger::choose(models::Arrangement plan) {
+void Arranger::choose(models::Arrangement plan, bool is_named) {
   const auto recommended = planner(Reach::All).recommend(host_.config.language);
   plan.is_recommended = plan.is_recommended || (recommended && recommended->model == plan.model);
   must_choose_ = false;
-  adopt({order_.number + 1, std::move(plan)});
+  adopt({order_.number + 1, std::move(plan), is_named});
 }
 
 void Arranger::take_choice_back() {
@@ -297,13 +296,12 @@ void Arranger::hear(const std::string& order) {
   const auto key = [](const ArrangementOrder& it) {
     return std::pair(it.number, to_json(ArrangementOrder{0, {it.plan.model, it.plan.parts}}));
   };
-  if (key(heard) > key(order_)) { adopt({heard.number, heard.plan}); }
+  if (key(heard) > key(order_)) { adopt({heard.number, heard.plan, heard.is_named}); }
 }
 
 void Arranger::adopt(ArrangementOrder order) {
   order_ = std::move(order);
   suggestion_.reset();
-  is_named_ = false;
   retry_at_ = {};
   failed_loads_ = 0;
   has_loaded_ = false;
@@ -506,7 +504,7 @@ bool Arranger::fetch(const models::Part& part, const models::Housemate& own) {
     retry_at_ = pull->was_stopped ? Instant::never() : now + 60s;
     show("failed", pull->model, pull->was_stopped ? say("arrange_stopped") : pull->error);
     // The hub may list a file and then refuse it.
-    must_choose_ = host_.config.has_no_model && order_.plan.is_recommended && !is_named_ &&
+    must_choose_ = host_.config.has_no_model && order_.plan.is_recommended && !order_.is_named &&
                    !pull->was_stopped && models::is_refused(store_, pull->model);
   }
   if (now < retry_at_) { return false; }

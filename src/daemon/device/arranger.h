@@ -67,7 +67,7 @@ class Arranger {
   [[nodiscard]] boost::asio::awaitable<void> answer(http::ArrangeRequest request,
                                                     http::OnArranged done);
   [[nodiscard]] boost::asio::awaitable<std::optional<models::Arrangement>> first_recommendation();
-  void choose(models::Arrangement plan);
+  void choose(models::Arrangement plan, bool is_named = false);
   void hear(const std::string& order);
   void adopt(ArrangementOrder order);
   void keep_order();
@@ -95,7 +95,6 @@ class Arranger {
   PartProgress progress_;
   bool must_choose_ = false;  // its owner has just left the choice to the cluster
   bool nothing_fits_ = false;
-  bool is_named_ = false;     // an owner has asked here for the order's model
   std::string pulled_;        // the file of the pull that it has begun
   bool is_asking_ = false;    // at the terminal, until the node has started
   bool is_loading_ = false;

@@ -74,6 +74,17 @@ models::Housemate housemate_with(const models::Store& store, split::Device devic
   return it;
 }
 
+std::string stand_in(const std::string& folder, const std::vector<std::string>& withheld,
+                     const std::function<bool(const models::StoredModel&)>& fits) {
+  if (std::ranges::any_of(withheld, [](const auto& name) { return name != "none"; })) { return ""; }
+  auto files = models::Store(folder).models();
+  std::erase_if(files, [&](const auto& it) {
+    return models::is_reranker(it.path) || models::is_embedder(it.path) || !fits(it);
+  });
+  const auto largest = std::ranges::max_element(files, {}, &models::StoredModel::bytes);
+  return largest == files.end() ? "" : largest->path;
+}
+
 ModelRoom room_alone(split::Device device, std::uint64_t context_tokens) {
   ModelRoom room{device.bytes, [context_tokens](std::uint64_t trained) {
                    return trained > 0 ? std::min(trained, context_tokens) : context_tokens;

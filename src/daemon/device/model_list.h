@@ -36,6 +36,12 @@ struct ModelRoom {
 [[nodiscard]] models::Housemate housemate_with(const models::Store& store, split::Device device,
                                                std::uint64_t tokens);
 
+/// Returns the largest chat model of a folder that fits, to answer until its owner chooses one.
+/// Returns an empty text if there is none, or if the owner keeps any from the members.
+[[nodiscard]] std::string stand_in(const std::string& folder,
+                                   const std::vector<std::string>& withheld,
+                                   const std::function<bool(const models::StoredModel&)>& fits);
+
 /// Returns the room of a device that is in no cluster, and has one slot.
 [[nodiscard]] ModelRoom room_alone(split::Device device, std::uint64_t context_tokens);
 

@@ -28,6 +28,7 @@
 #include "daemon/device/arranger.h"
 #include "daemon/device/device_control.h"
 #include "daemon/device/hosted_model.h"
+#include "daemon/device/model_list.h"
 #include "daemon/device/page_start.h"
 #include "daemon/driver/node_driver.h"
 #include "daemon/indexing/document_store.h"
@@ -103,7 +104,10 @@ class NodeProcess {
 
   int run(FirstPull first_pull) {
     const auto ready = prepare();
-    if (!ready) { return cannot_start(ready.error()); }
+    if (!ready) {
+      give_up(ready.error(), exit_code_for(ready.error()));
+      return exit_code_;
+    }
     for (const auto& warning : warnings(config_, plan_.access)) { spdlog::warn("{}", warning); }
     const auto file = cluster_ == nullptr ? phone_file_at(config_.port) : cluster_->phone_file();
     device_.phone().resume(file, server_->port());
@@ -183,8 +187,12 @@ class NodeProcess {
     const bool is_taken =
         !listening && listening.error().message == http::port_in_use(config_.port).message;
     if (is_taken && make_room_ && make_room_(config_.port)) { listening = listen(server_, server); }
-    if (!listening) { return Error{listening.error().message + way_around(config_.port)}; }
-    return listening;
+    if (listening) { return listening; }
+    // At a boot, the address of the last start may come after the service.
+    const bool is_late = !is_taken && cluster_ != nullptr &&
+                         last_start_in(cluster_->data_folder()).host == config_.listen_address;
+    return Error{listening.error().message + way_around(config_.port),
+                 is_late ? Error::Kind::Busy : Error::Kind::Failed};
   }
 
   Result<http::Server> open_server(http::ServerConfig server) {
@@ -388,6 +396,21 @@ class NodeProcess {
     if (told == nullptr || *told != why) { driver_.engine().do_without(why); }
   }
 
+  /// A running engine needs no file, but one that has died does.
+  asio::awaitable<void> replace_missing_model() {
+    const std::string lost = LastStart::of(config_).model;
+    const auto fits = [&](const models::StoredModel& it) {
+      return it.bytes <= model_.room_bytes();
+    };
+    const std::string other = stand_in(models_folder(config_), config_.withheld, fits);
+    spdlog::warn("{}", missing_model_text(lost));
+    Result<void> used = co_await named_.table().use_as_own(other);
+    if (!used) { used = co_await named_.table().use_as_own(""); }
+    named_.refresh(false, [] {});
+    if (used) { config_.missing_model = lost; }
+    write_itself_down();
+  }
+
   asio::awaitable<void> watch_model() {
     asio::steady_timer timer(io_);
     std::string tried;  // the state of the missing file, when it came and did not load
@@ -395,6 +418,11 @@ class NodeProcess {
       timer.expires_after(1s);
       co_await timer.async_wait(net::kNoThrow);
       if (arranger_ || !model_.is_loading()) { explain_absence(); }
+      const bool is_down = arranger_ && !driver_.engine().ready() && !model_.is_loading();
+      if (is_down && !stopping_ && !config_.model_path.empty() &&
+          !platform::status_of(config_.model_path)) {
+        co_await replace_missing_model();
+      }
       const auto file = platform::status_of(config_.missing_model);
       if (!file || model_.is_loading() || jobs() > 0) { continue; }
       if (std::exchange(tried, file->changed) == file->changed) { continue; }
@@ -499,13 +527,8 @@ class NodeProcess {
     co_await server.drained();
   }
 
-  int cannot_start(const Error& error) {
-    std::fprintf(stderr, "murmur: %s\n", error.message.text().c_str());
-    return kCannotStart;
-  }
-
   void give_up(const Error& error, int exit_code = kCannotStart) {
-    cannot_start(error);
+    std::fprintf(stderr, "murmur: %s\n", error.message.text().c_str());
     exit_code_ = exit_code;
     sharing_ ? begin_stop() : io_.stop();  // members that have met it get a goodbye
   }

@@ -315,7 +315,10 @@ LastStart last_start_in(const std::string& folder) {
     if (is_missing(path) && is_there(moved.string())) { path = moved.string(); }
   };
   follow(start.model, fs::path(folder) / "models");
-  follow(start.engine_key_path, folder);
+  for (std::string* const path : {&start.engine_key_path, &start.api_key_path,
+                                  &start.tls_certificate_path, &start.tls_key_path}) {
+    follow(*path, folder);
+  }
   return start;
 }
 

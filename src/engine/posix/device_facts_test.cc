@@ -33,9 +33,11 @@ Result<split::Speeds> speeds_from_script(const std::string& script) {
 
 /// Returns the choice between two GPUs whose tests run these commands.
 Gpu chosen_of(const std::string& first, const std::string& second) {
-  return measured_by("card() { echo card Vulkan0 4000000000 0 1 1 \"$@\"; }\n"
-                     "if [ $3 = 1 ]; then " + second + "; else echo more GPUs; " + first + "; fi",
-                     measure_gpu);
+  return measured_by(
+      "card() { echo card Vulkan0 4000000000 0 1 1 \"$@\"; }\n"
+      "if [ $3 = 1 ]; then " +
+          second + "; else echo more GPUs; " + first + "; fi",
+      measure_gpu);
 }
 
 TEST(GpuCheck, TriesTheNextGpuIfOneFailsOrIsSlow) {

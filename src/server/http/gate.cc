@@ -236,9 +236,15 @@ std::optional<openai::ApiError> refusal(const Request& request, bool on_loopback
   return std::nullopt;
 }
 
-bool came_by_proxy(const Request& request, const std::vector<std::string>& own_names) {
+bool came_by_proxy(const Request& request, std::uint16_t own_port) {
   const std::string name = lowered(without_port(request.host));
-  return request.is_forwarded || (!is_private(name) && std::ranges::count(own_names, name) > 0);
+  boost::system::error_code ec;
+  const bool names_loopback = boost::asio::ip::make_address(name, ec).is_loopback();
+  const bool names_port =
+      request.host.ends_with(":" + std::to_string(own_port)) ||
+      ((own_port == 80 || own_port == 443) && name.size() == request.host.size());
+  return request.is_forwarded ||
+         !(name.empty() || is_private(name) || names_loopback || names_port);
 }
 
 bool shows_key(const Request& request, const ApiKeys& keys) {

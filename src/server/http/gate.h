@@ -88,9 +88,9 @@ class AllowedOrigins {
     const Request& request, bool on_loopback, const AllowedOrigins& allowed = {},
     const std::vector<std::string>& own_names = {});
 
-/// Returns whether a proxy or a tunnel has passed the request on, whatever its socket says. The
-/// owner gives `own_names` for just those.
-[[nodiscard]] bool came_by_proxy(const Request& request, const std::vector<std::string>& own_names);
+/// Returns whether a proxy or a tunnel has passed the request on, whatever its socket says: it
+/// has a proxy's header, or its `Host` is neither this machine's loopback nor the node's port.
+[[nodiscard]] bool came_by_proxy(const Request& request, std::uint16_t own_port);
 
 /// Returns whether the request has a valid key, as `Authorization: Bearer KEY` or `X-Api-Key: KEY`,
 /// or needs none.

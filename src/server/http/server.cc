@@ -63,9 +63,10 @@ Visitor visitor_of(const tcp::socket& socket) {
   boost::system::error_code ec;
   const auto there = socket.remote_endpoint(ec).address();
   if (ec) { return {}; }  // the client has disconnected
-  const auto here = socket.local_endpoint(ec).address();
+  const auto here = socket.local_endpoint(ec);
   return {.network = net::network_of(there),
-          .from_this_machine = there.is_loopback() || there == here};
+          .from_this_machine = there.is_loopback() || there == here.address(),
+          .own_port = here.port()};
 }
 
 /// The response to a client that speaks HTTP where HTTPS is needed.

@@ -230,7 +230,7 @@ asio::awaitable<bool> Session::dispatch(Request request, Framing framing, std::s
     co_return co_await context_->families[family]->answer(std::move(request), connection);
   }
   Response response;
-  const bool is_here = visitor_.from_this_machine && !came_by_proxy(request, context_->host_names);
+  const bool is_here = visitor_.from_this_machine && !came_by_proxy(request, visitor_.own_port);
   if (const auto endpoint = route(request); !endpoint) {
     response = endpoint.error();
   } else if (*endpoint == Endpoint::Chat || *endpoint == Endpoint::Relay) {

@@ -23,6 +23,7 @@ namespace murmur::http {
 struct Visitor {
   net::ClientNetwork network{};
   bool from_this_machine = false;
+  std::uint16_t own_port = 0;    ///< the one that it has connected to
   std::string fingerprint = {};  ///< of a peer's TLS identity
   /// Called before each answer. If it returns false, the connection is closed.
   std::function<bool()> still_welcome = [] { return true; };

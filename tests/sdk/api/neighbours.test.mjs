@@ -34,6 +34,7 @@ test('a forwarded request may chat, and may not manage', async (t) => {
     [[here, 'CF-Connecting-IP: 192.168.1.11']],
     [[here, 'Via: 1.1 squid']],
     [['Host: AI.home:443']],
+    [['Host: 192.168.1.10']],
     [[here, 'Connection: close'], '1.0'],
   ];
   for (const how of forwarded) {
@@ -41,7 +42,9 @@ test('a forwarded request may chat, and may not manage', async (t) => {
     assert.equal(await statusOf(node, '/api/pull', { model: 'qwen3:4b' }, ...how), 403, `${how}`);
     assert.equal(await statusOf(node, '/v1/chat/completions', ask('Hi'), ...how), 200, `${how}`);
   }
-  for (const how of [[[here, 'Connection: close']], [['Host: localhost']], [[here], '1.0']]) {
+  const named = `Host: ai.home:${new URL(node.url).port}`;
+  const direct = [[[here, 'Connection: close']], [['Host: localhost']], [[named]], [[here], '1.0']];
+  for (const how of direct) {
     assert.equal(await statusOf(node, ...rename, ...how), 200, `${how}`);
   }
 });

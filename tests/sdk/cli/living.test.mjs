@@ -87,6 +87,29 @@ test('another model stands in for a deleted one, unless it is withheld', async (
   assert.equal((await careful.health()).status, 'no_model');
 });
 
+test('an engine that dies without its file is replaced, until the file is back', async (t) => {
+  const data = await usedFolder(t, ['oak', 'elm']);
+  const node = await gossipNode(t, 'desk', ['up'], [], data);
+  const oak = join(data, 'models', 'oak.gguf');
+  fs.renameSync(oak, `${oak}.away`);
+  await answer(node);
+  const { pid } = node.child;
+  process.kill(parseInt(fs.readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8'), 10), 'SIGKILL');
+  await runs(node, 'elm');
+  await answer(node);
+  fs.renameSync(`${oak}.away`, oak);
+  await runs(node, 'oak');
+});
+
+test("the last start's address may come late, but another one is a mistake", async (t) => {
+  const data = await usedFolder(t, ['oak']);
+  const start = async () =>
+    (await run(['up', '--data', data, ...onLoopback, '--host', '192.0.2.7'])).code;
+  assert.equal(await start(), 2);
+  fs.appendFileSync(join(data, 'last_start'), 'host 192.0.2.7\n');
+  assert.equal(await start(), 1);
+});
+
 test('a cloned member without its identity becomes a further device', async (t) => {
   const echo = ['--script', script(t, 'echo', [{ echo: true }])];
   const desk = await gossipNode(t, 'desk', ['up'], echo);
