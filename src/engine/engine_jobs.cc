@@ -463,7 +463,9 @@ class EngineJobs::Impl {
       const bool answers = co_await passes_trial(job->client, info_->chats);
       if (answers) { co_return; }
     }
-    if (is_open()) { callbacks_.on_unable(say("about", "the engine cannot answer", failure)); }
+    if (!is_open()) { co_return; }
+    callbacks_.on_unable(say("about", "the engine cannot answer", failure));
+    co_await sleep(job->pause, 10 * kVerdictMax);  // until it has died, so that the job starts over
   }
 
   /// Restarts a job, of which nothing was passed on yet, when the engine is back.

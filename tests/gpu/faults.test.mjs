@@ -55,7 +55,12 @@ for (const [name, [backend, env, reason]] of Object.entries(faults)) {
 for (const fault of ['reset-throws', 'reset-fails']) {
   test(`${fault}: the engine is restarted on the card, and answers`, async (t) => {
     const reset = join(murmur.scratch(t), 'reset');
-    const under = ['env', `FAULT=${fault}`, `RESET=${reset}`, ...murmur.instead(installed(t, faulty))];
+    const under = [
+      'env',
+      `FAULT=${fault}`,
+      `RESET=${reset}`,
+      ...murmur.instead(installed(t, faulty)),
+    ];
     const flags = [...onLoopback, '--gpu', 'on', '--model', student];
     const desk = await murmur.memberNode(t, 'desk', ['up'], flags, { under });
     writeFileSync(reset, '');

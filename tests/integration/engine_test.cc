@@ -194,7 +194,7 @@ std::string program_with_gpu(const std::string& folder) {
   return path;
 }
 
-TEST_F(EngineTest, AnEngineThatDiedOnTheGpuContinuesOnTheProcessor) {
+TEST_F(EngineTest, AnEngineThatDiedTwiceOnTheGpuContinuesOnTheProcessor) {
   EngineConfig with_gpu = config();
   with_gpu.card = {.name = "Test GPU", .device = "none"};
   with_gpu.program = program_with_gpu(folder_.path());
@@ -202,10 +202,14 @@ TEST_F(EngineTest, AnEngineThatDiedOnTheGpuContinuesOnTheProcessor) {
   EXPECT_TRUE(fs::remove(with_gpu.program + ".used"));
   EXPECT_EQ(sink_.ready[0].gpu, "") << "no weights have gone there";
   expect_to_work();
-  ::kill(engine_pid(folder_.path()), SIGKILL);
-  run_until([&] { return sink_.ready.size() == 2; });
-  EXPECT_FALSE(fs::exists(with_gpu.program + ".used"));
-  expect_to_work();
+  // A death on the processor shows that the GPU was not at fault.
+  for (const bool is_on_gpu : {true, false, true}) {
+    const std::size_t starts = sink_.ready.size();
+    ::kill(engine_pid(folder_.path()), SIGKILL);
+    run_until([&] { return sink_.ready.size() > starts; });
+    EXPECT_EQ(fs::remove(with_gpu.program + ".used"), is_on_gpu);
+    expect_to_work();
+  }
 }
 
 TEST_F(EngineTest, LimitsASlotsContextToTheModelsMaximum) {

@@ -23,13 +23,17 @@ function drawing(state) {
 }
 
 const enginesOf = ({ child: { pid } }) =>
-  fs.readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ').filter(Boolean).filter((it) => {
-    try {
-      return fs.readFileSync(`/proc/${it}/cmdline`, 'utf8').includes('--model');
-    } catch {
-      return false; // it has ended meanwhile
-    }
-  });
+  fs
+    .readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8')
+    .split(' ')
+    .filter(Boolean)
+    .filter((it) => {
+      try {
+        return fs.readFileSync(`/proc/${it}/cmdline`, 'utf8').includes('--model');
+      } catch {
+        return false; // it has ended meanwhile
+      }
+    });
 
 /** Returns the memory that a process has written, in MB, and the number of its open files. */
 function useOf(pid) {
@@ -49,9 +53,25 @@ class Device {
 
   async start(verb = ['up'], flags = []) {
     this.ports ??= [await murmur.freePort(), await murmur.freePort()];
-    const place = ['--port', this.ports[0], '--gossip', `127.0.0.1:${this.ports[1]}`, '--peer-port', 0];
-    const how = { data: this.data, under: ['env', '-u', 'MURMUR_NO_EXAM', `TMPDIR=${this.temporary}`] };
-    this.node = await murmur.memberNode(this.t, this.name, verb, [...place.map(String), ...flags], how);
+    const place = [
+      '--port',
+      this.ports[0],
+      '--gossip',
+      `127.0.0.1:${this.ports[1]}`,
+      '--peer-port',
+      0,
+    ];
+    const how = {
+      data: this.data,
+      under: ['env', '-u', 'MURMUR_NO_EXAM', `TMPDIR=${this.temporary}`],
+    };
+    this.node = await murmur.memberNode(
+      this.t,
+      this.name,
+      verb,
+      [...place.map(String), ...flags],
+      how,
+    );
   }
 
   signalEngine(signal) {
@@ -71,9 +91,11 @@ const faults = {
   'the engine is killed': (it) => it.signalEngine('SIGKILL'),
   'the engine is frozen': (it) => it.signalEngine('SIGSTOP'),
   'the temporary files are removed': ({ temporary }) => {
-    for (const name of fs.readdirSync(temporary)) fs.rmSync(join(temporary, name), { recursive: true });
+    for (const name of fs.readdirSync(temporary))
+      fs.rmSync(join(temporary, name), { recursive: true });
   },
-  'the disk is gone while the engine restarts': (it) => it.withoutDisk(() => it.signalEngine('SIGKILL')),
+  'the disk is gone while the engine restarts': (it) =>
+    it.withoutDisk(() => it.signalEngine('SIGKILL')),
   'the device sleeps': async ({ node }) => {
     const pids = [node.child.pid, ...enginesOf(node).map(Number)];
     for (const pid of pids) process.kill(pid, 'SIGSTOP');
@@ -101,11 +123,13 @@ const restarts = {
   },
 };
 
-/** Resolves with whether the answer is right. A clear error is no answer, and anything else fails. */
+/** Resolves with true for the right answer, and false for a clear error. Anything else fails. */
 async function isAnswered({ node }, [question, expected], model) {
   const body = ask(question, { model, max_tokens: 24, temperature: 0 });
   try {
-    const { choices } = await node.client.chat.completions.create(body, { timeout: 2 * recoveryMs });
+    const { choices } = await node.client.chat.completions.create(body, {
+      timeout: 2 * recoveryMs,
+    });
     assert.match(choices[0].message.content, expected);
     return true;
   } catch (error) {
@@ -139,14 +163,18 @@ test(`two nodes answer for ${minutes} minutes among faults`, async (t) => {
   const uses = [];
   const recoveries = [];
   const all = { ...faults, ...restarts };
-  for (let left = [], draw = drawing(seed); Date.now() < end; ) {
+  for (let left = [], draw = drawing(seed); Date.now() < end;) {
     if (left.length === 0) left = Object.keys(all);
     const name = draw(left);
     left = left.filter((it) => it !== name);
     const device = name in restarts ? laptop : draw(devices);
     await all[name](device);
     const since = Date.now();
-    await eventually(() => isAnswered(device, questions[0], 'local'), `an answer after ${name}`, recoveryMs);
+    await eventually(
+      () => isAnswered(device, questions[0], 'local'),
+      `an answer after ${name}`,
+      recoveryMs,
+    );
     recoveries.push(Date.now() - since);
     assert.ok(recoveries.at(-1) < recoveryMs, `${name}: ${recoveries.at(-1)} ms`);
     assert.equal((await device.node.health()).status, 'ok');
@@ -163,7 +191,10 @@ test(`two nodes answer for ${minutes} minutes among faults`, async (t) => {
   for (const [key, noise] of Object.entries({ memory: 4, files: 2, engine: 40 })) {
     const [early, late] = [uses.slice(quarter, 2 * quarter), uses.slice(-quarter)];
     t.diagnostic(`${key}: ${least(early, key)}, and at the end ${least(late, key)}`);
-    assert.ok(least(late, key) <= least(early, key) + noise, `${key} grows: ${JSON.stringify(uses)}`);
+    assert.ok(
+      least(late, key) <= least(early, key) + noise,
+      `${key} grows: ${JSON.stringify(uses)}`,
+    );
   }
   assert.ok(fs.readdirSync(desk.temporary).length <= 2, 'temporary folders pile up');
   assert.ok(counts.answers > counts.errors, JSON.stringify(counts));

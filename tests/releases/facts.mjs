@@ -4,7 +4,8 @@
 function* fieldFacts(value, path) {
   // A field that is null has no type to rely on yet.
   if (path) yield path;
-  if (value === null) return;
+  // Whether a model lacks memory depends on the machine.
+  if (value === null || path.endsWith('.lacks_coded')) return;
   if (Array.isArray(value)) {
     yield `${path}:array`;
     for (const item of value) yield* fieldFacts(item, `${path}[]`);

@@ -33,7 +33,7 @@ export const startHub = (t) =>
   });
 
 export const arranged = 'smollm2-360m-instruct';
-/** Starts a hub with that model alone. Resolves with it, and the variables that lead a node there. */
+/** Starts a hub with that model alone. Resolves with it, and the variables that lead to it. */
 export async function startCatalogue(t) {
   const files = { [`${arranged}-q8_0.gguf`]: readFileSync(tinyModel(1)) };
   const hub = await Hub.start(t, { 'HuggingFaceTB/SmolLM2-360M-Instruct-GGUF': files });

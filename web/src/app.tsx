@@ -38,7 +38,7 @@ function Header() {
   );
   return (
     <header class="top">
-      <img src={`${import.meta.env.BASE_URL}icon.svg`} alt="" width={28} height={28} />
+      <img src={`.${import.meta.env.BASE_URL}icon.svg`} alt="" width={28} height={28} />
       <h1>{ownName.value || 'Murmur'}</h1>
       <nav aria-label="Murmur" inert={isSettingUp()}>
         {tab('#ask', w.ask)}

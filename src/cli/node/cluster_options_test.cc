@@ -156,9 +156,12 @@ TEST(ClusterOptions, TheFolderIsTheUsersDefaultOne) {
 TEST(ClusterOptions, ANodeHasTheModelOfItsLastStartOrASmallOne) {
   const std::string data = testing::TempDir() + "murmur_last_model";
   EXPECT_EQ(parse_up({"--data", data}, kAddresses)->model_path, "qwen2.5-0.5b-instruct");
-  ASSERT_TRUE(daemon::DataFolder::open(data).value().save_last_start({"attic", 7946, "/m.gguf"}));
-  EXPECT_EQ(parse_up({"--data", data}, kAddresses)->model_path, "/m.gguf");
-  EXPECT_EQ(parse_join({token(), "--data", data}, kAddresses)->model_path, "/m.gguf");
+  const std::string model = data + "/m.gguf";
+  ASSERT_TRUE(daemon::DataFolder::open(data).value().save_last_start({"attic", 7946, model}));
+  EXPECT_EQ(parse_up({"--data", data}, kAddresses)->missing_model, model);
+  std::ofstream(model) << "GGUF";
+  EXPECT_EQ(parse_up({"--data", data}, kAddresses)->model_path, model);
+  EXPECT_EQ(parse_join({token(), "--data", data}, kAddresses)->model_path, model);
   EXPECT_EQ(parse_up({"--data", data, "--script", "s"}, kAddresses)->model_path, "");
   std::filesystem::remove_all(data);
 }

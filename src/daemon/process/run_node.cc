@@ -104,10 +104,7 @@ class NodeProcess {
 
   int run(FirstPull first_pull) {
     const auto ready = prepare();
-    if (!ready) {
-      give_up(ready.error(), exit_code_for(ready.error()));
-      return exit_code_;
-    }
+    if (!ready) { return cannot_start(ready.error()); }
     for (const auto& warning : warnings(config_, plan_.access)) { spdlog::warn("{}", warning); }
     const auto file = cluster_ == nullptr ? phone_file_at(config_.port) : cluster_->phone_file();
     device_.phone().resume(file, server_->port());
@@ -187,12 +184,8 @@ class NodeProcess {
     const bool is_taken =
         !listening && listening.error().message == http::port_in_use(config_.port).message;
     if (is_taken && make_room_ && make_room_(config_.port)) { listening = listen(server_, server); }
-    if (listening) { return listening; }
-    // At a boot, the address of the last start may come after the service.
-    const bool is_late = !is_taken && cluster_ != nullptr &&
-                         last_start_in(cluster_->data_folder()).host == config_.listen_address;
-    return Error{listening.error().message + way_around(config_.port),
-                 is_late ? Error::Kind::Busy : Error::Kind::Failed};
+    if (!listening) { return Error{listening.error().message + way_around(config_.port)}; }
+    return listening;
   }
 
   Result<http::Server> open_server(http::ServerConfig server) {
@@ -527,8 +520,13 @@ class NodeProcess {
     co_await server.drained();
   }
 
-  void give_up(const Error& error, int exit_code = kCannotStart) {
+  int cannot_start(const Error& error) {
     std::fprintf(stderr, "murmur: %s\n", error.message.text().c_str());
+    return kCannotStart;
+  }
+
+  void give_up(const Error& error, int exit_code = kCannotStart) {
+    cannot_start(error);
     exit_code_ = exit_code;
     sharing_ ? begin_stop() : io_.stop();  // members that have met it get a goodbye
   }

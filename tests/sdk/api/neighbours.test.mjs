@@ -53,7 +53,7 @@ test("the page works below a proxy's path", { skip }, async (t) => {
   const node = await gossipNode(t, 'desk', ['up'], says(t, 'Guten Tag.'));
   const strays = [];
   const proxy = createServer((from, to) => {
-    if (!from.url.startsWith('/ai/')) return strays.push(from.url), to.writeHead(404).end();
+    if (!from.url.startsWith('/ai/')) return (strays.push(from.url), to.writeHead(404).end());
     const { method, headers } = from;
     const onward = request(node.url + from.url.slice(3), { method, headers }, (reply) =>
       reply.pipe(to.writeHead(reply.statusCode, reply.headers)),
@@ -65,14 +65,18 @@ test("the page works below a proxy's path", { skip }, async (t) => {
   const page = await open(t, { url: `http://127.0.0.1:${proxy.address().port}/ai/` });
   await put(page, 'Hallo');
   await page.getByText('Guten Tag.').first().waitFor();
-  await page.locator('input[type=file]').first().setInputFiles(script(t, 'a file', []));
-  await page.waitForResponse((it) => it.url().includes('/ai/murmur/documents'));
+  const uploaded = page.waitForResponse((it) => it.url().includes('/ai/murmur/documents'));
+  await page
+    .locator('input[type=file][multiple]')
+    .first()
+    .setInputFiles(script(t, 'a file', []));
+  await uploaded;
   assert.deepEqual([strays, page.complaints], [[], []]);
 });
 
 const accounts = { skip: process.getuid() !== 0 && 'only root can act as other accounts' };
 
-test("commands say whose node they came upon, and destroy nothing there", accounts, async (t) => {
+test('commands say whose node they came upon, and destroy nothing there', accounts, async (t) => {
   const folder = scratch(t);
   const program = join(folder, 'murmur'); // the build may lie where only root can enter
   fs.chmodSync(folder, 0o777);

@@ -33,6 +33,23 @@ function replyTo(path, body) {
   const head = { id: '1', created: 1, model: 'm' };
   if (path === '/v1/models') return { data: [{ id: 'm', max_model_len: 8192 }] };
   if (path === '/v1/embeddings') return { ...head, data: [{ index: 0, embedding: ['#', 0.5] }] };
+  if (path === '/v1/messages') {
+    const block = { type: 'tool_use', id: 'call_1', name: 'look_up', input: figure };
+    const message = { ...head, type: 'message', content: [block], stop_reason: 'tool_use' };
+    if (!body.stream) return message;
+    return [
+      { type: 'message_start', message: { ...message, content: [] } },
+      { type: 'content_block_start', index: 0, content_block: { ...block, input: {} } },
+      {
+        type: 'content_block_delta',
+        index: 0,
+        delta: { type: 'input_json_delta', partial_json: named.arguments },
+      },
+      { type: 'content_block_stop', index: 0 },
+      { type: 'message_delta', delta: { stop_reason: 'tool_use' }, usage: { output_tokens: 1 } },
+      { type: 'message_stop' },
+    ];
+  }
   const odds = { content: [{ token: 'a', logprob: '#', bytes: [97], top_logprobs: [] }] };
   const choice = { index: 0, finish_reason: 'stop', logprobs: body.logprobs ? odds : undefined };
   if (path === '/v1/completions') return { ...head, choices: [{ ...choice, text: 'a' }] };
@@ -55,7 +72,9 @@ async function startWithEngine(t) {
     const json = withNumber(reply ?? {}, engine.number);
     const type = body.stream ? 'text/event-stream' : 'application/json';
     response.writeHead(reply ? 200 : 404, { 'content-type': type });
-    response.end(body.stream ? `data: ${json}\n\ndata: [DONE]\n\n` : json);
+    const event = (it) => `event: ${it.type}\ndata: ${withNumber(it, engine.number)}\n\n`;
+    if (Array.isArray(reply)) response.end(reply.map(event).join(''));
+    else response.end(body.stream ? `data: ${json}\n\ndata: [DONE]\n\n` : json);
   });
   await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
   t.after(() => server.close().closeAllConnections());

@@ -128,7 +128,7 @@ test('service install has systemd start the node, and uninstall takes that back'
   assert.match(stdout, new RegExp(`when you log in; .*enable-linger[^]*its page: ${started.url}`));
   assert.match(stderr, /may not get HF_TOKEN/);
   const start = /^ExecStart=(.*)$/m.exec(readFileSync(unit, 'utf8'))[1];
-  assert.ok(start.endsWith(String.raw`/100%% \"my\" $$data"`), start);
+  assert.ok(start.endsWith(String.raw`/100%% \"my\" $$data" "--existing-data"`), start);
   assert.match(readFileSync(unit, 'utf8'), /^OOMPolicy=continue$/m);
   assert.match(readFileSync(calls, 'utf8'), /--user enable murmur.service\n.*--user restart/);
   assert.deepEqual([(await service('uninstall')).code, existsSync(unit)], [0, false]);

@@ -1,8 +1,8 @@
 // Imitates a llama-server of mid-2025 that has a GPU. It answers a chat with the messages that it
 // got, and refuses flags that its help does not list.
 // Usage: node fake_llama_server.mjs FILE [FLAGS]; each start of a server adds a line to FILE.
-// FILE.fault holds an error for all that computes. Each start removes it, unless it ends with "GPU":
-// then it lasts, and spares the processor.
+// FILE.fault holds an error for all that computes. Each start removes it, unless it ends with
+// "GPU": then it lasts, and spares the processor.
 import { appendFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 
