@@ -30,7 +30,7 @@ struct ArrangementOrder {
   std::uint64_t number = 0;  ///< 0: there is none
   models::Arrangement plan = {};
   bool is_named = false;  ///< an owner has asked for this model, so no other will do
-  bool is_done = false;  ///< on this device
+  bool is_done = false;   ///< on this device
 };
 
 /// A member's answer to the service `arrange`.

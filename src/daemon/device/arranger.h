@@ -95,8 +95,8 @@ class Arranger {
   PartProgress progress_;
   bool must_choose_ = false;  // its owner has just left the choice to the cluster
   bool nothing_fits_ = false;
-  std::string pulled_;        // the file of the pull that it has begun
-  bool is_asking_ = false;    // at the terminal, until the node has started
+  std::string pulled_;      // the file of the pull that it has begun
+  bool is_asking_ = false;  // at the terminal, until the node has started
   bool is_loading_ = false;
   bool has_loaded_ = false;  // its whole part
   int failed_loads_ = 0;

@@ -417,6 +417,7 @@ class NodeProcess {
         co_await replace_missing_model();
       }
       const auto file = platform::status_of(config_.missing_model);
+      if (!file) { tried.clear(); }
       if (!file || model_.is_loading() || jobs() > 0) { continue; }
       if (std::exchange(tried, file->changed) == file->changed) { continue; }
       spdlog::info("{} is back", config_.missing_model);

@@ -32,7 +32,7 @@ struct ModelShape {
   std::size_t tied_layers = 0;
   /// The head keeps these beside the weights: copies of recurrent states.
   std::uint64_t extra_bytes = 0;
-  double share_of_experts = 1;  ///< that a token uses
+  double share_of_experts = 1;   ///< that a token uses
   bool has_tied_output = false;  ///< the table of tokens is the output layer too
 
   [[nodiscard]] bool may_cut_after(std::size_t count) const {

@@ -90,18 +90,23 @@ test('another model stands in for a deleted one, unless it is withheld', async (
 test('an engine that dies without its file is replaced, until the file is back', async (t) => {
   const data = await usedFolder(t, ['oak', 'elm']);
   const node = await gossipNode(t, 'desk', ['up'], [], data);
-  const oak = join(data, 'models', 'oak.gguf');
-  fs.renameSync(oak, `${oak}.away`);
-  await answer(node);
-  const { pid } = node.child;
-  process.kill(
-    parseInt(fs.readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8'), 10),
-    'SIGKILL',
-  );
-  await runs(node, 'elm');
-  await answer(node);
-  fs.renameSync(`${oak}.away`, oak);
-  await runs(node, 'oak');
+  const models = join(data, 'models');
+  for (let round = 0; round < 2; round++) {
+    fs.renameSync(models, `${models}.away`);
+    fs.mkdirSync(models);
+    fs.linkSync(`${models}.away/elm.gguf`, `${models}/elm.gguf`);
+    await answer(node);
+    const { pid } = node.child;
+    process.kill(
+      parseInt(fs.readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8'), 10),
+      'SIGKILL',
+    );
+    await runs(node, 'elm');
+    await answer(node);
+    fs.rmSync(models, { recursive: true });
+    fs.renameSync(`${models}.away`, models);
+    await runs(node, 'oak');
+  }
 });
 
 test('a cloned member without its identity becomes a further device', async (t) => {
