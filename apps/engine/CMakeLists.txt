@@ -74,6 +74,14 @@ if(MURMUR_BUNDLED_ENGINE)
   target_compile_options(murmur_engine_partners PRIVATE $<$<CONFIG:Release>:-O1>)
   murmur_unity_build(murmur_engine_partners)
 
+  # Here, because an emulator runs it in a build without tests.
+  add_executable(attention_test attention_test.cc)
+  target_link_libraries(attention_test PRIVATE murmur_flags ggml)
+  target_include_directories(attention_test SYSTEM PRIVATE ${murmur_llama_cpp}/ggml/include)
+  if(NOT MURMUR_TESTS)
+    set_target_properties(attention_test PROPERTIES EXCLUDE_FROM_ALL ON)
+  endif()
+
   if(MURMUR_PORTABLE)
     add_custom_target(engines)
     set(other_levels ${murmur_engine_levels})

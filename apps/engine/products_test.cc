@@ -205,40 +205,5 @@ TEST(Products, ARecurrentLayerIsGgmlsWithTheSameBitsForAnyThreads) {
   EXPECT_EQ(recurrent_layer(3, false, true), all);
 }
 
-/// Seven heads share each cache, and each token sees one more of its 600 cells.
-std::vector<float> attention_of(int tokens, int threads, bool by_ggml) {
-  const ggml_context_ptr step(ggml_init({8U << 20U, nullptr, false}));
-  const auto filled = [&](ggml_type type, int width, int rows, int heads, auto number_at) {
-    ggml_tensor* const it = ggml_new_tensor_3d(step.get(), type, width, rows, heads);
-    for (int i = 0; i < width * rows * heads; ++i) {
-      ggml_set_f32_1d(it, i, number_at(i % width, i / width % rows, i / width / rows));
-    }
-    return it;
-  };
-  const auto any = [](int at, int row, int head) {
-    return std::sin(static_cast<float>((at + 1) * (row + 3) * (head + 5) % 997));
-  };
-  const auto mask = [](int cell, int token, int /*head*/) {
-    return cell % 7 == 0 || cell > 570 + token ? -INFINITY : 0.0F;
-  };
-  ggml_tensor* const result = ggml_flash_attn_ext(
-      step.get(), filled(GGML_TYPE_F32, 64, tokens, 14, any),
-      filled(GGML_TYPE_F16, 64, 600, 2, any), filled(GGML_TYPE_F16, 48, 600, 2, any),
-      filled(GGML_TYPE_F16, 600, tokens, 1, mask), 0.2F, 0, 0);
-  return computed(step.get(), result, threads, by_ggml);
-}
-
-TEST(Products, AttentionIsGgmlsWithTheSameBitsForAnyStepAndThreads) {
-  if (ggml_cpu_has_avx2() == 0) { GTEST_SKIP() << "it needs AVX2"; }
-  const std::vector<float> all = attention_of(5, 1, false);
-  const std::vector<float> expected = attention_of(5, 1, true);
-  EXPECT_NE(all, expected) << "ggml sums in 16 bits";
-  for (std::size_t i = 0; i < all.size(); ++i) { ASSERT_NEAR(all[i], expected[i], 0.02); }
-  for (const int threads : {2, 5}) {
-    const std::vector<float> first = attention_of(1, threads, false);
-    EXPECT_TRUE(std::equal(first.begin(), first.end(), all.begin()));
-  }
-}
-
 }  // namespace
 }  // namespace murmur

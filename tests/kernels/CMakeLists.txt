@@ -19,3 +19,7 @@ add_test(NAME kernels
     "$<TARGET_FILE:murmur> engine")
 set_tests_properties(kernels PROPERTIES LABELS engine)
 murmur_test_timeout(300 kernels)
+
+add_test(NAME attention COMMAND attention_test)
+set_tests_properties(attention PROPERTIES LABELS unit SKIP_RETURN_CODE 77)
+murmur_test_timeout(120 attention)

@@ -69,6 +69,10 @@ def main():
         # Waiting threads spin, which takes forever in an emulator.
         program = engine_program(folder, level)
         engines.append(" ".join([*emulated, str(program), "engine", "--threads", "1"]))
+    if arguments.sysroot:  # CTest runs it on this machine's processor
+        fine = output_of([*emulator, folder / "bin" / "attention_test"]).returncode == 0
+        print(f"{'ok    ' if fine else 'FAILED'}  attention with NEON equals that in doubles")
+        passed, failed = passed + fine, failed + (not fine)
     more_passed, more_failed = kernels_test.compare(arguments.model, engines)
     print(f"{passed + more_passed} passed, {failed + more_failed} failed")
     return failed + more_failed > 0

@@ -1,5 +1,5 @@
-// The vectors of Murmur's kernels, which have 64 bytes with AVX-512 or else 32, and how their
-// threads share work. This file is C++17.
+// The vectors of Murmur's kernels, which have 64 bytes with AVX-512 or else 32.
+// This file is C++17.
 #pragma once
 
 namespace murmur::products {
@@ -10,14 +10,12 @@ inline thread_local bool has_run = false;
 #if defined(__AVX2__) && defined(__FMA__) && defined(__F16C__)
 #define MURMUR_AVX2
 
-#include <ggml-cpu-impl.h>
 #include <immintrin.h>
+#include <murmur_sharing.h>
 
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
-#include <type_traits>
-#include <utility>
 
 namespace murmur::products {
 
@@ -168,17 +166,6 @@ struct ByteSums {
 
 #endif
 
-/// Calls `use` with a number from 1 to 4 as a constant, so that its sums can stay in registers.
-template <class Use>
-void with_constant(std::size_t count, Use use) {
-  switch (count) {
-    case 1: return use(std::integral_constant<int, 1>());
-    case 2: return use(std::integral_constant<int, 2>());
-    case 3: return use(std::integral_constant<int, 3>());
-    default: return use(std::integral_constant<int, 4>());
-  }
-}
-
 /// Returns the sum of each of four vectors.
 inline __m128 sums_of(const __m256* four) {
   const __m256 halves =
@@ -188,40 +175,6 @@ inline __m128 sums_of(const __m256* four) {
 inline __m128 sums_of_four(const Floats* it) {
   const __m256 four[]{folded(it[0]), folded(it[1]), folded(it[2]), folded(it[3])};
   return sums_of(four);
-}
-
-template <class Number>
-Number* row_of(const ggml_tensor& it, std::int64_t a, std::int64_t b, std::int64_t c) {
-  return reinterpret_cast<Number*>(static_cast<char*>(it.data) + (a * it.nb[1]) + (b * it.nb[2]) +
-                                   (c * it.nb[3]));
-}
-/// Counts the rows through all planes.
-inline float* row_at(const ggml_tensor& it, std::int64_t row) {
-  return row_of<float>(it, row % it.ne[1], row / it.ne[1] % it.ne[2], row / it.ne[1] / it.ne[2]);
-}
-
-/// Returns the beginning and the end of a thread's equal share.
-inline auto part_of(const ggml_compute_params* thread, std::int64_t count) {
-  return std::pair(count * thread->ith / thread->nth, count * (thread->ith + 1) / thread->nth);
-}
-
-/// Waits for all threads, which may then call share() once.
-inline void meet(const ggml_compute_params* thread) {
-  if (thread->ith == 0) { ggml_threadpool_chunk_set(thread->threadpool, thread->nth); }
-  ggml_barrier(thread->threadpool);
-}
-
-/// A quicker core takes more of the parts. They shrink, so that all threads end together.
-template <class Work>
-void share(const ggml_compute_params* thread, std::size_t count, Work work) {
-  const std::size_t parts = 6 * thread->nth;
-  const auto start_of = [&](std::size_t part) {
-    return count - (count * (parts - part) * (parts - part) / (parts * parts));
-  };
-  for (std::size_t part = thread->ith; part < parts;
-       part = ggml_threadpool_chunk_add(thread->threadpool, 1)) {
-    for (std::size_t i = start_of(part), end = start_of(part + 1); i < end; ++i) { work(i); }
-  }
 }
 
 /// A processor does not fetch across pages by itself, nor far enough while it computes.

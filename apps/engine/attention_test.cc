@@ -1,0 +1,225 @@
+// Compares the engine's attention with one in doubles, over random shapes and masks. It needs only
+// ggml, so that an emulator can run it. research/attention_steps.py gives it arguments.
+#include <ggml-cpp.h>
+#include <ggml-cpu.h>
+
+#include <algorithm>
+#include <cmath>
+#include <cstdint>
+#include <cstdio>
+#include <initializer_list>
+#include <random>
+#include <span>
+#include <string>
+#include <vector>
+
+namespace {
+
+using Size = std::int64_t;
+constexpr float kScale = 0.125F;
+
+template <class Number>
+std::span<Number> row(const ggml_tensor* it, Size a, Size b = 0, Size c = 0) {
+  const auto bytes = [&](Size count, int axis) { return count * static_cast<Size>(it->nb[axis]); };
+  char* const at = static_cast<char*>(it->data) + bytes(a, 1) + bytes(b, 2) + bytes(c, 3);
+  return {reinterpret_cast<Number*>(at), static_cast<std::size_t>(it->ne[0])};
+}
+
+template <class Number>
+std::span<Number> all(const ggml_tensor* it) {
+  return {static_cast<Number*>(it->data), static_cast<std::size_t>(ggml_nelements(it))};
+}
+
+struct Shape {
+  Size tokens, cells, heads, sharing, key_size, value_size;
+  Size streams = 1;
+};
+
+/// One layer's inputs, laid out as llama.cpp has them.
+struct Step {
+  explicit Step(const Shape& it)
+      : queries(by_heads(GGML_TYPE_F32, it.key_size, it.heads * it.sharing, it.tokens, it.streams)),
+        keys(by_heads(GGML_TYPE_F16, it.key_size, it.heads, it.cells, it.streams)),
+        values(by_heads(GGML_TYPE_F16, it.value_size, it.heads, it.cells, it.streams)),
+        mask(ggml_new_tensor_4d(context(), GGML_TYPE_F16, it.cells, it.tokens, 1, it.streams)) {}
+
+  [[nodiscard]] ggml_context* context() const { return memory.get(); }
+  [[nodiscard]] ggml_tensor* by_heads(ggml_type type, Size a, Size b, Size c, Size d) const {
+    return ggml_permute(context(), ggml_new_tensor_4d(context(), type, a, b, c, d), 0, 2, 1, 3);
+  }
+
+  [[nodiscard]] ggml_tensor* computed(int threads) const {
+    ggml_tensor* const result =
+        ggml_flash_attn_ext(context(), queries, keys, values, mask, kScale, 0, cap);
+    result->src[4] = sinks;
+    result->src[5] = list;
+    ggml_cgraph* const graph = ggml_new_graph(context());
+    ggml_build_forward_expand(graph, result);
+    ggml_graph_compute_with_ctx(context(), graph, threads);
+    return result;
+  }
+
+  ggml_context_ptr memory{ggml_init({1U << 29U, nullptr, false})};
+  ggml_tensor* queries;
+  ggml_tensor* keys;
+  ggml_tensor* values;
+  ggml_tensor* mask;
+  ggml_tensor* sinks = nullptr;
+  ggml_tensor* list = nullptr;  // of the cells for which the mask's columns stand
+  float cap = 0;
+};
+
+std::vector<double> in_doubles(const Step& step, Size token, Size head, Size stream) {
+  const Size own = head / (step.queries->ne[2] / step.keys->ne[2]);
+  const auto query = row<float>(step.queries, token, head, stream);
+  std::vector<std::pair<double, Size>> scores;
+  for (Size cell = 0; cell < step.keys->ne[1]; ++cell) {
+    const auto column = static_cast<std::size_t>(cell);
+    const double bias = ggml_fp16_to_fp32(row<ggml_fp16_t>(step.mask, token, 0, stream)[column]);
+    if (std::isinf(bias)) { continue; }
+    double score = 0;
+    for (std::size_t i = 0; const ggml_fp16_t it : row<ggml_fp16_t>(step.keys, cell, own, stream)) {
+      score += double{kScale} * query[i++] * ggml_fp16_to_fp32(it);
+    }
+    scores.emplace_back(bias + (step.cap == 0 ? score : step.cap * std::tanh(score / step.cap)),
+                        cell);
+  }
+  const double sink =
+      step.sinks != nullptr ? all<float>(step.sinks)[static_cast<std::size_t>(head)] : -1e30;
+  const double highest = scores.empty() ? 0 : std::ranges::max(scores).first;
+  double weight = std::exp(sink - highest);
+  for (const auto& it : scores) { weight += std::exp(it.first - highest); }
+  std::vector<double> result(static_cast<std::size_t>(step.values->ne[0]));
+  for (const auto& [score, cell] : scores) {
+    const double share = std::exp(score - highest) / weight;
+    for (std::size_t i = 0;
+         const ggml_fp16_t it : row<ggml_fp16_t>(step.values, cell, own, stream)) {
+      result[i++] += share * ggml_fp16_to_fp32(it);
+    }
+  }
+  return result;
+}
+
+class Trial {
+ public:
+  explicit Trial(unsigned seed) : chance_(seed) {}
+
+  /// Returns what is wrong; empty: nothing.
+  std::string run() {
+    const Size size = one_of({48, 64, 64, 80, 128, 256, 512});
+    const bool is_arm = ggml_cpu_has_neon() != 0;  // it leaves prompts and lone rows to ggml
+    const Size tokens = one_of({1, 2, 3, 4, 7, 16, 17, 40, 63, is_arm ? 5 : 70, is_arm ? 33 : 130});
+    const Shape shape{tokens,
+                      tokens + (below(4) == 0 ? below(300'000 / size) : below(400)),
+                      one_of({1, 2, 3}),
+                      one_of({is_arm && tokens <= 16 ? 3 : 1, 2, 4, 7, 8}),
+                      size,
+                      one_of({size, size, 16}),
+                      one_of({1, 1, 2})};
+    Step step(shape);
+    fill(step);
+    const ggml_tensor* const result = step.computed(static_cast<int>(one_of({1, 2, 3, 16})));
+    for (int i = 0; i < 24; ++i) {
+      const Size token = i == 0 ? tokens - 1 : below(tokens);
+      const Size head = i == 0 ? result->ne[1] - 1 : below(result->ne[1]);
+      const Size stream = below(shape.streams);
+      const auto is_near = [](double a, double b) { return std::abs(a - b) < 2e-4; };
+      if (!std::ranges::equal(in_doubles(step, token, head, stream),
+                              row<float>(result, head, token, stream), is_near)) {
+        return "it differs from the doubles";
+      }
+    }
+    if (!std::ranges::equal(all<float>(result), all<float>(step.computed(5)))) {
+      return "the threads change the bits";
+    }
+    return tokens > 16 || shape.streams > 1 || is_alike_alone(step, result)
+               ? ""
+               : "the step's size or a list of cells changes the bits";
+  }
+
+ private:
+  Size below(Size end) { return static_cast<Size>(chance_() % static_cast<std::uint32_t>(end)); }
+  Size one_of(std::initializer_list<Size> choices) {
+    return *(choices.begin() + below(std::ssize(choices)));
+  }
+  float any() { return static_cast<float>(below(2001) - 1000) / 1000; }
+
+  /// The mask has a window, cells of other slots, biases, and tokens that see nothing.
+  void fill(Step& step) {
+    const auto sharpness = static_cast<float>(one_of({1, 8, 60}));
+    for (float& it : all<float>(step.queries)) { it = sharpness * any(); }
+    for (const ggml_tensor* const cache : {step.keys, step.values}) {
+      for (ggml_fp16_t& it : all<ggml_fp16_t>(cache)) { it = ggml_fp32_to_fp16(any()); }
+    }
+    const auto [cells, tokens, one, streams] = step.mask->ne;
+    const Size window = one_of({cells, cells, 1 + below(cells)});
+    const Size turn = one_of({cells, cells, 1, 7, 150});
+    const bool has_biases = below(5) == 0;
+    for (Size i = 0; i < tokens * streams; ++i) {
+      const Size last = cells - tokens + (i % tokens) - (i / tokens * 5);
+      for (Size cell = 0; ggml_fp16_t & it : row<ggml_fp16_t>(step.mask, i)) {
+        const bool is_seen = cell <= last && cell > last - window && cell / turn % 2 == 0;
+        it = ggml_fp32_to_fp16(is_seen ? (has_biases ? any() : 0) : -INFINITY);
+        ++cell;
+      }
+    }
+    if (turn < cells) {  // what another slot has left there must not matter
+      std::ranges::fill(row<ggml_fp16_t>(step.keys, turn), ggml_fp32_to_fp16(NAN));
+      std::ranges::fill(row<ggml_fp16_t>(step.values, turn), ggml_fp32_to_fp16(NAN));
+    }
+    step.cap = static_cast<float>(one_of({0, 0, 0, 30}));
+    if (below(4) > 0) { return; }
+    step.sinks = ggml_new_tensor_1d(step.context(), GGML_TYPE_F32, step.queries->ne[2]);
+    for (float& it : all<float>(step.sinks)) { it = 5 * any(); }
+  }
+
+  /// Computes one token alone, with a list of just the cells that it sees.
+  bool is_alike_alone(Step& step, const ggml_tensor* together) {
+    const Size token = below(step.queries->ne[1]);
+    const auto biases = row<ggml_fp16_t>(step.mask, token);
+    const ggml_tensor queries = *step.queries;
+    step.queries =
+        ggml_view_3d(step.context(), step.queries, queries.ne[0], 1, queries.ne[2], queries.nb[1],
+                     queries.nb[2], static_cast<std::size_t>(token) * queries.nb[1]);
+    step.list = ggml_new_tensor_1d(step.context(), GGML_TYPE_I32, step.keys->ne[1]);
+    step.mask = ggml_new_tensor_1d(step.context(), GGML_TYPE_F16, step.keys->ne[1]);
+    std::ranges::fill(all<std::int32_t>(step.list), -1);
+    std::ranges::fill(all<ggml_fp16_t>(step.mask), ggml_fp16_t{0});
+    for (std::size_t cell = 0, column = 0; cell < biases.size(); ++cell) {
+      if (std::isinf(ggml_fp16_to_fp32(biases[cell]))) { continue; }
+      all<std::int32_t>(step.list)[column] = static_cast<std::int32_t>(cell);
+      all<ggml_fp16_t>(step.mask)[column++] = biases[cell];
+    }
+    const auto alone = all<float>(step.computed(2));
+    return std::equal(alone.begin(), alone.end(), row<float>(together, 0, token).data());
+  }
+
+  std::mt19937 chance_;
+};
+
+/// The words: TOKENS CELLS SHARING SIZE, and "ours", "ggml" or "none". All numbers are zero.
+void run_one_step(const std::vector<std::string>& words) {
+  const auto number = [&](std::size_t i) { return std::stoll(words.at(i)); };
+  Step step({number(0), number(1), 2, number(2), number(3), number(3)});
+  if (words.at(4) == "ggml") {  // a mask for each head is left to it
+    step.mask = ggml_new_tensor_3d(step.context(), GGML_TYPE_F16, number(1), number(0), 2);
+  }
+  if (words.at(4) != "none") { (void)step.computed(1); }
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  ggml_cpu_init();
+  if (argc > 1) { return run_one_step({argv + 1, argv + argc}), 0; }
+  if (ggml_cpu_has_avx2() == 0 && ggml_cpu_has_neon() == 0) { return 77; }  // skipped
+  int failed = 0;
+  constexpr int kTrials = 200;
+  for (unsigned seed = 0; seed < kTrials; ++seed) {
+    const std::string fault = Trial(seed).run();
+    if (!fault.empty()) { std::printf("FAILED seed %u: %s\n", seed, fault.c_str()); }
+    failed += fault.empty() ? 0 : 1;
+  }
+  std::printf("%d passed, %d failed, 0 skipped\n", kTrials - failed, failed);
+  return failed > 0 ? 1 : 0;
+}
