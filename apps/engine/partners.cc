@@ -155,6 +155,7 @@ void note_context(llama_model* weights, llama_context* context, const common_par
     it.drafting.n_ubatch = llama_n_ubatch(context);
   }
   it.shop.model = weights;
+  it.shop.context = context;
   it.takes_guesses_back = llama_n_rs_seq(context) > 0 ||
                           (!llama_model_is_recurrent(weights) && !llama_model_is_hybrid(weights));
   llama_set_embeddings(context, false);

@@ -90,6 +90,14 @@ TEST(Worth, EachDeviceFindsItsBestStep) {
   EXPECT_EQ(usual_choice({1, 2.5, 4, 5, 6}), 0U);
 }
 
+TEST(Worth, ADeepContextMakesLongStepsDearer) {
+  const std::vector reach{0.7, 0.55, 0.4, 0.3};
+  StepCosts costs;
+  const double at_start = costs.choose(reach).gain;
+  costs.set_depth(1);
+  EXPECT_LT(costs.choose(reach).gain, 0.9 * at_start);
+}
+
 /// Returns the speed of an answer with guesses that are right so often, against one without.
 double gain_with(StepCosts costs, const std::vector<double>& seconds, double right) {
   std::vector<double> reach{right};

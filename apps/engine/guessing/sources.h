@@ -25,6 +25,7 @@ using Clock = std::chrono::steady_clock;
 /// Holds the models and measurements that all of an engine's answers share.
 struct Workshop {
   llama_model* model = nullptr;
+  llama_context* context = nullptr;
   std::size_t exact_guesses = 0;  ///< so many in a step change no bit of the model's results
   bool is_forced = false;         ///< for tests: it waits for guesses, and checks all
   bool guesses_from_text = true;

@@ -36,7 +36,8 @@ double StepCosts::shape(std::size_t tokens) const {
   const double usual = tokens > 0 && tokens <= measured_.size()
                            ? measured_[tokens - 1] / measured_[0]
                            : std::max(0.87 + (0.13 * size), 0.3 + (0.27 * size));
-  return usual * std::exp(log_errors_.at(tokens));
+  const double attention = depth_ * (0.65 + (0.35 * size));
+  return (usual * std::exp(log_errors_.at(tokens))) + attention;
 }
 
 void StepCosts::note(std::size_t tokens, double seconds) {
@@ -58,7 +59,7 @@ StepCosts::Choice StepCosts::choose(std::span<const double> reach) const {
   const std::size_t most = measured_.empty() ? kLineMax : measured_.size() - 1;
   for (std::size_t count = 1; count <= std::min(reach.size(), most); ++count) {
     expected += reach[count - 1];
-    const double gain = expected / std::max(shape(count + 1), 1.0);
+    const double gain = expected / std::max(shape(count + 1) / shape(1), 1.0);
     if (gain > kGainMin * best.gain) { best = {count, gain}; }
   }
   return best;

@@ -38,6 +38,8 @@ class StepCosts {
   /// Begins with the seconds of steps of 1, 2, ... tokens, and never chooses a larger step.
   explicit StepCosts(std::vector<double> measured) : measured_(std::move(measured)) {}
 
+  /// Sets the bytes of the cache that a step reads, relative to those of the weights.
+  void set_depth(double cache) { depth_ = measured_.empty() ? cache : 0; }
   void note(std::size_t tokens, double seconds);
   /// Returns 0 before the first note().
   [[nodiscard]] double seconds(std::size_t tokens) const { return level_ * shape(tokens); }
@@ -53,7 +55,8 @@ class StepCosts {
   [[nodiscard]] double shape(std::size_t tokens) const;
 
   std::vector<double> measured_;
-  // Other programs and a longer context change the level quickly, but hardly the shape.
+  double depth_ = 0;
+  // Other programs change the level quickly, but hardly the shape.
   double level_ = 0;
   std::array<double, kLineMax + 2> log_errors_{};  // of the usual shape
 };

@@ -83,6 +83,12 @@ Writing::Writing(Workshop& shop, std::string place, std::vector<std::string> tic
       own_(own_sources(shop)) {}
 
 void Writing::learn(Step& step) {
+  constexpr std::size_t kDepthEvery = 256;
+  if (tokens_ == 0 || step.text.size() / kDepthEvery != tokens_ / kDepthEvery) {
+    shop_.costs.set_depth(
+        static_cast<double>(llama_state_seq_get_size(shop_.context, step.sequence)) /
+        static_cast<double>(llama_model_size(shop_.model)));
+  }
   if (tokens_ == 0 || step.text.size() <= tokens_) {  // or the server has shifted its context
     prompt_tokens_ = step.text.size();
   } else if (stepped_at_) {

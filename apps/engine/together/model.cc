@@ -26,15 +26,18 @@ std::string metadata(const llama_model* weights, const std::string& key) {
 
 }  // namespace
 
+double cost_at(const llama_model* weights, double position) {
+  // A layer has about 12 * width^2 weights, and attention costs about 4 * width for each position.
+  return 1 + (position / (3.0 * llama_model_n_embd(weights)));
+}
+
 void Pace::note(const llama_model* weights, Duration took, std::uint32_t layers, std::size_t tokens,
                 std::uint32_t position) {
   constexpr double kMemoryS = 120;
-  // A layer has about 12 * width^2 weights, and attention costs about 4 * width for each position.
-  const double attention = position / (3.0 * llama_model_n_embd(weights));
   const double kept = std::exp(-to_seconds(took) / kMemoryS);
   const std::scoped_lock lock(mutex_);
   seconds_ = (kept * seconds_) + to_seconds(took);
-  work_ = (kept * work_) + (static_cast<double>(layers * tokens) * (1 + attention));
+  work_ = (kept * work_) + (static_cast<double>(layers * tokens) * cost_at(weights, position));
 }
 
 double Pace::layer_s() {

@@ -16,6 +16,9 @@
 
 namespace murmur::together {
 
+/// Returns the time to read a token at this position, relative to the first.
+[[nodiscard]] double cost_at(const llama_model* weights, double position);
+
 /// How fast this engine has read in its last minutes of work. Any thread may use it.
 class Pace {
  public:

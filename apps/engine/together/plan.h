@@ -8,7 +8,7 @@
 
 namespace murmur::together {
 
-/// ggml's fast attention needs this many tokens in a step.
+/// The fast attention of earlier releases needs this many tokens in a step.
 inline constexpr std::uint32_t kStepMin = 64;
 inline constexpr std::uint32_t kStepMax = 256;
 

@@ -63,7 +63,7 @@ void Reading::find_partners(const hooks::PromptStep& step, std::uint32_t tokens)
   std::optional<Measurement>& own = experience_.own;
   if (!own) { own = measure(model_); }
   if (!own) { return go_on_alone("the model does not run on the processor alone"); }
-  const double alone_s = own->layer_s * own->shape.count() * tokens;
+  const double alone_s = own->layer_s * own->shape.count() * tokens * mean_cost(tokens);
   if (alone_s < kAloneMinS && !experience_.is_forced) { return go_on_alone(nullptr); }
 
   const Duration wait = patience(pipeline_ ? 0 : std::min(kGreetingShare * alone_s, 1.0));
@@ -90,17 +90,19 @@ void Reading::start(const hooks::PromptStep& step, std::uint32_t tokens, const M
   });
   std::vector<Speed> speeds(offered.size());
   std::ranges::transform(offered, speeds.begin(), [&](std::size_t it) {
-    return experience_.is_forced ? Speed{own.layer_s, 1e12} : pipeline_->speed_of(it);
+    const Speed first = experience_.is_forced ? Speed{own.layer_s, 1e12} : pipeline_->speed_of(it);
+    return Speed{first.layer_s * mean_cost(tokens), first.bytes_per_s};
   });
+  const double layer_s = own.layer_s * mean_cost(tokens);
   const std::size_t prefix_bytes =
       position_ > 0 ? llama_state_seq_get_size(model_.context, step.sequence) : 0;
-  const auto plan = best_plan(own.shape, {tokens, prefix_bytes, own.layer_s}, speeds);
+  const auto plan = best_plan(own.shape, {tokens, prefix_bytes, layer_s}, speeds);
   const bool has_room =
       prefix_bytes <=
       std::min<std::uint64_t>(platform::free_memory_bytes().value_or(UINT64_MAX) / 2, UINT32_MAX);
   if (!plan || !has_room) { return go_on_alone("too little memory is free"); }
   if (plan->gain < kGainMin && !experience_.is_forced) {
-    if (best_plan(own.shape, {tokens, 0, own.layer_s}, speeds).value_or(Plan()).gain < kGainMin) {
+    if (best_plan(own.shape, {tokens, 0, layer_s}, speeds).value_or(Plan()).gain < kGainMin) {
       experience_.futile_tokens = tokens;
       experience_.futile_until = Clock::now() + std::chrono::minutes(1);
     }
@@ -109,8 +111,7 @@ void Reading::start(const hooks::PromptStep& step, std::uint32_t tokens, const M
   shares_ = plan->shares;
   for (Plan::Share& share : shares_) {
     std::fprintf(stderr, "reading together: layers %u to %u at %.2f of our speed, %.0f Mbit/s\n",
-                 share.layers.begin + 1, share.layers.end,
-                 own.layer_s / speeds[share.partner].layer_s,
+                 share.layers.begin + 1, share.layers.end, layer_s / speeds[share.partner].layer_s,
                  speeds[share.partner].bytes_per_s * 8e-6);
     share.partner = offered[share.partner];
   }
@@ -133,7 +134,7 @@ void Reading::start(const hooks::PromptStep& step, std::uint32_t tokens, const M
 /// Partners are dropped once the waits have cost more than their work has saved.
 std::vector<std::string> Reading::wait_for_results(std::uint32_t tokens) {
   const auto began = Clock::now();
-  credit_s_ += saved_token_s_ * tokens;
+  credit_s_ += saved_token_s_ * tokens * mean_cost(tokens);
   std::vector<std::string> results = pipeline_->take_results(patience(credit_s_));
   credit_s_ = std::min(credit_s_ - to_seconds(Clock::now() - began), kCreditMaxS);
   return results;
@@ -175,6 +176,10 @@ ggml_status Reading::compute(const hooks::Step& batch, ggml_cgraph* graph, ggml_
 std::vector<std::string> Reading::take_helpers() {
   const std::scoped_lock lock(helpers_mutex_);
   return std::exchange(helpers_, {});
+}
+
+double Reading::mean_cost(std::uint32_t tokens) const {
+  return cost_at(model_.weights, position_ + (tokens / 2.0));
 }
 
 Duration Reading::patience(double seconds) const {

@@ -49,6 +49,8 @@ class Reading {
   void start(const hooks::PromptStep& step, std::uint32_t tokens, const Measurement& own,
              std::vector<std::size_t> offered);
   [[nodiscard]] std::vector<std::string> wait_for_results(std::uint32_t tokens);
+  /// Returns cost_at() for the next tokens.
+  [[nodiscard]] double mean_cost(std::uint32_t tokens) const;
   [[nodiscard]] Duration patience(double seconds) const;
 
   const Model& model_;
