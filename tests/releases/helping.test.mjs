@@ -7,7 +7,6 @@ import { ask, binary, eventually, instead, memberNode } from '../sdk/support/mur
 import { onLoopback } from '../sdk/support/opening.mjs';
 import { programOf } from './releases.mjs';
 
-const old = programOf('c13eabf5-engine');
 const engine = ['--threads', '1', '--gpu', 'off', '--engine-arg=--always-together'];
 
 async function pair(t, [writer, helper], own, others) {
@@ -41,13 +40,19 @@ function assertAlike(a, b, margin) {
 
 const alone = { model: 'local', murmur: undefined, cache_prompt: false };
 const fixed = { max_tokens: 6, grammar: 'root ::= "abcdefg"', temperature: 0 };
-const roles = { 'c13eabf5 helps this build': [binary, old], 'it helps c13eabf5': [old, binary] };
+const roles = ['c13eabf5', '50c2586a'].flatMap((release) => {
+  const old = () => programOf(`${release}-engine`);
+  return [
+    [`${release} helps this build`, () => [binary, old()]],
+    [`it helps ${release}`, () => [old(), binary]],
+  ];
+});
 
-for (const [who, programs] of Object.entries(roles)) {
+for (const [who, programs] of roles) {
   test(`${who} to write, and to read`, async (t) => {
     const model = familyModel(t, 'llama', {}, { isDeep: true });
     const flags = ['--model', model, '--ctx', '4096', ...engine];
-    const desk = await pair(t, programs, flags, [...flags, '--guesser', model]);
+    const desk = await pair(t, programs(), flags, [...flags, '--guesser', model]);
     const free = { max_tokens: 60, temperature: 0.5, seed: 7, top_k: 2 };
     free.grammar = 'root ::= [ -~]+ "\\U0010FFFD"';
     const guessed = await helped(desk, 'Erzähle etwas.', free, /attic saved time by guessing/);
@@ -60,7 +65,7 @@ for (const [who, programs] of Object.entries(roles)) {
 
   test(`${who} with its memory`, async (t) => {
     const model = bigModel(t);
-    const desk = await pair(t, programs, headFlags(model), ['--lend', '200M', '--threads', '1']);
+    const desk = await pair(t, programs(), headFlags(model), ['--lend', '200M', '--threads', '1']);
     assert.ok((await standing(desk)).attic > 0);
     const whole = await memberNode(t, 'pc', ['up'], [...onLoopback, '--model', model, ...engine]);
     const text = 'Grüße aus dem Dachboden. '.repeat(12); // several steps, which overlap
