@@ -98,8 +98,8 @@ void set_default(std::span<char*> arguments, std::initializer_list<std::string_v
 int print_architectures() {
   for (const engine::Architecture& it : engine::kArchitectures) {
     std::printf("%s%s%s%s%s\n", std::string(it.name).c_str(), it.is_recurrent ? " recurrent" : "",
-                it.has_large_state ? " large-state" : "",
-                it.has_experts ? " experts" : "", it.has_mtp ? " mtp" : "");
+                it.has_large_state ? " large-state" : "", it.has_experts ? " experts" : "",
+                it.has_mtp ? " mtp" : "");
   }
   return 0;
 }

@@ -120,7 +120,7 @@ struct EngineReady {
   /// It keeps the prompts that it has read, and reads only the rest of one that begins alike. It
   /// takes ProposalUse::ReadAhead.
   bool reads_ahead = false;
-  bool can_think = false;  ///< the model thinks first only if it is told to
+  bool can_think = false;               ///< the model thinks first only if it is told to
   std::uint32_t offered_mebibytes = 0;  ///< of the model, if members may copy it
   bool sees = false;                    ///< the model takes pictures
   bool lacks_tools = false;

@@ -148,8 +148,9 @@ void tell(Output& output, const models::Pulled& pulled, const models::Store& sto
   if (summary && !summary->is_reranker && summary->pooling != engine::Pooling::None) {
     use = "it makes embeddings, with which nodes search documents by meaning";
   } else if (summary && !summary->is_reranker && !summary->has_chat_template) {
-    use += "\nIt has no chat template, so it may only continue texts. For chats, take its "
-           "instruct version.";
+    use +=
+        "\nIt has no chat template, so it may only continue texts. For chats, take its "
+        "instruct version.";
   }
   output.write(model.name + " (" + bytes_text(model.bytes()) + ") is " +
                (pulled.was_there ? "already here" : "ready") + "; " + use + "\n");

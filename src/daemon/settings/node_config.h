@@ -57,21 +57,21 @@ struct NodeConfig {
   std::string engine_key_path;  ///< a private file with the server's key; empty: none
   bool has_no_model = false;    ///< it only lends its memory, and asks its peers
 
-  std::uint32_t slots = 1;               ///< simultaneous generations; 1 in the paper's theory
-  std::uint32_t context_tokens = 4096;   ///< per slot
-  bool is_context_set = false;           ///< otherwise a model's context may grow beyond that
-  std::uint32_t threads = 0;             ///< 0: all cores
-  std::string gpu = "auto";              ///< whether the engine uses it: "auto", "on" or "off"
+  std::uint32_t slots = 1;              ///< simultaneous generations; 1 in the paper's theory
+  std::uint32_t context_tokens = 4096;  ///< per slot
+  bool is_context_set = false;          ///< otherwise a model's context may grow beyond that
+  std::uint32_t threads = 0;            ///< 0: all cores
+  std::string gpu = "auto";             ///< whether the engine uses it: "auto", "on" or "off"
   /// The absolute path of a llama-server that runs the model; empty: the bundled one.
   std::string engine_program;
   /// The most memory for the node's own model; empty: what is free.
   std::optional<std::uint64_t> memory_bytes;
   std::optional<std::uint64_t> gpu_memory_bytes;  ///< likewise for the GPU, and all models
-  bool leaves_choice = false;       ///< an arrangement may change its model
-  bool offers_arrangement = false;  ///< nobody has chosen a model yet
+  bool leaves_choice = false;                     ///< an arrangement may change its model
+  bool offers_arrangement = false;                ///< nobody has chosen a model yet
   /// The last start's model file, while it is not there. The node goes back to it when it is.
   std::string missing_model;
-  std::string language = "en";      ///< its owner's
+  std::string language = "en";  ///< its owner's
   bool is_gpu_measured = false;
   std::optional<split::Card> card;  ///< the result, if the bundled engine is to use it
   /// The most memory that members may use; 0: none; empty: as at the last start.
@@ -91,15 +91,15 @@ struct NodeConfig {
   /// The names of the devices that may see its prompts, or one of the two words; empty: all.
   std::vector<std::string> share_with;
   std::vector<std::string> withheld;  ///< models that cannot be asked by name, or kWithholdAll
-  bool no_exam = false;            ///< it examines neither its own model nor those of its peers
-  moa::Plan plan;                  ///< for requests that set nothing else
+  bool no_exam = false;               ///< it examines neither its own model nor those of its peers
+  moa::Plan plan;                     ///< for requests that set nothing else
 
   std::optional<std::size_t> queue_jobs;   ///< waiting and running: see queueing::limits_for()
   std::optional<std::size_t> queue_bytes;  ///< of stored prompts
   std::size_t store_bytes = std::size_t{4} << 30U;  ///< of stored files, batches and responses
-  bool temporary_store = false;  ///< these are deleted when the node ends
-  std::optional<std::uint64_t> seed;     ///< for all random choices; empty: from the system
-  std::string log_level = "info";        ///< trace, debug, info, warn, error, off
+  bool temporary_store = false;                     ///< these are deleted when the node ends
+  std::optional<std::uint64_t> seed;  ///< for all random choices; empty: from the system
+  std::string log_level = "info";     ///< trace, debug, info, warn, error, off
   /// The longest time from the signal to the end; later answers are lost. Must be below the time
   /// after which service managers kill a process (systemd: 90 s).
   Duration drain_max = std::chrono::seconds(80);

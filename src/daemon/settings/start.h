@@ -79,10 +79,10 @@ struct LastStart {
   std::string work_for = {};
   std::vector<std::string> share_with = {};
 
-  std::optional<std::uint64_t> memory_bytes = {};  ///< as in NodeConfig
-  std::string engine_program = {};                 ///< as in NodeConfig
-  std::uint32_t is_context_set = 0;                ///< as in NodeConfig; 0 or 1
-  std::vector<std::string> withheld = {};          ///< as in NodeConfig
+  std::optional<std::uint64_t> memory_bytes = {};      ///< as in NodeConfig
+  std::string engine_program = {};                     ///< as in NodeConfig
+  std::uint32_t is_context_set = 0;                    ///< as in NodeConfig; 0 or 1
+  std::vector<std::string> withheld = {};              ///< as in NodeConfig
   std::optional<std::uint64_t> gpu_memory_bytes = {};  ///< as in NodeConfig
   std::optional<std::uint32_t> leaves_choice = {};     ///< as in NodeConfig; 1 or empty
 

@@ -217,8 +217,7 @@ beast::error_code parse(Parser& parser, IsEnough done, Source& source) {
 
 /// Reads until the parser is `done`. If a client always has one more byte, no read ever waits, so a
 /// timer could not end it: check the time between two reads.
-asio::awaitable<beast::error_code> read_until(IsEnough done, Parser& parser,
-                                              Source& source) {
+asio::awaitable<beast::error_code> read_until(IsEnough done, Parser& parser, Source& source) {
   for (;;) {
     const beast::error_code ec = parse(parser, done, source);
     if (ec || done(parser)) { co_return ec; }

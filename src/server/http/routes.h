@@ -19,7 +19,7 @@ inline constexpr std::string_view kFilesPath = "/v1/files";
 /// One request, as far as this server reads it; absent headers are empty.
 struct Request {
   std::string method;
-  std::string path;  ///< without scheme, authority and query
+  std::string path;   ///< without scheme, authority and query
   std::string query;  ///< without its question mark
   std::string host;
   std::string origin;

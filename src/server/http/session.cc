@@ -133,8 +133,7 @@ asio::awaitable<void> Session::run(std::shared_ptr<Session> self) {
       break;
     }
     if (!self->visitor_.still_welcome()) { break; }
-    request->client = client_of(*request, self->visitor_.network,
-                                self->visitor_.fingerprint);
+    request->client = client_of(*request, self->visitor_.network, self->visitor_.fingerprint);
     self->error_format_ = error_format(request->path);
     self->body_ = request->stream;
     const bool go_on = co_await self->answer(std::move(*request));
@@ -207,7 +206,9 @@ asio::awaitable<void> Session::look_for_models(const Request& request) {
   ModelService& models = *context_->service.models();
   // With --unknown-model, every question may have an unknown name.
   const bool is_routine = !context_->unknown_model.empty() && request.method == "POST";
-  if (is_routine) { models.refresh(true, [] {}); }
+  if (is_routine) {
+    models.refresh(true, [] {});
+  }
   const auto signal = std::make_shared<Outbox>(stream_.get_executor(), 0, [] {});
   models.refresh(!asks_for_offers(request) && !is_routine, [signal] { signal->end(); });
   co_await signal->wait(Clock::now() + (models.is_incomplete() ? 30s : 3s));

@@ -115,10 +115,10 @@ class Session : public std::enable_shared_from_this<Session> {
   Stream stream_;
   boost::beast::flat_buffer buffer_;
   std::shared_ptr<BodyStream> body_;  // of the current request, if it is a stream
-  Outbox* outbox_ = nullptr;    // for the current answer
-  Reply* reply_ = nullptr;      // which writes into it; null if it is no chat
+  Outbox* outbox_ = nullptr;          // for the current answer
+  Reply* reply_ = nullptr;            // which writes into it; null if it is no chat
   openai::ApiFormat error_format_ = openai::ApiFormat::Chat;  // of the current request
-  std::string logged_as_;  // the current request; empty: its failure needs no line
+  std::string logged_as_;       // the current request; empty: its failure needs no line
   std::uint64_t exchange_ = 0;  // counts answers, so that a watch notices that its own is over
 };
 
