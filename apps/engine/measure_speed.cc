@@ -159,6 +159,31 @@ double speed_of(const std::vector<Core>& cores, ggml_type type, std::size_t byte
   return sum * static_cast<double>(tokens);
 }
 
+/// Returns the multiplications that one core does in a second of attention over a prompt.
+double attention_speed() {
+  constexpr std::int64_t kSize = 128;
+  constexpr std::int64_t kCells = 1024;
+  const ggml_context_ptr context(ggml_init({.mem_size = 8U << 20U}));
+  const auto zeros = [&](ggml_type type, std::int64_t a, std::int64_t b, std::int64_t heads) {
+    return ggml_set_zero(ggml_new_tensor_3d(context.get(), type, a, b, heads));
+  };
+  ggml_tensor* const cache = zeros(GGML_TYPE_F16, kSize, kCells, 1);
+  ggml_tensor* const result =
+      ggml_flash_attn_ext(context.get(), zeros(GGML_TYPE_F32, kSize, kStepTokens, 4), cache, cache,
+                          zeros(GGML_TYPE_F16, kCells, kStepTokens, 1), 1, 0, 0);
+  ggml_cgraph* const graph = ggml_new_graph(context.get());
+  ggml_build_forward_expand(graph, result);
+  ggml_cplan plan = ggml_graph_plan(graph, 1, nullptr);
+  std::vector<std::uint8_t> work(plan.work_size);
+  plan.work_data = work.data();
+  const double began = running_seconds();
+  double products = 0;
+  for (; running_seconds() < began + 0.1; ggml_graph_compute(graph, &plan)) {
+    products += static_cast<double>(2 * kCells * ggml_nelements(result));
+  }
+  return products / (running_seconds() - began);
+}
+
 /// Returns so many cores, or all usable ones for 0. Returns none if memory is short.
 std::vector<Core> make_cores(unsigned threads) {
   // The repacking logs each tensor.
@@ -200,6 +225,13 @@ int print_speeds(unsigned threads, bool has_details) {
     if (i % 8 == 0) { measure(GGML_TYPE_Q6_K); }
     if (i % 8 == 7) { measure(GGML_TYPE_Q4_0); }
     measure(kMeasuredTypes[i]);
+  }
+  if (has_details) {
+    std::vector<std::future<double>> each(cores.size());
+    for (auto& it : each) { it = std::async(std::launch::async, attention_speed); }
+    double sum = 0;
+    for (auto& it : each) { sum += it.get(); }
+    std::printf("%u %.0f attention\n", split::kAttention, std::min(own.quota, 1.0) * sum);
   }
   for (const auto& [type, all] : speeds) {
     double byte_s = 0;  // a core that is shared with another thread is fast and slow in turns

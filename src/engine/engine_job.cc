@@ -93,6 +93,9 @@ std::optional<prompt::Delta> EventReader::read_chunk(std::string_view data) {
   if (chunk->usage) { usage_ = *chunk->usage; }
   decode_time_ = chunk->decode_time.value_or(decode_time_);
 
+  if (auto& it = chunk->prefill) {
+    it->seconds_left = pace_.seconds_left(it->processed, it->total, chunk->prefill_s);
+  }
   if (chunk->prefill && !is_plain_) { return prompt::Delta{.prefill = chunk->prefill}; }
   if (chunk->prefill && !passes_progress_) { return std::nullopt; }
   if (only_reads_) {

@@ -20,6 +20,7 @@
 #include "base/ids.h"
 #include "engine/engine.h"
 #include "engine/prompt_fitting.h"
+#include "engine/reading_pace.h"
 #include "net/http_client.h"
 
 namespace murmur::engine {
@@ -57,6 +58,7 @@ class EventReader {
   std::optional<prompt::FinishReason> finish_;
   prompt::Usage usage_;
   Duration decode_time_{0};  // 0: not measured
+  ReadingPace pace_;
   std::vector<std::string> read_with_;
   std::vector<prompt::Guessed> guessed_by_;
   std::uint32_t tokens_ = 0;

@@ -78,6 +78,24 @@ TEST(EventReader, ReportsThePrefillOnlyOnTheClientsRequest) {
   EXPECT_TRUE(EventReader(*plain(R"({"return_progress":true})")).read("", kProgress).has_value());
 }
 
+TEST(ReadingPace, LearnsHowMuchAttentionSlowsTheModel) {
+  for (const double half_speed_at : {2000.0, 6000.0, 50'000.0}) {
+    const auto seconds = [&](double tokens) {
+      return tokens * (1 + tokens / half_speed_at / 2) / 40;
+    };
+    for (const double cached : {0, 4096}) {
+      ReadingPace pace;
+      const double total = cached + 8192;
+      EXPECT_EQ(pace.seconds_left(cached, total, 0), 0U);
+      for (double done = cached + 256; done < total; done += 256) {
+        const double said = pace.seconds_left(done, total, seconds(done) - seconds(cached));
+        const double error = done < cached + 3000 ? 0.6 : 0.15;
+        EXPECT_NEAR(said / (seconds(total) - seconds(done)), 1, error) << half_speed_at << done;
+      }
+    }
+  }
+}
+
 TEST(EventReader, FailsIfTheStreamBreaksOffIsInvalidOrHasAnError) {
   EventReader broken(*chat("x"));
   (void)broken.read("", kText);

@@ -242,6 +242,11 @@ class HeadParser {
                            (size_of(".ssm.state_size") + size_of(".ssm.conv_kernel"));
     summary_.layers_sharing = size_of(".attention.shared_kv_layers");
     summary_.has_sliding_window = size_of(".attention.sliding_window") > 0;
+    const std::uint64_t heads = std::max<std::uint64_t>(1, size_of(".attention.head_count"));
+    summary_.attention = heads * (size_of(".attention.key_length", summary_.width / heads) +
+                                  size_of(".attention.value_length", summary_.width / heads));
+    // Between a sixth and half of the layers then see the whole context.
+    if (summary_.has_sliding_window) { summary_.attention /= 4; }
     if (const std::uint64_t experts = size_of(".expert_count"); experts > 0) {
       const std::uint64_t used = std::min(experts, size_of(".expert_used_count", experts));
       summary_.share_of_experts = static_cast<double>(used) / static_cast<double>(experts);

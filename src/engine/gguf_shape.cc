@@ -82,6 +82,8 @@ split::ModelShape shape_of(const GgufSummary& summary, std::uint32_t slots) {
   }
   for (std::size_t i = 0; i < layers; ++i) {
     shape.layers[i].cache_bytes = cache_of_layer(rows[i], summary.bytes_per_token / layers);
+    const bool attends = shape.layers[i].cache_bytes > 0 || rows[i].contains("attn_q.weight");
+    shape.layers[i].attention = attends ? summary.attention : 0;
     if (!rows[i].contains("ssm_a")) { continue; }
     shape.layers[i].state_bytes = summary.state_bytes;
     shape.layers[i].bytes += summary.state_bytes * slots;

@@ -82,7 +82,8 @@ split::ModelShape estimate_shape(const KnownModel& model) {
   const split::ModelPart ends{output + table + sizes.lookup_bytes, {{recipe.output.type, output}}};
   MURMUR_ASSERT(ends.bytes < model.file_bytes);
   split::ModelPart layer{
-      (model.file_bytes - ends.bytes) / sizes.layers, {}, sizes.cache_bytes / sizes.layers};
+      (model.file_bytes - ends.bytes) / sizes.layers, {}, sizes.cache.bytes / sizes.layers};
+  layer.attention = sizes.cache.attention / sizes.layers;
   for (const QuantRecipe::Part& part : recipe.layer) {
     layer.read[part.format.type] = scaled_bytes(layer.bytes, part.share * sizes.read_share);
   }

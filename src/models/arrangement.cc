@@ -29,6 +29,7 @@ Arrangement written_by(const KnownModel& model, const split::Placement& placed, 
           .parts = {{placed.shares.front().device, {"write"}, name}},
           .tokens_per_s = placed.tokens_per_s,
           .page_s = split::kPageTokens / placed.prompt_tokens_per_s,
+          .ten_pages_s = placed.ten_pages_s,
           .is_modest = is_modest};
 }
 
@@ -170,11 +171,15 @@ void Planner::add_readers(Arrangement& plan, const Housemate& writer,
   std::ranges::sort(readers, std::greater());
   readers.resize(std::min(readers.size(), kReadersMax));
   double speed = split::kPageTokens / plan.page_s;
+  double long_speed = 1 / plan.ten_pages_s;
   for (double cost = 1; const auto& [more, reader] : readers) {
     speed += more;
     cost += kCostOfReader;
     if (split::kPageTokens * cost / speed >= plan.page_s) { break; }
     plan.page_s = split::kPageTokens * cost / speed;
+    // A long prompt hardly notices the steps that fill the pipeline.
+    long_speed += 1 / alone(*reader, model)->ten_pages_s;
+    plan.ten_pages_s = (1 + ((cost - 1) / 2)) / long_speed;
     Part& part = part_for(plan, *reader);
     part.roles.emplace_back("read");
     part.model = plan.model;

@@ -60,6 +60,7 @@ struct Arrangement {
   std::vector<Part> parts = {};  ///< the writer's is first
   double tokens_per_s = 0;
   double page_s = 0;                 ///< until the first word after split::kPageTokens
+  double ten_pages_s = 0;            ///< 0: an earlier release has planned it
   std::uint64_t download_bytes = 0;  ///< of the files that no member has
   /// It leaves each owner half of the memory, has no download over kFirstDownloadBytesMax, and
   /// needs no new lender. Owners who lend have asked for a large model, so a split may be larger.

@@ -15,7 +15,11 @@ struct Dimensions {
   std::uint32_t layers = 0;
   std::uint32_t width = 0;
   std::uint32_t vocabulary = 0;
-  std::uint64_t cache_bytes = 0;  ///< for one token of the context
+  /// For one token of the context, in all layers; see split::ModelPart.
+  struct {
+    std::uint64_t bytes = 0;
+    std::uint64_t attention = 0;
+  } cache = {};
   /// The file has an output layer beside the table of tokens. Otherwise the table serves as both.
   bool has_own_output = false;
   double read_share = 1;           ///< of a layer's weights, by one token; less with experts

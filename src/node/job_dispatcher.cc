@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "answers/prompt/token_estimate.h"
 #include "base/result.h"
 #include "base/say.h"
 
@@ -189,7 +190,10 @@ void JobDispatcher::record_speeds(const Ended& job) {
   // Most of a prompt that was read ahead comes from the cache, which says nothing about the speed.
   const bool was_read_ahead = std::exchange(has_read_ahead_, is_read);
   if (is_read) { return; }
-  speeds_.record(was_read_ahead || !end.read_with.empty() ? 0 : end.usage.prompt_tokens,
+  const double cached = std::min(end.usage.cached_tokens, end.usage.prompt_tokens);
+  const double work = std::min(
+      cached + prompt::reading_work(end.usage.prompt_tokens) - prompt::reading_work(cached), 1e9);
+  speeds_.record(was_read_ahead || !end.read_with.empty() ? 0 : static_cast<std::uint32_t>(work),
                  end.timings.ttft - end.timings.queue_wait, end.usage.completion_tokens,
                  end.timings.decode_time);
 }

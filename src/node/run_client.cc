@@ -11,7 +11,7 @@ namespace {
 /// read.
 int stage_of(const moa::Progress& progress) {
   if (progress.busy) { return -1; }
-  const auto [processed, total] = progress.prefill.value_or(prompt::Prefill{});
+  const auto [processed, total, seconds_left] = progress.prefill.value_or(prompt::Prefill{});
   return total == 0 ? 0
                     : 1 + static_cast<int>(std::uint64_t{100} * std::min(processed, total) / total);
 }

@@ -26,6 +26,8 @@ export interface Answer {
   joins?: string;
   /** Why that device has no text yet: it has other work, or has read this share of the prompt. */
   delay?: 'busy' | 'loading' | number;
+  /** Until the prompt is read. */
+  secondsLeft?: number;
   /** How far the node is with the model for which the question waits. */
   awaited?: Coded;
   /**
@@ -72,7 +74,7 @@ interface Progress {
   state: string;
   busy?: boolean;
   loading?: boolean;
-  prompt_progress?: { processed: number; total: number };
+  prompt_progress?: { processed: number; total: number; seconds_left?: number };
 }
 
 interface Piece {
@@ -149,7 +151,8 @@ export function grown(answer: Answer, json: string): Answer {
   if (progress?.layer === 0) {
     // The thoughts of a device that failed are not those of the answer.
     const thoughts = next.joins && next.joins !== progress.node ? '' : next.thoughts;
-    next = { ...next, thoughts, joins: progress.node, delay: delayOf(progress) };
+    const secondsLeft = progress.prompt_progress?.seconds_left;
+    next = { ...next, thoughts, joins: progress.node, delay: delayOf(progress), secondsLeft };
   } else if (progress) {
     const { state } = progress;
     next = { ...next, proposals: changed(next.proposals, progress, () => ({ state })) };

@@ -158,8 +158,9 @@ using Generation = std::variant<ChatGeneration, PlainGeneration>;
 
 /// How much of its prompt an engine has read.
 struct Prefill {
-  std::uint32_t processed = 0;  ///< tokens, including those from its cache
-  std::uint32_t total = 0;      ///< 0: the job has just left the queue
+  std::uint32_t processed = 0;     ///< tokens, including those from its cache
+  std::uint32_t total = 0;         ///< 0: the job has just left the queue
+  std::uint32_t seconds_left = 0;  ///< predicted; 0: not known
 };
 
 /// The parts of a client's input that the model did not get.

@@ -18,4 +18,13 @@ inline constexpr std::size_t kTokensAroundMessage = 5;
 /// Does the same for the messages of a conversation, in a chat template.
 [[nodiscard]] std::size_t estimated_tokens(const Conversation& conversation);
 
+/// After so many tokens, attention usually halves the speed of reading.
+inline constexpr double kHalfSpeedAt = 6000;
+
+/// Returns the work of reading a prompt, in tokens of a short one, at which speeds are measured.
+[[nodiscard]] inline double reading_work(double tokens) {
+  const double deep = tokens > 1000 ? tokens - 1000 : 0;
+  return tokens + (deep * deep / (2 * kHalfSpeedAt));
+}
+
 }  // namespace murmur::prompt

@@ -223,7 +223,7 @@ std::optional<Duration> Inquiry::time_to_read(std::span<const document::Range> p
   if (leader().read_per_s <= 0) { return std::nullopt; }
   std::uint64_t tokens = 0;
   for (const document::Range range : passages) { tokens += collection_.tokens_of(range); }
-  return from_seconds(static_cast<double>(tokens) / leader().read_per_s);
+  return from_seconds(prompt::reading_work(static_cast<double>(tokens)) / leader().read_per_s);
 }
 
 bool Inquiry::tighten() { return ++tightened_ <= kTuning.reading.tightenings_max; }

@@ -55,7 +55,9 @@ Pace::Estimate Pace::estimate(const Workload& work, const Member& member, std::s
       work.marks.empty() ? 0 : static_cast<double>(cached) / static_cast<double>(work.marks.size());
   if (work.cached_on == member.node) { cached_share = std::max(cached_share, tuning.cached_share); }
   const double turns = work.mostly_reads ? static_cast<double>(batch + 1) : 1;
-  return {member.node, turns * static_cast<double>(work.prompt_tokens) * (1 - cached_share) / reads,
+  const auto tokens = static_cast<double>(work.prompt_tokens);
+  const double to_read = prompt::reading_work(tokens) - prompt::reading_work(tokens * cached_share);
+  return {member.node, turns * to_read / reads,
           (1 + tuning.batch_cost * static_cast<double>(batch)) / writes, work.tokens_max};
 }
 

@@ -49,7 +49,8 @@ std::optional<prompt::Usage> read_usage(const Field& field) {
 
 std::optional<prompt::Prefill> read_prefill(const Field& field) {
   if (!field.exists()) { return std::nullopt; }
-  return prompt::Prefill{read_tokens(field["processed"]), read_tokens(field["total"])};
+  return prompt::Prefill{read_tokens(field["processed"]), read_tokens(field["total"]),
+                         read_tokens(field["seconds_left"])};
 }
 
 void read_choice(const Field& choice, Chunk& chunk) {
@@ -114,6 +115,7 @@ Result<Chunk> parse_chunk(std::string_view json) {
   chunk.read_with = read_partners(root["read_with"]);
   chunk.guessed_by = read_guessers(root["guessed_by"]);
   chunk.prefill = read_prefill(root["prompt_progress"]);
+  chunk.prefill_s = root["prompt_progress"]["time_ms"].if_number().value_or(0) / 1000;
   chunk.truncated = read_truncated(root);
   if (reader.problem()) { return Error{reader.problem()->message}; }
   return chunk;
@@ -202,7 +204,9 @@ void write_report(JsonWriter& out, const prompt::GenerationEnd& proposal) {
 void write_prefill(JsonWriter& out, const std::optional<prompt::Prefill>& prefill) {
   if (!prefill) { return; }
   out.key("prompt_progress").begin_object();
-  out.member("processed", prefill->processed).member("total", prefill->total).end_object();
+  out.member("processed", prefill->processed).member("total", prefill->total);
+  if (prefill->seconds_left > 0) { out.member("seconds_left", prefill->seconds_left); }
+  out.end_object();
 }
 
 }  // namespace

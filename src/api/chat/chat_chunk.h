@@ -29,10 +29,11 @@ struct Chunk {
   std::optional<ApiError> error;
   /// The engine's `prompt_progress`: it is still reading the prompt.
   std::optional<prompt::Prefill> prefill;
+  double prefill_s = 0;         ///< the time that this has taken
   prompt::Truncated truncated;  ///< as a murmur peer reports it
   /// The alternatives to its first token, if it has log-probabilities.
   std::vector<prompt::TokenOdds> odds;
-  std::vector<std::string> read_with;  ///< the bundled engine names its partners in one event
+  std::vector<std::string> read_with;       ///< the bundled engine names its partners in one event
   std::vector<prompt::Guessed> guessed_by;  ///< and its guessers in another
 };
 /// Parses a chunk. The error says what is wrong, without repeating the peer's text.

@@ -50,6 +50,7 @@ constexpr auto kPieceMembers = [](auto& piece, const auto& member) {
   member("prefill", piece.prefill, [](auto& prefill, const auto& inner) {
     inner("processed", prefill.processed);
     inner("total", prefill.total);
+    inner("seconds_left", prefill.seconds_left);
   });
 };
 

@@ -28,6 +28,7 @@ constexpr auto kPieceMembers = [](auto& piece, const auto& member) {
 constexpr auto kPrefillMembers = [](auto& prefill, const auto& member) {
   member("processed", prefill.processed);
   member("total", prefill.total);
+  member("seconds_left", prefill.seconds_left);
 };
 constexpr auto kProgressMembers = [](auto& progress, const auto& member) {
   member("layer", progress.layer);

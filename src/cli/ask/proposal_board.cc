@@ -41,10 +41,10 @@ std::string_view mark(std::string_view state) {
 std::string delay_text(const ProposalProgress& progress) {
   if (progress.loading) { return "is being loaded on " + printable(progress.node); }
   if (progress.busy) { return "has other questions to answer first"; }
-  const auto [processed, total] = progress.prefill.value_or(prompt::Prefill{});
+  const auto [processed, total, seconds_left] = progress.prefill.value_or(prompt::Prefill{});
   if (processed >= total) { return {}; }
   return "reads the prompt: " + std::to_string(processed) + " of " + std::to_string(total) +
-         " tokens";
+         " tokens" + (seconds_left >= 5 ? ", " + rough_time_text(seconds_left) + " left" : "");
 }
 
 ProposalBoard::ProposalBoard(std::uint32_t layers, std::size_t seats) : layers_(layers) {

@@ -139,6 +139,8 @@ TEST(ProposalBoard, SaysWhyThereIsNoTextYet) {
     EXPECT_TRUE(last_line().ends_with("has other questions to answer first")) << last_line();
     board.note({.layer = layer, .node = "desk", .prefill = prompt::Prefill{256, 900}}, 1s);
     EXPECT_TRUE(last_line().ends_with("reads the prompt: 256 of 900 tokens")) << last_line();
+    board.note({.layer = layer, .node = "desk", .prefill = prompt::Prefill{512, 900, 14}}, 1s);
+    EXPECT_TRUE(last_line().ends_with("512 of 900 tokens, 14 s left")) << last_line();
     board.note({.layer = layer, .node = "desk", .prefill = prompt::Prefill{900, 900}}, 2s);
     EXPECT_EQ(last_line().find("reads"), std::string::npos);
   }

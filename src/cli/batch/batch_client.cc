@@ -59,13 +59,6 @@ std::string batch_member_state(const BatchStatus& batch, const openai::BatchMemb
   return text;
 }
 
-/// Returns a time in whole seconds, because an estimate is no more exact.
-std::string rough_time_text(double seconds) {
-  constexpr double kYear = 365 * 24 * 3600.0;
-  if (seconds < 119) { return decimal(std::max(seconds, 1.0), 0) + " s"; }
-  return seconds_text(from_seconds(std::clamp(seconds, 120.0, kYear)));
-}
-
 }  // namespace
 
 bool BatchStatus::has_ended() const {

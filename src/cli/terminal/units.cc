@@ -1,5 +1,6 @@
 #include "cli/terminal/units.h"
 
+#include <algorithm>
 #include <cstdio>
 
 namespace murmur::cli {
@@ -44,6 +45,12 @@ std::string bytes_text(std::uint64_t bytes) {
 std::string rate_text(double per_s) {
   if (per_s <= 0) { return "-"; }
   return decimal(per_s, per_s < 9.95 ? 1 : 0);
+}
+
+std::string rough_time_text(double seconds) {
+  constexpr double kYear = 365 * 24 * 3600.0;
+  if (seconds < 119) { return decimal(std::max(seconds, 1.0), 0) + " s"; }
+  return seconds_text(from_seconds(std::clamp(seconds, 120.0, kYear)));
 }
 
 }  // namespace murmur::cli

@@ -21,4 +21,7 @@ namespace murmur::cli {
 /// Returns "1 part" or "2 parts". Requires a noun whose plural adds an s.
 [[nodiscard]] std::string counted(std::uint64_t count, const std::string& noun);
 
+/// Returns a time in whole seconds, because an estimate is no more exact.
+[[nodiscard]] std::string rough_time_text(double seconds);
+
 }  // namespace murmur::cli

@@ -32,6 +32,7 @@ constexpr auto kArrangementMembers = [](auto& plan, const auto& member) {
   member("recommended", plan.is_recommended);
   member("tokens_per_s", plan.tokens_per_s);
   member("page_s", plan.page_s);
+  member("ten_pages_s", plan.ten_pages_s);
   member("download_bytes", plan.download_bytes);
   member("parts", plan.parts, kPartMembers);
 };
@@ -155,6 +156,10 @@ std::string arrangement_text(const models::Arrangement& plan) {
   if (plan.tokens_per_s > 0) {
     text += fmt::format(", {:.1f} words a second, {:.0f} s to read a page",
                         plan.tokens_per_s * kWordsPerToken, std::max(plan.page_s, 1.0));
+  }
+  if (const double ten = plan.ten_pages_s; ten > 0) {
+    text += ten < 90 ? fmt::format(", {:.0f} s for ten", std::max(ten, 1.0))
+                     : fmt::format(", {:.0f} min for ten", ten / 60);
   }
   if (plan.download_bytes > 0) { text += ", downloads " + rounded_up_size(plan.download_bytes); }
   for (const models::Part& part : plan.parts) {

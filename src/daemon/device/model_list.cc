@@ -104,6 +104,7 @@ void show_placement(const Result<split::Placement>& placement, http::ModelView& 
   model.lacks = placement ? Sentence() : placement.error().message;
   model.tokens_per_s = placement ? placement->tokens_per_s : 0;
   model.prompt_tokens_per_s = placement ? placement->prompt_tokens_per_s : 0;
+  model.ten_pages_s = placement ? placement->ten_pages_s : 0;
   model.split.clear();
   if (!placement || !placement->is_split()) { return; }
   for (const split::Share& share : placement->shares) {

@@ -53,7 +53,7 @@ double speed_of(WeightType type, WeightType phase, const Speeds& speeds) {
   if (speeds.contains(phase + type)) { return speeds.at(phase + type); }
   std::vector<double> all;
   for (const auto& [other, speed] : speeds) {
-    if ((other >= kPrefill) == (phase == kPrefill)) { all.push_back(speed); }
+    if ((other >= kPrefill) == (phase == kPrefill) && other != kAttention) { all.push_back(speed); }
   }
   if (all.empty()) { return phase == 0 ? 1 : kUsualPrefillGain * speed_of(type, 0, speeds); }
   std::ranges::sort(all);
@@ -76,14 +76,23 @@ double part_of_experts(const ModelShape& model, const ModelPart& layer) {
 struct Pace {
   double decode = 0;
   double prefill = 0;
+  double attention = 0;  ///< during prefill, for each earlier token
 
-  Pace operator+(const Pace& more) const { return {decode + more.decode, prefill + more.prefill}; }
-  Pace operator*(double factor) const { return {decode * factor, prefill * factor}; }
+  Pace operator+(const Pace& more) const {
+    return {decode + more.decode, prefill + more.prefill, attention + more.attention};
+  }
+  Pace operator*(double factor) const {
+    return {decode * factor, prefill * factor, attention * factor};
+  }
+  /// Returns the mean for the tokens of a prompt.
+  [[nodiscard]] double prefill_in(double tokens) const {
+    return prefill + (attention * tokens / 2);
+  }
 };
 
 /// The constants are estimates, in bytes of weights. research/predictions.py checks them.
 Pace pace_of(const ModelShape& model, const ModelPart& layer, const Speeds& speeds) {
-  constexpr double kPrefillBytesForWidth = 2000;  // attention within a page, and activations
+  constexpr double kPrefillBytesForWidth = 1000;  // activations
   constexpr Pace kForStateByte{3, 3};
   constexpr double kExpertsPrefillCost = 0.5;  // each expert gets few tokens of a step
   double products = 0;
@@ -93,9 +102,13 @@ Pace pace_of(const ModelShape& model, const ModelPart& layer, const Speeds& spee
   const Pace rest =
       Pace{kLayerOverheadBytes, kPrefillBytesForWidth * static_cast<double>(model.width)} +
       (kForStateByte * static_cast<double>(layer.state_bytes));
+  // GPUs and earlier releases do not measure it. A multiplication then counts like a byte.
+  const double attention =
+      speeds.contains(kAttention) ? speeds.at(kAttention) : speed_of(kUsualType, kPrefill, speeds);
   return {seconds_for(layer, speeds) + (rest.decode / speed_of(kUsualType, 0, speeds)),
           (products * (1 + (kExpertsPrefillCost * part_of_experts(model, layer)))) +
-              (rest.prefill / speed_of(kUsualType, kPrefill, speeds))};
+              (rest.prefill / speed_of(kUsualType, kPrefill, speeds)),
+          static_cast<double>(layer.attention) / attention};
 }
 
 }  // namespace
@@ -150,16 +163,17 @@ class LayerTimes {
 struct Chain {
   Pace sum;
   bool overlaps = true;
-  double slowest_prefill = sum.prefill;
+  Pace slowest = sum;
   double lent_decode = 0;
 
   [[nodiscard]] Chain with(const Device& lender, const Pace& layers) const {
-    return {sum + layers + Pace{lender.round_trip_s}, overlaps,
-            std::max(slowest_prefill, layers.prefill), lent_decode + layers.decode};
+    const bool is_slower = layers.prefill_in(kPromptTokens) > slowest.prefill_in(kPromptTokens);
+    return {sum + layers + Pace{lender.round_trip_s}, overlaps, is_slower ? layers : slowest,
+            lent_decode + layers.decode};
   }
   [[nodiscard]] double prefill_s(double tokens) const {
     const double first = overlaps ? kPipelineStepTokens : tokens;
-    return (first * sum.prefill) + ((tokens - first) * slowest_prefill);
+    return (first * sum.prefill_in(tokens)) + ((tokens - first) * slowest.prefill_in(tokens));
   }
   [[nodiscard]] double seconds() const {
     return prefill_s(kPromptTokens) + (kAnswerTokens * sum.decode);
@@ -366,7 +380,8 @@ std::variant<Placement, Shortfall> place(const ModelShape& model, std::uint64_t 
     }
     const bool is_known = chosen->is_measured && chosen->chain.sum.prefill > 0;
     fastest = {chosen->shares, is_known ? 1 / chosen->chain.sum.decode : 0,
-               is_known ? kPageTokens / chosen->chain.prefill_s(kPageTokens) : 0, rest.card};
+               is_known ? kPageTokens / chosen->chain.prefill_s(kPageTokens) : 0, rest.card,
+               is_known ? chosen->chain.prefill_s(10 * kPageTokens) : 0};
   }
   if (fastest) { return *fastest; }
   return shortfall;

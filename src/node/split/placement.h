@@ -20,6 +20,7 @@ struct ModelPart {
   std::uint64_t cache_bytes = 0;   ///< for one token of the context
   std::uint64_t expert_bytes = 0;  ///< among `bytes`
   std::uint64_t state_bytes = 0;   ///< of a recurrent layer, which each token rewrites
+  std::uint64_t attention = 0;     ///< the multiplications of a token for each earlier one
 };
 
 /// The sizes of a model that decide its memory and its speed.
@@ -67,6 +68,8 @@ using Speeds = std::map<WeightType, double>;
 /// Added to a type, it names the speed during prefill, where each token counts the weights again.
 inline constexpr WeightType kPrefill = 1000;
 inline constexpr WeightType kUsualType = 12;  ///< Q4_K
+/// Stands for a type: the multiplications that attention does in a second of prefill.
+inline constexpr WeightType kAttention = kPrefill + 999;
 inline constexpr double kPageTokens = 600;
 
 /// Returns the time that a token takes in this part. A type that was not measured counts as the
@@ -121,6 +124,7 @@ struct Placement {
   double tokens_per_s = 0;         ///< predicted; 0: a device was not measured
   double prompt_tokens_per_s = 0;  ///< likewise, for kPageTokens
   CardShare card = {};
+  double ten_pages_s = 0;  ///< likewise; attention makes that longer than ten single pages
 
   [[nodiscard]] bool is_split() const { return shares.size() > 1; }
   friend bool operator==(const Placement&, const Placement&) = default;

@@ -150,6 +150,17 @@ TEST(Placement, EqualDevicesShareTheReading) {
   EXPECT_EQ(layers_of(placed(head(12), {lender("a", 12), lender("b", 12)})), "desk:10 a:9 b:9");
 }
 
+TEST(Placement, TenPagesAlsoWaitForAttention) {
+  Device desk = head(28);
+  desk.speeds[kAttention] = 40e9;
+  const Placement without = placed(desk, {});
+  EXPECT_NEAR(without.ten_pages_s, 10 * kPageTokens / without.prompt_tokens_per_s, 1e-6);
+  ModelShape shape = model();
+  for (ModelPart& layer : shape.layers) { layer.attention = 3072; }
+  const auto with = std::get<Placement>(place(shape, kTokens, desk, {}, {}));
+  EXPECT_NEAR(with.ten_pages_s - without.ten_pages_s, 28 * 3072 * 6000.0 * 3000 / 40e9, 1e-6);
+}
+
 Device with_card(Device device, std::uint64_t megabytes, double gigabytes = 200) {
   device.card = {.bytes = megabytes * kMB, .speeds = speed(gigabytes)};
   return device;

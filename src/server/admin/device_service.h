@@ -38,6 +38,7 @@ struct ModelView {
   std::vector<std::string> languages = {};
   std::uint32_t language_count = 0;  ///< may exceed the named ones
   double prompt_tokens_per_s = 0;    ///< predicted like tokens_per_s
+  double ten_pages_s = 0;            ///< likewise
 
   friend bool operator==(const ModelView&, const ModelView&) = default;
 };
@@ -57,10 +58,10 @@ struct PullView {
 
 /// The names of the recommended models; empty: none.
 struct AdviceView {
-  std::string language;  ///< of the user; empty: any that has no advice of its own
-  std::string device;    ///< for this device alone
-  std::string cluster;   ///< with the lenders; empty if they allow no better model
-  std::string guesser = {};  ///< for another device, to guess for `device`; may be empty
+  std::string language;         ///< of the user; empty: any that has no advice of its own
+  std::string device;           ///< for this device alone
+  std::string cluster;          ///< with the lenders; empty if they allow no better model
+  std::string guesser = {};     ///< for another device, to guess for `device`; may be empty
   double guesser_gain_min = 0;  ///< times as fast; 0: not known
   double guesser_gain_max = 0;
 

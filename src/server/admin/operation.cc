@@ -200,6 +200,7 @@ constexpr auto kModel = [](auto& model, const auto& member) {
   member("languages", model.languages);
   member("language_count", model.language_count);
   member("prompt_tokens_per_s", model.prompt_tokens_per_s);
+  member("ten_pages_s", model.ten_pages_s);
 };
 
 constexpr auto kPull = [](auto& pull, const auto& member) {

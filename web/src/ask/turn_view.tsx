@@ -10,7 +10,7 @@ import { ProgressView } from '../documents/progress_view.tsx';
 import { hasPartsAhead } from '../documents/reading.ts';
 import { RerankerHint } from '../documents/reranker_hint.tsx';
 import { Passages, Sources } from '../documents/sources.tsx';
-import { textOf, withSources } from '../documents/texts.ts';
+import { textOf, timeLeft, withSources } from '../documents/texts.ts';
 import { listed, words } from '../language.ts';
 import { rendered, renderedInert } from '../markdown.ts';
 import { say, Why } from '../saying.tsx';
@@ -52,15 +52,16 @@ function doing(answer: Answer): string {
   if (answer.delay === 'loading') return w.loadsModel(joins ?? ownName.value);
   const readers =
     answer.reading?.readers.filter((it) => it.now.length).map((it) => nameOf(it.node)) ?? [];
+  const left = (answer.secondsLeft ?? 0) >= 5 ? ` · ${timeLeft(answer.secondsLeft ?? 0)}` : '';
   if (joins && readers.length === 1 && readers[0] === joins) {
     if (answer.delay === 'busy') return w.hasOtherWork(joins);
-    if (answer.delay !== undefined) return w.reads(joins, Math.floor(100 * answer.delay));
+    if (answer.delay !== undefined) return w.reads(joins, Math.floor(100 * answer.delay)) + left;
   }
   if (readers.length) return w.areReading(listed(readers), readers.length === 1);
   if (joins && answer.proposals.length) return w.joins(joins);
   if (joins && answer.delay === 'busy') return w.hasOtherWork(joins);
   if (joins && typeof answer.delay === 'number')
-    return w.reads(joins, Math.floor(100 * answer.delay));
+    return w.reads(joins, Math.floor(100 * answer.delay)) + left;
   if (joins) return w.thinks(joins, true);
   const writing = namesOf(pending.filter((it) => it.text));
   if (writing.length) return w.thinks(listed(writing), writing.length === 1);

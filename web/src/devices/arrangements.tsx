@@ -23,6 +23,7 @@ interface Arrangement {
   recommended: boolean;
   tokens_per_s: number;
   page_s: number;
+  ten_pages_s: number;
   download_bytes: number;
   parts: Part[];
 }
@@ -43,6 +44,7 @@ function Picture({ plan }: { plan: Arrangement }) {
     <>
       <p>
         {w.arrangedSpeed(speed, Math.ceil(plan.page_s))}{' '}
+        {plan.ten_pages_s >= 6 && w.arrangedTenPages((plan.ten_pages_s / 60).toFixed(1))}{' '}
         {plan.download_bytes > 0 && w.arrangedDownload(w.size(gigabytes(plan.download_bytes)))}
       </p>
       <div class="roles">

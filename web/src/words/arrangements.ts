@@ -11,6 +11,7 @@ export const en = {
   arrangedBest: (model: string) => `Best: ${model}`,
   arrangedSpeed: (words: string, seconds: number) =>
     `About ${words} words a second, and ${seconds} s to read a page.`,
+  arrangedTenPages: (minutes: string) => `Ten pages take ${minutes} min.`,
   arrangedDownload: (size: string) => `Downloads ${size}.`,
   whileAsleep: (model: string) => `While it sleeps, ${model} answers.`,
   noneWhileAsleep: 'While it sleeps, nothing answers.',
@@ -47,6 +48,7 @@ export const hant: typeof en = {
   arrangedRecommended: (model) => `建議：${model}`,
   arrangedBest: (model) => `最好：${model}`,
   arrangedSpeed: (words, seconds) => `每秒約 ${words} 個詞，讀一頁約需 ${seconds} 秒。`,
+  arrangedTenPages: (minutes) => `讀十頁約需 ${minutes} 分鐘。`,
   arrangedDownload: (size) => `需下載 ${size}。`,
   whileAsleep: (model) => `它休眠時，由 ${model} 回答。`,
   noneWhileAsleep: '它休眠時，沒有模型能回答。',
@@ -83,6 +85,7 @@ export const hans: typeof en = {
   arrangedRecommended: (model) => `建议：${model}`,
   arrangedBest: (model) => `最好：${model}`,
   arrangedSpeed: (words, seconds) => `每秒约 ${words} 个词，读一页约需 ${seconds} 秒。`,
+  arrangedTenPages: (minutes) => `读十页约需 ${minutes} 分钟。`,
   arrangedDownload: (size) => `需下载 ${size}。`,
   whileAsleep: (model) => `它休眠时，由 ${model} 回答。`,
   noneWhileAsleep: '它休眠时，没有模型能回答。',
