@@ -5,7 +5,8 @@
 
 In each round, a node starts with the bundled student and predicts all speeds. Then it uses each
 model in turn. The result is the median of the rounds' ratios, because a machine's speed drifts.
-A prediction should be right within 20%. The machine must be idle.
+A prediction should be right within 20%. While ten pages are read, the node also says how long the
+rest will take; the median of those statements counts. The machine must be idle.
 """
 
 import argparse
@@ -14,9 +15,10 @@ import random
 import statistics
 import sys
 import tempfile
+import time
 
 from testbed import program
-from testbed.api import Api, Json
+from testbed.api import Api, Json, chat
 from testbed.servers import start_node
 from testbed.statistics import figure
 from testbed.tables import judged, print_table
@@ -44,6 +46,23 @@ def is_hashed(node: Api) -> bool:
     return bool(own["weights_hash"]) and own["model"] == node.json("/health")["model"]
 
 
+def ten_pages(node: Api, predicted: Json) -> dict[str, tuple[float, float]]:
+    text = ""
+    while len(node.json("/tokenize", {"content": text})["tokens"]) < 10 * PAGE_TOKENS - 100:
+        text += "".join(f"Room {random.randrange(999)} is free. " for _ in range(10))
+    began, said = time.monotonic(), []
+    body = chat(text, 1) | {"model": "murmur", "stream": True, "murmur": {"trace": "stream"}}
+    for chunk in node.chunks(body, 3600):
+        progress = chunk.get("murmur", {}).get("progress", {}).get("prompt_progress", {})
+        if left := progress.get("seconds_left"):
+            said.append((progress["total"] - progress["processed"], left, time.monotonic()))
+    ended = time.monotonic()
+    rests = [(tokens / left, tokens / (ended - at)) for tokens, left, at in said]
+    rests.sort(key=lambda it: abs(it[0] / it[1] - 1))
+    whole = 10 * PAGE_TOKENS / predicted["ten_pages_s"], 10 * PAGE_TOKENS / (ended - began)
+    return {"reads ten pages": whole, "reads their rest": rests[len(rests) // 2]}
+
+
 def one_round(options: argparse.Namespace) -> dict[str, tuple[float, float]]:
     """Returns each model's predicted and measured tokens/s."""
     speeds = {}
@@ -54,7 +73,7 @@ def one_round(options: argparse.Namespace) -> dict[str, tuple[float, float]]:
         for name, file in files.items():
             (store / f"{name}.gguf").symlink_to(file.resolve())
         flags = ["--data", data, "--model", TOY, "--gossip", "127.0.0.1:0", "--peer-port", 0]
-        flags += ["--threads", options.threads, "--gpu", "off", "--ctx", 1024, "--guesser", "off"]
+        flags += ["--threads", options.threads, "--gpu", "off", "--ctx", 8192, "--guesser", "off"]
         with start_node(["up", *flags]) as node:
             predicted = predictions(node)
             for name in files:
@@ -69,6 +88,7 @@ def one_round(options: argparse.Namespace) -> dict[str, tuple[float, float]]:
                     body["n_predict"] = options.tokens if verb == "writes" else 1
                     timings = node.json("/completion", body)["timings"]
                     speeds[f"{name} {verb}"] = predicted[name][key], timings[field]
+                speeds |= {f"{name} {k}": it for k, it in ten_pages(node, predicted[name]).items()}
     return speeds
 
 

@@ -30,7 +30,7 @@ from testbed.waiting import LabError
 
 CONTEXT_TOKENS = 4096
 RPC_MODES = ("layer", "tensor")
-LOAD_TIMEOUT_S = 600
+LOAD_TIMEOUT_S = 1800
 CLAUSES = (
     "Die Miete für Raum {} beträgt {} Euro im Monat.",
     "The tenant of room {} may end the lease with {} days of notice.",
@@ -123,9 +123,10 @@ def start_ollama(setup: Setup, lab: Lab, ollama: str) -> Api:
 
 def measure(name: str, rounds: dict[int, str], args: argparse.Namespace, setup: Setup) -> None:
     case = CASES[name]
+    context = max(CONTEXT_TOKENS, args.tokens + 512)
     with devices(setup, case.cores) as lab:
         cluster = HostCluster(setup.murmur, setup.logs)
-        flags = ["--model", setup.model, "--threads", 1, "--ctx", CONTEXT_TOKENS, "--no-exam"]
+        flags = ["--model", setup.model, "--threads", 1, "--ctx", context, "--no-exam"]
         flags += ["--prompt-cache-mb", 0, "--log-level", "debug"]
         for host in lab.hosts:
             cluster.add(host, flags, setup.log(host))
