@@ -283,10 +283,13 @@ constexpr std::uint64_t kPartBytes = 8U << 20U;
 constexpr std::size_t kHashBytes = 8;
 
 bool add_part(std::ifstream& file, std::uint64_t from, std::uint64_t size, crypto::Sha256& hash) {
-  std::string part(size, '\0');
+  std::string piece(64U << 10U, '\0');  // the allocator would keep a whole part for good
   file.seekg(static_cast<std::streamoff>(from));
-  file.read(part.data(), static_cast<std::streamsize>(size));
-  hash.add(part);
+  for (; size > 0; size -= piece.size()) {
+    piece.resize(std::min<std::uint64_t>(size, piece.size()));
+    file.read(piece.data(), static_cast<std::streamsize>(piece.size()));
+    hash.add(piece);
+  }
   return file.good();
 }
 

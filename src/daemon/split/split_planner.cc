@@ -59,7 +59,7 @@ boost::asio::awaitable<void> SpeedMeter::measure() {
   const auto speeds = co_await engine::measure_speeds(executor_, std::move(program), threads_);
   ++measurements_;
   if (!speeds) {
-    spdlog::warn("cannot measure this device's speed: {}", speeds.error().message.text());
+    spdlog::warn("{}", speeds.error().message.text());
     co_return;
   }
   for (const auto& [type, speed] : *speeds) { best_[type] = std::max(best_[type], speed); }

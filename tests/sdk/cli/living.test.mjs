@@ -1,5 +1,6 @@
 // What happens to a device in weeks: files go, disks come late, folders move, cards are cloned.
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
@@ -97,10 +98,9 @@ test('an engine that dies without its file is replaced, until the file is back',
     fs.linkSync(`${models}.away/elm.gguf`, `${models}/elm.gguf`);
     await answer(node);
     const { pid } = node.child;
-    process.kill(
-      parseInt(fs.readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8'), 10),
-      'SIGKILL',
-    );
+    const children = fs.readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8');
+    // One of them may be measuring the device.
+    for (const child of children.trim().split(' ')) spawnSync('sh', ['-c', `kill -9 ${child}`]);
     await runs(node, 'elm');
     await answer(node);
     fs.rmSync(models, { recursive: true });
