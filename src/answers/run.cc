@@ -6,6 +6,7 @@
 #include "answers/helpers/synthesis.h"
 #include "answers/reading/choice.h"
 #include "answers/reading/request.h"
+#include "answers/run/reading_limit.h"
 #include "answers/tuning.h"
 #include "base/result.h"
 #include "base/say.h"
@@ -262,7 +263,8 @@ void Run::tell(const Attempt& attempt, std::optional<prompt::Prefill> prefill,
 Instant Run::silence_limit(const Attempt& attempt) const {
   const TaskState& state = *attempt.state;
   if (!attempt.is_scheduled || state.own) { return Instant::never(); }
-  return state.output_at.value_or(state.asked_at) + time_believed(plan_);
+  if (state.output_at) { return *state.output_at + time_believed(plan_); }
+  return state.asked_at + std::max(time_believed(plan_), reading_limit(plan_, state.task));
 }
 
 Instant Run::due() const {

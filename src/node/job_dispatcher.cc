@@ -191,8 +191,8 @@ void JobDispatcher::record_speeds(const Ended& job) {
   const bool was_read_ahead = std::exchange(has_read_ahead_, is_read);
   if (is_read) { return; }
   const double cached = std::min(end.usage.cached_tokens, end.usage.prompt_tokens);
-  const double work = std::min(
-      cached + prompt::reading_work(end.usage.prompt_tokens) - prompt::reading_work(cached), 1e9);
+  const double work =
+      std::min(prompt::reading_work(end.usage.prompt_tokens) - prompt::reading_work(cached), 1e9);
   speeds_.record(was_read_ahead || !end.read_with.empty() ? 0 : static_cast<std::uint32_t>(work),
                  end.timings.ttft - end.timings.queue_wait, end.usage.completion_tokens,
                  end.timings.decode_time);

@@ -4,11 +4,26 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdlib>
 #include <numeric>
 #include <utility>
 
 namespace murmur::guessing {
 namespace {
+
+/// Estimates the weights that a token reads. Beside its experts, a model has about a twentieth.
+double bytes_of_step(const llama_model* model) {
+  std::array<char, 64> text{};
+  const auto field = [&](const std::string& key) {
+    llama_model_meta_val_str(model, key.c_str(), text.data(), text.size());
+    return text.data();
+  };
+  const std::string family = field("general.architecture");
+  const double experts = std::strtod(field(family + ".expert_count"), nullptr);
+  const double used = std::strtod(field(family + ".expert_used_count"), nullptr);
+  const double share = experts > 0 ? std::min(0.05 + (used / experts), 1.0) : 1;
+  return share * static_cast<double>(llama_model_size(model));
+}
 
 /// Computes the first tokens of the vocabulary in steps of these sizes, and returns the last
 /// logits.
@@ -87,7 +102,7 @@ void Writing::learn(Step& step) {
   if (tokens_ == 0 || step.text.size() / kDepthEvery != tokens_ / kDepthEvery) {
     shop_.costs.set_depth(
         static_cast<double>(llama_state_seq_get_size(shop_.context, step.sequence)) /
-        static_cast<double>(llama_model_size(shop_.model)));
+        bytes_of_step(shop_.model));
   }
   if (tokens_ == 0 || step.text.size() <= tokens_) {  // or the server has shifted its context
     prompt_tokens_ = step.text.size();

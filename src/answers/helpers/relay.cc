@@ -5,7 +5,7 @@
 #include <memory>
 #include <utility>
 
-#include "answers/prompt/token_estimate.h"
+#include "answers/run/reading_limit.h"
 #include "answers/votes/repetition.h"
 #include "base/result.h"
 #include "base/say.h"
@@ -13,8 +13,6 @@
 namespace murmur::moa {
 namespace {
 
-/// Many engines show nothing while they read a prompt, which a slow device does at this pace.
-constexpr Duration kSlowReadingPerToken = 250ms;
 /// Nothing is gained by giving up on the last member. If it dies, its connection shows that.
 constexpr Duration kLastWriterPause = 1h;
 
@@ -57,8 +55,7 @@ TaskPtr Relay::start(const RunView& run, Orders& orders, Task task, Duration sta
   starts_within_ = starts_within;
   pause_max_ = run.plan.layer_deadline;
   const bool is_patient = pause_max_ >= Plan().layer_deadline;  // a shorter one means a hurry
-  const std::size_t tokens = is_patient ? prompt::estimated_tokens(*task.prompt.conversation) : 0;
-  reading_max_ = tokens * kSlowReadingPerToken;
+  reading_max_ = reading_limit(run.plan, task);
   if (++writers_ >= run.cluster.members().size() && is_patient && pause_max_ < kLastWriterPause) {
     pause_max_ = kLastWriterPause;
     task.due = run.now + pause_max_;  // so its queue takes the task, too

@@ -11,6 +11,7 @@
 #include "answers/prompt/token_estimate.h"
 #include "answers/reading/prompts.h"
 #include "answers/reading/table/translations.h"
+#include "answers/run/reading_limit.h"
 #include "answers/tuning.h"
 #include "base/hash.h"
 #include "base/say.h"
@@ -357,9 +358,9 @@ bool Consultation::has_reply() const { return has_replied(*attempt_); }
 
 bool Consultation::waits(Inquiry& inquiry, const RunView& run, Orders& orders) {
   if (!attempt_) { return false; }
-  const Instant limit = attempt_->own
-                            ? run.deadline
-                            : std::min(run.deadline, attempt_->asked_at + time_believed(run.plan));
+  const Duration wait = std::max(time_believed(run.plan), reading_limit(run.plan, task_));
+  const Instant limit =
+      attempt_->own ? run.deadline : std::min(run.deadline, attempt_->asked_at + wait);
   if (attempt_->is_open() && run.now < limit) {
     orders.wake_at(limit);
     return true;

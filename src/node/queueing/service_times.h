@@ -66,8 +66,7 @@ class TokenSpeeds {
   void wrote(std::uint32_t tokens, Duration time);
 
   /// Records a finished job: what it read before its first token, and what it wrote after it.
-  /// Ignores either part if it is too short, because its time is then mostly overhead. Tokens found
-  /// in a prompt cache count as read.
+  /// Ignores either part if it is too short, because its time is then mostly overhead.
   void record(std::uint32_t prompt_tokens, Duration prefill_time, std::uint32_t completion_tokens,
               Duration decode_time);
 
