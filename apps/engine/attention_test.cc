@@ -1,6 +1,5 @@
 // Compares the engine's attention with one in doubles, over random shapes and masks. It needs only
 // ggml, so that an emulator can run it. research/attention_steps.py gives it arguments.
-#include <ggml-cpp.h>
 #include <ggml-cpu.h>
 
 #include <algorithm>
@@ -8,6 +7,7 @@
 #include <cstdint>
 #include <cstdio>
 #include <initializer_list>
+#include <memory>
 #include <random>
 #include <span>
 #include <string>
@@ -59,7 +59,7 @@ struct Step {
     return result;
   }
 
-  ggml_context_ptr memory{ggml_init({1U << 29U, nullptr, false})};
+  std::shared_ptr<ggml_context> memory{ggml_init({1U << 29U, nullptr, false}), ggml_free};
   ggml_tensor* queries;
   ggml_tensor* keys;
   ggml_tensor* values;
@@ -75,7 +75,10 @@ std::vector<double> in_doubles(const Step& step, Size token, Size head, Size str
   std::vector<std::pair<double, Size>> scores;
   for (Size cell = 0; cell < step.keys->ne[1]; ++cell) {
     const auto column = static_cast<std::size_t>(cell);
-    const double bias = ggml_fp16_to_fp32(row<ggml_fp16_t>(step.mask, token, 0, stream)[column]);
+    const double bias =
+        step.mask == nullptr
+            ? 0
+            : ggml_fp16_to_fp32(row<ggml_fp16_t>(step.mask, token, 0, stream)[column]);
     if (std::isinf(bias)) { continue; }
     double score = 0;
     for (std::size_t i = 0; const ggml_fp16_t it : row<ggml_fp16_t>(step.keys, cell, own, stream)) {
@@ -119,11 +122,11 @@ class Trial {
     Step step(shape);
     fill(step);
     const ggml_tensor* const result = step.computed(static_cast<int>(one_of({1, 2, 3, 16})));
+    const auto is_near = [](double a, double b) { return std::abs(a - b) < 2e-4; };
     for (int i = 0; i < 24; ++i) {
       const Size token = i == 0 ? tokens - 1 : below(tokens);
       const Size head = i == 0 ? result->ne[1] - 1 : below(result->ne[1]);
       const Size stream = below(shape.streams);
-      const auto is_near = [](double a, double b) { return std::abs(a - b) < 2e-4; };
       if (!std::ranges::equal(in_doubles(step, token, head, stream),
                               row<float>(result, head, token, stream), is_near)) {
         return "it differs from the doubles";
@@ -132,7 +135,14 @@ class Trial {
     if (!std::ranges::equal(all<float>(result), all<float>(step.computed(5)))) {
       return "the threads change the bits";
     }
-    return tokens > 16 || shape.streams > 1 || is_alike_alone(step, result)
+    if (shape.streams > 1 || step.mask == nullptr) { return ""; }
+    // With one slot, llama.cpp lists the cells for every step.
+    if (!std::ranges::equal(all<float>(result), with_list(step, 0, tokens), is_near)) {
+      return "a list of cells changes the result";
+    }
+    const Size token = below(tokens);
+    const auto alone = tokens <= 16 ? with_list(step, token, 1) : std::span<float>();
+    return std::equal(alone.begin(), alone.end(), row<float>(result, 0, token).data())
                ? ""
                : "the step's size or a list of cells changes the bits";
   }
@@ -167,31 +177,43 @@ class Trial {
       std::ranges::fill(row<ggml_fp16_t>(step.keys, turn), ggml_fp32_to_fp16(NAN));
       std::ranges::fill(row<ggml_fp16_t>(step.values, turn), ggml_fp32_to_fp16(NAN));
     }
+    if (turn == cells && below(8) == 0) { step.mask = nullptr; }  // as in an encoder
     step.cap = static_cast<float>(one_of({0, 0, 0, 30}));
     if (below(4) > 0) { return; }
     step.sinks = ggml_new_tensor_1d(step.context(), GGML_TYPE_F32, step.queries->ne[2]);
     for (float& it : all<float>(step.sinks)) { it = 5 * any(); }
   }
 
-  /// Computes one token alone, with a list of just the cells that it sees.
-  bool is_alike_alone(Step& step, const ggml_tensor* together) {
-    const Size token = below(step.queries->ne[1]);
-    const auto biases = row<ggml_fp16_t>(step.mask, token);
-    const ggml_tensor queries = *step.queries;
-    step.queries =
-        ggml_view_3d(step.context(), step.queries, queries.ne[0], 1, queries.ne[2], queries.nb[1],
-                     queries.nb[2], static_cast<std::size_t>(token) * queries.nb[1]);
-    step.list = ggml_new_tensor_1d(step.context(), GGML_TYPE_I32, step.keys->ne[1]);
-    step.mask = ggml_new_tensor_1d(step.context(), GGML_TYPE_F16, step.keys->ne[1]);
-    std::ranges::fill(all<std::int32_t>(step.list), -1);
-    std::ranges::fill(all<ggml_fp16_t>(step.mask), ggml_fp16_t{0});
-    for (std::size_t cell = 0, column = 0; cell < biases.size(); ++cell) {
-      if (std::isinf(ggml_fp16_to_fp32(biases[cell]))) { continue; }
-      all<std::int32_t>(step.list)[column] = static_cast<std::int32_t>(cell);
-      all<ggml_fp16_t>(step.mask)[column++] = biases[cell];
+  /// Computes some tokens, with a list of just the cells that they see.
+  std::span<float> with_list(const Step& step, Size first, Size count) {
+    const ggml_tensor* const mask = step.mask;
+    const auto bias = [&](Size token, Size cell) {
+      return row<ggml_fp16_t>(mask, first + token)[static_cast<std::size_t>(cell)];
+    };
+    std::vector<std::int32_t> cells;
+    for (std::int32_t cell = 0; cell < mask->ne[0]; ++cell) {
+      Size token = 0;
+      while (token < count && std::isinf(ggml_fp16_to_fp32(bias(token, cell)))) { ++token; }
+      if (token < count) { cells.push_back(cell); }
     }
-    const auto alone = all<float>(step.computed(2));
-    return std::equal(alone.begin(), alone.end(), row<float>(together, 0, token).data());
+    const Size columns = std::min(mask->ne[0], std::ssize(cells) + 1 + below(70));
+    cells.resize(static_cast<std::size_t>(columns), -1);
+    ggml_tensor* const list = ggml_new_tensor_1d(step.context(), GGML_TYPE_I32, columns);
+    std::ranges::copy(cells, all<std::int32_t>(list).begin());
+    ggml_tensor* const biases = ggml_new_tensor_2d(step.context(), GGML_TYPE_F16, columns, count);
+    for (Size i = 0; ggml_fp16_t & it : all<ggml_fp16_t>(biases)) {
+      const Size cell = cells[static_cast<std::size_t>(i % columns)];
+      it = cell < 0 ? 0 : bias(i / columns, cell);
+      ++i;
+    }
+    Step part = step;
+    const ggml_tensor& whole = *step.queries;
+    part.queries =
+        ggml_view_3d(step.context(), step.queries, whole.ne[0], count, whole.ne[2], whole.nb[1],
+                     whole.nb[2], static_cast<std::size_t>(first) * whole.nb[1]);
+    part.mask = biases;
+    part.list = list;
+    return all<float>(part.computed(2));
   }
 
   std::mt19937 chance_;
