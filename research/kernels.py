@@ -95,8 +95,10 @@ def by_peer(args: argparse.Namespace, model: pathlib.Path, depth: int, *more: st
 
 
 def one_round(args: argparse.Namespace, model: pathlib.Path, builds: Json) -> Json:
-    layout = max([], ["-rtr"], key=lambda it: by_peer(args, model, 0, *it)[0]["reads"])
-    record: Json = {"layout": layout, "f16": by_peer(args, model, args.depth, *layout)}
+    starts = [(by_peer(args, model, 0, *it), it) for it in ([], ["-rtr"])]
+    (other, _), (_, layout) = sorted(starts, key=lambda it: it[0][0]["reads"])
+    record: Json = {"layout": layout, "other layout": other}
+    record["f16"] = by_peer(args, model, args.depth, *layout)
     record |= {name: by_node(it, model, args) for name, it in builds.items()}
     record["q8_0"] = by_peer(args, model, args.depth, *layout, "-ctk", "q8_0", "-ctv", "q8_0")
     return record
@@ -110,7 +112,8 @@ def cells_of(rounds: list[Json], build: str, point: int) -> list[str]:
     cells = []
     for work in ("reads", "writes"):
         own = speeds(rounds, build, point, work)
-        peer = max((speeds(rounds, it, point, work) for it in CACHES), key=statistics.median)
+        peers = CACHES if point > 0 else (*CACHES, "other layout")
+        peer = max((speeds(rounds, it, point, work) for it in peers), key=statistics.median)
         cells += [f"{statistics.median(own):.0f}, {statistics.median(peer):.0f}"]
         cells += [figure([a / b for a, b in zip(own, peer, strict=True)], digits=2)]
     return [*cells, figure(speeds(rounds, build, point, "four"), digits=2)]

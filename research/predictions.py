@@ -57,6 +57,8 @@ def ten_pages(node: Api, predicted: Json) -> dict[str, tuple[float, float]]:
         if left := progress.get("seconds_left"):
             said.append((progress["total"] - progress["processed"], left, time.monotonic()))
     ended = time.monotonic()
+    if not said:
+        raise LabError("the node has not said how long the reading takes")
     rests = [(tokens / left, tokens / (ended - at)) for tokens, left, at in said]
     rests.sort(key=lambda it: abs(it[0] / it[1] - 1))
     whole = 10 * PAGE_TOKENS / predicted["ten_pages_s"], 10 * PAGE_TOKENS / (ended - began)
@@ -94,9 +96,9 @@ def one_round(options: argparse.Namespace) -> dict[str, tuple[float, float]]:
 
 def row(name: str, rounds: list[tuple[float, float]]) -> list[str]:
     ratios = [predicted / measured for predicted, measured in rounds]
-    is_right = abs(statistics.median(ratios) - 1) <= ERROR_MAX
+    error = statistics.median(abs(it - 1) for it in ratios)
     speeds = [figure(list(column), digits=1) for column in zip(*rounds, strict=True)]
-    return [name, *speeds, judged(figure(ratios, digits=2), is_right)]
+    return [name, *speeds, figure(ratios, digits=2), judged(f"{error:.0%}", error <= ERROR_MAX)]
 
 
 def main() -> None:
@@ -116,7 +118,7 @@ def main() -> None:
             parser.error(f"{file} is not a file")
     program.MURMUR = options.murmur
     rounds = [one_round(options) for _ in range(options.rounds)]
-    heads = ["model", "predicted tokens/s", "measured", "predicted / measured"]
+    heads = ["model", "predicted tokens/s", "measured", "predicted / measured", "median error"]
     print_table(heads, [row(name, [it[name] for it in rounds]) for name in rounds[0]])
 
 
