@@ -32,7 +32,7 @@ readonly BUILD_PACKAGES=(g++ cmake ninja-build ccache git ca-certificates
   libgumbo-dev libmd4c-dev libcld2-dev libstb-dev poppler-utils poppler-data)
 readonly TEST_PACKAGES=(libgtest-dev librapidcheck-dev curl openssl python3 python3-pip
   chromium-headless-shell tesseract-ocr tesseract-ocr-deu
-  tesseract-ocr-swe libheif1 libwebp7)
+  tesseract-ocr-swe fonts-dejavu-core libheif1 libwebp7)
 readonly ALL_PACKAGES=(clang-14 libclang-rt-14-dev mmdebstrap
   python3-pytest python3-pytest-timeout python3-requests python3-filelock python3-wget)
 readonly CROSS_PACKAGES=(g++-12-aarch64-linux-gnu qemu-user) # not on 64-bit ARM itself

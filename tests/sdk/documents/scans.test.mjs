@@ -79,7 +79,7 @@ test('photos are read as people take them', async (t) => {
   const till = Object.entries(prices).map(([item, price]) => item.padEnd(14) + price.padStart(6));
   const receipt = (ground, rotate = 0) => {
     const drawing = `${ground} 0 g BT/F 10 Tf 13 TL 30 84 Td(${till.join(")'(")})' ET`;
-    const input = pdfOf([{ drawing }], rotate, 'Courier');
+    const input = pdfOf([{ drawing }], rotate, 'DejaVuSansMono');
     return execFileSync('pdftoppm', ['-jpeg', '-r', '220', '-'], { input });
   };
   // EXIF with one tag: Orientation 6, which viewers turn to the right.

@@ -5,7 +5,9 @@ const [width, height] = [600, 100]; // in points; pictures have two pixels for e
 /** Makes a PDF. Each page is lines of text, a JPEG that fills it, or `{ drawing }`. */
 export function pdfOf(pages, rotate = 0, face = 'Helvetica') {
   const stream = (keys, data) => `<<${keys}/Length ${data.length}>>\nstream\n${data}\nendstream`;
-  const font = `<</Type/Font/Subtype/Type1/BaseFont/${face}/Encoding/WinAnsiEncoding>>`;
+  // Each machine has its own stand-in for Courier, so tests of recognition name a real font.
+  const widths = /Mono/.test(face) ? `/FirstChar 0/LastChar 255/Widths[${'600 '.repeat(256)}]` : '';
+  const font = `<</Type/Font/Subtype/Type1/BaseFont/${face}/Encoding/WinAnsiEncoding${widths}>>`;
   const objects = ['<</Type/Catalog/Pages 2 0 R>>', 'the list of pages'];
   const add = (object) => `${objects.push(object)} 0 R`;
   const kids = pages.map((page) => {
