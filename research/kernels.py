@@ -85,7 +85,8 @@ def by_node(murmur: pathlib.Path, model: pathlib.Path, args: argparse.Namespace)
 
 
 def by_peer(args: argparse.Namespace, model: pathlib.Path, depth: int, *more: str) -> list[Json]:
-    words = [args.bench, "-m", model, "-t", args.threads, "-c", depth + PROMPT_TOKENS, *more]
+    context = max(depth, PROMPT_TOKENS) + PROMPT_TOKENS  # its warm-up needs two steps
+    words = [args.bench, "-m", model, "-t", args.threads, "-c", context, *more]
     words += ["-ub", PROMPT_TOKENS, "-n", ANSWER_TOKENS, "--no-mmap", "--warmup-batch"]
     words += ["--sweep-stride", STRIDE // PROMPT_TOKENS, "--output-format", "jsonl"]
     printed = subprocess.run(list(map(str, words)), capture_output=True, text=True, check=True)
