@@ -47,7 +47,7 @@ class Chat:
         # The engine checks no guesses for such a request.
         body |= {"return_tokens": True, "post_sampling_probs": True}
         reply = self.node.json("/completion", body | more)
-        if reply["timings"]["prompt_n"] > len(prompt) + 1:
+        if reply["timings"]["prompt_n"] > len(prompt) + PROMPT_TOKENS:
             raise LabError(f"the engine has read earlier tokens again: {reply['timings']}")
         self.text += reply["tokens"]
         return dict(reply["timings"])
@@ -59,11 +59,11 @@ class Chat:
     def write(self) -> float:
         return float(1000 * ANSWER_TOKENS / self.add([TOKEN], ANSWER_TOKENS, {})["predicted_ms"])
 
-    def step_of_four(self) -> float:
-        """Returns its cost in single steps. A text of one token makes all three guesses right."""
-        same = {"logit_bias": [[TOKEN, 100]]}
-        singles = self.add([TOKEN] * 4, 4, same)
-        at_once = self.add([TOKEN] * 4, 4, same | {"post_sampling_probs": False})
+    def step_of_four(self, token: int) -> float:
+        """Returns its cost in single steps. Repeating a new token makes all three guesses right."""
+        same = {"logit_bias": [[token, 100]]}
+        singles = self.add([token] * 4, 4, same)
+        at_once = self.add([token] * 4, 4, same | {"post_sampling_probs": False})
         if "draft_n" in singles or at_once.get("draft_n_accepted") != 3:
             raise LabError(f"the steps had other sizes: {singles}, {at_once}")
         return float(4 * at_once["predicted_ms"] / singles["predicted_ms"])
@@ -73,13 +73,13 @@ def by_node(murmur: pathlib.Path, model: pathlib.Path, args: argparse.Namespace)
     program.MURMUR = murmur
     flags = ["--model", model, "--threads", args.threads, "--gpu", "off", "--no-exam"]
     flags += ["--ctx", args.depth + STRIDE, "--engine-arg=--always-together"]
-    points = []
+    points: list[Json] = []
     with start_node(["serve", *flags]) as node:
         chat = Chat(node)
         for depth in range(0, args.depth + 1, STRIDE):
             chat.read(max(depth - len(chat.text), 16))
             writes, reads = chat.write(), chat.read(PROMPT_TOKENS)
-            four = statistics.median(chat.step_of_four() for _ in range(5))
+            four = statistics.median(chat.step_of_four(TOKEN - 1 - len(points)) for _ in range(5))
             points.append({"reads": reads, "writes": writes, "four": four})
     return points
 
