@@ -123,7 +123,7 @@ def cells_of(rounds: list[Json], build: str, point: int) -> list[str]:
 def plot(path: pathlib.Path, rounds_of: dict[str, list[Json]]) -> None:
     titles = {"this": "Murmur", "f16": "peer, 16-bit cache", "q8_0": "peer, 8-bit cache"}
     styles = [f'w lp lw 2 pt 7 ps 0.5 lc rgb "{plots.COLOURS[i]}"' for i in (5, 1, 3)]
-    lines = [f"set multiplot layout 2,{len(rounds_of)} margins .08,.98,.17,.94 spacing .07,.15"]
+    lines = [f"set multiplot layout 2,{len(rounds_of)} margins .08,.98,.15,.93 spacing .07,.17"]
     lines += ["set yrange [0:*]; set xtics 4; set xlabel 'thousands of tokens before'"]
     blocks: Json = {}
     for work in ("reads", "writes"):
@@ -137,7 +137,7 @@ def plot(path: pathlib.Path, rounds_of: dict[str, list[Json]]) -> None:
             curves = (f"${block} u 1:{i + 2} {it} notitle" for i, it in enumerate(styles))
             lines += [f"set title '{model} {work}, tokens/s'", "plot " + ", ".join(curves)]
     key = plots.key_of(list(zip(titles.values(), styles, strict=True)))
-    plots.draw(path, (1000, 600), lines + key, blocks)
+    plots.draw(path, (1000, 680), lines + key, blocks)
 
 
 def main() -> None:
